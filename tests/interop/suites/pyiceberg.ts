@@ -17,6 +17,7 @@ import { Field, Int64, Schema, TimestampMicrosecond, Utf8 } from 'apache-arrow';
 import { type CatalogServer, serveCatalog } from '../catalog-server.ts';
 import { icebergVenv } from '../iceberg-venv.ts';
 import type { SuiteContext } from '../suite.ts';
+import { checkImportedAgain } from './pyiceberg/imported-again.ts';
 import { checkMergedDay } from './pyiceberg/merged-day.ts';
 import { checkPartitions } from './pyiceberg/partitions.ts';
 import { checkSignalTables } from './pyiceberg/signals.ts';
@@ -123,6 +124,10 @@ const checks: Record<string, (setup: Setup) => Promise<void>> = {
 
   async 'the running system writes, PyIceberg and DuckDB read'({ python, folder }) {
     await checkSignalTables(folder, python);
+  },
+
+  async 'PyIceberg adds a file again under its old name'({ python, folder }) {
+    await checkImportedAgain(folder, python);
   },
 
   async 'PyIceberg and DuckDB read and filter merged hours'({ python, folder }) {

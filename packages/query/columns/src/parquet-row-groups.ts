@@ -1,6 +1,7 @@
 import {
   type ByteReader,
   distinctRowsKey,
+  distinctRowsVersion,
   type PageLocation,
   ParquetError,
   type RowGroup as ParquetRowGroup,
@@ -79,7 +80,10 @@ class FileRowGroup implements RowGroup {
     { cache, key, gapBytesMax = 16 << 10 }: OpenOptions,
   ) {
     this.rows = num_rows;
-    this.hasDistinctRows = columns.some(({ meta_data }) => meta_data.key_value_metadata?.[0]?.key === distinctRowsKey);
+    this.hasDistinctRows = columns.some(({ meta_data }) => {
+      const mark = meta_data.key_value_metadata?.[0];
+      return mark?.key === distinctRowsKey && mark.value === distinctRowsVersion;
+    });
     this.#file = file;
     this.#chunks = new ColumnChunks(columns);
     this.#layout = layout;

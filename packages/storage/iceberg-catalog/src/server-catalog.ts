@@ -24,6 +24,7 @@ import {
   type TableFolders,
   type TableMetadata,
   urisOf,
+  withRenamesCounted,
 } from '@signaldb/iceberg';
 import { CatalogNames, keepsChanging, swapAttemptsMax } from './catalog-names.ts';
 import { writeFolderNote } from './folder-notes.ts';
@@ -200,7 +201,8 @@ class ServerCatalog {
     const { 'metadata-location': expected, metadata: base } = await this.loadTable(namespace, name);
     checkRequirements(base, request.requirements);
     checkReferences(base, request);
-    const changed = await withImportedNames(this.options.store, base, applyUpdates(base, request.updates, this.now()));
+    const updated = withRenamesCounted(base, applyUpdates(base, request.updates, this.now()));
+    const changed = await withImportedNames(this.options.store, base, updated);
     if (changed === base) return { ...pointer, expected: expected!, next: expected!, metadata: base, outdated: [] };
     if (changed['table-uuid'] !== base['table-uuid'])
       throw badRequest(`The UUID of ${namespace}.${name} can't be changed: only a new table can be assigned one`);

@@ -62,8 +62,9 @@ export {
   moveColumns,
   renameColumns,
 } from './metadata/change-columns.ts';
+export { withRenamesCounted } from './metadata/column-history.ts';
 export type { DataFile, NewDataFile, NewDeleteFile } from './metadata/data-file.ts';
-export { droppedColumns, FileProjection, hasDefault, isOwnDataFile } from './metadata/file-projection.ts';
+export { droppedColumns, FileProjection, fileStampOf, hasDefault, isOwnDataFile } from './metadata/file-projection.ts';
 export {
   copiedMarks,
   type Mark,

@@ -32,6 +32,7 @@ export {
   type ColumnMetaData,
   ConvertedType,
   distinctRowsKey,
+  distinctRowsVersion,
   Encoding,
   type PageLocation,
   PageType,

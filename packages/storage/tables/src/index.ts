@@ -30,6 +30,8 @@ export {
   sideFileOf,
   sortedFileName,
   sortedRunOf,
+  stampFileOf,
+  stampText,
   withSideFiles,
 } from './stored-table.ts';
 export {

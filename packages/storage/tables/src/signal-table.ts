@@ -28,8 +28,14 @@ export interface TableDefinition {
   readonly order: RowOrder;
   /** The columns that identify a row. This isn't enforced: a row that is sent twice is stored twice. */
   readonly primaryKey?: readonly string[];
-  /** The writer marks row groups in which no two rows are equal in these columns. `labels` are prefixes of names. */
-  readonly rowIdentity?: { readonly time: string; readonly content: string; readonly labels: readonly string[] };
+  /** The writer marks row groups in which no two rows are equal in these columns. See `RowIdentity` of the encoder. */
+  readonly rowIdentity?: {
+    readonly time: string;
+    readonly content: string;
+    readonly labels: readonly string[];
+    readonly ignored?: readonly string[];
+    readonly overflows?: readonly string[];
+  };
   /** Columns that are stored as nullable, but always have a value. Clients are told that they are not null. */
   readonly alwaysSet?: readonly string[];
   /** Columns with random content, which can't be compressed well. They get the fastest compression. */

@@ -62,9 +62,19 @@ const formerSuffixes: Readonly<Record<string, readonly string[]>> = {
 export const formerSideFilesOf = (file: string, sideFile: string): string[] =>
   (formerSuffixes[sideFile] ?? []).map((suffix) => file + suffix);
 
+/**
+ * Beside a data file of another engine, this file has the stamp of the content that the side files describe.
+ * docs/formats/file-stamp.md describes it.
+ */
+export const stampFileOf = (file: string): string => `${file}.stamp`;
+
+/** The content of a stamp file. */
+export const stampText = (stamp: string): string => `1 ${stamp}\n`;
+
 /** A data file and all side files that it may have, in any table. */
 export const withSideFiles = (file: string): string[] => [
   file,
+  stampFileOf(file),
   ...new Set(sideFileNames.flatMap((sideFile) => [sideFileOf(file, sideFile), ...formerSideFilesOf(file, sideFile)])),
 ];
 

@@ -1,7 +1,7 @@
 // Column projection for the readers that decode files without DuckDB.
 import { type Constant, pathOf } from '@signaldb/columns';
 import { childFields, type FileProjection, type IcebergType, valueFromJson } from '@signaldb/iceberg';
-import { type FileField, fileFields, type SchemaElement } from '@signaldb/parquet';
+import { type FileField, fileFields, fileNameOf, type SchemaElement } from '@signaldb/parquet';
 import type { TableColumn } from './table-columns.ts';
 
 /** A file as its table has it. */
@@ -10,6 +10,8 @@ export interface ProjectedFile {
   readonly schema: readonly SchemaElement[];
   /** The values of primitive columns that the file lacks, by path, unless they are null. */
   readonly constants: ReadonlyMap<string, Constant>;
+  /** Whether a column has been renamed or dropped since the file was written. */
+  readonly isAltered: boolean;
 }
 
 /** @param projection absent for files that aren't committed yet, whose columns without ids keep their names */
@@ -46,7 +48,11 @@ export function projectFile(
     const value = present.has(column.name) ? undefined : constantOf(column, projection);
     return value === undefined ? [] : [[pathOf(column.name), value] as const];
   });
-  return { schema: renamed, constants: new Map(constants) };
+  const isAltered = stored.some(({ element }) => {
+    const name = names.get(element) ?? element.name;
+    return name !== element.name && fileNameOf(name) !== element.name;
+  });
+  return { schema: renamed, constants: new Map(constants), isAltered };
 }
 
 interface Wanted {

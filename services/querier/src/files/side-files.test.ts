@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { createLocalStore } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
+import { stampFileOf, stampText } from '@signaldb/tables';
 import type { FileOrigins } from './fetch-file.ts';
 import { SideFiles } from './side-files.ts';
 
@@ -52,4 +53,17 @@ it.each<[string, string, (files: SideFiles, key: string) => Promise<unknown>]>([
   expect(await get('b.parquet')).toBeUndefined();
   files.forget(() => true);
   expect(files.traceFilterBytes + files.otherBytes).toBe(0);
+});
+
+it('uses the side files of an imported file only if they have its stamp', async () => {
+  const origins = { store } as FileOrigins;
+  const files = new SideFiles({ origins, traceFilterBytesMax: 10_000, sideFileBytesMax: 10_000 });
+  const get = (stamp: string) => files.get({ source: { ...fileOf('import.parquet').source, stamp } }, kind);
+  await store.put('import.parquet.words', Uint8Array.of(1));
+  expect(await get('unstamped')).toBeUndefined();
+  await store.put(stampFileOf('import.parquet'), Buffer.from(stampText('first')));
+  expect([await get('first'), await get('second')]).toEqual([1, undefined]);
+  await store.put('import.parquet.words', Uint8Array.of(3));
+  await store.put(stampFileOf('import.parquet'), Buffer.from(stampText('third')));
+  expect(await get('third')).toBe(3);
 });

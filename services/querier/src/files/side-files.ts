@@ -5,9 +5,10 @@ import { ParquetError } from '@signaldb/parquet';
 import { Lru } from '@signaldb/runtime/lru';
 import type { SideFileKind } from '@signaldb/side-files';
 import { traceFilterKind } from '@signaldb/side-files/trace-index';
+import { sideFileOf, stampFileOf, stampText } from '@signaldb/tables';
 import { noteBytesRead } from '../query/query-stages.ts';
 import { type FileOrigins, isFileGone, readWhole } from './fetch-file.ts';
-import { fileId, sideFileSource, type TableFile } from './table-file.ts';
+import { fileId, type StoredSource, sideFileSource, type TableFile } from './table-file.ts';
 
 export interface SideFilesOptions {
   readonly origins: FileOrigins;
@@ -61,12 +62,12 @@ export class SideFiles {
    */
   async get<T>({ source }: Pick<TableFile, 'source'>, kind: SideFileKind<T>): Promise<T | undefined> {
     if (source.kind === 'batch') return undefined;
-    const side = sideFileSource(source, kind.name);
+    if (source.kind === 'object' && source.stamp !== undefined && !(await this.#isStamped(source))) return undefined;
     return this.#cached(
       kind.name === traceFilterKind.name ? this.#traceFilters : this.#others,
-      fileId(side),
+      sideFileOf(fileId(source), kind.name),
       async () => {
-        const bytes = await readWhole(this.#origins, side);
+        const bytes = await readWhole(this.#origins, sideFileSource(source, kind.name));
         const opened = await kind.open(bytes);
         return { opened, bytes: kind.bytesOf?.(opened) ?? bytes.length };
       },
@@ -83,8 +84,9 @@ export class SideFiles {
     open: (read: ReadRange) => Promise<T | undefined>,
   ): Promise<T | undefined> {
     if (source.kind !== 'object') return undefined;
+    if (source.stamp !== undefined && !(await this.#isStamped(source))) return undefined;
     return this.#cached(this.#others, `${key} ${name}`, async () => {
-      const opened = await open(rangeReader(this.#origins, fileId(sideFileSource(source, name))));
+      const opened = await open(rangeReader(this.#origins, sideFileOf(source.uri, name)));
       return { opened, bytes: opened?.bytes ?? 0 };
     });
   }
@@ -93,6 +95,14 @@ export class SideFiles {
   forget(isGone: (key: string) => boolean): void {
     this.#traceFilters.deleteWhere(isGone);
     this.#others.deleteWhere(isGone);
+  }
+
+  /** Whether the side files of another engine's file were built from its present content. */
+  #isStamped(source: StoredSource & { readonly kind: 'object' }): Promise<true | undefined> {
+    return this.#cached(this.#others, stampFileOf(fileId(source)), async () => {
+      const bytes = await readWhole(this.#origins, { kind: 'object', uri: stampFileOf(source.uri) });
+      return { opened: Buffer.from(bytes).toString() === stampText(source.stamp!) || undefined, bytes: 0 };
+    });
   }
 
   async #cached<T>(cache: Cache, key: string, load: () => Promise<Entry>): Promise<T | undefined> {

@@ -15,7 +15,13 @@ export interface VectorPlace {
  * deleted rows.
  */
 export type StoredSource =
-  | { readonly kind: 'object'; readonly uri: string; readonly vector?: VectorPlace }
+  | {
+      readonly kind: 'object';
+      readonly uri: string;
+      readonly vector?: VectorPlace;
+      /** Present if the URI may have had another content before. See `fileStampOf`. */
+      readonly stamp?: string | undefined;
+    }
   | { readonly kind: 'hot'; readonly name: string; readonly path: string; readonly location: string };
 
 /** A batch in a writer's memory. Its name is never used again for other rows. */
@@ -70,6 +76,7 @@ export function storedSource({ source }: Pick<TableFile, 'source'>): StoredSourc
 /** An id of a file or batch that is the same in all processes and never used again. */
 export function fileId(source: FileSource): string {
   if (source.kind !== 'object') return `${source.kind}:${source.name}`;
+  if (source.stamp !== undefined) return `${source.uri} (${source.stamp})`;
   return source.vector ? `${source.uri}#${source.vector.offset}` : source.uri;
 }
 

@@ -1,6 +1,6 @@
 import { RemainingRows } from '@signaldb/columns';
 import { type LogGroup, logGroup } from '@signaldb/log-engine';
-import { logSummaries, summarizedLinesMin } from '@signaldb/log-engine/log-summary';
+import { columnsSignature, logSummaries, summarizedLinesMin } from '@signaldb/log-engine/log-summary';
 import { openSummary } from '@signaldb/side-files/summary';
 import { wordIndexKind } from '@signaldb/side-files/word-index';
 import { localPathOf } from '../files/fetch-file.ts';
@@ -11,21 +11,29 @@ import { bytesOfRows, type GroupOpener, type ScanContext } from '../row-groups/s
 export const logOpener = ({ rowGroups, sideFiles }: ScanContext): GroupOpener<LogGroup> => ({
   ofBatch: (file, batch) => [logGroup(fileId(file.source), rowGroups.ofBatch(file, batch), file)],
   async ofFile(file, open) {
-    const { key, groups } = await open();
+    const { key, groups, isAltered } = await open();
     const summaryOf = logSummaries(() =>
       sideFiles.getInParts(file, { name: 'logSummary', key }, (read) =>
         openSummary(read, { cache: rowGroups.cache, key }),
       ),
     );
+    const mayHaveChanged = Boolean(isAltered || file.projection?.revision);
     // A summary has deleted rows too, and the names that the columns had when it was built.
-    const maySummarize = file.source.kind === 'object' && file.rows >= summarizedLinesMin && !file.projection?.revision;
+    const currentSummaryOf = async (i: number) => {
+      const summary = await summaryOf(i);
+      const columns = summary?.info.columns;
+      return (columns === undefined ? !mayHaveChanged : columns === columnsSignature(groups[i]!)) ? summary : undefined;
+    };
+    const maySummarize = file.source.kind === 'object' && file.rows >= summarizedLinesMin;
     const isRemote = file.source.kind === 'object' && localPathOf(file.source) === undefined;
     const all = groups.map((rows, i) =>
       logGroup(`${key} ${i}`, rows, {
         times: file.times,
         bytes: bytesOfRows(file, rows.rows),
         isRemote,
-        summary: maySummarize && !(rows instanceof RemainingRows) ? () => summaryOf(i) : undefined,
+        summary: maySummarize && !(rows instanceof RemainingRows) ? () => currentSummaryOf(i) : undefined,
+        // Rows may have differed only in a column that was dropped.
+        ignoresMark: mayHaveChanged,
         async rowsWith(needs) {
           const ranges = (await sideFiles.get(file, wordIndexKind))?.rowsOf(i, needs);
           return rows instanceof RemainingRows ? ranges?.map((range) => rows.rangeOf(range)) : ranges;

@@ -28,8 +28,9 @@ async function groupsOfFile(
   const isAsWritten = key === fileId(file.source);
   const own = isAsWritten ? (await indexFor())?.groups : undefined;
   if (!own?.every((stored) => stored !== undefined)) {
-    const { groups } = await open();
-    const indexes = isAsWritten ? own : (await indexFor(groups))?.groups;
+    const { groups, isAltered } = await open();
+    // An index knows only the set of names, which stays the same if two columns exchange theirs.
+    const indexes = isAltered ? undefined : isAsWritten ? own : (await indexFor(groups))?.groups;
     return groups.flatMap((rows, i) => (rows.rows > 0 ? [pointGroupOf(table, rows, indexes?.[i])] : []));
   }
   let opening: Promise<StoredRows> | undefined;

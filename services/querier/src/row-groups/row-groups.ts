@@ -39,6 +39,8 @@ export interface StoredRows {
   readonly groups: readonly (RowGroup | RemainingRows)[];
   /** The memory of the deleted rows' numbers, and of the file if all of it was fetched. */
   readonly bytes: number;
+  /** Whether a column has been renamed or dropped since the file was written. */
+  readonly isAltered?: boolean;
 }
 
 /** The memory that the footer of a row group takes at most. */
@@ -95,15 +97,17 @@ export class RowGroups {
     return this.#files.get(key, async () => {
       const reader = await fileReader(this.#options.origins, file, source);
       let constants: ReadonlyMap<string, Constant> = new Map();
+      let isAltered = false;
       const rename = (stored: readonly SchemaElement[]) => {
         const projected = projectFile(stored, columns, file.projection);
-        constants = projected.constants;
+        ({ constants, isAltered } = projected);
         return projected.schema;
       };
       const own = await openRowGroups(reader, { cache: this.cache, key: id, gapBytesMax: gapOf(source), rename });
       const all = own.map((group) => withConstants(group, constants));
       const deleted = file.deletes ? await this.#options.deletedRows(tenant, file) : new Uint32Array(0);
-      return { key, groups: withoutRows(all, deleted, key), bytes: deleted.byteLength + (reader.bytesInMemory ?? 0) };
+      const bytes = deleted.byteLength + (reader.bytesInMemory ?? 0);
+      return { key, groups: withoutRows(all, deleted, key), bytes, isAltered };
     });
   }
 

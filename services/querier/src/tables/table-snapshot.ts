@@ -8,6 +8,7 @@ import {
   deserializeValue,
   type FilePlan,
   FileProjection,
+  fileStampOf,
   identifierFields,
   isDeletionVector,
   loadTable,
@@ -177,11 +178,12 @@ function coldFiles({ metadata, signal }: LoadedTable, files: readonly PlannedFil
   const durationField = signal && currentSchema(metadata).fields.find(({ name }) => name === 'duration_ns')?.id;
   const hasTraceFilter = signal?.sideFiles.traceFilter !== undefined;
   const deletedRows = deletedRowsOf(metadata, columnsOf(metadata, signal));
-  return files.map(({ file, deletes: all }) => {
+  return files.map((planned) => {
+    const { file, deletes: all } = planned;
     const deletes = all.filter((deletion) => deletion['record-count'] > 0);
     const longest = durationField === undefined ? undefined : file['upper-bounds']?.get(durationField);
     return {
-      ...coldTableFile(file, timeField, { hasTraceFilter, hasKeys: hasKeys(metadata, signal) }),
+      ...coldTableFile(planned, timeField, { hasTraceFilter, hasKeys: hasKeys(metadata, signal) }),
       projection: new FileProjection(metadata, file),
       ...(longest && { longestNs: deserializeValue('long', longest) as bigint }),
       ...(deletes.length > 0 && { deletes: deletes.map(deletedRows) }),
@@ -277,16 +279,17 @@ function rangesOf({ timeColumn }: SignalTable, { min, max }: TimeRange) {
 }
 
 function coldTableFile(
-  file: DataFile,
+  planned: PlannedFile,
   timeField: number | undefined,
   about: Pick<TableFile, 'hasTraceFilter' | 'hasKeys'>,
 ): TableFile {
+  const { file } = planned;
   const bound = (side: 'lower-bounds' | 'upper-bounds'): bigint | undefined => {
     const bytes = timeField === undefined ? undefined : file[side]?.get(timeField);
     return bytes === undefined ? undefined : (deserializeValue('long', bytes) as bigint);
   };
   return {
-    source: { kind: 'object', uri: file['file-path'] },
+    source: { kind: 'object', uri: file['file-path'], stamp: fileStampOf(planned) },
     rows: file['record-count'],
     bytes: file['file-size-in-bytes'],
     times: { min: bound('lower-bounds'), max: bound('upper-bounds') },

@@ -15,7 +15,9 @@ export async function summaryOf(
   const summary = await sideFiles.getInParts(file, { name: 'spanSummary', key }, (read) =>
     openSummary<BlockInfo>(read, { cache, key }),
   );
-  if (summary === undefined || !file.projection?.revision) return summary;
+  // The columns of other engines' files may have no ids, so they can't be compared one by one.
+  const isForeign = file.source.kind === 'object' && file.source.stamp !== undefined;
+  if (summary === undefined || (isForeign && !file.projection?.revision)) return summary;
   return { ...summary, isUnchanged: (path, stored) => isUnchanged(path, stored, columns) };
 }
 

@@ -207,6 +207,8 @@ async function store(commit: Commit): Promise<ColdFile[]> {
   const cuts = shares.flatMap((share) => share.cuts);
   const schemas = unionFields(cuts.flatMap((cut) => cut.schemas));
   const evolve = async () => {
+    // A signal's rows name their columns. Another engine may have dropped or renamed one before they were sent.
+    if (state.signal) await state.catchUp();
     for (const schema of schemas) await state.evolve(schema, stopping);
   };
   await keepTrying(() => table.catalogTurn.run(() => within(catalogMsMax, options.what, evolve)), options);

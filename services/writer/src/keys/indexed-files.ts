@@ -7,6 +7,7 @@ import {
   deletedPositionId,
   deletesNeededBy,
   FileProjection,
+  fileStampOf,
   identifierFields,
   type LiveFiles,
   listFiles,
@@ -80,6 +81,8 @@ export class IndexedFiles {
   readonly #connection: Connection;
   readonly #files = new Map<string, IndexedFile>();
   readonly #deletes = new Map<string, number>();
+  /** By URI. A file whose stamp has changed was removed and added again. */
+  #stamps = new Map<string, string | undefined>();
   /** Delete files that aren't Parquet, or that compare columns which no schema of the table has, or fields within columns. */
   readonly #unreadable = new Set<string>();
   /** The version of the table that was followed last. */
@@ -125,10 +128,13 @@ export class IndexedFiles {
     if (outline(keys) !== outline(this.#keys)) await this.#makeTables(keys);
     this.#keys = keys;
     const files = [...live.data.map(({ file }) => file), ...added];
-    const fresh = live.data.filter(({ file }) => !this.#files.has(uriOf(file)));
-    await this.#forgetOthers(this.#files, files.map(uriOf), ({ number }) =>
+    const stamps = new Map(live.data.map((entry) => [uriOf(entry.file), fileStampOf(entry)]));
+    const unchanged = files.map(uriOf).filter((uri) => stamps.get(uri) === this.#stamps.get(uri));
+    await this.#forgetOthers(this.#files, unchanged, ({ number }) =>
       ['rows', 'dead', 'files'].map((table) => `DELETE FROM ${this.schema}.${table} WHERE file = ${number}`),
     );
+    this.#stamps = stamps;
+    const fresh = live.data.filter(({ file }) => !this.#files.has(uriOf(file)));
     for (const file of files) if (!this.#files.has(uriOf(file))) await this.#readKeys(file, metadata);
     // A file may be added after the deletes of its rows, for example when a table is rolled back, or when another
     // engine has compacted it.

@@ -30,3 +30,12 @@ it('deletes files although others can not be deleted', async () => {
   expect(deletions.count).toBe(0);
   await expect(store.stat('a/locked.avro')).rejects.toMatchObject({ code: 'NOT_FOUND' });
 });
+
+it('keeps a file that its table lists again when it is due', async () => {
+  const deletions = new Deletions(store, 0);
+  const [gone, again] = ['a/gone.parquet', 'a/import.parquet'];
+  for (const key of [gone, again]) await store.put(key, Buffer.from('x'));
+  deletions.add([store.uri(gone), store.uri(again)], async () => new Set([store.uri(again)]));
+  await deletions.finish(new AbortController().signal);
+  expect((await Array.fromAsync(store.list('a/'))).map(({ key }) => key)).toEqual([again]);
+});

@@ -5,11 +5,20 @@ import { withSideFiles } from '@signaldb/tables';
 /** How many URIs may wait for their deletion. Further ones are found as orphans later. */
 const waitingMax = 100_000;
 
+/** Returns those of some files that their table lists again. */
+export type ListedAgain = (uris: readonly string[]) => Promise<ReadonlySet<string>>;
+
+interface Batch {
+  readonly uris: readonly string[];
+  readonly dueMs: number;
+  readonly listedAgain: ListedAgain | undefined;
+}
+
 /** Files that no snapshot refers to. They are deleted when no query can still be reading them. */
 export class Deletions {
   readonly #store: ObjectStore;
   readonly #graceMs: number;
-  readonly #batches: { readonly uris: readonly string[]; readonly dueMs: number }[] = [];
+  readonly #batches: Batch[] = [];
   #count = 0;
 
   constructor(store: ObjectStore, graceMs: number) {
@@ -22,9 +31,9 @@ export class Deletions {
     return this.#count;
   }
 
-  add(uris: readonly string[]): void {
+  add(uris: readonly string[], listedAgain?: ListedAgain): void {
     if (uris.length === 0 || this.#count >= waitingMax) return;
-    this.#batches.push({ uris, dueMs: performance.now() + this.#graceMs });
+    this.#batches.push({ uris, listedAgain, dueMs: performance.now() + this.#graceMs });
     this.#count += uris.length;
   }
 
@@ -37,12 +46,13 @@ export class Deletions {
     let deleted = 0;
     for (let next = this.#batches[0]; next && next.dueMs <= performance.now(); next = this.#batches[0]) {
       signal.throwIfAborted();
-      const keys = next.uris.flatMap((uri) => filesOf(this.#store.keyOf(uri)));
       this.#batches.shift();
       try {
+        const kept = await next.listedAgain?.(next.uris);
+        const keys = next.uris.flatMap((uri) => (kept?.has(uri) ? [] : filesOf(this.#store.keyOf(uri))));
         await this.#store.delete(keys, { signal });
       } catch (error) {
-        this.#batches.push({ uris: next.uris, dueMs: performance.now() + this.#graceMs });
+        this.#batches.push({ ...next, dueMs: performance.now() + this.#graceMs });
         throw error;
       }
       this.#count -= next.uris.length;

@@ -1,4 +1,12 @@
-import { expireSnapshots, expiringSnapshots, type SnapshotLimits, type TableMetadata } from '@signaldb/iceberg';
+import {
+  expireSnapshots,
+  expiringSnapshots,
+  findTable,
+  listFiles,
+  loadTable,
+  type SnapshotLimits,
+  type TableMetadata,
+} from '@signaldb/iceberg';
 import { readerPropertyPrefix } from '@signaldb/protocol';
 import type { WriterConfig } from '../config.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
@@ -62,7 +70,23 @@ export async function expireOldSnapshots(
   const { filesToDelete, missing, expired } = await commitTo(context, table, (target) =>
     expireSnapshots({ ...target, ...limitsOf(state.metadata), limitsOf }),
   );
-  deletions.add(filesToDelete);
+  const place = { tenant, name, uuid: state.metadata['table-uuid'] };
+  deletions.add(filesToDelete, (uris) => listedAgain(context, place, uris));
   logger.debug({ tenant, table: name, expired: expired.length, files: filesToDelete.length }, 'snapshots expired');
   expectManifests(table, missing);
+}
+
+/** Engines put a UUID into the names of the files that they write. Users who import files may use a name again. */
+const mayBeAddedAgain = (uri: string): boolean =>
+  uri.endsWith('.parquet') && !/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}[^/]*$/.test(uri);
+
+async function listedAgain(
+  { catalog, reader }: MaintenanceContext,
+  { tenant, name, uuid }: { readonly tenant: string; readonly name: string; readonly uuid: string },
+  uris: readonly string[],
+): Promise<Set<string>> {
+  if (!uris.some(mayBeAddedAgain)) return new Set();
+  const named = await loadTable(catalog, tenant, name);
+  const metadata = named?.['table-uuid'] === uuid ? named : (await findTable(catalog, tenant, uuid))?.table.metadata;
+  return new Set(metadata && (await listFiles(metadata, reader)).data.map(({ file }) => file['file-path']));
 }

@@ -1,13 +1,18 @@
 // Resent lines and lines with the same time, in each way of storing the same requests.
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
+import { ColumnCache, openRowGroups } from '@signaldb/columns';
 import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
 import type { Stream } from '@signaldb/loki-streams/testing/push-request';
+import { bytesReader } from '@signaldb/parquet';
+import { openSummary } from '@signaldb/side-files/summary';
 import { countLogs, listStreams, measureVolume } from '../explore/index.ts';
 import { withTenantLabel } from '../labels/index.ts';
 import { evaluateMetric } from '../metric/evaluate-metric.ts';
 import { searchLogs } from '../search/search-logs.ts';
 import { storeRequests } from '../testing/store-lines.ts';
-import type { LogGroup } from './log-group.ts';
+import { type LogGroup, logGroup } from './log-group.ts';
+import { logSummaries } from './log-summary.ts';
 
 const second = 1_000_000_000n;
 const epochNs = 1_767_225_600n * second;
@@ -73,6 +78,31 @@ test.each([
   ['a1@p a1@q a1@p', false],
 ])('whether the file of %s is marked as having distinct rows: %s', async (lines, isMarked) => {
   expect((await storeRequests([requestOf(lines)], 'file'))[0]!.hasDistinctRows).toBe(isMarked);
+});
+
+test.each<[string, Record<string, string>, Record<string, string>]>([
+  ['the time of observation', { observed_timestamp: '1' }, { observed_timestamp: '2' }],
+  ['the spelling of the level', { detected_level: 'WARN' }, { detected_level: 'warning' }],
+  ['a value that another one hides', { 'a.b': 'x', a_b: '1' }, { 'a.b': 'x', a_b: '2' }],
+  ['a value that a renamed label hides', { app: 'x', app_extracted: '1' }, { app: 'x', app_extracted: '2' }],
+])('lines that differ in %s count alike in memory and in files', async (_, ...metadata) => {
+  const entries = metadata.map((own) => [epochNs + second, 'a', own] as const);
+  const counts = [];
+  for (const form of ['batch', 'file', 'summarized'] as const) {
+    const groups = await storeRequests([[{ labels: { app: 'shop' }, entries }]], form);
+    counts.push(...(await metric(groups, 'sum(count_over_time({app="shop"} [2m]))')));
+  }
+  expect(counts).toEqual(['1', '1', '1']);
+});
+
+test('a line counts once although version 0.3 has marked its file and its summary as distinct', async () => {
+  const stored = (suffix: string) => readFileSync(new URL(`../testing/resent-0.3.${suffix}`, import.meta.url));
+  const place = { cache: new ColumnCache({ bytesMax: 1 << 20 }), key: 'old' };
+  const [rows] = await openRowGroups(bytesReader(stored('parquet')), place);
+  const summaryOf = logSummaries(() => openSummary(async (from, to) => stored('summaries').subarray(from, to), place));
+  expect((await summaryOf(0))!.info.isDistinct).toBe(true);
+  const group = logGroup('old', rows!, { summary: () => summaryOf(0) });
+  expect(await metric([group], 'sum(count_over_time({app="shop"} [2m]))')).toEqual(['20']);
 });
 
 test('a line counts again when the group with its original is gone', async () => {

@@ -12,7 +12,7 @@ import type { TimeRange } from '@signaldb/query-kit/time';
 import { cached, readLines, readRowLabels, readStreams, streamKey } from '../labels/index.ts';
 import { compareOrders, hashOfString, type LineOrder, readOrders } from './line-order.ts';
 import type { LogGroup } from './log-group.ts';
-import { readStreamBounds, type StreamBounds } from './log-summary.ts';
+import { type LogSummary, readStreamBounds, type StreamBounds } from './log-summary.ts';
 import type { Plan } from './plan.ts';
 import { byPages, type Part, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
@@ -77,7 +77,7 @@ export class Duplicates {
     const others: LogGroup[] = [];
     for (const other of this.#run.overlapping(group))
       if (other !== group && (await this.#mayShare(group, other))) others.push(other);
-    const isDistinct = group.hasDistinctRows || (await group.summary?.())?.info.isDistinct === true;
+    const isDistinct = group.hasDistinctRows || isSummaryDistinct(await group.summary?.());
     if (others.length === 0 && isDistinct) return noRows;
     // The order of groups decides between lines that arrived together.
     const all = [group, ...others].sort((a, b) => this.#run.numberOf(a) - this.#run.numberOf(b));
@@ -155,6 +155,9 @@ export class Duplicates {
     return this.#reading.get(group)!;
   }
 }
+
+const isSummaryDistinct = (summary: LogSummary | undefined): boolean =>
+  summary?.info.columns !== undefined && summary.info.isDistinct;
 
 function haveOverlap(a: StreamBounds, b: StreamBounds): boolean {
   for (const [stream, { min, max }] of a) {

@@ -26,11 +26,13 @@ interface LogGroupOptions extends Pick<LogGroup, 'isRemote' | 'rowsWith' | 'summ
   readonly bytes?: number;
   /** Bounds to use if the rows themselves have none. */
   readonly times?: TimeRange;
+  /** Whether rows may repeat each other although their file states that they don't. */
+  readonly ignoresMark?: boolean;
 }
 
 /** Creates a group of rows. `key` is its unique and permanent name. */
 export function logGroup(key: string, rows: RowGroup, options: LogGroupOptions = {}): LogGroup {
-  const { bytes = 0, times, isRemote, rowsWith, summary } = options;
+  const { bytes = 0, times, isRemote, rowsWith, summary, ignoresMark } = options;
   return {
     key,
     rows,
@@ -38,7 +40,7 @@ export function logGroup(key: string, rows: RowGroup, options: LogGroupOptions =
     isRemote,
     rowsWith,
     summary,
-    hasDistinctRows: rows.hasDistinctRows,
+    hasDistinctRows: !ignoresMark && rows.hasDistinctRows,
     times: rows.range('time') ?? { min: times?.min ?? earliest, max: times?.max ?? latest },
   };
 }

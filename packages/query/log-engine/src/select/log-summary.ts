@@ -1,5 +1,7 @@
 // Reads the summary of a row group: its lines and their bytes by stream, level and minute or hour.
 // docs/formats/summaries.md describes the parts.
+import { crc32 } from 'node:zlib';
+import type { RowGroup } from '@signaldb/columns';
 import type { Block, Part, Summary } from '@signaldb/side-files/summary';
 
 export interface SummaryInfo {
@@ -9,7 +11,17 @@ export interface SummaryInfo {
   readonly otherNames: readonly string[];
   /** Whether no row repeats another row of the row group. */
   readonly isDistinct: boolean;
+  /** See `columnsSignature`. Summaries of earlier releases lack it, and their `isDistinct` may be wrong. */
+  readonly columns?: number;
 }
+
+/** Changes if a column with values in a row group is dropped, renamed or replaced by another one of its name. */
+export const columnsSignature = ({ leaves, fieldIds }: RowGroup): number =>
+  crc32(
+    Array.from(leaves.keys(), (path) => `${path} ${fieldIds?.get(path) ?? ''}`)
+      .sort()
+      .join('\n'),
+  );
 
 /** Smaller files get no summary. */
 export const summarizedLinesMin = 8192;

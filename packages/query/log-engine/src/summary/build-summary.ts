@@ -8,7 +8,7 @@ import { distinct } from '../labels/label-column.ts';
 import { Duplicates } from '../select/duplicates.ts';
 import { readLengths } from '../select/line-pages.ts';
 import { logGroup } from '../select/log-group.ts';
-import { type SummaryInfo, type Unit, unitsNs } from '../select/log-summary.ts';
+import { columnsSignature, type SummaryInfo, type Unit, unitsNs } from '../select/log-summary.ts';
 import { planOf } from '../select/plan.ts';
 import { firstRows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
@@ -38,7 +38,7 @@ export async function buildLogSummary(file: ByteReader): Promise<Uint8Array> {
 }
 
 async function summarize(rows: RowGroup): Promise<Pick<BlockInput<SummaryInfo>, 'info' | 'parts'> | undefined> {
-  const group = logGroup('', rows);
+  const group = logGroup('', rows, { ignoresMark: true });
   const { min, max } = group.times;
   if (rows.leaves.get('time') !== 'long' || min < 0n || max - min > spanNsMax) return undefined;
   const run = new Run({ groups: [group] });
@@ -58,6 +58,7 @@ async function summarize(rows: RowGroup): Promise<Pick<BlockInput<SummaryInfo>, 
     baseNs: String(baseNs),
     otherNames: (await readNames(rows)).metadata.filter((name) => !levelNames.includes(name)),
     isDistinct: (await new Duplicates(planOf([], []), run).of(group)).length === 0,
+    columns: columnsSignature(rows),
   };
   return { info, parts };
 }

@@ -3,9 +3,11 @@
 // column without id that the name mapping assigns to the field, the field's default value, null.
 // https://iceberg.apache.org/spec/#column-projection
 import { createHash } from 'node:crypto';
+import type { Long } from '../json.ts';
 import type { StoredField } from '../schema/column-projection.ts';
 import { childFields, fieldById, isStruct, type NestedField } from '../schema/schema.ts';
 import { valueToJson } from '../schema/single-value-json.ts';
+import { columnChanges } from './column-history.ts';
 import type { NewDataFile } from './data-file.ts';
 import {
   entriesByName,
@@ -188,9 +190,16 @@ export class FileProjection {
 
 /** Whether a manifest describes a file as SignalDB does its own, which have field ids: named by a UUID, without counts of NaNs. */
 export const isOwnDataFile = (file: NewDataFile): boolean =>
-  /\/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\.parquet$/.test(file['file-path']) &&
+  /\/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(\.sorted-\d+)?\.parquet$/.test(file['file-path']) &&
   file['split-offsets'] !== undefined &&
   file['nan-value-counts'] === undefined;
+
+/**
+ * Tells apart the contents that a path has had: other engines may remove a file, overwrite it and add it again. Undefined
+ * for SignalDB's own files, whose names are never used again.
+ */
+export const fileStampOf = (entry: { readonly file: NewDataFile; readonly snapshotId?: Long }): string | undefined =>
+  isOwnDataFile(entry.file) ? undefined : `${entry.snapshotId} ${entry.file['file-size-in-bytes']}`;
 
 const hasIds = ({ id, children }: StoredField): boolean => id !== undefined && children.every(hasIds);
 
@@ -204,18 +213,19 @@ function* withPaths(
   }
 }
 
-/** A hash of the default values, and of what distinguishes the mapping from that of a new table with the same schema. */
+/**
+ * A hash of the default values, the dropped and renamed fields, and what distinguishes the mapping from that of a new
+ * table with the same schema.
+ */
 function revisionOf(metadata: TableMetadata, mapping: readonly MappedField[]): string {
   const schema = currentSchema(metadata);
   const textsOf = (entries: readonly MappedField[]) => new Set(entries.map((entry) => JSON.stringify(entry)));
   const [actual, plain] = [textsOf(mapping), textsOf(nameMapping(schema))];
   const differing = [...actual, ...plain].filter((text) => actual.has(text) !== plain.has(text));
   const defaults = schema.fields.filter(hasDefault).map(({ id }) => id);
-  if (differing.length === 0 && defaults.length === 0) return '';
-  return createHash('sha256')
-    .update([...differing, ...defaults].join())
-    .digest('hex')
-    .slice(0, 16);
+  const parts = [differing, defaults, columnChanges(metadata)];
+  if (parts.every(({ length }) => length === 0)) return '';
+  return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16);
 }
 
 /** Whether a field or one within it has a value other than null in files that lack it. */

@@ -39,6 +39,8 @@ export interface PlannedFile {
   readonly sequenceNumber: number;
   /** The sequence number of the snapshot that added the file. Its rows may be older. */
   readonly fileSequenceNumber: number;
+  /** The snapshot that added the file. */
+  readonly snapshotId?: Long;
   readonly deletes: readonly DeleteFile[];
 }
 
@@ -78,6 +80,7 @@ export async function planFiles(options: PlanFilesOptions): Promise<FilePlan> {
     file: entry.file,
     sequenceNumber: entry.sequenceNumber,
     fileSequenceNumber: entry.fileSequenceNumber,
+    snapshotId: entry.snapshotId,
     deletes: deletesFor(entry, deletes),
   }));
   return {

@@ -10,8 +10,12 @@ export interface RowIdentity {
   readonly time: string;
   /** The column of strings that differs most often. */
   readonly content: string;
-  /** The prefixes of other columns of strings. They count if both rows have a value. */
+  /** The prefixes of other columns of strings. They count if both rows have a value, and no other column can hide it. */
   readonly labels: readonly string[];
+  /** The names of labels that readers ignore or normalize, without a prefix. */
+  readonly ignored?: readonly string[];
+  /** Columns of maps whose entries may hide any label of their row. */
+  readonly overflows?: readonly string[];
 }
 
 /** With more rows of one time and content, the check gives up, because it compares each pair of them. */
@@ -19,15 +23,38 @@ const comparisonsMax = 256;
 
 const isEmpty = ({ offsets }: PackedColumn, row: number): boolean => offsets![row] === offsets![row + 1];
 
+/** Equal for all columns that may give the same label: without the scope, punctuation, and what readers add to a name. */
+const stemOf = (name: string): string =>
+  name
+    .slice(name.indexOf('.') + 1)
+    .replace(/[^a-zA-Z0-9]/g, '')
+    .replace(/^(key)+/, '')
+    .replaceAll('extracted', '');
+
+/** The names of the columns whose values readers show as they are. */
+function shownLabels({ columns }: PackedRows, { labels, ignored = [] }: RowIdentity): Set<string> {
+  const names = columns.map(({ name }) => name);
+  const byStem = Map.groupBy([...names, ...ignored], stemOf);
+  const isShown = (name: string) =>
+    labels.some((prefix) => name.startsWith(prefix)) && byStem.get(stemOf(name))!.length === 1;
+  return new Set(names.filter(isShown));
+}
+
 /** Returns a test of the row groups of some rows. False means that a group may have duplicates. */
 export function distinctRowsTest(packed: PackedRows, identity: RowIdentity): (rows: Int32Array) => boolean {
   const stringsNamed = (isWanted: (name: string) => boolean) =>
     packed.data.filter(({ offsets, values }, i) => offsets && values && isWanted(packed.columns[i]!.name));
   const [content] = stringsNamed((name) => name === identity.content);
   if (!content) return () => false;
-  const others = [content, ...stringsNamed((name) => identity.labels.some((prefix) => name.startsWith(prefix)))];
+  const shown = shownLabels(packed, identity);
+  const labels = stringsNamed((name) => shown.has(name));
+  const overflows = packed.data.filter((_, i) => identity.overflows?.includes(packed.columns[i]!.name));
+  const differIn = (column: PackedColumn, a: number, b: number) =>
+    !isEmpty(column, a) && !isEmpty(column, b) && compareText(column, a, b) !== 0;
   const differ = (a: number, b: number) =>
-    others.some((column) => !isEmpty(column, a) && !isEmpty(column, b) && compareText(column, a, b) !== 0);
+    differIn(content, a, b) ||
+    (overflows.every((column) => isEmpty(column, a) && isEmpty(column, b)) &&
+      labels.some((column) => differIn(column, a, b)));
   const words = columnNamed(packed, identity.time).column.values as Int32Array;
   const haveSameTime = (a: number, b: number) => words[2 * a] === words[2 * b] && words[2 * a + 1] === words[2 * b + 1];
   const view = new DataView(content.values!.buffer, content.values!.byteOffset, content.values!.byteLength);

@@ -4,7 +4,7 @@
 import { type ColumnNode, leafColumns, schemaElements } from '../format/column-tree.ts';
 import { createdBy } from '../format/doubtful-bounds.ts';
 import { fileHeader, ParquetError, writeFooter } from '../format/footer.ts';
-import { distinctRowsKey } from '../format/format.ts';
+import { distinctRowsKey, distinctRowsVersion } from '../format/format.ts';
 import { isLess } from '../format/longs.ts';
 import { type IndexedRowGroup, movedPages, writeOffsetIndexes } from '../format/offset-index.ts';
 import { type Compression, type EncodedChunk, encodeChunk, nullChunk, type VariedColumn } from './column-chunk.ts';
@@ -145,7 +145,7 @@ function markDistinctRows(
       const chunk = chunks[f]![g]![leaf]!;
       chunks[f]![g]![leaf] = {
         ...chunk,
-        metaData: { ...chunk.metaData, key_value_metadata: [{ key: distinctRowsKey }] },
+        metaData: { ...chunk.metaData, key_value_metadata: [{ key: distinctRowsKey, value: distinctRowsVersion }] },
       };
     }
 }

@@ -95,6 +95,8 @@ export interface PageEncodingStats {
 }
 /** In the metadata of one column chunk, this key says that no row of the row group repeats another one. */
 export const distinctRowsKey = 'signaldb.distinct-rows';
+/** The value of that key. A mark without it may rest on attributes that queries don't compare. */
+export const distinctRowsVersion = '2';
 
 export interface ColumnMetaData {
   readonly type: number;

@@ -40,7 +40,13 @@ const records = defineTable({
   attributes: { log: 'log record' },
   timeColumn: 'time',
   order: ['service_name', 'time'],
-  rowIdentity: { time: 'time', content: 'body', labels: ['service_name', 'resource.', 'log.', 'trace_id', 'span_id'] },
+  rowIdentity: {
+    time: 'time',
+    content: 'body',
+    labels: ['service_name', 'resource.', 'log.', 'trace_id', 'span_id'],
+    ignored: ['observed_timestamp', 'detected_level', '__tenant_id__'],
+    overflows: ['log_overflow', 'scope_overflow', 'resource_overflow'],
+  },
   randomColumns: ['trace_id', 'span_id'],
   // With these, the columns are within 3 % of their size at level 3, in a third of its time or less.
   variedColumns: new Map([

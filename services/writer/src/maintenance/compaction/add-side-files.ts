@@ -1,10 +1,10 @@
 // Adds the side files that data files lack: summaries of spans, and any for files of earlier versions and of other
 // engines. The data files stay as they are, so no commit is needed.
 
-import { currentSchema, currentSnapshot, type DataFile, mayDeleteFiles } from '@signaldb/iceberg';
+import { currentSchema, currentSnapshot, type DataFile, fileStampOf, mayDeleteFiles } from '@signaldb/iceberg';
 import { ifPresent } from '@signaldb/object-store';
 import { bytesReader, ParquetError, selectColumns, writeFooter } from '@signaldb/parquet';
-import { formerSideFilesOf, isSortedFile, sideFileOf } from '@signaldb/tables';
+import { formerSideFilesOf, isSortedFile, sideFileOf, stampFileOf, stampText, withSideFiles } from '@signaldb/tables';
 import { type FileToRead, openDataFile, storedColumns } from '../../files/foreign-files.ts';
 import { ScratchFiles } from '../../files/scratch-files.ts';
 import { isTransient } from '../../pacing/retry-budget.ts';
@@ -46,16 +46,20 @@ export async function addSideFiles(
   for (const manifest of manifests) {
     if (checked.manifests.has(manifest['manifest-path'])) continue;
     const entries = await reader.entries(manifest, metadata);
-    const files = entries.flatMap(({ status, file }) => (status !== 'deleted' && needsThem(file) ? [file] : []));
-    for (const file of files.filter((one) => !checked.files.has(one['file-path']))) {
+    const files = entries
+      .filter(({ status, file }) => status !== 'deleted' && needsThem(file))
+      .map((entry) => ({ file: entry.file, stamp: fileStampOf(entry) }))
+      .map(({ file, stamp }) => ({ file, stamp, id: file['file-path'] + (stamp ?? '') }));
+    for (const { file, stamp, id } of files.filter((one) => !checked.files.has(one.id))) {
       if (checks++ >= checksMax || builds >= buildsMax) return true;
-      for (const name of names.filter((one) => isBuiltFromFile(one, file['record-count'])))
-        if (await addIfMissing(context, table, file, name)) builds++;
-      checked.files.add(file['file-path']);
+      const wanted = names.filter((one) => isBuiltFromFile(one, file['record-count']));
+      if (stamp !== undefined && wanted.length > 0) await renewStamp(context, file, stamp);
+      for (const name of wanted) if (await addIfMissing(context, table, file, name)) builds++;
+      checked.files.add(id);
     }
     checked.manifests.set(
       manifest['manifest-path'],
-      files.map((file) => file['file-path']),
+      files.map(({ id }) => id),
     );
   }
   keepOnly(checked, new Set(manifests.map((manifest) => manifest['manifest-path'])));
@@ -66,7 +70,17 @@ function keepOnly({ manifests, files }: CheckedFiles, listed: ReadonlySet<string
   if (manifests.size === listed.size) return;
   for (const path of manifests.keys()) if (!listed.has(path)) manifests.delete(path);
   files.clear();
-  for (const uris of manifests.values()) for (const uri of uris) files.add(uri);
+  for (const ids of manifests.values()) for (const id of ids) files.add(id);
+}
+
+/** Deletes the side files of another engine's file, unless they were built from its present content. */
+async function renewStamp({ store, stopping: signal }: MaintenanceContext, file: DataFile, stamp: string) {
+  const key = store.keyOf(file['file-path']);
+  const stored = await ifPresent(store.get(stampFileOf(key), { signal }));
+  if (stored && Buffer.from(stored).toString() === stampText(stamp)) return;
+  const sideKeys = withSideFiles(key).filter((other) => other !== key);
+  await store.delete(sideKeys, { signal });
+  await store.put(stampFileOf(key), Buffer.from(stampText(stamp)), { signal });
 }
 
 /** Returns whether it has added the side file. */

@@ -1,7 +1,7 @@
 // Combines files of a partition. Their rows are sorted together, or, if the row groups are large enough, copied as they are.
 
 import type { Database } from '@signaldb/duckdb';
-import { currentSchema, type DataFile, type TableMetadata, totalRows } from '@signaldb/iceberg';
+import { currentSchema, type DataFile, isOwnDataFile, type TableMetadata, totalRows } from '@signaldb/iceberg';
 import { ifPresent } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
 import { sideFileOf } from '@signaldb/tables';
@@ -88,9 +88,10 @@ export async function download(
   const path = scratch.newPath({ hasSideFiles: true });
   await store.download(key, path, { signal: stopping });
   const sideFiles: string[] = [];
-  for (const sideFile of Object.keys(signal?.sideFiles ?? {})) {
+  // The side files of another engine's file may describe an earlier content of its path.
+  for (const sideFile of Object.keys((isOwnDataFile(file) && signal?.sideFiles) || {})) {
     const copying = store.download(sideFileOf(key, sideFile), sideFileOf(path, sideFile), { signal: stopping });
-    // Files of other engines and of earlier versions lack side files.
+    // Files of earlier versions lack side files.
     await ifPresent(copying.then(() => sideFiles.push(sideFile)));
   }
   const opened = await openDataFile(path, metadata, file);

@@ -1,0 +1,51 @@
+// What a table's metadata tells about dropped and renamed columns. Caches and side files know columns by name, so they
+// depend on this. The name mapping forgets a name that another column takes, and unused schemas are removed.
+import { type IcebergSchema, walkFields } from '../schema/schema.ts';
+import { currentSchema, type TableMetadata } from './table-metadata.ts';
+
+/** The number of commits that have renamed a field, or removed the only schemas that showed it. The catalog sets it. */
+export const renamesProperty = 'signaldb.renames';
+
+const knownNames = new WeakMap<IcebergSchema, ReadonlyMap<number, string>>();
+
+function namesOf(schema: IcebergSchema): ReadonlyMap<number, string> {
+  const names = knownNames.get(schema) ?? new Map([...walkFields(schema)].map(({ id, path }) => [id, path.at(-1)!]));
+  knownNames.set(schema, names);
+  return names;
+}
+
+/** The fields that have another name in one of some schemas, each as its id and its current name. */
+function renamedFields(schemas: readonly IcebergSchema[], current: IcebergSchema): string[] {
+  const others = schemas.filter((schema) => schema !== current).map(namesOf);
+  return [...namesOf(current)]
+    .filter(([id, name]) => others.some((names) => (names.get(id) ?? name) !== name))
+    .map((field) => field.join(' '));
+}
+
+/** The ranges of field ids that the table has assigned, and that its current schema lacks. */
+function droppedIds(metadata: TableMetadata): string[] {
+  const ids = [...namesOf(currentSchema(metadata)).keys(), metadata['last-column-id'] + 1].sort((a, b) => a - b);
+  return ids.flatMap((id, i) => {
+    const first = (ids[i - 1] ?? 0) + 1;
+    return first < id ? [`${first}-${id - 1}`] : [];
+  });
+}
+
+/** Strings that change when a field is dropped or renamed. There are none as long as fields were only added. */
+export function columnChanges(metadata: TableMetadata): string[] {
+  const renames = metadata.properties[renamesProperty];
+  const renamed = renames === undefined ? renamedFields(metadata.schemas, currentSchema(metadata)) : [renames];
+  return [...droppedIds(metadata), ...renamed];
+}
+
+/** A table after a commit, with the property that counts renames. */
+export function withRenamesCounted(base: TableMetadata, changed: TableMetadata): TableMetadata {
+  const before = base.properties[renamesProperty];
+  const isSame =
+    changed['current-schema-id'] === base['current-schema-id'] && changed.schemas.length === base.schemas.length;
+  const earlier = before === undefined ? base.schemas : [currentSchema(base)];
+  const isRenamed = !isSame && renamedFields(earlier, currentSchema(changed)).length > 0;
+  const renames = isRenamed ? String((Number(before) || 0) + 1) : before;
+  if (renames === undefined || renames === changed.properties[renamesProperty]) return changed;
+  return { ...changed, properties: { ...changed.properties, [renamesProperty]: renames } };
+}
