@@ -3,7 +3,7 @@
 //
 // Each decision looks only at samples within `gapMsMax`. So it is the same for every query that reads this far around
 // its own times, and it needs no state.
-import { type Sample, type StoredSeries, sampleOf } from '@signaldb/promql';
+import { isCounterReset, type Sample, type StoredSeries, sampleOf } from '@signaldb/promql';
 import { countUpTo } from '@signaldb/query-kit';
 import { orderOf, SampleList } from './merge-samples.ts';
 
@@ -73,30 +73,44 @@ interface Pick {
 const timeOf = ({ series, index }: Pick): number => series.timesMs[index]!;
 const sizeOf = (sample: Sample): number => (typeof sample === 'number' ? sample : sample.count);
 
-/** A series' samples on both sides of a time, and its value at that time if it is a float that hasn't decreased. */
+/** A series' samples on both sides of a time, and its value at that time if it is a float that wasn't reset. */
 function around(series: StoredSeries, timeMs: number) {
   const next = countUpTo(series.timesMs, timeMs);
   const [fromMs, toMs] = [series.timesMs[next - 1] ?? -Infinity, series.timesMs[next] ?? Infinity];
   if (toMs - fromMs > gapMsMax) return undefined;
   const [before, after] = [sampleOf(series, next - 1), sampleOf(series, next)];
-  if (typeof before !== 'number' || typeof after !== 'number' || after < before) return { before, after };
-  return { before, after, value: before + ((after - before) * (timeMs - fromMs)) / (toMs - fromMs) };
+  const found = { fromMs, before, after, isReset: isCounterReset(before, after), value: undefined };
+  if (typeof before !== 'number' || typeof after !== 'number' || found.isReset) return found;
+  return { ...found, value: before + ((after - before) * (timeMs - fromMs)) / (toMs - fromMs) };
 }
 
 /**
  * The value that the counter of `to` had at the time of `from`. Usually both replicas scrape the same counter. But each
  * has its own counters about itself, and their clocks differ, so a lower value is no reset and a higher one no increase.
+ * If both see a reset at about the same time, it is one reset of one counter.
+ * @param resetMs the time of the last merged sample that followed a reset
  */
-function baselineOf(from: Pick, to: Pick): Sample {
+function baselineOf(from: Pick, to: Pick, resetMs: number): Sample {
   const [previous, current] = [sampleOf(from.series, from.index), sampleOf(to.series, to.index)];
   const own = around(to.series, timeOf(from));
   const other = around(from.series, timeOf(to));
-  const fitsOwn = !own || sizeOf(own.before) <= sizeOf(previous);
+  const hasRisen = sizeOf(previous) <= sizeOf(current);
   const fitsOther = !other || sizeOf(current) <= sizeOf(other.after);
-  if (sizeOf(previous) <= sizeOf(current) && (own ? fitsOwn : fitsOther)) return previous;
+  // Different clocks make a value a little lower, and a reset makes it much lower.
+  const hasRestarted = sizeOf(current) < sizeOf(previous) / 2;
+  if (own?.isReset && resetMs > own.fromMs) return hasRisen || hasRestarted ? previous : current;
+  const isOtherReset = other && (other.isReset || isCounterReset(previous, other.before));
+  if (isOtherReset && (fitsOther || (!own && around(to.series, timeOf(to))?.isReset))) return previous;
+  if (hasRisen && (own ? sizeOf(own.before) <= sizeOf(previous) : fitsOther)) return previous;
   if (own) return own.value ?? own.before;
-  if (other?.value === undefined || typeof current !== 'number') return current;
-  return current - (other.value - sizeOf(previous));
+  if (other?.value !== undefined && typeof current === 'number') return current - (other.value - sizeOf(previous));
+  return hasRestarted && (!other || isOtherReset) ? previous : current;
+}
+
+/** A hint of a reset refers to the replica's previous sample, which the merged series may lack. */
+function forgetHint({ histograms, length }: SampleList): void {
+  const histogram = histograms?.[length - 1];
+  if (histogram?.hint === 'reset') histograms![length - 1] = { ...histogram, hint: 'unknown' };
 }
 
 /** The samples that no replica of higher rank covers, and the stale markers at which no other replica has the series. */
@@ -121,13 +135,19 @@ export function mergeReplicas(copies: readonly StoredSeries[]): StoredSeries {
   const merged = new SampleList(first.all.labels, picks.length);
   const baselines: (Sample | undefined)[] = new Array(picks.length);
   let previous: Pick | undefined;
+  let resetMs = -Infinity;
   for (const position of orderOf(new Float64Array(picks.map(timeOf)))) {
     const pick = picks[position]!;
     if (merged.length > 0 && merged.timesMs[merged.length - 1] === timeOf(pick)) continue;
     merged.copy(pick.series, pick.index);
     if (pick.series.stale?.[pick.index]) continue;
-    if (previous && previous.series !== pick.series && timeOf(pick) - timeOf(previous) <= gapMsMax)
-      baselines[merged.length - 1] = baselineOf(previous, pick);
+    const last = merged.length - 1;
+    if (previous && previous.series !== pick.series && timeOf(pick) - timeOf(previous) <= gapMsMax) {
+      baselines[last] = baselineOf(previous, pick, resetMs);
+      forgetHint(merged);
+    }
+    const before = baselines[last] ?? (previous && sampleOf(previous.series, previous.index));
+    if (before !== undefined && isCounterReset(before, sampleOf(merged, last))) resetMs = timeOf(pick);
     previous = pick;
   }
   return { ...merged.finish(), ...(baselines.some(() => true) && { baselines: baselines.slice(0, merged.length) }) };
