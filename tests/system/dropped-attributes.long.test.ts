@@ -85,7 +85,7 @@ async function alter(table: string): Promise<void> {
 async function get(path: string, params: Readonly<Record<string, string>>) {
   const response = await fetch(`http://127.0.0.1:${cluster.ports.routerHttp}${path}?${new URLSearchParams(params)}`);
   expect(response.status).toBe(200);
-  return response.json();
+  return JSON.parse(await response.text());
 }
 
 /** Expects the number of rows for each value of an attribute, in all languages and in their lists of values. */

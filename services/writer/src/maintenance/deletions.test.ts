@@ -37,5 +37,6 @@ it('keeps a file that its table lists again when it is due', async () => {
   for (const key of [gone, again]) await store.put(key, Buffer.from('x'));
   deletions.add([store.uri(gone), store.uri(again)], async () => new Set([store.uri(again)]));
   await deletions.finish(new AbortController().signal);
-  expect((await Array.fromAsync(store.list('a/'))).map(({ key }) => key)).toEqual([again]);
+  await expect(store.stat(gone)).rejects.toMatchObject({ code: 'NOT_FOUND' });
+  expect(await store.stat(again)).toMatchObject({ key: again });
 });
