@@ -45,6 +45,7 @@ const queries = [
   ...['pair_total', 'rate(pair_total[2m])', 'irate(pair_total[2m])', 'resets(pair_total[5m])'],
   ...['d_total', 'rate(d_total[15s])', 'rate(d_total[150s])', 'irate(d_total[1m])', 'increase(d_total[1m])'],
   'rate(mixed_total[100s])',
+  ...['g smoothed', 'rate(pair_total[1m] smoothed)', 'increase(c_total[1m] anchored)', 'rate(d_total[15s] smoothed)'],
 ];
 
 /** The samples of a range query as sorted lines, and its warnings. */

@@ -185,6 +185,8 @@ describe('deltas', () => {
       [s + 25, 60, s - 35],
     ]),
   );
+  const lateStart = counter(...[60, 120, 180, 240].map((s): [number, number, number] => [s, 120, s - 5]));
+  const idle = counter([60, 120, 0], [120, 120, 60], [300, 120, 240]);
   const sparse = counter([10, 1], [10, 1], [10, 3], [2000, 7, 1985]);
 
   it.each([
@@ -211,6 +213,16 @@ describe('deltas', () => {
     ['sum_over_time(rate(d_total[100s])[10m:1s])', 400, counter([60, 9, 0]), 9],
     ['rate(d_total[2m])', 250, sameStart, 2],
     ['irate(d_total[2m])', 250, sameStart, 2],
+    ['irate(d_total[5m])', 250, lateStart, 2],
+    ['irate(d_total[15s])', 250, lateStart, 2],
+    ['irate(d_total[5m])', 130, lateStart, 2],
+    ['rate(d_total[2m])', 250, lateStart, 2],
+    ['irate(d_total[1m])', 310, idle, 2],
+    ['increase(d_total[90s] anchored)', 250, regular, 240],
+    ['resets(d_total[90s] anchored)', 250, regular, 0],
+    ['increase(d_total[90s] smoothed)', 200, regular, 180],
+    ['rate(d_total[15s] smoothed)', 100, lateStart, 2],
+    ['rate(d_total[15s] smoothed)', 100, twoWorkers, 3],
     ['increase(d_total[1m])', 30, sparse, 5],
     ['increase(d_total[1h])', 2005, sparse, 12],
     ['increase(d_total[5m])', 2005, sparse, 7],

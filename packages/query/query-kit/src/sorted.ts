@@ -16,7 +16,7 @@ export function rowsByKey(keys: Uint32Array, keyCount: number): RowLists {
 }
 
 /** How many of the ascending numbers are at most `limit`, by binary search. */
-export function countUpTo(numbers: Float64Array, limit: number): number {
+export function countUpTo(numbers: ArrayLike<number>, limit: number): number {
   let from = 0;
   for (let to = numbers.length; from < to; ) {
     const middle = (from + to) >>> 1;

@@ -62,8 +62,8 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
     // The cache knows the files of one tenant.
     if (stores.size > 1) return rangeQuery(q, { startMs, endMs, stepMs }, options);
     const query = { ...ticket, stepMs, expression, stepsMax };
-    return cachedSteps(context.rowGroups.results, listed, query, (steps) =>
-      rangeQuery(q, { ...steps, stepMs }, options),
+    return cachedSteps(context.rowGroups.results, listed, query, (steps, onUsage) =>
+      rangeQuery(q, { ...steps, stepMs }, { ...options, ...(onUsage && { onUsage }) }),
     );
   });
   return encodePromqlResult('series' in result ? { ...result, series: cut(result.series, ticket.limit, run) } : result);

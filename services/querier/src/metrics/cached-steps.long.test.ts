@@ -25,6 +25,8 @@ beforeAll(async () => {
   world = await TestWorld.open();
   await write('a', 0, 170);
   await write('bb', 0, 20);
+  await write('early', 300, 310);
+  await write('late', 400, 410);
   await world.commit();
   querier = new TestQuerier(world);
   uncached = new TestQuerier(world, { memoryBytesMax: 1 }, `${world.dir}/uncached`);
@@ -44,6 +46,9 @@ const queries = [
   `count(orders_total @ ${(t0 + 30 * minuteMs) / 1000})`,
   'orders_total - orders_total @ start()',
   'time()',
+  'rate(orders_total[1m] smoothed)',
+  'increase(orders_total[30s] anchored)',
+  'queue smoothed',
 ];
 
 it('gives the results of an empty cache while the range moves, and new and late samples arrive', async () => {
@@ -65,5 +70,28 @@ it('gives the results of an empty cache while the range moves, and new and late 
       );
       expect({ q, i, ...actual }).toEqual({ q, i, ...expected });
     }
+  }
+});
+
+it.each([
+  [{ promqlSeriesMax: 1 }, /more than 1 series/],
+  [{ promqlSamplesMax: 100 }, /more than 100 samples/],
+])('applies the limit %j to the whole range, although its halves are cached', async (limit, error) => {
+  const limited = new TestQuerier(world, limit, `${world.dir}/limited`);
+  const ask = (from: number, to: number) =>
+    limited.get({
+      kind: 'promql',
+      q: 'queue',
+      startMs: t0 + from * minuteMs,
+      endMs: t0 + to * minuteMs,
+      stepMs: 20_000,
+    });
+  try {
+    await expect(ask(290, 420)).rejects.toThrow(error);
+    await ask(290, 350);
+    await ask(350, 420);
+    await expect(ask(290, 420)).rejects.toThrow(error);
+  } finally {
+    await limited.close();
   }
 });

@@ -8,9 +8,10 @@ import {
   type QueryResult,
   selectorsOf,
   sizeOf,
+  type Usage,
 } from '@signaldb/promql';
 import type { TicketOf } from '@signaldb/protocol';
-import type { PartialResults } from '@signaldb/query-kit/partial-results';
+import type { PartialResults, StepsPart } from '@signaldb/query-kit/partial-results';
 import { nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import { sourceOf } from '../row-groups/row-groups.ts';
 import type { TenantTables } from '../row-groups/scan-tables.ts';
@@ -19,6 +20,18 @@ interface RangeQuery extends Pick<TicketOf<'promql'>, 'tenant' | 'q' | 'lookback
   readonly stepMs: number;
   readonly expression: Expression;
   readonly stepsMax: number;
+}
+
+/** The result of some steps. If it was joined, its usage is an upper bound of what one evaluation would use. */
+interface Evaluated {
+  readonly result: QueryResult;
+  readonly usage: Usage;
+}
+
+function usageOf(parts: readonly StepsPart<Evaluated>[]): Usage {
+  const values = [...new Set(parts.map(({ value }) => value))];
+  const total = (limit: keyof Usage) => values.reduce((sum, { usage }) => sum + usage[limit], 0);
+  return { samples: total('samples'), series: total('series') };
 }
 
 /** A time and a value. */
@@ -55,11 +68,11 @@ function bytesOf(result: QueryResult): number | undefined {
  * The result of a range query. It is shared with later queries, so it must not be changed.
  * @param evaluate evaluates the steps within some times, over the listed files
  */
-export function cachedSteps(
+export async function cachedSteps(
   results: PartialResults,
   { tables }: TenantTables,
   query: RangeQuery,
-  evaluate: (steps: Times) => Promise<QueryResult>,
+  evaluate: (steps: Times, onUsage?: (usage: Usage) => void) => Promise<QueryResult>,
 ): Promise<QueryResult> {
   const { tenant, q, lookbackMs, startMs, endMs, stepMs } = query;
   const count = Math.floor((endMs - startMs) / stepMs) + 1;
@@ -70,13 +83,24 @@ export function cachedSteps(
     startMs: startMs + from * stepMs,
     endMs: startMs + (to - 1) * stepMs,
   });
-  return results.ofSteps({
+  const { result } = await results.ofSteps<Evaluated>({
     key: JSON.stringify(['promql', tenant, q, lookbackMs]),
     steps: { firstNs: BigInt(startMs) * nsPerMs, stepNs: BigInt(stepMs) * nsPerMs, count },
     reach: reachOf(query),
     sources: [...tables.values()].flatMap(({ files }) => files.map(sourceOf)),
-    compute: (steps) => evaluate(timesOf(steps)),
-    join: (parts) => joinSteps(parts.map((part) => ({ ...timesOf(part), result: part.value }))),
-    bytesOf,
+    async compute(steps) {
+      let usage!: Usage;
+      const result = await evaluate(timesOf(steps), (used) => {
+        usage = used;
+      });
+      return { result, usage };
+    },
+    canJoin: (parts) => Object.values(usageOf(parts)).every((share) => share <= 1),
+    join: (parts) => ({
+      result: joinSteps(parts.map((part) => ({ ...timesOf(part), result: part.value.result }))),
+      usage: usageOf(parts),
+    }),
+    bytesOf: ({ result }) => bytesOf(result),
   });
+  return result;
 }

@@ -3,7 +3,8 @@ import { deltaSpreadMsMax, ofDeltas } from '../functions/deltas.ts';
 import { instantFunctions } from '../functions/instant.ts';
 import { absent, checkLabelName } from '../functions/label-functions.ts';
 import { constantTimeFunctions, type RangeFunctionName, rangeFunctions } from '../functions/over-time.ts';
-import { type SampledSeries, Windows } from '../functions/range.ts';
+import type { SampledSeries } from '../functions/range.ts';
+import { type ModifiedRanges, modifiedFunction } from '../functions/range-modifiers.ts';
 import { isSetOperator } from '../operators.ts';
 import type {
   Aggregate,
@@ -24,7 +25,7 @@ import { canFold, Fold } from '../vector/fold.ts';
 import type { Frame, Grid } from '../vector/frame.ts';
 import { groupLabels, metricName } from '../vector/labels.ts';
 import { aggregateQuantile, checkQuantiles } from '../vector/reduce.ts';
-import { dropNames, duplicateLabelsError } from '../vector/relabel.ts';
+import { dropNames } from '../vector/relabel.ts';
 import { limitRatio } from '../vector/sampling.ts';
 import { hasFloats, type Scalar, type Series, sizeOf, type Vector } from '../vector/series.ts';
 import { evaluateInfo } from './info.ts';
@@ -36,6 +37,7 @@ import {
   type Scope,
   selectInstant,
   shiftedGrid,
+  windowsOf,
   withoutStale,
 } from './select.ts';
 
@@ -171,6 +173,12 @@ async function evaluateCall(scope: Scope, node: Call, fold?: Fold): Promise<Vect
   return evaluateRangeCall(scope, frame, name, args.find((arg) => arg.type === 'matrix')!, scalars, fold);
 }
 
+/** Undefined unless the node is a selector with `anchored` or `smoothed`. */
+export function modifiedRanges(scope: Scope, node: RangeSelector | Subquery): ModifiedRanges | undefined {
+  if (node.kind === 'subquery' || !node.modifier) return undefined;
+  return { modifier: node.modifier, ends: shiftedGrid(scope, node), rangeMs: node.rangeMs };
+}
+
 async function evaluateRangeCall(
   scope: Scope,
   frame: Frame,
@@ -180,16 +188,18 @@ async function evaluateRangeCall(
   fold: Fold | undefined,
 ): Promise<Vector> {
   const { budget } = frame;
-  const windows = new Windows(shiftedGrid(scope, range), range.rangeMs);
+  const ranges = modifiedRanges(scope, range);
+  const modified = ranges && modifiedFunction(name, ranges);
+  const windows = windowsOf(scope, range);
   const vector: Vector = [];
   const checkedNames = new Set(['']);
-  const aheadMs = Math.max(0, deltaSpreadMsMax - range.rangeMs);
-  const hasConstantCost = constantTimeFunctions.has(name);
+  const aheadMs = modified ? 0 : Math.max(0, deltaSpreadMsMax - range.rangeMs);
+  const hasConstantCost = !modified && constantTimeFunctions.has(name);
   for await (const batch of evaluateRange(scope, range)) {
     for (const input of batch) {
       // The rate of a window may come from a delta that ends after it.
       windows.locate(input.timesMs, input.deltaStartsMs && name === 'rate' ? aheadMs : 0);
-      const compute = input.deltaStartsMs ? ofDeltas(name) : rangeFunctions[name];
+      const compute = modified ?? (input.deltaStartsMs ? ofDeltas(name) : rangeFunctions[name]);
       const isCheap = !input.histograms && !input.deltaStartsMs && !input.baselines && hasConstantCost;
       const work = workOf(input, windows.count + (isCheap ? input.values.length : windows.size));
       // Long windows that overlap can take minutes for one series, so it is computed in runs.
@@ -205,11 +215,7 @@ async function evaluateRangeCall(
     }
   }
   if (name === 'absent_over_time') return absent(frame, vector, range);
-  if (keepsName(name)) return vector;
-  const unnamed = dropNames(frame, vector);
-  // Unlike other operations, these functions reject equal labels even at different steps.
-  if (unnamed.length < vector.length) throw duplicateLabelsError();
-  return unnamed;
+  return keepsName(name) ? vector : dropNames(frame, vector);
 }
 
 function checkCounterName(frame: Frame, series: Series, checked: Set<string>): void {
@@ -224,7 +230,7 @@ export async function* evaluateRange(scope: Scope, node: RangeSelector | Subquer
   const { session } = scope;
   const ends = shiftedGrid(scope, node);
   if (node.kind === 'range') {
-    for await (const batch of readSeries(scope, node, ends, node.rangeMs)) yield batch.map(withoutStale);
+    for await (const batch of readSeries(scope, node)) yield batch.map(withoutStale);
     return;
   }
   // The steps of a subquery are multiples of their length, so they don't depend on the time of the query.

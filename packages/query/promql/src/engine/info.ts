@@ -9,7 +9,7 @@ import { workOf } from '../vector/budget.ts';
 import type { Frame } from '../vector/frame.ts';
 import { filterLabels, formatLabels, type Labels, labelValue, metricName, withLabel } from '../vector/labels.ts';
 import { mergeEqual, runsOf } from '../vector/relabel.ts';
-import { groupBy, type Series, type Vector } from '../vector/series.ts';
+import { groupBy, type Series, stepsWithSamples, type Vector } from '../vector/series.ts';
 import { type Scope, selectInstant } from './select.ts';
 
 const targetNames = ['instance', 'job'];
@@ -40,11 +40,20 @@ function newestOf(infos: readonly Series[], merge: StepMerge): Series[] {
   });
 }
 
-/** The info series that describe one target at each step. Neighbouring steps with the same series share the list. */
-function infosByStep(infos: readonly Series[]): Map<number, readonly Series[]> {
+/**
+ * The info series that describe one target at each step at which it has samples. Faults at other steps don't fail the
+ * query, because they wouldn't fail a query for these steps. Neighbouring steps with the same series share the list.
+ */
+function infosByStep(infos: readonly Series[], hasSamples: Uint8Array): Map<number, readonly Series[]> {
   const byStep = new Map<number, readonly Series[]>();
   let previous: readonly Series[] = [];
   for (const merge = new StepMerge(infos); merge.next(); ) {
+    if (!hasSamples[merge.step]) continue;
+    for (let i = 0; i < merge.count; i++) {
+      const member = merge.members[i]!;
+      if (infos[member]!.histograms?.[merge.indexIn(member)])
+        throw new QueryError('EXECUTION', 'info sample should be float');
+    }
     const current = merge.count === 1 ? [infos[merge.members[0]!]!] : newestOf(infos, merge);
     if (current.length !== previous.length || current.some((info, i) => info !== previous[i])) previous = current;
     byStep.set(merge.step, previous);
@@ -80,12 +89,12 @@ export async function evaluateInfo(scope: Scope, frame: Frame, node: Call, vecto
   const targets = [...groups.values()].map(({ labels }) => labels).filter((labels) => labels.length > 0);
   const matchers = [...selector.matchers, ...targetNames.map((name) => matcherOf(name, targets))];
   const found = targets.length > 0 ? await selectInstant(scope, { ...selector, matchers }, 'timesOfFloats') : [];
-  if (found.some(({ histograms }) => histograms)) throw new QueryError('EXECUTION', 'info sample should be float');
   const infoGroups = groupBy(found, targetOf);
   const isOptional = ofLabels.every(({ matches }) => matches(''));
   const resultsOf = new Map<Series, Series[]>();
   for (const [key, { labels: target, members }] of groups) {
-    const infosAt = infosByStep((target.length > 0 && infoGroups.get(key)?.members) || []);
+    const infos = (target.length > 0 && infoGroups.get(key)?.members) || [];
+    const infosAt = infosByStep(infos, stepsWithSamples(members, frame.steps));
     for (const series of members) {
       const labelsWith = (infos: readonly Series[] | undefined) =>
         infos || isOptional ? withInfoLabels(series.labels, infos ?? [], ofLabels) : undefined;

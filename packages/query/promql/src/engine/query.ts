@@ -1,12 +1,13 @@
 // Instant queries and range queries, as Prometheus' HTTP API defines them.
 import { QueryError } from '@signaldb/query-kit/errors';
 import { filterSamples, type SampledSeries } from '../functions/range.ts';
+import { withBoundaries } from '../functions/range-modifiers.ts';
 import type { Expression, RangeSelector, Subquery } from '../parse/ast.ts';
 import { parseQuery } from '../parse/parse.ts';
 import { compareLabels } from '../vector/labels.ts';
 import { sizeOf } from '../vector/series.ts';
-import { evaluateRange, evaluateScalar, evaluateVector, withTimes } from './evaluate.ts';
-import { type Scope, shiftedGrid } from './select.ts';
+import { evaluateRange, evaluateScalar, evaluateVector, modifiedRanges, withTimes } from './evaluate.ts';
+import { type Scope, windowsOf } from './select.ts';
 import { type QueryOptions, Session } from './session.ts';
 
 /** The times of a range query, in whole milliseconds. The steps begin at `startMs`, and none is after `endMs`. */
@@ -49,13 +50,16 @@ async function seriesOf(scope: Scope, expression: Expression): Promise<SampledSe
 }
 
 async function samplesInRange(scope: Scope, node: RangeSelector | Subquery): Promise<SampledSeries[]> {
-  const endMs = shiftedGrid(scope, node).startMs;
-  const isInRange = (timeMs: number) => timeMs > endMs - node.rangeMs && timeMs <= endMs;
+  const { ends, rangeMs } = windowsOf(scope, node);
+  const isInWindow = (timeMs: number) => timeMs > ends.startMs - rangeMs && timeMs <= ends.startMs;
+  const ranges = modifiedRanges(scope, node);
+  const frame = scope.session.frame(scope.grid, node.start);
   const { budget } = scope.session;
   const result: SampledSeries[] = [];
   for await (const batch of evaluateRange(scope, node)) {
     for (const input of batch) {
-      const series = filterSamples(input, (i) => isInRange(input.timesMs[i]!));
+      const inWindow = filterSamples(input, (i) => isInWindow(input.timesMs[i]!));
+      const series = ranges ? withBoundaries(frame, inWindow, ranges) : inWindow;
       budget.reserve(sizeOf([series]));
       if (series.values.length > 0) result.push(series);
       if (budget.recordWork(input.values.length)) await budget.pause();
@@ -100,5 +104,7 @@ export async function rangeQuery(query: string, range: StepRangeMs, options: Que
   if (expression.type === 'matrix' || expression.type === 'string')
     throw new QueryError('BAD_QUERY', 'a range query needs an expression that gives a scalar or an instant vector');
   const scope = { session, grid: { startMs, stepMs, steps }, histogramUse: undefined };
-  return annotated(session, matrixOf(await seriesOf(scope, expression)));
+  const matrix = matrixOf(await seriesOf(scope, expression));
+  options.onUsage?.(session.usage);
+  return annotated(session, matrix);
 }

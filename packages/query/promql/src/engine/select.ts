@@ -1,8 +1,9 @@
 // Selectors: from stored samples to the steps of a query.
-import { filterSamples, type SampledSeries } from '../functions/range.ts';
+import { filterSamples, type SampledSeries, Windows } from '../functions/range.ts';
+import { addSmoothed } from '../functions/range-modifiers.ts';
 import { type Histogram, noBuckets, type ResetHint } from '../histogram/histogram.ts';
 import { isReset } from '../histogram/layout.ts';
-import type { InstantSelector, RangeSelector, TimeShift } from '../parse/ast.ts';
+import type { InstantSelector, RangeSelector, Subquery, TimeShift } from '../parse/ast.ts';
 import { annotations } from '../vector/annotations.ts';
 import { workOf } from '../vector/budget.ts';
 import type { Fold } from '../vector/fold.ts';
@@ -24,6 +25,25 @@ export interface Scope {
 
 /** How far a selector looks back for a sample. */
 export const lookbackMsDefault = 300_000;
+
+export const lookbackOf = ({ session }: Scope): number => session.options.lookbackMs ?? lookbackMsDefault;
+
+/** How far the samples that a selector or a subquery reads may be before and after its time. */
+export function reachOf(node: InstantSelector | RangeSelector | Subquery, lookbackMs: number) {
+  if (node.kind === 'subquery') return { beforeMs: node.rangeMs, afterMs: 0 };
+  const rangeMs = node.kind === 'range' ? node.rangeMs : 0;
+  return {
+    beforeMs: rangeMs + (node.kind === 'selector' || node.modifier ? lookbackMs : 0),
+    afterMs: node.modifier === 'smoothed' ? lookbackMs : 0,
+  };
+}
+
+/** The windows with all samples that each step reads. */
+export function windowsOf(scope: Scope, node: InstantSelector | RangeSelector | Subquery): Windows {
+  const { beforeMs, afterMs } = reachOf(node, lookbackOf(scope));
+  const ends = shiftedGrid(scope, node);
+  return new Windows({ ...ends, startMs: ends.startMs + afterMs }, beforeMs + afterMs);
+}
 
 /** The times at which a selector or a subquery is evaluated. With `@`, all steps have the same time. */
 export function shiftedGrid({ session, grid }: Scope, { at, offsetMs = 0 }: TimeShift): Grid {
@@ -49,16 +69,18 @@ function withTotalsOnly(series: StoredSeries, firstHint: ResetHint): StoredSerie
   return { ...series, histograms };
 }
 
-/** Reads the series for windows of `rangeMs` that end at the times of a grid. */
+/** Reads the series of a selector for all steps. */
 export async function* readSeries(
-  { session, histogramUse }: Scope,
-  { kind, matchers, start }: InstantSelector | RangeSelector,
-  ends: Grid,
-  rangeMs: number,
+  scope: Scope,
+  node: InstantSelector | RangeSelector,
 ): AsyncGenerator<readonly StoredSeries[]> {
+  const { session, histogramUse } = scope;
+  const { kind, matchers, start } = node;
   const { source, signal } = session.options;
-  const startMs = ends.startMs - rangeMs + 1;
-  const selection = { matchers, startMs, endMs: lastTimeMs(ends), seriesMax: session.seriesAvailable, signal };
+  const ends = shiftedGrid(scope, node);
+  const { beforeMs, afterMs } = reachOf(node, lookbackOf(scope));
+  const times = { startMs: ends.startMs - beforeMs + 1, endMs: lastTimeMs(ends) + afterMs };
+  const selection = { matchers, ...times, seriesMax: session.seriesAvailable, signal };
   const warn = (message: string) => session.frame(ends, start).annotate(`PromQL warning: ${message}`);
   // A range usually begins in the middle of a counter. Prometheus knows that from its storage, and warns accordingly.
   const firstHint = kind === 'range' ? 'not_reset' : 'unknown';
@@ -105,18 +127,21 @@ export function endSeries(frame: Frame, labels: Labels, vector: Vector, fold: Fo
 
 /**
  * Evaluates an instant selector: the latest sample within the lookback, or its time, unless it is a stale marker.
+ * `smoothed` changes values, but not times.
  * @param fold takes the series instead of the returned vector
  */
 export async function selectInstant(scope: Scope, node: InstantSelector, wanted: Wanted, fold?: Fold): Promise<Vector> {
   const { session, grid } = scope;
   const frame = session.frame(grid, node.start);
   const ends = shiftedGrid(scope, node);
-  const lookbackMs = session.options.lookbackMs ?? lookbackMsDefault;
+  const lookbackMs = lookbackOf(scope);
+  const windows = node.modifier === 'smoothed' && wanted === 'values' ? windowsOf(scope, node) : undefined;
   const vector: Vector = [];
-  for await (const batch of readSeries(scope, node, ends, lookbackMs)) {
+  for await (const batch of readSeries(scope, node)) {
     for (const input of batch) {
       if (input.deltaStartsMs && wanted === 'values') frame.annotate(annotations.rawDeltas(metricName(input.labels)));
-      addLatest(frame, input, ends, lookbackMs, wanted);
+      if (windows) addSmoothed(frame, withoutStale(input), windows, ends);
+      else addLatest(frame, input, ends, lookbackMs, wanted);
       const { steps } = endSeries(frame, input.labels, vector, fold);
       if (frame.budget.recordWork(workOf(input, input.values.length + steps.length))) await frame.budget.pause();
     }

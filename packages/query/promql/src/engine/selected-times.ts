@@ -1,7 +1,7 @@
 // What a query will read, found from its syntax tree alone.
-import type { Expression, InstantSelector, RangeSelector, TimeShift } from '../parse/ast.ts';
+import type { Expression, TimeShift } from '../parse/ast.ts';
 import { infoSelectorOf, operandsOf } from '../parse/walk.ts';
-import { lookbackMsDefault } from './select.ts';
+import { lookbackMsDefault, reachOf } from './select.ts';
 import type { Selection } from './source.ts';
 
 type Times = Pick<Selection, 'startMs' | 'endMs'>;
@@ -17,12 +17,14 @@ export function selectorsOf(
     const fixedMs = typeof at === 'string' ? edges[at] : at;
     return { startMs: (fixedMs ?? times.startMs) - offsetMs - rangeMs, endMs: (fixedMs ?? times.endMs) - offsetMs };
   };
-  const rangeOf = (node: InstantSelector | RangeSelector) => (node.kind === 'range' ? node.rangeMs : lookbackMs);
   const found: ReturnType<typeof selectorsOf> = [];
   const pending: [Expression, Times][] = [[expression, query]];
   for (const [node, times] of pending) {
-    if (node.kind === 'selector' || node.kind === 'range')
-      found.push({ matchers: node.matchers, ...windowOf(times, node, rangeOf(node)) });
+    if (node.kind === 'selector' || node.kind === 'range') {
+      const { beforeMs, afterMs } = reachOf(node, lookbackMs);
+      const { startMs, endMs } = windowOf(times, node, beforeMs);
+      found.push({ matchers: node.matchers, startMs, endMs: endMs + afterMs });
+    }
     const inner = node.kind === 'subquery' ? windowOf(times, node, node.rangeMs) : times;
     const isInfo = node.kind === 'call' && node.name === 'info';
     for (const operand of isInfo ? [node.args[0]!, infoSelectorOf(node)] : operandsOf(node))

@@ -19,6 +19,12 @@ export interface Limits {
   readonly stepsMax: number;
 }
 
+/** What a query has used of its limits, each as a share from 0 to 1. */
+export interface Usage {
+  readonly samples: number;
+  readonly series: number;
+}
+
 /** How a query is run. */
 export interface QueryOptions {
   readonly source: SeriesSource;
@@ -31,6 +37,8 @@ export interface QueryOptions {
   readonly signal?: AbortSignal;
   /** Called during long computations. It should let the event loop run, so that a timeout can abort the signal. */
   readonly pause?: () => Promise<void>;
+  /** Called when a range query has succeeded. */
+  readonly onUsage?: (usage: Usage) => void;
 }
 
 const defaultLimits: Limits = { samplesMax: 50_000_000, seriesMax: 1_000_000, stepsMax };
@@ -74,6 +82,10 @@ export class Session {
         ? `${text} (${positionText(positionIn(this.#query, offset))})`
         : `more ${level} annotations omitted`,
     );
+  }
+
+  get usage(): Usage {
+    return { samples: this.budget.peak / this.limits.samplesMax, series: this.#series / this.limits.seriesMax };
   }
 
   get seriesAvailable(): number {

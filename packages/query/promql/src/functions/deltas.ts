@@ -13,8 +13,8 @@ import { eachWindow, type RangeCall, type RangeFunction, type SampledSeries } fr
 /** The longest interval over which a delta is spread. A source yields the deltas this far around a selection. */
 export const deltaSpreadMsMax = 300_000;
 
-/** The result for the samples `from` to `to - 1`, in a window that ends at `endMs`. */
-type DeltaFunction = (call: RangeCall, from: number, to: number, endMs: number) => Sample | undefined;
+/** The result for the samples `from` to `to - 1`, which are the window of a step. */
+export type DeltaFunction = (call: RangeCall, from: number, to: number, step: number) => Sample | undefined;
 
 const isDelta = ({ deltaStartsMs }: SampledSeries, i: number): boolean => !Number.isNaN(deltaStartsMs![i]);
 
@@ -73,9 +73,10 @@ function coveredMs(series: SampledSeries, from: number, to: number, endMs: numbe
 }
 
 /** A delta that is longer than the window counts, with its own rate, for the windows that begin within its interval. */
-const rate: DeltaFunction = (call, from, to, endMs) => {
+const rate: DeltaFunction = (call, from, to, step) => {
   const { input } = call;
-  const { rangeMs } = call.windows;
+  const { rangeMs, ends } = call.windows;
+  const endMs = ends.startMs + step * ends.stepMs;
   const beginMs = endMs - rangeMs;
   const spanMs = coveredMs(input, from, to, endMs, rangeMs);
   let end = to;
@@ -87,14 +88,47 @@ const rate: DeltaFunction = (call, from, to, endMs) => {
   });
 };
 
-/** The last delta, divided by its interval, or else by the time since the previous sample. */
+/**
+ * The time that the last delta of a window stands for, or 0 if that is unknown. Some senders start a delta at its first
+ * measurement, so it stands for the time since the previous sample. If the sender has skipped intervals without
+ * measurements, the interval before that sample is shorter, and counts instead.
+ */
+function lastIntervalMs(series: SampledSeries, from: number, last: number): number {
+  const { timesMs } = series;
+  const isRead = (i: number) => i >= from || timesMs[last]! - timesMs[i]! <= deltaSpreadMsMax;
+  const intervalBefore = (i: number) => (i > 0 && isRead(i - 1) ? timesMs[i]! - timesMs[i - 1]! : undefined);
+  const lengthMs = lengthOf(series, last);
+  const sincePreviousMs = intervalBefore(last);
+  if (sincePreviousMs === undefined) return lengthMs;
+  if (lengthMs === 0) return sincePreviousMs;
+  return Math.min(sincePreviousMs, Math.max(lengthMs, intervalBefore(last - 1) ?? Infinity));
+}
+
 const lastRate: DeltaFunction = (call, from, to) => {
-  const { input } = call;
-  const last = to - 1;
-  const sincePreviousMs = last > from ? input.timesMs[last]! - input.timesMs[last - 1]! : 0;
-  const lengthMs = (pauseBefore(input, last) < 0 ? 0 : lengthOf(input, last)) || sincePreviousMs;
-  return lengthMs > 0 ? sumOfDeltas(call, last, to, lengthMs / 1000) : undefined;
+  const intervalMs = lastIntervalMs(call.input, from, to - 1);
+  return intervalMs > 0 ? sumOfDeltas(call, to - 1, to, intervalMs / 1000) : undefined;
 };
+
+/**
+ * The sum of those deltas of a window that end within a range, divided by a number. With `isSpread`, each delta counts
+ * with the share of its interval that is within the range.
+ */
+export function deltasWithin(
+  call: RangeCall,
+  from: number,
+  to: number,
+  { startMs, endMs, isSpread }: { readonly startMs: number; readonly endMs: number; readonly isSpread: boolean },
+  divisor: number,
+): Sample | undefined {
+  const { input } = call;
+  return sumOfDeltas(call, from, to, divisor, (i) => {
+    const timeMs = input.timesMs[i]!;
+    const intervalMs = isSpread ? Math.max(lengthOf(input, i), lastIntervalMs(input, i, i)) : 0;
+    const lengthMs = Math.min(intervalMs, deltaSpreadMsMax);
+    if (lengthMs === 0) return timeMs > startMs && timeMs <= endMs ? 1 : 0;
+    return Math.max(0, Math.min(timeMs, endMs) - Math.max(timeMs - lengthMs, startMs)) / lengthMs;
+  });
+}
 
 const total: DeltaFunction = (call, from, to) => sumOfDeltas(call, from, to);
 
@@ -117,9 +151,16 @@ function deltaCounts(series: SampledSeries): Uint32Array {
   return counts;
 }
 
-/** A function for a series with deltas. Windows from before or after its sender used deltas get the ordinary function. */
-export function ofDeltas(name: RangeFunctionName): RangeFunction {
-  const [ordinary, compute] = [rangeFunctions[name], deltaFunctions[name]];
+/** A function for a series with deltas. */
+export const ofDeltas = (name: RangeFunctionName): RangeFunction =>
+  withDeltas(name, rangeFunctions[name], deltaFunctions[name]);
+
+/** Windows from before or after a sender used deltas get the ordinary function. Without `compute`, all windows do. */
+export function withDeltas(
+  name: RangeFunctionName,
+  ordinary: RangeFunction,
+  compute: DeltaFunction | undefined,
+): RangeFunction {
   return (call) => {
     const { frame, input, windows } = call;
     if (!compute) {
@@ -136,7 +177,7 @@ export function ofDeltas(name: RangeFunctionName): RangeFunction {
         eachWindow({ ...call, first, end }, (from, to, step) => {
           if (counts[to]! - counts[from]! < to - from)
             frame.annotate(annotations.mixedDeltas(metricName(input.labels)));
-          return compute(call, from, to, windows.ends.startMs + step * windows.ends.stepMs);
+          return compute(call, from, to, step);
         });
     }
   };

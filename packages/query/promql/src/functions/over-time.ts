@@ -79,7 +79,8 @@ function areEqual(a: Sample, b: Sample): boolean {
   return typeof a === 'number' || typeof b === 'number' ? a === b || Object.is(a, b) : equalHistograms(a, b);
 }
 
-function changesOf(input: SampledSeries): number[] {
+/** Returns the indexes of the samples that differ from the previous one. */
+export function changesOf(input: SampledSeries): number[] {
   const changes: number[] = [];
   for (let i = 1; i < input.values.length; i++)
     if (!areEqual(sampleOf(input, i - 1), sampleOf(input, i))) changes.push(i);

@@ -14,14 +14,18 @@ import {
   type Windows,
 } from './range.ts';
 
+/** A series, and the frame that takes the annotations about it. */
+export type Subject = Pick<RangeCall, 'frame' | 'input'>;
+
 /** A change between float and histogram is a reset too. */
-function isCounterReset(previous: Sample, current: Sample): boolean {
+export function isCounterReset(previous: Sample, current: Sample): boolean {
   if (typeof previous === 'number') return typeof current !== 'number' || current < previous;
   return typeof current === 'number' || isReset(previous, current);
 }
 
 /** The value that the counter of a sample had at the time of the previous sample. */
-const previousOf = (series: SampledSeries, i: number): Sample => series.baselines?.[i] ?? sampleOf(series, i - 1);
+export const previousOf = (series: SampledSeries, i: number): Sample =>
+  series.baselines?.[i] ?? sampleOf(series, i - 1);
 
 /** Returns the indexes of the samples that follow a counter reset. */
 export function resetsOf(series: SampledSeries): number[] {
@@ -144,18 +148,21 @@ function floatChanges(call: RangeCall, isCounter: boolean, resets: readonly numb
   builder.length = length;
 }
 
-function checkHints({ frame, input }: RangeCall, histograms: readonly Histogram[], isCounter: boolean): void {
+/** Warns if a counter's histograms are gauges, or the reverse. */
+export function checkHints({ frame, input }: Subject, histograms: readonly Histogram[], isCounter: boolean): void {
   if (histograms.every(({ hint }) => (hint !== 'gauge') === isCounter)) return;
   frame.annotate((isCounter ? annotations.notCounter : annotations.notGauge)(metricName(input.labels)));
 }
 
-function checkCompatible({ frame, input }: RangeCall, histograms: readonly Histogram[]): boolean {
+/** Whether histograms can be combined. Warns if they can't. */
+export function checkCompatible({ frame, input }: Subject, histograms: readonly Histogram[]): boolean {
   if (areCompatible(histograms)) return true;
   frame.annotate(annotations.exponentialAndCustom(metricName(input.labels)));
   return false;
 }
 
-function difference({ frame }: RangeCall, last: Histogram, first: Histogram): Histogram {
+/** Subtracts compatible histograms, and reports if that loses bounds. */
+export function difference({ frame }: Subject, last: Histogram, first: Histogram): Histogram {
   if (haveDifferentBounds([last, first])) frame.annotate(annotations.reconciledBounds('subtraction'));
   return subtract(last, first);
 }

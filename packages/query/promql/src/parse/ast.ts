@@ -32,15 +32,21 @@ export interface StringLiteral extends Node<'string', 'string'> {
   readonly value: string;
 }
 
+/** How a selector treats its boundaries: it takes the sample before each one, or interpolates between the two around it. */
+export type RangeModifier = 'anchored' | 'smoothed';
+
 /** `name{label="value"}`. The name is a matcher of `__name__`. */
 export interface InstantSelector extends Node<'selector', 'vector'>, TimeShift {
   readonly matchers: readonly Matcher[];
+  /** `anchored` has no effect here. */
+  readonly modifier?: RangeModifier;
 }
 
 /** `name[5m]` */
 export interface RangeSelector extends Node<'range', 'matrix'>, TimeShift {
   readonly matchers: readonly Matcher[];
   readonly rangeMs: number;
+  readonly modifier?: RangeModifier;
 }
 
 /** `expression[1h:5m]` */

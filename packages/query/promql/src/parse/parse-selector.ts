@@ -1,6 +1,6 @@
-// Selectors, and the modifiers that follow an expression: a range, a subquery, `offset` and `@`.
+// Selectors, and the modifiers that follow an expression: a range, a subquery, `anchored`, `smoothed`, `offset` and `@`.
 import { createMatcher, type Matcher } from '@signaldb/query-kit/patterns';
-import type { Expression, InstantSelector, TimeShift } from './ast.ts';
+import type { Expression, InstantSelector, RangeModifier, TimeShift } from './ast.ts';
 import { parseOffsetMs, parseRangeMs } from './parse-duration.ts';
 import type { Tokens } from './tokens.ts';
 
@@ -44,7 +44,10 @@ export function parseModifiers(tokens: Tokens, operand: Expression, isInParenthe
   for (;;) {
     const keyword = tokens.symbol();
     const isWrapped = isInParentheses && node === operand;
-    if (keyword === 'anchored' || keyword === 'smoothed') tokens.experimental();
+    if (keyword === 'anchored' || keyword === 'smoothed') {
+      node = parseRangeModifier(tokens, node, keyword, isWrapped);
+      continue;
+    }
     if (keyword === '[') {
       node = parseBrackets(tokens, node, isWrapped);
       continue;
@@ -60,6 +63,15 @@ export function parseModifiers(tokens: Tokens, operand: Expression, isInParenthe
       node = { ...node, offsetMs, ...(offset && { formulas: { ...node.formulas, offset } }) };
     }
   }
+}
+
+function parseRangeModifier(tokens: Tokens, node: Expression, modifier: RangeModifier, isWrapped: boolean): Expression {
+  if (node.kind === 'subquery') tokens.fail(`${modifier} modifier is not supported for subqueries`);
+  if (isWrapped || (node.kind !== 'selector' && node.kind !== 'range'))
+    tokens.fail(`"${modifier}" must follow a selector`);
+  if ((node.modifier ?? modifier) !== modifier) tokens.fail('anchored and smoothed modifiers cannot be used together');
+  tokens.next();
+  return { ...node, modifier };
 }
 
 function parseBrackets(tokens: Tokens, operand: Expression, isWrapped: boolean): Expression {
@@ -84,6 +96,7 @@ function parseBrackets(tokens: Tokens, operand: Expression, isWrapped: boolean):
     start,
     matchers: operand.matchers,
     rangeMs,
+    ...(operand.modifier && { modifier: operand.modifier }),
     ...(range && { formulas: { range } }),
   };
 }

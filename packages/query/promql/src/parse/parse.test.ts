@@ -73,7 +73,10 @@ describe('the parser', () => {
     ['start_timestamp(a)', '1:1', '"start_timestamp" is an experimental feature'],
     ['info(a, target_info)', '1:9', 'unexpected "target_info", expected label matchers in braces'],
     ['histogram_quantiles(a, "q")', '1:1', 'histogram_quantiles() takes 3 to 12 argument(s), got 2'],
-    ['a[1m] smoothed', '1:7', '"smoothed" is an experimental feature'],
+    ['a[1m] smoothed anchored', '1:16', 'anchored and smoothed modifiers cannot be used together'],
+    ['a[1m:] anchored', '1:8', 'anchored modifier is not supported for subqueries'],
+    ['(a) smoothed', '1:5', '"smoothed" must follow a selector'],
+    ['rate(a[1m]) smoothed', '1:13', '"smoothed" must follow a selector'],
     ['a + fill(0) b', '1:5', '"fill" is an experimental feature'],
   ])('rejects %s', (query, position, reason) => {
     expect(() => parseQuery(query)).toThrow(`${position}: parse error: ${reason}`);

@@ -33,10 +33,11 @@ function duration(ms: number): string {
   return `${ms < 0 ? '-' : ''}${text || '0s'}`;
 }
 
-function shift({ at, offsetMs, formulas }: TimeShift): string {
+/** @param modifier stands between `@` and `offset` */
+function shift({ at, offsetMs, formulas }: TimeShift, modifier = ''): string {
   const time = typeof at === 'number' ? (at / 1000).toFixed(3) : at && `${at}()`;
   const offset = formulas?.offset ?? (offsetMs && duration(offsetMs));
-  return `${time ? ` @ ${time}` : ''}${offset ? ` offset ${offset}` : ''}`;
+  return `${time ? ` @ ${time}` : ''}${modifier}${offset ? ` offset ${offset}` : ''}`;
 }
 
 function subquerySuffix(node: Subquery): string {
@@ -88,8 +89,10 @@ function bareLayoutOf(query: string, node: Expression, of: (operand: Expression)
     case 'selector':
     case 'range': {
       const [name, matchers] = splitName(query, node);
-      const range = node.kind === 'range' ? `[${node.formulas?.range ?? duration(node.rangeMs)}]` : '';
-      return { line: `${name + braces(matchers) || '{}'}${range}${shift(node)}` };
+      const selector = name + braces(matchers) || '{}';
+      const modifier = node.modifier ? ` ${node.modifier}` : '';
+      if (node.kind === 'selector') return { line: selector + shift(node, modifier) };
+      return { line: `${selector}[${node.formulas?.range ?? duration(node.rangeMs)}]${modifier}${shift(node)}` };
     }
     case 'subquery': {
       const [operand, suffix] = [of(node.operand), subquerySuffix(node)];

@@ -7,6 +7,8 @@ const long = 'a'.repeat(45);
 it.each([
   ["SUM(rate(a{z='1',b=~`\\d`,}[90s]))BY(job,'a.b') # why", 'sum by (job, "a.b") (rate(a{b=~"\\\\d",z="1"}[1m30s]))'],
   ['{"a.b"}offset -14d@1.5', '{__name__="a.b"} @ 1.500 offset -2w'],
+  ['a[1m]offset 1m@2 ANCHORED', 'a[1m] anchored @ 2.000 offset 1m'],
+  ['smoothed offset 1m smoothed@2', 'smoothed @ 2.000 smoothed offset 1m'],
   ['((a+b))*-c^2', '((a + b)) * -c ^ 2'],
   ['a>bool on()group_left b', 'a > bool on () group_left () b'],
   ['a/ignoring(x)group_right(y)(b)', 'a / ignoring (x) group_right (y) (b)'],
@@ -27,12 +29,12 @@ it('gives the syntax tree of Prometheus', () => {
     { name: 'b', type: '!=', value: 'c' },
     { name: '__name__', type: '=', value: 'a' },
   ];
-  expect(syntaxTreeOf('(rate(a{b!="c"}[1m] offset 1s)) and on (b) vector(1)')).toMatchObject({
+  expect(syntaxTreeOf('(rate(a{b!="c"}[1m] smoothed offset 1s)) and on (b) vector(1)')).toMatchObject({
     type: 'binaryExpr',
     matching: { card: 'many-to-many', on: true, labels: ['b'] },
     lhs: {
       type: 'parenExpr',
-      expr: { args: [{ type: 'matrixSelector', name: 'a', range: 60_000, offset: 1000, matchers }] },
+      expr: { args: [{ type: 'matrixSelector', name: 'a', range: 60_000, offset: 1000, matchers, smoothed: true }] },
     },
     rhs: { func: { name: 'vector', argTypes: ['scalar'], variadic: 0, returnType: 'vector' } },
   });

@@ -41,7 +41,8 @@ function bareTreeOf(query: string, node: Expression, of: (operand: Expression) =
       const [name, inBraces] = splitName(query, node);
       const all = name === '' ? inBraces : [...inBraces, node.matchers[0]!];
       const matchers = all.map((matcher) => ({ name: matcher.name, value: matcher.value, type: matcher.operator }));
-      const selector = { name, matchers, ...shift(node), anchored: false, smoothed: false };
+      const modifiers = { anchored: node.modifier === 'anchored', smoothed: node.modifier === 'smoothed' };
+      const selector = { name, matchers, ...shift(node), ...modifiers };
       if (node.kind === 'selector') return { type: 'vectorSelector', ...selector };
       return { type: 'matrixSelector', ...selector, range: node.rangeMs, rangeExpr: null };
     }

@@ -93,7 +93,7 @@ export async function aggregateTop(
 ): Promise<Vector> {
   if (sizes.every((size) => size < 1)) return [];
   if (sizes.some(Number.isNaN)) throw new QueryError('EXECUTION', 'Parameter value is NaN');
-  if (sizes.some((size) => Math.abs(size) >= 2 ** 63))
+  if (sizes.some((size) => size >= 2 ** 63))
     throw new QueryError('EXECUTION', `the parameter of ${operator} must fit into 64 bits`);
   if (operator !== 'limitk' && vector.some(({ histograms }) => histograms))
     frame.annotate(annotations.ignoredInGroup(operator));

@@ -31,6 +31,8 @@ function charsOf(labels: readonly string[]): number {
 export class Budget {
   /** The samples in memory, as `sizeOf` counts them. */
   used = 0;
+  /** The most that were in memory. */
+  peak = 0;
   /** Operators run one after the other, so they share it. */
   readonly builder = new SamplesBuilder();
   readonly #samplesMax: number;
@@ -46,6 +48,7 @@ export class Budget {
   /** @throws QueryError if the samples exceed the limit */
   reserve(samples: number): void {
     this.used += samples;
+    if (this.used > this.peak) this.peak = this.used;
     if (this.used <= this.#samplesMax) return;
     throw new QueryError(
       'LIMIT',

@@ -35,6 +35,8 @@ export interface StepQuery<T> {
   readonly sources: readonly Source[];
   /** Computes some steps, from exactly these sources. Step 0 of the value is step `from` of the query. */
   compute(steps: StepRange): Promise<T>;
+  /** Whether all steps can't exceed a limit that their parts are within. Otherwise they are computed together. */
+  canJoin?(parts: readonly StepsPart<T>[]): boolean;
   /** Creates the value of all steps from consecutive parts. It must not change their values. */
   join(parts: readonly StepsPart<T>[]): T;
   /** The memory of a value. Undefined if it must not be kept, for example because a limit has cut it. */
@@ -113,7 +115,8 @@ export class PartialResults {
       else parts.push({ from, to, value: await query.compute({ from, to }), offset: from });
     }
     const isComputed = parts.length === 1 && entryOfStep[0] === undefined;
-    const value = isComputed ? parts[0]!.value : query.join(parts);
+    const join = () => (query.canJoin?.(parts) === false ? query.compute({ from: 0, to: count }) : query.join(parts));
+    const value = isComputed ? parts[0]!.value : await join();
 
     const valueBytes = query.bytesOf(value);
     if (valueBytes === undefined || valueBytes > this.#valueBytesMax) return value;
