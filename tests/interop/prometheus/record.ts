@@ -32,7 +32,7 @@ async function record(client: PrometheusClient, file: URL): Promise<void> {
 }
 
 const [path] = process.argv.slice(2);
-if (!path) throw new Error('give the path of the program prometheus, of version 3.14 or later');
+if (!path) throw new Error('give the path of the program prometheus, of version 3.16 or later');
 await withPrometheus(resolve(path), {}, async (origin) => {
   const client = connectPrometheus(origin, origin);
   await sendSeries(client);

@@ -1,4 +1,4 @@
-// Replays the responses of Prometheus 3.14 in recorded/. The series arrive by remote write, and are read from their tables.
+// Replays the responses of Prometheus 3.16 in recorded/. The series arrive by remote write, and are read from their tables.
 // tests/interop/prometheus/record.ts records the responses again, for example after queries were added.
 import { readdirSync, readFileSync } from 'node:fs';
 import { beforeAll, expect, it } from '@jest/globals';

@@ -98,5 +98,7 @@ export function quantileOf(quantile: number, values: Float64Array, from: number,
   if (lower < nans) return NaN;
   const upper = Math.min(lower + 1, sorted.length - 1);
   const weight = rank - lower;
+  // An infinite neighbour times 0 would be NaN.
+  if (weight === 0) return sorted[lower - nans]!;
   return sorted[lower - nans]! * (1 - weight) + sorted[upper - nans]! * weight;
 }

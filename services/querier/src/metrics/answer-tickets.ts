@@ -22,6 +22,7 @@ import {
   type Ticket,
   type TicketOf,
 } from '@signaldb/protocol';
+import { parseSelectors } from '@signaldb/query-kit/syntax';
 import { nsPerMs } from '@signaldb/query-kit/time';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
@@ -75,7 +76,7 @@ function list<T>(
   run: QueryRun,
   work: (stores: TenantStores, listing: Listing) => Promise<T>,
 ): Promise<T> {
-  const selectors = match.map((text) => parseSelector(text));
+  const selectors = parseSelectors(match, parseSelector);
   const listing = { selectors, startMs, endMs, seriesMax: context.config.promqlSeriesMax };
   // Exemplars are in the rows of later points.
   const times = { startMs, endMs: endMs + pointDelayMsMax };

@@ -65,7 +65,8 @@ async function evaluate(outer: Scope, node: Expression): Promise<Vector | Scalar
 }
 
 function histogramUseBelow(node: Expression, use: HistogramUse): HistogramUse {
-  if (node.kind === 'binary' && (node.operator === '</' || node.operator === '>/')) return 'buckets';
+  if ('operator' in node && ['</', '>/', '==', '!=', 'count_values'].includes(node.operator)) return 'buckets';
+  if (node.kind === 'call' && node.name === 'changes') return 'buckets';
   if (node.kind !== 'call' || !node.name.startsWith('histogram_')) return use;
   return ['histogram_count', 'histogram_sum', 'histogram_avg'].includes(node.name) ? (use ?? 'totals') : 'buckets';
 }

@@ -29,7 +29,7 @@ function sortByBound(frame: Frame, members: Series[]): BucketSeries[] {
   const buckets = members.flatMap((series) => {
     const text = labelValue(series.labels, 'le');
     const bound = parseFloatText(text);
-    if (bound !== undefined) return [{ ...series, bound }];
+    if (bound !== undefined && !Number.isNaN(bound)) return [{ ...series, bound }];
     frame.annotate(annotations.badBucketLabel(metricName(series.labels), text));
     return [];
   });

@@ -115,8 +115,8 @@ export const instantFunctions: Readonly<Record<Exclude<FunctionName, RangeFuncti
   asinh: ofFloat(Math.asinh),
   acosh: ofFloat(Math.acosh),
   atanh: ofFloat(Math.atanh),
-  deg: ofFloat((radians) => (radians * 180) / Math.PI),
-  rad: ofFloat((degrees) => (degrees * Math.PI) / 180),
+  deg: ofFloat((radians) => radians * (180 / Math.PI)),
+  rad: ofFloat((degrees) => degrees * (Math.PI / 180)),
   round: (call) =>
     mapFloats(call, (value, step) => {
       const inverse = 1 / (call.scalars[0]?.[step] ?? 1);

@@ -145,6 +145,23 @@ const smoothed: FloatFunction = ({ values }, from, to, step, { scalars }) => {
   return level;
 };
 
+/** The area under the samples, in seconds. Between two samples, the rule 0 takes the first, 1 the second, and 2 their mean. */
+const integral: FloatFunction = ({ timesMs, values }, from, to, step, { frame, scalars }) => {
+  const rule = scalars[0]?.[step] ?? 2;
+  if (![0, 1, 2].includes(rule)) frame.annotate(annotations.invalidRule(rule));
+  const area = new CompensatedSum();
+  for (let i = from + 1; i < to; i++) {
+    const [left, right] = [values[i - 1]! || 0, values[i]! || 0];
+    const seconds = (timesMs[i]! - timesMs[i - 1]!) / 1000;
+    if (rule === 0 || rule === 1) area.add((rule === 0 ? left : right) * seconds);
+    else {
+      area.add((left / 2) * seconds);
+      area.add((right / 2) * seconds);
+    }
+  }
+  return area.value;
+};
+
 const present: RangeFunction = (call) => eachWindow(call, () => 1);
 
 /** The functions of a range vector, by name. The evaluator inverts the result of `absent_over_time`. */
@@ -170,6 +187,7 @@ export const rangeFunctions = {
   ts_of_min_over_time: timeOf(statistics.min),
   ts_of_max_over_time: timeOf(statistics.max),
   mad_over_time: ofValues(medianDeviationOf),
+  integral: ofFloats(integral),
   double_exponential_smoothing: ofFloats(smoothed),
   present_over_time: present,
   absent_over_time: present,

@@ -63,7 +63,10 @@ export function histogramQuantile(quantile: number, histogram: Histogram): numbe
 export function histogramFraction(from: number, to: number, histogram: Histogram): number {
   if (histogram.count === 0 || Number.isNaN(from) || Number.isNaN(to)) return NaN;
   if (from >= to) return 0;
-  const buckets = bucketsOf(histogram).map((bucket) => narrowed(histogram, bucket));
+  // As in a classic histogram, the first custom bucket begins at zero if it ends above it.
+  const fromZero = (bucket: Bucket) =>
+    bucket.lower === -Infinity && bucket.upper > 0 ? { ...bucket, lower: 0 } : bucket;
+  const buckets = bucketsOf(histogram).map((one) => (histogram.bounds ? fromZero(one) : narrowed(histogram, one)));
   const rankOf = (value: number): number => {
     let seen = 0;
     for (const bucket of buckets) {

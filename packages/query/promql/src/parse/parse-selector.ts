@@ -20,11 +20,12 @@ export function parseInstantSelector(tokens: Tokens): InstantSelector {
   return { kind: 'selector', type: 'vector', start, matchers };
 }
 
-/** Reads the second argument of `info`, whose matchers may all match "". */
-export function parseLabelSelector(tokens: Tokens): InstantSelector {
+/** Reads the second argument of `info`, whose matchers may all match "". Its modifiers have no effect. */
+export function parseLabelSelector(tokens: Tokens): Expression {
   const { start } = tokens.peek();
   if (!tokens.take('{')) tokens.unexpected('label matchers in braces, as in {zone=~".+"}');
-  return { kind: 'selector', type: 'vector', start, matchers: tokens.listUntil('}', () => parseMatcher(tokens)) };
+  const matchers = tokens.listUntil('}', () => parseMatcher(tokens));
+  return parseModifiers(tokens, { kind: 'selector', type: 'vector', start, matchers }, false);
 }
 
 function parseMatcher(tokens: Tokens): Matcher {

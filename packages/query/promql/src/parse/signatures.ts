@@ -49,6 +49,7 @@ export const functionSignatures = {
   label_replace: { args: ['vector', 'string', 'string', 'string', 'string'] },
   predict_linear: { args: ['matrix', 'scalar'] },
   quantile_over_time: { args: ['scalar', 'matrix'] },
+  integral: { args: ['matrix', 'scalar'], lastCountMax: 1 },
   round: { args: ['vector', 'scalar'], lastCountMax: 1 },
   scalar: { args: ['vector'], result: 'scalar' },
   vector: { args: ['scalar'] },

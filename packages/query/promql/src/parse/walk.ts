@@ -1,7 +1,7 @@
 // What can be said about a query from its syntax tree alone.
 
 import { createMatcher } from '@signaldb/query-kit/patterns';
-import type { Call, Expression, InstantSelector } from './ast.ts';
+import type { Call, Expression, InstantSelector, TimeShift } from './ast.ts';
 
 export function operandsOf(node: Expression): readonly Expression[] {
   switch (node.kind) {
@@ -50,9 +50,38 @@ export function isOrdered(expression: Expression, isInstant: boolean): boolean {
   return expression.kind === 'call' && expression.name.startsWith('sort_by_label');
 }
 
+type Shift = Pick<TimeShift, 'at' | 'offsetMs'>;
+
+/** The times of a node within subqueries that have `outer` together. `@` makes those around it irrelevant. */
+function shiftWithin(outer: Shift, own: TimeShift): Shift {
+  const at = own.at ?? outer.at;
+  const offsetMs = (own.offsetMs ?? 0) + (own.at === undefined ? (outer.offsetMs ?? 0) : 0);
+  return typeof at === 'number' ? { at: at - offsetMs, offsetMs: 0 } : { ...(at && { at }), offsetMs };
+}
+
+/** The `offset` and `@` that all series of an expression have in common. None, if they differ or come from no selector. */
+function commonShift(expression: Expression): Shift {
+  let common: Shift | undefined;
+  const pending: [Expression, Shift][] = [[expression, {}]];
+  for (const [node, outer] of pending) {
+    if (node.kind === 'selector' || node.kind === 'range') {
+      const own = shiftWithin(outer, node);
+      common ??= own;
+      if (own.at !== common.at || own.offsetMs !== common.offsetMs) return {};
+      continue;
+    }
+    const operands = node.kind === 'call' && node.name === 'info' ? [node.args[0]!] : operandsOf(node);
+    const ofSeries = operands.filter(({ type }) => type === 'vector' || type === 'matrix');
+    if (ofSeries.length === 0) return {};
+    const inner = node.kind === 'subquery' ? shiftWithin(outer, node) : outer;
+    for (const operand of ofSeries) pending.push([operand, inner]);
+  }
+  return common ?? {};
+}
+
 /**
  * The selector of the info series that a call of `info` reads. Without a matcher of the name, they are `target_info`, and
- * with only negative ones, they are among `.+_info`. It has the `offset` and `@` of the operand's first selector.
+ * with only negative ones, they are among `.+_info`. It has the `offset` and `@` that the operand's series share.
  */
 export function infoSelectorOf({ args, start }: Call): InstantSelector {
   const matchers = [...((args[1] as InstantSelector | undefined)?.matchers ?? [])];
@@ -60,6 +89,5 @@ export function infoSelectorOf({ args, start }: Call): InstantSelector {
   if (ofName.length === 0) matchers.push(createMatcher('__name__', '=', 'target_info'));
   else if (ofName.every(({ operator }) => operator.startsWith('!')))
     matchers.push(createMatcher('__name__', '=~', '.+_info'));
-  const first = findNode(args[0]!, ({ kind }) => kind === 'selector' || kind === 'range');
-  return { ...(first as InstantSelector | undefined), kind: 'selector', type: 'vector', start, matchers };
+  return { ...commonShift(args[0]!), kind: 'selector', type: 'vector', start, matchers };
 }

@@ -30,7 +30,7 @@ function commandsOf(script: string): Command[] {
   for (const [i, raw] of script.split('\n').entries()) {
     const text = raw.trim();
     if (text === '' || text.startsWith('#')) continue;
-    if (/^(clear$|(load|load_with_nhcb|eval|eval_fail)\s)/.test(text))
+    if (/^(clear$|(load|load_with_nhcb|eval|eval_fail|eval_warn)\s)/.test(text))
       commands.push({ line: i + 1, command: text, body: [] });
     else if (commands.length > 0) commands.at(-1)!.body.push(text);
     else throw new Error(`line ${i + 1}: expected a command, got "${text}"`);
@@ -64,7 +64,8 @@ function checkResult(result: ScriptResult, range: StepRangeMs, expectations: Exp
 }
 
 async function runEval(target: ScriptTarget, { command, body }: Command): Promise<void> {
-  const expectations: Expectation[] = command.startsWith('eval_fail') ? [{ kind: 'fail', detail: '' }] : [];
+  const kind = /^eval_(\w+)/.exec(command)?.[1];
+  const expectations: Expectation[] = kind ? [{ kind, detail: '' }] : [];
   const lines = body.filter((text) => {
     const match = /^expect\s+(range vector|\w+)\s*(.*)$/.exec(text);
     if (match) expectations.push({ kind: match[1]!, detail: match[2]! });

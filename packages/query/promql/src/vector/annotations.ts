@@ -33,6 +33,8 @@ export const annotations = {
     warning(`quantile value should be between 0 and 1, got ${formatGeneral(quantile)}`),
   invalidRatio: (ratio: number) =>
     warning(`ratio value should be between -1 and 1, got ${formatGeneral(ratio)}, capping to ${Math.sign(ratio)}`),
+  invalidRule: (rule: number) =>
+    warning(`strategy should be 0, 1, or 2 (default), using 2, got ${formatGeneral(rule)}`),
   badBucketLabel: (name: string, value: string) =>
     warning(`bucket label "le" is missing or has a malformed value of ${quote(value)}${ifNamed(name)}`),
   mixedRange: (name: string) => warning(`encountered a mix of histograms and floats ${named(name)}`),

@@ -6,7 +6,7 @@ import { type Labels, withoutName } from './labels.ts';
 import { groupBy, hasSamples, type Sample, type Series, sampleOf, sizeOf, type Vector } from './series.ts';
 
 /** The error for two samples with equal labels at one step. Clients know it by Prometheus' text. */
-export const duplicateLabelsError = (): QueryError =>
+const duplicateLabelsError = (): QueryError =>
   new QueryError('EXECUTION', 'vector cannot contain metrics with the same labelset');
 
 /**
