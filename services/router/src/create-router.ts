@@ -107,7 +107,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
       receiveMessageBytesMax: parameterBytesMax,
       requestBytesMax: 64 * parameterBytesMax,
     },
-    browserGuard: { ...access.browserGuard, originsFor },
+    browserGuard: { ...access.browserGuard, originsFor, guardsReadsOf: (url) => url.startsWith('/api/mcp') },
     webSockets: true,
     http1(request, response) {
       if (!keepsAlive && request.httpVersionMajor === 1) response.setHeader('connection', 'close');
