@@ -8,7 +8,7 @@ export { RejectedSamplesError, type RuleQuery, type RuleStorage, type WrittenSam
 export { languageNames, sqlAt } from './files/languages.ts';
 export { type FileGroup, readRuleGroup, readRules } from './files/read-rules.ts';
 export { type GroupDefinition, groupOf, parseDefinition, type Rule, type RuleGroup } from './files/rule-group.ts';
-export { expandPaths, readRuleFile, textOfFile } from './files/rule-paths.ts';
+export { expandPaths, type FoundFile, findFiles, isEmptyFile, readRuleFile, textOfFile } from './files/rule-paths.ts';
 export { RuleFileError } from './files/yaml-fields.ts';
 export { alertsJson, groupJson, ruleJson } from './report/api-json.ts';
 export { traceLink } from './report/links.ts';

@@ -5,7 +5,7 @@ import { resolve, sep } from 'node:path';
 import { defaultTenant, isTenant } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { RuleGroupRecord, RuleGroupsChange, RuleStore } from '@signaldb/protocol';
-import type { FileGroup } from '@signaldb/rules';
+import type { FileGroup, FoundFile } from '@signaldb/rules';
 import { callerDir, InputError } from '@signaldb/runtime';
 import { aborted, orAborted, pause } from '@signaldb/runtime/async';
 import type { RulesHost } from './group-run.ts';
@@ -15,7 +15,7 @@ const lookEveryMs = 500;
 const loadRules = () => import('@signaldb/rules');
 
 /** Changes when a file is written or replaced, also through the symbolic links of a Kubernetes volume. */
-function stampOf(file: string): string {
+function stampOf({ path: file }: FoundFile): string {
   const stats = statSync(file, { throwIfNoEntry: false });
   return `${file} ${stats?.mtimeMs} ${stats?.ctimeMs} ${stats?.size} ${stats?.ino}`;
 }
@@ -35,12 +35,20 @@ function entriesOf(file: string, groups: readonly FileGroup[]): RuleGroupsChange
   }));
 }
 
-async function storeFile(store: RuleStore, file: string, stored: readonly RuleGroupRecord[]): Promise<void> {
-  const { readRuleFile, RuleFileError } = await loadRules();
+async function storeFile(store: RuleStore, found: FoundFile, stored: readonly RuleGroupRecord[]): Promise<void> {
+  const { path: file, tenant: fallback = defaultTenant } = found;
+  const { isEmptyFile, readRuleFile, RuleFileError } = await loadRules();
   const groups = readRuleFile(file);
-  const invalid = groups.find(({ tenant = defaultTenant }) => !isTenant(tenant));
-  if (invalid) throw new RuleFileError([new InputError('the tenant of this group is not a valid name', invalid.line)]);
-  const wanted = Map.groupBy(groups, ({ tenant = defaultTenant }) => tenant);
+  if (groups.length === 0 && stored.length > 0 && isEmptyFile(file))
+    throw new RuleFileError([
+      new InputError('the file is empty; to remove its rules, delete it or write "groups: []"'),
+    ]);
+  const invalid = groups.find(({ tenant = fallback }) => !isTenant(tenant));
+  if (invalid) {
+    const remedy = invalid.tenant === undefined ? '; rename its directory, or set "tenant:" in the file' : '';
+    throw new RuleFileError([new InputError(`the tenant of this group is not a valid name${remedy}`, invalid.line)]);
+  }
+  const wanted = Map.groupBy(groups, ({ tenant = fallback }) => tenant);
   for (const tenant of new Set([...wanted.keys(), ...stored.map((group) => group.tenant)])) {
     const remove = stored.filter((group) => group.tenant === tenant);
     await store.change({ tenant, remove, put: entriesOf(file, wanted.get(tenant) ?? []) });
@@ -48,20 +56,31 @@ async function storeFile(store: RuleStore, file: string, stored: readonly RuleGr
 }
 
 /**
- * Brings the state in line with the files. Returns why files were rejected. Their stored groups stay as they are.
+ * Brings the state in line with the files, and says which were skipped or rejected. The stored groups of a rejected
+ * file stay as they are.
  * @throws GrpcError if the control plane is unavailable
  */
-async function storeFiles(store: RuleStore, files: readonly string[]): Promise<string[]> {
+async function storeFiles(store: RuleStore, found: readonly FoundFile[]) {
   const stored = (await store.list()).filter((group) => group.source === source);
-  const gone = stored.filter((group) => !files.some((file) => isFrom(file, group)));
+  const files: FoundFile[] = [];
+  const skipped: { readonly file: string; readonly reason: string }[] = [];
+  for (const file of found) {
+    // A file that had rules stays a rule file, even if an edit has made it unrecognizable.
+    const hadRules = stored.some(({ namespace }) => namespace.split('#')[0] === file.path);
+    const reason = hadRules ? undefined : file.skipReason('rules');
+    if (reason) skipped.push({ file: file.path, reason });
+    else files.push(file);
+  }
+  const gone = stored.filter((group) => !files.some(({ path }) => isFrom(path, group)));
   for (const [tenant, remove] of Map.groupBy(gone, (group) => group.tenant))
     await store.change({ tenant, remove, put: [] });
   const problems: string[] = [];
-  for (const file of files) {
+  for (const one of files) {
+    const file = one.path;
     try {
       await storeFile(
         store,
-        file,
+        one,
         stored.filter((group) => isFrom(file, group)),
       );
     } catch (error) {
@@ -75,7 +94,7 @@ async function storeFiles(store: RuleStore, files: readonly string[]): Promise<s
       else throw error;
     }
   }
-  return problems;
+  return { loaded: files.length - problems.length, problems, skipped };
 }
 
 /** Resolves after `closing` has aborted. */
@@ -88,19 +107,21 @@ export async function watchRuleFiles(
   await Promise.race([host.membership.ready, aborted(closing)]);
   for (; !closing.aborted; await pause(lookEveryMs, closing)) {
     try {
-      const files = paths.length > 0 ? (await loadRules()).expandPaths(paths) : [];
+      const files = paths.length > 0 ? (await loadRules()).findFiles(paths) : [];
       // A control plane that was restored from a backup has older rules. Its services register again.
       const stamp = [host.membership.epoch, ...files.map(stampOf)].join('\n');
       // A file that is being written is read when it has stopped changing.
       const isSteady = stamp === (seen ?? stamp);
       seen = stamp;
       if (stamp === stored || !isSteady) continue;
-      const problems = await orAborted(storeFiles(host.controlPlane.rules, files), closing);
+      const { loaded, problems, skipped } = await orAborted(storeFiles(host.controlPlane.rules, files), closing);
       [stored, failure] = [stamp, undefined];
       metrics.fileErrors.set(problems.length);
       for (const reason of problems) logger.error({ reason }, 'a rule file is rejected, and its previous rules go on');
       if (paths.length === 0) return;
-      logger[files.length > 0 ? 'info' : 'warn']({ files: files.length - problems.length }, 'loaded rules.files');
+      for (const entry of skipped) logger.warn(entry, 'skipped an entry of rules.files');
+      const tenantDirectories = [...new Set(files.flatMap(({ tenant }) => tenant ?? []))];
+      logger[loaded > 0 ? 'info' : 'warn']({ files: loaded, tenantDirectories }, 'loaded rules.files');
     } catch (error) {
       const { message } = error as Error;
       if (message !== failure && paths.length > 0 && !closing.aborted)

@@ -15,19 +15,25 @@ export const summaryOf = (groups: readonly FileGroup[]): string =>
 const shortPath = (file: string) => (relative(callerDir(), file).startsWith('..') ? file : relative(callerDir(), file));
 
 /**
- * Calls `use` for each file that the parameters name, with the path to show. It prints the problems of invalid files.
+ * Calls `use` for each file that the parameters name, with the path to show and the tenant of its directory. It prints
+ * which files are skipped, and the problems of invalid ones.
  * @throws Error at the end, if a file was invalid or `use` has returned false
  */
 export async function forEachFile(
   parameters: readonly string[],
-  use: (file: string, shown: string) => Promise<boolean | undefined>,
+  use: (file: string, shown: string, tenant: string | undefined) => Promise<boolean | undefined>,
+  wanted: 'rules' | 'tests' = 'rules',
 ): Promise<void> {
-  const { expandPaths, RuleFileError } = await loadRules();
-  const files = expandPaths(parameters.map((path) => resolve(callerDir(), path)));
+  const { findFiles, RuleFileError } = await loadRules();
+  const files = findFiles(parameters.map((path) => resolve(callerDir(), path))).filter((file) => {
+    const reason = file.skipReason(wanted);
+    if (reason) print(`${shortPath(file.path)} is skipped: ${reason}`);
+    return !reason;
+  });
   if (files.length === 0) throw new Error(`There are no files in ${parameters.join(', ')}.`);
   let failed = 0;
-  for (const file of files) {
-    const isGood = await use(file, shortPath(file)).catch((error) => {
+  for (const { path: file, tenant } of files) {
+    const isGood = await use(file, shortPath(file), tenant).catch((error) => {
       if (!(error instanceof RuleFileError)) throw error;
       print(error.in(shortPath(file)));
       return false;
@@ -43,7 +49,7 @@ const check = defineCommand({
   description: 'checks rule files: their fields, queries and templates',
   config: defineConfig({}),
   run: ({ parameters }) =>
-    forEachFile(parameters, async (file, shown) => {
+    forEachFile(parameters, async (file, shown, tenant) => {
       const { readRuleFile, languageNames } = await loadRules();
       const groups = readRuleFile(file);
       for (const { line, language } of groups.flatMap(({ guesses }) => guesses))
@@ -51,7 +57,10 @@ const check = defineCommand({
           `${shown}:${line}: note: the query is valid in PromQL and in LogQL, and runs as ${languageNames[language]}. Set "language" to choose`,
         );
       const hasSql = groups.some(({ definition }) => definition.languages.includes('sql'));
-      print(`${shown}: ${summaryOf(groups)}${hasSql ? '. The syntax of SQL is checked by "signaldb rules load"' : ''}`);
+      const owner = tenant === undefined ? '' : ` of the tenant ${groups[0]?.tenant ?? tenant}`;
+      print(
+        `${shown}: ${summaryOf(groups)}${owner}${hasSql ? '. The syntax of SQL is checked by "signaldb rules load"' : ''}`,
+      );
       return true;
     }),
 });
@@ -97,7 +106,7 @@ const test = defineCommand({
     run: z.string().default('').describe('Runs only the tests whose names match this regular expression'),
   }),
   run: ({ config, parameters }) =>
-    forEachFile(parameters, (file, shown) => testFile(file, shown, new RegExp(config.run))),
+    forEachFile(parameters, (file, shown) => testFile(file, shown, new RegExp(config.run)), 'tests'),
 });
 
 export const ruleFileCommands = [check, test];

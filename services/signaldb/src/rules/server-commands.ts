@@ -18,10 +18,13 @@ const load = defineCommand({
     const loads: { shown: string; text: string; tenant: string | undefined; fallback: string; summary: string }[] = [];
     const owners = new Map<string, string>();
     // Nothing is stored unless all files are valid.
-    await forEachFile(parameters, async (file, shown) => {
+    await forEachFile(parameters, async (file, shown, ofDirectory) => {
       const text = textOfFile(file);
       const groups = readRules(text);
-      const [tenant, fallback] = [config.tenant ?? groups[0]?.tenant, config.namespace ?? parse(file).name];
+      const [tenant, fallback] = [
+        config.tenant ?? groups[0]?.tenant ?? ofDirectory,
+        config.namespace ?? parse(file).name,
+      ];
       for (const namespace of new Set(groups.map((group) => group.namespace ?? fallback))) {
         const other = owners.get(`${tenant}/${namespace}`);
         if (other)

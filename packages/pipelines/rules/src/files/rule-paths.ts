@@ -1,22 +1,120 @@
+// Finds rule files. Their content tells them from other files, and whatever is left out has a reason to report.
 import { globSync, readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { InputError, operatorYamlLimits, readTextFile } from '@signaldb/runtime';
 import { type FileGroup, readRules } from './read-rules.ts';
-import { RuleFileError } from './yaml-fields.ts';
+import { RuleFileError, readDocuments } from './yaml-fields.ts';
 
-/** Hidden files, backups of editors and unit tests are left out. */
-const ruleFileName = /^[^.].*(?<![._-]tests?)\.(?:ya?ml|rules|json)$/;
+type Content = 'rules' | 'tests';
 
-/** Expands directories and patterns such as `rules/*.yml` to files. Other paths stay, whether they exist or not. */
-export function expandPaths(paths: readonly string[]): string[] {
-  const expand = (path: string): string[] => {
-    const stats = statSync(path, { throwIfNoEntry: false });
-    if (!stats) return /[*?[]/.test(path) ? globSync(path).sort() : [path];
-    const names = stats.isDirectory() ? readdirSync(path).filter((name) => ruleFileName.test(name)) : undefined;
-    return names?.sort().map((name) => join(path, name)) ?? [path];
-  };
-  return [...new Set(paths.flatMap(expand))];
+/** An entry that a path, a directory or a pattern names. */
+export interface FoundFile {
+  readonly path: string;
+  /** The tenant in Loki's layout, `DIRECTORY/TENANT/FILE`. A file may name another one. */
+  readonly tenant?: string | undefined;
+  /** Why it isn't a file with the wanted content. Undefined if it is one, valid or not. This may read the file. */
+  skipReason(wanted: Content): string | undefined;
 }
+
+/** The tenant of Loki without authentication. Its data arrives here without a tenant. */
+const lokiTenant = 'fake';
+/** A file with such a name is meant to be read, so that it is reported as invalid if its content is unknown. */
+const yamlName = /\.(?:ya?ml|rules|json)$/i;
+/** Backups, templates and documents. They may contain rules that mustn't run. */
+const copyName = /[~#]$|\.(?:ya?ml|rules|json)[._-](?!txt$)|\.(?:bak|backup|old|orig|tmp|off|disabled|md)$/i;
+
+/** The keys at the top of a file. In an invalid file, those at the start of a line count. */
+function topKeysOf(text: string): string[] {
+  try {
+    return readDocuments(text, operatorYamlLimits, (documents) => documents.flatMap(({ keys }) => keys));
+  } catch (error) {
+    if (!(error instanceof RuleFileError)) throw error;
+    return text.match(/^\w+(?=:)/gm) ?? [];
+  }
+}
+
+function contentOf(path: string): Content | undefined {
+  try {
+    if (statSync(path).size > operatorYamlLimits.bytes) return undefined;
+    const text = readTextFile(path);
+    const keys = topKeysOf(text);
+    if (keys.includes('groups') || (keys.includes('kind') && text.includes('PrometheusRule'))) return 'rules';
+    return keys.includes('tests') ? 'tests' : undefined;
+  } catch {
+    // If the file is meant to be read, reading it reports the cause.
+    return undefined;
+  }
+}
+
+function contentReason(path: string, wanted: Content, isMeant: boolean): string | undefined {
+  const content = contentOf(path);
+  if (content === wanted || (content === undefined && isMeant)) return undefined;
+  return content === 'tests' ? 'it has unit tests' : `it has no "${wanted === 'rules' ? 'groups' : 'tests'}"`;
+}
+
+function entryReason(path: string, wanted: Content): string | undefined {
+  const name = basename(path);
+  if (isDirectory(path)) return 'it is a directory; add its path to read it';
+  // Reading a pipe would block.
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() === false) return 'it is not a regular file';
+  if (name.startsWith('.') || (!yamlName.test(name) && copyName.test(name)))
+    return 'its name is that of a hidden file, a backup or a document; rename it to read it';
+  return contentReason(path, wanted, yamlName.test(name));
+}
+
+const isDirectory = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+
+/** A Kubernetes volume has each file a second time, in directories whose names begin with two dots. */
+const entriesOf = (directory: string): string[] =>
+  readdirSync(directory)
+    .filter((name) => !name.startsWith('..'))
+    .sort()
+    .map((name) => join(directory, name));
+
+function filesOfDirectory(directory: string): FoundFile[] {
+  const found = (path: string, tenant?: string): FoundFile => ({
+    path,
+    tenant,
+    skipReason: (wanted) => entryReason(path, wanted),
+  });
+  return entriesOf(directory).flatMap((path) => {
+    const name = basename(path);
+    if (!isDirectory(path) || name.startsWith('.')) return [found(path)];
+    try {
+      return entriesOf(path).map((file) => found(file, name === lokiTenant ? 'default' : name));
+    } catch (error) {
+      // A directory such as lost+found mustn't keep its neighbours from being read.
+      return [{ path, skipReason: () => `it can't be listed (${(error as NodeJS.ErrnoException).code})` }];
+    }
+  });
+}
+
+function filesOf(path: string): FoundFile[] {
+  if (isDirectory(path)) return filesOfDirectory(path);
+  if (!/[*?[]/.test(path) || statSync(path, { throwIfNoEntry: false })) return [{ path, skipReason: () => undefined }];
+  return globSync(path)
+    .sort()
+    .map((match) => ({
+      path: match,
+      skipReason: (wanted) => (isDirectory(match) ? entryReason(match, wanted) : contentReason(match, wanted, true)),
+    }));
+}
+
+/**
+ * Expands directories and patterns such as `rules/*.yml`. Other paths stay, whether they exist or not. If several paths
+ * lead to a file, the longest one decides about its tenant.
+ */
+export function findFiles(paths: readonly string[]): FoundFile[] {
+  const byPath = new Map<string, { readonly file: FoundFile; readonly given: string }>();
+  for (const given of paths)
+    for (const file of filesOf(given))
+      if (given.length > (byPath.get(file.path)?.given.length ?? -1)) byPath.set(file.path, { file, given });
+  return Array.from(byPath.values(), ({ file }) => file);
+}
+
+/** The paths of the rule files that `findFiles` finds. */
+export const expandPaths = (paths: readonly string[]): string[] =>
+  findFiles(paths).flatMap((file) => (file.skipReason('rules') ? [] : [file.path]));
 
 /** Reads a file in any encoding that editors save. @throws RuleFileError */
 export function textOfFile(file: string): string {
@@ -26,6 +124,10 @@ export function textOfFile(file: string): string {
     throw error instanceof InputError ? new RuleFileError([error]) : error;
   }
 }
+
+/** Whether a file has nothing but comments, as while a program writes it. @throws RuleFileError */
+export const isEmptyFile = (file: string): boolean =>
+  readDocuments(textOfFile(file), operatorYamlLimits, ({ length }) => length === 0);
 
 /** Reads a rule file from disk. @throws RuleFileError */
 export const readRuleFile = (file: string): FileGroup[] => readRules(textOfFile(file), { limits: operatorYamlLimits });

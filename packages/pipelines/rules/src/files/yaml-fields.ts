@@ -149,7 +149,7 @@ export function readDocuments<T>(text: string, limits: YamlLimits, read: (docume
   let linesBefore = 0;
   for (const part of parts) {
     try {
-      const root = /^%YAML .*\s*$/.test(part) ? undefined : parseYaml(part, { limits, isForeign: true });
+      const root = /^%YAML .*$/.test(part.trimEnd()) ? undefined : parseYaml(part, { limits, isForeign: true });
       if (root) documents.push(new Fields({ linesBefore, problems }, root, 'the file'));
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
