@@ -228,3 +228,9 @@ it("links to the proxy's address", async () => {
   const { link } = await call('alerts', {}, await connect({ authorization: 'Bearer shop-token', ...proxy }));
   expect(link).toMatch(/^https:\/\/example.com\/signaldb\/#\/alerts\?from=\d+&to=\d+&tenant=shop$/);
 });
+
+it('cuts errors about inputs and names of any size', async () => {
+  const inputs = Object.fromEntries(Array.from({ length: 10_000 }, (_, i) => [`input${i}`, 1]));
+  for (const failing of [() => call('sql', { query: 'SELECT 1', ...inputs }), () => call('x'.repeat(100_000))])
+    await expect(failing()).rejects.toThrow(/^.{2000,2100}… \(\d+ characters\)$/s);
+}, 60_000);
