@@ -2,7 +2,7 @@ import { DuckDbError } from '@signaldb/duckdb';
 import { foldedName, withoutComments } from '@signaldb/duckdb/syntax';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { QuerierConfig } from '../config.ts';
-import { checkClockCalls } from './builtins/clock.ts';
+import { isClockFunction } from './builtins/clock.ts';
 import { timestampAgo } from './builtins/scalar-functions.ts';
 import { invalidAt } from './errors/sql-errors.ts';
 import type { TableList } from './metadata/table-list.ts';
@@ -31,6 +31,15 @@ interface QueryPlace extends Pick<CheckedStatement, 'ruleTimeMs'> {
   readonly announcement?: Announcement | undefined;
   /** Tables that the session has for this statement alone. They hide the tenant's tables of the same names. */
   readonly inputs?: readonly string[] | undefined;
+}
+
+/** @throws GrpcError if a call such as `system.main.now()` would read the real clock */
+function checkClockCalls({ sql, references }: CheckedStatement): void {
+  for (const { name, offset, node } of references.functions) {
+    const isQualified = [node.catalog, node.schema].some((part) => String(part).toLowerCase() === 'system');
+    if (isQualified && isClockFunction(name))
+      throw invalidAt(sql, offset, `write ${name} without "system", so that it uses the time of the rule`);
+  }
 }
 
 /** Reads the SQL text of users. Its errors name the place in the text. */

@@ -2,7 +2,7 @@
 import type { Series } from '@signaldb/console/analysis';
 
 export const resultCharsMax = 20_000;
-export const stringCharsMax = 2000;
+const stringCharsMax = 2000;
 
 export const timeOf = (ms: number): string => new Date(ms).toISOString().replace('.000Z', 'Z');
 

@@ -10,6 +10,9 @@ import { ticketOf } from './query-results.ts';
 /** PromQL and LogQL need one query for all steps. TraceQL and SQL need one for each. */
 const stepsMax = { promql: 1500, logql: 1500, traceql: 120, sql: 120 };
 const seriesMax = 500;
+/** The tenants whose previews run at once, and the previews that wait for each. */
+const tenantsMax = 8;
+const queuedMax = 8;
 
 interface Steps {
   readonly tenant: string;
@@ -36,8 +39,26 @@ async function* resultsOf(rule: Rule, { tenant, timesMs, stepMs, offsetMs }: Ste
   for (const timeMs of timesMs) yield { timeMs: timeMs + offsetMs, samples: await samplesAt(timeMs) };
 }
 
+const busy = () => new GrpcError(Status.RESOURCE_EXHAUSTED, 'too many previews are running; try again in a moment');
+/** By tenant, while it has previews. */
+const queues = new Map<string, { readonly turns: Turns; count: number }>();
+
+/** A tenant's previews run one after the other, and never wait for those of another tenant. */
+export async function preview(request: RulePreviewRequest, rules: RulesHost, signal: AbortSignal) {
+  const { tenant } = request;
+  if (!queues.has(tenant) && queues.size >= tenantsMax) throw busy();
+  const queue = queues.get(tenant) ?? { turns: new Turns({ queue: { max: queuedMax, error: busy } }), count: 0 };
+  queues.set(tenant, queue);
+  queue.count++;
+  try {
+    return await queue.turns.run(() => previewNow(request, rules, signal));
+  } finally {
+    if (--queue.count === 0) queues.delete(tenant);
+  }
+}
+
 /** Its queries run one at a time, apart from those of the tenant's rules. */
-export async function preview(request: RulePreviewRequest, { host, config }: RulesHost, signal: AbortSignal) {
+async function previewNow(request: RulePreviewRequest, { host, config }: RulesHost, signal: AbortSignal) {
   const { tenant, definition, startMs, endMs } = request;
   const { rules, intervalMs, queryOffsetMs: offsetMs } = groupOf(parseDefinition(definition), config);
   const rule = rules[0]!;

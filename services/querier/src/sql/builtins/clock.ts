@@ -1,7 +1,5 @@
 // A rule's query runs at the time of its evaluation, which may be long past. Macros in the session hide the functions
 // with which DuckDB reads the clock. Keywords such as `current_date`, views and `ago` call these functions too.
-import { invalidAt } from '../errors/sql-errors.ts';
-import type { CheckedStatement } from '../statement/checked-statement.ts';
 
 /** The overloads that replace each of DuckDB's functions, given an expression for the time. */
 const clockFunctions: Readonly<Record<string, (now: string) => string>> = {
@@ -23,11 +21,4 @@ export function createClock(timeMs: number | undefined): string[] {
   return Object.entries(clockFunctions).map(([name, overloads]) => `CREATE TEMP MACRO "${name}"${overloads(now)}`);
 }
 
-/** @throws GrpcError if a call such as `system.main.now()` would bypass the macros */
-export function checkClockCalls({ sql, references }: CheckedStatement): void {
-  for (const { name, offset, node } of references.functions) {
-    const isQualified = [node.catalog, node.schema].some((part) => String(part).toLowerCase() === 'system');
-    if (isQualified && Object.hasOwn(clockFunctions, name.toLowerCase()))
-      throw invalidAt(sql, offset, `write ${name} without "system", so that it uses the time of the rule`);
-  }
-}
+export const isClockFunction = (name: string): boolean => Object.hasOwn(clockFunctions, name.toLowerCase());
