@@ -15,8 +15,9 @@ let cluster: Cluster;
 
 beforeAll(async () => {
   const writer = ['--writer-commit-interval-ms', '200', '--writer-maintenance-interval-ms', '0'];
+  const acceptor = ['--acceptor-recover-after-ms', '1000'];
   const auth = { tokens: [{ name: 'operator', token, tenants: '*', write: true }] };
-  cluster = await startCluster({ dir, ports: 'free', acceptors: 2, auth, flags: { writer } });
+  cluster = await startCluster({ dir, ports: 'free', acceptors: 2, auth, flags: { writer, acceptor } });
   await cluster.ready(180_000);
 }, 180_000);
 afterAll(async () => {
@@ -65,12 +66,19 @@ function places(): string[] {
   return [...new Set(found.map(({ parentPath }) => relative(dir, parentPath).split('/').slice(0, 2).join('/')))];
 }
 
+const connection = () => [
+  '--token',
+  token,
+  '--control-plane-catalog-uri',
+  `http://127.0.0.1:${cluster.ports.flowctlHttp}`,
+];
+
 const erase = (where: string) =>
   signaldbCommand(
     cluster,
-    ...['erase', 'default', 'logs', where, '--yes', '--token', token, '--writer-delete-grace-ms', '0'],
+    ...['erase', 'default', 'logs', where, '--yes', '--writer-delete-grace-ms', '0'],
     ...['--store-url', cluster.store, '--flight-url', `grpc://127.0.0.1:${cluster.ports.routerFlight}`],
-    ...['--control-plane-catalog-uri', `http://127.0.0.1:${cluster.ports.flowctlHttp}`],
+    ...connection(),
   );
 
 it('removes values of every type from the table, WALs, their copies, hot files and caches', async () => {
@@ -105,4 +113,17 @@ it('fails for a misspelt attribute, and names the rows that it leaves', async ()
   });
   expect(await bodies()).toEqual(['a list']);
   expect(await erase(`log_overflow::VARCHAR LIKE '%bob%'`)).toContain('Erased 1 rows');
+}, 300_000);
+
+it('leaves WALs that survive a restart, and names an acceptor that was lost with its disk', async () => {
+  await cluster.process('acceptor').kill();
+  cluster.process('acceptor').start();
+  await cluster.ready(180_000);
+  await send('acceptor', 'after a restart', { intValue: 1 });
+  await cluster.remove('acceptor-2', { deleteData: true });
+  // The holder recovers its copy, which has only an empty segment, and deletes it.
+  const outcome = () => erase(`body = 'nothing'`).catch((error) => String(error.stderr));
+  await until(outcome, (said) => /Not erased: the disk of the acceptor.*\nsignaldb: Erased 0 rows/.test(said), 240_000);
+  expect(await bodies()).toEqual(['after a restart']);
+  expect(JSON.parse(await signaldbCommand(cluster, 'status', '--json', ...connection())).lostRecords).toEqual([]);
 }, 300_000);

@@ -15,6 +15,7 @@ const program = `
       const { lsn, durable } = log.append({ kind: 1, tenant: 't', idempotencyKey: 'k' + log.nextLsn, payload: Buffer.alloc(size, log.nextLsn & 255) });
       waits.push(durable.then(() => console.log(lsn)));
     }
+    if (Math.random() < 0.3) void log.endSegment(log.nextLsn);
     await Promise.race(waits);
   }
 `;
