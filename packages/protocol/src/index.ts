@@ -29,6 +29,7 @@ export {
 } from './cluster/control-plane.ts';
 export * as wire from './cluster/control-plane-wire.ts';
 export { versionConflict, versionMetadata } from './cluster/service-version.ts';
+export { hasMoreValues } from './json-values.ts';
 export {
   behindTablesMax,
   copyPieceBytesMax,

@@ -24,6 +24,15 @@ describe('a message of a client', () => {
   ])('is rejected with %s', (_what, given, error) => {
     expect(() => names.parse(bytes(given))).toThrow(error);
   });
+
+  it('is rejected before its nested lists are parsed', () => {
+    expect(() => names.parse(Buffer.from('['.repeat(300_000)))).toThrow('it has more than 200000 values');
+  });
+
+  it('may have any number of brackets and commas in a string', () => {
+    const text = '\\"[{,'.repeat(100_000);
+    expect(names.parse(bytes({ names: [text] })).names).toEqual([text]);
+  });
 });
 
 describe('a message', () => {

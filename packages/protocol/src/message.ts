@@ -1,5 +1,6 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { z } from 'zod';
+import { hasMoreValues } from './json-values.ts';
 
 /** A JSON message between two services. Both sides use the same object, so that they can't disagree about a field. */
 export interface Message<T> {
@@ -81,29 +82,17 @@ function jsonMessage<S extends z.ZodType>(
       if (value !== undefined) return value;
       if (bytes.length > limits.bytes)
         throw new GrpcError(code, `invalid ${name}: it has ${bytes.length} bytes, of at most ${limits.bytes}`);
+      if (hasMoreValues(bytes, limits.values))
+        throw new GrpcError(code, `invalid ${name}: it has more than ${limits.values} values`);
       let json: unknown;
       try {
         json = JSON.parse(decoder.decode(bytes));
       } catch (error) {
         throw new GrpcError(code, `invalid ${name}: it isn't JSON: ${(error as Error).message}`);
       }
-      if (limits !== unlimited && hasMoreValues(json, limits.values))
-        throw new GrpcError(code, `invalid ${name}: it has more than ${limits.values} values`);
       return checked(z.safeDecode(schema, json as z.input<S>)) as DeepReadonly<z.output<S>>;
     },
   };
-}
-
-function hasMoreValues(json: unknown, most: number): boolean {
-  const waiting = [json];
-  let count = 0;
-  for (let value = waiting.pop(); value !== undefined; value = waiting.pop()) {
-    const inside = typeof value === 'object' && value !== null ? Object.values(value) : [];
-    count += inside.length;
-    if (count > most) return true;
-    for (const part of inside) waiting.push(part);
-  }
-  return false;
 }
 
 const decoder = new TextDecoder('utf-8', { fatal: true });

@@ -45,7 +45,7 @@ export interface IntakeOptions {
   /** Default: any number of tenants. */
   readonly tenants?: Pick<TenantCount, 'has' | 'admit'>;
   /** Absent if tenants have no limits. */
-  readonly limits?: Pick<TenantLimits, 'takeBytes' | 'admitSeries'> | undefined;
+  readonly limits?: Pick<TenantLimits, 'checkRate' | 'takeBytes' | 'admitSeries'> | undefined;
   readonly metrics: AcceptorMetrics;
 }
 
@@ -94,6 +94,8 @@ export interface Intake {
    * @param durability the level that the client waits for
    */
   batch(table: TableRef, batch: RecordBatch, durability: DurabilityLevel, key?: BatchKey): AdmittedBatch;
+  /** Throws a Refusal if the tenant is beyond its rate limit. Call it before a request is converted. */
+  checkRate(tenant: string): void;
   /** The highest LSN that was returned to a client while its data was only in memory. */
   readonly acknowledgedInMemory: number;
   /** The highest LSN whose write may have been acknowledged at the level `disk`. */
@@ -170,6 +172,8 @@ export function createIntake(options: IntakeOptions): Intake {
     if (memory && !memory.hasRoomFor(copiesOfRows * bytes))
       throw new Refusal('no_memory', `${memory.shortage}; try again later`);
   }
+
+  const checkRate = (tenant: string): void => limits?.checkRate(tenant);
 
   function countedRefusal(error: unknown): unknown {
     const refusal = toRefusal(error);
@@ -281,7 +285,7 @@ export function createIntake(options: IntakeOptions): Intake {
     };
     // A repeated request is decoded too, because its answer has to name the same rejected items as the first one.
     const { whole, part, write, first } = decoding
-      ? await decoding.run(live.stageInParts(tenant, signal, payload, encoding), writeRows)
+      ? await decoding.run(live.stageInParts(tenant, signal, payload, encoding), writeRows, tenant)
       : writeRows(live.stage(tenant, signal, payload, encoding));
     if (whole.rejected && !first) metrics.rejectedItems.inc({ signal }, whole.rejected.count);
     if (part) remainder?.countRejected(whole.rows - part.result.rows);
@@ -317,6 +321,7 @@ export function createIntake(options: IntakeOptions): Intake {
     const started = performance.now();
     let read: ReadRequest | undefined;
     try {
+      checkRate(tenant);
       admit(encoding === 'json' ? 2 * body.length : body.length); // JSON is parsed into objects first
       read = readRequest(signals[signal].service.request, body, encoding);
       const identity = () => `${protocol}:${requestIdentity(otlpKind(signal, encoding), body)}`;
@@ -350,6 +355,7 @@ export function createIntake(options: IntakeOptions): Intake {
   return {
     otlp: takeOtlp,
     remoteWrite: takeRemoteWrite,
+    checkRate,
 
     batch: (table, batch, durability, key) => {
       const { tenant, tableUuid } = table;

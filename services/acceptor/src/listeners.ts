@@ -68,7 +68,7 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
     pushRoutes: [
       remoteWriteRoute(intake, requestBytesMax),
       lokiPushRoute(intake, requestBytesMax),
-      sampleImportRoute(intake, options.isWriterBehind),
+      sampleImportRoute({ intake, isWriterBehind: options.isWriterBehind, waitingBytesMax: requestBytesMax }),
     ],
     access,
     // In the single process, writes are accepted also while the other services can't work.

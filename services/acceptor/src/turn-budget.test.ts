@@ -64,3 +64,11 @@ it('passes on errors of the parts and of the end, and goes on with other work', 
     { value: 3 },
   ]);
 });
+
+it('lets tenants take turns', async () => {
+  const budget = new TurnBudget(0);
+  const done: string[] = [];
+  const run = (name: string) => budget.run((function* () {})(), () => done.push(name), name[0]);
+  await Promise.all(['a1', 'a2', 'a3', 'b1', 'c1', 'b2'].map(run));
+  expect(done).toEqual(['a1', 'b1', 'c1', 'a2', 'b2', 'a3']);
+});

@@ -1,20 +1,26 @@
 /** Limits the time that one kind of work takes in each turn of the event loop. The work consists of short parts. */
 export class TurnBudget {
   readonly #msMax: number;
-  /** The next part of each piece of work, in the order of the calls. Returns whether the piece is done. */
-  readonly #waiting: (() => boolean)[] = [];
+  /**
+   * By tenant: the next part of each piece of work, in the order of the calls. A part returns whether its piece is done.
+   * The first tenant has its turn.
+   */
+  readonly #waiting = new Map<string, (() => boolean)[]>();
 
   constructor(msMax: number) {
     this.#msMax = msMax;
   }
 
   /**
-   * Does a piece of work after all earlier ones. `finish` is called together with the last part, and its result is
-   * returned.
+   * Does a piece of work after the tenant's earlier ones. Tenants take turns with whole pieces. `finish` is called
+   * together with the last part, and its result is returned.
    */
-  run<Done, Result>(parts: Generator<void, Done>, finish: (done: Done) => Result): Promise<Result> {
+  run<Done, Result>(parts: Generator<void, Done>, finish: (done: Done) => Result, tenant = ''): Promise<Result> {
     return new Promise((resolve, reject) => {
-      this.#waiting.push(() => {
+      if (this.#waiting.size === 0) setImmediate(this.#work);
+      const pieces = this.#waiting.get(tenant) ?? [];
+      this.#waiting.set(tenant, pieces);
+      pieces.push(() => {
         try {
           const { done, value } = parts.next();
           if (done) resolve(finish(value));
@@ -24,15 +30,18 @@ export class TurnBudget {
           return true;
         }
       });
-      if (this.#waiting.length === 1) setImmediate(this.#work);
     });
   }
 
   readonly #work = (): void => {
     const ends = performance.now() + this.#msMax;
     do {
-      if (this.#waiting[0]!()) this.#waiting.shift();
-    } while (this.#waiting.length > 0 && performance.now() < ends);
-    if (this.#waiting.length > 0) setImmediate(this.#work);
+      const [tenant, pieces] = this.#waiting.entries().next().value!;
+      if (!pieces[0]!()) continue;
+      pieces.shift();
+      this.#waiting.delete(tenant);
+      if (pieces.length > 0) this.#waiting.set(tenant, pieces);
+    } while (this.#waiting.size > 0 && performance.now() < ends);
+    if (this.#waiting.size > 0) setImmediate(this.#work);
   };
 }

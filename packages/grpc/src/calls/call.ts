@@ -45,6 +45,7 @@ export class Call implements ServerCall {
   readonly #headers: IncomingHttpHeaders;
   readonly #rawHeaders: readonly string[];
   readonly #connection: Connection;
+  #tenant: string | undefined;
   readonly #held: HeldRequest;
   readonly #requests: Requests;
   readonly #responses: Responses;
@@ -128,6 +129,7 @@ export class Call implements ServerCall {
   }
 
   setTenant(tenant: string): void {
+    this.#tenant ??= tenant;
     this.#held.setTenant(tenant);
   }
 
@@ -267,7 +269,8 @@ export class Call implements ServerCall {
     const { requestBytesMax } = this.#method.definition;
     if (!this.#encoding)
       throw new GrpcError(Status.INTERNAL, 'A message is compressed, but grpc-encoding names no encoding');
-    return this.#context.decompressor.decompress(waiting.body, this.#encoding, requestBytesMax).then((body) => {
+    const sender = this.#tenant ?? this.#connection;
+    return this.#context.decompressor.decompress(waiting.body, this.#encoding, requestBytesMax, sender).then((body) => {
       if (!this.#method.definition.requestStream) this.#requests.hold(body.length);
       return this.#deserialize(body);
     });

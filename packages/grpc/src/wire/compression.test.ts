@@ -29,6 +29,24 @@ describe('Decompressor', () => {
   const text = Buffer.from('compressible '.repeat(10_000));
   const noise = Buffer.from(Array.from({ length: 50_000 }, (_, i) => (i * 7919) % 251));
 
+  it('lets senders take turns', async () => {
+    const decompressor = new Decompressor(1 << 20);
+    const body = zlib.zstdCompressSync(text);
+    const started: string[] = [];
+    // Its bytes are first read when a message has its turn.
+    const bodyOf = (sender: string) =>
+      Object.defineProperty(Buffer.from(body), 'byteLength', {
+        get: () => {
+          started.push(sender);
+          return body.length;
+        },
+      });
+    const senders = [...Array<string>(40).fill('a'), 'b'];
+    await Promise.all(senders.map((sender) => decompressor.decompress(bodyOf(sender), 'zstd', undefined, sender)));
+    expect(started.indexOf('b')).toBeGreaterThan(0);
+    expect(started.indexOf('b')).toBeLessThan(started.length / 4);
+  });
+
   it.each(['gzip', 'deflate'] as const)('gives back what %s made of it', async (encoding) => {
     for (const message of [Buffer.alloc(0), text, noise]) {
       expect(

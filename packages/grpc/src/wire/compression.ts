@@ -62,7 +62,8 @@ export function chooseEncoding(header: string | undefined): Encoding | undefined
 export class Decompressor {
   readonly #bytesMax: number;
   readonly #limitName: string | undefined;
-  readonly #waiting: (() => void)[] = [];
+  /** By sender. The first one has the next turn. */
+  readonly #waiting = new Map<unknown, (() => void)[]>();
   #running = 0;
 
   /** @param limitName what errors call `bytesMax` */
@@ -71,11 +72,15 @@ export class Decompressor {
     this.#limitName = limitName;
   }
 
-  /** @param bytesMax the limit for this message, if it is lower than the server's */
+  /**
+   * @param bytesMax the limit for this message, if it is lower than the server's
+   * @param sender identifies a tenant or a connection. Senders take turns
+   */
   async decompress(
     body: Buffer,
     encoding: RequestEncoding | 'deflate-raw',
     bytesMax = this.#bytesMax,
+    sender?: unknown,
   ): Promise<Buffer> {
     // zlib requires at least 1, and Node can't create buffers that are larger than this.
     const maxOutputLength = Math.max(1, Math.min(bytesMax, this.#bytesMax, 2 ** 32));
@@ -86,7 +91,7 @@ export class Decompressor {
           ? zlib.gunzipSync(body, { maxOutputLength })
           : zlib.inflateSync(body, { maxOutputLength });
       }
-      await this.#enter();
+      await this.#enter(sender);
       try {
         const chunkSize = Math.min(Math.max(body.length * usualRatio, chunkBytesMin), chunkBytesMax);
         return await decoders[encoding](body, { maxOutputLength, chunkSize });
@@ -101,15 +106,26 @@ export class Decompressor {
     }
   }
 
-  async #enter(): Promise<void> {
-    if (this.#running < concurrentMax) this.#running++;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+  async #enter(sender: unknown): Promise<void> {
+    if (this.#running < concurrentMax) {
+      this.#running++;
+      return;
+    }
+    const own = this.#waiting.get(sender) ?? [];
+    this.#waiting.set(sender, own);
+    await new Promise<void>((resolve) => own.push(resolve));
   }
 
   #leave(): void {
-    const next = this.#waiting.shift();
-    if (next) next();
-    else this.#running--;
+    const [next] = this.#waiting;
+    if (!next) {
+      this.#running--;
+      return;
+    }
+    const [sender, own] = next;
+    this.#waiting.delete(sender);
+    if (own.length > 1) this.#waiting.set(sender, own);
+    own.shift()!();
   }
 }
 

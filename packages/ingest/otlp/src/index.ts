@@ -3,6 +3,7 @@ export type { ExportService } from './export-service.ts';
 export { anyValue, entityRef, requests } from './json/messages.ts';
 export { decimalOf, doubleOf } from './json/numbers.ts';
 export { pathAt } from './json/path.ts';
+export { parseSampleLine, type SampleLine, writeSeries } from './json/sample-lines.ts';
 export { type JsonObject, type JsonValue, toJson } from './json/to-json.ts';
 export { toProtobuf, writeJson } from './json/to-protobuf.ts';
 export { type ReadRequest, readRequest } from './request/read-request.ts';

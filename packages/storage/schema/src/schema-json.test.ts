@@ -126,6 +126,7 @@ describe('a schema from JSON', () => {
   it.each([
     ['no object', '5', 'a schema must be a JSON object'],
     ['no JSON', '{', /not JSON/],
+    ['too many brackets', '['.repeat(200_001), /more than 200000 lists and objects/],
     ['no fields', {}, 'fields: must be a list of fields'],
     ['a field without a name', { fields: [{ type: 'int64' }] }, 'fields[0].name: a field must have a name'],
     [

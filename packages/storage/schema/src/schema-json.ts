@@ -21,6 +21,8 @@ export interface SchemaJson {
 
 const depthMax = 32;
 const fieldsMax = 10_000;
+/** `JSON.parse` takes about 70 bytes of memory for each opening bracket, also if the text turns out to be invalid. */
+const bracketsMax = 20 * fieldsMax;
 
 /**
  * Reads a schema from JSON, given as text or parsed: `{"fields": [...]}`, a list of fields, or `{"schema_ipc":
@@ -38,6 +40,9 @@ export function schemaFromJson(json: unknown): Schema {
 
 /** Text that isn't JSON may be a serialized schema in base64. */
 function parseText(text: string): unknown {
+  let brackets = 0;
+  for (const _ of text.matchAll(/[[{]/g))
+    if (++brackets > bracketsMax) throw new SchemaError('', `the JSON has more than ${bracketsMax} lists and objects`);
   try {
     return JSON.parse(text);
   } catch (error) {

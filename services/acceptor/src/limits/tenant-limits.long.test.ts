@@ -177,6 +177,29 @@ test('a tenant that has sent too many bytes is told when to retry', async () => 
   // Prometheus would drop the samples after a 429.
   expect(await send(acceptor, [0], 1)).toMatchObject({ status: 503, message: expect.stringMatching(/bytesPerSecond/) });
   expect((await spans('b')).status).toBe(200);
+  // The limit applies before a request is converted.
+  for (const path of ['/v1/logs', '/loki/api/v1/push'])
+    expect(await (await acceptor.otlp.http(path, Buffer.from('{'), headersOf())).text()).toMatch(/bytesPerSecond/);
+});
+
+test('imports that wait for their tenant’s rate leave the memory and the turns to other tenants', async () => {
+  await writeFile(limitsFile, 'tenants: {a: {bytesPerSecond: 1}}');
+  const memory = { requestBytesMax: 100_000, inflightBytesMax: 200_000 };
+  const acceptor = await harness.start({ limitsFile, ...memory, copies: 0, logFsync: false, writerWaitMsMax: 1 });
+  const leaving = new AbortController();
+  const post = (tenant: string, signal: AbortSignal | null = null) => {
+    const body = '{"metric":{"__name__":"m"},"values":[1],"timestamps":[1767225600000]}'.padEnd(90_000);
+    const init = { method: 'POST', body, headers: headersOf(tenant), signal };
+    return fetch(`http://127.0.0.1:${acceptor.otlpHttpPort}/api/v1/import`, init).then(
+      ({ status }) => status,
+      () => 0,
+    );
+  };
+  expect(await post('a')).toBe(204);
+  const waiting = range(0, 5).map(() => post('a', leaving.signal));
+  for (const _ of range(0, 3)) expect(await post('b')).toBe(204);
+  leaving.abort();
+  expect(await Promise.all(waiting)).toEqual([0, 0, 0, 0, 0]);
 });
 
 test('new tenants are rejected beyond their limit, and those of the catalog count', async () => {

@@ -49,6 +49,8 @@ export interface Remainder {
 }
 
 export interface TenantLimits {
+  /** @throws Refusal if the tenant has sent too many bytes */
+  checkRate(tenant: string): void;
   /** Counts the bytes of a request. @throws Refusal if the tenant has sent too many */
   takeBytes(tenant: string, bytes: number): void;
   /** Makes the request's series or streams active as far as they fit. Undefined if all do. @throws OtlpDecodeError */
@@ -91,7 +93,12 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     void peers.share();
     saved.saveIfDue();
   };
-  const timers = [setInterval(tick, shareIntervalMs).unref(), setInterval(() => usage.expire(), 60_000).unref()];
+  const logged = new Set<string>();
+  const expire = () => {
+    usage.expire();
+    logged.clear();
+  };
+  const timers = [setInterval(tick, shareIntervalMs).unref(), setInterval(expire, 60_000).unref()];
 
   /** The entries whose series aren't active. Old samples, as those of an import, make no series active. */
   function newEntries(cardinality: Cardinality, { hashes, newestMs }: RequestSeries): number[] {
@@ -135,20 +142,37 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     return rejected;
   }
 
+  /** Many senders show no rejection. So it is logged, once a minute for each tenant and limit. */
+  function logRejection(tenant: string, limit: string, reason: string): void {
+    if (logged.has(`${limit}/${tenant}`)) return;
+    logged.add(`${limit}/${tenant}`);
+    logger.warn({ tenant, limit, reason }, 'a limit rejects writes of a tenant');
+  }
+
+  function takeBytes(tenant: string, bytes: number): void {
+    const { bytesPerSecond } = limitsOf(tenant);
+    if (bytesPerSecond === undefined) return;
+    const waitMs = usage.takeBytes(tenant, bytes, bytesPerSecond);
+    if (waitMs === 0) {
+      metrics.bytes.inc({ tenant }, bytes);
+      return;
+    }
+    metrics.rejected.inc({ tenant, limit: 'bytesPerSecond' });
+    const refusal = new Refusal(
+      'rate_limited',
+      `the tenant "${tenant}" has exceeded its limit of ${bytesPerSecond} bytes per second (bytesPerSecond). Retry later, send less, or ask the operator to raise the limit`,
+    );
+    logRejection(tenant, 'bytesPerSecond', refusal.message);
+    refusal.retryAfterMs = Math.min(waitMs, retryAfterMsMax);
+    throw refusal;
+  }
+
   return {
-    takeBytes(tenant, bytes) {
-      const { bytesPerSecond } = limitsOf(tenant);
-      if (bytesPerSecond === undefined) return;
-      const waitMs = usage.takeBytes(tenant, bytes, bytesPerSecond);
-      if (waitMs === 0) return metrics.bytes.inc({ tenant }, bytes);
-      metrics.rejected.inc({ tenant, limit: 'bytesPerSecond' });
-      const refusal = new Refusal(
-        'rate_limited',
-        `the tenant "${tenant}" has exceeded its limit of ${bytesPerSecond} bytes per second (bytesPerSecond). Retry later, send less, or ask the operator to raise the limit`,
-      );
-      refusal.retryAfterMs = Math.min(waitMs, retryAfterMsMax);
-      throw refusal;
+    checkRate(tenant) {
+      // A name that never becomes a tenant must leave nothing behind.
+      if (usage.hasSent(tenant)) takeBytes(tenant, 0);
     },
+    takeBytes,
 
     async admitSeries(request) {
       const { tenant, signal, payload, encoding } = request;
@@ -161,10 +185,13 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
       if (rejected.length === 0) return undefined;
       if (cardinality.newLabels.isEmpty) cardinality.newLabels.add(series.labelsOf(spread(rejected)));
       const noun = nouns[limit];
+      const reached = `the tenant "${tenant}" has reached its limit of ${max} active ${noun} (${limit}), so new ${noun} are rejected`;
+      // The example of a series is left out, because its labels may be personal data.
+      logRejection(tenant, limit, reached);
       return {
         payload: series.without(rejected),
         digest: hash('sha256', Int32Array.from(rejected), 'base64url').slice(0, 16),
-        reason: `the tenant "${tenant}" has reached its limit of ${max} active ${noun} (${limit}), so new ${noun} are rejected. ${cardinality.newLabels.describe(noun)}. Send fewer values of it, or ask the operator to raise the limit`,
+        reason: `${reached}. ${cardinality.newLabels.describe(noun)}. Send fewer values of it, or ask the operator to raise the limit`,
         countRejected: (rows) => metrics.rejected.inc({ tenant, limit }, rows),
       };
     },

@@ -76,6 +76,11 @@ export class Usage {
     return 0;
   }
 
+  /** Whether bytes of the tenant were counted lately. */
+  hasSent(tenant: string): boolean {
+    return this.#buckets.has(tenant);
+  }
+
   #bucketOf(tenant: string, bytesPerSecond: number): Bucket {
     const [atMs, full] = [this.#nowMs(), burstSeconds * bytesPerSecond];
     const bucket = this.#buckets.get(tenant) ?? { bytes: full, atMs };

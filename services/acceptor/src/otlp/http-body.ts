@@ -80,7 +80,7 @@ export function createBodyReader({ requestBytesMax, inflightBytesMax, requestSta
   });
   const decompressor = new Decompressor(requestBytesMax);
 
-  async function uncompress(raw: Buffer, encoding: Exclude<BodyEncoding, 'identity'>): Promise<Buffer> {
+  async function uncompress(raw: Buffer, encoding: Exclude<BodyEncoding, 'identity'>, tenant: string): Promise<Buffer> {
     if (encoding === 'snappy') {
       checkSnappySize(raw, requestBytesMax);
       return decompressSnappy(raw);
@@ -89,6 +89,8 @@ export function createBodyReader({ requestBytesMax, inflightBytesMax, requestSta
       return await decompressor.decompress(
         raw,
         encoding === 'deflate' && !hasZlibHeader(raw) ? 'deflate-raw' : encoding,
+        requestBytesMax,
+        tenant,
       );
     } catch (error) {
       const { code, cause } = error as GrpcError;
@@ -102,7 +104,7 @@ export function createBodyReader({ requestBytesMax, inflightBytesMax, requestSta
       try {
         return await readBody(request, { memory, bytesMax: requestBytesMax, limitName, tenant }, async (raw, held) => {
           if (encoding === 'identity') return use(raw);
-          const body = await uncompress(raw, encoding);
+          const body = await uncompress(raw, encoding, tenant);
           held.take(body.length);
           return use(body);
         });

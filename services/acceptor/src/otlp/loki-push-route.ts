@@ -28,6 +28,7 @@ export function lokiPushRoute(intake: Intake, requestBytesMax: number): PushRout
       return {
         encoding,
         async write(tenant, sent) {
+          intake.checkRate(tenant);
           const { otlp, rejected } = pushToOtlp(
             format === 'json' || encoding === 'snappy' ? sent : uncompress(sent),
             format,

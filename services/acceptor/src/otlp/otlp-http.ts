@@ -87,7 +87,14 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
       requirePost(request);
       const tenant = await tenantOfRequest(access, response);
       const { encoding, write } = route.open(request.headers, request.url ?? '');
-      const headers = await bodies.read(request, { tenant, encoding }, (body) => write(tenant, body));
+      let isGone = request.socket.destroyed;
+      response.once('close', () => (isGone = true));
+      const store = async () => {
+        if (isGone) return undefined; // Its body would never end.
+        return bodies.read(request, { tenant, encoding }, (body) => write(tenant, body, () => isGone));
+      };
+      const headers = await (route.turns ? route.turns.run(tenant, store) : store());
+      if (isGone) return;
       send(response, 204, { ...cors, ...headers }, undefined);
     } catch (error) {
       if (response.destroyed || request.errored) return; // the client has gone

@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import type { KeyedTurns } from '@signaldb/runtime/async';
 import type { BodyEncoding } from './http-body.ts';
 
 /**
@@ -8,6 +9,8 @@ import type { BodyEncoding } from './http-body.ts';
 export interface PushRoute {
   /** The protocol's main path. It takes POST requests, and so do its aliases. */
   readonly path: string;
+  /** If present, a tenant's requests are read one at a time, so that those which wait take no memory from other tenants. */
+  readonly turns?: KeyedTurns;
   /**
    * Checks the headers of a request before its body is read.
    * @throws HttpError
@@ -21,7 +24,12 @@ export interface Push {
   readonly encoding: BodyEncoding;
   /**
    * Stores the request. Returns the headers of the answer, whose status is 204.
+   * @param isGone whether the sender has disconnected
    * @throws Refusal, HttpError or OtlpDecodeError
    */
-  readonly write: (tenant: string, body: Buffer) => Promise<Readonly<Record<string, string>> | undefined>;
+  readonly write: (
+    tenant: string,
+    body: Buffer,
+    isGone: () => boolean,
+  ) => Promise<Readonly<Record<string, string>> | undefined>;
 }

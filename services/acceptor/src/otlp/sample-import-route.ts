@@ -1,12 +1,11 @@
 // VictoriaMetrics' import API, to which vmctl sends Prometheus' snapshots and the blocks of Thanos and Mimir.
 import { pushPaths } from '@signaldb/http-writes';
-import { WireWriter } from '@signaldb/otlp';
-import { pause } from '@signaldb/runtime/async';
+import { parseSampleLine, type SampleLine, WireWriter, writeSeries } from '@signaldb/otlp';
+import { KeyedTurns, pause, Turns } from '@signaldb/runtime/async';
 import type { Intake } from '../intake.ts';
 import { Refusal } from '../refusal.ts';
 import { bodyEncodingOf } from './http-body.ts';
 import type { PushRoute } from './push-route.ts';
-import { parseSampleLine, type SampleLine, writeSeries } from './sample-lines.ts';
 
 /** A request is stored in parts of about this size, between which live writes are served. */
 const partSamples = 10_000;
@@ -17,6 +16,16 @@ const lineBytesMax = 10 << 20;
 const backlogWaitMsMax = 1000;
 const retryWaitMsMax = 30_000;
 const pollMs = 50;
+/** How long a request is converted before another tenant's has its turn. */
+const sliceMs = 10;
+const lineBytesMin = '{"metric":{},"values":[],"timestamps":[]}'.length;
+
+export interface SampleImportOptions {
+  readonly intake: Pick<Intake, 'remoteWrite'>;
+  readonly isWriterBehind: () => boolean;
+  /** The size of all bodies that may wait for their tenants' rate limits. They hold memory that other requests need. */
+  readonly waitingBytesMax: number;
+}
 
 /** The invalid lines and samples of a request. */
 class Problems {
@@ -30,34 +39,66 @@ class Problems {
 }
 
 /**
- * Imports give way to live writes: an acceptor stores one at a time, in at most half of its time, and waits while its
- * writer is behind. The same request gives the same parts, so a retry stores only those that are missing.
+ * Imports give way to live writes: together they take at most half of an acceptor's time, and they wait while its writer
+ * is behind. Tenants take turns in that time, and none has its turn while it waits. The same request gives the same
+ * parts, so a retry stores only those that are missing.
  */
-export function sampleImportRoute(intake: Intake, isWriterBehind: () => boolean): PushRoute {
-  let previous: Promise<unknown> = Promise.resolve();
+export function sampleImportRoute({ intake, isWriterBehind, waitingBytesMax }: SampleImportOptions): PushRoute {
+  const slices = new Turns();
+  let waitingBytes = 0;
+  /** The time that imports have worked since their last pause. */
+  let workedMs = 0;
 
-  async function storePart(tenant: string, body: Uint8Array) {
+  /** Runs a short piece of work in its turn. Before it, imports pause for as long as they have worked. */
+  function inTurn<T>(work: () => T): Promise<T> {
+    return slices.run(async () => {
+      const restMs = workedMs < sliceMs ? 0 : Math.min(workedMs, 200);
+      if (restMs > 0) {
+        workedMs = 0;
+        await pause(restMs);
+      }
+      const startedMs = performance.now();
+      try {
+        return work();
+      } finally {
+        workedMs += performance.now() - startedMs;
+      }
+    });
+  }
+
+  async function storePart(tenant: string, part: Uint8Array, heldBytes: number, isGone: () => boolean) {
     for (let waitedMs = 0; isWriterBehind() && waitedMs < backlogWaitMsMax; waitedMs += pollMs) await pause(pollMs);
     // A tenant's rate limit may be below the size of a request. Its client's retries would then never get further.
     for (let waitedMs = 0; ; waitedMs += 10 * pollMs) {
+      const startedMs = performance.now();
       try {
-        return await intake.remoteWrite({ tenant, encoding: 'remote-write-1', body, isSnappy: false });
+        const result = await intake.remoteWrite({ tenant, encoding: 'remote-write-1', body: part, isSnappy: false });
+        workedMs += performance.now() - startedMs;
+        return result;
       } catch (error) {
-        if (!(error instanceof Refusal) || error.httpStatus !== 429 || waitedMs >= retryWaitMsMax) throw error;
+        const isTemporary = error instanceof Refusal && error.httpStatus === 429;
+        if (!isTemporary || waitedMs >= retryWaitMsMax || waitingBytes + heldBytes > waitingBytesMax || isGone())
+          throw error;
       }
+      waitingBytes += heldBytes;
       await pause(10 * pollMs);
+      waitingBytes -= heldBytes;
     }
   }
 
-  async function store(tenant: string, body: Buffer, extraLabels: SampleLine['labels']): Promise<undefined> {
+  async function store(tenant: string, body: Buffer, extraLabels: SampleLine['labels'], isGone: () => boolean) {
     const problems = new Problems();
+    const parts = partsOf(body, extraLabels, problems);
     let stored = 0;
-    for await (const part of partsOf(body, extraLabels, problems)) {
-      const { written, rejected } = await storePart(tenant, part);
+    while (!isGone()) {
+      const { done, value: part } = await inTurn(() => parts.next());
+      if (done) break;
+      if (!part) continue;
+      const { written, rejected } = await storePart(tenant, part, body.length, isGone);
       stored += written?.samples ?? 0;
       if (rejected) problems.add(rejected.reason, rejected.count);
     }
-    if (problems.first === undefined) return;
+    if (problems.first === undefined) return undefined;
     throw new Refusal(
       'invalid',
       `${problems.first}. Lines and samples rejected: ${problems.count}. Samples stored: ${stored}`,
@@ -66,15 +107,12 @@ export function sampleImportRoute(intake: Intake, isWriterBehind: () => boolean)
 
   return {
     path: pushPaths.sampleImport,
+    turns: new KeyedTurns(),
     open(headers, url) {
       const extraLabels = extraLabelsOf(url);
       return {
         encoding: bodyEncodingOf(headers),
-        write(tenant, body) {
-          const done = previous.then(() => store(tenant, body, extraLabels));
-          previous = done.catch(() => {});
-          return done;
-        },
+        write: (tenant, body, isGone) => store(tenant, body, extraLabels, isGone),
       };
     },
   };
@@ -89,50 +127,50 @@ function extraLabelsOf(url: string): Record<string, string> {
   return Object.fromEntries(pairs);
 }
 
-/** Converts a body to requests of remote write 1.0, and pauses as long as it has worked. */
-async function* partsOf(
+/** Converts a body to requests of remote write 1.0. Yields undefined whenever it has worked for a slice without one. */
+function* partsOf(
   body: Buffer,
   extraLabels: SampleLine['labels'],
   problems: Problems,
-): AsyncGenerator<Uint8Array> {
+): Generator<Uint8Array | undefined, void> {
   const out = new WireWriter();
   let samples = 0;
-  let resumedMs = performance.now();
-  const rest = async () => {
-    const workedMs = performance.now() - resumedMs;
-    if (workedMs < 10) return;
-    await pause(Math.min(workedMs, 200));
-    resumedMs = performance.now();
-  };
+  let sliceEndMs = performance.now() + sliceMs;
+  function* give(part?: Uint8Array) {
+    yield part;
+    sliceEndMs = performance.now() + sliceMs;
+  }
   for (let start = 0, number = 1; start < body.length; number++) {
     const newline = body.indexOf(10, start);
     const end = newline < 0 ? body.length : newline;
-    const line = readLine(body.subarray(start, end), (reason) => problems.add(`line ${number}: ${reason}`));
+    const line = readLine(body.subarray(start, end), number, problems);
     start = end + 1;
     const series = line && { ...line, labels: { ...line.labels, ...extraLabels } };
     for (let from = 0; series && from < series.values.length; from += partSamples) {
       const to = Math.min(from + partSamples, series.values.length);
-      writeSeries(out, series, from, to);
+      writeSeries(out, series, { start: from, end: to });
       samples += to - from;
       if (samples < partSamples && out.length < partBytes) continue;
-      yield out.finish();
+      yield* give(out.finish());
       out.clear();
       samples = 0;
-      await rest();
     }
-    await rest();
+    if (performance.now() > sliceEndMs) yield* give();
   }
   if (samples > 0) yield out.finish();
 }
 
-function readLine(bytes: Buffer, onInvalid: (reason: string) => void): SampleLine | undefined {
+function readLine(bytes: Buffer, number: number, problems: Problems): SampleLine | undefined {
   try {
     if (bytes.length > lineBytesMax)
       throw new SyntaxError(`it is longer than ${lineBytesMax} bytes; divide its samples`);
     const text = bytes.toString().trim();
-    return text === '' ? undefined : parseSampleLine(text);
+    if (text === '') return undefined;
+    // Only the first reason is reported, and an exception costs as much as many lines.
+    if (problems.first === undefined || bytes.length >= lineBytesMin) return parseSampleLine(text);
+    problems.count++;
   } catch (error) {
-    onInvalid((error as Error).message);
-    return undefined;
+    problems.add(`line ${number}: ${(error as Error).message}`);
   }
+  return undefined;
 }

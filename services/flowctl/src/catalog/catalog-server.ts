@@ -5,6 +5,7 @@ import { createGrpcServer, GrpcError, RequestMemory, readBody, Status, youngGarb
 import { type Catalog, createScanPlanner } from '@signaldb/iceberg';
 import { createRestCatalogRoutes, guardFiles, type PointerStore } from '@signaldb/iceberg-catalog';
 import { localFolders, type ObjectStore } from '@signaldb/object-store';
+import { hasMoreValues } from '@signaldb/protocol';
 import { compressResponse, hideFolders, type Logger, type TlsMaterial } from '@signaldb/runtime';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { catalogOf } from './account-catalog.ts';
@@ -75,7 +76,7 @@ export async function createCatalogServer(options: CatalogServerOptions): Promis
       request.routeOptions.url === tokenPath
         ? { bytesMax: credentialBytesMax }
         : { bytesMax: requestBytesMax, limitName };
-    return readBody(request.raw, { memory, ...limit }, async (body) => body.toString()).catch(refuseBody);
+    return readBody(request.raw, { memory, ...limit }, async (body) => textOf(body)).catch(refuseBody);
   });
   server.setErrorHandler(answerError);
   const endpoints = new WeakMap<FastifyRequest, string>();
@@ -122,6 +123,13 @@ const closeGraceMs = 1000;
 /** A request for a token contains a name and a password. */
 const credentialBytesMax = 16 << 10;
 const limitName = 'flowctl.catalogRequestBytesMax';
+
+const jsonValuesMax = 1_000_000;
+
+function textOf(body: Buffer): string {
+  if (!hasMoreValues(body, jsonValuesMax)) return body.toString();
+  throw new GrpcError(Status.OUT_OF_RANGE, `The request has more than ${jsonValuesMax} JSON values`);
+}
 
 const bodyStatus: Readonly<Record<number, number>> = {
   [Status.OUT_OF_RANGE]: 413,

@@ -5,6 +5,7 @@ import { checkWrite } from '@signaldb/access';
 import { recordBatchOf } from '@signaldb/flight';
 import type { QueryResult } from '@signaldb/flight-sql';
 import { Metadata } from '@signaldb/grpc';
+import { hasMoreValues } from '@signaldb/protocol';
 import { Field, Int64, makeData, Schema } from 'apache-arrow';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { describe, rowsOf, sqlTicket } from '../flight/querier-sql.ts';
@@ -21,6 +22,7 @@ type SqlApiOptions = Omit<TenantBackend, 'tenant'>;
 
 /** The size limit of a request. */
 const bodyBytesMax = 4 << 20;
+const jsonValuesMax = 10_000;
 /** An answer of up to this size is sent only when it is whole, so that an error gets its own status. */
 const heldBytesMax = 1 << 20;
 
@@ -86,6 +88,8 @@ function statementOf({ body }: FastifyRequest): string {
   if (body instanceof URLSearchParams) fields = Object.fromEntries(body);
   else if (/^(sql|query)=/.test(text)) fields = Object.fromEntries(new URLSearchParams(text));
   else if (text.startsWith('{')) {
+    if (hasMoreValues(Buffer.from(text), jsonValuesMax))
+      refuse(`the JSON in the body has more than ${jsonValuesMax} values; expected {"sql": "SELECT 1"}`);
     try {
       fields = JSON.parse(text);
     } catch (error) {

@@ -5,6 +5,7 @@ import { type Access, admitRequest, challenge, checkWrite, tenantHeader, tenantO
 import type { RequestMetrics } from '@signaldb/cluster';
 import { GrpcError, type HttpHandler, type RequestMemory, readBody, Status } from '@signaldb/grpc';
 import { corsHeaders, pushPaths, send, sendWriteError, type WriteError, writePathOf } from '@signaldb/http-writes';
+import { KeyedTurns } from '@signaldb/runtime/async';
 import { one } from '../http/params.ts';
 import type { Acceptor, AcceptorPool } from './acceptor-pool.ts';
 
@@ -50,16 +51,25 @@ const responseHeaders = /^(content-type|accept-encoding|allow|retry-after|x-.*)$
 const pick = (headers: IncomingHttpHeaders, names: RegExp) =>
   Object.fromEntries(Object.entries(headers).filter(([name]) => names.test(name)));
 
-/** An acceptor waits up to a second each for its writer and for a copy. It stores imports one after another. */
+/** An acceptor waits up to a second each for its writer and for a copy. It stores a tenant's imports one after another. */
 const hedgeAfterMs = (path: string, bytes: number) => (path === pushPaths.sampleImport ? 60_000 : 3000 + bytes / 1000);
 
 export function forwardHttpWrites({ access, pool, acceptors, memory, requests, onError }: ForwardOptions): HttpWrites {
   const corsOrigins = () => acceptors().flatMap((acceptor) => acceptor.corsOrigins);
 
+  /** Imports can wait for a long time. Those that are still unread take no memory from other tenants. */
+  const imports = new KeyedTurns();
+
   async function forward(request: IncomingMessage, response: ServerResponse, path: string, signal: AbortSignal) {
     const account = await admitRequest(access, response);
     checkWrite(account);
     const tenant = tenantOf(account, one(request.headers, tenantHeader));
+    const pass = () => passOn(request, tenant, path, signal);
+    return path === pushPaths.sampleImport ? imports.run(tenant, pass) : pass();
+  }
+
+  async function passOn(request: IncomingMessage, tenant: string, path: string, signal: AbortSignal) {
+    signal.throwIfAborted();
     const limits = acceptors().map(({ requestBytesMax }) => requestBytesMax);
     const bytesMax = limits.length > 0 ? Math.max(...limits) : 64 * 2 ** 20;
     return readBody(request, { memory, tenant, bytesMax, limitName: 'acceptor.requestBytesMax' }, (body) => {

@@ -37,4 +37,17 @@ describe('a line of VictoriaMetrics’ import format', () => {
   ])('rejects %s', (text, message) => {
     expect(() => parseSampleLine(text)).toThrow(message);
   });
+
+  it.each([
+    ['nested lists', '['.repeat(1 << 20), /more than 100 lists and objects/],
+    ['a list of objects', line('{},'.repeat(200)), /more than 100 lists and objects/],
+    ['too many labels', line('1', `"x"${',"b":""'.repeat(10_000)}`), /more than 10000 labels/],
+  ])('rejects %s before it parses them', (_, text, message) => {
+    expect(() => parseSampleLine(text)).toThrow(message);
+  });
+
+  it('takes any number of brackets in a label', () => {
+    const value = '"[{:'.repeat(20_000);
+    expect(parseSampleLine(line('1', JSON.stringify(value))).labels).toEqual({ a: value });
+  });
 });

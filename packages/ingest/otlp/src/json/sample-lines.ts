@@ -1,6 +1,7 @@
 // VictoriaMetrics' JSON line format, converted to series of remote write 1.0:
 // https://docs.victoriametrics.com/victoriametrics/single-server-victoriametrics/#json-line-format
-import type { WireWriter } from '@signaldb/otlp';
+import type { WireWriter } from '../wire/writer.ts';
+import { textEnd } from './long-integers.ts';
 
 /** One line: samples of one series. */
 export interface SampleLine {
@@ -11,6 +12,8 @@ export interface SampleLine {
 }
 
 const lineForm = '{"metric":{"__name__":"up"},"values":[1],"timestamps":[1767225600000]}';
+/** A line needs three levels and a member for each label. The rest leaves room for members that are ignored. */
+const [containersMax, membersMax] = [100, 10_000];
 const specialValues = new Map<unknown, number>([
   [null, Number.NaN],
   ['NaN', Number.NaN],
@@ -20,6 +23,7 @@ const specialValues = new Map<unknown, number>([
 
 /** Parses a line. @throws SyntaxError with the reason */
 export function parseSampleLine(line: string): SampleLine {
+  checkShape(line);
   const { metric, timestamps, values } = JSON.parse(strictJson(line)) ?? {};
   if (!metric || typeof metric !== 'object' || !Array.isArray(timestamps) || !Array.isArray(values))
     throw new SyntaxError(`expected ${lineForm}`);
@@ -33,8 +37,21 @@ export function parseSampleLine(line: string): SampleLine {
   return { labels: metric, timestamps, values: numbers as number[] };
 }
 
+/** `JSON.parse` takes about 70 bytes of memory for each bracket, also if the line turns out to be invalid. */
+function checkShape(line: string): void {
+  let [containers, members] = [0, 0];
+  for (let at = 0; at < line.length; at++) {
+    const char = line[at];
+    if (char === '"') at = textEnd(line, at);
+    else if ((char === '[' || char === '{') && ++containers > containersMax)
+      throw new SyntaxError(`it has more than ${containersMax} lists and objects; expected ${lineForm}`);
+    else if (char === ':' && ++members > membersMax) throw new SyntaxError(`it has more than ${membersMax} labels`);
+  }
+}
+
 /** vmctl writes `NaN` and `+Inf` without quotes, and strings with the escapes of Go. */
 function strictJson(line: string): string {
+  if (!/NaN|Inf|\\[xUav]/.test(line)) return line;
   return line.replace(/"[^"\\]*(?:\\.[^"\\]*)*"?|NaN|[+-]?Inf(?:inity)?/g, (token) =>
     token.startsWith('"')
       ? token.replace(/\\(?:x[\da-f]{2}|U00(?:0[\da-f]|10)[\da-f]{4}|.)/g, jsonEscape)
@@ -49,12 +66,22 @@ function jsonEscape(sequence: string): string {
   return JSON.stringify(String.fromCodePoint(isInvalidUtf8 ? 0xfffd : code)).slice(1, -1);
 }
 
-/** Appends the samples from `start` up to `end` as a series of a WriteRequest. */
+export interface SeriesOptions {
+  /** The indexes of the first sample and of the one after the last. Default: all samples. */
+  readonly start?: number;
+  readonly end?: number;
+  /**
+   * The format has one NaN for values and for stale markers. As a value, a stale marker would turn each rate and sum
+   * over its series into NaN. So the default is true, except for the quantiles of a summary, which are commonly NaN.
+   */
+  readonly isNanStale?: boolean;
+}
+
+/** Appends samples as a series of a WriteRequest. */
 export function writeSeries(
   out: WireWriter,
   { labels, timestamps, values }: SampleLine,
-  start: number,
-  end: number,
+  { start = 0, end = values.length, isNanStale = !Object.hasOwn(labels, 'quantile') }: SeriesOptions = {},
 ): void {
   const series = out.open(1);
   for (const name of Object.keys(labels).sort()) {
@@ -63,9 +90,6 @@ export function writeSeries(
     out.bytes(2, Buffer.from(labels[name]!));
     out.close(label);
   }
-  // The format has one NaN for both. As a value, a stale marker would turn each rate and sum over its series into NaN.
-  // Only the quantiles of a summary are commonly NaN.
-  const isNanStale = !Object.hasOwn(labels, 'quantile');
   for (let i = start; i < end; i++) {
     const sample = out.open(2);
     out.tag(1, 1);

@@ -1,0 +1,17 @@
+import { Turns } from './turns.ts';
+
+/** Runs the tasks of each key one at a time, in the order of their arrival. Tasks of different keys don't wait for each other. */
+export class KeyedTurns {
+  readonly #queues = new Map<string, { readonly turns: Turns; tasks: number }>();
+
+  async run<T>(key: string, task: () => Promise<T>): Promise<T> {
+    const queue = this.#queues.get(key) ?? { turns: new Turns(), tasks: 0 };
+    this.#queues.set(key, queue);
+    queue.tasks++;
+    try {
+      return await queue.turns.run(task);
+    } finally {
+      if (--queue.tasks === 0) this.#queues.delete(key);
+    }
+  }
+}
