@@ -59,6 +59,8 @@ const span = (trace: number, id: number, startMs: number) => ({
 });
 const spans = [
   ...numbers(12).map((i) => span(i + 1, 1, i < 8 ? i * 600_000 : 30_000)),
+  // With B3, a server span has the id of its client span.
+  ...[2, 3].map((kind) => ({ ...span(98, 0xb3, 5000), kind })),
   // One trace has spans in three windows, and one of them crosses an edge.
   ...[1000, hourMs - 1000, hourMs, 2 * hourMs + 1_000_000].map((startMs, i) => span(99, i + 1, startMs)),
 ];
@@ -76,6 +78,7 @@ describe('signaldb import', () => {
     const body = Buffer.concat(await request.toArray());
     const path = request.url!;
     if (path === '/metrics') return response.end(`prometheus_tsdb_lowest_timestamp ${t0.toExponential()}\n`);
+    if (path === '/status/config') return response.end('query_frontend:\n');
     // It returns more than was asked for, as servers do that return whole chunks.
     if (path === '/api/v1/read')
       return response.end(
@@ -110,7 +113,7 @@ describe('signaldb import', () => {
       '--router-search-limit-max',
       '7',
       '--writer-retention',
-      'short/logs=2h',
+      "short/logs=2h, short/logs=1y where service_name = 'audit', brief/logs=1h where severity_number = 5",
     ];
     cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags: { signaldb: limits } });
     await once(old.listen(0, '127.0.0.1'), 'listening');
@@ -159,8 +162,8 @@ describe('signaldb import', () => {
     await lokiClient(cluster.ports).push(streams.slice(-20));
     const output = await runMigration(dir, { signaldb: url, prometheus: oldUrl, loki: oldUrl, tempo: oldUrl });
     expect([...output.matchAll(/^Found in SignalDB: +(.*) written/gm)].map(([, counts]) => counts)).toEqual([
-      ...['21,604 (21,504', '260 (240', '16 (16'],
-      ...['21,604 (0', '260 (0', '16 (0'],
+      ...['21,604 (21,504', '260 (240', '18 (18'],
+      ...['21,604 (0', '260 (0', '18 (0'],
     ]);
     expect(output).toMatch(/ShopDown/);
     for (const tables of [metricTables, ['logs'], ['traces']])
@@ -191,6 +194,7 @@ describe('signaldb import', () => {
     ];
     const { code, output } = await run('loki', oldUrl.replace('//', '//ann:s%40cret@'), ...range, ...flags);
     expect([code, output]).toEqual([1, expect.stringMatching(/source: +120 lines\nFound in SignalDB: +0 /)]);
+    expect(output).toMatch(/ 120 {2}\{app="cart"/);
     expect(output).not.toContain('cret');
     expect([...seen]).toEqual([`old Basic ${btoa('ann:s@cret')}`]);
     expect(await rowsOf('dry', 'logs')).toEqual([]);
@@ -198,7 +202,23 @@ describe('signaldb import', () => {
 
   it('rejects a start before the retention, and imports nothing', async () => {
     const { code, output } = await run('loki', oldUrl, ...range, '--tenant', 'short');
-    expect([code, output]).toEqual([1, expect.stringMatching(/keeps this tenant's lines for 2h.* or give --start 2/)]);
+    expect([code, output]).toEqual([
+      1,
+      expect.stringMatching(
+        /keeps this tenant's lines for 2h, except where service_name = 'audit'.* or give --start 2/,
+      ),
+    ]);
     expect(await rowsOf('short', 'logs')).toEqual([]);
   }, 60_000);
+
+  it('says which rows a shorter rule of the retention deletes', async () => {
+    const { code, output } = await run('loki', oldUrl, ...range, '--tenant', 'brief', '--match', '{app="cart"}');
+    expect([code, output]).toEqual([0, expect.stringMatching(/may not keep all.* 1h where severity_number = 5.\n$/)]);
+  }, 60_000);
+
+  it('rejects deeply nested JSON in SQL and in the catalog before it is parsed', async () => {
+    const init = { method: 'POST', body: `{"sql":${'['.repeat(2_000_000)}` };
+    for (const endpoint of [`${url}/api/sql`, `http://127.0.0.1:${cluster.ports.flowctlHttp}/v1/namespaces`])
+      expect(await (await fetch(endpoint, init)).text()).toMatch(/has more than \d+ (JSON )?values/);
+  });
 });

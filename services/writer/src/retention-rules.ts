@@ -8,6 +8,8 @@ interface Rule {
   readonly limits: RetentionLimits;
   /** If present, the rule concerns only some rows. */
   readonly condition?: Condition;
+  /** The condition as the operator wrote it. */
+  readonly where?: string;
 }
 
 export type RetentionRules = readonly Rule[];
@@ -52,7 +54,7 @@ function parseRule(rule: string): Rule {
   try {
     const condition = parseCondition(where);
     for (const each of tables) checkCondition(condition, each);
-    return { ...plain, condition };
+    return { ...plain, condition, where: where.trim() };
   } catch (error) {
     throw error instanceof RangeError ? invalid(error.message) : error;
   }
@@ -86,6 +88,7 @@ export interface RowAges {
   readonly rules: readonly {
     readonly ageMs: number;
     readonly condition: Condition;
+    readonly where: string;
     /** Set if the rule removes no rows, and only keeps them from rules with a shorter age. */
     readonly onlyKeeps: boolean;
   }[];
@@ -96,6 +99,7 @@ export function agesOf(rules: RetentionRules, table: NamedTable): RowAges {
   const all = conditional.map((rule) => ({
     ageMs: ageOf(rule),
     condition: rule.condition!,
+    where: rule.where!,
     // A rule for all tenants never shortens what a rule for this tenant keeps.
     onlyKeeps: rule.tenant === undefined && main?.tenant !== undefined && ageOf(rule) <= ageOf(main),
   }));

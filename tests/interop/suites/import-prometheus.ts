@@ -3,16 +3,13 @@ import type { SentSeries } from '@signaldb/otlp-rows/testing/remote-write';
 import { startImport } from '../../system/import-command.ts';
 import { connectPrometheus, prometheusClientOf } from '../../system/prometheus-client.ts';
 import { until } from '../../system/until.ts';
+import { prometheus3 } from '../peers.ts';
 import { allSamples, countRows, createBlocks } from '../prometheus/history.ts';
 import { withPrometheus, withSignaldb } from '../prometheus/servers.ts';
 import type { SuiteContext } from '../suite.ts';
 
 /** Two days of a real Prometheus are imported while the importer and SignalDB are killed. Each sample has to arrive once. */
 export const name = 'import-prometheus';
-export const needs = {
-  PROMETHEUS:
-    'the program prometheus, a version 3 that stores native histograms by default, with promtool in the same directory',
-};
 
 const tables = ['metrics_gauge', 'metrics_sum', 'metrics_histogram', 'metrics_exponential_histogram'];
 
@@ -55,12 +52,14 @@ function recentSeries(): SentSeries[] {
   ];
 }
 
-export async function run({ log }: SuiteContext): Promise<void> {
+export async function run(context: SuiteContext): Promise<void> {
+  const { log } = context;
+  const program = await prometheus3(context);
   let expected = 0;
-  const fill = async (dataDir: string) => (expected = await createBlocks(dataDir));
+  const fill = async (dataDir: string) => (expected = await createBlocks(program, dataDir));
   await withSignaldb([], (cluster) =>
     withPrometheus(
-      process.env.PROMETHEUS!,
+      program,
       {},
       async (origin) => {
         const [ours, theirs] = [prometheusClientOf(cluster.ports), connectPrometheus(origin, origin)];

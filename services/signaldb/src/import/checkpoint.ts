@@ -38,7 +38,7 @@ export function readCheckpoint(file: string, id: string): Checkpoint | undefined
   } catch {}
   if (checkpoint?.id === id) return checkpoint;
   const what = checkpoint ? 'belongs to an import with other flags' : 'is not the state of an import';
-  throw new Error(`${file} ${what}. Name another file with --state-file, or delete it; no row is imported twice.`);
+  throw new Error(`${file} ${what}. Name another file with --state-file, or delete it to compare everything again.`);
 }
 
 export function writeCheckpoint(file: string, checkpoint: Checkpoint): void {

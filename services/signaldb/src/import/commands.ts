@@ -9,7 +9,11 @@ import { importConfig, openSource, openTarget, parseTimeFlag } from './settings.
 import { tempoSource } from './tempo.ts';
 
 const sources = [
-  ['Prometheus', 'copies samples from Prometheus, or from another server with remote read', prometheusSource],
+  [
+    'Prometheus',
+    'copies samples from Prometheus or VictoriaMetrics, or from another server with remote read',
+    prometheusSource,
+  ],
   ['Loki', 'copies log lines from Loki', lokiSource],
   ['Tempo', 'copies traces from Tempo', tempoSource],
 ] as const;
@@ -43,7 +47,19 @@ export const importCommands: readonly Command[] = sources.map(([name, descriptio
       progress.say(
         `${dryRun ? 'Comparing' : 'Importing'} ${source.noun}: ${from.url} → ${to.url}${to.tenant ? `, tenant ${to.tenant}` : ''}.`,
       );
-      await runImport({ source, target: to.server, startMs, endMs, stateFile, id, rowsPerSecondMax, dryRun, progress });
+      const isSelection = match !== undefined;
+      await runImport({
+        source,
+        target: to.server,
+        startMs,
+        endMs,
+        isSelection,
+        stateFile,
+        id,
+        rowsPerSecondMax,
+        dryRun,
+        progress,
+      });
     },
   }),
 );

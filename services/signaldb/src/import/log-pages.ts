@@ -20,6 +20,7 @@ export interface LogPage {
 }
 
 interface StreamsResponse {
+  readonly warnings?: readonly string[];
   readonly data: {
     readonly result: readonly {
       readonly stream: Labels;
@@ -30,11 +31,17 @@ interface StreamsResponse {
 
 /** The default of Loki's `max_entries_limit_per_query`. */
 const defaultLimit = 5000;
+/** Errors about the size of the response. Loki's other limits depend on the time range. */
+const aboutEntries = /max entries limit|larger than/i;
+/** The only warning of Loki that doesn't concern the result. */
+const harmlessWarning = /query engine/i;
+const rangeNsMin = 1_000_000n;
 
-/** Pages through the logs of one server. It lowers its page size until the server accepts it. */
+/** Pages through the logs of one server. It lowers its page size and its time range until the server accepts them. */
 export class LogPager {
   readonly #server: Pick<Server, 'json'>;
   readonly #lastPageShare: number;
+  readonly #warnings = new Set<string>();
   #limit = defaultLimit;
 
   /** @param lastPageShare a response is the last one if it has less than this share of the limit */
@@ -47,6 +54,11 @@ export class LogPager {
   async *pages(query: string, fromNs: bigint, endNs: bigint): AsyncGenerator<LogPage> {
     for (let startNs = fromNs; startNs < endNs; ) {
       const entries = await this.#oldest(query, startNs, endNs);
+      if (!entries) {
+        const middleNs = (startNs + endNs) / 2n;
+        yield* this.pages(query, startNs, middleNs);
+        return yield* this.pages(query, middleNs, endNs);
+      }
       if (entries.length < this.#limit * this.#lastPageShare) {
         if (entries.length > 0) yield { query, startNs, endNs, entries };
         return;
@@ -71,12 +83,24 @@ export class LogPager {
     }
   }
 
-  async #oldest(query: string, start: bigint, end: bigint): Promise<LogEntry[]> {
+  /** The warnings of the responses since the last call. With one, a response may lack lines. */
+  takeWarnings(): string[] {
+    const warnings = [...this.#warnings];
+    this.#warnings.clear();
+    return warnings;
+  }
+
+  /** Undefined if the time range is too long for the server. */
+  async #oldest(query: string, start: bigint, end: bigint): Promise<LogEntry[] | undefined> {
     const headers = { 'x-loki-response-encoding-flags': 'categorize-labels' };
     for (;;) {
       const params = { query, start, end, limit: this.#limit, direction: 'forward' };
       try {
-        const { data } = await this.#server.json<StreamsResponse>('/loki/api/v1/query_range', { params, headers });
+        const { data, warnings } = await this.#server.json<StreamsResponse>('/loki/api/v1/query_range', {
+          params,
+          headers,
+        });
+        for (const warning of warnings ?? []) if (!harmlessWarning.test(warning)) this.#warnings.add(warning);
         const entries = data.result.flatMap(({ stream: labels, values }) =>
           values.map(([time, line, more]) => ({
             timeNs: BigInt(time),
@@ -87,7 +111,13 @@ export class LogPager {
         );
         return entries.sort((a, b) => Number(a.timeNs - b.timeNs));
       } catch (error) {
-        if (!(error instanceof ServerError && error.isTooLarge) || this.#limit <= 2) throw error;
+        if (!(error instanceof ServerError && error.isTooLarge)) throw error;
+        if (!aboutEntries.test(error.reason) || this.#limit <= 2) {
+          if (end - start > rangeNsMin) return undefined;
+          throw new Error(
+            `${error.message} It rejects even a millisecond. Raise its limit, or import fewer streams at a time with --match.`,
+          );
+        }
         const stated = Number(/max_entries_limit\w* \(\d+ > (\d+)\)/.exec(error.reason)?.[1]);
         this.#limit = stated >= 2 && stated < this.#limit ? stated : Math.ceil(this.#limit / 2);
       }

@@ -1,7 +1,18 @@
 // Imports from Loki.
 import { type LogEntry, type LogPage, LogPager } from './log-pages.ts';
 import { type Server, ServerError } from './server.ts';
-import { type Missing, requestBytes, runsOf, type Source, toNs, type Window } from './source.ts';
+import {
+  type BlindSpots,
+  inHalves,
+  labelsText,
+  type Missing,
+  requestBytes,
+  runsOf,
+  type Source,
+  toNs,
+  type Window,
+} from './source.ts';
+import { durationMsOf, settingIn } from './source-settings.ts';
 
 /** Loki adds these labels when it shards a stream. A sender that writes to both systems doesn't have them. */
 const shardLabels = ['__stream_shard__', '__time_shard__'];
@@ -13,26 +24,44 @@ export function lokiSource(source: Server, target: Server, match?: string): Sour
   const [theirs, ours] = [new LogPager(source, 0.1), new LogPager(target)];
 
   /** No selector matches all streams. So each of these takes the streams that have one label and none of those before. */
-  async function selectorsOf({ startMs, endMs }: Window): Promise<string[]> {
+  async function selectorsOf(window: Window): Promise<string[]> {
     if (match !== undefined) return [match];
-    const params = { start: toNs(startMs), end: toNs(endMs) };
-    const { data } = await source.json<{ data?: string[] | null }>('/loki/api/v1/labels', { params });
-    const others = (data ?? []).filter((name) => !name.startsWith('__') && name !== 'service_name').sort();
-    const names = data?.includes('service_name') ? ['service_name', ...others] : others;
+    const labels = new Set<string>();
+    const ask = ({ startMs, endMs }: Window) =>
+      source.json<{ data?: string[] | null }>('/loki/api/v1/labels', {
+        params: { start: toNs(startMs), end: toNs(endMs) },
+      });
+    for await (const { data } of inHalves(window, ask)) for (const name of data ?? []) labels.add(name);
+    const others = [...labels].filter((name) => !name.startsWith('__') && name !== 'service_name').sort();
+    const names = labels.has('service_name') ? ['service_name', ...others] : others;
     return names.map((name, i) => `{${[`${name}!=""`, ...names.slice(0, i).map((before) => `${before}=""`)]}}`);
   }
 
-  /** How many lines the source counts in a window. 0 if it rejects the query. */
-  async function countOf(selector: string, { startMs, endMs }: Window): Promise<number> {
+  /** How many lines the source counts in a window. If it rejects a query, the number is too low. */
+  async function countOf(selector: string, window: Window): Promise<number> {
     type Vector = { data: { result: { value: [number, string] }[] } };
-    // The range of a metric query includes its end, but not its start.
-    const params = { query: `sum(count_over_time(${selector} [${endMs - startMs}ms]))`, time: toNs(endMs) - 1n };
+    const ask = ({ startMs, endMs }: Window) => {
+      // The range of a metric query includes its end, but not its start.
+      const params = { query: `sum(count_over_time(${selector} [${endMs - startMs}ms]))`, time: toNs(endMs) - 1n };
+      return source.json<Vector>('/loki/api/v1/query', { params });
+    };
+    let count = 0;
     try {
-      return Number((await source.json<Vector>('/loki/api/v1/query', { params })).data.result[0]?.value[1] ?? 0);
+      for await (const { data } of inHalves(window, ask)) count += Number(data.result[0]?.value[1] ?? 0);
     } catch (error) {
-      if (error instanceof ServerError && error.status === 400) return 0;
-      throw error;
+      if (!(error instanceof ServerError && error.status === 400)) throw error;
     }
+    return count;
+  }
+
+  /** Newer versions of Loki tell a tenant's own limits. The configuration has only the defaults. */
+  async function blindSpots(): Promise<BlindSpots> {
+    const setting = 'max_query_lookback';
+    const value =
+      settingIn(await source.optional('/loki/api/v1/drilldown-limits'), setting) ??
+      settingIn(await source.optional('/config'), setting);
+    const ms = durationMsOf(value);
+    return ms ? { lookback: { ms, setting } } : {};
   }
 
   async function findMissing({ query, startNs, endNs, entries }: LogPage): Promise<Missing> {
@@ -56,7 +85,10 @@ export function lokiSource(source: Server, target: Server, match?: string): Sour
     const runs = [
       ...runsOf(lacking, ({ line, metadata }) => line.length + JSON.stringify(metadata).length + 100, requestBytes),
     ];
-    return { rows: lacking.length, requests: runs.map(pushRequest) };
+    const origins = [...Map.groupBy(lacking, ({ labels }) => labels).values()].map(
+      (same) => [labelsText(streamOf(same[0]!)), same.length] as const,
+    );
+    return { rows: lacking.length, origins, requests: runs.map(pushRequest) };
   }
 
   return {
@@ -64,6 +96,7 @@ export function lokiSource(source: Server, target: Server, match?: string): Sour
     tables: ['logs'],
     timeColumn: 'time',
     write: { path: '/loki/api/v1/push', contentType: 'application/json' },
+    blindSpots,
     async *read(window) {
       const [startNs, endNs] = [toNs(window.startMs), toNs(window.endMs)];
       for (const [i, selector] of (await selectorsOf(window)).entries()) {
@@ -76,6 +109,8 @@ export function lokiSource(source: Server, target: Server, match?: string): Sour
           const progress = i > 0 ? 1 : Number(page.endNs - startNs) / Number(endNs - startNs);
           yield { rows: page.entries.length, progress, findMissing: () => findMissing(page) };
         }
+        for (const warning of theirs.takeWarnings())
+          yield { problem: `the source warns about ${selector}: ${warning}` };
         if (read < counted)
           yield {
             problem: `the source counts ${counted} lines of ${selector}, but returned ${read}. Import this hour in shorter ranges, or with --match for fewer streams`,

@@ -26,6 +26,7 @@ export class Progress {
   readonly #out: Output;
   readonly #nowMs: () => number;
   #first: { readonly atMs: number; readonly doneMs: number; readonly rows: number } | undefined;
+  readonly #said = new Set<string>();
   #shownAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(out: Output, nowMs = () => performance.now()) {
@@ -35,6 +36,11 @@ export class Progress {
 
   say(message: string): void {
     this.#out.write(`${this.#out.isTTY ? '\r\x1b[K' : ''}${message}\n`);
+  }
+
+  sayOnce(message: string): void {
+    if (!this.#said.has(message)) this.say(message);
+    this.#said.add(message);
   }
 
   /** The first call sets the point from which the speed is measured. The time left assumes that rows are spread evenly. */

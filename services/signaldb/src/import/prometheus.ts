@@ -1,93 +1,156 @@
-// Imports from Prometheus, and from other servers with its query API and remote read.
-import { parseSelector } from '@signaldb/promql';
-import { remoteWriteScopes } from '@signaldb/tables';
-import { type LabelMatcher, type ReadSeries, readSeries, writeRequests } from './remote-read.ts';
+// Imports from Prometheus, from other servers with its query API and remote read, and from VictoriaMetrics.
+import { around, findOverlaps, handovers, isRecordedAt, type Overlap, recordedNames } from './recorded-series.ts';
+import { type LabelMatcher, nameOf, type ReadSeries, readSeries, writeRequests } from './remote-read.ts';
+import {
+  type IsExternal,
+  nameMatcher,
+  readExternalLabels,
+  selectorOf,
+  selectorText,
+  storedMatchers,
+} from './series-selector.ts';
 import { type Server, ServerError } from './server.ts';
-import { type Batch, divide, type Missing, runsOf, type Source, type Window } from './source.ts';
-import { querySql, sqlString, sqlWithin } from './target.ts';
+import {
+  type Batch,
+  divide,
+  inHalves,
+  labelsText,
+  type Missing,
+  type Notice,
+  runsOf,
+  type Source,
+  type Window,
+} from './source.ts';
+import { metricTables, seriesKey, storedTimes } from './stored-series.ts';
+import { exportSeries, lacksRemoteRead } from './victoria-export.ts';
 
-const tables = ['metrics_gauge', 'metrics_sum', 'metrics_histogram', 'metrics_exponential_histogram'];
 /** An hour of this many series is one read: 480,000 samples if they are scraped every 15 s. */
 const seriesPerRead = 2000;
 /** A read of less time would still decode a whole chunk of each series. */
 const sliceMsMin = 30_000;
+/** The earliest time that `--start` takes. */
+const earliestMs = 1e11;
 
 interface Read extends Window {
   readonly matchers: readonly LabelMatcher[];
 }
 
+type Overlaps = ReadonlyMap<string, Overlap>;
+
 export function prometheusSource(source: Server, target: Server, match = '{__name__=~".+"}'): Source {
-  const selected = selectorOf(match);
+  const selector = selectorOf(match);
+  let externalLabels: Promise<IsExternal> | undefined;
+  const isExternal = () => (externalLabels ??= readExternalLabels(source));
+  const selected = async () => storedMatchers(selector, await isExternal());
+  let readFrom = readSeries;
+
+  async function seriesOf(matchers: readonly LabelMatcher[], window: Window): Promise<ReadSeries[]> {
+    const series = await readFrom(source, matchers, window).catch((error) => {
+      if (readFrom === exportSeries || !lacksRemoteRead(error)) throw error;
+      readFrom = exportSeries;
+      return exportSeries(source, matchers, window);
+    });
+    return series.filter(({ labels }) => selector.every((matcher) => matcher.matches(labels.get(matcher.name) ?? '')));
+  }
 
   /** Divides a window by metric name, because the source reads a series' hour more cheaply at once than in slices. */
   async function plan(window: Window): Promise<Read[]> {
-    const counts = await seriesByName(source, match, window);
+    const matchers = await selected();
+    const counts = await seriesByName(source, selectorText(matchers), window);
     const groups = [...runsOf(counts, ([, count]) => count, seriesPerRead)];
     const names = (operator: '=~' | '!~', some: typeof counts) =>
       some.length === 0
         ? []
-        : [{ name: '__name__', operator, value: some.map(([name]) => escapeRegex(name)).join('|') }];
+        : [
+            nameMatcher(
+              operator,
+              some.map(([name]) => name),
+            ),
+          ];
     // The last read also takes the metrics that weren't counted, because they had no sample at that moment.
     return (groups.length > 0 ? groups : [[]]).flatMap((group, i) => {
       const own = i < groups.length - 1 ? names('=~', group) : names('!~', groups.slice(0, -1).flat());
       const series = group.reduce((sum, [, count]) => sum + count, 0);
       const slices = Math.min(series / seriesPerRead, (window.endMs - window.startMs) / sliceMsMin);
-      return divide(window, Math.ceil(slices) || 1).map((slice) => ({ ...slice, matchers: [...selected, ...own] }));
+      return divide(window, Math.ceil(slices) || 1).map((slice) => ({ ...slice, matchers: [...matchers, ...own] }));
     });
   }
 
-  async function* batchesOf(read: Read, progress: number): AsyncGenerator<Batch> {
-    let series: ReadSeries[];
-    try {
-      series = await readSeries(source, read.matchers, read);
-    } catch (error) {
-      if (!(error instanceof ServerError && error.isTooLarge) || read.endMs - read.startMs < 1000) throw error;
-      for (const half of divide(read, 2)) yield* batchesOf({ ...read, ...half }, progress);
-      return;
+  async function overlapsOf(names: readonly string[], read: Window): Promise<Overlaps> {
+    if (names.length === 0) return new Map();
+    const window = around(read);
+    // SignalDB is read first, so that a sample which remote write delivers meanwhile doesn't pass for its rule's.
+    const stored = await storedTimes(target, names, window);
+    const parts: ReadSeries[][] = [];
+    for await (const series of inHalves(window, (part) => readFrom(source, [nameMatcher('=~', names)], part)))
+      parts.push(series);
+    return findOverlaps(parts.flat(), stored, await isExternal());
+  }
+
+  async function* batchesOf(
+    read: Read,
+    progress: number,
+    recorded: ReadonlySet<string>,
+  ): AsyncGenerator<Batch | Notice> {
+    const ask = async (part: Window) => ({ part, series: await seriesOf(read.matchers, part) });
+    for await (const { part, series } of inHalves(read, ask)) {
+      const names = [...new Set(series.map(nameOf))].filter((name) => recorded.has(name));
+      const overlaps = await overlapsOf(names, part);
+      const wanted = series.map((one) => {
+        const overlap = overlaps.size > 0 ? overlaps.get(seriesKey(one.labels)) : undefined;
+        const indexes = [...one.times.keys()].filter((i) => !overlap || !isRecordedAt(overlap, one.times[i]!));
+        return { series: one, indexes, overlap };
+      });
+      for (const { series: one, overlap } of wanted) if (overlap) yield { notice: overlapText(nameOf(one), overlap) };
+      const rows = wanted.reduce((sum, { indexes }) => sum + indexes.length, 0);
+      if (rows > 0) yield { rows, progress, findMissing: () => findMissing(target, wanted, part) };
     }
-    const rows = series.reduce((sum, { times }) => sum + times.length, 0);
-    if (rows > 0) yield { rows, progress, findMissing: () => findMissing(target, series, read) };
+  }
+
+  /** The metric leaves out the samples that arrived out of order and aren't in a block yet. */
+  async function oldestMs(): Promise<number | undefined> {
+    const metrics = await source.request('/metrics').catch((error: ServerError) => {
+      if (error.status === 404) return '';
+      throw error;
+    });
+    const lowestMs = Number(/^prometheus_tsdb_lowest_timestamp (\S+)/m.exec(metrics.toString())?.[1]);
+    // An empty database has the greatest integer here.
+    if (!Number.isSafeInteger(lowestMs)) return undefined;
+    const matchers = await selected();
+    for await (const series of inHalves({ startMs: earliestMs, endMs: lowestMs }, (part) => seriesOf(matchers, part)))
+      if (series.length > 0) return series.flatMap(({ times }) => times).reduce((a, b) => Math.min(a, b));
+    return lowestMs;
   }
 
   return {
     noun: 'samples',
-    tables,
+    tables: metricTables,
     timeColumn: 'time',
     write: { path: '/api/v1/write', contentType: 'application/x-protobuf' },
-    async oldestMs() {
-      const metrics = await source.request('/metrics').catch((error: ServerError) => {
-        if (error.status === 404) return '';
-        throw error;
-      });
-      const ms = Number(/^prometheus_tsdb_lowest_timestamp (\S+)/m.exec(metrics.toString())?.[1]);
-      // An empty database has the greatest integer here.
-      return Number.isSafeInteger(ms) ? ms : undefined;
-    },
+    oldestMs,
     async *read(window) {
-      const reads = await plan(window);
-      for (const [i, read] of reads.entries()) yield* batchesOf(read, (i + 1) / reads.length);
+      const [reads, recorded] = [await plan(window), await recordedNames(target)];
+      for (const [i, read] of reads.entries()) yield* batchesOf(read, (i + 1) / reads.length, recorded);
     },
   };
 }
 
-function selectorOf(match: string): readonly LabelMatcher[] {
-  try {
-    return parseSelector(match);
-  } catch (error) {
-    throw new Error(`--match is not a series selector such as {job="shop"}: ${(error as Error).message}`);
-  }
+function overlapText(name: string, { lacks }: Overlap): string {
+  const skipped = `A rule of SignalDB writes ${name}, so the source's samples of the same time are left out.`;
+  // PromQL ignores the label that names one server of a pair.
+  const labels = lacks.filter((label) => !['__replica__', 'prometheus_replica'].includes(label));
+  if (labels.length === 0) return skipped;
+  return `${skipped} The rule's series lack ${labels.join(', ')}, so they don't continue the source's. Add that to the labels of the rule's group.`;
 }
-
-const escapeRegex = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
 /** The number of series of each metric in the middle of a window, sorted by name. Empty if the source can't tell. */
 async function seriesByName(
   source: Server,
-  match: string,
+  selector: string,
   { startMs, endMs }: Window,
 ): Promise<(readonly [string, number])[]> {
   type Vector = { data: { result: { metric: { __name__?: string }; value: [number, string] }[] } };
-  const params = { query: `count by (__name__) (${match}\n)`, time: (startMs + endMs) / 2000 };
+  const params = { query: `count by (__name__) (${selector})`, time: (startMs + endMs) / 2000 };
   try {
     const { data } = await source.json<Vector>('/api/v1/query', { params });
     const counts = data.result.map(({ metric, value }) => [metric.__name__ ?? '', Number(value[1])] as const);
@@ -98,36 +161,41 @@ async function seriesByName(
   }
 }
 
-const keyOf = (labels: Iterable<readonly [string, unknown]>): string =>
-  JSON.stringify(
-    [...labels].filter(([, value]) => typeof value === 'string' && value !== '').sort(([a], [b]) => (a < b ? -1 : 1)),
-  );
-
-/** A series in SQL. Its other columns are labels: docs/formats/remote-write.md. */
-interface StoredSeries {
-  readonly name: string;
-  readonly times: readonly number[];
-  readonly metric_overflow: readonly { readonly key: string; readonly value: string }[] | null;
+/** The samples of a series that SignalDB should have. */
+interface Wanted {
+  readonly series: ReadSeries;
+  readonly indexes: readonly number[];
+  readonly overlap: Overlap | undefined;
 }
 
-/** Compares by SQL, because PromQL hides stale markers. */
-async function findMissing(target: Server, series: readonly ReadSeries[], window: Window): Promise<Missing> {
-  const names = [...new Set(series.map(({ labels }) => sqlString(labels.get('__name__') ?? '')))];
-  const selects = tables.map(
-    (table) => `SELECT COLUMNS('^(name$|metric_overflow$|metric[.])'), list(time // 1000000) AS times FROM ${table}
-      WHERE ${sqlWithin('time', window)} AND scope_name = '${remoteWriteScopes.samples}' AND name IN (${names}) GROUP BY ALL`,
+async function findMissing(target: Server, wanted: readonly Wanted[], window: Window): Promise<Missing> {
+  const stored = await storedTimes(
+    target,
+    wanted.map(({ series }) => nameOf(series)),
+    window,
   );
-  const rows = await querySql<StoredSeries>(target, selects.join(' UNION ALL BY NAME '));
-  const stored = Map.groupBy(rows, ({ name, times: _, metric_overflow: overflow, ...columns }) =>
-    keyOf([
-      ['__name__', name],
-      ...Object.entries(columns).map(([column, value]) => [column.slice('metric.'.length), value] as const),
-      ...(overflow ?? []).map(({ key, value }) => [key, JSON.parse(value).stringValue] as const),
-    ]),
-  );
-  const missing = series.map((one) => {
-    const known = new Set(stored.get(keyOf(one.labels))?.flatMap(({ times }) => times));
-    return [one, [...one.times.keys()].filter((i) => !known.has(one.times[i]!))] as const;
+  const missing = wanted.flatMap(({ series, indexes, overlap }) => {
+    const known = new Set(stored.get(seriesKey(series.labels)));
+    const lacking = indexes.filter((i) => !known.has(series.times[i]!));
+    return lacking.length > 0 ? [{ series, indexes: lacking, overlap }] : [];
   });
-  return { rows: missing.reduce((sum, [, indexes]) => sum + indexes.length, 0), requests: writeRequests(missing) };
+  const markers = missing.flatMap(({ series, indexes, overlap }) =>
+    overlap
+      ? handovers(
+          series,
+          indexes.map((i) => series.times[i]!),
+          overlap,
+        )
+      : [],
+  );
+  const originOf = (series: ReadSeries) =>
+    nameOf(series) + (series.labels.has('job') ? labelsText([['job', series.labels.get('job')!]]) : '');
+  return {
+    rows: missing.reduce((sum, { indexes }) => sum + indexes.length, 0),
+    origins: missing.map(({ series, indexes }) => [originOf(series), indexes.length]),
+    requests: writeRequests([
+      ...markers.map((series) => [series, [...series.times.keys()]] as const),
+      ...missing.map(({ series, indexes }) => [series, indexes] as const),
+    ]),
+  };
 }

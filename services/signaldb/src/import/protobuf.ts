@@ -1,5 +1,5 @@
 // Takes protobuf messages apart without decoding their content, so that what is imported keeps all of its bytes.
-import { WireReader } from '@signaldb/otlp';
+import { WireReader, WireWriter } from '@signaldb/otlp';
 
 /** A field that has bytes, a string or a message. */
 export interface Field {
@@ -28,6 +28,15 @@ export function* fieldsOf(message: Buffer): Generator<Field> {
 /** The values of a repeated field. */
 export const valuesOf = (message: Buffer, number: number): Buffer[] =>
   [...fieldsOf(message)].filter((field) => field.number === number).map(({ value }) => value);
+
+/** A copy of a message in which a length-delimited field has another value. An empty value removes the field. */
+export function withField(message: Buffer, number: number, value: Uint8Array): Buffer {
+  const old = [...fieldsOf(message)].find((field) => field.number === number)?.encoded;
+  const start = old ? old.byteOffset - message.byteOffset : message.length;
+  const field = new WireWriter();
+  if (value.length > 0) field.bytes(number, value);
+  return Buffer.concat([message.subarray(0, start), field.written, message.subarray(start + (old?.length ?? 0))]);
+}
 
 /** Reads the 64-bit field `number` of the message that lies between `wire.pos` and `end`, rounded to a double. Default: 0. */
 export function readInteger(wire: WireReader, end: number, number: number): number {

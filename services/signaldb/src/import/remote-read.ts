@@ -19,6 +19,8 @@ export interface ReadSeries {
   readonly ends: readonly number[];
 }
 
+export const nameOf = ({ labels }: Pick<ReadSeries, 'labels'>): string => labels.get('__name__') ?? '';
+
 const operators = ['=', '!=', '=~', '!~'];
 const headers = {
   'content-type': 'application/x-protobuf',
@@ -72,7 +74,8 @@ function readRequest(matchers: readonly LabelMatcher[], { startMs, endMs }: Wind
   return new Uint8Array(block.written);
 }
 
-function parseSeries(encoded: Buffer, { startMs, endMs }: Window): ReadSeries {
+/** Parses a series of remote read or remote write, and leaves out the samples outside of the window. */
+export function parseSeries(encoded: Buffer, { startMs, endMs }: Window): ReadSeries {
   const labels = new Map<string, string>();
   const [times, starts, ends]: [number[], number[], number[]] = [[], [], []];
   const wire = new WireReader(encoded);

@@ -1,11 +1,13 @@
 // Copies a time range hour by hour, oldest first. Each batch is compared with SignalDB, and only its missing rows are
-// written. So neither a crash, nor a second run, nor rows that a sender wrote to both systems double a row.
+// written. So a crash or a second run doubles no row. docs/import.md lists the cases in which a sender can.
 import { pause } from '@signaldb/runtime/async';
 import { type Checkpoint, readCheckpoint, removeCheckpoint, writeCheckpoint } from './checkpoint.ts';
+import { Origins } from './origins.ts';
 import { durationText, numberText, type Progress } from './progress.ts';
+import { checkRetention, isOlder, startWithin } from './retention.ts';
 import type { Server } from './server.ts';
-import { type Batch, type Source, timeText, type Window } from './source.ts';
-import { countRows, retentionMs, writeRows } from './target.ts';
+import { type Batch, type BlindSpots, type Source, timeText, type Window } from './source.ts';
+import { countRows, writeRows } from './target.ts';
 
 export interface ImportOptions {
   readonly source: Source;
@@ -13,6 +15,8 @@ export interface ImportOptions {
   /** Default: the source's oldest row. */
   readonly startMs: number | undefined;
   readonly endMs: number;
+  /** Whether `--match` selects the rows. */
+  readonly isSelection: boolean;
   readonly stateFile: string;
   /** Tells this import's state file from that of another one. */
   readonly id: string;
@@ -20,6 +24,16 @@ export interface ImportOptions {
   /** Only compares. It neither reads nor writes the state file. */
   readonly dryRun: boolean;
   readonly progress: Progress;
+}
+
+/** One run of the command. Only `state` outlasts it. */
+interface Run {
+  readonly state: Checkpoint;
+  readonly blindSpots: BlindSpots;
+  /** The rows of the range that SignalDB's retention deletes, as sentences. */
+  readonly expiring: readonly string[];
+  readonly lacking: Origins;
+  written: number;
 }
 
 /** SignalDB's tables are partitioned by hour, so the rows of a window go into one file. */
@@ -33,19 +47,22 @@ export async function runImport(options: ImportOptions): Promise<void> {
   const { source, target, stateFile, dryRun, progress } = options;
   const saved = dryRun ? undefined : readCheckpoint(stateFile, options.id);
   const state = saved ?? (await firstCheckpoint(options));
-  // A continued import goes on, although its start may have expired meanwhile.
-  if (!saved) await checkRetention(options, state.startMs);
+  const expiring = await checkRetention({ ...options, startMs: state.startMs, isContinued: saved !== undefined });
+  const blindSpots = (await source.blindSpots?.()) ?? {};
+  checkLookback(source, blindSpots, state.doneMs);
+  const run: Run = { state, blindSpots, expiring, lacking: new Origins(), written: 0 };
   const save = () => dryRun || writeCheckpoint(stateFile, state);
   save();
   const continued = saved ? `, continuing at ${timeText(state.doneMs)}` : '';
   progress.say(
     `Time range: ${timeText(state.startMs)} to ${timeText(state.endMs)}${continued}${dryRun ? '' : `. State: ${stateFile}`}`,
   );
+  for (const sentence of expiring) progress.say(sentence);
+  if (source.notice) progress.say(source.notice);
   progress.update(state, state.doneMs, state.sourceRows, source.noun);
-  let written = 0;
   while (state.doneMs < state.endMs) {
     const endMs = Math.min(state.endMs, (Math.floor(state.doneMs / hourMs) + 1) * hourMs);
-    written += await copyWindow(options, state, { startMs: state.doneMs, endMs }).catch((error) => {
+    await copyWindow(options, run, { startMs: state.doneMs, endMs }).catch((error) => {
       // An import that never got going, for example with a wrong URL, must not fix the time range of a later one.
       if (!dryRun && state.doneMs === state.startMs) removeCheckpoint(stateFile);
       throw error;
@@ -56,7 +73,7 @@ export async function runImport(options: ImportOptions): Promise<void> {
   }
   const total = await countRows(target, source, state);
   if (!dryRun) removeCheckpoint(stateFile);
-  report(options, state, { written, total });
+  report(options, run, total);
 }
 
 async function firstCheckpoint({ source, id, endMs, ...options }: ImportOptions): Promise<Checkpoint> {
@@ -80,19 +97,18 @@ async function firstCheckpoint({ source, id, endMs, ...options }: ImportOptions)
   };
 }
 
-async function checkRetention({ source, target }: ImportOptions, startMs: number): Promise<void> {
-  const ageMs = await retentionMs(target, source);
-  // The margin lets `--start 30d` fit a retention of 30 days.
-  if (ageMs === undefined || startMs >= Date.now() - ageMs - deliveryMs) return;
-  const fitting = timeText(Math.ceil((Date.now() - ageMs) / hourMs + 1) * hourMs);
+/** @throws Error if the source hides the rows at the start */
+function checkLookback({ noun }: Source, { lookback }: BlindSpots, startMs: number): void {
+  if (!lookback || !isOlder(startMs, lookback.ms)) return;
   throw new Error(
-    `SignalDB keeps this tenant's ${source.noun} for ${durationText(ageMs)}, so it would delete those from ${timeText(startMs)} again. Raise the retention (writer.retention, or the table property signaldb.retention), or give --start ${fitting}.`,
+    `The source hides ${noun} that are older than ${durationText(lookback.ms)}, so those from ${timeText(startMs)} can't be read. Raise its ${lookback.setting}, or give --start ${startWithin(lookback.ms)}.`,
   );
 }
 
-/** Adds the window's counts to `state`. Returns how many rows it has written. */
-async function copyWindow(options: ImportOptions, state: Checkpoint, window: Window): Promise<number> {
+/** Adds the window's counts to the run. */
+async function copyWindow(options: ImportOptions, run: Run, window: Window): Promise<void> {
   const { source, progress } = options;
+  const { state } = run;
   const note = (problem: string) => {
     const text = `${timeText(window.startMs)}: ${problem}`;
     if (state.problemCount++ >= problemsShown) return;
@@ -100,29 +116,36 @@ async function copyWindow(options: ImportOptions, state: Checkpoint, window: Win
     progress.say(text);
   };
   await waitForSenders(options, window);
-  let written = 0;
+  await waitForSource(options, window, run.blindSpots);
   for await (const batch of source.read(window)) {
-    if ('problem' in batch) {
-      note(batch.problem);
-      continue;
+    if ('problem' in batch) note(batch.problem);
+    else if ('notice' in batch) progress.sayOnce(batch.notice);
+    else {
+      const {
+        sent,
+        missing,
+        reason = 'they were acknowledged, but queries don’t find them',
+      } = await copyBatch(options, batch);
+      if (missing.rows > 0) note(`SignalDB lacks ${numberText(missing.rows)} ${source.noun}: ${reason}`);
+      run.lacking.add(missing.origins);
+      run.written += sent - missing.rows;
+      state.sourceRows += batch.rows;
+      state.missingRows += missing.rows;
+      const doneMs = window.startMs + batch.progress * (window.endMs - window.startMs);
+      progress.update(state, doneMs, state.sourceRows, source.noun);
     }
-    const {
-      sent,
-      missing,
-      reason = 'they were acknowledged, but queries don’t find them',
-    } = await copyBatch(options, batch);
-    if (missing > 0) note(`SignalDB lacks ${numberText(missing)} ${source.noun}: ${reason}`);
-    written += sent - missing;
-    state.sourceRows += batch.rows;
-    state.missingRows += missing;
-    progress.update(
-      state,
-      window.startMs + batch.progress * (window.endMs - window.startMs),
-      state.sourceRows,
-      source.noun,
-    );
   }
-  return written;
+}
+
+async function waitForSource(
+  { source, progress }: ImportOptions,
+  { endMs }: Window,
+  { delayMs }: BlindSpots,
+): Promise<void> {
+  const waitMs = delayMs ? endMs + delayMs - Date.now() : 0;
+  if (waitMs <= 0) return;
+  progress.say(`The source doesn't show its newest ${source.noun} yet. Waiting ${durationText(waitMs)}.`);
+  await pause(waitMs);
 }
 
 /** A row that is still on its way from a sender would be imported, and then arrive again. */
@@ -140,10 +163,10 @@ async function waitForSenders({ source, target, progress }: ImportOptions, { end
 }
 
 async function copyBatch({ source, target, rowsPerSecondMax, dryRun }: ImportOptions, batch: Batch) {
-  const { rows: sent, requests } = await batch.findMissing();
-  if (sent === 0) return { sent, missing: 0, reason: undefined };
-  if (dryRun) return { sent, missing: sent, reason: 'this is a dry run' };
-  const all = [...requests];
+  const before = await batch.findMissing();
+  const sent = before.rows;
+  if (sent === 0 || dryRun) return { sent, missing: before, reason: 'this is a dry run' };
+  const all = [...before.requests];
   let reason: string | undefined;
   for (const request of all) {
     const startedMs = performance.now();
@@ -155,13 +178,13 @@ async function copyBatch({ source, target, rowsPerSecondMax, dryRun }: ImportOpt
     await pause(Math.max(Math.min(tookMs, 1000), dueMs));
   }
   // This query waits until the writer has the rows. So an import is never more than one batch ahead of the writer.
-  return { sent, missing: (await batch.findMissing()).rows, reason };
+  return { sent, missing: await batch.findMissing(), reason };
 }
 
 function report(
   { source, dryRun, progress }: ImportOptions,
-  state: Checkpoint,
-  { written, total }: Record<'written' | 'total', number>,
+  { state, written, lacking, expiring }: Run,
+  total: number,
 ): void {
   const { noun } = source;
   const found = Math.max(0, state.sourceRows - state.missingRows);
@@ -174,14 +197,15 @@ function report(
       [
         `SignalDB doesn't have all ${noun} of the source. Problems: ${state.problemCount}`,
         ...state.problems,
+        ...lacking.lines(noun),
+        ...expiring,
         again,
       ].join('\n'),
     );
-  if (total < found)
+  if (total < found && expiring.length === 0)
     throw new Error(`SignalDB has fewer ${noun} than were imported. Its retention may have deleted some. ${again}`);
-  progress.say(
-    state.sourceRows > 0
-      ? `SignalDB has all ${noun} of the source.`
-      : `The source has no ${noun} in this range. Check --start, --match and --source-tenant.`,
-  );
+  if (state.sourceRows === 0)
+    progress.say(`The source has no ${noun} in this range. Check --start, --match and --source-tenant.`);
+  else if (expiring.length === 0) progress.say(`SignalDB has all ${noun} of the source.`);
+  else progress.say([`SignalDB has received the ${noun} of the source, but may not keep all.`, ...expiring].join(' '));
 }

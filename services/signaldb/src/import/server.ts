@@ -20,6 +20,8 @@ interface Call {
   readonly headers?: Readonly<Record<string, string>>;
   /** Makes it a POST request. */
   readonly body?: string | Uint8Array<ArrayBuffer>;
+  /** Default: as many as fit into five minutes. */
+  readonly attemptsMax?: number;
 }
 
 /** The server has responded with an error, or not at all (status 0). */
@@ -41,11 +43,12 @@ export class ServerError extends Error {
 
   /** Whether a request for less data may succeed. Prometheus, Mimir, Loki and Tempo say so only in words. */
   get isTooLarge(): boolean {
-    return /exceed(ed|s) (the )?(sample|max)|max entries limit|larger than|too (large|many samples)|err-mimir-max-/i.test(
-      this.reason,
-    );
+    return tooLarge.test(this.reason);
   }
 }
+
+const tooLarge =
+  /exceed(ed|s) (the )?(sample|max)|(range|interval).* exceeds|max entries limit|larger than|too (large|many (samples|bytes|chunks))|max(imum)? (number )?of (chunks|series)|err-mimir-max-/i;
 
 /** SignalDB recognises a repeated write for ten minutes. */
 const retryMsMax = 5 * 60_000;
@@ -68,12 +71,20 @@ export class Server {
     const deadlineMs = Date.now() + retryMsMax;
     for (let failures = 1; ; failures++) {
       const { status, body, retryAfterMs } = await this.#send(path, call);
-      if (status >= 200 && status < 300) return body;
+      // With 206, Tempo returns what it has found although some blocks have failed.
+      if (status >= 200 && status < 300 && status !== 206) return body;
       // The advice for a server that can't be reached is about its URL.
       const options = status === 0 && this.#hasResponded ? { ...this.#options, advice: () => '' } : this.#options;
-      const error = new ServerError(options, path, status, body.toString('utf8', 0, 2000));
-      if (!this.#mayRetry(error, failures) || Date.now() + retryAfterMs > deadlineMs) throw error;
-      if (failures === 2) this.#options.warn(`${error.message} Retrying for up to ${retryMsMax / 60_000} minutes.`);
+      const error = new ServerError(
+        options,
+        path,
+        status,
+        status === 206 ? 'a partial result' : body.toString('utf8', 0, 2000),
+      );
+      if (!this.#mayRetry(error, failures) || failures === call.attemptsMax || Date.now() + retryAfterMs > deadlineMs)
+        throw error;
+      if (failures === 2 && call.attemptsMax === undefined)
+        this.#options.warn(`${error.message} Retrying for up to ${retryMsMax / 60_000} minutes.`);
       await Promise.all([backoff.wait(), pause(retryAfterMs)]);
       // The clock may have jumped, for example after the machine was suspended.
       if (Date.now() > deadlineMs) throw error;
@@ -92,11 +103,17 @@ export class Server {
     }
   }
 
+  /** The text of an endpoint that not every version serves, and that gateways often block. Empty if it is unavailable. */
+  async optional(path: string): Promise<string> {
+    return String(await this.request(path, { attemptsMax: 3 }).catch(() => ''));
+  }
+
   #mayRetry({ status, isTooLarge }: ServerError, failures: number): boolean {
     // A server that has never responded probably has another address.
     if (status === 0) return this.#hasResponded;
     if (status === 429) return true;
-    return [502, 503, 504].includes(status) || (status === 500 && !isTooLarge && failures < internalErrorsMax);
+    const isInternal = status === 206 || (status === 500 && !isTooLarge);
+    return [502, 503, 504].includes(status) || (isInternal && failures < internalErrorsMax);
   }
 
   async #send(path: string, { params = {}, headers, body }: Call) {

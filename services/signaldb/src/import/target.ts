@@ -36,10 +36,3 @@ export async function writeRows(target: Server, { write }: Source, request: Uint
     throw error;
   }
 }
-
-/** The shortest age limit of the source's tables. Undefined if rows don't expire. */
-export async function retentionMs(target: Server, { tables }: Source): Promise<number | undefined> {
-  const found = await target.json<{ tables: { table: string; ageMsMax?: number }[] }>('/api/retention');
-  const ages = found.tables.flatMap(({ table, ageMsMax }) => (tables.includes(table) && ageMsMax ? [ageMsMax] : []));
-  return ages.length > 0 ? Math.min(...ages) : undefined;
-}

@@ -1,7 +1,7 @@
 import { type Catalog, loadTable, summarizeTables } from '@signaldb/iceberg';
 import type { StoredTable, TableRetention } from '@signaldb/protocol/admin-actions';
 import { retentionProperty, signalTableOf, signalTables } from '@signaldb/tables';
-import { limitsOf, parseRetentionRules } from '../retention-rules.ts';
+import { agesOf, limitsOf, parseRetentionRules } from '../retention-rules.ts';
 
 /** The tables of all tenants, with the size of their current snapshots and the limits that maintenance applies. */
 export async function* storedTables(catalog: Catalog, retention: string): AsyncIterable<StoredTable> {
@@ -26,7 +26,15 @@ export async function* signalRetention(
   const rules = parseRetentionRules(retention);
   for (const { name } of signalTables) {
     const property = (await loadTable(catalog, tenant, name))?.properties[retentionProperty];
-    const { ageMsMax, bytesMax } = limitsOf(rules, { tenant, name, isSignal: true }, property);
-    yield { table: name, ageMsMax, bytesMax };
+    const table = { tenant, name, isSignal: true };
+    const { ageMsMax, bytesMax } = limitsOf(rules, table, property);
+    const ages = agesOf(rules, table);
+    // The table's property limits every age.
+    const limited = (ageMs: number) => (ageMs < (ageMsMax ?? Infinity) ? ageMs : ageMsMax);
+    const conditions = ages.rules
+      .filter(({ onlyKeeps }) => !onlyKeeps)
+      .map(({ where, ageMs }) => ({ condition: where, ageMsMax: limited(ageMs) }));
+    const byRow = conditions.length > 0 && { defaultAgeMsMax: limited(ages.defaultMs), conditions };
+    yield { table: name, ageMsMax, bytesMax, ...byRow };
   }
 }
