@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { integerOf, numberOf, shown, textOf } from './json-scalars.ts';
-import { parseJson } from './parse-json.ts';
+import { parseJson, parseJsonSequence } from './parse-json.ts';
 
 it.each([
   ['empty arrays', '[],'],
@@ -10,6 +10,10 @@ it.each([
 ])('JSON that would take far more memory than it has bytes is rejected: %s', (_, part) => {
   const body = Buffer.from(`{"x":[${part.repeat(3_000_000)}`);
   expect(() => parseJson(body)).toThrow(expect.objectContaining({ code: 'TOO_LARGE' }));
+});
+
+it('a sequence of too many objects is rejected', () => {
+  expect(() => parseJsonSequence(Buffer.from('{}'.repeat(100_001)))).toThrow('more than 100000 JSON objects');
 });
 
 it('a large request with long texts is taken', () => {

@@ -8,6 +8,8 @@ const LONG_NUMBER = /[[:,\s]-?\d{16}/;
  * take 1.6 GB and keep the process busy for eight seconds. A typical span has about 120 commas and opening brackets.
  */
 const valuesMax = 2_000_000;
+/** Each object of a sequence is parsed and converted on its own, which costs as much as many values. */
+const documentsMax = 100_000;
 
 /**
  * Parses JSON without rounding integers: `longIntegerOf` reads the long ones. @throws OtlpDecodeError for invalid JSON,
@@ -65,6 +67,11 @@ function splitValues(text: string): { part: string; line: number }[] {
     else if ((char === '}' || char === ']') && --depth === 0) {
       parts.push({ part: text.slice(start, at + 1), line: startLine });
       start = -1;
+      if (parts.length > documentsMax)
+        throw new OtlpDecodeError(
+          `the body has more than ${documentsMax} JSON objects in sequence, which is the limit; send smaller requests`,
+          'TOO_LARGE',
+        );
     }
   }
   return start < 0 ? parts : [...parts, { part: text.slice(start), line: startLine }];

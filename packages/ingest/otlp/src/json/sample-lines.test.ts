@@ -41,6 +41,7 @@ describe('a line of VictoriaMetrics’ import format', () => {
   it.each([
     ['nested lists', '['.repeat(1 << 20), /more than 100 lists and objects/],
     ['a list of objects', line('{},'.repeat(200)), /more than 100 lists and objects/],
+    ['too many values', line(','.repeat(2_000_000)), /too many samples/],
     ['too many labels', line('1', `"x"${',"b":""'.repeat(10_000)}`), /more than 10000 labels/],
   ])('rejects %s before it parses them', (_, text, message) => {
     expect(() => parseSampleLine(text)).toThrow(message);

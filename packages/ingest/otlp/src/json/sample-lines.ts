@@ -14,6 +14,12 @@ export interface SampleLine {
 const lineForm = '{"metric":{"__name__":"up"},"values":[1],"timestamps":[1767225600000]}';
 /** A line needs three levels and a member for each label. The rest leaves room for members that are ignored. */
 const [containersMax, membersMax] = [100, 10_000];
+/** A line of 10 MiB has fewer, if its timestamps have 13 digits. */
+const valuesMax = 2_000_000;
+const goEscape = /\\(?:x[\da-f]{2}|U00(?:0[\da-f]|10)[\da-f]{4}|.)/g;
+const specialToken = /NaN|[+-]?Inf(?:inity)?/y;
+/** By the token's first character. */
+const specialJson: Readonly<Record<string, string>> = { N: '"NaN"', I: '"Inf"', '+': '"Inf"', '-': '"-Inf"' };
 const specialValues = new Map<unknown, number>([
   [null, Number.NaN],
   ['NaN', Number.NaN],
@@ -23,7 +29,6 @@ const specialValues = new Map<unknown, number>([
 
 /** Parses a line. @throws SyntaxError with the reason */
 export function parseSampleLine(line: string): SampleLine {
-  checkShape(line);
   const { metric, timestamps, values } = JSON.parse(strictJson(line)) ?? {};
   if (!metric || typeof metric !== 'object' || !Array.isArray(timestamps) || !Array.isArray(values))
     throw new SyntaxError(`expected ${lineForm}`);
@@ -37,26 +42,42 @@ export function parseSampleLine(line: string): SampleLine {
   return { labels: metric, timestamps, values: numbers as number[] };
 }
 
-/** `JSON.parse` takes about 70 bytes of memory for each bracket, also if the line turns out to be invalid. */
-function checkShape(line: string): void {
-  let [containers, members] = [0, 0];
+/**
+ * vmctl writes `NaN` and `+Inf` without quotes, and strings with the escapes of Go. This also applies the limits, because
+ * `JSON.parse` takes about 70 bytes of memory for each bracket, also if the line turns out to be invalid.
+ */
+function strictJson(line: string): string {
+  const parts: string[] = [];
+  let [copied, containers, members, values] = [0, 0, 0, 0];
+  const replace = (start: number, end: number, text: string) => {
+    parts.push(line.slice(copied, start), text);
+    copied = end;
+  };
+  const hasGoEscapes = /\\[xUav]/.test(line);
   for (let at = 0; at < line.length; at++) {
     const char = line[at];
-    if (char === '"') at = textEnd(line, at);
-    else if ((char === '[' || char === '{') && ++containers > containersMax)
+    if (char === '"') {
+      const start = at;
+      at = textEnd(line, at);
+      const text = hasGoEscapes ? line.slice(start, at) : '';
+      if (text.includes('\\')) replace(start, at, text.replace(goEscape, jsonEscape));
+    } else if (char === '[' || char === '{') containers++;
+    else if (char === ':') members++;
+    else if (char === ',') values++;
+    else if (char === 'N' || char === 'I' || char === '+' || char === '-') {
+      specialToken.lastIndex = at;
+      const token = specialToken.exec(line)?.[0];
+      if (token === undefined) continue;
+      replace(at, at + token.length, specialJson[token[0]!]!);
+      at += token.length - 1;
+      values++;
+    }
+    if (containers > containersMax)
       throw new SyntaxError(`it has more than ${containersMax} lists and objects; expected ${lineForm}`);
-    else if (char === ':' && ++members > membersMax) throw new SyntaxError(`it has more than ${membersMax} labels`);
+    if (members > membersMax) throw new SyntaxError(`it has more than ${membersMax} labels`);
+    if (values > valuesMax) throw new SyntaxError('it has too many samples; divide them');
   }
-}
-
-/** vmctl writes `NaN` and `+Inf` without quotes, and strings with the escapes of Go. */
-function strictJson(line: string): string {
-  if (!/NaN|Inf|\\[xUav]/.test(line)) return line;
-  return line.replace(/"[^"\\]*(?:\\.[^"\\]*)*"?|NaN|[+-]?Inf(?:inity)?/g, (token) =>
-    token.startsWith('"')
-      ? token.replace(/\\(?:x[\da-f]{2}|U00(?:0[\da-f]|10)[\da-f]{4}|.)/g, jsonEscape)
-      : `"${token}"`,
-  );
+  return parts.join('') + line.slice(copied);
 }
 
 function jsonEscape(sequence: string): string {
