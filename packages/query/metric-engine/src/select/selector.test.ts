@@ -136,7 +136,7 @@ describe('many matchers', () => {
     const costly = '{a=~"(a.*){900}"}';
     expect(() => parseSelectors(Array(100).fill(costly), parseSelector)).toThrow(/regular expressions are too large/);
     expect(parseSelector(costly)).toHaveLength(1);
-    expect(parseSelectors(Array(250).fill('g'), parseSelector)).toHaveLength(250);
-    expect(() => parseSelectors(Array(251).fill('g'), parseSelector)).toThrow(/more than 250 selectors/);
+    expect(parseSelectors(Array(100).fill('g'), parseSelector)).toHaveLength(100);
+    expect(() => parseSelectors(Array(101).fill('g'), parseSelector)).toThrow(/more than 100 selectors/);
   });
 });

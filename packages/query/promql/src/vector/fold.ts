@@ -6,6 +6,9 @@ import { groupLabels, type Labels, labelsKey, labelValue, withoutName } from './
 import { reduce } from './reduce.ts';
 import { floatsSize, hasSamples, type Series, type Vector } from './series.ts';
 
+/** With more names in `by`, it is cheaper to go through the labels of a series. */
+const keyNamesMax = 16;
+
 // The numbers of a cell after its count: the sum or the extreme, what the sum has lost by rounding, and the sum of the
 // values divided by `scale`, which doesn't overflow.
 const valueAt = 1;
@@ -129,7 +132,7 @@ export class Fold {
     this.#grouping = grouping;
     this.#dropsName = dropsName;
     this.#labelsOf = dropsName ? (labels) => withoutName(labelsOf(labels)) : labelsOf;
-    this.#names = grouping.without ? undefined : grouping.names.filter(kept);
+    this.#names = grouping.without || grouping.names.length > keyNamesMax ? undefined : grouping.names.filter(kept);
     this.#cells = new StepCells({ steps: frame.steps, width: widths[operator] });
   }
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { withKeptBytes } from '../testing/index.ts';
 import { SamplesBuilder, SeriesTable, StepCells, StepMerge } from './index.ts';
 
 const run = (first: number, length: number, distance = 1) => Array.from({ length }, (_, i) => first + i * distance);
@@ -92,6 +93,17 @@ describe('StepMerge', () => {
 });
 
 describe('SeriesTable', () => {
+  it('tells long keys apart, without a map for each of their parts', async () => {
+    const keyOf = (first: number, last: unknown) => [first, ...Array(998).fill(undefined), last];
+    const { result: table, keptBytes } = await withKeptBytes(() => {
+      const filled = new SeriesTable<number>();
+      for (let i = 0; i < 500; i++) filled.add(keyOf(i, 1), i);
+      return filled;
+    });
+    expect([keyOf(7, 1), keyOf(7, '1'), keyOf(500, 1)].map((key) => table.find(key))).toEqual([7, -1, -1]);
+    expect(keptBytes).toBeLessThan(20 << 20);
+  });
+
   it.each<[string, unknown[][]]>([
     ['no part', [[]]],
     ['one part', [['a'], [''], [undefined], [1], ['1']]],

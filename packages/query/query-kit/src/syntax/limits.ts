@@ -8,9 +8,9 @@ export const parserLimits = {
   /** Labels, matchers or arguments with commas between them. Each is applied to every series or line. */
   listItemsMax: 1000,
   /** The selectors of one request for a list. Each scans the series. */
-  selectorsMax: 250,
+  selectorsMax: 100,
   /** Binary operators. A long list of alternatives, such as `a or b or …`, counts for only a few. */
   operatorsMax: 1000,
-  /** TraceQL evaluates all its operators for a whole row group without a pause. */
+  /** TraceQL evaluates all its operators, and the items of a list, for a whole row group without a pause. */
   traceqlOperatorsMax: 100,
 } as const;

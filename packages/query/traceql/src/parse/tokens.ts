@@ -28,6 +28,8 @@ export class Tokens extends TokenStream<Token> {
   arguments<T>(parse: () => T): T[] {
     this.require('(');
     const items = this.list(parse);
+    if (items.length > parserLimits.traceqlOperatorsMax)
+      this.fail(`a list has more than ${parserLimits.traceqlOperatorsMax} items`);
     this.require(')', ' or a comma');
     return items;
   }
