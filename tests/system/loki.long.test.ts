@@ -305,6 +305,7 @@ describe('Loki’s API', () => {
     ['query_range', { query: 'rate({app="cart"} | json [1m])' }, 400, /JSONParserErr/],
     ['query_range', { query: 'rate({service_name=~".+"}[1m])' }, 400, /series/],
     ['query', { query: '{app="cart"}' }, 400, /instant query/],
+    ['index/volume', { query: '{app="cart"}', targetLabels: 'a,'.repeat(101) }, 400, /more than 100 names/],
     ['index/volume', {}, 400, /query is missing/],
     ['format_query', { query: '{' }, 400, /^\{"status":"invalid-query"/],
     ['tail', { query: '{app="cart"}' }, 400, /WebSocket/],

@@ -1,5 +1,6 @@
 // The responses of Loki's API, as JSON text: https://grafana.com/docs/loki/latest/reference/loki-http-api/
 
+import type { Readable } from 'node:stream';
 import { formatQuery, isLogQuery, parseQuery } from '@signaldb/logql';
 import {
   logEntryRows,
@@ -14,16 +15,20 @@ import {
 import { QueryError } from '@signaldb/query-kit/errors';
 import type { RecordBatch } from 'apache-arrow';
 import { choice, nowNs, one, refuse, step, time } from '../http/params.ts';
+import { bodyOf } from '../http/responses.ts';
 import { resultParts } from '../prometheus/result-json.ts';
 import type { Call } from './call.ts';
 import { alignToSteps, hourNs, limitOf, lineLimit, type Range, range, stepOf } from './params.ts';
-import { flagsJson, pairsJson, streamsJson, wantsCategories } from './streams-json.ts';
+import { flagsJson, pairsJson, streamsParts, wantsCategories } from './streams-json.ts';
 
 export { Call } from './call.ts';
 
+/** Most responses with lines are shorter, and are sent whole. */
+const chunkLengthMin = 1 << 20;
+
 const success = (dataJson: string): string => `{"status":"success","data":${dataJson}}`;
 
-async function queryRange(call: Call): Promise<string> {
+async function queryRange(call: Call): Promise<string | Readable> {
   const { params, q, config } = call;
   const times = range(params);
   const direction = choice(params, 'direction', ['backward', 'forward']);
@@ -35,10 +40,12 @@ async function queryRange(call: Call): Promise<string> {
   const intervalNs = step(params, 'interval') || undefined;
   const entries = await call.askFor(logEntryRows, { kind: 'log_search', q, ...times, limit, direction, intervalNs });
   const hasCategories = wantsCategories(call.request);
-  const result = `"result":${streamsJson(entries, hasCategories)}`;
-  return success(
-    `{"resultType":"streams",${flagsJson(hasCategories)}${result},"stats":${call.statsJson(entries.length)}}`,
-  );
+  function* parts(): Generator<string> {
+    yield `{"status":"success","data":{"resultType":"streams",${flagsJson(hasCategories)}"result":`;
+    yield* streamsParts(entries, hasCategories);
+    yield `,"stats":${call.statsJson(entries.length)}}}`;
+  }
+  return bodyOf(parts(), chunkLengthMin);
 }
 
 function query(call: Call): Promise<string> {
@@ -102,6 +109,9 @@ async function stats(call: Call): Promise<string> {
   return JSON.stringify(totals);
 }
 
+/** Each of them is read for every line. */
+const targetLabelsMax = 100;
+
 const volume =
   (hasSteps: boolean) =>
   async (call: Call): Promise<string> => {
@@ -111,6 +121,7 @@ const volume =
       .split(',')
       .map((name) => name.trim())
       .filter(Boolean);
+    if (targets.length > targetLabelsMax) refuse(`targetLabels has more than ${targetLabelsMax} names; send fewer`);
     const batches = await call.ask({
       kind: 'log_volume',
       q: requiredQuery(call),

@@ -1,7 +1,5 @@
 // The endpoints of Prometheus' API that have parameters.
 
-import { Readable } from 'node:stream';
-import { setImmediate } from 'node:timers/promises';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { formatQuery, selectorsIn, syntaxTreeOf } from '@signaldb/promql';
 import {
@@ -20,10 +18,11 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { paramsOf } from '../http/forms.ts';
 import { one, refuse } from '../http/params.ts';
 import { callerOf, singleTenant } from '../http/request.ts';
+import { bodyOf } from '../http/responses.ts';
 import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 import { cutWarning, entriesMax } from '../usage/report.ts';
 import { durationMs, integer, invalid, limitOf, listedRange, timeMs, unescapeName } from './params.ts';
-import { answerParts, labelsJson, listParts, resultParts, valueText } from './result-json.ts';
+import { answerParts, labelsJson, listParts, partLengthMin, resultParts, valueText } from './result-json.ts';
 
 /** One request. */
 class Call extends QueryCall {
@@ -180,17 +179,5 @@ export async function answer(
     if (!isParseError && !(error instanceof QueryError)) throw error;
     return invalid(one(call.params, 'query') ? 'query' : 'match[]', isParseError ? error.details : error.message);
   });
-  const parts = answerParts(data, call.notes);
-  const first = parts.next();
-  return reply.type('application/json').send(first.done ? first.value : Readable.from(paced(first.value, parts)));
-}
-
-/** Lets other requests run between the parts of a large answer. */
-async function* paced(first: string, rest: Generator<string, string>): AsyncGenerator<string> {
-  yield first;
-  for (let isDone = false; !isDone; await setImmediate()) {
-    const { done, value } = rest.next();
-    yield value;
-    isDone = done === true;
-  }
+  return reply.type('application/json').send(bodyOf(answerParts(data, call.notes), partLengthMin));
 }

@@ -29,7 +29,7 @@ function histogramJson(histogram: ResultHistogram): string {
 }
 
 /** A part of the answer ends when it has this many characters. */
-const partLengthMin = 64 << 10;
+export const partLengthMin = 64 << 10;
 
 function* matrixParts(matrix: readonly ResultSeries[]): Generator<string> {
   // Most series have the times of the one before, so the beginning of each sample is kept.
@@ -98,19 +98,13 @@ export function* resultParts(result: PromqlResult, timeMs: number): Generator<st
   yield '}';
 }
 
-/** Writes a successful answer, in parts of which only the last may be short. */
+/** Writes a successful answer in parts. */
 export function* answerParts(
   data: Iterable<string>,
   notes: { readonly warnings: readonly string[]; readonly infos: readonly string[] },
-): Generator<string, string> {
-  let text = '{"status":"success","data":';
-  for (const part of data) {
-    text += part;
-    if (text.length < partLengthMin) continue;
-    yield text;
-    text = '';
-  }
-  for (const [name, texts] of Object.entries(notes))
-    if (texts.length > 0) text += `,"${name}":${JSON.stringify(texts)}`;
-  return `${text}}`;
+): Generator<string> {
+  yield '{"status":"success","data":';
+  yield* data;
+  for (const [name, texts] of Object.entries(notes)) if (texts.length > 0) yield `,"${name}":${JSON.stringify(texts)}`;
+  yield '}';
 }

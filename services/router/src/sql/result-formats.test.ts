@@ -18,7 +18,7 @@ it.each(['json', 'csv'] as const)(
   async (format) => {
     const list = new List(new Field('item', new Struct([new Field(longName, new Int8())])));
     const columns = [
-      vectorFromArray(['"'.repeat(17 << 20)], new Utf8()),
+      vectorFromArray(['\x01'.repeat(3 << 20)], new Utf8()),
       vectorFromArray([Array(200).fill({ [longName]: 1 })], list),
     ];
     for (const a of columns)

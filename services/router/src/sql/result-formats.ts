@@ -24,7 +24,7 @@ export const formats = {
 /** After this many rows or characters of text, other requests get a turn. */
 const rowsAtOnce = 1024;
 const charsAtOnce = 1 << 20;
-/** A row is written without a pause, and escapes can make its text six times as long. */
+/** A row is written without a pause. */
 const rowCharsMax = 16 << 20;
 /** A Parquet file is made in memory, from rows of at most this size. */
 const parquetBytesMax = 64 << 20;

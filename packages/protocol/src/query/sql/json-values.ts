@@ -32,7 +32,9 @@ function jsonOfValid(data: Data, field: Pick<Field, 'metadata'>, spend: Spend): 
     return (row) => {
       const bytes = values.subarray(Number(valueOffsets[row]), Number(valueOffsets[row + 1]));
       spend(bytes.length);
-      return quoted(utf8.decode(bytes));
+      const json = quoted(utf8.decode(bytes));
+      spend(Math.max(0, json.length - bytes.length));
+      return json;
     };
   if (DataType.isDictionary(type)) {
     const words = data.dictionary!.data.flatMap((part) => {
