@@ -10,6 +10,7 @@ export default {
     '<rootDir>/packages',
     '<rootDir>/services',
     '<rootDir>/scripts',
+    '<rootDir>/tests/alerts',
     '<rootDir>/bench',
     '<rootDir>/tests/system',
     '<rootDir>/tests/chaos',

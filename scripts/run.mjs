@@ -36,6 +36,7 @@ const tasks = {
   chaos: ['tests/chaos/main.ts'],
   model: ['tests/model/main.ts'],
   simulate: ['tests/raft/main.ts'],
+  'simulate:alerts': ['tests/alerts/main.ts'],
   soak: ['tests/soak/main.ts'],
   verify: ['tests/verify/main.ts'],
   fuzz: ['--expose-gc', 'tests/fuzz/main.ts'],

@@ -1,7 +1,7 @@
 import { registerHooks } from 'node:module';
 
-interface PlantedBug {
-  /** The file within packages/raft/src. */
+export interface PlantedBug {
+  /** The end of the file's path. In the list below, it is within packages/raft/src. */
   readonly file: string;
   readonly from: string;
   readonly to: string;
@@ -53,10 +53,15 @@ export const plantedBugs: Readonly<Record<string, PlantedBug>> = {
 export function plantBug(name: string): void {
   const bug = plantedBugs[name];
   if (!bug) throw new Error(`there is no planted bug "${name}", only ${Object.keys(plantedBugs).join(', ')}`);
+  plant({ ...bug, file: `packages/raft/src/${bug.file}` });
+}
+
+/** Changes one place in a file when it is loaded. */
+export function plant(bug: PlantedBug): void {
   registerHooks({
     load(url, context, nextLoad) {
       const loaded = nextLoad(url, context);
-      if (!url.endsWith(`/packages/raft/src/${bug.file}`)) return loaded;
+      if (!url.endsWith(`/${bug.file}`)) return loaded;
       const parts = Buffer.from(loaded.source as Uint8Array)
         .toString()
         .split(bug.from);

@@ -63,8 +63,9 @@ beforeAll(async () => {
   mkdirSync(ruleDir);
   const signaldb = [
     `--rules-files=${ruleDir}`,
+    '--rules-removal-grace-ms=1000',
     `--rules-alertmanagers=${receiver.url.replace('//', '//user:secret@')}`,
-    `--rules-webhooks=${receiver.url}/hook,slack+${receiver.url}/slack`,
+    `--rules-webhooks=${receiver.url}/hook#bearer_token=secret,slack+${receiver.url}/slack`,
   ];
   cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth: { tokens }, flags: { signaldb } });
   await cluster.ready();
@@ -116,6 +117,7 @@ it(
     );
     const first = (path: string) => receiver.requests.find((request) => request.path === path)!;
     expect(first('/api/v2/alerts').headers.authorization).toBe(`Basic ${btoa('user:secret')}`);
+    expect(first('/hook').headers.authorization).toBe('Bearer secret');
     expect(first('/slack').body.attachments[0].title).toBe('&lt;!channel&gt; has 11');
     expect(receiver.alertsAt('/hook', 'Long')).toHaveLength(2);
   },
@@ -295,7 +297,7 @@ it(
 );
 
 it(
-  'ends the alerts of a group that is deleted and created again at once, also before its first evaluation',
+  'leaves the alerts of a group that is deleted and created again at once to its next evaluation',
   async () => {
     await store('again', { alert: 'Again', expr: 'vector(1)' });
     await hooked('Again', 1);
@@ -308,6 +310,28 @@ it(
     }
     expect((await hooked('Again', 2))[1]).toMatchObject({ status: 'resolved' });
     await inState('Again', 'inactive');
+  },
+  timeoutMs,
+);
+
+it(
+  'keeps the alerts of a renamed group',
+  async () => {
+    const load = (name: string) =>
+      client.json('POST', '/api/rules?namespace=renamed', {
+        groups: [groupOf(name, { alert: 'Renamed', expr: 'vector(1)' })],
+      });
+    await load('before');
+    await hooked('Renamed', 1);
+    const [before] = (await inState('Renamed', 'firing')).alerts!;
+    await load('after');
+    expect((await inState('Renamed', 'firing')).alerts).toMatchObject([{ activeAt: before!.activeAt }]);
+    await client.json('DELETE', '/api/rules/renamed');
+    const all = await until(
+      async () => receiver.alertsAt('/hook', 'Renamed'),
+      (alerts) => alerts.at(-1)?.status === 'resolved',
+    );
+    expect(new Set(all.map(({ startsAt }) => startsAt)).size).toBe(1);
   },
   timeoutMs,
 );

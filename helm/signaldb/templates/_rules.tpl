@@ -56,7 +56,7 @@ kubernetesTenants: {{ toJson . }}
 {{- fail "config.rules.webhooks would put a secret into a ConfigMap: use rules.webhooksSecret" }}
 {{- end }}
 {{- $alertmanagers := $rules.alertmanagers | default $settings.alertmanagers }}
-{{- if contains "@" (toJson $alertmanagers) }}
+{{- if regexMatch "@|(#|&|u0026)(bearer_token|header)=" (toJson $alertmanagers) }}
 {{- fail "the URL of an Alertmanager has credentials, which would be put into a ConfigMap: use rules.alertmanagersSecret" }}
 {{- end }}
 {{- if and $alertmanagers $rules.alertmanagersSecret }}

@@ -1,8 +1,8 @@
-export { stateOf } from './evaluate/alerts.ts';
-export { type Evaluated, recordingsOf } from './evaluate/failed-inputs.ts';
-export { aliveEveryMs, GroupEvaluator } from './evaluate/group-evaluator.ts';
+export { type Alert, stateOf } from './evaluate/alerts.ts';
+export { aliveEveryMs, GroupEvaluator, type Outage } from './evaluate/group-evaluator.ts';
+export { type Neighbours, neighboursIn } from './evaluate/neighbours.ts';
 export { previewAlerts } from './evaluate/preview.ts';
-export { copyOfState, decodeState, encodeState, type GroupState } from './evaluate/rule-state.ts';
+export { allRulesOf, backlogOf, decodeState, encodeState, type GroupState } from './evaluate/rule-state.ts';
 export { sampleAt, samplesOf } from './evaluate/samples.ts';
 export { RejectedSamplesError, type RuleQuery, type RuleStorage, type WrittenSample } from './evaluate/storage.ts';
 export { languageNames, sqlAt } from './files/languages.ts';
@@ -13,11 +13,15 @@ export { RuleFileError } from './files/yaml-fields.ts';
 export { alertsJson, groupJson, ruleJson } from './report/api-json.ts';
 export { traceLink } from './report/links.ts';
 export {
+  bodyOf,
   classicName,
-  notificationsFor,
+  type DueAlert,
+  dueAlerts,
+  messagesOf,
   type Occasion,
   type ReceiverKind,
   type RuleAlerts,
+  recordDelivery,
   withClassicNames,
 } from './report/notifications.ts';
 export type { Sample } from './templates/alert-template.ts';

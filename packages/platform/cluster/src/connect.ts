@@ -124,7 +124,7 @@ export function connectControlPlane(
       runs: (tenant) => channel.unary(pipelineStoreMethods.runs, { tenant }),
     },
     rules: {
-      list: (tenant) => channel.unary(ruleStoreMethods.list, { tenant }),
+      list: (tenant, options) => channel.unary(ruleStoreMethods.list, { tenant, ...options }),
       change: (change) => channel.unary(ruleStoreMethods.change, change),
       claim: (key) => channel.unary(ruleStoreMethods.claim, key),
       save: (checkpoint) => channel.unary(ruleStoreMethods.save, checkpoint),

@@ -47,6 +47,8 @@ const record = fields({
   checkpoint: z.string(),
   /** When the runner last saved the checkpoint or confirmed it, as a Unix time in milliseconds. */
   aliveAtMs: count,
+  /** Set if the group was deleted. It then has no rules, and remains until its runner has ended its alerts. */
+  deletedAtMs: count.optional(),
 });
 export type RuleGroupRecord = Readonly<z.output<typeof record>>;
 
@@ -70,12 +72,15 @@ export type RuleCheckpoint = Content<typeof save>;
 /** The control plane's part of rules. */
 export interface RuleStore {
   /** The groups of a tenant. Without a tenant: those of all, with an empty definition and checkpoint. */
-  list(tenant?: string): Promise<readonly RuleGroupRecord[]>;
+  list(tenant?: string, options?: { readonly withDeleted?: boolean }): Promise<readonly RuleGroupRecord[]>;
   /** Applies all of a change or nothing. Returns how many groups it removed. @throws GrpcError FAILED_PRECONDITION beyond a limit */
   change(change: RuleGroupsChange): Promise<number>;
   /** Gives a group a new epoch, and returns it. @throws GrpcError NOT_FOUND */
   claim(key: RuleGroupKey): Promise<RuleGroupRecord>;
-  /** @throws GrpcError ABORTED if the group has another epoch or is gone, FAILED_PRECONDITION beyond a limit */
+  /**
+   * An empty checkpoint removes a deleted group.
+   * @throws GrpcError ABORTED if the group has another epoch or is gone, FAILED_PRECONDITION beyond a limit
+   */
   save(checkpoint: RuleCheckpoint): Promise<null>;
 }
 
@@ -85,7 +90,10 @@ const service = 'signaldb.Rules';
 export const ruleStoreMethods = {
   list: jsonMethod(
     `/${service}/List`,
-    requestMessage('request for rule groups', fields({ tenant: tenantName.optional() })),
+    requestMessage(
+      'request for rule groups',
+      fields({ tenant: tenantName.optional(), withDeleted: z.boolean().optional() }),
+    ),
     answerMessage('list of rule groups', z.array(record)),
   ),
   change: jsonMethod(`/${service}/Change`, change, answerMessage('number of removed groups', count)),

@@ -43,7 +43,7 @@ export interface DurableMachine extends Machine {
 }
 
 /** Returns the result of a command, or throws its refusal. */
-export async function proposeOrThrow<T>(machine: Machine, command: Command): Promise<T> {
+export async function proposeOrThrow<T>(machine: Pick<Machine, 'propose'>, command: Command): Promise<T> {
   const outcome = await machine.propose(command);
   if (outcome.ok) return outcome.value as T;
   throw new GrpcError(Status[outcome.code], outcome.message);

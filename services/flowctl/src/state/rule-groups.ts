@@ -1,4 +1,4 @@
-import { type RuleGroupRecord, ruleGroupId, ruleLimits } from '@signaldb/protocol';
+import { type RuleGroupRecord, type RuleGroupsChange, ruleGroupId, ruleLimits } from '@signaldb/protocol';
 import { type CommandOf, done, refused, type Step } from './command.ts';
 import { type FlowState, withEntry } from './state.ts';
 
@@ -18,6 +18,20 @@ function excessOf(groups: readonly RuleGroupRecord[]): string | undefined {
   return what && `the tenant would have ${amount} ${what}, and the limit is ${limit}. Delete some`;
 }
 
+/** Those of a tenant's groups that a change removes. */
+export function removedBy(
+  { tenant, remove, put }: RuleGroupsChange,
+  groups: readonly RuleGroupRecord[],
+): RuleGroupRecord[] {
+  const wanted = new Set(put.map((group) => ruleGroupId({ ...group, tenant })));
+  const isNamed = (group: RuleGroupRecord) =>
+    remove.some(
+      ({ source, namespace, name = group.name }) =>
+        source === group.source && namespace === group.namespace && name === group.name,
+    );
+  return groups.filter((group) => isNamed(group) && !wanted.has(ruleGroupId(group)));
+}
+
 /**
  * Removes and stores groups of one tenant. The outcome is the number of removed groups. A group that is removed from one
  * source and stored in another keeps its alerts.
@@ -28,14 +42,7 @@ export function changeRuleGroups(
 ): Step<number> {
   const ruleGroups = new Map(state.ruleGroups);
   const wanted = new Map(put.map((group) => [ruleGroupId({ ...group, tenant }), group]));
-  const removed: RuleGroupRecord[] = [];
-  for (const group of groupsOf(ruleGroups, tenant)) {
-    const isNamed = remove.some(
-      ({ source, namespace, name = group.name }) =>
-        source === group.source && namespace === group.namespace && name === group.name,
-    );
-    if (isNamed && !wanted.has(ruleGroupId(group))) removed.push(group);
-  }
+  const removed = removedBy({ tenant, remove, put }, groupsOf(ruleGroups, tenant));
   for (const group of removed) ruleGroups.delete(ruleGroupId(group));
   const changed = [...wanted].filter(([id, { definition }]) => ruleGroups.get(id)?.definition !== definition);
   for (const [id, group] of changed) {

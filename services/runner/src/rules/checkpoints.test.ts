@@ -21,6 +21,7 @@ async function saved() {
     store: { save } as RuleStore,
     record: { checkpoint: '', epoch: 1 } as RuleGroupRecord,
     webhookIds: ['hook'],
+    now: () => 0,
     logger: { warn: () => seen.warnings++ } as unknown as Logger,
     onFenced() {
       seen.isFenced = true;

@@ -2,7 +2,15 @@
 import { hash } from 'node:crypto';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { type RuleGroupRecord, type RuleStore, ruleLimits } from '@signaldb/protocol';
-import { aliveEveryMs, encodeState, type GroupEvaluator, stateOf } from '@signaldb/rules';
+import {
+  type Alert,
+  aliveEveryMs,
+  allRulesOf,
+  backlogOf,
+  encodeState,
+  type GroupEvaluator,
+  stateOf,
+} from '@signaldb/rules';
 import type { Logger } from '@signaldb/runtime';
 import { Turns } from '@signaldb/runtime/async';
 
@@ -12,6 +20,7 @@ export interface CheckpointOptions {
   /** The receivers whose receipts have to survive a failover. Alertmanager doesn't mind repeats. */
   readonly webhookIds: readonly string[];
   readonly logger: Logger;
+  readonly now: () => number;
   /** Called if another runner has the group, or if it was deleted. */
   readonly onFenced: () => void;
 }
@@ -20,19 +29,23 @@ export class Checkpoints {
   readonly #evaluator: GroupEvaluator;
   readonly #options: CheckpointOptions;
   readonly #turns = new Turns();
-  #saved: string;
+  #saved = '';
   #aliveAtMs = 0;
   #problem: string | undefined;
   #isWaiting = false;
+  #mustConfirm = false;
 
   constructor(evaluator: GroupEvaluator, options: CheckpointOptions) {
     this.#evaluator = evaluator;
     this.#options = options;
-    this.#saved = options.record.checkpoint === '' ? this.#digest() : '';
   }
 
-  /** Saves the alerts if they have changed. Never rejects: after a failure, the next call tries again. */
-  async save(): Promise<void> {
+  /**
+   * Saves the alerts if they have changed. With `mustConfirm`, it stores in any case that the runner is alive.
+   * Never rejects: after a failure, the next call tries again.
+   */
+  async save({ mustConfirm = false } = {}): Promise<void> {
+    this.#mustConfirm ||= mustConfirm;
     // While the control plane is unavailable, calls don't pile up. The one that waits saves the newest state.
     if (this.#isWaiting) return this.#turns.run(async () => {});
     this.#isWaiting = true;
@@ -41,28 +54,45 @@ export class Checkpoints {
 
   /** Values and annotations change with every evaluation, and don't count. */
   #digest(): string {
-    const facts = this.#evaluator.rules.flatMap(({ evaluator, alerts }) =>
-      Array.from(alerts, ([key, alert]) => [
-        [evaluator.rule.id, key, alert.activeAtMs, alert.firedAtMs, alert.resolvedAtMs, alert.keepFiringSinceMs],
+    const { state } = this.#evaluator;
+    const factsOf = (alert: Alert | undefined): unknown =>
+      alert && [
+        [alert.activeAtMs, alert.firedAtMs, alert.resolvedAtMs, alert.keepFiringSinceMs, alert.unsent],
         this.#options.webhookIds.map((id) => alert.receipts[id]),
-      ]),
+        factsOf(alert.previous),
+      ];
+    // Other groups learn from the checkpoint which rules there were, and which recorded series are incomplete.
+    const rules = allRulesOf(state).map(([id, rule]) => [
+      [id, rule.output, rule.removedAtMs, backlogOf(rule)],
+      Array.from(rule.alerts, ([key, alert]) => [key, factsOf(alert)]),
+    ]);
+    return hash('sha256', JSON.stringify([rules, state.ingestion]));
+  }
+
+  /** Lets the control plane remove a deleted group. Returns whether the run may end. */
+  finish(): Promise<boolean> {
+    const { store, record, now } = this.#options;
+    const { tenant, source, namespace, name, epoch } = record;
+    return this.#turns.run(() =>
+      store.save({ tenant, source, namespace, name, epoch, checkpoint: '', aliveAtMs: now() }).then(
+        () => true,
+        (error: GrpcError) => error.code === Status.ABORTED,
+      ),
     );
-    // Other runners learn from the checkpoint which recording rules fail.
-    const failing = this.#evaluator.rules.filter(
-      ({ evaluator, error }) => error && evaluator.rule.type === 'recording',
-    );
-    return hash('sha256', JSON.stringify([facts, failing.map(({ evaluator }) => evaluator.rule.id)]));
   }
 
   async #save(): Promise<void> {
     this.#isWaiting = false;
-    const { store, record, logger, onFenced } = this.#options;
+    const { store, record, logger, now, onFenced } = this.#options;
     const { tenant, source, namespace, name, epoch } = record;
-    const [digest, aliveAtMs] = [this.#digest(), Date.now()];
-    const hasAlerts = this.#evaluator.rules.some(({ alerts }) =>
+    const digest = this.#digest();
+    const aliveAtMs = now();
+    const hasAlerts = allRulesOf(this.#evaluator.state).some(([, { alerts }]) =>
       [...alerts.values()].some((one) => stateOf(one) !== 'resolved'),
     );
-    if (digest === this.#saved && !(hasAlerts && aliveAtMs - this.#aliveAtMs >= aliveEveryMs)) return;
+    const mustConfirm = this.#mustConfirm || (hasAlerts && aliveAtMs - this.#aliveAtMs >= aliveEveryMs);
+    this.#mustConfirm = false;
+    if (digest === this.#saved && !mustConfirm) return;
     const encoded = digest === this.#saved ? undefined : encodeState(this.#evaluator.state, ruleLimits.checkpointChars);
     let problem = encoded?.isComplete === false ? 'the group has too many alerts; aggregate its rules' : undefined;
     try {

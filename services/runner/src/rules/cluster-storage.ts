@@ -22,19 +22,20 @@ import {
   type Sample,
   type WrittenSample,
 } from '@signaldb/rules';
-import { createBackoff, type Turns } from '@signaldb/runtime/async';
+import { createBackoff } from '@signaldb/runtime/async';
 import type { RecordBatch } from 'apache-arrow';
 import type { RunnerHost } from '../host.ts';
 import type { RulesConfig } from './config.ts';
 import { samplesIn, ticketOf } from './query-results.ts';
+import type { QueryScheduler } from './query-scheduler.ts';
 import { writeRequests } from './remote-write.ts';
 
 export interface StorageOptions {
   readonly host: Pick<RunnerHost, 'membership' | 'clients' | 'access'>;
   readonly config: Pick<RulesConfig, 'queryTimeoutMs' | 'seriesMax'>;
   readonly tenant: string;
-  /** Limits the queries that run at once. */
-  readonly turns: Turns;
+  /** Limits the queries that run at once. The wait for an available querier takes none of its slots. */
+  readonly scheduler?: QueryScheduler;
   /** Until this Unix time in milliseconds, calls to unavailable services are repeated. */
   readonly retryUntilMs: number;
   readonly signal: AbortSignal;
@@ -58,12 +59,16 @@ export class ClusterStorage implements RuleStorage {
 
   async query(query: RuleQuery): Promise<Sample[]> {
     const { tenant, config } = this.#options;
-    return samplesIn(await this.run(ticketOf(query, { tenant, limit: config.seriesMax })), query.language);
+    return samplesIn(await this.run(ticketOf(query, { tenant, limit: config.seriesMax }), query.expr), query.language);
   }
 
-  /** The complete result of a ticket. */
-  run(ticket: Ticket): Promise<RecordBatch[]> {
-    return this.#call('querier', (querier) => this.#options.turns.run(() => this.#fetch(querier, ticket)));
+  /** The complete result of a ticket. The scheduler knows it by `text`. */
+  run(ticket: Ticket, text = ''): Promise<RecordBatch[]> {
+    const { scheduler, signal } = this.#options;
+    return this.#call('querier', (querier) => {
+      const fetch = (attempt: AbortSignal) => this.#fetch(querier, ticket, attempt);
+      return scheduler ? scheduler.run(text, signal, fetch) : fetch(signal);
+    });
   }
 
   async write(samples: readonly WrittenSample[], timeMs: number): Promise<void> {
@@ -104,8 +109,8 @@ export class ClusterStorage implements RuleStorage {
     }
   }
 
-  async #fetch(querier: FlightClient, ticket: Ticket): Promise<RecordBatch[]> {
-    const { host, config, signal } = this.#options;
+  async #fetch(querier: FlightClient, ticket: Ticket, signal: AbortSignal): Promise<RecordBatch[]> {
+    const { host, config } = this.#options;
     const { clusterKey } = host.access;
     const key = clusterKey.derive(ticketKeyPurpose);
     const sealed = createHmacSeal({ key, lifetimeMs: clockOffsetMsMax, nowMs: clusterKey.now }).seal(

@@ -12,3 +12,12 @@ it.each(['https://a/1,slack+http://b/2', 'https://a/1\r\nslack+http://b/2\n'])('
 it.each(['host:9093/secret', 'ftp://a/secret', 'https://[secret'])('rejects %s without repeating it', (text) => {
   expect(() => webhooksOf(text)).toThrow(/^(?!.*secret).*expected a URL such as/);
 });
+
+it.each(['token=secret', 'bearer_token=', 'header=secret', 'header=Host:secret', 'bearer_token=secret%0Ax'])(
+  'rejects the credentials %s without repeating them',
+  (fragment) => {
+    expect(() => webhooksOf(`https://a/#${fragment}`)).toThrow(
+      /^(?!.*secret).*(?:expected bearer_token|can't be set|printable)/,
+    );
+  },
+);

@@ -1,9 +1,16 @@
 import { isTenant } from '@signaldb/access';
 import { defineConfig, path, z } from '@signaldb/runtime';
+import { credentialsProblem } from './credentials.ts';
 
 /** The messages don't repeat the value, because a URL may contain a password or a token. */
 const httpUrl = (pattern: RegExp, example: string) =>
   z.string().refine((text) => pattern.test(text) && URL.canParse(text), `expected a URL such as ${example}`);
+
+const receiverUrl = (pattern: RegExp, example: string) =>
+  httpUrl(pattern, example).superRefine((text, context) => {
+    const message = credentialsProblem(text);
+    if (message) context.addIssue({ code: 'custom', message });
+  });
 
 /** The settings of rules, which the runner evaluates. */
 export const rulesConfig = defineConfig({
@@ -32,16 +39,18 @@ export const rulesConfig = defineConfig({
     .optional()
     .describe('A kubeconfig file for reading PrometheusRule objects. Default: the pod’s service account'),
   alertmanagers: z
-    .array(httpUrl(/^https?:\/\//i, 'http://alertmanager:9093'))
-    .default([])
-    .meta({ secret: true })
-    .describe('URLs of Alertmanagers. Each gets all alerts'),
-  webhooks: z
-    .array(httpUrl(/^(slack\+)?https?:\/\//i, 'https://example.org/hook'))
+    .array(receiverUrl(/^https?:\/\//i, 'http://alertmanager:9093'))
     .default([])
     .meta({ secret: true })
     .describe(
-      'URLs that are notified without an Alertmanager. Those of hooks.slack.com, and those with slack+ in front, get Slack’s format',
+      'URLs of Alertmanagers. Each gets all alerts. A URL may end with #bearer_token=TOKEN, #bearer_token_file=PATH, #header=NAME:VALUE or #header_file=NAME:PATH, joined by &',
+    ),
+  webhooks: z
+    .array(receiverUrl(/^(slack\+)?https?:\/\//i, 'https://example.org/hook'))
+    .default([])
+    .meta({ secret: true })
+    .describe(
+      'URLs that are notified without an Alertmanager. Those of hooks.slack.com, and those with slack+ in front, get Slack’s format. Tokens and headers are given as for Alertmanagers',
     ),
   repeatIntervalMs: z
     .number()
@@ -57,14 +66,28 @@ export const rulesConfig = defineConfig({
     .default({})
     .describe('Labels that are added to every notification, unless the alert has them'),
   intervalMs: z.number().int().min(1000).default(60_000).describe('The interval of groups that set none'),
-  queryOffsetMs: z.number().int().min(0).default(0).describe('The query_offset of groups that set none'),
+  queryOffsetMs: z
+    .number()
+    .int()
+    .min(0)
+    .optional()
+    .describe(
+      'The query_offset of groups that set none. Default: 45s for groups with LogQL, TraceQL, or SQL that uses the time, otherwise 0',
+    ),
+  removalGraceMs: z
+    .number()
+    .int()
+    .min(0)
+    .max(120_000)
+    .default(45_000)
+    .describe('How long the alerts of a removed rule wait for its return, before they are reported as resolved'),
   queryTimeoutMs: z.number().int().min(1).default(120_000).describe('The time limit of a rule’s query'),
   queriesAtOnce: z
     .number()
     .int()
     .min(1)
     .default(2)
-    .describe('How many queries of one tenant’s rules a runner runs at once'),
+    .describe('How many queries of one tenant’s rules a runner runs at once, for each of four classes of duration'),
   seriesMax: z
     .number()
     .int()

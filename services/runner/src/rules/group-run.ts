@@ -1,55 +1,56 @@
 // One group on this runner: its clock, and after each evaluation the checkpoint and the notifications.
-import { defaultTenant } from '@signaldb/access';
-import { labelsFrom } from '@signaldb/promql';
+import { setMaxListeners } from 'node:events';
 import type { RuleGroupRecord } from '@signaldb/protocol';
 import {
-  copyOfState,
+  type DueAlert,
   decodeState,
   encodeState,
   GroupEvaluator,
   type GroupState,
   groupOf,
+  type Neighbours,
+  type Outage,
   parseDefinition,
   type RuleGroup,
-  traceLink,
+  type RuleStorage,
+  stateOf,
 } from '@signaldb/rules';
 import { type Logger, WakeUp } from '@signaldb/runtime';
-import { orAfter, pause, type Turns } from '@signaldb/runtime/async';
-import type { RunnerHost } from '../host.ts';
 import { Checkpoints } from './checkpoints.ts';
-import { ClusterStorage } from './cluster-storage.ts';
-import type { RulesConfig } from './config.ts';
-import type { RuleMetrics } from './metrics.ts';
+import { waitAtMost } from './clock.ts';
 import { Notifier } from './notifier.ts';
-import type { Receiver } from './receivers.ts';
-import type { RecordingsElsewhere } from './recordings-elsewhere.ts';
-
-/** What all groups of a runner share. */
-export interface RulesHost {
-  readonly host: Pick<RunnerHost, 'membership' | 'clients' | 'access' | 'controlPlane'>;
-  readonly config: RulesConfig & { readonly externalUrl: string };
-  readonly logger: Logger;
-  readonly metrics: RuleMetrics;
-  readonly receivers: readonly Receiver[];
-  readonly onSent: (receiver: Receiver, error?: Error) => void;
-}
+import { type RulesHost, siteOf } from './rules-host.ts';
 
 /** What the groups of one tenant share on this runner. */
 export interface TenantShare {
-  readonly turns: Turns;
-  evaluators(): readonly GroupEvaluator[];
-  readonly elsewhere: RecordingsElsewhere;
+  storage(options: { readonly retryUntilMs: number; readonly signal: AbortSignal }): RuleStorage;
+  /** How many series the other groups leave for this one. */
+  seriesRoom(run: GroupRun): number;
+  readonly neighbours: Neighbours;
+  /** The latest gap in ingestion that the groups have stored. Another runner may have started first after an outage. */
+  lastGap(): GroupState['ingestion'];
+  /** Reads the other groups from the control plane. Resolves to false if that fails. */
+  refresh(): Promise<boolean>;
+  /** Called when a run has other rules than before, or needs the supervisor's attention. */
+  onChange(): void;
 }
 
-/** What templates, links and notifications know about the installation. */
-export function siteOf({ externalUrl, externalLabels }: RulesHost['config'], tenant: string) {
-  const site = { externalUrl: externalUrl.replace(/\/+$/, ''), tenant: tenant === defaultTenant ? undefined : tenant };
-  const traceUrl = (traceId: string) => traceLink(site, traceId);
-  return { ...site, traceUrl, externalLabels: labelsFrom(Object.entries(externalLabels)) };
+/** A group that this runner has claimed. */
+export interface Claim {
+  readonly record: RuleGroupRecord;
+  readonly isNew: boolean;
+  /** The last time in which no runner ran. */
+  readonly outage: Outage | undefined;
 }
 
-/** How often notifications are tried again, and are sent during a long evaluation. */
-const notifyEveryMs = 10_000;
+/** How often notifications are tried again, and removed rules expire. */
+const upkeepEveryMs = 5000;
+/** A timer that is this late means that the process stood still. */
+const stallMsMin = 10_000;
+/** Rules wait at most this long for the rules before them, unless they read their results. */
+const inOrderMsMax = 1000;
+/** After a failover, an evaluation of this age is made up. An older one is too if it was due during an outage. */
+const makeUpMsMax = 300_000;
 /** The state of a group has to fit into one message to the router. */
 const stateCharsMax = 3 << 20;
 const retryMsMax = 30_000;
@@ -58,154 +59,246 @@ const checkpointMsMax = 3000;
 
 export class GroupRun {
   readonly evaluator: GroupEvaluator;
-  /** Resolves when the run has ended: it was stopped, deleted or fenced off. */
+  /** Resolves when the run has ended: it was stopped, or its group was deleted and nothing is left to deliver. */
   readonly ended: Promise<void>;
   record: RuleGroupRecord;
+  /** Whether the control plane has rejected a checkpoint. The run then waits for `stop` or `detach`. */
+  isFenced = false;
   readonly #rules: RulesHost;
   readonly #share: TenantShare;
   readonly #logger: Logger;
   readonly #notifier: Notifier;
-  readonly #checkpoints: Checkpoints;
-  readonly #stopping = new AbortController();
-  readonly #closing: AbortSignal;
   readonly #changed = new WakeUp();
+  readonly #evaluations = new Set<Promise<void>>();
+  /** Undefined if the control plane has no record of the group. */
+  #checkpoints: Checkpoints | undefined;
+  #evaluating = abortable();
+  #isStopping = false;
+  #isKeepingUp = false;
+  #isPublishing = false;
+  #hasNews = false;
   #next: RuleGroup | undefined;
-  /** A copy of the state from before the evaluation that is running. */
-  #before: GroupState | undefined;
+  /** Evaluations up to this time have begun. */
+  #lastMs: number;
 
-  /** Starts a group that this runner has claimed. `closing` aborts when the runner stops. */
-  constructor(
-    claim: { record: RuleGroupRecord; isNew: boolean },
-    share: TenantShare,
-    rules: RulesHost,
-    closing: AbortSignal,
-  ) {
-    const { record } = claim;
-    const { config, receivers, onSent, host } = rules;
+  /** `closing` aborts when the runner stops. */
+  constructor({ record, isNew, outage }: Claim, share: TenantShare, rules: RulesHost, closing: AbortSignal) {
+    const { config, receivers, onSent, host, clock } = rules;
     const { tenant, namespace, name } = record;
-    [this.record, this.#share, this.#rules, this.#closing] = [record, share, rules, closing];
+    const { now } = clock;
     const logger = rules.logger.child({ tenant, namespace, group: name });
+    this.record = record;
+    this.#share = share;
+    this.#rules = rules;
     this.#logger = logger;
     const site = { ...siteOf(config, tenant), repeatMs: config.repeatIntervalMs };
     const group = groupOf(parseDefinition(record.definition), config);
-    this.evaluator = new GroupEvaluator(group, { ...site, namespace, alertsMax: config.alertsMax });
-    if (!claim.isNew) this.evaluator.restore(decodeState(record.checkpoint), { ...record, nowMs: Date.now() });
+    const { alertsMax, removalGraceMs } = config;
+    const receiverIds = receivers.map(({ id }) => id);
+    const evaluator = new GroupEvaluator(group, { ...site, namespace, alertsMax, removalGraceMs, receiverIds });
+    this.evaluator = evaluator;
     const webhookIds = receivers.filter(({ kind }) => kind !== 'alertmanager').map(({ id }) => id);
+    const onFenced = () => this.#onFenced();
     const store = host.controlPlane.rules;
-    this.#checkpoints = new Checkpoints(this.evaluator, {
-      store,
-      record,
-      webhookIds,
-      logger,
-      onFenced: () => this.stop(),
-    });
-    const onReceipts = () => void this.#checkpoints.save();
-    this.#notifier = new Notifier(this.evaluator, { receivers, tenant, site, onSent, onReceipts, signal: closing });
+    this.#checkpoints = new Checkpoints(evaluator, { store, record, webhookIds, logger, now, onFenced });
+
+    const nowMs = now();
+    const isRecent = outage !== undefined && nowMs - outage.untilMs < makeUpMsMax;
+    const aliveAtMs = record.aliveAtMs || (isRecent ? outage.sinceMs : nowMs);
+    const restart = { nowMs, aliveAtMs, isNew, outage: isRecent ? outage : undefined, neighbours: share.neighbours };
+    const hasArrivals = evaluator.restore(decodeState(record.checkpoint), { ...restart, ingestion: share.lastGap() });
+    this.#lastMs = !isNew || hasArrivals ? this.#makeUpFrom(restart.outage?.sinceMs) : nowMs;
+
+    const onReceipts = () => void this.#checkpoints?.save();
+    const isFiring = ({ rule, key }: DueAlert) =>
+      share.neighbours(rule.name).some((other) => {
+        const alert = other.rule && other.state.alerts.get(key);
+        return alert !== undefined && stateOf(alert) === 'firing';
+      });
+    const signal = closing;
+    this.#notifier = new Notifier(evaluator, { receivers, tenant, site, now, isFiring, onSent, onReceipts, signal });
     this.ended = this.#run().catch((err: unknown) =>
       logger.error({ err }, 'a rule group has failed, and starts again'),
     );
   }
 
-  /** The state after the last whole evaluation, in which all rules and their series agree. */
-  get encodedState(): string {
-    return encodeState(this.#before ?? this.evaluator.state, stateCharsMax).text;
+  get isDetached(): boolean {
+    return this.#checkpoints === undefined;
   }
 
-  /** The new definition applies from the next evaluation. */
-  update({ version, definition }: RuleGroupRecord): void {
-    this.#next = groupOf(parseDefinition(definition), this.#rules.config);
-    this.record = { ...this.record, version, definition };
+  get encodedState(): string {
+    const { removed, ...state } = this.evaluator.state;
+    return encodeState(state, stateCharsMax).text;
+  }
+
+  /** The new definition applies at once. Evaluations that are running start again. */
+  update({ version, definition, deletedAtMs }: RuleGroupRecord): void {
+    const isDeleted = deletedAtMs !== undefined;
+    this.#next = isDeleted
+      ? { ...this.evaluator.group, rules: [] }
+      : groupOf(parseDefinition(definition), this.#rules.config);
+    this.record = { ...this.record, version, definition, deletedAtMs };
     this.#changed.wake();
+  }
+
+  /** The control plane has dropped the group without a tombstone. Its alerts end from this runner's memory. */
+  detach(): void {
+    this.#checkpoints = undefined;
+    this.isFenced = false;
+    this.update({ ...this.record, deletedAtMs: this.#rules.clock.now() });
   }
 
   /** Stops evaluating. The alerts and series stay, for the next runner. */
   stop(): void {
-    this.#stopping.abort();
+    this.#isStopping = true;
+    this.#evaluating.abort();
+    this.#notifier.close();
     this.#changed.wake();
   }
 
-  /** After the run of a deleted group has ended: ends its alerts and series. Never rejects. */
-  async retire(): Promise<void> {
-    const deletedAtMs = Date.now();
-    const storage = () => this.#storage(Date.now() + retryMsMax, this.#closing);
-    await this.evaluator.endAlerts(deletedAtMs, storage());
-    await this.#notifier.notify(deletedAtMs);
-    // If the group was only renamed or moved, its successor has continued the series by then.
-    await pause(Math.min(2 * this.evaluator.group.intervalMs, 300_000), this.#closing);
-    await this.#notifier.notify(Date.now());
-    await this.evaluator
-      .endSeries({ deletedAtMs, nowMs: Date.now() }, storage())
-      .catch((err: unknown) => this.#logger.debug({ err }, 'the series of a deleted rule group end by their age'));
+  /** Stores that this runner is alive. From that time, the next one knows the length of an outage. */
+  async confirmAlive(): Promise<void> {
+    await this.#checkpoints?.save({ mustConfirm: true });
   }
 
-  #storage(retryUntilMs: number, signal: AbortSignal): ClusterStorage {
-    return new ClusterStorage({
-      ...this.#rules,
-      tenant: this.record.tenant,
-      turns: this.#share.turns,
-      retryUntilMs,
-      signal,
-    });
+  #onFenced(): void {
+    if (this.isFenced || !this.#checkpoints) return;
+    this.isFenced = true;
+    this.#share.onChange();
+  }
+
+  /** The value of `#lastMs` that repeats the last evaluation. Rules that have had it skip it. */
+  #makeUpFrom(outageSinceMs = Infinity): number {
+    const nowMs = this.#rules.clock.now();
+    return Math.max(nowMs - this.evaluator.group.intervalMs, Math.min(nowMs - makeUpMsMax, outageSinceMs));
   }
 
   async #run(): Promise<void> {
-    const { evaluator } = this;
-    const { signal } = this.#stopping;
-    const timer = setInterval(() => {
-      if (this.#before || this.#notifier.isBehind) void this.#notifier.notify(Date.now());
-    }, notifyEveryMs);
-    void this.#notifier.notify(Date.now());
-    try {
-      for (let lastMs = Date.now(); !signal.aborted; ) {
-        const nowMs = Date.now();
-        if (this.#next && this.#next.intervalMs !== evaluator.group.intervalMs) lastMs = nowMs;
-        if (this.#next) evaluator.update(this.#next, nowMs);
-        this.#next = undefined;
-        const { intervalMs } = evaluator.group;
-        // If the clock was set back by much, waiting for it would leave the rules unevaluated.
-        if (lastMs > nowMs + intervalMs) lastMs = nowMs;
-        const dueMs = evaluator.nextTimeMs(lastMs);
-        if (nowMs < dueMs) {
-          await orAfter(this.#changed.next, Math.min(dueMs - nowMs, notifyEveryMs));
-          continue;
-        }
-        const missed = Math.floor((nowMs - dueMs) / intervalMs);
-        if (missed > 0) this.#rules.metrics.missed.inc({ tenant: this.record.tenant }, missed);
-        lastMs = dueMs + missed * intervalMs;
-        await this.#evaluate(lastMs);
+    const { clock, host } = this.#rules;
+    let upkeepAtMs = clock.now();
+    while (!this.#isStopping) {
+      const changed = this.#changed.next;
+      if (this.#next) await this.#applyUpdate();
+      const nowMs = clock.now();
+      this.evaluator.noteAcceptors(host.membership.services('acceptor').length > 0, nowMs);
+      const dueMs = this.isFenced ? Infinity : this.#evaluateIfDue(nowMs);
+      if (nowMs >= upkeepAtMs || upkeepAtMs > nowMs + upkeepEveryMs) {
+        upkeepAtMs = nowMs + upkeepEveryMs;
+        void this.#keepUp();
       }
-    } finally {
-      clearInterval(timer);
+      const wakeAtMs = Math.min(dueMs, upkeepAtMs);
+      await waitAtMost(clock, wakeAtMs - nowMs, changed);
+      if (clock.now() - wakeAtMs >= stallMsMin) this.evaluator.noteOutage({ sinceMs: nowMs, untilMs: clock.now() });
     }
-    // The next runner shouldn't repeat what webhooks are accepting right now.
-    await orAfter(
-      this.#notifier.idle().then(() => this.#checkpoints.save()),
-      checkpointMsMax,
-    );
+    // The next runner shouldn't repeat what receivers are accepting right now.
+    const saved = Promise.all([this.#notifier.idle(), ...this.#evaluations]).then(() => this.#checkpoints?.save());
+    await waitAtMost(clock, checkpointMsMax, saved);
+  }
+
+  async #applyUpdate(): Promise<void> {
+    const { evaluator } = this;
+    const wasEvaluating = this.#evaluations.size > 0;
+    this.#evaluating.abort();
+    await Promise.all(this.#evaluations);
+    if (this.#isStopping) return;
+    this.#evaluating = abortable();
+    const nowMs = this.#rules.clock.now();
+    const { intervalMs } = evaluator.group;
+    const hasArrivals = evaluator.update(this.#next!, nowMs, this.#share.neighbours);
+    this.#next = undefined;
+    if (hasArrivals || wasEvaluating) this.#lastMs = this.#makeUpFrom();
+    else if (intervalMs !== evaluator.group.intervalMs) this.#lastMs = nowMs;
+    this.#share.onChange();
+    void this.#publish();
+  }
+
+  /** Starts the latest evaluation that is due, without waiting for earlier ones. Returns the time of the next. */
+  #evaluateIfDue(nowMs: number): number {
+    const { evaluator } = this;
+    const { intervalMs } = evaluator.group;
+    // If the clock was set back by much, waiting for it would leave the rules unevaluated.
+    if (this.#lastMs > nowMs + intervalMs) this.#lastMs = nowMs;
+    const dueMs = evaluator.nextTimeMs(this.#lastMs);
+    if (nowMs < dueMs || this.#isStopping) return dueMs;
+    const skipped = Math.floor((nowMs - dueMs) / intervalMs);
+    const missed = skipped + Number(evaluator.rules.some(({ running }) => running));
+    if (missed > 0) this.#rules.metrics.missed.inc({ tenant: this.record.tenant }, missed);
+    this.#lastMs = dueMs + skipped * intervalMs;
+    const evaluation = this.#evaluate(this.#lastMs)
+      .catch((err: unknown) => this.#logger.error({ err }, 'the evaluation of a rule group has failed'))
+      .finally(() => this.#evaluations.delete(evaluation));
+    this.#evaluations.add(evaluation);
+    return this.#lastMs + intervalMs;
   }
 
   async #evaluate(timeMs: number): Promise<void> {
     const { evaluator } = this;
-    const { config, metrics } = this.#rules;
-    const { signal } = this.#stopping;
+    const { clock, metrics } = this.#rules;
+    const { signal } = this.#evaluating;
+    const { intervalMs } = evaluator.group;
+    const beganMs = clock.now();
     const errorsBefore = evaluator.rules.map(({ error }) => error);
-    const storage = this.#storage(timeMs + Math.min(evaluator.group.intervalMs, retryMsMax), signal);
-    const others = this.#share.evaluators().filter((one) => one !== evaluator);
-    const seriesRoom = others.reduce((room, { seriesCount }) => room - seriesCount, config.seriesMax);
-    const tenantRules = () => [...this.#share.evaluators(), this.#share.elsewhere].flatMap(({ rules }) => rules);
-    this.#before = copyOfState(evaluator.state);
-    await evaluator.evaluate(timeMs, storage, { seriesRoom, signal, tenantRules });
-    this.#before = undefined;
+    const storage = this.#share.storage({ retryUntilMs: beganMs + Math.min(intervalMs, retryMsMax), signal });
+    const overdue = Promise.withResolvers<void>();
+    const cancelTimer = clock.after(Math.min(intervalMs / 2, inOrderMsMax), overdue.resolve);
+    await evaluator.evaluate(timeMs, storage, {
+      seriesRoom: this.#share.seriesRoom(this),
+      signal,
+      neighbours: this.#share.neighbours,
+      now: clock.now,
+      overdue: overdue.promise,
+      onResults: () => void this.#publish(),
+    });
+    cancelTimer();
     if (signal.aborted) return;
-    metrics.evaluated(this.record.tenant, evaluator);
+    metrics.evaluated(this.record.tenant, evaluator, clock.now() - beganMs);
     const failed = evaluator.rules.filter(({ error }, i) => error && !errorsBefore[i]);
     if (failed[0])
       this.#logger.warn(
         { rule: failed[0].evaluator.rule.name, reason: failed[0].error, rules: failed.length },
         'rules have failed',
       );
-    await orAfter(this.#checkpoints.save(), checkpointMsMax);
-    // An alert expires some minutes after the time of its message, so a slow evaluation can't use its own time.
-    if (!signal.aborted) void this.#notifier.notify(Date.now() - timeMs > notifyEveryMs ? Date.now() : timeMs);
+    void this.#publish();
   }
+
+  /** Saves before it notifies, so that a runner that was replaced finds out first. */
+  async #publish(): Promise<void> {
+    if (this.#isPublishing) {
+      this.#hasNews = true;
+      return;
+    }
+    this.#isPublishing = true;
+    do {
+      this.#hasNews = false;
+      if (this.#checkpoints) await waitAtMost(this.#rules.clock, checkpointMsMax, this.#checkpoints.save());
+      if (!this.isFenced) this.#notifier.notify();
+    } while (this.#hasNews && !this.#isStopping);
+    this.#isPublishing = false;
+  }
+
+  async #keepUp(): Promise<void> {
+    const { evaluator } = this;
+    const { now } = this.#rules.clock;
+    void this.#publish();
+    if (this.#isKeepingUp) return;
+    this.#isKeepingUp = true;
+    // Without the other groups, it is unknown whether a removed rule has moved to one of them.
+    if (evaluator.hasExpiredRules(now()) && (await this.#share.refresh()) && !this.#next) {
+      evaluator.expire(now(), this.#share.neighbours);
+      void this.#publish();
+    }
+    const isOver = () => this.record.deletedAtMs !== undefined && !this.#next && evaluator.isFinished(now());
+    if (isOver() && ((await this.#checkpoints?.finish()) ?? true)) {
+      this.#checkpoints = undefined;
+      this.stop();
+    }
+    this.#isKeepingUp = false;
+  }
+}
+
+/** Each query of a group listens to its signal. */
+function abortable(): AbortController {
+  const controller = new AbortController();
+  setMaxListeners(0, controller.signal);
+  return controller;
 }

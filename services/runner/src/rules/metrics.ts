@@ -25,7 +25,10 @@ export function createRuleMetrics(metrics: Metrics, groups: RunningGroups) {
   const counter = (name: string, help: string) => metrics.counter({ name, help, labels });
   const evaluations = counter('signaldb_rule_evaluations_total', 'Evaluations of rules');
   const failures = counter('signaldb_rule_evaluation_failures_total', 'Evaluations of rules that have failed');
-  const missed = counter('signaldb_rule_group_iterations_missed_total', 'Evaluations of groups that were skipped');
+  const missed = counter(
+    'signaldb_rule_group_iterations_missed_total',
+    'Evaluations of groups in which rules were skipped',
+  );
   const seconds = metrics.histogram({
     name: 'signaldb_rule_group_duration_seconds',
     help: 'Duration of the evaluation of a group',
@@ -49,11 +52,11 @@ export function createRuleMetrics(metrics: Metrics, groups: RunningGroups) {
       help: 'Failed attempts to list, watch or store PrometheusRule objects',
       labels: ['scope'],
     }),
-    evaluated(tenant: string, { group, rules, state }: GroupEvaluator): void {
+    evaluated(tenant: string, { group, rules }: GroupEvaluator, durationMs: number): void {
       evaluations.inc({ tenant }, group.rules.length);
       failures.inc({ tenant }, rules.filter(({ error }) => error).length);
       missed.inc({ tenant }, 0);
-      seconds.observe(state.durationMs! / 1000);
+      seconds.observe(durationMs / 1000);
     },
   };
 }

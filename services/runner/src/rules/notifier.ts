@@ -1,83 +1,187 @@
-// Delivers the alerts of one group. A slow receiver delays neither the evaluation nor the other receivers.
-import { type GroupEvaluator, notificationsFor, type Occasion, type RuleAlerts } from '@signaldb/rules';
+// Delivers the alerts of one group. A slow or failing message delays neither the evaluation nor other messages.
+import {
+  bodyOf,
+  type DueAlert,
+  dueAlerts,
+  type GroupEvaluator,
+  messagesOf,
+  type Occasion,
+  recordDelivery,
+} from '@signaldb/rules';
+import { WakeUp } from '@signaldb/runtime';
 import { type Receiver, RejectedError } from './receivers.ts';
 
 export interface NotifierOptions {
   readonly receivers: readonly Receiver[];
   readonly tenant: string;
   readonly site: Omit<Occasion, 'nowMs' | 'intervalMs' | 'queryOffsetMs'>;
+  readonly now: () => number;
+  /** Whether any rule of the tenant has a firing alert with the same labels. Receivers can't tell the two apart. */
+  readonly isFiring: (due: DueAlert) => boolean;
   /** Called after each message. */
   readonly onSent: (receiver: Receiver, error?: Error) => void;
-  /** Called when a webhook has accepted messages, which the next runner shouldn't send again. */
+  /** Called when a receiver has accepted messages, which the next runner shouldn't send again. */
   readonly onReceipts: () => void;
   readonly signal: AbortSignal;
 }
 
-/** How long webhooks are tried with the end of an abandoned alert. */
-const abandonedKeptMs = 15 * 60_000;
+/** Retries get only half of a receiver's requests, so that those which hang leave room for new messages. */
+const requestsMax = 8;
+const retriesMax = requestsMax / 2;
+const retryAfterMs = 5000;
+/** After this many failed retries in a row, the receiver seems to be down, and the others wait for the next `notify`. */
+const failedRetriesMax = 50;
 
-export class Notifier {
+interface Failure {
+  readonly atMs: number;
+  /** How often the receiver has rejected a message with this alert. */
+  readonly rejections: number;
+}
+
+const idOf = ({ key, alert, status }: DueAlert): string => `${status} ${alert.activeAtMs} ${key}`;
+
+/** The messages to one receiver. They follow from the alerts' receipts, so nothing is lost with this object. */
+class Outbox {
+  readonly #receiver: Receiver;
   readonly #evaluator: GroupEvaluator;
   readonly #options: NotifierOptions;
-  readonly #sending = new Map<Receiver, Promise<void>>();
-  /** The receivers that may lack something: the last attempt has failed, or alerts have changed during it. */
-  readonly #behind = new Set<Receiver>();
-  #abandoned: RuleAlerts[] = [];
+  readonly #drained = new WakeUp();
+  /** The keys of the alerts that are on their way. Messages about one alert stay in order. */
+  readonly #sending = new Set<string>();
+  #failures = new Map<string, Failure>();
+  /** The next message is last. */
+  #fresh: DueAlert[][] = [];
+  #retries: DueAlert[][] = [];
+  #requests = 0;
+  #runningRetries = 0;
+  #failedRetries = 0;
+  #hasDelivered = false;
+  #isClosed = false;
 
-  constructor(evaluator: GroupEvaluator, options: NotifierOptions) {
+  constructor(receiver: Receiver, evaluator: GroupEvaluator, options: NotifierOptions) {
+    this.#receiver = receiver;
     this.#evaluator = evaluator;
     this.#options = options;
   }
 
-  get isBehind(): boolean {
-    return this.#behind.size > 0;
+  #occasion(): Occasion {
+    const { intervalMs, queryOffsetMs } = this.#evaluator.group;
+    return { ...this.#options.site, nowMs: this.#options.now(), intervalMs, queryOffsetMs };
   }
 
-  /** Sends each receiver what it lacks. Resolves when all attempts have ended, and never rejects. */
-  async notify(nowMs: number): Promise<void> {
-    this.#abandoned = [...this.#abandoned, ...this.#evaluator.abandoned.splice(0)].filter(({ alerts }) =>
-      alerts.some(({ resolvedAtMs }) => nowMs - resolvedAtMs! < abandonedKeptMs),
-    );
-    for (const receiver of this.#options.receivers) {
-      if (this.#sending.has(receiver)) this.#behind.add(receiver);
-      else
-        this.#sending.set(
-          receiver,
-          this.#send(receiver, nowMs).finally(() => this.#sending.delete(receiver)),
-        );
+  notify(): void {
+    if (this.#isClosed) return;
+    const { kind } = this.#receiver;
+    const occasion = this.#occasion();
+    const rules = this.#evaluator.reported.map(({ evaluator, alerts }) => ({ rule: evaluator.rule, alerts }));
+    const all = dueAlerts(this.#receiver, rules, occasion);
+    const failures = new Map<string, Failure>();
+    const fresh: DueAlert[] = [];
+    const failed: (Failure & { due: DueAlert })[] = [];
+    for (const due of all) {
+      const failure = this.#failures.get(idOf(due));
+      if (failure) failures.set(idOf(due), failure);
+      if (this.#sending.has(due.key) || (due.status === 'resolved' && this.#options.isFiring(due))) continue;
+      if (!failure) fresh.push(due);
+      else if (Math.abs(occasion.nowMs - failure.atMs) >= retryAfterMs) failed.push({ ...failure, due });
     }
-    await this.idle();
+    // The alert that has waited longest is first, so each gets its turn.
+    const byRejections = Map.groupBy(
+      failed.sort((a, b) => a.atMs - b.atMs),
+      ({ rejections }) => rejections,
+    );
+    this.#failures = failures;
+    this.#fresh = messagesOf(kind, fresh).reverse();
+    this.#retries = [...byRejections]
+      .flatMap(([count, some]) =>
+        messagesOf(
+          kind,
+          some.map(({ due }) => due),
+          count,
+        ),
+      )
+      .reverse();
+    this.#failedRetries = 0;
+    this.#hasDelivered = false;
+    this.#startRequests();
+  }
+
+  #startRequests(): void {
+    while (this.#requests < requestsMax && !this.#isClosed) {
+      const mayRetry = this.#runningRetries < retriesMax && this.#failedRetries < failedRetriesMax;
+      const isRetry = this.#fresh.length === 0;
+      const message = isRetry ? mayRetry && this.#retries.pop() : this.#fresh.pop();
+      if (!message) return;
+      void this.#send(message, isRetry);
+    }
+  }
+
+  async #send(message: readonly DueAlert[], isRetry: boolean): Promise<void> {
+    const { tenant, signal, onSent } = this.#options;
+    const receiver = this.#receiver;
+    const occasion = this.#occasion();
+    this.#requests++;
+    if (isRetry) this.#runningRetries++;
+    for (const { key } of message) this.#sending.add(key);
+    const send = async () => receiver.send(bodyOf(receiver.kind, message, occasion), tenant, signal);
+    const error = (await send().catch((failure: Error) => failure)) ?? undefined;
+    for (const due of message) {
+      this.#sending.delete(due.key);
+      if (error) this.#noteFailure(due, error, occasion.nowMs);
+      else {
+        this.#failures.delete(idOf(due));
+        recordDelivery(due, receiver.id, occasion.nowMs);
+      }
+    }
+    this.#requests--;
+    if (isRetry) {
+      this.#runningRetries--;
+      this.#failedRetries = error ? this.#failedRetries + 1 : 0;
+    }
+    if (signal.aborted) this.close();
+    else onSent(receiver, error);
+    // During a burst, the periodic checkpoint has the receipts.
+    if (!error && this.#fresh.length === 0) this.#options.onReceipts();
+    // A delivery can make the next message due, such as the end of an alert that was delivered late.
+    this.#hasDelivered ||= !error;
+    this.#startRequests();
+    if (this.#requests === 0 && this.#hasDelivered) this.notify();
+    if (this.#requests === 0) this.#drained.wake();
+  }
+
+  #noteFailure(due: DueAlert, error: Error, atMs: number): void {
+    const { rejections = 0 } = this.#failures.get(idOf(due)) ?? {};
+    this.#failures.set(idOf(due), { atMs, rejections: rejections + Number(error instanceof RejectedError) });
+  }
+
+  close(): void {
+    this.#isClosed = true;
   }
 
   async idle(): Promise<void> {
-    await Promise.all(this.#sending.values());
+    if (this.#requests > 0) await this.#drained.next;
+  }
+}
+
+export class Notifier {
+  readonly #outboxes: readonly Outbox[];
+
+  constructor(evaluator: GroupEvaluator, options: NotifierOptions) {
+    this.#outboxes = options.receivers.map((receiver) => new Outbox(receiver, evaluator, options));
   }
 
-  async #send(receiver: Receiver, nowMs: number): Promise<void> {
-    const { tenant, site, onSent, onReceipts, signal } = this.#options;
-    const { rules, group } = this.#evaluator;
-    const isWebhook = receiver.kind !== 'alertmanager';
-    // Alertmanager lets an abandoned alert expire. Until then, a rule that was only moved or renamed can continue it.
-    const all = [
-      ...(isWebhook ? this.#abandoned : []),
-      ...rules.map(({ evaluator, alerts }) => ({ rule: evaluator.rule, alerts: [...alerts.values()] })),
-    ];
-    const occasion = { ...site, nowMs, intervalMs: group.intervalMs, queryOffsetMs: group.queryOffsetMs };
-    // The alerts may change while the messages are on their way.
-    const messages = notificationsFor(receiver, all, occasion).map(({ body, alerts }) => ({
-      body,
-      told: alerts.map((alert) => ({ alert, isResolved: alert.resolvedAtMs !== undefined })),
-    }));
-    this.#behind.delete(receiver);
-    for (const { body, told } of messages) {
-      const error = await receiver.send(body, tenant, signal).catch((failure: Error) => failure);
-      if (signal.aborted) return;
-      onSent(receiver, error ?? undefined);
-      if (!error) for (const { alert, isResolved } of told) alert.receipts[receiver.id] = { atMs: nowMs, isResolved };
-      if (!error || error instanceof RejectedError) continue;
-      this.#behind.add(receiver);
-      break;
-    }
-    if (isWebhook && messages.length > 0) onReceipts();
+  /** Starts to send each receiver what it lacks. */
+  notify(): void {
+    for (const outbox of this.#outboxes) outbox.notify();
+  }
+
+  /** Starts no more requests. */
+  close(): void {
+    for (const outbox of this.#outboxes) outbox.close();
+  }
+
+  /** Resolves when no request is running. */
+  async idle(): Promise<void> {
+    await Promise.all(this.#outboxes.map((outbox) => outbox.idle()));
   }
 }

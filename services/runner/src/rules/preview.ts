@@ -4,8 +4,8 @@ import { parsePromqlResult, type RulePreviewRequest } from '@signaldb/protocol';
 import { groupOf, parseDefinition, previewAlerts, type Rule, type Sample, sampleAt, samplesOf } from '@signaldb/rules';
 import { Turns } from '@signaldb/runtime/async';
 import { ClusterStorage } from './cluster-storage.ts';
-import { type RulesHost, siteOf } from './group-run.ts';
 import { ticketOf } from './query-results.ts';
+import { type RulesHost, siteOf } from './rules-host.ts';
 
 /** PromQL and LogQL need one query for all steps. TraceQL and SQL need one for each. */
 const stepsMax = { promql: 1500, logql: 1500, traceql: 120, sql: 120 };
@@ -60,7 +60,9 @@ export async function preview(request: RulePreviewRequest, rules: RulesHost, sig
 /** Its queries run one at a time, apart from those of the tenant's rules. */
 async function previewNow(request: RulePreviewRequest, { host, config }: RulesHost, signal: AbortSignal) {
   const { tenant, definition, startMs, endMs } = request;
-  const { rules, intervalMs, queryOffsetMs: offsetMs } = groupOf(parseDefinition(definition), config);
+  // The default offset for late data would only hide the newest data from a preview.
+  const defaults = { ...config, queryOffsetMs: config.queryOffsetMs ?? 0 };
+  const { rules, intervalMs, queryOffsetMs: offsetMs } = groupOf(parseDefinition(definition), defaults);
   const rule = rules[0]!;
   const stepMs = intervalMs * Math.max(1, Math.ceil((endMs - startMs) / intervalMs / stepsMax[rule.language]));
   // LogQL's steps are multiples of their length.
@@ -68,7 +70,7 @@ async function previewNow(request: RulePreviewRequest, { host, config }: RulesHo
   const length = Math.max(1, Math.floor((endMs - offsetMs - firstMs) / stepMs) + 1);
   const timesMs = Array.from({ length }, (_, i) => firstMs + i * stepMs);
   const limits = { ...config, seriesMax };
-  const storage = new ClusterStorage({ host, config: limits, tenant, turns: new Turns(), retryUntilMs: 0, signal });
+  const storage = new ClusterStorage({ host, config: limits, tenant, retryUntilMs: 0, signal });
   const results = resultsOf(rule, { tenant, timesMs, stepMs, offsetMs }, storage);
   const alerts = await previewAlerts(rule, results, siteOf(config, tenant), signal).catch(
     ({ message, cause }: Error) => {

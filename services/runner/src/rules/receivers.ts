@@ -4,6 +4,7 @@ import { unescape as decodePercents } from 'node:querystring';
 import { tenantHeader } from '@signaldb/protocol';
 import type { ReceiverKind } from '@signaldb/rules';
 import type { RulesConfig } from './config.ts';
+import { headersOf } from './credentials.ts';
 
 export interface Receiver {
   readonly kind: ReceiverKind;
@@ -18,13 +19,17 @@ export interface Receiver {
 export class RejectedError extends Error {}
 
 const timeoutMs = 10_000;
-const rejections = [400, 413, 422];
+const rejections = [400, 413, 422, 500];
 
-function createReceiver(kind: ReceiverKind, address: string): Receiver {
+function createReceiver(kind: ReceiverKind, address: string, ids: Set<string>): Receiver {
   const url = new URL(address);
   const credentials = url.username || url.password ? decodePercents(`${url.username}:${url.password}`) : undefined;
-  url.username = url.password = '';
+  url.username = url.password = url.hash = '';
   if (kind === 'alertmanager') url.pathname = `${url.pathname.replace(/\/(api\/v2\/alerts\/?)?$/, '')}/api/v2/alerts`;
+  // The id doesn't depend on credentials, which change. Receivers that differ only in them are numbered.
+  let id = hash('sha256', kind + url.href).slice(0, 8);
+  while (ids.has(id)) id = hash('sha256', id).slice(0, 8);
+  ids.add(id);
 
   async function post(body: unknown, tenant: string, signal: AbortSignal): Promise<number> {
     const headers = {
@@ -32,6 +37,7 @@ function createReceiver(kind: ReceiverKind, address: string): Receiver {
       'user-agent': 'SignalDB',
       ...(kind === 'alertmanager' && { [tenantHeader]: tenant }),
       ...(credentials && { authorization: `Basic ${Buffer.from(credentials).toString('base64')}` }),
+      ...(await headersOf(address)),
     };
     const limit = AbortSignal.timeout(timeoutMs);
     try {
@@ -48,7 +54,7 @@ function createReceiver(kind: ReceiverKind, address: string): Receiver {
 
   return {
     kind,
-    id: hash('sha256', kind + url.href).slice(0, 8),
+    id,
     host: url.host,
     async send(body, tenant, signal) {
       let status = await post(body, tenant, signal);
@@ -62,10 +68,11 @@ function createReceiver(kind: ReceiverKind, address: string): Receiver {
 }
 
 export function receiversOf({ alertmanagers, webhooks }: Pick<RulesConfig, 'alertmanagers' | 'webhooks'>): Receiver[] {
+  const ids = new Set<string>();
   const hooks = [...new Set(webhooks)].map((text) => {
     const address = text.replace(/^slack\+/i, '');
     const isSlack = address !== text || /^hooks\.slack(-gov)?\.com$/.test(new URL(address).hostname);
-    return createReceiver(isSlack ? 'slack' : 'webhook', address);
+    return createReceiver(isSlack ? 'slack' : 'webhook', address, ids);
   });
-  return [...[...new Set(alertmanagers)].map((url) => createReceiver('alertmanager', url)), ...hooks];
+  return [...[...new Set(alertmanagers)].map((url) => createReceiver('alertmanager', url, ids)), ...hooks];
 }

@@ -8,7 +8,7 @@ import type { RuleGroupRecord, RuleGroupsChange, RuleStore } from '@signaldb/pro
 import type { FileGroup, FoundFile } from '@signaldb/rules';
 import { callerDir, InputError } from '@signaldb/runtime';
 import { aborted, orAborted, pause } from '@signaldb/runtime/async';
-import type { RulesHost } from './group-run.ts';
+import type { RulesHost } from './rules-host.ts';
 
 const source = 'file';
 const lookEveryMs = 500;

@@ -8,8 +8,8 @@ import type { RuleGroupRecord, RuleGroupsChange, RuleStore } from '@signaldb/pro
 import { callerDir } from '@signaldb/runtime';
 import { aborted, createBackoff, orAborted, pause } from '@signaldb/runtime/async';
 import type { RulesConfig } from './config.ts';
-import type { RulesHost } from './group-run.ts';
 import type { RuleObject } from './kubernetes-api.ts';
+import type { RulesHost } from './rules-host.ts';
 
 const source = 'kubernetes';
 const tenantAnnotation = 'signaldb/tenant';

@@ -1,14 +1,14 @@
 // Many installations have no rules, so the files here load @signaldb/rules, with its parsers, only when they need it.
 import { setMaxListeners } from 'node:events';
-import { GrpcError, Status } from '@signaldb/grpc';
 import { type ActionHandler, actionHandler, previewRule, ruleStates } from '@signaldb/protocol';
 import type { Metrics } from '@signaldb/runtime';
-import { orAfter, Turns } from '@signaldb/runtime/async';
-import type { RulesHost } from './group-run.ts';
+import { orAfter } from '@signaldb/runtime/async';
+import { systemClock } from './clock.ts';
 import { createRuleMetrics } from './metrics.ts';
 import { type Receiver, receiversOf } from './receivers.ts';
 import { watchRuleFiles } from './rule-files.ts';
 import { watchRuleObjects } from './rule-objects.ts';
+import type { RulesHost } from './rules-host.ts';
 import { RuleSupervisor } from './supervisor.ts';
 
 /** The runner's part of rules. */
@@ -36,15 +36,19 @@ export function startRules(deps: Pick<RulesHost, 'host' | 'config' | 'logger'> &
     failing.add(receiver);
     logger.error({ kind, host, reason: error.message }, 'cannot deliver a notification, will keep trying');
   }
-  const rules: RulesHost = { ...deps, metrics, receivers: receiversOf(deps.config), onSent };
-  const supervisor = new RuleSupervisor(rules, closing.signal);
+  const rules: RulesHost = { ...deps, metrics, receivers: receiversOf(deps.config), onSent, clock: systemClock };
+  const supervisor = new RuleSupervisor(rules, closing.signal, async () => {
+    const [{ TenantRules }, { ClusterStorage }] = await Promise.all([
+      import('./tenant-rules.ts'),
+      import('./cluster-storage.ts'),
+    ]);
+    return (tenant) => new TenantRules(tenant, rules, (options) => new ClusterStorage({ ...deps, tenant, ...options }));
+  });
   const watching = Promise.all([watchRuleFiles(rules, closing.signal), watchRuleObjects(rules, closing.signal)]);
-  const busy = () => new GrpcError(Status.RESOURCE_EXHAUSTED, 'too many previews are running; try again in a moment');
-  const previews = new Turns({ atOnce: 2, queue: { max: 8, error: busy } });
   return {
     handlers: [
-      actionHandler(previewRule, (request, { signal }) =>
-        previews.run(async () => (await import('./preview.ts')).preview(request, rules, signal)),
+      actionHandler(previewRule, async (request, { signal }) =>
+        (await import('./preview.ts')).preview(request, rules, signal),
       ),
       actionHandler(ruleStates, async function* ({ tenant }) {
         for (const [id, run] of supervisor.runs) {

@@ -1,52 +1,55 @@
 // Evaluates the groups that fall to this runner by rendezvous hashing, and stops the others.
 import { rendezvous } from '@signaldb/cluster';
 import { evaluatesRules, type RuleGroupRecord, ruleGroupId } from '@signaldb/protocol';
+import type { Outage } from '@signaldb/rules';
 import { WakeUp } from '@signaldb/runtime';
-import { aborted, orAborted, orAfter, Turns } from '@signaldb/runtime/async';
-import type { GroupRun, RulesHost, TenantShare } from './group-run.ts';
+import { aborted, orAborted } from '@signaldb/runtime/async';
+import { waitAtMost } from './clock.ts';
+import type { GroupRun } from './group-run.ts';
+import type { RulesHost } from './rules-host.ts';
+import type { TenantRules } from './tenant-rules.ts';
 
-/** Changes wake the supervisor. This is for what has failed. */
+/** Changes wake the supervisor. This is for what has failed, and for confirming that the runner is alive. */
 const intervalMs = 5000;
+const confirmEveryMs = 10_000;
 
-/** Whether a change has moved a group, with its alerts, to another source since it was claimed. */
-const hasMoved = (group: RuleGroupRecord, all: Iterable<RuleGroupRecord>): boolean =>
-  [...all].some(
-    (one) =>
-      one.epoch > 0 &&
-      one.version > group.epoch &&
-      ruleGroupId({ ...one, source: group.source }) === ruleGroupId(group),
-  );
+/** Loads the code of rules. Resolves to a function that creates a tenant's part. */
+export type TenantLoader = () => Promise<(tenant: string) => TenantRules>;
 
 export class RuleSupervisor {
   /** By `ruleGroupId`. */
   readonly runs = new Map<string, GroupRun>();
-  readonly #rules: RulesHost;
-  readonly #closing: AbortSignal;
-  readonly #changed = new WakeUp();
-  readonly #shares = new Map<string, TenantShare>();
-  /** Runs that have stopped evaluating, until it is known whether their group was deleted. */
-  readonly #stopped = new Map<string, GroupRun>();
-  /** The versions that this release can't read, so that they aren't claimed again and again. */
-  readonly #unreadable = new Map<string, number>();
-  #isStopping = false;
   /** Resolves after `closing` has aborted. */
   readonly ended: Promise<void>;
+  readonly #rules: RulesHost;
+  readonly #closing: AbortSignal;
+  readonly #load: TenantLoader;
+  readonly #changed = new WakeUp();
+  readonly #tenants = new Map<string, TenantRules>();
+  /** The versions that this release can't read, so that they aren't claimed again and again. */
+  readonly #unreadable = new Map<string, number>();
+  /** From the last sign of life of any runner until the start of this one. */
+  #outage: Outage | undefined;
+  #hasLooked = false;
+  #confirmedAtMs = -Infinity;
+  #isStopping = false;
 
-  constructor(rules: RulesHost, closing: AbortSignal) {
+  constructor(rules: RulesHost, closing: AbortSignal, load: TenantLoader) {
     this.#rules = rules;
     this.#closing = closing;
+    this.#load = load;
     this.ended = this.#keepLooking();
   }
 
   async #keepLooking(): Promise<void> {
-    const { host, logger } = this.#rules;
+    const { host, logger, clock } = this.#rules;
     const stopWatching = host.membership.onChange(() => this.#changed.wake());
     this.#closing.addEventListener('abort', () => this.#changed.wake());
     await Promise.race([host.membership.ready, aborted(this.#closing)]);
     while (!this.#closing.aborted) {
       const { next } = this.#changed;
       await orAborted(this.#look(), this.#closing).catch((err) => logger.debug({ err }, 'cannot list the rule groups'));
-      await orAfter(next, intervalMs);
+      await waitAtMost(clock, intervalMs, next);
     }
     stopWatching();
   }
@@ -54,65 +57,78 @@ export class RuleSupervisor {
   /** Stops all groups, and starts no more. */
   async stopGroups(): Promise<void> {
     this.#isStopping = true;
-    for (const run of this.runs.values()) run.stop();
-    await Promise.all(Array.from(this.runs.values(), ({ ended }) => ended));
+    const confirmed = this.#confirmAlive();
+    const runs = [...this.#tenants.values()].flatMap(({ runs }) => [...runs]);
+    for (const run of runs) run.stop();
+    await Promise.all([confirmed, ...runs.map(({ ended }) => ended)]);
+  }
+
+  /** One group speaks for the runner, so that a thousand groups without alerts cost one write. */
+  async #confirmAlive(): Promise<void> {
+    const run = [...this.runs.values()].find(({ isFenced, record }) => !isFenced && record.deletedAtMs === undefined);
+    if (run) this.#confirmedAtMs = this.#rules.clock.now();
+    await run?.confirmAlive();
   }
 
   async #look(): Promise<void> {
-    const { membership, controlPlane } = this.#rules.host;
-    const all = new Map((await controlPlane.rules.list()).map((record) => [ruleGroupId(record), record]));
+    const { host, clock } = this.#rules;
+    const { membership, controlPlane } = host;
+    const records = await controlPlane.rules.list(undefined, { withDeleted: true });
+    const all = new Map(records.map((record) => [ruleGroupId(record), record]));
+    const aliveAtMs = records.reduce((last, record) => Math.max(last, record.aliveAtMs), 0);
+    if (!this.#hasLooked && aliveAtMs > 0) this.#outage = { sinceMs: aliveAtMs, untilMs: clock.now() };
+    this.#hasLooked = true;
     const runners = membership.services('runner').filter(evaluatesRules);
     // A late heartbeat stops nothing if no other runner could take over.
     const isOwn = (id: string) =>
       (rendezvous(id, runners, ({ serviceId }) => serviceId) ?? membership).serviceId === membership.serviceId;
-    // A group without an epoch was deleted and created again.
-    for (const [id, run] of this.#stopped)
-      if (this.#stopped.delete(id) && !all.get(id)?.epoch && !hasMoved(run.record, all.values())) void run.retire();
-    for (const [id, run] of this.runs) if (all.get(id)?.epoch !== run.record.epoch || !isOwn(id)) run.stop();
-    const definitions = new Map<string, readonly RuleGroupRecord[]>();
-    for (const [id, { tenant, version }] of all) {
+    for (const [id, run] of this.runs) {
+      const epoch = all.get(id)?.epoch;
+      // A group without an epoch was dropped and created again.
+      if (!epoch && !this.#isStopping) {
+        run.detach();
+        this.runs.delete(id);
+      } else if (epoch !== run.record.epoch || !isOwn(id)) run.stop();
+    }
+    const changed = [...all].filter(
+      ([id, { version }]) =>
+        isOwn(id) && this.runs.get(id)?.record.version !== version && this.#unreadable.get(id) !== version,
+    );
+    for (const [tenant, groups] of Map.groupBy(changed, ([, { tenant }]) => tenant))
+      await this.#apply(tenant, new Set(groups.map(([id]) => id)));
+    for (const [tenant, { runs }] of this.#tenants) if (runs.size === 0) this.#tenants.delete(tenant);
+    const divided = new Set([...all].flatMap(([id, { tenant }]) => (this.runs.has(id) ? [] : tenant)));
+    for (const [tenant, rules] of this.#tenants) rules.track(divided.has(tenant));
+    if (!this.#isStopping && Math.abs(clock.now() - this.#confirmedAtMs) >= confirmEveryMs) void this.#confirmAlive();
+  }
+
+  /** Starts or updates groups of one tenant. */
+  async #apply(tenant: string, ids: ReadonlySet<string>): Promise<void> {
+    const { host, logger } = this.#rules;
+    const rules = this.#tenants.get(tenant) ?? (await this.#load())(tenant);
+    this.#tenants.set(tenant, rules);
+    for (const listed of await rules.read()) {
+      const id = ruleGroupId(listed);
       const run = this.runs.get(id);
       if (this.#isStopping) return;
-      if (!isOwn(id) || run?.record.version === version || this.#unreadable.get(id) === version) continue;
-      if (run && !definitions.has(tenant)) definitions.set(tenant, await controlPlane.rules.list(tenant));
-      const record = run
-        ? definitions.get(tenant)!.find((one) => ruleGroupId(one) === id)
-        : await controlPlane.rules.claim(all.get(id)!);
-      if (!record || this.#isStopping) continue;
+      if (!ids.has(id) || (run && run.record.epoch !== listed.epoch)) continue;
+      const record = run ? listed : await host.controlPlane.rules.claim(listed);
+      if (this.#isStopping) return;
       try {
         if (run) run.update(record);
-        else await this.#start(id, { record, isNew: all.get(id)!.epoch === 0 });
+        else this.#start(id, rules, record, listed.epoch === 0);
       } catch (err) {
-        this.#unreadable.set(id, version);
-        this.#rules.logger.error({ err, tenant, group: record.name }, 'cannot evaluate a rule group');
+        this.#unreadable.set(id, record.version);
+        logger.error({ err, tenant, group: record.name }, 'cannot evaluate a rule group');
       }
     }
-    for (const tenant of this.#shares.keys()) if (this.#runsOf(tenant).length === 0) this.#shares.delete(tenant);
-    const divided = new Set([...all].flatMap(([id, { tenant }]) => (this.runs.has(id) ? [] : tenant)));
-    for (const [tenant, { elsewhere, evaluators }] of this.#shares)
-      void elsewhere.refresh(divided.has(tenant) ? evaluators() : [], (id) => this.runs.has(id));
   }
 
-  #runsOf(tenant: string): GroupRun[] {
-    return [...this.runs.values()].filter(({ record }) => record.tenant === tenant);
-  }
-
-  async #start(id: string, claim: { record: RuleGroupRecord; isNew: boolean }): Promise<void> {
-    const { GroupRun } = await import('./group-run.ts');
-    const { RecordingsElsewhere } = await import('./recordings-elsewhere.ts');
-    if (this.#isStopping) return;
-    const { tenant } = claim.record;
-    const share = this.#shares.get(tenant) ?? {
-      turns: new Turns({ atOnce: this.#rules.config.queriesAtOnce }),
-      evaluators: () => this.#runsOf(tenant).map(({ evaluator }) => evaluator),
-      elsewhere: new RecordingsElsewhere(tenant, this.#rules),
-    };
-    this.#shares.set(tenant, share);
-    const run = new GroupRun(claim, share, this.#rules, this.#closing);
+  #start(id: string, rules: TenantRules, record: RuleGroupRecord, isNew: boolean): void {
+    const run = rules.start({ record, isNew, outage: this.#outage }, this.#closing, () => this.#changed.wake());
     this.runs.set(id, run);
     void run.ended.then(() => {
-      this.runs.delete(id);
-      this.#stopped.set(id, run);
+      if (this.runs.get(id) === run) this.runs.delete(id);
       this.#changed.wake();
     });
   }

@@ -1,4 +1,4 @@
-// The state machine of alerts: pending, firing, resolved. It has no clock and no I/O.
+// The state machine of alerts: pending, firing, resolved. It is pure: an evaluation returns new alerts.
 // https://prometheus.io/docs/prometheus/latest/configuration/alerting_rules/
 import type { Labels } from '@signaldb/promql';
 import type { Rule, StringMap } from '../files/rule-group.ts';
@@ -15,24 +15,30 @@ export interface Match {
 export interface Receipt {
   readonly atMs: number;
   readonly isResolved: boolean;
+  /** Whether it was the first about the alert, and came well after the alert had fired. */
+  readonly isLate?: boolean;
 }
 
-/** Times are Unix times in milliseconds. */
+/** Times are Unix times in milliseconds. All versions of an alert share `receipts` and `unsent`, which deliveries change. */
 export interface Alert {
   readonly labels: Labels;
-  annotations: StringMap;
-  value: number;
-  activeAtMs: number;
-  firedAtMs?: number | undefined;
-  resolvedAtMs?: number | undefined;
+  readonly annotations: StringMap;
+  readonly value: number;
+  readonly activeAtMs: number;
+  readonly firedAtMs?: number | undefined;
+  readonly resolvedAtMs?: number | undefined;
   /** The first evaluation without a match, while `keep_firing_for` runs. */
-  keepFiringSinceMs?: number | undefined;
+  readonly keepFiringSinceMs?: number | undefined;
   /** By the id of the receiver. */
   readonly receipts: Record<string, Receipt>;
+  /** The receivers that haven't yet accepted that it has fired. */
+  readonly unsent?: string[] | undefined;
+  /** While it is pending: the resolved alert with the same labels, which may still have to be delivered. */
+  readonly previous?: Alert | undefined;
 }
 
 /** The alerts of one rule, by `keyOf` their labels. */
-export type Alerts = Map<string, Alert>;
+export type Alerts = ReadonlyMap<string, Alert>;
 
 export const keyOf = (labels: Labels): string => JSON.stringify(labels);
 
@@ -41,46 +47,69 @@ export function stateOf({ firedAtMs, resolvedAtMs }: Pick<Alert, 'firedAtMs' | '
   return firedAtMs === undefined ? 'pending' : 'firing';
 }
 
-/** A resolved alert is kept for this long, so that a receiver that was unavailable still learns of its end. */
-const resolvedKeptMs = 15 * 60_000;
+/** Alertmanager gets a resolved alert repeatedly for this long, as from Prometheus. */
+export const resolvedKeptMs = 15 * 60_000;
+/** A resolved alert waits this long for a receiver, unless its rule has too many alerts. */
+const undeliveredKeptMs = 24 * 3_600_000;
+const undeliveredMax = 20_000;
+/** An alert for missing data waits for complete data only this long, so that a lasting failure can't suppress it. */
+const absenceWaitMsMax = 15 * 60_000;
 
-/** Whether a receiver has been told that the alert fires, and not yet that it has ended. */
-export const hasOpenReceipts = ({ receipts }: Alert): boolean =>
-  Object.values(receipts).some(({ isResolved }) => !isResolved);
+/** Whether one of the receivers hasn't been told that the alert has fired, or that it has ended. */
+export const isUndelivered = ({ receipts, unsent }: Alert, receiverIds: readonly string[]): boolean =>
+  receiverIds.some((id) => unsent?.includes(id) || receipts[id]?.isResolved === false);
 
-/** A copy that `advance` can change by itself. Receipts are shared. */
-export const copyOfAlerts = (alerts: Alerts): Alerts =>
-  new Map(Array.from(alerts, ([key, alert]) => [key, { ...alert }]));
+/** Whether a resolved alert is still waiting for a receiver. */
+export const awaitsDelivery = (alert: Alert, receiverIds: readonly string[], nowMs: number): boolean =>
+  isUndelivered(alert, receiverIds) && nowMs - alert.resolvedAtMs! <= undeliveredKeptMs;
 
 /** One evaluation of a rule. */
 export interface Step extends Pick<Rule, 'forMs' | 'keepFiringForMs'> {
   readonly timeMs: number;
   readonly matches: ReadonlyMap<string, Match>;
-  /** Whether data may be missing because of a failure. An alert without a match then stays as it is. */
-  readonly isDataInDoubt?: boolean;
+  /** Whether the query may have lacked data because of a failure. */
+  readonly isIncomplete?: boolean;
+  /** Whether missing data can cause a match, as with `absent`. */
+  readonly matchesMissingData?: boolean;
+  readonly receiverIds?: readonly string[];
 }
 
-/** Changes the alerts of a rule by the result of one evaluation. */
-export function advance(alerts: Alerts, { timeMs, matches, forMs, keepFiringForMs, isDataInDoubt }: Step): void {
-  for (const [key, match] of matches) {
-    const known = alerts.get(key);
-    if (known && stateOf(known) !== 'resolved')
-      Object.assign(known, { value: match.value, annotations: match.annotations, keepFiringSinceMs: undefined });
-    // A successor shares the receipts, because the end of the previous alert may be undelivered or still on its way.
-    else alerts.set(key, { ...match, activeAtMs: timeMs, receipts: known?.receipts ?? {} });
-  }
+function afterMatch(known: Alert | undefined, match: Match, step: Step): Alert {
+  const { timeMs, forMs, receiverIds = [] } = step;
+  const alert: Alert =
+    known && stateOf(known) !== 'resolved'
+      ? { ...known, ...match, keepFiringSinceMs: undefined }
+      : { ...match, activeAtMs: timeMs, receipts: known?.receipts ?? {}, previous: known };
+  const waitMs = step.isIncomplete && step.matchesMissingData ? Math.max(forMs, absenceWaitMsMax) : forMs;
+  if (stateOf(alert) === 'firing' || timeMs - alert.activeAtMs < waitMs) return alert;
+  return { ...alert, firedAtMs: timeMs, unsent: [...receiverIds], previous: undefined };
+}
+
+/** What remains of an alert that ends at once. */
+export function ended(alert: Alert, timeMs: number): Alert | undefined {
+  if (stateOf(alert) === 'pending') return alert.previous;
+  return { ...alert, resolvedAtMs: alert.resolvedAtMs ?? timeMs };
+}
+
+function afterMiss(alert: Alert, { timeMs, keepFiringForMs, isIncomplete }: Step): Alert | undefined {
+  if (isIncomplete) return alert;
+  if (stateOf(alert) !== 'firing' || keepFiringForMs === 0) return ended(alert, timeMs);
+  const kept = { ...alert, keepFiringSinceMs: alert.keepFiringSinceMs ?? timeMs };
+  return timeMs - kept.keepFiringSinceMs < keepFiringForMs ? kept : ended(kept, timeMs);
+}
+
+/** The alerts of a rule after one evaluation. Only an evaluation of complete data ends an alert. */
+export function nextAlerts(alerts: Alerts, step: Step): Alerts {
+  const { timeMs, matches, receiverIds = [] } = step;
+  const next = new Map<string, Alert>();
+  let excess = alerts.size - undeliveredMax;
   for (const [key, alert] of alerts) {
-    const state = stateOf(alert);
-    if (matches.has(key)) {
-      // A firing alert is pending again if `for` was raised.
-      alert.firedAtMs = timeMs - alert.activeAtMs >= forMs ? (alert.firedAtMs ?? timeMs) : undefined;
-    } else if (state === 'resolved') {
-      if (timeMs - alert.resolvedAtMs! > resolvedKeptMs) alerts.delete(key);
-    } else if (isDataInDoubt) continue;
-    else if (state === 'pending' && !hasOpenReceipts(alert)) alerts.delete(key);
-    else {
-      if (keepFiringForMs > 0 && state === 'firing') alert.keepFiringSinceMs ??= timeMs;
-      if (timeMs - (alert.keepFiringSinceMs ?? -Infinity) >= keepFiringForMs) alert.resolvedAtMs = timeMs;
-    }
+    const match = matches.get(key);
+    const isOld = !match && timeMs - (alert.resolvedAtMs ?? timeMs) > resolvedKeptMs;
+    if (isOld && (excess-- > 0 || !awaitsDelivery(alert, receiverIds, timeMs))) continue;
+    const after = match ? afterMatch(alert, match, step) : afterMiss(alert, step);
+    if (after) next.set(key, after);
   }
+  for (const [key, match] of matches) if (!alerts.has(key)) next.set(key, afterMatch(undefined, match, step));
+  return next;
 }

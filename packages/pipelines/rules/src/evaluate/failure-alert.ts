@@ -4,6 +4,7 @@ import type { Rule, RuleGroup } from '../files/rule-group.ts';
 import { keyOf, type Match } from './alerts.ts';
 
 const name = 'SignalDBRuleFailing';
+export const failureRuleId = 'failure';
 
 /** Stands for a rule that has alerts but no query. Their links show their history. */
 export const ruleOfHistory = (alertName: string): Rule => ({
@@ -22,7 +23,7 @@ export const ruleOfHistory = (alertName: string): Rule => ({
 /** A failure that ends within a minute, or within three short intervals, notifies nobody. */
 export const failureRuleOf = ({ intervalMs }: RuleGroup): Rule => ({
   ...ruleOfHistory(name),
-  id: 'failure',
+  id: failureRuleId,
   forMs: Math.min(3 * intervalMs, 60_000),
 });
 

@@ -1,12 +1,19 @@
 import { deflateRawSync } from 'node:zlib';
 import { describe, expect, test } from '@jest/globals';
+import { readRuleGroup } from '../files/read-rules.ts';
+import { groupOf } from '../files/rule-group.ts';
+import { dueAlerts } from '../report/notifications.ts';
 import { groupWith, minute, simulate } from '../testing/simulated-group.ts';
 import { stateOf } from './alerts.ts';
 import { GroupEvaluator } from './group-evaluator.ts';
+import { neighboursIn } from './neighbours.ts';
 import { previewAlerts } from './preview.ts';
-import { copyOfState, decodeState, encodeState } from './rule-state.ts';
+import { decodeState, encodeState } from './rule-state.ts';
 
 const high = { alert: 'High', expr: 'load > 0' };
+const neighboursOf = (...groups: GroupEvaluator[]) =>
+  neighboursIn(groups.map(({ group, state }) => ({ rules: group.rules, state })));
+const statesOf = ({ reported }: GroupEvaluator) => reported.flatMap(({ alerts }) => [...alerts.values()].map(stateOf));
 
 describe('alerts', () => {
   test.each([
@@ -40,7 +47,7 @@ describe('alerts', () => {
   test.each([
     ['equal labels', { labels: { host: 'x' } }, {}, 1, /same labels/, 'ff'],
     ['too many alerts', {}, {}, 3, /4 alerts exceed the limit of 3/, 'ff'],
-    ["the group's limit", {}, { limit: 1 }, 1, /exceeded limit of 1 with 2 alerts/, 'f-'],
+    ["the group's limit", {}, { limit: 1 }, 1, /exceeded limit of 1 with 2 alerts/, 'ff'],
   ])('fail on %s', async (_, fields, group, others, error, states) => {
     const input = ['load{host="a"} 1 1', ...Array.from({ length: others }, (_, i) => `load{host="${i}"} 0 1`)];
     const world = simulate([{ ...high, ...fields }], input, group);
@@ -58,7 +65,7 @@ describe('alerts', () => {
       ]),
       world.nowMs,
     );
-    expect(await world.run(2, 1)).toBe('pf');
+    expect(await world.run(2, 1)).toBe('ff');
     world.evaluator.update(groupWith([{ ...high, for: '2m', labels: { a: 'b' } }]), world.nowMs);
     expect(await world.run(1)).toBe('p');
     expect(await world.read('first or ALERTS')).toEqual(['ALERTS b High pending 1']);
@@ -120,9 +127,11 @@ describe('recordings', () => {
     const world = simulate([{ record: 'a', expr: 'load' }], ['load{host="x"} 1', 'load{host="y"} 1']);
     await world.run(1);
     await world.storage.write([{ labels: ['__name__', 'a', 'host', 'y'], value: 2 }], world.nowMs + 7);
-    await world.read('a', world.nowMs + 9);
-    await world.evaluator.endSeries({ deletedAtMs: world.nowMs + 8, nowMs: world.nowMs + 9 }, world.storage);
-    expect(await world.read('a', world.nowMs + 9)).toEqual(['a y 2']);
+    world.evaluator.update(groupWith([]), world.nowMs + 8);
+    await world.run(2);
+    expect(await world.read('a')).toEqual(['a x 1', 'a y 2']);
+    await world.run(1);
+    expect(await world.read('a')).toEqual(['a y 2']);
   });
 });
 
@@ -162,7 +171,7 @@ describe('a failure of SignalDB resolves no alert', () => {
     expect(await world.run(4)).toBe('ffff');
     expect(world.evaluator.rules[0]!.error).toBe('cannot write the results: no acceptor');
     world.failing = undefined;
-    expect(await world.run(4)).toBe('fffr');
+    expect(await world.run(6)).toBe('fffffr');
   });
 
   test('but not a tenant’s limit that rejects some of the results', async () => {
@@ -182,13 +191,12 @@ describe('a failure of SignalDB resolves no alert', () => {
     world.failing = /write/;
     expect(await world.run(1)).toBe(held);
     world.failing = undefined;
-    expect(await world.run(2)).toBe(held + ended);
+    expect(await world.run(3)).toBe(held + held + ended);
   });
 
   test.each([
-    ['queries and writes together, until senders have caught up', 'load', /load|write/, 4, 'fffr'],
-    ['queries, until other groups have recorded again', 'job:load', /load/, 4, 'ffrr'],
-    ['but one failed query delays nothing', 'job:load', /load/, 1, 'rrrr'],
+    ['queries and writes together, until senders have caught up', 'load', /load|write/, 1, 'ffrr'],
+    ['but failed queries delay nothing', 'job:load', /load/, 4, 'rrrr'],
   ])('%s', async (_, metric, failing, failures, after) => {
     const world = simulate([{ alert: 'A', expr: metric }], [`${metric} 1 stale`]);
     await world.run(1);
@@ -214,12 +222,12 @@ describe('a failure of SignalDB resolves no alert', () => {
       [],
     );
     recordings.failing = /broken/;
-    await recordings.run(1);
+    await recordings.run(2);
     const world = simulate([{ alert: 'A', expr: `load or ${selector}` }], ['load 1 stale']);
     await world.run(1);
     await world.read('load', world.nowMs + minute);
-    const tenantRules = () => recordings.evaluator.rules;
-    await world.evaluator.evaluate(world.nowMs + minute, world.storage, { tenantRules });
+    const neighbours = neighboursOf(recordings.evaluator);
+    await world.evaluator.evaluate(world.nowMs + minute, world.storage, { neighbours });
     expect([...world.evaluator.rules[0]!.alerts.values()].map(stateOf)).toEqual([state]);
   });
 
@@ -239,7 +247,8 @@ describe('another evaluator', () => {
     const [state, aliveAtMs] = [decodeState(encodeState(world.evaluator.state).text), world.nowMs];
     world.nowMs += skippedMinutes * minute;
     world.evaluator = world.create();
-    world.evaluator.restore(state, { aliveAtMs, nowMs: world.nowMs + 1000 });
+    const nowMs = world.nowMs + 1000;
+    world.evaluator.restore(state, { aliveAtMs, nowMs, outage: { sinceMs: aliveAtMs, untilMs: nowMs } });
   }
 
   test.each([
@@ -248,7 +257,10 @@ describe('another evaluator', () => {
     ['starts a pending alert over after hours', { for: '4m' }, '1x300', 200, 'ppppf'],
     ['keeps a firing alert after hours', { for: '1m' }, '1x300', 200, 'f'],
     ['resolves an alert that has ended during a failover', {}, '1 1 0', 0, 'r'],
-    ['waits for the senders after an outage', {}, '1 1', 10, 'ffr'],
+    ['waits for the senders after an outage', {}, '1 1', 10, 'fffffr'],
+    ['raises no alert for data that is late', { expr: 'absent(load)' }, '1 1 _x7 1x9', 6, 'ppppp-'],
+    ['raises an alert for data that stays absent', { expr: 'absent(load)' }, '1 1', 6, 'pppppf'],
+    ['makes up the evaluations of an outage', {}, '0 0 1 0x9', 2, '---fr'],
     ['continues keep_firing_for', { keep_firing_for: '2m' }, '1 0x9', 0, 'fr'],
   ])('%s', async (_, fields, values, skipped, states) => {
     const world = simulate([{ ...high, ...fields }], [`load ${values}`]);
@@ -259,16 +271,23 @@ describe('another evaluator', () => {
 
   test('ends the alerts of a rule that was removed meanwhile', async () => {
     const world = simulate([high], ['load 1 1']);
+    world.options.receiverIds.push('hook');
     await world.run(1);
-    for (const alert of world.evaluator.rules[0]!.alerts.values()) alert.receipts.x = { atMs: 0, isResolved: false };
     const { state } = world.evaluator;
     world.evaluator = new GroupEvaluator(groupWith([]), world.options);
     world.evaluator.restore(state, { aliveAtMs: world.nowMs, nowMs: world.nowMs });
-    expect(world.evaluator.abandoned).toMatchObject([
-      { rule: { name: 'High' }, alerts: [{ resolvedAtMs: world.nowMs }] },
-    ]);
     await world.run(1);
-    expect(await world.read('ALERTS')).toEqual([]);
+    world.evaluator.expire(world.nowMs);
+    expect([statesOf(world.evaluator), await world.read('ALERTS')]).toEqual([['resolved'], []]);
+  });
+
+  test('does not write an evaluation twice', async () => {
+    const world = simulate([{ record: 'a', expr: 'load' }], ['load 1']);
+    await world.run(1);
+    const next = world.create();
+    next.restore(decodeState(''), { aliveAtMs: world.nowMs, nowMs: world.nowMs });
+    await next.evaluate(world.nowMs, world.storage);
+    expect([world.writes, next.seriesCount]).toEqual([1, 1]);
   });
 
   test("ends the series of the one before, and nobody else's", async () => {
@@ -281,15 +300,85 @@ describe('another evaluator', () => {
   });
 });
 
-test('a copy of the state stays as it was', async () => {
-  const world = simulate([high], ['load 1 0']);
-  await world.run(1);
-  const [copy, before] = [copyOfState(world.evaluator.state), encodeState(world.evaluator.state)];
-  await world.run(1);
-  expect(encodeState(copy)).toEqual(before);
+describe('a removed rule', () => {
+  async function removed() {
+    const world = simulate([high, { ...high, alert: 'Later', for: '1h' }], ['load 1x9']);
+    world.options.receiverIds.push('hook');
+    await world.run(1);
+    const { group } = world.evaluator;
+    world.evaluator.update(groupWith([]), world.nowMs);
+    return { world, group, old: world.evaluator };
+  }
+
+  test('is silent during the grace period, and then keeps its alerts if it returns', async () => {
+    const { world, group, old } = await removed();
+    old.expire(world.nowMs + minute - 1);
+    expect(statesOf(old)).toEqual([]);
+    old.update(group, world.nowMs);
+    expect(statesOf(old)).toEqual(['firing', 'pending']);
+  });
+
+  test('leaves its alerts to a rule in another group', async () => {
+    const { world, group, old } = await removed();
+    const renamed = new GroupEvaluator({ ...group, name: 'renamed' }, world.options);
+    renamed.restore(decodeState(''), { aliveAtMs: world.nowMs, nowMs: world.nowMs, neighbours: neighboursOf(old) });
+    old.expire(world.nowMs + minute, neighboursOf(old, renamed));
+    expect([statesOf(old), statesOf(renamed)]).toEqual([[], ['firing', 'pending']]);
+  });
+
+  test('that is gone for good keeps its ended alerts until they are delivered', async () => {
+    const { world, old } = await removed();
+    const laterMs = world.nowMs + 60 * minute;
+    old.expire(laterMs);
+    expect([statesOf(old), old.isFinished(laterMs)]).toEqual([['resolved'], false]);
+    world.options.receiverIds.pop();
+    old.expire(laterMs);
+    expect([statesOf(old), old.isFinished(laterMs)]).toEqual([[], true]);
+  });
+});
+
+test('a slow rule delays only its readers, and they say that they miss evaluations', async () => {
+  const rules = [{ record: 'slow', expr: 'load * 2' }, { alert: 'Reader', expr: 'slow' }, high];
+  const world = simulate(rules, ['load 1x9']);
+  const gate = Promise.withResolvers<void>();
+  const query: typeof world.storage.query = async (one) => {
+    if (one.expr === 'load * 2') await gate.promise;
+    return world.storage.query(one);
+  };
+  const results = Promise.withResolvers<void>();
+  const onResults = () => statesOf(world.evaluator).length > 0 && results.resolve();
+  const first = world.evaluator.evaluate(
+    world.startMs,
+    { ...world.storage, query },
+    { overdue: Promise.resolve(), onResults },
+  );
+  await results.promise;
+  await world.evaluator.evaluate(world.startMs + minute, world.storage);
+  const missed = { error: expect.stringContaining('missed 1 evaluation') };
+  expect(world.evaluator.rules.slice(0, 3)).toMatchObject([missed, missed, { evaluatedAtMs: world.startMs + minute }]);
+  gate.resolve();
+  await first;
+  expect(statesOf(world.evaluator)).toEqual(['firing', 'firing']);
+  await world.evaluator.evaluate(world.startMs + 2 * minute, world.storage);
+  expect(world.evaluator.rules.filter(({ error }) => error)).toEqual([]);
+});
+
+test.each([
+  ['up == 0', {}, undefined, 0],
+  ['SELECT 1', {}, undefined, 0],
+  ['count_over_time({a="b"} |= "x" [1m])', {}, undefined, 45_000],
+  ['{ status = error } | count_over_time()', {}, undefined, 45_000],
+  ["SELECT count(*) FROM logs WHERE time > ago('1m')", {}, undefined, 45_000],
+  ['SELECT count(*) FROM logs WHERE time > NOW() - INTERVAL 1 MINUTE', { query_offset: '0s' }, 9, 0],
+  ['count_over_time({a="b"} |= "x" [1m])', {}, 0, 0],
+])('the offset of %s with %j and the setting %s is %i', (expr, more, queryOffsetMs, wanted) => {
+  const definition = readRuleGroup(JSON.stringify({ name: 'x', rules: [{ alert: 'A', expr }], ...more }))!;
+  expect(groupOf(definition, { intervalMs: minute, queryOffsetMs }).queryOffsetMs).toBe(wanted);
 });
 
 describe('a checkpoint', () => {
+  const checkpointOfRelease3 =
+    'jZCxbsMwDET/5WaikGM7jrV169Kla+CBielaqCIVkuzF0L8HqovCY7mQOBDHe9ywSojGO+iKICvbhZOMr+k9QldKKcK4BE7Gu6I0L5e2Pamq3+tcE8JiJUJfN5gRGrepY6kvPJ7UxK00+Jdr0/Xnrld71TWBrYS021q+iS3jLjp+CAhv5nMGYfYxgcAYCOycTz9RI/SWCYVGoFGVjXsyqxy5gtzFfJcjG2bvv0rnA7eJHxK9XWWEnthGyZkwmXD8Th4y/YJPbOwSSrS/7EMe8hM=';
   const packed = (json: object) => deflateRawSync(JSON.stringify(json)).toString('base64');
 
   test('of format 1 is read, and a later one is rejected', () => {
@@ -303,6 +392,17 @@ describe('a checkpoint', () => {
     const { rules } = decodeState(packed({ version: 1, rules: [{ id: 'r', alerts: [alert] }] }));
     expect([...rules.get('r')!.alerts.values()]).toEqual([{ ...alert, value: Number.NaN }]);
     expect(() => decodeState(packed({ version: 2 }))).toThrow(/upgrade/);
+  });
+
+  test('of release 0.3 continues its alerts, and repeats no page', async () => {
+    const world = simulate([high], ['load{host="a"} 1x9']);
+    world.evaluator.restore(decodeState(checkpointOfRelease3), { aliveAtMs: world.nowMs, nowMs: world.nowMs });
+    expect(await world.run(1)).toBe('f');
+    const { evaluator, alerts } = world.evaluator.rules[0]!;
+    expect([...alerts.values()]).toMatchObject([{ activeAtMs: 1000, firedAtMs: 1000 }]);
+    const site = { ...world.options, tenant: undefined, ...world.evaluator.group };
+    const rules = [{ rule: evaluator.rule, alerts }];
+    expect(dueAlerts({ kind: 'webhook', id: 'hook' }, rules, { ...site, nowMs: 3000, repeatMs: minute })).toEqual([]);
   });
 
   test('that is too large loses annotations first, and then alerts', () => {

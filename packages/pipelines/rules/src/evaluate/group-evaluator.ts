@@ -1,85 +1,77 @@
-// Evaluates the rules of a group in order. The caller supplies the times and the storage.
-import { hash } from 'node:crypto';
-import { type Labels, labelValue, withLabel } from '@signaldb/promql';
-import type { Rule, RuleGroup } from '../files/rule-group.ts';
-import { type Alert, advance, copyOfAlerts, hasOpenReceipts, keyOf, stateOf } from './alerts.ts';
-import { type Evaluated, readsFailedRecording } from './failed-inputs.ts';
-import { failureMatches, failureRuleOf, ruleOfHistory } from './failure-alert.ts';
-import { RuleEvaluator, type Site, seriesOfAlerts } from './rule-evaluator.ts';
-import type { GroupState, RuleState } from './rule-state.ts';
+// The state of one group, through its evaluations, changes and restarts. The caller supplies the times and the storage.
+import type { RuleGroup } from '../files/rule-group.ts';
+import { type ActiveRule, activeRuleOf } from './active-rule.ts';
+import { type Alert, isUndelivered, nextAlerts, stateOf } from './alerts.ts';
+import { type Completeness, expectBy, interrupt, recover } from './completeness.ts';
+import { type Bounds, type EvaluatedGroup, Evaluation, type GroupOptions, lookbackMs } from './evaluation.ts';
+import { failureMatches, failureRuleId, failureRuleOf, ruleOfHistory } from './failure-alert.ts';
+import { type Neighbours, nameOf, neighboursIn } from './neighbours.ts';
+import { nextTimeMs, ownSeries, type ScheduledGroup, scheduled } from './own-series.ts';
+import { expire, inherit, type RemovedRule } from './removed-rules.ts';
+import { RuleEvaluator, seriesOfAlerts } from './rule-evaluator.ts';
+import { allRulesOf, type GroupState } from './rule-state.ts';
 import type { RuleStorage } from './storage.ts';
-import { type Producer, WriteBatch } from './write-batch.ts';
+import { labelsOf, type Producer } from './write-batch.ts';
 
-export interface GroupOptions extends Site {
-  /** The file or namespace that has the group. */
-  readonly namespace: string;
-  /** The most pending and firing alerts of one rule. */
-  readonly alertsMax: number;
+/** A time in which SignalDB may have been down, in Unix milliseconds. */
+export interface Outage {
+  readonly sinceMs: number;
+  readonly untilMs: number;
 }
 
-/** A rule with its state. */
-export interface ActiveRule extends RuleState, Producer {
-  readonly evaluator: RuleEvaluator;
-  /** Whether an earlier evaluator may have written series that `written` lacks. */
-  hasUnknownSeries?: boolean;
-  /** The first of the evaluations that have failed in a row. */
-  failsSinceMs?: number | undefined;
-  /** Until this time, the recorded series that it reads may be missing because queries have failed. */
-  doubtUntilMs?: number;
-}
-
-/** The limits of one evaluation. */
-export interface Bounds {
-  /** How many series the group may write. */
-  readonly seriesRoom?: number;
-  /** Aborts the storage's calls too. Their failures then aren't those of the rules. */
-  readonly signal?: AbortSignal;
-  /** The rules whose results this group may read, its own included. */
-  readonly tenantRules?: () => readonly Evaluated[];
-}
-
-/** What one rule needs of the evaluation of its group. */
-interface RuleStep extends Required<Omit<Bounds, 'signal'>> {
-  readonly timeMs: number;
-  readonly isDataInDoubt: boolean;
-  /** Collects the changes that end alerts. */
-  readonly endings: (() => void)[];
+/** What is known when a runner starts a group. */
+export interface Restart {
+  readonly nowMs: number;
+  /** When the group's last evaluator was last known to run. */
+  readonly aliveAtMs: number;
+  /** Whether the group has never run. */
+  readonly isNew?: boolean;
+  readonly outage?: Outage | undefined;
+  /** The latest gap in ingestion that other groups have stored. */
+  readonly ingestion?: Completeness;
+  readonly neighbours?: Neighbours;
 }
 
 /** A running evaluator reports at least this often that it is alive, while it has alerts. */
 export const aliveEveryMs = 15_000;
-/** A longer interruption is an outage. After an outage beyond the second limit, pending alerts start over. */
+/** A longer interruption doesn't count for pending alerts. After one beyond the second limit, they start over. */
 const failoverMsMax = 60_000;
 const outageMsMax = 3_600_000;
-/** After an outage, senders get at most this long to deliver what they have queued. */
-const catchUpMsMax = 120_000;
-const errorCharsMax = 1000;
+/** A rule that is only slow raises `SignalDBRuleFailing` after this time. */
+const lateMsMax = 60_000;
 
-const labelsOf = (series: ReadonlyMap<string, { labels: Labels }>) =>
-  new Map(Array.from(series, ([key, { labels }]) => [key, labels]));
+const noNeighbours: Neighbours = () => [];
 
-/** The state of one group. `evaluate`, `update` and `end` must not overlap. */
-export class GroupEvaluator {
-  group!: RuleGroup;
+/** Evaluations may overlap each other, but not `update` or `restore`. */
+export class GroupEvaluator implements EvaluatedGroup {
+  group!: ScheduledGroup;
   /** The rules in their order, followed by the alert about their failures. */
   rules: readonly ActiveRule[] = [];
-  /** Firing alerts that have ended because their rule was removed or exceeded its limit. The caller takes them. */
-  readonly abandoned: { readonly rule: Rule; readonly alerts: readonly Alert[] }[] = [];
-  readonly #options: GroupOptions;
-  /** Removed rules, whose series end at the next evaluation. */
-  #removed: ActiveRule[] = [];
-  #last: Omit<GroupState, 'rules'> = {};
-  #writesFailSinceMs: number | undefined;
-  /** Until this time, recent data may be missing because SignalDB couldn't take it. */
-  #doubtUntilMs = -Infinity;
+  ingestion: Completeness;
+  readonly options: GroupOptions;
+  readonly #removed = new Map<string, RemovedRule>();
+  /** The series of removed rules, which end at the next evaluation. */
+  readonly #ending: Producer[] = [];
+  /** The metrics of a group that has lost all rules. They end later, so that a renamed group can continue them. */
+  #abandoned: { readonly metrics: readonly string[]; readonly atMs: number } | undefined;
+  #hasAcceptors = true;
+  #last: Pick<GroupState, 'evaluatedAtMs' | 'durationMs'> = {};
 
   constructor(group: RuleGroup, options: GroupOptions) {
-    this.#options = options;
+    this.options = options;
     this.update(group, 0);
   }
 
+  /** The states of the rules in it change with later evaluations. */
   get state(): GroupState {
-    return { ...this.#last, rules: new Map(this.rules.map((active) => [active.evaluator.rule.id, active])) };
+    const rules = new Map(this.rules.map((active) => [active.evaluator.rule.id, active]));
+    const removed = new Map(Array.from(this.#removed, ([id, { active }]) => [id, active]));
+    return { ...this.#last, ingestion: this.ingestion, rules, removed };
+  }
+
+  /** The rules whose alerts are sent. */
+  get reported(): ActiveRule[] {
+    return [...this.rules, ...[...this.#removed.values()].flatMap(({ active, isGone }) => (isGone ? [active] : []))];
   }
 
   /** The number of series that the group writes. */
@@ -87,219 +79,202 @@ export class GroupEvaluator {
     return this.rules.reduce((sum, { written }) => sum + written.size, 0);
   }
 
-  /** The first time of an evaluation after `timeMs`. A hash spreads the groups over their interval. */
+  /** The first time of an evaluation after `timeMs`. */
   nextTimeMs(timeMs: number): number {
-    const { name, intervalMs } = this.group;
-    const phaseMs =
-      Number.parseInt(hash('sha256', `${this.#options.namespace}\0${name}`).slice(0, 12), 16) % intervalMs;
-    return (Math.floor((timeMs - phaseMs) / intervalMs) + 1) * intervalMs + phaseMs;
-  }
-
-  /** Replaces the rules. Those that keep their name and labels keep their alerts. */
-  update(group: RuleGroup, nowMs: number): void {
-    const before = new Map(this.rules.map((active) => [active.evaluator.rule.id, active]));
-    this.rules = [...group.rules, failureRuleOf(group)].map((rule) => ({
-      ...(before.get(rule.id) ?? { alerts: new Map(), written: new Map() }),
-      evaluator: new RuleEvaluator(rule),
-    }));
-    this.group = group;
-    for (const { evaluator } of this.rules) before.delete(evaluator.rule.id);
-    for (const active of before.values()) this.#abandon(active, nowMs);
-    this.#removed.push(...before.values());
+    return nextTimeMs(this.group, timeMs);
   }
 
   /**
-   * Continues from the state of an earlier evaluator, which was last known to run at `aliveAtMs`. The time of a
-   * failover counts for pending alerts. The time of a longer outage doesn't, because nobody has seen their condition.
+   * Replaces the rules. A rule with the same name and labels keeps its alerts, also if it returns or comes from another
+   * group. Returns whether one has done so, and may have missed an evaluation.
    */
-  restore(state: GroupState, { aliveAtMs, nowMs }: { readonly aliveAtMs: number; readonly nowMs: number }): void {
-    const gapMs = nowMs - aliveAtMs;
-    const downMs = gapMs - aliveEveryMs - this.group.intervalMs;
-    for (const [id, { alerts }] of state.rules) {
-      const [first] = alerts.values();
-      if (!first || this.rules.some(({ evaluator }) => evaluator.rule.id === id)) continue;
-      // The rule was removed while nobody evaluated the group. Only its alerts are known.
-      const evaluator = new RuleEvaluator(ruleOfHistory(labelValue(first.labels, 'alertname')));
-      this.#removed.push({ evaluator, alerts, written: labelsOf(seriesOfAlerts(alerts)) });
-      this.#abandon(this.#removed.at(-1)!, nowMs);
+  update(group: RuleGroup, nowMs: number, neighbours = noNeighbours): boolean {
+    const before = new Map(this.rules.map((active) => [active.evaluator.rule.id, active]));
+    let hasArrivals = false;
+    this.rules = [...group.rules, failureRuleOf(group)].map((rule) => {
+      const known = before.get(rule.id) ?? this.#removed.get(rule.id)?.active;
+      const active = known ?? activeRuleOf(rule);
+      if (active.evaluator.rule.expr !== rule.expr) active.watermarkMs = undefined;
+      if (known) active.evaluator = new RuleEvaluator(rule);
+      if (before.delete(rule.id)) return active;
+      active.removedAtMs = undefined;
+      const hasReturned = this.#removed.delete(rule.id);
+      if (this.#inherit(active, neighbours) || hasReturned) hasArrivals = true;
+      return active;
+    });
+    this.group = scheduled(group, this.options.namespace);
+    if (group.rules.length > 0) this.#abandoned = undefined;
+    else if (before.size > 0) {
+      const metrics = new Set([...before.values()].flatMap(({ evaluator }) => evaluator.outputs));
+      this.#abandoned = { metrics: [...metrics], atMs: nowMs };
     }
+    for (const [id, active] of before) this.#remove(id, active, nowMs);
+    if (!this.#abandoned) this.#endRemovedSeries();
+    return hasArrivals;
+  }
+
+  #inherit(active: ActiveRule, neighbours: Neighbours): boolean {
+    const isOwnAlert = active.evaluator.rule.id === failureRuleId;
+    if (isOwnAlert || !inherit(active, neighbours)) return false;
+    active.written = labelsOf(seriesOfAlerts(active.alerts));
+    return true;
+  }
+
+  #remove(id: string, active: ActiveRule, nowMs: number): void {
+    const graceEndsAtMs = nowMs + (this.options.removalGraceMs ?? 0);
+    active.removedAtMs ??= nowMs;
+    if (active.evaluator.rule.type === 'recording') active.output = expectBy(active.output, nowMs, graceEndsAtMs);
+    this.#removed.set(id, { active, graceEndsAtMs });
+  }
+
+  #endRemovedSeries(): void {
+    for (const { active } of this.#removed.values()) {
+      this.#ending.push({ written: active.written });
+      active.written = new Map();
+    }
+  }
+
+  /** Continues from the state of an earlier evaluator. Returns whether a rule has come from another group. */
+  restore(
+    state: GroupState,
+    { nowMs, aliveAtMs, isNew, outage, ingestion, neighbours = noNeighbours }: Restart,
+  ): boolean {
+    const stored = new Map(allRulesOf(state));
+    let hasArrivals = false;
     for (const active of this.rules) {
       const { id, type } = active.evaluator.rule;
+      const { alerts = new Map(), evaluatedAtMs, durationMs, error, output, watermarkMs } = stored.get(id) ?? {};
+      Object.assign(active, { alerts, evaluatedAtMs, durationMs, error, output, watermarkMs });
+      if (!state.rules.has(id) && this.#inherit(active, neighbours)) hasArrivals = true;
+      stored.delete(id);
       active.hasUnknownSeries = type === 'recording';
-      if (type === 'recording') active.error = state.rules.get(id)?.error;
-      const alerts = state.rules.get(id)?.alerts ?? new Map<string, Alert>();
-      active.written = labelsOf(seriesOfAlerts(alerts));
-      for (const [key, alert] of alerts) {
-        const isInterrupted = downMs > failoverMsMax && stateOf(alert) === 'pending';
-        if (isInterrupted && downMs > outageMsMax) continue;
-        if (stateOf(alert) !== 'resolved') this.#doubtUntilMs = nowMs + Math.min(downMs, catchUpMsMax);
-        active.alerts.set(key, isInterrupted ? { ...alert, activeAtMs: alert.activeAtMs + gapMs } : alert);
-      }
+      active.written = labelsOf(seriesOfAlerts(active.alerts));
+      this.#discountOutage(active, nowMs - aliveAtMs);
     }
+    for (const [id, rule] of stored) {
+      // The rule was removed while nobody evaluated the group. Its definition is unknown.
+      const written = labelsOf(seriesOfAlerts(rule.alerts));
+      const output = rule.output && expectBy(rule.output, nowMs, nowMs + (this.options.removalGraceMs ?? 0));
+      this.#remove(id, { ...activeRuleOf(ruleOfHistory(nameOf(rule))), ...rule, written, output }, nowMs);
+    }
+    this.#endRemovedSeries();
+    const isLater = (ingestion?.untilMs ?? 0) > (state.ingestion ? (state.ingestion.untilMs ?? Infinity) : 0);
+    this.ingestion = isLater ? ingestion : state.ingestion;
+    if (outage) this.noteOutage(outage);
+    // A rule that was up to date has missed the evaluations since the failure.
+    const watermarkMs = (outage?.sinceMs ?? nowMs - failoverMsMax) - this.group.intervalMs;
+    const alerting = this.rules.slice(0, -1).filter(({ evaluator }) => evaluator.rule.type === 'alerting');
+    if (!isNew || hasArrivals) for (const active of alerting) active.watermarkMs ??= watermarkMs;
+    return hasArrivals;
+  }
+
+  /** The time of a failover counts for pending alerts. A longer time doesn't, because nobody has seen their condition. */
+  #discountOutage(active: ActiveRule, gapMs: number): void {
+    const downMs = gapMs - aliveEveryMs - this.group.intervalMs;
+    if (downMs <= failoverMsMax) return;
+    const alerts = new Map<string, Alert>();
+    for (const [key, alert] of active.alerts) {
+      const shifted = downMs > outageMsMax ? alert.previous : { ...alert, activeAtMs: alert.activeAtMs + gapMs };
+      const kept = stateOf(alert) === 'pending' ? shifted : alert;
+      if (kept) alerts.set(key, kept);
+    }
+    active.alerts = alerts;
+  }
+
+  /** Data counts as incomplete until senders have had time to deliver what they have queued during the outage. */
+  noteOutage({ sinceMs, untilMs }: Outage): void {
+    const known = this.ingestion;
+    const noted = recover(interrupt(known, sinceMs), untilMs);
+    // Another runner may have seen this outage already, or a later one.
+    if (!known || (known.sinceMs <= untilMs && (known.untilMs ?? 0) < noted!.untilMs!)) this.ingestion = noted;
+  }
+
+  /** Without an acceptor, ingestion is interrupted even for a group that has nothing to write. */
+  noteAcceptors(hasAcceptors: boolean, nowMs: number): void {
+    if (!hasAcceptors) this.ingestion = interrupt(this.ingestion, nowMs);
+    else if (!this.#hasAcceptors) this.ingestion = recover(this.ingestion, nowMs);
+    this.#hasAcceptors = hasAcceptors;
   }
 
   /** Evaluates all rules at one time. It doesn't reject: a rule that fails gets an `error`, and keeps its alerts. */
   async evaluate(timeMs: number, storage: RuleStorage, bounds: Bounds = {}): Promise<void> {
-    const { signal, tenantRules = () => this.rules } = bounds;
-    let { seriesRoom = Infinity } = bounds;
-    const endings: RuleStep['endings'] = [];
     const beganMs = performance.now();
-    const batch = new WriteBatch(storage, timeMs - this.group.queryOffsetMs);
-    const [rules, own] = [this.rules.slice(0, -1), this.rules.at(-1)!];
-    const failedRecords = new Set<string>();
-    const noteFailures = (done: readonly ActiveRule[]) => {
-      for (const { error, evaluator } of done)
-        if (error && evaluator.rule.type === 'recording') failedRecords.add(evaluator.rule.name);
-    };
-    for (const [i, active] of rules.entries()) {
-      const { evaluator } = active;
-      if (evaluator.readsAnyOf(batch.metrics)) await batch.flush();
-      if (batch.hasFailed) noteFailures(rules.slice(0, i));
-      const isDataInDoubt =
-        timeMs <= Math.max(this.#doubtUntilMs, active.doubtUntilMs ?? -Infinity) || evaluator.readsAnyOf(failedRecords);
-      const ruleBeganMs = performance.now();
-      try {
-        const step = { timeMs, isDataInDoubt, seriesRoom, tenantRules, endings };
-        const series = await this.#evaluateRule(active, step, storage);
-        seriesRoom -= series.size;
-        active.error = active.failsSinceMs = undefined;
-        await batch.add(active, series, evaluator.outputs);
-      } catch (error) {
-        if (signal?.aborted) return;
-        active.error = (error as Error).message.slice(0, errorCharsMax);
-        noteFailures([active]);
-        this.#noteFailure(active, timeMs);
-      }
-      active.evaluatedAtMs = timeMs;
-      active.durationMs = performance.now() - ruleBeganMs;
-    }
-    for (const removed of this.#removed.splice(0)) await batch.add(removed, new Map(), []);
+    const { signal, now = () => timeMs } = bounds;
+    const neighbours = bounds.neighbours ?? neighboursIn([{ rules: this.group.rules, state: this.state }]);
+    const evaluation = new Evaluation(this, timeMs, storage, { ...bounds, neighbours });
+    const { batch } = evaluation;
+    const ending = this.#ending.splice(0);
+    await evaluation.run(this.rules.slice(0, -1));
+    for (const producer of ending) await batch.add(producer, { series: new Map() });
     await batch.flush();
     if (signal?.aborted) return;
-    if (!batch.hasFailed) for (const end of endings) end();
-
-    const failures = rules.flatMap(({ evaluator, error }) => (error ? [{ rule: evaluator.rule.name, error }] : []));
-    const matches = failureMatches({ namespace: this.#options.namespace, group: this.group.name }, failures);
-    advance(own.alerts, { ...own.evaluator.rule, timeMs, matches });
-    own.error = undefined;
-    await batch.add(own, seriesOfAlerts(own.alerts), []);
-    // If all queries fail, only this write shows whether senders can deliver.
-    if (!batch.hasFailed) await batch.flush();
-    this.#noteWrites(batch.hasFailed, timeMs);
-    this.#last = { evaluatedAtMs: timeMs, durationMs: performance.now() - beganMs };
-  }
-
-  /** If SignalDB can't take the results of rules, it can't take the samples of senders either. */
-  #noteWrites(hasFailed: boolean | undefined, timeMs: number): void {
-    this.#writesFailSinceMs = hasFailed ? (this.#writesFailSinceMs ?? timeMs) : undefined;
-    if (!hasFailed) return;
-    const catchUpMs = Math.min(timeMs - this.#writesFailSinceMs!, catchUpMsMax);
-    this.#doubtUntilMs = Math.max(this.#doubtUntilMs, timeMs + this.group.intervalMs + catchUpMs);
-  }
-
-  /**
-   * While a rule's queries fail, those of recording rules on other runners may fail too, and recover a little later.
-   * By Prometheus' convention, only recorded metrics have a colon in their name.
-   */
-  #noteFailure(active: ActiveRule, timeMs: number): void {
-    active.failsSinceMs ??= timeMs;
-    const readsRecordings = active.evaluator.inputs.some((metric) => metric.includes(':'));
-    if (readsRecordings && timeMs - active.failsSinceMs >= failoverMsMax) active.doubtUntilMs = timeMs + catchUpMsMax;
-  }
-
-  async #evaluateRule(active: ActiveRule, step: RuleStep, storage: RuleStorage) {
-    const { evaluator, alerts } = active;
-    const { rule } = evaluator;
-    const { limit, queryOffsetMs } = this.group;
-    const { timeMs } = step;
-    const samples = await storage.query({ ...rule, timeMs: timeMs - queryOffsetMs });
-    if (samples.length > Math.max(0, step.seriesRoom))
-      throw new Error(
-        `with these ${samples.length} series, the tenant's rules exceed rules.seriesMax; aggregate the query`,
-      );
-    if (rule.type === 'recording') {
-      if (limit > 0 && samples.length > limit)
-        throw new Error(`exceeded limit of ${limit} with ${samples.length} series`);
-      // If this fails, the earlier series end by their age.
-      if (active.hasUnknownSeries) await this.#adoptSeries(active, timeMs, storage).catch(() => {});
-      return evaluator.record(samples);
+    if (!this.#isOvertaken(timeMs)) {
+      const own = this.#reportFailures(timeMs);
+      this.#last = { evaluatedAtMs: timeMs, durationMs: performance.now() - beganMs };
+      // If all queries fail, only this write shows whether senders can deliver.
+      if (!evaluation.hasWriteFailed) await batch.add(own, { series: seriesOfAlerts(own.alerts) });
+      await batch.flush();
     }
-    const { alertsMax } = this.#options;
-    if (samples.length > alertsMax)
-      throw new Error(
-        `${samples.length} alerts exceed the limit of ${alertsMax} (rules.alertsMax); aggregate the query`,
-      );
-    const language = rule.language === 'logql' ? 'logql' : 'promql';
-    const query = (expr: string) => storage.query({ language, expr, rangeMs: 0, timeMs });
-    const matches = await evaluator.match(samples, { ...this.#options, timeMs, query }, storage.pause);
-    // Alerts begin at once, but end only after the write has succeeded: a failed write may be why data is missing.
-    const change = { ...rule, timeMs, matches };
-    advance(alerts, { ...change, isDataInDoubt: true });
-    const mayEnd =
-      !step.isDataInDoubt &&
-      [...alerts].some(([key, alert]) => !matches.has(key) && stateOf(alert) !== 'resolved') &&
-      !readsFailedRecording(evaluator, step.tenantRules());
-    const after = mayEnd ? copyOfAlerts(alerts) : alerts;
-    if (mayEnd) advance(after, change);
-    const count = [...after.values()].filter((alert) => stateOf(alert) !== 'resolved').length;
-    if (limit === 0 || count <= limit) {
-      if (mayEnd) step.endings.push(() => advance(alerts, change));
-      return seriesOfAlerts(after);
-    }
-    this.#abandon(active, timeMs);
-    throw new Error(`exceeded limit of ${limit} with ${count} alerts`);
+    // A group that has nothing to write can't see the end of a failure.
+    if (evaluation.hasWriteFailed === undefined && this.#hasAcceptors) this.ingestion = recover(this.ingestion, now());
+    await this.#endAbandonedSeries(timeMs, storage).catch(() => {});
   }
 
-  #abandon({ evaluator, alerts }: ActiveRule, nowMs: number): void {
-    const notified = [...alerts.values()].filter(hasOpenReceipts);
-    for (const alert of notified) alert.resolvedAtMs ??= nowMs;
-    if (notified.length > 0) this.abandoned.push({ rule: evaluator.rule, alerts: notified });
-    alerts.clear();
+  /** Whether a later evaluation has ended before this one. */
+  #isOvertaken(timeMs: number): boolean {
+    const { evaluatedAtMs = -Infinity } = this.#last;
+    return evaluatedAtMs > timeMs && evaluatedAtMs < timeMs + outageMsMax;
   }
 
-  /** Learns which series an earlier evaluator has left, so that those which the rule no longer returns can end. */
-  async #adoptSeries(active: ActiveRule, timeMs: number, storage: RuleStorage): Promise<void> {
-    active.hasUnknownSeries = false;
-    const { rule } = active.evaluator;
-    const later = this.group.rules.slice(this.group.rules.indexOf(rule) + 1).filter(({ name }) => name === rule.name);
-    const fits = ({ labels }: Rule, series: Labels) =>
-      Object.entries(labels).every(([name, value]) => labelValue(series, name) === value);
-    // Of several rules that fit, the last one gets the series. By then it is known whether another has written it.
-    for (const labels of await this.#ownSeries(rule.name, { timeMs, writtenUntilMs: timeMs }, storage))
-      if (fits(rule, labels) && !later.some((other) => fits(other, labels))) active.written.set(keyOf(labels), labels);
+  #reportFailures(timeMs: number): ActiveRule {
+    const own = this.rules.at(-1)!;
+    const failures = this.rules.flatMap(({ evaluator, error, lateSinceMs = -Infinity }) =>
+      error && timeMs - lateSinceMs >= lateMsMax ? [{ rule: evaluator.rule.name, error }] : [],
+    );
+    const matches = failureMatches({ namespace: this.options.namespace, group: this.group.name }, failures);
+    const isIncomplete = [...this.#removed.values()].some(({ active, isGone }) => active.error && !isGone);
+    const receiverIds = this.options.receiverIds ?? [];
+    own.alerts = nextAlerts(own.alerts, { ...own.evaluator.rule, timeMs, matches, isIncomplete, receiverIds });
+    return own;
   }
 
-  /** The series whose last sample this group has written. Its times of evaluation tell them from those of others. */
-  async #ownSeries(metric: string, times: { timeMs: number; writtenUntilMs: number }, storage: RuleStorage) {
-    const { queryOffsetMs } = this.group;
-    const expr = `timestamp({__name__=${JSON.stringify(metric)}})`;
-    const samples = await storage.query({ language: 'promql', expr, rangeMs: 0, timeMs: times.timeMs - queryOffsetMs });
-    return samples.flatMap(({ labels, value }) => {
-      const evaluatedAtMs = Math.round((value as number) * 1000) + queryOffsetMs;
-      const isOwn = evaluatedAtMs <= times.writtenUntilMs && this.nextTimeMs(evaluatedAtMs - 1) === evaluatedAtMs;
-      return isOwn ? [withLabel(labels, '__name__', metric)] : [];
-    });
-  }
-
-  /** Ends the alerts of a group that was deleted, and their series. */
-  async endAlerts(nowMs: number, storage: RuleStorage): Promise<void> {
-    const batch = new WriteBatch(storage, nowMs - this.group.queryOffsetMs);
-    for (const active of [...this.rules, ...this.#removed].filter(
-      ({ evaluator }) => evaluator.rule.type === 'alerting',
-    )) {
-      this.#abandon(active, nowMs);
-      await batch.add(active, new Map(), []);
-    }
-    await batch.flush();
-  }
-
-  /** Ends the recorded series of a group that was deleted at `deletedAtMs`, unless another group has continued them. */
-  async endSeries({ deletedAtMs, nowMs }: { deletedAtMs: number; nowMs: number }, storage: RuleStorage): Promise<void> {
-    const metrics = new Set(this.group.rules.filter(({ type }) => type === 'recording').map(({ name }) => name));
+  /** Ends the series that no other group has continued within two intervals. If that fails, they end by their age. */
+  async #endAbandonedSeries(timeMs: number, storage: RuleStorage): Promise<void> {
+    const { group } = this;
+    if (!this.#abandoned || timeMs < this.#abandoned.atMs + 2 * group.intervalMs) return;
+    const { metrics, atMs } = this.#abandoned;
+    this.#abandoned = undefined;
     for (const metric of metrics) {
-      const series = await this.#ownSeries(metric, { timeMs: nowMs, writtenUntilMs: deletedAtMs }, storage);
-      const markers = series.map((labels) => ({ labels, value: 'stale' as const }));
-      if (markers.length > 0) await storage.write(markers, nowMs - this.group.queryOffsetMs);
+      const series = (await ownSeries(group, metric, timeMs, storage)).filter((one) => one.evaluatedAtMs <= atMs);
+      const markers = series.map(({ labels }) => ({ labels, value: 'stale' as const }));
+      if (markers.length > 0) await storage.write(markers, timeMs - group.queryOffsetMs);
     }
+  }
+
+  /** Whether `expire` has work to do. */
+  hasExpiredRules(nowMs: number): boolean {
+    return [...this.#removed.values()].some(({ graceEndsAtMs }) => graceEndsAtMs <= nowMs);
+  }
+
+  /** Ends the alerts of the rules that are gone for good, and forgets these rules once their alerts are delivered. */
+  expire(nowMs: number, neighbours = noNeighbours): void {
+    for (const [id, removed] of this.#removed) {
+      if (removed.graceEndsAtMs > nowMs) continue;
+      expire(removed, { nowMs, neighbours, receiverIds: this.options.receiverIds ?? [] });
+      if (removed.active.alerts.size === 0) this.#removed.delete(id);
+    }
+  }
+
+  /** Whether nothing is left to evaluate, to write or to deliver. */
+  isFinished(nowMs: number): boolean {
+    const { receiverIds = [] } = this.options;
+    const isOpen = (alert: Alert) => stateOf(alert) !== 'resolved' || isUndelivered(alert, receiverIds);
+    const hasSeries = this.#abandoned !== undefined && nowMs < this.#abandoned.atMs + lookbackMs;
+    return (
+      this.rules.length === 1 &&
+      this.#removed.size === 0 &&
+      !hasSeries &&
+      ![...this.rules[0]!.alerts.values()].some(isOpen)
+    );
   }
 }

@@ -2,7 +2,7 @@
 import { TimeSlice } from '@signaldb/query-kit';
 import type { Rule, StringMap } from '../files/rule-group.ts';
 import { pairsOf, type Sample } from '../templates/alert-template.ts';
-import { type Alert, type Alerts, advance, stateOf } from './alerts.ts';
+import { type Alerts, nextAlerts, stateOf } from './alerts.ts';
 import { RuleEvaluator, type Site } from './rule-evaluator.ts';
 
 /** A time in which an alert was pending, and then perhaps firing. Times are Unix times in milliseconds. */
@@ -26,27 +26,32 @@ export async function previewAlerts(
 ): Promise<Episode[]> {
   const evaluator = new RuleEvaluator({ ...rule, annotations: {} });
   const query = () => Promise.reject(new Error('a preview cannot run queries in the templates of labels'));
-  const alerts: Alerts = new Map();
-  const endsMs = new Map<Alert, number | undefined>();
   const slice = new TimeSlice(signal);
-  let open = new Set<Alert>();
+  // By the start and the key of the alert.
+  const episodes = new Map<string, Episode>();
+  let alerts: Alerts = new Map();
   let labelChars = 0;
+  function note(endedAtMs?: number): void {
+    for (const [key, alert] of alerts) {
+      if (stateOf(alert) === 'resolved') continue;
+      const { activeAtMs, firedAtMs } = alert;
+      const id = `${activeAtMs} ${key}`;
+      if (!episodes.has(id)) for (const text of alert.labels) labelChars += text.length;
+      const labels = episodes.get(id)?.labels ?? Object.fromEntries(pairsOf(alert.labels));
+      episodes.set(id, { labels, activeAtMs, firedAtMs, endedAtMs });
+    }
+  }
   for await (const { timeMs, samples } of steps) {
     const matches = await evaluator.match(samples, { ...site, timeMs, query }, () => slice.pause());
-    advance(alerts, { ...rule, timeMs, matches });
-    const active = new Set([...alerts.values()].filter((alert) => stateOf(alert) !== 'resolved'));
-    for (const alert of active) if (!open.has(alert)) for (const text of alert.labels) labelChars += text.length;
+    // Each active alert ends now, unless it is still active after this step.
+    note(timeMs);
+    alerts = nextAlerts(alerts, { ...rule, timeMs, matches });
+    note();
     if (labelChars > labelCharsMax)
       throw new Error(`the alerts' labels have more than ${labelCharsMax} characters; shorten them or the time`);
-    for (const alert of [...open, ...active]) endsMs.set(alert, active.has(alert) ? undefined : timeMs);
-    if (endsMs.size > episodesMax) throw new Error(`there are more than ${episodesMax} alerts; choose a shorter time`);
-    open = active;
+    if (episodes.size > episodesMax)
+      throw new Error(`there are more than ${episodesMax} alerts; choose a shorter time`);
     await slice.pause();
   }
-  return Array.from(endsMs, ([{ labels, activeAtMs, firedAtMs }, endedAtMs]) => ({
-    labels: Object.fromEntries(pairsOf(labels)),
-    activeAtMs,
-    firedAtMs,
-    endedAtMs,
-  }));
+  return [...episodes.values()];
 }

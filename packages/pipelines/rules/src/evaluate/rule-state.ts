@@ -1,63 +1,96 @@
 // What is known about a rule after an evaluation, and the JSON in which it is stored and sent. See docs/formats/rules.md.
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { type Alert, type Alerts, copyOfAlerts, keyOf } from './alerts.ts';
+import { type Alert, type Alerts, keyOf } from './alerts.ts';
+import type { Completeness } from './completeness.ts';
 
 export interface RuleState {
-  readonly alerts: Alerts;
+  /** The name of the metric or of the alert. */
+  readonly name?: string | undefined;
+  alerts: Alerts;
   /** Undefined before the first evaluation. */
   evaluatedAtMs?: number | undefined;
   durationMs?: number | undefined;
-  /** Why the last evaluation has failed. */
+  /** Why the last evaluation has failed, or was missed. */
   error?: string | undefined;
+  /** Whether the series of a recording rule are complete. */
+  output?: Completeness;
+  /** Up to this time, an alerting rule was evaluated on complete data. Later evaluations are made up. */
+  watermarkMs?: number | undefined;
+  /** When the rule was removed from its group. */
+  removedAtMs?: number | undefined;
 }
 
 export interface GroupState {
   /** By the id of the rule. */
   readonly rules: ReadonlyMap<string, RuleState>;
+  /** The rules that the group had, until they return or their alerts have ended. */
+  readonly removed?: ReadonlyMap<string, RuleState>;
+  /** Whether senders can deliver their data. */
+  readonly ingestion?: Completeness;
   readonly evaluatedAtMs?: number | undefined;
   readonly durationMs?: number | undefined;
 }
 
-/** A copy that later evaluations don't change. */
-export function copyOfState(state: GroupState): GroupState {
-  const rules = Array.from(state.rules, ([id, rule]) => [id, { ...rule, alerts: copyOfAlerts(rule.alerts) }] as const);
-  return { ...state, rules: new Map(rules) };
-}
+/** The watermark, unless it is that of the last evaluation. So it changes only with a failure or a recovery. */
+export const backlogOf = ({ watermarkMs, evaluatedAtMs }: RuleState): number | undefined =>
+  watermarkMs === evaluatedAtMs ? undefined : watermarkMs;
 
 /** JSON has no NaN and no infinity, so the value is a string. */
-type AlertJson = Omit<Alert, 'value'> & { readonly value: string };
+type AlertJson = Omit<Alert, 'value' | 'previous'> & {
+  readonly value: string;
+  readonly previous?: AlertJson | undefined;
+};
+type RuleJson = Omit<RuleState, 'alerts'> & { readonly id: string; readonly alerts: AlertJson[] };
 
-interface StateJson extends Omit<GroupState, 'rules'> {
+interface StateJson extends Omit<GroupState, 'rules' | 'removed'> {
   readonly version: 1;
-  readonly rules: readonly (Omit<RuleState, 'alerts'> & { readonly id: string; readonly alerts: AlertJson[] })[];
+  readonly rules: readonly RuleJson[];
+  readonly removed?: readonly RuleJson[];
 }
 
-function encode({ rules, evaluatedAtMs, durationMs }: GroupState, shorten: (alerts: Alert[]) => Alert[]): string {
-  const json: StateJson = {
-    version: 1,
-    evaluatedAtMs,
-    durationMs,
-    rules: Array.from(rules, ([id, { alerts, evaluatedAtMs, durationMs, error }]) => ({
-      id,
-      evaluatedAtMs,
-      durationMs,
-      error,
-      alerts: shorten([...alerts.values()]).map((alert) => ({ ...alert, value: String(alert.value) })),
-    })),
-  };
+const alertToJson = ({ value, previous, ...alert }: Alert): AlertJson => ({
+  ...alert,
+  value: String(value),
+  previous: previous && alertToJson({ ...previous, receipts: {} }),
+});
+
+function alertFromJson({ value, previous, ...alert }: AlertJson): Alert {
+  const own = { ...alert, value: Number(value) };
+  return previous ? { ...own, previous: { ...alertFromJson(previous), receipts: alert.receipts } } : own;
+}
+
+function encode(state: GroupState, shorten: (alerts: Alert[]) => Alert[]): string {
+  const { ingestion, evaluatedAtMs, durationMs } = state;
+  const rulesToJson = (rules: GroupState['removed'] = new Map()): RuleJson[] =>
+    Array.from(rules, ([id, rule]) => {
+      const { name, evaluatedAtMs, durationMs, error, output, removedAtMs } = rule;
+      const alerts = shorten([...rule.alerts.values()]).map(alertToJson);
+      return { id, name, evaluatedAtMs, durationMs, error, output, removedAtMs, watermarkMs: backlogOf(rule), alerts };
+    });
+  const rules = { rules: rulesToJson(state.rules), removed: rulesToJson(state.removed) };
+  const json: StateJson = { version: 1, evaluatedAtMs, durationMs, ingestion, ...rules };
   return deflateRawSync(JSON.stringify(json), { level: 3 }).toString('base64');
 }
 
+const byUrgency = (a: Alert, b: Alert): number =>
+  Number(a.resolvedAtMs !== undefined) - Number(b.resolvedAtMs !== undefined);
+
+const withoutAnnotations = (alert: Alert): Alert => ({
+  ...alert,
+  annotations: {},
+  previous: alert.previous && withoutAnnotations(alert.previous),
+});
+
 /**
  * Encodes a state in at most `charsMax` characters. If it doesn't fit, the annotations are left out, which the next
- * evaluation brings back. If it still doesn't, each rule keeps only its oldest alerts, and `isComplete` is false.
+ * evaluation brings back. If it still doesn't, each rule keeps only its oldest active alerts, and `isComplete` is false.
  */
 export function encodeState(state: GroupState, charsMax = Infinity): { text: string; isComplete: boolean } {
   let text = encode(state, (alerts) => alerts);
-  const most = Math.max(0, ...Array.from(state.rules.values(), ({ alerts }) => alerts.size));
+  const most = Math.max(0, ...allRulesOf(state).map(([, { alerts }]) => alerts.size));
   let isComplete = true;
   for (let kept = most; text.length > charsMax && kept > 0; kept >>= 1) {
-    text = encode(state, (alerts) => alerts.slice(0, kept).map((alert) => ({ ...alert, annotations: {} })));
+    text = encode(state, (alerts) => alerts.sort(byUrgency).slice(0, kept).map(withoutAnnotations));
     isComplete = kept === most;
   }
   return text.length > charsMax ? { text: '', isComplete: false } : { text, isComplete };
@@ -66,9 +99,22 @@ export function encodeState(state: GroupState, charsMax = Infinity): { text: str
 /** Decodes a state. The empty string is that of a new group. @throws Error if a later release has written it */
 export function decodeState(text: string): GroupState {
   if (text === '') return { rules: new Map() };
-  const { version, rules, ...times }: StateJson = JSON.parse(inflateRawSync(Buffer.from(text, 'base64')).toString());
+  const {
+    version,
+    rules,
+    removed = [],
+    ...group
+  }: StateJson = JSON.parse(inflateRawSync(Buffer.from(text, 'base64')).toString());
   if (version !== 1) throw new Error(`the alerts are stored in format ${version}; upgrade this service to read them`);
-  const alertsOf = (alerts: readonly AlertJson[]): Alerts =>
-    new Map(alerts.map((alert) => [keyOf(alert.labels), { ...alert, value: Number(alert.value) }]));
-  return { ...times, rules: new Map(rules.map(({ id, ...rule }) => [id, { ...rule, alerts: alertsOf(rule.alerts) }])) };
+  const rulesFromJson = (list: readonly RuleJson[]) =>
+    new Map(
+      list.map(({ id, alerts, ...rule }): [string, RuleState] => [
+        id,
+        { ...rule, alerts: new Map(alerts.map((alert) => [keyOf(alert.labels), alertFromJson(alert)])) },
+      ]),
+    );
+  return { ...group, rules: rulesFromJson(rules), removed: rulesFromJson(removed) };
 }
+
+/** The state of all rules, also of the removed ones. */
+export const allRulesOf = ({ rules, removed }: GroupState): [string, RuleState][] => [...rules, ...(removed ?? [])];

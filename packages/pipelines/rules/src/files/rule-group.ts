@@ -69,10 +69,20 @@ export interface RuleGroup {
 }
 
 /** The values for groups that don't set their own. */
-export type GroupDefaults = Pick<RuleGroup, 'intervalMs' | 'queryOffsetMs'>;
+export interface GroupDefaults {
+  readonly intervalMs: number;
+  /** If undefined, it depends on the group's queries. */
+  readonly queryOffsetMs?: number | undefined;
+}
 
 const standardDefaults: GroupDefaults = { intervalMs: 60_000, queryOffsetMs: 0 };
 const defaultRangeMs = 300_000;
+/** Covers agents that send a batch every 30 s, and one retry. */
+const eventOffsetMs = 45_000;
+
+/** Whether a query counts events in a range of time. It misses those that arrive after the range has moved on. */
+const readsEvents = ({ language, expr }: Rule): boolean =>
+  language === 'sql' ? /\b(?:(?:now|ago)\s*\(|current_timestamp\b)/i.test(expr) : language !== 'promql';
 
 /** Parses a duration such as `1h30m` to milliseconds. Undefined if it is absent or invalid. */
 export const durationMs = (text: string | undefined): number | undefined =>
@@ -104,7 +114,10 @@ export function groupOf({ written, languages }: GroupDefinition, defaults = stan
   return {
     name: written.name,
     intervalMs: durationMs(written.interval) || defaults.intervalMs,
-    queryOffsetMs: durationMs(written.query_offset ?? written.evaluation_delay) ?? defaults.queryOffsetMs,
+    queryOffsetMs:
+      durationMs(written.query_offset ?? written.evaluation_delay) ??
+      defaults.queryOffsetMs ??
+      (rules.some(readsEvents) ? eventOffsetMs : 0),
     limit: written.limit ?? 0,
     rules,
   };

@@ -2,7 +2,8 @@ import { expect, test } from '@jest/globals';
 import type { Alert } from '../evaluate/alerts.ts';
 import { groupWith, minute } from '../testing/simulated-group.ts';
 import { ruleJson } from './api-json.ts';
-import { notificationsFor, type ReceiverKind, withClassicNames } from './notifications.ts';
+import { queryLink } from './links.ts';
+import { bodyOf, dueAlerts, messagesOf, type ReceiverKind, withClassicNames } from './notifications.ts';
 
 const rule = groupWith([{ alert: 'Down', expr: 'up{a="#&"} == 0' }]).rules[0]!;
 const hour = 60 * minute;
@@ -18,21 +19,33 @@ const site = { externalUrl: 'http://db', tenant: undefined, externalLabels: ['re
 
 function bodies(kind: ReceiverKind, alerts: readonly Partial<Alert>[], more: { nowMs?: number; tenant?: string } = {}) {
   const occasion = { ...site, intervalMs: 1000, queryOffsetMs: 0, repeatMs: hour, nowMs: hour, ...more };
-  const rules = [{ rule, alerts: alerts.map((alert) => ({ ...firing, ...alert })) }];
-  return notificationsFor({ kind, id: 'x' }, rules, occasion).map(({ body }) => body);
+  const rules = [{ rule, alerts: new Map(alerts.map((alert, i) => [`${i}`, { ...firing, ...alert }])) }];
+  const due = dueAlerts({ kind, id: 'x' }, rules, occasion);
+  return messagesOf(kind, due).map((message) => bodyOf(kind, message, occasion));
 }
 
+const toldLate = { receipts: { x: { atMs: hour, isResolved: false, isLate: true } } };
 const told = (isResolved: boolean) => ({ receipts: { x: { atMs: hour, isResolved } } });
 
 test.each<[string, Partial<Alert>, number, boolean, boolean]>([
   ['a pending alert', { firedAtMs: undefined }, 0, false, false],
   ['a new firing alert', {}, 0, true, true],
-  ['a firing alert after a minute', told(false), minute, false, false],
-  ['a firing alert after more than a minute', told(false), minute + 1, true, false],
+  ['a firing alert within a minute', told(false), minute - 1, false, false],
+  ['a firing alert after a minute', told(false), minute, true, false],
   ['a firing alert after the repeat interval', told(false), hour, true, true],
   ['the end of an alert', { ...told(false), resolvedAtMs: hour }, 0, true, true],
   ['the end of an alert again', { ...told(true), resolvedAtMs: hour }, 2 * minute, true, false],
-  ['the end of an alert that nobody was told of', { resolvedAtMs: hour }, 0, true, false],
+  ['the end of an alert from before the receiver was added', { resolvedAtMs: hour }, 0, true, false],
+  ['an alert that has ended before it was delivered', { resolvedAtMs: hour, unsent: ['x'] }, hour, true, true],
+  [
+    'the same while the next one is pending',
+    { firedAtMs: undefined, previous: { ...firing, resolvedAtMs: hour, unsent: ['x'] } },
+    0,
+    true,
+    true,
+  ],
+  ['the end of an alert that was delivered late, at once', { ...toldLate, resolvedAtMs: 1 }, 0, false, true],
+  ['the end of an alert that was delivered late, after a minute', { ...toldLate, resolvedAtMs: 1 }, minute, true, true],
 ])('sends %s', (_, alert, afterMs, toAlertmanager, toWebhook) => {
   const sent = (kind: ReceiverKind) => bodies(kind, [alert], { nowMs: hour + afterMs }).length > 0;
   expect([sent('alertmanager'), sent('webhook'), sent('slack')]).toEqual([toAlertmanager, toWebhook, toWebhook]);
@@ -83,6 +96,25 @@ test('Slack gets one message for many alerts, in which values stay text', () => 
 test('an old Alertmanager gets only the alerts with new names again', () => {
   const [body] = bodies('alertmanager', [{}, { labels: ['1st', 'a', 'service.name', 'b'] }]);
   expect(withClassicNames(body)).toMatchObject([{ labels: { _1st: 'a', service_name: 'b' } }]);
+});
+
+test.each(['own', undefined])('no renamed label takes the place of another, in the tenant %s', (tenant) => {
+  const labels = ['a.b', '1', 'a_b', '2', 'signaldb.tenant', '3', 'signaldb~tenant', '4', '摘要', '5', '描述', '6'];
+  for (const some of [labels, labels.slice(4, 6)]) {
+    const [body] = bodies('alertmanager', [{ labels: some }], tenant ? { tenant } : {});
+    const [{ labels: sent }] = withClassicNames(body) as [{ labels: Record<string, string> }];
+    expect([sent.signaldb_tenant, sent.a_b ?? '2']).toEqual([tenant, '2']);
+    expect(Object.values(sent)).toEqual(expect.arrayContaining(some.filter((_, i) => i % 2 === 1)));
+    expect(Object.keys(sent).join('')).toMatch(/^\w+$/);
+  }
+});
+
+test.each([
+  ['Down', 'x'.repeat(47_000), '/#/metrics?q=ALERTS%7Balertname%3D%22Down%22%7D&'],
+  ['Down', '|'.repeat(2000), '/#/metrics?q=ALERTS'],
+  ['x'.repeat(5000), 'x'.repeat(5000), '/#/alerts'],
+])('a link is bounded (%#)', (name, expr, start) => {
+  expect(queryLink(site, { ...rule, name, expr }, 0)).toContain(start);
 });
 
 test("the API shows a rule's state as Prometheus does", () => {

@@ -1,7 +1,7 @@
 // Which alerts a receiver has to be told about, and the messages of each kind of receiver.
 import { hash } from 'node:crypto';
 import type { Labels } from '@signaldb/promql';
-import { type Alert, stateOf } from '../evaluate/alerts.ts';
+import { type Alert, type Alerts, resolvedKeptMs, stateOf } from '../evaluate/alerts.ts';
 import type { Rule, RuleGroup, StringMap } from '../files/rule-group.ts';
 import { pairsOf } from '../templates/alert-template.ts';
 import { type ConsoleSite, queryLink } from './links.ts';
@@ -9,7 +9,7 @@ import { type ConsoleSite, queryLink } from './links.ts';
 /** Alerts of one rule. */
 export interface RuleAlerts {
   readonly rule: Rule;
-  readonly alerts: readonly Alert[];
+  readonly alerts: Alerts;
 }
 
 /** What all messages about a group have in common at one time. */
@@ -20,10 +20,13 @@ export interface Occasion extends ConsoleSite, Pick<RuleGroup, 'intervalMs' | 'q
   readonly repeatMs: number;
 }
 
-/** The JSON body of a request, and the alerts that it reports. */
-export interface Notification {
-  readonly body: unknown;
-  readonly alerts: readonly Alert[];
+/** What a receiver has to be told about one alert. */
+export interface DueAlert {
+  readonly rule: Rule;
+  /** `keyOf` its labels. */
+  readonly key: string;
+  readonly alert: Alert;
+  readonly status: 'firing' | 'resolved';
 }
 
 export type ReceiverKind = 'alertmanager' | 'webhook' | 'slack';
@@ -31,58 +34,99 @@ export type ReceiverKind = 'alertmanager' | 'webhook' | 'slack';
 /** Alertmanager ends an alert by itself unless it is repeated. These are Prometheus' values. */
 const resendMs = 60_000;
 const validForResends = 4;
+const lateMsMin = 15_000;
 const alertmanagerBatchMax = 256;
 const slackAlertsMax = 20;
 const slackCharsMax = 1500;
+const tenantLabel = 'signaldb_tenant';
 
-function isDue(alert: Alert, receiver: { kind: ReceiverKind; id: string }, { nowMs, repeatMs }: Occasion): boolean {
-  const state = stateOf(alert);
-  const receipt = alert.receipts[receiver.id];
-  if (state === 'pending') return false;
-  if (receiver.kind === 'alertmanager')
-    return receipt?.isResolved !== (state === 'resolved') || nowMs - receipt.atMs > resendMs;
-  if (state === 'resolved') return receipt?.isResolved === false;
-  // An earlier receipt is about a previous alert. Its end may have arrived although the request has failed.
-  return !receipt || receipt.isResolved || receipt.atMs < alert.activeAtMs || nowMs - receipt.atMs >= repeatMs;
+interface Addressee {
+  readonly kind: ReceiverKind;
+  readonly id: string;
+}
+
+function dueStatus(alert: Alert, { kind, id }: Addressee, { nowMs, repeatMs }: Occasion) {
+  const { resolvedAtMs } = alert;
+  const receipt = alert.receipts[id];
+  // This holds even if the alert has ended meanwhile. Its end follows.
+  if (alert.unsent?.includes(id)) return 'firing';
+  if (resolvedAtMs === undefined) {
+    // An earlier receipt is about a previous alert.
+    if (!receipt || receipt.isResolved || receipt.atMs < alert.activeAtMs) return 'firing';
+    return nowMs - receipt.atMs >= (kind === 'alertmanager' ? resendMs : repeatMs) ? 'firing' : undefined;
+  }
+  if (kind !== 'alertmanager') return receipt?.isResolved === false ? 'resolved' : undefined;
+  const isRecent = nowMs - resolvedAtMs <= resolvedKeptMs;
+  if (!receipt) return isRecent ? 'resolved' : undefined;
+  const isTime = nowMs - receipt.atMs >= resendMs;
+  if (receipt.isResolved) return isRecent && isTime ? 'resolved' : undefined;
+  // Alertmanager notifies nobody of an alert that ends within its group_wait, so a late alert has to last a while.
+  return !receipt.isLate || isTime ? 'resolved' : undefined;
+}
+
+/** What a receiver lacks, according to the receipts in the alerts. */
+export function dueAlerts(receiver: Addressee, rules: readonly RuleAlerts[], occasion: Occasion): DueAlert[] {
+  const due: DueAlert[] = [];
+  for (const { rule, alerts } of rules) {
+    for (const [key, current] of alerts) {
+      const alert = stateOf(current) === 'pending' ? current.previous : current;
+      const status = alert && dueStatus(alert, receiver, occasion);
+      if (status) due.push({ rule, key, alert, status });
+    }
+  }
+  return due;
+}
+
+/** Notes in the alert that a receiver has accepted a message. */
+export function recordDelivery({ alert, status }: DueAlert, receiverId: string, nowMs: number): void {
+  const place = alert.unsent?.indexOf(receiverId) ?? -1;
+  const isLate = place >= 0 && (alert.resolvedAtMs !== undefined || nowMs - alert.firedAtMs! > lateMsMin);
+  // The alert may be from a runner whose clock is ahead.
+  alert.receipts[receiverId] = {
+    atMs: Math.max(nowMs, alert.activeAtMs),
+    isResolved: status === 'resolved',
+    ...(isLate && { isLate }),
+  };
+  if (place >= 0) alert.unsent!.splice(place, 1);
+}
+
+/** Divides alerts into messages. Each of `halvings` halves the most alerts in a message, which isolates a rejected one. */
+export function messagesOf(kind: ReceiverKind, due: readonly DueAlert[], halvings = 0): DueAlert[][] {
+  const split = (alerts: readonly DueAlert[], most: number): DueAlert[][] => {
+    const size = Math.ceil(most / 2 ** Math.min(halvings, 30));
+    return Array.from({ length: Math.ceil(alerts.length / size) }, (_, i) => alerts.slice(i * size, (i + 1) * size));
+  };
+  if (kind !== 'slack') return split(due, kind === 'webhook' ? 1 : Math.min(alertmanagerBatchMax, due.length || 1));
+  const groups = Map.groupBy(due, ({ rule, status }) => `${status} ${rule.id} ${rule.name}`);
+  return [...groups.values()].flatMap((group) => split(group, group.length));
 }
 
 const iso = (timeMs: number) => new Date(timeMs).toISOString();
 
 /** The alert in Alertmanager's API. No rule can set the tenant's label, so no tenant can end another one's alerts. */
-function postable(rule: Rule, alert: Alert, occasion: Occasion) {
+function postable({ rule, alert, status }: DueAlert, occasion: Occasion) {
   const { nowMs, intervalMs, queryOffsetMs, externalLabels, tenant } = occasion;
   const startMs = alert.firedAtMs ?? alert.activeAtMs;
   const labels: Record<string, string> = Object.fromEntries([...pairsOf(externalLabels), ...pairsOf(alert.labels)]);
-  if (tenant) labels.signaldb_tenant = tenant;
-  else delete labels.signaldb_tenant;
+  if (tenant) labels[tenantLabel] = tenant;
+  else delete labels[tenantLabel];
   return {
     labels,
     annotations: alert.annotations,
     startsAt: iso(startMs),
-    endsAt: iso(alert.resolvedAtMs ?? nowMs + validForResends * Math.max(intervalMs, resendMs)),
+    endsAt: iso(status === 'resolved' ? alert.resolvedAtMs! : nowMs + validForResends * Math.max(intervalMs, resendMs)),
     generatorURL: queryLink(occasion, rule, startMs - queryOffsetMs),
   };
 }
 
-function toAlertmanager(due: readonly RuleAlerts[], occasion: Occasion): Notification[] {
-  const all = due.flatMap(({ rule, alerts }) => alerts.map((alert) => ({ rule, alert })));
-  return Array.from({ length: Math.ceil(all.length / alertmanagerBatchMax) }, (_, i) => {
-    const part = all.slice(i * alertmanagerBatchMax, (i + 1) * alertmanagerBatchMax);
-    return {
-      body: part.map(({ rule, alert }) => postable(rule, alert, occasion)),
-      alerts: part.map(({ alert }) => alert),
-    };
-  });
-}
-
 /** One message for each alert, as from an Alertmanager that groups by all labels. */
-function toWebhook(rule: Rule, alert: Alert, occasion: Occasion): Notification {
-  const status = stateOf(alert);
-  const sent = postable(rule, alert, occasion);
+function toWebhook(due: DueAlert, occasion: Occasion) {
+  const { status } = due;
+  const sent = postable(due, occasion);
   const pairs = Object.entries(sent.labels).sort(([a], [b]) => (a < b ? -1 : 1));
   const selector = `{${pairs.map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(', ')}}`;
   const endsAt = status === 'resolved' ? sent.endsAt : '0001-01-01T00:00:00Z';
-  const body = {
+  return {
     version: '4',
     groupKey: `{}:${selector}`,
     truncatedAlerts: 0,
@@ -94,53 +138,58 @@ function toWebhook(rule: Rule, alert: Alert, occasion: Occasion): Notification {
     externalURL: occasion.externalUrl,
     alerts: [{ status, ...sent, endsAt, fingerprint: hash('sha256', selector).slice(0, 16) }],
   };
-  return { body, alerts: [alert] };
 }
 
 /** With these three characters escaped and formatting off, no value can become a mention, or a link that hides its address. */
 const slackText = (text: string): string =>
   text.slice(0, slackCharsMax).toWellFormed().replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
-function toSlack({ rule, alerts }: RuleAlerts, occasion: Occasion): Notification[] {
-  return Array.from(Map.groupBy(alerts, stateOf), ([state, group]) => {
-    const attachments = group.slice(0, slackAlertsMax).map((alert) => {
-      const { labels, annotations, generatorURL } = postable(rule, alert, occasion);
-      const { summary, description, ...others } = annotations;
-      const lines = (map: StringMap) => Object.entries(map).map(([name, value]) => `${name}: ${value}`);
-      const title = slackText(summary || rule.name);
-      const text = slackText([description ?? [], lines(others), lines(labels).join(', ')].flat().join('\n'));
-      const color = state === 'firing' ? 'danger' : 'good';
-      return { color, fallback: title, title, title_link: generatorURL, text, mrkdwn_in: [] };
-    });
-    const more = group.length > slackAlertsMax ? ` (the first ${slackAlertsMax} are shown)` : '';
-    const text = slackText(`[${state.toUpperCase()}:${group.length}] ${rule.name}${more}`);
-    const plain = { mrkdwn: false, parse: 'none', link_names: false, unfurl_links: false, unfurl_media: false };
-    return { body: { text, ...plain, attachments }, alerts: group };
+function toSlack(message: readonly DueAlert[], occasion: Occasion) {
+  const { rule, status } = message[0]!;
+  const attachments = message.slice(0, slackAlertsMax).map((due) => {
+    const { labels, annotations, generatorURL } = postable(due, occasion);
+    const { summary, description, ...others } = annotations;
+    const lines = (map: StringMap) => Object.entries(map).map(([name, value]) => `${name}: ${value}`);
+    const title = slackText(summary || rule.name);
+    const text = slackText([description ?? [], lines(others), lines(labels).join(', ')].flat().join('\n'));
+    const color = status === 'firing' ? 'danger' : 'good';
+    return { color, fallback: title, title, title_link: generatorURL, text, mrkdwn_in: [] };
   });
+  const more = message.length > slackAlertsMax ? ` (the first ${slackAlertsMax} are shown)` : '';
+  const text = slackText(`[${status.toUpperCase()}:${message.length}] ${rule.name}${more}`);
+  const plain = { mrkdwn: false, parse: 'none', link_names: false, unfurl_links: false, unfurl_media: false };
+  return { text, ...plain, attachments };
 }
 
-/** The messages that a receiver lacks, according to the receipts in the alerts. */
-export function notificationsFor(
-  receiver: { readonly kind: ReceiverKind; readonly id: string },
-  rules: readonly RuleAlerts[],
-  occasion: Occasion,
-): Notification[] {
-  const due = rules.map(({ rule, alerts }) => ({
-    rule,
-    alerts: alerts.filter((one) => isDue(one, receiver, occasion)),
-  }));
-  if (receiver.kind === 'alertmanager') return toAlertmanager(due, occasion);
-  if (receiver.kind === 'slack') return due.flatMap((one) => toSlack(one, occasion));
-  return due.flatMap(({ rule, alerts }) => alerts.map((alert) => toWebhook(rule, alert, occasion)));
+/** The JSON body of one of `messagesOf`. */
+export function bodyOf(kind: ReceiverKind, message: readonly DueAlert[], occasion: Occasion): unknown {
+  if (kind === 'alertmanager') return message.map((due) => postable(due, occasion));
+  return kind === 'slack' ? toSlack(message, occasion) : toWebhook(message[0]!, occasion);
 }
 
 /** Replaces the characters that Prometheus 2 and Alertmanager before 0.27 don't allow in the name of a label. */
 export const classicName = (name: string): string => name.replace(/[^a-zA-Z0-9_]/g, '_').replace(/^(?=\d)/, '_');
 
+/** A new name that is taken, or is the tenant's label, gets a suffix that depends only on the original name. */
+function rename(map: StringMap): StringMap {
+  const entries = Object.entries(map);
+  const uses = Map.groupBy(entries, ([name]) => classicName(name));
+  const taken = new Set([tenantLabel, ...Object.keys(map)]);
+  return Object.fromEntries(
+    entries.map(([name, value]) => {
+      let classic = classicName(name);
+      if (classic === name) return [name, value];
+      const suffix = () => `_${hash('sha256', name).slice(0, 8)}`;
+      if (uses.get(classic)!.length > 1) classic += suffix();
+      while (taken.has(classic)) classic += suffix();
+      taken.add(classic);
+      return [classic, value];
+    }),
+  );
+}
+
 /** The alerts in a message to Alertmanager that have other than classic names, with classic ones. */
 export function withClassicNames(body: unknown): unknown[] {
-  const rename = (map: StringMap) =>
-    Object.fromEntries(Object.entries(map).map(([name, value]) => [classicName(name), value]));
   return (body as ReturnType<typeof postable>[])
     .filter(({ labels, annotations }) =>
       Object.keys({ ...labels, ...annotations }).some((name) => classicName(name) !== name),

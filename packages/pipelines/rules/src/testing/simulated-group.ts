@@ -1,5 +1,6 @@
 import { parseSeries } from '@signaldb/promql/notation';
 import { stateOf } from '../evaluate/alerts.ts';
+import type { Bounds } from '../evaluate/evaluation.ts';
 import { GroupEvaluator } from '../evaluate/group-evaluator.ts';
 import { RejectedSamplesError, type RuleStorage } from '../evaluate/storage.ts';
 import { readRuleGroup } from '../files/read-rules.ts';
@@ -14,7 +15,14 @@ export const groupWith = (rules: readonly object[], more: object = {}) =>
 /** A group on series that have a sample at each of its evaluations. Its queries and writes can be made to fail. */
 export function simulate(rules: readonly object[], input: readonly string[], more: object = {}) {
   const memory = new MemoryStorage();
-  const options = { namespace: 'file', alertsMax: 3, externalUrl: '', externalLabels: [] };
+  const options = {
+    namespace: 'file',
+    alertsMax: 3,
+    externalUrl: '',
+    externalLabels: [],
+    receiverIds: [] as string[],
+    removalGraceMs: minute,
+  };
   const create = () => new GroupEvaluator(groupWith(rules, more), options);
   const startMs = create().nextTimeMs(1e12);
   for (const { labels, samples } of input.map(parseSeries)) memory.load(labels, samples, startMs, minute);
@@ -39,12 +47,12 @@ export function simulate(rules: readonly object[], input: readonly string[], mor
     /** Matches the queries that fail, `write`, or `some samples`. */
     failing: undefined as RegExp | undefined,
     /** Evaluates several times. Returns a letter for the first alert of a rule after each: pending, firing, resolved or `-`. */
-    async run(times: number, rule = 0): Promise<string> {
+    async run(times: number, rule = 0, bounds: Bounds = {}): Promise<string> {
       let states = '';
       for (let i = 0; i < times; i++) {
         world.nowMs += minute;
         memory.nowMs = world.nowMs;
-        await world.evaluator.evaluate(world.nowMs, storage);
+        await world.evaluator.evaluate(world.nowMs, storage, bounds);
         const [alert] = world.evaluator.rules.at(rule)!.alerts.values();
         states += alert ? stateOf(alert)[0] : '-';
       }

@@ -1,0 +1,24 @@
+import { expect, test } from '@jest/globals';
+import type { Language } from '../files/rule-group.ts';
+import { matchesMissingData } from './missing-data.ts';
+
+test.each<[Language, string, boolean]>([
+  ['promql', 'absent(up{job="a"})', true],
+  ['promql', 'wanted unless on (job) up', true],
+  ['promql', 'sum(rate(orders[1m])) < 1', true],
+  ['promql', '1 > increase(orders[1m])', true],
+  ['promql', '(count(up) or vector(0)) == 0', true],
+  ['promql', 'time() - last_backup > 3600', true],
+  ['logql', 'absent_over_time({app="a"}[1m])', true],
+  ['traceql', '{ name = "pay" } | rate() < 1', true],
+  ['sql', 'SELECT count(*) AS value FROM logs HAVING value = 0', true],
+  ['sql', 'SELECT epoch(now() - max(paid_at)) AS value FROM payments HAVING value > 60', true],
+  ['promql', 'up == 0', false],
+  ['promql', 'vector(1)', false],
+  ['promql', 'rate(errors{code!="200"}[1m]) > 0', false],
+  ['logql', 'count_over_time({app="a"} != "absent" [1m]) > 0', false],
+  ['traceql', '{ duration < 1s } | rate() > 1', false],
+  ['sql', "SELECT count(*) AS value FROM logs WHERE time > ago('1m') HAVING value > 0", false],
+])('missing data in %s: %s', (language, expr, wanted) => {
+  expect(matchesMissingData({ language, expr })).toBe(wanted);
+});

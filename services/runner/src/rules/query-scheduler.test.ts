@@ -1,0 +1,37 @@
+import { setImmediate } from 'node:timers/promises';
+import { expect, it } from '@jest/globals';
+import { aborted } from '@signaldb/runtime/async';
+import { QueryScheduler } from './query-scheduler.ts';
+
+it('runs a fast query at once beside many slow ones, of which only a few run', async () => {
+  let nowMs = 0;
+  const timers = new Set<{ atMs: number; action: () => void }>();
+  const scheduler = new QueryScheduler(1, {
+    now: () => nowMs,
+    after(ms, action) {
+      const timer = { atMs: nowMs + ms, action };
+      timers.add(timer);
+      return () => void timers.delete(timer);
+    },
+  });
+  const stop = new AbortController();
+  const fast = () => scheduler.run('fast', stop.signal, async () => nowMs);
+  let running = 0;
+  async function slowQuery(signal: AbortSignal): Promise<void> {
+    running++;
+    await aborted(signal);
+    running--;
+    signal.throwIfAborted();
+  }
+  await fast();
+  const slow = Promise.allSettled(Array.from({ length: 8 }, (_, i) => scheduler.run(`${i}`, stop.signal, slowQuery)));
+  for (; nowMs < 100_000; nowMs += 1000) {
+    for (const timer of [...timers]) if (timer.atMs <= nowMs && timers.delete(timer)) timer.action();
+    await setImmediate();
+    expect(await fast()).toBe(nowMs);
+    expect(running).toBeLessThanOrEqual(3);
+  }
+  expect(running).toBe(1);
+  stop.abort();
+  expect((await slow).map(({ status }) => status)).toEqual(Array(8).fill('rejected'));
+});

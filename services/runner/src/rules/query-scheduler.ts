@@ -1,0 +1,111 @@
+// A multilevel feedback queue for the queries of one tenant's rules. A query waits only for those that were about as
+// fast as itself last time. One that outlasts its level's time moves to a slower level. If that level is full, the query
+// is cancelled and waits there, so the number of running queries stays bounded.
+import type { Clock } from './clock.ts';
+
+/** Slots that are given out in the order of arrival. */
+class Level {
+  readonly msMax: number;
+  readonly slower: Level | undefined;
+  readonly #waiting = new Set<() => void>();
+  #free: number;
+
+  constructor(slots: number, msMax: number, slower?: Level) {
+    this.#free = slots;
+    this.msMax = msMax;
+    this.slower = slower;
+  }
+
+  tryEnter(): boolean {
+    if (this.#free === 0) return false;
+    this.#free--;
+    return true;
+  }
+
+  async enter(signal: AbortSignal): Promise<void> {
+    signal.throwIfAborted();
+    if (this.tryEnter()) return;
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const onAbort = () => this.#waiting.delete(resolve) && reject(signal.reason);
+    this.#waiting.add(resolve);
+    signal.addEventListener('abort', onAbort);
+    await promise.finally(() => signal.removeEventListener('abort', onAbort));
+  }
+
+  leave(): void {
+    const [next] = this.#waiting;
+    if (next && this.#waiting.delete(next)) next();
+    else this.#free++;
+  }
+}
+
+const queriesKnownMax = 20_000;
+const preempted = Symbol('preempted');
+
+export class QueryScheduler {
+  readonly #clock: Clock;
+  /** For queries that haven't run yet. Many slow ones may arrive together, so they get little time. */
+  readonly #trial: Level;
+  /** From the fastest to the slowest. */
+  readonly #levels: readonly Level[];
+  /** By the text of the query. The least recently run is first. */
+  readonly #known = new Map<string, Level>();
+
+  constructor(slots: number, clock: Clock) {
+    const slow = new Level(slots, Infinity);
+    const medium = new Level(slots, 10_000, slow);
+    this.#clock = clock;
+    this.#trial = new Level(slots, 1000, medium);
+    this.#levels = [new Level(slots, 2000, medium), medium, slow];
+  }
+
+  /** Runs a query, perhaps several times. It has to end when its signal aborts. */
+  async run<T>(text: string, signal: AbortSignal, query: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    for (;;) {
+      const result = await this.#attempt(text, signal, query);
+      if (result !== preempted) return result;
+    }
+  }
+
+  async #attempt<T>(text: string, signal: AbortSignal, query: (signal: AbortSignal) => Promise<T>) {
+    const clock = this.#clock;
+    let level = this.#known.get(text) ?? this.#trial;
+    await level.enter(signal);
+    const beganMs = clock.now();
+    const attempt = new AbortController();
+    const onAbort = () => attempt.abort(signal.reason);
+    let cancelTimer = () => {};
+    const watch = () => {
+      const { slower, msMax } = level;
+      if (!slower) return;
+      cancelTimer = clock.after(beganMs + msMax - clock.now(), () => {
+        this.#remember(text, slower);
+        if (!slower.tryEnter()) return attempt.abort(preempted);
+        level.leave();
+        level = slower;
+        watch();
+      });
+    };
+    signal.addEventListener('abort', onAbort);
+    watch();
+    try {
+      signal.throwIfAborted();
+      const result = await query(attempt.signal);
+      this.#remember(text, this.#levels.find(({ msMax }) => clock.now() - beganMs < msMax)!);
+      return result;
+    } catch (error) {
+      if (attempt.signal.reason === preempted) return preempted;
+      throw error;
+    } finally {
+      cancelTimer();
+      signal.removeEventListener('abort', onAbort);
+      level.leave();
+    }
+  }
+
+  #remember(text: string, level: Level): void {
+    this.#known.delete(text);
+    this.#known.set(text, level);
+    if (this.#known.size > queriesKnownMax) this.#known.delete(this.#known.keys().next().value!);
+  }
+}

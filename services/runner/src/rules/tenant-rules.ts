@@ -1,0 +1,149 @@
+// The groups of one tenant on this runner, and what they know about its groups on other runners.
+import { type RuleGroupRecord, ruleGroupId } from '@signaldb/protocol';
+import {
+  aliveEveryMs,
+  decodeState,
+  type GroupState,
+  groupOf,
+  type Neighbours,
+  neighboursIn,
+  parseDefinition,
+  type Rule,
+  type RuleStorage,
+} from '@signaldb/rules';
+import { succeeds } from '@signaldb/runtime/async';
+import { type Claim, GroupRun, type TenantShare } from './group-run.ts';
+import { QueryScheduler } from './query-scheduler.ts';
+import type { RulesHost } from './rules-host.ts';
+
+/** Creates the storage of one evaluation. */
+export type StorageFactory = (options: {
+  readonly scheduler: QueryScheduler;
+  readonly retryUntilMs: number;
+  readonly signal: AbortSignal;
+}) => RuleStorage;
+
+/** A record, parsed as far as it was needed. */
+interface StoredGroup {
+  readonly record: RuleGroupRecord;
+  rules?: readonly Rule[] | undefined;
+  state?: GroupState | undefined;
+}
+
+export class TenantRules {
+  readonly runs = new Set<GroupRun>();
+  readonly #tenant: string;
+  readonly #rules: RulesHost;
+  readonly #storage: StorageFactory;
+  readonly #scheduler: QueryScheduler;
+  /** By `ruleGroupId`, as of the last refresh that has succeeded. */
+  #stored = new Map<string, StoredGroup>();
+  #index: Neighbours | undefined;
+  #refreshing: Promise<boolean> | undefined;
+  #refreshedAtMs = -Infinity;
+
+  constructor(tenant: string, rules: RulesHost, storage: StorageFactory) {
+    this.#tenant = tenant;
+    this.#rules = rules;
+    this.#storage = storage;
+    this.#scheduler = new QueryScheduler(rules.config.queriesAtOnce, rules.clock);
+  }
+
+  /** Starts a group. @throws Error if this release can't read it */
+  start(claim: Claim, closing: AbortSignal, onChange: () => void): GroupRun {
+    const share: TenantShare = {
+      storage: (options) => this.#storage({ ...options, scheduler: this.#scheduler }),
+      seriesRoom: (own) =>
+        [...this.runs].reduce(
+          (room, run) => (run === own ? room : room - run.evaluator.seriesCount),
+          this.#rules.config.seriesMax,
+        ),
+      neighbours: (name) => {
+        this.#index ??= neighboursIn(this.#groups());
+        return this.#index(name);
+      },
+      lastGap: () =>
+        Array.from(this.#stored.values(), (stored) => stateOf(stored).ingestion).reduce(
+          (last, gap) => ((gap?.untilMs ?? 0) > (last?.untilMs ?? 0) ? gap : last),
+          undefined,
+        ),
+      refresh: () => this.#refresh(),
+      onChange: () => {
+        this.#index = undefined;
+        if (run.isFenced) onChange();
+      },
+    };
+    const run: GroupRun = new GroupRun(claim, share, this.#rules, closing);
+    this.runs.add(run);
+    this.#index = undefined;
+    void run.ended.then(() => {
+      this.runs.delete(run);
+      this.#index = undefined;
+      this.#refreshedAtMs = -Infinity;
+    });
+    return run;
+  }
+
+  /** Reads the tenant's groups. @throws GrpcError if the control plane is unavailable */
+  async read(): Promise<readonly RuleGroupRecord[]> {
+    this.#refreshedAtMs = this.#rules.clock.now();
+    const records = await this.#rules.host.controlPlane.rules.list(this.#tenant, { withDeleted: true });
+    const entries = records.map((record): [string, StoredGroup] => {
+      const id = ruleGroupId(record);
+      const before = this.#stored.get(id);
+      const rules = before?.record.version === record.version ? before.rules : undefined;
+      const state = before?.record.checkpoint === record.checkpoint ? before.state : undefined;
+      return [id, { record, rules, state }];
+    });
+    this.#stored = new Map(entries);
+    this.#index = undefined;
+    return records;
+  }
+
+  /** Keeps track of the groups on other runners, if there are or were any. */
+  track(isDivided: boolean): void {
+    if (!isDivided && this.#stored.size <= this.runs.size) return;
+    const everyMs = Math.min(aliveEveryMs, ...Array.from(this.runs, ({ evaluator }) => evaluator.group.intervalMs));
+    if (Math.abs(this.#rules.clock.now() - this.#refreshedAtMs) >= everyMs) void this.#refresh();
+  }
+
+  #refresh(): Promise<boolean> {
+    this.#refreshing ??= succeeds(this.read()).finally(() => {
+      this.#refreshing = undefined;
+    });
+    return this.#refreshing;
+  }
+
+  /** The control plane knows first which rules a group has, and its runner knows first what their state is. */
+  *#groups(): Iterable<{ rules: readonly Rule[]; state: GroupState }> {
+    const elsewhere = new Map(this.#stored);
+    for (const { record, evaluator, isDetached } of this.runs) {
+      const id = ruleGroupId(record);
+      const stored = isDetached ? undefined : this.#stored.get(id);
+      if (stored) elsewhere.delete(id);
+      const isCurrent = !stored || stored.record.version < record.version;
+      const rules = isDetached ? [] : isCurrent ? evaluator.group.rules : rulesOf(stored);
+      yield { rules, state: evaluator.state };
+    }
+    for (const stored of elsewhere.values()) yield { rules: rulesOf(stored), state: stateOf(stored) };
+  }
+}
+
+/** A later release may have written a group. The runner that claims it reports that. */
+function orIfUnreadable<T>(read: () => T, fallback: T): T {
+  try {
+    return read();
+  } catch {
+    return fallback;
+  }
+}
+
+function rulesOf(stored: StoredGroup): readonly Rule[] {
+  stored.rules ??= orIfUnreadable(() => groupOf(parseDefinition(stored.record.definition)).rules, []);
+  return stored.rules;
+}
+
+function stateOf(stored: StoredGroup): GroupState {
+  stored.state ??= orIfUnreadable(() => decodeState(stored.record.checkpoint), { rules: new Map() });
+  return stored.state;
+}

@@ -1,0 +1,205 @@
+// Judges what the receivers got by the scenario alone. It uses no code of the product.
+import {
+  type AlertRule,
+  type Condition,
+  endMs,
+  type Fault,
+  limit,
+  minute,
+  type Scenario,
+  type Span,
+  second,
+  startMs,
+  stopsIngestion,
+} from './scenario.ts';
+
+export interface Delivery {
+  readonly receiver: 'webhook' | 'alertmanager';
+  readonly alert: string;
+  readonly host: string | undefined;
+  readonly atMs: number;
+  readonly isFiring: boolean;
+  /** When Alertmanager ends the alert by itself. */
+  readonly endsAtMs: number;
+}
+
+export interface Observations {
+  readonly deliveries: Delivery[];
+  /** What the runners have logged as errors. */
+  readonly errors: string[];
+  readonly healthySlowRules: string[];
+  /** How many deleted groups the control plane still has. */
+  deletedGroups: number;
+}
+
+/** The manual's figures: the default offset of rules on logs, the grace period, and the longest wait for senders. */
+const logOffsetMs = 45 * second;
+const graceMs = 45 * second;
+const catchUpMs = 5 * minute;
+/** For queries, checkpoints and requests, and for the first trial of new slow rules. */
+const slackMs = 15 * second;
+
+/** One series at one receiver. */
+interface Case {
+  readonly scenario: Scenario;
+  readonly rule: AlertRule;
+  readonly condition: Condition;
+  readonly receiver: Delivery['receiver'];
+  readonly got: readonly Delivery[];
+}
+
+const clockText = (timeMs: number): string => `${((timeMs - startMs) / second).toFixed(1)} s`;
+
+/** The times in which faults may delay a case. Slow neighbours and other alerts' failures aren't among them. */
+function excusesOf({ scenario, rule, receiver }: Case): Span[] {
+  const { faults, conditions, recordingIntervalMs } = scenario;
+  const excuses = faults.flatMap((fault): Span[] => {
+    if (fault.kind === 'receiver-down' && fault.receiver !== receiver) return [];
+    const isInput = rule.kind === 'recorded' && 'group' in fault && fault.group === 'record';
+    if ('group' in fault && fault.group !== rule.group && !isInput) return [];
+    // A runner that starts beside another can't tell that from a short outage, which continues an earlier one.
+    const followsOutage =
+      fault.kind === 'runner-kill' &&
+      faults.some((other) => stopsIngestion(other) && other.fromMs < fault.toMs + minute);
+    const afterMs =
+      stopsIngestion(fault) || followsOutage
+        ? catchUpMs
+        : isInput
+          ? graceMs
+          : fault.kind === 'runner-kill'
+            ? 30 * second
+            : 10 * second;
+    return [
+      { fromMs: fault.fromMs, toMs: fault.toMs + afterMs + (rule.kind === 'recorded' ? recordingIntervalMs : 0) },
+    ];
+  });
+  const excess = rule.group === 'limited' && conditions.filter(({ alert }) => alert === rule.alert)[limit]?.problem;
+  if (excess) excuses.push({ fromMs: excess.fromMs, toMs: excess.toMs + rule.rangeMs });
+  return excuses.sort((a, b) => a.fromMs - b.fromMs);
+}
+
+/** When a receiver has to know of a change in the data at `changeMs`. */
+function deadlineOf(one: Case, changeMs: number, forMs: number): number {
+  const { rule, scenario } = one;
+  const offsetMs = rule.kind === 'log' ? logOffsetMs : 0;
+  const recordingMs = rule.kind === 'recorded' ? scenario.recordingIntervalMs : 0;
+  const delayMs = offsetMs + recordingMs + rule.intervalMs + forMs + slackMs;
+  let deadlineMs = changeMs + delayMs;
+  for (const { fromMs, toMs } of excusesOf(one))
+    if (fromMs <= deadlineMs) deadlineMs = Math.max(deadlineMs, toMs + delayMs);
+  return deadlineMs;
+}
+
+const deletionOf = ({ scenario, rule }: Case): number =>
+  scenario.faults.find((fault) => fault.kind === 'delete' && fault.group === rule.group)?.fromMs ?? Infinity;
+
+/** The times at which a query of complete data matches. */
+function holdingOf({ rule, condition: { problem } }: Case): Span | undefined {
+  if (!problem) return undefined;
+  if (rule.kind === 'absent') return { fromMs: problem.fromMs + rule.rangeMs, toMs: Infinity };
+  return { fromMs: problem.fromMs, toMs: problem.toMs + rule.rangeMs };
+}
+
+function falsePage(one: Case): string | undefined {
+  const earliestMs = (holdingOf(one)?.fromMs ?? Infinity) + (one.rule.kind === 'absent' ? 0 : one.rule.forMs);
+  const page = one.got.find(({ isFiring, atMs }) => isFiring && atMs < earliestMs);
+  return page && `false page at ${clockText(page.atMs)}`;
+}
+
+function falseResolution(one: Case): string | undefined {
+  const overMs = Math.min(holdingOf(one)?.toMs ?? 0, deletionOf(one) + graceMs);
+  const end = one.got.find(({ isFiring, atMs }) => !isFiring && atMs < overMs);
+  if (end) return `false resolution at ${clockText(end.atMs)}`;
+  if (one.receiver !== 'alertmanager') return undefined;
+  // Nothing can be sent while SignalDB or Alertmanager is down.
+  const isCutOff = (from: Delivery) =>
+    one.scenario.faults.some((fault) => isSilencing(fault) && fault.toMs > from.atMs && fault.fromMs < from.endsAtMs);
+  const expired = one.got.find(
+    (sent, i) => sent.isFiring && sent.endsAtMs < Math.min(overMs, one.got[i + 1]?.atMs ?? endMs) && !isCutOff(sent),
+  );
+  return expired && `false resolution by expiry at ${clockText(expired.endsAtMs)}`;
+}
+
+const isSilencing = (fault: Fault): boolean =>
+  fault.kind === 'receiver-down'
+    ? fault.receiver === 'alertmanager'
+    : fault.kind === 'kill' || fault.kind === 'restart';
+
+/** A message may be repeated if its runner or group was replaced before the receipt was stored. */
+function secondPage({ got, receiver, scenario }: Case): string | undefined {
+  const isUnconfirmed = ({ atMs }: Delivery) =>
+    scenario.faults.some(
+      ({ kind, fromMs, toMs }) =>
+        kind !== 'receiver-down' &&
+        [fromMs, fromMs + 6 * second, toMs].some((timeMs) => Math.abs(timeMs - atMs) < second),
+    );
+  const again = got.find(({ isFiring }, i) => {
+    const before = got[i - 1];
+    return isFiring && before && (receiver === 'webhook' || !before.isFiring) && !isUnconfirmed(before);
+  });
+  return again && `second page at ${clockText(again.atMs)}`;
+}
+
+function lostPage(one: Case): string | undefined {
+  const { rule, got, scenario } = one;
+  const holding = holdingOf(one);
+  if (!holding || (one.condition.host === `h${limit}` && rule.group === 'limited')) return undefined;
+  const deadlineMs = deadlineOf(one, holding.fromMs, rule.forMs);
+  // Missed evaluations are made up for rules without `for` that read no recorded series, while the rule exists.
+  const isEdited = scenario.faults.some(
+    (fault) =>
+      'group' in fault && fault.group === rule.group && fault.fromMs < deadlineMs && fault.toMs > holding.fromMs,
+  );
+  const isMadeUp = rule.forMs === 0 && rule.kind !== 'recorded' && !isEdited;
+  if (deadlineMs > Math.min(endMs, deletionOf(one)) || (holding.toMs < deadlineMs && !isMadeUp)) return undefined;
+  const page = got.find(({ isFiring }) => isFiring);
+  if (!page) return `lost page, due at ${clockText(deadlineMs)}`;
+  return page.atMs > deadlineMs ? `late page at ${clockText(page.atMs)}, due at ${clockText(deadlineMs)}` : undefined;
+}
+
+function lostResolution(one: Case): string | undefined {
+  const page = one.got.find(({ isFiring }) => isFiring);
+  if (!page) return undefined;
+  const deletedMs = deletionOf(one);
+  const holdsUntilMs = holdingOf(one)?.toMs ?? 0;
+  // An alert that was delivered late lasts for a minute, and a restart begins a grace period again.
+  const endsMs = Math.max(page.atMs + minute, holdsUntilMs);
+  const byDataMs = deadlineOf(one, endsMs, 0);
+  const deadlineMs =
+    byDataMs < deletedMs ? byDataMs : deadlineOf(one, Math.max(page.atMs + minute, deletedMs), graceMs);
+  const end = one.got.findLast(({ atMs }) => atMs <= deadlineMs);
+  return deadlineMs < endMs && end?.isFiring ? `no resolution by ${clockText(deadlineMs)}` : undefined;
+}
+
+/** The ways in which a history breaks the promise. */
+export function violationsOf(scenario: Scenario, seen: Observations): string[] {
+  const violations = [...seen.errors, ...seen.healthySlowRules.map((name) => `${name} misses evaluations silently`)];
+  if (seen.deletedGroups > 0 && !scenario.poison) violations.push('a deleted group remains in the control plane');
+  for (const condition of scenario.conditions) {
+    for (const receiver of ['webhook', 'alertmanager'] as const) {
+      const { alert, host } = condition;
+      if (alert === 'Poison' && receiver === 'webhook') continue;
+      const rule = scenario.rules.find((one) => one.alert === alert)!;
+      const got = seen.deliveries.filter(
+        (one) => one.receiver === receiver && one.alert === alert && one.host === host,
+      );
+      for (const check of [falsePage, falseResolution, secondPage, lostPage, lostResolution]) {
+        const violation = check({ scenario, rule, condition, receiver, got });
+        if (violation) violations.push(`${violation}: ${alert} of ${host}, ${receiver}`);
+      }
+    }
+  }
+  return violations;
+}
+
+/** A scenario and its deliveries, for a person who looks for the cause of a violation. */
+export function describe(scenario: Scenario, { deliveries }: Observations): string {
+  const { rules, conditions, faults, ...others } = scenario;
+  const text = (value: unknown) =>
+    JSON.stringify(value, (key, one) => (/^(from|to)Ms$/.test(key) ? clockText(one) : one));
+  const messages = deliveries.filter(({ receiver }) => receiver === 'webhook');
+  const lines = messages.map(
+    ({ atMs, alert, host, isFiring }) => `${clockText(atMs)} ${alert} ${host} ${isFiring ? 'firing' : 'resolved'}`,
+  );
+  return [...[others, ...conditions, ...faults].map(text), ...lines].join('\n');
+}

@@ -1,0 +1,81 @@
+import { type PlantedBug, plant } from '../raft/planted-bugs.ts';
+
+const runner = 'services/runner/src/rules';
+const evaluate = 'packages/pipelines/rules/src/evaluate';
+
+/** Bugs that the simulation has to find, each with the violation that it causes. */
+export const plantedBugs: Readonly<Record<string, PlantedBug & { readonly violation: RegExp }>> = {
+  'shared-query-slots': {
+    file: `${runner}/query-scheduler.ts`,
+    from: 'this.#known.get(text) ?? this.#trial',
+    to: 'this.#levels[2]',
+    violation: /(lost|late) page/,
+  },
+  'rules-wait-in-order': {
+    file: `${runner}/group-run.ts`,
+    from: 'overdue: overdue.promise,',
+    to: '',
+    violation: /(lost|late) page/,
+  },
+  'failed-message-blocks-others': {
+    file: `${runner}/notifier.ts`,
+    from: 'this.#fresh = messagesOf(kind, fresh)',
+    to: 'this.#fresh = messagesOf(kind, failures.size > 0 ? [] : fresh)',
+    violation: /(lost|late) page/,
+  },
+  'ended-alert-is-dropped': {
+    file: 'packages/pipelines/rules/src/report/notifications.ts',
+    from: "if (alert.unsent?.includes(id)) return 'firing';",
+    to: '',
+    violation: /lost page/,
+  },
+  'no-wait-for-senders': {
+    file: `${evaluate}/completeness.ts`,
+    from: 'untilMs: timeMs + catchUpMs',
+    to: 'untilMs: timeMs',
+    violation: /false resolution/,
+  },
+  'absence-during-outage': {
+    file: `${evaluate}/alerts.ts`,
+    from: 'step.isIncomplete && step.matchesMissingData',
+    to: 'false',
+    violation: /false page/,
+  },
+  'incomplete-recording': {
+    file: `${evaluate}/neighbours.ts`,
+    from: "=== 'complete' || isCycle(other)",
+    to: '|| true',
+    violation: /false resolution/,
+  },
+  'limit-ends-alerts': {
+    file: `${evaluate}/evaluation.ts`,
+    from: 'if (limit > 0 && length > limit)',
+    to: 'if (limit > 0 && length > limit) return { samples: [], isComplete: true }; else if (false)',
+    violation: /false resolution/,
+  },
+  'rename-starts-over': {
+    file: `${evaluate}/group-evaluator.ts`,
+    from: 'isOwnAlert || !inherit(active, neighbours)',
+    to: 'true',
+    violation: /second page/,
+  },
+  'no-grace-period': {
+    file: `${evaluate}/group-evaluator.ts`,
+    from: 'const graceEndsAtMs = nowMs +',
+    to: 'const graceEndsAtMs = nowMs + 0 *',
+    violation: /false resolution/,
+  },
+  'no-offset-for-logs': {
+    file: 'packages/pipelines/rules/src/files/rule-group.ts',
+    from: 'const eventOffsetMs = 45_000',
+    to: 'const eventOffsetMs = 0',
+    violation: /lost page/,
+  },
+};
+
+/** Changes the code that is imported from now on. @throws Error for an unknown name */
+export function plantBug(name: string): void {
+  const bug = plantedBugs[name];
+  if (!bug) throw new Error(`there is no planted bug "${name}", only ${Object.keys(plantedBugs).join(', ')}`);
+  plant(bug);
+}

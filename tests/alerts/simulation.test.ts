@@ -1,0 +1,15 @@
+import { expect, it } from '@jest/globals';
+import { violationsOf } from './oracle.ts';
+import { scenarioOf } from './scenario.ts';
+import { observe } from './world.ts';
+
+it.each(process.env.SEED ? [Number(process.env.SEED)] : [15, 70, 97])(
+  'history %i keeps the promise',
+  async (seed) => {
+    const scenario = scenarioOf(seed);
+    const seen = await observe(scenario);
+    expect(violationsOf(scenario, seen)).toEqual([]);
+    expect(seen.deliveries).not.toEqual([]);
+  },
+  60_000,
+);
