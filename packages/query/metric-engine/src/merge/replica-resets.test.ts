@@ -76,5 +76,7 @@ it.each<Kind>(['floats', 'histograms', 'histograms with hints'])('counts the res
       increase: truth,
     });
     expect([seed, Math.abs(extrapolated / truth - 1) < (3 * interval) / endSeconds]).toEqual([seed, true]);
+    if (kind === 'floats' && backlog === 0)
+      expect([seed, await numberOf('max_over_time(irate(m_total[5m])[25m:5s])')]).toEqual([seed, expect.closeTo(1, 9)]);
   }
 });

@@ -88,9 +88,9 @@ function around(series: StoredSeries, timeMs: number) {
  * The value that the counter of `to` had at the time of `from`. Usually both replicas scrape the same counter. But each
  * has its own counters about itself, and their clocks differ, so a lower value is no reset and a higher one no increase.
  * If both see a reset at about the same time, it is one reset of one counter.
- * @param resetMs the time of the last merged sample that followed a reset
+ * @param hasResetSince whether the merged series shows a reset between a time and `from`
  */
-function baselineOf(from: Pick, to: Pick, resetMs: number): Sample {
+function baselineOf(from: Pick, to: Pick, hasResetSince: (timeMs: number) => boolean): Sample {
   const [previous, current] = [sampleOf(from.series, from.index), sampleOf(to.series, to.index)];
   const own = around(to.series, timeOf(from));
   const other = around(from.series, timeOf(to));
@@ -98,13 +98,26 @@ function baselineOf(from: Pick, to: Pick, resetMs: number): Sample {
   const fitsOther = !other || sizeOf(current) <= sizeOf(other.after);
   // Different clocks make a value a little lower, and a reset makes it much lower.
   const hasRestarted = sizeOf(current) < sizeOf(previous) / 2;
-  if (own?.isReset && resetMs > own.fromMs) return hasRisen || hasRestarted ? previous : current;
+  if (own?.isReset && hasResetSince(own.fromMs)) return hasRisen || hasRestarted ? previous : current;
   const isOtherReset = other && (other.isReset || isCounterReset(previous, other.before));
   if (isOtherReset && (fitsOther || (!own && around(to.series, timeOf(to))?.isReset))) return previous;
   if (hasRisen && (own ? sizeOf(own.before) <= sizeOf(previous) : fitsOther)) return previous;
   if (own) return own.value ?? own.before;
   if (other?.value !== undefined && typeof current === 'number') return current - (other.value - sizeOf(previous));
   return hasRestarted && (!other || isOtherReset) ? previous : current;
+}
+
+/** Whether a sample after a time follows a reset. The last sample, which has no baseline yet, doesn't count. */
+function showsReset(merged: SampleList, baselines: readonly (Sample | undefined)[], afterMs: number): boolean {
+  let later: number | undefined;
+  for (let i = merged.length - 2; i >= 0; i--) {
+    if (merged.stale?.[i]) continue;
+    if (later !== undefined && isCounterReset(baselines[later] ?? sampleOf(merged, i), sampleOf(merged, later)))
+      return true;
+    if (merged.timesMs[i]! <= afterMs) break;
+    later = i;
+  }
+  return false;
 }
 
 /** A hint of a reset refers to the replica's previous sample, which the merged series may lack. */
@@ -135,19 +148,15 @@ export function mergeReplicas(copies: readonly StoredSeries[]): StoredSeries {
   const merged = new SampleList(first.all.labels, picks.length);
   const baselines: (Sample | undefined)[] = new Array(picks.length);
   let previous: Pick | undefined;
-  let resetMs = -Infinity;
   for (const position of orderOf(new Float64Array(picks.map(timeOf)))) {
     const pick = picks[position]!;
     if (merged.length > 0 && merged.timesMs[merged.length - 1] === timeOf(pick)) continue;
     merged.copy(pick.series, pick.index);
     if (pick.series.stale?.[pick.index]) continue;
-    const last = merged.length - 1;
     if (previous && previous.series !== pick.series && timeOf(pick) - timeOf(previous) <= gapMsMax) {
-      baselines[last] = baselineOf(previous, pick, resetMs);
+      baselines[merged.length - 1] = baselineOf(previous, pick, (ms) => showsReset(merged, baselines, ms));
       forgetHint(merged);
     }
-    const before = baselines[last] ?? (previous && sampleOf(previous.series, previous.index));
-    if (before !== undefined && isCounterReset(before, sampleOf(merged, last))) resetMs = timeOf(pick);
     previous = pick;
   }
   return { ...merged.finish(), ...(baselines.some(() => true) && { baselines: baselines.slice(0, merged.length) }) };

@@ -15,7 +15,7 @@ export const workOf = ({ histograms }: { readonly histograms: unknown }, samples
   workPerSeries + samples * (histograms ? workPerHistogram : 1);
 
 /** A computed label is copied into keys and results, so this many of its characters take the memory of a sample. */
-const labelCharsPerSample = 2;
+const labelCharsPerSample = 4;
 /** Any query may compute this many. */
 const labelCharsMin = 1 << 20;
 /** What a name or a value takes besides its characters. */
