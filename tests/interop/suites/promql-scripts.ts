@@ -13,10 +13,10 @@ import type { SuiteContext } from '../suite.ts';
 export const name = 'promql-scripts';
 export const needs = { PROMQL_SCRIPTS: 'the directory promql/promqltest/testdata of Prometheus 3' };
 
-/** The evals that need `promql-delayed-name-removal` or `use-start-timestamps`. Their queries are valid without these flags. */
+/** The evals that need `promql-delayed-name-removal`, `type-and-unit-labels` or `use-start-timestamps`. Their queries are valid without these flags. */
 const withFlags: Readonly<Record<string, RegExp>> = {
   'name_label_dropping.test': /__name__|rate\(\{env/,
-  'type_and_unit.test': /\+ 1\) (and|or) http_requests_total/,
+  'type_and_unit.test': /\+ 1\) (and|or) http_requests_total|WITHOUT|absent\(|\/ ignoring\(group\)|kubelet_/,
   'start_timestamps.test': /rate\(|increase\(|resets\(/,
 };
 
@@ -45,7 +45,9 @@ function httpTarget(client: PrometheusClient, version: 1 | 2): ScriptTarget {
 
 export async function run({ log }: SuiteContext): Promise<void> {
   const folder = process.env.PROMQL_SCRIPTS!;
-  const files = (await readdir(folder)).filter((file) => file.endsWith('.test'));
+  // Even the series of this script need a feature flag.
+  const isWanted = (file: string) => file.endsWith('.test') && file !== 'unquoted_utf8_names.test';
+  const files = (await readdir(folder)).filter(isWanted);
   await withSignaldb([], async ({ ports }) => {
     let [tenants, held, failed] = [0, 0, 0];
     // `clear` moves on to another tenant, and to the other version of remote write.

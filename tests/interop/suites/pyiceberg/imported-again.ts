@@ -27,7 +27,7 @@ export async function checkImportedAgain(folder: string, python: RunPython): Pro
       const [series, ...others] = (await loki.ask('query', { query })).json.data.result;
       assert.deepEqual([series?.metric, series?.value[1], others], [{ service_name: word }, String(rows), []], query);
     }
-    const [row] = await user.sql('SELECT count(*) AS n, max(body) AS line FROM logs');
+    const [row] = await user.sql(`SELECT count(*) AS n, max(body) AS line FROM logs WHERE time >= ${firstNs}`);
     assert.deepEqual([Number(row!.n), row!.line], [rows, `${word} line`]);
   }
 
@@ -40,6 +40,8 @@ export async function checkImportedAgain(folder: string, python: RunPython): Pro
     for (const [word, rows] of Object.entries({ apple: 9000, melon: 9000, grape: 10_000 })) {
       const { path } = await python('import_again', uri, word, rows, String(firstNs));
       await expectRows(word, rows);
+      // With its next commit, the writer learns of the file at once.
+      await loki.push([{ labels: { app: 'old' }, entries: [[firstNs - 36_000_000_000_000n, word]] }]);
       const readStamp = () => readFile(`${path}.stamp`, 'utf8').catch(() => stamp);
       stamp = await until(readStamp, (found) => found !== stamp);
       await until(() => stat(`${path}.summaries`).catch(() => undefined), Boolean);
