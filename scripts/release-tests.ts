@@ -8,7 +8,7 @@ import { readArguments } from './arguments.ts';
 /** The commands of each part, as arguments of `npm run`. */
 const parts: Readonly<Record<string, readonly string[]>> = {
   long: ['test:long'],
-  interop: ['test:interop -- --slow'],
+  interop: ['test:interop'],
   simulate: ['simulate -- --seed 1 --histories 100'],
   model: ['model -- --rounds 1 --readers --seed 1480091834'],
   fuzz: ['fuzz -- flight --cases 150000 --minutes 0.4 --seed 1', 'fuzz -- flight-stress --cases 1 --seed 5'],
@@ -40,7 +40,7 @@ const root = join(import.meta.dirname, '..');
 /** Gives each interop suite a command of its own, so that the results name it. */
 function commandsOf(part: string): readonly string[] {
   if (part !== 'interop') return parts[part]!;
-  const names = execFileSync(process.execPath, ['tests/interop/run.ts', '--slow', '--list'], { cwd: root });
+  const names = execFileSync(process.execPath, ['tests/interop/run.ts', '--list'], { cwd: root });
   return String(names)
     .trim()
     .split('\n')

@@ -1,41 +1,24 @@
 // Runs the interoperability suites one after another: `npm run test:interop [-- suite…]`. Every file in suites/ is one.
-// `--quick` selects those that every change has to pass, and `--slow` the others. `--list` only prints the names.
+// `--quick` selects those that every change has to pass, in their short forms, and `--slow` the others.
+// `--list` only prints the names.
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cacheDir } from './iceberg-venv.ts';
 import { notRunStatus, type Suite } from './suite.ts';
 
-/** Suites that take long, mostly to download or compile their clients. `npm run test:release` runs them. */
-const slowSuites = [
+/** Suites that `.ci/run` leaves out. They take long or need a peer's path, and others guard the same promises. */
+const releaseSuites = [
   'adbc-go',
-  'examples',
   'grpc',
   'iceberg-java',
   'iceberg-kit',
   'import-loki',
-  'import-prometheus',
-  'import-vmctl',
-  'install',
   'install-git',
-  'install-libraries',
   'ipc-go',
   'ipc-java',
-  'ipc-pyarrow',
   'ipc-rust',
   'jdbc',
-  'loki-senders',
-  'oidc',
-  'opentelemetry',
-  'prometheus',
-  'prometheus-pair',
   'promql-random',
-  'promql-scripts',
-  'pipeline-examples',
-  'rules',
-  'signaldb-sql',
-  'spark',
-  'trino',
-  'user-tables',
 ];
 
 async function loadSuites(): Promise<Suite[]> {
@@ -51,7 +34,7 @@ async function runSuite(suite: Suite): Promise<void> {
   const began = performance.now();
   console.log(`${suite.name} …`);
   try {
-    await suite.run({ cacheDir, log: (line) => console.log(`  ${line}`) });
+    await suite.run({ cacheDir, isShort: process.argv.includes('--quick'), log: (line) => console.log(`  ${line}`) });
     console.log(`${suite.name}: passed in ${((performance.now() - began) / 1000).toFixed(1)} s`);
   } catch (error) {
     errors.set(suite.name, error);
@@ -60,8 +43,8 @@ async function runSuite(suite: Suite): Promise<void> {
 }
 
 const suites = await loadSuites();
-const quickSuites = suites.map(({ name }) => name).filter((name) => !slowSuites.includes(name));
-const groups: Record<string, string[]> = { '--quick': quickSuites, '--slow': slowSuites };
+const quickSuites = suites.map(({ name }) => name).filter((name) => !releaseSuites.includes(name));
+const groups: Record<string, string[]> = { '--quick': quickSuites, '--slow': releaseSuites };
 const args = process.argv.slice(2).filter((arg) => arg !== '--list');
 const wanted = args.flatMap((name) => groups[name] ?? [name]);
 const unknown = wanted.filter((name) => !suites.some((suite) => suite.name === name));

@@ -2,6 +2,8 @@
 export interface SuiteContext {
   /** A folder outside of the repository that is kept between runs. Everything in it is named by its version. */
   readonly cacheDir: string;
+  /** Whether a long suite should run only its short form, as in `.ci/run`. */
+  readonly isShort?: boolean;
   log(line: string): void;
 }
 

@@ -14,7 +14,7 @@ import type { SuiteContext } from '../suite.ts';
 /**
  * Tests a running SignalDB with ADBC (Python and Go), pyarrow and JDBC, as a single process and as a cluster with two
  * routers and two queriers: every type, metadata, writing, many connections, and cancellation. Then the same with
- * authentication.
+ * authentication. The short form has the single process, and leaves out Go and the slow topics.
  */
 export const name = 'signaldb-sql';
 
@@ -32,10 +32,10 @@ const auth = {
   ],
 };
 
-export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
+export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<void> {
   const venv = await pythonVenv(cacheDir, packages, log);
   const jar = await mavenJar(cacheDir, 'org.apache.arrow:flight-sql-jdbc-driver:18.3.0', log);
-  const go = join(await goPrograms(cacheDir, goSources, log), 'signaldb');
+  const go = isShort ? undefined : join(await goPrograms(cacheDir, goSources, log), 'signaldb');
   const failures: unknown[] = [];
   const attempt = async (title: string, checks: () => Promise<string>) => {
     try {
@@ -45,14 +45,15 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
       log(`${title}: FAILED`);
     }
   };
-  for (const processes of ['one', 'five'] as const) {
+  for (const processes of isShort ? (['one'] as const) : (['one', 'five'] as const)) {
     const many = processes === 'five';
     const kind = { processes, ...(many && { queriers: 2, routers: 2 }) } as const;
     await onCluster(kind, async (cluster) => {
       const spans = await sendTraces(cluster);
-      for (const topic of ['sql', 'types', 'metadata', 'write', ...(many ? ['cluster'] : []), 'load'])
+      const topics = ['sql', 'types', 'metadata', 'write', ...(many ? ['cluster'] : []), 'load'];
+      for (const topic of isShort ? ['types', 'metadata'] : topics)
         await attempt(`as ${processes}, ${topic}`, () => pythonChecks(venv, topic, cluster, spans));
-      await attempt(`as ${processes}, ADBC for Go`, () => goChecks(go, cluster));
+      if (go) await attempt(`as ${processes}, ADBC for Go`, () => goChecks(go, cluster));
       await attempt(`as ${processes}, JDBC`, () => jdbcChecks(jar, cluster));
     });
     await onCluster({ ...kind, auth }, async (cluster) => {
