@@ -26,7 +26,7 @@ export interface Scope {
 /** How far a selector looks back for a sample. */
 export const lookbackMsDefault = 300_000;
 
-export const lookbackOf = ({ session }: Scope): number => session.options.lookbackMs ?? lookbackMsDefault;
+const lookbackOf = ({ session }: Scope): number => session.options.lookbackMs ?? lookbackMsDefault;
 
 /** How far the samples that a selector or a subquery reads may be before and after its time. */
 export function reachOf(node: InstantSelector | RangeSelector | Subquery, lookbackMs: number) {

@@ -4,7 +4,7 @@ import { type IcebergSchema, walkFields } from '../schema/schema.ts';
 import { currentSchema, type TableMetadata } from './table-metadata.ts';
 
 /** The number of commits that have renamed a field, or removed the only schemas that showed it. The catalog sets it. */
-export const renamesProperty = 'signaldb.renames';
+const renamesProperty = 'signaldb.renames';
 
 const knownNames = new WeakMap<IcebergSchema, ReadonlyMap<number, string>>();
 
