@@ -49,6 +49,7 @@ test.each([
   ['{{ query "none" | first }}', /vector with no elements/],
   ['{{ query "broken" }}', /no querier/],
   ['{{ printf "%040000d" 1 | query }}', /query has more than 32768 characters/],
+  ['{{ range 40000 }}{{ humanize 1.5 }}{{ end }}', /too much work/],
   ['{{ value 1 }}', /expected a sample/],
   ['{{ match "(" "a" }}', /error calling match/],
   ['{{ range 100000 }}{{ range 100000 }}a{{ end }}{{ end }}', /too much work/],

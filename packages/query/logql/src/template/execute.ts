@@ -17,6 +17,8 @@ import {
 
 /** What a step of a loop or a call counts for, besides its texts. */
 const stepWork = 16;
+/** Functions that format numbers or times take microseconds. */
+const callWork = 128;
 const depthMax = 200;
 
 const typeNames: Readonly<Record<string, string>> = {
@@ -140,23 +142,20 @@ export class TemplateRunner {
 
   /** Returns whether there was any element. */
   #range({ pipeline: { variables }, body }: Branch, value: Value): boolean {
-    const list = value instanceof Integer ? this.#numbersBelow(value) : value;
-    const items = Array.isArray(list) ? list.map((item, i): [Value, Value] => [new Integer(i), item]) : entriesOf(list);
+    const items = itemsOf(value);
     if (!items && value !== undefined) this.#fail(this.#last!, `range can't iterate over ${show(value)}`);
-    this.#context.spend((items?.length ?? 0) * stepWork);
+    const { length = 0, at } = items ?? {};
+    this.#context.spend(length * stepWork);
     const known = this.#variables.length;
-    for (const [key, item] of items ?? []) {
-      for (const [i, name] of variables.entries()) this.#variable(name).value = i === variables.length - 1 ? item : key;
+    for (let place = 0; place < length; place++) {
+      const [key, item] = at!(place);
+      for (let i = 0; i < variables.length; i++)
+        this.#variable(variables[i]!).value = i === variables.length - 1 ? item : key;
       const jump = this.#nodes(body, item);
-      this.#variables.length = known;
+      if (this.#variables.length > known) this.#variables.length = known;
       if (jump === 'break') break;
     }
-    return Boolean(items?.length);
-  }
-
-  #numbersBelow({ value, type }: Integer): Value[] {
-    this.#context.check(Number(value) * stepWork);
-    return Array.from({ length: Number(value) }, (_, i) => new Integer(i, type));
+    return length > 0;
   }
 
   #variable(name: string): { value: Value } {
@@ -235,6 +234,7 @@ export class TemplateRunner {
         place,
         `wrong number of args for ${name}: want ${isVariadic ? `at least ${fixed} got ${operands.length}` : `${fixed} got ${count}`}`,
       );
+    this.#context.spend(callWork);
     const values: unknown[] = [];
     for (let i = 0; i < count; i++) {
       const operand = operands[i];
@@ -275,6 +275,22 @@ export class TemplateRunner {
       `expected ${type === 's' ? 'string' : type === 'f' ? 'float' : 'integer'}; found ${operand.source}`,
     );
   }
+}
+
+/** The keys and elements of a loop. Those of a number are made one at a time. Undefined if the value has none. */
+function itemsOf(
+  value: Value,
+): { readonly length: number; readonly at: (place: number) => [Value, Value] } | undefined {
+  if (value instanceof Integer) {
+    const at = (place: number): [Value, Value] => {
+      const item = new Integer(place, value.type);
+      return [value.type === 'int' ? item : new Integer(place), item];
+    };
+    return { length: Math.max(0, Number(value.value)), at };
+  }
+  if (Array.isArray(value)) return { length: value.length, at: (place) => [new Integer(place), value[place]] };
+  const entries = entriesOf(value);
+  return entries && { length: entries.length, at: (place) => entries[place]! };
 }
 
 /** About the length of a value's text. */
