@@ -54,23 +54,41 @@ it('loses none of the records that arrive meanwhile', async () => {
   expect(await texts(again)).toEqual(Array.from({ length: 60 }, (_, i) => `${i + 1}:r${i + 1}`));
 });
 
-it('goes on after the disk was too full for a segment, or for deleting its file', async () => {
+/** A disk that may be too full for a segment, and for deleting its file. */
+function fillingDisk(): { io: LogIo; isFull: boolean } {
   const real = createLogIo();
-  let isFull = false;
   const noSpace = () => Promise.reject(Object.assign(new Error('full'), { code: 'ENOSPC' }));
   const io: LogIo = {
     ...real,
-    remove: (path) => (isFull ? noSpace() : real.remove(path)),
+    remove: (path) => (disk.isFull ? noSpace() : real.remove(path)),
     async open(path, mode) {
       const file = await real.open(path, mode);
-      return isFull && mode === 'create' ? file.close().then(noSpace) : file;
+      return disk.isFull && mode === 'create' ? file.close().then(noSpace) : file;
     },
   };
-  const log = await logs.open({ io });
+  const disk = { io, isFull: false };
+  return disk;
+}
+
+it('stays writable if a refused record has left the file of the next segment', async () => {
+  const disk = fillingDisk();
+  const log = await logs.open({ io: disk.io, segmentBytesMax: 4096 });
   await log.append(payload('a')).durable;
-  isFull = true;
+  disk.isFull = true;
+  await expect(log.append(payload('b'.repeat(5000))).durable).rejects.toMatchObject({ code: 'NO_SPACE' });
+  disk.isFull = false;
   await log.endSegment(1);
-  isFull = false;
+  await log.append(payload('c')).durable;
+  expect(await texts(log)).toEqual(['1:a', '3:c']);
+});
+
+it('goes on after the disk was too full for a segment', async () => {
+  const disk = fillingDisk();
+  const log = await logs.open({ io: disk.io });
+  await log.append(payload('a')).durable;
+  disk.isFull = true;
+  await log.endSegment(1);
+  disk.isFull = false;
   await log.append(payload('b')).durable;
   await log.close();
   const again = await logs.open();

@@ -75,6 +75,8 @@ export function createGroupCommit(options: GroupCommitOptions): GroupCommit {
   let timer: NodeJS.Timeout | undefined;
   let lastLsn = options.lastLsn;
   let failed: WalError | undefined;
+  /** The last LSN with which a record was to begin a segment. If that failed, a file with this name may be left. */
+  let attemptedLsn = 0;
   const changes: (() => Promise<void>)[] = [];
 
   async function run(): Promise<void> {
@@ -108,7 +110,8 @@ export function createGroupCommit(options: GroupCommitOptions): GroupCommit {
     if (target.segment.index.length === 0 && !isSealed) return take(1); // The record is larger than any segment, so it gets its own.
     try {
       if (target.segment.isUncut) await takeBack();
-      await target.roll(queue[0]!.lsn);
+      attemptedLsn = queue[0]!.lsn;
+      await target.roll(attemptedLsn);
     } catch (error) {
       if (isNoSpace(error)) refuse(queue.splice(0), error);
       else fail(error, 'begin a segment');
@@ -119,7 +122,8 @@ export function createGroupCommit(options: GroupCommitOptions): GroupCommit {
   async function endSegment(throughLsn: number): Promise<void> {
     const { segment } = target;
     const isWritable = !failed && !segment.isUncut && segment.sealedAtLsn === undefined;
-    if (!isWritable || segment.records === 0 || segment.index[0]!.lsn > throughLsn) return;
+    if (!isWritable || segment.lastLsn < attemptedLsn) return;
+    if (segment.records === 0 || segment.index[0]!.lsn > throughLsn) return;
     try {
       await target.roll(segment.lastLsn + 1);
     } catch (error) {
