@@ -73,10 +73,10 @@ const connection = () => [
   `http://127.0.0.1:${cluster.ports.flowctlHttp}`,
 ];
 
-const erase = (where: string) =>
+const erase = (where: string, table = 'logs') =>
   signaldbCommand(
     cluster,
-    ...['erase', 'default', 'logs', where, '--yes', '--writer-delete-grace-ms', '0'],
+    ...['erase', 'default', table, where, '--yes', '--writer-delete-grace-ms', '0'],
     ...['--store-url', cluster.store, '--flight-url', `grpc://127.0.0.1:${cluster.ports.routerFlight}`],
     ...connection(),
   );
@@ -113,6 +113,16 @@ it('fails for a misspelt attribute, and names the rows that it leaves', async ()
   });
   expect(await bodies()).toEqual(['a list']);
   expect(await erase(`log_overflow::VARCHAR LIKE '%bob%'`)).toContain('Erased 1 rows');
+}, 300_000);
+
+it('finds values of another type in a copy of the table, as a pipeline makes it', async () => {
+  const query = async (sql: string) => (await post(cluster.ports.routerHttp, '/api/sql', { sql })).json();
+  const overflow = 'log_overflow STRUCT(key VARCHAR, value VARCHAR)[]';
+  await query(`CREATE TABLE kept (body VARCHAR PRIMARY KEY, "log.user.id" BIGINT, ${overflow})`);
+  const asString = `[{key: 'user.id', value: '{"stringValue":"7"}'}]`;
+  await query(`INSERT INTO kept VALUES ('a string', NULL, ${asString}), ('no id', NULL, NULL)`);
+  expect(await erase('"log.user.id" = 7', 'kept')).toContain('Erased 1 rows');
+  expect(await query('SELECT body FROM kept')).toMatchObject({ rows: [{ body: 'no id' }] });
 }, 300_000);
 
 it('leaves WALs that survive a restart, and names an acceptor that was lost with its disk', async () => {

@@ -51,7 +51,11 @@ export const erase = defineCommand({
       });
     };
     const flight = connect(credentials);
-    const { countRows, checkAttributes, undecidedRows } = eraseQueries(createFlightSqlClient(flight), table, where);
+    const { countRows, checkAttributes, undecidedRows, similarRows } = eraseQueries(
+      createFlightSqlClient(flight),
+      table,
+      where,
+    );
     try {
       process.stderr.write(`Counting the matching rows of ${tenant}.${table}.\n`);
       const count = await checkAttributes()
@@ -61,6 +65,8 @@ export const erase = defineCommand({
         });
       let undecided = await undecidedRows();
       for (const rows of undecided) process.stderr.write(`This leaves ${rows}.\n`);
+      for (const rows of await similarRows())
+        process.stderr.write(`${rows}. They stay, unless you test that column: COLUMN::VARCHAR LIKE '%value%'.\n`);
       const loss = `This erases ${count} rows of ${tenant}.${table} for good.`;
       if (!config.yes && !(await isConfirmed(`${loss} Erase them? [y/N] `)))
         throw new Error(`${loss} Nothing was changed. Add --yes to confirm.`);

@@ -1,6 +1,5 @@
 // What `signaldb erase` asks the router: which rows a query finds, committed or not.
 import type { FlightSqlClient } from '@signaldb/flight-sql';
-import { signalTableOf } from '@signaldb/tables';
 import { eraseCondition, kindOf } from '@signaldb/writer';
 
 export interface EraseQueries {
@@ -10,6 +9,8 @@ export interface EraseQueries {
   checkAttributes(): Promise<void>;
   /** A sentence for each kind of rows that stay, because the condition can't be decided for them. */
   undecidedRows(): Promise<string[]>;
+  /** A sentence for each place in which rows that don't match have the same key and value. */
+  similarRows(): Promise<string[]>;
 }
 
 export function eraseQueries(client: FlightSqlClient, table: string, where: string): EraseQueries {
@@ -24,13 +25,8 @@ export function eraseQueries(client: FlightSqlClient, table: string, where: stri
 
   /** The columns are read each time, because new rows may add some. */
   async function condition(): Promise<ReturnType<typeof eraseCondition>> {
-    const columns = new Map<string, ReturnType<typeof kindOf>>();
-    const signal = signalTableOf(table);
-    if (signal) {
-      const schema = await client.getSchema(`SELECT * ${from}`);
-      for (const { name, type } of schema.fields) columns.set(name, kindOf(type));
-    }
-    return eraseCondition(where, signal, columns);
+    const { fields } = await client.getSchema(`SELECT * ${from}`);
+    return eraseCondition(where, new Map(fields.map(({ name, type }) => [name, kindOf(type)])));
   }
 
   return {
@@ -48,6 +44,14 @@ export function eraseQueries(client: FlightSqlClient, table: string, where: stri
       for (const undecided of (await condition()).undecided) {
         const rows = await count(undecided.where);
         if (rows > 0) sentences.push(`${rows} rows of the table, because ${undecided.reason}`);
+      }
+      return sentences;
+    },
+    async similarRows() {
+      const sentences: string[] = [];
+      for (const similar of (await condition()).similar) {
+        const rows = await count(similar.where);
+        if (rows > 0) sentences.push(`${rows} other rows have this key and value in ${similar.place}`);
       }
       return sentences;
     },

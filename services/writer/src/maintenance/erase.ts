@@ -11,7 +11,6 @@ import {
   planFiles,
   takesRows,
 } from '@signaldb/iceberg';
-import { signalTableOf } from '@signaldb/tables';
 import { type FileToRead, NotRewritableError, openDataFile, rowsOfFiles, rowsWhere } from '../files/foreign-files.ts';
 import { ScratchFiles } from '../files/scratch-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
@@ -146,10 +145,10 @@ async function unlistedRows(
   ];
 }
 
-function conditionOnFiles(where: string, { name, state }: MaintainedTable): string {
+function conditionOnFiles(where: string, { state }: MaintainedTable): string {
   const schema = currentSchema(state.metadata);
   const columns = new Map(schema.fields.map((field) => [field.name, icebergKinds[String(field.type)]]));
-  return onShownValues(eraseCondition(where, signalTableOf(name), columns).erased, schema);
+  return onShownValues(eraseCondition(where, columns).erased, schema);
 }
 
 /** Throws if old files have to stay, because then the rows would stay with them. */

@@ -10,7 +10,7 @@ export interface Attribute {
   readonly column: string | undefined;
   /** Of the column's values. */
   readonly kind: ValueKind | undefined;
-  /** The name of the overflow column. */
+  /** SQL for a list of keys and values, such as the name of the overflow column. */
   readonly overflow: string;
   /** In lower case. */
   readonly key: string;
@@ -24,7 +24,8 @@ const valuesSql = ({ overflow, key }: Attribute): string =>
 export const hasOverflowSql = (attribute: Attribute): string => `(coalesce(len(${valuesSql(attribute)}), 0) > 0)`;
 
 const isRange = (test: string): boolean => /^(?:(?:NOT )?BETWEEN|[<>]=?) /i.test(test);
-const isNegative = (test: string): boolean => /^(?:!=|<>|NOT|IS DISTINCT|IS NULL)/i.test(test);
+/** Whether a test holds for the values that it doesn't name. */
+export const isNegative = (test: string): boolean => /^(?:!=|<>|NOT|IS DISTINCT|IS NULL)/i.test(test);
 
 /** The test with its numbers and booleans as strings. */
 function onText({ kind, test }: Predicate): string {

@@ -1,11 +1,16 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { type Connection, type Database, openDatabase, quoteLiteral } from '@signaldb/duckdb';
 import { levelOfLine, levelOfText, pushScope, severityOf } from '@signaldb/loki-streams';
-import { signalTableOf } from '@signaldb/tables';
+import { onShownValues } from '../shown-values.ts';
 import { type ColumnKinds, eraseCondition } from './erase-condition.ts';
 
 const columns: ColumnKinds = new Map([
+  ['body', 'string'],
   ['service_name', 'string'],
+  ['scope_name', 'string'],
+  ['severity_number', 'number'],
+  ['log_overflow', undefined],
+  ['resource_overflow', undefined],
   ['log.id', 'number'],
   ['log.mail', 'string'],
   ['resource.level', 'string'],
@@ -48,7 +53,7 @@ afterAll(async () => {
 });
 
 async function outcome(table: string, where: string): Promise<string[]> {
-  const { erased, undecided } = eraseCondition(where, signalTableOf('logs'), columns);
+  const { erased, undecided } = eraseCondition(where, columns);
   const bodies = async (sql: string) => (await run(`SELECT body FROM ${table} WHERE (${sql}\n) ORDER BY 1`)).join(' ');
   return [await bodies(erased), await bodies(['FALSE', ...undecided.map((rows) => `(${rows.where})`)].join(' OR '))];
 }
@@ -70,6 +75,49 @@ it.each([
   [`"log.id" = 42 OR log_overflow::VARCHAR LIKE '%42%'`, 'column double list second string', ''],
 ])('%s erases "%s", and reports "%s"', async (where, ...expected) => {
   expect(await outcome('people', where)).toEqual(expected);
+});
+
+it('tests the overflow column of a derived table, in which a column has replaced another', async () => {
+  const older = 'log.id__1_replaced_by_2';
+  const fields = [older, 'log.id'].map((name, i) => ({ id: i + 1, name, type: 'long' as const, required: false }));
+  const where = onShownValues(eraseCondition('"log.id" = 42', columns).erased, { fields });
+  const rows = `SELECT * REPLACE (NULL::BIGINT AS "log.id"), "log.id" AS "${older}" FROM people`;
+  expect(await run(`SELECT body FROM (${rows}) WHERE ${where} ORDER BY 1`)).toEqual([
+    'column',
+    'double',
+    'second',
+    'string',
+  ]);
+});
+
+it('takes the condition as it is in a table without overflow columns', () => {
+  const own: ColumnKinds = new Map([
+    ['log.id', 'number'],
+    ['log_overflow', 'boolean'],
+  ]);
+  expect(eraseCondition('"log.id" = 42', own).erased).toBe('"log.id" = 42');
+});
+
+it('finds the other rows that have the key and value in a map or an event', async () => {
+  const entries = (key: string, value: object) => `[{key: '${key}', value: ${quoteLiteral(JSON.stringify(value))}}]`;
+  const user = (id: string) => entries('user', { kvlistValue: { values: [{ key: 'id', value: { intValue: id } }] } });
+  const event = (id: string) => `[{attributes: NULL}, {attributes: ${entries('user.id', { stringValue: id })}}]`;
+  await run(`CREATE TABLE spans AS FROM (VALUES ('erased', 42, ${user('42')}, ${event('42')}), ('none', 7, NULL, NULL),
+    ('map', NULL, ${user('42')}, ${event('7')}), ('event', NULL, ${user('7')}, ${event('42')}),
+    ('empty map', NULL, ${entries('user', { kvlistValue: {} })}, NULL)) t(name, "span.user.id", span_overflow, events)`);
+  const ofSpans: ColumnKinds = new Map([
+    ['span.user.id', 'number'],
+    ['span_overflow', undefined],
+    ['events', undefined],
+  ]);
+  const found = [];
+  for (const { place, where } of eraseCondition('span.user.id IN (42, 43)', ofSpans).similar)
+    found.push([place, await run(`SELECT name FROM spans WHERE ${where}`)]);
+  expect(found).toEqual([
+    ['a map in an overflow column', ['map']],
+    ['the column events', ['event']],
+  ]);
+  expect(eraseCondition('span.user.id != 42', ofSpans).similar).toEqual([]);
 });
 
 it.each<[string, boolean, Record<string, string>?]>([

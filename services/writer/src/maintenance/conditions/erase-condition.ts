@@ -1,10 +1,12 @@
-// What the condition of an erasure means in the table of a signal. An attribute's value may be in the overflow column
-// instead of its own, and a level may be a guess. A row for which the condition can't be decided is kept and reported.
+// What the condition of an erasure means in the table of a signal, or in a copy of one. An attribute's value may be in
+// the overflow column instead of its own, and a level may be a guess. A row for which the condition can't be decided is
+// kept and reported.
 import { quoteIdentifier } from '@signaldb/duckdb';
-import type { SignalTable } from '@signaldb/tables';
-import { attributePrefixOf, type Condition, parseCondition, type ValueKind } from '../../retention-condition.ts';
-import { type Attribute, attributeTestSql, hasOverflowSql } from './attribute-test.ts';
-import { guessedLevelSql, levelColumns } from './guessed-level.ts';
+import { signalTables } from '@signaldb/tables';
+import { type Condition, parseCondition, type ValueKind } from '../../retention-condition.ts';
+import { type Attribute, attributeTestSql, hasOverflowSql, isNegative } from './attribute-test.ts';
+import { guessedLevelSql, levelColumns, levelEvidenceColumns } from './guessed-level.ts';
+import { otherPlaces } from './other-places.ts';
 
 /** A table's columns by name. Those with lists and other types have no kind. */
 export type ColumnKinds = ReadonlyMap<string, ValueKind | undefined>;
@@ -14,6 +16,8 @@ export interface EraseCondition {
   readonly erased: string;
   /** SQL for the rows that stay although the condition may mean them, each with the reason and a remedy. */
   readonly undecided: readonly { readonly where: string; readonly reason: string }[];
+  /** SQL for the other rows that would match if their attributes in `place` counted. They may be the same person's. */
+  readonly similar: readonly { readonly where: string; readonly place: string }[];
   /** The named attributes that have no column, each with SQL for the rows that have it. */
   readonly withoutColumn: readonly { readonly name: string; readonly where: string }[];
 }
@@ -30,15 +34,19 @@ interface Translated {
   readonly untested: string;
 }
 
-/** @param table undefined for a user's table, whose columns have all values */
-export function eraseCondition(where: string, table: SignalTable | undefined, columns: ColumnKinds): EraseCondition {
-  if (!table) return { erased: where, undecided: [], withoutColumn: [] };
-  const attributeOf = (name: string) => findAttribute(name, table, columns);
+const attributePrefixes = [...new Set(signalTables.flatMap(({ attributes }) => Object.keys(attributes)))];
+
+/** The columns decide, not the table's name: pipelines and `CREATE TABLE … AS` copy the overflow columns too. */
+export function eraseCondition(where: string, columns: ColumnKinds): EraseCondition {
+  const hasList = (name: string) => columns.has(name) && columns.get(name) === undefined;
+  const prefixes = attributePrefixes.filter((prefix) => hasList(`${prefix}_overflow`));
+  if (prefixes.length === 0) return { erased: where, undecided: [], similar: [], withoutColumn: [] };
+  const attributeOf = (name: string) => findAttribute(name, prefixes, columns);
   const simple = parsed(where);
   const { attributes, names, trusting, strict, untested } = simple
     ? byTests(simple, attributeOf)
     : asWhole(where, attributeOf);
-  const hasLevel = table.name === 'logs' && names.some(isLevel);
+  const hasLevel = names.some(isLevel) && levelEvidenceColumns.every((name) => columns.has(name));
   const erased = hasLevel ? strict(guessedLevelSql((name) => columns.has(name))) : trusting;
   const guessed = {
     where: `(${trusting}) AND (${erased}) IS NOT TRUE`,
@@ -52,6 +60,17 @@ export function eraseCondition(where: string, table: SignalTable | undefined, co
   return {
     erased,
     undecided: [...(hasLevel ? [guessed] : []), ...(attributes.length > 0 ? [inOverflow] : [])],
+    similar:
+      simple && attributes.some(isOfItem) && !hasNegation(simple)
+        ? otherPlaces(hasList).map(({ place, move }) => {
+            const moved = byTests(simple, (name) => {
+              const attribute = attributeOf(name);
+              // The attributes of the resource and the scope usually narrow the condition.
+              return attribute && isOfItem(attribute) ? move(attribute) : attribute;
+            });
+            return { place, where: `(${moved.trusting}) AND (${trusting}) IS NOT TRUE` };
+          })
+        : [],
     withoutColumn: attributes
       .filter(({ column }) => column === undefined)
       .map((attribute) => ({ name: attribute.name, where: hasOverflowSql(attribute) })),
@@ -59,6 +78,11 @@ export function eraseCondition(where: string, table: SignalTable | undefined, co
 }
 
 const isLevel = (name: string): boolean => levelColumns.includes(name.toLowerCase());
+
+const isOfItem = ({ overflow }: Attribute): boolean => !/^(?:resource|scope)_/.test(overflow);
+
+const hasNegation = (condition: Condition): boolean =>
+  condition.some((part) => isNegative(typeof part === 'string' ? part : part.test));
 
 function parsed(where: string): Condition | undefined {
   try {
@@ -70,10 +94,10 @@ function parsed(where: string): Condition | undefined {
 }
 
 /** Names in SQL ignore case. */
-function findAttribute(name: string, table: SignalTable, columns: ColumnKinds): Attribute | undefined {
+function findAttribute(name: string, prefixes: readonly string[], columns: ColumnKinds): Attribute | undefined {
   const lower = name.toLowerCase();
   const path = lower === 'service_name' ? 'resource.service.name' : lower;
-  const prefix = attributePrefixOf(path, table);
+  const prefix = prefixes.find((each) => path.startsWith(`${each}.`));
   if (prefix === undefined) return undefined;
   const stored = path === 'resource.service.name' ? 'service_name' : lower;
   const column = [...columns.keys()].find((each) => each.toLowerCase() === stored);

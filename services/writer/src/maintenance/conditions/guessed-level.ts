@@ -7,6 +7,15 @@ import { levelLabel, levelNames, levelSpellings, levels, pushScope, severityOf }
 /** The columns of `logs` that may have a guessed level. */
 export const levelColumns: readonly string[] = ['severity_number', `log.${levelLabel}`];
 
+/** The columns that {@link guessedLevelSql} needs. */
+export const levelEvidenceColumns: readonly string[] = [
+  'severity_number',
+  'scope_name',
+  'body',
+  'log_overflow',
+  'resource_overflow',
+];
+
 const list = (texts: readonly string[]): string => `[${texts.map(quoteLiteral).join(', ')}]`;
 
 /**
