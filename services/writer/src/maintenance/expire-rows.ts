@@ -33,7 +33,7 @@ interface Stage {
 }
 
 /** A row expires when a rule that is true for it has passed, or the table's own, and all longer ones are false. */
-function stagesOf({ defaultMs, rules }: RowAges, predicateSql: (predicate: Predicate) => string): Stage[] {
+export function stagesOf({ defaultMs, rules }: RowAges, predicateSql: (predicate: Predicate) => string): Stage[] {
   const tests = rules.map(({ ageMs, condition, onlyKeeps }) => ({
     ageMs,
     onlyKeeps,
@@ -52,7 +52,12 @@ function stagesOf({ defaultMs, rules }: RowAges, predicateSql: (predicate: Predi
  * A predicate is unknown (NULL) if its column is missing or has another type, or if the row's value is in the overflow
  * or was guessed.
  */
-function sqlOf({ column, kind, test }: Predicate, schema: IcebergSchema, table: SignalTable, problems: Set<string>) {
+export function sqlOf(
+  { column, kind, test }: Predicate,
+  schema: IcebergSchema,
+  table: SignalTable,
+  problems: Set<string>,
+) {
   const type = schema.fields.find(({ name }) => name === column)?.type;
   if (type === undefined || (kind !== undefined && kind !== icebergKinds[String(type)])) {
     problems.add(type === undefined ? `it has no column ${column}` : `its column ${column} doesn't hold ${kind}s`);
