@@ -234,3 +234,9 @@ it('cuts errors about inputs and names of any size', async () => {
   for (const failing of [() => call('sql', { query: 'SELECT 1', ...inputs }), () => call('x'.repeat(100_000))])
     await expect(failing()).rejects.toThrow(/^.{2000,2100}… \(\d+ characters\)$/s);
 }, 60_000);
+
+it('rejects a GET from a foreign origin', async () => {
+  const statusOf = async (headers: object) =>
+    (await fetch(`${origin}/api/mcp`, { headers: { authorization: 'Bearer shop-token', ...headers } })).status;
+  expect([await statusOf({ origin: 'https://other.test' }), await statusOf({ origin })]).toEqual([403, 405]);
+});

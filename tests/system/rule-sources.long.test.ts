@@ -36,11 +36,15 @@ const push = (tenant: string, timeMs: number) =>
   });
 
 beforeAll(async () => {
-  for (const name of ['load-test.yaml', 'rules.txt', 'old.yaml.bak', 'fake/a.yaml', 'shop/b.yaml'])
+  for (const name of ['load-test.yaml', 'rules.txt', 'old.yaml.bak', 'fake/a.yaml', 'nodes/c.yaml'])
     write(name, JSON.stringify({ groups: [groupOf(name)] }));
+  write('../loki/shop/b.yaml', JSON.stringify({ groups: [groupOf('shop/b.yaml')] }));
   write('checks.yaml', 'tests: []');
   // No alert fires, so nothing is sent there.
-  const signaldb = [`--rules-files=${ruleDir}`, '--rules-alertmanagers=http://user:secret@127.0.0.1:1/secret'];
+  const signaldb = [
+    `--rules-files=${ruleDir},${join(dir, 'loki')}`,
+    '--rules-alertmanagers=http://user:secret@127.0.0.1:1/secret',
+  ];
   cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags: { signaldb } });
   await cluster.ready();
   url = `http://127.0.0.1:${cluster.ports.routerHttp}`;
@@ -58,7 +62,7 @@ it(
     const names = ['fake/a.yaml', 'load-test.yaml', 'rules.txt'];
     expect([await groupNames('default'), await groupNames('shop')]).toEqual([names, ['shop/b.yaml']]);
     const stdout = await runSignaldb('rules', 'check', ruleDir);
-    for (const skipped of ['old.yaml.bak', 'checks.yaml']) {
+    for (const skipped of ['old.yaml.bak', 'checks.yaml', 'c.yaml']) {
       expect(output).toContain(skipped);
       expect(stdout).toContain(`${skipped} is skipped`);
     }

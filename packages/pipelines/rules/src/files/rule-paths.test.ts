@@ -48,17 +48,29 @@ test.each<[string, string | Buffer, RegExp | undefined]>([
 });
 
 test("reads Loki's layout, with a Kubernetes volume for a tenant", () => {
-  const dir = directoryWith({ 'a.yaml': rules, 'shop/b.yaml': rules, 'shop/old/c.yaml': rules, 'fake/..1/d': rules });
+  const dir = directoryWith({ 'README.md': '', 'shop/b.yaml': rules, 'shop/old/c.yaml': rules, 'fake/..1/d': rules });
   symlinkSync('..1', join(dir, 'fake/..data'));
   symlinkSync('..data/d', join(dir, 'fake/d'));
   expect(listed(dir, '')).toEqual([
-    ['a.yaml', undefined],
+    ['README.md', expect.stringMatching(/its name/)],
     ['fake/d', 'default'],
     ['shop/b.yaml', 'shop'],
     ['shop/old', expect.stringMatching(/directory/)],
   ]);
   for (const own of ['shop', 'shop/*.yaml', 'shop/b.yaml'])
     expect(listed(dir, own, '')).toContainEqual(['shop/b.yaml', undefined]);
+});
+
+test('takes no subdirectory for a tenant if it is put aside, or beside a rule file', () => {
+  expect(listed(directoryWith({ 'archive/a.yaml': rules }), '')).toEqual([
+    ['archive/a.yaml', expect.stringMatching(/not taken for a tenant/)],
+  ]);
+  // The file is empty while it is written.
+  expect(listed(directoryWith({ 'a.yaml': '', 'fake/b.yaml': rules, 'nodes/c.yaml': rules }), '')).toEqual([
+    ['a.yaml', undefined],
+    ['fake/b.yaml', 'default'],
+    ['nodes/c.yaml', expect.stringMatching(/no rule file is beside them/)],
+  ]);
 });
 
 test('leaves only tests and directories out of a pattern, and nothing out of the paths of files', () => {

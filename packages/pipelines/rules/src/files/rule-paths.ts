@@ -23,6 +23,9 @@ const yamlName = /\.(?:ya?ml|rules|json)$/i;
 /** Backups, templates and documents. They may contain rules that mustn't run. */
 const copyName = /[~#]$|\.(?:ya?ml|rules|json)[._-](?!txt$)|\.(?:bak|backup|old|orig|tmp|off|disabled|md)$/i;
 
+/** Directories of rules that are put aside. */
+const asideName = /^(?:archived?|old|backups?|examples?|disabled)$/i;
+
 /** The keys at the top of a file. In an invalid file, those at the start of a line count. */
 function topKeysOf(text: string): string[] {
   try {
@@ -71,17 +74,30 @@ const entriesOf = (directory: string): string[] =>
     .sort()
     .map((name) => join(directory, name));
 
+/**
+ * Subdirectories are tenants only in a directory without rule files of its own. Otherwise they more likely have old
+ * rules or those of a topic, whose `absent` would fire in a tenant without data.
+ */
 function filesOfDirectory(directory: string): FoundFile[] {
-  const found = (path: string, tenant?: string): FoundFile => ({
-    path,
-    tenant,
-    skipReason: (wanted) => entryReason(path, wanted),
-  });
-  return entriesOf(directory).flatMap((path) => {
+  const entries = entriesOf(directory);
+  let hasOwnRules: boolean | undefined;
+  function layoutReason(name: string): string | undefined {
+    if (name === lokiTenant) return undefined;
+    const remedy = `add the path of ${name} to read it, with "tenant:" in each file unless the tenant is default`;
+    if (asideName.test(name)) return `the name of its directory is not taken for a tenant; ${remedy}`;
+    hasOwnRules ??= entries.some((path) => entryReason(path, 'rules') === undefined);
+    return hasOwnRules ? `subdirectories are tenants only if no rule file is beside them; ${remedy}` : undefined;
+  }
+  return entries.flatMap((path): FoundFile[] => {
     const name = basename(path);
-    if (!isDirectory(path) || name.startsWith('.')) return [found(path)];
+    if (!isDirectory(path) || name.startsWith('.'))
+      return [{ path, skipReason: (wanted) => entryReason(path, wanted) }];
     try {
-      return entriesOf(path).map((file) => found(file, name === lokiTenant ? 'default' : name));
+      return entriesOf(path).map((file) => ({
+        path: file,
+        tenant: name === lokiTenant ? 'default' : name,
+        skipReason: (wanted) => entryReason(file, wanted) ?? (wanted === 'rules' ? layoutReason(name) : undefined),
+      }));
     } catch (error) {
       // A directory such as lost+found mustn't keep its neighbours from being read.
       return [{ path, skipReason: () => `it can't be listed (${(error as NodeJS.ErrnoException).code})` }];
