@@ -104,7 +104,7 @@ export class GroupRun {
 
     const nowMs = now();
     const isRecent = outage !== undefined && nowMs - outage.untilMs < makeUpMsMax;
-    const aliveAtMs = record.aliveAtMs || (isRecent ? outage.sinceMs : nowMs);
+    const aliveAtMs = record.aliveAtMs || nowMs;
     const restart = { nowMs, aliveAtMs, isNew, outage: isRecent ? outage : undefined, neighbours: share.neighbours };
     const hasArrivals = evaluator.restore(decodeState(record.checkpoint), { ...restart, ingestion: share.lastGap() });
     this.#lastMs = !isNew || hasArrivals ? this.#makeUpFrom(restart.outage?.sinceMs) : nowMs;

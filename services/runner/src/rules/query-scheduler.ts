@@ -3,11 +3,12 @@
 // is cancelled and waits there, so the number of running queries stays bounded.
 import type { Clock } from './clock.ts';
 
-/** Slots that are given out in the order of arrival. */
+/** Slots that are given out in the order of arrival, to urgent queries first. */
 class Level {
   readonly msMax: number;
   readonly slower: Level | undefined;
   readonly #waiting = new Set<() => void>();
+  readonly #urgent = new Set<() => void>();
   #free: number;
 
   constructor(slots: number, msMax: number, slower?: Level) {
@@ -22,19 +23,21 @@ class Level {
     return true;
   }
 
-  async enter(signal: AbortSignal): Promise<void> {
+  async enter(signal: AbortSignal, isUrgent: boolean): Promise<void> {
     signal.throwIfAborted();
     if (this.tryEnter()) return;
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const onAbort = () => this.#waiting.delete(resolve) && reject(signal.reason);
-    this.#waiting.add(resolve);
+    const queue = isUrgent ? this.#urgent : this.#waiting;
+    const onAbort = () => queue.delete(resolve) && reject(signal.reason);
+    queue.add(resolve);
     signal.addEventListener('abort', onAbort);
     await promise.finally(() => signal.removeEventListener('abort', onAbort));
   }
 
   leave(): void {
-    const [next] = this.#waiting;
-    if (next && this.#waiting.delete(next)) next();
+    const queue = this.#urgent.size > 0 ? this.#urgent : this.#waiting;
+    const [next] = queue;
+    if (next && queue.delete(next)) next();
     else this.#free++;
   }
 }
@@ -61,16 +64,22 @@ export class QueryScheduler {
 
   /** Runs a query, perhaps several times. It has to end when its signal aborts. */
   async run<T>(text: string, signal: AbortSignal, query: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    // A query that was fast has probably been held up by others, so it doesn't queue behind them.
+    const isUrgent = this.#known.get(text) === this.#levels[0];
     for (;;) {
-      const result = await this.#attempt(text, signal, query);
+      const result = await this.#attempt(text, { signal, isUrgent }, query);
       if (result !== preempted) return result;
     }
   }
 
-  async #attempt<T>(text: string, signal: AbortSignal, query: (signal: AbortSignal) => Promise<T>) {
+  async #attempt<T>(
+    text: string,
+    { signal, isUrgent }: { signal: AbortSignal; isUrgent: boolean },
+    query: (signal: AbortSignal) => Promise<T>,
+  ) {
     const clock = this.#clock;
     let level = this.#known.get(text) ?? this.#trial;
-    await level.enter(signal);
+    await level.enter(signal, isUrgent);
     const beganMs = clock.now();
     const attempt = new AbortController();
     const onAbort = () => attempt.abort(signal.reason);

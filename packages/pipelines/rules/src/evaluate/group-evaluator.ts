@@ -155,7 +155,9 @@ export class GroupEvaluator implements EvaluatedGroup {
       // The rule was removed while nobody evaluated the group. Its definition is unknown.
       const written = labelsOf(seriesOfAlerts(rule.alerts));
       const output = rule.output && expectBy(rule.output, nowMs, nowMs + (this.options.removalGraceMs ?? 0));
-      this.#remove(id, { ...activeRuleOf(ruleOfHistory(nameOf(rule))), ...rule, written, output }, nowMs);
+      const active = { ...activeRuleOf(ruleOfHistory(nameOf(rule))), ...rule, written, output };
+      this.#discountOutage(active, nowMs - aliveAtMs);
+      this.#remove(id, active, nowMs);
     }
     this.#endRemovedSeries();
     const isLater = (ingestion?.untilMs ?? 0) > (state.ingestion ? (state.ingestion.untilMs ?? Infinity) : 0);
