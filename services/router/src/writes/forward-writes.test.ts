@@ -1,0 +1,67 @@
+import { EventEmitter, once } from 'node:events';
+import { createServer, type Server, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { expect, it } from '@jest/globals';
+import { openAccess, tenantHeader } from '@signaldb/access';
+import { ClusterKey } from '@signaldb/cluster';
+import { RequestMemory } from '@signaldb/grpc';
+import { pushPaths } from '@signaldb/http-writes';
+import { AcceptorPool } from './acceptor-pool.ts';
+import { forwardHttpWrites } from './forward-writes.ts';
+
+async function listen(server: Server): Promise<string> {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+it('forwards a tenant’s imports one at a time, and no other write waits for them', async () => {
+  const received: string[] = [];
+  const events = new EventEmitter();
+  const acceptor = createServer(async (request, response) => {
+    const body = await text(request);
+    received.push(body);
+    if (body === 'slow') events.emit('slow', response);
+    else response.writeHead(204).end();
+  });
+  const address = await listen(acceptor);
+  const acceptors = () => [{ address, hasTls: false, corsOrigins: [], requestBytesMax: 100, recognisesRepeats: true }];
+  const memory = new RequestMemory({ bytesMax: 1 << 20, limitName: 'the limit' });
+  const errors: unknown[] = [];
+  const writes = forwardHttpWrites({
+    access: openAccess(new ClusterKey()),
+    pool: new AcceptorPool({ acceptors }),
+    acceptors,
+    memory,
+    requests: { answered() {}, failed() {} },
+    onError: (error) => errors.push(error),
+  });
+  const router = createServer(writes.handle);
+  const origin = `http://${await listen(router)}`;
+  const post = async (tenant: string, body: string, path: string = pushPaths.sampleImport, signal?: AbortSignal) => {
+    const init = { method: 'POST', body, headers: { [tenantHeader]: tenant }, signal: signal ?? null };
+    return (await fetch(origin + path, init)).status;
+  };
+  try {
+    const slow = post('a', 'slow');
+    const [held] = (await once(events, 'slow')) as [ServerResponse];
+
+    const sender = new AbortController();
+    const abandoned = post('a', 'abandoned', undefined, sender.signal).catch(() => {});
+    const [, unanswered] = await once(router, 'request');
+    sender.abort();
+    await Promise.all([abandoned, once(unanswered, 'close')]);
+
+    const next = post('a', 'next');
+    await once(router, 'request');
+    expect([await post('b', 'other tenant'), await post('a', 'live', '/v1/logs')]).toEqual([204, 204]);
+    expect(received).toEqual(['slow', 'other tenant', 'live']);
+
+    held.writeHead(400).end();
+    expect([await slow, await next]).toEqual([400, 204]);
+    expect([received.slice(3), memory.bytes, errors]).toEqual([['next'], 0, []]);
+  } finally {
+    writes.close?.();
+    for (const server of [router, acceptor]) server.close().closeAllConnections();
+  }
+});
