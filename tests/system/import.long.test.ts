@@ -112,8 +112,15 @@ describe('signaldb import', () => {
       '40',
       '--router-search-limit-max',
       '7',
+      // The tests count the rows that maintenance would remove.
+      '--writer-maintenance-interval-ms',
+      '1h',
       '--writer-retention',
-      "short/logs=2h, short/logs=1y where service_name = 'audit', brief/logs=1h where severity_number = 5",
+      [
+        "short/logs=2h, short/logs=1y where service_name = 'burst'",
+        "brief/logs=1h where severity_number = 5 OR log.user IN ('u1', 'u61') OR log.absent = 1",
+        "brief/metrics_gauge=1h where metric.job LIKE 'sh%', brief/traces=1h where span.n = 179 AND kind = 2",
+      ].join(),
     ];
     cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags: { signaldb: limits } });
     await once(old.listen(0, '127.0.0.1'), 'listening');
@@ -205,16 +212,28 @@ describe('signaldb import', () => {
     expect([code, output]).toEqual([
       1,
       expect.stringMatching(
-        /keeps this tenant's lines for 2h, except where service_name = 'audit'.* or give --start 2/,
+        /keeps this tenant's lines for 2h, except where service_name = 'burst'.* or give --start 2/,
       ),
     ]);
     expect(await rowsOf('short', 'logs')).toEqual([]);
   }, 60_000);
 
-  it('says which rows a shorter rule of the retention deletes', async () => {
-    const { code, output } = await run('loki', oldUrl, ...range, '--tenant', 'brief', '--match', '{app="cart"}');
-    expect([code, output]).toEqual([0, expect.stringMatching(/may not keep all.* 1h where severity_number = 5.\n$/)]);
-  }, 60_000);
+  // Expired rows of an earlier import count too, so each tenant's successful import comes first.
+  it.each([
+    ['loki', 'short', '{app="burst"}', 0, /has all lines of the source/],
+    ['loki', 'short', '{app="cart"}', 1, /won't keep 120 lines.* 2h, except where service_name = 'burst'/],
+    ['loki', 'brief', '{app="burst"}', 0, /has all lines of the source/],
+    ['loki', 'brief', '{app="cart"}', 1, /won't keep 2 lines.* 1h where severity_number = 5/],
+    ['prometheus', 'brief', 'up', 1, /won't keep 21,602 samples/],
+    ['tempo', 'brief', '{}', 1, /won't keep 1 spans/],
+  ])(
+    'succeeds only if the retention keeps the rows: %s, %s, %s',
+    async (source, tenant, match, status, message) => {
+      const { code, output } = await run(source, oldUrl, ...range, '--tenant', tenant, '--match', match);
+      expect([code, output]).toEqual([status, expect.stringMatching(message)]);
+    },
+    60_000,
+  );
 
   it('rejects deeply nested JSON in SQL and in the catalog before it is parsed', async () => {
     const init = { method: 'POST', body: `{"sql":${'['.repeat(2_000_000)}` };

@@ -2,5 +2,6 @@ export { type WriterConfig, writerConfig } from './config.ts';
 export { createWriter, type Writer } from './create-writer.ts';
 export { type MaintenanceStep, maintainTables, maintenanceSteps, type StepResult } from './maintenance/by-hand.ts';
 export { eraseCondition } from './maintenance/conditions/erase-condition.ts';
+export { expiredSql } from './maintenance/conditions/expired-sql.ts';
 export { type EraseProgress, eraseFromTable } from './maintenance/erase.ts';
 export { kindOf } from './retention-condition.ts';

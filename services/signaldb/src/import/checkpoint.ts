@@ -14,6 +14,8 @@ const schema = z.object({
   doneMs: count,
   sourceRows: count,
   missingRows: count,
+  /** Rows of the imported hours that the retention deletes. */
+  expiredRows: count.optional(),
   problemCount: count,
   /** The first few. */
   problems: z.array(z.string()),

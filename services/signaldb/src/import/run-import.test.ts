@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { zstdDecompressSync } from 'node:zlib';
 import { afterAll, describe, expect, it } from '@jest/globals';
+import { writeCheckpoint } from './checkpoint.ts';
 import { Progress } from './progress.ts';
 import { type ImportOptions, runImport } from './run-import.ts';
 import type { Source } from './source.ts';
@@ -15,7 +16,12 @@ const startMs = Math.floor((Date.now() - 10 * dayMs) / hourMs) * hourMs;
 
 /** A source with one row in each hour, and a SignalDB with this retention. */
 function setUp(retention: object = {}, own: Partial<Source> = {}) {
-  const world = { stored: [] as string[], output: '', rejection: (_row: string): Response | undefined => undefined };
+  const world = {
+    stored: [] as string[],
+    output: '',
+    deleted: 0,
+    rejection: (_row: string): Response | undefined => undefined,
+  };
   const target = fakeServer((path, _, body) => {
     if (path === '/api/retention')
       return {
@@ -24,7 +30,7 @@ function setUp(retention: object = {}, own: Partial<Source> = {}) {
           { table: 'logs', ...retention },
         ],
       };
-    if (path === '/api/sql') return { rows: [{ total: world.stored.length }] };
+    if (path === '/api/sql') return { rows: [{ total: world.stored.length - world.deleted }] };
     const row = String(zstdDecompressSync(body));
     return world.rejection(row) ?? world.stored.push(row);
   });
@@ -123,20 +129,25 @@ describe('an import of rows that are ten days old', () => {
     expect(world.stored).toEqual([]);
   });
 
-  it.each([
-    [withCondition(30, 11), /has all lines of the source.\n$/],
-    [
-      withCondition(7, 365),
-      /may not keep all. The retention deletes lines that are older than 7d, except where a = 1.\n$/,
-    ],
-    [
-      withCondition(undefined, 3),
-      /may not keep all. The retention deletes lines that are older than 3d where a = 1.\n$/,
-    ],
-    [{ bytesMax: 5000 }, /may not keep all.* exceeds 5,000 bytes.\n$/],
-  ])('says what the retention %j keeps of a selection', async (retention, last) => {
-    const { world, run } = setUp(retention);
-    await run({ isSelection: true });
-    expect([world.stored.length, world.output]).toEqual([3, expect.stringMatching(last)]);
+  it('succeeds if no condition concerns its range', async () => {
+    const { world, run } = setUp(withCondition(30, 11));
+    await run();
+    expect(world.output).toMatch(/has all lines of the source.\n$/);
+  });
+
+  it('names a size limit, and fails if rows are gone at its end', async () => {
+    const { world, run } = setUp({ bytesMax: 5000 });
+    await run();
+    expect(world.output).toMatch(/has all lines of the source. .* exceeds 5,000 bytes.\n$/);
+    world.deleted = 1;
+    await expect(run()).rejects.toThrow(/fewer lines than were imported.* exceeds 5,000 bytes/);
+  });
+
+  it('fails if the retention deletes rows that an interrupted run has imported', async () => {
+    const { run, stateFile } = setUp();
+    const range = { startMs, endMs: startMs + 3 * hourMs, doneMs: startMs + hourMs };
+    const counts = { sourceRows: 1, missingRows: 0, expiredRows: 1, problemCount: 0 };
+    writeCheckpoint(stateFile, { version: 1, id: 'a', ...range, ...counts, problems: [] });
+    await expect(run()).rejects.toThrow("won't keep 1 lines");
   });
 });

@@ -4,7 +4,7 @@ import { pause } from '@signaldb/runtime/async';
 import { type Checkpoint, readCheckpoint, removeCheckpoint, writeCheckpoint } from './checkpoint.ts';
 import { Origins } from './origins.ts';
 import { durationText, numberText, type Progress } from './progress.ts';
-import { checkRetention, isOlder, startWithin } from './retention.ts';
+import { checkRetention, type Expiry, isOlder, startWithin } from './retention.ts';
 import type { Server } from './server.ts';
 import { type Batch, type BlindSpots, type Source, timeText, type Window } from './source.ts';
 import { countRows, writeRows } from './target.ts';
@@ -30,8 +30,7 @@ export interface ImportOptions {
 interface Run {
   readonly state: Checkpoint;
   readonly blindSpots: BlindSpots;
-  /** The rows of the range that SignalDB's retention deletes, as sentences. */
-  readonly expiring: readonly string[];
+  readonly expiry: Expiry;
   readonly lacking: Origins;
   written: number;
 }
@@ -42,22 +41,22 @@ const hourMs = 3_600_000;
 const deliveryMs = 60_000;
 const problemsShown = 10;
 
-/** @throws Error with cause and remedy if the import can't go on, or if SignalDB lacks rows at its end */
+/** @throws Error with cause and remedy if the import can't go on, or if SignalDB lacks rows at its end or won't keep them */
 export async function runImport(options: ImportOptions): Promise<void> {
   const { source, target, stateFile, dryRun, progress } = options;
   const saved = dryRun ? undefined : readCheckpoint(stateFile, options.id);
   const state = saved ?? (await firstCheckpoint(options));
-  const expiring = await checkRetention({ ...options, startMs: state.startMs, isContinued: saved !== undefined });
+  const expiry = await checkRetention({ ...options, startMs: state.startMs, isContinued: saved !== undefined });
   const blindSpots = (await source.blindSpots?.()) ?? {};
   checkLookback(source, blindSpots, state.doneMs);
-  const run: Run = { state, blindSpots, expiring, lacking: new Origins(), written: 0 };
+  const run: Run = { state, blindSpots, expiry, lacking: new Origins(), written: 0 };
   const save = () => dryRun || writeCheckpoint(stateFile, state);
   save();
   const continued = saved ? `, continuing at ${timeText(state.doneMs)}` : '';
   progress.say(
     `Time range: ${timeText(state.startMs)} to ${timeText(state.endMs)}${continued}${dryRun ? '' : `. State: ${stateFile}`}`,
   );
-  for (const sentence of expiring) progress.say(sentence);
+  for (const sentence of expiry.sentences) progress.say(sentence);
   if (source.notice) progress.say(source.notice);
   progress.update(state, state.doneMs, state.sourceRows, source.noun);
   while (state.doneMs < state.endMs) {
@@ -115,6 +114,7 @@ async function copyWindow(options: ImportOptions, run: Run, window: Window): Pro
     state.problems.push(text);
     progress.say(text);
   };
+  const rowsBefore = state.sourceRows;
   await waitForSenders(options, window);
   await waitForSource(options, window, run.blindSpots);
   for await (const batch of source.read(window)) {
@@ -135,6 +135,9 @@ async function copyWindow(options: ImportOptions, run: Run, window: Window): Pro
       progress.update(state, doneMs, state.sourceRows, source.noun);
     }
   }
+  // By the end of a long import, maintenance has removed these rows.
+  const expired = state.sourceRows > rowsBefore ? await run.expiry.countExpired(window) : 0;
+  if (expired > 0) state.expiredRows = (state.expiredRows ?? 0) + expired;
 }
 
 async function waitForSource(
@@ -183,7 +186,7 @@ async function copyBatch({ source, target, rowsPerSecondMax, dryRun }: ImportOpt
 
 function report(
   { source, dryRun, progress }: ImportOptions,
-  { state, written, lacking, expiring }: Run,
+  { state, written, lacking, expiry }: Run,
   total: number,
 ): void {
   const { noun } = source;
@@ -198,14 +201,27 @@ function report(
         `SignalDB doesn't have all ${noun} of the source. Problems: ${state.problemCount}`,
         ...state.problems,
         ...lacking.lines(noun),
-        ...expiring,
+        ...expiry.sentences,
         again,
       ].join('\n'),
     );
-  if (total < found && expiring.length === 0)
-    throw new Error(`SignalDB has fewer ${noun} than were imported. Its retention may have deleted some. ${again}`);
+  if (state.expiredRows)
+    throw new Error(
+      [
+        `SignalDB has received all ${noun} of the source, but won't keep ${numberText(state.expiredRows)} ${noun} of this time range.`,
+        ...expiry.sentences,
+        'If you need them, raise the retention (writer.retention) and run the command again.',
+      ].join(' '),
+    );
+  if (total < found)
+    throw new Error(
+      [
+        `SignalDB has fewer ${noun} than were imported. Its retention may have deleted some.`,
+        ...expiry.sentences,
+        again,
+      ].join(' '),
+    );
   if (state.sourceRows === 0)
     progress.say(`The source has no ${noun} in this range. Check --start, --match and --source-tenant.`);
-  else if (expiring.length === 0) progress.say(`SignalDB has all ${noun} of the source.`);
-  else progress.say([`SignalDB has received the ${noun} of the source, but may not keep all.`, ...expiring].join(' '));
+  else progress.say([`SignalDB has all ${noun} of the source.`, ...expiry.sentences].join(' '));
 }
