@@ -134,7 +134,8 @@ flowctl.catalogRequestBytesMax: { unit: bytes, default: 16777216, isInteger: tru
 runner.flightPort: { default: 8818, isInteger: true, minimum: 0, maximum: 65535 }
 rules.repeatIntervalMs: { unit: milliseconds, default: 14400000, isInteger: true, minimum: 1000 }
 rules.intervalMs: { unit: milliseconds, default: 60000, isInteger: true, minimum: 1000 }
-rules.queryOffsetMs: { unit: milliseconds, default: 0, isInteger: true, minimum: 0 }
+rules.queryOffsetMs: { unit: milliseconds, isInteger: true, minimum: 0 }
+rules.removalGraceMs: { unit: milliseconds, default: 45000, isInteger: true, minimum: 0, maximum: 120000 }
 rules.queryTimeoutMs: { unit: milliseconds, default: 120000, isInteger: true, minimum: 1 }
 rules.queriesAtOnce: { default: 2, isInteger: true, minimum: 1 }
 rules.seriesMax: { default: 500000, isInteger: true, minimum: 1 }
