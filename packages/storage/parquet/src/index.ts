@@ -1,3 +1,4 @@
+export { showsAllLabels } from './encode/distinct-rows.ts';
 export type { EncodedFile, EncodeOptions, SideFiles } from './encode/encode.ts';
 export { createEncoder, type Encoder, type SideFileBuilder } from './encode/encoder.ts';
 export { columnsOfIceberg, fileNameOf, type IcebergFieldJson, withFileNames } from './encode/iceberg-columns.ts';

@@ -1,11 +1,12 @@
 import { RemainingRows } from '@signaldb/columns';
 import { type LogGroup, logGroup } from '@signaldb/log-engine';
-import { columnsSignature, logSummaries, summarizedLinesMin } from '@signaldb/log-engine/log-summary';
+import { logSummaries, summarizedLinesMin } from '@signaldb/log-engine/log-summary';
 import { openSummary } from '@signaldb/side-files/summary';
 import { wordIndexKind } from '@signaldb/side-files/word-index';
 import { localPathOf } from '../files/fetch-file.ts';
 import { fileId } from '../files/table-file.ts';
 import { bytesOfRows, type GroupOpener, type ScanContext } from '../row-groups/scan-tables.ts';
+import { currentSummary } from './current-summary.ts';
 
 /** Opens the rows of `logs` for the log engine. */
 export const logOpener = ({ rowGroups, sideFiles }: ScanContext): GroupOpener<LogGroup> => ({
@@ -21,8 +22,7 @@ export const logOpener = ({ rowGroups, sideFiles }: ScanContext): GroupOpener<Lo
     // A summary has deleted rows too, and the names that the columns had when it was built.
     const currentSummaryOf = async (i: number) => {
       const summary = await summaryOf(i);
-      const columns = summary?.info.columns;
-      return (columns === undefined ? !mayHaveChanged : columns === columnsSignature(groups[i]!)) ? summary : undefined;
+      return summary && currentSummary(summary, groups[i]!, mayHaveChanged);
     };
     const maySummarize = file.source.kind === 'object' && file.rows >= summarizedLinesMin;
     const isRemote = file.source.kind === 'object' && localPathOf(file.source) === undefined;

@@ -32,12 +32,18 @@ const stemOf = (name: string): string =>
     .replaceAll('extracted', '');
 
 /** The names of the columns whose values readers show as they are. */
-function shownLabels({ columns }: PackedRows, { labels, ignored = [] }: RowIdentity): Set<string> {
-  const names = columns.map(({ name }) => name);
+function shownLabels(names: readonly string[], { labels, ignored = [] }: RowIdentity): Set<string> {
   const byStem = Map.groupBy([...names, ...ignored], stemOf);
   const isShown = (name: string) =>
     labels.some((prefix) => name.startsWith(prefix)) && byStem.get(stemOf(name))!.length === 1;
   return new Set(names.filter(isShown));
+}
+
+/** Whether readers show all labels as they are, if only the named columns have values. */
+export function showsAllLabels(names: readonly string[], identity: RowIdentity): boolean {
+  const shown = shownLabels(names, identity);
+  const isLabel = (name: string) => identity.labels.some((prefix) => name.startsWith(prefix));
+  return names.every((name) => (isLabel(name) ? shown.has(name) : !identity.overflows?.includes(name)));
 }
 
 /** Returns a test of the row groups of some rows. False means that a group may have duplicates. */
@@ -46,7 +52,8 @@ export function distinctRowsTest(packed: PackedRows, identity: RowIdentity): (ro
     packed.data.filter(({ offsets, values }, i) => offsets && values && isWanted(packed.columns[i]!.name));
   const [content] = stringsNamed((name) => name === identity.content);
   if (!content) return () => false;
-  const shown = shownLabels(packed, identity);
+  const names = packed.columns.map(({ name }) => name);
+  const shown = shownLabels(names, identity);
   const labels = stringsNamed((name) => shown.has(name));
   const overflows = packed.data.filter((_, i) => identity.overflows?.includes(packed.columns[i]!.name));
   const differIn = (column: PackedColumn, a: number, b: number) =>
