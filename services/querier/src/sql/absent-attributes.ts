@@ -6,11 +6,14 @@ import { signalTableOf } from '@signaldb/tables';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { shownOf, type TableView } from './table-view.ts';
 
+/** Its values are in `service_name`. As NULL, it would keep a rule from ever firing, so it stays an unknown column. */
+const serviceName = 'resource.service.name';
+
 /** The names with a dot that a statement uses as columns, and that neither a table nor the statement defines. */
 function unknownNames(statement: CheckedStatement, views: readonly TableView[]): string[] {
   const parts = [statement, ...statement.storedViews.map(({ query }) => query)];
   const aliases = parts.flatMap(({ tree }) => Array.from(nodesOf(tree), ({ alias = '' }) => alias));
-  const known = new Set([...aliases, ...views.flatMap(shownOf).map(({ name }) => name)].map(foldedName));
+  const known = new Set([serviceName, ...aliases, ...views.flatMap(shownOf).map(({ name }) => name)].map(foldedName));
   const used = parts.flatMap(({ references }) => references.columns.map(({ name }) => name.at(-1)!));
   const unknown = used.filter((name) => name.includes('.') && !known.has(foldedName(name)));
   return [...new Map(unknown.map((name) => [foldedName(name), name])).values()];

@@ -364,6 +364,7 @@ describe('the query of a rule', () => {
     const sql = 'SELECT count(*) FROM spans WHERE "span.tags" IS NULL';
     await expect(values(sql, { ...rule, tenant: 'overflow' })).rejects.toThrow(/attribute\(span_overflow, 'tags'\)/);
     await expect(values('SELECT nme FROM traces', rule)).rejects.toThrow(/there is no column nme/);
+    await expect(values('SELECT "resource.service.name" FROM spans', rule)).rejects.toThrow(/there is no column/);
     await expect(values('SELECT system.main.now()', rule)).rejects.toThrow(/without "system"/);
   });
 });
