@@ -85,7 +85,7 @@ export class Session {
   }
 
   get usage(): Usage {
-    return { samples: this.budget.peak / this.limits.samplesMax, series: this.#series / this.limits.seriesMax };
+    return { samples: this.budget.peakShare, series: this.#series / this.limits.seriesMax };
   }
 
   get seriesAvailable(): number {

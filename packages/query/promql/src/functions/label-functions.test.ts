@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { instantQuery } from '../engine/query.ts';
+import { instantQuery, rangeQuery } from '../engine/query.ts';
 import { MemorySource } from '../testing/memory-source.ts';
 
 const source = new MemorySource();
@@ -21,6 +21,14 @@ it.each([
 
 it('allows a long label in a few series', async () => {
   expect(await run(withLong('load{pod=~"."}'))).toMatchObject({ series: { length: 10 } });
+});
+
+it('reports computed labels as usage, so that cached steps cannot hide their limit', async () => {
+  const shares: number[] = [];
+  const options = { source, limits: { samplesMax: 100_000 } };
+  const range = { startMs: 0, endMs: 1000, stepMs: 1000 };
+  await rangeQuery(withLong('load{pod=~"."}'), range, { ...options, onUsage: ({ samples }) => shares.push(samples) });
+  expect(shares).toEqual([expect.closeTo(0.57, 2)]);
 });
 
 it.each([

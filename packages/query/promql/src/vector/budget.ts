@@ -31,24 +31,31 @@ function charsOf(labels: readonly string[]): number {
 export class Budget {
   /** The samples in memory, as `sizeOf` counts them. */
   used = 0;
-  /** The most that were in memory. */
-  peak = 0;
   /** Operators run one after the other, so they share it. */
   readonly builder = new SamplesBuilder();
   readonly #samplesMax: number;
   readonly #pause: (() => Promise<void>) | undefined;
+  readonly #labelCharsMax: number;
   #work = 0;
+  /** The most samples that were in memory. */
+  #peak = 0;
   #labelChars = 0;
 
   constructor(samplesMax: number, pause?: () => Promise<void>) {
     this.#samplesMax = samplesMax;
+    this.#labelCharsMax = Math.max(labelCharsMin, labelCharsPerSample * samplesMax);
     this.#pause = pause;
+  }
+
+  /** The greatest share of its limit that the samples or the computed labels have used. */
+  get peakShare(): number {
+    return Math.max(this.#peak / this.#samplesMax, this.#labelChars / this.#labelCharsMax);
   }
 
   /** @throws QueryError if the samples exceed the limit */
   reserve(samples: number): void {
     this.used += samples;
-    if (this.used > this.peak) this.peak = this.used;
+    if (this.used > this.#peak) this.#peak = this.used;
     if (this.used <= this.#samplesMax) return;
     throw new QueryError(
       'LIMIT',
@@ -63,7 +70,7 @@ export class Budget {
    */
   reserveLabels<Strings extends readonly string[]>(before: readonly string[], after: Strings): Strings {
     this.#labelChars += Math.max(0, charsOf(after) - charsOf(before));
-    const charsMax = Math.max(labelCharsMin, labelCharsPerSample * this.#samplesMax);
+    const charsMax = this.#labelCharsMax;
     if (this.#labelChars <= charsMax) return after;
     throw new QueryError(
       'LIMIT',
