@@ -11,6 +11,12 @@ describe('a ticket', () => {
     expect(JSON.parse(Buffer.from(ticketMessage.encode(ticket)).toString())).toEqual(json);
   });
 
+  it('keeps the stamp of an imported file, which tells it from an earlier file of its name', () => {
+    const files = [{ source: { kind: 'object', uri: 's3://b/import.parquet', stamp: '7 100' }, rows: 1, bytes: 100 }];
+    const ticket = parse({ kind: 'share', tenant: 't', sql: 'FROM logs', table: 'logs', columns: [], files });
+    expect(ticketMessage.parse(ticketMessage.encode(ticket))).toMatchObject({ files });
+  });
+
   it.each<[unknown, RegExp]>([
     [null, /invalid ticket: expected record/],
     [{}, /kind/],

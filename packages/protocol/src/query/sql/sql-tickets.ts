@@ -34,7 +34,7 @@ const share = fields({
   files: z.array(
     fields({
       source: z.discriminatedUnion('kind', [
-        z.object({ kind: z.literal('object'), uri: z.string() }),
+        z.object({ kind: z.literal('object'), uri: z.string(), stamp: z.string().optional() }),
         z.object({ kind: z.literal('hot'), name: z.string(), path: z.string(), location: z.string() }),
       ]),
       rows: z.number(),
