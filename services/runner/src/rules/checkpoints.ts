@@ -63,7 +63,7 @@ export class Checkpoints {
       ];
     // Other groups learn from the checkpoint which rules there were, and which recorded series are incomplete.
     const rules = allRulesOf(state).map(([id, rule]) => [
-      [id, rule.output, rule.removedAtMs, backlogOf(rule)],
+      [id, rule.queryHash, rule.output, rule.removedAtMs, backlogOf(rule)],
       Array.from(rule.alerts, ([key, alert]) => [key, factsOf(alert)]),
     ]);
     return hash('sha256', JSON.stringify([rules, state.ingestion]));

@@ -13,11 +13,15 @@ it.each(['host:9093/secret', 'ftp://a/secret', 'https://[secret'])('rejects %s w
   expect(() => webhooksOf(text)).toThrow(/^(?!.*secret).*expected a URL such as/);
 });
 
-it.each(['token=secret', 'bearer_token=', 'header=secret', 'header=Host:secret', 'bearer_token=secret%0Ax'])(
-  'rejects the credentials %s without repeating them',
-  (fragment) => {
-    expect(() => webhooksOf(`https://a/#${fragment}`)).toThrow(
-      /^(?!.*secret).*(?:expected bearer_token|can't be set|printable)/,
-    );
-  },
-);
+it.each([
+  'token=secret',
+  'bearer_token:secret',
+  'bearer_token=',
+  'header=secret',
+  'header=Host:secret',
+  'bearer_token=secret%0Ax',
+])('rejects the credentials %s without repeating them', (fragment) => {
+  expect(() => webhooksOf(`https://a/#${fragment}`)).toThrow(
+    /^(?!.*secret).*(?:expected bearer_token|can't be set|printable)/,
+  );
+});

@@ -72,7 +72,7 @@ export const rulesConfig = defineConfig({
     .min(0)
     .optional()
     .describe(
-      'The query_offset of groups that set none. Default: 45s for groups with LogQL, TraceQL, or SQL that uses the time, otherwise 0',
+      'The query_offset of groups that set none. Default: 45s for groups that could miss late logs, spans or rows, otherwise 0',
     ),
   removalGraceMs: z
     .number()

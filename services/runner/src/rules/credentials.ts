@@ -33,7 +33,7 @@ function parseHeader(option: string): Header {
 
 function parseHeaders(url: string): Header[] {
   const fragment = /#(.*)$/s.exec(url)?.[1] ?? '';
-  return fragment.includes('=') ? fragment.split('&').map(parseHeader) : [];
+  return /=|^(?:bearer|header)/i.test(fragment) ? fragment.split('&').map(parseHeader) : [];
 }
 
 /** Why the fragment of a receiver's URL is invalid. Undefined if it is valid. */

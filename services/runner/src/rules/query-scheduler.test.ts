@@ -23,15 +23,29 @@ it('runs a fast query at once beside many slow ones, of which only a few run', a
     running--;
     signal.throwIfAborted();
   }
+  async function tick(): Promise<void> {
+    for (const timer of [...timers]) if (timer.atMs <= nowMs && timers.delete(timer)) timer.action();
+    await setImmediate();
+  }
   await fast();
   const slow = Promise.allSettled(Array.from({ length: 8 }, (_, i) => scheduler.run(`${i}`, stop.signal, slowQuery)));
   for (; nowMs < 100_000; nowMs += 1000) {
-    for (const timer of [...timers]) if (timer.atMs <= nowMs && timers.delete(timer)) timer.action();
-    await setImmediate();
+    await tick();
     expect(await fast()).toBe(nowMs);
     expect(running).toBeLessThanOrEqual(3);
   }
   expect(running).toBe(1);
+  // A stall of the querier doesn't put the fast query behind the slow ones.
+  const stallEndsAtMs = nowMs + 15_000;
+  let isDone = false;
+  void scheduler
+    .run('fast', stop.signal, async (signal) => (nowMs < stallEndsAtMs ? slowQuery(signal) : undefined))
+    .then(() => {
+      isDone = true;
+    });
+  await setImmediate();
+  for (; nowMs < stallEndsAtMs + 11_000; nowMs += 1000) await tick();
+  expect(isDone).toBe(true);
   stop.abort();
   expect((await slow).map(({ status }) => status)).toEqual(Array(8).fill('rejected'));
 });

@@ -43,6 +43,7 @@ class Level {
 }
 
 const queriesKnownMax = 20_000;
+const urgentAttemptsMax = 4;
 const preempted = Symbol('preempted');
 
 export class QueryScheduler {
@@ -64,22 +65,21 @@ export class QueryScheduler {
 
   /** Runs a query, perhaps several times. It has to end when its signal aborts. */
   async run<T>(text: string, signal: AbortSignal, query: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    // A query that was fast has probably been held up by others, so it doesn't queue behind them.
-    const isUrgent = this.#known.get(text) === this.#levels[0];
-    for (;;) {
-      const result = await this.#attempt(text, { signal, isUrgent }, query);
+    // A query that was fast has probably been held up by others. It goes first, and stays out of the slow level a while.
+    const wasFast = this.#known.get(text) === this.#levels[0];
+    for (let attempts = 0; ; attempts++) {
+      const isUrgent = wasFast && attempts < urgentAttemptsMax;
+      const level = isUrgent ? this.#levels[Math.min(attempts, 1)]! : (this.#known.get(text) ?? this.#trial);
+      await level.enter(signal, isUrgent);
+      const result = await this.#attempt(text, level, signal, query);
       if (result !== preempted) return result;
     }
   }
 
-  async #attempt<T>(
-    text: string,
-    { signal, isUrgent }: { signal: AbortSignal; isUrgent: boolean },
-    query: (signal: AbortSignal) => Promise<T>,
-  ) {
+  /** Runs a query that has a slot of a level, and frees the slot. */
+  async #attempt<T>(text: string, entered: Level, signal: AbortSignal, query: (signal: AbortSignal) => Promise<T>) {
     const clock = this.#clock;
-    let level = this.#known.get(text) ?? this.#trial;
-    await level.enter(signal, isUrgent);
+    let level = entered;
     const beganMs = clock.now();
     const attempt = new AbortController();
     const onAbort = () => attempt.abort(signal.reason);

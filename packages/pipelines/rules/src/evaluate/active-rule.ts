@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import type { Rule } from '../files/rule-group.ts';
 import { RuleEvaluator } from './rule-evaluator.ts';
 import type { RuleState } from './rule-state.ts';
@@ -14,8 +15,35 @@ export interface ActiveRule extends RuleState, Producer {
   lateSinceMs?: number | undefined;
 }
 
+export const queryHashOf = ({ type, name, labels, expr }: Rule): string =>
+  hash('sha256', JSON.stringify([type, name, Object.entries(labels).sort(), expr])).slice(0, 16);
+
+/**
+ * Takes each rule's earlier state out of `states`. The query decides first, because the ids of rules with the same
+ * name and labels depend on their order. What remains has keys that are no rule's id.
+ */
+export function takeStates<State extends RuleState>(
+  rules: readonly Rule[],
+  states: Map<string, State>,
+): (State | undefined)[] {
+  const byQuery = Map.groupBy(states.keys(), (id) => states.get(id)!.queryHash);
+  const take = (id = '') => {
+    const state = states.get(id);
+    states.delete(id);
+    return state;
+  };
+  const twins = rules.map((rule) => take(byQuery.get(queryHashOf(rule))?.shift()));
+  const taken = rules.map((rule, i) => twins[i] ?? take(rule.id));
+  for (const { id } of rules) {
+    const state = take(id);
+    if (state) states.set(`${id}-${state.queryHash}`, state);
+  }
+  return taken;
+}
+
 export const activeRuleOf = (rule: Rule): ActiveRule => ({
   name: rule.name,
+  queryHash: queryHashOf(rule),
   evaluator: new RuleEvaluator(rule),
   alerts: new Map(),
   written: new Map(),

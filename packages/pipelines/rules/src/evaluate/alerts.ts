@@ -9,6 +9,8 @@ export interface Match {
   readonly labels: Labels;
   readonly annotations: StringMap;
   readonly value: number;
+  /** Whether it is from an earlier evaluation that was made up. */
+  readonly isReplayed?: boolean;
 }
 
 /** The last notification about an alert that a receiver has accepted. */
@@ -24,6 +26,7 @@ export interface Alert {
   readonly labels: Labels;
   readonly annotations: StringMap;
   readonly value: number;
+  readonly isReplayed?: boolean;
   readonly activeAtMs: number;
   readonly firedAtMs?: number | undefined;
   readonly resolvedAtMs?: number | undefined;

@@ -1,9 +1,10 @@
 // One evaluation of a group. Its rules run in order and share their writes. Once it is overdue, the remaining rules run
 // at the same time, and each waits only for the earlier rules whose metrics it names.
+
+import { matchesMissingData } from '../files/missing-data.ts';
 import type { ActiveRule } from './active-rule.ts';
 import { type Match, nextAlerts, resolvedKeptMs, type Step } from './alerts.ts';
 import { type Completeness, confirm, expectBy, interrupt, phaseAt, recover } from './completeness.ts';
-import { matchesMissingData } from './missing-data.ts';
 import { hasCompleteInputs, type Neighbours } from './neighbours.ts';
 import { leftSeries, type ScheduledGroup } from './own-series.ts';
 import { type SeriesMap, type Site, seriesOfAlerts } from './rule-evaluator.ts';
@@ -44,7 +45,7 @@ export interface EvaluatedGroup {
 
 /** PromQL finds a sample for this long. */
 export const lookbackMs = 300_000;
-/** After a gap, a rule makes up at most this many evaluations. */
+/** After a gap, a rule makes up at most this many evaluations in each interval. */
 const replaysMax = 20;
 const errorCharsMax = 1000;
 
@@ -248,7 +249,8 @@ export class Evaluation {
     const hasBacklog = rule.forMs === 0 && !isAbsence && this.#timeMs - (active.watermarkMs ?? Infinity) > intervalMs;
     // Making up evaluations would make a slow rule slower, so that waits for a faster evaluation.
     const isPostponed = hasBacklog && now() - beganMs > intervalMs / 4;
-    if (hasBacklog && isComplete && !isPostponed) await this.#replay(active, matches);
+    const watermarkMs =
+      hasBacklog && isComplete && !isPostponed ? await this.#replay(active, matches, beganMs) : this.#timeMs;
     const step: Step = {
       ...rule,
       timeMs: this.#timeMs,
@@ -262,27 +264,31 @@ export class Evaluation {
       // A failed write shows that the query may have lacked data.
       const isConfirmed = isComplete && (!error || error instanceof RejectedSamplesError);
       active.alerts = isConfirmed === isComplete ? next : nextAlerts(active.alerts, { ...step, isIncomplete: true });
-      if (isConfirmed && !isPostponed) active.watermarkMs = this.#timeMs;
+      if (isConfirmed && !isPostponed) active.watermarkMs = watermarkMs;
     };
     return { series: seriesOfAlerts(next), onWritten };
   }
 
-  /** Adds the matches of the evaluations since the watermark, unless an alert has reported them. */
-  async #replay(active: ActiveRule, matches: Map<string, Match>): Promise<void> {
-    const { intervalMs } = this.#owner.group;
+  /** Adds the matches of the first evaluations after the watermark that no alert has reported. Returns the new watermark. */
+  async #replay(active: ActiveRule, matches: Map<string, Match>, beganMs: number): Promise<number> {
+    const { now = () => beganMs } = this.#bounds;
+    const { group, options } = this.#owner;
+    const { intervalMs } = group;
     // Older alerts are forgotten, so their matches would be reported twice.
     const gapMs = Math.min(this.#timeMs - active.watermarkMs!, resolvedKeptMs);
-    const stepMs = intervalMs * Math.max(1, Math.ceil(gapMs / intervalMs / replaysMax));
-    for (let backMs = stepMs; backMs < gapMs && matches.size < this.#owner.options.alertsMax; backMs += stepMs) {
-      const timeMs = this.#timeMs - backMs;
+    let timeMs = this.#timeMs - (Math.ceil(gapMs / intervalMs) - 1) * intervalMs;
+    for (let count = 0; timeMs < this.#timeMs; count++, timeMs += intervalMs) {
+      const hasRoom = count < replaysMax && now() - beganMs <= 0.7 * intervalMs && matches.size < options.alertsMax;
       // The present result matters more than an earlier one that fails.
-      const earlier = await this.#match(active, timeMs).catch(() => {});
-      if (!earlier) return;
+      const earlier = hasRoom && (await this.#match(active, timeMs).catch(() => {}));
+      if (!earlier) return timeMs - intervalMs;
       for (const [key, match] of earlier.matches) {
         const known = active.alerts.get(key);
-        if (!matches.has(key) && (!known || (known.resolvedAtMs ?? Infinity) < timeMs)) matches.set(key, match);
+        const isReported = matches.has(key) || (known && (known.resolvedAtMs ?? Infinity) >= timeMs);
+        if (!isReported) matches.set(key, { ...match, isReplayed: true });
       }
     }
+    return this.#timeMs;
   }
 }
 

@@ -2,7 +2,7 @@ import { deflateRawSync } from 'node:zlib';
 import { describe, expect, test } from '@jest/globals';
 import { readRuleGroup } from '../files/read-rules.ts';
 import { groupOf } from '../files/rule-group.ts';
-import { dueAlerts } from '../report/notifications.ts';
+import { dueAlerts, recordDelivery } from '../report/notifications.ts';
 import { groupWith, minute, simulate } from '../testing/simulated-group.ts';
 import { stateOf } from './alerts.ts';
 import { GroupEvaluator } from './group-evaluator.ts';
@@ -337,6 +337,75 @@ describe('a removed rule', () => {
   });
 });
 
+describe('rules with the same name and labels', () => {
+  const [a, b] = ['a', 'b'].map((job) => ({ alert: 'Down', expr: `load{job="${job}"}` })) as [object, object];
+  const input = ['load{job="a"} 1x9', 'load{job="b"} 1x9'];
+  const jobsOf = ({ rules }: GroupEvaluator) =>
+    rules.map(({ alerts }) => [...alerts.values()].map(({ labels }) => labels[3]).join());
+
+  test('keep their own alerts if their groups move together', async () => {
+    const worlds = [a, b].map((rule) => simulate([rule], input));
+    const moved = worlds.map((world) => world.create());
+    for (const world of worlds) {
+      await world.run(1);
+      world.evaluator.update(groupWith([]), world.nowMs);
+    }
+    const neighbours = neighboursOf(...worlds.map(({ evaluator }) => evaluator));
+    for (const one of moved) one.restore(decodeState(''), { aliveAtMs: 0, nowMs: 0, neighbours });
+    expect(moved.map((one) => jobsOf(one)[0])).toEqual(['a', 'b']);
+  });
+
+  test('keep their own alerts if an earlier one is removed, also during a restart', async () => {
+    const world = simulate([a, b], input);
+    await world.run(1);
+    const restarted = new GroupEvaluator(groupWith([b]), world.options);
+    restarted.restore(decodeState(encodeState(world.evaluator.state).text), { aliveAtMs: 0, nowMs: 0 });
+    world.evaluator.update(groupWith([b]), world.nowMs);
+    for (const one of [world.evaluator, restarted]) expect([jobsOf(one)[0], one.state.removed!.size]).toEqual(['b', 1]);
+  });
+});
+
+test.each([
+  ['a', 'fr'],
+  ['b', 'ff'],
+])('if the recording for the SLO b fails, an alert on %s is %s', async (slo, states) => {
+  const recordings = ['a', 'b'].map((name) => ({ record: 'slo:errors', expr: `load_${name}`, labels: { slo: name } }));
+  const world = simulate(
+    [...recordings, { alert: 'A', expr: `slo:errors{slo="${slo}"} and on () load_a` }],
+    ['load_a 1 stale', 'load_b 1 1'],
+  );
+  const first = await world.run(1, 2);
+  world.failing = /load_b/;
+  expect(first + (await world.run(1, 2))).toBe(states);
+});
+
+test('every missed evaluation is made up, also after a failure, and Alertmanager keeps its alert for a while', async () => {
+  const evaluator = new GroupEvaluator(groupWith([high], { interval: '1s' }), {
+    ...simulate([], []).options,
+    receiverIds: ['am'],
+  });
+  const asked = new Set<number>();
+  let failures = 1;
+  const query = async ({ timeMs }: { timeMs: number }) => {
+    if (timeMs === 30_000 && failures-- > 0) throw new Error('no querier');
+    asked.add(timeMs);
+    return timeMs === 37_000 ? [{ labels: [], value: 1 }] : [];
+  };
+  const receiver = { kind: 'alertmanager', id: 'am' } as const;
+  const sent: string[] = [];
+  for (const second of [0, 50, 51, 52, 53, 54, 55]) {
+    const nowMs = second * 1000;
+    await evaluator.evaluate(nowMs, { query, async write() {} });
+    const rules = evaluator.rules.map(({ evaluator, alerts }) => ({ rule: evaluator.rule, alerts }));
+    const occasion = { ...evaluator.options, ...evaluator.group, tenant: undefined, nowMs, repeatMs: minute };
+    for (const due of dueAlerts(receiver, rules, occasion)) {
+      sent.push(due.status);
+      recordDelivery(due, 'am', nowMs);
+    }
+  }
+  expect([asked.size, sent, statesOf(evaluator)]).toEqual([56, ['firing'], ['resolved']]);
+});
+
 test('a slow rule delays only its readers, and they say that they miss evaluations', async () => {
   const rules = [{ record: 'slow', expr: 'load * 2' }, { alert: 'Reader', expr: 'slow' }, high];
   const world = simulate(rules, ['load 1x9']);
@@ -367,7 +436,10 @@ test.each([
   ['up == 0', {}, undefined, 0],
   ['SELECT 1', {}, undefined, 0],
   ['count_over_time({a="b"} |= "x" [1m])', {}, undefined, 45_000],
-  ['{ status = error } | count_over_time()', {}, undefined, 45_000],
+  ['count_over_time({a="b"} |= "[1s]" [5m])', {}, undefined, 0],
+  ['absent_over_time({a="b"} |= "x" [5m])', {}, undefined, 45_000],
+  ['{ status = error } | count_over_time()', {}, undefined, 0],
+  ['{ status = error } | count_over_time()', { interval: '5m' }, undefined, 45_000],
   ["SELECT count(*) FROM logs WHERE time > ago('1m')", {}, undefined, 45_000],
   ['SELECT count(*) FROM logs WHERE time > NOW() - INTERVAL 1 MINUTE', { query_offset: '0s' }, 9, 0],
   ['count_over_time({a="b"} |= "x" [1m])', {}, 0, 0],

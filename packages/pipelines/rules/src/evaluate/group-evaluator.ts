@@ -1,6 +1,6 @@
 // The state of one group, through its evaluations, changes and restarts. The caller supplies the times and the storage.
 import type { RuleGroup } from '../files/rule-group.ts';
-import { type ActiveRule, activeRuleOf } from './active-rule.ts';
+import { type ActiveRule, activeRuleOf, queryHashOf, takeStates } from './active-rule.ts';
 import { type Alert, isUndelivered, nextAlerts, stateOf } from './alerts.ts';
 import { type Completeness, expectBy, interrupt, recover } from './completeness.ts';
 import { type Bounds, type EvaluatedGroup, Evaluation, type GroupOptions, lookbackMs } from './evaluation.ts';
@@ -9,7 +9,7 @@ import { type Neighbours, nameOf, neighboursIn } from './neighbours.ts';
 import { nextTimeMs, ownSeries, type ScheduledGroup, scheduled } from './own-series.ts';
 import { expire, inherit, type RemovedRule } from './removed-rules.ts';
 import { RuleEvaluator, seriesOfAlerts } from './rule-evaluator.ts';
-import { allRulesOf, type GroupState } from './rule-state.ts';
+import type { GroupState } from './rule-state.ts';
 import type { RuleStorage } from './storage.ts';
 import { labelsOf, type Producer } from './write-batch.ts';
 
@@ -91,12 +91,14 @@ export class GroupEvaluator implements EvaluatedGroup {
   update(group: RuleGroup, nowMs: number, neighbours = noNeighbours): boolean {
     const before = new Map(this.rules.map((active) => [active.evaluator.rule.id, active]));
     let hasArrivals = false;
-    this.rules = [...group.rules, failureRuleOf(group)].map((rule) => {
-      const known = before.get(rule.id) ?? this.#removed.get(rule.id)?.active;
+    const rules = [...group.rules, failureRuleOf(group)];
+    const staying = takeStates(rules, before);
+    this.rules = rules.map((rule, i) => {
+      const known = staying[i] ?? this.#removed.get(rule.id)?.active;
       const active = known ?? activeRuleOf(rule);
       if (active.evaluator.rule.expr !== rule.expr) active.watermarkMs = undefined;
-      if (known) active.evaluator = new RuleEvaluator(rule);
-      if (before.delete(rule.id)) return active;
+      if (known) Object.assign(active, { evaluator: new RuleEvaluator(rule), queryHash: queryHashOf(rule) });
+      if (staying[i]) return active;
       active.removedAtMs = undefined;
       const hasReturned = this.#removed.delete(rule.id);
       if (this.#inherit(active, neighbours) || hasReturned) hasArrivals = true;
@@ -139,14 +141,18 @@ export class GroupEvaluator implements EvaluatedGroup {
     state: GroupState,
     { nowMs, aliveAtMs, isNew, outage, ingestion, neighbours = noNeighbours }: Restart,
   ): boolean {
-    const stored = new Map(allRulesOf(state));
+    const stored = new Map([...(state.removed ?? []), ...state.rules]);
     let hasArrivals = false;
-    for (const active of this.rules) {
-      const { id, type } = active.evaluator.rule;
-      const { alerts = new Map(), evaluatedAtMs, durationMs, error, output, watermarkMs } = stored.get(id) ?? {};
+    const earlier = takeStates(
+      this.rules.map(({ evaluator }) => evaluator.rule),
+      stored,
+    );
+    for (const [i, active] of this.rules.entries()) {
+      const { type } = active.evaluator.rule;
+      const { alerts = new Map(), evaluatedAtMs, durationMs, error, output, watermarkMs } = earlier[i] ?? {};
       Object.assign(active, { alerts, evaluatedAtMs, durationMs, error, output, watermarkMs });
-      if (!state.rules.has(id) && this.#inherit(active, neighbours)) hasArrivals = true;
-      stored.delete(id);
+      const isArriving = !earlier[i] || earlier[i].removedAtMs !== undefined;
+      if (isArriving && this.#inherit(active, neighbours)) hasArrivals = true;
       active.hasUnknownSeries = type === 'recording';
       active.written = labelsOf(seriesOfAlerts(active.alerts));
       this.#discountOutage(active, nowMs - aliveAtMs);
@@ -155,7 +161,7 @@ export class GroupEvaluator implements EvaluatedGroup {
       // The rule was removed while nobody evaluated the group. Its definition is unknown.
       const written = labelsOf(seriesOfAlerts(rule.alerts));
       const output = rule.output && expectBy(rule.output, nowMs, nowMs + (this.options.removalGraceMs ?? 0));
-      const active = { ...activeRuleOf(ruleOfHistory(nameOf(rule))), ...rule, written, output };
+      const active = { ...activeRuleOf(ruleOfHistory(nameOf(rule))), queryHash: undefined, ...rule, written, output };
       this.#discountOutage(active, nowMs - aliveAtMs);
       this.#remove(id, active, nowMs);
     }

@@ -1,5 +1,5 @@
 // What a rule knows about the other rules of its tenant, wherever they run.
-import { labelValue } from '@signaldb/promql';
+import { labelValue, type Matcher, parseSelector, selectorsIn } from '@signaldb/promql';
 import type { Rule } from '../files/rule-group.ts';
 import { phaseAt } from './completeness.ts';
 import { RuleEvaluator } from './rule-evaluator.ts';
@@ -54,6 +54,23 @@ function dependsOn(rule: Rule | undefined, metric: string, neighbours: Neighbour
 export function hasCompleteInputs({ rule, inputs }: RuleEvaluator, timeMs: number, neighbours: Neighbours): boolean {
   const isCycle = (other: Neighbour) => rule.type === 'recording' && dependsOn(other.rule, rule.name, neighbours);
   return inputs.every((metric) =>
-    neighbours(metric).every((other) => phaseAt(other.state.output, timeMs) === 'complete' || isCycle(other)),
+    neighbours(metric).every(
+      (other) => phaseAt(other.state.output, timeMs) === 'complete' || isCycle(other) || !maySelect(rule, other.rule),
+    ),
   );
+}
+
+const knownSelectors = new WeakMap<Rule, readonly (readonly Matcher[])[]>();
+
+/** False if the fixed labels of a recording rule contradict each selector of the reader, as those of another SLO do. */
+function maySelect(reader: Rule, recording: Rule | undefined): boolean {
+  if (!recording) return true;
+  if (!knownSelectors.has(reader))
+    knownSelectors.set(
+      reader,
+      selectorsIn(reader.expr).map((text) => parseSelector(text)),
+    );
+  const fixed = new Map(Object.entries({ ...recording.labels, __name__: recording.name }));
+  const allows = (matcher: Matcher) => !fixed.has(matcher.name) || matcher.matches(fixed.get(matcher.name)!);
+  return knownSelectors.get(reader)!.some((matchers) => matchers.every(allows));
 }

@@ -19,21 +19,28 @@ const copyOf = (alert: Alert): Alert => ({
 });
 
 /**
- * Gives a rule that is new in its group the alerts of its predecessor: the last evaluated rule with the same name and
- * labels that was removed, or that has the same query. Returns whether there is one.
+ * Gives a rule that is new in its group the alerts of its predecessor: the last evaluated rule with the same name,
+ * labels and query. Without one, it gets those of all removed rules with the same name and labels. Returns whether
+ * there was any.
  */
 export function inherit(active: ActiveRule, neighbours: Neighbours): boolean {
-  const { id, name, expr } = active.evaluator.rule;
+  const { id, name } = active.evaluator.rule;
   const timeOf = ({ state }: Pick<Neighbour, 'state'>) => state.evaluatedAtMs ?? 0;
-  const [last] = neighbours(name)
-    .filter((other) => other.id === id && other.state !== active && (other.rule?.expr ?? expr) === expr)
-    .sort((a, b) => timeOf(b) - timeOf(a));
-  if (!last || timeOf(last) < timeOf({ state: active })) return false;
-  const { alerts, evaluatedAtMs, watermarkMs } = last.state;
-  active.evaluatedAtMs = evaluatedAtMs;
-  active.watermarkMs = watermarkMs;
+  const others = neighbours(name)
+    .filter((other) => other.state !== active && timeOf(other) >= timeOf({ state: active }))
+    .sort((a, b) => timeOf(a) - timeOf(b));
+  const twin = others.findLast(({ state }) => state.queryHash === active.queryHash);
+  const predecessors = twin ? [twin] : others.filter((other) => other.id === id && !other.rule);
+  const last = predecessors.at(-1);
+  if (!last) return false;
+  active.evaluatedAtMs = last.state.evaluatedAtMs;
+  active.watermarkMs = last.state.watermarkMs;
   // A predecessor that still runs delivers its own alerts, so the two can't share receipts.
-  active.alerts = last.rule ? structuredClone(alerts) : new Map(Array.from(alerts, ([key, one]) => [key, copyOf(one)]));
+  active.alerts = last.rule
+    ? structuredClone(last.state.alerts)
+    : new Map(
+        predecessors.flatMap(({ state }) => Array.from(state.alerts, ([key, one]) => [key, copyOf(one)] as const)),
+      );
   return true;
 }
 

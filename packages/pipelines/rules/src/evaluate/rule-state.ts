@@ -6,6 +6,8 @@ import type { Completeness } from './completeness.ts';
 export interface RuleState {
   /** The name of the metric or of the alert. */
   readonly name?: string | undefined;
+  /** Tells rules with the same name and labels apart by their query. */
+  queryHash?: string | undefined;
   alerts: Alerts;
   /** Undefined before the first evaluation. */
   evaluatedAtMs?: number | undefined;
@@ -63,9 +65,20 @@ function encode(state: GroupState, shorten: (alerts: Alert[]) => Alert[]): strin
   const { ingestion, evaluatedAtMs, durationMs } = state;
   const rulesToJson = (rules: GroupState['removed'] = new Map()): RuleJson[] =>
     Array.from(rules, ([id, rule]) => {
-      const { name, evaluatedAtMs, durationMs, error, output, removedAtMs } = rule;
+      const { name, queryHash, evaluatedAtMs, durationMs, error, output, removedAtMs } = rule;
       const alerts = shorten([...rule.alerts.values()]).map(alertToJson);
-      return { id, name, evaluatedAtMs, durationMs, error, output, removedAtMs, watermarkMs: backlogOf(rule), alerts };
+      return {
+        id,
+        name,
+        queryHash,
+        evaluatedAtMs,
+        durationMs,
+        error,
+        output,
+        removedAtMs,
+        watermarkMs: backlogOf(rule),
+        alerts,
+      };
     });
   const rules = { rules: rulesToJson(state.rules), removed: rulesToJson(state.removed) };
   const json: StateJson = { version: 1, evaluatedAtMs, durationMs, ingestion, ...rules };

@@ -2,6 +2,7 @@
 // https://prometheus.io/docs/prometheus/latest/configuration/recording_rules/
 import { hash } from 'node:crypto';
 import { parseDurationMs } from '@signaldb/query-kit/time';
+import { codeOf, matchesMissingData } from './missing-data.ts';
 
 export const languages = ['promql', 'logql', 'traceql', 'sql'] as const;
 export type Language = (typeof languages)[number];
@@ -80,9 +81,15 @@ const defaultRangeMs = 300_000;
 /** Covers agents that send a batch every 30 s, and one retry. */
 const eventOffsetMs = 45_000;
 
-/** Whether a query counts events in a range of time. It misses those that arrive after the range has moved on. */
-const readsEvents = ({ language, expr }: Rule): boolean =>
-  language === 'sql' ? /\b(?:(?:now|ago)\s*\(|current_timestamp\b)/i.test(expr) : language !== 'promql';
+/** Whether a rule needs late events in time. An alert with a long range still finds them in its next evaluation. */
+function needsOffset(rule: Rule, intervalMs: number): boolean {
+  const { type, language, expr } = rule;
+  if (language === 'promql') return false;
+  if (language === 'sql') return /\b(?:(?:now|ago)\s*\(|current_timestamp\b)/i.test(expr);
+  if (type === 'recording' || matchesMissingData(rule)) return true;
+  const ranges = Array.from(codeOf(expr).matchAll(/\[([^[\]]*)\]/g), ([, text]) => parseDurationMs(text!.trim()) ?? 0);
+  return (language === 'logql' ? ranges : [rule.rangeMs]).some((rangeMs) => rangeMs < intervalMs + eventOffsetMs);
+}
 
 /** Parses a duration such as `1h30m` to milliseconds. Undefined if it is absent or invalid. */
 export const durationMs = (text: string | undefined): number | undefined =>
@@ -111,13 +118,14 @@ export function groupOf({ written, languages }: GroupDefinition, defaults = stan
       annotations: rule.annotations ?? {},
     };
   });
+  const intervalMs = durationMs(written.interval) || defaults.intervalMs;
   return {
     name: written.name,
-    intervalMs: durationMs(written.interval) || defaults.intervalMs,
+    intervalMs,
     queryOffsetMs:
       durationMs(written.query_offset ?? written.evaluation_delay) ??
       defaults.queryOffsetMs ??
-      (rules.some(readsEvents) ? eventOffsetMs : 0),
+      (rules.some((rule) => needsOffset(rule, intervalMs)) ? eventOffsetMs : 0),
     limit: written.limit ?? 0,
     rules,
   };

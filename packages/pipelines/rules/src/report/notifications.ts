@@ -80,7 +80,8 @@ export function dueAlerts(receiver: Addressee, rules: readonly RuleAlerts[], occ
 /** Notes in the alert that a receiver has accepted a message. */
 export function recordDelivery({ alert, status }: DueAlert, receiverId: string, nowMs: number): void {
   const place = alert.unsent?.indexOf(receiverId) ?? -1;
-  const isLate = place >= 0 && (alert.resolvedAtMs !== undefined || nowMs - alert.firedAtMs! > lateMsMin);
+  const isLate =
+    place >= 0 && (alert.isReplayed || alert.resolvedAtMs !== undefined || nowMs - alert.firedAtMs! > lateMsMin);
   // The alert may be from a runner whose clock is ahead.
   alert.receipts[receiverId] = {
     atMs: Math.max(nowMs, alert.activeAtMs),

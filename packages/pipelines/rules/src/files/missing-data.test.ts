@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { Language } from '../files/rule-group.ts';
 import { matchesMissingData } from './missing-data.ts';
+import type { Language } from './rule-group.ts';
 
 test.each<[Language, string, boolean]>([
   ['promql', 'absent(up{job="a"})', true],
@@ -13,6 +13,13 @@ test.each<[Language, string, boolean]>([
   ['traceql', '{ name = "pay" } | rate() < 1', true],
   ['sql', 'SELECT count(*) AS value FROM logs HAVING value = 0', true],
   ['sql', 'SELECT epoch(now() - max(paid_at)) AS value FROM payments HAVING value > 60', true],
+  ['sql', 'FROM (SELECT 1) a, (SELECT count(*) AS n FROM logs) WHERE n < 5', true],
+  ['logql', 'sum(count_over_time({app="a"} | json | status == 500 [1m])) < 1', true],
+  ['logql', 'sum(count_over_time({app="a"} | json | status == 500 | code != 200 [1m])) > 0', false],
+  ['promql', 'increase(restarts[1m]) != 0', false],
+  ['promql', 'min_over_time(probe_success[1m]) == 0', false],
+  ['sql', "SELECT count(*) AS value FROM logs WHERE level <> 'INFO' AND size < 5 HAVING value > 0", false],
+  ['sql', 'SELECT max(duration) AS value FROM spans HAVING value > 5', false],
   ['promql', 'up == 0', false],
   ['promql', 'vector(1)', false],
   ['promql', 'rate(errors{code!="200"}[1m]) > 0', false],
