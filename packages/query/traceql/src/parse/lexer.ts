@@ -24,8 +24,6 @@ const syntax: Syntax = {
 };
 
 const ignored = /\s+|\/\/[^\n]*|\/\*.*?\*\//sy;
-/** A result repeats a name for each series or span. */
-const nameLengthMax = 1024;
 const attributeScopes = new Set(['', 'resource', 'span', 'event', 'link', 'instrumentation', 'parent']);
 const scopeOfParent = /\.(resource|span|event|link|instrumentation)(?=\.)/y;
 const intrinsicScopes = new Set(['span', 'trace', 'event', 'link', 'instrumentation']);
@@ -118,7 +116,6 @@ export class Lexer extends Scanner {
       name += part;
     }
     if (!name) this.fail('an attribute name is missing after the dot', dot);
-    if (name.length > nameLengthMax) this.fail(`an attribute name has more than ${nameLengthMax} characters`, dot);
     return { kind: 'attribute', scope, name: name.toWellFormed() };
   }
 

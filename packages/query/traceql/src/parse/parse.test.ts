@@ -87,7 +87,10 @@ describe('errors name the place and what is wrong', () => {
       'parse error at line 1, col 9: invalid escape sequence \\x; write a backslash as \\\\, or use backticks',
     ],
     ['{ .a ; }', 'parse error at line 1, col 6: unexpected ";"'],
-    [`{ .${'a'.repeat(1025)} }`, 'parse error at line 1, col 3: an attribute name has more than 1024 characters'],
+    [
+      `{} | select(.${'a'.repeat(1025)})`,
+      'parse error at line 1, col 13: an attribute name in a list has more than 1024 characters',
+    ],
     [`{} | select(${Array(101).fill('.a').join()})`, 'parse error at line 1, col 315: a list has more than 100 items'],
     [`{ ${'('.repeat(5000)}`, 'parse error at line 1, col 253: the query is nested more than 250 levels deep'],
     ['{ span:nonsense = 1 }', expect.stringContaining('unknown field span:nonsense; there are: span:duration')],
