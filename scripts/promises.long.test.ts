@@ -21,6 +21,6 @@ it('runs in CI each guard that CONTRIBUTING.md names for a promise', () => {
   expect(guards.filter((guard) => !isRun(guard))).toEqual([]);
   // Without arguments, no test file is left out.
   expect(ci).toMatch(/ npm test\n/);
-  expect(ci).toMatch(/ npm run test:long &\n/);
+  expect(ci).toMatch(/ npm run test:long\n/);
   expect(ci).toContain('npm run test:interop -- --quick >');
 });

@@ -1,6 +1,8 @@
 // Runs the interoperability suites one after another: `npm run test:interop [-- suite…]`. Every file in suites/ is one.
 // `--quick` selects those that every change has to pass, in their short forms, and `--slow` the others.
 // `--list` only prints the names.
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cacheDir } from './iceberg-venv.ts';
@@ -28,18 +30,19 @@ async function loadSuites(): Promise<Suite[]> {
 }
 
 /** The errors of the suites that have failed, by their names. */
-const errors = new Map<string, unknown>();
+const errors = new Map<string, string>();
 
-async function runSuite(suite: Suite): Promise<void> {
+/** Each suite has a process of its own, because some measure their memory. */
+async function runSuite({ name }: Suite): Promise<void> {
   const began = performance.now();
-  console.log(`${suite.name} …`);
-  try {
-    await suite.run({ cacheDir, isShort: process.argv.includes('--quick'), log: (line) => console.log(`  ${line}`) });
-    console.log(`${suite.name}: passed in ${((performance.now() - began) / 1000).toFixed(1)} s`);
-  } catch (error) {
-    errors.set(suite.name, error);
-    console.log(`${suite.name}: FAILED`);
-  }
+  console.log(`${name} …`);
+  const flags = process.argv.includes('--quick') ? ['--short'] : [];
+  const child = fork(join(import.meta.dirname, 'run-suite.ts'), [name, ...flags]);
+  child.on('message', (error) => errors.set(name, String(error)));
+  const [code, signal] = await once(child, 'close');
+  if (code !== 0 && !errors.has(name)) errors.set(name, `its process ended with ${signal ?? `exit code ${code}`}`);
+  const seconds = ((performance.now() - began) / 1000).toFixed(1);
+  console.log(code === 0 ? `${name}: passed in ${seconds} s` : `${name}: FAILED`);
 }
 
 const suites = await loadSuites();

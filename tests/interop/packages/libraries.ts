@@ -51,14 +51,19 @@ export async function checkLibraries(dir: string, { cacheDir, log }: SuiteContex
   log(`this version: ${await checkImports(all, repository)}`);
 }
 
+/** Prints the names that each of the modules in its arguments exports. */
+const listValues = `const modules = await Promise.all(process.argv.slice(1).map((file) => import(file)));
+console.log(JSON.stringify(modules.map(Object.keys)));`;
+
 /** Imports each value that the sources of a checkout export, by its subpath, from the project's packages. */
 async function checkImports(project: Project, checkout: string): Promise<string> {
-  const statements: string[] = [];
-  for (const { specifier, file } of subpaths(checkout)) {
-    const values = Object.keys(await import(join(checkout, file)));
-    const names = values.map((name) => `${name} as ${name}_${statements.length}`);
-    statements.push(`import { ${names.join(', ')} } from '${specifier}';`);
-  }
+  const all = subpaths(checkout);
+  const files = all.map(({ file }) => join(checkout, file));
+  const values: string[][] = JSON.parse(await project.run(process.execPath, '--eval', listValues, ...files));
+  const statements = all.map(({ specifier }, i) => {
+    const names = values[i]!.map((name) => `${name} as ${name}_${i}`);
+    return `import { ${names.join(', ')} } from '${specifier}';`;
+  });
   await writeFile(join(project.dir, 'imports.js'), statements.join('\n'));
   await project.run(process.execPath, 'imports.js');
   return `${statements.length} subpaths can be imported`;
