@@ -5,13 +5,13 @@ import { type Outcome, runScript } from '@signaldb/promql/testing/script';
 import type { ScriptTarget } from '@signaldb/promql/testing/script-target';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { type PrometheusClient, prometheusClientOf } from '../../system/prometheus-client.ts';
+import { promqlScripts } from '../peers.ts';
 import { askQuery, resultOf } from '../prometheus/results.ts';
 import { withSignaldb } from '../prometheus/servers.ts';
 import type { SuiteContext } from '../suite.ts';
 
 /** Runs Prometheus' own test scripts through remote write and the HTTP API. */
 export const name = 'promql-scripts';
-export const needs = { PROMQL_SCRIPTS: 'the directory promql/promqltest/testdata of Prometheus 3' };
 
 /** The evals that need `promql-delayed-name-removal`, `type-and-unit-labels` or `use-start-timestamps`. Their queries are valid without these flags. */
 const withFlags: Readonly<Record<string, RegExp>> = {
@@ -43,8 +43,9 @@ function httpTarget(client: PrometheusClient, version: 1 | 2): ScriptTarget {
   };
 }
 
-export async function run({ log }: SuiteContext): Promise<void> {
-  const folder = process.env.PROMQL_SCRIPTS!;
+export async function run(context: SuiteContext): Promise<void> {
+  const { log } = context;
+  const folder = await promqlScripts(context);
   // Even the series of this script need a feature flag.
   const isWanted = (file: string) => file.endsWith('.test') && file !== 'unquoted_utf8_names.test';
   const files = (await readdir(folder)).filter(isWanted);
