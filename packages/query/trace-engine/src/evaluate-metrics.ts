@@ -15,6 +15,7 @@ import { evaluateCompare } from './compare/evaluate-compare.ts';
 import { startsOfSteps } from './metrics/collect.ts';
 import { evaluateFunction, scanOfAll } from './metrics/evaluate-function.ts';
 import type { FunctionOptions } from './metrics/fill-aggregation.ts';
+import { withStoppedSeries } from './metrics/lookback.ts';
 import { spanNodes } from './run/paths.ts';
 import { type ListedSpans, TenantSpans } from './run/tenant-spans.ts';
 
@@ -70,11 +71,15 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
   try {
     const hasSpans = tenants.some(({ groups, files }) => groups.length + files.length > 0);
     const found = new Map<Metrics | Compare, readonly SparseSeries[]>();
-    for (const node of spanNodes(query.series)) found.set(node, await seriesOf(node, functionOptions, hasSpans));
+    for (const node of spanNodes(query.series))
+      found.set(node, await seriesOf(node, functionOptions, hasSpans, query.lookbackNs));
     const series = firstSeries(
       evaluateSeries(query.series, (node) => found.get(node)!, onCut),
       onCut,
-      { ...(hasOperators && { seriesMax: options.seriesMax }), samplesIn: ({ extent }) => extent.to - extent.from },
+      {
+        ...((hasOperators || query.lookbackNs !== undefined) && { seriesMax: options.seriesMax }),
+        samplesIn: ({ extent }) => extent.to - extent.from,
+      },
     );
     const listed = tenants.flatMap(({ groups, files }) => [
       ...groups,
@@ -90,11 +95,13 @@ async function seriesOf(
   node: Metrics | Compare,
   options: FunctionOptions,
   hasSpans: boolean,
+  lookbackNs: bigint | undefined,
 ): Promise<readonly SparseSeries[]> {
   if (node.node === 'compare') return evaluateCompare(node, { ...options, tenants: await scanOfAll(options) });
   const series = await evaluateFunction(node, options);
-  // A count without `by()` is 0 if no span matches, as in Tempo. Tenants without any spans have no series.
-  const isTotalCount = node.field === undefined && node.by.length === 0;
-  if (series.length > 0 || !isTotalCount || !hasSpans) return series;
+  if (node.field !== undefined) return series;
+  if (node.by.length > 0) return lookbackNs ? withStoppedSeries(series, node, lookbackNs, options) : series;
+  // A count without `by()` is 0 if no span matches, as in Tempo. Without any spans, that needs a lookback.
+  if (series.length > 0 || !(hasSpans || lookbackNs)) return series;
   return [{ labels: [], samples: new SampleRuns().fillTo(options.steps.count, 0), exemplars: [] }];
 }

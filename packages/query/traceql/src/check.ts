@@ -42,6 +42,8 @@ export interface MetricsQuery {
   readonly series: SeriesExpression;
   /** The most exemplars that the query asks for: 0 for none, infinity for `exemplars=true`; undefined if it doesn't say. */
   readonly exemplarsMax: number | undefined;
+  /** `with(lookback=1h)`: counts and rates also have the series that had spans in this time before the range. */
+  readonly lookbackNs?: bigint;
 }
 
 /** Parses and checks a query for traces. @throws ParseError with the position and the reason */
@@ -65,7 +67,19 @@ export function parseMetricsQuery(text: string): MetricsQuery {
       query.pipeline.spansets.at,
       'this is a query for traces: a metrics query ends in a metrics function, as in {} | rate()',
     );
-  return { series: new QueryChecker().series(query.series), exemplarsMax: exemplarsOf(query.hints.exemplars) };
+  const { exemplars, lookback } = query.hints;
+  return {
+    series: new QueryChecker().series(query.series),
+    exemplarsMax: exemplarsOf(exemplars),
+    ...(lookback && { lookbackNs: lookbackOf(lookback, text) }),
+  };
+}
+
+const lookbackNsMax = 744n * 3_600_000_000_000n;
+
+function lookbackOf(hint: Literal, text: string): bigint {
+  if (hint.type === 'duration' && hint.value > 0n && hint.value <= lookbackNsMax) return hint.value;
+  throw typeError(positionIn(text, text.lastIndexOf('lookback')), 'lookback is a duration of up to 744h, such as 24h');
 }
 
 function exemplarsOf(hint: Literal | undefined): number | undefined {

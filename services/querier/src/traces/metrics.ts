@@ -22,7 +22,7 @@ export async function queryMetrics(
   const { start: startNs, end: endNs, step: stepNs } = ticket;
   const range = { startNs, endNs, ...(stepNs !== undefined && { stepNs }) };
   // The first and the last step reach beyond the range.
-  const times = widen({ min: startNs, max: endNs }, 2n * (stepNs ?? 0n));
+  const times = widen({ min: startNs - (query.lookbackNs ?? 0n), max: endNs }, 2n * (stepNs ?? 0n));
   const options = { times, columns: columnsOfMetrics(query), opensOnDemand: true };
   const names = tenantsOf(ticket);
   return useSpansOf(context, names, options, run, async (tenants) => {
