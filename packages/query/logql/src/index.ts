@@ -25,7 +25,7 @@ export { parseLogQuery, parseQuery, parseSelector } from './parse/parse.ts';
 export { compileEntries, type LogEntry, loadLabels, type StoredEntry } from './pipeline/entries.ts';
 export { extractFields } from './pipeline/extract-fields.ts';
 export { type Label, Line } from './pipeline/line.ts';
-export { compileStages } from './pipeline/steps.ts';
+export { compileStages, decolorized } from './pipeline/steps.ts';
 export {
   changesLine,
   isParser,

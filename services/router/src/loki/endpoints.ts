@@ -167,6 +167,7 @@ async function patterns(call: Call): Promise<string> {
     q: requiredQuery(call),
     ...times,
     stepNs: stepOf(call.params, times),
+    limit: limitOf(call.params, 'limit', 300),
   } as const;
   const found = (await call.askFor(logPatternRows, ticket)).map(({ pattern, level, timesMs, values }) => {
     return { pattern, level, samples: Array.from(timesMs, (ms, i) => [ms / 1000, values[i]]) };

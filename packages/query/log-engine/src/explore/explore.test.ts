@@ -97,3 +97,11 @@ test('similar lines share a pattern, whose filter finds them', async () => {
     expect([pattern, lines.length]).toEqual([pattern, values[0]]);
   }
 });
+
+test('patterns are limited as asked, and lose their colors after decolorize', async () => {
+  const groups = await ofLines([1, 2].map((n) => `card \x1b[1mdeclined\x1b[0m for ${n}`).concat('rare'));
+  const patternsOf = async (q: string, limit?: number) =>
+    (await detectPatterns(parseLogQuery(q), { ...times, groups, stepNs: second, limit })).map(({ pattern }) => pattern);
+  expect(await patternsOf('{app="shop"} | decolorize')).toEqual(['card declined for <_>', 'rare']);
+  expect(await patternsOf('{app="shop"} | decolorize', 1)).toEqual(['card declined for <_>']);
+});

@@ -1,4 +1,4 @@
-import type { LogQuery } from '@signaldb/logql';
+import { decolorized, type LogQuery } from '@signaldb/logql';
 import { levelLabel } from '@signaldb/loki-streams';
 import { distinctLabel, readLines } from '../labels/index.ts';
 import { type ScanOptions, scanLogs } from '../search/search-logs.ts';
@@ -14,16 +14,25 @@ export interface DetectedPattern {
   readonly values: Float64Array;
 }
 
-const returnedMax = 300;
+const defaultLimit = 300;
 
-/** The most frequent patterns of the lines that pass a query. The steps are whole seconds. */
+/**
+ * The most frequent patterns of the lines that pass a query. The steps are whole seconds. Patterns are those of the
+ * stored lines, without their color codes if the query has `decolorize`.
+ */
 export async function detectPatterns(
   query: LogQuery,
-  options: ScanOptions & { readonly stepNs: bigint },
+  options: ScanOptions & { readonly stepNs: bigint; readonly limit?: number | undefined },
 ): Promise<DetectedPattern[]> {
   const run = new Run(options);
   const stepMs = 1000 * Math.max(1, Number(options.stepNs / 1_000_000_000n));
   const miner = new PatternMiner();
+  const removesColors = query.stages.some(({ type }) => type === 'decolorize');
+  function add(bytes: Buffer, start: number, end: number, level: string) {
+    if (!removesColors) return miner.add(bytes, start, end, level);
+    const plain = Buffer.from(decolorized(bytes.toString('utf8', start, end)));
+    return plain.length > 0 ? miner.add(plain, 0, plain.length, level) : undefined;
+  }
   for await (const { group, rows } of scanLogs(query, options, run)) {
     const [{ codes, values }, levels, times] = await Promise.all([
       readLines(group.rows, run.signal),
@@ -35,13 +44,13 @@ export async function detectPatterns(
       for (const row of rows.subarray(from, to)) {
         const [start, end] = [values.starts[codes[row]!]!, values.ends[codes[row]!]!];
         if (start === end) continue;
-        const totals = miner.add(values.bytes, start, end, levels!.text(levels!.codes[row]!));
+        const totals = add(values.bytes, start, end, levels!.text(levels!.codes[row]!));
         if (totals?.add(stepOf(row), 1)) run.addListItem(0);
       }
     });
   }
   return miner
     .patterns()
-    .slice(0, returnedMax)
+    .slice(0, options.limit ?? defaultLimit)
     .map(({ text, level, totals }) => ({ pattern: text, level, ...totals.samples((step) => step * stepMs) }));
 }

@@ -114,9 +114,12 @@ const colorCodes =
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these characters begin and end the sequences of terminals.
   /[\x1b\x9b][[\]()#;?]{0,8}(?:[a-zA-Z\d;]{0,256}\x07|(?:\d{1,4}(?:;\d{0,4}){0,64})?[\dA-PRZcf-ntqry=><~])/g;
 
+/** The text that the stage `decolorize` makes of a line. */
+export const decolorized = (text: string): string => text.replace(colorCodes, '');
+
 function decolorizeStep(line: Line): Step {
   return () => {
-    const plain = line.text.replace(colorCodes, '');
+    const plain = decolorized(line.text);
     if (plain.length < line.text.length) line.text = plain;
     return true;
   };
