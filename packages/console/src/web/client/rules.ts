@@ -1,6 +1,7 @@
 // Rules and alerts: docs/rules.md.
 import { type Episode, historyQuery, periodsOfEpisodes, periodsOfSeries } from '../model/alert-periods.ts';
-import { groupOfDraft, type RuleDraft, type RuleLanguage } from '../model/rule-draft.ts';
+import { draftOfRule, groupOfDraft, type RuleDraft, ruleOfDraft, type WrittenRule } from '../model/rule-draft.ts';
+import type { RuleLanguage } from '../model/rule-expression.ts';
 import type { Labels } from '../model/series.ts';
 import { secondsOf } from '../model/time-range.ts';
 import { getJson, request } from './http.ts';
@@ -88,12 +89,59 @@ function pathOf(...names: readonly string[]): string {
   return `api/rules/${names.map(encodeURIComponent).join('/')}`;
 }
 
+/** Where a rule of SignalDB's own API is stored. */
+export interface RulePlace {
+  readonly namespace: string;
+  readonly group: string;
+  readonly name: string;
+  readonly twin: number;
+}
+
 /** Rejects if the console has saved a rule of this name, because the API would replace it. */
-export async function addRule(draft: RuleDraft): Promise<void> {
-  pathOf(draft.name);
-  const { rules } = await getRules({ 'file[]': consoleNamespace, 'rule_group[]': draft.name, exclude_alerts: 'true' });
-  if (rules.length > 0) throw new Error('A rule of this name exists. Choose another name, or delete that rule first.');
-  await request(pathOf(consoleNamespace), {}, { body: JSON.stringify(groupOfDraft(draft)) });
+async function addGroup(group: { readonly name: string }): Promise<RulePlace> {
+  const { name } = group;
+  pathOf(name);
+  const { rules } = await getRules({ 'file[]': consoleNamespace, 'rule_group[]': name, exclude_alerts: 'true' });
+  if (rules.length > 0) throw new Error('A rule of this name exists. Choose another name, or edit that rule.');
+  await request(pathOf(consoleNamespace), {}, { body: JSON.stringify(group) });
+  return { namespace: consoleNamespace, group: name, name, twin: 0 };
+}
+
+export const addRule = (draft: RuleDraft): Promise<RulePlace> => addGroup(groupOfDraft(draft));
+
+/** Groups of the other sources belong to the files and tools that have loaded them. */
+export const isEditable = ({ type, group }: Rule): boolean => type === 'alerting' && group.source === 'signaldb';
+
+/** The rule's group as it is stored now, with the language of each rule. */
+async function readGroup({ namespace, group: name, ...rule }: RulePlace) {
+  type Stored = { namespace: string; name: string; source: string; languages: RuleLanguage[] };
+  const { groups } = await getJson<{ groups: (Stored & { group: { rules: WrittenRule[] } })[] }>('api/rules', {});
+  const stored = groups.find((one) => one.source === 'signaldb' && one.namespace === namespace && one.name === name);
+  const rules = stored?.group.rules.map((one, i) => ({ ...one, language: stored.languages[i]! })) ?? [];
+  const written = rules.filter(({ alert }) => alert === rule.name)[rule.twin];
+  if (!written) throw new Error('This rule has been deleted or renamed in the meantime.');
+  return { group: { ...stored!.group, name, rules }, written };
+}
+
+export async function draftOf({ group, name, twin, duration = 0 }: Rule): Promise<RuleDraft> {
+  const { written } = await readGroup({ namespace: group.file, group: group.name, name, twin });
+  return draftOfRule(written, { forSeconds: Math.ceil(duration), intervalSeconds: Math.ceil(group.interval) });
+}
+
+/** Keeps the other rules of its group. A group that the console has named after its rule is renamed with it. */
+export async function replaceRule(place: RulePlace, draft: RuleDraft): Promise<RulePlace> {
+  const { group, written } = await readGroup(place);
+  const { name } = draft;
+  const rule = ruleOfDraft(draft, written);
+  const rules = group.rules.map((one) => (one === written ? rule : one));
+  const changed = { ...group, interval: `${draft.intervalSeconds}s`, rules };
+  if (name !== place.name && place.namespace === consoleNamespace && group.name === place.name && rules.length === 1) {
+    const moved = await addGroup({ ...changed, name });
+    await request(pathOf(place.namespace, group.name), {}, { method: 'DELETE' });
+    return moved;
+  }
+  await request(pathOf(place.namespace), {}, { body: JSON.stringify(changed) });
+  return { ...place, name, twin: rules.filter(({ alert }) => alert === name).indexOf(rule) };
 }
 
 /** The API deletes whole groups, and none that come from files or from Kubernetes. */

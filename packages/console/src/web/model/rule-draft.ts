@@ -1,18 +1,12 @@
-// Turns a chart's query and a threshold into an alerting rule.
+// Turns a chart's query and a threshold into an alerting rule, and a stored rule into a draft.
+import { quantityOf } from './pasted.ts';
 import { sqlName } from './queries.ts';
+import { expressionOf, type RuleLanguage, type RuleQuery, readExpression, subquery } from './rule-expression.ts';
 import { isNumeric, type SqlAnswer } from './sql-answer.ts';
-import { usesRange, withEnds } from './sql-text.ts';
 
 export const languageNames = { promql: 'PromQL', logql: 'LogQL', traceql: 'TraceQL', sql: 'SQL' } as const;
-export type RuleLanguage = keyof typeof languageNames;
 
-export interface RuleDraft {
-  readonly language: RuleLanguage;
-  readonly query: string;
-  /** Undefined if every series or row of the query is an alert. */
-  readonly condition: { readonly operator: string; readonly threshold: number } | undefined;
-  /** The time before each evaluation that counts, if the query doesn't state it: see `needsRange`. */
-  readonly rangeSeconds: number;
+export interface RuleDraft extends RuleQuery {
   readonly forSeconds: number;
   readonly intervalSeconds: number;
   readonly name: string;
@@ -20,40 +14,53 @@ export interface RuleDraft {
   readonly summary: string;
 }
 
-export const defaultSummary = 'The value is {{ $value | humanize }}';
-
-export const needsRange = ({ language, query }: Pick<RuleDraft, 'language' | 'query'>): boolean =>
-  language === 'traceql' || (language === 'sql' && usesRange(query));
-
-const subquery = (sql: string) => `(\n${sql.trim().replace(/;\s*(--[^'\n]*(\n\s*|$))*$/, '')}\n)`;
-
-export function expressionOf({ language, query, condition, rangeSeconds }: RuleDraft): string {
-  const comparison = condition && `${condition.operator} ${condition.threshold}`;
-  if (language === 'sql') {
-    const sql = withEnds(query, `ago('${rangeSeconds} seconds')`, "ago('0 seconds')");
-    return comparison ? `SELECT * FROM ${subquery(sql)} WHERE value ${comparison}` : sql;
-  }
-  if (!comparison) return query;
-  // A comment in the last line would hide what follows it.
-  const ended = (text: string) => (/(#|\/\/).*$/.test(text) ? `${text}\n` : text);
-  if (language !== 'traceql') return `(${ended(query)}) ${comparison}`;
-  const hints = /\s*\bwith\s*\([^()]*\)$/.exec(query);
-  return `${ended(query.slice(0, hints?.index))} ${comparison}${hints?.[0] ?? ''}`;
+/** A rule as rule files have it. It may have further fields. */
+export interface WrittenRule {
+  readonly alert?: string;
+  readonly expr: string;
+  readonly language: RuleLanguage;
+  readonly range?: string | undefined;
+  readonly for?: string;
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+  readonly annotations?: Readonly<Record<string, string>>;
 }
 
-/** A group with the draft as its only rule, as rule files have it. */
-export function groupOfDraft(draft: RuleDraft) {
+export const defaultSummary = 'The value is {{ $value | humanize }}';
+
+/** The draft as a rule. It keeps the fields, labels and annotations of an `earlier` rule that the form doesn't have. */
+export function ruleOfDraft(draft: RuleDraft, earlier?: WrittenRule): WrittenRule {
   const { name, language, severity } = draft;
-  const rule = {
+  const { severity: _, ...labels }: Record<string, string> = earlier?.labels ?? {};
+  const { summary: __, ...annotations } = earlier?.annotations ?? {};
+  const summary = draft.summary || (annotations.description ? '' : defaultSummary);
+  if (severity) labels.severity = severity;
+  return {
+    ...earlier,
     alert: name,
     expr: expressionOf(draft),
     language,
-    ...(language === 'traceql' && { range: `${draft.rangeSeconds}s` }),
+    range: language === 'traceql' ? `${draft.rangeSeconds}s` : undefined,
     for: `${draft.forSeconds}s`,
-    ...(severity && { labels: { severity } }),
-    annotations: { summary: draft.summary || defaultSummary },
+    labels: Object.keys(labels).length > 0 ? labels : undefined,
+    annotations: { ...(summary && { summary }), ...annotations },
   };
-  return { name, interval: `${draft.intervalSeconds}s`, rules: [rule] };
+}
+
+/** A group with the draft as its only rule, as rule files have it. */
+export const groupOfDraft = (draft: RuleDraft) => ({
+  name: draft.name,
+  interval: `${draft.intervalSeconds}s`,
+  rules: [ruleOfDraft(draft)],
+});
+
+/** `times` are as the server has read them. */
+export function draftOfRule(rule: WrittenRule, times: Pick<RuleDraft, 'forSeconds' | 'intervalSeconds'>): RuleDraft {
+  const rangeSeconds = Math.ceil(quantityOf(rule.range ?? '5m').value);
+  return {
+    ...readExpression(rule.language, rule.expr.trim(), rangeSeconds),
+    ...{ name: rule.alert ?? '', ...times },
+    ...{ severity: rule.labels?.severity ?? '', summary: rule.annotations?.summary ?? '' },
+  };
 }
 
 /**

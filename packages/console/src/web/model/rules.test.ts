@@ -1,8 +1,9 @@
 import { expect, it } from '@jest/globals';
 import { historyQuery, periodsOfEpisodes, periodsOfSeries } from './alert-periods.ts';
-import { expressionOf, type RuleDraft, sqlForRule } from './rule-draft.ts';
+import { draftOfRule, type RuleDraft, ruleOfDraft, sqlForRule } from './rule-draft.ts';
+import { expressionOf, readExpression, stoppedLimit } from './rule-expression.ts';
 
-const draft = { condition: { operator: '>', threshold: 5 }, rangeSeconds: 60 } as RuleDraft;
+const draft = { condition: { operator: '>', threshold: 5 }, rangeSeconds: 60, stoppedSeconds: 86_400 } as RuleDraft;
 
 it.each([
   ['promql', 'a or b', '(a or b) > 5'],
@@ -12,6 +13,54 @@ it.each([
   ['sql', 'SELECT 1 AS value; -- note', 'SELECT * FROM (\nSELECT 1 AS value\n) WHERE value > 5'],
 ] as const)('adds a threshold in %s to %j', (language, query, expected) => {
   expect(expressionOf({ ...draft, language, query })).toBe(expected);
+});
+
+const below = { ...draft, condition: { operator: '<', threshold: 0.5 }, stoppedSeconds: 3600 };
+
+it.each([
+  ['promql', 'up', '((up) > -Inf\n  or 0 * present_over_time((up)[3600s:1m])\n  or on () vector(0)) < 0.5'],
+  ['logql', 'sum(rate({a="b"}[1m]))', '((sum(rate({a="b"}[1m])))\n  or on () vector(0)) < 0.5'],
+  [
+    'logql',
+    'sum(rate({a="[b]"}[1m])) by (a)',
+    '((sum(rate({a="[b]"}[1m])) by (a))\n  or 0 * (sum(rate({a="[b]"}[3600s])) by (a))\n  or on () vector(0)) < 0.5',
+  ],
+  ['traceql', '{} | rate() with(exemplars=1)', '{} | rate() < 0.5 with(exemplars=1, lookback=3600s)'],
+] as const)('counts a stopped series of %s as 0 in %j', (language, query, expected) => {
+  expect(expressionOf({ ...below, language, query })).toBe(expected);
+});
+
+it.each([
+  ['traceql', '{ name = "a/b" } | count_over_time() by(name)', false],
+  ['traceql', '({} | rate()) / ({} | rate())', true],
+  ['traceql', '{} | avg_over_time(duration)', true],
+  ['sql', 'SELECT 1 AS value', true],
+] as const)('warns if %s cannot count %j as 0', (language, query, warns) => {
+  expect(stoppedLimit({ ...below, language, query }) !== undefined).toBe(warns);
+});
+
+it.each([
+  ['promql', '(a) or (b) > 1 # note'],
+  ['logql', 'sum by (a) (rate({a="b"}\n| drop __error__ [1m]))'],
+  ['traceql', '{ duration > 1s } | rate() by(name)'],
+  ['traceql', '{} | rate() with(exemplars=false)'],
+  ['sql', 'SELECT a, avg(n) AS value FROM (\nFROM t WHERE time BETWEEN $from AND $to\n) GROUP BY ALL'],
+] as const)('reads back the rules that it makes in %s of %j', (language, query) => {
+  for (const one of [draft, below, { ...below, stoppedSeconds: 0 }]) {
+    const rule = { ...one, language, query };
+    expect(readExpression(language, expressionOf(rule), 60)).toEqual(rule);
+  }
+});
+
+it('keeps what the form does not have when a rule is edited', () => {
+  const rule = {
+    language: 'promql',
+    ...{ alert: 'Down', expr: 'up == 0', for: '60s', keep_firing_for: '5m' },
+    ...{ labels: { team: 'a', severity: 'page' }, annotations: { description: 'down' } },
+  } as const;
+  const read = draftOfRule(rule, { forSeconds: 60, intervalSeconds: 30 });
+  expect(ruleOfDraft(read, rule)).toEqual(rule);
+  expect(ruleOfDraft({ ...read, severity: '' }, rule).labels).toEqual({ team: 'a' });
 });
 
 it('lets the range of SQL move with the evaluation', () => {

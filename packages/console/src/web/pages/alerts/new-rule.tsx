@@ -1,23 +1,17 @@
-// "Alert on this": the draft is in the URL, and only the button Save changes anything.
+// "Alert on this" and "Edit": the draft is in the URL, and only the button Save changes anything.
 import { useMemo, useState } from 'preact/hooks';
 import { mayWrite } from '../../client/http.ts';
 import { logSeries } from '../../client/loki.ts';
 import { metricSeries } from '../../client/prometheus.ts';
-import { addRule, consoleNamespace, previewRule } from '../../client/rules.ts';
+import { addRule, previewRule, type Rule, type RulePlace, replaceRule } from '../../client/rules.ts';
 import { spanMetrics } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, go, linkTo, param, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
 import { formatCount, formatMs, formatSeconds } from '../../model/format.ts';
 import { quantityOf } from '../../model/pasted.ts';
-import {
-  defaultSummary,
-  groupOfDraft,
-  languageNames,
-  needsRange,
-  type RuleDraft,
-  type RuleLanguage,
-} from '../../model/rule-draft.ts';
+import { defaultSummary, groupOfDraft, languageNames, type RuleDraft } from '../../model/rule-draft.ts';
+import { needsRange, type RuleLanguage, stoppedChoices, stoppedLimit, valuesOf } from '../../model/rule-expression.ts';
 import { colorAt, errorColor, type Series, seriesName } from '../../model/series.ts';
 import { Chart } from '../../ui/chart.tsx';
 import { Button, CopyButton, Form, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';
@@ -31,10 +25,34 @@ const operators = [
   ['any', 'exists'],
 ] as const;
 const severities = [['', 'No severity'], 'info', 'warning', 'critical'] as const;
+const stoppedOptions = stoppedChoices.map(
+  (seconds) => [String(seconds), seconds ? `counts as 0 for ${formatSeconds(seconds)}` : 'is ignored'] as const,
+);
 const linesMax = 50;
 
 const secondsIn = (name: string, otherwise: number) =>
   /^\d{1,7}$/.test(param(name)) ? Number(param(name)) : otherwise;
+
+/** The link to the form for a stored rule. */
+export function editLink({ group, name, twin }: Rule, draft: RuleDraft): string {
+  const { language, query, condition, summary, severity } = draft;
+  return linkTo('alerts/new', {
+    ...{ namespace: group.file, group: group.name, name, twin: twin || '', summary, severity },
+    ...{ language, q: query, op: condition?.operator ?? 'any', threshold: condition?.threshold },
+    ...{
+      range: draft.rangeSeconds,
+      stopped: draft.stoppedSeconds,
+      for: draft.forSeconds,
+      interval: draft.intervalSeconds,
+    },
+  });
+}
+
+/** The stored rule that the draft replaces, if any. */
+const editedPlace = (): RulePlace | undefined =>
+  param('group')
+    ? { namespace: param('namespace'), group: param('group'), name: param('name'), twin: Number(param('twin')) }
+    : undefined;
 
 /** `problem` says what is missing for a preview. */
 function readDraft(): { draft: RuleDraft; problem: string | undefined } {
@@ -46,6 +64,7 @@ function readDraft(): { draft: RuleDraft; problem: string | undefined } {
     query: param('q').trim(),
     condition: operator === 'any' ? undefined : { operator, threshold },
     rangeSeconds: secondsIn('range', Math.max(60, view.range.stepSeconds)),
+    stoppedSeconds: stoppedChoices.find((one) => String(one) === param('stopped')) ?? stoppedChoices[0],
     forSeconds: secondsIn('for', 60),
     intervalSeconds: secondsIn('interval', 60),
     name: 'preview',
@@ -86,7 +105,7 @@ export function NewRule() {
   return (
     <>
       <Panel
-        title="New rule"
+        title={editedPlace() ? `Edit ${param('name')}` : 'New rule'}
         note={language === 'sql' && 'Each row is an alert. The column value is its value, and the others are labels'}
         actions={
           <Tabs value={language} options={Object.entries(languageNames)} onChange={(to) => apply({ language: to })} />
@@ -121,6 +140,18 @@ export function NewRule() {
           checked every {duration('Interval', 'interval', draft.intervalSeconds, [10, 30, 60, 300])}
           <Button icon="play">Preview</Button>
         </Form>
+        {draft.condition?.operator === '<' && (
+          <div class="row wrap padded condition">
+            A series that stops
+            <Select
+              label="Series that stop"
+              value={String(draft.stoppedSeconds)}
+              options={stoppedOptions}
+              onChange={(stopped) => apply({ stopped })}
+            />
+            <span class="muted">{stoppedLimit(draft)}</span>
+          </div>
+        )}
       </Panel>
       {language !== 'sql' && draft.query && <Values draft={draft} />}
       <Panel title="Preview" note={note} actions={<TimelineLegend />} class="bounded">
@@ -139,7 +170,9 @@ export function NewRule() {
   );
 }
 
-function seriesOf({ language, query, rangeSeconds }: RuleDraft, signal: AbortSignal): Promise<readonly Series[]> {
+function seriesOf(draft: RuleDraft, signal: AbortSignal): Promise<readonly Series[]> {
+  const { language, rangeSeconds } = draft;
+  const query = valuesOf(draft);
   if (language === 'logql') return logSeries(query, signal);
   // In TraceQL, counts depend on the step. So the chart's step is the rule's range.
   const found =
@@ -148,9 +181,9 @@ function seriesOf({ language, query, rangeSeconds }: RuleDraft, signal: AbortSig
 }
 
 function Values({ draft }: { draft: RuleDraft }) {
-  const { language, query, rangeSeconds } = draft;
+  const { language, rangeSeconds } = draft;
   const stepSeconds = language === 'traceql' ? rangeSeconds : undefined;
-  const load = useLoad((signal) => seriesOf(draft, signal), [language, query, stepSeconds]);
+  const load = useLoad((signal) => seriesOf(draft, signal), [language, valuesOf(draft), stepSeconds]);
   const threshold = draft.condition?.threshold;
   const lines = useMemo(() => {
     const own = (load.data ?? [])
@@ -177,18 +210,18 @@ function Values({ draft }: { draft: RuleDraft }) {
 }
 
 function Saving({ draft, problem }: { draft: RuleDraft; problem: string | undefined }) {
-  const [name, setName] = useState('');
-  const [summary, setSummary] = useState('');
-  const [severity, setSeverity] = useState('');
+  const [name, setName] = useDraft(param('name'));
+  const [summary, setSummary] = useDraft(param('summary'));
+  const [severity, setSeverity] = useDraft(param('severity'));
   const [failure, setFailure] = useState('');
   const named = { ...draft, name: name.trim(), summary: summary.trim(), severity };
+  const edited = editedPlace();
   const save = () => {
     const missing = problem ?? (named.name ? undefined : 'Give the rule a name');
     setFailure(missing ? `${missing}.` : '');
     if (missing || !mayWrite()) return;
-    const place = { namespace: consoleNamespace, group: named.name, name: named.name, source: 'signaldb' };
-    addRule(named).then(
-      () => go(linkTo('alerts/rule', place)),
+    (edited ? replaceRule(edited, named) : addRule(named)).then(
+      (place) => go(linkTo('alerts/rule', { ...place, twin: place.twin || '', source: 'signaldb' })),
       (error: Error) => setFailure(error.message),
     );
   };
@@ -196,7 +229,11 @@ function Saving({ draft, problem }: { draft: RuleDraft; problem: string | undefi
   return (
     <Panel
       title="Save"
-      note={!mayWrite() && 'Saving needs permission to write. You can copy the rule for someone who has it'}
+      note={
+        mayWrite()
+          ? edited && `Replaces ${edited.name}. The interval applies to its whole group`
+          : 'Saving needs permission to write. You can copy the rule for someone who has it'
+      }
       actions={!problem && <CopyButton text={file} label="Copy as a rule file" />}
     >
       {failure && <Notice tone="bad">{failure}</Notice>}

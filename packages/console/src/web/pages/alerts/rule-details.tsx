@@ -4,10 +4,12 @@ import { metricSeries } from '../../client/prometheus.ts';
 import {
   type Alert,
   deleteRule,
+  draftOf,
   getHistory,
   getRules,
   historySeriesMax,
   isDeletable,
+  isEditable,
   type Rule,
 } from '../../client/rules.ts';
 import { useLoad } from '../../client/use-load.ts';
@@ -19,6 +21,7 @@ import { Button, Command } from '../../ui/controls.tsx';
 import { Figures, Pairs, Panel } from '../../ui/panel.tsx';
 import { SeriesChart } from '../../ui/series-chart.tsx';
 import { Empty, Loaded, Notice } from '../../ui/states.tsx';
+import { editLink } from './new-rule.tsx';
 import { ageText, labelsText, refreshMs, StateBadge, Timeline, TimelineLegend, valueText } from './rule-parts.tsx';
 
 const pages = { promql: 'metrics', logql: 'logs', traceql: 'traces', sql: 'sql' };
@@ -67,6 +70,11 @@ function Definition({ rule }: { rule: Rule }) {
       () => go(linkTo('alerts')),
       (error: Error) => setProblem(error.message),
     );
+  const edit = () =>
+    draftOf(rule).then(
+      (draft) => go(editLink(rule, draft)),
+      (error: Error) => setProblem(error.message),
+    );
   const actions = isAsking ? (
     <>
       <Button kind="primary" onClick={remove}>
@@ -80,6 +88,7 @@ function Definition({ rule }: { rule: Rule }) {
       <a class="button" href={linkTo(pages[language], { q: query })}>
         Open the query
       </a>
+      {mayWrite() && isEditable(rule) && <Button onClick={edit}>Edit</Button>}
       {mayWrite() && isDeletable(rule) && <Button onClick={() => setIsAsking(true)}>Delete</Button>}
     </>
   );
