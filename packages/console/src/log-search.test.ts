@@ -8,6 +8,7 @@ import {
   logQuery,
   searchedStrings,
   searchProblem,
+  searchReading,
 } from './web/model/log-search.ts';
 import { hasPattern, idsOf, jsonFields, messageKey } from './web/model/log-text.ts';
 
@@ -24,12 +25,12 @@ const lines: Record<string, readonly [line: string, labels?: Record<string, stri
   plain: ['aborted, as it was 12:30:45', { service_name: 'shop-worker' }],
 };
 
-function found(search: string): string {
+function found(search: string, among = lines): string {
   const run = compileEntries(parseLogQuery(logQuery('', search, [])).stages, 0n);
   const passes = ([line, labels = {}]: (typeof lines)[string]) =>
     run({ timeNs: 0n, line, stream: new Map(), metadata: new Map(Object.entries(labels)) });
-  return Object.keys(lines)
-    .filter((name) => passes(lines[name]!))
+  return Object.keys(among)
+    .filter((name) => passes(among[name]!))
     .join(' ');
 }
 
@@ -68,6 +69,76 @@ it.each([
   ['") or label("', ''],
   ['\\ ( " -', ''],
 ])('finds for %s: %s', (search, expected) => expect(found(search)).toBe(expected));
+
+const others: typeof lines = {
+  timeout: ['upstream timeout in run(job)', { status: '503', detected_level: 'warn', tags: '["alpha","a b"]' }],
+  probe: ['probe timeout status=200 took=0.25', { detected_level: 'info' }],
+  refused: [
+    '{"msg":"refused","status":"500","tags":["x]", "beta"],"items":[{"n":1},{"n":22}]}',
+    { detected_level: 'error' },
+  ],
+  colors: ['\x1b[33mWARN\x1b[39m card \x1b[1mdeclined\x1b[0m \x1b[36mcode\x1b[0m=51 IOException List<String>'],
+  docker: [String.raw`{"log":"card \u001b[1mdeclined\u001b[0m"}`],
+};
+
+it.each([
+  ['(timeout OR refused) -probe', 'timeout refused'],
+  ['(upstream timeout) OR (card IOException)', 'timeout colors'],
+  ['((probe || refused) && status>=500)', 'refused'],
+  ['NOT(timeout OR card)', 'refused'],
+  ['("upstream timeout" OR run(job))', 'timeout'],
+  ['run(job)', 'timeout'],
+  ['(job', 'timeout'],
+  ['status:>=500', 'timeout refused'],
+  ['status > 500', 'timeout'],
+  ['status:[200 TO 500]', 'probe refused'],
+  ['took<0.3 OR code>50', 'probe colors'],
+  ['status!=200 timeout', 'timeout'],
+  ['status != 200 status = 503', 'timeout'],
+  ['status:(200 OR 503)', 'timeout probe'],
+  ['*Exception', 'colors'],
+  ['up*out', 'timeout'],
+  ['"up*out"', ''],
+  ['List<String>', 'colors'],
+  ['level:WARNING', 'timeout'],
+  ['level>=warn', 'timeout refused'],
+  ['tags:alpha OR tags:beta', 'timeout refused'],
+  ['tags:"a b"', 'timeout'],
+  ['tags:alp', ''],
+  ['items.n:22', 'refused'],
+  ['"card declined"', 'colors docker'],
+  ['"declined code=51"', 'colors'],
+  ['code:51', 'colors'],
+  ['card -"warn card"', 'docker'],
+])('finds with operators for %s: %s', (search, expected) => {
+  expect([searchProblem(search), found(search, others)]).toEqual([undefined, expected]);
+});
+
+it.each([
+  ['took>1s', 'plain number'],
+  ['name:>ann', 'plain number'],
+  ['-(a b)', 'excluded together'],
+  [Array(8).fill('(a b)').join(' OR '), 'more than 64'],
+])('rejects %s', (search, problem) => expect(searchProblem(search)).toContain(problem));
+
+it.each([
+  ['a b OR c* -d:e n>1', '“a” and (“b” or “c…”) and not (d is “e”) and n > 1', false],
+  ['a or b', '“a” and “or” and “b”. For alternatives, write OR in capitals', false],
+  ['a "b or c"', '“a” and “b or c”', true],
+])('says how it reads %s', (search, text, isPlain) => expect(searchReading(search)).toEqual({ text, isPlain }));
+
+it('makes valid LogQL of any text', () => {
+  const pieces = ['(', ')', ' ', 'OR ', '-', '"', 'a', 'a:', '>', '1', '*', '!=', '\\'];
+  let seed = 1;
+  const piece = () => {
+    seed = (seed * 48_271) % 2_147_483_647;
+    return pieces[seed % pieces.length];
+  };
+  for (let i = 0; i < 200; i++) {
+    const search = Array.from({ length: 7 }, piece).join('');
+    expect(() => parseLogQuery(logQuery('', search, []))).not.toThrow();
+  }
+});
 
 it('rejects an excluded alternative, and marks what is wanted', () => {
   expect(['a OR -b', 'a OR b -c'].map((search) => searchProblem(search) !== undefined)).toEqual([true, false]);

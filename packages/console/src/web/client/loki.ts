@@ -6,7 +6,7 @@ import type { Labels, Series } from '../model/series.ts';
 import { secondsOf } from '../model/time-range.ts';
 import { getJson, request } from './http.ts';
 import { alignedSteps } from './prometheus.ts';
-import { searchOf, view } from './view.ts';
+import { type Params, searchOf, view } from './view.ts';
 
 export interface LogLine {
   /** The time and a hash of the content, which tells the lines of one time apart. */
@@ -72,6 +72,17 @@ export const requestLinesMax = 5000;
 /** Proxies limit the length of a URL. */
 const urlQueryMax = 1000;
 
+/** Sends a query in the URL, or as a form if it is long. */
+export async function sendQuery<T>(
+  endpoint: string,
+  params: Params & { readonly query: string },
+  options: { readonly signal: AbortSignal; readonly headers?: Labels },
+): Promise<T> {
+  const path = `loki/api/v1/${endpoint}`;
+  const isLong = params.query.length > urlQueryMax;
+  return (await request(path, isLong ? {} : params, isLong ? { ...options, body: searchOf(params) } : options)).json();
+}
+
 /** Reads lines from `startNs` to before `endNs`. */
 export async function logLines(
   query: string,
@@ -81,10 +92,12 @@ export async function logLines(
   const { startNs, endNs, ...others } = options;
   const params = { start: String(startNs < 0n ? 0n : startNs), end: String(endNs), ...others };
   const headers = { 'x-loki-response-encoding-flags': categorizeFlag };
-  const response = await (query.length > urlQueryMax
-    ? request('loki/api/v1/query_range', {}, { signal, headers, body: searchOf({ query, ...params }) })
-    : request('loki/api/v1/query_range', { query, ...params }, { signal, headers }));
-  return linesOf((await response.json()).data.result, options.direction ?? 'backward');
+  const { data } = await sendQuery<{ data: { result: Streams } }>(
+    'query_range',
+    { query, ...params },
+    { signal, headers },
+  );
+  return linesOf(data.result, options.direction ?? 'backward');
 }
 
 /** The lines that have exactly this time. */
@@ -97,9 +110,7 @@ export const volumeQuery = (query: string): string =>
 
 export async function logSeries(query: string, signal: AbortSignal, step = view.range.stepSeconds): Promise<Series[]> {
   const params = { query, ...alignedSteps(step) };
-  return seriesOfMatrix(
-    (await getJson<{ data: { result: Matrix } }>('loki/api/v1/query_range', params, signal)).data.result,
-  );
+  return seriesOfMatrix((await sendQuery<{ data: { result: Matrix } }>('query_range', params, { signal })).data.result);
 }
 
 const list = async (path: string, signal?: AbortSignal): Promise<string[]> =>

@@ -1,109 +1,71 @@
-// The search box of the logs: words, "a phrase", -word, OR and field:value, as LogQL.
-import { traceIdIn } from './pasted.ts';
-import { allLogs, literalPattern, quote } from './queries.ts';
+// The search box of the logs, as LogQL.
+import { allLogs } from './queries.ts';
+import { parseSearch, readingOf, type Search, type Term } from './search-syntax.ts';
+import { aliases, colorTests, termProblem, testsOf } from './term-tests.ts';
 
-interface Term {
-  readonly isExcluded: boolean;
-  /** The whole term without its quotes. For `field:value` this is searched too, because it may be a URL or a time. */
-  readonly text: string;
-  readonly field?: { readonly name: string; readonly value: string };
+/** A line has to meet one of these conditions. */
+type Clause = readonly { readonly term: Term; readonly isExcluded: boolean }[];
+
+const clausesMax = 64;
+
+/** The conjunctive normal form, because each line filter has alternatives. Undefined if it has too many clauses. */
+function clausesOf(search: Search, isExcluded = false): Clause[] | undefined {
+  if (search.type === 'term') return [[{ term: search, isExcluded }]];
+  if (search.type === 'not') return clausesOf(search.of, !isExcluded);
+  const needsAll = (search.type === 'and') !== isExcluded || search.parts.length === 0;
+  let clauses: Clause[] = needsAll ? [] : [[]];
+  for (const part of search.parts) {
+    const own = clausesOf(part, isExcluded);
+    if (!own) return undefined;
+    clauses = needsAll ? [...clauses, ...own] : clauses.flatMap((clause) => own.map((other) => [...clause, ...other]));
+    if (clauses.length > clausesMax) return undefined;
+  }
+  return clauses;
 }
 
-const token =
-  /(-(?=[^\s-]))?(?:([a-zA-Z_@][\w.@-]*|"(?:\\.|[^"\\])+")([:=])(?=\S))?(?:"((?:\\.|[^"\\])+)"(?=\s|$)|(\S+))/g;
+/** Why a search can't be run, if it can't. */
+export function searchProblem(search: string): string | undefined {
+  const clauses = clausesOf(parseSearch(search));
+  if (!clauses)
+    return `The search has more than ${clausesMax} conditions when its parentheses are resolved. Shorten it.`;
+  if (clauses.some((clause) => clause.length > 1 && clause.some(({ isExcluded }) => isExcluded)))
+    return 'OR cannot join a term that is excluded, and only alternatives can be excluded together. Write -first -second, or -(first OR second).';
+  return clauses.flatMap((clause) => clause.flatMap(({ term }) => termProblem(term) ?? []))[0];
+}
 
-const unescaped = (text: string): string => text.replace(/\\(["\\])/g, '$1');
-const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
-
-/** A line has to match one term of each group. */
-function groupsOf(search: string): Term[][] {
-  const groups: Term[][] = [];
-  const tokens = [...search.matchAll(token)];
-  let operators: string[] = [];
-  for (const [i, [whole, minus, name, separator, phrase, word]] of tokens.entries()) {
-    if (i < tokens.length - 1 && (whole === 'NOT' || (i > 0 && (whole === 'OR' || whole === 'AND')))) {
-      operators.push(whole);
-      continue;
-    }
-    const value = phrase === undefined ? word! : unescaped(phrase);
-    const isTraceparent = /^00-[0-9a-f]{32}-/.test(value);
-    const term = {
-      isExcluded: minus !== undefined || operators.includes('NOT'),
-      ...(name
-        ? {
-            text: name + separator + value,
-            field: { name: name[0] === '"' ? unescaped(name.slice(1, -1)) : name, value },
-          }
-        : { text: isTraceparent ? traceIdIn(value)!.id : value }),
-    };
-    if (operators.includes('OR') && groups.length > 0) groups.at(-1)!.push(term);
-    else groups.push([term]);
-    operators = [];
-  }
-  return groups;
+/** How a search was read, and whether it is more than the words that were typed. */
+export function searchReading(search: string): { readonly text: string; readonly isPlain: boolean } {
+  const parsed = parseSearch(search);
+  const isWord = (part: Search) => part.type === 'term' && !part.field && (part.isPhrase || !part.text.includes('*'));
+  const hint = /\S\s+or\s+\S/.test(search.replace(/"[^"]*"/g, '_')) ? '. For alternatives, write OR in capitals' : '';
+  return {
+    text: readingOf(parsed) + hint,
+    isPlain: !hint && (parsed.type === 'and' ? parsed.parts : [parsed]).every(isWord),
+  };
 }
 
 /** The strings to mark in the lines that a search finds. */
 export const searchedStrings = (search: string): string[] =>
-  groupsOf(search)
+  (clausesOf(parseSearch(search)) ?? [])
     .flat()
-    .flatMap(({ isExcluded, text, field }) => (isExcluded ? [] : (field?.value.split('*') ?? text)))
+    .flatMap(({ isExcluded, term: { text, isPhrase, field } }) => {
+      if (isExcluded || (field && field.operator !== ':')) return [];
+      return field?.value.split('*') ?? (isPhrase ? text : text.split('*'));
+    })
     .filter(Boolean);
+
+const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
 
 /** The term that finds a field's value. */
 export const fieldTerm = (name: string, value: string): string =>
-  `${/^[a-zA-Z_@][\w.@-]*$/.test(name) ? name : quoted(name)}:${/^[^\s"]+$/.test(value) ? value : quoted(value)}`;
+  `${/^[a-zA-Z_@][\w.@-]*$/.test(name) ? name : quoted(name)}:${/^(?![<>[])[^\s"()]+$/.test(value) ? value : quoted(value)}`;
 
-/** A string as it is, and as JSON has it with and without escapes for characters beyond ASCII. */
-function storedForms(text: string): string[] {
-  const json = quote(text).slice(1, -1);
-  const ascii = json.replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
-  return [...new Set([text, json, ascii])];
-}
-
-const anyCase = (pattern: string): string => quote(`(?i)${pattern}`);
-
-function textTests(text: string): string[] {
-  const pattern = anyCase(literalPattern(text));
-  const idLabels = /^[0-9a-f]{8,32}$/i.test(text) ? ['trace_id', ...(text.length <= 16 ? ['span_id'] : [])] : [];
-  return [
-    ...storedForms(text).map((form) => anyCase(literalPattern(form))),
-    `label(${pattern})`,
-    ...idLabels.map((name) => `label("${name}", ${pattern})`),
-  ];
-}
-
-const aliases = new Map([
-  ['service', 'service_name'],
-  ['level', 'detected_level'],
-]);
-
-/** The value has to be whole, or whole words of a sentence. It is found in a label, in JSON and in logfmt. */
-function fieldTests(name: string, value: string): string[] {
-  const wild = (form: string, any: string) => form.split('*').map(literalPattern).join(any);
-  const labels = [name.replace(/\W/g, '_'), aliases.get(name) ?? []].flat();
-  const inLabel = anyCase(String.raw`(^|\s)${wild(value, '.*')}([.,:;]?\s|$)`);
-  // A dot stands for itself, or for a nested object.
-  const key = name.split('.').map(literalPattern).join(String.raw`(\.|"\s*:\s*\{(.*[\s,])?")`);
-  const inLine = storedForms(value).map((form) => {
-    const [inString, bare] = [wild(form, '[^"]*'), wild(form, String.raw`[^\s",}]*`)];
-    return String.raw`("${key}"\s*:\s*|(^|\W)${literalPattern(name)}=)("([^"]*\s)?${inString}("|[.,:;]?\s)|${bare}([\s,;)}\]]|$))`;
-  });
-  return [...labels.map((label) => `label(${quote(label)}, ${inLabel})`), ...inLine.map(anyCase)];
-}
-
-/** Why a search can't be run, if it can't. */
-export const searchProblem = (search: string): string | undefined =>
-  groupsOf(search).some((terms) => terms.length > 1 && terms.some(({ isExcluded }) => isExcluded))
-    ? 'OR cannot join a term that is excluded. To exclude several, write -first -second.'
-    : undefined;
-
-function lineFilterOf(terms: readonly Term[]): string {
-  const tests = terms.flatMap(({ text, field }) => [
-    ...textTests(text),
-    ...(field ? fieldTests(field.name, field.value) : []),
-  ]);
-  return `${terms[0]!.isExcluded ? '!~' : '|~'} ${tests.join(' or ')}`;
+function lineFiltersOf(clause: Clause): string[] {
+  const testsWith = (allowsColors: boolean) => clause.flatMap(({ term }) => testsOf(term, allowsColors)).join(' or ');
+  const [plain, colored] = [testsWith(false), testsWith(true)];
+  if (clause[0]!.isExcluded) return [`!~ ${colored}`];
+  // Whole phrases are found much faster, so the first filter leaves few lines for the second.
+  return plain === colored ? [`|~ ${plain}`] : [`|~ ${[plain, ...colorTests].join(' or ')}`, `|~ ${colored}`];
 }
 
 /** A filter on a label with such a name needs parentheses. */
@@ -118,7 +80,7 @@ export function logQuery(base: string, search: string, filters: readonly string[
   const service = base ? undefined : filters.find((filter) => /^service_name=".+"$/.test(filter));
   return [
     base || (service ? `{${service}}` : allLogs),
-    ...groupsOf(search).map(lineFilterOf),
+    ...(clausesOf(parseSearch(search)) ?? []).flatMap(lineFiltersOf),
     ...filters.filter((filter) => filter !== service).map(stageOf),
   ].join('\n');
 }

@@ -1,6 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import type { LogLine } from '../../client/loki.ts';
 import { messageKey } from '../../model/log-text.ts';
+import { FieldSummary } from '../../ui/field-summary.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { allFields, filterBy } from './columns.ts';
 
@@ -32,9 +33,7 @@ export function Fields({ lines }: { lines: readonly LogLine[] }) {
     <Panel title="Fields" note="of the lines shown" class="side scrolls">
       {fields.map(([name, values]) => (
         <details key={name} open={openFields.includes(name)}>
-          <summary class="clip" title={name}>
-            {name}
-          </summary>
+          <FieldSummary name={name} />
           {values.map(([value, count]) => (
             <button
               key={value}

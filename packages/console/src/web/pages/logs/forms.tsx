@@ -76,7 +76,7 @@ export function SearchForm({ lines }: { lines: readonly LogLine[] }) {
     <Form class="row grow" onSubmit={() => change({ text: text.trim(), line: '' })}>
       <TextInput
         label="Words to find"
-        hint={'words, "a phrase", -word, this OR that, field:value'}
+        hint={'words, "a phrase", -word, (this OR that), field:value, status>=500'}
         value={text}
         suggestions={suggestions}
         onInput={setText}

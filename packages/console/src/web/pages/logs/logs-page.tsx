@@ -5,7 +5,7 @@ import { withPeaks } from '../../client/peaks.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, param } from '../../client/view.ts';
 import { formatCount, formatOfUnit } from '../../model/format.ts';
-import { logQuery, searchProblem } from '../../model/log-search.ts';
+import { logQuery, searchProblem, searchReading } from '../../model/log-search.ts';
 import { unitOfCall, withoutStrings } from '../../model/queries.ts';
 import { sumOf, totalOf } from '../../model/series.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
@@ -44,6 +44,7 @@ export function LogsPage() {
     [query, isLive],
   );
   const pages = found.data?.pages;
+  const reading = isMetric || !param('text') ? undefined : searchReading(param('text'));
   return (
     <>
       <div class="toolbar">
@@ -78,6 +79,9 @@ export function LogsPage() {
           )}
           <FilterChips />
         </div>
+      )}
+      {reading && (!reading.isPlain || pages?.lines.length === 0) && (
+        <small class="muted reading">Read as: {reading.text}</small>
       )}
       {pages && isLive ? (
         <Tail query={query} />

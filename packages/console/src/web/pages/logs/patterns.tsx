@@ -1,9 +1,16 @@
 import { useMemo, useState } from 'preact/hooks';
-import { baselineMs, type LogPattern, logPatterns, newPatterns, sampleForPatterns } from '../../client/log-patterns.ts';
+import {
+  areAllPatterns,
+  baselineMs,
+  hasColoredLines,
+  type LogPattern,
+  logPatterns,
+  newPatterns,
+  sampleForPatterns,
+} from '../../client/log-patterns.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, param, view } from '../../client/view.ts';
 import { formatCount, formatMs } from '../../model/format.ts';
-import { withoutColors } from '../../model/log-text.ts';
 import { matcher, quote } from '../../model/queries.ts';
 import { Sparkline } from '../../ui/chart.tsx';
 import { filters } from '../../ui/controls.tsx';
@@ -14,26 +21,27 @@ import { SampleNotice } from '../../ui/sample-notice.tsx';
 import { Loaded, NothingFound, Notice, Progress } from '../../ui/states.tsx';
 import { ShapeTabs } from './lines.tsx';
 
-const showLines = ({ pattern, level }: LogPattern) =>
-  change({
-    shape: '',
-    filter: [...new Set([...filters(), `|> ${quote(pattern)}`, matcher('detected_level', level)])],
-  });
-
 /** The patterns of the lines that a query finds: the new ones, and then the others, each by their count. */
 export function Patterns({ query }: { query: string }) {
   const isWhole = param('whole') !== '';
   const found = useLoad(
     async (signal) => {
       const sample = isWhole ? undefined : await sampleForPatterns(query, signal);
-      return { sample, patterns: await logPatterns(query, sample ?? view.range, signal) };
+      const period = sample ?? view.range;
+      // The stage makes all later filters slow, so only coloured lines get it.
+      const stages = (await hasColoredLines(query, period, signal)) ? ['decolorize'] : [];
+      const plain = [query, ...stages].join('\n| ');
+      return { sample, period, stages, plain, patterns: await logPatterns(plain, period, signal) };
     },
     [query, isWhole],
   );
   const fresh = useLoad(
-    async (signal) => ({
-      patterns: await newPatterns(query, found.data?.patterns.map(({ pattern }) => pattern) ?? [], signal),
-    }),
+    async (signal) => {
+      if (!found.data) return undefined;
+      const { plain, patterns, period } = found.data;
+      const texts = patterns.map(({ pattern }) => pattern);
+      return { patterns: await newPatterns(plain, texts, period, signal) };
+    },
     [query, isWhole],
     { after: found },
   );
@@ -43,9 +51,14 @@ export function Patterns({ query }: { query: string }) {
     [found.data, fresh.data],
   );
   const [chosen, setChosen] = useState<LogPattern>();
+  const showLines = ({ pattern, level }: LogPattern) => {
+    const added = [...(found.data?.stages ?? []), `|> ${quote(pattern)}`, matcher('detected_level', level)];
+    change({ shape: '', filter: [...new Set([...filters(), ...added])] });
+  };
+  const isComplete = areAllPatterns(sorted.length);
   const before = `the ${formatMs(baselineMs())} before`;
   const news = fresh.data?.patterns
-    ? `${sorted.filter(isNew).length} not seen in ${before}`
+    ? `${sorted.filter(isNew).length} ${isComplete && !found.data?.sample ? '' : 'of these '}not seen in ${before}`
     : `no lines in ${before} to compare with`;
   return (
     <Panel
@@ -55,6 +68,11 @@ export function Patterns({ query }: { query: string }) {
       actions={<ShapeTabs />}
     >
       <SampleNotice what="the lines" periods={found.data?.sample ? [found.data.sample] : []} />
+      {!isComplete && (
+        <Notice>
+          These lines have too many patterns to examine all, so a new one may be missing. Choose a service or a level.
+        </Notice>
+      )}
       {fresh.error && <Notice>It is unknown which patterns are new: {fresh.error}</Notice>}
       {fresh.isLoading && !found.isLoading && <Progress onCancel={fresh.cancel} />}
       <Loaded load={found}>
@@ -80,7 +98,7 @@ export function Patterns({ query }: { query: string }) {
                   <Level name={row.level} />
                   <span class="message">
                     {isNew(row) && <Badge tone="warn">new</Badge>}
-                    {withoutColors(row.pattern)
+                    {row.pattern
                       .slice(0, 2000)
                       .split(/(<_>)/)
                       .map((part, i) => (i % 2 ? <i key={i}>{part}</i> : part))}
