@@ -1,5 +1,6 @@
 // The Prometheus API: docs/promql.md.
 import { type Matrix, seriesOfMatrix } from '../analysis/source.ts';
+import { intervalQuery } from '../model/metric-query.ts';
 import type { Labels } from '../model/series.ts';
 import { secondsOf } from '../model/time-range.ts';
 import { getJson } from './http.ts';
@@ -25,6 +26,18 @@ export async function metricSeries(query: string, limit: number, signal: AbortSi
   const params = { query, limit, start: end - Math.floor((end - start) / step) * step, end, step };
   const { data, warnings = [] } = await get<{ result: Matrix }>('query_range', params, signal);
   return { series: seriesOfMatrix(data.result), warnings };
+}
+
+/** The mean time between the samples of a selector's sparsest series, in seconds. 0 if no series has two. */
+export async function sampleInterval(selector: string, signal: AbortSignal): Promise<number> {
+  const { start, end } = secondsOf(view.range);
+  // The second attempt finds senders that export as rarely as once a day.
+  for (const earlierSeconds of [900, 2 * 86_400]) {
+    const params = { query: intervalQuery(selector, end - start + earlierSeconds), time: end };
+    const [found] = (await get<{ result: { value: [number, string] }[] }>('query', params, signal)).data.result;
+    if (found) return Number(found.value[1]);
+  }
+  return 0;
 }
 
 export async function metricExemplars(query: string, signal: AbortSignal) {

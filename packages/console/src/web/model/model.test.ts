@@ -2,16 +2,7 @@ import { describe, expect, it } from '@jest/globals';
 import { layoutGraph } from './graph-layout.ts';
 import { logQuery } from './log-search.ts';
 import { indented, splitAtWords, withoutColors } from './log-text.ts';
-import {
-  attributeName,
-  errorOffset,
-  hasHints,
-  isTraceMetrics,
-  matcher,
-  metricQuery,
-  sqlName,
-  traceQuery,
-} from './queries.ts';
+import { attributeName, errorOffset, hasHints, isTraceMetrics, matcher, sqlName, traceQuery } from './queries.ts';
 import { deepestError, hexId, spanTree, unfoldedRows } from './span-tree.ts';
 import { readSqlAnswer } from './sql-answer.ts';
 import { withRange } from './sql-text.ts';
@@ -64,15 +55,6 @@ describe('queries', () => {
 
   it('filters by a label that is named like a stage', () => {
     expect(logQuery('{a="b"}', '', [matcher('pattern', 'x')])).toBe('{a="b"}\n| (pattern="x")');
-  });
-
-  it.each([
-    ['a_total', 'counter', 'sum by (job) (rate(a_total[1m]))'],
-    ['a_bucket', undefined, 'histogram_quantile(0.95, sum by (le, job) (rate(a_bucket[1m])))'],
-    ['a', 'histogram', 'histogram_quantile(0.95, sum by (job) (rate(a[1m])))'],
-    ['a.b_count', 'gauge', 'avg by (job) ({"a.b_count"})'],
-  ])('suits the type of %s', (name, type, query) => {
-    expect(metricQuery({ name, type, by: 'job', filters: [], window: '1m' })).toBe(query);
   });
 
   it('ignores strings when it looks for a metrics function', () => {

@@ -76,27 +76,6 @@ export function hasAllWords(text: string, search: string): boolean {
 /** A regular expression that matches the text itself. */
 export const literalPattern = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
 
-/** The query that suits a metric's type: a rate for counters, a percentile for histograms. */
-export function metricQuery(metric: {
-  name: string;
-  type: string | undefined;
-  by: string;
-  filters: readonly string[];
-  window: string;
-}): string {
-  const { name, type, filters, window } = metric;
-  const isPlain = /^[a-zA-Z_:][\w:]*$/.test(name);
-  const inBraces = isPlain ? filters : [quote(name), ...filters];
-  const selector = `${isPlain ? name : ''}${inBraces.length > 0 ? `{${inBraces.join(', ')}}` : ''}`;
-  const groups = metric.by ? [labelName(metric.by)] : [];
-  const by = (labels: string[]) => (labels.length > 0 ? ` by (${labels.join(', ')}) ` : '');
-  const rate = (labels: string[]) => `sum${by(labels)}(rate(${selector}[${window}]))`;
-  if (name.endsWith('_bucket')) return `histogram_quantile(0.95, ${rate(['le', ...groups])})`;
-  if (type === 'histogram') return `histogram_quantile(0.95, ${rate(groups)})`;
-  if (type === 'counter' || (type !== 'gauge' && /_(total|count|sum)$/.test(name))) return rate(groups);
-  return groups.length > 0 ? `avg${by(groups)}(${selector})` : selector;
-}
-
 /** Where in a query the server's error is. Undefined if its message doesn't say. */
 export function errorOffset(query: string, message: string): number | undefined {
   const lineStart = (line: string) =>

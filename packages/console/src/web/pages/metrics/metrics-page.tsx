@@ -6,13 +6,15 @@ import {
   metricLabelValues,
   metricMetadata,
   metricSeries,
+  sampleInterval,
 } from '../../client/prometheus.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, linkTo, param, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
 import { formatNumber, formatOfUnit } from '../../model/format.ts';
+import { isGauge, metricQuery, selectorOf } from '../../model/metric-query.ts';
 import { selectedMetric, unitOfQuery } from '../../model/promql-text.ts';
-import { hasAllWords, matcher, metricQuery } from '../../model/queries.ts';
+import { hasAllWords, matcher } from '../../model/queries.ts';
 import { fittedStep } from '../../model/time-range.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
 import { Button, FilterChips, Form, filters, Select, TextInput, useDraft } from '../../ui/controls.tsx';
@@ -23,6 +25,13 @@ import { SeriesChart } from '../../ui/series-chart.tsx';
 import { Empty, Loaded, NothingFound, Notice, Progress } from '../../ui/states.tsx';
 
 const [seriesMax, exemplarsMax] = [100, 200];
+const aggregations = [
+  ['avg', 'Mean'],
+  ['sum', 'Sum'],
+  ['max', 'Highest'],
+  ['min', 'Lowest'],
+] as const;
+const chosenAggregation = () => aggregations.find(([name]) => name === param('combine'))?.[0] ?? 'avg';
 const isTruncation = (warning: string) => warning.includes('truncated');
 
 export function MetricsPage() {
@@ -38,10 +47,12 @@ export function MetricsPage() {
     { isTimeless: true },
   );
   const { type, help }: { type?: string | undefined; help?: string } = about.data ?? {};
-  // The window has at least two samples of a sender that exports once a minute. A longer one would flatten peaks.
-  const window = `${Math.max(120, 60 + fittedStep(view.range, 2500))}s`;
-  const built =
-    name && !about.isLoading ? metricQuery({ name, type, by: param('by'), filters: filters(), window }) : '';
+  const selector = name && !param('q') ? selectorOf({ name, filters: filters() }) : '';
+  // Few metrics are sparse, so the chart doesn't wait for this.
+  const interval = useLoad(async (signal) => (selector ? sampleInterval(selector, signal) : 0), [selector]);
+  const choice = { name, type, by: param('by'), aggregation: chosenAggregation(), filters: filters() };
+  const times = { intervalSeconds: interval.data ?? 0, stepSeconds: fittedStep(view.range, 2500) };
+  const built = name && !about.isLoading ? metricQuery({ ...choice, ...times }) : '';
   const query = param('q') || built;
   const found = useLoad(
     async (signal) => (query ? metricSeries(query, seriesMax, signal) : { series: [], warnings: [] }),
@@ -101,12 +112,15 @@ export function MetricsPage() {
             Run
           </Button>
         </Form>
-        {name && <LabelChoices key={name} name={name} />}
+        {name && <LabelChoices key={name} name={name} isGauge={isGauge(choice)} />}
         {found.data?.warnings.map((warning) => (
           <Notice key={warning}>
             {isTruncation(warning) ? `Only the first ${seriesMax} series are shown. Group or filter them.` : warning}
           </Notice>
         ))}
+        {selector && !isGauge(choice) && found.data?.series.length === 0 && interval.data === 0 && (
+          <Notice>A rate needs two samples of one series, and no series has two.</Notice>
+        )}
         {peaks.error && !found.error && <Notice>Values between the steps are missing: {peaks.error}</Notice>}
         <Panel
           title={name || 'Results'}
@@ -125,7 +139,7 @@ export function MetricsPage() {
               {({ series }) => (
                 <>
                   {peaks.isLoading && !found.isLoading && <Progress onCancel={peaks.cancel} />}
-                  {query && unit && (series.length > 0 || !peaks.isLoading) ? (
+                  {query && unit && (series.length > 0 || !(peaks.isLoading || interval.isLoading)) ? (
                     <SeriesChart series={peaks.data ?? series} {...{ marks, format }} />
                   ) : (
                     <div class="skeleton" />
@@ -181,7 +195,7 @@ function Names() {
   );
 }
 
-function LabelChoices({ name }: { name: string }) {
+function LabelChoices({ name, isGauge }: { name: string; isGauge: boolean }) {
   const match = `{${matcher('__name__', name)}}`;
   const [label, setLabel] = useState('');
   const labels = (useLoad((signal) => metricLabels(match, signal), [match]).data ?? []).filter(
@@ -201,6 +215,14 @@ function LabelChoices({ name }: { name: string }) {
         options={[['', 'No grouping'], ...labels.map((one) => [one, `By ${one}`] as const)]}
         onChange={(by) => change({ by, q: '' })}
       />
+      {isGauge && param('by') && (
+        <Select
+          label="Combine the series of a group"
+          value={chosenAggregation()}
+          options={aggregations}
+          onChange={(combine) => change({ combine, q: '' })}
+        />
+      )}
       <Select
         label="Label to filter by"
         value={label}

@@ -1,0 +1,53 @@
+// The query for a metric that a user has chosen from the list.
+import { labelName, quote } from './queries.ts';
+
+export interface MetricChoice {
+  readonly name: string;
+  readonly type: string | undefined;
+  readonly by: string;
+  /** How the gauges of a group are combined, such as `sum`. */
+  readonly aggregation: string;
+  readonly filters: readonly string[];
+  /** The time between two samples of the sparsest series, or 0 if it is unknown. */
+  readonly intervalSeconds: number;
+  /** The shortest step at which the query is evaluated. */
+  readonly stepSeconds: number;
+}
+
+const lookbackSeconds = 300;
+
+export function selectorOf({ name, filters }: Pick<MetricChoice, 'name' | 'filters'>): string {
+  const isPlain = /^[a-zA-Z_:][\w:]*$/.test(name);
+  const inBraces = isPlain ? filters : [quote(name), ...filters];
+  return `${isPlain ? name : ''}${inBraces.length > 0 ? `{${inBraces.join(', ')}}` : ''}`;
+}
+
+/** The query for `intervalSeconds`, over the samples of this many seconds. */
+export function intervalQuery(selector: string, seconds: number): string {
+  const over = (call: string) => `${call}_over_time(${selector}[${seconds}s])`;
+  return `max((${over('ts_of_last')} - ${over('ts_of_first')}) / (${over('count')} - 1 > 0))`;
+}
+
+export const isGauge = ({ name, type }: Pick<MetricChoice, 'name' | 'type'>): boolean =>
+  !name.endsWith('_bucket') &&
+  (type === 'gauge' || !(type === 'counter' || type === 'histogram' || /_(total|count|sum)$/.test(name)));
+
+/** A rate needs two samples in its window. A longer one would flatten peaks. Most senders export at least once a minute. */
+function windowSeconds({ intervalSeconds, stepSeconds }: MetricChoice): number {
+  if (intervalSeconds < 63) return Math.max(120, 60 + stepSeconds);
+  return 60 * Math.ceil((intervalSeconds + Math.max(1.1 * intervalSeconds, stepSeconds)) / 60);
+}
+
+/** The query that suits a metric's type: a rate for counters, a percentile for histograms. */
+export function metricQuery(metric: MetricChoice): string {
+  const selector = selectorOf(metric);
+  const range = `${selector}[${windowSeconds(metric)}s]`;
+  const groups = metric.by ? [labelName(metric.by)] : [];
+  const by = (labels: string[]) => (labels.length > 0 ? ` by (${labels.join(', ')}) ` : '');
+  const rate = (labels: string[]) => `sum${by(labels)}(rate(${range}))`;
+  if (metric.name.endsWith('_bucket')) return `histogram_quantile(0.95, ${rate(['le', ...groups])})`;
+  if (metric.type === 'histogram') return `histogram_quantile(0.95, ${rate(groups)})`;
+  if (!isGauge(metric)) return rate(groups);
+  const values = metric.intervalSeconds > 0.95 * lookbackSeconds ? `last_over_time(${range})` : selector;
+  return groups.length > 0 ? `${metric.aggregation}${by(groups)}(${values})` : values;
+}
