@@ -4,7 +4,7 @@ import { parseMetricsQuery } from '@signaldb/traceql';
 import { isOfService } from './web/analysis/alerts.ts';
 import { conditionOf, typedCondition } from './web/analysis/conditions.ts';
 import { durationsBetween, rankDifferences } from './web/analysis/differences.ts';
-import { typesIn, variantsOf } from './web/analysis/exceptions.ts';
+import { typeInSpans, typesIn, variantsOf } from './web/analysis/exceptions.ts';
 import { samplePeriod } from './web/analysis/samples.ts';
 import { callsStartMs, type RequestFigures } from './web/analysis/services.ts';
 import type { Source } from './web/analysis/source.ts';
@@ -113,6 +113,15 @@ it.each([
   ['["A", "B", "A"]', ['A', 'B']],
   ['[A, B]', ['A', 'B']],
 ])('reads the types of the label %s', (label, types) => expect(typesIn(label)).toEqual(types));
+
+it.each([
+  ['HTTPError', ['requests.HTTPError', 'requests.HTTPError', 'KeyError'], 'requests.HTTPError'],
+  ['java.io.IOException', ['IOException'], 'IOException'],
+  ['Error', ['KeyError'], 'Error'],
+  ['HTTPError', ['requests.HTTPError', 'urllib.HTTPError'], 'HTTPError'],
+  ['ConnectionError', ['requests.ConnectionError', 'ConnectionError'], 'ConnectionError'],
+  ['', ['a.', 'KeyError'], ''],
+])('joins the lines of %j with the spans of %j', (named, types, type) => expect(typeInSpans(named, types)).toBe(type));
 
 it.each([
   [{ service_name: 'cart' }, true],

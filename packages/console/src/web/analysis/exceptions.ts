@@ -22,6 +22,8 @@ export interface ExceptionKey {
   readonly service: string;
   /** Empty for errors that name no type. */
   readonly type: string;
+  /** The names that log lines have for the type, if they differ from it. */
+  readonly lineTypes?: readonly string[];
 }
 
 interface Occurrences {
@@ -68,13 +70,15 @@ export function exceptionSpans({ service, type }: Partial<ExceptionKey>): string
 
 const linesOf = (service: string | undefined) => (service === undefined ? allLogs : `{service_name=${quote(service)}}`);
 
+const hasType = (type: string) => `exception_type=${quote(type)} or (exception_type="" and thrown=${quote(type)})`;
+
 /** The LogQL query for errors. Their type is the attribute `exception.type`, or else the first class in the line. */
-export const exceptionLines = ({ service, type }: Partial<ExceptionKey>): string =>
+export const exceptionLines = ({ service, type, lineTypes }: Partial<ExceptionKey>): string =>
   [
     linesOf(service),
     'detected_level=~"error|critical|fatal" or exception_type!=""',
     `regexp \`${classInLine}\``,
-    type && `exception_type=${quote(type)} or (exception_type="" and thrown=${quote(type)})`,
+    type && (lineTypes ?? [type]).map(hasType).join(' or '),
     type === '' && 'exception_type="" and thrown=""',
   ]
     .filter(Boolean)
@@ -123,20 +127,22 @@ export async function loadExceptions(source: Source, service?: string, isWhole =
     spanSteps(source, `${exceptionSpans(scope)} | count_over_time() by(${serviceField}, ${typeField})`, spanStep),
     loadLines(),
   ]);
-  const parts = [
-    ...spans.series.flatMap(({ labels, points }) =>
-      typesIn(labels[typeField] ?? '').map((type) => ({
-        points,
-        isSpan: true,
-        service: labels[serviceField] ?? '',
-        type,
-      })),
-    ),
-    ...lines.series.map(({ labels, points }) => ({
-      ...{ points, isSpan: false, service: labels.service_name ?? '' },
-      type: labels.exception_type || labels.thrown || '',
+  const spanParts = spans.series.flatMap(({ labels, points }) =>
+    typesIn(labels[typeField] ?? '').map((type) => ({
+      points,
+      isSpan: true,
+      service: labels[serviceField] ?? '',
+      type,
+      named: type,
     })),
-  ];
+  );
+  const spansByService = Map.groupBy(spanParts, ({ service }) => service);
+  const lineParts = lines.series.map(({ labels, points }) => {
+    const [service, named] = [labels.service_name ?? '', labels.exception_type || labels.thrown || ''];
+    const spanTypes = spansByService.get(service)?.map(({ type }) => type) ?? [];
+    return { points, isSpan: false, service, type: typeInSpans(named, spanTypes), named };
+  });
+  const parts = [...spanParts, ...lineParts];
   const groups = [...Map.groupBy(parts, ({ service, type }) => JSON.stringify([service, type])).values()]
     .map((own): ExceptionGroup => {
       const [ofSpans, ofLines] = [own.filter(({ isSpan }) => isSpan), own.filter(({ isSpan }) => !isSpan)];
@@ -144,8 +150,11 @@ export async function loadExceptions(source: Source, service?: string, isWhole =
       const signal = counts.spans >= counts.lines ? 'spans' : 'logs';
       const points = sumOf(signal === 'spans' ? ofSpans : [lines.zeros, ...ofLines]);
       const stepSeconds = signal === 'spans' ? spanStep : lines.stepSeconds;
+      const { service, type } = own[0]!;
+      const lineTypes = [...new Set(ofLines.map(({ named }) => named))];
       return {
-        ...{ service: own[0]!.service, type: own[0]!.type, signal, points, stepSeconds, ...counts },
+        ...{ service, type, signal, points, stepSeconds, ...counts },
+        ...(lineTypes.some((named) => named !== type) && { lineTypes }),
         isSampled: signal === 'logs' && lines.period !== undefined,
         count: Math.max(counts.spans, counts.lines),
         ...activePeriod(source, points, stepSeconds),
@@ -154,6 +163,20 @@ export async function loadExceptions(source: Source, service?: string, isWhole =
     .filter(({ count }) => count > 0)
     .sort((a, b) => b.count - a.count);
   return { groups, message: spans.message, sample: lines.period ? [lines.period] : [] };
+}
+
+const isQualified = (long: string, short: string): boolean =>
+  long.endsWith(short) && /[.:\\]$/.test(long.slice(0, -short.length));
+
+/**
+ * The name that a service's spans have for the type of a log line. Python's SDK, for example, names the module only in
+ * spans. If several types fit, the line's own name stays.
+ */
+export function typeInSpans(named: string, spanTypes: readonly string[]): string {
+  const fitting = new Set(
+    spanTypes.filter((type) => type === named || isQualified(type, named) || isQualified(named, type)),
+  );
+  return fitting.size === 1 ? [...fitting][0]! : named;
 }
 
 /** A span with several exceptions has all their types as its label. It counts once for each type. */
