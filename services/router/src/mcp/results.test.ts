@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { boundedJson, resultCharsMax, seriesResult, withShortErrors } from './results.ts';
+import { boundedJson, cut, resultCharsMax, seriesResult, withShortErrors } from './results.ts';
 
 it('drops the last items of the largest list, and counts them', () => {
   const large = Array.from({ length: 1000 }, (_, i) => `${i} ${'x'.repeat(100)}`);
@@ -44,4 +44,15 @@ it('cuts errors of tools and of the protocol, as JSON and as events, and keeps r
   const short = `${'x'.repeat(2000)}… (5000 characters)`;
   expect(messages(text).flatMap(bodies).map(withShortErrors)).toEqual(messages(short).flatMap(bodies));
   for (const body of bodies({ id: 1, result: { content: content(text) } })) expect(withShortErrors(body)).toBe(body);
+});
+
+const traceback = `Traceback:\n${'  File "flask.py", line 1\n    next()\n'.repeat(100)}  File "rates.py", line 39\n`;
+
+it.each([
+  [`${traceback}KeyError: 7`, /^Traceback.*rates\.py", line 39\nKeyError: 7$/s],
+  [`${traceback}DataError: ${'x'.repeat(5000)}`, /rates\.py", line 39\nDataError: x+…$/],
+  [`Failure\n\tat Shop.pay\n${'\tat Filter.next\n'.repeat(100)}Caused by: Timeout`, /Shop\.pay.*Caused by: Timeout$/s],
+])('keeps the failing frame of stack trace %#', (stack, kept) => {
+  expect(cut(stack, 300)).toMatch(kept);
+  expect(cut(stack, 300).length).toBeLessThan(330);
 });

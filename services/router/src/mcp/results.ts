@@ -10,8 +10,21 @@ export const timeOf = (ms: number): string => new Date(ms).toISOString().replace
 export const rounded = (value: number): number | undefined =>
   Number.isNaN(value) ? undefined : Math.abs(value) >= 1000 ? Math.round(value) : +value.toPrecision(4);
 
-export const cut = (text: string, charsMax: number): string =>
-  text.length > charsMax ? `${text.slice(0, charsMax).toWellFormed()}… (${text.length} characters)` : text;
+/**
+ * Shortens a text. One of several lines keeps both of its ends, because a stack trace has the failing frame first, and
+ * its root cause last. Python has the failing frame last, before a message of any length.
+ */
+export function cut(text: string, charsMax: number): string {
+  if (text.length <= charsMax) return text;
+  const part = (from: number, chars: number) => text.slice(from, from + chars).toWellFormed();
+  const mark = `… (${text.length} characters)`;
+  if (!text.trimEnd().includes('\n')) return part(0, charsMax) + mark;
+  const pythonFrameAt = text.lastIndexOf('  File "');
+  const headChars = Math.floor(charsMax * (pythonFrameAt < 0 ? 0.6 : 0.15));
+  const tailChars = charsMax - headChars;
+  const tailAt = Math.min(text.length - tailChars, pythonFrameAt < 0 ? Infinity : Math.max(headChars, pythonFrameAt));
+  return `${part(0, headChars)}${mark} …${part(tailAt, tailChars)}${tailAt + tailChars < text.length ? '…' : ''}`;
+}
 
 /**
  * Cuts the errors in the body of a response, which is a message of JSON-RPC or a stream of events with one in each

@@ -47,10 +47,10 @@ export const traceTool = defineTool(
     const { trace = {}, message } = await call.get<{ trace?: OtlpTrace; message?: string }>(`api/v2/traces/${id}`, {});
     const { rows, startMs, durationMs } = spanTree(trace);
     if (rows.length === 0) throw new Error(`no trace has the id ${id}; "traceql" finds traces`);
-    const { selfMs } = spanTimes(rows);
+    const { selfMs, slowest } = spanTimes(rows);
     const detailed = spanId
       ? rows.find((row) => row.id === spanId.toLowerCase().padStart(16, '0'))
-      : (deepestError(rows) ?? rows.reduce((a, b) => (selfMs.get(b)! > selfMs.get(a)! ? b : a)));
+      : (deepestError(rows) ?? slowest);
     if (!detailed) throw new Error(`the trace has no span with the id ${JSON.stringify(cut(spanId!, 80))}`);
     const around = { fromMs: Math.floor(startMs - logMarginMs), toMs: Math.ceil(startMs + durationMs + logMarginMs) };
     const lines = await findLines(
@@ -74,6 +74,7 @@ export const traceTool = defineTool(
       events: detailed.span.events?.map(({ name, attributes }) => ({ name, ...shortLabels(attributes) })),
       spans: spans.map((row) => ({
         ...{ id: row.id, depth: row.depth, service: row.service, name: cut(row.span.name ?? '', 200) },
+        ...{ target: row.target || undefined, clockSkew: row.skew },
         ...{ atMs: rounded(row.offsetMs), ms: rounded(row.durationMs), selfMs: rounded(selfMs.get(row)!) },
         error: row.isError ? cut(row.span.status?.message ?? '', 200) || true : undefined,
       })),

@@ -10,6 +10,8 @@ export interface SpanTimes {
   /** The spans that their root waited for, each with the periods in which it waited for nothing else. */
   readonly critical: ReadonlyMap<SpanRow, readonly Period[]>;
   readonly parents: ReadonlyMap<SpanRow, SpanRow>;
+  /** The span with the most self time. */
+  readonly slowest: SpanRow | undefined;
 }
 
 const endOf = ({ offsetMs, durationMs }: SpanRow) => offsetMs + durationMs;
@@ -48,5 +50,7 @@ export function spanTimes(rows: readonly SpanRow[]): SpanTimes {
     if (fromMs < toMs) own.push([fromMs, toMs]);
     critical.set(row, own.reverse());
   }
-  return { selfMs: new Map(rows.map((row) => [row, selfMsOf(row, children.get(row) ?? [])])), critical, parents };
+  const selfMs = new Map(rows.map((row) => [row, selfMsOf(row, children.get(row) ?? [])]));
+  const slowest = root && rows.reduce((a, b) => (selfMs.get(b)! > selfMs.get(a)! ? b : a));
+  return { selfMs, critical, parents, slowest };
 }

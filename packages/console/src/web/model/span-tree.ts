@@ -1,5 +1,6 @@
 // Turns a trace in OTLP's JSON into the rows of a waterfall.
-import { msOfNs } from './format.ts';
+import { formatMs, msOfNs } from './format.ts';
+import { spanTarget } from './span-target.ts';
 
 export interface AnyValue {
   readonly stringValue?: string;
@@ -34,11 +35,15 @@ export interface SpanRow {
   readonly resource: Attributes;
   readonly service: string;
   readonly kind: string;
+  /** What it works on, such as a statement or a URL. It may be empty. */
+  readonly target: string;
   readonly isError: boolean;
   startNs: bigint;
   readonly durationMs: number;
   /** What is wrong with the span's times or its parent, as a sentence. */
   flaw: string | undefined;
+  /** The evidence that its clock differs from its parent's, as a sentence. */
+  skew?: string | undefined;
   /** From the start of the trace. */
   offsetMs: number;
   depth: number;
@@ -85,7 +90,8 @@ function rowsOf({ resourceSpans = [] }: OtlpTrace): SpanRow[] {
     return scopeSpans
       .flatMap(({ spans = [] }) => spans)
       .map((span) => {
-        const { kind = 0, status } = span;
+        const { name = '', kind: code = 0, status, attributes = [] } = span;
+        const kind = typeof code === 'number' ? (kinds[code] ?? String(code)) : code.replace('SPAN_KIND_', '').toLowerCase();
         const [givenNs, endNs] = [BigInt(span.startTimeUnixNano ?? 0), BigInt(span.endTimeUnixNano ?? 0)];
         const startNs = givenNs || endNs;
         return {
@@ -93,7 +99,8 @@ function rowsOf({ resourceSpans = [] }: OtlpTrace): SpanRow[] {
           span,
           resource,
           service,
-          kind: typeof kind === 'number' ? (kinds[kind] ?? String(kind)) : kind.replace('SPAN_KIND_', '').toLowerCase(),
+          kind,
+          target: spanTarget({ name, kind }, (key) => valueText(attributes.find((one) => one.key === key)?.value)),
           isError: status?.code === 2 || status?.code === 'STATUS_CODE_ERROR',
           startNs,
           durationMs: Math.max(0, Number(endNs - startNs) / 1e6),
@@ -104,6 +111,21 @@ function rowsOf({ resourceSpans = [] }: OtlpTrace): SpanRow[] {
         };
       });
   });
+}
+
+/** Some SDKs round their times to milliseconds. */
+const skewMsMin = 2;
+
+/** Spans of one process share a clock. A server may also be late because its caller has given up. */
+function skewOf(row: SpanRow, parent: SpanRow): string | undefined {
+  if (row.resource === parent.resource || row.flaw || parent.flaw) return undefined;
+  const earlyMs = Number(parent.startNs - row.startNs) / 1e6;
+  const isAwaited = row.kind === 'server' && parent.kind === 'client' && !parent.isError;
+  const lateMs = isAwaited ? -earlyMs - parent.durationMs : 0;
+  if (Math.max(earlyMs, lateMs) < skewMsMin) return undefined;
+  const when =
+    earlyMs > 0 ? `${formatMs(earlyMs)} before its parent` : `${formatMs(lateMs)} after its caller has ended`;
+  return `This span starts ${when}, so the clocks of their hosts probably differ.`;
 }
 
 /** Shows every span once, also if its parent is missing or its ancestors form a cycle. */
@@ -131,8 +153,10 @@ export function spanTree(trace: OtlpTrace): SpanTree {
       }
       top.placedBefore = placed.size;
       placed.add(Object.assign(row, { depth, offsetMs: Number(row.startNs - startNs) / 1e6 }));
-      for (const child of children.get(row.id)?.toReversed() ?? [])
+      for (const child of children.get(row.id)?.toReversed() ?? []) {
+        child.skew = skewOf(child, row);
         stack.push({ row: child, depth: depth + 1, placedBefore: -1 });
+      }
       children.delete(row.id);
     }
   }
@@ -154,11 +178,11 @@ export function unfoldedRows(rows: readonly SpanRow[], folded: ReadonlySet<SpanR
 }
 
 /** All that the details of a span show, for a search. */
-export function spanText({ id, service, kind, isError, flaw, resource, span }: SpanRow): string {
+export function spanText({ id, service, kind, isError, flaw, skew, resource, span }: SpanRow): string {
   const { name, status, attributes = [], events = [], links = [] } = span;
   const pairs = [...attributes, ...resource, ...[...events, ...links].flatMap((part) => part.attributes ?? [])];
   return [
-    ...[service, name, id, kind, isError ? 'failed error' : '', status?.message, flaw],
+    ...[service, name, id, kind, isError ? 'failed error' : '', status?.message, flaw, skew],
     ...events.map((event) => event.name),
     ...links.map(({ traceId }) => hexId(traceId)),
     ...pairs.flatMap(({ key, value }) => [`${key}=${valueText(value)}`, `${key}:${valueText(value)}`]),

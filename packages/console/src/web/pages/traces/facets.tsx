@@ -9,6 +9,7 @@ import { formatNumber } from '../../model/format.ts';
 import { hasAllWords } from '../../model/queries.ts';
 import { valueText } from '../../model/span-tree.ts';
 import { addFilter, Button, Form, TextInput } from '../../ui/controls.tsx';
+import { FieldSummary } from '../../ui/field-summary.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { Loaded } from '../../ui/states.tsx';
 
@@ -56,9 +57,7 @@ function Facet(props: { label: string; spans: string; after: Load<unknown> }) {
   const [isOpen, setIsOpen] = useState(openFields.includes(props.label));
   return (
     <details open={isOpen} onToggle={({ currentTarget }) => setIsOpen(currentTarget.open)}>
-      <summary class="clip" title={props.label}>
-        {props.label === serviceField ? 'service' : props.label}
-      </summary>
+      <FieldSummary name={props.label === serviceField ? 'service' : props.label} />
       {isOpen && <Values {...props} />}
     </details>
   );

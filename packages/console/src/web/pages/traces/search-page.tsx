@@ -46,7 +46,11 @@ const statuses = [
 ] as const;
 
 const formOf = () => ({ service: param('service'), name: param('name'), status: param('status'), min: param('min') });
-const traceLink = (id: string) => linkTo(`traces/${id.padStart(32, '0')}`);
+/** A search for slow traces leads to their slowest spans. */
+function traceLink(id: string): string {
+  const isAboutTime = param('order') === 'duration' || (param('min') !== '' && param('status') !== 'error');
+  return linkTo(`traces/${id.padStart(32, '0')}`, { span: isAboutTime ? 'slowest' : '' });
+}
 const open = ({ id, span }: { id: string; span?: string }) => go(linkTo(`traces/${id}`, { span }));
 const countOf = ({ serviceStats = {} }: FoundTrace, what: 'spanCount' | 'errorCount') =>
   Object.values(serviceStats).reduce((sum, stats) => sum + (stats[what] ?? 0), 0);

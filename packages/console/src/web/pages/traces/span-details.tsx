@@ -8,7 +8,7 @@ import { type Attributes, hexId, type SpanRow, valueText } from '../../model/spa
 import { Button, LongText } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { Level } from '../../ui/log-level.tsx';
-import { Pairs, Panel } from '../../ui/panel.tsx';
+import { Pairs, Panel, ServiceName } from '../../ui/panel.tsx';
 import { Loaded, Notice } from '../../ui/states.tsx';
 import { messageOf } from '../logs/log-row.tsx';
 
@@ -70,13 +70,16 @@ export function SpanDetails(props: {
         </Notice>
       )}
       {row.flaw && <Notice>{row.flaw}</Notice>}
+      {row.skew && <Notice>{row.skew}</Notice>}
       <Pairs pairs={facts} />
       <h3>Logs</h3>
       <div class="span-logs">
         <Loaded load={logs}>
           {(lines) => {
-            // Lines that name only the trace are shown with its root.
-            const own = lines.filter(({ spanId }) => spanId === row.id || (spanId === '' && row.depth === 0)).reverse();
+            // Lines that name only the trace are shown with its root, and where the trace enters their service.
+            const isEntry = times.parents.get(row)?.service !== row.service;
+            const takes = ({ stream }: LogLine) => row.depth === 0 || (isEntry && stream.service_name === row.service);
+            const own = lines.filter((line) => line.spanId === row.id || (line.spanId === '' && takes(line))).reverse();
             const none =
               lines.length < traceLinesMax
                 ? 'This span has no log lines.'
@@ -87,6 +90,11 @@ export function SpanDetails(props: {
                 <span class="row">
                   <Level name={line.level} /> <time class="muted">{formatTime(msOfNs(line.timeNs))}</time>
                 </span>
+                {line.spanId === '' && (
+                  <span class="row">
+                    <ServiceName name={line.stream.service_name ?? ''} /> <small class="muted">names no span</small>
+                  </span>
+                )}
                 <pre>{messageOf(line).slice(0, 2000)}</pre>
               </a>
             ));

@@ -81,7 +81,7 @@ function Trace({ id, tree }: { id: string; tree: SpanTree }) {
   const [clicked, setClicked] = useState<SpanRow>();
   const chosen =
     (clicked?.id === param('span') ? clicked : rows.find((row) => row.id === param('span'))) ??
-    deepestError(rows) ??
+    (param('span') === 'slowest' ? times.slowest : deepestError(rows)) ??
     root;
   const choose = (row: SpanRow) => {
     setClicked(row);
@@ -99,6 +99,7 @@ function Trace({ id, tree }: { id: string; tree: SpanTree }) {
             <span class="clip">{root.span.name || '(no name)'}</span>
             {errors > 0 && <Badge tone="bad">failed</Badge>}
             {rows.some(({ flaw }) => flaw) && <Badge tone="warn">incomplete</Badge>}
+            {rows.some(({ skew }) => skew) && <Badge tone="warn">clock skew</Badge>}
           </h2>
           <span class="row mono muted">
             {id} <CopyButton text={id} label="Copy the trace id" />

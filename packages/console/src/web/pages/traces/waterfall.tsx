@@ -131,17 +131,25 @@ export function Waterfall(props: {
 /** The service is named where the trace enters it. Below that, its colour stands for it. */
 function SpanName(props: { row: SpanRow; indent: string; fold: 'right' | 'down' | undefined; hasService: boolean }) {
   const { row } = props;
+  const { target } = row;
   return (
     <span
       class="span-name"
       style={{ paddingLeft: props.indent }}
-      title={`${row.service}: ${row.span.name?.slice(0, 1000)}`}
+      title={`${row.service}: ${row.span.name?.slice(0, 1000)} ${target}`.trim()}
     >
       <span class="fold">{props.fold && <Icon name={props.fold} />}</span>
       <Dot color={colorOf(row.service)} />
       <span class="wrapped">
         <b class={props.hasService ? '' : 'unseen'}>{row.service}</b> {row.span.name?.slice(0, 1000)}
+        {target && <span class="muted"> {target}</span>}
       </span>
+      {row.skew && (
+        <span class="row flaw" title={row.skew}>
+          <Icon name="clock" />
+          <span class="unseen">clock skew</span>
+        </span>
+      )}
       {(row.isError || row.flaw) && (
         <span class={`row ${row.isError ? 'bad-text' : 'flaw'}`} title={row.flaw}>
           <Icon name="alert" />
