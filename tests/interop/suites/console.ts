@@ -10,6 +10,7 @@ import { causes, whatChanged } from '../console/cause-walks.ts';
 import { applyPipeline, sender, sendHostileData, sendOddData, storeOddRules } from '../console/data.ts';
 import { sendLongData } from '../console/long-data.ts';
 import { longLogs, longRange, longTraces } from '../console/long-walks.ts';
+import { outages } from '../console/outage-walks.ts';
 import { hostileData, oddData, operations, queries, signIn, sql, tour } from '../console/walks.ts';
 import type { SuiteContext } from '../suite.ts';
 
@@ -50,6 +51,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
       // It is sent just before its walks, so that it lies in their time range also on a slow machine.
       const longData = () => sendLongData(sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'long' }));
       const changes = () => whatChanged(tab, sender(originOf(ports.routerHttp), { 'x-scope-orgid': 'changes' }));
+      const hiddenFaults = () => outages(tab, sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'outages' }));
       await storeOddRules(originOf(ports.routerHttp));
       for (const walk of [
         demoAlerts,
@@ -68,6 +70,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
         changes,
         ownRule,
         failingRule,
+        hiddenFaults,
       ]) {
         await walk(tab).then(
           () => log(`${walk.name} passed`),
