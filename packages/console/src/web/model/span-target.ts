@@ -8,8 +8,7 @@ const shortUrl = (url: string): string => url.replace(/[?#].*/s, '').replace(/^\
 
 /** The statement, URL, destination or host of a span. Empty if it has none, or if its name says so already. */
 export function spanTarget({ name, kind }: { name: string; kind: string }, attribute: (key: string) => string): string {
-  const first = (...keys: string[]) =>
-    keys.map((key) => attribute(key).slice(0, 1000)).find(Boolean) ?? '';
+  const first = (...keys: string[]) => keys.map((key) => attribute(key).slice(0, 1000)).find(Boolean) ?? '';
   const path = shortUrl(first('url.path', 'http.target'));
   const host = first('server.address', 'net.peer.name', 'peer.service');
   const served = name.includes('/') ? '' : path;

@@ -91,7 +91,8 @@ function rowsOf({ resourceSpans = [] }: OtlpTrace): SpanRow[] {
       .flatMap(({ spans = [] }) => spans)
       .map((span) => {
         const { name = '', kind: code = 0, status, attributes = [] } = span;
-        const kind = typeof code === 'number' ? (kinds[code] ?? String(code)) : code.replace('SPAN_KIND_', '').toLowerCase();
+        const kind =
+          typeof code === 'number' ? (kinds[code] ?? String(code)) : code.replace('SPAN_KIND_', '').toLowerCase();
         const [givenNs, endNs] = [BigInt(span.startTimeUnixNano ?? 0), BigInt(span.endTimeUnixNano ?? 0)];
         const startNs = givenNs || endNs;
         return {
