@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { Client, StreamableHTTPClientTransport } from '@modelcontextprotocol/client';
+import { type CallFault, callFaults, type Naming } from './call-faults.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import { sendDemo } from './demo.ts';
 import { callingService, type Fault, faultyService, faultyServices } from './faulty-services.ts';
@@ -208,6 +209,96 @@ it.each<[Fault, number, string | undefined, RegExp]>([
   },
   120_000,
 );
+
+/** Sends ten minutes of traces at a time of their own, and returns their range. */
+async function sendCalls(...requests: ((toMs: number) => object)[]) {
+  const toMs = startedMs - hoursAgo++ * 3_600_000;
+  for (const request of requests) {
+    const response = await post('/v1/traces', JSON.stringify(request(toMs)), { 'content-type': 'application/json' });
+    expect(response.status).toBe(200);
+  }
+  return { from: String(toMs - 600_000), to: String(toMs) };
+}
+
+it.each<[CallFault, Naming, string, string, object]>([
+  ['stopped', 'current', 'stock', 'Failed calls from shop', { name: 'stock', errors: 120 }],
+  ['stopped', 'former', 'stock', 'Failed calls from shop', { name: 'stock', errors: 120 }],
+  ['stopped', 'url', 'stock', 'Failed calls from shop', { name: 'stock', errors: 120 }],
+  ['rejects', 'url', 'stock', 'Rejected requests', { name: 'stock', errors: 120 }],
+  ['external', 'current', 'shop', 'Failed calls to tax.example.com', { name: 'tax.example.com', errors: 120 }],
+  [
+    'external',
+    'url',
+    'shop',
+    'Failed calls to tax.example.com',
+    { kind: 'external', errors: 120, p95Ms: expect.closeTo(20, 0) },
+  ],
+  [
+    'database',
+    'former',
+    'shop',
+    'Duration of calls to postgresql at db',
+    { isDatabase: true, p95Ms: expect.closeTo(600, -1) },
+  ],
+  ['broker', 'current', 'shop', 'Failed calls to kafka', { name: 'kafka', kind: 'broker', errors: 120 }],
+])(
+  'finds the fault %j in client spans with %s attributes',
+  async (fault, naming, service, what, dependency) => {
+    const range = await sendCalls((toMs) => callFaults({ fault, naming, toMs }));
+    const { changed, note } = await call('services', range);
+    expect([changed[0].service, changed[0].changes[0].what, note]).toEqual([service, what, undefined]);
+    expect(JSON.stringify(changed[0])).not.toContain('explainedBy');
+    for (const { changes } of changed.slice(1)) expect(changes[0].explainedBy).toBeDefined();
+
+    const { dependencies } = await call('service', { service: 'shop', ...range });
+    expect(dependencies.map(({ calls }: { calls: number }) => calls)).toEqual([300, 300, 300, 300]);
+    expect(dependencies).toContainEqual(expect.objectContaining(dependency));
+    for (const { traceql: query, errors } of dependencies.filter(({ errors }: { errors: number }) => errors > 0)) {
+      const { series } = await call('traceql', { query: `${query} | count_over_time()`, ...range });
+      expect(series[0].values.reduce((a: number, b: number) => a + b)).toBe(errors);
+    }
+  },
+  120_000,
+);
+
+it('keeps environments and namespaces apart', async () => {
+  const range = await sendCalls(
+    (toMs) => callFaults({ fault: 'none', naming: 'url', toMs, environment: 'production' }),
+    (toMs) => callFaults({ fault: 'stopped', naming: 'former', toMs, environment: 'staging' }),
+  );
+  const seen = async (filter: object) => {
+    const { changed, services } = await call('services', { ...filter, ...range });
+    const { dependencies } = await call('service', { service: 'shop', ...filter, ...range });
+    return [changed[0]?.service, services[0].requests, services[0].errors, dependencies[0].errors];
+  };
+  expect(await seen({ environment: 'production' })).toEqual([undefined, 300, 0, 0]);
+  expect(await seen({ environment: 'staging' })).toEqual(['stock', 300, 120, 120]);
+  expect(await seen({ namespace: 'shop-staging' })).toEqual(['stock', 300, 120, 120]);
+  expect(await call('services', { environment: 'staging', namespace: 'a"} | {', ...range })).toMatchObject({
+    services: [],
+    environments: ['production', 'staging'],
+    namespaces: ['shop-production', 'shop-staging'],
+  });
+}, 120_000);
+
+it('finds changes in log lines without any requests', async () => {
+  const toMs = startedMs - hoursAgo++ * 3_600_000;
+  const streams = ['production', 'staging'].map((env) => ({
+    stream: { service_name: 'mailer', env },
+    values: Array.from({ length: 600 }, (_, i) => [
+      `${toMs - 599_500 + i * 1000}000000`,
+      env === 'staging' && i >= 360 ? 'level=error mail is lost' : 'level=info mail is sent',
+    ]),
+  }));
+  const pushed = await post('/loki/api/v1/push', JSON.stringify({ streams }), { 'content-type': 'application/json' });
+  expect(pushed.ok).toBe(true);
+  const range = { from: String(toMs - 600_000), to: String(toMs) };
+  expect(await call('services', range)).toMatchObject({
+    environments: ['production', 'staging'],
+    changed: [{ service: 'mailer', changes: [{ what: 'Error log lines' }] }],
+  });
+  expect((await call('services', { environment: 'production', ...range })).changed).toEqual([]);
+}, 120_000);
 
 it("reads only the caller's tenant, also for a client with the handshake of 2025", async () => {
   const other = await connect({ authorization: 'Bearer other-token' }, 'legacy');

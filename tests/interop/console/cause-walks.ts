@@ -1,5 +1,6 @@
 // From a symptom to its cause.
 import assert from 'node:assert/strict';
+import { callFaults } from '../../system/call-faults.ts';
 import { faultyService, faultyServices } from '../../system/faulty-services.ts';
 import type { Tab } from './browser.ts';
 import type { Send } from './data.ts';
@@ -60,4 +61,53 @@ export async function whatChanged(tab: Tab, send: Send): Promise<void> {
   await tab.sees('Dependencies');
   await tab.click('link', /^Time in transit from ts-inside-payment-service 2 ms → 300 ms since/);
   await tab.sees('119 traces');
+  await failedCalls(tab, send, toMs - 3_600_000);
+  await quietServices(tab, send, toMs - 7_200_000);
+}
+
+/** A service stops in one of two environments. */
+async function failedCalls(tab: Tab, send: Send, toMs: number): Promise<void> {
+  const { page } = tab;
+  await send('traces', callFaults({ fault: 'none', naming: 'current', toMs }));
+  await send('traces', callFaults({ fault: 'stopped', naming: 'url', toMs, environment: 'staging' }));
+  await tab.visit('', { tenant: 'changes', from: String(toMs - 600_000), to: String(toMs), environment: 'production' });
+  await tab.sees('No clear change');
+  await page
+    .getByRole('group', { name: 'Service map' })
+    .getByRole('link', { name: /tax.example.com/ })
+    .waitFor();
+  await page.getByLabel('Environment').selectOption('staging');
+  await tab.sees('· follows stock');
+  await tab.check('failed-calls');
+  await page.locator('.changed > a', { hasText: 'shop' }).click();
+  await tab.sees('tax.example.com (external)');
+  await tab.check('dependencies');
+  await tab.click('link', 'Failed traces of calls of stock by shop: 40%');
+  await tab.sees('120 traces');
+}
+
+/** The slowest service is the least busy of 13. An hour before, there are only log lines. */
+async function quietServices(tab: Tab, send: Send, toMs: number): Promise<void> {
+  const ns = (ms: number) => `${ms}000000`;
+  const resourceOf = (stringValue: string) => ({ attributes: [{ key: 'service.name', value: { stringValue } }] });
+  const resourceSpans = Array.from({ length: 13 }, (_, i) => {
+    const spans = Array.from({ length: i === 0 ? 1 : 2 }, (_, j) => ({
+      ...{ traceId: `${toMs}${i}f${j}`.padStart(32, 'a'), spanId: '1'.repeat(16), name: 'GET', kind: 2 },
+      ...{ startTimeUnixNano: ns(toMs - 60_000), endTimeUnixNano: ns(toMs - 60_000 + (i === 0 ? 9000 : 20)) },
+    }));
+    return { resource: resourceOf(i === 0 ? 'export' : `part-${i}`), scopeSpans: [{ spans }] };
+  });
+  await send('traces', { resourceSpans });
+  await tab.visit('', { tenant: 'changes', from: String(toMs - 600_000), to: String(toMs) });
+  await tab.page.locator('.panel', { hasText: '95th percentile · top 12' }).getByText('export').waitFor();
+
+  const endMs = toMs - 3_600_000;
+  const logRecords = Array.from({ length: 600 }, (_, i) => ({
+    ...{ timeUnixNano: ns(endMs - 599_500 + i * 1000), severityNumber: i < 360 ? 9 : 17 },
+    body: { stringValue: `mail ${i}` },
+  }));
+  await send('logs', { resourceLogs: [{ resource: resourceOf('mailer'), scopeLogs: [{ logRecords }] }] });
+  await tab.visit('', { tenant: 'changes', from: String(endMs - 600_000), to: String(endMs) });
+  await tab.sees('Error log lines');
+  await tab.check('only-logs');
 }

@@ -5,12 +5,14 @@ import {
   exceptionLines,
   exceptionSpans,
   failedSpans,
+  filteredSource,
   hasAllWords,
   loadAlerts,
   loadChangedServices,
   loadDifferences,
   loadExample,
   loadExceptions,
+  loadFilterValues,
   loadNeighbours,
   loadRequestDurations,
   loadRequests,
@@ -18,22 +20,27 @@ import {
   type Neighbour,
   type RankedChange,
   type RequestFigures,
+  type Source,
   scopeOf,
   slowSpans,
   sumOf,
+  traceQuery,
 } from '@signaldb/console/analysis';
 import { z } from 'zod';
 import { cut, rounded, seriesResult, timeOf } from './results.ts';
 import { defineTool, limitInput, rangeInputs } from './tool.ts';
-import type { ToolCall } from './tool-call.ts';
 
 const serviceInput = z.string().describe('The exact value of service.name');
 
-async function requestsOf(call: ToolCall, service?: string) {
-  const { stepSeconds } = call;
-  const { found, message } = await loadRequests(call, scopeOf(service), stepSeconds);
+const filterInputs = {
+  environment: z.string().optional().describe('Only this deployment.environment.name'),
+  namespace: z.string().optional().describe('Only this service.namespace or k8s.namespace.name'),
+};
+
+async function requestsOf(source: Source, stepSeconds: number, service?: string) {
+  const { found, message } = await loadRequests(source, scopeOf(service), stepSeconds);
   const estimates = found.reduce((sum, { requests }) => sum + requests, 0) > exactSpansMax;
-  const { secondsOf, isEstimated } = await loadRequestDurations(call, scopeOf(service), {
+  const { secondsOf, isEstimated } = await loadRequestDurations(source, scopeOf(service), {
     estimates,
     stepSeconds,
     charted: [],
@@ -58,17 +65,26 @@ const changesMax = { services: 10, ofEach: 3, ofOne: 15 };
 
 const services = defineTool(
   'services',
-  'Start here. "changed" has the services whose errors, durations, calls, log lines or traffic have changed against the time before, the likeliest cause first. "services" has all with their requests, errors and durations, those with the greatest share of errors first.',
-  { search: z.string().default('').describe('Words in the name'), ...rangeInputs },
-  async (call, { search }) => {
-    const [{ rows, note }, found] = await Promise.all([requestsOf(call), loadChangedServices(call)]);
+  'Start here. "changed" has the services whose errors, durations, calls, log lines or traffic have changed against the time before, the likeliest cause first. "services" has all with their requests, errors and durations, those with the greatest share of errors first. If it lists "environments" or "namespaces", the figures mix them unless you choose one.',
+  { search: z.string().default('').describe('Words in the name'), ...filterInputs, ...rangeInputs },
+  async (call, { search, environment, namespace }) => {
+    const source = filteredSource(call, { environment, namespace });
+    const [{ rows, note }, found, values] = await Promise.all([
+      requestsOf(source, call.stepSeconds),
+      loadChangedServices(source),
+      loadFilterValues(call),
+    ]);
+    // A single value matters only to a caller who has asked for another one.
+    const choices = (all: string[], chosen?: string) => (all.length > 1 || chosen ? all : undefined);
     const changed = found.services.filter(({ service }) => hasAllWords(service, search));
     return {
-      link: call.link('', { find: search }),
+      link: call.link('', { find: search, environment, namespace }),
       note:
         [note, found.message, !found.hasHistory && 'too few steps have data to find changes']
           .filter(Boolean)
           .join('; ') || undefined,
+      environments: choices(values.environment, environment),
+      namespaces: choices(values.namespace, namespace),
       noDataSince: found.silentSinceMs && timeOf(found.silentSinceMs),
       changed: changed.slice(0, changesMax.services).map(({ service, changes }) => ({
         service,
@@ -80,9 +96,12 @@ const services = defineTool(
   },
 );
 
-const neighbourOf = ({ name, isToDatabase, count, errors, p95Seconds }: Neighbour) => ({
-  ...{ name, isDatabase: isToDatabase || undefined, calls: count, errors },
+const neighbourOf = ({ name, kind, count, errors, p95Seconds, spans }: Neighbour) => ({
+  ...{ name, kind: kind === 'service' ? undefined : kind, isDatabase: kind === 'database' || undefined },
+  ...{ calls: count, errors },
   p95Ms: rounded(p95Seconds * 1000),
+  traceql:
+    errors > 0 ? traceQuery({ service: spans.service, name: '', status: 'error', min: '' }, [spans.filter]) : undefined,
 });
 
 const versionOf = ({ name, requests, errors, firstMs, lastMs }: RequestFigures) => ({
@@ -92,14 +111,15 @@ const versionOf = ({ name, requests, errors, firstMs, lastMs }: RequestFigures) 
 
 const service = defineTool(
   'service',
-  'One service: what has changed in it, its requests and errors over time, operations, callers, dependencies, and versions with their times.',
-  { service: serviceInput, ...rangeInputs },
-  async (call, { service }) => {
+  'One service: what has changed in it, its requests and errors over time, operations, callers, dependencies, and versions with their times. A dependency with a "kind" sends no spans: it is a database, a broker or external.',
+  { service: serviceInput, ...filterInputs, ...rangeInputs },
+  async (call, { service, environment, namespace }) => {
+    const source = filteredSource(call, { environment, namespace });
     const [{ found, rows, note }, { callers, dependencies, period }, versions, changed] = await Promise.all([
-      requestsOf(call, service),
-      loadNeighbours(call, service, call.stepSeconds),
-      loadVersions(call, service, call.stepSeconds),
-      loadChangedServices(call),
+      requestsOf(source, call.stepSeconds, service),
+      loadNeighbours(source, service, call.stepSeconds),
+      loadVersions(source, service, call.stepSeconds),
+      loadChangedServices(source),
     ]);
     const changes = changed.services.find((one) => one.service === service)?.changes ?? [];
     if (found.length + callers.length + dependencies.length + changes.length === 0)
@@ -111,7 +131,7 @@ const service = defineTool(
       points: sumOf(found.map((operation) => ({ points: operation[of] }))),
     });
     return {
-      ...{ link: call.link('service', { name: service }), note },
+      ...{ link: call.link('service', { name: service, environment, namespace }), note },
       changes: changes.slice(0, changesMax.ofOne).map(changeOf),
       overTime: seriesResult([total('requests', 'counts'), total('errors', 'failures')], call.stepSeconds),
       operations: rows,

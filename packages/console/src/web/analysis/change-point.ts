@@ -38,6 +38,12 @@ export interface ChangePoint {
 export const earlierStepsMin = 3;
 const changedStepsMin = 2;
 const newEventsMin = 3;
+/**
+ * Rare events are new only if a steady rate puts all of them into the changed steps with at most this probability. It is
+ * lower for a change that has ended, because there are many more of those to choose from.
+ */
+const newChanceMax = { lasting: 0.01, ended: 0.001 };
+const outlierChanceMax = 0.0001;
 /** Thousands of runs are tried in each series, so this is far above the usual 2. */
 const tMin = 4.5;
 /** Even equal requests differ by this much, as a variance of the natural logarithms of their durations. */
@@ -49,6 +55,26 @@ function runningTotals(values: readonly number[]): number[] {
   return totals;
 }
 
+/**
+ * The G-test's statistic for `events` of `total` within a `share` of the weight. It is about t² for many events.
+ * For a few, t overrates a cluster.
+ */
+function devianceOf(events: number, total: number, share: number): number {
+  const term = (observed: number, expected: number) => (observed > 0 ? observed * Math.log(observed / expected) : 0);
+  return 2 * (term(events, total * share) + term(total - events, total * (1 - share)));
+}
+
+/** How likely the steps of a run reach `level` as often as they do, if they are outliers like those of the other steps. */
+function chanceOfOutliers(
+  values: readonly number[],
+  { first, end }: { first: number; end: number },
+  level: number,
+): number {
+  const reaching = (some: readonly number[]) => some.filter((value) => value >= level - 1e-9).length;
+  const within = reaching(values.slice(first, end));
+  return ((reaching(values) - within) / (values.length - (end - first))) ** within;
+}
+
 /** The clearest change, if it lasts beyond `earliestMs`. Steps are in order; those without weight are ignored. */
 export function findChange(all: readonly Step[], rule: ChangeRule, earliestMs: number): ChangePoint | undefined {
   const steps = all.filter(({ weight }) => weight > 0);
@@ -56,6 +82,7 @@ export function findChange(all: readonly Step[], rule: ChangeRule, earliestMs: n
   const sign = rule.direction === 'up' ? 1 : -1;
   const scaled = ({ sum, weight }: Step) =>
     rule.scale === 'seconds' ? Math.log(Math.max(0, sum / weight) + rule.offset) : sum / weight;
+  const levels = steps.map(scaled);
   const weights = runningTotals(steps.map(({ weight }) => weight));
   const sums = runningTotals(steps.map(({ sum }) => sum));
   const values = runningTotals(steps.map((step) => scaled(step) * step.weight));
@@ -65,7 +92,7 @@ export function findChange(all: readonly Step[], rule: ChangeRule, earliestMs: n
   // Counts vary at least as a Poisson process does.
   const varianceMin = rule.scale === 'seconds' ? logVarianceMin : mean;
 
-  let best: { t: number; endMs: number; change: ChangePoint } | undefined;
+  let best: { t: number; endMs: number; isChance: boolean; change: ChangePoint } | undefined;
   for (let first = earlierStepsMin; first < count; first++) {
     const before = Math.max(0, sums[first]! / weights[first]!);
     for (let end = first + changedStepsMin; end <= count; end++) {
@@ -79,18 +106,30 @@ export function findChange(all: readonly Step[], rule: ChangeRule, earliestMs: n
       if (!(sign * difference > 0)) continue;
       const t = Math.sqrt(explained / variance);
       // A change has ended only if that fits clearly better.
-      const fit = end === count ? t : t / 1.25;
+      const penalty = end === count ? 1 : 1.25;
+      const fit = t / penalty;
       if (best && fit <= best.t) continue;
       const sum = sums[end]! - sums[first]!;
       const after = Math.max(0, sum / weight);
       const size = sign * Math.log2((after + rule.offset) / (before + rule.offset));
-      const isNew = rule.reportsNew && before === 0 && sum >= newEventsMin;
+      const share = weight / totalWeight;
+      const isOnly = sum === sums[count] && sum >= newEventsMin;
+      const isNew = rule.reportsNew && isOnly && share ** sum <= newChanceMax[end === count ? 'lasting' : 'ended'];
       if (!isNew && (fit < tMin || size < Math.log2(rule.ratioMin))) continue;
+      const isRise = rule.scale === 'count' && rule.direction === 'up';
+      if (!isNew && isRise && Math.sqrt(devianceOf(sum, sums[count]!, share)) / penalty < tMin) continue;
+      const isChance =
+        rule.scale === 'seconds' && chanceOfOutliers(levels, { first, end }, value / weight) > outlierChanceMax;
       const endMs = steps[end - 1]!.end * 1000;
       const toMs = end === count ? undefined : endMs;
       const certainty = Math.min(1, fit / (2 * tMin));
-      best = { t: fit, endMs, change: { fromMs: steps[first]!.start * 1000, toMs, before, after, size, certainty } };
+      best = {
+        t: fit,
+        endMs,
+        isChance,
+        change: { fromMs: steps[first]!.start * 1000, toMs, before, after, size, certainty },
+      };
     }
   }
-  return best && best.endMs > earliestMs ? best.change : undefined;
+  return best && !best.isChance && best.endMs > earliestMs ? best.change : undefined;
 }

@@ -27,21 +27,27 @@ interface Edge {
 const sizeMax = 5;
 const [explainedWeight, endedWeight, furtherWeight] = [0.2, 0.5, 0.25];
 
-const failing: readonly ChangeKind[] = ['errors', 'errorLines', 'exceptions'];
+const responding: readonly ChangeKind[] = ['errors', 'rejected'];
+const failing: readonly ChangeKind[] = [...responding, 'failedCalls', 'failedCallsOut', 'errorLines', 'exceptions'];
 const omitting: readonly ChangeKind[] = ['skipped', 'fewerLines'];
-const slowing: readonly ChangeKind[] = ['duration', 'ownTime', 'transit', 'transitOut'];
+const partsOfDuration: readonly ChangeKind[] = ['ownTime', 'transitOut', 'slowCalls', 'repeated'];
+const slowing: readonly ChangeKind[] = ['duration', 'transit', ...partsOfDuration];
 const behaving = [...failing, ...omitting];
 
 /** Failures and delays travel to callers, and changes in traffic to dependencies. */
 const explanations: Partial<Record<ChangeKind, { of: 'callers' | 'dependencies'; kinds: readonly ChangeKind[] }>> = {
   errors: { of: 'dependencies', kinds: failing },
+  rejected: { of: 'dependencies', kinds: failing },
+  failedCalls: { of: 'dependencies', kinds: failing },
+  failedCallsOut: { of: 'dependencies', kinds: failing },
+  repeated: { of: 'dependencies', kinds: failing },
   errorLines: { of: 'dependencies', kinds: behaving },
   exceptions: { of: 'dependencies', kinds: behaving },
   skipped: { of: 'dependencies', kinds: behaving },
   fewerLines: { of: 'dependencies', kinds: behaving },
-  duration: { of: 'dependencies', kinds: slowing },
+  duration: { of: 'dependencies', kinds: [...slowing, 'failedCalls'] },
   fewerRequests: { of: 'callers', kinds: ['fewerRequests', 'skipped', ...failing] },
-  moreRequests: { of: 'callers', kinds: ['moreRequests'] },
+  moreRequests: { of: 'callers', kinds: ['moreRequests', 'repeated'] },
 };
 
 const weightOf = ({ kind, size, certainty, toMs }: Change): number =>
@@ -52,11 +58,23 @@ const overlap = (a: Change, b: Change): boolean => a.fromMs < (b.toMs ?? Infinit
 /** Whether a change overlaps another one in time, and is not much smaller. */
 const goesWith = (a: Change, b: Change): boolean => overlap(a, b) && weightOf(a) >= weightOf(b) / 2;
 
-/** If a service omits spans or log lines, the change of this kind that it has at the same time. */
+/** The change of this kind that the same service has at the same time. */
+const beside = (change: Change, kind: ChangeKind, all: readonly Change[]): Change | undefined =>
+  all.find((one) => one.kind === kind && one.service === change.service && overlap(one, change));
+
+/** The same, if the service omits spans or log lines. */
 const besideOmission = (change: Change, kind: ChangeKind, all: readonly Change[]): Change | undefined =>
-  omitting.includes(change.kind)
-    ? all.find((one) => one.kind === kind && one.service === change.service && overlap(one, change))
-    : undefined;
+  omitting.includes(change.kind) ? beside(change, kind, all) : undefined;
+
+/** Whether another change shows the same failed calls better: the called service's own responses, or the peer's name. */
+function isRepetition(change: Change, all: readonly Change[]): boolean {
+  const { kind, service, name } = change;
+  if (kind === 'failedCalls')
+    return all.some((one) => one.service === service && responding.includes(one.kind) && goesWith(one, change));
+  const namesPeer = (one: Change) =>
+    one.kind === 'failedCalls' ? one.parent === service : one.kind === kind && one.service === service && one.name;
+  return kind === 'failedCallsOut' && !name && all.some((one) => namesPeer(one) && overlap(one, change));
+}
 
 /** Whether a rise in own time is that of a dependency, which the service calls without a client span. */
 const isWaiting = (change: Change, all: readonly Change[], calls: readonly Edge[]): boolean =>
@@ -78,22 +96,43 @@ function withTransitPlaced(changes: readonly Change[]): Change[] {
   });
 }
 
+/** Failed calls belong to the caller if it fails to reach more services than fail to reach the called one. */
+function withFailuresPlaced(changes: readonly Change[]): Change[] {
+  const failed = changes.filter(({ kind }) => kind === 'failedCalls');
+  const sharing = (end: 'service' | 'parent', at: Change) =>
+    failed.filter((one) => one[end] === at[end] && goesWith(one, at)).length;
+  return changes.map((change) =>
+    change.kind === 'failedCalls' && sharing('parent', change) > sharing('service', change)
+      ? { ...change, kind: 'failedCallsOut', service: change.parent!, name: change.service }
+      : change,
+  );
+}
+
 /** The likeliest cause comes first. Without `calls`, no change explains another. */
 export function rankChanges(found: readonly Change[], calls: readonly Edge[] = []): ChangedService[] {
   const worse = found.filter(
     (change) =>
-      change.kind !== 'recovery' && !besideOmission(change, 'recovery', found) && !isWaiting(change, found, calls),
+      changeKinds[change.kind].weight > 0 &&
+      !besideOmission(change, 'recovery', found) &&
+      !isWaiting(change, found, calls) &&
+      !isRepetition(change, found),
   );
   // If a service has lost many of its requests, the rest may need other work than before.
   const lossBeside = (change: Change) => besideOmission(change, 'fewerRequests', found);
   const byService = Map.groupBy(
-    withTransitPlaced(worse).sort((a, b) => weightOf(b) - weightOf(a)),
+    withFailuresPlaced(withTransitPlaced(worse)).sort((a, b) => weightOf(b) - weightOf(a)),
     ({ service }) => service,
   );
   const explain = (change: Change): string | undefined => {
-    const loss = lossBeside(change);
-    const caller = loss && explain(loss);
-    if (caller !== undefined) return caller;
+    const { kind, service, name } = change;
+    // A service that can't be reached loses its requests, and its callers fail because of it.
+    if (kind === 'fewerRequests' && beside(change, 'failedCalls', byService.get(service)!)) return undefined;
+    // What the call goes to is known, and no other dependency explains it.
+    if (kind === 'failedCallsOut' && name) return undefined;
+    // Calls to a slow service time out.
+    const cause = kind === 'failedCalls' ? beside(change, 'duration', found) : lossBeside(change);
+    const neighbour = cause && explain(cause);
+    if (neighbour !== undefined) return neighbour;
     const { of, kinds = [] } = explanations[change.kind] ?? {};
     const [own, other] = of === 'callers' ? (['to', 'from'] as const) : (['from', 'to'] as const);
     return calls
@@ -107,7 +146,7 @@ export function rankChanges(found: readonly Change[], calls: readonly Edge[] = [
   return [...byService]
     .map(([service, own]) => {
       // The mean duration says nothing new if a part of it has changed.
-      const hasPart = own.some(({ kind }) => kind === 'ownTime' || kind === 'transitOut');
+      const hasPart = own.some(({ kind }) => partsOfDuration.includes(kind));
       const changes = own
         .filter(({ kind }) => kind !== 'duration' || !hasPart)
         .map((change) => {
@@ -129,7 +168,8 @@ export async function loadChangedServices(source: Source) {
   const found = await loadServiceChanges(source);
   const { hasHistory, silentSinceMs } = found;
   if (!hasHistory) return { services: [], hasHistory, silentSinceMs, message: found.message };
-  const { changes, calls, message } = await loadCallChanges(source, found, rankChanges(found.changes)[0]?.changes[0]);
+  const around = rankChanges(found.changes)[0]?.changes[0] ?? found.changes.find(({ kind }) => kind !== 'recovery');
+  const { changes, calls, message } = await loadCallChanges(source, found, around);
   return {
     services: rankChanges([...found.changes, ...changes], calls),
     hasHistory,

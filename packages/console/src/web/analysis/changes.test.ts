@@ -18,6 +18,14 @@ it.each<[string, ChangeKind, number, string, number[] | undefined]>([
   ['one that began before the range', 'ownTime', 50, '1 1 1 4 4 4 4 4', [3000, Infinity, 1, 4]],
   ['one between idle steps', 'ownTime', 50, '1 - 1 - 1 - 4 - 4 -', [6000, Infinity, 1, 4]],
   ['one slow step', 'ownTime', 50, '1 1 1 1 1 1 90 1 1 1', undefined],
+  [
+    'two outliers in a row, among others',
+    'slowCalls',
+    5,
+    `${`${'1 '.repeat(30)}90 `.repeat(2)}1 1 1 90 90 1 1 1`,
+    undefined,
+  ],
+  ['a slowdown after outliers', 'slowCalls', 5, `1 1 1 91 ${'1 '.repeat(26)}90 90 90 90`, [30_000, Infinity, 4, 90]],
   ['a slight slowdown', 'ownTime', 5000, '1 1 1 1 1 1.3 1.3 1.3', undefined],
   ['microseconds', 'ownTime', 5000, '.0001 .0001 .0001 .0001 .0004 .0004 .0004', undefined],
   ['a speed-up', 'ownTime', 50, '4 4 4 4 4 1 1 1', undefined],
@@ -26,6 +34,10 @@ it.each<[string, ChangeKind, number, string, number[] | undefined]>([
   ['too few earlier steps', 'ownTime', 50, '- - - - 1 4', undefined],
   ['more errors', 'errors', 1000, '.01 .01 .01 .01 .2 .2 .2', [4000, Infinity, 0.01, 0.2]],
   ['a few new errors', 'errors', 4, '0 0 0 0 0 .5 .5', [5000, Infinity, 0, 0.5]],
+  ['rare errors that a short beginning lacks', 'errors', 4, '0 0 0 .25 0 .25 0 0 .25 0 .25 0', undefined],
+  ['a few rejected requests', 'rejected', 4, '0 0 0 0 0 .5 .5', undefined],
+  ['thirty queries for one', 'repeated', 20, '1 1 1 1 1 30 30', [5000, Infinity, 1, 30]],
+  ['one more step', 'repeated', 500, '0 0 0 0 0 1 1', undefined],
   ['a few more errors', 'errors', 4, '0 .25 0 0 0 .5 .5', undefined],
   ['no errors', 'errors', 100, '0 0 0 0 0 0 0', undefined],
   ['traffic that stops', 'fewerRequests', 60, '5 5 5 5 5 0 0', [5000, Infinity, 5, 0]],
@@ -35,6 +47,18 @@ it.each<[string, ChangeKind, number, string, number[] | undefined]>([
   const change = findChange(stepsOf(values, weight), changeKinds[kind].rule, 4000);
   const found = change && [change.fromMs, change.toMs ?? Infinity, change.before, change.after];
   expect(found).toEqual(expected?.map((value) => (Number.isFinite(value) ? expect.closeTo(value) : value)));
+});
+
+it.each([0.002, 0.005, 0.02])('seldom finds a change in a steady share of %d failed requests', (share) => {
+  let seed = 1;
+  const fails = () => {
+    seed = (seed * 48_271) % 2_147_483_647;
+    return seed / 2_147_483_647 < share;
+  };
+  const shareOfStep = () => Array.from({ length: 10 }, fails).filter(Boolean).length / 10;
+  const series = Array.from({ length: 200 }, () => stepsOf(Array.from({ length: 60 }, shareOfStep).join(' '), 10));
+  const changes = series.filter((steps) => findChange(steps, changeKinds.errors.rule, 30_000));
+  expect(changes.length / series.length).toBeLessThan(0.03);
 });
 
 it('leaves out a change that ended before the range', () =>
@@ -74,6 +98,28 @@ it.each<[string, Change[], string]>([
   ],
   ['the called end of one slow connection', [changed('c', 'transit', { parent: 'b' })], 'c'],
   ['the common end of several', ['c', 'd'].map((name) => changed(name, 'transit', { parent: 'b' })), 'b'],
+  [
+    'a stopped service above its caller',
+    [changed('b', 'errors'), changed('c', 'fewerRequests'), changed('c', 'failedCalls', { parent: 'b' })],
+    'c b<c',
+  ],
+  [
+    'the last service that rejects requests',
+    [changed('b', 'rejected'), changed('b', 'failedCallsOut'), changed('c', 'rejected'), changed('d', 'fewerRequests')],
+    'c b<c d<b',
+  ],
+  ['a caller that reaches nothing', ['c', 'd'].map((name) => changed(name, 'failedCalls', { parent: 'b' })), 'b'],
+  [
+    'a slow database above the calls that time out',
+    [changed('b', 'failedCalls', { parent: 'a' }), changed('b', 'duration'), changed('c', 'slowCalls')],
+    'c b<c',
+  ],
+  [
+    'a failing external API beside a failing service',
+    [changed('b', 'failedCallsOut', { name: 'tax' }), changed('c', 'errors')],
+    'b c',
+  ],
+  ['retries below their cause', [changed('b', 'repeated', { size: 5 }), changed('c', 'errors', { size: 3 })], 'c b<c'],
   ['a clear change above a doubtful one', [changed('c', 'errors', { certainty: 0.2 }), changed('d', 'ownTime')], 'd c'],
 ])('ranks %s', (_, changes, expected) => {
   const ranked = rankChanges(changes, calls).map(({ service, changes }) => [service, changes[0]!.explainedBy]);

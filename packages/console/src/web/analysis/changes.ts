@@ -5,6 +5,7 @@ import { fittedStep } from '../model/time-range.ts';
 import { type ChangePoint, earlierStepsMin } from './change-point.ts';
 import { exceptionLines } from './exceptions.ts';
 import { type Change, endsOf, keyOf, Measures, minus, type Period, type Points, valuesOf } from './measures.ts';
+import { filterOf, loadPeerCalls, type PeerCalls } from './peers.ts';
 import { serviceField } from './services.ts';
 import type { Source } from './source.ts';
 
@@ -12,7 +13,18 @@ const stepsMax = 120;
 /** Spans are matched with their parents by a scan, which reads about this many requests on each side of a change. */
 const sampledRequests = 10_000;
 const sampledSteps = 8;
+/** A scan reads this many log lines in the time of one request. */
+const linesPerRequest = 10;
 const parentField = `parent.${serviceField}`;
+const isOutgoing = '(kind = client || kind = producer)';
+
+/** A server's span has no error if the request is the client's fault: with HTTP's status 4xx, or one of gRPC's like it. */
+export const isRejected = `kind = server && status != error && (${[
+  'span.http.response.status_code',
+  'span.http.status_code',
+]
+  .map((field) => `(${field} >= 400 && ${field} < 500) || ${field} =~ "4.."`)
+  .join(' || ')} || span.rpc.grpc.status_code > 0)`;
 
 /**
  * Leaves out the steps before the tenant's first data and after its last, which are no fall in any service's traffic.
@@ -35,10 +47,13 @@ export async function loadServiceChanges(source: Source) {
   const step = fittedStep({ fromMs, toMs: source.toMs }, stepsMax);
   const [start, end] = [Math.floor(fromMs / 1000 / step) * step, Math.ceil(source.toMs / 1000 / step) * step];
   const measures = new Measures(source, [{ start, end, step }]);
-  const [requests, failures, seconds, waited, lines, errorLines] = await Promise.all([
+  const [requests, failures, rejections, seconds, calls, failedCalls, waited, lines, errorLines] = await Promise.all([
     measures.spans(isRequest, 'count_over_time()', serviceField),
     measures.spans(`${isRequest} && status = error`, 'count_over_time()', serviceField),
+    measures.spans(isRejected, 'count_over_time()', serviceField),
     measures.spans(isRequest, 'sum_over_time(duration)', serviceField),
+    measures.spans(isOutgoing, 'count_over_time()', serviceField),
+    measures.spans(`${isOutgoing} && status = error`, 'count_over_time()', serviceField),
     measures.spans('kind = client', 'sum_over_time(duration)', serviceField),
     measures.lines(allLogs, 'service_name'),
     measures.lines(`${allLogs} | detected_level=~"error|critical|fatal"`, 'service_name'),
@@ -50,11 +65,25 @@ export async function loadServiceChanges(source: Source) {
     const [service] = valuesOf(key);
     measures.compare({ kind: 'errors', service }, failures.get(key), counts);
     measures.compare({ kind: 'recovery', service }, failures.get(key), counts);
+    measures.compare({ kind: 'rejected', service }, rejections.get(key), counts);
     measures.compare({ kind: 'duration', service }, seconds.get(key), counts);
     measures.compare({ kind: 'ownTime', service }, minus(seconds.get(key), waited.get(key)), counts);
     measures.compare({ kind: 'fewerRequests', service }, counts, lengths);
     measures.compare({ kind: 'moreRequests', service }, counts, lengths);
     measures.compare({ kind: 'fewerLines', service }, lines.get(key), counts);
+  }
+  for (const [key, counts] of calls) {
+    const [service] = valuesOf(key);
+    measures.compare({ kind: 'failedCallsOut', service, filter: isOutgoing }, failedCalls.get(key), counts);
+    measures.compare({ kind: 'moreFailedCalls', service }, failedCalls.get(key), lengths);
+    measures.compare({ kind: 'longerCalls', service }, waited.get(key), counts);
+  }
+  // Without any requests, the log lines stand for the traffic.
+  const traffic = totalOf([{ points: allRequests }]) > 0 ? [] : [...lines];
+  for (const [key, counts] of traffic) {
+    for (const kind of ['quieter', 'louder'] as const)
+      measures.compare({ kind, service: valuesOf(key)[0] }, counts, lengths);
+    for (const [time, count] of counts) allRequests.set(time, (allRequests.get(time) ?? 0) + count / linesPerRequest);
   }
   for (const [key, counts] of errorLines)
     measures.compare({ kind: 'errorLines', service: valuesOf(key)[0] }, counts, lengths);
@@ -86,6 +115,23 @@ export function sampledPeriods(
   ];
 }
 
+/** A failed call to a service is a change of that service. One to anything else is a change of the caller. */
+function comparePeers(measures: Measures, peers: readonly PeerCalls[]): void {
+  const toServices = peers.filter(({ service }) => service !== undefined);
+  for (const own of Map.groupBy(toServices, ({ from, service }) => keyOf(from, service!)).values()) {
+    const total = (of: 'counts' | 'failures') => sumOf(own.map((peer) => ({ points: peer[of] })));
+    const call = { service: own[0]!.service!, parent: own[0]!.from, filter: filterOf(own) };
+    measures.compare({ kind: 'failedCalls', ...call }, total('failures'), total('counts'));
+  }
+  for (const { from, service, name, kind, filter, counts, failures, answered, durations } of peers) {
+    if (service !== undefined || name === '') continue;
+    measures.compare({ kind: 'failedCallsOut', service: from, name, filter }, failures, counts);
+    // The services behind a proxy show their own durations.
+    if (kind !== 'external' || answered === 0)
+      measures.compare({ kind: 'slowCalls', service: from, name, filter }, sumOf(durations), counts);
+  }
+}
+
 /** The changes between spans and their parents, around the time of a change. `calls` has who calls whom. */
 export async function loadCallChanges(source: Source, found: ServiceChanges, around?: ChangePoint) {
   // Without a time to look at, two small samples of a long range would hardly find a change.
@@ -98,7 +144,10 @@ export async function loadCallChanges(source: Source, found: ServiceChanges, aro
   const measures = new Measures(source, periods);
   const isCall = `${parentField} != ${serviceField}`;
   const callFields = [serviceField, parentField, 'parent.kind'];
-  const [calls, sent, served, runs, children, thrown, logged] = await Promise.all([
+  const lastSample = { ...source, fromMs: periods.at(-1)!.start * 1000, toMs: periods.at(-1)!.end * 1000 };
+  const [peers, calls, sent, served, runs, children, thrown, logged] = await Promise.all([
+    // A dependency that fails or slows down also changes its callers' totals, which have been compared.
+    around ? loadPeerCalls(lastSample, measures.series, 'sum_over_time(duration)') : [],
     measures.spans(isCall, 'count_over_time()', ...callFields),
     measures.spans(isCall, 'sum_over_time(parent.duration)', ...callFields),
     measures.spans(isCall, 'sum_over_time(duration)', ...callFields),
@@ -107,6 +156,7 @@ export async function loadCallChanges(source: Source, found: ServiceChanges, aro
     measures.spans('event:name = "exception"', 'count_over_time()', serviceField, 'event.exception.type'),
     measures.lines(exceptionLines({}), 'service_name', 'exception_type', 'thrown'),
   ]);
+  comparePeers(measures, peers);
   for (const [key, counts] of calls) {
     const [service, parent, parentKind] = valuesOf(key);
     // Only a client span lasts as long as its call.
@@ -115,11 +165,18 @@ export async function loadCallChanges(source: Source, found: ServiceChanges, aro
   }
   for (const [key, counts] of children) {
     const [service, parent, name] = valuesOf(key);
-    measures.compare({ kind: 'skipped', service, parent, name }, counts, runs.get(keyOf(service, parent)));
+    for (const kind of ['skipped', 'repeated'] as const)
+      measures.compare({ kind, service, parent, name }, counts, runs.get(keyOf(service, parent)));
   }
   // An exception is often both in a span and in a log line. The spans count if they have it.
+  // Python's log lines have a type without its module.
+  const shortKeys = new Set(
+    [...thrown.keys()].map(valuesOf).map(([service, type]) => keyOf(service, type.split('.').at(-1)!)),
+  );
   const exceptions = [
-    ...[...logged].map(([key, counts]) => [keyOf(...valuesOf(key).filter(Boolean).slice(0, 2)), counts] as const),
+    ...[...logged]
+      .map(([key, counts]) => [keyOf(...valuesOf(key).filter(Boolean).slice(0, 2)), counts] as const)
+      .filter(([key]) => !shortKeys.has(key)),
     ...thrown,
   ];
   const lengths = measures.lengths(found.period);
@@ -132,6 +189,9 @@ export async function loadCallChanges(source: Source, found: ServiceChanges, aro
   return {
     changes: measures.changes.map((change) => (around && isBetween(change) ? { ...change, fromMs } : change)),
     message: measures.message,
-    calls: [...calls.keys()].map(valuesOf).map(([to, from, parentKind]) => ({ from, to, parentKind })),
+    calls: [
+      ...[...calls.keys()].map(valuesOf).map(([to, from, parentKind]) => ({ from, to, parentKind })),
+      ...peers.flatMap(({ from, service: to }) => (to && to !== from ? { from, to, parentKind: 'client' } : [])),
+    ],
   };
 }

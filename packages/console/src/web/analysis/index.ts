@@ -3,7 +3,7 @@
 export { msOfNs } from '../model/format.ts';
 export { logQuery } from '../model/log-search.ts';
 export { timeParameter, traceIdIn } from '../model/pasted.ts';
-export { hasAllWords, isTraceMetrics } from '../model/queries.ts';
+export { hasAllWords, isTraceMetrics, traceQuery } from '../model/queries.ts';
 export { type Series, sumOf } from '../model/series.ts';
 export { spanTimes } from '../model/span-times.ts';
 export { deepestError, type OtlpTrace, type SpanRow, spanTree } from '../model/span-tree.ts';
@@ -11,19 +11,14 @@ export { readSqlAnswer } from '../model/sql-answer.ts';
 export { withRange } from '../model/sql-text.ts';
 export { fittedStep, parseRange, secondsOf } from '../model/time-range.ts';
 export { loadAlerts } from './alerts.ts';
+export { loadNeighbours, type Neighbour } from './calls.ts';
 export { changeKinds } from './change-kinds.ts';
 export { loadChangedServices, type RankedChange } from './change-ranking.ts';
 export { failedSpans, loadDifferences, slowSpans } from './differences.ts';
 export { exactSpansMax, loadRequestDurations } from './durations.ts';
 export { exceptionLines, exceptionSpans, loadExample, loadExceptions } from './exceptions.ts';
-export {
-  loadNeighbours,
-  loadRequests,
-  loadVersions,
-  type Neighbour,
-  type RequestFigures,
-  scopeOf,
-} from './services.ts';
+export { filteredSource, loadFilterValues } from './service-filter.ts';
+export { loadRequests, loadVersions, type RequestFigures, scopeOf } from './services.ts';
 export {
   findLines,
   findTraces,

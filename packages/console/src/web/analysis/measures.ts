@@ -2,21 +2,24 @@
 import { type Series, sumOf } from '../model/series.ts';
 import { type ChangeKind, changeKinds } from './change-kinds.ts';
 import { type ChangePoint, findChange, type Step } from './change-point.ts';
+import type { ReadSeries } from './peers.ts';
 import { type Matrix, type Source, seriesOfMatrix, spanSteps, unixNs } from './source.ts';
 
 export interface Change extends ChangePoint {
   readonly kind: ChangeKind;
   readonly service: string;
-  /** The caller of a call in transit, or the name of a skipped span's parent. */
+  /** The caller of a slow or failed call, or the name of the parent of a skipped or repeated span. */
   readonly parent?: string;
-  /** The called service of `transitOut`, the name of a skipped span, or the type of an exception. */
+  /** What the service calls, the name of a skipped or repeated span, or the type of an exception. */
   readonly name?: string;
+  /** The TraceQL condition for the caller's client spans. */
+  readonly filter?: string;
   /** Its value in each step, keyed by the time at which the step ends. */
   readonly points: Series['points'];
 }
 
 export type Points = Series['points'];
-type Subject = Pick<Change, 'kind' | 'service' | 'parent' | 'name'>;
+type Subject = Pick<Change, 'kind' | 'service' | 'parent' | 'name' | 'filter'>;
 
 /** Whole steps. Times are Unix time in seconds. */
 export interface Period {
@@ -56,6 +59,13 @@ export class Measures {
       return series;
     });
   }
+
+  /** The same as `spans`, with the fields as labels. */
+  readonly series: ReadSeries = async (condition, call, fields) =>
+    [...(await this.spans(condition, call, ...fields))].map(([key, points]) => ({
+      labels: Object.fromEntries(valuesOf(key).map((value, i) => [fields[i]!, value])),
+      points,
+    }));
 
   /** The counts of log lines, by the values of the labels. If LogQL rejects the query, spans are still compared. */
   lines(query: string, ...labels: string[]): Promise<Map<string, Points>> {

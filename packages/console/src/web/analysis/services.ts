@@ -1,7 +1,7 @@
-// Rates, errors and calls of services, counted from their spans.
+// Rates and errors of services, counted from their spans.
 import { isRequest, quote } from '../model/queries.ts';
 import { type Series, sumOf, totalOf } from '../model/series.ts';
-import { activePeriod, type Source, spanSteps, spanTotals } from './source.ts';
+import { activePeriod, type Source, spanSteps } from './source.ts';
 
 export const serviceField = 'resource.service.name';
 
@@ -55,15 +55,6 @@ export async function loadVersions(source: Source, service: string, stepSeconds:
   return found.sort((a, b) => b.firstMs - a.firstMs || b.lastMs - a.lastMs);
 }
 
-export interface Call {
-  readonly from: string;
-  readonly to: string;
-  readonly isToDatabase: boolean;
-  readonly count: number;
-  readonly perSecond: number;
-  readonly errors: number;
-}
-
 /** Finding the parents of spans takes a second for a million, so calls are first read from about this many requests. */
 const mappedRequestsMax = 20_000;
 
@@ -77,80 +68,4 @@ export function callsStartMs(source: Source, services: readonly RequestFigures[]
     if (time <= lastStep) requests += count;
   }
   return undefined;
-}
-
-const [parent, database, formerDatabase] = [`parent.${serviceField}`, 'span.db.system.name', 'span.db.system'];
-
-/** A service calls another one if its span is the parent of the other's. Databases are known from their clients' spans. */
-export async function loadCalls(source: Source): Promise<Call[]> {
-  const count = (condition: string, by: readonly string[]) =>
-    spanTotals(source, `{ ${condition} } | count_over_time() by(${[...by, serviceField, 'status']})`);
-  const [children, queries] = await Promise.all([
-    count('', [parent]),
-    count(`${database} != nil || ${formerDatabase} != nil`, [database, formerDatabase]),
-  ]);
-  const parts = [
-    ...children.totals.map((total) => ({
-      ...total,
-      from: total.labels[parent],
-      to: total.labels[serviceField],
-      isToDatabase: false,
-    })),
-    ...queries.totals.map((total) => ({
-      ...total,
-      from: total.labels[serviceField],
-      to: total.labels[database] ?? total.labels[formerDatabase],
-      isToDatabase: true,
-    })),
-  ].filter(({ from, to, value }) => from && to && value > 0);
-  const sum = (some: typeof parts) => some.reduce((total, { value }) => total + value, 0);
-  return [...Map.groupBy(parts, ({ from, to, isToDatabase }) => JSON.stringify([from, to, isToDatabase])).values()].map(
-    (own) => ({
-      from: own[0]!.from!,
-      to: own[0]!.to!,
-      isToDatabase: own[0]!.isToDatabase,
-      count: sum(own),
-      perSecond: sum(own) / ((source.toMs - source.fromMs) / 1000),
-      errors: sum(own.filter(({ labels }) => labels.status === 'error')),
-    }),
-  );
-}
-
-export interface Neighbour extends Call {
-  /** The other service, or the database. */
-  readonly name: string;
-  /** Of the called service's spans. NaN for a database. */
-  readonly p95Seconds: number;
-}
-
-/**
- * The callers and dependencies of a service, those with the greatest share of errors first. Unless `isWhole`, a busy
- * tenant's calls are read only in a `period` that ends with the service's last request.
- */
-export async function loadNeighbours(source: Source, service: string, stepSeconds: number, isWhole = false) {
-  const services = isWhole ? [] : (await loadRequests(source, scopeOf(), stepSeconds)).found;
-  const toMs = services.find(({ name }) => name === service)?.lastMs ?? source.toMs;
-  const fromMs = callsStartMs({ ...source, toMs }, services);
-  const period = fromMs === undefined ? undefined : { fromMs, toMs };
-  const own = `${parent} != ${serviceField} && (${parent} = ${quote(service)} || ${serviceField} = ${quote(service)})`;
-  const [calls, { totals }] = await Promise.all([
-    loadCalls({ ...source, ...period }),
-    spanTotals(
-      { ...source, ...period },
-      `{ ${own} } | quantile_over_time(duration, .95) by(${parent}, ${serviceField})`,
-    ),
-  ]);
-  const p95Of = ({ from, to, isToDatabase }: Call) =>
-    totals.find(({ labels }) => !isToDatabase && labels[parent] === from && labels[serviceField] === to)?.value;
-  const neighbours = calls
-    .filter(({ from, to, isToDatabase }) => isToDatabase || from !== to)
-    .sort((a, b) => b.errors / b.count - a.errors / a.count || b.count - a.count)
-    .map((call): Neighbour => {
-      return { ...call, name: call.from === service ? call.to : call.from, p95Seconds: p95Of(call) ?? Number.NaN };
-    });
-  return {
-    period,
-    callers: neighbours.filter(({ to, isToDatabase }) => to === service && !isToDatabase),
-    dependencies: neighbours.filter(({ from }) => from === service),
-  };
 }

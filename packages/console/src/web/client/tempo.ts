@@ -1,17 +1,22 @@
 // The Tempo API: docs/traceql.md.
 import { exactSpansMax } from '../analysis/durations.ts';
+import { filteredSource } from '../analysis/service-filter.ts';
 import { type FoundTrace, type Source, spanSteps } from '../analysis/source.ts';
 import type { OtlpTrace } from '../model/span-tree.ts';
 import { secondsOf } from '../model/time-range.ts';
 import { getJson } from './http.ts';
+import { serviceFilter } from './service-filter.ts';
 import { param, view } from './view.ts';
 
 /** The current tenant's data in the view's range. */
-export const sourceOf = (signal: AbortSignal): Source => ({
+export const wholeSourceOf = (signal: AbortSignal): Source => ({
   fromMs: view.range.fromMs,
   toMs: view.range.toMs,
   get: (path, params) => getJson(path, params, signal),
 });
+
+/** The same, in the view's environment and namespace. */
+export const sourceOf = (signal: AbortSignal): Source => filteredSource(wholeSourceOf(signal), serviceFilter());
 
 export const shouldEstimate = (spans: number): boolean => spans > exactSpansMax && !param('exact');
 

@@ -38,10 +38,10 @@ it.each([
   [{ __name__: 'up', job: 'a', pod: '' }, 'up{job="a", pod=""}'],
 ])('names the series %j', (labels, expected) => expect(seriesName(labels)).toBe(expected));
 
-it('gives each name a colour of its own, and keeps it', () => {
-  const [cart, payment, cartAgain] = ['cart', 'payment', 'cart'].map(colorOf);
-  expect(cartAgain).toBe(cart);
-  expect(payment).not.toBe(cart);
+it('derives a colour from the name alone', () => {
+  const names = ['web', 'checkout', 'payment', 'cart'];
+  const colors = names.map(colorOf);
+  expect(colors).toEqual(['#509da9', '#c0669d', '#8fc042', '#6ba72d']);
 });
 
 it('keeps peaks and dips in longer steps', () => {

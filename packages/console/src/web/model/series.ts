@@ -75,10 +75,27 @@ const palette = [
 export const errorColor = '#e5484d';
 export const colorAt = (index: number): string => palette[index % palette.length]!;
 
-const colors = new Map<string, string>();
+/** In the colour space YUV: the hues around that of red, in degrees, and lumas that are readable on both themes. */
+const [firstHue, hues, chroma, lumas] = [125, 320, 0.2, [0.42, 0.53, 0.64]];
 
-/** A name keeps its colour on all pages. */
+/** The colour depends only on the name, so it is the same on all pages, in all visits and for all users. */
 export function colorOf(name: string): string {
-  if (!colors.has(name)) colors.set(name, colorAt(colors.size));
-  return colors.get(name)!;
+  // FNV-1a, whose lowest bits are poorly mixed.
+  let hash = 0x811c9dc5;
+  for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193);
+  hash >>>= 5;
+  const angle = ((firstHue + (hash % hues)) * Math.PI) / 180;
+  const [y, u, v] = [
+    lumas[Math.floor(hash / hues) % lumas.length]!,
+    chroma * Math.cos(angle),
+    chroma * Math.sin(angle),
+  ];
+  const channels = [y + 1.14 * v, y - 0.395 * u - 0.581 * v, y + 2.032 * u];
+  return `#${channels
+    .map((share) =>
+      Math.round(255 * Math.min(1, share))
+        .toString(16)
+        .padStart(2, '0'),
+    )
+    .join('')}`;
 }

@@ -1,17 +1,12 @@
 import { loadAlerts } from '../../analysis/alerts.ts';
-import {
-  loadNeighbours,
-  loadRequests,
-  loadVersions,
-  type Neighbour,
-  type RequestFigures,
-  scopeOf,
-  serviceField,
-} from '../../analysis/services.ts';
+import { loadNeighbours, type Neighbour } from '../../analysis/calls.ts';
+import { withLineConditions } from '../../analysis/service-filter.ts';
+import { loadRequests, loadVersions, type RequestFigures, scopeOf } from '../../analysis/services.ts';
 import { logLines, nsOfMs } from '../../client/loki.ts';
+import { filteredLink, serviceFilter } from '../../client/service-filter.ts';
 import { sourceOf } from '../../client/tempo.ts';
 import { type Load, useLoad } from '../../client/use-load.ts';
-import { linkTo, param, select, stepOf, view } from '../../client/view.ts';
+import { param, select, stepOf, view } from '../../client/view.ts';
 import {
   formatNumber,
   formatRate,
@@ -34,6 +29,7 @@ import { labelsText, StateBadge } from '../alerts/rule-parts.tsx';
 import { ExceptionList, useExceptions } from '../exceptions/exception-list.tsx';
 import { messageOf } from '../logs/log-row.tsx';
 import { Changes } from '../start/changes.tsx';
+import { FilterPicker } from '../start/filter-picker.tsx';
 import { ErrorShare, Requests, ServiceLink } from '../start/requests.tsx';
 
 interface PartProps {
@@ -66,17 +62,18 @@ export function ServicePage() {
           ]}
         />
         <span class="row">
-          <a class="button" href={linkTo('traces', { service })}>
+          <a class="button" href={filteredLink('traces', { service })}>
             Traces
           </a>
           <a
             class="button"
-            href={linkTo('traces', { service, show: 'differences', select: total('errors') > 0 ? '' : 'slow' })}
+            href={filteredLink('traces', { service, show: 'differences', select: total('errors') > 0 ? '' : 'slow' })}
           >
             What is different?
           </a>
         </span>
       </div>
+      <FilterPicker />
       <Changes {...parts} />
       <Loaded load={requests}>
         {({ found, message, stepSeconds }) => (
@@ -114,25 +111,21 @@ function Neighbours({ service, after }: PartProps) {
     after,
   });
   const period = load.data?.period;
-  const spansOf = ({ from, to, isToDatabase }: Neighbour) =>
-    isToDatabase
-      ? { service: from, filter: `span.db.system.name = ${quote(to)} || span.db.system = ${quote(to)}` }
-      : { service: to, filter: `parent.${serviceField} = ${quote(from)}` };
   const columns: Column<Neighbour>[] = [
     {
       title: 'Service',
-      cell: ({ name, isToDatabase }) => (isToDatabase ? `${name} (database)` : <ServiceLink name={name} />),
+      cell: ({ name, kind }) => (kind === 'service' ? <ServiceLink name={name} /> : `${name} (${kind})`),
     },
     {
       title: 'Rate',
       isNumber: true,
       sortBy: ({ count }) => count,
-      cell: (row) => <a href={linkTo('traces', spansOf(row))}>{formatRate(row.perSecond)}</a>,
+      cell: (row) => <a href={filteredLink('traces', row.spans)}>{formatRate(row.perSecond)}</a>,
     },
     {
       title: 'Errors',
       cell: (row) => (
-        <ErrorShare name={`calls of ${row.to} by ${row.from}`} share={row.errors / row.count} params={spansOf(row)} />
+        <ErrorShare name={`calls of ${row.to} by ${row.from}`} share={row.errors / row.count} params={row.spans} />
       ),
     },
     { title: 'p95', isNumber: true, sortBy: (row) => row.p95Seconds, cell: (row) => formatSeconds(row.p95Seconds) },
@@ -170,7 +163,7 @@ function Versions({ service, after }: PartProps) {
     {
       title: 'Version',
       cell: ({ name }) => (
-        <a class="clip narrow" title={name} href={linkTo('traces', spansOf(name))}>
+        <a class="clip narrow" title={name} href={filteredLink('traces', spansOf(name))}>
           {name || '(none)'}
         </a>
       ),
@@ -212,7 +205,7 @@ function Alerts({ service, after }: PartProps) {
     {
       title: 'Alert',
       cell: ({ name, page, labels, annotations }) => (
-        <a href={linkTo('alerts/rule', page)} title={annotations.summary ?? labelsText(labels)}>
+        <a href={filteredLink('alerts/rule', page)} title={annotations.summary ?? labelsText(labels)}>
           {name}
         </a>
       ),
@@ -237,15 +230,16 @@ function Alerts({ service, after }: PartProps) {
 function Lines({ service, after }: PartProps) {
   const filter = matcher('service_name', service);
   const range = { startNs: nsOfMs(view.range.fromMs), endNs: nsOfMs(view.range.toMs), limit: linesMax };
-  const load = useLoad(async (signal) => (service ? logLines(`{${filter}}`, range, signal) : []), [service], { after });
+  const query = withLineConditions(`{${filter}}`, serviceFilter());
+  const load = useLoad(async (signal) => (service ? logLines(query, range, signal) : []), [service], { after });
   return (
     <Panel
       title="Logs"
       note="the newest lines"
       actions={
         <span class="links">
-          <a href={linkTo('logs', { filter, shape: 'patterns' })}>Patterns</a>
-          <a href={linkTo('logs', { filter })}>All lines</a>
+          <a href={filteredLink('logs', { filter, shape: 'patterns' })}>Patterns</a>
+          <a href={filteredLink('logs', { filter })}>All lines</a>
         </span>
       }
     >
@@ -255,7 +249,7 @@ function Lines({ service, after }: PartProps) {
             <None>None in this time range.</None>
           ) : (
             lines.map((line, i) => (
-              <a key={i} class="log-row wraps service-line" href={linkTo('logs', { filter, line: line.id })}>
+              <a key={i} class="log-row wraps service-line" href={filteredLink('logs', { filter, line: line.id })}>
                 <time class="muted">{formatTime(msOfNs(line.timeNs)).slice(5)}</time>
                 <Level name={line.level} />
                 <span class="message">{messageOf(line).slice(0, 600)}</span>

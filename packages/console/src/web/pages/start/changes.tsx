@@ -2,10 +2,12 @@
 import { useState } from 'preact/hooks';
 import { changeKinds } from '../../analysis/change-kinds.ts';
 import { loadChangedServices, type RankedChange } from '../../analysis/change-ranking.ts';
+import { isRejected } from '../../analysis/changes.ts';
 import { serviceField } from '../../analysis/services.ts';
+import { filteredLink } from '../../client/service-filter.ts';
 import { sourceOf } from '../../client/tempo.ts';
 import { type Load, useLoad } from '../../client/use-load.ts';
-import { linkTo, view } from '../../client/view.ts';
+import { view } from '../../client/view.ts';
 import { formatSecond } from '../../model/format.ts';
 import { matcher, quote } from '../../model/queries.ts';
 import { colorOf } from '../../model/series.ts';
@@ -21,19 +23,30 @@ const periodOf = ({ fromMs, toMs }: RankedChange) => ({ from: fromMs, to: toMs ?
 
 /** The traces or log lines that show a change. */
 function evidenceOf(change: RankedChange): string {
-  const { kind, service, parent = '', name = '' } = change;
+  const { kind, service, parent = '', name = '', filter: clientSpans = 'kind = client' } = change;
   const period = periodOf(change);
   const filter = matcher('service_name', service);
-  const traces = (params: Parameters<typeof linkTo>[1]) => linkTo('traces', { ...period, service, ...params });
+  const traces = (params: Parameters<typeof filteredLink>[1]) =>
+    filteredLink('traces', { ...period, service, ...params });
   const callsBy = (caller: string) => ({ filter: `parent.${serviceField} = ${quote(caller)}`, order: 'duration' });
   switch (kind) {
     case 'errors':
     case 'recovery':
       return traces({ status: 'error' });
+    case 'rejected':
+      return traces({ filter: isRejected });
+    case 'failedCalls':
+      return traces({ service: parent, filter: clientSpans, status: 'error' });
+    case 'failedCallsOut':
+    case 'moreFailedCalls':
+      return traces({ filter: clientSpans, status: 'error' });
+    case 'slowCalls':
+    case 'longerCalls':
+      return traces({ filter: clientSpans, order: 'duration' });
     case 'errorLines':
-      return linkTo('logs', { ...period, filter: [filter, 'detected_level=~"error|critical|fatal"'] });
+      return filteredLink('logs', { ...period, filter: [filter, 'detected_level=~"error|critical|fatal"'] });
     case 'exceptions':
-      return linkTo('exceptions', { service, group: JSON.stringify([service, name]) });
+      return filteredLink('exceptions', { service, group: JSON.stringify([service, name]) });
     case 'ownTime':
     case 'duration':
       return traces({ order: 'duration' });
@@ -42,12 +55,15 @@ function evidenceOf(change: RankedChange): string {
     case 'transitOut':
       return traces({ service: name, ...callsBy(service) });
     case 'skipped':
+    case 'repeated':
       return traces({ name: parent });
     case 'fewerLines':
-      return linkTo('logs', { filter, shape: 'patterns' });
+    case 'quieter':
+    case 'louder':
+      return filteredLink('logs', { filter, shape: 'patterns' });
     case 'fewerRequests':
     case 'moreRequests':
-      return linkTo('traces', { service });
+      return filteredLink('traces', { service });
   }
 }
 
@@ -92,7 +108,7 @@ export function Changes({ service, after }: { service?: string; after: Load<unkn
         <>
           {own[0] && (
             <a
-              href={linkTo('logs', {
+              href={filteredLink('logs', {
                 ...periodOf(own[0]),
                 filter: matcher('service_name', own[0].service),
                 shape: 'patterns',

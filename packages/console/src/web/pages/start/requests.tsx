@@ -1,10 +1,12 @@
 // The rate, errors and duration of requests: of all services, or of one service's operations.
 import { useMemo } from 'preact/hooks';
 import { loadRequestDurations } from '../../analysis/durations.ts';
+import { spanConditions } from '../../analysis/service-filter.ts';
 import { type RequestFigures, scopeOf } from '../../analysis/services.ts';
+import { filteredLink, serviceFilter } from '../../client/service-filter.ts';
 import { shouldEstimate, sourceOf } from '../../client/tempo.ts';
 import { type Load, useLoad } from '../../client/use-load.ts';
-import { linkTo, param, select, view } from '../../client/view.ts';
+import { param, select, view } from '../../client/view.ts';
 import { formatNumber, formatRate, formatSeconds, formatShare } from '../../model/format.ts';
 import { hasAllWords, matcher } from '../../model/queries.ts';
 import { colorOf, errorColor } from '../../model/series.ts';
@@ -48,14 +50,14 @@ export const ErrorShare = ({
 }: {
   name: string;
   share: number;
-  params: Parameters<typeof linkTo>[1];
+  params: Parameters<typeof filteredLink>[1];
 }) =>
   share === 0 ? (
     <span class="muted">none</span>
   ) : (
     <a
       class="row bad-text"
-      href={linkTo('traces', { ...params, status: 'error' })}
+      href={filteredLink('traces', { ...params, status: 'error' })}
       aria-label={`Failed traces of ${name}: ${formatShare(share)}`}
     >
       <Meter share={share} color={errorColor} /> {formatShare(share)}
@@ -63,7 +65,7 @@ export const ErrorShare = ({
   );
 
 export const ServiceLink = ({ name }: { name: string }) => (
-  <a href={linkTo('service', { name })}>
+  <a href={filteredLink('service', { name })}>
     <ServiceName name={name || '(no name)'} />
   </a>
 );
@@ -93,7 +95,12 @@ export function Requests(props: {
   }, [groups, param('find')]);
   const slowest = useMemo(() => {
     const byName = new Map(durations.data?.series.map(({ labels, points }) => [labels[scope.by] ?? '', points]));
-    return charted.rates.flatMap(({ name }) => (byName.has(name) ? lineOf(name, byName.get(name)!) : []));
+    return found
+      .flatMap(({ name }) => (byName.has(name) ? lineOf(name, byName.get(name)!) : []))
+      .map((line) => ({ line, peak: Math.max(0, ...[...line.points.values()].filter(Number.isFinite)) }))
+      .sort((a, b) => b.peak - a.peak)
+      .slice(0, chartedMax)
+      .map(({ line }) => line);
   }, [charted, durations.data]);
   const quantile = (p: number): Column<RequestFigures> => {
     const sortBy = ({ name }: RequestFigures) => durations.data?.secondsOf(name, p) ?? Number.NaN;
@@ -111,7 +118,7 @@ export function Requests(props: {
       : {
           title: 'Operation',
           cell: ({ name }) => (
-            <a href={linkTo('traces', formOf(name))}>
+            <a href={filteredLink('traces', formOf(name))}>
               <ServiceName name={name || '(no name)'} />
             </a>
           ),
@@ -132,18 +139,19 @@ export function Requests(props: {
         <span class="links">
           {service === undefined ? (
             <>
-              <a href={linkTo('traces', formOf(name))}>Traces</a>
-              <a href={linkTo('logs', { filter: matcher('service_name', name) })}>Logs</a>
+              <a href={filteredLink('traces', formOf(name))}>Traces</a>
+              <a href={filteredLink('logs', { filter: matcher('service_name', name) })}>Logs</a>
             </>
           ) : (
-            <a href={linkTo('traces', { ...formOf(name), order: 'duration' })}>Slowest</a>
+            <a href={filteredLink('traces', { ...formOf(name), order: 'duration' })}>Slowest</a>
           )}
         </span>
       ),
     },
   ];
   const note = found.length > chartedMax ? `top ${chartedMax}` : '';
-  const measured = (call: string, more = '') => `{ ${scope.condition}${more} } | ${call} by(${scope.by})`;
+  const condition = [scope.condition, ...spanConditions(serviceFilter())].join(' && ');
+  const measured = (call: string, more = '') => `{ ${condition}${more} } | ${call} by(${scope.by})`;
   const alertOn = (query: string) => <AlertLink language="traceql" query={query} isNarrow />;
   const size = { height: 150, stepSeconds };
   return (
@@ -161,7 +169,7 @@ export function Requests(props: {
         </Panel>
         <Panel
           title="Duration"
-          note={isEstimated ? 'p95, estimated' : '95th percentile'}
+          note={[isEstimated ? 'p95, estimated' : '95th percentile', note].filter(Boolean).join(' · ')}
           actions={
             <>
               {isEstimated && <ExactButton />}

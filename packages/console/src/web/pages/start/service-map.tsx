@@ -1,8 +1,11 @@
 import { useMemo } from 'preact/hooks';
-import { type Call, callsStartMs, loadCalls, type RequestFigures } from '../../analysis/services.ts';
+import { type Call, loadCalls } from '../../analysis/calls.ts';
+import { filterOf } from '../../analysis/peers.ts';
+import { callsStartMs, type RequestFigures } from '../../analysis/services.ts';
+import { filteredLink } from '../../client/service-filter.ts';
 import { sourceOf } from '../../client/tempo.ts';
 import { type Load, useLoad } from '../../client/use-load.ts';
-import { linkTo, param, select } from '../../client/view.ts';
+import { param, select } from '../../client/view.ts';
 import { formatRate, formatSecond, formatShare } from '../../model/format.ts';
 import { edgesThrough } from '../../model/graph-layout.ts';
 import { colorOf } from '../../model/series.ts';
@@ -70,28 +73,48 @@ export function ServiceMap({ services, after }: { services: readonly RequestFigu
 function CallGraph({ services, calls }: { services: readonly RequestFigures[]; calls: readonly Call[] }) {
   const graph = useMemo(() => {
     const shown = calls.toSorted((a, b) => b.count - a.count).slice(0, callsMax);
-    const databases = [...new Set(shown.filter(({ isToDatabase }) => isToDatabase).map(({ to }) => to))]
-      .slice(0, servicesMax)
-      .map((name) => ({ id: `database ${name}`, title: name, note: 'database', color: 'var(--muted)' }));
-    const edges = shown.map(({ from, to, isToDatabase, count, perSecond, errors }) => ({
-      from,
-      to: isToDatabase ? `database ${to}` : to,
-      label: formatRate(perSecond),
-      isFailing: errors / count >= failingShare,
+    const idOf = ({ kind, to }: Call) => (kind === 'service' ? to : `${kind} ${to}`);
+    const known = new Set(services.map(({ name }) => name));
+    const others = shown.filter(({ kind, to }) => kind !== 'service' || !known.has(to));
+    const peers = [...Map.groupBy(others, idOf)].slice(0, servicesMax).map(([id, own]) => peerNodeOf(id, own));
+    const edges = shown.map((call) => ({
+      ...{ from: call.from, to: idOf(call), label: formatRate(call.perSecond) },
+      isFailing: call.errors / call.count >= failingShare,
     }));
-    return { nodes: [...services.slice(0, servicesMax).map(nodeOf), ...databases], edges };
+    return { nodes: [...services.slice(0, servicesMax).map((service) => nodeOf(service, shown)), ...peers], edges };
   }, [services, calls]);
   return <Graph label="Service map" {...graph} />;
 }
 
-function nodeOf({ name, requests, perSecond, errors }: RequestFigures) {
-  const isFailing = errors / requests >= failingShare;
+function errorShareOf(calls: readonly Call[]): number {
+  const total = (of: 'count' | 'errors') => calls.reduce((sum, call) => sum + call[of], 0);
+  return total('errors') / total('count');
+}
+
+/** The box of something without requests of its own. Its figures are those of the calls to it. */
+function peerNodeOf(id: string, calls: readonly Call[]) {
+  const share = errorShareOf(calls);
+  const { to, kind, spans } = calls[0]!;
+  return {
+    id,
+    title: to,
+    note: `${kind === 'service' ? 'no requests' : kind}${share > 0 ? ` · ${formatShare(share)} errors` : ''}`,
+    color: 'var(--muted)',
+    isFailing: share >= failingShare,
+    href: filteredLink('traces', calls.length === 1 ? spans : { filter: filterOf(calls.map((call) => call.spans)) }),
+  };
+}
+
+function nodeOf({ name, requests, perSecond, errors }: RequestFigures, calls: readonly Call[]) {
+  // A service that has stopped has no errors of its own.
+  const incoming = calls.filter(({ kind, to }) => kind === 'service' && to === name);
+  const isFailing = errors / requests >= failingShare || errorShareOf(incoming) >= failingShare;
   return {
     id: name,
     title: name || '(no name)',
     note: `${formatRate(perSecond)}${errors > 0 ? ` · ${formatShare(errors / requests)} errors` : ''}`,
     color: colorOf(name),
     isFailing,
-    href: linkTo('service', { name }),
+    href: filteredLink('service', { name }),
   };
 }

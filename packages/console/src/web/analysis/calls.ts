@@ -1,0 +1,120 @@
+// Who calls whom: the map, and the callers and dependencies of a service.
+import { quote } from '../model/queries.ts';
+import { totalOf } from '../model/series.ts';
+import { filterOf, loadPeerCalls, type Peer, type PeerCalls, type ReadSeries } from './peers.ts';
+import { callsStartMs, loadRequests, scopeOf, serviceField } from './services.ts';
+import { type Source, spanTotals } from './source.ts';
+
+export interface Call {
+  readonly from: string;
+  readonly to: string;
+  readonly kind: 'service' | Peer['kind'];
+  readonly count: number;
+  readonly perSecond: number;
+  /** The calls that have failed at either end. */
+  readonly errors: number;
+  /** Of the called service's spans, or else of the client spans. NaN if it is unknown or wasn't read. */
+  readonly p95Seconds: number;
+  /** The spans of the calls: those of the called service, unless only the client spans show all calls or errors. */
+  readonly spans: { readonly service: string; readonly filter: string };
+}
+
+const parent = `parent.${serviceField}`;
+const p95 = 'quantile_over_time(duration, .95)';
+const keyOf = (from = '', to = ''): string => JSON.stringify([from, to]);
+const errorsOf = ({ failures }: PeerCalls): number => totalOf([{ points: failures }]);
+
+function p95Of(peers: readonly PeerCalls[]): number {
+  const values = peers.flatMap(({ durations }) => durations.map((series) => totalOf([series])));
+  return values.length > 0 ? Math.max(...values) : Number.NaN;
+}
+
+/** A call to something that is no service. Calls without a name, or through a proxy, count only if they are lost. */
+function callToPeer(peer: PeerCalls): Omit<Call, 'perSecond'> {
+  const { from, name, kind, filter, counts, answered, failedUnanswered } = peer;
+  const isWhole = name !== '' && (answered === 0 || kind !== 'external');
+  return {
+    ...{ from, kind, to: name || '(no address)', spans: { service: from, filter } },
+    count: isWhole ? totalOf([{ points: counts }]) : failedUnanswered,
+    errors: isWhole ? errorsOf(peer) : failedUnanswered,
+    p95Seconds: isWhole ? p95Of([peer]) : Number.NaN,
+  };
+}
+
+/**
+ * A service calls another one if its span is the parent of the other's. Client spans add the calls that failed before
+ * they arrived, and those to what sends no spans. Durations are read only for the calls from and to `timed`.
+ */
+export async function loadCalls(source: Source, timed?: string): Promise<Call[]> {
+  const read: ReadSeries = async (condition, call, fields) =>
+    (await spanTotals(source, `{ ${condition} } | ${call} by(${fields})`)).totals.map(({ labels, value }) => ({
+      labels,
+      points: new Map([[source.toMs / 1000, value]]),
+    }));
+  const [isCall, ends] = [`${parent} != ${serviceField}`, [parent, serviceField]];
+  const isTimed = ends.map((field) => `${field} = ${quote(timed ?? '')}`).join(' || ');
+  const [children, durations, peers] = await Promise.all([
+    read(isCall, 'count_over_time()', [...ends, 'status']),
+    timed === undefined ? [] : read(`${isCall} && (${isTimed})`, p95, ends),
+    loadPeerCalls(source, read, timed === undefined ? undefined : p95),
+  ]);
+  // A response such as 401 is an error only for the client.
+  const isRefused = `parent.kind = client && parent.status = error && status != error && ${isCall}`;
+  const hasFailedAnswers = peers.some((peer) => errorsOf(peer) > peer.failedUnanswered);
+  const refusals = hasFailedAnswers ? await read(isRefused, 'count_over_time()', ends) : [];
+  const [childrenBy, refusalsBy, durationsBy] = [children, refusals, durations].map((series) =>
+    Map.groupBy(series, ({ labels }) => keyOf(labels[parent], labels[serviceField])),
+  );
+  const peersBy = Map.groupBy(peers, ({ from, service }) => keyOf(from, service));
+  const callToService = (key: string): Omit<Call, 'perSecond'> => {
+    const [from, to] = JSON.parse(key) as [string, string];
+    const [answers, addresses, timings] = [childrenBy!.get(key) ?? [], peersBy.get(key) ?? [], durationsBy!.get(key)];
+    const unanswered = addresses.reduce((sum, { failedUnanswered }) => sum + failedUnanswered, 0);
+    const clientErrors = unanswered + totalOf(refusalsBy!.get(key) ?? []);
+    const sent = totalOf(addresses.map(({ counts }) => ({ points: counts })));
+    return {
+      ...{ from, to, kind: 'service' },
+      count: answers.length > 0 ? totalOf(answers) + unanswered : sent,
+      errors: totalOf(answers.filter(({ labels }) => labels.status === 'error')) + clientErrors,
+      p95Seconds: timings ? totalOf(timings) : p95Of(addresses),
+      spans:
+        clientErrors > 0 || answers.length === 0
+          ? { service: from, filter: filterOf(addresses) || 'kind = client' }
+          : { service: to, filter: `${parent} = ${quote(from)}` },
+    };
+  };
+  return [
+    ...[...new Set([...childrenBy!.keys(), ...peersBy.keys()])]
+      .map(callToService)
+      .filter(({ from, to }) => from !== to),
+    ...peers.filter(({ service }) => service === undefined).map(callToPeer),
+  ]
+    .filter(({ from, to, count }) => from && to && count > 0)
+    .map((call) => ({ ...call, perSecond: call.count / ((source.toMs - source.fromMs) / 1000) }));
+}
+
+export interface Neighbour extends Call {
+  /** The other end. */
+  readonly name: string;
+}
+
+/**
+ * The callers and dependencies of a service, those with the greatest share of errors first. Unless `isWhole`, a busy
+ * tenant's calls are read only in a `period` around the service's last request.
+ */
+export async function loadNeighbours(source: Source, service: string, stepSeconds: number, isWhole = false) {
+  const services = isWhole ? [] : (await loadRequests(source, scopeOf(), stepSeconds)).found;
+  const lastMs = services.find(({ name }) => name === service)?.lastMs ?? source.toMs;
+  const fromMs = callsStartMs({ ...source, toMs: lastMs }, services);
+  // The calls to a service that has stopped fail after its last request.
+  const afterMs = fromMs === undefined ? 0 : (lastMs - fromMs) / 2;
+  const period = fromMs === undefined ? undefined : { fromMs, toMs: Math.min(source.toMs, lastMs + afterMs) };
+  const neighbours = (await loadCalls({ ...source, ...period }, service))
+    .sort((a, b) => b.errors / b.count - a.errors / a.count || b.count - a.count)
+    .map((call): Neighbour => ({ ...call, name: call.from === service ? call.to : call.from }));
+  return {
+    period,
+    callers: neighbours.filter(({ to, kind }) => to === service && kind === 'service'),
+    dependencies: neighbours.filter(({ from }) => from === service),
+  };
+}
