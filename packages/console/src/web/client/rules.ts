@@ -48,7 +48,7 @@ export interface Rule extends RuleJson {
 }
 
 /** The namespace of the rules that the console saves. Each is a group of its own. */
-export const consoleNamespace = 'console';
+const consoleNamespace = 'console';
 export const historySeriesMax = 200;
 const historyStepsMax = 600;
 
