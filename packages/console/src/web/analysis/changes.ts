@@ -3,7 +3,7 @@ import { allLogs, isRequest } from '../model/queries.ts';
 import { sumOf, totalOf } from '../model/series.ts';
 import { fittedStep } from '../model/time-range.ts';
 import { type ChangePoint, earlierStepsMin } from './change-point.ts';
-import { exceptionLines } from './exceptions.ts';
+import { exceptionLines, typeInSpans } from './exceptions.ts';
 import { type Change, endsOf, keyOf, Measures, minus, type Period, type Points, valuesOf } from './measures.ts';
 import { filterOf, loadPeerCalls, type PeerCalls } from './peers.ts';
 import { serviceField } from './services.ts';
@@ -169,16 +169,12 @@ export async function loadCallChanges(source: Source, found: ServiceChanges, aro
       measures.compare({ kind, service, parent, name }, counts, runs.get(keyOf(service, parent)));
   }
   // An exception is often both in a span and in a log line. The spans count if they have it.
-  // Python's log lines have a type without its module.
-  const shortKeys = new Set(
-    [...thrown.keys()].map(valuesOf).map(([service, type]) => keyOf(service, type.split('.').at(-1)!)),
-  );
-  const exceptions = [
-    ...[...logged]
-      .map(([key, counts]) => [keyOf(...valuesOf(key).filter(Boolean).slice(0, 2)), counts] as const)
-      .filter(([key]) => !shortKeys.has(key)),
-    ...thrown,
-  ];
+  const spanTypes = Map.groupBy([...thrown.keys()].map(valuesOf), ([service]) => service);
+  const keyOfLines = (key: string) => {
+    const [service, attribute, inLine] = valuesOf(key);
+    return keyOf(service, typeInSpans(attribute || inLine, spanTypes.get(service)?.map(([, type]) => type) ?? []));
+  };
+  const exceptions = [...[...logged].map(([key, counts]) => [keyOfLines(key), counts] as const), ...thrown];
   const lengths = measures.lengths(found.period);
   for (const [key, counts] of new Map(exceptions)) {
     const [service, name] = valuesOf(key);
