@@ -114,6 +114,15 @@ it.each([
   expect([searchProblem(search), found(search, others)]).toEqual([undefined, expected]);
 });
 
+it('excludes with != only the lines in which this field has this value', () => {
+  const among: typeof lines = {
+    same: ['status=200'],
+    other: ['status=502 upstream_status=200'],
+    longer: ['status=2001'],
+  };
+  expect(found('status!=200', among)).toBe('other longer');
+});
+
 it.each([
   ['took>1s', 'plain number'],
   ['name:>ann', 'plain number'],

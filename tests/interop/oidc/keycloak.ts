@@ -43,7 +43,11 @@ export async function startKeycloak(script: string): Promise<Keycloak> {
   const origin = `http://127.0.0.1:${port}`;
   const flags = ['--http-enabled=true', '--http-host=127.0.0.1', `--http-port=${port}`, `--hostname=${origin}`];
   const admin = { KC_BOOTSTRAP_ADMIN_USERNAME: 'admin', KC_BOOTSTRAP_ADMIN_PASSWORD: 'admin' };
-  const child = spawn(script, ['start', '--optimized', '--cache=local', ...flags], { env: { ...env, ...admin } });
+  // The script starts Java as its child, so both get a process group that can be killed.
+  const child = spawn(script, ['start', '--optimized', '--cache=local', ...flags], {
+    env: { ...env, ...admin },
+    detached: true,
+  });
   const exited = once(child, 'exit');
   let output = '';
   const ready = new Promise<void>((resolve, reject) => {
@@ -76,7 +80,7 @@ export async function startKeycloak(script: string): Promise<Keycloak> {
       return text ? JSON.parse(text) : undefined;
     },
     async [Symbol.asyncDispose]() {
-      child.kill('SIGKILL');
+      if (child.exitCode === null) process.kill(-child.pid!, 'SIGKILL');
       await exited;
     },
   };

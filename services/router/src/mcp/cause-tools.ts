@@ -115,7 +115,7 @@ const service = defineTool(
   { service: serviceInput, ...filterInputs, ...rangeInputs },
   async (call, { service, environment, namespace }) => {
     const source = filteredSource(call, { environment, namespace });
-    const [{ found, rows, note }, { callers, dependencies, period }, versions, changed] = await Promise.all([
+    const [{ found, rows, note }, { callers, dependencies, period, message }, versions, changed] = await Promise.all([
       requestsOf(source, call.stepSeconds, service),
       loadNeighbours(source, service, call.stepSeconds),
       loadVersions(source, service, call.stepSeconds),
@@ -136,6 +136,7 @@ const service = defineTool(
       overTime: seriesResult([total('requests', 'counts'), total('errors', 'failures')], call.stepSeconds),
       operations: rows,
       callsReadIn: period && { from: timeOf(period.fromMs), to: timeOf(period.toMs) },
+      callsMissing: message,
       callers: callers.map(neighbourOf),
       dependencies: dependencies.map(neighbourOf),
       versions: versions.filter(({ name }) => name).map(versionOf),

@@ -44,13 +44,18 @@ function callToPeer(peer: PeerCalls): Omit<Call, 'perSecond'> {
 /**
  * A service calls another one if its span is the parent of the other's. Client spans add the calls that failed before
  * they arrived, and those to what sends no spans. Durations are read only for the calls from and to `timed`.
+ * `message` says why calls are missing, if some are.
  */
-export async function loadCalls(source: Source, timed?: string): Promise<Call[]> {
-  const read: ReadSeries = async (condition, call, fields) =>
-    (await spanTotals(source, `{ ${condition} } | ${call} by(${fields})`)).totals.map(({ labels, value }) => ({
-      labels,
-      points: new Map([[source.toMs / 1000, value]]),
-    }));
+export async function loadCalls(
+  source: Source,
+  timed?: string,
+): Promise<{ calls: Call[]; message: string | undefined }> {
+  let message: string | undefined;
+  const read: ReadSeries = async (condition, call, fields) => {
+    const found = await spanTotals(source, `{ ${condition} } | ${call} by(${fields})`);
+    message ??= found.message;
+    return found.totals.map(({ labels, value }) => ({ labels, points: new Map([[source.toMs / 1000, value]]) }));
+  };
   const [isCall, ends] = [`${parent} != ${serviceField}`, [parent, serviceField]];
   const isTimed = ends.map((field) => `${field} = ${quote(timed ?? '')}`).join(' || ');
   const [children, durations, peers] = await Promise.all([
@@ -83,7 +88,7 @@ export async function loadCalls(source: Source, timed?: string): Promise<Call[]>
           : { service: to, filter: `${parent} = ${quote(from)}` },
     };
   };
-  return [
+  const calls = [
     ...[...new Set([...childrenBy!.keys(), ...peersBy.keys()])]
       .map(callToService)
       .filter(({ from, to }) => from !== to),
@@ -91,6 +96,7 @@ export async function loadCalls(source: Source, timed?: string): Promise<Call[]>
   ]
     .filter(({ from, to, count }) => from && to && count > 0)
     .map((call) => ({ ...call, perSecond: call.count / ((source.toMs - source.fromMs) / 1000) }));
+  return { calls, message };
 }
 
 export interface Neighbour extends Call {
@@ -109,11 +115,13 @@ export async function loadNeighbours(source: Source, service: string, stepSecond
   // The calls to a service that has stopped fail after its last request.
   const afterMs = fromMs === undefined ? 0 : (lastMs - fromMs) / 2;
   const period = fromMs === undefined ? undefined : { fromMs, toMs: Math.min(source.toMs, lastMs + afterMs) };
-  const neighbours = (await loadCalls({ ...source, ...period }, service))
+  const { calls, message } = await loadCalls({ ...source, ...period }, service);
+  const neighbours = calls
     .sort((a, b) => b.errors / b.count - a.errors / a.count || b.count - a.count)
     .map((call): Neighbour => ({ ...call, name: call.from === service ? call.to : call.from }));
   return {
     period,
+    message,
     callers: neighbours.filter(({ to, kind }) => to === service && kind === 'service'),
     dependencies: neighbours.filter(({ from }) => from === service),
   };

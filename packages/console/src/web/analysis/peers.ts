@@ -210,6 +210,8 @@ export function serviceOf(
   // Calls without a name may also go to something that never answers.
   if (name === '' && answered < answersShareMin * succeeded) return undefined;
   if (answered > 0) return [...answers].find(([, count]) => count >= answersShareMin * answered)?.[0];
+  // No host has a longer name, and the pattern below takes quadratic time.
+  if (name.length > 300) return undefined;
   const host = name.replace(/(\.[^.]+\.svc(\.[^:]*)?)?(:\d+)?$/, '');
   return host !== '' && services.has(host) ? host : undefined;
 }

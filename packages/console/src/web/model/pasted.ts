@@ -19,6 +19,8 @@ const unitsMs: readonly (readonly [RegExp, number])[] = [
   [/^m(ins?|inutes?)?$/, 60_000],
   [/^h(rs?|ours?)?$/, 3_600_000],
   [/^d(ays?)?$/, 86_400_000],
+  [/^w(eeks?)?$/, 7 * 86_400_000],
+  [/^y(ears?)?$/, 365 * 86_400_000],
 ];
 
 /** A comma before three digits groups them, and any other is a decimal point. */

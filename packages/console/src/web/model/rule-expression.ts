@@ -61,10 +61,14 @@ function sqlValues({ query, rangeSeconds }: RuleQuery, lookbackSeconds: number):
 
 const hintsPattern = /\s*\bwith\s*\(([^()]*)\)$/;
 
+const hasOwnLookback = (query: string): boolean => /\blookback\s*=/.test(hintsPattern.exec(query)?.[1] ?? '');
+
 /** In TraceQL, a comparison stands before the hints. */
 function spanValues(query: string, lookbackSeconds: number, comparison: string): string {
   const own = hintsPattern.exec(query);
-  const hints = [own?.[1], lookbackSeconds > 0 && `lookback=${lookbackSeconds}s`].filter(Boolean);
+  const hints = [own?.[1], lookbackSeconds > 0 && !hasOwnLookback(query) && `lookback=${lookbackSeconds}s`].filter(
+    Boolean,
+  );
   return `${ended(query.slice(0, own?.index))}${comparison}${hints.length > 0 ? ` with(${hints.join(', ')})` : ''}`;
 }
 
@@ -78,6 +82,7 @@ export function valuesOf(rule: RuleQuery): string {
 
 /** Says which stopped series of a query can't count as 0, if there are such. */
 export function stoppedLimit({ language, query, stoppedSeconds }: RuleQuery): string | undefined {
+  if (language === 'traceql' && hasOwnLookback(query)) return 'The hint lookback in the query applies.';
   if (stoppedSeconds === 0) return 'The rule does not fire when data stops.';
   if (language === 'sql' && !usesRange(query)) return 'Use $from in the query, or a group that stops has no row.';
   const isCount = !/(?<!count)_over_time|\//.test(withoutStrings(query).replace(/\{[^}]*\}/g, ''));

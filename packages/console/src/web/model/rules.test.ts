@@ -63,6 +63,19 @@ it('keeps what the form does not have when a rule is edited', () => {
   expect(ruleOfDraft({ ...read, severity: '' }, rule).labels).toEqual({ team: 'a' });
 });
 
+it('keeps a hint lookback and a range of weeks that were written by hand', () => {
+  const rule = {
+    language: 'traceql',
+    alert: 'Quiet',
+    expr: '{} | rate() < 1 with(lookback=744h)',
+    range: '1w',
+  } as const;
+  const read = draftOfRule(rule, { forSeconds: 0, intervalSeconds: 60 });
+  expect(read.rangeSeconds).toBe(604_800);
+  expect(expressionOf({ ...read, stoppedSeconds: 3600 })).toBe(rule.expr);
+  expect(stoppedLimit(read)).toBe('The hint lookback in the query applies.');
+});
+
 it('lets the range of SQL move with the evaluation', () => {
   expect(expressionOf({ ...draft, condition: undefined, language: 'sql', query: "SELECT $from, $to, '$to'" })).toBe(
     "SELECT ago('60 seconds'), ago('0 seconds'), '$to'",

@@ -88,7 +88,7 @@ function tokensOf(search: string, hasGroups: boolean): Token[] | undefined {
       };
     const text = prefix[0] + value;
     const term = fieldOf(unquoted(prefix[1]!), (comparison?.[2] as Comparison | undefined) ?? ':', value, text);
-    return prefix[2] === '!=' ? { type: 'not', of: { ...term, text: text.replace('!=', '=') } } : term;
+    return prefix[2] === '!=' ? { type: 'not', of: term } : term;
   }
   function takeToken(): Token {
     if (depth > 0 && search[at] === ')') {

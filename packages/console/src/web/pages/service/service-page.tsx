@@ -137,6 +137,7 @@ function Neighbours({ service, after }: PartProps) {
       note={period && `${formatSecond(period.fromMs).slice(5, 16)} to ${formatSecond(period.toMs).slice(5, 16)}`}
       actions={period && <Button onClick={() => select({ map: 'all' })}>Read the whole range</Button>}
     >
+      {load.data?.message && <Notice>Some calls are missing: {load.data.message}</Notice>}
       <Loaded load={load}>
         {({ [of]: rows }) =>
           rows.length > 0 ? (

@@ -12,7 +12,7 @@ import { colorOf } from '../../model/series.ts';
 import { Button, Select } from '../../ui/controls.tsx';
 import { Graph } from '../../ui/graph.tsx';
 import { Panel } from '../../ui/panel.tsx';
-import { Loaded } from '../../ui/states.tsx';
+import { Loaded, Notice } from '../../ui/states.tsx';
 
 const [servicesMax, callsMax] = [100, 300];
 /** From this share of errors on, a service or a call is marked. */
@@ -24,12 +24,12 @@ export function ServiceMap({ services, after }: { services: readonly RequestFigu
     async (signal) => {
       const source = sourceOf(signal);
       const sinceMs = isWhole ? undefined : callsStartMs(source, services);
-      return { sinceMs, calls: await loadCalls({ ...source, fromMs: sinceMs ?? source.fromMs }) };
+      return { sinceMs, ...(await loadCalls({ ...source, fromMs: sinceMs ?? source.fromMs })) };
     },
     [isWhole],
     { after },
   );
-  const { sinceMs, calls = [] } = load.data ?? {};
+  const { sinceMs, calls = [], message } = load.data ?? {};
   const focus = param('focus');
   const shown = useMemo(() => {
     if (!focus) return { services, calls };
@@ -65,6 +65,7 @@ export function ServiceMap({ services, after }: { services: readonly RequestFigu
         </>
       }
     >
+      {message && <Notice>Some calls are missing: {message}</Notice>}
       <Loaded load={load}>{() => <CallGraph key={focus} {...shown} />}</Loaded>
     </Panel>
   );
