@@ -10,22 +10,25 @@ const line = (samples = 1) =>
 function openRoute(waitingBytesMax = 1 << 20) {
   const limited = new Set<string>();
   const attempts: string[] = [];
+  const firstAttempt = Promise.withResolvers<void>();
   const remoteWrite: Intake['remoteWrite'] = async ({ tenant }) => {
     attempts.push(tenant);
+    firstAttempt.resolve();
     if (limited.has(tenant)) throw new Refusal('rate_limited', 'too fast');
     return { rows: 1, tables: [], written: { samples: 1, histograms: 0, exemplars: 0 } };
   };
   const route = sampleImportRoute({ intake: { remoteWrite }, isWriterBehind: () => false, waitingBytesMax });
   const send = (tenant: string, body: string, isGone = () => false) =>
     route.open({}, '/').write(tenant, Buffer.from(body), isGone);
-  return { limited, attempts, send };
+  return { limited, attempts, send, attempted: firstAttempt.promise };
 }
 
 describe('imports of several tenants', () => {
   it('stores a request while another tenant waits for its rate limit', async () => {
-    const { limited, attempts, send } = openRoute();
+    const { limited, attempts, send, attempted } = openRoute();
     limited.add('a');
     const waiting = send('a', line());
+    await attempted;
     await send('b', line());
     limited.clear();
     await waiting;
@@ -33,10 +36,11 @@ describe('imports of several tenants', () => {
   });
 
   it('rejects a request that would wait with too much memory', async () => {
-    const { limited, send } = openRoute(1.5 * line().length);
+    const { limited, send, attempted } = openRoute(1.5 * line().length);
     limited.add('a').add('b');
     let isGone = false;
     const waiting = send('a', line(), () => isGone).catch(() => {});
+    await attempted;
     await expect(send('b', line())).rejects.toMatchObject({ reason: 'rate_limited' });
     isGone = true;
     await waiting;
