@@ -141,7 +141,10 @@ const labelsOfParent = (labels: Labels): Labels =>
     Object.entries(labels).flatMap(([key, value]) => (key.startsWith('parent.') ? [[key.slice(7), value]] : [])),
   );
 
-/** A series of client spans. That of answers has the labels of their parents, and the answering service as `to`. */
+/**
+ * A series about client spans: their number, their durations, or the number of their child spans in other services
+ * (`answers`). A series of child spans has the labels of the client spans, and the called service as `to`.
+ */
 interface Part extends Series {
   readonly of: 'calls' | 'durations' | 'answers';
   readonly peer: Peer;
