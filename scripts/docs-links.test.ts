@@ -5,7 +5,8 @@ import { expect, it } from '@jest/globals';
 const root = join(import.meta.dirname, '..');
 const exclude = ['**/node_modules', '**/dist', 'data'];
 const pages = globSync('**/*.md', { cwd: root, exclude });
-const proseOf = (page: string) => readFileSync(join(root, page), 'utf8').replace(/```.*?```/gs, '');
+const read = (file: string) => readFileSync(join(root, file), 'utf8');
+const proseOf = (page: string) => read(page).replace(/```.*?```/gs, '');
 
 const anchorsOf = (page: string) =>
   Array.from(proseOf(page).matchAll(/^#+ (.*)/gm), ([, title]) =>
@@ -32,8 +33,33 @@ it('has no link to a missing file or heading', () => {
   expect(broken).toEqual([]);
 });
 
+it('names only existing pages and headings in messages, comments and the chart', () => {
+  const files = globSync(
+    '{bench,deploy,examples,helm,packages,proto,scripts,services,tests}/**/*.{ts,tsx,mjs,py,proto,json,yaml,tpl,txt}',
+    { cwd: root, exclude },
+  );
+  const links = files.flatMap((file) =>
+    Array.from(read(file).matchAll(/(?<!\w\/)\bdocs\/[\w/-]+\.md(#[\w-]+)?/g), ([link]) => ({ file, link })),
+  );
+  expect(links.map(({ file }) => file)).toContain('helm/signaldb/templates/NOTES.txt');
+  expect(links.filter(({ link }) => isBroken('README.md', link))).toEqual([]);
+});
+
+it('keeps a page, or a pointer to it, at each path that a release prints', () => {
+  const printed = `authentication configuration install loki-api object-store oidc pipeline-deploy promql restore
+    retention set-aside tenant-limits traceql operations/alerts operations/install operations/monitor
+    operations/rules operations/scale operations/secure operations/size`.split(/\s+/);
+  expect(printed.filter((page) => isBroken('README.md', `docs/${page}.md`))).toEqual([]);
+  // The errors about a damaged table name this heading.
+  expect(anchorsOf('docs/repair/restore.md')).toContain('a-single-damaged-table');
+});
+
 it('lists every page of the manual in docs/README.md', () => {
   const listed = proseOf('docs/README.md');
-  const manual = globSync(['*.md', 'formats/*.md'], { cwd: join(root, 'docs') });
-  expect(manual.filter((page) => page !== 'README.md' && !listed.includes(`(${page})`))).toEqual([]);
+  // The pages of these two directories are listed by their own README.
+  const manual = globSync('**/*.md', { cwd: join(root, 'docs'), exclude: ['design', 'operations'] });
+  const isPointer = (page: string) => read(join('docs', page)).startsWith('This page is at');
+  expect(manual.filter((page) => page !== 'README.md' && !isPointer(page) && !listed.includes(`(${page})`))).toEqual(
+    [],
+  );
 });

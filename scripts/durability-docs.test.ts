@@ -3,19 +3,19 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 
 const root = join(import.meta.dirname, '..');
-const page = readFileSync(join(root, 'docs', 'durability.md'), 'utf8');
+const page = readFileSync(join(root, 'docs', 'run', 'durability.md'), 'utf8');
 const tests = [...page.matchAll(/^(\d+)\. `([^`]+)`: (.+)$/gm)].map(([, number, file, name]) => ({
   number: number!,
   file: file!,
   name: name!,
 }));
 
-it.each(tests)('docs/durability.md: test $number exists: $name', ({ file, name }) => {
+it.each(tests)('docs/run/durability.md: test $number exists: $name', ({ file, name }) => {
   const code = readFileSync(join(root, file), 'utf8').replaceAll(/%[sd]/g, '…');
   expect(code).toContain(`'${name}'`);
 });
 
-it('docs/durability.md names each of its tests in the text, and no others', () => {
+it('docs/run/durability.md names each of its tests in the text, and no others', () => {
   const named = new Set([...page.matchAll(/\[(\d+)\](?!\()/g)].map(([, number]) => number));
   expect([...named].sort()).toEqual(tests.map(({ number }) => number).sort());
 });

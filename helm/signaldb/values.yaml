@@ -25,11 +25,11 @@ store:
   existingSecret: ""
 
 # How long traces, logs and metrics are kept. Empty: nothing ever expires, and the store keeps growing.
-# An age or a size for each table, such as 30d or 30d+500GB, or rules as in docs/retention.md: "*=30d, */logs=14d, acme/*=90d".
+# An age or a size for each table, such as 30d or 30d+500GB, or rules as in docs/run/retention.md: "*=30d, */logs=14d, acme/*=90d".
 # A rule can have a condition: "*=30d, */logs=3d where severity_number BETWEEN 1 AND 8".
 retention: ""
 
-# Limits for each tenant: docs/tenant-limits.md. Empty: none. Running pods read changes, usually within a minute.
+# Limits for each tenant: docs/run/tenant-limits.md. Empty: none. Running pods read changes, usually within a minute.
 limits: {}
 #  defaults: { bytesPerSecond: 10MB, activeSeries: 1000000, logStreams: 20000 }
 #  tenants:
@@ -112,7 +112,7 @@ collect:
     config: {}
     resources: { requests: { cpu: 50m, memory: 128Mi }, limits: { memory: 1Gi } }
 
-# docs/pipeline-deploy.md describes these.
+# docs/process/pipeline-deploy.md describes these.
 pipelines:
   enabled: true # false also turns rules off, because the runner evaluates them
   # Your own pipelines by file name, as text or as YAML, and files that they need, such as a .proto file. They have all permissions.
@@ -144,7 +144,7 @@ rules:
     # tenant's data. The value "*" lets the annotation signaldb/tenant choose any tenant.
     tenants: {}
 
-# docs/dashboards.md describes these.
+# docs/explore/dashboards.md describes these.
 dashboards:
   # Loads the ConfigMaps that charts bring for Grafana. The runner gets permission to list and watch all ConfigMaps in the namespaces.
   configMaps:
@@ -169,10 +169,10 @@ minio:
 
 auth:
   enabled: true
-  # Secret with the keys `auth.yaml` (docs/authentication.md), `cluster-key` (32 characters or more), `token` (for `helm test`) and `collector-token` (for `collect`).
+  # Secret with the keys `auth.yaml` (docs/run/authentication.md), `cluster-key` (32 characters or more), `token` (for `helm test`) and `collector-token` (for `collect`).
   # Without it, the chart generates one with the accounts `admin` and `grafana` (read-only), and keeps it over upgrades.
   existingSecret: ""
-  # Single sign-on with OpenID Connect: docs/operations/secure.md and docs/oidc.md.
+  # Single sign-on with OpenID Connect: docs/operations/secure.md and docs/run/oidc.md.
   oidc:
     issuer: "" # https://id.example.org/realms/company
     clientId: "" # the console's client

@@ -1,4 +1,4 @@
-// Runs `signaldb import`, and the commands of docs/migrate.md.
+// Runs `signaldb import`, and the commands of docs/send/migrate.md.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -15,9 +15,9 @@ export function startImport(cwd: string, args: readonly string[]) {
   return { kill: () => child.kill('SIGKILL'), ended: once(child, 'close').then(([code]) => ({ code, output })) };
 }
 
-/** The code blocks of docs/migrate.md in one language, with real URLs in place of those of the examples. */
+/** The code blocks of docs/send/migrate.md in one language, with real URLs in place of those of the examples. */
 export function migrationBlocks(language: string, urls: Readonly<Record<string, string>>): string[] {
-  const page = readFileSync(join(import.meta.dirname, '../../docs/migrate.md'), 'utf8');
+  const page = readFileSync(join(import.meta.dirname, '../../docs/send/migrate.md'), 'utf8');
   return [...page.matchAll(/^```(\w+)\n(.*?)^```/gms)]
     .filter(([, own]) => own === language)
     .map(([, , code]) => code!.replace(/http:\/\/(\w+):\d+/g, (url, name) => urls[name] ?? url));

@@ -234,7 +234,10 @@ export function describePrometheusApi(running: () => Cluster): void {
       const headers = { 'content-type': 'application/json', 'x-scope-orgid': 'manual' };
       await fetch(`http://127.0.0.1:${ports.otlpHttp}/v1/metrics`, { method: 'POST', headers, body: shopMetrics() });
       const ask = (query: string) => prometheusClientOf(ports, 'manual').ask('query', { query, time: 120 });
-      const examples = Array.from(read('docs/promql.md').matchAll(/```promql\n(.*?)```/gs), ([, query]) => query!);
+      const examples = Array.from(
+        read('docs/query/promql.md').matchAll(/```promql\n(.*?)```/gs),
+        ([, query]) => query!,
+      );
       expect(examples.length).toBeGreaterThan(0);
       for (const query of examples)
         expect([query, Number((await ask(query)).data.result[0]?.value[1]) > 0]).toEqual([query, true]);

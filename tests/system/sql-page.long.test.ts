@@ -1,4 +1,4 @@
-// The statements of docs/sql.md in the whole system, one after another as on the page.
+// The statements of docs/query/sql.md in the whole system, one after another as on the page.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { startCluster } from './cluster.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/sql.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../docs/query/sql.md'), 'utf8');
 const statements = [...page.matchAll(/```sql\n([\s\S]*?)```/g)].map(([, sql]) => sql!.trim());
 /** The forms of ALTER TABLE in the page's table. The table is renamed last, because the other forms use its name. */
 const changes = [...page.matchAll(/^\| (`[A-Z]+ .*?) \| /gm)]

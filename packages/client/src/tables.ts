@@ -66,7 +66,7 @@ export interface CreateTableOptions {
   readonly orReplace?: boolean;
 }
 
-/** Changes that take effect together; docs/flight.md describes them. Columns are dropped and renamed first. */
+/** Changes that take effect together; docs/send/flight.md describes them. Columns are dropped and renamed first. */
 export interface AlterTableChanges extends Omit<TableChanges, 'schemaJson' | 'schemaIpc'> {
   /** Columns to add, and columns that get a wider type. */
   readonly columns?: Columns;

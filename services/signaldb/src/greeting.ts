@@ -20,12 +20,12 @@ export interface GreetingFacts {
 }
 
 const howToOpen = `
-Only this machine can connect. For others, turn on authentication with --auth-file (docs/authentication.md), or let everybody
+Only this machine can connect. For others, turn on authentication with --auth-file (docs/run/authentication.md), or let everybody
 in who can reach this machine with --listen-host 0.0.0.0.
 `;
 
 const wantsCredentials = `
-Every client needs credentials from the authentication file (docs/authentication.md).
+Every client needs credentials from the authentication file (docs/run/authentication.md).
 `;
 
 /** What `npm start` prints when everything is ready: the addresses, and commands that send and read a first trace. */

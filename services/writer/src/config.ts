@@ -141,7 +141,7 @@ export const writerConfig = defineConfig({
       }
     })
     .describe(
-      'How long data is kept, as rules for tenants and tables: */logs=14d, acme/*=90d, acme/traces=1y+500GB, */logs=3d where severity_number BETWEEN 1 AND 8. Without a rule, data never expires. See docs/retention.md',
+      'How long data is kept, as rules for tenants and tables: */logs=14d, acme/*=90d, acme/traces=1y+500GB, */logs=3d where severity_number BETWEEN 1 AND 8. Without a rule, data never expires. See docs/run/retention.md',
     ),
   snapshotAgeMsMax: milliseconds().default(3_600_000).describe('Snapshots expire at this age, in milliseconds'),
   snapshotsHeldMax: z

@@ -5,7 +5,7 @@ import { readOnlyRule } from './alert-walks.ts';
 import type { Tab } from './browser.ts';
 import { brokenTrace, exactNumber, formula, hostile, hostileTrace, type Send, sendLine } from './data.ts';
 
-/** The tour of docs/console.md, on the demo's data. */
+/** The tour of docs/explore/console.md, on the demo's data. */
 export async function tour(tab: Tab): Promise<void> {
   await tab.visit('');
   await tab.sees('postgresql');

@@ -148,7 +148,7 @@ function configFaults(manifests: readonly Manifest[], dir: string): string[] {
 
 /** Alerts and dashboards may use only metrics that exist. */
 function unknownMetrics(): string[] {
-  const page = readFileSync(join(root, 'docs', 'metrics.md'), 'utf8');
+  const page = readFileSync(join(root, 'docs', 'run', 'metrics.md'), 'utf8');
   return ['alerts.yaml', 'dashboards/overview.json', 'dashboards/arrow.json'].flatMap((file) => {
     const text = readFileSync(join(chart, 'files', file), 'utf8');
     const names = [...text.matchAll(/signaldb_\w+|arrow_\w+(?=[{[)]| \/)/g)].map(([metric]) =>

@@ -7,7 +7,7 @@ const kinds = ['unspecified', 'internal', 'server', 'client', 'producer', 'consu
 const severities = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'];
 const severityOf = (number: number) => (number === 0 ? null : severities[Math.floor((number - 1) / 4)]);
 
-/** Queries of the views that docs/sql.md describes, with the rows that they should return. */
+/** Queries of the views that docs/query/sql.md describes, with the rows that they should return. */
 const views: Readonly<Record<string, (input: Input) => object[]>> = {
   // For times before 1970, the documentation doesn't say in which direction they are rounded.
   'SELECT span_id, kind, CASE WHEN start_time > make_timestamp(0) THEN epoch_us(start_time) END AS start_us FROM spans':

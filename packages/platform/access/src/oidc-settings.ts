@@ -1,4 +1,4 @@
-// The section `oidc` of the authentication file: docs/oidc.md.
+// The section `oidc` of the authentication file: docs/run/oidc.md.
 
 import { InputError, type YamlNode } from '@signaldb/runtime';
 import { Fields, tenantsIn } from './fields.ts';

@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { Action } from '../action.ts';
 import { answerMessage, type Content, emptyRequest, fields, requestMessage } from '../message.ts';
 
-/** The result has the same names as the JSON of `signaldb status`. docs/flight.md lists them. */
+/** The result has the same names as the JSON of `signaldb status`. docs/send/flight.md lists them. */
 export const statusAction: Action<object, object> = {
   type: 'Status',
   description: 'returns the version and your tables; for accounts with all tenants also services, alerts and advice',

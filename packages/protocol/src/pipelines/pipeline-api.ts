@@ -54,7 +54,7 @@ export interface PipelineCheck {
   readonly pipeline?: PipelineStatus | undefined;
 }
 
-/** Rows in the JSON forms of docs/sql.md, except that a number which JavaScript would round is a text. */
+/** Rows in the JSON forms of docs/query/sql.md, except that a number which JavaScript would round is a text. */
 export type JsonRows = readonly Readonly<Record<string, unknown>>[];
 
 const request = requestMessage(
@@ -85,7 +85,7 @@ const request = requestMessage(
 );
 export type PipelineRequest = Content<typeof request>;
 
-/** Its result is the body of the HTTP answer: see docs/pipelines.md. */
+/** Its result is the body of the HTTP answer: see docs/process/pipelines.md. */
 export const managePipelines: Action<PipelineRequest, unknown> = {
   type: 'pipelines',
   description: 'lists, checks and changes the pipelines of a tenant',

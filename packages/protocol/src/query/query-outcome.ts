@@ -11,7 +11,7 @@ export const busyHeader = 'x-signaldb-busy';
 const total = z.number().default(0);
 
 const queryStage = fields({
-  /** `list`, `open`, `find`, `describe` or `measure`: see docs/traceql.md. */
+  /** `list`, `open`, `find`, `describe` or `measure`: see docs/query/traceql.md. */
   stage: z.string(),
   ms: z.number(),
   files: total,

@@ -37,7 +37,7 @@ const previewRequest = requestMessage(
 );
 export type RulePreviewRequest = Content<typeof previewRequest>;
 
-/** Its result is the body of the HTTP response: see docs/rules.md. */
+/** Its result is the body of the HTTP response: see docs/process/rules.md. */
 export const previewRule: Action<RulePreviewRequest, unknown> = {
   type: 'preview_rule',
   description: 'says when the first rule of a group would have fired',

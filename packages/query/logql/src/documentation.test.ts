@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { templateFunctions } from './template/functions.ts';
 import { plainAnswer, plainEntry } from './testing/plain-logs.ts';
 
-const page = readFileSync(new URL('../../../../docs/logql.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../../../docs/query/logql.md', import.meta.url), 'utf8');
 const blocksOf = (language: string) =>
   Array.from(page.matchAll(new RegExp(`\`\`\`${language}\n(.*?)\n\`\`\``, 'gs')), ([, block]) => block!);
 const entries = blocksOf('text')[0]!.split('\n').map(plainEntry);

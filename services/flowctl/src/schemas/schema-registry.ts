@@ -11,7 +11,7 @@ import { checkNeighbours, type ReadSupported } from './connections.ts';
 import { isBinaryFormat, type ParsedSchema, parseSchema } from './schema-formats.ts';
 import { schemaOverview } from './schema-overview.ts';
 
-/** The versions of each event type's schema. docs/schemas.md has the rules. */
+/** The versions of each event type's schema. docs/process/schemas.md has the rules. */
 export interface SchemaRegistry {
   /**
    * @param serviceId a registered service that supports the schema, and whose `schema_evolution` applies

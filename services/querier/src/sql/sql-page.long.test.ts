@@ -1,4 +1,4 @@
-// Runs every statement of docs/sql.md on suitable data.
+// Runs every statement of docs/query/sql.md on suitable data.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -10,7 +10,7 @@ import { epochNs, tracesOf } from '../testing/spans.ts';
 import { TestQuerier } from '../testing/test-querier.ts';
 import { TestWorld } from '../testing/test-world.ts';
 
-const page = readFileSync(join(import.meta.dirname, '../../../../docs/sql.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../../../docs/query/sql.md'), 'utf8');
 const statements = [...page.matchAll(/```sql\n([\s\S]*?)```/g)].map(([, sql]) => sql!.trim());
 const isWrite = (sql: string): boolean => /^(CREATE|ALTER|INSERT|UPDATE|DELETE|MERGE|DROP)/.test(sql);
 
@@ -88,7 +88,7 @@ function parametersOf(sql: string): { parameters?: string } {
   return { parameters: Buffer.concat(encodeIpcStream({ schema: batch.schema, batches: [batch] })).toString('base64') };
 }
 
-describe('docs/sql.md', () => {
+describe('docs/query/sql.md', () => {
   it('has statements of each kind', () => {
     expect(statements.length).toBeGreaterThan(25);
     expect(statements.filter(isWrite).length).toBeGreaterThan(3);

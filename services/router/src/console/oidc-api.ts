@@ -1,4 +1,4 @@
-// The console's sign-in at an OpenID provider: docs/oidc.md. Codes and tokens travel in bodies, which no proxy logs.
+// The console's sign-in at an OpenID provider: docs/run/oidc.md. Codes and tokens travel in bodies, which no proxy logs.
 
 import type { Access } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';

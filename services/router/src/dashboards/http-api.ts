@@ -1,4 +1,4 @@
-// The routes of dashboards, with the requests, responses and errors of Grafana's API: docs/dashboards.md.
+// The routes of dashboards, with the requests, responses and errors of Grafana's API: docs/explore/dashboards.md.
 import { challenge, checkWrite } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type DashboardStore, dashboardLimits } from '@signaldb/protocol';

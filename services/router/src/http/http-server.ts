@@ -36,7 +36,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     sendText(
       reply,
       404,
-      noEndpoint(request, "Prometheus' API is below /prometheus, and docs/traceql.md lists Tempo's endpoints"),
+      noEndpoint(request, "Prometheus' API is below /prometheus, and docs/query/traceql.md lists Tempo's endpoints"),
     ),
   );
   app.addHook('onResponse', async (request, reply) =>

@@ -1,4 +1,4 @@
-// The HTTP API of pipelines: docs/pipelines.md. The router checks rights, and a runner answers.
+// The HTTP API of pipelines: docs/process/pipelines.md. The router checks rights, and a runner answers.
 
 import { checkWrite } from '@signaldb/access';
 import type { JoinedService } from '@signaldb/cluster';

@@ -67,7 +67,7 @@ export function addQueryRoutes(
     return reply.code(status).send({ status: 'error', errorType, error: message });
   });
   api.setNotFoundHandler((request, reply) => {
-    const error = noEndpoint(request, 'docs/promql.md lists the endpoints');
+    const error = noEndpoint(request, 'docs/query/promql.md lists the endpoints');
     return reply.code(404).send({ status: 'error', errorType: 'not_found', error });
   });
 

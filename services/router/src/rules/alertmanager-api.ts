@@ -1,4 +1,4 @@
-// The deliveries of alerts, and silences: docs/rules.md. Runners talk to the Alertmanagers.
+// The deliveries of alerts, and silences: docs/process/rules.md. Runners talk to the Alertmanagers.
 import { defaultTenant, isOperator } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {

@@ -1,4 +1,4 @@
-// SQL over HTTP, with the rights and limits of Flight SQL. docs/sql.md describes it.
+// SQL over HTTP, with the rights and limits of Flight SQL. docs/query/sql.md describes it.
 
 import { Readable } from 'node:stream';
 import { checkWrite } from '@signaldb/access';

@@ -5,7 +5,7 @@ import { callerOf, singleTenant } from '../http/request.ts';
 import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 import { entriesMax, usageReport } from './report.ts';
 
-/** Adds `GET /api/usage`: docs/usage.md. */
+/** Adds `GET /api/usage`: docs/run/usage.md. */
 export function addUsageApi(app: FastifyInstance, options: QueryRouteOptions): void {
   app.get('/api/usage', (request, reply) => {
     const params = paramsOf(request);

@@ -1,4 +1,4 @@
-// Keeps the dashboards of files and of ConfigMaps in the control plane's state: docs/dashboards.md.
+// Keeps the dashboards of files and of ConfigMaps in the control plane's state: docs/explore/dashboards.md.
 import { basename, resolve } from 'node:path';
 import { defaultTenant } from '@signaldb/access';
 import { findDashboardFiles, readDashboard, readDashboardFile } from '@signaldb/dashboard-files';

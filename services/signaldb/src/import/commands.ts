@@ -18,7 +18,7 @@ const sources = [
   ['Tempo', 'copies traces from Tempo', tempoSource],
 ] as const;
 
-/** `signaldb import prometheus|loki|tempo <url>`: docs/import.md. */
+/** `signaldb import prometheus|loki|tempo <url>`: docs/send/import.md. */
 export const importCommands: readonly Command[] = sources.map(([name, description, createSource]) =>
   defineCommand({
     name: `import ${name.toLowerCase()}`,

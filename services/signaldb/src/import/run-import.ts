@@ -1,5 +1,5 @@
 // Copies a time range hour by hour, oldest first. Each batch is compared with SignalDB, and only its missing rows are
-// written. So a crash or a second run doubles no row. docs/import.md lists the cases in which a sender can.
+// written. So a crash or a second run doubles no row. docs/send/import.md lists the cases in which a sender can.
 import { pause } from '@signaldb/runtime/async';
 import { type Checkpoint, readCheckpoint, removeCheckpoint, writeCheckpoint } from './checkpoint.ts';
 import { Origins } from './origins.ts';

@@ -1,4 +1,4 @@
-// The state of the cluster: docs/console.md. The types have the members that the pages show.
+// The state of the cluster: docs/explore/console.md. The types have the members that the pages show.
 import { getJson } from './http.ts';
 
 export interface Finding {

@@ -1,4 +1,4 @@
-// The Loki API: docs/loki-api.md.
+// The Loki API: docs/query/loki-api.md.
 
 import { type Matrix, seriesOfMatrix } from '../analysis/source.ts';
 import { idsOf, jsonFields, withoutColors } from '../model/log-text.ts';

@@ -1,4 +1,4 @@
-// The Prometheus API: docs/promql.md.
+// The Prometheus API: docs/query/promql.md.
 import { type Matrix, seriesOfMatrix } from '../analysis/source.ts';
 import { intervalQuery } from '../model/metric-query.ts';
 import type { Labels } from '../model/series.ts';

@@ -1,4 +1,4 @@
-// Rules and alerts: docs/rules.md.
+// Rules and alerts: docs/process/rules.md.
 import { type Episode, historyQuery, periodsOfEpisodes, periodsOfSeries } from '../model/alert-periods.ts';
 import { draftOfRule, groupOfDraft, type RuleDraft, ruleOfDraft, type WrittenRule } from '../model/rule-draft.ts';
 import type { RuleLanguage } from '../model/rule-expression.ts';

@@ -1,4 +1,4 @@
-// Deliveries of alerts, and silences: docs/rules.md.
+// Deliveries of alerts, and silences: docs/process/rules.md.
 import type { Labels } from '../model/series.ts';
 import type { Matcher } from '../model/silences.ts';
 import { getJson, request } from './http.ts';

@@ -1,4 +1,4 @@
-// SQL over HTTP: docs/sql.md.
+// SQL over HTTP: docs/query/sql.md.
 import { readSqlAnswer, type SqlAnswer } from '../model/sql-answer.ts';
 import { download } from './download.ts';
 import { getJson, request } from './http.ts';

@@ -1,4 +1,4 @@
-// The Tempo API: docs/traceql.md.
+// The Tempo API: docs/query/traceql.md.
 import { exactSpansMax } from '../analysis/durations.ts';
 import { filteredSource } from '../analysis/service-filter.ts';
 import { type FoundTrace, type Source, spanSteps } from '../analysis/source.ts';

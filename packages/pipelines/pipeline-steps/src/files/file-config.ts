@@ -4,7 +4,7 @@ import { encodingName } from './text/encodings.ts';
 export const fileFormats = ['parquet', 'arrow', 'jsonl', 'csv'] as const;
 export type FileFormat = (typeof fileFormats)[number];
 
-/** `config` of the source `file`. docs/pipeline-files.md describes the keys. */
+/** `config` of the source `file`. docs/process/pipeline-files.md describes the keys. */
 export const fileSourceConfig = z.strictObject({
   path: z.string().min(1),
   format: z.enum(fileFormats).optional(),

@@ -13,7 +13,7 @@ type Spend = (chars: number) => void;
 /** What an element of a list counts for, besides its strings. */
 const elementChars = 8;
 
-/** docs/sql.md lists the form of each type. */
+/** docs/query/sql.md lists the form of each type. */
 export function jsonOfColumn(data: Data, field: Pick<Field, 'metadata'>, spend: Spend = () => {}): JsonOfRow {
   if (DataType.isNull(data.type)) return () => 'null';
   const json = jsonOfValid(data, field, spend);

@@ -1,4 +1,4 @@
-// Every example of docs/traceql.md: a query, and behind // what it finds in the sample trace.
+// Every example of docs/query/traceql.md: a query, and behind // what it finds in the sample trace.
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
@@ -6,7 +6,7 @@ import { ParseError } from '@signaldb/query-kit/errors';
 import { parse, parseMetricsQuery, parseSearch } from '../../index.ts';
 import { evaluateMetrics, evaluateSearch, sampleTrace, showSeries } from './index.ts';
 
-const text = readFileSync(new URL('../../../../../../docs/traceql.md', import.meta.url), 'utf8');
+const text = readFileSync(new URL('../../../../../../docs/query/traceql.md', import.meta.url), 'utf8');
 const blocks = [...text.matchAll(/```traceql\n(.*?)```/gs)].flatMap(([, block]) => block!.trim().split('\n'));
 const examples = blocks.map((line): [query: string, result: string] => {
   const [query, result] = line.split(/\s+\/\/ /);
