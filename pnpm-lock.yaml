@@ -166,10 +166,10 @@ importers:
         version: link:../packages/client
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../packages/platform/cluster
+        version: link:../packages/cluster/cluster
       '@signaldb/columns':
         specifier: workspace:*
-        version: link:../packages/query/columns
+        version: link:../packages/storage/columns
       '@signaldb/duckdb':
         specifier: workspace:*
         version: link:../packages/query/duckdb
@@ -190,7 +190,7 @@ importers:
         version: link:../packages/storage/object-store
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../packages/ingest/otlp
+        version: link:../packages/platform/otlp
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../packages/ingest/otlp-rows
@@ -314,6 +314,87 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
+
+  packages/cluster/access:
+    dependencies:
+      '@signaldb/cluster':
+        specifier: workspace:*
+        version: link:../cluster
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../../flight
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../../grpc
+      '@signaldb/iceberg':
+        specifier: workspace:*
+        version: link:../../storage/iceberg
+      '@signaldb/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
+      jose:
+        specifier: 6.3.1
+        version: 6.3.1
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
+      openid-client:
+        specifier: 6.9.1
+        version: 6.9.1
+
+  packages/cluster/cluster:
+    dependencies:
+      '@grpc/grpc-js':
+        specifier: 1.14.7
+        version: 1.14.7
+      '@signaldb/flight':
+        specifier: workspace:*
+        version: link:../../flight
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../../grpc
+      '@signaldb/proto':
+        specifier: workspace:*
+        version: link:../../../proto
+      '@signaldb/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../../storage/tables
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+
+  packages/cluster/operations:
+    dependencies:
+      '@signaldb/cluster':
+        specifier: workspace:*
+        version: link:../cluster
+      '@signaldb/grpc':
+        specifier: workspace:*
+        version: link:../../grpc
+      '@signaldb/iceberg':
+        specifier: workspace:*
+        version: link:../../storage/iceberg
+      '@signaldb/object-store':
+        specifier: workspace:*
+        version: link:../../storage/object-store
+      '@signaldb/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
   packages/component:
     dependencies:
@@ -494,7 +575,7 @@ importers:
         version: link:../../grpc
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../otlp
+        version: link:../../platform/otlp
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../../protocol
@@ -504,22 +585,12 @@ importers:
 
   packages/ingest/loki-streams:
     dependencies:
-      '@signaldb/otlp':
-        specifier: workspace:*
-        version: link:../otlp
-      '@signaldb/query-kit':
-        specifier: workspace:*
-        version: link:../../query/query-kit
-
-  packages/ingest/otlp:
-    dependencies:
       '@signaldb/codecs':
         specifier: workspace:*
         version: link:../../platform/codecs
-    devDependencies:
-      '@signaldb/proto':
+      '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../../../proto
+        version: link:../../platform/otlp
 
   packages/ingest/otlp-rows:
     dependencies:
@@ -531,7 +602,7 @@ importers:
         version: link:../../platform/hash
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../otlp
+        version: link:../../platform/otlp
       '@signaldb/tables':
         specifier: workspace:*
         version: link:../../storage/tables
@@ -552,7 +623,7 @@ importers:
     dependencies:
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../platform/cluster
+        version: link:../../cluster/cluster
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../flight
@@ -582,7 +653,7 @@ importers:
         version: link:../../client
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../platform/cluster
+        version: link:../../cluster/cluster
       '@signaldb/component':
         specifier: workspace:*
         version: link:../../component
@@ -597,7 +668,7 @@ importers:
         version: link:../../grpc
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../../ingest/otlp
+        version: link:../../platform/otlp
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../../ingest/otlp-rows
@@ -653,90 +724,19 @@ importers:
         specifier: workspace:*
         version: link:../../query/traceql
 
-  packages/platform/access:
-    dependencies:
-      '@signaldb/cluster':
-        specifier: workspace:*
-        version: link:../cluster
-      '@signaldb/flight':
-        specifier: workspace:*
-        version: link:../../flight
-      '@signaldb/grpc':
-        specifier: workspace:*
-        version: link:../../grpc
-      '@signaldb/iceberg':
-        specifier: workspace:*
-        version: link:../../storage/iceberg
-      '@signaldb/protocol':
-        specifier: workspace:*
-        version: link:../../protocol
-      '@signaldb/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      jose:
-        specifier: 6.3.1
-        version: 6.3.1
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
-      openid-client:
-        specifier: 6.9.1
-        version: 6.9.1
-
-  packages/platform/cluster:
-    dependencies:
-      '@grpc/grpc-js':
-        specifier: 1.14.7
-        version: 1.14.7
-      '@signaldb/flight':
-        specifier: workspace:*
-        version: link:../../flight
-      '@signaldb/grpc':
-        specifier: workspace:*
-        version: link:../../grpc
-      '@signaldb/proto':
-        specifier: workspace:*
-        version: link:../../../proto
-      '@signaldb/protocol':
-        specifier: workspace:*
-        version: link:../../protocol
-      '@signaldb/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      '@signaldb/tables':
-        specifier: workspace:*
-        version: link:../../storage/tables
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-
   packages/platform/codecs: {}
 
   packages/platform/hash: {}
 
-  packages/platform/operations:
+  packages/platform/otlp:
     dependencies:
-      '@signaldb/cluster':
+      '@signaldb/codecs':
         specifier: workspace:*
-        version: link:../cluster
-      '@signaldb/grpc':
+        version: link:../codecs
+    devDependencies:
+      '@signaldb/proto':
         specifier: workspace:*
-        version: link:../../grpc
-      '@signaldb/iceberg':
-        specifier: workspace:*
-        version: link:../../storage/iceberg
-      '@signaldb/object-store':
-        specifier: workspace:*
-        version: link:../../storage/object-store
-      '@signaldb/protocol':
-        specifier: workspace:*
-        version: link:../../protocol
-      '@signaldb/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      yaml:
-        specifier: 2.9.1
-        version: 2.9.1
+        version: link:../../../proto
 
   packages/platform/runtime:
     dependencies:
@@ -783,28 +783,6 @@ importers:
         specifier: 4.6.7
         version: 4.6.7
 
-  packages/query/columns:
-    dependencies:
-      '@signaldb/parquet':
-        specifier: workspace:*
-        version: link:../../storage/parquet
-      '@signaldb/runtime':
-        specifier: workspace:*
-        version: link:../../platform/runtime
-      apache-arrow:
-        specifier: 21.2.0
-        version: 21.2.0
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
-    devDependencies:
-      '@signaldb/otlp-rows':
-        specifier: workspace:*
-        version: link:../../ingest/otlp-rows
-      '@signaldb/proto':
-        specifier: workspace:*
-        version: link:../../../proto
-
   packages/query/duckdb:
     dependencies:
       '@duckdb/node-api':
@@ -824,7 +802,7 @@ importers:
     dependencies:
       '@signaldb/columns':
         specifier: workspace:*
-        version: link:../columns
+        version: link:../../storage/columns
       '@signaldb/hash':
         specifier: workspace:*
         version: link:../../platform/hash
@@ -870,7 +848,7 @@ importers:
     dependencies:
       '@signaldb/columns':
         specifier: workspace:*
-        version: link:../columns
+        version: link:../../storage/columns
       '@signaldb/hash':
         specifier: workspace:*
         version: link:../../platform/hash
@@ -902,9 +880,12 @@ importers:
 
   packages/query/query-kit:
     dependencies:
+      '@signaldb/codecs':
+        specifier: workspace:*
+        version: link:../../platform/codecs
       '@signaldb/columns':
         specifier: workspace:*
-        version: link:../columns
+        version: link:../../storage/columns
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../../grpc
@@ -958,7 +939,7 @@ importers:
     dependencies:
       '@signaldb/columns':
         specifier: workspace:*
-        version: link:../columns
+        version: link:../../storage/columns
       '@signaldb/hash':
         specifier: workspace:*
         version: link:../../platform/hash
@@ -1012,6 +993,28 @@ importers:
       '@signaldb/wal':
         specifier: workspace:*
         version: link:../ingest/wal
+
+  packages/storage/columns:
+    dependencies:
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../parquet
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
+      apache-arrow:
+        specifier: 21.2.0
+        version: 21.2.0
+      lru-cache:
+        specifier: 11.5.3
+        version: 11.5.3
+    devDependencies:
+      '@signaldb/otlp-rows':
+        specifier: workspace:*
+        version: link:../../ingest/otlp-rows
+      '@signaldb/proto':
+        specifier: workspace:*
+        version: link:../../../proto
 
   packages/storage/iceberg:
     dependencies:
@@ -1116,7 +1119,7 @@ importers:
     dependencies:
       '@signaldb/columns':
         specifier: workspace:*
-        version: link:../../query/columns
+        version: link:../columns
       '@signaldb/hash':
         specifier: workspace:*
         version: link:../../platform/hash
@@ -1141,7 +1144,7 @@ importers:
         version: link:../object-store
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../../ingest/otlp
+        version: link:../../platform/otlp
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
@@ -1166,10 +1169,10 @@ importers:
     dependencies:
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/platform/access
+        version: link:../../packages/cluster/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/platform/cluster
+        version: link:../../packages/cluster/cluster
       '@signaldb/fit-rows':
         specifier: workspace:*
         version: link:../../packages/ingest/fit-rows
@@ -1193,7 +1196,7 @@ importers:
         version: link:../../packages/ingest/loki-streams
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../../packages/ingest/otlp
+        version: link:../../packages/platform/otlp
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../../packages/ingest/otlp-rows
@@ -1236,13 +1239,13 @@ importers:
     dependencies:
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/platform/access
+        version: link:../../packages/cluster/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/platform/cluster
+        version: link:../../packages/cluster/cluster
       '@signaldb/columns':
         specifier: workspace:*
-        version: link:../../packages/query/columns
+        version: link:../../packages/storage/columns
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -1260,7 +1263,7 @@ importers:
         version: link:../../packages/storage/object-store
       '@signaldb/operations':
         specifier: workspace:*
-        version: link:../../packages/platform/operations
+        version: link:../../packages/cluster/operations
       '@signaldb/parquet':
         specifier: workspace:*
         version: link:../../packages/storage/parquet
@@ -1306,13 +1309,13 @@ importers:
     dependencies:
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/platform/access
+        version: link:../../packages/cluster/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/platform/cluster
+        version: link:../../packages/cluster/cluster
       '@signaldb/columns':
         specifier: workspace:*
-        version: link:../../packages/query/columns
+        version: link:../../packages/storage/columns
       '@signaldb/duckdb':
         specifier: workspace:*
         version: link:../../packages/query/duckdb
@@ -1403,10 +1406,10 @@ importers:
         version: 2.6.0
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/platform/access
+        version: link:../../packages/cluster/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/platform/cluster
+        version: link:../../packages/cluster/cluster
       '@signaldb/console':
         specifier: workspace:*
         version: link:../../packages/console
@@ -1430,10 +1433,10 @@ importers:
         version: link:../../packages/query/logql
       '@signaldb/operations':
         specifier: workspace:*
-        version: link:../../packages/platform/operations
+        version: link:../../packages/cluster/operations
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../../packages/ingest/otlp
+        version: link:../../packages/platform/otlp
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../../packages/ingest/otlp-rows
@@ -1497,10 +1500,10 @@ importers:
         version: 2.0.2(bare-buffer@3.7.4)
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/platform/access
+        version: link:../../packages/cluster/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/platform/cluster
+        version: link:../../packages/cluster/cluster
       '@signaldb/dashboard-files':
         specifier: workspace:*
         version: link:../../packages/dashboard-files
@@ -1524,7 +1527,7 @@ importers:
         version: link:../../packages/storage/iceberg
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../../packages/ingest/otlp
+        version: link:../../packages/platform/otlp
       '@signaldb/pipeline':
         specifier: workspace:*
         version: link:../../packages/pipelines/pipeline
@@ -1560,10 +1563,10 @@ importers:
         version: link:../acceptor
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/platform/access
+        version: link:../../packages/cluster/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/platform/cluster
+        version: link:../../packages/cluster/cluster
       '@signaldb/dashboard-files':
         specifier: workspace:*
         version: link:../../packages/dashboard-files
@@ -1590,10 +1593,10 @@ importers:
         version: link:../../packages/storage/object-store
       '@signaldb/operations':
         specifier: workspace:*
-        version: link:../../packages/platform/operations
+        version: link:../../packages/cluster/operations
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../../packages/ingest/otlp
+        version: link:../../packages/platform/otlp
       '@signaldb/pipeline':
         specifier: workspace:*
         version: link:../../packages/pipelines/pipeline
@@ -1635,10 +1638,10 @@ importers:
     dependencies:
       '@signaldb/access':
         specifier: workspace:*
-        version: link:../../packages/platform/access
+        version: link:../../packages/cluster/access
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/platform/cluster
+        version: link:../../packages/cluster/cluster
       '@signaldb/duckdb':
         specifier: workspace:*
         version: link:../../packages/query/duckdb
@@ -1911,7 +1914,7 @@ importers:
         version: link:../../packages/client
       '@signaldb/cluster':
         specifier: workspace:*
-        version: link:../../packages/platform/cluster
+        version: link:../../packages/cluster/cluster
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -1962,7 +1965,7 @@ importers:
     dependencies:
       '@signaldb/otlp':
         specifier: workspace:*
-        version: link:../../packages/ingest/otlp
+        version: link:../../packages/platform/otlp
       '@signaldb/proto':
         specifier: workspace:*
         version: link:../../proto

@@ -4,6 +4,7 @@ packages:
   - packages/ingest/*
   - packages/storage/*
   - packages/query/*
+  - packages/cluster/*
   - packages/pipelines/*
   - packages/platform/*
   - services/*

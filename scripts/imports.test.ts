@@ -1,8 +1,8 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { importFaults } from './imports.ts';
+import { importFaults, packageOrder } from './imports.ts';
 
 let root: string;
 beforeEach(async () => {
@@ -18,7 +18,7 @@ async function write(
   kind: 'dependencies' | 'devDependencies' = 'dependencies',
 ) {
   const manifest = {
-    name: `@signaldb/${folder.split('/')[1]}`,
+    name: `@signaldb/${basename(folder)}`,
     [kind]: Object.fromEntries(dependencies.map((name) => [name, '1'])),
   };
   const files = typeof sources === 'string' ? { 'index.ts': sources } : sources;
@@ -30,14 +30,14 @@ async function write(
 }
 
 it('accepts imports that go one way', async () => {
-  await write('packages/wal', [], "import { join } from 'node:path';");
+  await write('packages/ingest/wal', [], "import { join } from 'node:path';");
   await write('services/writer', ['@signaldb/wal'], "import { openLog } from '@signaldb/wal';");
   await write('services/signaldb', ['@signaldb/writer'], "import { createWriter } from '@signaldb/writer';");
   expect(importFaults(root)).toEqual([]);
 });
 
 it('accepts a directory that imports its parent, and tests that import against the direction of directories', async () => {
-  await write('packages/wal', [], {
+  await write('packages/ingest/wal', [], {
     'index.ts': "import './write/append.ts';",
     'limits.ts': '',
     'write/append.ts': "import '../format/record.ts';\nimport '../limits.ts';",
@@ -48,9 +48,32 @@ it('accepts a directory that imports its parent, and tests that import against t
   expect(importFaults(root)).toEqual([]);
 });
 
+it('accepts imports within a group and down the order of packages, and those of tests against it', async () => {
+  await write('packages/grpc', [], '');
+  await write('packages/query/promql', [], '');
+  await write(
+    'packages/query/logql',
+    ['@signaldb/grpc', '@signaldb/promql'],
+    "import '@signaldb/grpc';\nimport '@signaldb/promql';",
+  );
+  await write(
+    'packages/storage/parquet',
+    ['@signaldb/logql'],
+    { 'a.test.ts': "import '@signaldb/logql';" },
+    'devDependencies',
+  );
+  expect(importFaults(root)).toEqual([]);
+});
+
+it('guards the order of packages that ARCHITECTURE.md draws', async () => {
+  const page = await readFile(join(import.meta.dirname, '..', 'ARCHITECTURE.md'), 'utf8');
+  const drawing = /```\n(proto ←[^`]*)```/.exec(page)?.[1];
+  expect(drawing?.match(/[a-z-]+/g)).toEqual(['proto', ...packageOrder, 'services']);
+});
+
 it('finds what the installed command lacks or needn’t have in the root package.json', async () => {
-  await write('packages/wal', ['pino', 'zod'], "import 'pino'; import 'zod';");
-  await write('packages/unused', ['yaml'], "import 'yaml';");
+  await write('packages/ingest/wal', ['pino', 'zod'], "import 'pino'; import 'zod';");
+  await write('packages/ingest/unused', ['yaml'], "import 'yaml';");
   await write('services/signaldb', ['@signaldb/wal'], "import '@signaldb/wal';");
   await writeFile(join(root, 'package.json'), JSON.stringify({ dependencies: { pino: '1', zod: '2', yaml: '1' } }));
   expect(importFaults(root)).toEqual([
@@ -62,8 +85,21 @@ it('finds what the installed command lacks or needn’t have in the root package
 it.each<[string, () => Promise<void>, string]>([
   [
     'a package that imports a service',
-    () => write('packages/wal', ['@signaldb/writer'], "import type { Writer } from '@signaldb/writer';"),
-    'packages/wal/index.ts: @signaldb/wal (packages) may not import @signaldb/writer (services)',
+    () => write('packages/ingest/wal', ['@signaldb/writer'], "import type { Writer } from '@signaldb/writer';"),
+    'packages/ingest/wal/index.ts: @signaldb/wal (packages) may not import @signaldb/writer (services)',
+  ],
+  [
+    'a package that imports a group above its own',
+    async () => {
+      await write('packages/query/promql', [], '');
+      await write('packages/ingest/wal', ['@signaldb/promql'], "import '@signaldb/promql';");
+    },
+    'packages/ingest/wal: "ingest" is below "query", so it may not import @signaldb/promql; move what both need down',
+  ],
+  [
+    'a package that the order lacks',
+    () => write('packages/profiles', [], ''),
+    'packages/profiles: move it into a group, or add "profiles" to packageOrder in scripts/imports.ts',
   ],
   [
     'a service that imports another one',
@@ -79,35 +115,35 @@ it.each<[string, () => Promise<void>, string]>([
     'a dependency that only tests may use',
     () => {
       const text = "import pino from 'pino';";
-      return write('packages/wal', ['pino'], { 'index.ts': text, 'index.test.ts': text }, 'devDependencies');
+      return write('packages/ingest/wal', ['pino'], { 'index.ts': text, 'index.test.ts': text }, 'devDependencies');
     },
-    'packages/wal/index.ts: "pino" is in the devDependencies of packages/wal/package.json, which the images lack',
+    'packages/ingest/wal/index.ts: "pino" is in the devDependencies of packages/ingest/wal/package.json, which the images lack',
   ],
   [
     'a dependency that nothing imports',
-    () => write('packages/wal', ['pino'], "import { join } from 'node:path';"),
-    'packages/wal/package.json: nothing imports "pino"; remove it',
+    () => write('packages/ingest/wal', ['pino'], "import { join } from 'node:path';"),
+    'packages/ingest/wal/package.json: nothing imports "pino"; remove it',
   ],
   [
     'files that import each other, be it types alone',
     () =>
-      write('packages/wal', [], {
+      write('packages/ingest/wal', [], {
         'a.ts': "import { b } from './b.ts';",
         'b.ts': "import { c } from './c.ts';",
         'c.ts': "import type { A } from './a.ts';",
       }),
-    'these files import each other: packages/wal/a.ts → packages/wal/b.ts → packages/wal/c.ts → packages/wal/a.ts',
+    'these files import each other: packages/ingest/wal/a.ts → packages/ingest/wal/b.ts → packages/ingest/wal/c.ts → packages/ingest/wal/a.ts',
   ],
   [
     'sibling directories that import each other, although no files do',
     () =>
-      write('packages/wal', [], {
+      write('packages/ingest/wal', [], {
         'a/one.ts': "import '../b/deep/one.ts';",
         'b/deep/one.ts': "import '../../c/one.ts';",
         'c/one.ts': "import type { A } from '../a/two.ts';",
         'a/two.ts': '',
       }),
-    'these directories import each other: packages/wal/a → packages/wal/b → packages/wal/c → packages/wal/a; move files so that imports go one way',
+    'these directories import each other: packages/ingest/wal/a → packages/ingest/wal/b → packages/ingest/wal/c → packages/ingest/wal/a; move files so that imports go one way',
   ],
 ])('rejects %s', async (_, prepare, fault) => {
   await write('services/writer', [], '');

@@ -1,8 +1,9 @@
-// Checks the rules for imports: proto → packages → services; no service imports another one; there are no cycles of
-// files or of sibling folders; only dependencies in the package.json are used. Also finds unused exports.
+// Checks the rules for imports: proto → packages → services, and `packageOrder` among the packages; no service imports
+// another one; there are no cycles of files or of sibling folders; only dependencies in the package.json are used. Also
+// finds unused exports.
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
-import { dirname, join, relative, resolve } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { folderCycles, importCycles } from './import-cycles.ts';
 import { rootDependencyFaults } from './root-dependencies.ts';
 import { unusedExports } from './unused-exports.ts';
@@ -11,6 +12,25 @@ import { unusedExports } from './unused-exports.ts';
 export type ImportFault = string;
 
 const layers = ['proto', 'packages', 'services', 'bench', 'tests', 'deploy', 'examples', 'scripts'] as const;
+/** The directories in `packages`, from the bottom. Each may import those before it. ARCHITECTURE.md draws this order. */
+export const packageOrder: readonly string[] = [
+  'grpc',
+  'platform',
+  'flight',
+  'flight-sql',
+  'protocol',
+  'client',
+  'storage',
+  'component',
+  'ingest',
+  'raft',
+  'query',
+  'cluster',
+  'pipelines',
+  'dashboards',
+  'dashboard-files',
+  'console',
+];
 /** The first layer whose files may import others by their paths. */
 const firstToolLayer = layers.indexOf('bench');
 const services = layers.indexOf('services');
@@ -51,6 +71,7 @@ export function importFaults(root: string): ImportFault[] {
   const shown = (cycle: readonly string[]) => cycle.map((path) => relative(root, path)).join(' → ');
   return [
     ...packages.flatMap((own) => own.sources.flatMap((source) => sourceFaults(root, own, source, byName))),
+    ...packages.flatMap((own) => orderFaults(own, byName)),
     ...packages.flatMap(unusedDependencies),
     ...installedCommandFaults(root, packages),
     ...unusedExports(
@@ -64,6 +85,24 @@ export function importFaults(root: string): ImportFault[] {
       (cycle) => `these directories import each other: ${shown(cycle)}; move files so that imports go one way`,
     ),
   ];
+}
+
+/** The directory in `packages` that has the package, or an empty string for a package of another layer. */
+const groupOf = ({ layer, folder }: Package): string => (layers[layer] === 'packages' ? folder.split(sep)[1]! : '');
+
+/** Tests may import against the order, so their `devDependencies` don't count. */
+function orderFaults(own: Package, packages: ReadonlyMap<string, Package>): ImportFault[] {
+  const group = groupOf(own);
+  if (group === '') return [];
+  const rank = packageOrder.indexOf(group);
+  if (rank < 0) return [`${own.folder}: move it into a group, or add "${group}" to packageOrder in scripts/imports.ts`];
+  return [...own.dependencies].flatMap((name) => {
+    const other = packages.get(name);
+    if (!other || own.devDependencies.has(name) || packageOrder.indexOf(groupOf(other)) <= rank) return [];
+    return [
+      `${own.folder}: "${group}" is below "${groupOf(other)}", so it may not import ${name}; move what both need down`,
+    ];
+  });
 }
 
 function installedCommandFaults(root: string, packages: readonly Package[]): ImportFault[] {

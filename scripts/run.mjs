@@ -40,7 +40,7 @@ const tasks = {
   soak: ['tests/soak/main.ts'],
   verify: ['tests/verify/main.ts'],
   fuzz: ['--expose-gc', 'tests/fuzz/main.ts'],
-  'auth-hash': ['packages/platform/access/src/hash-command.ts'],
+  'auth-hash': ['packages/cluster/access/src/hash-command.ts'],
 };
 
 const [name, ...args] = process.argv.slice(2);

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { parseAccessFile } from '../../../packages/platform/access/src/access-file.ts';
+import { parseAccessFile } from '../../../packages/cluster/access/src/access-file.ts';
 import type { Manifest } from './manifest.ts';
 
 interface User {

@@ -1,5 +1,5 @@
+import { unescapeString } from '@signaldb/codecs/go-string';
 import { OtlpDecodeError } from '@signaldb/otlp';
-import { unescapeString } from '@signaldb/query-kit/syntax';
 
 /** Loki allows fewer characters. `labelName` replaces the others when a query reads the label. */
 const bareName = /\s*([^\s=,{}"'`!~]+)/y;
