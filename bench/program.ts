@@ -6,8 +6,12 @@ export interface PeerProcess {
   readonly name: string;
   readonly pid: number;
   readonly otlpUrl: string;
+  /** Whether it takes samples only by remote write. */
+  readonly lacksOtlp?: boolean;
   /** The URL in front of the paths of its queries. */
   readonly apiUrl: string;
+  /** Waits until queries see what it has acknowledged. */
+  flush(rows: number): Promise<void>;
   /** Brings the files into their long-term form, and returns their bytes. */
   compact(): Promise<number>;
   /** Stops it and keeps its data. Default: SIGTERM. */

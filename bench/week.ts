@@ -8,11 +8,13 @@ import { untilIdle } from './console/data.ts';
 import { peakMemoryOf } from './process-usage.ts';
 import { type PeerProcess, programAt } from './program.ts';
 import { figure, hardware, printTable } from './report.ts';
+import { logqlPanels } from './week/logql.ts';
 import { askAll, firstAndRefreshed, scanTimes, spansOfTime } from './week/measure.ts';
 import { onCopy } from './week/on-copy.ts';
-import { panels as allPanels } from './week/panels.ts';
-import { type Signal, sparseTenant } from './week/requests.ts';
+import { promqlPanels } from './week/promql.ts';
+import { signals as allSignals, type Signal, sparseTenant } from './week/requests.ts';
 import { maintain, type PeerName, peers, storedWeek, storePeer } from './week/stored.ts';
+import { traceqlPanels } from './week/traceql.ts';
 
 export async function main(args: string[]): Promise<void> {
   const text = (value: string) => ({ type: 'string', default: value }) as const;
@@ -25,6 +27,9 @@ export async function main(args: string[]): Promise<void> {
       series: text('4000'),
       'victoria-metrics': { type: 'string' },
       'victoria-logs': { type: 'string' },
+      // Only these are stored, if the directory lacks them, and measured.
+      signals: text(allSignals.join()),
+      refreshes: text('5'),
       // What to do: the last part needs `taskset`.
       parts: text('maintain,hour,day,all,sparse,store,cores'),
       // Only the panels whose names match this regular expression.
@@ -36,9 +41,14 @@ export async function main(args: string[]): Promise<void> {
   // npm runs scripts in the root directory, and names the user's directory in INIT_CWD.
   const dir = resolve(process.env.INIT_CWD ?? '.', values.dir);
   const parts = new Set(values.parts.split(','));
-  const panels = allPanels.filter(({ name }) => new RegExp(values.panels).test(name));
+  const signals = allSignals.filter((signal) => values.signals.split(',').includes(signal));
+  if (signals.length !== values.signals.split(',').length)
+    throw new Error(`--signals must list some of ${allSignals.join()}, not "${values.signals}"`);
+  const panels = [...promqlPanels, ...logqlPanels, ...traceqlPanels].filter(
+    ({ name, signal }) => signals.includes(signal) && new RegExp(values.panels).test(name),
+  );
   const programs = (Object.keys(peers) as PeerName[]).flatMap((name) =>
-    values[name] ? [[name, programAt(values[name])] as const] : [],
+    values[name] && signals.includes(peers[name].signal) ? [[name, programAt(values[name])] as const] : [],
   );
   const report = (title: string, rows: string[][]) => {
     console.log(`\n${title}; ${hardware()}.`);
@@ -48,14 +58,15 @@ export async function main(args: string[]): Promise<void> {
     own.map(({ name }, i) => [name, ...columns.map((times) => figure(times[i]![0]!))]);
 
   const sizes = { spans: Number(values.spans), lines: Number(values.lines), series: Number(values.series) };
-  const week = await storedWeek(dir, sizes, async (system, week) => {
-    const times = await askAll({ week, panels, seconds: Infinity, system });
-    report('All days, right after ingest', [['ms', 'first time'], ...rowsOf(panels, times)]);
+  const week = await storedWeek(dir, sizes, signals, async (system, week, stored) => {
+    const own = panels.filter(({ signal }) => stored.includes(signal));
+    const times = await askAll({ week, panels: own, seconds: Infinity, system });
+    report('All days, right after ingest', [['ms', 'first time'], ...rowsOf(own, times)]);
   });
   for (const [name, program] of programs) await storePeer(dir, name, program, week);
 
   if (parts.has('maintain')) {
-    const rows = (await maintain(dir)).map(({ table, files, data, side }) => [
+    const rows = (await maintain(dir, signals)).map(({ table, files, data, side }) => [
       table,
       ...[files, data / 1e6, (100 * side) / data].map(figure),
     ]);
@@ -70,13 +81,16 @@ export async function main(args: string[]): Promise<void> {
           running[peers[name].signal] = await peers[name].start(program, join(copy, name));
         }
         for (const one of [...Object.values(running), system]) await untilIdle(one);
-        const rows = await firstAndRefreshed({ week, panels, seconds, system, peers: running });
+        const rows = await firstAndRefreshed(
+          { week, panels, seconds, system, peers: running },
+          Number(values.refreshes),
+        );
         report(`Range: ${name}; peak memory ${figure(peakMemoryOf(system.pid) / 2 ** 20)} MiB`, rows);
       } finally {
         await Promise.all(Object.values(running).map((peer) => peer.end()));
       }
     });
-  if (parts.has('sparse')) {
+  if (parts.has('sparse') && signals.includes('traces')) {
     const own = panels.filter(({ signal }) => signal === 'traces');
     const timesOf = (tenant: string) =>
       onCopy(dir, {}, (system) => askAll({ week, panels: own, seconds: Infinity, system, tenant }));
@@ -89,7 +103,7 @@ export async function main(args: string[]): Promise<void> {
     );
     report(`All days, ${values.latency} ms of latency`, [['ms', 'empty caches'], ...rowsOf(panels, times)]);
   }
-  if (parts.has('cores')) {
+  if (parts.has('cores') && signals.includes('logs')) {
     const rows = [['cores', 'a scan, ms', 'p99 of acknowledgements: idle', 'during the scan']];
     for (const cores of ['0', '0,1']) {
       const times = await onCopy(dir, { launcher: ['taskset', '-c', cores] }, (system) => scanTimes(system, week));

@@ -39,7 +39,7 @@ function isClose(actual: number | string, expected: number | string): boolean {
 
 /** Describes the first difference, if there is one. */
 export function differenceOf(actual: Result, expected: Result): string | undefined {
-  const counts = `it has ${Object.keys(actual).length} entries, and Prometheus ${Object.keys(expected).length}`;
+  const counts = `it has ${Object.keys(actual).length} entries instead of ${Object.keys(expected).length}`;
   const surplus = Object.keys(actual).find((key) => !Object.hasOwn(expected, key));
   if (surplus !== undefined) return `${surplus} is surplus; ${counts}`;
   for (const [key, points] of Object.entries(expected)) {

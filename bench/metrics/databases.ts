@@ -96,9 +96,15 @@ export async function startSignaldb(memoryBytesMax: string | undefined): Promise
   return databaseOf(await startSystem({ env }));
 }
 
+export interface PeerOptions {
+  /** Whether it keeps results for refreshes, if it can. */
+  readonly cachesResults?: boolean;
+}
+
 interface Peer {
   readonly name: string;
-  args(dir: string, address: string, program: string): Promise<string[]>;
+  args(dir: string, address: string, options: PeerOptions & { readonly hasOtlp: boolean }): Promise<string[]>;
+  hasOtlp(program: string): boolean;
   readonly otlpPath: string;
   flush(url: string): Promise<unknown>;
   compact(url: string, dir: string): Promise<number>;
@@ -121,6 +127,7 @@ const peers = {
       const receivers = ['--web.enable-otlp-receiver', '--web.enable-remote-write-receiver'];
       return [...paths, ...receivers, `--web.listen-address=${address}`, '--web.enable-admin-api'];
     },
+    hasOtlp: () => true,
     otlpPath: '/api/v1/otlp/v1/metrics',
     flush: async () => {},
     // Its newest hours stay in memory. A snapshot writes them as a block.
@@ -131,15 +138,16 @@ const peers = {
   },
   'victoria-metrics': {
     name: 'VictoriaMetrics',
-    args: async (dir, address, program) => [
+    args: async (dir, address, { hasOtlp, cachesResults }) => [
       ...[`-storageDataPath=${dir}`, `-httpListenAddr=${address}`],
-      // Debian's version has no OTLP.
-      ...['-opentelemetry.usePrometheusNaming'].filter((flag) =>
-        spawnSync(program, ['-help']).output.join().includes(flag),
-      ),
-      ...['-search.disableCache', '-search.maxQueryDuration=5m', '-search.maxUniqueTimeseries=10000000'],
+      ...(hasOtlp ? ['-opentelemetry.usePrometheusNaming'] : []),
+      // The samples of a refresh are hours old, and would empty its cache.
+      cachesResults ? '-search.disableAutoCacheReset' : '-search.disableCache',
+      ...['-search.maxQueryDuration=5m', '-search.maxUniqueTimeseries=10000000'],
       '-retentionPeriod=10y',
     ],
+    // Debian's version has none.
+    hasOtlp: (program) => spawnSync(program, ['-help']).output.join().includes('-opentelemetry.usePrometheusNaming'),
     otlpPath: '/opentelemetry/v1/metrics',
     flush: (url) => post(`${url}/internal/force_flush`),
     async compact(url) {
@@ -157,12 +165,20 @@ export const peerNames = Object.keys(peers) as PeerName[];
 export const titleOf = (name: PeerName): string => peers[name].name;
 
 /** Starts a peer that only this machine can reach, and waits until it is ready. */
-export async function startPeer(name: PeerName, program: string, folder?: string): Promise<Database & PeerProcess> {
+export async function startPeer(
+  name: PeerName,
+  program: string,
+  folder?: string,
+  options: PeerOptions = {},
+): Promise<Database & PeerProcess> {
   const peer: Peer = peers[name];
   const dir = folder ?? (await mkdtemp(join(tmpdir(), `signaldb-bench-${name}-`)));
   const address = `127.0.0.1:${(await freePorts(1))[0]}`;
   const apiUrl = `http://${address}`;
-  const child = spawn(program, await peer.args(dir, address, program), { stdio: ['ignore', 'ignore', 'pipe'] });
+  const hasOtlp = peer.hasOtlp(program);
+  const child = spawn(program, await peer.args(dir, address, { ...options, hasOtlp }), {
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
   const exit = once(child, 'exit');
   let output = '';
   child.stderr.on('data', (text) => (output = (output + text).slice(-5000)));
@@ -187,12 +203,13 @@ export async function startPeer(name: PeerName, program: string, folder?: string
     name: peer.name,
     pid: child.pid!,
     otlpUrl: apiUrl + peer.otlpPath,
+    lacksOtlp: !hasOtlp,
     remoteWriteUrl: `${apiUrl}/api/v1/write`,
     apiUrl,
     flush: async () => void (await peer.flush(apiUrl)),
     compact: () => peer.compact(apiUrl, dir),
     end,
-    restart: () => end().then(() => startPeer(name, program, dir)),
+    restart: () => end().then(() => startPeer(name, program, dir, options)),
     stop,
   };
 }

@@ -4,13 +4,11 @@ import { postUntilAccepted, protobufHeaders, uncompressed } from '../post.ts';
 import type { PeerProcess } from '../program.ts';
 import { figure, geometricMean } from '../report.ts';
 import { pause, type System } from '../system.ts';
-import { type Panel, type Range, rangeBefore, scan, summaryOf } from './panels.ts';
-import { requestsOf, type Signal, secondsOf, send, type Week } from './requests.ts';
+import { scan } from './logql.ts';
+import { type Asked, type Panel, type Range, rangeBefore } from './panel.ts';
+import { requestsOf, type Signal, secondsOf, send, sendToPeer, type Week } from './requests.ts';
 
 export const spansOfTime = { hour: 3600, day: 86_400, all: Infinity } as const;
-const refreshes = 5;
-/** The peers compute rates and align their steps in their own way. */
-const meanTolerance = 0.05;
 
 export interface Dashboard {
   readonly week: Week;
@@ -38,46 +36,72 @@ function rangeOf({ week, seconds }: Dashboard, signal: Signal, refresh: number):
   return rangeBefore(week.end + (refresh * length) / 720, length);
 }
 
-/** The times of SignalDB and of the peer, for each panel. Results that differ make the benchmark fail. */
-export async function askAll(dashboard: Dashboard, refresh = 0): Promise<number[][]> {
-  const { panels, system, peers, tenant } = dashboard;
-  const times: number[][] = [];
+interface Timed extends Asked {
+  readonly panel: Panel;
+  /** Of SignalDB and of the peer. */
+  readonly times: number[];
+}
+
+async function timeAll(dashboard: Dashboard, refresh: number): Promise<Timed[]> {
+  const { week, panels, system, peers, tenant } = dashboard;
+  const askAgain = async (path: string) => (await ask(system.tempoUrl + path, tenant)).body;
+  const timed: Timed[] = [];
   for (const panel of panels) {
-    const [range, peer] = [rangeOf(dashboard, panel.signal, refresh), peers?.[panel.signal]];
+    const range = rangeOf(dashboard, panel.signal, refresh);
+    const peer = peers?.[panel.signal];
     const own = await ask(system.tempoUrl + panel.own(range), tenant);
     const other = peer && panel.peer && (await ask(peer.apiUrl + panel.peer(range)));
-    times.push([own.ms, other?.ms ?? NaN]);
-    // The peers show new data only after some seconds.
-    if (!other || refresh > 0) continue;
-    const [a, b] = [summaryOf(own.body), summaryOf(other.body)];
-    if (a.count === b.count && Math.abs(a.mean - b.mean) <= meanTolerance * Math.abs(b.mean)) continue;
-    console.log(`${panel.name}: the results differ: ${JSON.stringify([a, b])}`);
+    const times = [own.ms, other?.ms ?? NaN];
+    timed.push({ panel, times, week, range, refresh, tenant, body: own.body, peerBody: other?.body, ask: askAgain });
+  }
+  return timed;
+}
+
+/** A wrong result makes the benchmark fail. Checks may send queries, so they follow all measurements. */
+async function checkAll(timed: readonly Timed[]): Promise<void> {
+  for (const asked of timed) {
+    const problem = await asked.panel.check?.(asked);
+    if (problem === undefined) continue;
+    console.log(`${asked.panel.name}${asked.refresh > 0 ? `, refresh ${asked.refresh}` : ''}: ${problem}`);
     process.exitCode = 1;
   }
-  return times;
+}
+
+/** The times of SignalDB and of the peer, for each panel. */
+export async function askAll(dashboard: Dashboard): Promise<number[][]> {
+  const timed = await timeAll(dashboard, 0);
+  await checkAll(timed);
+  return timed.map(({ times }) => times);
+}
+
+/** Sends the data of one more step, and waits until each system shows it. */
+async function advance(dashboard: Dashboard, signal: Signal, refresh: number): Promise<void> {
+  const { week, system, peers } = dashboard;
+  const { step } = rangeOf(dashboard, signal, 0);
+  const start = week.end + (refresh - 1) * step;
+  await send(`${system.otlpHttpUrl}/v1/${signal}`, requestsOf(week, signal, start, step));
+  const peer = peers?.[signal];
+  if (peer) await sendToPeer(peer, week, signal, start, step);
 }
 
 /** Asks for each panel once, and then refreshes. Before each refresh, the data of one more step arrives. */
-export async function firstAndRefreshed(dashboard: Dashboard): Promise<string[][]> {
-  const { week, panels, system, peers } = dashboard;
-  const first = await askAll(dashboard);
+export async function firstAndRefreshed(dashboard: Dashboard, refreshes: number): Promise<string[][]> {
+  const { panels } = dashboard;
   const signals = new Set(panels.map(({ signal }) => signal));
-  const later: number[][][] = [];
+  const rounds = [await timeAll(dashboard, 0)];
   for (let refresh = 1; refresh <= refreshes; refresh++) {
-    for (const signal of signals) {
-      const { step } = rangeOf(dashboard, signal, 0);
-      const urls = [`${system.otlpHttpUrl}/v1/${signal}`, peers?.[signal]?.otlpUrl ?? []].flat();
-      await send(urls, requestsOf(week, signal, week.end + (refresh - 1) * step, step));
-    }
+    for (const signal of signals) await advance(dashboard, signal, refresh);
     await pause(1000);
-    later.push(await askAll(dashboard, refresh));
+    rounds.push(await timeAll(dashboard, refresh));
   }
+  await checkAll(rounds.flat());
+  const [first, ...later] = rounds.map((round) => round.map(({ times }) => times));
   const median = (panel: number, system: number) =>
     quantile(
       later.map((round) => round[panel]![system]!),
       0.5,
     );
-  const times = first.map(([own, peer], i) => [own!, median(i, 0), peer!, median(i, 1)]);
+  const times = first!.map(([own, peer], i) => [own!, median(i, 0), peer!, median(i, 1)]);
   const row = (name: string, values: number[]) => [name, ...values.map((ms) => (Number.isNaN(ms) ? '' : figure(ms)))];
   const means = Array.from(signals, (signal) => {
     const own = times.filter((_, i) => panels[i]!.signal === signal);

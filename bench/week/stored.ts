@@ -7,14 +7,16 @@ import { openStore } from '@signaldb/object-store';
 import { startIn, untilIdle } from '../console/data.ts';
 import { startVictoriaLogs } from '../logs/databases.ts';
 import { startPeer } from '../metrics/databases.ts';
+import { protobufHeaders } from '../post.ts';
 import type { PeerProcess } from '../program.ts';
 import type { System } from '../system.ts';
-import { requestsOf, type Signal, secondsOf, send, signals, sparseTenant, type Week } from './requests.ts';
+import { requestsOf, type Signal, secondsOf, send, sendToPeer, signals, sparseTenant, type Week } from './requests.ts';
 
 export const peers = {
   'victoria-metrics': {
     signal: 'metrics',
-    start: (program: string, dir: string): Promise<PeerProcess> => startPeer('victoria-metrics', program, dir),
+    start: (program: string, dir: string): Promise<PeerProcess> =>
+      startPeer('victoria-metrics', program, dir, { cachesResults: true }),
   },
   'victoria-logs': {
     signal: 'logs',
@@ -26,29 +28,39 @@ export type PeerName = keyof typeof peers;
 const wholeOf = (week: Week, signal: Signal) =>
   requestsOf(week, signal, week.end - secondsOf[signal], secondsOf[signal]);
 
-/** Describes the directory's data. Without any, it is stored first, and `whenStored` gets the process that has received it. */
+/**
+ * Describes the directory's data. Wanted signals that it lacks are stored first, and `whenStored` gets the process that
+ * has received them.
+ */
 export async function storedWeek(
   dir: string,
   sizes: Omit<Week, 'end'>,
-  whenStored: (system: System, week: Week) => Promise<void>,
+  wanted: readonly Signal[],
+  whenStored: (system: System, week: Week, stored: readonly Signal[]) => Promise<void>,
 ): Promise<Week> {
   const description = join(dir, 'week.json');
-  if (existsSync(description)) return JSON.parse(await readFile(description, 'utf8'));
-  if (existsSync(join(dir, 'data'))) throw new Error(`${dir} has no complete week: delete it, or name another --dir`);
+  if (!existsSync(description) && existsSync(join(dir, 'data')))
+    throw new Error(`${dir} has no complete week: delete it, or name another --dir`);
   // Refreshes send the data of the following hours, which mustn't be in the future.
-  const week = { ...sizes, end: Math.floor(Date.now() / 1000) - 3 * 3600 };
+  const before: Week = existsSync(description)
+    ? JSON.parse(await readFile(description, 'utf8'))
+    : { ...sizes, end: Math.floor(Date.now() / 1000) - 3 * 3600, signals: [] };
+  const { signals: present = signals } = before;
+  const missing = wanted.filter((signal) => !present.includes(signal));
+  if (missing.length === 0) return before;
+  const week = { ...before, signals: [...present, ...missing] };
+  await rm(description, { force: true });
   const system = await startIn(dir);
   try {
-    for (const signal of signals) {
+    for (const signal of missing) {
       console.error(`storing ${signal} …`);
-      await send([`${system.otlpHttpUrl}/v1/${signal}`], wholeOf(week, signal));
+      await send(`${system.otlpHttpUrl}/v1/${signal}`, wholeOf(week, signal));
     }
-    await whenStored(system, week);
-    await send(
-      [`${system.otlpHttpUrl}/v1/traces`],
-      wholeOf({ ...week, spans: week.spans / 5 }, 'traces'),
-      sparseTenant,
-    );
+    await whenStored(system, week, missing);
+    if (missing.includes('traces')) {
+      const headers = { ...protobufHeaders, 'x-scope-orgid': sparseTenant };
+      await send(`${system.otlpHttpUrl}/v1/traces`, wholeOf({ ...week, spans: week.spans / 5 }, 'traces'), headers);
+    }
     await untilIdle(system, 5000);
   } finally {
     await system.stop();
@@ -58,15 +70,16 @@ export async function storedWeek(
 }
 
 export type TableSize = { readonly table: string } & Record<'files' | 'data' | 'side', number>;
-const tables = ['traces', 'logs', 'metrics_gauge', 'metrics_sum', 'metrics_histogram'];
+const tablesOf = { traces: ['traces'], logs: ['logs'], metrics: ['metrics_gauge', 'metrics_sum', 'metrics_histogram'] };
 
 /** Brings the files into this version's long-term form. */
-export async function maintain(dir: string): Promise<TableSize[]> {
+export async function maintain(dir: string, wanted: readonly Signal[]): Promise<TableSize[]> {
   console.error('maintaining …');
   const soon = ['MAINTENANCE_INTERVAL_MS', 'ALL_TABLES_INTERVAL_MS', 'DELETE_GRACE_MS', 'SNAPSHOT_AGE_MS_MAX'];
   const system = await startIn(dir, Object.fromEntries(soon.map((name) => [`SIGNALDB_WRITER_${name}`, '2000'])));
   try {
     await untilIdle(system, 8000);
+    const tables = wanted.flatMap((signal) => tablesOf[signal]);
     return await Promise.all(tables.map((table) => sizeOf(table, system.catalogUrl, join(dir, 'data', 'warehouse'))));
   } finally {
     await system.stop();
@@ -80,7 +93,8 @@ export async function storePeer(dir: string, name: PeerName, program: string, we
   await rm(unfinished, { recursive: true, force: true });
   const peer = await peers[name].start(program, unfinished);
   try {
-    await send([peer.otlpUrl], wholeOf(week, peers[name].signal));
+    const { signal } = peers[name];
+    await sendToPeer(peer, week, signal, week.end - secondsOf[signal], secondsOf[signal]);
     await untilIdle(peer, 5000);
     await peer.compact();
   } finally {
