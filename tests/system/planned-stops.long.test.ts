@@ -70,6 +70,27 @@ describe('planned stops, with two processes of each service and three of the con
   );
 
   it(
+    'start SQL in a new querier before it gets a query',
+    async () => {
+      const processesOf = async (name: 'querier' | 'querier-2') => {
+        const metrics = await (await fetch(`http://127.0.0.1:${cluster.ports.ops[name]}/metrics`)).text();
+        return Number(/^signaldb_querier_sql_processes\S* (\d+)/m.exec(metrics)![1]);
+      };
+      const query = () => system.database.countDistinct({ name: 'traces', idColumn: 'span_id' });
+      await until(
+        () => query().then(() => processesOf('querier')),
+        (count) => count === 1,
+      );
+      await system.restart(['querier-2']);
+      await until(
+        () => processesOf('querier-2'),
+        (count) => count === 1,
+      );
+    },
+    timeoutMs,
+  );
+
+  it(
     'let a slow write end',
     async () => {
       const url = `http://127.0.0.1:${cluster.portsOf('router-2').routerHttp}/v1/logs`;

@@ -112,6 +112,7 @@ export {
   type DivideRequest,
   describeStatement,
   divideTimes,
+  listSqlTenants,
   listTenantTables,
   type PlanRequest,
   planStatement,

@@ -31,7 +31,7 @@ import { ArrowTypes } from './sql/metadata/arrow-types.ts';
 import { TableList } from './sql/metadata/table-list.ts';
 import { OverflowNumbers } from './sql/schemas/overflow-numbers.ts';
 import { SqlService } from './sql/sql-service.ts';
-import { startSql } from './sql/start-sql.ts';
+import { type OtherQuerier, startSql } from './sql/start-sql.ts';
 import { StoredViews } from './sql/views/stored-views.ts';
 import { createTableReader } from './tables/create-table-reader.ts';
 import { divideRange } from './tables/divide-times.ts';
@@ -64,8 +64,8 @@ export interface Engine {
   preload(signal: AbortSignal): Promise<ReadonlySet<string>>;
   /** Waits for metrics, and runs sample queries of them. */
   warmUp(options: WarmUpOptions): Promise<void>;
-  /** Runs a first SQL query. Meanwhile the probes fail. Never rejects. */
-  startSql(signal: AbortSignal): Promise<void>;
+  /** Starts SQL for the tenants that use it in other queriers. Meanwhile the probes fail. Never rejects. */
+  startSql(others: readonly OtherQuerier[], signal: AbortSignal): Promise<void>;
   close(): Promise<void>;
 }
 
@@ -195,6 +195,7 @@ export function createEngine(
       await localFiles.purge(tenant);
     },
     sql,
+    sqlTenants: () => sandboxes.tenants,
     metrics: counted,
     logger,
     probes,
@@ -217,10 +218,10 @@ export function createEngine(
     warmUp: (options) =>
       warmUp({ catalog, hasMetrics, scratchQuerier, queries, answered: () => promqlQueries, onError }, options),
     preload: (signal) => preload({ catalog, engines, queries, scratchAnswers, onError }, signal),
-    async startSql(stop) {
+    async startSql(others, stop) {
       isSqlStarting = true;
       const signal = AbortSignal.any([stop, AbortSignal.timeout(sqlStartMsMax)]);
-      await orAborted(startSql(catalog, sql, signal), signal).catch(onError);
+      await orAborted(startSql(catalog, sql, others, signal), signal).catch(onError);
       isSqlStarting = false;
     },
     probes,

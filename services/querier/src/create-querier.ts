@@ -8,7 +8,7 @@ import { Peers } from './barrier/peers.ts';
 import type { QuerierSettings } from './config.ts';
 import { createEngine, type Engine, type EngineDeps } from './create-engine.ts';
 import { measuredService } from './serve/measured-service.ts';
-import { sealedService } from './serve/sealed-service.ts';
+import { sealedActions, sealedService } from './serve/sealed-service.ts';
 import { createReachableCatalog } from './tables/reachable-catalog.ts';
 
 export interface QuerierDeps extends ServiceDeps {
@@ -77,10 +77,12 @@ export async function createQuerier(deps: QuerierDeps): Promise<Querier> {
     opened.add('first SQL query', { close: () => stopping.abort() });
     const { membership } = cluster;
     // The only querier of a cluster serves at once.
-    const hasOthers = () => membership.services('querier').some(({ serviceId }) => serviceId !== membership.serviceId);
-    void membership.ready.then(() =>
-      hasOthers() && !stopping.signal.aborted ? engine.startSql(stopping.signal) : undefined,
-    );
+    void membership.ready.then(() => {
+      const others = membership.services('querier').filter(({ serviceId }) => serviceId !== membership.serviceId);
+      if (others.length === 0 || stopping.signal.aborted) return;
+      const clients = others.map(({ location }) => sealedActions(peers.get(location), access.clusterKey));
+      return engine.startSql(clients, stopping.signal);
+    });
     const checks = Object.entries(engine.probes).map(([name, probe]) =>
       readiness.add(`querier.${name}`, () => probe.check()),
     );

@@ -103,6 +103,16 @@ export const checkReady: Action<object, never> = {
   result: answerMessage('answer to ready', z.never()),
 };
 
+const sqlTenant = answerMessage('answer to sql_tenants', fields({ tenant: tenantName }));
+
+/** Each result is a tenant that has an SQL process. A new querier asks this of the others. */
+export const listSqlTenants: Action<object, Content<typeof sqlTenant>> = {
+  type: 'sql_tenants',
+  description: 'lists the tenants that have an SQL process, the most recently used first',
+  request: emptyRequest,
+  result: sqlTenant,
+};
+
 const cancelRequest = requestMessage('cancel request', fields({ tenant: tenantName, queryId: text.max(200) }));
 const cancelled = answerMessage('answer to cancel', fields({ cancelled: count }));
 

@@ -58,6 +58,11 @@ export class Sandboxes {
     return this.#open.size;
   }
 
+  /** The tenants that have a process, the most recently used first. */
+  get tenants(): string[] {
+    return [...this.#open.keys()].reverse();
+  }
+
   /** The memory of all processes in bytes. */
   get residentBytes(): number {
     return [...this.#open.values()].reduce((sum, { sandbox }) => sum + sandbox.residentBytes, 0);

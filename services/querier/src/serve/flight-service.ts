@@ -8,6 +8,7 @@ import {
   type DivideRequest,
   describeStatement,
   divideTimes,
+  listSqlTenants,
   listTenantTables,
   planStatement,
   queryOutcome,
@@ -34,6 +35,7 @@ export interface FlightServiceOptions extends ExecutionOptions {
   readonly answer: (ticket: AnsweredTicket, run: QueryRun) => Promise<readonly RecordBatch[]>;
   readonly tail: Tail;
   readonly sql: SqlService;
+  readonly sqlTenants: () => readonly string[];
   readonly divide: (request: DivideRequest) => Promise<bigint[]>;
   /** Removes the files that have left a table from the caches. */
   readonly purge: (request: PurgeRequest) => Promise<void>;
@@ -73,6 +75,9 @@ export function createFlightService(options: FlightServiceOptions): Partial<Flig
       }),
       actionHandler(listTenantTables, async function* ({ tenant }, { signal }) {
         yield* await timed(options, 'tables', signal, () => sql.tables(tenant, signal));
+      }),
+      actionHandler(listSqlTenants, async function* () {
+        for (const tenant of options.sqlTenants()) yield { tenant };
       }),
       actionHandler(planStatement, (request, { signal }) =>
         timed(options, 'plan', signal, () => sql.plan(request, signal)),

@@ -1,7 +1,13 @@
 import type { Access } from '@signaldb/access';
-import type { ClusterKey } from '@signaldb/cluster';
-import { type CallContext, type FlightMessage, type FlightService, openHandshake } from '@signaldb/flight';
-import { createHmacSeal } from '@signaldb/flight-sql';
+import { type ClusterKey, clockOffsetMsMax } from '@signaldb/cluster';
+import {
+  type CallContext,
+  type FlightClient,
+  type FlightMessage,
+  type FlightService,
+  openHandshake,
+} from '@signaldb/flight';
+import { createHmacSeal, type TicketSeal } from '@signaldb/flight-sql';
 import { ticketKeyPurpose } from '@signaldb/protocol';
 import { rowsForClients } from './rows-for-clients.ts';
 
@@ -14,8 +20,7 @@ import { rowsForClients } from './rows-for-clients.ts';
 export function sealedService(service: Partial<FlightService>, access: Access): Partial<FlightService> {
   const { clusterKey } = access;
   const open = (sealed: Uint8Array, { trust }: CallContext) => {
-    const seal = createHmacSeal({ key: clusterKey.derive(ticketKeyPurpose), lifetimeMs: 0, nowMs: clusterKey.now });
-    const opened = seal.open(sealed);
+    const opened = sealOf(clusterKey).open(sealed);
     trust?.();
     return opened;
   };
@@ -49,6 +54,18 @@ export function sealedService(service: Partial<FlightService>, access: Access): 
     }),
     ...(listActions && { listActions }),
   };
+}
+
+/** Seals the actions that are sent to another querier. */
+export function sealedActions(other: FlightClient, clusterKey: ClusterKey): Pick<FlightClient, 'doAction'> {
+  return {
+    doAction: ({ type, body }, options) => other.doAction({ type, body: sealOf(clusterKey).seal(body) }, options),
+  };
+}
+
+function sealOf(clusterKey: ClusterKey): TicketSeal {
+  const key = clusterKey.derive(ticketKeyPurpose);
+  return createHmacSeal({ key, lifetimeMs: clockOffsetMsMax, nowMs: clusterKey.now });
 }
 
 function isOfCluster({ transport, metadata }: CallContext, clusterKey: ClusterKey): boolean {

@@ -1,30 +1,44 @@
+import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import { GrpcError, Status } from '@signaldb/grpc';
+import { listSqlTenants } from '@signaldb/protocol';
 import { tracesOf } from '../testing/spans.ts';
 import { TestQuerier } from '../testing/test-querier.ts';
 import { TestWorld } from '../testing/test-world.ts';
 
-it('is not ready until a first query has started the SQL process, if there is a table', async () => {
+const failing = (code: Status) => ({
+  doAction(): never {
+    throw new GrpcError(code, 'no');
+  },
+});
+
+it('is not ready until it has started SQL for the tenants that use it in another querier', async () => {
   const world = await TestWorld.open();
-  const { engine, metrics, logger } = new TestQuerier(world);
+  const old = new TestQuerier(world, {}, join(world.dir, 'old'));
+  const replacement = new TestQuerier(world);
+  const { engine, logger } = replacement;
   const errors: unknown[] = [];
   logger.debug = (fields: unknown) => void errors.push(fields);
-  const processes = async () =>
-    (await metrics.registry.getSingleMetric('signaldb_querier_sql_processes')!.get()).values[0]!.value;
   const { signal } = new AbortController();
   try {
-    await engine.startSql(signal);
-    expect(await processes()).toBe(0);
-
     await world.write('traces', tracesOf([{ trace: 'a', id: '1' }]));
     await world.commit();
-    const started = engine.startSql(signal);
+    await engine.startSql([old], signal);
+    expect(await replacement.call(listSqlTenants, {})).toEqual([]);
+
+    await old.sql('SELECT 1');
+    await old.sql('SELECT 1', { tenant: 'shop' });
+    await engine.startSql([failing(Status.UNIMPLEMENTED)], signal);
+    expect(await replacement.call(listSqlTenants, {})).toEqual([]);
+
+    const started = engine.startSql([failing(Status.UNAVAILABLE), old], signal);
     expect(await engine.probes.tables.check()).toBe('the first SQL query is running');
     await started;
     expect(await engine.probes.tables.check()).toBeUndefined();
-    expect(await processes()).toBe(1);
+    expect(await replacement.call(listSqlTenants, {})).toEqual([{ tenant: 'default' }, { tenant: 'shop' }]);
     expect(errors).toEqual([]);
   } finally {
-    await engine.close();
+    await Promise.all([engine.close(), old.engine.close()]);
     await world.close();
   }
 });

@@ -85,11 +85,11 @@ export class TestQuerier {
     action: Action<Request, Result>,
     request: Omit<Request, 'tenant'> & { tenant?: string },
   ): Promise<Result[]> {
-    const client = {
-      doAction: (called: FlightAction) =>
-        this.engine.service.doAction!(called, contextOf(new AbortController().signal)),
-    };
-    return callAction(client, action, { tenant: 'default', ...request } as Request);
+    return callAction(this, action, { tenant: 'default', ...request } as Request);
+  }
+
+  doAction(action: FlightAction): AsyncIterable<Uint8Array> {
+    return this.engine.service.doAction!(action, contextOf(new AbortController().signal));
   }
 
   close(): Promise<void> {
