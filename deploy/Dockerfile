@@ -39,7 +39,7 @@ RUN CI=true npx --yes "$(node -p 'require("./package.json").packageManager')" \
       install --frozen-lockfile --ignore-scripts --config.node-linker=hoisted --filter '@signaldb/signaldb...'
 COPY --from=sources /src ./
 RUN for service in signaldb acceptor writer querier router runner flowctl; do \
-      node scripts/build.ts $service /compiled/$service || exit 1; \
+      node scripts/build.ts $service /compiled/$service --bundle || exit 1; \
     done
 
 FROM scratch AS runtime

@@ -1,8 +1,7 @@
-// Compiles one service to JavaScript: `node scripts/build.ts <service> <folder>`. SignalDB's own packages become one
-// file. Packages from npm stay separate, because native libraries and WebAssembly can't be bundled.
+// Compiles one service to JavaScript: `node scripts/build.ts <service> <folder>`. Packages from npm stay separate. With
+// `--bundle`, only those do that load files of their own, and the program starts with two thirds of the CPU time.
 // A service with the router also gets the console's files, and one with the querier the code of query threads.
-// Instead of a service, `tests` compiles all of them together with most packages from npm. Such programs start in a
-// third of the time, and tests/system/programs.ts uses them.
+// Instead of a service, `tests` compiles all of them together, bundled, for tests/system/programs.ts.
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
@@ -11,15 +10,18 @@ import { bundleName, bundleWorker } from '../services/querier/src/threads/bundle
 
 const root = join(import.meta.dirname, '..');
 const services = readdirSync(join(root, 'services'));
-const [service = '', target] = process.argv.slice(2);
+const [service = '', target, flag] = process.argv.slice(2);
 const isForTests = service === 'tests';
+const isBundled = isForTests || flag === '--bundle';
 if (!(isForTests || services.includes(service)) || !target) {
-  console.error(`usage: node scripts/build.ts SERVICE FOLDER, with SERVICE one of ${services.join(', ')}, or tests`);
+  console.error(
+    `usage: node scripts/build.ts SERVICE FOLDER [--bundle], with SERVICE one of ${services.join(', ')}, or tests`,
+  );
   process.exit(2);
 }
 
 const mainOf = (name: string): string => join(root, 'services', name, 'src', 'main.ts');
-const staysOutside = isForTests ? /^(?:@duckdb\/|@aws-sdk\/|@kubernetes\/|koffi|esbuild)/ : /^(?!@signaldb\/)[^./]/;
+const staysOutside = isBundled ? /^(?:@duckdb\/|@aws-sdk\/|@kubernetes\/|koffi|esbuild)/ : /^(?!@signaldb\/)[^./]/;
 /** Bundled CommonJS packages use `require` and `__dirname`, which an ES module lacks. */
 const commonJs = `import { createRequire as requireFor } from 'node:module';
 const require = requireFor(import.meta.url), __dirname = import.meta.dirname;`;
@@ -39,7 +41,8 @@ await build({
   target: 'node24',
   format: 'esm',
   sourcemap: !isForTests,
-  ...(isForTests && { banner: { js: commonJs } }),
+  sourcesContent: !isBundled,
+  ...(isBundled && { banner: { js: commonJs } }),
   // The generated code has two values of one enum with the same name, like the definition.
   logOverride: { 'duplicate-case': 'silent' },
   plugins: [
