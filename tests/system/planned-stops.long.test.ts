@@ -73,8 +73,8 @@ describe('planned stops, with two processes of each service and three of the con
     'start SQL in a new querier before it gets a query',
     async () => {
       const processesOf = async (name: 'querier' | 'querier-2') => {
-        const metrics = await (await fetch(`http://127.0.0.1:${cluster.ports.ops[name]}/metrics`)).text();
-        return Number(/^signaldb_querier_sql_processes\S* (\d+)/m.exec(metrics)![1]);
+        const metrics = await (await fetch(`http://127.0.0.1:${cluster.portsOf(name).ops.querier}/metrics`)).text();
+        return Number(/^signaldb_querier_sql_processes(?:\{.*\})? (\d+)/m.exec(metrics)![1]);
       };
       const query = () => system.database.countDistinct({ name: 'traces', idColumn: 'span_id' });
       await until(
