@@ -4,7 +4,8 @@ import { expect, it } from '@jest/globals';
 
 const root = join(import.meta.dirname, '..');
 const page = readFileSync(join(root, 'docs', 'run', 'durability.md'), 'utf8');
-const tests = [...page.matchAll(/^(\d+)\. `([^`]+)`: (.+)$/gm)].map(([, number, file, name]) => ({
+const list = readFileSync(join(root, 'tests', 'durability.md'), 'utf8');
+const tests = [...list.matchAll(/^(\d+)\. `([^`]+)`: (.+)$/gm)].map(([, number, file, name]) => ({
   number: number!,
   file: file!,
   name: name!,
