@@ -48,9 +48,6 @@ importers:
       koffi:
         specifier: 3.3.4
         version: 3.3.4
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
       minio:
         specifier: 8.0.7
         version: 8.0.7
@@ -338,9 +335,6 @@ importers:
       jose:
         specifier: 6.3.1
         version: 6.3.1
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
       openid-client:
         specifier: 6.9.1
         version: 6.9.1
@@ -746,9 +740,6 @@ importers:
       koffi:
         specifier: 3.3.4
         version: 3.3.4
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
       p-limit:
         specifier: 7.3.3
         version: 7.3.3
@@ -821,6 +812,9 @@ importers:
       '@signaldb/query-kit':
         specifier: workspace:*
         version: link:../query-kit
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
       '@signaldb/side-files':
         specifier: workspace:*
         version: link:../../storage/side-files
@@ -840,9 +834,9 @@ importers:
       '@signaldb/query-kit':
         specifier: workspace:*
         version: link:../query-kit
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
 
   packages/query/metric-engine:
     dependencies:
@@ -861,6 +855,9 @@ importers:
       '@signaldb/query-kit':
         specifier: workspace:*
         version: link:../query-kit
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
       '@signaldb/tables':
         specifier: workspace:*
         version: link:../../storage/tables
@@ -889,6 +886,9 @@ importers:
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../../grpc
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
       re2js:
         specifier: 2.10.0
         version: 2.10.0
@@ -1005,9 +1005,6 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
     devDependencies:
       '@signaldb/otlp-rows':
         specifier: workspace:*
@@ -1036,9 +1033,6 @@ importers:
       avsc:
         specifier: 5.7.9
         version: 5.7.9
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
       p-map:
         specifier: 7.1.1
         version: 7.1.1
@@ -1064,9 +1058,6 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../platform/runtime
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
     devDependencies:
       apache-arrow:
         specifier: 21.2.0
@@ -1083,9 +1074,6 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../platform/runtime
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
       minio:
         specifier: 8.0.7
         version: 8.0.7
@@ -1221,9 +1209,6 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
     devDependencies:
       '@grpc/grpc-js':
         specifier: 1.14.7
@@ -1294,9 +1279,6 @@ importers:
       fastify:
         specifier: 5.12.8
         version: 5.12.8
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
       p-map:
         specifier: 7.1.1
         version: 7.1.1
@@ -1385,9 +1367,6 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
       p-map:
         specifier: 7.1.1
         version: 7.1.1
@@ -1476,9 +1455,6 @@ importers:
       fastify:
         specifier: 5.12.8
         version: 5.12.8
-      lru-cache:
-        specifier: 11.5.3
-        version: 11.5.3
       ws:
         specifier: 8.23.4
         version: 8.23.4

@@ -1,15 +1,10 @@
 // Measures reading spans by column: how fast each kind of column is decoded, and what reading a trace by its id costs.
+
 import { parseArgs } from 'node:util';
-import {
-  type Column,
-  ColumnCache,
-  openRowGroups,
-  type RowGroup,
-  rowGroupOfBatch,
-  toRecordBatch,
-} from '@signaldb/columns';
+import { type Column, openRowGroups, type RowGroup, rowGroupOfBatch, toRecordBatch } from '@signaldb/columns';
 import { createSignalAppender, encodeTraces } from '@signaldb/otlp-rows';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
+import { Cache } from '@signaldb/runtime/cache';
 import { signalSideFiles } from '@signaldb/side-files';
 import { openTraceFilter } from '@signaldb/side-files/trace-index';
 import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
@@ -63,7 +58,7 @@ export async function main(args: string[]): Promise<void> {
   await readTrace(bytes, sideFiles!.traceFilter!, rounds);
 }
 
-const newCache = () => new ColumnCache({ bytesMax: 1 << 30 });
+const newCache = () => new Cache({ bytesMax: 1 << 30 });
 
 function makeBatch(rows: number): RecordBatch {
   const appender = createSignalAppender({ signal: 'traces' });

@@ -9,6 +9,7 @@ import { createLogger, createMetrics, createReadiness, createShutdown, loadConfi
 import { createAcceptor } from '../services/acceptor/src/index.ts';
 import { createFlowctl } from '../services/flowctl/src/index.ts';
 import { Peers } from '../services/querier/src/barrier/peers.ts';
+import { createCaches } from '../services/querier/src/files/caches.ts';
 import { FileAccess } from '../services/querier/src/files/file-access.ts';
 import { LocalFiles } from '../services/querier/src/files/local-files.ts';
 import { createTableReader } from '../services/querier/src/tables/create-table-reader.ts';
@@ -56,13 +57,7 @@ export async function openReader(flags: readonly string[] = []): Promise<OpenRea
   await cluster.membership.ready;
   const origins = { store, clients: peers };
   const localFiles = new LocalFiles({ dir: join(dir, 'cache'), origins, bytesMax: config.querier.cacheBytesMax });
-  const access = new FileAccess({
-    origins,
-    localFiles,
-    traceFilterBytesMax: 128 << 20,
-    sideFileBytesMax: 64 << 20,
-    infoBytesMax: 128 << 20,
-  });
+  const access = new FileAccess({ origins, localFiles, caches: createCaches({ part: () => 128 << 20 }) });
   return {
     dir,
     reader: createTableReader({ config: config.querier, catalog, store, access, peers, manifestBytesMax: 64 << 20 }),

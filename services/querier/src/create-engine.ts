@@ -15,6 +15,7 @@ import type { Peers } from './barrier/peers.ts';
 import { type QuerierConfig, type QuerierSettings, withMemory } from './config.ts';
 import { createAnswers } from './create-answers.ts';
 import { DuckPool } from './duckdb/duck-pool.ts';
+import { createCaches } from './files/caches.ts';
 import { FileAccess } from './files/file-access.ts';
 import { LocalFiles } from './files/local-files.ts';
 import { SideFiles } from './files/side-files.ts';
@@ -79,19 +80,11 @@ export function createEngine(
 ): Engine {
   const config = withMemory(settings, memory);
   const { guard } = memory;
-  // 640 MiB are enough for 20,000 to 30,000 files with a hundred columns.
-  const footerBytes = memory.part('querier.footers');
+  const caches = createCaches(memory);
   const origins = { store, clients: peers };
   const localFiles = new LocalFiles({ dir: join(dataDir, 'cache'), origins, bytesMax: config.cacheBytesMax });
   const wantSideFile = askForSideFiles(catalog, (err) => logger.debug({ err }, 'side files cannot be requested'));
-  const access = new FileAccess({
-    onWanted: wantSideFile,
-    origins,
-    localFiles,
-    traceFilterBytesMax: config.traceFilterBytesMax,
-    sideFileBytesMax: memory.part('querier.side-files'),
-    infoBytesMax: footerBytes / 5,
-  });
+  const access = new FileAccess({ onWanted: wantSideFile, origins, localFiles, caches });
   const spillDir = join(dataDir, 'spill');
   rmSync(spillDir, { recursive: true, force: true });
   const sandboxes = new Sandboxes({
@@ -102,9 +95,9 @@ export function createEngine(
     guard,
     onEnd: countSqlProcessEnds(metrics),
   });
-  const counted = createQuerierMetrics(metrics, { localFiles, access, sandboxes });
+  const counted = createQuerierMetrics(metrics, { localFiles, caches, sandboxes });
   // The cache is full in normal operation, so its size isn't reported as a limit.
-  const arrow = createArrowMeter(metrics, { service: 'querier' }, { memoryBytes: () => engines.columnBytes() });
+  const arrow = createArrowMeter(metrics, { service: 'querier' }, { memoryBytes: () => caches.columns.bytes });
 
   const reader = createTableReader({
     config,
@@ -117,7 +110,6 @@ export function createEngine(
     onTable: (name, columns) => arrow.columns(name, columns),
     onFilesGone(isGone, ids) {
       access.forget(isGone);
-      engines.forget(isGone);
       threads.pool.forget(ids);
     },
   });
@@ -138,10 +130,9 @@ export function createEngine(
     reader,
     deletedRows: (tenant, file) => deletedRows({ access, duck }, tenant, file),
   };
-  const engines = createAnswers({ ...data, localHead, config, memory, sideFiles: access.sideFiles });
+  const engines = createAnswers({ ...data, localHead, config, memory, caches, sideFiles: access.sideFiles });
   const divide = divideRange.bind(undefined, reader);
-  const threads = createThreads({ ...data, config, memory, logger, metrics, engines, divide });
-  memory.track('querier.footers', { bytes: () => access.infoBytes });
+  const threads = createThreads({ ...data, config, memory, logger, metrics, engines, caches, divide });
   memory.track('querier.sql', {
     bytes: () => sandboxes.residentBytes,
     shrink: (bytes) => sandboxes.endIdle(bytes),
@@ -169,14 +160,16 @@ export function createEngine(
   const untracked = { part: (name: MemoryPart) => memory.part(name), track() {} };
   const scratchAnswers = (limits: Partial<QuerierConfig> = {}) => {
     // Open summaries refer to the cache of columns, so these engines can't share the side files of the others.
-    const bytesMax = memory.part('querier.side-files');
-    const sideFiles = new SideFiles({
-      origins: data.origins,
-      traceFilterBytesMax: bytesMax,
-      sideFileBytesMax: bytesMax,
-    });
-    return createAnswers({ ...data, localHead, config: { ...config, ...limits }, memory: untracked, sideFiles })
-      .answers;
+    const own = createCaches({ part: untracked.part });
+    const sideFiles = new SideFiles({ origins, caches: own });
+    return createAnswers({
+      ...data,
+      localHead,
+      config: { ...config, ...limits },
+      memory: untracked,
+      caches: own,
+      sideFiles,
+    }).answers;
   };
   const onError = (err: unknown) => logger.debug({ err }, 'a step of preloading has failed');
   let promqlQueries = 0;

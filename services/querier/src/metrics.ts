@@ -1,6 +1,6 @@
 import type { Metrics } from '@signaldb/runtime';
 import type { SandboxEndReason, Sandboxes } from '@signaldb/sql-sandbox';
-import type { FileAccess } from './files/file-access.ts';
+import type { Caches } from './files/caches.ts';
 import type { LocalFiles } from './files/local-files.ts';
 
 /** How a query ended. */
@@ -41,7 +41,7 @@ const secondsBuckets = [0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 
 
 export function createQuerierMetrics(
   metrics: Metrics,
-  sources: { readonly localFiles: LocalFiles; readonly access: FileAccess; readonly sandboxes: Sandboxes },
+  sources: { readonly localFiles: LocalFiles; readonly caches: Caches; readonly sandboxes: Sandboxes },
 ): QuerierMetrics {
   const duration = metrics.histogram({
     name: 'signaldb_querier_query_seconds',
@@ -63,7 +63,7 @@ export function createQuerierMetrics(
     name: 'signaldb_querier_barrier_gaps_total',
     help: 'Write-ahead logs, acceptors and writers that did not answer a read barrier',
   });
-  const { localFiles, access, sandboxes } = sources;
+  const { localFiles, caches, sandboxes } = sources;
   const gauge = (name: string, help: string, value: () => number): void => {
     metrics.gauge({ name, help, collect: (g) => g.set(value()) });
   };
@@ -86,7 +86,7 @@ export function createQuerierMetrics(
     'An older name of signaldb_querier_cache_fetches_total',
     () => localFiles.fetches,
   );
-  gauge('signaldb_querier_trace_filter_bytes', 'Memory for trace-id filters', () => access.sideFiles.traceFilterBytes);
+  gauge('signaldb_querier_trace_filter_bytes', 'Memory for trace-id filters', () => caches.traceFilters.bytes);
   gauge('signaldb_querier_sql_processes', 'Number of SQL processes', () => sandboxes.count);
   gauge('signaldb_querier_sql_resident_bytes', 'Memory of all SQL processes', () => sandboxes.residentBytes);
   gauge('signaldb_querier_sql_running', 'Running SQL queries and descriptions', () => sandboxes.running);

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { secretsEqual } from '@signaldb/flight';
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
 import { Turns } from '@signaldb/runtime/async';
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 import { type AccessFile, tokenDigest, type UserEntry } from './access-file.ts';
 import type { Account } from './account.ts';
 import { grant } from './grant.ts';
@@ -30,7 +30,7 @@ export class Accounts {
   #file: AccessFile = { users: new Map(), tokens: new Map(), certificates: new Map() };
   readonly #memoryKey = randomBytes(32);
   /** The digests of correct passwords, each with the user's entry in the file at that time. */
-  readonly #right = new LRUCache<string, UserEntry>({ max: rememberedMax });
+  readonly #right = new Cache<UserEntry>({ name: 'passwords', entriesMax: rememberedMax });
   readonly #checks = new Turns({ atOnce: checksMax, queue: { max: waitingMax, error: tooManyChecks } });
 
   /** Returns whether the new file differs from the one before. */

@@ -3,8 +3,8 @@
 
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { Logger } from '@signaldb/runtime';
+import { Cache } from '@signaldb/runtime/cache';
 import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
-import { LRUCache } from 'lru-cache';
 import type { ServerMetadata } from 'openid-client';
 import { tokenDigest } from './access-file.ts';
 import type { Claims } from './oidc-claims.ts';
@@ -54,7 +54,7 @@ interface Published {
   readonly metadata: ServerMetadata;
   readonly keys: JWTVerifyGetKey;
   /** The claims of tokens that one of these keys has signed, by the token's digest. */
-  readonly verified: LRUCache<string, Claims>;
+  readonly verified: Cache<Claims>;
   /** The number of the attempt that loaded them. */
   readonly attempt: number;
 }
@@ -72,7 +72,7 @@ export class Provider {
   readonly #closed = new AbortController();
   readonly #timer = setInterval(() => void this.#load(), keysAgeMsMax).unref();
   /** Unknown key ids, each with the number of attempts that had begun when it was first seen. */
-  readonly #unknownKeys = new LRUCache<string, number>({ max: 1000 });
+  readonly #unknownKeys = new Cache<number>({ entriesMax: 1000 });
   #published: Published | undefined;
   #loading: Promise<void> | undefined;
   #attempts = 0;
@@ -181,7 +181,7 @@ export class Provider {
       const metadata = await discover(issuer, signal);
       const keys = createLocalJWKSet(await getJson<JSONWebKeySet>(metadata.jwks_uri!, signal));
       if (!this.#published || this.#failure) logger.info({ issuer }, 'loaded the keys of the OpenID provider');
-      this.#published = { metadata, keys, verified: new LRUCache({ max: 1000 }), attempt };
+      this.#published = { metadata, keys, verified: new Cache({ name: 'oidc-tokens', entriesMax: 1000 }), attempt };
       this.#failure = undefined;
     } catch (error) {
       const reason = reasonOf(error);

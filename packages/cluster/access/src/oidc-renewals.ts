@@ -1,6 +1,6 @@
 // A provider may end a session whose refresh token is used twice. A browser does that if its page was closed during a
 // renewal, or if a step after the provider's response has failed. So the response is kept for a moment, and shared.
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 import { tokenDigest } from './access-file.ts';
 
 /** Longer than the console's pause before it repeats a renewal. */
@@ -8,7 +8,7 @@ const keptMs = 30_000;
 
 /** The running and the recent uses of refresh tokens at this router. */
 export class Renewals<Tokens extends { readonly refresh_token?: string }> {
-  readonly #recent = new LRUCache<string, { subject: string; tokens: Promise<Tokens> }>({ max: 1000, ttl: keptMs });
+  readonly #recent = new Cache<{ subject: string; tokens: Promise<Tokens> }>({ entriesMax: 1000, ageMsMax: keptMs });
 
   /** Calls `grant`, unless it is running for this refresh token, or has just replaced it. */
   use(refreshToken: string, subject: string, grant: () => Promise<Tokens>): Promise<Tokens> {
@@ -26,6 +26,6 @@ export class Renewals<Tokens extends { readonly refresh_token?: string }> {
 
   /** After a sign-out, the previous refresh token must not give a session either. */
   forget(subject: string): void {
-    for (const [key, renewal] of [...this.#recent]) if (renewal.subject === subject) this.#recent.delete(key);
+    this.#recent.deleteWhere((_, renewal) => renewal.subject === subject);
   }
 }

@@ -3,6 +3,7 @@ import type { DatabaseSettings, Parameter, SyntaxTree } from '@signaldb/duckdb';
 import { decodeSchemaBytes, FlightDataDecoder, IpcError } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { orAborted } from '@signaldb/runtime/async';
+import { Cache } from '@signaldb/runtime/cache';
 import type { RecordBatch, Schema } from 'apache-arrow';
 import { errorOf, Inbox, unexpected } from './inbox.ts';
 import type { FirstRuns, FromProcess, ToProcess } from './process-messages.ts';
@@ -69,7 +70,7 @@ export class Sandbox {
   readonly #rows: RowFile;
   readonly #calls = new Map<number, Call>();
   /** The last parsed statements. A client of Flight SQL has each one prepared, planned and run. */
-  readonly #trees = new Map<string, string>();
+  readonly #trees = new Cache<string>({ name: 'sql-syntax-trees', entriesMax: keptTreesMax });
   readonly #opened = Promise.withResolvers<void>();
   readonly #ended: Promise<void>;
   #nextId = 1;
@@ -145,7 +146,6 @@ export class Sandbox {
     const message = await this.#call((id) => ({ type: 'parse', id, sql }));
     if (message.type !== 'parsed') throw unexpected(message);
     if (sql.length + message.tree.length <= keptTreeLengthMax) this.#trees.set(sql, message.tree);
-    if (this.#trees.size > keptTreesMax) this.#trees.delete(this.#trees.keys().next().value!);
     return message.tree;
   }
 

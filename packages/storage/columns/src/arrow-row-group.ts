@@ -1,14 +1,14 @@
 import { isLess } from '@signaldb/parquet/scan';
+import { Cache } from '@signaldb/runtime/cache';
 import type { RecordBatch } from 'apache-arrow';
 import { decodeField, hasValues, leavesOfField } from './arrow-columns.ts';
 import type { Column, Columns, RowGroup, Values } from './column.ts';
-import { ColumnCache } from './column-cache.ts';
 import { sliceColumn } from './decoded-column.ts';
 import { type Leaf, unsupportedType } from './leaf.ts';
 
 export interface BatchOptions {
   /** Default: decoded columns are kept as long as the row group exists. */
-  readonly cache?: ColumnCache;
+  readonly cache?: Cache;
   /** The batch's key in the cache. Needed if other row groups of the same batch should find its columns. */
   readonly key?: string;
 }
@@ -38,13 +38,13 @@ class BatchRowGroup implements RowGroup {
   readonly leaves: ReadonlyMap<string, Values['kind']>;
   readonly #batch: RecordBatch;
   readonly #places = new Map<string, Place>();
-  readonly #cache: ColumnCache;
+  readonly #cache: Cache;
   readonly #key: string;
 
   constructor(batch: RecordBatch, { cache, key }: BatchOptions) {
     this.#batch = batch;
     this.rows = batch.numRows;
-    this.#cache = cache ?? new ColumnCache({ bytesMax: Number.POSITIVE_INFINITY });
+    this.#cache = cache ?? new Cache({});
     this.#key = key ?? `batch ${++unnamed}`;
     const kinds = new Map<string, Values['kind']>();
     batch.schema.fields.forEach((field, i) => {
@@ -96,7 +96,7 @@ class BatchRowGroup implements RowGroup {
   }
 
   derived<T>(key: string, make: () => { readonly value: T; readonly bytes: number }): T {
-    return this.#cache.derived(`${this.#key}\0\0${key}`, make);
+    return this.#cache.memo(`${this.#key}\0\0${key}`, make, ({ bytes }) => bytes).value;
   }
 
   known<T>(key: string): { readonly value: T } | undefined {

@@ -7,8 +7,8 @@ import {
   type SchemaLeaf,
   ThriftError,
 } from '@signaldb/parquet/scan';
+import type { Charge } from '@signaldb/runtime/cache';
 import { bytesOf, type Codes, type Column, type EncodedPages, truthValues, type Values } from './column.ts';
-import type { Charge } from './column-cache.ts';
 import { decodeElements, type Elements, identityCodes, valuesInPages } from './elements.ts';
 import { depthsOf, type Leaf } from './leaf.ts';
 import type { ValueSink } from './value-sink.ts';

@@ -1,8 +1,8 @@
 import { fileFields, ParquetError, type SchemaElement, schemaLeaves } from '@signaldb/parquet/scan';
+import { Cache } from '@signaldb/runtime/cache';
 import type { Values } from './column.ts';
 import type { ColumnChunks } from './column-chunks.ts';
 import { type Leaf, leafOf } from './leaf.ts';
-import { createSharedValues } from './shared-values.ts';
 
 type Kinds = ReadonlyMap<string, Values['kind']>;
 
@@ -20,25 +20,25 @@ export interface FileLayout {
 /** Row groups of one schema differ in the columns that have no values. */
 const kindsMax = 64;
 
-const layouts = createSharedValues<FileLayout>(64);
+const layouts = new Cache<FileLayout>({ name: 'file-layouts', entriesMax: 64 });
 /** Files with other columns still have most of them in common. */
-const sharedLeaves = createSharedValues<Leaf>(4096);
+const sharedLeaves = new Cache<Leaf>({ entriesMax: 4096 });
 
 /** Throws ParquetError if two columns have the same path. */
 export const layoutOf = (schema: readonly SchemaElement[]): FileLayout =>
-  layouts(JSON.stringify(schema), () => {
-    const leaves = schemaLeaves(schema).map((leaf) => sharedLeaves(JSON.stringify(leaf), () => leafOf(leaf)));
+  layouts.memo(JSON.stringify(schema), () => {
+    const leaves = schemaLeaves(schema).map((leaf) => sharedLeaves.memo(JSON.stringify(leaf), () => leafOf(leaf)));
     const byPath = new Map(leaves.map((leaf, i) => [leaf.path, i]));
     const twice = leaves.find(({ path }, i) => byPath.get(path) !== i);
     if (twice) throw new ParquetError(`the file has two columns with the name ${twice.names.join('.')}`);
-    const kinds = createSharedValues<Kinds>(kindsMax);
+    const kinds = new Cache<Kinds>({ entriesMax: kindsMax });
     return {
       leaves,
       byPath,
       fieldIds: new Map(fileFields(schema).map(({ name, id }) => [name, id])),
       kindsIn(chunks) {
         const present = leaves.map((_, i) => chunks.hasValue(i));
-        return kinds(
+        return kinds.memo(
           present.map(Number).join(''),
           () =>
             new Map(leaves.flatMap(({ path, type }, i) => (type && present[i] ? [[path, type.kind] as const] : []))),

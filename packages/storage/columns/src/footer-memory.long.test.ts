@@ -2,15 +2,16 @@ import v8 from 'node:v8';
 import vm from 'node:vm';
 import { expect, it } from '@jest/globals';
 import { batchOf, encode } from '@signaldb/parquet/testing/batches';
+import { Cache } from '@signaldb/runtime/cache';
 import { type DataType, Int64, Utf8 } from 'apache-arrow';
-import { ColumnCache, openRowGroups, type RowGroup } from './index.ts';
+import { openRowGroups, type RowGroup } from './index.ts';
 
 it('keeps little of a footer, because queries keep those of tens of thousands of files', async () => {
   const names = Array.from({ length: 100 }, (_, i) => `resource.attribute.${i}`);
   const column = (i: number): [DataType, unknown[]] => (i % 2 ? [new Utf8(), ['text']] : [new Int64(), [1n]]);
   const { bytes } = encode([batchOf(Object.fromEntries(names.map((name, i) => [name, column(i)])))])[0]!;
   const file = { size: bytes.length, read: async (start: number, end: number) => bytes.slice(start, end) };
-  const cache = new ColumnCache({ bytesMax: 0 });
+  const cache = new Cache({ bytesMax: 0 });
   const kept: (readonly RowGroup[])[] = [];
   const open = async (count: number) => {
     for (let i = 0; i < count; i++) kept.push(await openRowGroups(file, { cache, key: `file ${kept.length}` }));

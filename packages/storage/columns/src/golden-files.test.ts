@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
 import { bytesReader, ParquetError } from '@signaldb/parquet';
 import { integer, randomOf } from '@signaldb/parquet/testing/random-table';
-import { ColumnCache, openRowGroups } from './index.ts';
+import { Cache } from '@signaldb/runtime/cache';
+import { openRowGroups } from './index.ts';
 import { plain, plainRows } from './testing/plain-rows.ts';
 
 /** Written by pyarrow (testdata/make.py): each compression, both versions of pages, and each encoding at least once. */
@@ -13,7 +14,7 @@ const golden = JSON.parse(readFileSync(join(dir, 'golden.json'), 'utf8')) as { n
 const expected = golden.rows.map((row) => row.map(plain));
 
 const open = (bytes: Uint8Array) =>
-  openRowGroups(bytesReader(bytes), { cache: new ColumnCache({ bytesMax: 1 << 30 }), key: 'file' });
+  openRowGroups(bytesReader(bytes), { cache: new Cache({ bytesMax: 1 << 30 }), key: 'file' });
 
 describe('files of pyarrow', () => {
   it.each(files)('%s is read as it was written', async (name) => {

@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { bytesReader } from '@signaldb/parquet';
 import { batchOf, encode } from '@signaldb/parquet/testing/batches';
+import { Cache } from '@signaldb/runtime/cache';
 import { Field, Float64, Int64, List, Utf8 } from 'apache-arrow';
-import { type Column, ColumnCache, NumberReader, openRowGroups } from './index.ts';
+import { type Column, NumberReader, openRowGroups } from './index.ts';
 
 const rows = Array.from({ length: 10_000 }, (_, i) => i);
 const listOf = (i: number) => Array.from({ length: i % 4 }, (_, k) => (i % 7 === k ? null : BigInt(i % 90)));
@@ -40,7 +41,7 @@ function pagedRow(reader: NumberReader, row: number): (number | null)[] {
 
 /** Compares some rows of each column that can be read by pages, the last rows first. Returns these columns. */
 async function compare(bytes: Uint8Array): Promise<string[]> {
-  const [group] = await openRowGroups(bytesReader(bytes), { cache: new ColumnCache({ bytesMax: 1 << 30 }), key: '' });
+  const [group] = await openRowGroups(bytesReader(bytes), { cache: new Cache({ bytesMax: 1 << 30 }), key: '' });
   const some = rows.filter((row) => row < group!.rows && row % 4096 < 400).reverse();
   const reader = signed();
   const readable: string[] = [];

@@ -14,9 +14,9 @@ import {
   scannedFooterType,
 } from '@signaldb/parquet/scan';
 import { orAborted } from '@signaldb/runtime/async';
+import { Cache, type Charge } from '@signaldb/runtime/cache';
 import { ChunkColumn, type SharedDictionary } from './chunk-column.ts';
 import type { Column, Columns, RowGroup, Values } from './column.ts';
-import type { Charge, ColumnCache } from './column-cache.ts';
 import { ColumnChunks } from './column-chunks.ts';
 import { sliceColumn } from './decoded-column.ts';
 import { type FileLayout, layoutOf } from './file-layout.ts';
@@ -26,7 +26,7 @@ import { type ByteRange, readInBlocks, readRanges } from './read-ranges.ts';
 import { runsOfPages, textPagesOf } from './text-pages.ts';
 
 export interface OpenOptions {
-  readonly cache: ColumnCache;
+  readonly cache: Cache;
   /** The file's key in the cache. */
   readonly key: string;
   /**
@@ -44,8 +44,11 @@ const [pageBytes, chunkBytes] = [64, 80];
 /** More than any row group has. The footer of a damaged file may claim more. */
 const rowsMax = 2 ** 31 - 1;
 
+/** The options for a file whose columns are read once. */
+export const uncached = (): OpenOptions => ({ cache: new Cache({ bytesMax: 0 }), key: '' });
+
 /** Opens the row groups of a Parquet file. Only the footer is read. Throws ParquetError if the file is damaged. */
-export async function openRowGroups(file: ByteReader, options: OpenOptions): Promise<readonly RowGroup[]> {
+export async function openRowGroups(file: ByteReader, options = uncached()): Promise<readonly RowGroup[]> {
   const { schema, row_groups: groups } = await readFooter(file, scannedFooterType);
   const layout = layoutOf(options.rename?.(schema) ?? schema);
   return groups.map((group, ordinal) => rowGroupOf(file, group, layout, { ...options, key: keyOf(options, ordinal) }));
@@ -67,10 +70,11 @@ export async function openSingleRowGroups(
     const known = options.cache.get<RowGroup>(key);
     if (known) return known;
     const group = await readRowGroupAt(file, places, ordinal);
-    return options.cache.add(key, (charge) => {
-      charge(1024 + chunkBytes * layout.leaves.length);
-      return rowGroupOf(file, group, layout, { ...options, key });
-    });
+    return options.cache.set(
+      key,
+      rowGroupOf(file, group, layout, { ...options, key }),
+      1024 + chunkBytes * layout.leaves.length,
+    );
   };
 }
 
@@ -95,7 +99,7 @@ class FileRowGroup implements RowGroup {
   readonly #file: ByteReader;
   readonly #chunks: ColumnChunks;
   readonly #layout: FileLayout;
-  readonly #cache: ColumnCache;
+  readonly #cache: Cache;
   readonly #key: string;
   /** The columns' keys in the cache, by position. They are kept, because the hash of a new text takes time. */
   readonly #columnKeys: string[] = [];
@@ -206,7 +210,7 @@ class FileRowGroup implements RowGroup {
   }
 
   derived<T>(key: string, make: () => { readonly value: T; readonly bytes: number }): T {
-    return this.#cache.derived(this.#keyOf(`\0${key}`), make);
+    return this.#cache.memo(this.#keyOf(`\0${key}`), make, ({ bytes }) => bytes).value;
   }
 
   known<T>(key: string): { readonly value: T } | undefined {
@@ -315,10 +319,7 @@ class FileRowGroup implements RowGroup {
   }
 
   #keepPages(place: number, pages: readonly PageLocation[]): readonly PageLocation[] {
-    return this.#cache.add(this.#indexKey(place), (charge) => {
-      charge(pages.length * pageBytes);
-      return pages;
-    });
+    return this.#cache.set(this.#indexKey(place), pages, pages.length * pageBytes);
   }
 
   #indexKey(place: number): string {

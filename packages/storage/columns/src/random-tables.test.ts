@@ -6,7 +6,8 @@ import { bytesReader } from '@signaldb/parquet';
 import { encode } from '@signaldb/parquet/testing/batches';
 import { type DuckDbReader, openDuckDbReader } from '@signaldb/parquet/testing/duckdb-reader';
 import { randomTable } from '@signaldb/parquet/testing/random-table';
-import { ColumnCache, openRowGroups, type RowGroup, rowGroupOfBatch } from './index.ts';
+import { Cache } from '@signaldb/runtime/cache';
+import { openRowGroups, type RowGroup, rowGroupOfBatch } from './index.ts';
 import { plain, plainRows } from './testing/plain-rows.ts';
 
 let duckdb: DuckDbReader;
@@ -21,7 +22,7 @@ afterAll(async () => {
 });
 
 const open = (bytes: Uint8Array) =>
-  openRowGroups(bytesReader(bytes), { cache: new ColumnCache({ bytesMax: 1 << 30 }), key: 'file' });
+  openRowGroups(bytesReader(bytes), { cache: new Cache({ bytesMax: 1 << 30 }), key: 'file' });
 
 /** As one text, which is compared faster than thousands of rows. */
 async function rowsOf(groups: readonly RowGroup[], names: readonly string[]): Promise<string> {

@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { ColumnCache } from './column-cache.ts';
+import { Cache } from '@signaldb/runtime/cache';
 import { coalescingReader, readInBlocks, readRanges } from './read-ranges.ts';
 
 it.each([
@@ -69,7 +69,7 @@ it('does not copy a range that is most of its read', async () => {
 
 it('keeps the blocks around small ranges, but not a failure', async () => {
   const { reads, file } = countedFile(1);
-  const place = { cache: new ColumnCache({ bytesMax: 1 << 20 }), key: 'file' };
+  const place = { cache: new Cache({ bytesMax: 1 << 20 }), key: 'file' };
   const read = async (start: number) => [...(await readInBlocks(file, [{ start, end: start + 2 }], place))[0]!];
   await expect(read(10)).rejects.toThrow('unavailable');
   for (const start of [10, 300, 16_383, 19_000, 19_998])

@@ -1,6 +1,6 @@
 // Coalesces reads of a file. A request to an object store takes as long as hundreds of kilobytes of its response.
 import type { ByteReader } from '@signaldb/parquet/scan';
-import type { Charge, ColumnCache } from './column-cache.ts';
+import type { Cache } from '@signaldb/runtime/cache';
 
 export interface ByteRange {
   readonly start: number;
@@ -22,19 +22,14 @@ export function readRanges(file: ByteReader, ranges: readonly ByteRange[], gapBy
 export function readInBlocks(
   file: ByteReader,
   ranges: readonly ByteRange[],
-  { cache, key }: { readonly cache: ColumnCache; readonly key: string },
+  { cache, key }: { readonly cache: Cache; readonly key: string },
 ): Promise<Uint8Array[]> {
-  function readBlocks(start: number, end: number): Promise<Uint8Array> {
-    const own = `${key} ${start} ${end}`;
-    const read = (charge: Charge) => {
-      charge(end - start);
-      return file.read(start, end).catch((error: unknown) => {
-        cache.delete(own);
-        throw error;
-      });
-    };
-    return cache.get<Promise<Uint8Array>>(own) ?? cache.add(own, read);
-  }
+  const readBlocks = (start: number, end: number) =>
+    cache.load(
+      `${key} ${start} ${end}`,
+      async () => file.read(start, end),
+      ({ length }) => length,
+    );
   return Promise.all(
     ranges.map(async ({ start, end }) => {
       const from = start - (start % blockBytes);

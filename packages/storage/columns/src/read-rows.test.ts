@@ -1,8 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
 import { bytesReader, columnsOfIceberg, concatFiles, ParquetError, readConcatPart } from '@signaldb/parquet';
 import { batchOf, encode } from '@signaldb/parquet/testing/batches';
+import { Cache } from '@signaldb/runtime/cache';
 import { Field, Float64, Int64, List, Utf8 } from 'apache-arrow';
-import { ColumnCache, openRowGroups, toRecordBatch } from './index.ts';
+import { openRowGroups, toRecordBatch } from './index.ts';
 import { plain } from './testing/plain-rows.ts';
 
 const rows = Array.from({ length: 20_000 }, (_, i) => i);
@@ -37,7 +38,7 @@ async function openCounted(bytes: Uint8Array, gapBytesMax = 0) {
       return bytesReader(bytes).read(start, end);
     },
   };
-  const cache = new ColumnCache({ bytesMax: 1 << 30 });
+  const cache = new Cache({ bytesMax: 1 << 30 });
   const groups = await openRowGroups(reader, { cache, key: 'file', gapBytesMax });
   return { groups, reads, cache };
 }

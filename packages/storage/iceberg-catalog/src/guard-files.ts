@@ -3,7 +3,7 @@ import type { Catalog, Snapshot, TableIdentifier, TableMetadata, TableUpdate } f
 import { AvroError, CatalogError, isKeyOf, readAvroFile, requireSpecs } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { isNotFound, keyInStore } from '@signaldb/object-store';
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 import { isClaimed } from './claimed-folders.ts';
 import { folderNotes } from './folder-notes.ts';
 import { findFolderOwners } from './folder-owners.ts';
@@ -82,7 +82,7 @@ class FileGuard {
   readonly #deps: GuardDeps;
   readonly #store: ObjectStore;
   /** The manifests of accepted lists, by the URI of the list. */
-  readonly #accepted = new LRUCache<string, ReadonlySet<string>>({ max: listsMax });
+  readonly #accepted = new Cache<ReadonlySet<string>>({ name: 'checked-manifests', entriesMax: listsMax });
 
   constructor(catalog: Catalog, deps: GuardDeps) {
     this.#catalog = catalog;

@@ -11,7 +11,7 @@ import {
 } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { isNotFound } from '@signaldb/object-store';
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 import { messageOf, storeFailure } from './store-failure.ts';
 
 /** Reads and writes the metadata files of tables or views. */
@@ -32,7 +32,6 @@ export interface MetadataFiles<T = TableMetadata> {
 const fileBytesMax = Math.min(64 << 20, Math.floor(getHeapStatistics().heap_size_limit / 6));
 /** Larger files are read one by one. */
 const smallBytesMax = 1 << 20;
-const [cacheEntriesMax, cacheBytesMax] = [64, 64 << 20];
 const readInTurn = createTurns('large metadata files are read', { atOnce: 1, waitingMax: 64 });
 
 export interface MetadataFilesOptions {
@@ -65,14 +64,13 @@ export function createFilesOf<T extends { readonly location: string }>(
   store: ObjectStore,
   { metadataBytesMax = fileBytesMax, beforeWrite }: MetadataFilesOptions,
 ): MetadataFiles<T> {
-  const cache = new LRUCache<string, T>({ max: cacheEntriesMax, maxSize: cacheBytesMax });
+  const cache = new Cache<T>({ name: 'table-metadata', entriesMax: 64, bytesMax: 64 << 20 });
   const load = async (location: string): Promise<T> => {
     // Another call may have read it while this one waited.
     const known = cache.get(location);
     if (known) return known;
     const { metadata, bytes } = parse(format, location, await readBytes(store, location), metadataBytesMax);
-    cache.set(location, metadata, { size: bytes });
-    return metadata;
+    return cache.set(location, metadata, bytes);
   };
   return {
     async read(location) {
@@ -90,7 +88,7 @@ export function createFilesOf<T extends { readonly location: string }>(
       } catch (cause) {
         throw storeFailure(location, cause);
       }
-      cache.set(location, metadata, { size: bytes.length });
+      cache.set(location, metadata, bytes.length);
       if (previous !== undefined) cache.delete(previous);
       return location;
     },

@@ -4,6 +4,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { badRequest, isCatalogError, isViewFile } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { Cache } from '@signaldb/runtime/cache';
 import type { MetadataFiles } from './metadata-files.ts';
 import type { PointerStore } from './pointers.ts';
 import { storeFailure } from './store-failure.ts';
@@ -19,7 +20,7 @@ export class TableUuids {
   readonly #store: ObjectStore;
   readonly #pointers: PointerStore;
   readonly #files: MetadataFiles;
-  readonly #staged = new Set<string>();
+  readonly #staged = new Cache<true>({ entriesMax: stagedMax });
 
   constructor(
     { store, pointers }: { readonly store: ObjectStore; readonly pointers: PointerStore },
@@ -33,8 +34,7 @@ export class TableUuids {
   /** A new UUID for a staged table, which its client sends back with the commit that creates the table. */
   stage(): string {
     const uuid = randomUUID();
-    this.#staged.add(uuid);
-    if (this.#staged.size > stagedMax) this.#staged.delete(this.#staged.values().next().value!);
+    this.#staged.set(uuid, true);
     return uuid;
   }
 

@@ -1,7 +1,7 @@
 // Keys for others that expire and reach only some objects, from the AWS Security Token Service (STS) or one like it.
 
 import { createHash } from 'node:crypto';
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 import { signAws } from './aws-signature.ts';
 import { ObjectStoreError } from './object-store.ts';
 import type { TemporaryKeys } from './request-signer.ts';
@@ -37,7 +37,7 @@ export function tokenServiceOf(s3: URL, region: string): string {
 type IssueKeys = (prefix: string, rights: { readonly write: boolean }) => Promise<TemporaryKeys>;
 
 export function createKeyIssuer({ bucket, now = Date.now, ...service }: KeyIssuerOptions): IssueKeys {
-  const kept = new LRUCache<string, TemporaryKeys>({ max: keptMax });
+  const kept = new Cache<TemporaryKeys>({ name: 'temporary-keys', entriesMax: keptMax });
   const bucketArn = `arn:${partitionOf(service.role)}:s3:::${bucket}`;
   return async (prefix, { write }) => {
     const ofObjects = objectStatements(bucketArn, prefix, write);

@@ -1,5 +1,5 @@
 import type { AdmitRequest, CardinalityLimit, UsageRecord } from '@signaldb/protocol';
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 import { ActiveSet, renewalMinutes } from './active-set.ts';
 import type { LimitsOf } from './limits-file.ts';
 import { LabelSample } from './worst-label.ts';
@@ -43,7 +43,7 @@ export class Usage {
   readonly #nowMs: () => number;
   readonly #cardinalities = new Map<string, Cardinality>();
   readonly #buckets = new Map<string, Bucket>();
-  readonly #partials: LRUCache<string, PartialRecord>;
+  readonly #partials: Cache<PartialRecord>;
   #unsharedBytes = new Map<string, number>();
   #unsharedSeries = new Map<Cardinality, number[]>();
   #unsharedPartials: PartialRecord[] = [];
@@ -52,11 +52,7 @@ export class Usage {
   constructor(options: { limitsOf: LimitsOf; nowMs: () => number; repeatMsMax: number }) {
     this.#limitsOf = options.limitsOf;
     this.#nowMs = options.nowMs;
-    this.#partials = new LRUCache({
-      maxSize: partialsBytesMax,
-      sizeCalculation: ({ partial }) => partial.rejected.length + 300,
-      ttl: Math.max(1, options.repeatMsMax),
-    });
+    this.#partials = new Cache({ bytesMax: partialsBytesMax, ageMsMax: options.repeatMsMax });
   }
 
   get cardinalities(): Iterable<Cardinality> {
@@ -149,7 +145,8 @@ export class Usage {
     for (const { tenant, bytes, active, partial } of records) {
       const { bytesPerSecond } = this.#limitsOf(tenant);
       if (bytes && bytesPerSecond) this.#bucketOf(tenant, bytesPerSecond).bytes -= bytes;
-      if (partial) this.#partials.set(`${tenant}/${partial.request}`, { tenant, partial });
+      if (partial)
+        this.#partials.set(`${tenant}/${partial.request}`, { tenant, partial }, partial.rejected.length + 300);
       if (partial || active) this.revision++;
       if (!active) continue;
       const set = this.cardinalityOf(tenant, active.limit).active;
@@ -179,7 +176,7 @@ export class Usage {
     for (const { tenant, limit, active } of [...this.cardinalities])
       for (const chunk of active.chunks(this.minute, chunkSeriesMax))
         yield { tenant, active: { limit, entries: toBase64(chunk) } };
-    yield* [...this.#partials.values()].reverse();
+    yield* [...this.#partials.values()];
   }
 
   /** Forgets inactive series, and tenants that use nothing. */

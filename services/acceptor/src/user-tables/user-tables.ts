@@ -22,6 +22,7 @@ import {
 } from '@signaldb/iceberg';
 import type { CreateTableRequest } from '@signaldb/protocol';
 import { programVersion } from '@signaldb/runtime';
+import { Cache } from '@signaldb/runtime/cache';
 import { SchemaError, schemaFromJson } from '@signaldb/schema';
 import {
   createdByProperty,
@@ -32,7 +33,6 @@ import {
   userTableProperty,
 } from '@signaldb/tables';
 import { Field, Schema } from 'apache-arrow';
-import { LRUCache } from 'lru-cache';
 import { newPartitionSpec } from './partition-fields.ts';
 import { invalid, orGrpcError, orInvalid } from './table-errors.ts';
 import { alreadyTaken, findTaken } from './taken-names.ts';
@@ -72,8 +72,9 @@ const ageMsMax = 5000;
 const knownMax = 1000;
 
 export function createUserTables(catalog: Catalog, now: () => number = () => performance.now()): UserTables {
-  const tables = new LRUCache<string, { readonly table: Promise<UserTable>; readonly timeMs: number }>({
-    max: knownMax,
+  const tables = new Cache<{ readonly table: Promise<UserTable>; readonly timeMs: number }>({
+    name: 'user-tables',
+    entriesMax: knownMax,
   });
   const nameOf = (tenant: string, table: string) => `${tenant}/${table}`;
 

@@ -3,7 +3,7 @@ import { GrpcError, type ServiceImplementation, Status } from '@signaldb/grpc';
 import { type ComponentInfo, ComponentType, HealthStatus } from '@signaldb/proto/flowctl/v1/common';
 import type { ComponentStatusResponse, ControlPlaneServiceService } from '@signaldb/proto/flowctl/v1/control_plane';
 import { type ServiceInfo, type ServiceStatus, serviceInfo, wire } from '@signaldb/protocol';
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 import { heartbeatIntervalMetadata } from '../membership/leases.ts';
 import type { FlowState, ServiceRecord } from '../state/state.ts';
 
@@ -25,7 +25,7 @@ export function componentService(
   /** What components say about themselves. Like their metrics, this is kept in memory. */
   const reported = new Map<string, { readonly epoch: number; readonly status: HealthStatus }>();
   /** The SDK never registers again, so a heartbeat does that for a component that was removed for its silence. */
-  const known = new LRUCache<string, ServiceInfo>({ max: 256 });
+  const known = new Cache<ServiceInfo>({ entriesMax: 256 });
   const healthOf = ({ info, epoch, healthy }: ServiceRecord): HealthStatus => {
     if (!healthy) return HealthStatus.HEALTH_STATUS_UNHEALTHY;
     const last = reported.get(info.serviceId);

@@ -1,4 +1,4 @@
-import { ColumnCache, openRowGroups } from '@signaldb/columns';
+import { openRowGroups } from '@signaldb/columns';
 import { recordBatchOf } from '@signaldb/flight';
 import { deletedPathId, deletedPositionId, type RelocatedDeletes } from '@signaldb/iceberg';
 import { bytesReader, columnsOfIceberg, concatFiles, createEncoder, readConcatPart } from '@signaldb/parquet';
@@ -9,14 +9,12 @@ const columns = columnsOfIceberg([
   { id: deletedPathId, name: 'file_path', type: 'string' },
   { id: deletedPositionId, name: 'pos', type: 'long' },
 ]);
-const cacheBytesMax = 64 << 20;
 
 /** A file of position deletes that names data files by new URIs. Throws ParquetError if the file is damaged. */
 export async function relocateDeletes(file: Uint8Array, relocate: (uri: string) => string): Promise<RelocatedDeletes> {
-  const cache = new ColumnCache({ bytesMax: cacheBytesMax });
   const batches: RecordBatch[] = [];
   const named: string[] = [];
-  for (const group of await openRowGroups(bytesReader(file), { cache, key: '' })) {
+  for (const group of await openRowGroups(bytesReader(file))) {
     const found = await group.read(['file_path', 'pos']);
     const [paths, positions] = [found.get('file_path')!, found.get('pos')!];
     const { values } = paths;

@@ -3,9 +3,9 @@ import type { RowRange } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
 import { openDiskFile } from '@signaldb/parquet';
 import { orAborted } from '@signaldb/runtime/async';
-import { Lru } from '@signaldb/runtime/lru';
 import type { SideFileKind } from '@signaldb/side-files';
 import pMap from 'p-map';
+import { type Caches, forgetFiles } from './caches.ts';
 import { type FileInfo, readFileInfo } from './file-info.ts';
 import type { FileReader, LocalFiles, PinnedFile } from './local-files.ts';
 import type { KeptRows, TakenColumn } from './row-marks.ts';
@@ -26,8 +26,7 @@ export interface LocalFile {
 
 export interface FileAccessOptions extends SideFilesOptions {
   readonly localFiles: LocalFiles;
-  /** Memory for what SQL needs from footers, in bytes. */
-  readonly infoBytesMax: number;
+  readonly caches: Caches;
 }
 
 const infoBytesOf = ({ columns }: FileInfo): number => 256 + 64 * columns.size;
@@ -36,16 +35,12 @@ const infoBytesOf = ({ columns }: FileInfo): number => 256 + 64 * columns.size;
 export class FileAccess {
   readonly sideFiles: SideFiles;
   readonly #localFiles: LocalFiles;
-  readonly #infos: Lru<FileInfo>;
+  readonly #caches: Caches;
 
   constructor(options: FileAccessOptions) {
     this.sideFiles = new SideFiles(options);
     this.#localFiles = options.localFiles;
-    this.#infos = new Lru(options.infoBytesMax, infoBytesOf);
-  }
-
-  get infoBytes(): number {
-    return this.#infos.weight;
+    this.#caches = options.caches;
   }
 
   /**
@@ -57,13 +52,12 @@ export class FileAccess {
   }
 
   info(source: StoredSource, path: string): Promise<FileInfo> {
-    return this.#infos.get(fileId(source), () => readFileInfo(path));
+    return this.#caches.footers.load(`${fileId(source)} for SQL`, () => readFileInfo(path), infoBytesOf);
   }
 
   /** Drops what is kept of some files, in memory and on disk. The keys begin with the ids of files. */
   forget(isGone: (key: string) => boolean): void {
-    this.#infos.deleteWhere(isGone);
-    this.sideFiles.forget(isGone);
+    forgetFiles(this.#caches, isGone);
     this.#localFiles.forget(isGone);
   }
 }

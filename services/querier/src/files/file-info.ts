@@ -1,4 +1,3 @@
-import { createSharedValues } from '@signaldb/columns';
 import {
   type ColumnChunk,
   type FileField,
@@ -7,6 +6,7 @@ import {
   isUpperBoundDoubtful,
   readFileFooter,
 } from '@signaldb/parquet';
+import { Cache } from '@signaldb/runtime/cache';
 import { versionColumns, withVersionId } from '@signaldb/tables';
 import { duckTypeOf } from './parquet-type.ts';
 import { isMarkColumn } from './row-marks.ts';
@@ -26,7 +26,7 @@ export interface FileColumn {
 }
 
 /** Most columns are the same in tens of thousands of files whose footers are kept. */
-const sharedColumns = createSharedValues<FileColumn>(4096);
+const sharedColumns = new Cache<FileColumn>({ entriesMax: 4096 });
 
 /** What the footer of a Parquet file says. */
 export interface FileInfo {
@@ -59,7 +59,7 @@ function infoOf(footer: FileMetaData): FileInfo {
       const { name } = field;
       const about = { name, fieldId: field.id, type: duckTypeOf(field), field };
       const column = { ...about, isEmpty: empty.has(name), isDoubtful: doubtful.has(name) };
-      return [[name, sharedColumns(JSON.stringify(column), () => column)] as const];
+      return [[name, sharedColumns.memo(JSON.stringify(column), () => column)] as const];
     });
   return { rows: footer.num_rows, columns: new Map(columns), versionTimes: versionTimesOf(footer) };
 }

@@ -5,6 +5,7 @@ import { afterAll, expect, it } from '@jest/globals';
 import { createLocalStore } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
 import { stampFileOf, stampText } from '@signaldb/tables';
+import { createCaches, forgetFiles } from './caches.ts';
 import type { FileOrigins } from './fetch-file.ts';
 import { SideFiles } from './side-files.ts';
 
@@ -39,7 +40,8 @@ it.each<[string, string, (files: SideFiles, key: string) => Promise<unknown>]>([
 ])('finds a %s that compaction adds later, keeps it, and ignores a damaged one', async (_, suffix, read) => {
   let nowMs = 0;
   const origins = { store } as FileOrigins;
-  const files = new SideFiles({ origins, traceFilterBytesMax: 10_000, sideFileBytesMax: 10_000, now: () => nowMs });
+  const caches = createCaches({ part: () => 10_000 });
+  const files = new SideFiles({ origins, caches, now: () => nowMs });
   const get = (key: string) => read(files, key);
   expect(await get('a.parquet')).toBeUndefined();
   await store.put(`a.parquet${suffix}`, Uint8Array.of(7));
@@ -51,13 +53,14 @@ it.each<[string, string, (files: SideFiles, key: string) => Promise<unknown>]>([
   expect(await get('a.parquet')).toBe(7);
   await store.put(`b.parquet${suffix}`, new Uint8Array());
   expect(await get('b.parquet')).toBeUndefined();
-  files.forget(() => true);
-  expect(files.traceFilterBytes + files.otherBytes).toBe(0);
+  forgetFiles(caches, () => true);
+  expect(caches.traceFilters.bytes + caches.sideFiles.bytes).toBe(0);
 });
 
 it('uses the side files of an imported file only if they have its stamp', async () => {
   const origins = { store } as FileOrigins;
-  const files = new SideFiles({ origins, traceFilterBytesMax: 10_000, sideFileBytesMax: 10_000 });
+  const caches = createCaches({ part: () => 10_000 });
+  const files = new SideFiles({ origins, caches });
   const get = (stamp: string) => files.get({ source: { ...fileOf('import.parquet').source, stamp } }, kind);
   await store.put('import.parquet.words', Uint8Array.of(1));
   expect(await get('unstamped')).toBeUndefined();

@@ -2,21 +2,19 @@
 // version, the query reads the data file instead.
 import { ObjectStoreError } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
-import { Lru } from '@signaldb/runtime/lru';
+import type { Cache } from '@signaldb/runtime/cache';
 import type { SideFileKind } from '@signaldb/side-files';
 import { traceFilterKind } from '@signaldb/side-files/trace-index';
 import { sideFileOf, stampFileOf, stampText, wantedProperty } from '@signaldb/tables';
 import { noteBytesRead } from '../query/query-stages.ts';
+import type { Caches } from './caches.ts';
 import { type FileOrigins, isFileGone, readWhole } from './fetch-file.ts';
 import { fileId, type StoredSource, sideFileSource, type TableFile } from './table-file.ts';
 import type { WantedSideFile } from './wanted-side-files.ts';
 
 export interface SideFilesOptions {
   readonly origins: FileOrigins;
-  /** Memory for trace-id filters. They have their own, because every query of traces needs them. */
-  readonly traceFilterBytesMax: number;
-  /** Memory for the other side files. */
-  readonly sideFileBytesMax: number;
+  readonly caches: Pick<Caches, 'traceFilters' | 'sideFiles'>;
   /** Tells maintenance that a query has missed a kind of side file. */
   readonly onWanted?: (wanted: WantedSideFile) => void;
   readonly now?: () => number;
@@ -31,8 +29,6 @@ interface Entry {
   readonly bytes: number;
 }
 
-type Cache = Lru<Entry & { readonly readMs: number }>;
-
 /** Compaction may add a side file later, so its absence is remembered only this long. */
 const missingMsMax = 60_000;
 const entryBytes = 512;
@@ -46,20 +42,12 @@ export class SideFiles {
   readonly #others: Cache;
 
   constructor(options: SideFilesOptions) {
-    const { origins, traceFilterBytesMax, sideFileBytesMax, onWanted, now = () => performance.now() } = options;
+    const { origins, caches, onWanted, now = () => performance.now() } = options;
     this.#onWanted = onWanted;
     this.#origins = origins;
     this.#now = now;
-    this.#traceFilters = new Lru(traceFilterBytesMax, ({ bytes }) => entryBytes + bytes);
-    this.#others = new Lru(sideFileBytesMax, ({ bytes }) => entryBytes + bytes);
-  }
-
-  get traceFilterBytes(): number {
-    return this.#traceFilters.weight;
-  }
-
-  get otherBytes(): number {
-    return this.#others.weight;
+    this.#traceFilters = caches.traceFilters;
+    this.#others = caches.sideFiles;
   }
 
   /**
@@ -102,12 +90,6 @@ export class SideFiles {
     if (projection && !(wantedProperty(wanted.name) in projection.metadata.properties)) this.#onWanted?.(wanted);
   }
 
-  /** Drops the side files of some data files. The keys begin with the ids of these. */
-  forget(isGone: (key: string) => boolean): void {
-    this.#traceFilters.deleteWhere(isGone);
-    this.#others.deleteWhere(isGone);
-  }
-
   /** Whether the side files of another engine's file were built from its present content. */
   #isStamped(source: StoredSource & { readonly kind: 'object' }): Promise<true | undefined> {
     return this.#cached(this.#others, stampFileOf(fileId(source)), async () => {
@@ -117,7 +99,8 @@ export class SideFiles {
   }
 
   async #cached<T>(cache: Cache, key: string, load: () => Promise<Entry>): Promise<T | undefined> {
-    const get = () => cache.get(key, async () => ({ ...(await load().catch(asMissing)), readMs: this.#now() }));
+    const read = async () => ({ ...(await load().catch(asMissing)), readMs: this.#now() });
+    const get = () => cache.load(key, read, ({ bytes }) => entryBytes + bytes);
     const { opened, readMs } = await get();
     if (opened !== undefined || this.#now() - readMs <= missingMsMax) return opened as T | undefined;
     cache.delete(key);

@@ -1,6 +1,6 @@
 import type { Catalog } from '@signaldb/iceberg';
+import { Cache } from '@signaldb/runtime/cache';
 import { signalTables, wantedProperty } from '@signaldb/tables';
-import { LRUCache } from 'lru-cache';
 
 /** A kind of side file that a tenant's query would have used. */
 export interface WantedSideFile {
@@ -19,7 +19,7 @@ export function askForSideFiles(
   catalog: Pick<Catalog, 'commitTable'>,
   onError: (error: unknown) => void,
 ): (wanted: WantedSideFile) => void {
-  const asked = new LRUCache<string, true>({ max: tenantsMax, ttl: retryMs });
+  const asked = new Cache<true>({ entriesMax: tenantsMax, ageMsMax: retryMs });
   return ({ tenant, name }) => {
     const key = `${tenant}/${name}`;
     if (asked.has(key)) return;

@@ -1,9 +1,10 @@
 import { expect, it } from '@jest/globals';
-import { ColumnCache, openRowGroups, type RowGroup } from '@signaldb/columns';
+import { openRowGroups, type RowGroup } from '@signaldb/columns';
 import { columnsSignature, type LogSummary } from '@signaldb/log-engine/log-summary';
 import { createSignalAppender } from '@signaldb/otlp-rows';
 import { bytesReader } from '@signaldb/parquet';
 import { encode } from '@signaldb/parquet/testing/batches';
+import { Cache } from '@signaldb/runtime/cache';
 import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
 import { currentSummary } from './current-summary.ts';
 
@@ -20,7 +21,7 @@ async function rowsWith(attributes: Record<string, object>): Promise<RowGroup> {
   appender.commit(1, Date.UTC(2026, 0, 1));
   const batches = appender.seal().map(({ batch }) => batch);
   const [file] = encode(batches, encodeOptionsOf(signalTableOf('logs')!));
-  const place = { cache: new ColumnCache({ bytesMax: 1 << 20 }), key: 'file' };
+  const place = { cache: new Cache({ bytesMax: 1 << 20 }), key: 'file' };
   return (await openRowGroups(bytesReader(file!.bytes), place))[0]!;
 }
 

@@ -25,8 +25,8 @@ import {
 } from '@signaldb/protocol';
 import { parseSelectors } from '@signaldb/query-kit/syntax';
 import { nsPerMs } from '@signaldb/query-kit/time';
+import { Cache } from '@signaldb/runtime/cache';
 import type { RecordBatch } from 'apache-arrow';
-import { LRUCache } from 'lru-cache';
 import type { QueryRun } from '../query/answers.ts';
 import type { TenantTables } from '../row-groups/scan-tables.ts';
 import { cachedSteps, timesRead } from './cached-steps.ts';
@@ -54,11 +54,7 @@ function inBatches<Row>(
 }
 
 /** The queries of rules, by their texts. */
-const parsedRules = new LRUCache<string, Expression>({
-  maxSize: 1 << 20,
-  sizeCalculation: (_, q) => 32 + q.length,
-  memoMethod: (q) => parseQuery(q),
-});
+const parsedRules = new Cache<Expression>({ name: 'parsed-rules', bytesMax: 1 << 20 });
 
 function isMostlyInHeads({ tables }: TenantTables): boolean {
   let balance = 0;
@@ -75,7 +71,11 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
     stepMs !== undefined
       ? parseQuery(q, { stepMs, rangeMs: endMs - startMs })
       : isRepeated
-        ? parsedRules.memo(q)
+        ? parsedRules.memo(
+            q,
+            () => parseQuery(q),
+            () => 32 + q.length,
+          )
         : parseQuery(q);
   const times = timesRead(expression, { startMs, endMs }, lookbackMs);
   const result = await useMetrics(context, { tenant, otherTenants, times, view }, run, (store, listed, stores) => {

@@ -8,10 +8,11 @@ import { createLocalStore, type ObjectStore } from '@signaldb/object-store';
 import { bytesReader, createEncoder, readFooter, writeFooter } from '@signaldb/parquet';
 import { remoteWriteScopes, sortedFileName } from '@signaldb/tables';
 import { Float64, Int64, makeVector, Table, Utf8, vectorFromArray } from 'apache-arrow';
+import { createCaches } from '../files/caches.ts';
 import type { FileOrigins } from '../files/fetch-file.ts';
 import { SideFiles } from '../files/side-files.ts';
 import type { TableFile } from '../files/table-file.ts';
-import { RowGroups, type RowGroupsOptions } from '../row-groups/row-groups.ts';
+import { RowGroups } from '../row-groups/row-groups.ts';
 import type { ScanContext } from '../row-groups/scan-tables.ts';
 import { openPointFile } from './file-groups.ts';
 
@@ -46,8 +47,9 @@ async function queryOver(stored: Uint8Array, query: string) {
     return read;
   };
   const origins = { store: { ...local, get } } as FileOrigins;
-  const rowGroups = new RowGroups({ origins, cacheBytesMax: 1e7, footerBytesMax: 1e7 } as RowGroupsOptions);
-  const sideFiles = new SideFiles({ origins, traceFilterBytesMax: 0, sideFileBytesMax: 1e7 });
+  const caches = createCaches({ part: () => 1e7 });
+  const rowGroups = new RowGroups({ origins, caches, deletedRows: async () => new Uint32Array(0) });
+  const sideFiles = new SideFiles({ origins, caches });
   const file = { source: { kind: 'object', uri: local.uri(key) }, bytes: stored.length } as TableFile;
   const open = () => rowGroups.ofFile('default', file, []);
   const groups = await openPointFile({ rowGroups, sideFiles } as ScanContext, file, open, table);

@@ -1,5 +1,6 @@
 // The row groups of a file of metrics. With a series index, only those that a selector needs are looked at.
-import type { ColumnCache, RowGroup } from '@signaldb/columns';
+
+import type { RowGroup } from '@signaldb/columns';
 import {
   type GroupChoice,
   openSeriesIndex,
@@ -8,6 +9,7 @@ import {
   type SeriesIndexFile,
 } from '@signaldb/metric-engine';
 import { ParquetError } from '@signaldb/parquet';
+import type { Cache } from '@signaldb/runtime/cache';
 import { isSortedFile } from '@signaldb/tables';
 import { fileId, type TableFile } from '../files/table-file.ts';
 import { type StoredRows, sourceOf } from '../row-groups/row-groups.ts';
@@ -17,8 +19,8 @@ import type { TableSnapshot } from '../tables/table-snapshot.ts';
 /** Returns the groups of a file that have rows. It may leave out those that aren't chosen. */
 export type FileGroups = (choose?: GroupChoice) => Promise<PointGroup[]>;
 
-const placeIn = (cache: ColumnCache, prefix: string): PointGroup['cache'] => ({
-  derived: (key, make) => cache.derived(prefix + key, make),
+const placeIn = (cache: Cache, prefix: string): PointGroup['cache'] => ({
+  derived: (key, make) => cache.memo(prefix + key, make, ({ bytes }) => bytes).value,
   known: (key) => cache.get(prefix + key),
 });
 

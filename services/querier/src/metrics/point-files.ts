@@ -16,10 +16,7 @@ async function groupsOfBatches({ rowGroups }: ScanContext, { tables, open }: Ten
   const fetched = await open<PointGroup>({
     isWanted: (file) => isBatch(file) && !known.get(file),
     ofBatch: (file, batch, table) => [
-      rowGroups.cache.add(keyOf(file), (charge) => {
-        charge(file.bytes);
-        return pointGroupOf(table, rowGroups.ofBatch(file, batch));
-      }),
+      rowGroups.cache.set(keyOf(file), pointGroupOf(table, rowGroups.ofBatch(file, batch)), file.bytes),
     ],
     ofFile: async () => [],
   });

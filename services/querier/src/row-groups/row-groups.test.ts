@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { expect, it } from '@jest/globals';
 import { batchOf, encode } from '@signaldb/parquet/testing/batches';
 import { Utf8 } from 'apache-arrow';
+import { createCaches } from '../files/caches.ts';
 import type { TableFile } from '../files/table-file.ts';
 import { RowGroups, type RowGroupsOptions } from './row-groups.ts';
 
@@ -19,8 +20,7 @@ it.each([
   };
   const groups = new RowGroups({
     origins: { clients: { get: () => writer } },
-    cacheBytesMax: 1000,
-    footerBytesMax: 64 << 10,
+    caches: createCaches({ part: () => 64 << 10 }),
   } as unknown as RowGroupsOptions);
   const source = { kind: 'hot', name: 'a', path: '/nowhere/a', location: 'grpc://elsewhere' };
   const file = { source, rows: 1, bytes: encoded!.bytes.length, times: {}, hasTraceFilter: false };

@@ -1,5 +1,6 @@
 import type { FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
+import { Cache } from '@signaldb/runtime/cache';
 
 /** How many cancelled queries are remembered, so that tickets of them that arrive later are refused. */
 const rememberedMax = 10_000;
@@ -13,7 +14,7 @@ export interface QueryName {
 /** The queries that are running. A query may have several tickets. */
 export class RunningQueries {
   readonly #running = new Map<string, Set<AbortController>>();
-  readonly #cancelled = new Set<string>();
+  readonly #cancelled = new Cache<true>({ entriesMax: rememberedMax });
 
   /** Answers a ticket until its query is cancelled. @throws GrpcError CANCELLED if it was cancelled before */
   async *run(
@@ -41,8 +42,7 @@ export class RunningQueries {
    */
   cancel({ tenant, queryId }: Required<QueryName>): number {
     const name = `${tenant}/${queryId}`;
-    this.#cancelled.add(name);
-    if (this.#cancelled.size > rememberedMax) this.#cancelled.delete(this.#cancelled.values().next().value!);
+    this.#cancelled.set(name, true);
     const tickets = [...(this.#running.get(name) ?? [])];
     for (const controller of tickets) controller.abort();
     return tickets.length;

@@ -1,6 +1,6 @@
 import { DuckDbError, quoteIdentifier } from '@signaldb/duckdb';
 import { GrpcError } from '@signaldb/grpc';
-import { Lru } from '@signaldb/runtime/lru';
+import { Cache } from '@signaldb/runtime/cache';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { RecordBatch } from 'apache-arrow';
 import { rowsOf } from '../duckdb/rows.ts';
@@ -20,14 +20,13 @@ export interface TableListingOptions {
 /** Runs work in the tenant's process. Only views of the catalog need it. */
 type WithSandbox = <T>(work: (sandbox: Sandbox) => Promise<T>) => Promise<T>;
 
-const viewsBytesMax = 16 << 20;
 const bytesOf = (view: CurrentView | undefined): number =>
   256 + (view ? view.announcement.length + 128 * view.columns.length : 0);
 
 /** Lists tables and views with the columns that their queries have now. */
 export class TableListing {
   readonly #options: TableListingOptions;
-  readonly #views = new Lru<CurrentView | undefined>(viewsBytesMax, bytesOf);
+  readonly #views = new Cache<CurrentView | undefined>({ name: 'sql-views', bytesMax: 16 << 20 });
 
   constructor(options: TableListingOptions) {
     this.#options = options;
@@ -40,7 +39,9 @@ export class TableListing {
       ofSignal: (name) => tables.currentColumns(tenant, name, signal).catch(unlessFault),
       ofView: (name, version) => {
         const describe = () => withSandbox((sandbox) => this.#describeView(sandbox, tenant, name, signal));
-        return this.#views.getShared(JSON.stringify([tenant, name, version]), describe, signal).catch(unlessFault);
+        return this.#views
+          .loadCancellable(JSON.stringify([tenant, name, version]), describe, bytesOf, signal)
+          .catch(unlessFault);
       },
     });
   }

@@ -1,4 +1,4 @@
-import { Lru } from '@signaldb/runtime/lru';
+import { Cache } from '@signaldb/runtime/cache';
 import pMap from 'p-map';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile, OpenFiles } from '../files/file-access.ts';
@@ -23,24 +23,24 @@ const widthMax = 4;
 const rowsAtOnce = 100_000;
 const filesAtOnce = 8;
 
+const bytesOf = (index: KeyIndex | undefined): number => index?.bytes ?? KeyIndex.bytesFor(0, 0);
+
 /**
  * Finds the rows that uncommitted ones replace. It keeps an index of the keys in each file. Files never change, so after a
  * write only the new file is read.
  */
 export class KeyIndexes {
-  readonly #bytesMax: number;
-  readonly #indexes: Lru<KeyIndex | undefined>;
+  readonly #indexes: Cache<KeyIndex | undefined>;
 
   constructor(bytesMax = 128 << 20) {
-    this.#bytesMax = bytesMax;
-    this.#indexes = new Lru(bytesMax, (index) => index?.bytes ?? KeyIndex.bytesFor(0, 0));
+    this.#indexes = new Cache({ name: 'sql-key-indexes', bytesMax });
   }
 
   /** Whether that takes little time, and leaves memory for other tables. */
   isWorthwhile(committed: readonly LocalFile[], { hot, key }: NewerRows): boolean {
     const lookups = rowsIn(hot) * committed.length;
     const bytes = KeyIndex.bytesFor(rowsIn(committed), widthMax * key.length);
-    return lookups > 0 && lookups <= lookupsMax && bytes <= this.#bytesMax / 2;
+    return lookups > 0 && lookups <= lookupsMax && bytes <= this.#indexes.bytesMax / 2;
   }
 
   /**
@@ -59,7 +59,7 @@ export class KeyIndexes {
     const isLate = committed.some((file) => file.info.rows > rowsAtOnce && !this.#indexes.has(idOf(file)));
     const finding = pMap(
       [...committed, ...hot],
-      (file) => this.#indexes.getShared(idOf(file), () => readKeyIndex(open, file, key)),
+      (file) => this.#indexes.loadCancellable(idOf(file), () => readKeyIndex(open, file, key), bytesOf),
       { concurrency: filesAtOnce },
     );
     if (isLate) {

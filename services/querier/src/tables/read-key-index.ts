@@ -1,14 +1,12 @@
-import { ColumnCache, openRowGroups, pathOf } from '@signaldb/columns';
+import { openRowGroups, pathOf, uncached } from '@signaldb/columns';
 import { fileFields, ParquetError, type SchemaElement } from '@signaldb/parquet';
 import { projectFile } from '../columns/project-file.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile, OpenFiles } from '../files/file-access.ts';
-import { fileId } from '../files/table-file.ts';
 import { type KeyColumn, KeyIndex } from './key-index.ts';
 import { numbersOf } from './value-numbers.ts';
 
 /** The columns are read once, so none of them is kept. */
-const cache = new ColumnCache({ bytesMax: 0 });
 
 /** Indexes the rows of a file by their keys. Undefined if the keys can't be compared exactly, or if some are null. */
 export async function readKeyIndex(
@@ -25,7 +23,7 @@ export async function readKeyIndex(
   try {
     return await open.read(file, async (copy) => {
       let index: KeyIndex | undefined;
-      for (const group of await openRowGroups(copy, { cache, key: fileId(file.source), rename })) {
+      for (const group of await openRowGroups(copy, { ...uncached(), rename })) {
         const read = await group.read(key.map(({ name }) => pathOf(name)));
         const columns = key.flatMap(({ name }): KeyColumn | [] => {
           const column = read.get(pathOf(name));

@@ -2,7 +2,7 @@
 // share one read barrier, and load each table from the catalog once.
 import type { Catalog } from '@signaldb/iceberg';
 import { allTime } from '@signaldb/query-kit/time';
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 import type { Tail, TailRequest } from '../barrier/ask-logs.ts';
 import { type SnapshotOptions, type TableSnapshot, takeSnapshot } from './table-snapshot.ts';
 
@@ -47,7 +47,7 @@ const isComplete = (table: TableSnapshot | undefined): boolean => !table?.reason
 /** The views that were begun a moment ago. */
 export class ReadViews {
   readonly #options: ViewOptions;
-  readonly #views = new LRUCache<string, ReadView>({ max: viewsMax });
+  readonly #views = new Cache<ReadView>({ name: 'rule-views', entriesMax: viewsMax });
 
   constructor(options: ViewOptions) {
     this.#options = options;

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { Lru } from '@signaldb/runtime/lru';
+import { Cache } from '@signaldb/runtime/cache';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import pMap from 'p-map';
 import type { TableColumn } from '../columns/table-columns.ts';
@@ -48,16 +48,16 @@ interface EarlierReads {
  * can't be indexes, queries use joins until several of them read the same rows.
  */
 export class RowMarker {
-  readonly #kept: Lru<KeptOfFiles | undefined>;
+  readonly #kept: Cache<KeptOfFiles | undefined>;
   readonly #indexes: Pick<KeyIndexes, 'isWorthwhile' | 'withoutReplaced'>;
-  /** By the table's UUID. The table that wasn't read for the longest time is first. */
-  readonly #earlierReads = new Map<string, EarlierReads>();
+  /** By the table's UUID. */
+  readonly #earlierReads = new Cache<EarlierReads>({ entriesMax: tablesMax });
 
   constructor(
     indexes: Pick<KeyIndexes, 'isWorthwhile' | 'withoutReplaced'> = new KeyIndexes(),
     keptBytesMax = 64 << 20,
   ) {
-    this.#kept = new Lru(keptBytesMax, bytesOfKept);
+    this.#kept = new Cache({ name: 'sql-current-rows', bytesMax: keptBytesMax });
     this.#indexes = indexes;
   }
 
@@ -100,14 +100,11 @@ export class RowMarker {
   /** Notes a query. Returns what was known before. */
   #noteRead({ uuid }: TableKeys, id: string, hasUncommitted: boolean): EarlierReads | undefined {
     const earlier = this.#earlierReads.get(uuid);
-    this.#earlierReads.delete(uuid);
     this.#earlierReads.set(uuid, {
       last: id,
       areRepeated: earlier?.last === id,
       hadUncommitted: hasUncommitted || earlier?.hadUncommitted === true,
     });
-    const [oldest] = this.#earlierReads.keys();
-    if (this.#earlierReads.size > tablesMax) this.#earlierReads.delete(oldest!);
     return earlier;
   }
 
@@ -143,7 +140,7 @@ export class RowMarker {
   }
 
   #keptRows({ id, find }: Search, { signal }: MarkingQuery): Promise<KeptOfFiles | undefined> {
-    return this.#kept.getShared(id, find, signal);
+    return this.#kept.loadCancellable(id, find, bytesOfKept, signal);
   }
 }
 

@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, jest } from '@jest/globals';
 import { querierConfig } from '../config.ts';
+import { createCaches } from '../files/caches.ts';
 import { FileAccess } from '../files/file-access.ts';
 import { LocalFiles } from '../files/local-files.ts';
 import { fileId } from '../files/table-file.ts';
@@ -26,7 +27,7 @@ it('takes a file as unused only from the end of its query on, however long that 
       config: querierConfig.parse({}),
       catalog: world.catalog,
       store: world.store,
-      access: new FileAccess({ origins, localFiles, traceFilterBytesMax: 1, sideFileBytesMax: 1, infoBytesMax: 1 }),
+      access: new FileAccess({ origins, localFiles, caches: createCaches({ part: () => 1 }) }),
       peers: world.cluster,
       manifestBytesMax: 0,
       onFilesGone: (isGone) => gone.push(isGone),

@@ -6,7 +6,7 @@ const port = parentPort!;
 const queries = new Map<number, string>();
 
 port.on('message', ({ type, id, name, request }) => {
-  if (name === 'usage') return port.postMessage({ type: 'result', id, result: {} });
+  if (name === 'usage') return port.postMessage({ type: 'result', id, result: { parts: {}, caches: [] } });
   if (name === 'answer') {
     queries.set(id, request.q);
     return port.postMessage({ type: 'call', id, name: 'list', request: request.q });

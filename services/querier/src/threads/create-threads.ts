@@ -1,8 +1,10 @@
 import { availableParallelism } from 'node:os';
 import { localFolders } from '@signaldb/object-store';
 import type { Logger, MemoryBudget, MemoryPart, Metrics } from '@signaldb/runtime';
+import { reportCaches } from '@signaldb/runtime/cache';
 import type { QuerierConfig } from '../config.ts';
 import type { Engines } from '../create-answers.ts';
+import type { Caches } from '../files/caches.ts';
 import { watchQueryThreads } from '../metrics.ts';
 import { type MainDeps, mainProcedures } from './main-procedures.ts';
 import type { BytesByPart } from './messages.ts';
@@ -16,6 +18,7 @@ export interface ThreadsDeps extends MainDeps, Pick<PlacementOptions, 'divide'> 
   readonly metrics: Metrics;
   /** Those of the main thread. */
   readonly engines: Engines;
+  readonly caches: Caches;
 }
 
 const MiB = 2 ** 20;
@@ -27,9 +30,17 @@ const threadBytes = 96 * MiB;
 /** The share of the cache of columns that all threads have together, and the least that the main thread keeps. */
 const [threadsShare, mainShareMin] = [1 / 2, 1 / 8];
 
+const partsInThreads = [
+  'querier.columns',
+  'querier.footers',
+  'querier.trace-filters',
+  'querier.side-files',
+  'querier.trace-places',
+] as const;
+
 /** Creates the pool of query threads, within the memory budget. No thread starts before a query needs it. */
 export function createThreads(deps: ThreadsDeps): { readonly pool: ThreadPool; readonly placement: QueryPlacement } {
-  const { config, memory, logger, metrics, engines, divide } = deps;
+  const { config, memory, logger, metrics, engines, caches, divide } = deps;
   const size =
     config.engineThreadsMax ??
     Math.min(availableParallelism(), defaultThreadsMax, Math.floor(memory.bytesMax / budgetBytesPerThread));
@@ -37,7 +48,8 @@ export function createThreads(deps: ThreadsDeps): { readonly pool: ThreadPool; r
   const trimMain = () => {
     if (pool.count === 0) return;
     const left = columnBytes - pool.bytesOf('querier.columns') - pool.count * threadBytes;
-    engines.trim(Math.max(left, mainShareMin * columnBytes));
+    const excess = caches.columns.bytes + caches.results.bytes - Math.max(left, mainShareMin * columnBytes);
+    caches.results.shrink(excess - caches.columns.shrink(excess));
   };
   const parts = sharesOf(memory, Math.max(1, size));
   const pool: ThreadPool = new ThreadPool({
@@ -53,7 +65,8 @@ export function createThreads(deps: ThreadsDeps): { readonly pool: ThreadPool; r
     },
   });
   const countEnd = watchQueryThreads(metrics, () => pool.count);
-  for (const part of engines.parts) memory.track(part, { bytes: () => pool.bytesOf(part) });
+  reportCaches(metrics, () => pool.cacheUsage());
+  for (const part of partsInThreads) memory.track(part, { bytes: () => pool.bytesOf(part) });
   memory.track('querier.columns', { bytes: () => 0, shrink: (bytes) => pool.shrink(bytes) });
   const { answers } = engines;
   const afterMs = config.engineThreadAfterMs;

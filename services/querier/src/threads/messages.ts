@@ -3,6 +3,7 @@ import { decodeIpcStream, encodeIpcStream } from '@signaldb/flight/codec';
 import { FileProjection, type NewDataFile, type TableMetadata } from '@signaldb/iceberg';
 import type { QueryOutcome } from '@signaldb/protocol';
 import type { MemoryPart } from '@signaldb/runtime';
+import type { CacheUsage } from '@signaldb/runtime/cache';
 import type { RecordBatch } from 'apache-arrow';
 import type { QuerierConfig } from '../config.ts';
 import type { ReadBatchesOptions } from '../files/read-batches.ts';
@@ -14,6 +15,11 @@ import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { transferable } from './channel.ts';
 
 export type BytesByPart = Readonly<Partial<Record<MemoryPart, number>>>;
+
+export interface ThreadUsage {
+  readonly parts: BytesByPart;
+  readonly caches: readonly CacheUsage[];
+}
 
 /** The `workerData` of a query thread. */
 export interface ThreadOptions {
@@ -31,8 +37,7 @@ interface Buffers {
 export interface ThreadProcedures {
   /** Each buffer is one batch. */
   answer(ticket: AnsweredTicket, signal: AbortSignal): Promise<Buffers & { readonly outcome: QueryOutcome }>;
-  /** The memory of the thread's caches. */
-  usage(request: undefined): BytesByPart;
+  usage(request: undefined): ThreadUsage;
   /** Removes about this many bytes from the caches, and collects garbage. */
   shrink(bytes: number): void;
   /** Drops what is cached of the files with these ids. */

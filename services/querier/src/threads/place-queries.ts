@@ -3,9 +3,9 @@
 // reasons.
 import { addAbortListener } from 'node:events';
 import { orAfter } from '@signaldb/runtime/async';
+import { Cache } from '@signaldb/runtime/cache';
 import { type Answer, splitOf } from '@signaldb/split';
 import type { RecordBatch } from 'apache-arrow';
-import { LRUCache } from 'lru-cache';
 import { type AnsweredTicket, type Answers, answerTicket, type QueryRun } from '../query/answers.ts';
 import type { Division, DivisionRequest } from '../tables/divide-times.ts';
 import type { ThreadPool } from './thread-pool.ts';
@@ -59,11 +59,7 @@ interface Plan {
 export class QueryPlacement {
   readonly #options: PlacementOptions;
   /** Where long queries ran last, by `keyOf`. A repeated query goes there at once, and finds its partial results. */
-  readonly #places = new LRUCache<string, 'main' | { readonly thread: number }>({
-    maxSize: 1 << 20,
-    sizeCalculation: (_, key) => 100 + key.length,
-    ttl: 1_800_000,
-  });
+  readonly #places = new Cache<'main' | { readonly thread: number }>({ bytesMax: 1 << 20, ageMsMax: 1_800_000 });
   /** The kinds of tickets that have run in threads. */
   readonly #kindsInThreads = new Set<string>();
 
@@ -100,11 +96,11 @@ export class QueryPlacement {
       const late = (await clock.until(limitMs - threadStartMs, onMain)) ?? (await this.#start(plan, onMain));
       const batches = late ?? (await clock.until(limitMs, onMain));
       if (batches) {
-        if (place === undefined) this.#places.set(keyOf(ticket), 'main');
+        if (place === undefined) this.#places.set(keyOf(ticket), 'main', 100 + keyOf(ticket).length);
         return batches;
       }
       cancel.abort();
-      this.#places.set(keyOf(ticket), { thread: plan.threads[0]! });
+      this.#places.set(keyOf(ticket), { thread: plan.threads[0]! }, 100 + keyOf(ticket).length);
       return await this.#inThreads(ticket, plan, run);
     } finally {
       this.#options.onLongQuery();

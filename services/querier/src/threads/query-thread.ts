@@ -6,11 +6,11 @@ import type { Answer } from '@signaldb/split';
 import type { AnsweredTicket } from '../query/answers.ts';
 import { Channel } from './channel.ts';
 import {
-  type BytesByPart,
   decodeBatch,
   type MainProcedures,
   type ThreadOptions,
   type ThreadProcedures,
+  type ThreadUsage,
 } from './messages.ts';
 
 /** `overrun`: a cancelled query didn't stop. `memory`: the heap was full. `closed`: the pool ended the thread. */
@@ -48,8 +48,8 @@ export class QueryThread {
   /** When the last query ended. Undefined before the first one. */
   usedAtMs: number | undefined;
   readonly startedAtMs = performance.now();
-  /** The memory of its caches after the last query. */
-  usage: BytesByPart = {};
+  /** Its caches after the last query. */
+  usage: ThreadUsage = { parts: {}, caches: [] };
   readonly #options: QueryThreadOptions;
   #worker: Worker | undefined;
   #channel: Channel<ThreadProcedures> | undefined;
@@ -140,7 +140,7 @@ export class QueryThread {
   }
 
   #measure(): void {
-    const note = (usage: BytesByPart) => {
+    const note = (usage: ThreadUsage) => {
       this.usage = usage;
       this.#responses++;
       this.#options.onUsage();

@@ -1,18 +1,21 @@
 // The entry point of a query thread.
+
 import { flushCompileCache } from 'node:module';
 import { getPriority, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { v8Collector } from '@signaldb/grpc/garbage';
 import type { MemoryConsumer, MemoryPart } from '@signaldb/runtime';
+import { Cache, cacheUsage } from '@signaldb/runtime/cache';
 import { keepThreadSmall } from '@signaldb/runtime/garbage';
 import { createAnswers } from '../create-answers.ts';
+import { createCaches, forgetFiles } from '../files/caches.ts';
 import { SideFiles } from '../files/side-files.ts';
 import { answerTicket } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
 import { isGoneOf } from '../tables/listed-files.ts';
 import { Channel } from './channel.ts';
 import { encodeBatch, encodeFile, type MainProcedures, type ThreadOptions, type ThreadProcedures } from './messages.ts';
-import { RemoteBatches, remoteLister, remoteOrigins } from './remote-data.ts';
+import { remoteBatches, remoteLister, remoteOrigins } from './remote-data.ts';
 
 /** Ingest gets a core before queries do. Only on Linux does a priority belong to one thread. */
 const niceness = 5;
@@ -35,38 +38,34 @@ const procedures: ThreadProcedures = {
   usage() {
     const used: Partial<Record<MemoryPart, number>> = {};
     for (const [name, consumer] of consumers) used[name] = (used[name] ?? 0) + consumer.bytes();
-    return used;
+    return { parts: used, caches: cacheUsage() };
   },
   shrink(bytes) {
     let removed = 0;
     for (const [, consumer] of consumers) if (removed < bytes) removed += consumer.shrink?.(bytes - removed) ?? 0;
-    if (removed < bytes) batches.forget(() => true);
     collectGarbage ??= v8Collector();
     collectGarbage();
   },
-  forget(ids) {
-    const isGone = isGoneOf(ids);
-    engines.forget(isGone);
-    batches.forget(isGone);
-  },
+  forget: (ids) => forgetFiles({ ...caches, batches }, isGoneOf(ids)),
 };
 
 const main = new Channel<MainProcedures>(parentPort!, procedures);
 const origins = remoteOrigins(main, storeDir);
-const batches = new RemoteBatches(main, memory.part('querier.columns') / 4);
-memory.track('querier.columns', { bytes: () => batches.bytes });
+const caches = createCaches(memory);
+const batches = new Cache({ name: 'copied-batches', bytesMax: memory.part('querier.columns') / 4 });
+memory.track('querier.columns', { bytes: () => batches.bytes, shrink: (bytes) => batches.shrink(bytes) });
 const engines = createAnswers({
   config,
   memory,
+  caches,
   origins,
   reader: remoteLister(main),
   sideFiles: new SideFiles({
     origins,
-    traceFilterBytesMax: memory.part('querier.trace-filters'),
-    sideFileBytesMax: memory.part('querier.side-files'),
+    caches,
     onWanted: (wanted) => void main.call('wantSideFile', wanted).catch(() => {}),
   }),
-  fetchBatches: (files, options) => batches.fetch(files, options),
+  fetchBatches: remoteBatches(main, batches),
   deletedRows: (tenant, file) =>
     main.call('deletedRows', { tenant, file: encodeFile(file), metadata: file.projection?.metadata }),
 });

@@ -3,13 +3,14 @@ import { afterEach, expect, it } from '@jest/globals';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { recentBatches } from '@signaldb/protocol';
+import { Cache } from '@signaldb/runtime/cache';
 import { tableFromArrays } from 'apache-arrow';
 import { isFileGone } from '../files/fetch-file.ts';
 import type { TableFile } from '../files/table-file.ts';
 import { Channel } from './channel.ts';
 import { type MainDeps, mainProcedures } from './main-procedures.ts';
 import type { MainProcedures } from './messages.ts';
-import { RemoteBatches, remoteOrigins } from './remote-data.ts';
+import { remoteBatches, remoteOrigins } from './remote-data.ts';
 
 let ports: MessageChannel;
 afterEach(() => ports.port1.close());
@@ -32,10 +33,11 @@ it('copies each recent batch once for the same columns, and leaves the writer it
     for (const name of names)
       yield { batch: tableFromArrays({ [name]: values }).batches[0], appMetadata: Buffer.from(name) };
   }
-  const batches = new RemoteBatches(connect({ clients: { get: () => ({ doGet }) } }), 1 << 20);
-  await batches.fetch(batchesNamed('a', 'b'), {});
-  const found = await batches.fetch(batchesNamed('c', 'b'), {});
-  await batches.fetch(batchesNamed('b'), { columns: ['b'] });
+  const cache = new Cache({});
+  const batches = remoteBatches(connect({ clients: { get: () => ({ doGet }) } }), cache);
+  await batches(batchesNamed('a', 'b'), {});
+  const found = await batches(batchesNamed('c', 'b'), {});
+  await batches(batchesNamed('b'), { columns: ['b'] });
   expect([...found.values()].map((batch) => batch.get(1)!.toJSON())).toEqual([{ c: 2 }, { b: 2 }]);
   expect([asked, values.length]).toEqual([['a+b', 'c', 'b'], 2]);
 });
@@ -46,8 +48,9 @@ it.each([
   ['a fault', new TypeError('fault'), false],
 ])('tells a thread whether to list the tables again after %s', async (_, error, isGone) => {
   const doGet = () => ({ [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(error) }) });
-  const batches = new RemoteBatches(connect({ clients: { get: () => ({ doGet }) } }), 1 << 20);
-  expect(await batches.fetch(batchesNamed('a'), {}).catch(isFileGone)).toBe(isGone);
+  const cache = new Cache({});
+  const batches = remoteBatches(connect({ clients: { get: () => ({ doGet }) } }), cache);
+  expect(await batches(batchesNamed('a'), {}).catch(isFileGone)).toBe(isGone);
 });
 
 it('keeps the code of an error of the store', async () => {

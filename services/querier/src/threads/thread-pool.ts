@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { MemoryPart } from '@signaldb/runtime';
 import { Turns } from '@signaldb/runtime/async';
+import type { CacheUsage } from '@signaldb/runtime/cache';
 import type { Answer } from '@signaldb/split';
 import type { AnsweredTicket } from '../query/answers.ts';
 import { bundleName, cachedBundle } from './bundle-worker.ts';
@@ -28,6 +29,8 @@ export class ThreadPool {
   /** A thread that runs one query alone has a number beyond the size. */
   readonly #threads = new Map<number, QueryThread>();
   readonly #isolation = new Turns({ atOnce: 1 });
+  /** The hits and misses of threads that have ended. Counters must not fall. */
+  readonly #formerCaches = new Map<string, CacheUsage>();
   #program: Promise<string> | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
@@ -89,7 +92,11 @@ export class ThreadPool {
 
   /** What the caches of all threads have of a part of the memory budget. */
   bytesOf(part: MemoryPart): number {
-    return [...this.#threads.values()].reduce((sum, { usage }) => sum + (usage[part] ?? 0), 0);
+    return [...this.#threads.values()].reduce((sum, { usage }) => sum + (usage.parts[part] ?? 0), 0);
+  }
+
+  cacheUsage(): CacheUsage[] {
+    return [...this.#formerCaches.values(), ...[...this.#threads.values()].flatMap(({ usage }) => usage.caches)];
   }
 
   /** Frees about this much memory soon: cached columns first, and then idle threads. Returns the columns' bytes. */
@@ -97,7 +104,7 @@ export class ThreadPool {
     const cached = this.bytesOf('querier.columns');
     for (const thread of [...this.#threads.values()]) {
       if (bytes > cached && thread.isReady && thread.running === 0) void thread.end('closed');
-      else thread.shrink((bytes * (thread.usage['querier.columns'] ?? 0)) / Math.max(1, cached));
+      else thread.shrink((bytes * (thread.usage.parts['querier.columns'] ?? 0)) / Math.max(1, cached));
     }
     return Math.min(bytes, cached);
   }
@@ -120,12 +127,16 @@ export class ThreadPool {
     const { program, idleMsMax, stopMsMax = 2000, onEnd } = this.#options;
     this.#program ??= program === undefined ? findProgram() : Promise.resolve(program);
     this.#timer ??= setInterval(() => this.#endIdle(), Math.min(checkMsMax, idleMsMax)).unref();
-    const thread = new QueryThread({
+    const thread: QueryThread = new QueryThread({
       ...this.#options,
       program: this.#program,
       stopMsMax,
       onEnd: (error) => {
         this.#threads.delete(index);
+        for (const { name, hits, misses } of thread.usage.caches) {
+          const former = this.#formerCaches.get(name) ?? { name, hits: 0, misses: 0, bytes: 0, entries: 0 };
+          this.#formerCaches.set(name, { ...former, hits: former.hits + hits, misses: former.misses + misses });
+        }
         onEnd(error);
       },
     });

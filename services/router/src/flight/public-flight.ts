@@ -4,7 +4,7 @@ import { type Access, accountOf, tenantInHeader } from '@signaldb/access';
 import type { CallContext, FlightDescriptor, FlightService } from '@signaldb/flight';
 import { createFlightSqlService, createHmacSeal } from '@signaldb/flight-sql';
 import type { ActionHandler } from '@signaldb/protocol';
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 import type { RouterConfig } from '../config.ts';
 import type { QuerierSource } from '../querier-pool.ts';
 import { querierSeal } from '../sealed-querier.ts';
@@ -35,12 +35,11 @@ const sessionActions: readonly string[] = ['GetSessionOptions', 'SetSessionOptio
 /** One service for all tenants. It forwards each call to the service of the call's tenant. */
 export function createPublicFlight(options: PublicFlightOptions): Partial<FlightService> {
   const cookies = new SessionCookies(options.access.clusterKey);
-  const services = new LRUCache<string, Required<FlightService>>({
-    max: tenantsMax,
-    memoMethod: (tenant) => tenantService(tenant, cookies, options) as Required<FlightService>,
-  });
+  const services = new Cache<Required<FlightService>>({ entriesMax: tenantsMax });
+  const serviceOf = (tenant: string) =>
+    services.memo(tenant, () => tenantService(tenant, cookies, options) as Required<FlightService>);
   const of = (context: CallContext, descriptor?: FlightDescriptor) =>
-    services.memo(callTenant(context, cookies, descriptor));
+    serviceOf(callTenant(context, cookies, descriptor));
   return options.access.flight({
     async getFlightInfo(descriptor, context) {
       cookies.offer(context);
@@ -54,8 +53,7 @@ export function createPublicFlight(options: PublicFlightOptions): Partial<Flight
     doExchange: (messages, context) => of(context).doExchange(messages, context),
     doAction(action, context) {
       cookies.offer(context);
-      if (sessionActions.includes(action.type))
-        return services.memo(anyTenant(context, cookies)).doAction(action, context);
+      if (sessionActions.includes(action.type)) return serviceOf(anyTenant(context, cookies)).doAction(action, context);
       return of(context).doAction(action, context);
     },
     listActions: (context) => of(context).listActions(context),

@@ -1,6 +1,7 @@
 // A multilevel feedback queue for the queries of one tenant's rules. A query waits only for those that were about as
 // fast as itself last time. One that outlasts its level's time moves to a slower level. If that level is full, the query
 // is cancelled and waits there, so the number of running queries stays bounded.
+import { Cache } from '@signaldb/runtime/cache';
 import type { Clock } from './clock.ts';
 
 /** Slots that are given out in the order of arrival, to urgent queries first. */
@@ -53,7 +54,7 @@ export class QueryScheduler {
   /** From the fastest to the slowest. */
   readonly #levels: readonly Level[];
   /** By the text of the query. The least recently run is first. */
-  readonly #known = new Map<string, Level>();
+  readonly #known = new Cache<Level>({ entriesMax: queriesKnownMax });
 
   constructor(slots: number, clock: Clock) {
     const slow = new Level(slots, Infinity);
@@ -88,7 +89,7 @@ export class QueryScheduler {
       const { slower, msMax } = level;
       if (!slower) return;
       cancelTimer = clock.after(beganMs + msMax - clock.now(), () => {
-        this.#remember(text, slower);
+        this.#known.set(text, slower);
         if (!slower.tryEnter()) return attempt.abort(preempted);
         level.leave();
         level = slower;
@@ -100,7 +101,7 @@ export class QueryScheduler {
     try {
       signal.throwIfAborted();
       const result = await query(attempt.signal);
-      this.#remember(text, this.#levels.find(({ msMax }) => clock.now() - beganMs < msMax)!);
+      this.#known.set(text, this.#levels.find(({ msMax }) => clock.now() - beganMs < msMax)!);
       return result;
     } catch (error) {
       if (attempt.signal.reason === preempted) return preempted;
@@ -110,11 +111,5 @@ export class QueryScheduler {
       signal.removeEventListener('abort', onAbort);
       level.leave();
     }
-  }
-
-  #remember(text: string, level: Level): void {
-    this.#known.delete(text);
-    this.#known.set(text, level);
-    if (this.#known.size > queriesKnownMax) this.#known.delete(this.#known.keys().next().value!);
   }
 }

@@ -22,6 +22,7 @@ const rules = {
   'writer.compaction': { weight: 2, bytesMax: 128 * MiB },
   'writer.keys': { weight: 2, bytesMax: 256 * MiB },
   'querier.columns': { weight: 10, unaskedBytesMax: 320 * MiB },
+  // 640 MiB are enough for 20,000 to 30,000 files with a hundred columns.
   'querier.footers': { weight: 2, bytesMax: 640 * MiB },
   'querier.trace-filters': { weight: 3, bytesMax: 128 * MiB },
   'querier.side-files': { weight: 3, unaskedBytesMax: 128 * MiB },

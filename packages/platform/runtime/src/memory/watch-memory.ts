@@ -1,4 +1,5 @@
 import { everyTick, untilTickMs } from '../async/ticks.ts';
+import { reportCaches } from '../cache/index.ts';
 import type { Logger } from '../logging/logger.ts';
 import type { Metrics } from '../monitoring/metrics.ts';
 import { MemoryBudget, type MemoryBudgetOptions } from './budget.ts';
@@ -37,6 +38,7 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
     logger.warn({ bytesMax, containerBytes: container.bytesMax }, message);
   }
   addMetrics(metrics, memory);
+  reportCaches(metrics);
   if (container && source === 'container')
     setInterval(() => memory.noteContainer(container.usedBytes()), containerCheckMs).unref();
   let warnedAtMs = Number.NEGATIVE_INFINITY;

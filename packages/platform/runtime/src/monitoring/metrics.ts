@@ -17,6 +17,9 @@ interface MetricDefinition {
   readonly labels?: readonly string[];
 }
 
+/** Returns the current values at each scrape, with their labels. Values with the same labels are added up. */
+type Values = () => Iterable<readonly [Record<string, string>, number]>;
+
 /**
  * A separate registry, so that tests and several instances in one process don't share metrics. Defining the same name
  * twice returns the same metric, for services that share a process; every `collect` function then runs.
@@ -26,9 +29,9 @@ export interface Metrics {
   /** The metrics in Prometheus's text format. See `sharedResult` for concurrent callers. */
   text(): Promise<Buffer>;
   /** @param definition.total returns the current total at each scrape, if it is counted elsewhere */
-  counter(definition: MetricDefinition & { readonly total?: () => number }): Counter;
+  counter(definition: MetricDefinition & { readonly total?: () => number; readonly values?: Values }): Counter;
   /** @param definition.collect runs at every scrape and sets the gauge */
-  gauge(definition: MetricDefinition & { readonly collect?: Collect }): Gauge;
+  gauge(definition: MetricDefinition & { readonly collect?: Collect; readonly values?: Values }): Gauge;
   histogram(definition: MetricDefinition & { readonly buckets?: readonly number[] }): Histogram;
 }
 
@@ -52,6 +55,13 @@ export function createMetrics(options: MetricsOptions = {}): Metrics {
   if (options.labels) registry.setDefaultLabels(options.labels);
   if (options.processMetrics) addProcessMetrics(registry);
   const collectors = new Map<string, Collect[]>();
+  const sources = new Map<string, Values[]>();
+  const addSource = (name: string, values: Values) => sources.set(name, [...(sources.get(name) ?? []), values]);
+  function sumSources(name: string, metric: Counter | Gauge): void {
+    if (!sources.has(name)) return;
+    metric.reset();
+    for (const values of sources.get(name)!) for (const [labels, value] of values()) metric.inc(labels, value);
+  }
   const once = <T>(name: string, create: () => T): T => (registry.getSingleMetric(name) as T | undefined) ?? create();
   const base = ({ name, help, labels = [] }: MetricDefinition) => ({
     name,
@@ -62,26 +72,29 @@ export function createMetrics(options: MetricsOptions = {}): Metrics {
   return {
     registry,
     text: sharedResult(async () => Buffer.from(await registry.metrics())),
-    counter: ({ total, ...definition }) =>
-      once(definition.name, () => {
-        const collect = (counter: Counter) => {
-          counter.reset();
-          counter.inc(total!());
-        };
+    counter({ total, values, ...definition }) {
+      if (total) sources.set(definition.name, [() => [[{}, total()]]]);
+      if (values) addSource(definition.name, values);
+      return once(definition.name, () => {
         const counter: Counter = new Counter({
           ...base(definition),
-          ...(total && { collect: () => collect(counter) }),
+          collect: () => sumSources(definition.name, counter),
         });
         return counter;
-      }),
-    gauge({ collect, ...definition }) {
+      });
+    },
+    gauge({ collect, values, ...definition }) {
+      if (values) addSource(definition.name, values);
       const own = collectors.get(definition.name) ?? [];
       collectors.set(definition.name, own);
       if (collect) own.push(collect);
       return once(definition.name, () => {
         const gauge: Gauge = new Gauge({
           ...base(definition),
-          collect: () => Promise.all(own.map((each) => each(gauge))).then(() => {}),
+          async collect() {
+            sumSources(definition.name, gauge);
+            await Promise.all(own.map((each) => each(gauge)));
+          },
         });
         return gauge;
       });

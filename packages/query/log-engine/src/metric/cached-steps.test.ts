@@ -1,7 +1,9 @@
 // A range moves while files come and go. Each result must equal that of a query without the cache.
+
 import { beforeAll, expect, test } from '@jest/globals';
 import { type MetricQuery, parseQuery, type Steps } from '@signaldb/logql';
 import { PartialResults } from '@signaldb/query-kit/partial-results';
+import { Cache } from '@signaldb/runtime/cache';
 import { type LogGroup, Stats } from '../select/log-group.ts';
 import { storeLines } from '../testing/store-lines.ts';
 import { cachedSteps } from './cached-steps.ts';
@@ -47,7 +49,7 @@ test.each([
   ['quantile_over_time(0.5, {app="shop"} | logfmt | unwrap n [20s]) by ()', 100],
   ['absent_over_time({pod="q"} [10s])', 100],
 ])('%s with at most %i series', async (query, seriesMax) => {
-  const results = new PartialResults({ bytesMax: 1 << 24 });
+  const results = new PartialResults(new Cache({ bytesMax: 1 << 24 }));
   const listings = ['a b c', 'a b c', 'a b c d', 'a b c d late', 'a b c d resent', 'a c d resent', 'b c d'];
   for (const [i, names] of listings.entries())
     for (const steps of [stepsFrom(10 * (i >> 1)), stepsFrom(3), stepsFrom(60 + 5 * i, 0)])
@@ -66,7 +68,7 @@ test.each([
     80,
   ],
 ])('a refresh reads %s', async (_, query, step, lines) => {
-  const results = new PartialResults({ bytesMax: 1 << 24 });
+  const results = new PartialResults(new Cache({ bytesMax: 1 << 24 }));
   const start = step === 0 ? 80 : 10;
   await run(query, 'a b c d', stepsFrom(start, step), results);
   expect((await run(query, 'a b c d', stepsFrom(start + 10, step), results)).lines).toBe(lines);

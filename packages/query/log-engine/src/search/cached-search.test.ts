@@ -1,14 +1,16 @@
 // A range moves while files come and go. Each result must equal that of a search without the cache.
+
 import { beforeAll, expect, test } from '@jest/globals';
 import { parseLogQuery } from '@signaldb/logql';
 import { PartialResults } from '@signaldb/query-kit/partial-results';
+import { Cache } from '@signaldb/runtime/cache';
 import { type LogGroup, Stats } from '../select/log-group.ts';
 import { storeLines } from '../testing/store-lines.ts';
 import { cachedSearch, type SearchPart } from './cached-search.ts';
 import { type SearchOptions, searchLogs } from './search-logs.ts';
 
 const at = (seconds: number) => (1_767_225_600n + BigInt(seconds)) * 1_000_000_000n;
-const newCache = () => new PartialResults({ bytesMax: 1 << 24 });
+const newCache = () => new PartialResults(new Cache({ bytesMax: 1 << 24 }));
 let groups: Record<string, LogGroup>;
 
 beforeAll(async () => {

@@ -1,10 +1,12 @@
 // Resent lines and lines with the same time, in each way of storing the same requests.
+
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { ColumnCache, openRowGroups } from '@signaldb/columns';
+import { openRowGroups } from '@signaldb/columns';
 import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
 import type { Stream } from '@signaldb/loki-streams/testing/push-request';
 import { bytesReader } from '@signaldb/parquet';
+import { Cache } from '@signaldb/runtime/cache';
 import { openSummary } from '@signaldb/side-files/summary';
 import { countLogs, listStreams, measureVolume } from '../explore/index.ts';
 import { withTenantLabel } from '../labels/index.ts';
@@ -97,7 +99,7 @@ test.each<[string, Record<string, string>, Record<string, string>]>([
 
 test('a line counts once although version 0.3 has marked its file and its summary as distinct', async () => {
   const stored = (suffix: string) => readFileSync(new URL(`../testing/resent-0.3.${suffix}`, import.meta.url));
-  const place = { cache: new ColumnCache({ bytesMax: 1 << 20 }), key: 'old' };
+  const place = { cache: new Cache({ bytesMax: 1 << 20 }), key: 'old' };
   const [rows] = await openRowGroups(bytesReader(stored('parquet')), place);
   const summaryOf = logSummaries(() => openSummary(async (from, to) => stored('summaries').subarray(from, to), place));
   expect((await summaryOf(0))!.info.isDistinct).toBe(true);

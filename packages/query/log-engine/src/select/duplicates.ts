@@ -4,11 +4,13 @@
 // The search is a partition refinement. Only rows that share their service and time with another row are candidates. They
 // are divided into classes by time, then by stream, then by a hash of the line, and a row that is alone in its class drops
 // out. So lines are read only if they share their stream and time with another one. The result for a group is cached.
+
 import { hash } from 'node:crypto';
 import { countBelow } from '@signaldb/columns';
 import { hashBytes, PairIndex } from '@signaldb/hash';
 import { textOf } from '@signaldb/query-kit';
 import type { TimeRange } from '@signaldb/query-kit/time';
+import { Cache } from '@signaldb/runtime/cache';
 import { cached, readLines, readRowLabels, readStreams, streamKey } from '../labels/index.ts';
 import { compareOrders, hashOfString, type LineOrder, readOrders } from './line-order.ts';
 import type { LogGroup } from './log-group.ts';
@@ -39,7 +41,7 @@ export class Duplicates {
   readonly #run: Run;
   /** Stands for the selected rows in the keys of the cache. */
   readonly #selection: string;
-  readonly #streamBounds = new Map<LogGroup, Promise<StreamBounds | undefined>>();
+  readonly #streamBounds = new Cache<Promise<StreamBounds | undefined>, LogGroup>({ entriesMax: streamBoundsMax });
   readonly #reading = new Map<LogGroup, ReturnType<typeof readKeys>>();
   readonly #found = new Map<LogGroup, Promise<Rows>>();
 
@@ -99,14 +101,8 @@ export class Duplicates {
   }
 
   #streamBoundsOf(group: LogGroup): Promise<StreamBounds | undefined> | undefined {
-    if (group.summary && !this.#streamBounds.has(group)) {
-      if (this.#streamBounds.size >= streamBoundsMax) this.#streamBounds.clear();
-      this.#streamBounds.set(
-        group,
-        group.summary().then((summary) => summary && readStreamBounds(summary)),
-      );
-    }
-    return this.#streamBounds.get(group);
+    const read = () => group.summary!().then((summary) => summary && readStreamBounds(summary));
+    return group.summary && this.#streamBounds.memo(group, read);
   }
 
   async #find(group: LogGroup, others: readonly LogGroup[], isDistinct: boolean): Promise<Rows> {

@@ -1,7 +1,9 @@
 // Takes lines and bytes from the summaries of row groups. A group is left to a scan if its summary lacks a label that the
 // query uses, if a step or an end of the range cuts one of its minutes, or if it has duplicates.
+
 import { namesInFilter } from '@signaldb/logql';
 import type { BoundedRange } from '@signaldb/query-kit/time';
+import { Cache } from '@signaldb/runtime/cache';
 import type { Numbers, Part } from '@signaldb/side-files/summary';
 import type { LabelSet } from '../labels/index.ts';
 import type { Duplicates } from '../select/duplicates.ts';
@@ -159,7 +161,7 @@ class CellAdder {
   readonly #query: SummaryQuery;
   readonly #run: Run;
   /** By the strings of a stream and of its levels. Undefined for labels that aren't selected. */
-  readonly #known = new Map<string, Map<string, AddLines | undefined>>();
+  readonly #known = new Cache<Map<string, AddLines | undefined>>({ entriesMax: streamsMax });
 
   constructor(query: SummaryQuery, run: Run) {
     this.#query = query;
@@ -184,12 +186,7 @@ class CellAdder {
   }
 
   #adderOf(stream: string, levels: string): AddLines | undefined {
-    if (this.#known.size > streamsMax) this.#known.clear();
-    let ofStream = this.#known.get(stream);
-    if (!ofStream) {
-      ofStream = new Map();
-      this.#known.set(stream, ofStream);
-    }
+    const ofStream = this.#known.memo(stream, () => new Map<string, AddLines | undefined>());
     if (!ofStream.has(levels)) {
       const labels = { stream: new Map(JSON.parse(stream)), levels: new Map(JSON.parse(levels)) } as SummarizedLabels;
       const isSelected = this.#query.plan.conditions.every((condition) => meets(labels, condition));

@@ -1,7 +1,9 @@
 // Builds the summary of a file of logs, with a block for each row group. docs/formats/summaries.md describes it.
-import { ColumnCache, openRowGroups, type RowGroup } from '@signaldb/columns';
+
+import { openRowGroups, type RowGroup } from '@signaldb/columns';
 import { levelLabel } from '@signaldb/loki-streams';
 import type { ByteReader } from '@signaldb/parquet';
+import { Cache } from '@signaldb/runtime/cache';
 import { type BlockInput, numberCells, type PartInput, sumByCell, writeSummary } from '@signaldb/side-files/summary';
 import { combinationsOf, readMetadata, readNames, readStreams, streamKey } from '../labels/index.ts';
 import { distinct } from '../labels/label-column.ts';
@@ -27,7 +29,7 @@ const cacheBytesMax = 32 << 20;
 
 /** Throws ParquetError. */
 export async function buildLogSummary(file: ByteReader): Promise<Uint8Array> {
-  const cache = new ColumnCache({ bytesMax: cacheBytesMax });
+  const cache = new Cache({ bytesMax: cacheBytesMax });
   const blocks: BlockInput<SummaryInfo>[] = [];
   for (const [firstRowGroup, rows] of (await openRowGroups(file, { cache, key: '' })).entries()) {
     const block = await summarize(rows);

@@ -1,9 +1,10 @@
 // Each query has the result of a scan, and reads columns only of the groups whose summary can't serve it.
+
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from '@jest/globals';
-import { ColumnCache } from '@signaldb/columns';
 import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
 import type { Stream } from '@signaldb/loki-streams/testing/push-request';
+import { Cache } from '@signaldb/runtime/cache';
 import { openSummary } from '@signaldb/side-files/summary';
 import { countLogs, listLabels, listLabelValues, listStreams, measureVolume } from '../explore/index.ts';
 import { evaluateMetric } from '../metric/evaluate-metric.ts';
@@ -106,7 +107,7 @@ test.each<[string, string, Query]>([
 
 test('reads a summary that version 0.3 has stored', async () => {
   const bytes = readFileSync(new URL('../testing/version-1.summaries', import.meta.url));
-  const place = { cache: new ColumnCache({ bytesMax: 1 << 20 }), key: '' };
+  const place = { cache: new Cache({ bytesMax: 1 << 20 }), key: '' };
   const summaryOf = logSummaries(() => openSummary(async (start, end) => bytes.subarray(start, end), place));
   const query = metric('sum by (pod, level) (bytes_over_time({app=~".+"} [2m]))', 120);
   const [group] = (await storeLines(files[0]!, 'file')) as [LogGroup];

@@ -1,4 +1,4 @@
-import { ColumnCache, openRowGroups, RemainingRows, type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
+import { openRowGroups, RemainingRows, type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
 import type { StoredEntry } from '@signaldb/logql';
 import { pushToOtlp } from '@signaldb/loki-streams';
 import { jsonPush, type Stream } from '@signaldb/loki-streams/testing/push-request';
@@ -6,6 +6,7 @@ import { createSignalAppender } from '@signaldb/otlp-rows';
 import { bytesReader } from '@signaldb/parquet';
 import { encode } from '@signaldb/parquet/testing/batches';
 import { textOf } from '@signaldb/query-kit';
+import { Cache } from '@signaldb/runtime/cache';
 import { openSummary } from '@signaldb/side-files/summary';
 import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
 import { readLines, readRowLabels } from '../labels/index.ts';
@@ -38,7 +39,7 @@ export async function storeRequests(
   const named = (rows: RowGroup) => logGroup(`group ${++stored}`, rows);
   if (form === 'batch') return batches.map((batch) => named(rowGroupOfBatch(batch)));
   const [file] = encode(batches, encodeOptionsOf(signalTableOf('logs')!));
-  const place = { cache: new ColumnCache({ bytesMax: 64 << 20 }), key: 'file' };
+  const place = { cache: new Cache({ bytesMax: 64 << 20 }), key: 'file' };
   const groups = await openRowGroups(bytesReader(file!.bytes), place);
   if (form === 'summarized') {
     const bytes = await buildLogSummary(bytesReader(file!.bytes));

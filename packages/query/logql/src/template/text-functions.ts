@@ -1,6 +1,6 @@
 import { ArgumentError } from '@signaldb/query-kit/errors';
 import { Regexp } from '@signaldb/query-kit/patterns';
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 import { finderOf, splitText } from '../values/find-text.ts';
 import { quote } from '../values/quote.ts';
 import { type Context, define, Integer, isTrue, TemplateFailure, type TemplateFunction, type Value } from './value.ts';
@@ -116,21 +116,20 @@ function fromJson(text: string): Value {
   }
 }
 
-const regexpsOfQueries = new WeakMap<Context, LRUCache<string, Regexp>>();
+const regexpsOfQueries = new WeakMap<Context, Cache<Regexp>>();
 /** Compiling a character of an expression takes about as long as copying this many. */
 const compileCost = 100;
 
 function regexpOf(context: Context, source: string): Regexp {
-  const regexps = regexpsOfQueries.get(context) ?? new LRUCache<string, Regexp>({ max: 16 });
+  const regexps = regexpsOfQueries.get(context) ?? new Cache<Regexp>({ entriesMax: 16 });
   regexpsOfQueries.set(context, regexps);
   if (regexps.has(source)) return regexps.get(source)!;
   context.spend(10_000 + source.length * compileCost);
   try {
-    regexps.set(source, new Regexp(source, { spend: (cost) => context.spend(cost * compileCost) }));
+    return regexps.set(source, new Regexp(source, { spend: (cost) => context.spend(cost * compileCost) }));
   } catch (error) {
     throw error instanceof ArgumentError ? new TemplateFailure(((error.cause ?? error) as Error).message) : error;
   }
-  return regexps.get(source)!;
 }
 
 const replaceMatches = (expands: boolean): TemplateFunction =>

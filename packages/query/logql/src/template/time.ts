@@ -1,7 +1,7 @@
 // Times, and Go's layouts for writing and reading them (https://pkg.go.dev/time#pkg-constants). Local time is UTC.
 
 import { nsPerSecond } from '@signaldb/query-kit/time';
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 
 export const months = 'January February March April May June July August September October November December'.split(
   ' ',
@@ -100,7 +100,7 @@ export function formatTime(time: Time, layout: string): string {
     .join('');
 }
 
-const zoneFormats = new LRUCache<string, readonly Intl.DateTimeFormat[]>({ max: 64 });
+const zoneFormats = new Cache<readonly Intl.DateTimeFormat[]>({ entriesMax: 64 });
 
 /** Formats that give the offset of a zone and its abbreviations. There are none for UTC and for unknown zones. */
 function formatsOf(timeZone: string): readonly Intl.DateTimeFormat[] {

@@ -1,6 +1,8 @@
 // Applies the matchers of a selector in stages: to a file's postings, to a row group's summary, to its metrics, and to
 // their streams. Within a group, the streams of a matching metric are scanned, and each label value is tested once.
+
 import type { Matcher } from '@signaldb/promql';
+import { Cache } from '@signaldb/runtime/cache';
 import { boundLabels, hasSamples, type Metric, targetInfo } from '../rows/metric.ts';
 import { type GroupIndex, type GroupSummary, noLabel, tickOf } from '../series-index/group-index.ts';
 import type { SeriesIndexFile } from '../series-index/index-file.ts';
@@ -102,7 +104,7 @@ export class Selector {
   readonly #filterKeys: readonly (readonly number[])[];
   readonly #byKey = new Map<string, SelectedMetric | undefined>();
   /** Saves building a key: the row groups of a file share their `Metric` objects. */
-  readonly #byObject = new Map<Metric, SelectedMetric | undefined>();
+  readonly #byObject = new Cache<SelectedMetric | undefined, Metric>({ entriesMax: cachedResultsMax });
 
   constructor(rules: LabelRules, matchers: readonly Matcher[], isWanted = hasSamples) {
     this.#rules = rules;
@@ -155,9 +157,7 @@ export class Selector {
   /** A metric with its outputs that match, if there are any. */
   selected(metric: Metric): SelectedMetric | undefined {
     if (this.#candidates?.has(metric.name) === false || !this.#isWanted(metric)) return undefined;
-    if (this.#byObject.size >= cachedResultsMax) this.#byObject.clear();
-    if (!this.#byObject.has(metric)) this.#byObject.set(metric, this.#select(metric));
-    return this.#byObject.get(metric);
+    return this.#byObject.memo(metric, () => this.#select(metric));
   }
 
   #select(metric: Metric): SelectedMetric | undefined {

@@ -1,5 +1,5 @@
 // Writes the series index of a file: a directory, the postings of each label, and a section for each row group.
-import { ColumnCache, openRowGroups } from '@signaldb/columns';
+import { openRowGroups } from '@signaldb/columns';
 import { type ByteReader, readFooterPlaces } from '@signaldb/parquet/scan';
 import type { Metric } from '../rows/metric.ts';
 import { buildIndex, sourcePaths } from './build-index.ts';
@@ -34,7 +34,7 @@ export async function buildSeriesIndex(file: ByteReader, table: string, stored =
   const labels = new Map<string, PostingsBuilder>();
   const groups: (Omit<DirectoryGroup, 'names'> & { readonly names: readonly string[] })[] = [];
   const sections: Uint8Array[] = [];
-  for (const group of await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 0 }), key: table })) {
+  for (const group of await openRowGroups(file)) {
     const signature = signatureOf(table, group);
     if (group.rows === 0) {
       groups.push({ metrics: [], names: [], minTimeMs: 0, maxTimeMs: 0, signature, length: 0 });

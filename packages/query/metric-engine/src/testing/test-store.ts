@@ -1,9 +1,11 @@
 // Stores of OTLP requests in memory, for tests.
-import { ColumnCache, openRowGroups, RemainingRows, rowGroupOfBatch } from '@signaldb/columns';
+
+import { openRowGroups, RemainingRows, rowGroupOfBatch } from '@signaldb/columns';
 import { createSignalAppender, type SealedBatch } from '@signaldb/otlp-rows';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { instantQuery, type Labels } from '@signaldb/promql';
 import { TimeSlice } from '@signaldb/query-kit';
+import { Cache } from '@signaldb/runtime/cache';
 import { type MetricStore, type PointGroup, pointGroupOf } from '../select/point-groups.ts';
 import { buildSeriesIndex, openSeriesIndex } from '../series-index/index-file.ts';
 import { seriesSourceOf } from '../series-source.ts';
@@ -42,7 +44,7 @@ export async function inFiles(
     const present = order.filter((name) => batch.getChild(name));
     const [encoded] = await encoder.encode([batch], { order: present, rowGroupRowsMax });
     const file = bytesReader(encoded!.bytes);
-    const whole = await openRowGroups(file, { cache: new ColumnCache({ bytesMax: Infinity }), key: table });
+    const whole = await openRowGroups(file, { cache: new Cache({ bytesMax: Infinity }), key: table });
     const opened = whole.map((rows) => (deleted ? new RemainingRows(rows, deleted, 'deleted') : rows));
     const bytes = sideFile?.(await buildSeriesIndex(file, table));
     const index =

@@ -1,4 +1,5 @@
 import { describe, expect, it } from '@jest/globals';
+import { Cache } from '@signaldb/runtime/cache';
 import { PartialResults, type Source, type StepQuery, type StepRange } from './index.ts';
 
 interface File extends Source {
@@ -58,28 +59,29 @@ describe('PartialResults', () => {
     ['a file with unknown times', [a, b, { ...file('c', 66), times: {} }], 0, '0-20'],
     ['many late rows', [a, b, ...[10, 40, 80, 120, 160].map((row) => file(`${row}`, row))], 0, '1-6 8-10 12-14 16-18'],
   ])('computes only what is new: %s', async (_, files, first, expected, options = {}) => {
-    const cache = new PartialResults({ bytesMax: 1 << 20 });
+    const cache = new PartialResults(new Cache({ bytesMax: 1 << 20 }));
     expect(await ask(cache, [a, b], 0)).toBe('0-20');
     expect(await ask(cache, files, first, options)).toBe(expected);
     expect(await ask(cache, files, first, options)).toBe('');
   });
 
   it('keeps several ranges of a query', async () => {
-    const cache = new PartialResults({ bytesMax: 1 << 20 });
+    const cache = new PartialResults(new Cache({ bytesMax: 1 << 20 }));
     for (const first of [-200, 0]) await ask(cache, [a, b], first);
     expect(await ask(cache, [a, b], -100)).toBe('');
   });
 
   it.each([undefined, 1 << 20])('keeps no value of %s bytes', async (bytes) => {
-    const cache = new PartialResults({ bytesMax: 1 << 20 });
+    const cache = new PartialResults(new Cache({ bytesMax: 1 << 20 }));
     await ask(cache, [a], 0, { bytesOf: () => bytes });
     expect(await ask(cache, [a], 0)).toBe('0-20');
   });
 
   it('keeps the results of single sources until these are gone', () => {
-    const cache = new PartialResults({ bytesMax: 1 << 20 });
+    const entries = new Cache({ bytesMax: 1 << 20 });
+    const cache = new PartialResults(entries);
     for (const source of ['a', 'b']) cache.keep(source, 'count', source, 8);
-    cache.forget((key) => key.startsWith('a'));
+    entries.deleteWhere((key) => key.startsWith('a'));
     expect([cache.find('a', 'count'), cache.find('b', 'count'), cache.find('b', 'sum')]).toEqual([
       undefined,
       'b',

@@ -1,7 +1,7 @@
 // The cache of partial results, for all languages. A result is kept with the list of the immutable files that it was
 // computed from. The next query compares that list with its own, and computes only the steps that read a file which was
 // added or removed. So late rows, deletions, compaction and retention can't make a result stale.
-import { ColumnCache } from '@signaldb/columns';
+import type { Cache } from '@signaldb/runtime/cache';
 import type { TimeRange } from '../time/index.ts';
 
 /** Rows that never change: a file with its deletions, a row group, or a recent batch. */
@@ -60,26 +60,13 @@ const entryBytes = 512;
 const sourceBytes = 256;
 
 export class PartialResults {
-  readonly #cache: ColumnCache;
+  readonly #cache: Cache;
   readonly #valueBytesMax: number;
 
-  constructor({ bytesMax }: { readonly bytesMax: number }) {
-    this.#cache = new ColumnCache({ bytesMax });
-    this.#valueBytesMax = bytesMax / 4;
-  }
-
-  get bytes(): number {
-    return this.#cache.bytes;
-  }
-
-  /** Removes results of about this size together. Returns their size. */
-  shrink(bytes: number): number {
-    return this.#cache.shrink(bytes);
-  }
-
-  /** Removes what `keep` has stored for some sources. The keys begin with those of the sources. */
-  forget(isGone: (key: string) => boolean): void {
-    this.#cache.deleteWhere(isGone);
+  /** @param cache the keys of what `keep` stores begin with those of the sources */
+  constructor(cache: Cache) {
+    this.#cache = cache;
+    this.#valueBytesMax = cache.bytesMax / 4;
   }
 
   /** The result of a query over one source, if it is kept. It must not be changed. */
@@ -132,11 +119,7 @@ export class PartialResults {
   }
 
   #add(key: string, value: unknown, bytes: number): void {
-    if (bytes > this.#valueBytesMax) return;
-    this.#cache.add(key, (charge) => {
-      charge(entryBytes + 2 * key.length + bytes);
-      return value;
-    });
+    if (bytes <= this.#valueBytesMax) this.#cache.set(key, value, entryBytes + 2 * key.length + bytes);
   }
 }
 

@@ -1,6 +1,7 @@
 // Compiles regular expressions with re2js. Grafana writes a variable as a list of up to thousands of values, which
 // would take seconds to compile. So each long list becomes an empty named group, and the small remaining program runs
 // in Thompson's NFA simulation (https://swtch.com/~rsc/regexp/regexp1.html), which looks the list up at that group.
+import { Cache } from '@signaldb/runtime/cache';
 import { RE2JS, RE2JSSyntaxException } from 're2js';
 import { ArgumentError } from '../errors/index.ts';
 import { type Spend, scan } from './scan.ts';
@@ -52,7 +53,7 @@ export class Program {
   readonly #lists: readonly ValueList[];
   /** The number of the list that a capture instruction with this argument stands for. */
   readonly #listOfCapture: ReadonlyMap<number, number>;
-  readonly #variants = new Map<string, RE2JS>();
+  readonly #variants = new Cache<RE2JS>({ entriesMax: variantsMax });
 
   /** @throws ArgumentError if the expression is invalid or too large */
   constructor(source: string, { dotAll = false, spend }: ProgramOptions, listLengthMin?: number) {
@@ -86,12 +87,10 @@ export class Program {
       const indexes = [...list.indexesIn(text)].sort((a, b) => a - b);
       return indexes.length === 0 ? matchesNothing : indexes.map((index) => list.span.values[index]).join('|');
     });
-    if (!this.#variants.has(source)) {
+    return this.#variants.memo(source, () => {
       scan(source, this.#dotAll, undefined, Infinity);
-      if (this.#variants.size >= variantsMax) this.#variants.clear();
-      this.#variants.set(source, compileRe2(source, this.#dotAll));
-    }
-    return this.#variants.get(source)!;
+      return compileRe2(source, this.#dotAll);
+    });
   }
 
   #replaceLists(replacement: (list: ValueList, index: number) => string): string {

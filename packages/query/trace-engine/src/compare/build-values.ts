@@ -1,6 +1,6 @@
 // Builds the side file from which compare() reads counts instead of spans. For each row group, it counts the values of
 // each attribute by time interval and by category of span.
-import { ColumnCache, openRowGroups, type RowGroup } from '@signaldb/columns';
+import { openRowGroups, type RowGroup } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
 import { allRows, rowsIn } from '@signaldb/query-kit';
 import { QueryError } from '@signaldb/query-kit/errors';
@@ -38,7 +38,7 @@ const builtInFields = [...spanFields, ...rootFields];
 
 /** Builds the counts for a Parquet file whose columns have the table's names. Throws ParquetError. */
 export async function buildValueCounts(file: ByteReader): Promise<Uint8Array> {
-  const groups = await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 1 }), key: '' });
+  const groups = await openRowGroups(file);
   const packed = new Map<number, Uint8Array>();
   for (const [ordinal, rows] of groups.entries()) {
     try {

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, it } from '@jest/globals';
-import { ColumnCache, openRowGroups, type RowGroup } from '@signaldb/columns';
+import { openRowGroups, type RowGroup } from '@signaldb/columns';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
+import { Cache } from '@signaldb/runtime/cache';
 import { traceFingerprint } from '@signaldb/side-files/trace-index';
 import { keyOfLabels, parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
@@ -88,7 +89,7 @@ beforeAll(async () => {
     span_overflow: column('overflow', new List(new Field('element', pair, true))),
   });
   file = (await createEncoder({ workers: 0 }).encode(batches, { rowGroupRowsMax: rowsPerGroup }))[0]!.bytes;
-  const cache = new ColumnCache({ bytesMax: 1 << 28 });
+  const cache = new Cache({ bytesMax: 1 << 28 });
   const summary = await summarize(file);
   const counts = openValueCounts(await buildValueCounts(bytesReader(file)));
   const fingerprints = spans.map(({ trace }) => traceFingerprint(Buffer.from(trace), 0, 32));

@@ -1,5 +1,6 @@
 import { expect, it, jest } from '@jest/globals';
 import { PartialResults } from '@signaldb/query-kit/partial-results';
+import { Cache } from '@signaldb/runtime/cache';
 import { type MetricsRange, parseMetricsQuery, timeSteps } from '@signaldb/traceql';
 import { evaluateMetrics as referenceMetrics, seededRandom } from '@signaldb/traceql/reference';
 import { TracePlaces } from '../run/trace-places.ts';
@@ -22,7 +23,7 @@ const traces = Array.from({ length: 400 }, (_, trace) => ({
   ),
 }));
 const tenants = [{ groups: storeTraces(traces, { groups: 1, random }), places: new TracePlaces() }];
-const cache = { results: new PartialResults({ bytesMax: 1 << 26 }), scope: '' };
+const cache = { results: new PartialResults(new Cache({ bytesMax: 1 << 26 })), scope: '' };
 const read = jest.spyOn(tenants[0]!.groups[0]!.rows, 'read');
 
 it.each([

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { beforeAll, expect, it } from '@jest/globals';
-import { ColumnCache, openRowGroups } from '@signaldb/columns';
+import { openRowGroups } from '@signaldb/columns';
 import { batchOf, encode } from '@signaldb/parquet/testing/batches';
+import { Cache } from '@signaldb/runtime/cache';
 import { parseMetricsQuery, parseSearch } from '@signaldb/traceql';
 import { Int64, Utf8 } from 'apache-arrow';
 import { searchTraces } from '../search/search-traces.ts';
@@ -54,7 +55,7 @@ async function openFiles() {
         return bytes.slice(start, end);
       },
     };
-    const [rows] = await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 0 }), key: `file ${i}` });
+    const [rows] = await openRowGroups(file, { cache: new Cache({ bytesMax: 0 }), key: `file ${i}` });
     // As if it were large, so that few groups are read at the same time.
     groups.push(spanGroup(`file ${i}`, rows!, { bytes: 64 * MiB }));
   }

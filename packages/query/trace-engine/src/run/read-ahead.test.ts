@@ -1,9 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import { beforeAll, describe, expect, it } from '@jest/globals';
-import { ColumnCache, openRowGroups } from '@signaldb/columns';
+import { openRowGroups } from '@signaldb/columns';
 import { createSignalAppender } from '@signaldb/otlp-rows';
 import { bytesReader } from '@signaldb/parquet';
 import { encode } from '@signaldb/parquet/testing/batches';
+import { Cache } from '@signaldb/runtime/cache';
 import { parseMetricsQuery, parseSearch } from '@signaldb/traceql';
 import { randomTrace, resourceSpansOf, seededRandom } from '@signaldb/traceql/reference';
 import { searchTraces } from '../search/search-traces.ts';
@@ -45,7 +46,7 @@ async function openFiles(groupBytes = 1 << 20) {
   const requests = { files: new Set<number>(), running: 0, most: 0 };
   let line = Promise.resolve();
   const groups: SpanGroup[] = [];
-  const cache = new ColumnCache({ bytesMax: 1 << 28 });
+  const cache = new Cache({ bytesMax: 1 << 28 });
   for (const [i, bytes] of files.entries()) {
     const file = {
       size: bytes.length,

@@ -1,6 +1,6 @@
 // Builds the summary of a file of spans. For each block of row groups, it is a GROUP BY with three grouping sets, which
 // are counted by minute and by hour, and by shorter intervals where these have many spans.
-import { ColumnCache, openRowGroups, pathOf, type RowGroup } from '@signaldb/columns';
+import { openRowGroups, pathOf, type RowGroup } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
 import { textOf } from '@signaldb/query-kit';
 import { type BoundedRange, nsPerSecond } from '@signaldb/query-kit/time';
@@ -45,7 +45,7 @@ const overflowKeysMax = 1000;
 
 /** Builds the summary of a Parquet file whose columns have the table's names. Throws ParquetError. */
 export async function buildSummary(file: ByteReader): Promise<Uint8Array> {
-  const groups = await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 1 }), key: '' });
+  const groups = await openRowGroups(file);
   const blocks: BlockInput<BlockInfo>[] = [];
   for (const { from, to, times } of blocksOf(groups)) {
     const block = await summarize(groups.slice(from, to), times);

@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { beforeAll, expect, it } from '@jest/globals';
-import { ColumnCache, openRowGroups } from '@signaldb/columns';
+import { openRowGroups } from '@signaldb/columns';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
+import { Cache } from '@signaldb/runtime/cache';
 import {
   bucketNumberOf,
   keyOfLabels,
@@ -76,7 +77,7 @@ const spans = Array.from({ length: 3 * rowsPerFile }, (_, i) => {
 const files: SpanFile[] = [];
 const scanned = new Set<number>();
 beforeAll(async () => {
-  const cache = new ColumnCache({ bytesMax: 1 << 26 });
+  const cache = new Cache({ bytesMax: 1 << 26 });
   for (const file of [0, 1, 2]) {
     const own = spans.slice(file * rowsPerFile, (file + 1) * rowsPerFile);
     const column = (key: keyof (typeof spans)[0], type: DataType) =>

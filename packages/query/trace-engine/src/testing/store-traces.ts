@@ -1,6 +1,7 @@
-import { ColumnCache, openRowGroups, RemainingRows, type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
+import { openRowGroups, RemainingRows, type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
 import { createSignalAppender } from '@signaldb/otlp-rows';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
+import { Cache } from '@signaldb/runtime/cache';
 import { type PlainTrace, type Random, resourceSpansOf } from '@signaldb/traceql/reference';
 import type { RecordBatch } from 'apache-arrow';
 import { buildValueCounts } from '../compare/build-values.ts';
@@ -33,7 +34,7 @@ export async function storeFiles(
     ...options
   }: StoreOptions & { withSideFiles?: true; rowGroupRowsMax?: number },
 ): Promise<SpanGroup[]> {
-  const cache = new ColumnCache({ bytesMax: 1 << 26 });
+  const cache = new Cache({ bytesMax: 1 << 26 });
   const groups: SpanGroup[] = [];
   for (const [key, batch] of batchesOf(traces, options).entries()) {
     const [encoded] = await createEncoder({ workers: 0 }).encode([batch], { rowGroupRowsMax, order });

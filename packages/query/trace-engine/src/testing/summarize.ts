@@ -1,6 +1,6 @@
-import { ColumnCache } from '@signaldb/columns';
 import { bytesReader } from '@signaldb/parquet';
 import { hull, type TimeRange } from '@signaldb/query-kit/time';
+import { Cache } from '@signaldb/runtime/cache';
 import { openSummary } from '@signaldb/side-files/summary';
 import type { SpanFile } from '../run/span-file.ts';
 import type { SpanGroup } from '../run/span-group.ts';
@@ -9,7 +9,7 @@ import { buildSummary } from '../summary/build-summary.ts';
 
 export const summaryIn = (bytes: Uint8Array): Promise<SpanSummary> =>
   openSummary<BlockInfo>(async (start, end) => bytes.subarray(start, end), {
-    cache: new ColumnCache({ bytesMax: 1 << 26 }),
+    cache: new Cache({ bytesMax: 1 << 26 }),
     key: '',
   });
 

@@ -1,4 +1,4 @@
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 import { CatalogError, isCatalogError } from '../catalog-error.ts';
 import { stringifyJson } from '../json.ts';
 import type { Properties } from '../metadata/table-metadata.ts';
@@ -40,7 +40,7 @@ export function createRestCatalogClient(options: RestCatalogClientOptions): Cata
   const table = async (...args: Parameters<typeof call>): Promise<LoadTableResult> =>
     parseLoadTableResult((await call(...args)).text);
   // Metadata never change, so the same object can be returned again.
-  const kept = new LRUCache<string, KeptTable>({ max: options.tablesKeptMax ?? 64 });
+  const kept = new Cache<KeptTable>({ name: 'catalog-responses', entriesMax: options.tablesKeptMax ?? 64 });
   const known = (namespace: string, name: string) => kept.get(tablePath(namespace, name));
   async function loadTable(namespace: string, name: string): Promise<LoadTableResult> {
     const path = tablePath(namespace, name);

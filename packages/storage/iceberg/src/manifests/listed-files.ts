@@ -1,14 +1,14 @@
 import { hash } from 'node:crypto';
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
 import type { ManifestReader } from './manifest-cache.ts';
 import type { ManifestFile } from './manifest-list.ts';
 
-/** The number of files that are remembered for each reader. Each takes 8 bytes. */
-const rememberedMax = 4_000_000;
+/** For each reader. A file takes 8 bytes. */
+const bytesMax = 32_000_000;
 
 /** For each reader, the hashes of the files of each manifest. */
-const remembered = new WeakMap<ManifestReader, LRUCache<string, Float64Array>>();
+const remembered = new WeakMap<ManifestReader, Cache<Float64Array>>();
 
 /** A hash of 48 bits. Two paths rarely have the same one. Code that chooses files to delete by their hashes has to keep both then. */
 export const pathHash = (path: string): number => hash('sha1', path, 'buffer').readUIntBE(0, 6);
@@ -23,11 +23,13 @@ export async function listedFiles(
   metadata: TableMetadata,
 ): Promise<Float64Array> {
   const path = manifest['manifest-path'];
-  const known = remembered.get(reader) ?? new LRUCache<string, Float64Array>({ maxSize: rememberedMax });
+  const known = remembered.get(reader) ?? new Cache<Float64Array>({ name: 'manifest-hashes', bytesMax });
   remembered.set(reader, known);
-  const files = known.get(path) ?? (await readHashes(reader, manifest, metadata));
-  known.set(path, files, { size: Math.max(1, files.length) });
-  return files;
+  return known.load(
+    path,
+    () => readHashes(reader, manifest, metadata),
+    ({ byteLength }) => 8 + byteLength,
+  );
 }
 
 async function readHashes(reader: ManifestReader, manifest: ManifestFile, metadata: TableMetadata) {

@@ -1,5 +1,5 @@
 import type { ObjectStore } from '@signaldb/object-store';
-import { Lru } from '@signaldb/runtime/lru';
+import { Cache } from '@signaldb/runtime/cache';
 import { AvroError } from '../avro/avro-error.ts';
 import type { AvroLimits } from '../avro/avro-file.ts';
 import { badRequest, type CatalogError } from '../catalog-error.ts';
@@ -51,11 +51,17 @@ const expansion = 12;
 
 export function createManifestReader(options: ManifestReaderOptions): ManifestReader {
   const { store, cacheBytesMax = 64 * 1024 * 1024, limits } = options;
-  const cache = new Lru<{ readonly value: unknown; readonly bytes: number }>(cacheBytesMax, ({ bytes }) => bytes);
+  const cache = new Cache({ name: cacheBytesMax > 0 ? 'manifests' : undefined, bytesMax: cacheBytesMax });
   let fetches = 0;
 
   const load = async <T>(path: string, decode: (bytes: Uint8Array) => Promise<T>, key = path): Promise<T> =>
-    (await cache.get(key, () => fetch(path, decode))).value as T;
+    (
+      await cache.load(
+        key,
+        () => fetch(path, decode),
+        ({ bytes }) => bytes,
+      )
+    ).value;
 
   const fetch = async <T>(path: string, decode: (bytes: Uint8Array) => Promise<T>) => {
     fetches++;

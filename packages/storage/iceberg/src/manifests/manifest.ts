@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { LRUCache } from 'lru-cache';
+import { Cache } from '@signaldb/runtime/cache';
 import { AvroError } from '../avro/avro-error.ts';
 import {
   type AvroCodec,
@@ -79,15 +79,13 @@ export async function readManifest(
 }
 
 /** Avro types by partition. They are cached because creating one takes time. */
-const entryTypes = new LRUCache<string, { schema: AvroSchema; type: ReturnType<typeof avroType> }>({ max: 64 });
+const entryTypes = new Cache<{ schema: AvroSchema; type: ReturnType<typeof avroType> }>({ entriesMax: 64 });
 
 function entryType(partition: readonly PartitionColumn[], version: number) {
-  const key = JSON.stringify([version, partition]);
-  if (!entryTypes.has(key)) {
+  return entryTypes.memo(JSON.stringify([version, partition]), () => {
     const schema = manifestEntrySchema(partition, version);
-    entryTypes.set(key, { schema, type: avroType(schema) });
-  }
-  return entryTypes.get(key)!;
+    return { schema, type: avroType(schema) };
+  });
 }
 
 interface AvroPair<T> {

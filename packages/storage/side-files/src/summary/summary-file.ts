@@ -1,9 +1,10 @@
 // The file with the summary of a data file, for any signal. docs/formats/summaries.md describes it. It has blocks, each
 // for some row groups, and a block has named parts. Parts with the same name lie together, so one request fetches what a
 // query needs of all blocks.
+
 import { crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
-import type { ColumnCache } from '@signaldb/columns';
 import { ParquetError } from '@signaldb/parquet/thread';
+import type { Cache } from '@signaldb/runtime/cache';
 import { withHeader, withoutHeader } from '../header.ts';
 import type { SideFilePart } from '../kind.ts';
 import { encodePart, Part, type PartInput } from './part.ts';
@@ -80,7 +81,7 @@ function directoryOf(bytes: Uint8Array): Buffer {
  */
 export async function openSummary<Info>(
   read: (start: number, end: number) => Promise<Uint8Array>,
-  { cache, key }: { readonly cache: ColumnCache; readonly key: string },
+  { cache, key }: { readonly cache: Cache; readonly key: string },
 ): Promise<Summary<Info>> {
   const first = await read(0, firstBytes);
   const partsAt = headLengthOf(first);

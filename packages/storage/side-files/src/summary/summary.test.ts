@@ -1,6 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
-import { type Column, ColumnCache } from '@signaldb/columns';
+import type { Column } from '@signaldb/columns';
 import { ParquetError } from '@signaldb/parquet/thread';
+import { Cache } from '@signaldb/runtime/cache';
 import { mergeSummaries, numberCells, openSummary, sumByCell, writeSummary } from './index.ts';
 import { encodePart, Part, type StoredValue } from './part.ts';
 
@@ -60,7 +61,7 @@ describe('a summary', () => {
       onRead();
       return bytes.subarray(start, end);
     };
-    const summary = await openSummary<string>(read, { cache: new ColumnCache({ bytesMax: 1 << 20 }), key: 'file' });
+    const summary = await openSummary<string>(read, { cache: new Cache({ bytesMax: 1 << 20 }), key: 'file' });
     const found = summary.blocks.map(({ firstRowGroup, info }) => `${firstRowGroup}: ${info}`);
     for (const name of ['a', 'b', 'a'])
       found.push(`${(await summary.read(name, summary.blocks))?.map((part) => part.numbers('numbers'))}`);

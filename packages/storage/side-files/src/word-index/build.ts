@@ -1,5 +1,5 @@
 // Builds a word index: for each block of rows, Bloom filters of the keys of its lines and of its trace ids.
-import { type Column, ColumnCache, openRowGroups } from '@signaldb/columns';
+import { type Column, openRowGroups } from '@signaldb/columns';
 import { fnv1aLowerCase } from '@signaldb/hash';
 import type { ByteReader } from '@signaldb/parquet';
 import { type FileRows, getBit, type PackedColumn } from '@signaldb/parquet/thread';
@@ -23,7 +23,7 @@ type BlockColumns = (name: string, visit: Visitor) => number | undefined;
 /** Builds the word index of a Parquet file of logs. One row group is in memory at a time. Throws ParquetError. */
 export async function buildWordIndex(file: ByteReader): Promise<Uint8Array> {
   const groups: IndexedGroup[] = [];
-  for (const group of await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 0 }), key: '' })) {
+  for (const group of await openRowGroups(file)) {
     const columns = await group.read(['body', 'body_value', 'trace_id']);
     groups.push(
       indexGroup(group.rows, (from, to) => (name, visit) => visitDecoded(columns.get(name), from, to, visit)),

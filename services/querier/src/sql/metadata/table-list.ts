@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Catalog, isCatalogError } from '@signaldb/iceberg';
 import { schemaText, type TableDescription } from '@signaldb/protocol';
-import { Lru } from '@signaldb/runtime/lru';
+import { Cache } from '@signaldb/runtime/cache';
 import { signalTableOf, signalTables } from '@signaldb/tables';
 import { Field, Schema } from 'apache-arrow';
 import pMap from 'p-map';
@@ -35,13 +35,11 @@ export interface TableListOptions {
   readonly types: ArrowTypes;
 }
 
-const schemasCharsMax = 32 << 20;
-
 /** Lists the existing tables without opening their files. */
 export class TableList {
   readonly #options: TableListOptions;
   /** A cache of encoded schemas and announcements, because clients often ask for all tables. */
-  readonly #schemas = new Lru<string>(schemasCharsMax, (schema) => schema.length);
+  readonly #schemas = new Cache<string>({ name: 'sql-schemas', bytesMax: 32 << 20 });
 
   constructor(options: TableListOptions) {
     this.#options = options;
@@ -91,13 +89,17 @@ export class TableList {
   async #announcementOf(tenant: string, table: ListedTable, all: readonly ListedTable[]): Promise<string | undefined> {
     if (table.definition !== undefined) return table.announcement;
     const read = table.type === 'TABLE' ? table : all.find(({ name }) => name === builtinViewOf(table.name)!.reads)!;
-    return this.#schemas.get(JSON.stringify([tenant, read.name, 'announcement', read.version]), async () =>
+    return this.#cached([tenant, read.name, 'announcement', read.version], async () =>
       announcementText({ tables: [announcedTable(read, allUsed)], views: [] }),
     );
   }
 
+  #cached(key: readonly unknown[], make: () => Promise<string>): Promise<string> {
+    return this.#schemas.load(JSON.stringify(key), make, ({ length }) => length);
+  }
+
   #schemaOf(tenant: string, table: ListedTable): Promise<string> {
-    return this.#schemas.get(JSON.stringify([tenant, table.name, table.type, table.version]), async () => {
+    return this.#cached([tenant, table.name, table.type, table.version], async () => {
       const arrowType = await this.#options.types.of(table.shown.map(({ type }) => type));
       // This takes a while for thousands of columns, so other work gets its turn in between.
       await nextTurn();

@@ -1,8 +1,8 @@
-import { type Column, ColumnCache, openRowGroups, pathOf, type RowGroup, type Values } from '@signaldb/columns';
+import { type Column, openRowGroups, pathOf, type RowGroup, uncached, type Values } from '@signaldb/columns';
 import { childFields } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { type ByteReader, ParquetError, type SchemaElement } from '@signaldb/parquet';
-import { Lru } from '@signaldb/runtime/lru';
+import { Cache } from '@signaldb/runtime/cache';
 import pMap from 'p-map';
 import { projectFile } from '../../columns/project-file.ts';
 import type { TableColumn } from '../../columns/table-columns.ts';
@@ -16,7 +16,7 @@ export const NumberKind = { integer: 1, double: 2, integers: 4, doubles: 8 } as 
 /** The bits of {@link NumberKind} for each attribute, by the name of its column, such as `span.total`. */
 export type NumberKinds = ReadonlyMap<string, number>;
 
-const cacheBytesMax = 32 << 20;
+const bytesOf = (kinds: NumberKinds): number => 256 + 128 * kinds.size;
 const readsAtOnce = 8;
 const overflowKey = /^(\w+)_overflow\0key$/;
 
@@ -39,7 +39,7 @@ export interface NumbersRequest {
  */
 export class OverflowNumbers {
   readonly #store: ObjectStore;
-  readonly #known = new Lru<NumberKinds>(cacheBytesMax, (kinds) => 256 + 128 * kinds.size);
+  readonly #known = new Cache<NumberKinds>({ name: 'sql-overflow-numbers', bytesMax: 32 << 20 });
 
   constructor(store: ObjectStore) {
     this.#store = store;
@@ -53,7 +53,7 @@ export class OverflowNumbers {
     const numbersOf = async (file: TableFile): Promise<NumberKinds> => {
       const key = fileId(file.source) + (file.projection?.revision ?? '');
       try {
-        return await this.#known.getShared(key, () => this.#read(open, file, columns), signal);
+        return await this.#known.loadCancellable(key, () => this.#read(open, file, columns), bytesOf, signal);
       } catch (error) {
         const isDamaged = file.source.kind === 'object' && (error instanceof ParquetError || isFileGone(error));
         if (isDamaged && skipsDamaged) return new Map();
@@ -91,7 +91,7 @@ type Rename = (schema: readonly SchemaElement[]) => readonly SchemaElement[];
 
 async function numbersOfFile(file: ByteReader, rename: Rename): Promise<NumberKinds> {
   const kinds = new Map<string, number>();
-  for (const group of await openRowGroups(file, { cache: new ColumnCache({ bytesMax: 0 }), key: '', rename })) {
+  for (const group of await openRowGroups(file, { ...uncached(), rename })) {
     for (const path of group.leaves.keys()) {
       const scope = overflowKey.exec(path)?.[1];
       if (scope !== undefined) await addScope(kinds, group, scope);

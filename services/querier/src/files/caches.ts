@@ -1,0 +1,39 @@
+// The caches of the engines. The main thread and each query thread have one set. docs/design/read-path.md#caches says
+// why none of them can be stale.
+import type { MemoryBudget, MemoryPart } from '@signaldb/runtime';
+import { Cache } from '@signaldb/runtime/cache';
+
+/** In a query thread, `part` returns that thread's share. */
+export type CacheBudget = Pick<MemoryBudget, 'part' | 'track'>;
+
+/** Keys begin with the id of a file or batch, if the entry depends on only one. */
+export type Caches = Readonly<ReturnType<typeof createCaches>>;
+
+/** Without `track`, the caches appear neither in the budget nor in the metrics. */
+export function createCaches(memory: Pick<CacheBudget, 'part'> & Partial<CacheBudget>) {
+  function cacheIn(part: MemoryPart, share: number, name: string): Cache {
+    // Only this part is large enough to matter when memory is short, and only scans overflow it.
+    const isOfScans = part === 'querier.columns';
+    const cache = new Cache({
+      name: memory.track && name,
+      bytesMax: share * memory.part(part),
+      ...(isOfScans && { random: Math.random }),
+    });
+    memory.track?.(part, { bytes: () => cache.bytes, shrink: (bytes) => (isOfScans ? cache.shrink(bytes) : 0) });
+    return cache;
+  }
+  return {
+    columns: cacheIn('querier.columns', 4 / 5, 'columns'),
+    /** Apart from the columns, so that a large scan can't evict them. */
+    results: cacheIn('querier.columns', 1 / 5, 'results'),
+    footers: cacheIn('querier.footers', 1, 'footers'),
+    /** Apart from the other side files, because every query of traces needs them. */
+    traceFilters: cacheIn('querier.trace-filters', 1, 'trace-filters'),
+    sideFiles: cacheIn('querier.side-files', 1, 'side-files'),
+  };
+}
+
+/** Drops what is cached of files that have left their tables. */
+export function forgetFiles(caches: Readonly<Record<string, Cache>>, isGone: (key: string) => boolean): void {
+  for (const cache of Object.values(caches)) cache.deleteWhere(isGone);
+}
