@@ -38,27 +38,17 @@ You can set each setting in three ways:
 | an environment variable | \`SIGNALDB_LOG_LEVEL=debug\` |
 | a flag | \`--log-level debug\` |
 
-A flag overrides the environment variable, which overrides the file. This applies to each setting separately. If \`--config\` is repeated, later files override earlier ones. An unknown name is an error that suggests the nearest known one. \`signaldb help settings\` lists all flags, and \`signaldb help settings memory\` those with a word in their name.
+A flag overrides the environment variable, which overrides the file. If \`--config\` is repeated, later files override earlier ones. An unknown name is an error. \`signaldb help settings\` lists all flags, and \`signaldb help settings memory\` those with a word in their name.
 
 \`\`\`yaml
-log:
-  level: debug
 store:
   url: s3://observability/signaldb
   endpoint: http://minio:9000
 acceptor:
   logBytesMax: 50GB
-  batchAgeMsMax: 1s
 \`\`\`
 
-Which sections apply depends on the program:
-
-- The single process (\`npm start\`) has all sections below except \`controlPlane\`.
-- A separate service has \`log\`, \`memory\`, \`ops\`, \`auth\`, \`tls\` and its own section; \`store\`, if it uses the object store (writer, querier, flowctl); \`controlPlane\` (all except flowctl); and \`dataDir\`,
-  by default \`./data/<service>\` (all except the router).
-
-All services can share one file and the same environment variables, because each ignores the sections that it doesn't have. But every service needs its own data directory: on one machine, don't set a
-shared \`dataDir\`.
+All services can share one file and the same variables, because each ignores the sections that it doesn't use. But each needs its own \`dataDir\`, by default \`./data/<service>\`. The single process has no section \`controlPlane\`.
 
 ## Values
 
@@ -71,7 +61,7 @@ shared \`dataDir\`.
 | path | relative to the directory in which you call the program. \`~/\` is the home directory |
 | secret | also from a file: \`SIGNALDB_STORE_SECRET_KEY_FILE=/run/secrets/key\` or \`--store-secret-key-file FILE\`. Spaces and line ends around it in that file are ignored, except for the [cluster key](run/authentication.md#the-cluster-key) |
 
-Files may be UTF-8, UTF-16 or Windows-1252, with any line ends. Variables such as \`\${NAME}\` are not expanded in them. Put a text in single quotes if it begins with a sign such as \`*\`, \`!\`, \`&\` or \`#\`. An ambiguous value is an error that names the file, the line and the cause.
+Files may be UTF-8, UTF-16 or Windows-1252, with any line ends. Variables such as \`\${NAME}\` are not expanded in them. Put a text in single quotes if it begins with a sign such as \`*\`, \`!\`, \`&\` or \`#\`.
 
 ## Shared settings
 

@@ -31,20 +31,20 @@ const settings = defineConfig({
       'When OTLP requests are acknowledged: as soon as the data is in memory (a crash loses it), when it is on disk, or when it is also on the disks of a majority of the acceptors that hold copies. Default: replicated as long as there are several acceptors, otherwise disk. If it is set to replicated, requests are rejected while there are no copies',
     ),
   requestBytesMax: fromBudget().describe(
-    'Largest OTLP request, uncompressed, in bytes. Default: half of inflightBytesMax, up to 64MiB',
+    'Largest OTLP request, uncompressed. Default: half of inflightBytesMax, up to 64MiB',
   ),
   flightMessageBytesMax: fromBudget().describe(
-    'Largest message of a Flight stream, in bytes. Each record batch is one message. Default: an eighth of memory.bytesMax, up to 256MiB',
+    'Largest message of a Flight stream. Each record batch is one message. Default: an eighth of memory.bytesMax, up to 256MiB',
   ),
   inflightBytesMax: fromBudget().describe(
-    'Memory for requests on each port, in bytes. Beyond it, requests are rejected. No single connection or tenant can use all of it. At least twice requestBytesMax, because a compressed request is there in both forms. Default: a part of memory.bytesMax, up to 128MiB',
+    'Memory for requests on each port. Beyond it, requests are rejected. No single connection or tenant can use all of it. At least twice requestBytesMax, because a compressed request is there in both forms. Default: a part of memory.bytesMax, up to 128MiB',
   ),
   requestStallMsMax: z
     .number()
     .int()
     .positive()
     .default(10_000)
-    .describe('How long a request may send no data before it is rejected, in milliseconds'),
+    .describe('How long a request may send no data before it is rejected'),
   limitsFile: path()
     .optional()
     .describe(
@@ -88,7 +88,7 @@ const settings = defineConfig({
     .describe(
       'Origins whose web pages may send OTLP over HTTP, such as https://app.example.com or https://*.example.com; * for any. Exporters that use navigator.sendBeacon need more than * alone',
     ),
-  retryAfterMs: milliseconds(1000).describe('After how long rejected clients are told to retry, in milliseconds'),
+  retryAfterMs: milliseconds(1000).describe('After how long rejected clients are told to retry'),
   batchRowsMax: z
     .number()
     .int()
@@ -98,24 +98,20 @@ const settings = defineConfig({
   batchBytesMax: fromBudget().describe(
     'A batch is sent to the writer when it has this many bytes. Default: half of forwardBytesMax, up to 8MiB',
   ),
-  batchAgeMsMax: milliseconds(200).describe(
-    'A batch is sent to the writer at the latest after this time, in milliseconds',
-  ),
+  batchAgeMsMax: milliseconds(200).describe('A batch is sent to the writer at the latest after this time'),
   forwardBytesMax: fromBudget().describe(
-    'Memory for rows that the writer hasn’t confirmed, in bytes. Beyond it, rows are dropped from memory and read from the write-ahead log later. Default: a part of memory.bytesMax, up to 128MiB',
+    'Memory for rows that the writer hasn’t confirmed. Beyond it, rows are dropped from memory and read from the write-ahead log later. Default: a part of memory.bytesMax, up to 128MiB',
   ),
   rebalanceDelayMs: milliseconds(10_000).describe(
-    'When writers join or leave, a write-ahead log moves to its new writer after this time, in milliseconds',
+    'When writers join or leave, a write-ahead log moves to its new writer after this time',
   ),
   flightWaitMsMax: milliseconds(30_000).describe(
-    'How long a Flight write waits for space in the write-ahead log before it is rejected, in milliseconds',
+    'How long a Flight write waits for space in the write-ahead log before it is rejected',
   ),
   writerWaitMsMax: milliseconds(1000).describe(
-    'In a cluster: how long a write waits for the writer’s confirmation, in milliseconds. After that it is acknowledged when it is on this acceptor’s disk alone, and queries know that they need this acceptor',
+    'In a cluster: how long a write waits for the writer’s confirmation. After that it is acknowledged when it is on this acceptor’s disk alone, and queries know that they need this acceptor',
   ),
-  drainMsMax: milliseconds(4000).describe(
-    'How long the acceptor waits at a shutdown until everything is committed, in milliseconds',
-  ),
+  drainMsMax: milliseconds(4000).describe('How long the acceptor waits at a shutdown until everything is committed'),
   copies: z
     .number()
     .int()
@@ -124,24 +120,20 @@ const settings = defineConfig({
     .default(2)
     .describe('In a cluster: number of other acceptors that keep a copy of the write-ahead log'),
   copyWaitMsMax: milliseconds(1000).describe(
-    'How long a write waits for a copy, in milliseconds. After that another acceptor gets the copy, if there is one',
+    'How long a write waits for a copy. After that another acceptor gets the copy, if there is one',
   ),
   copiesBytesMax: bytes(20 * 1024 * MiB).describe(
-    'Disk space for copies of other acceptors’ write-ahead logs, in bytes. Beyond it, this acceptor takes no more of them',
+    'Disk space for copies of other acceptors’ write-ahead logs. Beyond it, this acceptor takes no more of them',
   ),
   recoverAfterMs: milliseconds(10_000).describe(
-    'When an acceptor has been gone for this time, in milliseconds, another one commits its rows from a copy',
+    'When an acceptor has been gone for this time, another one commits its rows from a copy',
   ),
-  logBytesMax: bytes(10 * 1024 * MiB).describe(
-    'Disk space for the write-ahead log, in bytes. Beyond it, writes are rejected',
-  ),
-  logSegmentBytesMax: bytes(64 * MiB).describe('Size of each file of the write-ahead log, in bytes'),
+  logBytesMax: bytes(10 * 1024 * MiB).describe('Disk space for the write-ahead log. Beyond it, writes are rejected'),
+  logSegmentBytesMax: bytes(64 * MiB).describe('Size of each file of the write-ahead log'),
   logQueueBytesMax: fromBudget().describe(
-    'Memory for requests that wait for the disk, in bytes. Beyond it, requests are rejected. Default: a part of memory.bytesMax, up to 64MiB',
+    'Memory for requests that wait for the disk. Beyond it, requests are rejected. Default: a part of memory.bytesMax, up to 64MiB',
   ),
-  logRetainMs: milliseconds(0).describe(
-    'How long committed data stays in the write-ahead log, in milliseconds, if there is space',
-  ),
+  logRetainMs: milliseconds(0).describe('How long committed data stays in the write-ahead log, if there is space'),
   logFsync: z
     .boolean()
     .default(true)
@@ -149,7 +141,7 @@ const settings = defineConfig({
       'Whether writes are forced to disk (fsync) before they are acknowledged. Without it, a power failure can lose acknowledged data',
     ),
   repeatMsMax: milliseconds(600_000).describe(
-    'An OTLP request with the same bytes as an earlier one within this time, in milliseconds, counts as a retry and isn’t stored again. 0 stores every request',
+    'An OTLP request with the same bytes as an earlier one within this time, counts as a retry and isn’t stored again. 0 stores every request',
   ),
   repeatsMax: z
     .number()

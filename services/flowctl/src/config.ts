@@ -20,20 +20,20 @@ export const flowctlConfig = defineConfig({
     .min(100)
     .default(1000)
     .describe(
-      'Another node takes over when the one that serves the cluster is silent for this time, or up to twice as long, in milliseconds',
+      'Another node takes over when the one that serves the cluster is silent for this time, or up to twice as long',
     ),
   leaseMs: z
     .number()
     .int()
     .min(100)
     .default(6000)
-    .describe('A service is unhealthy after this time without a heartbeat, in milliseconds'),
+    .describe('A service is unhealthy after this time without a heartbeat'),
   forgetAfterMs: z
     .number()
     .int()
     .min(0)
     .default(300_000)
-    .describe('An unhealthy service is removed from the cluster after this time, in milliseconds'),
+    .describe('An unhealthy service is removed from the cluster after this time'),
   snapshotEveryCommands: z
     .number()
     .int()
@@ -52,14 +52,14 @@ export const flowctlConfig = defineConfig({
     .int()
     .min(1000)
     .default(300_000)
-    .describe('How often a changed state is backed up to the object store, in milliseconds'),
+    .describe('How often a changed state is backed up to the object store'),
   backupsKept: z.number().int().positive().default(24).describe('Backups that are kept; older ones are deleted'),
   catalogRequestBytesMax: z
     .number()
     .int()
     .positive()
     .default(16 * 2 ** 20)
-    .describe('Largest request of the Iceberg catalog, in bytes'),
+    .describe('Largest request of the Iceberg catalog'),
 }).describe('The control plane.');
 
 export type FlowctlConfig = z.output<typeof flowctlConfig>;

@@ -23,9 +23,9 @@ export const querierConfig = defineConfig({
   advertisedHost: advertisedHost(),
   threads: fromBudget().describe('Threads of one SQL query. Default: 2, or 1 if SQL has less than 384MiB'),
   memoryBytesMax: fromBudget().describe(
-    'Memory for decoded columns, which make later queries of TraceQL, LogQL and PromQL faster, in bytes. Default: a part of memory.bytesMax; up to 320MiB if that isn’t set and no container limits it',
+    'Memory for decoded columns, which make later queries of TraceQL, LogQL and PromQL faster. Default: a part of memory.bytesMax; up to 320MiB if that isn’t set and no container limits it',
   ),
-  queryTimeoutMs: milliseconds(60_000).describe('How long a look-up or search may take, in milliseconds'),
+  queryTimeoutMs: milliseconds(60_000).describe('How long a look-up or search may take'),
   engineThreadsMax: z
     .number()
     .int()
@@ -41,21 +41,19 @@ export const querierConfig = defineConfig({
     .min(0)
     .optional()
     .describe(
-      'How long a query may run on the main thread before it moves to these threads, in milliseconds. With 0, queries start there, except look-ups by trace id and tails. Default: 15ms to 3s, depending on the query',
+      'How long a query may run on the main thread before it moves to these threads. With 0, queries start there, except look-ups by trace id and tails. Default: 15ms to 3s, depending on the query',
     ),
   engineThreadIdleMs: milliseconds(600_000).describe(
-    'How long such a thread and its caches are kept after its last query, in milliseconds',
+    'How long such a thread and its caches are kept after its last query',
   ),
   sqlMemoryBytesMax: fromBudget().describe(
-    'Memory for all SQL queries of one tenant, in bytes. They run in a process of their own, which is ended when it uses a quarter more. Default: as much as fits into the part of memory.bytesMax for SQL, up to 1GiB or an eighth of that part, whichever is more',
+    'Memory for all SQL queries of one tenant. They run in a process of their own, which is ended when it uses a quarter more. Default: as much as fits into the part of memory.bytesMax for SQL, up to 1GiB or an eighth of that part, whichever is more',
   ),
   sqlTotalMemoryBytesMax: fromBudget().describe(
-    'Memory for the SQL processes of all tenants, in bytes; at most three quarters of memory.bytesMax. Beyond it, idle processes are ended first, then the largest. Default: a part of memory.bytesMax, and up to half of it while that is free',
+    'Memory for the SQL processes of all tenants; at most three quarters of memory.bytesMax. Beyond it, idle processes are ended first, then the largest. Default: a part of memory.bytesMax, and up to half of it while that is free',
   ),
-  sqlSpillBytesMax: bytes(10_240 * MiB).describe(
-    'Disk space for intermediate results of one tenant’s SQL queries, in bytes',
-  ),
-  sqlTimeoutMs: milliseconds(300_000).describe('How long an SQL query may take, in milliseconds'),
+  sqlSpillBytesMax: bytes(10_240 * MiB).describe('Disk space for intermediate results of one tenant’s SQL queries'),
+  sqlTimeoutMs: milliseconds(300_000).describe('How long an SQL query may take'),
   splitRowsMin: count(1_000_000).describe(
     'The result of a plain SELECT is split among several queriers if the table has at least this many rows',
   ),
@@ -63,7 +61,7 @@ export const querierConfig = defineConfig({
   splitFilesMax: count(10_000).describe(
     'A result isn’t split if the table has more files than this, because tickets list them',
   ),
-  sqlTextBytesMax: bytes(256 * 1024).describe('Largest SQL statement, in bytes'),
+  sqlTextBytesMax: bytes(256 * 1024).describe('Largest SQL statement'),
   sqlTablesMax: count(48).describe('Number of tables that one SQL query may use'),
   sqlTenantsMax: count(8).describe('Number of tenants whose SQL process is kept for the next query'),
   sqlConcurrentMax: fromBudget().describe(
@@ -71,21 +69,19 @@ export const querierConfig = defineConfig({
   ),
   sqlWaitingMax: count(256).describe('Number of SQL queries that wait for others to end. Further queries are rejected'),
   sqlUnreadMsMax: milliseconds(5000).describe(
-    'How long a client may stop reading the rows of an SQL query while others wait, in milliseconds. After that, the query can be ended',
+    'How long a client may stop reading the rows of an SQL query while others wait. After that, the query can be ended',
   ),
-  sqlWaitMs: milliseconds(15_000).describe('How long an SQL query waits for others to end, in milliseconds'),
-  cacheBytesMax: bytes(20_480 * MiB).describe('Disk space for copies of files from the object store, in bytes'),
+  sqlWaitMs: milliseconds(15_000).describe('How long an SQL query waits for others to end'),
+  cacheBytesMax: bytes(20_480 * MiB).describe('Disk space for copies of files from the object store'),
   traceFilterBytesMax: fromBudget().describe(
-    'Memory for trace-id filters, in bytes, and as much again for notes on where traces are. All tenants share it. Default: two parts of memory.bytesMax, each up to 128MiB',
+    'Memory for trace-id filters, and as much again for notes on where traces are. All tenants share it. Default: two parts of memory.bytesMax, each up to 128MiB',
   ),
   barrierTimeoutMs: milliseconds(2000).describe(
-    'How long an acceptor may take to say up to where it has acknowledged rows, in milliseconds',
+    'How long an acceptor may take to say up to where it has acknowledged rows',
   ),
-  hotFilesTimeoutMs: milliseconds(5000).describe(
-    'How long a writer may take to list its newest files, in milliseconds',
-  ),
+  hotFilesTimeoutMs: milliseconds(5000).describe('How long a writer may take to list its newest files'),
   logMoveWaitMsMax: milliseconds(5000).describe(
-    'How long queries wait for rows whose writer or acceptor is being replaced, or for the control plane that says where they are, in milliseconds',
+    'How long queries wait for rows whose writer or acceptor is being replaced, or for the control plane that says where they are',
   ),
   searchLimitMax: count(10_000).describe(
     'Largest number of traces that the querier returns for a search, whatever its limit is',
@@ -97,10 +93,10 @@ export const querierConfig = defineConfig({
     'Number of spans of one trace that a search or metrics query examines together. Of a larger trace, searches describe the first spans and say so. Queries that need whole traces fail if they meet one',
   ),
   traceMemoryBytesMax: fromBudget().describe(
-    'Memory for the spans that a search or metrics query examines together because their traces are in several files, in bytes. Larger traces are treated like those with more spans than traceSpansMax. It also limits the memory of a LogQL query. Default: a part of memory.bytesMax, up to 512MiB',
+    'Memory for the spans that a search or metrics query examines together because their traces are in several files. Larger traces are treated like those with more spans than traceSpansMax. It also limits the memory of a LogQL query. Default: a part of memory.bytesMax, up to 512MiB',
   ),
   traceLookAroundMs: milliseconds(3_600_000).describe(
-    'How far beyond a query’s times the rest of a trace is looked for, in milliseconds. Searches of a tenant with at most 300 files of spans look into all of them, unless these have more traces than the setting traceFilterBytesMax allows',
+    'How far beyond a query’s times the rest of a trace is looked for. Searches of a tenant with at most 300 files of spans look into all of them, unless these have more traces than the setting traceFilterBytesMax allows',
   ),
   promqlSamplesMax: fromBudget().describe(
     'Number of samples that one PromQL query may have in memory at one time. Default: one for each 10 bytes of a part of memory.bytesMax, up to 50,000,000',

@@ -12,11 +12,9 @@ export const routerConfig = defineConfig({
   flightPort: port().default(8082).describe('Arrow Flight and Flight SQL'),
   stopDelayMs: stopDelay(3000),
   connectionAgeMsMax: connectionAge(),
-  queryTimeoutMs: positive(60_000).describe(
-    'How long a query of the Tempo, Loki or Prometheus API may take, in milliseconds',
-  ),
+  queryTimeoutMs: positive(60_000).describe('How long a query of the Tempo, Loki or Prometheus API may take'),
   splitAfterMs: nonNegative(100).describe(
-    'With several queriers, a search or range query that takes longer than this is divided among them, in milliseconds',
+    'With several queriers, a search or range query that takes longer than this is divided among them',
   ),
   searchLimitDefault: positive(20).describe('Number of traces that a search returns if it has no limit of its own'),
   searchLimitMax: positive(10_000).describe('Largest number of traces that a search may ask for'),
@@ -35,12 +33,12 @@ export const routerConfig = defineConfig({
   ),
   tailsMax: positive(20).describe('Most live tails of logs that a tenant may have on one router'),
   flightMessageBytesMax: positive(64 * 2 ** 20).describe(
-    'Largest message of a Flight stream, in bytes. Each record batch is one message',
+    'Largest message of a Flight stream. Each record batch is one message',
   ),
   ticketLifetimeMs: positive(3_600_000).describe(
-    'How long the tickets of GetFlightInfo are valid, in milliseconds. RenewFlightEndpoint extends this',
+    'How long the tickets of GetFlightInfo are valid. RenewFlightEndpoint extends this',
   ),
-  preparedLifetimeMs: positive(7 * 24 * 3_600_000).describe('How long a prepared statement is valid, in milliseconds'),
+  preparedLifetimeMs: positive(7 * 24 * 3_600_000).describe('How long a prepared statement is valid'),
   directEndpoints: z
     .boolean()
     .default(true)

@@ -28,11 +28,11 @@ export const writerConfig = defineConfig({
     .default(1)
     .describe('Threads that encode Parquet. 0 uses the main thread'),
   memoryBytesMax: fromBudget().describe(
-    'Memory for received rows that aren’t in a hot file yet, and for what has to be known of each uncommitted request, in bytes. Beyond it, the writer accepts no more rows until some are written or committed. Default: a part of memory.bytesMax, up to 256MiB',
+    'Memory for received rows that aren’t in a hot file yet, and for what has to be known of each uncommitted request. Beyond it, the writer accepts no more rows until some are written or committed. Default: a part of memory.bytesMax, up to 256MiB',
   ),
   repeatMsMax: milliseconds()
     .default(600_000)
-    .describe('If a client sends the same write to two acceptors within this time, in milliseconds, it is stored once'),
+    .describe('If a client sends the same write to two acceptors within this time, it is stored once'),
   repeatsMax: z
     .number()
     .int()
@@ -43,9 +43,7 @@ export const writerConfig = defineConfig({
     ),
   hotBytesMax: bytes()
     .default(8 * 2 ** 30)
-    .describe(
-      'Disk space for hot files, in bytes. Beyond it, the writer accepts no more rows until some are committed',
-    ),
+    .describe('Disk space for hot files. Beyond it, the writer accepts no more rows until some are committed'),
   cutRowsMin: z
     .number()
     .int()
@@ -58,34 +56,32 @@ export const writerConfig = defineConfig({
   cutIntervalMs: milliseconds()
     .optional()
     .describe(
-      'Rows are written to a hot file at the latest after this time, in milliseconds. Default: when their commit is due. Except for metrics and a trickle of rows, that is after 5 seconds at most, and after one second while many rows are waiting',
+      'Rows are written to a hot file at the latest after this time. Default: when their commit is due. Except for metrics and a trickle of rows, that is after 5 seconds at most, and after one second while many rows are waiting',
     ),
   barrierIntervalMs: milliseconds()
     .default(100)
-    .describe(
-      'Shortest time between two hot files of a table that are written because a query needs them, in milliseconds',
-    ),
+    .describe('Shortest time between two hot files of a table that are written because a query needs them'),
   barrierTimeoutMs: milliseconds()
     .default(4000)
     .describe(
-      'How long a query waits for rows that the writer hasn’t received yet, in milliseconds. Keep it below querier.hotFilesTimeoutMs, so that the error contains the reason',
+      'How long a query waits for rows that the writer hasn’t received yet. Keep it below querier.hotFilesTimeoutMs, so that the error contains the reason',
     ),
   commitIntervalMs: milliseconds()
     .optional()
     .describe(
-      'Rows are committed to their table when the first of them has waited this long, in milliseconds. Default: 5 seconds. If no pipeline reads the table, metrics wait up to 5 minutes, and a trickle of spans or logs in the single process up to a minute',
+      'Rows are committed to their table when the first of them has waited this long. Default: 5 seconds. If no pipeline reads the table, metrics wait up to 5 minutes, and a trickle of spans or logs in the single process up to a minute',
     ),
   awaitedCommitIntervalMs: milliseconds()
     .default(500)
     .describe(
-      'If a client waits until its rows are stored, they are committed at once. Such commits of one table come at most this often in the long run, in milliseconds',
+      'If a client waits until its rows are stored, they are committed at once. Such commits of one table come at most this often in the long run',
     ),
   commitBytesMin: bytes()
     .default(64 * 2 ** 20)
     .describe('Hot files are committed immediately when they have this many bytes together'),
   commitBytesMax: bytes()
     .default(512 * 2 ** 20)
-    .describe('Largest amount of hot files in one commit, in bytes'),
+    .describe('Largest amount of hot files in one commit'),
   commitsAtOnce: z
     .number()
     .int()
@@ -95,24 +91,22 @@ export const writerConfig = defineConfig({
     .describe('Number of tables that are committed at the same time'),
   tableRetryMs: milliseconds()
     .default(60_000)
-    .describe(
-      'If a table can’t be opened, the writer tries again after this time, in milliseconds. Until then, its rows are set aside',
-    ),
+    .describe('If a table can’t be opened, the writer tries again after this time. Until then, its rows are set aside'),
   coldFileBytesMax: bytes()
     .default(256 * 2 ** 20)
-    .describe('Largest size of a file in the object store, in bytes'),
+    .describe('Largest size of a file in the object store'),
   mergeBytesMax: fromBudget().describe(
-    'Memory in which the rows of small hot files are kept until they are sorted together and stored, in bytes. Default: a part of memory.bytesMax, up to 64MiB',
+    'Memory in which the rows of small hot files are kept until they are sorted together and stored. Default: a part of memory.bytesMax, up to 64MiB',
   ),
   recentBytesMax: fromBudget().describe(
-    'Memory in which rows are kept after they are in a hot file, for queries that use them, in bytes. Default: a part of memory.bytesMax, up to 64MiB',
+    'Memory in which rows are kept after they are in a hot file, for queries that use them. Default: a part of memory.bytesMax, up to 64MiB',
   ),
   keyIndexBytesMax: fromBudget().describe(
-    'Memory for the keys of primary-key tables, in bytes. Keys beyond it are kept in files in the data directory. Default: a part of memory.bytesMax, from 128MiB to 256MiB',
+    'Memory for the keys of primary-key tables. Keys beyond it are kept in files in the data directory. Default: a part of memory.bytesMax, from 128MiB to 256MiB',
   ),
   hotFileGraceMs: milliseconds()
     .default(60_000)
-    .describe('How long hot files are kept after their commit, for queries that already use them, in milliseconds'),
+    .describe('How long hot files are kept after their commit, for queries that already use them'),
   attributeColumnsMax: z
     .number()
     .int()
@@ -125,11 +119,11 @@ export const writerConfig = defineConfig({
   maintenanceIntervalMs: milliseconds()
     .default(60_000)
     .describe(
-      'Time between runs of retention, compaction and snapshot expiry, in milliseconds. A run follows at once if the last one has left files to compact, or a large import has ended. 0 turns them off',
+      'Time between runs of retention, compaction and snapshot expiry. A run follows at once if the last one has left files to compact, or a large import has ended. 0 turns them off',
     ),
   allTablesIntervalMs: milliseconds()
     .default(300_000)
-    .describe('How often tables are maintained that this writer doesn’t write to, in milliseconds'),
+    .describe('How often tables are maintained that this writer doesn’t write to'),
   retention: z
     .string()
     .default('')
@@ -143,7 +137,7 @@ export const writerConfig = defineConfig({
     .describe(
       'How long data is kept, as rules for tenants and tables: */logs=14d, acme/*=90d, acme/traces=1y+500GB, */logs=3d where severity_number BETWEEN 1 AND 8. Without a rule, data never expires. See docs/run/retention.md',
     ),
-  snapshotAgeMsMax: milliseconds().default(3_600_000).describe('Snapshots expire at this age, in milliseconds'),
+  snapshotAgeMsMax: milliseconds().default(3_600_000).describe('Snapshots expire at this age'),
   snapshotsHeldMax: z
     .number()
     .int()
@@ -168,17 +162,15 @@ export const writerConfig = defineConfig({
     .describe('Number of snapshots of a table that never expire (the newest ones)'),
   deleteGraceMs: milliseconds()
     .default(3_600_000)
-    .describe('How long files are kept after the last snapshot that uses them has expired, in milliseconds'),
+    .describe('How long files are kept after the last snapshot that uses them has expired'),
   orphanAgeMsMin: milliseconds()
     .default(259_200_000)
     .describe(
-      'Files that no table refers to are deleted at this age, in milliseconds. It must be longer than any engine takes from writing a file to its commit',
+      'Files that no table refers to are deleted at this age. It must be longer than any engine takes from writing a file to its commit',
     ),
   orphanIntervalMs: milliseconds()
     .default(86_400_000)
-    .describe(
-      'How often a table’s directory is searched for files that it doesn’t refer to, in milliseconds. 0 turns it off',
-    ),
+    .describe('How often a table’s directory is searched for files that it doesn’t refer to. 0 turns it off'),
   compactFilesMin: z
     .number()
     .int()

@@ -70,7 +70,7 @@ export const authConfig = defineConfig({
     .int()
     .positive()
     .default(12 * 3_600_000)
-    .describe('How long the token that a user gets for a password is valid, in milliseconds'),
+    .describe('How long the token that a user gets for a password is valid'),
 }).describe('Authentication. See docs/run/authentication.md.');
 
 export type AuthConfig = z.output<typeof authConfig>;

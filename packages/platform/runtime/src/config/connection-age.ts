@@ -11,7 +11,7 @@ export function connectionAge(): z.ZodDefault<z.ZodNumber> {
     .min(0)
     .default(0)
     .describe(
-      'Clients are asked to open a new connection after this time, in milliseconds, so that new instances get a share of them; 0 means never',
+      'Clients are asked to open a new connection after this time, so that new instances get a share of them; 0 means never',
     );
 }
 

@@ -7,7 +7,7 @@ export const memoryConfig = defineConfig({
     .min(192 * 2 ** 20, 'expected at least 192MiB')
     .optional()
     .describe(
-      'Memory for the process and its SQL processes, in bytes. All caches, queues and queries get their parts from it. When it is nearly used up, ingest is slowed, and queries wait or fail. Default: the limit of the container, or half of the machine',
+      'Memory for the process and its SQL processes. All caches, queues and queries get their parts from it. When it is nearly used up, ingest is slowed, and queries wait or fail. Default: the limit of the container, or half of the machine',
     ),
 }).describe('The memory budget. See docs/operations/size.md.');
 

@@ -9,6 +9,6 @@ export function stopDelay(defaultMs: number): z.ZodDefault<z.ZodNumber> {
     .max(120_000)
     .default(defaultMs)
     .describe(
-      'After a signal to stop, readiness checks fail but requests are still answered for this time, in milliseconds, so that load balancers can send new ones elsewhere. The single process stops at once',
+      'After a signal to stop, readiness checks fail but requests are still answered for this time, so that load balancers can send new ones elsewhere. The single process stops at once',
     );
 }
