@@ -1,7 +1,7 @@
 // Statistics of the floats `values[from]` to `values[to - 1]`. Sums are compensated (Kahan and Neumaier).
 
 /** Returns what was lost by rounding when `a + b` gave `sum`. */
-function roundingError(a: number, b: number, sum: number): number {
+export function roundingError(a: number, b: number, sum: number): number {
   if (!Number.isFinite(sum)) return 0;
   return Math.abs(a) >= Math.abs(b) ? a - sum + b : b - sum + a;
 }

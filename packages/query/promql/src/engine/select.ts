@@ -7,7 +7,7 @@ import type { InstantSelector, RangeSelector, Subquery, TimeShift } from '../par
 import { annotations } from '../vector/annotations.ts';
 import { workOf } from '../vector/budget.ts';
 import type { Fold } from '../vector/fold.ts';
-import { type Frame, firstStepFrom, type Grid } from '../vector/frame.ts';
+import type { Frame, Grid } from '../vector/frame.ts';
 import { type Labels, metricName } from '../vector/labels.ts';
 import { hasSamples, type Series, sizeOf, type Vector } from '../vector/series.ts';
 import type { Session } from './session.ts';
@@ -106,16 +106,15 @@ export function withoutStale(series: StoredSeries): SampledSeries {
 /** What a selector gives for a sample. With `timesOfFloats`, a histogram stays as it is. */
 type Wanted = 'values' | 'times' | 'timesOfFloats';
 
-function addLatest(frame: Frame, input: StoredSeries, ends: Grid, lookbackMs: number, wanted: Wanted): void {
+function addLatest(frame: Frame, input: StoredSeries, windows: Windows, wanted: Wanted): void {
   const { timesMs, values, histograms, stale } = input;
-  let latest = -1;
-  for (let step = 0; step < ends.steps; ) {
-    const timeMs = ends.startMs + step * ends.stepMs;
-    while (latest + 1 < timesMs.length && timesMs[latest + 1]! <= timeMs) latest++;
-    if (latest < 0 || timesMs[latest]! <= timeMs - lookbackMs || stale?.[latest])
-      step = firstStepFrom(ends, timesMs.at(latest + 1));
-    else if (histograms?.[latest] && wanted !== 'times') frame.add(step++, histograms[latest]);
-    else frame.add(step++, wanted === 'values' ? values[latest]! : timesMs[latest]! / 1000);
+  windows.locate(timesMs);
+  const { steps, to, count } = windows;
+  for (let window = 0; window < count; window++) {
+    const latest = to[window]! - 1;
+    if (stale?.[latest]) continue;
+    if (histograms?.[latest] && wanted !== 'times') frame.add(steps[window]!, histograms[latest]);
+    else frame.add(steps[window]!, wanted === 'values' ? values[latest]! : timesMs[latest]! / 1000);
   }
 }
 
@@ -137,14 +136,14 @@ export async function selectInstant(scope: Scope, node: InstantSelector, wanted:
   const { session, grid } = scope;
   const frame = session.frame(grid, node.start);
   const ends = shiftedGrid(scope, node);
-  const lookbackMs = lookbackOf(scope);
-  const windows = node.modifier === 'smoothed' && wanted === 'values' ? windowsOf(scope, node) : undefined;
+  const isSmoothed = node.modifier === 'smoothed' && wanted === 'values';
+  const windows = isSmoothed ? windowsOf(scope, node) : new Windows(ends, lookbackOf(scope));
   const vector: Vector = [];
   for await (const batch of readSeries(scope, node, fold?.usedLabels)) {
     for (const input of batch) {
       if (input.deltaStartsMs && wanted === 'values') frame.annotate(annotations.rawDeltas(metricName(input.labels)));
-      if (windows) addSmoothed(frame, withoutStale(input), windows, ends);
-      else addLatest(frame, input, ends, lookbackMs, wanted);
+      if (isSmoothed) addSmoothed(frame, withoutStale(input), windows, ends);
+      else addLatest(frame, input, windows, wanted);
       const { steps } = endSeries(frame, input.labels, vector, fold);
       if (frame.budget.recordWork(workOf(input, input.values.length + steps.length))) await frame.budget.pause();
     }

@@ -2,7 +2,15 @@
 import { QueryError } from '@signaldb/query-kit/errors';
 import { equalHistograms } from '../histogram/histogram.ts';
 import type { FunctionName } from '../parse/signatures.ts';
-import { CompensatedSum, quantileOf, quantileOutOfRange, type Statistic, statistics } from '../statistics.ts';
+import {
+  CompensatedSum,
+  quantileOf,
+  quantileOutOfRange,
+  roundingError,
+  type Statistic,
+  statistics,
+  sumOf,
+} from '../statistics.ts';
 import { annotations } from '../vector/annotations.ts';
 import { metricName } from '../vector/labels.ts';
 import { mergeHistograms } from '../vector/reduce.ts';
@@ -89,21 +97,32 @@ export function changesOf(input: SampledSeries): number[] {
 
 /** Fits a line by least squares. The slope is per second, and the intercept is the value at `originMs`. */
 function fitLine({ timesMs, values }: SampledSeries, from: number, to: number, originMs: number) {
-  const [x, y, xy, xx] = [new CompensatedSum(), new CompensatedSum(), new CompensatedSum(), new CompensatedSum()];
   const first = values[from]!;
-  let isConstant = Number.isFinite(first);
+  let differing = from;
+  while (differing < to && values[differing] === first) differing++;
+  if (differing === to && Number.isFinite(first)) return { slope: 0, intercept: first };
+  const count = to - from;
+  const y = sumOf(values, from, to);
+  let x = 0;
+  let xError = 0;
+  let xy = 0;
+  let xyError = 0;
+  let xx = 0;
+  let xxError = 0;
   for (let i = from; i < to; i++) {
     const seconds = (timesMs[i]! - originMs) / 1000;
-    isConstant &&= values[i] === first;
-    x.add(seconds);
-    y.add(values[i]!);
-    xy.add(seconds * values[i]!);
-    xx.add(seconds * seconds);
+    const product = seconds * values[i]!;
+    const square = seconds * seconds;
+    xError += roundingError(x, seconds, x + seconds);
+    x += seconds;
+    xyError += roundingError(xy, product, xy + product);
+    xy += product;
+    xxError += roundingError(xx, square, xx + square);
+    xx += square;
   }
-  if (isConstant) return { slope: 0, intercept: first };
-  const count = to - from;
-  const slope = (xy.value - (x.value * y.value) / count) / (xx.value - (x.value * x.value) / count);
-  return { slope, intercept: y.value / count - (slope * x.value) / count };
+  x += xError;
+  const slope = (xy + xyError - (x * y) / count) / (xx + xxError - (x * x) / count);
+  return { slope, intercept: y / count - (slope * x) / count };
 }
 
 /** The median of the distances from the median. */

@@ -60,10 +60,16 @@ export class Windows {
     let next = 0;
     let count = 0;
     let size = 0;
+    let skip = 0;
     for (let step = 0; step < stepCount; ) {
       const endMs = startMs + step * stepMs;
+      // Both ends usually move as far as the end did at the step before.
+      const before = next;
+      if (skip > 0 && next + skip <= length && timesMs[next + skip - 1]! <= endMs) next += skip;
       while (next < length && timesMs[next]! <= endMs) next++;
+      if (skip > 0 && first + skip <= next && timesMs[first + skip - 1]! <= endMs - rangeMs) first += skip;
       while (first < next && timesMs[first]! <= endMs - rangeMs) first++;
+      skip = next - before - 1;
       if (first === next && next === length) break;
       if (first === next && timesMs[next]! > endMs + aheadMs) step = firstStepFrom(ends, timesMs[next]! - aheadMs);
       else {
