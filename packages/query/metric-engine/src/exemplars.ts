@@ -78,7 +78,7 @@ export async function listExemplars(store: MetricStore, listing: Listing): Promi
     const selector = new Selector(shown, matchers, mayHaveExemplars);
     const times = { startMs, endMs: endMs + pointDelayMsMax };
     const withRecent = withHead(shown, { ...times, matchers, wanted: 'exemplars' });
-    const { found, reads } = await planReads(withRecent, selector, times, seriesMax);
+    const { found, reads } = await planReads(withRecent, selector, times, { seriesMax, keepsAllRows: true });
     await fetchAhead(
       store,
       reads,

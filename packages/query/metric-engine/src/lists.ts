@@ -8,16 +8,18 @@ import type { HeadRequest } from './select/head-request.ts';
 import {
   askHead,
   fetchAhead,
+  type GroupChoice,
   indexOf,
   knownSummary,
   type MetricStore,
+  overlaps,
   type PointGroup,
   type Times,
   visitIndexes,
 } from './select/point-groups.ts';
 import type { SelectedMetric } from './select/selected-metric.ts';
-import { narrowedTo, Selector } from './select/selector.ts';
-import { addStoredValues } from './select/stored-values.ts';
+import { choiceOf, narrowedTo, Selector } from './select/selector.ts';
+import { groupsWithNewValues } from './select/stored-values.ts';
 import { LabelLookup, labelsOf, withRequiredReplicas } from './select/stream-labels.ts';
 import { possibleValues } from './series-index/column-values.ts';
 import { type FileLabels, type GroupIndex, type GroupSummary, noLabel } from './series-index/group-index.ts';
@@ -129,8 +131,10 @@ export async function listSeries(store: MetricStore, listing: Listing, limit = I
   return found.allLabels().sort(compareLabels);
 }
 
-const isWithin = ({ minTimeMs, maxTimeMs }: GroupSummary, { startMs, endMs }: Times): boolean =>
-  minTimeMs >= startMs && maxTimeMs <= endMs;
+const isWithin = (
+  { minTimeMs, maxTimeMs }: Pick<GroupSummary, 'minTimeMs' | 'maxTimeMs'>,
+  { startMs, endMs }: Times,
+): boolean => minTimeMs >= startMs && maxTimeMs <= endMs;
 
 /** How a list gets its entries from the matching streams. */
 interface Collector {
@@ -166,8 +170,19 @@ async function collect(
       }
     return isUndecided;
   };
+  // If only metrics matter, a file's directory has them.
+  const choose: GroupChoice = async (file) => {
+    const isListed = file.isComplete && isWithin(file, listing) && selectors.every((one) => one.isByNameOnly);
+    if (collector.ofStreams || !isListed) return choiceOf(selectors)(file);
+    for (const selector of selectors)
+      for (const metric of file.metrics) {
+        const selected = selector.selected(metric);
+        if (selected) takeMetric(selected);
+      }
+    return [];
+  };
   await visitListed(
-    narrowedTo(store, selectors),
+    { ...store, groups: (times) => store.groups(times, choose) },
     listing,
     needsIndex,
     (index, hasPoints) => {
@@ -238,11 +253,9 @@ export async function listLabelValues(store: MetricStore, listing: Listing, labe
   const dependsOn = ({ boundLabel }: SelectedMetric) => label === '__name__' || label === boundLabel;
   // By file, the keys of the values that are missing. They only become fewer.
   const missing = new Map<FileLabels, (readonly [value: string, key: number])[]>();
-  let missingByGroup: ReadonlyMap<GroupSummary, readonly string[]> = new Map();
   const mayAdd = (summary: GroupSummary) => {
     const { fileLabels, labelFilter, labelNames } = summary;
-    if (labelNames)
-      return missingByGroup.get(summary)?.some((value) => !entries.has(value)) ?? labelNames.includes(label);
+    if (labelNames) return labelNames.includes(label);
     const values = fileLabels?.get(label);
     if (!fileLabels || !labelFilter || values === null) return true;
     const before = missing.get(fileLabels) ?? values?.map((value) => [value, labelKeyOf(label, value)] as const) ?? [];
@@ -255,16 +268,24 @@ export async function listLabelValues(store: MetricStore, listing: Listing, labe
   const collectFrom = (groups: readonly PointGroup[]) =>
     collect({ ...store, groups: async () => groups }, listing, entries, { ofMetric, dependsOn, mayAdd, ofStreams });
   const selectors = selectorsOf(store, listing);
-  const { indexed = [], others = [] } = Object.groupBy(await narrowedTo(store, selectors).groups(listing), (group) =>
-    knownSummary(group) ? 'indexed' : 'others',
-  );
   // The labels of OTLP's series depend on settings, and on the other labels.
   const takesAll = (summary: GroupSummary) =>
     isWithin(summary, listing) &&
     selectors.some((one) => one.isByNameOnly && summary.metrics.every((own) => own.isVerbatim && one.selected(own)));
-  missingByGroup = await addStoredValues(store, indexed, { label, entries, takesAll });
+  const choose = listing.selectors.length > 0 ? choiceOf(selectors) : undefined;
+  const list = { label, entries, choose, takesAll, overlaps: (summary: GroupSummary) => overlaps(summary, listing) };
+  // One row group of each value usually shows that it is listed.
+  const tried = new Set<string>();
+  const first = await store.groups(listing, (file) => groupsWithNewValues(file, list, tried));
+  const { indexed = [], others = [] } = Object.groupBy(first, (group) => (knownSummary(group) ? 'indexed' : 'others'));
   checkSize(entries.size, listing, 'entries');
   await collectFrom(indexed);
+  if ([...tried].some((value) => !entries.has(value))) {
+    const visited = new Set(indexed.map(({ stored }) => stored));
+    const all = await store.groups(listing, (file) => groupsWithNewValues(file, list));
+    checkSize(entries.size, listing, 'entries');
+    await collectFrom(all.filter(({ stored }) => stored && !visited.has(stored)));
+  }
   // New rows rarely have new values, and one column shows that sooner than an index.
   const needed: PointGroup[] = [];
   await fetchAhead(

@@ -6,11 +6,10 @@ import { mergeParts, orderOf, sortSamples } from './merge/merge-samples.ts';
 import { alternates, zerosAtStarts } from './merge/start-times.ts';
 import { contextMs } from './merge/times.ts';
 import { type Batch, divide } from './select/batches.ts';
-import { PageCopiers } from './select/copy-pages.ts';
-import { firstOutputSection, RunCopier, StreamSamples, samplePaths, timesSection } from './select/copy-samples.ts';
-import { fetchRows, type Plan, type PlannedRead, planReads } from './select/plan.ts';
-import { fetchAhead, type MetricStore, type Times, withHead } from './select/point-groups.ts';
-import type { SelectedMetric } from './select/selected-metric.ts';
+import { firstOutputSection, StreamSamples, samplePaths, timesSection } from './select/copy-samples.ts';
+import { type Plan, planReads } from './select/plan.ts';
+import { type MetricStore, type Times, withHead } from './select/point-groups.ts';
+import { BatchReader } from './select/read-batches.ts';
 import { Selector } from './select/selector.ts';
 import { withRequiredReplicas } from './select/stream-labels.ts';
 import { severalStarts } from './series-index/group-index.ts';
@@ -25,7 +24,6 @@ const [cpuMsPerNumber, cpuMsPerSeries] = [12e-6, 3e-3];
 
 /** The state of one selector while its batches are read. */
 interface Scan extends Plan {
-  readonly number: number;
   readonly store: MetricStore;
   readonly times: Times;
   readonly warn: Selection['warn'];
@@ -36,7 +34,6 @@ interface Scan extends Plan {
   readonly numbers: Float64Array;
   /** The buffer of `numbers`, whose getter is too slow to call for each series. */
   readonly buffer: ArrayBuffer;
-  readonly pages: PageCopiers;
 }
 
 /** The most samples that each stream of a plan may have. */
@@ -76,46 +73,12 @@ function writeTarget({ numbers, times }: Scan, stream: StreamSamples, spans: rea
     for (let timeMs = firstMs; timeMs <= Math.min(endMs, times.endMs); timeMs += targetIntervalMs) add(timeMs);
     add(endMs);
   }
-  stream.isOrdered = false;
 }
 
 /** Cumulative points of OTLP with several start times may have several senders. */
 function needsStarts({ metrics, startKeys }: Plan['found'], stream: number): boolean {
   const { metric } = metrics[stream]!;
   return metric.isDelta || (!metric.isVerbatim && startKeys[stream] === severalStarts);
-}
-
-let scans = 0;
-
-/** Whether a read is copied from its pages. Rows that a second selector reads are decoded into the cache instead. */
-function isPaged({ number }: Scan, { group, starts, isWhole, isIndirect, isAscending }: PlannedRead): boolean {
-  if (!group.stored || !isWhole || isIndirect || !isAscending) return false;
-  return number === group.cache.derived(`first scan from ${starts[0]}`, () => ({ value: number, bytes: 256 }));
-}
-
-function readBatch(scan: Scan, batch: Batch, streams: readonly StreamSamples[]): Promise<void> {
-  const { store, found, places, numbers, times, pages } = scan;
-  const metrics = new Set<SelectedMetric>();
-  for (let i = 0; i < streams.length; i++)
-    if (i === 0 || streams[i]!.selected !== streams[i - 1]!.selected) metrics.add(streams[i]!.selected);
-  const hasStarts = store.usesStartTimes || batch.streams.some((stream) => needsStarts(found, stream));
-  const pathsIn = samplePaths([...metrics], hasStarts);
-  return fetchAhead(
-    store,
-    batch.reads,
-    ({ read }) => fetchRows(read, pathsIn, store.signal),
-    ({ read, runs, hasLongVisits, isContinued }, fetched) => {
-      const paged = hasLongVisits && isPaged(scan, read) ? pages.take(read, fetched.columns) : undefined;
-      let copier: RunCopier | undefined;
-      for (let i = 0; i < runs.length; i++) {
-        const stream = streams[places[read.streams[runs[i]!]!]!]!;
-        if (paged?.copy(read, runs[i]!, stream)) continue;
-        copier ??= new RunCopier(read, fetched, numbers, times);
-        copier.copy(runs[i]!, stream);
-      }
-      if (paged) pages.giveBack(read, paged, isContinued);
-    },
-  );
 }
 
 /** The start time of each sample of a stream. That of a delta is its own time if it is unknown or later. */
@@ -165,11 +128,17 @@ function addOutputs(
   if (hasStarts || !stream.isOrdered) into.push(...refine(scan, stream, into.splice(-length)));
 }
 
+function isIncreasing(timesMs: Float64Array): boolean {
+  for (let i = 1; i < timesMs.length; i++) if (timesMs[i]! <= timesMs[i - 1]!) return false;
+  return true;
+}
+
 /** Yields the series of a batch whose rows have been copied, a few at a time. It appends those to merge to `shared`. */
 function* seriesOf(scan: Scan, batch: Batch, streams: readonly StreamSamples[], shared: Part[]) {
   const { found, targets, numbers, buffer } = scan;
   let complete: StoredSeries[] = [];
   let timesMs: Float64Array = new Float64Array(0);
+  let isOrdered = true;
   let number = 0;
   const ownLabels = (output: number) => found.labelsOf(found.seriesOf(number, output));
   // The parts of a series are recognized by having the same array of labels.
@@ -188,7 +157,11 @@ function* seriesOf(scan: Scan, batch: Batch, streams: readonly StreamSamples[], 
     if (samples.selected.metric.kind === 'target') writeTarget(scan, samples, targets.get(number)!);
     if (samples.length === 0) continue;
     // The series of one target usually have the same times. With the same array, the evaluator finds their windows once.
-    if (!samples.hasTimes(numbers, timesMs)) timesMs = samples.section(buffer, timesSection);
+    if (!samples.hasTimes(numbers, timesMs)) {
+      timesMs = samples.section(buffer, timesSection);
+      isOrdered = isIncreasing(timesMs);
+    }
+    samples.isOrdered = isOrdered;
     if (!found.isShared(number)) addOutputs(scan, samples, timesMs, ownLabels, complete);
     else {
       const [stream, outputs] = [found.describe(number), [] as StoredSeries[]];
@@ -206,10 +179,13 @@ async function planSelection(store: MetricStore, selector: Selector, selection: 
     withHead(store, { ...times, matchers, wanted: 'samples', usesLastOnly });
   if (!store.usesStartTimes) {
     const times = { startMs, endMs };
-    const plan = await planReads(storeAt(times, selection.usesLastOnly), selector, times, seriesMax, withContext);
+    const plan = await planReads(storeAt(times, selection.usesLastOnly), selector, times, {
+      seriesMax,
+      context: withContext,
+    });
     if (!plan.found.needsContext) return { ...plan, times };
   }
-  return { ...(await planReads(storeAt(withContext), selector, withContext, seriesMax)), times: withContext };
+  return { ...(await planReads(storeAt(withContext), selector, withContext, { seriesMax })), times: withContext };
 }
 
 async function* select(store: MetricStore, selection: Selection): AsyncGenerator<StoredSeries[]> {
@@ -241,15 +217,16 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
     store,
     capacities,
     numbers,
-    number: ++scans,
     places: new Uint32Array(capacities.length),
     buffer: numbers.buffer,
-    pages: new PageCopiers(numbers, times),
     warn: selection.warn,
   };
+  const hasStarts = store.usesStartTimes || found.metrics.some((_, stream) => needsStarts(found, stream));
+  const pathsIn = samplePaths([...new Set(found.metrics)], hasStarts);
+  const reader = new BatchReader({ slice: store.slice, signal: store.signal, batches, numbers, times, pathsIn });
   for (const batch of batches) {
     const streams = streamsOf(scan, batch);
-    await readBatch(scan, batch, streams);
+    await reader.read(batch, (stream) => streams[scan.places[stream]!]!);
     const shared: Part[] = [];
     for (const series of seriesOf(scan, batch, streams, shared)) {
       if (series.length > 0) yield series;

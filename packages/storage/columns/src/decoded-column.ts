@@ -39,8 +39,56 @@ export class DecodedColumn implements Column {
   }
 }
 
+/** Some rows of a column that isn't decoded yet. `NumberReader` reads them without decoding the others. */
+export class SlicedColumn implements Column {
+  readonly whole: Column;
+  readonly from: number;
+  readonly #to: number;
+  #decoded: Column | undefined;
+
+  constructor(whole: Column, from: number, to: number) {
+    this.whole = whole;
+    this.from = from;
+    this.#to = to;
+  }
+
+  get values(): Values {
+    return this.whole.values;
+  }
+
+  get listDepths(): readonly number[] {
+    return this.whole.listDepths ?? [];
+  }
+
+  get length(): number {
+    return this.#rows.length;
+  }
+
+  get lists(): readonly Uint32Array[] {
+    return this.#rows.lists;
+  }
+
+  get isIdentity(): boolean {
+    return false;
+  }
+
+  get codes(): Codes {
+    return this.#rows.codes;
+  }
+
+  get #rows(): Column {
+    this.#decoded ??= decodeSlice(this.whole, this.from, this.#to);
+    return this.#decoded;
+  }
+}
+
 /** The rows from `from` to `to` of a column. The values are shared with the column. */
 export function sliceColumn(column: Column, from: number, to: number): Column {
+  const kind = column.encodedPages?.()?.leaf.type?.kind;
+  return kind === 'long' || kind === 'double' ? new SlicedColumn(column, from, to) : decodeSlice(column, from, to);
+}
+
+function decodeSlice(column: Column, from: number, to: number): Column {
   let [start, end] = [from, to];
   const lists = column.lists.map((offsets) => {
     const own = offsets.subarray(start, end + 1);

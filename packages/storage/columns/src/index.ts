@@ -4,7 +4,7 @@ export { stretchesOf } from './column-stretches.ts';
 export { type Constant, withConstants } from './constant-columns.ts';
 export { sliceColumn } from './decoded-column.ts';
 export { bytesOfColumn, columnOf, gatherColumn } from './gather.ts';
-export { NumberReader } from './number-reader.ts';
+export { type ConvertNumbers, NumberReader } from './number-reader.ts';
 export { type OpenOptions, openRowGroups, openSingleRowGroups, uncached } from './parquet-row-groups.ts';
 export { coalescingReader } from './read-ranges.ts';
 export { bytesInBatch, toRecordBatch } from './record-batch.ts';

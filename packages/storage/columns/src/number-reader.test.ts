@@ -15,13 +15,15 @@ const ownFile = encode([
     coded: [new Float64(), rows.map((i) => (i % 11) / 3)],
     sparse: [new Float64(), rows.map((i) => (i % 3 === 0 && i > 5000 ? i / 7 : null))],
     lists: [new List(new Field('element', new Int64(), true)), rows.map((i) => (i % 5 === 0 ? null : listOf(i)))],
+    runs: [new Float64(), rows.map((i) => (i % 997 === 0 ? null : i % 200 < 90 ? i % 13 : i >> 6))],
+    wide: [new Float64(), rows.map((i) => (i * i) % 5003)],
     text: [new Utf8(), rows.map(String)],
   }),
 ])[0]!.bytes;
 
 const signed = () =>
-  new NumberReader((words, numbers, count) => {
-    for (let i = 0; i < count; i++) numbers[i] = words[2 * i + 1]! * 2 ** 32 + (words[2 * i]! >>> 0);
+  new NumberReader((view, start, count, into, at) => {
+    for (let i = 0; i < count; i++) into[at + i] = Number(view.getBigInt64(start + 8 * i, true));
   });
 
 function decodedRow({ lists: [offsets], codes, values }: Column, row: number): (number | null)[] {
@@ -34,9 +36,9 @@ function pagedRow(reader: NumberReader, row: number): (number | null)[] {
   reader.seek(row);
   const at = row - reader.from;
   const [start, end] = reader.isList ? [reader.offsets[at]!, reader.offsets[at + 1]!] : [at, at + 1];
-  return Array.from(reader.numbers.subarray(start, end), (number, i) =>
-    reader.nulls.includes(start + i) ? null : number,
-  );
+  const numbers = new Float64Array(end - start);
+  reader.copy(start, end, numbers, 0);
+  return Array.from(numbers, (number, i) => (reader.nulls.includes(start + i) ? null : number));
 }
 
 /** Compares some rows of each column that can be read by pages, the last rows first. Returns these columns. */
@@ -56,7 +58,21 @@ async function compare(bytes: Uint8Array): Promise<string[]> {
 }
 
 it('reads the numbers of the decoded columns, with nulls and lists, in any order of pages', async () => {
-  expect(await compare(ownFile)).toEqual(['plain', 'coded', 'sparse', 'lists']);
+  expect(await compare(ownFile)).toEqual(['plain', 'coded', 'sparse', 'lists', 'runs', 'wide']);
+});
+
+it.each(['plain', 'coded', 'sparse', 'runs', 'wide'])('copies many rows at once from a slice of %s', async (path) => {
+  const [group] = await openRowGroups(bytesReader(ownFile), { cache: new Cache({ bytesMax: 1 << 30 }), key: '' });
+  const slice = (await group!.readRows([path], 4001, 9000)).get(path)!;
+  const reader = signed();
+  expect(reader.open(slice)).toBe(true);
+  const numbers = new Float64Array(4999);
+  for (let row = 0, end = 0; row < numbers.length; row = end) {
+    reader.seek(row);
+    end = Math.min(row + 777, reader.to, numbers.length);
+    reader.copy(row - reader.from, end - reader.from, numbers, row);
+  }
+  expect([...numbers]).toEqual(Array.from(numbers, (_, row) => decodedRow(slice, row)[0] ?? NaN));
 });
 
 it('does so for files of pyarrow, and leaves other types and encodings to the decoder', async () => {

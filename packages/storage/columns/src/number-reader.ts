@@ -1,87 +1,140 @@
-// Reads a column of numbers page by page, always into the same memory. For a scan that needs each number once, that is
-// several times faster than decoding the column: no memory is allocated, and a page stays in the processor's cache.
+// Copies numbers from the pages of a column straight into an array of the caller. For a scan that needs each number once,
+// that is several times faster than decoding the column: only the wanted rows are unpacked, and each is written once.
 import {
+  Codec,
   type DataPage,
+  decompress,
   Encoding,
   encodingOf,
   openDataPage,
   openDictionaryPage,
-  type PageBytes,
   ParquetError,
   PhysicalType,
 } from '@signaldb/parquet/scan';
 import { errorInColumn } from './chunk-column.ts';
+import { CodedNumbers } from './coded-numbers.ts';
 import type { Column, EncodedPages } from './column.ts';
-import { addRowStarts, elementsMax, isCoded, readCodes } from './elements.ts';
-import { fixedWidthBytes } from './value-sink.ts';
+import { SlicedColumn } from './decoded-column.ts';
+import { addRowStarts, elementsMax, isCoded } from './elements.ts';
 
-/** Converts the first `count` 64-bit integers to doubles. Both arrays have the same memory, lower words first. */
-export type ConvertLongs = (words: Int32Array, numbers: Float64Array, count: number) => void;
+/** Converts `count` numbers of 8 bytes from the byte `start` on, and writes them to `into` from `at` on. */
+export type ConvertNumbers = (view: DataView, start: number, count: number, into: Float64Array, at: number) => void;
+
+const copyDoubles: ConvertNumbers = (view, start, count, into, at) => {
+  for (let i = 0; i < count; i++) into[at + i] = view.getFloat64(start + 8 * i, true);
+};
 
 function isReadable({ leaf: { element, type, maxRepetition }, data }: EncodedPages): boolean {
   const isLong = element.type === PhysicalType.INT64 && type?.kind === 'long';
-  const encodings = data.map(({ header }) => encodingOf(header));
   return (
     (isLong || element.type === PhysicalType.DOUBLE) &&
     maxRepetition <= 1 &&
-    encodings.every((encoding) => encoding === Encoding.PLAIN || isCoded(encoding))
+    data.every(({ header }) => encodingOf(header) === Encoding.PLAIN || isCoded(encodingOf(header)))
   );
 }
 
-const withRoom = (numbers: Float64Array, length: number): Float64Array =>
-  numbers.length >= length ? numbers : new Float64Array(length + (length >> 3));
+const isSameMemory = (a: Uint8Array, b: Uint8Array | undefined): boolean =>
+  a.buffer === b?.buffer && a.byteOffset === b.byteOffset;
 
-function lookUp(codes: Int32Array, dictionary: Float64Array, numbers: Float64Array): void {
-  for (let i = 0; i < codes.length; i++) numbers[i] = dictionary[codes[i]! - 1]!;
+/** The positions of a page's elements that are null. A level below `inList` is an empty list, and no element. */
+function nullsOf(definition: Int32Array, inList: number, maxDefinition: number): number[] {
+  const nulls: number[] = [];
+  for (let i = 0, empty = 0; i < definition.length; i++) {
+    if (definition[i] === maxDefinition) continue;
+    if (definition[i]! < inList) empty++;
+    else nulls.push(i - empty);
+  }
+  return nulls;
 }
 
 /** A cursor over the pages of a column of doubles or 64-bit integers, which may be within one list. */
 export class NumberReader {
-  /** The current page has the rows from `from` to `to`. */
+  /** The current page has the rows from `from` to `to`. In a slice of a column, `from` may be negative. */
   from = 0;
   to = 0;
-  /** Its elements. A null is NaN among doubles, and 0 among integers. */
-  numbers: Float64Array = new Float64Array(0);
-  /** Within a list, row `from + i` has the elements from `offsets[i]` to `offsets[i + 1]`. */
+  /** Within a list, row `from + i` has the page's elements from `offsets[i]` to `offsets[i + 1]`. Otherwise it is element `i`. */
   offsets = new Int32Array(0);
-  /** The positions of the elements that are null. */
-  readonly nulls: number[] = [];
-  readonly #convert: ConvertLongs;
+  /** The page's elements that are null, in ascending order. */
+  nulls: readonly number[] = [];
+  hasDoubles = false;
+  isList = false;
+  readonly #convertLongs: ConvertNumbers;
+  readonly #coded = new CodedNumbers();
   #pages: EncodedPages | undefined;
+  /** The rows of the pages before the column's first one. */
+  #skipped = 0;
+  /** The decompressed page. */
+  #memory = Buffer.alloc(0);
+  /** The current page, unless it has codes. */
+  #plain: { readonly view: DataView; readonly start: number } | undefined;
   #dictionary: Float64Array = new Float64Array(0);
-  /** The size of the dictionary, once it is decoded. */
-  #distinct: number | undefined;
+  /** The page that `#dictionary` was decoded from. Slices of one column share it. */
+  #dictionaryBody: Uint8Array | undefined;
 
-  constructor(convert: ConvertLongs) {
-    this.#convert = convert;
-  }
-
-  get hasDoubles(): boolean {
-    return this.#pages!.leaf.element.type === PhysicalType.DOUBLE;
-  }
-
-  get isList(): boolean {
-    return this.#pages!.leaf.maxRepetition > 0;
+  constructor(convertLongs: ConvertNumbers) {
+    this.#convertLongs = convertLongs;
   }
 
   /** Changes to a column. Returns false if it is decoded already, or has another type or encoding. */
   open(column: Column | undefined): boolean {
-    this.#pages = column?.encodedPages?.();
-    this.#distinct = undefined;
+    const slice = column instanceof SlicedColumn ? column : undefined;
+    const pages = (slice?.whole ?? column)?.encodedPages?.();
+    this.#pages = pages;
+    this.#skipped = slice?.from ?? 0;
     this.from = this.to = 0;
-    return this.#pages !== undefined && isReadable(this.#pages);
+    if (!pages) return false;
+    this.hasDoubles = pages.leaf.element.type === PhysicalType.DOUBLE;
+    this.isList = pages.leaf.maxRepetition > 0;
+    return isReadable(pages);
   }
 
-  /** Decodes the page that has a row, unless it is the current one. @throws ParquetError */
+  /** Decompresses the page that has a row, unless it is the current one. @throws ParquetError */
   seek(row: number): void {
-    if (row >= this.from && row < this.to) return;
-    const { leaf, data, firstRows } = this.#pages!;
+    if (row < this.from || row >= this.to) this.#seekPage(row);
+  }
+
+  /** Writes the current page's elements from `start` to `end`. A null is NaN among doubles, and 0 among integers. */
+  copy(start: number, end: number, into: Float64Array, at: number): void {
+    const { nulls } = this;
+    let next = start;
+    let before = 0;
     try {
-      // The rows of a page of lists are known only after it was decoded.
-      for (let page = firstRows.findLastIndex((first) => first <= row); row < this.from || row >= this.to; page++) {
+      for (let to = nulls.length; before < to; ) {
+        const middle = (before + to) >> 1;
+        if (nulls[middle]! < start) before = middle + 1;
+        else to = middle;
+      }
+      for (; before < nulls.length && nulls[before]! < end; next = nulls[before++]! + 1) {
+        this.#copyValues(next - before, nulls[before]! - before, into, at + next - start);
+        into[at + nulls[before]! - start] = this.hasDoubles ? Number.NaN : 0;
+      }
+      this.#copyValues(next - before, end - before, into, at + next - start);
+    } catch (error) {
+      throw errorInColumn(this.#pages!.leaf, error);
+    }
+  }
+
+  get #convert(): ConvertNumbers {
+    return this.hasDoubles ? copyDoubles : this.#convertLongs;
+  }
+
+  #copyValues(from: number, to: number, into: Float64Array, at: number): void {
+    const plain = this.#plain;
+    if (plain) this.#convert(plain.view, plain.start + 8 * from, to - from, into, at);
+    else this.#coded.copy(from, to, into, at);
+  }
+
+  #seekPage(row: number): void {
+    const { leaf, data, firstRows } = this.#pages!;
+    const skipped = this.#skipped;
+    try {
+      // The rows of a page of lists are known only after it was opened.
+      let page = firstRows.findLastIndex((first) => first <= row + skipped);
+      for (; row < this.from || row >= this.to; page++) {
         if (page >= data.length) throw new ParquetError(`it has only ${firstRows[page]} rows`);
-        this.from = firstRows[page]!;
-        this.to = firstRows[page + 1] = this.from + this.#decode(page);
+        firstRows[page + 1] = firstRows[page]! + this.#openPage(page);
+        this.from = firstRows[page]! - skipped;
+        this.to = firstRows[page + 1]! - skipped;
       }
     } catch (error) {
       this.from = this.to = 0;
@@ -90,60 +143,57 @@ export class NumberReader {
   }
 
   /** Returns the number of rows. */
-  #decode(number: number): number {
-    const { leaf, codec, data } = this.#pages!;
-    const { maxDefinition, maxRepetition } = leaf;
-    // Before the data page, because pages share the memory for decompression.
-    this.#distinct ??= this.#decodeDictionary();
-    const levels = { maxDefinition, maxRepetition, wantsRowStarts: maxRepetition > 0 };
-    const page = openDataPage(data[number]!, codec, levels, false);
-    if (page.count > elementsMax) throw new ParquetError(`a page claims ${page.count} values, more than can be read`);
-    this.numbers = withRoom(this.numbers, page.count);
-    if (isCoded(page.encoding)) lookUp(readCodes(page, this.#distinct), this.#dictionary, this.numbers);
-    else this.#readPlain(page.bytes, page.present, this.numbers);
-    const inList = leaf.lists[0]?.definition ?? 0;
-    const elements = this.#insertNulls(page, inList);
-    if (maxRepetition === 0) return page.count;
-    if (page.count > 0 && page.repetition![0] !== 0) throw new ParquetError('a page begins within a row');
-    if (this.offsets.length <= page.repetition!.length) this.offsets = new Int32Array(page.repetition!.length + 1);
+  #openPage(number: number): number {
+    const { maxDefinition, lists } = this.#pages!.leaf;
+    const page = this.#decompress(number);
+    const { bytes, count, definition, repetition } = page;
+    if (count > elementsMax) throw new ParquetError(`a page claims ${count} values, more than can be read`);
+    this.#plain = isCoded(page.encoding) ? undefined : { view: bytes.view, start: bytes.skip(8 * page.present) };
+    if (!this.#plain) this.#coded.open(bytes, this.#decodeDictionary());
+    const inList = lists[0]?.definition ?? 0;
+    this.nulls = definition ? nullsOf(definition, inList, maxDefinition) : [];
+    if (!repetition) return count;
+    if (count > 0 && repetition[0] !== 0) throw new ParquetError('a page begins within a row');
+    if (this.offsets.length <= repetition.length) this.offsets = new Int32Array(repetition.length + 1);
     const rows = addRowStarts(page, inList, this.offsets, 0, 0);
-    this.offsets[rows] = elements;
+    this.offsets[rows] = page.present + this.nulls.length;
     return rows;
   }
 
-  #decodeDictionary(): number {
+  /** The page stays valid while other readers open theirs. */
+  #decompress(number: number): DataPage {
+    const { leaf, codec, data } = this.#pages!;
+    const { header, body } = data[number]!;
+    const levels = {
+      maxDefinition: leaf.maxDefinition,
+      maxRepetition: leaf.maxRepetition,
+      wantsRowStarts: this.isList,
+    };
+    if (header.data_page_header_v2) return openDataPage({ header, body }, codec, levels, true);
+    const { bytes } = decompress(codec, body, header.uncompressed_page_size, (size) => {
+      if (this.#memory.length < size) this.#memory = Buffer.allocUnsafeSlow(size + (size >> 2));
+      return this.#memory;
+    });
+    return openDataPage({ header, body: bytes }, Codec.UNCOMPRESSED, levels, true);
+  }
+
+  #decodeDictionary(): Float64Array {
     const { codec, dictionary } = this.#pages!;
-    if (!dictionary) return 0;
+    if (!dictionary) return new Float64Array(0);
+    if (isSameMemory(dictionary.body, this.#dictionaryBody)) return this.#dictionary;
+    this.#dictionaryBody = undefined;
     const count = dictionary.header.dictionary_page_header?.num_values ?? 0;
     const bytes = openDictionaryPage(dictionary, codec, false);
-    if (!(count >= 0 && count <= bytes.remaining))
+    if (!(count >= 0 && 8 * count <= bytes.remaining))
       throw new ParquetError(`a dictionary claims ${count} values, more than it has bytes`);
-    this.#dictionary = withRoom(this.#dictionary, count);
-    this.#readPlain(bytes, count, this.#dictionary);
-    return count;
-  }
-
-  #readPlain(bytes: PageBytes, count: number, into: Float64Array): void {
-    new Uint8Array(into.buffer).set(fixedWidthBytes(Encoding.PLAIN, bytes, count, 8));
-    if (!this.hasDoubles) this.#convert(new Int32Array(into.buffer), into, count);
-  }
-
-  /** Moves the values to their elements. A level below `inList` is an empty list. Returns the number of elements. */
-  #insertNulls({ definition, present }: DataPage, inList: number): number {
-    const { numbers, nulls } = this;
-    nulls.length = 0;
-    if (!definition) return present;
-    const { maxDefinition } = this.#pages!.leaf;
-    const ofNull = this.hasDoubles ? Number.NaN : 0;
-    let elements = 0;
-    for (let i = 0; i < definition.length; i++) if (definition[i]! >= inList) elements++;
-    for (let i = definition.length - 1, to = elements, from = present; to > from; i--) {
-      if (definition[i] === maxDefinition) numbers[--to] = numbers[--from]!;
-      else if (definition[i]! >= inList) {
-        numbers[--to] = ofNull;
-        nulls.push(to);
-      }
-    }
-    return elements;
+    const { buffer } = this.#dictionary;
+    this.#dictionary = new Float64Array(
+      buffer.byteLength >= 8 * count ? buffer : new ArrayBuffer(10 * count),
+      0,
+      count,
+    );
+    this.#convert(bytes.view, bytes.at, count, this.#dictionary, 0);
+    this.#dictionaryBody = dictionary.body;
+    return this.#dictionary;
   }
 }

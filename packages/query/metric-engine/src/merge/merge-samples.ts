@@ -12,7 +12,8 @@ export function orderOf(timesMs: Float64Array): Uint32Array {
       order[to] = order[to - 1]!;
     order[to] = i;
   }
-  return movesLeft > 0 ? order : order.sort((a, b) => timesMs[a]! - timesMs[b]!);
+  // The sort of plain arrays merges the runs that it finds, such as the parts of a series from several files.
+  return movesLeft > 0 ? order : Uint32Array.from([...order].sort((a, b) => timesMs[a]! - timesMs[b]!));
 }
 
 /** A series that is built from samples of others. */

@@ -4,8 +4,11 @@ import { textOf } from '@signaldb/query-kit';
 import { textOfJson } from '@signaldb/query-kit/label-values';
 
 /** The milliseconds of a time in nanoseconds, rounded down. A double can't hold the nanoseconds, so 2^32 is split. */
+export const millisecondsOfWords = (high: number, unsignedLow: number): number =>
+  high * 4294 + Math.floor((high * 967_296 + unsignedLow) / 1e6);
+
 export const millisecondsOf = (words: Int32Array, code: number): number =>
-  words[2 * code + 1]! * 4294 + Math.floor((words[2 * code + 1]! * 967_296 + (words[2 * code]! >>> 0)) / 1e6);
+  millisecondsOfWords(words[2 * code + 1]!, words[2 * code]! >>> 0);
 
 /** An unsigned 64-bit number, as the nearest double. */
 export const countOf = (words: Int32Array, code: number): number =>

@@ -8,8 +8,6 @@ import { type Plan, type PlannedRead, tooManySamples } from './plan.ts';
 const batchSizeMin = 1 << 17;
 /** A row group that isn't sorted by series is visited by every batch, so there should be few of them. */
 const batchesMax = 16;
-/** Long series are copied from pages, and those at the border of two batches may be decoded twice. So they get larger ones. */
-const longSeries = { samplesMin: 2048, batchSizeMin: 1 << 22 };
 /** Nearly the rows of a page. */
 const longVisitRowsMin = 12_000;
 /** The numbers that a native histogram counts for, before its buckets are known. */
@@ -42,19 +40,13 @@ export function divide({ found, reads }: Plan, capacities: Float64Array, samples
   const families = new Uint32Array(metrics.length);
   const familyWeights = new Float64Array(metrics.length);
   let total = 0;
-  let samples = 0;
   for (let stream = 0; stream < metrics.length; stream++) {
     const own = isNative(metrics[stream]!.metric) ? histogramSize * capacities[stream]! : sizeOf(stream);
     families[stream] = found.familyOf(stream);
     familyWeights[families[stream]!]! += own;
     total += own;
-    samples += capacities[stream]!;
   }
-  const areLong = samples >= longSeries.samplesMin * metrics.length;
-  const weightMax = Math.min(
-    samplesMax / 4,
-    Math.max(areLong ? longSeries.batchSizeMin : batchSizeMin, total / batchesMax),
-  );
+  const weightMax = Math.min(samplesMax / 4, Math.max(batchSizeMin, total / batchesMax));
   const batches: Batch[] = [];
   const batchOf = new Uint32Array(metrics.length);
   let weight = Infinity;
@@ -77,7 +69,7 @@ export function divide({ found, reads }: Plan, capacities: Float64Array, samples
     for (let run = 0; run < batchOfRun.length; run++) batchOfRun[run] = batchOf[read.streams[run]!]!;
     const { rows, starts } = rowsByKey(batchOfRun, batches.length);
     const visiting = [...batches.keys()].filter((i) => starts[i]! < starts[i + 1]!);
-    const hasLongVisits = read.toRow - read.fromRow >= longVisitRowsMin * visiting.length;
+    const hasLongVisits = visiting.length === 1 || read.toRow - read.fromRow >= longVisitRowsMin * visiting.length;
     for (const i of visiting)
       batches[i]!.reads.push({
         read,

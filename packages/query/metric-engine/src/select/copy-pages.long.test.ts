@@ -1,4 +1,4 @@
-import { beforeAll, expect, it } from '@jest/globals';
+import { beforeAll, expect, it, jest } from '@jest/globals';
 import { RandomOtlp } from '@signaldb/otlp-rows/testing/random-otlp';
 import { rangeQuery } from '@signaldb/promql';
 import { seriesSourceOf } from '../series-source.ts';
@@ -10,11 +10,11 @@ const t0 = Date.UTC(2026, 0, 1);
 const points = 8200;
 const random = new RandomOtlp(Number(process.env.SEED ?? 1));
 
-/** Restarts and stale markers. Pod `b` also has repeated times, and pod `c` two senders that take turns. */
+/** Restarts and stale markers. Pod `a` also has irregular times, `b` repeated ones, and `c` two senders that take turns. */
 function requestOf(pod: string): object {
   let [timeMs, startMs, total] = [t0, t0 - 1, 0];
   const all = Array.from({ length: points }, (_, i) => {
-    timeMs += pod === 'b' && i % 1000 === 999 ? 0 : random.pick([1000, 1000, 1001]);
+    timeMs += pod === 'b' && i % 1000 === 999 ? 0 : random.pick(pod === 'a' || i % 400 === 0 ? [1000, 1001] : [1000]);
     if (random.next() < 0.002) [startMs, total] = [timeMs - 1, 0];
     total += random.pick([0, 1, 9]);
     const ownStartMs = pod === 'c' && i % 500 === 7 ? t0 - 5 : startMs;
@@ -43,6 +43,8 @@ const sorted = {
   rowGroupRowsMax: 24_600,
   sideFile: (bytes: Uint8Array) => bytes,
 };
+/** Only the row groups without pod `a` have their times in the index. */
+const byPod = { ...sorted, order: ['service_name', 'name', 'time'], rowGroupRowsMax: 12_000 };
 let inMemory: PointGroup[];
 beforeAll(() => {
   inMemory = inBatches(...requests);
@@ -69,12 +71,31 @@ it.each([
   ['rate(d_total[1m])', {}],
   ['sum_over_time(h_bucket{le!="1"}[1m])', { samplesMax: 200_000 }],
   ['{__name__=~"h_.*"}', {}],
+  // These read only some pages of their row groups.
+  ['{__name__=~"c_total|h_bucket",job="b",le!="2"}', {}],
 ])('%s has the same result from pages, from decoded columns and from memory', async (query, options) => {
   const expected = await run(inMemory, query, options);
   expect(expected.samples.length).toBeGreaterThan(2);
+  expect(await run(await inFiles(requests, byPod), query, options)).toEqual(expected);
   const groups = await inFiles(requests, sorted);
   expect(await run(groups, query, options)).toEqual(expected);
   expect(await countDecoded(groups)).toBe(0);
+  for (const { open } of groups)
+    for (const { codes } of (await (await open()).read(['time'])).values()) expect(codes.length).toBeGreaterThan(0);
+  expect(await countDecoded(groups)).toBe(groups.length);
   expect(await run(groups, query, options)).toEqual(expected);
-  expect(await countDecoded(groups)).toBe(1);
+});
+
+it('reads no times where the index has them, whether or not the values are decoded', async () => {
+  const query = '{__name__=~"c_total|h_.*",job="c"}';
+  const expected = await run(inMemory, query, {});
+  const groups = await inFiles(requests, byPod);
+  const opened = await Promise.all(groups.map(({ open }) => open()));
+  const reads = opened.flatMap((rows) => [jest.spyOn(rows, 'read'), jest.spyOn(rows, 'readRows')]);
+  expect(await run(groups, query, {})).toEqual(expected);
+  const paths = reads.flatMap(({ mock }) => mock.calls.flatMap(([wanted]) => wanted));
+  expect([paths.includes('value'), paths.includes('time')]).toEqual([true, false]);
+  for (const rows of opened)
+    for (const { codes } of (await rows.read(paths)).values()) expect(codes.length).toBeGreaterThan(0);
+  expect(await run(groups, query, {})).toEqual(expected);
 });

@@ -1,18 +1,20 @@
-// Copies long runs of sorted files straight from their pages, without decoding whole columns into the cache.
-import { type Column, type Columns, NumberReader } from '@signaldb/columns';
-import { countOf, millisecondsOf, timeMsAt } from '../rows/cells.ts';
+// Copies the runs of sorted files straight from their pages, without decoding whole columns into the cache.
+import { type Column, type Columns, type ConvertNumbers, countBelow, NumberReader } from '@signaldb/columns';
+import { millisecondsOfWords, timeMsAt } from '../rows/cells.ts';
 import { firstOutputSection, isStaleCode, type StreamSamples, timesSection } from './copy-samples.ts';
 import type { PlannedRead } from './plan.ts';
 import type { Times } from './point-groups.ts';
 import type { SelectedMetric } from './selected-metric.ts';
 
-function toMilliseconds(words: Int32Array, numbers: Float64Array, count: number): void {
-  for (let i = 0; i < count; i++) numbers[i] = millisecondsOf(words, i);
-}
+const toMilliseconds: ConvertNumbers = (view, start, count, into, at) => {
+  for (let i = 0, byte = start; i < count; i++, byte += 8)
+    into[at + i] = millisecondsOfWords(view.getInt32(byte + 4, true), view.getUint32(byte, true));
+};
 
-function toCounts(words: Int32Array, numbers: Float64Array, count: number): void {
-  for (let i = 0; i < count; i++) numbers[i] = countOf(words, i);
-}
+const toCounts: ConvertNumbers = (view, start, count, into, at) => {
+  for (let i = 0, byte = start; i < count; i++, byte += 8)
+    into[at + i] = view.getUint32(byte + 4, true) * 2 ** 32 + view.getUint32(byte, true);
+};
 
 /** Binary search for the first position whose time is after `timeMs`. */
 function firstAfter(timesMs: Float64Array, start: number, end: number, timeMs: number): number {
@@ -25,12 +27,6 @@ function firstAfter(timesMs: Float64Array, start: number, end: number, timeMs: n
   return from;
 }
 
-/** Whether each of the times from `from` to `to` is after the one before it. */
-function isIncreasing(timesMs: Float64Array, from: number, to: number): boolean {
-  for (let i = from; i < to; i++) if (timesMs[i]! <= timesMs[i - 1]!) return false;
-  return true;
-}
-
 /** The first row after `from` with another code, or `to`. */
 function endOfCode({ codes }: Column, from: number, to: number): number {
   const code = codes[from];
@@ -39,7 +35,22 @@ function endOfCode({ codes }: Column, from: number, to: number): number {
   return row;
 }
 
-/** Writes the prefix sums of the lists of some rows of a page, for each bucket to its section. */
+/** The buckets of this many rows stay in the processor's first cache. */
+const blockRows = 128;
+let blockCounts = new Float64Array(0);
+const blockTotals = new Float64Array(blockRows);
+
+/** Adds every `stride`th count to the totals of its row, and writes these. */
+function addBucket(counts: Float64Array, first: number, stride: number, rows: number, into: Float64Array, at: number) {
+  const totals = blockTotals;
+  for (let row = 0, element = first; row < rows; row++, element += stride) {
+    const total = totals[row]! + counts[element]!;
+    totals[row] = total;
+    into[at + row] = total;
+  }
+}
+
+/** Writes the prefix sums of the lists of at most `blockRows` rows of a page, for each bucket to its section. */
 function copyBuckets(
   page: NumberReader,
   from: number,
@@ -48,31 +59,38 @@ function copyBuckets(
   into: Float64Array,
   at: number,
 ) {
-  const { numbers, offsets } = page;
+  const { offsets } = page;
   const { capacity } = stream;
   const { listPositions } = stream.selected;
   const buckets = listPositions.length;
-  const hasAll = listPositions[buckets - 1] === buckets - 1;
+  const first = offsets[from]!;
+  if (blockCounts.length < offsets[to]! - first) blockCounts = new Float64Array(offsets[to]! - first);
+  const counts = blockCounts;
+  page.copy(first, offsets[to]!, counts, 0);
+  const stride = offsets[from + 1]! - first;
+  let isRegular = stride > listPositions[buckets - 1]!;
+  for (let row = from + 1; row < to; row++) isRegular &&= offsets[row + 1]! - offsets[row]! === stride;
+  if (isRegular) {
+    blockTotals.fill(0);
+    // A bucket that isn't selected is overwritten by the next one.
+    for (let output = 0, bucket = 0; output < buckets; output++)
+      for (; bucket <= listPositions[output]!; bucket++)
+        addBucket(counts, bucket, stride, to - from, into, at + output * capacity);
+    return;
+  }
   for (let row = from; row < to; row++) {
-    const start = offsets[row]!;
-    const end = offsets[row + 1]!;
+    const start = offsets[row]! - first;
+    const end = offsets[row + 1]! - first;
     let total = 0;
-    let next = at + row - from;
-    if (hasAll && end - start >= buckets)
-      for (let element = start; element < start + buckets; element++, next += capacity) {
-        total += numbers[element]!;
-        into[next] = total;
-      }
-    else
-      for (let output = 0, element = start; output < buckets; output++, next += capacity) {
-        while (element <= start + listPositions[output]! && element < end) total += numbers[element++]!;
-        into[next] = total;
-      }
+    for (let output = 0, element = start; output < buckets; output++) {
+      while (element <= start + listPositions[output]! && element < end) total += counts[element++]!;
+      into[at + output * capacity + row - from] = total;
+    }
   }
 }
 
 /** Copies the runs of one read at a time. */
-class PageCopier {
+export class PageCopier {
   readonly #numbers: Float64Array;
   readonly #times: Times;
   readonly #readers = new Map<string, NumberReader>();
@@ -85,31 +103,33 @@ class PageCopier {
     this.#times = times;
   }
 
-  /** Changes to the columns of a whole row group whose runs are consecutive rows in the order of time. */
+  /** Changes to the columns of a read whose runs are consecutive rows in the order of time. */
   open(columns: Columns): void {
     this.#columns = columns;
     this.#opened.clear();
   }
 
-  /** Continues with the same rows and their decoded pages. Another batch may have other columns of them. */
-  resume(columns: Columns): void {
-    this.#columns = columns;
-    for (const [path, reader] of this.#opened) if (!reader) this.#opened.delete(path);
-  }
-
   /** Appends the rows of a run that are within the query's times. Returns false if it can't, and then does nothing. */
   copy(read: PlannedRead, run: number, stream: StreamSamples): boolean {
-    const time = this.#reader('time');
-    if (!time || time.hasDoubles || !this.#canRead(stream.selected)) return false;
-    const { startMs, endMs } = this.#times;
-    for (let row = read.starts[run]!, end = row + read.lengths[run]!; row < end; row = time.to) {
-      time.seek(row);
-      const last = Math.min(end, time.to) - time.from;
-      const from = firstAfter(time.numbers, row - time.from, last, startMs - 1);
-      const to = firstAfter(time.numbers, from, last, endMs);
-      if (from < to) this.#copyRows(time, time.from + from, time.from + to, stream);
-      if (to < last) break;
+    if (!this.#canRead(stream.selected)) return false;
+    const numbers = this.#numbers;
+    const row = read.starts[run]! - read.fromRow;
+    const length = read.lengths[run]!;
+    // The stream has room for the whole run.
+    const first = stream.next(timesSection);
+    if (read.times) {
+      read.times.write(read.timeLists[run]!, this.#times.startMs, length, numbers, first);
+      this.#copyValues(row, row + length, stream);
+      return true;
     }
+    const time = this.#reader('time');
+    if (!time || time.hasDoubles) return false;
+    this.#copyColumn(time, row, row + length, stream, timesSection);
+    const end = first + length;
+    const from = firstAfter(numbers, first, end, this.#times.startMs - 1);
+    const to = firstAfter(numbers, from, end, this.#times.endMs);
+    if (from > first) numbers.copyWithin(first, from, to);
+    if (from < to) this.#copyValues(row + from - first, row + to - first, stream);
     return true;
   }
 
@@ -133,19 +153,23 @@ class PageCopier {
     );
   }
 
-  /** Copies rows of the current page of times. */
-  #copyRows(time: NumberReader, from: number, to: number, stream: StreamSamples): void {
+  /** Copies all columns but the times. */
+  #copyValues(from: number, to: number, stream: StreamSamples): void {
     const { metric, outputs, listPositions } = stream.selected;
-    const first = stream.next(timesSection);
-    this.#numbers.set(time.numbers.subarray(from - time.from, to - time.from), first);
-    stream.isOrdered &&= isIncreasing(this.#numbers, stream.length > 0 ? first : first + 1, first + to - from);
     this.#copyFlags(from, to, stream);
     this.#copyStarts(from, to, stream);
-    if (metric.kind === 'float') this.#copyColumn('value', from, to, stream, firstOutputSection);
+    if (metric.kind === 'float') this.#copyColumn(this.#reader('value')!, from, to, stream, firstOutputSection);
     else {
-      if (listPositions.length > 0) this.#copyColumn('bucket_counts', from, to, stream, firstOutputSection);
+      if (listPositions.length > 0)
+        this.#copyColumn(this.#reader('bucket_counts')!, from, to, stream, firstOutputSection);
       for (let output = listPositions.length; output < outputs.length; output++)
-        this.#copyColumn(outputs[output]!.source as string, from, to, stream, firstOutputSection + output);
+        this.#copyColumn(
+          this.#reader(outputs[output]!.source as string)!,
+          from,
+          to,
+          stream,
+          firstOutputSection + output,
+        );
     }
     stream.length += to - from;
   }
@@ -164,44 +188,20 @@ class PageCopier {
       stream.noteStart(row - from, timeMsAt(starts, row) ?? 0);
   }
 
-  #copyColumn(path: string, from: number, to: number, stream: StreamSamples, section: number): void {
-    const page = this.#reader(path)!;
-    for (let row = from; row < to; row = page.to) {
+  #copyColumn(page: NumberReader, from: number, to: number, stream: StreamSamples, section: number): void {
+    // A gauge or sum without a value is a stale marker.
+    const isNullStale = section !== timesSection && stream.selected.metric.kind === 'float';
+    for (let row = from; row < to; ) {
       page.seek(row);
       const start = row - page.from;
-      const end = Math.min(to, page.to) - page.from;
+      const end = Math.min(to, page.to, page.isList ? row + blockRows : to) - page.from;
       const at = stream.next(section) + row - from;
       if (page.isList) copyBuckets(page, start, end, stream, this.#numbers, at);
-      else this.#numbers.set(page.numbers.subarray(start, end), at);
-      // A gauge or sum without a value is a stale marker.
-      if (stream.selected.metric.kind === 'float')
-        for (const one of page.nulls) if (one >= start && one < end) stream.markStale(page.from + one - from);
+      else page.copy(start, end, this.#numbers, at);
+      const { nulls } = page;
+      for (let i = isNullStale ? countBelow(nulls, start) : nulls.length; i < nulls.length && nulls[i]! < end; i++)
+        stream.markStale(page.from + nulls[i]! - from);
+      row = page.from + end;
     }
-  }
-}
-
-/** A copier has a decoded page of each column: 2 MB for histograms of 15 buckets. */
-const keptCopiersMax = 16;
-
-/** The copiers of a selector. A read that the next batch continues keeps its own, and so its last pages. */
-export class PageCopiers {
-  readonly #create: () => PageCopier;
-  readonly #kept = new Map<PlannedRead, PageCopier>();
-  readonly #free: PageCopier[] = [];
-
-  constructor(numbers: Float64Array, times: Times) {
-    this.#create = () => new PageCopier(numbers, times);
-  }
-
-  take(read: PlannedRead, columns: Columns): PageCopier {
-    const copier = this.#kept.get(read) ?? this.#free.pop() ?? this.#create();
-    if (this.#kept.delete(read)) copier.resume(columns);
-    else copier.open(columns);
-    return copier;
-  }
-
-  giveBack(read: PlannedRead, copier: PageCopier, isContinued: boolean): void {
-    if (isContinued && this.#kept.size < keptCopiersMax) this.#kept.set(read, copier);
-    else this.#free.push(copier);
   }
 }

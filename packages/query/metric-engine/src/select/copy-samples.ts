@@ -25,9 +25,9 @@ function pathsOf({ metric: { kind }, outputs }: SelectedMetric): string[] {
   return outputs.map(({ source }) => (typeof source === 'number' ? listPath : source));
 }
 
-/** Returns the columns of a row group that have the samples of these metrics. */
+/** Returns the columns of a row group that have the samples of these metrics, except for `time`. */
 export function samplePaths(metrics: readonly SelectedMetric[], hasStarts: boolean): (rows: RowGroup) => string[] {
-  const paths = [...new Set(['time', ...metrics.flatMap(pathsOf)])];
+  const paths = [...new Set(metrics.flatMap(pathsOf))];
   if (hasStarts) paths.push('start_time');
   return (rows) => {
     const flags = rows.range('flags');
@@ -38,6 +38,9 @@ export function samplePaths(metrics: readonly SelectedMetric[], hasStarts: boole
 export const timesSection = 0;
 export const firstOutputSection = 1;
 
+/** From this many times on, native code compares them faster than a loop. */
+const comparedAsBytesMin = 512;
+
 /** The samples of one stream. Its part of the array has sections for the times and for each output. */
 export class StreamSamples {
   readonly selected: SelectedMetric;
@@ -46,7 +49,7 @@ export class StreamSamples {
   /** The position of the first section in the array. */
   readonly start: number;
   length = 0;
-  /** Whether each time is after the one before. */
+  /** Whether each time is after the one before. It is set when all samples are copied. */
   isOrdered = true;
   stale: Uint8Array | undefined;
   histograms: (Histogram | undefined)[] | undefined;
@@ -78,8 +81,12 @@ export class StreamSamples {
   /** Whether its samples have exactly these times. */
   hasTimes(numbers: Float64Array, timesMs: Float64Array): boolean {
     const { start, length } = this;
-    if (length !== timesMs.length) return false;
-    for (let i = 0; i < length; i++) if (numbers[start + i] !== timesMs[i]) return false;
+    if (length !== timesMs.length || numbers[start] !== timesMs[0]) return false;
+    if (length >= comparedAsBytesMin)
+      return Buffer.from(numbers.buffer, 8 * start, 8 * length).equals(
+        new Uint8Array(timesMs.buffer, timesMs.byteOffset, 8 * length),
+      );
+    for (let i = 1; i < length; i++) if (numbers[start + i] !== timesMs[i]) return false;
     return true;
   }
 
@@ -185,16 +192,19 @@ export class RunCopier {
 
   /** Appends the rows of a run that are within the query's times. */
   copy(run: number, stream: StreamSamples): void {
-    if (this.#timeCodes.length === 0) return;
+    const { times, timeLists } = this.#read;
+    if (!times && this.#timeCodes.length === 0) return;
     const { metric } = stream.selected;
     let from = this.#read.starts[run]!;
     let to = from + this.#read.lengths[run]!;
-    if (this.#read.isAscending && to - from > scannedRowsMax) {
+    if (times) times.write(timeLists[run]!, this.#times.startMs, to - from, this.#numbers, stream.next(timesSection));
+    else if (this.#read.isAscending && to - from > scannedRowsMax) {
       from = this.#firstAfter(from, to, this.#times.startMs - 1);
       to = this.#firstAfter(from, to, this.#times.endMs);
     }
     for (; from < to; from += selectedRows.length) {
-      const count = this.#copyTimes(stream, from, Math.min(from + selectedRows.length, to));
+      const end = Math.min(from + selectedRows.length, to);
+      const count = times ? this.#selectAll(from, end) : this.#copyTimes(stream, from, end);
       if (this.#flags) this.#copyFlags(this.#flags, stream, count);
       if (count > 0 && (this.#starts || stream.startChanges || stream.firstStartMs !== 0))
         this.#copyStarts(stream, count);
@@ -224,6 +234,11 @@ export class RunCopier {
     return this.#timesMs ? this.#timesMs[code]! : millisecondsOf(this.#timeWords, code);
   }
 
+  #selectAll(from: number, to: number): number {
+    for (let i = 0; i < to - from; i++) selectedRows[i] = from + i - this.#read.fromRow;
+    return to - from;
+  }
+
   /** Fills `selectedRows`, and returns their number. */
   #copyTimes(stream: StreamSamples, from: number, to: number): number {
     const { startMs, endMs } = this.#times;
@@ -233,14 +248,11 @@ export class RunCopier {
     const codes = this.#timeCodes;
     const timesMs = this.#timesMs;
     const first = stream.next(timesSection);
-    let previousMs = stream.length > 0 ? numbers[first - 1]! : -Infinity;
     let count = 0;
     for (let position = from; position < to; position++) {
       const row = order === undefined ? position - fromRow : order[position]!;
       const timeMs = timesMs === undefined ? millisecondsOf(this.#timeWords, codes[row]!) : timesMs[codes[row]!]!;
       if (timeMs < startMs || timeMs > endMs) continue;
-      if (timeMs <= previousMs) stream.isOrdered = false;
-      previousMs = timeMs;
       numbers[first + count] = timeMs;
       selectedRows[count++] = row;
     }

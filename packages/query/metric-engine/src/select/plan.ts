@@ -2,7 +2,8 @@
 import type { Codes, Columns, RowGroup } from '@signaldb/columns';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { isSpread } from '../rows/metric.ts';
-import type { GroupSummary } from '../series-index/group-index.ts';
+import type { GroupIndex, GroupSummary } from '../series-index/group-index.ts';
+import { TimeLists } from '../series-index/time-lists.ts';
 import { FoundSeries } from './found-series.ts';
 import { indexOf, type MetricStore, overlaps, type PointGroup, type Times, visitIndexes } from './point-groups.ts';
 import type { Selector } from './selector.ts';
@@ -14,6 +15,8 @@ interface Runs {
   /** The first rows, or with `isIndirect` the first positions in the index's `order`. */
   readonly starts: Uint32Array;
   readonly lengths: Uint32Array;
+  /** With `PlannedRead.times`, their lists there. */
+  readonly timeLists: Uint32Array;
 }
 
 /** A row group, or a range of its rows, that has rows of selected streams. */
@@ -25,6 +28,8 @@ export interface PlannedRead extends Runs {
   readonly isWhole: boolean;
   /** Whether the rows of each run are in the order of time. */
   readonly isAscending: boolean;
+  /** The times, if the index has them. The runs then have only rows within the plan's times. */
+  readonly times: TimeLists | undefined;
   readonly fromRow: number;
   readonly toRow: number;
   /** See `rankOf`. */
@@ -49,67 +54,61 @@ export const tooManySamples = (samplesMax: number): QueryError =>
 const tooManySeries = (seriesMax: number): QueryError =>
   new QueryError('LIMIT', `the query selects more than ${seriesMax} series; add label matchers`, 'seriesMax');
 
-/** Runs with fewer rows between them are read together. */
-const gapRowsMax = 8192;
 /** Beyond this share of a group's rows, whole columns are read, which other queries can use too. */
 const partialShareMax = 0.5;
 
-const hourMs = 3_600_000;
-
 /**
- * Reads are in the order of their first times, so that few series have to be sorted. The groups of merged hours keep
- * the order of their file, because a series may continue from one into the next.
+ * Reads are in the order of their first times, so that few series have to be sorted. The groups of a sorted file keep
+ * their order, because a series may continue from one into the next.
  */
-const rankOf = ({ minTimeMs, maxTimeMs }: GroupSummary): number =>
-  maxTimeMs - minTimeMs > hourMs ? Math.floor(minTimeMs / hourMs) * hourMs : minTimeMs;
+const rankOf = ({ stored }: PointGroup, { minTimeMs }: GroupSummary): number => stored?.file.minTimeMs ?? minTimeMs;
 
-const mapRuns = ({ streams, starts, lengths }: Runs, convert: (numbers: Uint32Array) => Uint32Array): Runs => ({
+const mapRuns = (
+  { streams, starts, lengths, timeLists }: Runs,
+  convert: (numbers: Uint32Array) => Uint32Array,
+): Runs => ({
   streams: convert(streams),
   starts: convert(starts),
   lengths: convert(lengths),
+  timeLists: convert(timeLists),
 });
 
-function sortedByRow(runs: Runs): Runs {
-  const { starts } = runs;
-  if (starts.every((start, run) => run === 0 || starts[run - 1]! < start)) return runs;
-  const order = starts.map((_, run) => run).sort((a, b) => starts[a]! - starts[b]!);
-  return mapRuns(runs, (numbers) => order.map((run) => numbers[run]!));
-}
-
-/** Narrows the read of a whole row group to the ranges that have its runs, if that saves enough. */
-function narrowRead(whole: PlannedRead, selectedRows: number): PlannedRead[] {
-  const rowsMax = whole.toRow * partialShareMax;
-  if (whole.isIndirect || selectedRows > rowsMax) return [whole];
-  const runs = sortedByRow(whole);
-  const { starts, lengths } = runs;
-  const ranges: PlannedRead[] = [];
-  for (let run = 0, first = 0; run < starts.length; run++) {
-    const toRow = starts[run]! + lengths[run]!;
-    if (run + 1 < starts.length && starts[run + 1]! - toRow < gapRowsMax) continue;
-    const inRange = mapRuns(runs, (numbers) => numbers.subarray(first, run + 1));
-    ranges.push({ ...whole, ...inRange, isWhole: false, fromRow: starts[first]!, toRow });
-    first = run + 1;
+/** The rows to fetch for some runs: those from the first to the last, if that saves enough. */
+function rowsOf(
+  { starts, lengths }: Runs,
+  { rows, data }: GroupIndex,
+): Pick<PlannedRead, 'isWhole' | 'fromRow' | 'toRow'> {
+  let fromRow = rows;
+  let toRow = 0;
+  for (let run = 0; run < starts.length; run++) {
+    fromRow = Math.min(fromRow, starts[run]!);
+    toRow = Math.max(toRow, starts[run]! + lengths[run]!);
   }
-  return ranges.reduce((sum, { fromRow, toRow }) => sum + toRow - fromRow, 0) > rowsMax ? [whole] : ranges;
+  const isWhole = data.order.length > 0 || toRow - fromRow > rows * partialShareMax;
+  return isWhole ? { isWhole, fromRow: 0, toRow: rows } : { isWhole, fromRow, toRow };
 }
 
-/**
- * @param context wider times. If the selector turns out to need them, the plan stays incomplete, and says so in
- * `found.needsContext`
- * @throws QueryError if the selector exceeds a limit
- */
+export interface PlanOptions {
+  readonly seriesMax: number;
+  /** Wider times. If the selector turns out to need them, the plan stays incomplete, and says so in `found.needsContext`. */
+  readonly context?: Times;
+  /** Whether runs keep their rows of other times, even if the index knows the times. */
+  readonly keepsAllRows?: boolean;
+}
+
+/** @throws QueryError if the selector exceeds a limit */
 export async function planReads(
   store: MetricStore,
   selector: Selector,
   times: Times,
-  seriesMax: number,
-  context?: Times,
+  { seriesMax, context, keepsAllRows }: PlanOptions,
 ): Promise<Plan> {
   const found = new FoundSeries(store);
   const reads: PlannedRead[] = [];
   const targets = new Map<number, Times[]>();
   let runCount = 0;
-  let scratch: Runs = { streams: new Uint32Array(), starts: new Uint32Array(), lengths: new Uint32Array() };
+  const none = new Uint32Array();
+  let scratch: Runs = { streams: none, starts: none, lengths: none, timeLists: none };
   const needsIndex = (summary: GroupSummary): boolean => {
     if (context) found.needsContext ||= summary.metrics.some((metric) => isSpread(metric) && selector.selected(metric));
     return !(context && found.needsContext) && overlaps(summary, times) && selector.mayMatch(summary);
@@ -119,12 +118,15 @@ export async function planReads(
     context ?? times,
     needsIndex,
     (index, group) => {
-      const { rowStarts, rowCounts, order, isAscending } = index.data;
+      const { summary, data } = index;
+      const { rowStarts, rowCounts, order, isAscending } = data;
+      const lists = data.timeSteps && !keepsAllRows ? new TimeLists(data.timeSteps, summary.minTimeMs) : undefined;
+      const cutsStart = lists !== undefined && summary.minTimeMs < times.startMs;
+      const cutsEnd = lists !== undefined && summary.maxTimeMs > times.endMs;
       if (scratch.streams.length < rowStarts.length)
         scratch = mapRuns(scratch, () => new Uint32Array(rowStarts.length));
-      const { streams, starts, lengths } = scratch;
+      const { streams, starts, lengths, timeLists } = scratch;
       let count = 0;
-      let selectedRows = 0;
       selector.visitStreams(index, times, (stream, selected) => {
         const number = found.add(index, stream, selected);
         if (found.size > seriesMax) throw tooManySeries(seriesMax);
@@ -134,23 +136,28 @@ export async function planReads(
           targets.get(number)!.push(index.targetTimes(stream));
           return;
         }
+        const list = lists ? data.timeLists![stream]! : 0;
+        const rows = rowCounts[stream]!;
+        const from = cutsStart ? lists.countUpTo(list, rows, times.startMs - 1) : 0;
+        const to = cutsEnd ? lists.countUpTo(list, rows, times.endMs) : rows;
+        if (from >= to) return;
         streams[count] = number;
-        starts[count] = rowStarts[stream]!;
-        lengths[count++] = rowCounts[stream]!;
-        selectedRows += rowCounts[stream]!;
+        timeLists[count] = list;
+        starts[count] = rowStarts[stream]! + from;
+        lengths[count++] = to - from;
       });
       if (count === 0) return;
-      const whole = {
+      const runs = mapRuns(scratch, (numbers) => numbers.slice(0, count));
+      const rank = rankOf(group, summary);
+      reads.push({
         group,
         isIndirect: order.length > 0,
-        isWhole: true,
         isAscending,
-        fromRow: 0,
-        toRow: index.rows,
-        rank: rankOf(index.summary),
-        ...mapRuns(scratch, (numbers) => numbers.slice(0, count)),
-      };
-      reads.push(...narrowRead(whole, selectedRows));
+        times: lists,
+        rank,
+        ...rowsOf(runs, index),
+        ...runs,
+      });
     },
     selector.names,
   );

@@ -82,7 +82,7 @@ const indexKey = 'series index';
 const namesKey = 'metric names';
 const summaryKey = 'series summary';
 /** The number of groups that are fetched ahead, so that requests to the object store overlap. */
-const aheadMax = 16;
+export const aheadMax = 16;
 
 /** A group whose index is known. */
 export function indexedGroup(table: string, index: GroupIndex, rows: RowGroup): PointGroup {

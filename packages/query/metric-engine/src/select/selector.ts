@@ -8,7 +8,7 @@ import { type GroupIndex, type GroupSummary, noLabel, tickOf } from '../series-i
 import type { SeriesIndexFile } from '../series-index/index-file.ts';
 import { labelKeyOf, mayHaveLabel } from '../series-index/label-filter.ts';
 import type { Postings } from '../series-index/postings.ts';
-import type { MetricStore, Times } from './point-groups.ts';
+import type { GroupChoice, MetricStore, Times } from './point-groups.ts';
 import { metricKey, type SelectedMetric, selectOutputs } from './selected-metric.ts';
 import { LabelLookup, type LabelRules } from './stream-labels.ts';
 
@@ -200,12 +200,17 @@ export class Selector {
   }
 }
 
-/** The store without the row groups in which none of the selectors can match. */
-export function narrowedTo(store: MetricStore, selectors: readonly Selector[]): MetricStore {
-  const choose = async (file: SeriesIndexFile) => {
+/** Chooses the row groups in which any of the selectors can match. */
+export const choiceOf =
+  (selectors: readonly Selector[]): GroupChoice =>
+  async (file) => {
     if (selectors.length === 1) return selectors[0]!.groupsIn(file);
     const chosen = await Promise.all(selectors.map((selector) => selector.groupsIn(file)));
     return [...new Set(chosen.flat())].sort((a, b) => a - b);
   };
-  return { ...store, groups: (times) => store.groups(times, choose) };
-}
+
+/** The store without the row groups in which none of the selectors can match. */
+export const narrowedTo = (store: MetricStore, selectors: readonly Selector[]): MetricStore => ({
+  ...store,
+  groups: (times) => store.groups(times, choiceOf(selectors)),
+});

@@ -110,7 +110,7 @@ function addLabels(
 }
 
 /** The times of all rows of a group, in milliseconds. */
-function timesOf(time: Column | undefined, rows: number): Float64Array {
+export function timesOf(time: Column | undefined, rows: number): Float64Array {
   const timesMs = new Float64Array(rows);
   if (time?.values.kind !== 'long') return timesMs;
   const { codes, values } = time;
@@ -201,7 +201,12 @@ function ticksOf(summary: GroupSummary, timesMs: Float64Array, order: Uint32Arra
 }
 
 /** Builds the index of a row group that has rows, from the columns that `sourcePaths` names. */
-export function buildIndex(table: string, all: Columns, allRows: number): GroupIndex {
+export function buildIndex(
+  table: string,
+  all: Columns,
+  allRows: number,
+  timesMs = timesOf(all.get('time'), allRows),
+): GroupIndex {
   const attributesOf = (columns: Columns, scope: 'metric' | 'resource') =>
     [...columns].flatMap(([path, column]) => (isAttributePath(scope, path) ? [column] : []));
   const deciding = [metricColumns(table, all), attributesOf(all, 'resource'), attributesOf(all, 'metric')].flat();
@@ -212,7 +217,6 @@ export function buildIndex(table: string, all: Columns, allRows: number): GroupI
     allRows,
   );
   const rows = rowStarts.length - 1;
-  const timesMs = timesOf(all.get('time'), allRows);
   const parts = {
     metrics: distinctRows(metricColumns(table, columns), rows),
     resources: distinctRows(attributesOf(columns, 'resource').concat(columns.get('scope_name') ?? []), rows),

@@ -33,13 +33,16 @@ export const arrayNames = [
   'lastTicks',
   'order',
   'startKeys',
+  'timeLists',
+  'timeSteps',
 ] as const;
 
 /** In `startKeys`: the rows of the stream have several start times. Equal start times have equal keys. */
 export const severalStarts = 0;
 
 /** An index as plain data. */
-export interface IndexData extends Readonly<Record<(typeof arrayNames)[number], Codes>> {
+export interface IndexData
+  extends Readonly<Record<Exclude<(typeof arrayNames)[number], 'timeLists' | 'timeSteps'>, Codes>> {
   /** The distinct names of labels. */
   readonly names: readonly string[];
   /** The distinct labels: label `i` has the name `names[labelNames[i]]` and the value `values[i]`. */
@@ -48,6 +51,9 @@ export interface IndexData extends Readonly<Record<(typeof arrayNames)[number], 
   readonly targetTimesMs: readonly number[];
   /** Whether the rows of each stream are in the order of time. */
   readonly isAscending: boolean;
+  /** For each stream, the position of its times in `timeSteps`. Only some stored indexes have both: see `TimeLists`. */
+  readonly timeLists?: Codes;
+  readonly timeSteps?: Codes;
 }
 
 /** In place of the number of a label that a set lacks. */
@@ -109,7 +115,7 @@ export class GroupIndex {
     const { data } = this;
     let bytes = 2048 + 8 * data.targetTimesMs.length + 12 * data.setSizes.length;
     for (const texts of [data.names, data.values]) for (const text of texts) bytes += 40 + text.length;
-    return arrayNames.reduce((sum, name) => sum + data[name].byteLength, bytes);
+    return arrayNames.reduce((sum, name) => sum + (data[name]?.byteLength ?? 0), bytes);
   }
 
   /** Computes the hash of a set and of its labels, unless it is known. Returns its position in `setHashes`. */

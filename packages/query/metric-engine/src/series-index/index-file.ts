@@ -61,6 +61,9 @@ interface IndexSource extends Pick<OpenIndexOptions, 'cache'> {
 export class SeriesIndexFile {
   /** The memory that it takes. */
   readonly bytes: number;
+  /** The first and the last time of its rows. */
+  readonly minTimeMs: number = Infinity;
+  readonly maxTimeMs: number = -Infinity;
   readonly #directory: Directory;
   readonly #source: IndexSource;
   readonly #postingPlaces = new Map<string, readonly [start: number, end: number]>();
@@ -87,6 +90,9 @@ export class SeriesIndexFile {
       const group = groups[i]!;
       this.#sectionStarts.push(next);
       next += group.length;
+      if (group.length === 0) continue;
+      this.minTimeMs = Math.min(this.minTimeMs, group.minTimeMs);
+      this.maxTimeMs = Math.max(this.maxTimeMs, group.maxTimeMs);
       for (const metric of group.metrics) this.#groupsByMetric[metric]!.push(i);
       bytes += 800 + 24 * group.metrics.length + 48 * (group.names?.length ?? 0) + 2 * (group.labelFilter?.length ?? 0);
     }
@@ -96,6 +102,11 @@ export class SeriesIndexFile {
   /** The number of row groups. */
   get count(): number {
     return this.#directory.groups.length;
+  }
+
+  /** The distinct metrics of all row groups. */
+  get metrics(): readonly Metric[] {
+    return this.#directory.metrics;
   }
 
   /** Whether it describes all row groups as they are now. */

@@ -42,7 +42,7 @@ export const signatureOf = (table: string, group: RowGroup): number =>
 
 export function encodeSection(data: IndexData): Uint8Array {
   const { names, values, targetTimesMs, isAscending } = data;
-  const arrays = arrayNames.map((name) => data[name]);
+  const arrays = arrayNames.flatMap((name) => data[name] ?? []);
   const shapes = arrays.map((array) => [array.BYTES_PER_ELEMENT, array.length]);
   const head = withLength(Buffer.from(JSON.stringify({ names, values, targetTimesMs, isAscending, shapes })));
   return compress(Buffer.concat([...head, ...arrays.map((a) => new Uint8Array(a.buffer, a.byteOffset, a.byteLength))]));
@@ -54,7 +54,8 @@ export function decodeSection(compressed: Uint8Array): IndexData {
   let at = 4 + bytes.readUInt32LE(0);
   const { shapes, ...data } = JSON.parse(bytes.toString('utf8', 4, at));
   for (const [i, name] of arrayNames.entries()) {
-    // Version 1 lacks the last array.
+    // Version 1 lacks `startKeys`, and the lists of times are optional.
+    if (!shapes[i] && name !== 'startKeys') break;
     const [width, length] = (shapes[i] ?? [1, 0]) as [number, number];
     if (!(at + width * length <= bytes.length)) throw new RangeError('a section of a series index is too short');
     const array = new (width === 4 ? Uint32Array : width === 2 ? Uint16Array : Uint8Array)(length);

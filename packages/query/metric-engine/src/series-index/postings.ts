@@ -11,25 +11,26 @@ const groupsMax = 0xffff;
 
 export class Postings {
   readonly values: readonly string[];
-  readonly #starts: Uint32Array;
-  readonly #groups: Uint16Array;
+  /** Value `i` is in the row groups from `groups[starts[i]]` to before `groups[starts[i + 1]]`. */
+  readonly starts: Uint32Array;
+  readonly groups: Uint16Array;
 
   /** @param numbers the number of groups of each value, and then these groups */
   constructor(values: readonly string[], numbers: Uint16Array) {
     this.values = values;
-    this.#starts = new Uint32Array(values.length + 1);
-    for (let i = 0; i < values.length; i++) this.#starts[i + 1] = this.#starts[i]! + numbers[i]!;
-    this.#groups = numbers.subarray(values.length);
-    if (this.#starts.at(-1) !== this.#groups.length) throw new RangeError('postings have a wrong length');
+    this.starts = new Uint32Array(values.length + 1);
+    for (let i = 0; i < values.length; i++) this.starts[i + 1] = this.starts[i]! + numbers[i]!;
+    this.groups = numbers.subarray(values.length);
+    if (this.starts.at(-1) !== this.groups.length) throw new RangeError('postings have a wrong length');
   }
 
   get bytes(): number {
-    return this.values.reduce((sum, value) => sum + 40 + value.length, 512 + this.#groups.byteLength);
+    return this.values.reduce((sum, value) => sum + 40 + value.length, 512 + this.groups.byteLength);
   }
 
   /** The row groups that have a value, by its position in `values`. */
   groupsOf(value: number): Uint16Array {
-    return this.#groups.subarray(this.#starts[value], this.#starts[value + 1]);
+    return this.groups.subarray(this.starts[value], this.starts[value + 1]);
   }
 }
 

@@ -2,11 +2,12 @@
 import { openRowGroups } from '@signaldb/columns';
 import { type ByteReader, readFooterPlaces } from '@signaldb/parquet/scan';
 import type { Metric } from '../rows/metric.ts';
-import { buildIndex, sourcePaths } from './build-index.ts';
+import { buildIndex, sourcePaths, timesOf } from './build-index.ts';
 import { compress, withLength } from './frames.ts';
 import type { IndexData } from './group-index.ts';
 import { type Directory, type DirectoryGroup, encodeSection, magic, signatureOf, version } from './index-format.ts';
 import { PostingsBuilder } from './postings.ts';
+import { buildTimeLists } from './time-lists.ts';
 
 /** Adds the labels of a row group to their postings. Returns the names that it has. */
 function addLabels(labels: Map<string, PostingsBuilder>, { names, labelNames, values }: IndexData, group: number) {
@@ -40,9 +41,11 @@ export async function buildSeriesIndex(file: ByteReader, table: string, stored =
       groups.push({ metrics: [], names: [], minTimeMs: 0, maxTimeMs: 0, signature, length: 0 });
       continue;
     }
-    const { summary, data } = buildIndex(table, await group.read(sourcePaths(table, group)), group.rows);
+    const columns = await group.read(sourcePaths(table, group));
+    const timesMs = timesOf(columns.get('time'), group.rows);
+    const { summary, data } = buildIndex(table, columns, group.rows, timesMs);
     const names = addLabels(labels, data, groups.length);
-    const section = encodeSection(data);
+    const section = encodeSection({ ...data, ...buildTimeLists(data, timesMs, summary) });
     const { minTimeMs, maxTimeMs } = summary;
     sections.push(section);
     groups.push({

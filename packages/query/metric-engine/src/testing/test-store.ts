@@ -56,10 +56,9 @@ export async function inFiles(
 
 export const storeOf = (groups: readonly PointGroup[], options: Partial<MetricStore> = {}): MetricStore => ({
   async groups(_, choose) {
-    const isChosen = async ({ stored }: PointGroup) =>
-      !choose || !stored || (await choose(stored.file)).includes(stored.ordinal);
-    const chosen = await Promise.all(groups.map(isChosen));
-    return groups.filter((_group, i) => chosen[i]);
+    const files = new Set(groups.flatMap(({ stored }) => stored?.file ?? []));
+    const chosen = new Map(await Promise.all([...files].map(async (file) => [file, await choose?.(file)] as const)));
+    return groups.filter(({ stored }) => !stored || (chosen.get(stored.file)?.includes(stored.ordinal) ?? true));
   },
   samplesMax: 1_000_000,
   slice: new TimeSlice(undefined),

@@ -1,0 +1,87 @@
+// Fetches the rows of a selector's batches, and copies them into the array that the batches share.
+import type { RowGroup } from '@signaldb/columns';
+import type { Batch } from './batches.ts';
+import { PageCopier } from './copy-pages.ts';
+import { RunCopier, type StreamSamples } from './copy-samples.ts';
+import { type FetchedRows, fetchRows, type PlannedRead } from './plan.ts';
+import { aheadMax, type MetricStore, type Times } from './point-groups.ts';
+
+/** A copier has the dictionary and a decompressed page of each column, about 300 KB. */
+const keptCopiersMax = 48;
+
+/** Whether the runs of a read can be copied from their pages. */
+const isPaged = ({ group, isIndirect, isAscending }: PlannedRead): boolean =>
+  group.stored !== undefined && !isIndirect && isAscending;
+
+export interface BatchReaderOptions extends Pick<MetricStore, 'slice' | 'signal'> {
+  readonly batches: readonly Batch[];
+  readonly numbers: Float64Array;
+  readonly times: Times;
+  /** The columns of a row group that have samples, except for `time`. */
+  readonly pathsIn: (rows: RowGroup) => string[];
+}
+
+/** Reads batches in their order. It fetches ahead across them, so that requests to the object store overlap. */
+export class BatchReader {
+  readonly #options: BatchReaderOptions;
+  /** The reads of all batches. Those before `#visited` are copied, and those before `#requested` have been fetched. */
+  readonly #visits: readonly PlannedRead[];
+  #visited = 0;
+  #requested = 0;
+  readonly #fetching = new Map<PlannedRead, Promise<FetchedRows>>();
+  /** A read that a later batch continues keeps its copier, and so its last pages. */
+  readonly #kept = new Map<PlannedRead, { readonly copier: PageCopier; readonly fetched: FetchedRows }>();
+  readonly #free: PageCopier[] = [];
+
+  constructor(options: BatchReaderOptions) {
+    this.#options = options;
+    this.#visits = options.batches.flatMap(({ reads }) => reads.map(({ read }) => read));
+  }
+
+  /** @param streamOf the samples of a stream of the batch, by its number in the plan */
+  async read({ reads }: Batch, streamOf: (number: number) => StreamSamples): Promise<void> {
+    const { slice, numbers, times } = this.#options;
+    for (const { read, runs, hasLongVisits, isContinued } of reads) {
+      this.#fetchAhead();
+      const kept = this.#kept.get(read);
+      const fetched = kept?.fetched ?? (await this.#fetch(read));
+      this.#fetching.delete(read);
+      this.#kept.delete(read);
+      const canKeep = this.#kept.size < keptCopiersMax;
+      const paged = kept?.copier ?? (isPaged(read) && (hasLongVisits || canKeep) ? this.#open(fetched) : undefined);
+      let decoded: RunCopier | undefined;
+      for (let i = 0; i < runs.length; i++) {
+        const stream = streamOf(read.streams[runs[i]!]!);
+        if (paged?.copy(read, runs[i]!, stream)) continue;
+        decoded ??= new RunCopier(read, fetched, numbers, times);
+        decoded.copy(runs[i]!, stream);
+      }
+      if (paged && isContinued && canKeep) this.#kept.set(read, { copier: paged, fetched });
+      else if (paged) this.#free.push(paged);
+      await slice.pause();
+    }
+  }
+
+  #open({ columns }: FetchedRows): PageCopier {
+    const copier = this.#free.pop() ?? new PageCopier(this.#options.numbers, this.#options.times);
+    copier.open(columns);
+    return copier;
+  }
+
+  #fetchAhead(): void {
+    this.#requested = Math.max(this.#requested, this.#visited++);
+    while (this.#requested < this.#visits.length && this.#fetching.size < aheadMax) {
+      const read = this.#visits[this.#requested++]!;
+      // A failure is reported when it is this read's turn.
+      if (!this.#kept.has(read) && !this.#fetching.has(read)) this.#fetch(read).catch(() => {});
+    }
+  }
+
+  #fetch(read: PlannedRead): Promise<FetchedRows> {
+    const { pathsIn, signal } = this.#options;
+    const withTime = (rows: RowGroup) => ['time', ...pathsIn(rows)];
+    const fetching = this.#fetching.get(read) ?? fetchRows(read, read.times ? pathsIn : withTime, signal);
+    this.#fetching.set(read, fetching);
+    return fetching;
+  }
+}
