@@ -210,7 +210,7 @@ export function createEngine(
   return {
     warmUp: (options) =>
       warmUp({ catalog, hasMetrics, scratchQuerier, queries, answered: () => promqlQueries, onError }, options),
-    preload: (signal) => preload({ catalog, engines, queries, scratchAnswers, onError }, signal),
+    preload: (signal) => preload({ catalog, engines, queries, scratchAnswers, scratchQuerier, onError }, signal),
     async startSql(others, stop) {
       isSqlStarting = true;
       const signal = AbortSignal.any([stop, AbortSignal.timeout(sqlStartMsMax)]);

@@ -1,7 +1,6 @@
 // Prepares a querier that has just started, so that the first query doesn't pay for loading and compiling an engine, or
 // for reading the metadata of the newest files. docs/design/read-path.md#after-a-start has the limits.
 import type { Catalog } from '@signaldb/iceberg';
-import { metricLabelRows } from '@signaldb/protocol';
 import { nsPerMs } from '@signaldb/query-kit/time';
 import type { InFlight } from '@signaldb/runtime/async';
 import { splitOf } from '@signaldb/split';
@@ -11,8 +10,9 @@ import type { TableFile } from './files/table-file.ts';
 import { type AnsweredTicket, type Answers, answerTicket, type QueryRun } from './query/answers.ts';
 import { Outcome } from './query/outcome.ts';
 import { scanTables } from './row-groups/scan-tables.ts';
+import { querySamples, type WarmUpDeps } from './warm-up.ts';
 
-export interface PreloadDeps {
+export interface PreloadDeps extends Pick<WarmUpDeps, 'scratchQuerier'> {
   readonly catalog: Pick<Catalog, 'listNamespaces'>;
   readonly engines: Pick<Engines, 'answers' | 'scan'>;
   /** Clients' queries go first. */
@@ -26,7 +26,7 @@ export interface PreloadDeps {
 const tenantsMax = 4;
 const queryWaitMsMax = 10_000;
 /** Only files with rows that are at most this old are preloaded. */
-const activeNs = 8n * 86_400_000n * nsPerMs;
+const activeNs = 86_400_000n * nsPerMs;
 /** The most files whose metadata is preloaded, for each signal of a tenant. */
 const filesMax = 48;
 /** How long reading metadata may take, and a sample query. */
@@ -53,35 +53,28 @@ const inMs = ({ tenant, start, end }: Range) => ({
   startMs: Number(start / nsPerMs),
   endMs: Number(end / nsPerMs),
 });
-const valuesOf = (range: Range, label: string) => ({
-  kind: 'metric_label_values' as const,
-  ...inMs(range),
-  match: [],
-  label,
-});
 
-function sampleTickets(signal: SignalName, range: Range, metricNames: readonly string[]): AnsweredTicket[] {
+/** One aggregation and one search. They are no dashboard's queries, and only pass through the same code. */
+function sampleTickets(signal: Exclude<SignalName, 'metrics'>, range: Range): AnsweredTicket[] {
   const stepMs = 1000 * Math.max(1, Math.ceil(Number(range.end - range.start) / 500e9));
   const step = BigInt(stepMs) * nsPerMs;
   if (signal === 'traces')
     return [
-      { kind: 'metrics', ...range, q: '{} | rate() by (resource.service.name)', step, limit: 1000, exemplars: 0 },
-      { kind: 'search', ...range, q: '{ status = error }', limit: 20, spss: 3 },
+      {
+        kind: 'metrics',
+        ...range,
+        q: '{ name != "sample" } | count_over_time() by (kind)',
+        step,
+        limit: 1000,
+        exemplars: 0,
+      },
+      { kind: 'search', ...range, q: '{ duration > 1s }', limit: 20, spss: 3 },
     ];
-  if (signal === 'logs') {
-    const q = `sum by (detected_level) (count_over_time({service_name=~".+"}[${stepMs}ms]))`;
-    return [
-      { kind: 'log_metrics', ...range, q, stepNs: step, seriesMax: 1000, isPartialAllowed: true },
-      { kind: 'log_search', ...range, q: '{service_name=~".+"} |= "error"', limit: 100, direction: 'backward' },
-    ];
-  }
-  const selectorOf = (pattern: RegExp) => `{${JSON.stringify(metricNames.find((name) => pattern.test(name)) ?? 'up')}}`;
-  const queries = [
-    `sum by (job) (rate(${selectorOf(/_total$/)}[5m]))`,
-    `histogram_quantile(0.9, sum by (le) (rate(${selectorOf(/_bucket$/)}[5m])))`,
-    `max(${selectorOf(/(?<!_total|_bucket|_count|_sum)$/)})`,
+  const q = `sum by (service_name) (bytes_over_time({service_name!=""}[${stepMs}ms]))`;
+  return [
+    { kind: 'log_metrics', ...range, q, stepNs: step, seriesMax: 1000, isPartialAllowed: true },
+    { kind: 'log_search', ...range, q: '{service_name!=""} |= "0"', limit: 100, direction: 'backward' },
   ];
-  return [...queries.map((q) => ({ kind: 'promql' as const, ...inMs(range), q, stepMs })), valuesOf(range, 'job')];
 }
 
 /** Returns the signals that have recent rows. Rejects only if it is aborted. */
@@ -127,13 +120,20 @@ export async function preload(deps: PreloadDeps, abort: AbortSignal): Promise<Se
       const files = await openNewest(tenant, signal);
       if (files.length === 0) continue;
       // This list reads the directories of the series indexes.
-      const names = valuesOf(rangeOf(tenant, files), '__name__');
-      const batches = signal === 'metrics' ? await attempt((run) => answerTicket(engines.answers, names, run)) : [];
+      const names: AnsweredTicket = {
+        kind: 'metric_label_values',
+        ...inMs(rangeOf(tenant, files)),
+        match: [],
+        label: '__name__',
+      };
+      if (signal === 'metrics') await attempt((run) => answerTicket(engines.answers, names, run));
       if (found.has(signal)) continue;
       found.add(signal);
-      const metricNames = (batches ?? []).flatMap((batch) => metricLabelRows.parse(batch).map(({ text }) => text));
-      for (const ticket of sampleTickets(signal, rangeOf(tenant, files, sampleRows[signal]), metricNames))
-        await attempt((run) => splitOf(ticket).then(() => answerTicket(scratchAnswers(), ticket, run)), sampleMsMax);
+      const range = rangeOf(tenant, files, sampleRows[signal]);
+      if (signal === 'metrics') await attempt((run) => querySamples(deps, inMs(range), run.signal));
+      else
+        for (const ticket of sampleTickets(signal, range))
+          await attempt((run) => splitOf(ticket).then(() => answerTicket(scratchAnswers(), ticket, run)), sampleMsMax);
     }
   return found;
 }

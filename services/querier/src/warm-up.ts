@@ -22,12 +22,13 @@ export interface WarmUpOptions {
   readonly signal: AbortSignal;
   /** Called after each round. */
   readonly onRound?: () => Promise<void>;
-  /** The pauses before the rounds. The later rounds find series that are long enough for a rate. */
+  /** The pauses before the rounds. The second one finds series that are long enough for a rate. */
   readonly pausesMs?: readonly number[];
 }
 
 const tenantsMax = 4;
 const rangeMs = 600_000;
+const stepsMax = 200;
 /** So many real queries have compiled the code already. */
 const warmQueriesMin = 200;
 const checkMs = 10_000;
@@ -53,10 +54,22 @@ function sampleQueries(names: readonly string[], label: string, targets: string)
   ];
 }
 
-async function runRound(deps: WarmUpDeps, tenant: string, signal: AbortSignal): Promise<void> {
-  const querier = deps.scratchQuerier();
-  const endMs = Date.now();
-  const range = { tenant, startMs: endMs - rangeMs, endMs };
+/** The samples that a round queries. */
+export interface SampleRange {
+  readonly tenant: string;
+  readonly startMs: number;
+  readonly endMs: number;
+}
+
+/** Runs sample queries over a few targets, for at most about `roundMsMax`. Their results aren't kept. */
+export async function querySamples(
+  deps: Pick<WarmUpDeps, 'scratchQuerier' | 'queries' | 'onError'>,
+  range: SampleRange,
+  signal: AbortSignal,
+): Promise<void> {
+  const { endMs } = range;
+  const stepMs = 15_000 * Math.ceil((endMs - range.startMs + 1) / (15_000 * stepsMax));
+  let querier = deps.scratchQuerier();
   async function ask(ticket: MetricTicket) {
     await setImmediate();
     await deps.queries.drained(queryWaitMsMax);
@@ -79,8 +92,9 @@ async function runRound(deps: WarmUpDeps, tenant: string, signal: AbortSignal): 
     const names = series.map(({ labels }) => labels[labels.indexOf('__name__') + 1]!);
     const untilMs = performance.now() + roundMsMax;
     for (let pass = 0; pass < passesMax && names.length > 0 && performance.now() < untilMs; pass++) {
-      // Steps at other times aren't in the cache of results.
-      const times = pass % 2 === 0 ? { startMs: range.startMs + pass, stepMs: 15_000 } : { startMs: endMs };
+      // With empty caches, each pass also runs the code that opens files.
+      querier = deps.scratchQuerier();
+      const times = pass % 2 === 0 ? { stepMs } : { startMs: endMs };
       const targets = label === '__name__' ? 'job=""' : pass < widePasses ? several : one;
       for (const q of sampleQueries(names, label, targets))
         await ask({ kind: 'promql', ...range, ...times, q }).catch(deps.onError);
@@ -101,7 +115,7 @@ async function findTenant({ catalog, hasMetrics }: WarmUpDeps): Promise<string |
 
 /** Waits for metrics, however long that takes, and then runs some rounds of queries. Rejects only if it is aborted. */
 export async function warmUp(deps: WarmUpDeps, options: WarmUpOptions): Promise<void> {
-  const { signal, onRound, pausesMs = [0, 70_000, 300_000] } = options;
+  const { signal, onRound, pausesMs = [0, 130_000] } = options;
   const onError = (error: unknown) => void (signal.aborted || deps.onError(error));
   for (const pauseMs of pausesMs) {
     let tenant: string | undefined;
@@ -110,7 +124,8 @@ export async function warmUp(deps: WarmUpDeps, options: WarmUpOptions): Promise<
       if (deps.answered() >= warmQueriesMin) return;
       tenant = await findTenant(deps).catch(onError);
     }
-    await runRound({ ...deps, onError }, tenant, signal).catch(onError);
+    const endMs = Date.now();
+    await querySamples({ ...deps, onError }, { tenant, startMs: endMs - rangeMs, endMs }, signal).catch(onError);
     await onRound?.();
   }
 }

@@ -138,7 +138,11 @@ export async function createSignaldb({ config, ...common }: SignaldbDeps): Promi
         dataDir: folder.path('runner'),
       }),
     );
-    const preload = (signal: AbortSignal) => querier.preload(signal).then(preloadRouter);
+    const preload = async (signal: AbortSignal) => {
+      const found = await querier.preload(signal);
+      await preloadRouter(found);
+      if (found.has('metrics')) await router.warmUp();
+    };
     const warmUp = (signal: AbortSignal) => querier.warmUp({ signal, onRound: router.warmUp });
     return { acceptor, writer, router, runner, flowctl, storeUrl, preload, warmUp, close: () => opened.run() };
   } catch (error) {
