@@ -1,9 +1,11 @@
 // Runs the single process for a benchmark, in its own folder and on free ports. Benchmarks use it over the network.
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { serverFlags } from '../scripts/server-flags.ts';
 
 const root = join(import.meta.dirname, '..');
@@ -48,35 +50,39 @@ export async function startSystem(options: SystemOptions = {}): Promise<System> 
   }
 }
 
+/** What `npm start` runs in the checkout. A profile is taken of the sources, so that it names their files. */
+async function programOf({ checkout = root, nodeFlags = [] }: SystemOptions): Promise<string> {
+  const compiler = join(checkout, 'scripts', 'compiled-program.ts');
+  if (nodeFlags.includes('--cpu-prof') || !existsSync(compiler)) return 'services/signaldb/src/main.ts';
+  return (await promisify(execFile)(process.execPath, [compiler])).stdout.trim();
+}
+
 async function start(dir: string, options: SystemOptions): Promise<System> {
+  const main = await programOf(options);
   const [otlpGrpc, otlpHttp, acceptor, writer, querier, http, flight, controlPlane, catalog, ops] = (await freePorts(
     10,
   )) as [number, number, number, number, number, number, number, number, number, number];
   const [program, ...before] = [...(options.launcher ?? []), process.execPath];
-  const child = spawn(
-    program!,
-    [...before, ...serverFlags, ...(options.nodeFlags ?? []), 'services/signaldb/src/main.ts'],
-    {
-      cwd: options.checkout ?? root,
-      stdio: ['ignore', 'pipe', 'pipe'],
-      env: {
-        ...process.env,
-        SIGNALDB_DATA_DIR: dir,
-        SIGNALDB_LOG_LEVEL: 'warn',
-        SIGNALDB_ACCEPTOR_OTLP_GRPC_PORT: String(otlpGrpc),
-        SIGNALDB_ACCEPTOR_OTLP_HTTP_PORT: String(otlpHttp),
-        SIGNALDB_ACCEPTOR_FLIGHT_PORT: String(acceptor),
-        SIGNALDB_WRITER_FLIGHT_PORT: String(writer),
-        SIGNALDB_QUERIER_FLIGHT_PORT: String(querier),
-        SIGNALDB_ROUTER_HTTP_PORT: String(http),
-        SIGNALDB_ROUTER_FLIGHT_PORT: String(flight),
-        SIGNALDB_FLOWCTL_GRPC_PORT: String(controlPlane),
-        SIGNALDB_FLOWCTL_HTTP_PORT: String(catalog),
-        SIGNALDB_OPS_PORT: String(ops),
-        ...options.env,
-      },
+  const child = spawn(program!, [...before, ...serverFlags, ...(options.nodeFlags ?? []), main], {
+    cwd: options.checkout ?? root,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    env: {
+      ...process.env,
+      SIGNALDB_DATA_DIR: dir,
+      SIGNALDB_LOG_LEVEL: 'warn',
+      SIGNALDB_ACCEPTOR_OTLP_GRPC_PORT: String(otlpGrpc),
+      SIGNALDB_ACCEPTOR_OTLP_HTTP_PORT: String(otlpHttp),
+      SIGNALDB_ACCEPTOR_FLIGHT_PORT: String(acceptor),
+      SIGNALDB_WRITER_FLIGHT_PORT: String(writer),
+      SIGNALDB_QUERIER_FLIGHT_PORT: String(querier),
+      SIGNALDB_ROUTER_HTTP_PORT: String(http),
+      SIGNALDB_ROUTER_FLIGHT_PORT: String(flight),
+      SIGNALDB_FLOWCTL_GRPC_PORT: String(controlPlane),
+      SIGNALDB_FLOWCTL_HTTP_PORT: String(catalog),
+      SIGNALDB_OPS_PORT: String(ops),
+      ...options.env,
     },
-  );
+  });
   let output = '';
   for (const stream of [child.stdout, child.stderr])
     stream.on('data', (text) => (output = (output + text).slice(-20_000)));

@@ -39,7 +39,7 @@ RUN CI=true npx --yes "$(node -p 'require("./package.json").packageManager')" \
       install --frozen-lockfile --ignore-scripts --config.node-linker=hoisted --filter '@signaldb/signaldb...'
 COPY --from=sources /src ./
 RUN for service in signaldb acceptor writer querier router runner flowctl; do \
-      node scripts/build.ts $service /compiled/$service --bundle || exit 1; \
+      node scripts/build.ts $service /compiled/$service || exit 1; \
     done
 
 FROM scratch AS runtime
@@ -52,7 +52,7 @@ VOLUME /data
 # Relative paths of settings begin here: ./data is /data.
 WORKDIR /
 # The flags are explained in scripts/server-flags.ts.
-ENTRYPOINT ["node", "--enable-source-maps", "--initial-old-space-size=160", "--external-memory-accounted-in-global-limit", "--heap-growing-percent=30", "--max-semi-space-size=8", "--no-parallel-scavenge", "--no-flush-bytecode", "/app/main.js"]
+ENTRYPOINT ["node", "--initial-old-space-size=160", "--external-memory-accounted-in-global-limit", "--heap-growing-percent=30", "--max-semi-space-size=8", "--no-parallel-scavenge", "--no-flush-bytecode", "/app/main.js"]
 LABEL org.opencontainers.image.licenses="Apache-2.0"
 
 FROM runtime AS acceptor

@@ -14,9 +14,9 @@ const inRoot = (...parts) => join(root, ...parts);
 const jest = ['node_modules/jest/bin/jest.js'];
 
 const tasks = {
-  // The flags are explained in server-flags.ts.
-  start: [...JSON.parse(readFileSync(inRoot('scripts', 'server-flags.json'), 'utf8')), 'services/signaldb/src/main.ts'],
-  // The same program, for its commands: npm run signaldb -- logs list
+  // The flags are explained in server-flags.ts. The compiled program follows them.
+  start: JSON.parse(readFileSync(inRoot('scripts', 'server-flags.json'), 'utf8')),
+  // The same program from its sources, for its commands: npm run signaldb -- logs list
   signaldb: ['services/signaldb/src/main.ts'],
   test: jest,
   'test:long': jest,
@@ -102,14 +102,24 @@ function install() {
   writeFileSync(stamp, wanted);
 }
 
+const node = inRoot('node_modules', 'node', 'bin', 'node');
+
+function compiledProgram() {
+  const { status, stdout } = spawnSync(node, [inRoot('scripts', 'compiled-program.ts')], {
+    stdio: ['ignore', 'pipe', 2],
+  });
+  if (status !== 0) process.exit(1);
+  return String(stdout).trim();
+}
+
 function runTask() {
   const isCallerAlive = watchCaller();
   install();
+  if (name === 'start') task.push(compiledProgram());
   if (!isCallerAlive()) process.exit(1);
   // The files of an earlier build have other names, and would be packed too.
   if (name === 'prepare') rmSync(inRoot('dist', 'signaldb'), { recursive: true, force: true });
 
-  const node = inRoot('node_modules', 'node', 'bin', 'node');
   // npm changes to the package's folder and says where it was called.
   const callerDir = process.env.npm_lifecycle_event ? (process.env.INIT_CWD ?? process.cwd()) : process.cwd();
   const child = spawn(node, [...task, ...args], {

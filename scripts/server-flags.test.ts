@@ -6,7 +6,7 @@ import { serverFlags } from './server-flags.ts';
 test('containers start with the flags that are measured', () => {
   const dockerfile = readFileSync(join(import.meta.dirname, '../deploy/Dockerfile'), 'utf8');
   const entrypoint = /^ENTRYPOINT (.*)$/m.exec(dockerfile)![1]!;
-  expect(JSON.parse(entrypoint)).toEqual(['node', '--enable-source-maps', ...serverFlags, '/app/main.js']);
+  expect(JSON.parse(entrypoint)).toEqual(['node', ...serverFlags, '/app/main.js']);
 });
 
 test('containers get the Node.js that package.json pins, not that of the base image', () => {
