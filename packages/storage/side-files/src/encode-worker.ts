@@ -1,7 +1,7 @@
 // The entry point of the encoder's thread in a writer.
-import { serveEncoder } from '@signaldb/parquet/thread';
+import { dropUnusedInts, serveEncoder } from '@signaldb/parquet/thread';
 import { keepThreadSmall } from '@signaldb/runtime/garbage';
 import { signalSideFiles } from './signal-side-files.ts';
 
-keepThreadSmall();
+keepThreadSmall(dropUnusedInts);
 serveEncoder(signalSideFiles);

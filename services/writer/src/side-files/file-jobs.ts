@@ -7,8 +7,8 @@ import type { JobReply, JobRequest, Jobs } from './jobs.ts';
 // The file is next to this one: as source code during development, compiled in a container image.
 const module = new URL(import.meta.url.endsWith('.ts') ? './job-worker.ts' : './job-worker.js', import.meta.url);
 
-/** A thread holds about 60 MB, but a new one compiles all its code again. Metrics need it every five minutes. */
-const idleMsMax = 15 * 60_000;
+/** A thread holds about 15 MB, but a new one compiles all its code again. So it stays while each round has jobs. */
+const idleMsMax = 30_000;
 
 /**
  * Runs long jobs on files in a thread of their own, so that ingest never waits for them. The thread starts with the first
@@ -64,7 +64,7 @@ export class FileJobs {
     return worker;
   }
 
-  /** Ends the thread if it has had no job for a long time. Call it between jobs. */
+  /** Ends the thread if it has had no job for a while. Call it between jobs. */
   async closeIfIdle(): Promise<void> {
     if (performance.now() - this.#usedAtMs >= idleMsMax) await this.close();
   }

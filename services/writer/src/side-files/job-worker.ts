@@ -16,10 +16,7 @@ async function answer({ name: job, job: options }: JobRequest): Promise<JobReply
   }
 }
 
-const poolCheckMs = 10_000;
-
-keepThreadSmall();
-setInterval(dropUnusedInts, poolCheckMs).unref();
+keepThreadSmall(dropUnusedInts);
 parentPort!.on(
   'message',
   (request: JobRequest) => void answer(request).then((reply) => parentPort!.postMessage(reply)),

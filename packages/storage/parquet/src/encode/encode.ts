@@ -329,7 +329,7 @@ export function assembleFile(
   return { bytes: joined(parts), rows, rowGroups: rowGroups.length };
 }
 
-/** Joins arrays into one that owns its buffer, so that it can be transferred to another thread. */
+/** Joins arrays into one that owns its buffer, so that a message to another thread copies nothing else. */
 function joined(parts: readonly Uint8Array[]): Uint8Array {
   const bytes = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
   let pos = 0;

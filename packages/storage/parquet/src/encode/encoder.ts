@@ -4,13 +4,15 @@ import { type Field, type RecordBatch, Schema } from 'apache-arrow';
 import pLimit from 'p-limit';
 import { ParquetError } from '../format/footer.ts';
 import type { EncodedFile, EncodeOptions } from './encode.ts';
-import { layoutOf, ownBuffersOf, type PackedColumn, type PackedRows, packColumns } from './pack.ts';
+import { layoutOf, type PackedColumn, type PackedRows, packColumns } from './pack.ts';
 import { type Allocator, freshMemory, SharedPackingBuffer } from './packing-buffer.ts';
 import { encodeWithSideFiles, type SideFileFunctions } from './with-side-files.ts';
 
 export interface EncoderOptions {
   /** The number of threads that encode. 0 means the calling thread. Default 1. */
   readonly workers?: number;
+  /** A thread ends after so long without a call, which frees about 15 MB. Default 75 s, so it stays for a call a minute. */
+  readonly idleMsMax?: number;
   /** How to build side files. Default: none are built. */
   readonly sideFiles?: SideFileBuilder;
 }
@@ -83,8 +85,8 @@ const plainWorker = new URL(
   import.meta.url,
 );
 
-export function createEncoder({ workers = 1, sideFiles }: EncoderOptions = {}): Encoder {
-  const threads = Array.from({ length: workers }, () => new EncodeThread(sideFiles?.worker ?? plainWorker));
+export function createEncoder({ workers = 1, idleMsMax = 75_000, sideFiles }: EncoderOptions = {}): Encoder {
+  const threads = Array.from({ length: workers }, () => new EncodeThread(sideFiles?.worker ?? plainWorker, idleMsMax));
   let closed = false;
   return {
     get pending() {
@@ -134,15 +136,24 @@ async function packInputs(
   };
 }
 
-/** A worker thread, which takes one call at a time. It starts with the first call, and again after a crash. */
+/** At a light load, the packing buffer would hold a minute of rows all the time, for one call a minute. */
+const bufferIdleMsMax = 10_000;
+
+/** A worker thread, which takes one call at a time. It starts with a call, and ends when it has long been idle. */
 class EncodeThread {
   readonly #module: URL;
-  readonly #memory = new SharedPackingBuffer();
   readonly #inTurn = pLimit(1);
+  readonly #idleTimers: readonly NodeJS.Timeout[];
+  #memory = new SharedPackingBuffer();
   #worker: Worker | undefined;
 
-  constructor(module: URL) {
+  constructor(module: URL, idleMsMax: number) {
     this.#module = module;
+    const whenIdle = (ms: number, release: () => unknown) => setTimeout(() => this.pending || release(), ms).unref();
+    this.#idleTimers = [
+      whenIdle(bufferIdleMsMax, () => (this.#memory = new SharedPackingBuffer())),
+      whenIdle(idleMsMax, () => this.#end()),
+    ];
   }
 
   get pending(): number {
@@ -168,10 +179,11 @@ class EncodeThread {
     const onExit = (code: number) => reject(new Error(`the encoder's thread ended with code ${code}`));
     worker.on('message', resolve).on('error', reject).on('exit', onExit).ref();
     try {
-      worker.postMessage(request, [...ownBuffersOf(request.packed.data)]);
+      worker.postMessage(request);
       return await promise;
     } finally {
       worker.off('message', resolve).off('error', reject).off('exit', onExit).unref();
+      for (const timer of this.#idleTimers) timer.refresh();
     }
   }
 
@@ -183,7 +195,13 @@ class EncodeThread {
     return worker.on('error', forget).on('exit', forget);
   }
 
-  close(): Promise<void> {
+  /** The next call starts a new thread. */
+  #end(): Promise<void> {
     return this.#inTurn(async () => void (await this.#worker?.terminate()));
+  }
+
+  close(): Promise<void> {
+    for (const timer of this.#idleTimers) clearTimeout(timer);
+    return this.#end();
   }
 }

@@ -1,4 +1,4 @@
-// Packs record batches into plain buffers, column by column. They can be transferred to another thread without a copy,
+// Packs record batches into plain buffers, column by column. They can be shared with another thread,
 // and the encoder reads them. The buffers of all batches are joined and converted to the file's physical types with a
 // single copy.
 import { type Data, type RecordBatch, type Schema, TimeUnit, Type, util } from 'apache-arrow';
@@ -81,20 +81,6 @@ export function* packColumns(
     });
     yield packColumn(node, segments, memory);
   }
-}
-
-/**
- * The distinct buffers of packed columns that aren't shared. Pass them on when the columns are transferred to another
- * thread.
- */
-export function ownBuffersOf(columns: readonly PackedColumn[]): Set<ArrayBuffer> {
-  const buffers = new Set<ArrayBuffer>();
-  const visit = ({ validity, offsets, values, children }: PackedColumn) => {
-    for (const view of [validity, offsets, values]) if (view?.buffer instanceof ArrayBuffer) buffers.add(view.buffer);
-    children.forEach(visit);
-  };
-  columns.forEach(visit);
-  return buffers;
 }
 
 function packColumn(node: ColumnNode, segments: readonly Segment[], memory: Allocator): PackedColumn {

@@ -43,7 +43,8 @@ class PackingBuffer implements Allocator {
   bytes(n: number): Uint8Array {
     const start = this.#at;
     this.#at += (n + 7) & ~7;
-    return this.#at <= this.buffer.byteLength ? new Uint8Array(this.buffer, start, n) : new Uint8Array(n);
+    const fits = this.#at <= this.buffer.byteLength;
+    return fits ? new Uint8Array(this.buffer, start, n) : new Uint8Array(new SharedArrayBuffer(n));
   }
 
   zeros(n: number): Uint8Array {
@@ -62,9 +63,11 @@ const bufferBytesMax = 128 << 20;
 const granule = 1 << 20;
 
 /**
- * The buffer that is filled for a thread, for one call after the other. Its size follows the recent demand. It is shared
- * with the thread and not transferred, because V8 scans its heap after each transfer of a large buffer. A buffer that is
- * replaced stays in memory until both threads have collected their garbage, so it is replaced rarely.
+ * The buffer that is filled for a thread, for one call after the other. Its size follows the recent demand. A buffer that
+ * is replaced stays in memory until both threads have collected their garbage, so it is replaced rarely.
+ *
+ * Nothing is transferred in either direction. After a thread's first transfer, V8 discards its optimized code, and from
+ * then on checks at each access of a typed array whether the buffer is still there.
  */
 export class SharedPackingBuffer {
   #buffer = new SharedArrayBuffer(0);
