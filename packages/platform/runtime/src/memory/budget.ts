@@ -107,6 +107,11 @@ export class MemoryBudget implements BudgetSize {
     return [...parts, { part: 'other', bytesMax: undefined, usedBytes: Math.max(0, other) }];
   }
 
+  /** What all parts use within this process. */
+  get trackedBytes(): number {
+    return sum(this.#consumers.map(([, consumer]) => consumer.bytes())) - this.#childBytes;
+  }
+
   /** The figures that a service sends with its heartbeats. Only the first service of a process reports its memory. */
   figuresOf(service: string): Record<string, number> {
     if (service !== this.services[0]) return {};

@@ -19,8 +19,8 @@ it('collects garbage only in a quiet or large process that has grown, and not ag
     return [collections, mib.used + mib.garbage + mib.freed];
   };
   expect(after({})).toEqual([1, 100]);
-  expect(after({ garbage: 10 })).toEqual([1, 110]);
-  expect(after({ freed: 50 })).toEqual([1, 110]);
+  expect(after({ garbage: 8 })).toEqual([1, 108]);
+  expect(after({ freed: 50 })).toEqual([1, 108]);
   expect(after({ garbage: 300 }, 'anyProcess')).toEqual([1, 400]);
   expect(after({})).toEqual([2, 100]);
   expect(after({ used: 500 })).toEqual([3, 500]);
@@ -34,6 +34,28 @@ it('collects garbage only in a quiet or large process that has grown, and not ag
 
   expect(after({ used: 20, garbage: 40 }, 'anyProcess')).toEqual([5, 60]);
   expect(after({ garbage: 60 }, 'idleThread')).toEqual([6, 20]);
+});
+
+it('collects when tracked memory is released, not while it grows', () => {
+  const mib = { rows: 0, garbage: 0 };
+  let collections = 0;
+  const tidier = new Tidier({
+    bytes: () => (100 + mib.rows + mib.garbage) * 2 ** 20,
+    trackedBytes: () => mib.rows * 2 ** 20,
+    collectGarbage() {
+      collections++;
+      mib.garbage = 0;
+    },
+    releaseFreed() {},
+  });
+  const after = (change: Partial<typeof mib>) => {
+    Object.assign(mib, change);
+    tidier.collectIfGrown('quietProcess');
+    return [collections, mib.garbage];
+  };
+  expect(after({})).toEqual([1, 0]);
+  expect(after({ rows: 50 })).toEqual([1, 0]);
+  expect(after({ rows: 0, garbage: 50 })).toEqual([2, 0]);
 });
 
 it('collects the garbage of a process in steps, once at a time', async () => {

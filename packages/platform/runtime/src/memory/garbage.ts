@@ -3,25 +3,29 @@
 //
 // The rule is the same for a process and for its threads: collect when memory has grown by some amount over its least
 // size since the last collection. Memory that is in use raises that size, so it doesn't cause collection after collection.
+// That size follows what is known to be in use: rows that wait for their commit cause no collection, and their release does.
 import v8 from 'node:v8';
+import vm from 'node:vm';
 import { v8Collector } from '@signaldb/grpc/garbage';
 
 const MiB = 2 ** 20;
 
 /** For each situation, the size above which garbage is collected, given the least size since the last collection. */
 const thresholds = {
-  quietProcess: (least: number) => least + Math.max(16 * MiB, least / 10),
+  quietProcess: (least: number) => least + Math.max(10 * MiB, least / 12),
   anyProcess: (least: number) => Math.max(768 * MiB, 1.15 * least),
   // A thread's heap is small, so a collection takes about 10 ms.
-  idleThread: (least: number) => least + Math.max(8 * MiB, least / 4),
+  idleThread: (least: number) => least + Math.max(4 * MiB, least / 4),
 };
 
 /** The memory of a process or of a thread. */
 export interface Collectable {
   bytes(): number;
+  /** How much of it is known to be in use. */
+  trackedBytes?(): number;
   /** Collects all garbage. This stops the thread for tens of milliseconds. */
   collectGarbage(): void;
-  /** Does that in small steps, which keeps optimized code: see `keepThreadSmall`. */
+  /** See the function of this name. */
   collectInSteps?(): Promise<void>;
   /** Returns memory that was freed to the operating system. */
   releaseFreed(): void;
@@ -30,7 +34,8 @@ export interface Collectable {
 /** Applies the rule to the memory of one process or thread. */
 export class Tidier {
   readonly #memory: Collectable;
-  #leastBytes = 0;
+  /** Without the tracked bytes. */
+  #leastBytes = Number.NEGATIVE_INFINITY;
   #isCollecting = false;
 
   constructor(memory: Collectable) {
@@ -41,8 +46,9 @@ export class Tidier {
     if (this.#isCollecting) return;
     const memory = this.#memory;
     const bytes = memory.bytes();
-    this.#leastBytes = Math.min(this.#leastBytes, bytes);
-    const bytesMax = thresholds[situation](this.#leastBytes);
+    const trackedBytes = memory.trackedBytes?.() ?? 0;
+    this.#leastBytes = Math.min(this.#leastBytes, bytes - trackedBytes);
+    const bytesMax = thresholds[situation](Math.max(0, this.#leastBytes + trackedBytes));
     if (bytes <= bytesMax) return;
     memory.releaseFreed();
     if (memory.bytes() <= bytesMax) return;
@@ -54,12 +60,35 @@ export class Tidier {
 
   #onCollected(): void {
     this.#memory.releaseFreed();
-    this.#leastBytes = this.#memory.bytes();
+    this.#leastBytes = this.#memory.bytes() - (this.#memory.trackedBytes?.() ?? 0);
     this.#isCollecting = false;
   }
 }
 
-let collect: (() => void) | undefined;
+let collector: ReturnType<typeof v8Collector> | undefined;
+
+/** Collects all garbage of the calling thread at once. */
+export function collectGarbage(): void {
+  collector ??= v8Collector();
+  collector();
+  // Another thread frees the buffers of a collection. The next collection waits for it.
+  collector({ type: 'minor' });
+}
+
+/**
+ * Collects it incrementally. A forced collection drops the shapes of all classes that have no object at that moment, and
+ * with them most optimized code. An incremental one keeps them.
+ */
+export async function collectInSteps(): Promise<void> {
+  // Measuring is the only way to start an incremental collection. Node would warn that it is experimental.
+  const { emitWarning } = process;
+  process.emitWarning = () => {};
+  const marked = vm.measureMemory({ execution: 'eager' });
+  process.emitWarning = emitWarning;
+  await marked;
+  collector ??= v8Collector();
+  collector({ type: 'minor' });
+}
 
 /** A process can collect only the garbage of its main thread, so each other thread looks after its own. */
 const thread = new Tidier({
@@ -67,10 +96,8 @@ const thread = new Tidier({
     const { used_heap_size: heap, external_memory: buffers } = v8.getHeapStatistics();
     return heap + buffers;
   },
-  collectGarbage() {
-    collect ??= v8Collector();
-    collect();
-  },
+  collectGarbage,
+  collectInSteps,
   releaseFreed() {},
 });
 
@@ -78,12 +105,13 @@ const checkMs = 2000;
 const idleShareMax = 0.05;
 
 /**
- * Call this once in a worker thread. A busy thread is left to V8: a forced collection drops the shapes of all classes that
- * have no object at that moment, and with them most optimized code. V8's incremental collections keep them.
+ * Call this once in a worker thread. A busy thread is left to V8.
+ * @param dropUnused empties pools of what wasn't used since its last call
  */
-export function keepThreadSmall(): void {
+export function keepThreadSmall(dropUnused?: () => void): void {
   let before = performance.eventLoopUtilization();
   setInterval(() => {
+    dropUnused?.();
     if (performance.eventLoopUtilization(before).utilization <= idleShareMax) thread.collectIfGrown('idleThread');
     before = performance.eventLoopUtilization();
   }, checkMs).unref();

@@ -1,9 +1,7 @@
 // Measures the memory of this process, and gives what it doesn't need back to the operating system.
 import v8 from 'node:v8';
-import vm from 'node:vm';
-import { v8Collector } from '@signaldb/grpc/garbage';
 import koffi from 'koffi';
-import type { Collectable } from './garbage.ts';
+import { type Collectable, collectGarbage, collectInSteps } from './garbage.ts';
 import { privateBytes } from './private-bytes.ts';
 
 /** What the guard needs from a process. */
@@ -18,35 +16,16 @@ export interface ProcessMemory extends Collectable {
 const oldShare = 0.8;
 
 export function processMemory(): ProcessMemory {
-  const collect = v8Collector();
   return {
     bytes: privateBytes,
     heapShare() {
       const { used_heap_size: used, heap_size_limit: limit } = v8.getHeapStatistics();
       return used / (limit * oldShare);
     },
-    collectGarbage() {
-      collect();
-      // Another thread frees the buffers of a collection. The next collection waits for it.
-      collect({ type: 'minor' });
-    },
-    async collectInSteps() {
-      await markIncrementally();
-      collect({ type: 'minor' });
-    },
+    collectGarbage,
+    collectInSteps,
     ...mallocFunctions(),
   };
-}
-
-/** Measuring is the only way to start an incremental collection. Node would warn that it is experimental. */
-function markIncrementally(): Promise<unknown> {
-  const { emitWarning } = process;
-  process.emitWarning = () => {};
-  try {
-    return vm.measureMemory({ execution: 'eager' });
-  } finally {
-    process.emitWarning = emitWarning;
-  }
 }
 
 /** Collects all garbage, and returns its memory to the operating system. */

@@ -21,6 +21,8 @@ const containerCheckMs = 200;
 const tidyMs = 5000;
 /** A process that uses more of a core than this is busy, and V8 collects its garbage often enough. */
 const quietShareMax = 0.25;
+/** Between these shares, it frees some memory, and returning that costs next to nothing. */
+const [idleShareMax, lightShareMax] = [0.003, 0.05];
 const warnMsMin = 60_000;
 
 /** Creates the budget of this process, with its metrics, and runs its guard until the process ends. */
@@ -28,7 +30,7 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   const own = processMemory();
   const memory = new MemoryBudget({ ...options, process: own });
   const tidier = new Tidier(own);
-  keepTidy(own, tidier);
+  keepTidy(own, memory);
   limitGarbageOfThreads();
   const { bytesMax, source, guard } = memory;
   logger.info({ bytesMax, source }, 'memory budget');
@@ -62,12 +64,15 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   return memory;
 }
 
-function keepTidy(own: ProcessMemory, tidier: Tidier): void {
+function keepTidy(own: ProcessMemory, memory: MemoryBudget): void {
+  const tidier = new Tidier({ ...own, trackedBytes: () => memory.trackedBytes });
   let before = process.cpuUsage();
   everyTick(tidyMs, () => {
     const { user, system } = process.cpuUsage(before);
-    const isQuiet = (user + system) / 1000 / tidyMs <= quietShareMax;
+    const share = (user + system) / 1000 / tidyMs;
+    const isQuiet = share <= quietShareMax;
     own.setQuiet?.(isQuiet);
+    if (share > idleShareMax && share <= lightShareMax) own.releaseFreed();
     if (isQuiet) tidier.collectIfGrown('quietProcess');
     before = process.cpuUsage();
   });
