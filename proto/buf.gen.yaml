@@ -1,3 +1,4 @@
+# The complete code, as `npm run pack` publishes it. scripts/gen.ts leaves out the JSON methods that SignalDB doesn't call.
 version: v2
 clean: true
 inputs:

@@ -3,13 +3,21 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parse } from 'yaml';
 
 const root = join(import.meta.dirname, '..');
 const proto = join(root, 'proto');
 const buf = join(root, 'node_modules', '.bin', 'buf');
 const before = generatedFiles();
 
-execFileSync(buf, ['generate'], { cwd: proto, stdio: 'inherit' });
+/** The definitions whose JSON methods SignalDB calls. */
+const pathsWithJson = ['flowctl/control_plane.proto', 'opentelemetry', 'tempopb'];
+const withoutJson = readFileSync(join(proto, 'buf.gen.yaml'), 'utf8').replace('JsonMethods=true', 'JsonMethods=false');
+for (const args of [
+  ['--template', JSON.stringify(parse(withoutJson))],
+  ['.', '--clean=false', ...pathsWithJson.flatMap((path) => ['--path', path])],
+])
+  execFileSync(buf, ['generate', ...args], { cwd: proto, stdio: 'inherit' });
 writeFileSync(join(proto, 'gen', 'descriptors.ts'), descriptorsModule());
 // Imported late, because the services' schemas import the code that was just generated.
 for (const script of ['configuration-docs.ts', 'chart-settings.ts', 'kernel-module.ts'])

@@ -29,10 +29,13 @@ interface Manifest {
   readonly engines?: Record<string, string>;
 }
 
+/** Where the code of `proto` is generated again, relative to it. From there, its imports find their packages. */
+const protoOutput = join('dist', `pack-${process.pid}`);
+
 const isGenerated = (name: string): boolean => name === '@signaldb/proto';
 const folderOf = (name: string): string =>
   isGenerated(name) ? 'proto' : dirname(globSync(`packages/{,*/}${basename(name)}/package.json`, { cwd: root })[0]!);
-const sourcesOf = (name: string): string => (isGenerated(name) ? 'gen' : 'src');
+const sourcesOf = (name: string): string => (isGenerated(name) ? join(protoOutput, 'gen') : 'src');
 const manifestOf = (name: string): Manifest =>
   JSON.parse(readFileSync(join(root, folderOf(name), 'package.json'), 'utf8'));
 const isOwn = (name: string): boolean => name.startsWith('@signaldb/');
@@ -46,6 +49,13 @@ function ownDependencies(name: string): string[] {
 function run(command: string, args: string[], cwd: string): void {
   const { status, stdout } = spawnSync(command, args, { cwd, stdio: ['ignore', 'pipe', 'inherit'] });
   if (status !== 0) throw new Error(`${command} ${args.join(' ')} failed\n${stdout}`);
+}
+
+/** Users get the JSON methods of all messages, while `proto/gen` has only those that SignalDB calls. */
+function generateCompleteProto(): void {
+  const proto = join(root, 'proto');
+  run(join(root, 'node_modules', '.bin', 'buf'), ['generate', '--output', protoOutput], proto);
+  cpSync(join(proto, 'gen', 'descriptors.ts'), join(proto, protoOutput, 'gen', 'descriptors.ts'));
 }
 
 function compile(names: readonly string[], into: string): void {
@@ -74,7 +84,7 @@ async function stage(name: string, compiled: string, folder: string): Promise<vo
   if (existsSync(join(source, 'README.md'))) cpSync(join(source, 'README.md'), join(folder, 'README.md'));
   cpSync(join(root, 'LICENSE'), join(folder, 'LICENSE'));
 
-  const stemOf = (file: string) => file.replace(`./${sourcesOf(name)}/`, '').replace(/\.ts$/, '');
+  const stemOf = (file: string) => file.replace(/^\.\/(?:gen|src)\//, '').replace(/\.ts$/, '');
   // The generated code has no classes and no state, so its copies needn't be shared.
   const script = isGenerated(name) ? '.js' : '.shared.js';
   if (!isGenerated(name))
@@ -108,6 +118,7 @@ function dependenciesOf(name: string): object {
 const work = mkdtempSync(join(tmpdir(), 'pack-'));
 try {
   const names = [...new Set([...libraries, ...libraries.flatMap(ownDependencies)])];
+  generateCompleteProto();
   compile(names, work);
   for (const name of names) await stage(name, work, join(work, 'staged', name));
   mkdirSync(target, { recursive: true });
@@ -122,5 +133,5 @@ try {
     console.log(`${name} ${manifest.version}`);
   }
 } finally {
-  rmSync(work, { recursive: true, force: true });
+  for (const dir of [work, join(root, 'proto', protoOutput)]) rmSync(dir, { recursive: true, force: true });
 }

@@ -30,48 +30,6 @@ export namespace ServiceType {
   export type UNRECOGNIZED = typeof ServiceType.UNRECOGNIZED;
 }
 
-export function serviceTypeFromJSON(object: any): ServiceType {
-  switch (object) {
-    case 0:
-    case "SERVICE_TYPE_UNSPECIFIED":
-      return ServiceType.SERVICE_TYPE_UNSPECIFIED;
-    case 1:
-    case "SERVICE_TYPE_SOURCE":
-      return ServiceType.SERVICE_TYPE_SOURCE;
-    case 2:
-    case "SERVICE_TYPE_PROCESSOR":
-      return ServiceType.SERVICE_TYPE_PROCESSOR;
-    case 3:
-    case "SERVICE_TYPE_SINK":
-      return ServiceType.SERVICE_TYPE_SINK;
-    case 4:
-    case "SERVICE_TYPE_PIPELINE":
-      return ServiceType.SERVICE_TYPE_PIPELINE;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return ServiceType.UNRECOGNIZED;
-  }
-}
-
-export function serviceTypeToJSON(object: ServiceType): string {
-  switch (object) {
-    case ServiceType.SERVICE_TYPE_UNSPECIFIED:
-      return "SERVICE_TYPE_UNSPECIFIED";
-    case ServiceType.SERVICE_TYPE_SOURCE:
-      return "SERVICE_TYPE_SOURCE";
-    case ServiceType.SERVICE_TYPE_PROCESSOR:
-      return "SERVICE_TYPE_PROCESSOR";
-    case ServiceType.SERVICE_TYPE_SINK:
-      return "SERVICE_TYPE_SINK";
-    case ServiceType.SERVICE_TYPE_PIPELINE:
-      return "SERVICE_TYPE_PIPELINE";
-    case ServiceType.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 /** What the newer of two schemas is to the older one. */
 export const CompatibilityLevel = {
   COMPATIBILITY_NONE: 0,
@@ -92,43 +50,6 @@ export namespace CompatibilityLevel {
   export type COMPATIBILITY_FORWARD = typeof CompatibilityLevel.COMPATIBILITY_FORWARD;
   export type COMPATIBILITY_FULL = typeof CompatibilityLevel.COMPATIBILITY_FULL;
   export type UNRECOGNIZED = typeof CompatibilityLevel.UNRECOGNIZED;
-}
-
-export function compatibilityLevelFromJSON(object: any): CompatibilityLevel {
-  switch (object) {
-    case 0:
-    case "COMPATIBILITY_NONE":
-      return CompatibilityLevel.COMPATIBILITY_NONE;
-    case 1:
-    case "COMPATIBILITY_BACKWARD":
-      return CompatibilityLevel.COMPATIBILITY_BACKWARD;
-    case 2:
-    case "COMPATIBILITY_FORWARD":
-      return CompatibilityLevel.COMPATIBILITY_FORWARD;
-    case 3:
-    case "COMPATIBILITY_FULL":
-      return CompatibilityLevel.COMPATIBILITY_FULL;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return CompatibilityLevel.UNRECOGNIZED;
-  }
-}
-
-export function compatibilityLevelToJSON(object: CompatibilityLevel): string {
-  switch (object) {
-    case CompatibilityLevel.COMPATIBILITY_NONE:
-      return "COMPATIBILITY_NONE";
-    case CompatibilityLevel.COMPATIBILITY_BACKWARD:
-      return "COMPATIBILITY_BACKWARD";
-    case CompatibilityLevel.COMPATIBILITY_FORWARD:
-      return "COMPATIBILITY_FORWARD";
-    case CompatibilityLevel.COMPATIBILITY_FULL:
-      return "COMPATIBILITY_FULL";
-    case CompatibilityLevel.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 /** What components send to each other. It never passes through the control plane. */
@@ -394,71 +315,6 @@ export const Event: MessageFns<Event> = {
     }
   },
 
-  fromJSON(object: any): Event {
-    return {
-      eventType: isSet(object.eventType)
-        ? globalThis.String(object.eventType)
-        : isSet(object.event_type)
-        ? globalThis.String(object.event_type)
-        : "",
-      payload: isSet(object.payload) ? Buffer.from(bytesFromBase64(object.payload)) : Buffer.alloc(0),
-      schemaVersion: isSet(object.schemaVersion)
-        ? globalThis.Number(object.schemaVersion)
-        : isSet(object.schema_version)
-        ? globalThis.Number(object.schema_version)
-        : 0,
-      timestamp: isSet(object.timestamp) ? fromJsonTimestamp(object.timestamp) : undefined,
-      metadata: isObject(object.metadata)
-        ? (globalThis.Object.entries(object.metadata) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-      arrowMetadata: isSet(object.arrowMetadata)
-        ? ArrowMetadata.fromJSON(object.arrowMetadata)
-        : isSet(object.arrow_metadata)
-        ? ArrowMetadata.fromJSON(object.arrow_metadata)
-        : undefined,
-    };
-  },
-
-  toJSON(message: Event): unknown {
-    const obj: any = {};
-    if (message.eventType !== "") {
-      obj.eventType = message.eventType;
-    }
-    if (message.payload.length !== 0) {
-      obj.payload = base64FromBytes(message.payload);
-    }
-    if (message.schemaVersion !== 0) {
-      obj.schemaVersion = Math.round(message.schemaVersion);
-    }
-    if (message.timestamp !== undefined) {
-      obj.timestamp = fromTimestamp(message.timestamp).toISOString();
-    }
-    if (message.metadata) {
-      const entries = globalThis.Object.entries(message.metadata) as [string, string][];
-      if (entries.length > 0) {
-        obj.metadata = {};
-        entries.forEach(([k, v]) => {
-          obj.metadata[k] = v;
-        });
-      }
-    }
-    if (message.arrowMetadata !== undefined) {
-      obj.arrowMetadata = ArrowMetadata.toJSON(message.arrowMetadata);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<Event>): Event {
     return Event.fromPartial(base ?? {});
   },
@@ -540,24 +396,6 @@ export const Event_MetadataEntry: MessageFns<Event_MetadataEntry> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): Event_MetadataEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.String(object.value) : "",
-    };
-  },
-
-  toJSON(message: Event_MetadataEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== "") {
-      obj.value = message.value;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<Event_MetadataEntry>): Event_MetadataEntry {
@@ -666,80 +504,6 @@ export const ArrowMetadata: MessageFns<ArrowMetadata> = {
     }
   },
 
-  fromJSON(object: any): ArrowMetadata {
-    return {
-      schemaFingerprint: isSet(object.schemaFingerprint)
-        ? globalThis.String(object.schemaFingerprint)
-        : isSet(object.schema_fingerprint)
-        ? globalThis.String(object.schema_fingerprint)
-        : "",
-      numRows: isSet(object.numRows) ? BigInt(object.numRows) : isSet(object.num_rows) ? BigInt(object.num_rows) : 0n,
-      columnNames: globalThis.Array.isArray(object?.columnNames)
-        ? object.columnNames.map((e: any) => globalThis.String(e))
-        : globalThis.Array.isArray(object?.column_names)
-        ? object.column_names.map((e: any) => globalThis.String(e))
-        : [],
-      customMetadata: isObject(object.customMetadata)
-        ? (globalThis.Object.entries(object.customMetadata) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : isObject(object.custom_metadata)
-        ? (globalThis.Object.entries(object.custom_metadata) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-      compressionCodec: isSet(object.compressionCodec)
-        ? globalThis.String(object.compressionCodec)
-        : isSet(object.compression_codec)
-        ? globalThis.String(object.compression_codec)
-        : "",
-    };
-  },
-
-  toJSON(message: ArrowMetadata): unknown {
-    const obj: any = {};
-    if (message.schemaFingerprint !== "") {
-      obj.schemaFingerprint = message.schemaFingerprint;
-    }
-    if (message.numRows !== 0n) {
-      obj.numRows = message.numRows.toString();
-    }
-    if (message.columnNames?.length) {
-      obj.columnNames = message.columnNames;
-    }
-    if (message.customMetadata) {
-      const entries = globalThis.Object.entries(message.customMetadata) as [string, string][];
-      if (entries.length > 0) {
-        obj.customMetadata = {};
-        entries.forEach(([k, v]) => {
-          obj.customMetadata[k] = v;
-        });
-      }
-    }
-    if (message.compressionCodec !== "") {
-      obj.compressionCodec = message.compressionCodec;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ArrowMetadata>): ArrowMetadata {
     return ArrowMetadata.fromPartial(base ?? {});
   },
@@ -816,24 +580,6 @@ export const ArrowMetadata_CustomMetadataEntry: MessageFns<ArrowMetadata_CustomM
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ArrowMetadata_CustomMetadataEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.String(object.value) : "",
-    };
-  },
-
-  toJSON(message: ArrowMetadata_CustomMetadataEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== "") {
-      obj.value = message.value;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ArrowMetadata_CustomMetadataEntry>): ArrowMetadata_CustomMetadataEntry {
@@ -981,95 +727,6 @@ export const ServiceInfo: MessageFns<ServiceInfo> = {
     }
   },
 
-  fromJSON(object: any): ServiceInfo {
-    return {
-      serviceId: isSet(object.serviceId)
-        ? globalThis.String(object.serviceId)
-        : isSet(object.service_id)
-        ? globalThis.String(object.service_id)
-        : "",
-      serviceType: isSet(object.serviceType)
-        ? serviceTypeFromJSON(object.serviceType)
-        : isSet(object.service_type)
-        ? serviceTypeFromJSON(object.service_type)
-        : 0,
-      inputEventTypes: globalThis.Array.isArray(object?.inputEventTypes)
-        ? object.inputEventTypes.map((e: any) => globalThis.String(e))
-        : globalThis.Array.isArray(object?.input_event_types)
-        ? object.input_event_types.map((e: any) => globalThis.String(e))
-        : [],
-      outputEventTypes: globalThis.Array.isArray(object?.outputEventTypes)
-        ? object.outputEventTypes.map((e: any) => globalThis.String(e))
-        : globalThis.Array.isArray(object?.output_event_types)
-        ? object.output_event_types.map((e: any) => globalThis.String(e))
-        : [],
-      healthEndpoint: isSet(object.healthEndpoint)
-        ? globalThis.String(object.healthEndpoint)
-        : isSet(object.health_endpoint)
-        ? globalThis.String(object.health_endpoint)
-        : "",
-      maxInflight: isSet(object.maxInflight)
-        ? globalThis.Number(object.maxInflight)
-        : isSet(object.max_inflight)
-        ? globalThis.Number(object.max_inflight)
-        : 0,
-      metadata: isObject(object.metadata)
-        ? (globalThis.Object.entries(object.metadata) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-      supportedSchemas: globalThis.Array.isArray(object?.supportedSchemas)
-        ? object.supportedSchemas.map((e: any) => SchemaInfo.fromJSON(e))
-        : globalThis.Array.isArray(object?.supported_schemas)
-        ? object.supported_schemas.map((e: any) => SchemaInfo.fromJSON(e))
-        : [],
-    };
-  },
-
-  toJSON(message: ServiceInfo): unknown {
-    const obj: any = {};
-    if (message.serviceId !== "") {
-      obj.serviceId = message.serviceId;
-    }
-    if (message.serviceType !== 0) {
-      obj.serviceType = serviceTypeToJSON(message.serviceType);
-    }
-    if (message.inputEventTypes?.length) {
-      obj.inputEventTypes = message.inputEventTypes;
-    }
-    if (message.outputEventTypes?.length) {
-      obj.outputEventTypes = message.outputEventTypes;
-    }
-    if (message.healthEndpoint !== "") {
-      obj.healthEndpoint = message.healthEndpoint;
-    }
-    if (message.maxInflight !== 0) {
-      obj.maxInflight = Math.round(message.maxInflight);
-    }
-    if (message.metadata) {
-      const entries = globalThis.Object.entries(message.metadata) as [string, string][];
-      if (entries.length > 0) {
-        obj.metadata = {};
-        entries.forEach(([k, v]) => {
-          obj.metadata[k] = v;
-        });
-      }
-    }
-    if (message.supportedSchemas?.length) {
-      obj.supportedSchemas = message.supportedSchemas.map((e) => SchemaInfo.toJSON(e));
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ServiceInfo>): ServiceInfo {
     return ServiceInfo.fromPartial(base ?? {});
   },
@@ -1149,24 +806,6 @@ export const ServiceInfo_MetadataEntry: MessageFns<ServiceInfo_MetadataEntry> = 
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ServiceInfo_MetadataEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.String(object.value) : "",
-    };
-  },
-
-  toJSON(message: ServiceInfo_MetadataEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== "") {
-      obj.value = message.value;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ServiceInfo_MetadataEntry>): ServiceInfo_MetadataEntry {
@@ -1250,68 +889,6 @@ export const ServiceAck: MessageFns<ServiceAck> = {
     }
   },
 
-  fromJSON(object: any): ServiceAck {
-    return {
-      serviceId: isSet(object.serviceId)
-        ? globalThis.String(object.serviceId)
-        : isSet(object.service_id)
-        ? globalThis.String(object.service_id)
-        : "",
-      topicNames: globalThis.Array.isArray(object?.topicNames)
-        ? object.topicNames.map((e: any) => globalThis.String(e))
-        : globalThis.Array.isArray(object?.topic_names)
-        ? object.topic_names.map((e: any) => globalThis.String(e))
-        : [],
-      connectionInfo: isObject(object.connectionInfo)
-        ? (globalThis.Object.entries(object.connectionInfo) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : isObject(object.connection_info)
-        ? (globalThis.Object.entries(object.connection_info) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-    };
-  },
-
-  toJSON(message: ServiceAck): unknown {
-    const obj: any = {};
-    if (message.serviceId !== "") {
-      obj.serviceId = message.serviceId;
-    }
-    if (message.topicNames?.length) {
-      obj.topicNames = message.topicNames;
-    }
-    if (message.connectionInfo) {
-      const entries = globalThis.Object.entries(message.connectionInfo) as [string, string][];
-      if (entries.length > 0) {
-        obj.connectionInfo = {};
-        entries.forEach(([k, v]) => {
-          obj.connectionInfo[k] = v;
-        });
-      }
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ServiceAck>): ServiceAck {
     return ServiceAck.fromPartial(base ?? {});
   },
@@ -1386,24 +963,6 @@ export const ServiceAck_ConnectionInfoEntry: MessageFns<ServiceAck_ConnectionInf
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ServiceAck_ConnectionInfoEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.String(object.value) : "",
-    };
-  },
-
-  toJSON(message: ServiceAck_ConnectionInfoEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== "") {
-      obj.value = message.value;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ServiceAck_ConnectionInfoEntry>): ServiceAck_ConnectionInfoEntry {
@@ -1487,51 +1046,6 @@ export const ServiceHeartbeat: MessageFns<ServiceHeartbeat> = {
     }
   },
 
-  fromJSON(object: any): ServiceHeartbeat {
-    return {
-      serviceId: isSet(object.serviceId)
-        ? globalThis.String(object.serviceId)
-        : isSet(object.service_id)
-        ? globalThis.String(object.service_id)
-        : "",
-      timestamp: isSet(object.timestamp) ? fromJsonTimestamp(object.timestamp) : undefined,
-      metrics: isObject(object.metrics)
-        ? (globalThis.Object.entries(object.metrics) as [string, any][]).reduce(
-          (acc: { [key: string]: number }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.Number(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-    };
-  },
-
-  toJSON(message: ServiceHeartbeat): unknown {
-    const obj: any = {};
-    if (message.serviceId !== "") {
-      obj.serviceId = message.serviceId;
-    }
-    if (message.timestamp !== undefined) {
-      obj.timestamp = fromTimestamp(message.timestamp).toISOString();
-    }
-    if (message.metrics) {
-      const entries = globalThis.Object.entries(message.metrics) as [string, number][];
-      if (entries.length > 0) {
-        obj.metrics = {};
-        entries.forEach(([k, v]) => {
-          obj.metrics[k] = floatToJson(v);
-        });
-      }
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ServiceHeartbeat>): ServiceHeartbeat {
     return ServiceHeartbeat.fromPartial(base ?? {});
   },
@@ -1608,24 +1122,6 @@ export const ServiceHeartbeat_MetricsEntry: MessageFns<ServiceHeartbeat_MetricsE
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ServiceHeartbeat_MetricsEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.Number(object.value) : 0,
-    };
-  },
-
-  toJSON(message: ServiceHeartbeat_MetricsEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== 0) {
-      obj.value = floatToJson(message.value);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ServiceHeartbeat_MetricsEntry>): ServiceHeartbeat_MetricsEntry {
@@ -1709,68 +1205,6 @@ export const HeartbeatAck: MessageFns<HeartbeatAck> = {
     }
   },
 
-  fromJSON(object: any): HeartbeatAck {
-    return {
-      serviceId: isSet(object.serviceId)
-        ? globalThis.String(object.serviceId)
-        : isSet(object.service_id)
-        ? globalThis.String(object.service_id)
-        : "",
-      topicNames: globalThis.Array.isArray(object?.topicNames)
-        ? object.topicNames.map((e: any) => globalThis.String(e))
-        : globalThis.Array.isArray(object?.topic_names)
-        ? object.topic_names.map((e: any) => globalThis.String(e))
-        : [],
-      connectionInfo: isObject(object.connectionInfo)
-        ? (globalThis.Object.entries(object.connectionInfo) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : isObject(object.connection_info)
-        ? (globalThis.Object.entries(object.connection_info) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-    };
-  },
-
-  toJSON(message: HeartbeatAck): unknown {
-    const obj: any = {};
-    if (message.serviceId !== "") {
-      obj.serviceId = message.serviceId;
-    }
-    if (message.topicNames?.length) {
-      obj.topicNames = message.topicNames;
-    }
-    if (message.connectionInfo) {
-      const entries = globalThis.Object.entries(message.connectionInfo) as [string, string][];
-      if (entries.length > 0) {
-        obj.connectionInfo = {};
-        entries.forEach(([k, v]) => {
-          obj.connectionInfo[k] = v;
-        });
-      }
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<HeartbeatAck>): HeartbeatAck {
     return HeartbeatAck.fromPartial(base ?? {});
   },
@@ -1845,24 +1279,6 @@ export const HeartbeatAck_ConnectionInfoEntry: MessageFns<HeartbeatAck_Connectio
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): HeartbeatAck_ConnectionInfoEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.String(object.value) : "",
-    };
-  },
-
-  toJSON(message: HeartbeatAck_ConnectionInfoEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== "") {
-      obj.value = message.value;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<HeartbeatAck_ConnectionInfoEntry>): HeartbeatAck_ConnectionInfoEntry {
@@ -1979,79 +1395,6 @@ export const ServiceStatus: MessageFns<ServiceStatus> = {
     }
   },
 
-  fromJSON(object: any): ServiceStatus {
-    return {
-      serviceId: isSet(object.serviceId)
-        ? globalThis.String(object.serviceId)
-        : isSet(object.service_id)
-        ? globalThis.String(object.service_id)
-        : "",
-      serviceType: isSet(object.serviceType)
-        ? serviceTypeFromJSON(object.serviceType)
-        : isSet(object.service_type)
-        ? serviceTypeFromJSON(object.service_type)
-        : 0,
-      isHealthy: isSet(object.isHealthy)
-        ? globalThis.Boolean(object.isHealthy)
-        : isSet(object.is_healthy)
-        ? globalThis.Boolean(object.is_healthy)
-        : false,
-      lastHeartbeat: isSet(object.lastHeartbeat)
-        ? fromJsonTimestamp(object.lastHeartbeat)
-        : isSet(object.last_heartbeat)
-        ? fromJsonTimestamp(object.last_heartbeat)
-        : undefined,
-      metrics: isObject(object.metrics)
-        ? (globalThis.Object.entries(object.metrics) as [string, any][]).reduce(
-          (acc: { [key: string]: number }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.Number(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-      componentId: isSet(object.componentId)
-        ? globalThis.String(object.componentId)
-        : isSet(object.component_id)
-        ? globalThis.String(object.component_id)
-        : "",
-    };
-  },
-
-  toJSON(message: ServiceStatus): unknown {
-    const obj: any = {};
-    if (message.serviceId !== "") {
-      obj.serviceId = message.serviceId;
-    }
-    if (message.serviceType !== 0) {
-      obj.serviceType = serviceTypeToJSON(message.serviceType);
-    }
-    if (message.isHealthy !== false) {
-      obj.isHealthy = message.isHealthy;
-    }
-    if (message.lastHeartbeat !== undefined) {
-      obj.lastHeartbeat = fromTimestamp(message.lastHeartbeat).toISOString();
-    }
-    if (message.metrics) {
-      const entries = globalThis.Object.entries(message.metrics) as [string, number][];
-      if (entries.length > 0) {
-        obj.metrics = {};
-        entries.forEach(([k, v]) => {
-          obj.metrics[k] = floatToJson(v);
-        });
-      }
-    }
-    if (message.componentId !== "") {
-      obj.componentId = message.componentId;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ServiceStatus>): ServiceStatus {
     return ServiceStatus.fromPartial(base ?? {});
   },
@@ -2133,24 +1476,6 @@ export const ServiceStatus_MetricsEntry: MessageFns<ServiceStatus_MetricsEntry> 
     }
   },
 
-  fromJSON(object: any): ServiceStatus_MetricsEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.Number(object.value) : 0,
-    };
-  },
-
-  toJSON(message: ServiceStatus_MetricsEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== 0) {
-      obj.value = floatToJson(message.value);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ServiceStatus_MetricsEntry>): ServiceStatus_MetricsEntry {
     return ServiceStatus_MetricsEntry.fromPartial(base ?? {});
   },
@@ -2205,22 +1530,6 @@ export const ServiceList: MessageFns<ServiceList> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ServiceList {
-    return {
-      services: globalThis.Array.isArray(object?.services)
-        ? object.services.map((e: any) => ServiceStatus.fromJSON(e))
-        : [],
-    };
-  },
-
-  toJSON(message: ServiceList): unknown {
-    const obj: any = {};
-    if (message.services?.length) {
-      obj.services = message.services.map((e) => ServiceStatus.toJSON(e));
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ServiceList>): ServiceList {
@@ -2340,60 +1649,6 @@ export const SchemaInfo: MessageFns<SchemaInfo> = {
     }
   },
 
-  fromJSON(object: any): SchemaInfo {
-    return {
-      eventType: isSet(object.eventType)
-        ? globalThis.String(object.eventType)
-        : isSet(object.event_type)
-        ? globalThis.String(object.event_type)
-        : "",
-      schemaFormat: isSet(object.schemaFormat)
-        ? globalThis.String(object.schemaFormat)
-        : isSet(object.schema_format)
-        ? globalThis.String(object.schema_format)
-        : "",
-      schemaFingerprint: isSet(object.schemaFingerprint)
-        ? globalThis.String(object.schemaFingerprint)
-        : isSet(object.schema_fingerprint)
-        ? globalThis.String(object.schema_fingerprint)
-        : "",
-      schemaDefinition: isSet(object.schemaDefinition)
-        ? Buffer.from(bytesFromBase64(object.schemaDefinition))
-        : isSet(object.schema_definition)
-        ? Buffer.from(bytesFromBase64(object.schema_definition))
-        : Buffer.alloc(0),
-      version: isSet(object.version) ? globalThis.Number(object.version) : 0,
-      compatibleVersions: globalThis.Array.isArray(object?.compatibleVersions)
-        ? object.compatibleVersions.map((e: any) => globalThis.String(e))
-        : globalThis.Array.isArray(object?.compatible_versions)
-        ? object.compatible_versions.map((e: any) => globalThis.String(e))
-        : [],
-    };
-  },
-
-  toJSON(message: SchemaInfo): unknown {
-    const obj: any = {};
-    if (message.eventType !== "") {
-      obj.eventType = message.eventType;
-    }
-    if (message.schemaFormat !== "") {
-      obj.schemaFormat = message.schemaFormat;
-    }
-    if (message.schemaFingerprint !== "") {
-      obj.schemaFingerprint = message.schemaFingerprint;
-    }
-    if (message.schemaDefinition.length !== 0) {
-      obj.schemaDefinition = base64FromBytes(message.schemaDefinition);
-    }
-    if (message.version !== 0) {
-      obj.version = Math.round(message.version);
-    }
-    if (message.compatibleVersions?.length) {
-      obj.compatibleVersions = message.compatibleVersions;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<SchemaInfo>): SchemaInfo {
     return SchemaInfo.fromPartial(base ?? {});
   },
@@ -2465,32 +1720,6 @@ export const SchemaRegistration: MessageFns<SchemaRegistration> = {
     }
   },
 
-  fromJSON(object: any): SchemaRegistration {
-    return {
-      serviceId: isSet(object.serviceId)
-        ? globalThis.String(object.serviceId)
-        : isSet(object.service_id)
-        ? globalThis.String(object.service_id)
-        : "",
-      schemaInfo: isSet(object.schemaInfo)
-        ? SchemaInfo.fromJSON(object.schemaInfo)
-        : isSet(object.schema_info)
-        ? SchemaInfo.fromJSON(object.schema_info)
-        : undefined,
-    };
-  },
-
-  toJSON(message: SchemaRegistration): unknown {
-    const obj: any = {};
-    if (message.serviceId !== "") {
-      obj.serviceId = message.serviceId;
-    }
-    if (message.schemaInfo !== undefined) {
-      obj.schemaInfo = SchemaInfo.toJSON(message.schemaInfo);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<SchemaRegistration>): SchemaRegistration {
     return SchemaRegistration.fromPartial(base ?? {});
   },
@@ -2547,24 +1776,6 @@ export const SchemaAck: MessageFns<SchemaAck> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): SchemaAck {
-    return {
-      schemaInfo: isSet(object.schemaInfo)
-        ? SchemaInfo.fromJSON(object.schemaInfo)
-        : isSet(object.schema_info)
-        ? SchemaInfo.fromJSON(object.schema_info)
-        : undefined,
-    };
-  },
-
-  toJSON(message: SchemaAck): unknown {
-    const obj: any = {};
-    if (message.schemaInfo !== undefined) {
-      obj.schemaInfo = SchemaInfo.toJSON(message.schemaInfo);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<SchemaAck>): SchemaAck {
@@ -2635,32 +1846,6 @@ export const SchemaRequest: MessageFns<SchemaRequest> = {
     }
   },
 
-  fromJSON(object: any): SchemaRequest {
-    return {
-      eventType: isSet(object.eventType)
-        ? globalThis.String(object.eventType)
-        : isSet(object.event_type)
-        ? globalThis.String(object.event_type)
-        : "",
-      schemaFingerprint: isSet(object.schemaFingerprint)
-        ? globalThis.String(object.schemaFingerprint)
-        : isSet(object.schema_fingerprint)
-        ? globalThis.String(object.schema_fingerprint)
-        : "",
-    };
-  },
-
-  toJSON(message: SchemaRequest): unknown {
-    const obj: any = {};
-    if (message.eventType !== "") {
-      obj.eventType = message.eventType;
-    }
-    if (message.schemaFingerprint !== "") {
-      obj.schemaFingerprint = message.schemaFingerprint;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<SchemaRequest>): SchemaRequest {
     return SchemaRequest.fromPartial(base ?? {});
   },
@@ -2715,24 +1900,6 @@ export const SchemaResponse: MessageFns<SchemaResponse> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): SchemaResponse {
-    return {
-      schemaInfo: isSet(object.schemaInfo)
-        ? SchemaInfo.fromJSON(object.schemaInfo)
-        : isSet(object.schema_info)
-        ? SchemaInfo.fromJSON(object.schema_info)
-        : undefined,
-    };
-  },
-
-  toJSON(message: SchemaResponse): unknown {
-    const obj: any = {};
-    if (message.schemaInfo !== undefined) {
-      obj.schemaInfo = SchemaInfo.toJSON(message.schemaInfo);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<SchemaResponse>): SchemaResponse {
@@ -2825,48 +1992,6 @@ export const CompatibilityRequest: MessageFns<CompatibilityRequest> = {
     }
   },
 
-  fromJSON(object: any): CompatibilityRequest {
-    return {
-      sourceEventType: isSet(object.sourceEventType)
-        ? globalThis.String(object.sourceEventType)
-        : isSet(object.source_event_type)
-        ? globalThis.String(object.source_event_type)
-        : "",
-      targetEventType: isSet(object.targetEventType)
-        ? globalThis.String(object.targetEventType)
-        : isSet(object.target_event_type)
-        ? globalThis.String(object.target_event_type)
-        : "",
-      sourceSchemaFingerprint: isSet(object.sourceSchemaFingerprint)
-        ? globalThis.String(object.sourceSchemaFingerprint)
-        : isSet(object.source_schema_fingerprint)
-        ? globalThis.String(object.source_schema_fingerprint)
-        : "",
-      targetSchemaFingerprint: isSet(object.targetSchemaFingerprint)
-        ? globalThis.String(object.targetSchemaFingerprint)
-        : isSet(object.target_schema_fingerprint)
-        ? globalThis.String(object.target_schema_fingerprint)
-        : "",
-    };
-  },
-
-  toJSON(message: CompatibilityRequest): unknown {
-    const obj: any = {};
-    if (message.sourceEventType !== "") {
-      obj.sourceEventType = message.sourceEventType;
-    }
-    if (message.targetEventType !== "") {
-      obj.targetEventType = message.targetEventType;
-    }
-    if (message.sourceSchemaFingerprint !== "") {
-      obj.sourceSchemaFingerprint = message.sourceSchemaFingerprint;
-    }
-    if (message.targetSchemaFingerprint !== "") {
-      obj.targetSchemaFingerprint = message.targetSchemaFingerprint;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<CompatibilityRequest>): CompatibilityRequest {
     return CompatibilityRequest.fromPartial(base ?? {});
   },
@@ -2945,32 +2070,6 @@ export const CompatibilityResponse: MessageFns<CompatibilityResponse> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): CompatibilityResponse {
-    return {
-      isCompatible: isSet(object.isCompatible)
-        ? globalThis.Boolean(object.isCompatible)
-        : isSet(object.is_compatible)
-        ? globalThis.Boolean(object.is_compatible)
-        : false,
-      level: isSet(object.level) ? compatibilityLevelFromJSON(object.level) : 0,
-      changes: globalThis.Array.isArray(object?.changes) ? object.changes.map((e: any) => globalThis.String(e)) : [],
-    };
-  },
-
-  toJSON(message: CompatibilityResponse): unknown {
-    const obj: any = {};
-    if (message.isCompatible !== false) {
-      obj.isCompatible = message.isCompatible;
-    }
-    if (message.level !== 0) {
-      obj.level = compatibilityLevelToJSON(message.level);
-    }
-    if (message.changes?.length) {
-      obj.changes = message.changes;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<CompatibilityResponse>): CompatibilityResponse {
@@ -3068,18 +2167,6 @@ export interface ControlPlaneServer extends UntypedServiceImplementation {
   validateSchemaCompatibility: handleUnaryCall<CompatibilityRequest, CompatibilityResponse>;
 }
 
-function bytesFromBase64(b64: string): Uint8Array {
-  return Uint8Array.from(globalThis.Buffer.from(b64, "base64"));
-}
-
-function base64FromBytes(arr: Uint8Array): string {
-  return globalThis.Buffer.from(arr).toString("base64");
-}
-
-function floatToJson(value: number | null | undefined): number | string | null | undefined {
-  return typeof value === "number" && !globalThis.Number.isFinite(value) ? globalThis.String(value) : value;
-}
-
 type Builtin = Date | Function | Uint8Array | string | number | boolean | bigint | undefined;
 
 export type DeepPartial<T> = T extends bigint ? string | number | bigint
@@ -3089,52 +2176,9 @@ export type DeepPartial<T> = T extends bigint ? string | number | bigint
   : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
   : Partial<T>;
 
-function toTimestamp(date: Date): Timestamp {
-  const seconds = BigInt(Math.trunc(date.getTime() / 1_000));
-  const nanos = (date.getTime() % 1_000) * 1_000_000;
-  return { seconds, nanos };
-}
-
-function fromTimestamp(t: Timestamp): Date {
-  let millis = (globalThis.Number(t.seconds.toString()) || 0) * 1_000;
-  millis += (t.nanos || 0) / 1_000_000;
-  return new globalThis.Date(millis);
-}
-
-const timestampFractionRegex = /:\d{2}\.\d+/;
-
-function fromJsonTimestamp(o: any): Timestamp {
-  if (o instanceof globalThis.Date) {
-    return toTimestamp(o);
-  } else if (typeof o === "string") {
-    // Date only keeps milliseconds, and parses longer fractions in an engine-specific way,
-    // so parse the fractional seconds ourselves and give Date only the whole seconds
-    const fraction = timestampFractionRegex.exec(o);
-    if (fraction === null) {
-      return toTimestamp(new globalThis.Date(o));
-    }
-    const fractionNanos = Number(fraction[0].slice(4, 13).padEnd(9, "0"));
-    const wholeSeconds = new globalThis.Date(o.replace(fraction[0], fraction[0].slice(0, 3)));
-    const timestamp = toTimestamp(new globalThis.Date(wholeSeconds.getTime() + Math.trunc(fractionNanos / 1_000_000)));
-    return { ...timestamp, nanos: (timestamp.nanos ?? 0) + (fractionNanos % 1_000_000) };
-  } else {
-    return Timestamp.fromJSON(o);
-  }
-}
-
-function isObject(value: any): boolean {
-  return typeof value === "object" && value !== null;
-}
-
-function isSet(value: any): boolean {
-  return value !== null && value !== undefined;
-}
-
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
-  fromJSON(object: any): T;
-  toJSON(message: T): unknown;
   create(base?: DeepPartial<T>): T;
   fromPartial(object: DeepPartial<T>): T;
 }

@@ -114,32 +114,6 @@ export const Delivery: MessageFns<Delivery> = {
     }
   },
 
-  fromJSON(object: any): Delivery {
-    return {
-      events: globalThis.Array.isArray(object?.events) ? object.events.map((e: any) => Event.fromJSON(e)) : [],
-      position: isSet(object.position) ? globalThis.String(object.position) : "",
-      route: globalThis.Array.isArray(object?.route) ? object.route.map((e: any) => globalThis.String(e)) : [],
-      until: isSet(object.until) ? globalThis.String(object.until) : "",
-    };
-  },
-
-  toJSON(message: Delivery): unknown {
-    const obj: any = {};
-    if (message.events?.length) {
-      obj.events = message.events.map((e) => Event.toJSON(e));
-    }
-    if (message.position !== "") {
-      obj.position = message.position;
-    }
-    if (message.route?.length) {
-      obj.route = message.route;
-    }
-    if (message.until !== "") {
-      obj.until = message.until;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<Delivery>): Delivery {
     return Delivery.fromPartial(base ?? {});
   },
@@ -231,32 +205,6 @@ export const DeliveryAck: MessageFns<DeliveryAck> = {
     }
   },
 
-  fromJSON(object: any): DeliveryAck {
-    return {
-      events: globalThis.Array.isArray(object?.events) ? object.events.map((e: any) => Event.fromJSON(e)) : [],
-      position: isSet(object.position) ? globalThis.String(object.position) : "",
-      end: isSet(object.end) ? globalThis.Boolean(object.end) : false,
-      hops: isSet(object.hops) ? globalThis.Number(object.hops) : 0,
-    };
-  },
-
-  toJSON(message: DeliveryAck): unknown {
-    const obj: any = {};
-    if (message.events?.length) {
-      obj.events = message.events.map((e) => Event.toJSON(e));
-    }
-    if (message.position !== "") {
-      obj.position = message.position;
-    }
-    if (message.end !== false) {
-      obj.end = message.end;
-    }
-    if (message.hops !== 0) {
-      obj.hops = Math.round(message.hops);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<DeliveryAck>): DeliveryAck {
     return DeliveryAck.fromPartial(base ?? {});
   },
@@ -319,15 +267,9 @@ export type DeepPartial<T> = T extends bigint ? string | number | bigint
   : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
   : Partial<T>;
 
-function isSet(value: any): boolean {
-  return value !== null && value !== undefined;
-}
-
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
-  fromJSON(object: any): T;
-  toJSON(message: T): unknown;
   create(base?: DeepPartial<T>): T;
   fromPartial(object: DeepPartial<T>): T;
 }

@@ -255,32 +255,6 @@ export const Member: MessageFns<Member> = {
     }
   },
 
-  fromJSON(object: any): Member {
-    return {
-      id: isSet(object.id) ? globalThis.String(object.id) : "",
-      endpoint: isSet(object.endpoint) ? globalThis.String(object.endpoint) : "",
-      isLearner: isSet(object.isLearner)
-        ? globalThis.Boolean(object.isLearner)
-        : isSet(object.is_learner)
-        ? globalThis.Boolean(object.is_learner)
-        : false,
-    };
-  },
-
-  toJSON(message: Member): unknown {
-    const obj: any = {};
-    if (message.id !== "") {
-      obj.id = message.id;
-    }
-    if (message.endpoint !== "") {
-      obj.endpoint = message.endpoint;
-    }
-    if (message.isLearner !== false) {
-      obj.isLearner = message.isLearner;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<Member>): Member {
     return Member.fromPartial(base ?? {});
   },
@@ -336,20 +310,6 @@ export const Membership: MessageFns<Membership> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): Membership {
-    return {
-      members: globalThis.Array.isArray(object?.members) ? object.members.map((e: any) => Member.fromJSON(e)) : [],
-    };
-  },
-
-  toJSON(message: Membership): unknown {
-    const obj: any = {};
-    if (message.members?.length) {
-      obj.members = message.members.map((e) => Member.toJSON(e));
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<Membership>): Membership {
@@ -432,30 +392,6 @@ export const Entry: MessageFns<Entry> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): Entry {
-    return {
-      term: isSet(object.term) ? BigInt(object.term) : 0n,
-      content: isSet(object.command)
-        ? { $case: "command", value: Buffer.from(bytesFromBase64(object.command)) }
-        : isSet(object.membership)
-        ? { $case: "membership", value: Membership.fromJSON(object.membership) }
-        : undefined,
-    };
-  },
-
-  toJSON(message: Entry): unknown {
-    const obj: any = {};
-    if (message.term !== 0n) {
-      obj.term = message.term.toString();
-    }
-    if (message.content?.$case === "command") {
-      obj.command = base64FromBytes(message.content.value);
-    } else if (message.content?.$case === "membership") {
-      obj.membership = Membership.toJSON(message.content.value);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<Entry>): Entry {
@@ -566,32 +502,6 @@ export const Snapshot: MessageFns<Snapshot> = {
     }
   },
 
-  fromJSON(object: any): Snapshot {
-    return {
-      index: isSet(object.index) ? BigInt(object.index) : 0n,
-      term: isSet(object.term) ? BigInt(object.term) : 0n,
-      membership: isSet(object.membership) ? Membership.fromJSON(object.membership) : undefined,
-      data: isSet(object.data) ? Buffer.from(bytesFromBase64(object.data)) : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: Snapshot): unknown {
-    const obj: any = {};
-    if (message.index !== 0n) {
-      obj.index = message.index.toString();
-    }
-    if (message.term !== 0n) {
-      obj.term = message.term.toString();
-    }
-    if (message.membership !== undefined) {
-      obj.membership = Membership.toJSON(message.membership);
-    }
-    if (message.data.length !== 0) {
-      obj.data = base64FromBytes(message.data);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<Snapshot>): Snapshot {
     return Snapshot.fromPartial(base ?? {});
   },
@@ -680,40 +590,6 @@ export const VoteRequest: MessageFns<VoteRequest> = {
     }
   },
 
-  fromJSON(object: any): VoteRequest {
-    return {
-      lastIndex: isSet(object.lastIndex)
-        ? BigInt(object.lastIndex)
-        : isSet(object.last_index)
-        ? BigInt(object.last_index)
-        : 0n,
-      lastTerm: isSet(object.lastTerm)
-        ? BigInt(object.lastTerm)
-        : isSet(object.last_term)
-        ? BigInt(object.last_term)
-        : 0n,
-      isTransfer: isSet(object.isTransfer)
-        ? globalThis.Boolean(object.isTransfer)
-        : isSet(object.is_transfer)
-        ? globalThis.Boolean(object.is_transfer)
-        : false,
-    };
-  },
-
-  toJSON(message: VoteRequest): unknown {
-    const obj: any = {};
-    if (message.lastIndex !== 0n) {
-      obj.lastIndex = message.lastIndex.toString();
-    }
-    if (message.lastTerm !== 0n) {
-      obj.lastTerm = message.lastTerm.toString();
-    }
-    if (message.isTransfer !== false) {
-      obj.isTransfer = message.isTransfer;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<VoteRequest>): VoteRequest {
     return VoteRequest.fromPartial(base ?? {});
   },
@@ -769,24 +645,6 @@ export const VoteResponse: MessageFns<VoteResponse> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): VoteResponse {
-    return {
-      isGranted: isSet(object.isGranted)
-        ? globalThis.Boolean(object.isGranted)
-        : isSet(object.is_granted)
-        ? globalThis.Boolean(object.is_granted)
-        : false,
-    };
-  },
-
-  toJSON(message: VoteResponse): unknown {
-    const obj: any = {};
-    if (message.isGranted !== false) {
-      obj.isGranted = message.isGranted;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<VoteResponse>): VoteResponse {
@@ -900,44 +758,6 @@ export const Append: MessageFns<Append> = {
     }
   },
 
-  fromJSON(object: any): Append {
-    return {
-      prevIndex: isSet(object.prevIndex)
-        ? BigInt(object.prevIndex)
-        : isSet(object.prev_index)
-        ? BigInt(object.prev_index)
-        : 0n,
-      prevTerm: isSet(object.prevTerm)
-        ? BigInt(object.prevTerm)
-        : isSet(object.prev_term)
-        ? BigInt(object.prev_term)
-        : 0n,
-      entries: globalThis.Array.isArray(object?.entries) ? object.entries.map((e: any) => Entry.fromJSON(e)) : [],
-      commit: isSet(object.commit) ? BigInt(object.commit) : 0n,
-      round: isSet(object.round) ? BigInt(object.round) : 0n,
-    };
-  },
-
-  toJSON(message: Append): unknown {
-    const obj: any = {};
-    if (message.prevIndex !== 0n) {
-      obj.prevIndex = message.prevIndex.toString();
-    }
-    if (message.prevTerm !== 0n) {
-      obj.prevTerm = message.prevTerm.toString();
-    }
-    if (message.entries?.length) {
-      obj.entries = message.entries.map((e) => Entry.toJSON(e));
-    }
-    if (message.commit !== 0n) {
-      obj.commit = message.commit.toString();
-    }
-    if (message.round !== 0n) {
-      obj.round = message.round.toString();
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<Append>): Append {
     return Append.fromPartial(base ?? {});
   },
@@ -1026,28 +846,6 @@ export const AppendResponse: MessageFns<AppendResponse> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): AppendResponse {
-    return {
-      round: isSet(object.round) ? BigInt(object.round) : 0n,
-      matched: isSet(object.matched) ? BigInt(object.matched) : 0n,
-      stored: isSet(object.stored) ? BigInt(object.stored) : 0n,
-    };
-  },
-
-  toJSON(message: AppendResponse): unknown {
-    const obj: any = {};
-    if (message.round !== 0n) {
-      obj.round = message.round.toString();
-    }
-    if (message.matched !== 0n) {
-      obj.matched = message.matched.toString();
-    }
-    if (message.stored !== 0n) {
-      obj.stored = message.stored.toString();
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<AppendResponse>): AppendResponse {
@@ -1152,44 +950,6 @@ export const AppendRefusal: MessageFns<AppendRefusal> = {
     }
   },
 
-  fromJSON(object: any): AppendRefusal {
-    return {
-      round: isSet(object.round) ? BigInt(object.round) : 0n,
-      prevIndex: isSet(object.prevIndex)
-        ? BigInt(object.prevIndex)
-        : isSet(object.prev_index)
-        ? BigInt(object.prev_index)
-        : 0n,
-      hintIndex: isSet(object.hintIndex)
-        ? BigInt(object.hintIndex)
-        : isSet(object.hint_index)
-        ? BigInt(object.hint_index)
-        : 0n,
-      hintTerm: isSet(object.hintTerm)
-        ? BigInt(object.hintTerm)
-        : isSet(object.hint_term)
-        ? BigInt(object.hint_term)
-        : 0n,
-    };
-  },
-
-  toJSON(message: AppendRefusal): unknown {
-    const obj: any = {};
-    if (message.round !== 0n) {
-      obj.round = message.round.toString();
-    }
-    if (message.prevIndex !== 0n) {
-      obj.prevIndex = message.prevIndex.toString();
-    }
-    if (message.hintIndex !== 0n) {
-      obj.hintIndex = message.hintIndex.toString();
-    }
-    if (message.hintTerm !== 0n) {
-      obj.hintTerm = message.hintTerm.toString();
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<AppendRefusal>): AppendRefusal {
     return AppendRefusal.fromPartial(base ?? {});
   },
@@ -1262,24 +1022,6 @@ export const InstallSnapshot: MessageFns<InstallSnapshot> = {
     }
   },
 
-  fromJSON(object: any): InstallSnapshot {
-    return {
-      snapshot: isSet(object.snapshot) ? Snapshot.fromJSON(object.snapshot) : undefined,
-      round: isSet(object.round) ? BigInt(object.round) : 0n,
-    };
-  },
-
-  toJSON(message: InstallSnapshot): unknown {
-    const obj: any = {};
-    if (message.snapshot !== undefined) {
-      obj.snapshot = Snapshot.toJSON(message.snapshot);
-    }
-    if (message.round !== 0n) {
-      obj.round = message.round.toString();
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<InstallSnapshot>): InstallSnapshot {
     return InstallSnapshot.fromPartial(base ?? {});
   },
@@ -1325,15 +1067,6 @@ export const TimeoutNow: MessageFns<TimeoutNow> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(_: any): TimeoutNow {
-    return {};
-  },
-
-  toJSON(_: TimeoutNow): unknown {
-    const obj: any = {};
-    return obj;
   },
 
   create(base?: DeepPartial<TimeoutNow>): TimeoutNow {
@@ -1388,22 +1121,6 @@ export const Propose: MessageFns<Propose> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): Propose {
-    return {
-      commands: globalThis.Array.isArray(object?.commands)
-        ? object.commands.map((e: any) => Buffer.from(bytesFromBase64(e)))
-        : [],
-    };
-  },
-
-  toJSON(message: Propose): unknown {
-    const obj: any = {};
-    if (message.commands?.length) {
-      obj.commands = message.commands.map((e) => base64FromBytes(e));
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<Propose>): Propose {
@@ -1462,18 +1179,6 @@ export const Read: MessageFns<Read> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): Read {
-    return { id: isSet(object.id) ? BigInt(object.id) : 0n };
-  },
-
-  toJSON(message: Read): unknown {
-    const obj: any = {};
-    if (message.id !== 0n) {
-      obj.id = message.id.toString();
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<Read>): Read {
@@ -1546,21 +1251,6 @@ export const ReadResponse: MessageFns<ReadResponse> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ReadResponse {
-    return { id: isSet(object.id) ? BigInt(object.id) : 0n, index: isSet(object.index) ? BigInt(object.index) : 0n };
-  },
-
-  toJSON(message: ReadResponse): unknown {
-    const obj: any = {};
-    if (message.id !== 0n) {
-      obj.id = message.id.toString();
-    }
-    if (message.index !== 0n) {
-      obj.index = message.index.toString();
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ReadResponse>): ReadResponse {
@@ -1754,84 +1444,6 @@ export const Message: MessageFns<Message> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): Message {
-    return {
-      term: isSet(object.term) ? BigInt(object.term) : 0n,
-      body: isSet(object.preVote)
-        ? { $case: "preVote", value: VoteRequest.fromJSON(object.preVote) }
-        : isSet(object.pre_vote)
-        ? { $case: "preVote", value: VoteRequest.fromJSON(object.pre_vote) }
-        : isSet(object.preVoteResponse)
-        ? { $case: "preVoteResponse", value: VoteResponse.fromJSON(object.preVoteResponse) }
-        : isSet(object.pre_vote_response)
-        ? { $case: "preVoteResponse", value: VoteResponse.fromJSON(object.pre_vote_response) }
-        : isSet(object.vote)
-        ? { $case: "vote", value: VoteRequest.fromJSON(object.vote) }
-        : isSet(object.voteResponse)
-        ? { $case: "voteResponse", value: VoteResponse.fromJSON(object.voteResponse) }
-        : isSet(object.vote_response)
-        ? { $case: "voteResponse", value: VoteResponse.fromJSON(object.vote_response) }
-        : isSet(object.append)
-        ? { $case: "append", value: Append.fromJSON(object.append) }
-        : isSet(object.appendResponse)
-        ? { $case: "appendResponse", value: AppendResponse.fromJSON(object.appendResponse) }
-        : isSet(object.append_response)
-        ? { $case: "appendResponse", value: AppendResponse.fromJSON(object.append_response) }
-        : isSet(object.appendRefusal)
-        ? { $case: "appendRefusal", value: AppendRefusal.fromJSON(object.appendRefusal) }
-        : isSet(object.append_refusal)
-        ? { $case: "appendRefusal", value: AppendRefusal.fromJSON(object.append_refusal) }
-        : isSet(object.snapshot)
-        ? { $case: "snapshot", value: InstallSnapshot.fromJSON(object.snapshot) }
-        : isSet(object.timeoutNow)
-        ? { $case: "timeoutNow", value: TimeoutNow.fromJSON(object.timeoutNow) }
-        : isSet(object.timeout_now)
-        ? { $case: "timeoutNow", value: TimeoutNow.fromJSON(object.timeout_now) }
-        : isSet(object.propose)
-        ? { $case: "propose", value: Propose.fromJSON(object.propose) }
-        : isSet(object.read)
-        ? { $case: "read", value: Read.fromJSON(object.read) }
-        : isSet(object.readResponse)
-        ? { $case: "readResponse", value: ReadResponse.fromJSON(object.readResponse) }
-        : isSet(object.read_response)
-        ? { $case: "readResponse", value: ReadResponse.fromJSON(object.read_response) }
-        : undefined,
-    };
-  },
-
-  toJSON(message: Message): unknown {
-    const obj: any = {};
-    if (message.term !== 0n) {
-      obj.term = message.term.toString();
-    }
-    if (message.body?.$case === "preVote") {
-      obj.preVote = VoteRequest.toJSON(message.body.value);
-    } else if (message.body?.$case === "preVoteResponse") {
-      obj.preVoteResponse = VoteResponse.toJSON(message.body.value);
-    } else if (message.body?.$case === "vote") {
-      obj.vote = VoteRequest.toJSON(message.body.value);
-    } else if (message.body?.$case === "voteResponse") {
-      obj.voteResponse = VoteResponse.toJSON(message.body.value);
-    } else if (message.body?.$case === "append") {
-      obj.append = Append.toJSON(message.body.value);
-    } else if (message.body?.$case === "appendResponse") {
-      obj.appendResponse = AppendResponse.toJSON(message.body.value);
-    } else if (message.body?.$case === "appendRefusal") {
-      obj.appendRefusal = AppendRefusal.toJSON(message.body.value);
-    } else if (message.body?.$case === "snapshot") {
-      obj.snapshot = InstallSnapshot.toJSON(message.body.value);
-    } else if (message.body?.$case === "timeoutNow") {
-      obj.timeoutNow = TimeoutNow.toJSON(message.body.value);
-    } else if (message.body?.$case === "propose") {
-      obj.propose = Propose.toJSON(message.body.value);
-    } else if (message.body?.$case === "read") {
-      obj.read = Read.toJSON(message.body.value);
-    } else if (message.body?.$case === "readResponse") {
-      obj.readResponse = ReadResponse.toJSON(message.body.value);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<Message>): Message {
@@ -2037,52 +1649,6 @@ export const Frame: MessageFns<Frame> = {
     }
   },
 
-  fromJSON(object: any): Frame {
-    return {
-      clusterId: isSet(object.clusterId)
-        ? globalThis.String(object.clusterId)
-        : isSet(object.cluster_id)
-        ? globalThis.String(object.cluster_id)
-        : "",
-      from: isSet(object.from) ? globalThis.String(object.from) : "",
-      to: isSet(object.to) ? globalThis.String(object.to) : "",
-      messages: globalThis.Array.isArray(object?.messages) ? object.messages.map((e: any) => Message.fromJSON(e)) : [],
-      part: isSet(object.part) ? Buffer.from(bytesFromBase64(object.part)) : Buffer.alloc(0),
-      isLastPart: isSet(object.isLastPart)
-        ? globalThis.Boolean(object.isLastPart)
-        : isSet(object.is_last_part)
-        ? globalThis.Boolean(object.is_last_part)
-        : false,
-      compressed: isSet(object.compressed) ? Buffer.from(bytesFromBase64(object.compressed)) : undefined,
-    };
-  },
-
-  toJSON(message: Frame): unknown {
-    const obj: any = {};
-    if (message.clusterId !== "") {
-      obj.clusterId = message.clusterId;
-    }
-    if (message.from !== "") {
-      obj.from = message.from;
-    }
-    if (message.to !== "") {
-      obj.to = message.to;
-    }
-    if (message.messages?.length) {
-      obj.messages = message.messages.map((e) => Message.toJSON(e));
-    }
-    if (message.part.length !== 0) {
-      obj.part = base64FromBytes(message.part);
-    }
-    if (message.isLastPart !== false) {
-      obj.isLastPart = message.isLastPart;
-    }
-    if (message.compressed !== undefined) {
-      obj.compressed = base64FromBytes(message.compressed);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<Frame>): Frame {
     return Frame.fromPartial(base ?? {});
   },
@@ -2153,28 +1719,6 @@ export const Join: MessageFns<Join> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): Join {
-    return {
-      clusterId: isSet(object.clusterId)
-        ? globalThis.String(object.clusterId)
-        : isSet(object.cluster_id)
-        ? globalThis.String(object.cluster_id)
-        : "",
-      member: isSet(object.member) ? Member.fromJSON(object.member) : undefined,
-    };
-  },
-
-  toJSON(message: Join): unknown {
-    const obj: any = {};
-    if (message.clusterId !== "") {
-      obj.clusterId = message.clusterId;
-    }
-    if (message.member !== undefined) {
-      obj.member = Member.toJSON(message.member);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<Join>): Join {
@@ -2318,52 +1862,6 @@ export const StoredWrite: MessageFns<StoredWrite> = {
     }
   },
 
-  fromJSON(object: any): StoredWrite {
-    return {
-      term: isSet(object.term) ? BigInt(object.term) : 0n,
-      vote: isSet(object.vote) ? globalThis.String(object.vote) : "",
-      commit: isSet(object.commit) ? BigInt(object.commit) : 0n,
-      firstEntryIndex: isSet(object.firstEntryIndex)
-        ? BigInt(object.firstEntryIndex)
-        : isSet(object.first_entry_index)
-        ? BigInt(object.first_entry_index)
-        : 0n,
-      entries: globalThis.Array.isArray(object?.entries) ? object.entries.map((e: any) => Entry.fromJSON(e)) : [],
-      snapshot: isSet(object.snapshot) ? Snapshot.fromJSON(object.snapshot) : undefined,
-      isSnapshotReceived: isSet(object.isSnapshotReceived)
-        ? globalThis.Boolean(object.isSnapshotReceived)
-        : isSet(object.is_snapshot_received)
-        ? globalThis.Boolean(object.is_snapshot_received)
-        : false,
-    };
-  },
-
-  toJSON(message: StoredWrite): unknown {
-    const obj: any = {};
-    if (message.term !== 0n) {
-      obj.term = message.term.toString();
-    }
-    if (message.vote !== "") {
-      obj.vote = message.vote;
-    }
-    if (message.commit !== 0n) {
-      obj.commit = message.commit.toString();
-    }
-    if (message.firstEntryIndex !== 0n) {
-      obj.firstEntryIndex = message.firstEntryIndex.toString();
-    }
-    if (message.entries?.length) {
-      obj.entries = message.entries.map((e) => Entry.toJSON(e));
-    }
-    if (message.snapshot !== undefined) {
-      obj.snapshot = Snapshot.toJSON(message.snapshot);
-    }
-    if (message.isSnapshotReceived !== false) {
-      obj.isSnapshotReceived = message.isSnapshotReceived;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<StoredWrite>): StoredWrite {
     return StoredWrite.fromPartial(base ?? {});
   },
@@ -2441,28 +1939,6 @@ export const StoredRecord: MessageFns<StoredRecord> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): StoredRecord {
-    return {
-      writes: globalThis.Array.isArray(object?.writes) ? object.writes.map((e: any) => StoredWrite.fromJSON(e)) : [],
-      durableLsn: isSet(object.durableLsn)
-        ? BigInt(object.durableLsn)
-        : isSet(object.durable_lsn)
-        ? BigInt(object.durable_lsn)
-        : 0n,
-    };
-  },
-
-  toJSON(message: StoredRecord): unknown {
-    const obj: any = {};
-    if (message.writes?.length) {
-      obj.writes = message.writes.map((e) => StoredWrite.toJSON(e));
-    }
-    if (message.durableLsn !== 0n) {
-      obj.durableLsn = message.durableLsn.toString();
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<StoredRecord>): StoredRecord {
@@ -2560,32 +2036,6 @@ export const Command: MessageFns<Command> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): Command {
-    return {
-      origin: isSet(object.origin) ? globalThis.String(object.origin) : "",
-      number: isSet(object.number) ? BigInt(object.number) : 0n,
-      settled: isSet(object.settled) ? BigInt(object.settled) : 0n,
-      payload: isSet(object.payload) ? Buffer.from(bytesFromBase64(object.payload)) : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: Command): unknown {
-    const obj: any = {};
-    if (message.origin !== "") {
-      obj.origin = message.origin;
-    }
-    if (message.number !== 0n) {
-      obj.number = message.number.toString();
-    }
-    if (message.settled !== 0n) {
-      obj.settled = message.settled.toString();
-    }
-    if (message.payload.length !== 0) {
-      obj.payload = base64FromBytes(message.payload);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<Command>): Command {
@@ -2688,28 +2138,6 @@ export const Session: MessageFns<Session> = {
     }
   },
 
-  fromJSON(object: any): Session {
-    return {
-      origin: isSet(object.origin) ? globalThis.String(object.origin) : "",
-      settled: isSet(object.settled) ? BigInt(object.settled) : 0n,
-      applied: globalThis.Array.isArray(object?.applied) ? object.applied.map((e: any) => BigInt(e)) : [],
-    };
-  },
-
-  toJSON(message: Session): unknown {
-    const obj: any = {};
-    if (message.origin !== "") {
-      obj.origin = message.origin;
-    }
-    if (message.settled !== 0n) {
-      obj.settled = message.settled.toString();
-    }
-    if (message.applied?.length) {
-      obj.applied = message.applied.map((e) => e.toString());
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<Session>): Session {
     return Session.fromPartial(base ?? {});
   },
@@ -2778,24 +2206,6 @@ export const ReplicaState: MessageFns<ReplicaState> = {
     }
   },
 
-  fromJSON(object: any): ReplicaState {
-    return {
-      sessions: globalThis.Array.isArray(object?.sessions) ? object.sessions.map((e: any) => Session.fromJSON(e)) : [],
-      machine: isSet(object.machine) ? Buffer.from(bytesFromBase64(object.machine)) : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: ReplicaState): unknown {
-    const obj: any = {};
-    if (message.sessions?.length) {
-      obj.sessions = message.sessions.map((e) => Session.toJSON(e));
-    }
-    if (message.machine.length !== 0) {
-      obj.machine = base64FromBytes(message.machine);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ReplicaState>): ReplicaState {
     return ReplicaState.fromPartial(base ?? {});
   },
@@ -2852,22 +2262,6 @@ export const ClientCommands: MessageFns<ClientCommands> = {
     }
   },
 
-  fromJSON(object: any): ClientCommands {
-    return {
-      commands: globalThis.Array.isArray(object?.commands)
-        ? object.commands.map((e: any) => Buffer.from(bytesFromBase64(e)))
-        : [],
-    };
-  },
-
-  toJSON(message: ClientCommands): unknown {
-    const obj: any = {};
-    if (message.commands?.length) {
-      obj.commands = message.commands.map((e) => base64FromBytes(e));
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ClientCommands>): ClientCommands {
     return ClientCommands.fromPartial(base ?? {});
   },
@@ -2921,22 +2315,6 @@ export const ClientAnswers: MessageFns<ClientAnswers> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ClientAnswers {
-    return {
-      answers: globalThis.Array.isArray(object?.answers)
-        ? object.answers.map((e: any) => ClientAnswer.fromJSON(e))
-        : [],
-    };
-  },
-
-  toJSON(message: ClientAnswers): unknown {
-    const obj: any = {};
-    if (message.answers?.length) {
-      obj.answers = message.answers.map((e) => ClientAnswer.toJSON(e));
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ClientAnswers>): ClientAnswers {
@@ -3030,40 +2408,6 @@ export const ClientAnswer: MessageFns<ClientAnswer> = {
     }
   },
 
-  fromJSON(object: any): ClientAnswer {
-    return {
-      number: isSet(object.number) ? BigInt(object.number) : 0n,
-      result: isSet(object.result) ? Buffer.from(bytesFromBase64(object.result)) : Buffer.alloc(0),
-      errorCode: isSet(object.errorCode)
-        ? globalThis.String(object.errorCode)
-        : isSet(object.error_code)
-        ? globalThis.String(object.error_code)
-        : "",
-      errorMessage: isSet(object.errorMessage)
-        ? globalThis.String(object.errorMessage)
-        : isSet(object.error_message)
-        ? globalThis.String(object.error_message)
-        : "",
-    };
-  },
-
-  toJSON(message: ClientAnswer): unknown {
-    const obj: any = {};
-    if (message.number !== 0n) {
-      obj.number = message.number.toString();
-    }
-    if (message.result.length !== 0) {
-      obj.result = base64FromBytes(message.result);
-    }
-    if (message.errorCode !== "") {
-      obj.errorCode = message.errorCode;
-    }
-    if (message.errorMessage !== "") {
-      obj.errorMessage = message.errorMessage;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ClientAnswer>): ClientAnswer {
     return ClientAnswer.fromPartial(base ?? {});
   },
@@ -3077,14 +2421,6 @@ export const ClientAnswer: MessageFns<ClientAnswer> = {
   },
 };
 
-function bytesFromBase64(b64: string): Uint8Array {
-  return Uint8Array.from(globalThis.Buffer.from(b64, "base64"));
-}
-
-function base64FromBytes(arr: Uint8Array): string {
-  return globalThis.Buffer.from(arr).toString("base64");
-}
-
 type Builtin = Date | Function | Uint8Array | string | number | boolean | bigint | undefined;
 
 export type DeepPartial<T> = T extends bigint ? string | number | bigint
@@ -3094,15 +2430,9 @@ export type DeepPartial<T> = T extends bigint ? string | number | bigint
   : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
   : Partial<T>;
 
-function isSet(value: any): boolean {
-  return value !== null && value !== undefined;
-}
-
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
-  fromJSON(object: any): T;
-  toJSON(message: T): unknown;
   create(base?: DeepPartial<T>): T;
   fromPartial(object: DeepPartial<T>): T;
 }

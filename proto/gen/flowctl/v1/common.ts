@@ -26,43 +26,6 @@ export namespace ComponentType {
   export type UNRECOGNIZED = typeof ComponentType.UNRECOGNIZED;
 }
 
-export function componentTypeFromJSON(object: any): ComponentType {
-  switch (object) {
-    case 0:
-    case "COMPONENT_TYPE_UNSPECIFIED":
-      return ComponentType.COMPONENT_TYPE_UNSPECIFIED;
-    case 1:
-    case "COMPONENT_TYPE_SOURCE":
-      return ComponentType.COMPONENT_TYPE_SOURCE;
-    case 2:
-    case "COMPONENT_TYPE_PROCESSOR":
-      return ComponentType.COMPONENT_TYPE_PROCESSOR;
-    case 3:
-    case "COMPONENT_TYPE_CONSUMER":
-      return ComponentType.COMPONENT_TYPE_CONSUMER;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return ComponentType.UNRECOGNIZED;
-  }
-}
-
-export function componentTypeToJSON(object: ComponentType): string {
-  switch (object) {
-    case ComponentType.COMPONENT_TYPE_UNSPECIFIED:
-      return "COMPONENT_TYPE_UNSPECIFIED";
-    case ComponentType.COMPONENT_TYPE_SOURCE:
-      return "COMPONENT_TYPE_SOURCE";
-    case ComponentType.COMPONENT_TYPE_PROCESSOR:
-      return "COMPONENT_TYPE_PROCESSOR";
-    case ComponentType.COMPONENT_TYPE_CONSUMER:
-      return "COMPONENT_TYPE_CONSUMER";
-    case ComponentType.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 export const HealthStatus = {
   HEALTH_STATUS_UNKNOWN: 0,
   HEALTH_STATUS_STARTING: 1,
@@ -83,53 +46,6 @@ export namespace HealthStatus {
   export type HEALTH_STATUS_UNHEALTHY = typeof HealthStatus.HEALTH_STATUS_UNHEALTHY;
   export type HEALTH_STATUS_STOPPING = typeof HealthStatus.HEALTH_STATUS_STOPPING;
   export type UNRECOGNIZED = typeof HealthStatus.UNRECOGNIZED;
-}
-
-export function healthStatusFromJSON(object: any): HealthStatus {
-  switch (object) {
-    case 0:
-    case "HEALTH_STATUS_UNKNOWN":
-      return HealthStatus.HEALTH_STATUS_UNKNOWN;
-    case 1:
-    case "HEALTH_STATUS_STARTING":
-      return HealthStatus.HEALTH_STATUS_STARTING;
-    case 2:
-    case "HEALTH_STATUS_HEALTHY":
-      return HealthStatus.HEALTH_STATUS_HEALTHY;
-    case 3:
-    case "HEALTH_STATUS_DEGRADED":
-      return HealthStatus.HEALTH_STATUS_DEGRADED;
-    case 4:
-    case "HEALTH_STATUS_UNHEALTHY":
-      return HealthStatus.HEALTH_STATUS_UNHEALTHY;
-    case 5:
-    case "HEALTH_STATUS_STOPPING":
-      return HealthStatus.HEALTH_STATUS_STOPPING;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return HealthStatus.UNRECOGNIZED;
-  }
-}
-
-export function healthStatusToJSON(object: HealthStatus): string {
-  switch (object) {
-    case HealthStatus.HEALTH_STATUS_UNKNOWN:
-      return "HEALTH_STATUS_UNKNOWN";
-    case HealthStatus.HEALTH_STATUS_STARTING:
-      return "HEALTH_STATUS_STARTING";
-    case HealthStatus.HEALTH_STATUS_HEALTHY:
-      return "HEALTH_STATUS_HEALTHY";
-    case HealthStatus.HEALTH_STATUS_DEGRADED:
-      return "HEALTH_STATUS_DEGRADED";
-    case HealthStatus.HEALTH_STATUS_UNHEALTHY:
-      return "HEALTH_STATUS_UNHEALTHY";
-    case HealthStatus.HEALTH_STATUS_STOPPING:
-      return "HEALTH_STATUS_STOPPING";
-    case HealthStatus.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 /** What a component of a pipeline says about itself. */
@@ -297,79 +213,6 @@ export const ComponentInfo: MessageFns<ComponentInfo> = {
     }
   },
 
-  fromJSON(object: any): ComponentInfo {
-    return {
-      id: isSet(object.id) ? globalThis.String(object.id) : "",
-      name: isSet(object.name) ? globalThis.String(object.name) : "",
-      description: isSet(object.description) ? globalThis.String(object.description) : "",
-      version: isSet(object.version) ? globalThis.String(object.version) : "",
-      type: isSet(object.type) ? componentTypeFromJSON(object.type) : 0,
-      inputEventTypes: globalThis.Array.isArray(object?.inputEventTypes)
-        ? object.inputEventTypes.map((e: any) => globalThis.String(e))
-        : globalThis.Array.isArray(object?.input_event_types)
-        ? object.input_event_types.map((e: any) => globalThis.String(e))
-        : [],
-      outputEventTypes: globalThis.Array.isArray(object?.outputEventTypes)
-        ? object.outputEventTypes.map((e: any) => globalThis.String(e))
-        : globalThis.Array.isArray(object?.output_event_types)
-        ? object.output_event_types.map((e: any) => globalThis.String(e))
-        : [],
-      endpoint: isSet(object.endpoint) ? globalThis.String(object.endpoint) : "",
-      metadata: isObject(object.metadata)
-        ? (globalThis.Object.entries(object.metadata) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-    };
-  },
-
-  toJSON(message: ComponentInfo): unknown {
-    const obj: any = {};
-    if (message.id !== "") {
-      obj.id = message.id;
-    }
-    if (message.name !== "") {
-      obj.name = message.name;
-    }
-    if (message.description !== "") {
-      obj.description = message.description;
-    }
-    if (message.version !== "") {
-      obj.version = message.version;
-    }
-    if (message.type !== 0) {
-      obj.type = componentTypeToJSON(message.type);
-    }
-    if (message.inputEventTypes?.length) {
-      obj.inputEventTypes = message.inputEventTypes;
-    }
-    if (message.outputEventTypes?.length) {
-      obj.outputEventTypes = message.outputEventTypes;
-    }
-    if (message.endpoint !== "") {
-      obj.endpoint = message.endpoint;
-    }
-    if (message.metadata) {
-      const entries = globalThis.Object.entries(message.metadata) as [string, string][];
-      if (entries.length > 0) {
-        obj.metadata = {};
-        entries.forEach(([k, v]) => {
-          obj.metadata[k] = v;
-        });
-      }
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ComponentInfo>): ComponentInfo {
     return ComponentInfo.fromPartial(base ?? {});
   },
@@ -452,24 +295,6 @@ export const ComponentInfo_MetadataEntry: MessageFns<ComponentInfo_MetadataEntry
     }
   },
 
-  fromJSON(object: any): ComponentInfo_MetadataEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.String(object.value) : "",
-    };
-  },
-
-  toJSON(message: ComponentInfo_MetadataEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== "") {
-      obj.value = message.value;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ComponentInfo_MetadataEntry>): ComponentInfo_MetadataEntry {
     return ComponentInfo_MetadataEntry.fromPartial(base ?? {});
   },
@@ -490,19 +315,9 @@ export type DeepPartial<T> = T extends bigint ? string | number | bigint
   : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
   : Partial<T>;
 
-function isObject(value: any): boolean {
-  return typeof value === "object" && value !== null;
-}
-
-function isSet(value: any): boolean {
-  return value !== null && value !== undefined;
-}
-
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
-  fromJSON(object: any): T;
-  toJSON(message: T): unknown;
   create(base?: DeepPartial<T>): T;
   fromPartial(object: DeepPartial<T>): T;
 }

@@ -191,79 +191,6 @@ export const Event: MessageFns<Event> = {
     }
   },
 
-  fromJSON(object: any): Event {
-    return {
-      id: isSet(object.id) ? globalThis.String(object.id) : "",
-      type: isSet(object.type) ? globalThis.String(object.type) : "",
-      payload: isSet(object.payload) ? Buffer.from(bytesFromBase64(object.payload)) : Buffer.alloc(0),
-      metadata: isObject(object.metadata)
-        ? (globalThis.Object.entries(object.metadata) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-      timestamp: isSet(object.timestamp) ? fromJsonTimestamp(object.timestamp) : undefined,
-      sourceComponentId: isSet(object.sourceComponentId)
-        ? globalThis.String(object.sourceComponentId)
-        : isSet(object.source_component_id)
-        ? globalThis.String(object.source_component_id)
-        : "",
-      contentType: isSet(object.contentType)
-        ? globalThis.String(object.contentType)
-        : isSet(object.content_type)
-        ? globalThis.String(object.content_type)
-        : "",
-      stellarCursor: isSet(object.stellarCursor)
-        ? StellarCursor.fromJSON(object.stellarCursor)
-        : isSet(object.stellar_cursor)
-        ? StellarCursor.fromJSON(object.stellar_cursor)
-        : undefined,
-    };
-  },
-
-  toJSON(message: Event): unknown {
-    const obj: any = {};
-    if (message.id !== "") {
-      obj.id = message.id;
-    }
-    if (message.type !== "") {
-      obj.type = message.type;
-    }
-    if (message.payload.length !== 0) {
-      obj.payload = base64FromBytes(message.payload);
-    }
-    if (message.metadata) {
-      const entries = globalThis.Object.entries(message.metadata) as [string, string][];
-      if (entries.length > 0) {
-        obj.metadata = {};
-        entries.forEach(([k, v]) => {
-          obj.metadata[k] = v;
-        });
-      }
-    }
-    if (message.timestamp !== undefined) {
-      obj.timestamp = fromTimestamp(message.timestamp).toISOString();
-    }
-    if (message.sourceComponentId !== "") {
-      obj.sourceComponentId = message.sourceComponentId;
-    }
-    if (message.contentType !== "") {
-      obj.contentType = message.contentType;
-    }
-    if (message.stellarCursor !== undefined) {
-      obj.stellarCursor = StellarCursor.toJSON(message.stellarCursor);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<Event>): Event {
     return Event.fromPartial(base ?? {});
   },
@@ -349,24 +276,6 @@ export const Event_MetadataEntry: MessageFns<Event_MetadataEntry> = {
     }
   },
 
-  fromJSON(object: any): Event_MetadataEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.String(object.value) : "",
-    };
-  },
-
-  toJSON(message: Event_MetadataEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== "") {
-      obj.value = message.value;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<Event_MetadataEntry>): Event_MetadataEntry {
     return Event_MetadataEntry.fromPartial(base ?? {});
   },
@@ -435,32 +344,6 @@ export const StellarCursor: MessageFns<StellarCursor> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): StellarCursor {
-    return {
-      ledgerSequence: isSet(object.ledgerSequence)
-        ? BigInt(object.ledgerSequence)
-        : isSet(object.ledger_sequence)
-        ? BigInt(object.ledger_sequence)
-        : 0n,
-      indexInLedger: isSet(object.indexInLedger)
-        ? globalThis.Number(object.indexInLedger)
-        : isSet(object.index_in_ledger)
-        ? globalThis.Number(object.index_in_ledger)
-        : 0,
-    };
-  },
-
-  toJSON(message: StellarCursor): unknown {
-    const obj: any = {};
-    if (message.ledgerSequence !== 0n) {
-      obj.ledgerSequence = message.ledgerSequence.toString();
-    }
-    if (message.indexInLedger !== 0) {
-      obj.indexInLedger = Math.round(message.indexInLedger);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<StellarCursor>): StellarCursor {
@@ -546,51 +429,6 @@ export const StreamRequest: MessageFns<StreamRequest> = {
     }
   },
 
-  fromJSON(object: any): StreamRequest {
-    return {
-      params: isObject(object.params)
-        ? (globalThis.Object.entries(object.params) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-      resume: isSet(object.resume) ? globalThis.Boolean(object.resume) : false,
-      resumeToken: isSet(object.resumeToken)
-        ? globalThis.String(object.resumeToken)
-        : isSet(object.resume_token)
-        ? globalThis.String(object.resume_token)
-        : "",
-    };
-  },
-
-  toJSON(message: StreamRequest): unknown {
-    const obj: any = {};
-    if (message.params) {
-      const entries = globalThis.Object.entries(message.params) as [string, string][];
-      if (entries.length > 0) {
-        obj.params = {};
-        entries.forEach(([k, v]) => {
-          obj.params[k] = v;
-        });
-      }
-    }
-    if (message.resume !== false) {
-      obj.resume = message.resume;
-    }
-    if (message.resumeToken !== "") {
-      obj.resumeToken = message.resumeToken;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<StreamRequest>): StreamRequest {
     return StreamRequest.fromPartial(base ?? {});
   },
@@ -665,24 +503,6 @@ export const StreamRequest_ParamsEntry: MessageFns<StreamRequest_ParamsEntry> = 
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): StreamRequest_ParamsEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.String(object.value) : "",
-    };
-  },
-
-  toJSON(message: StreamRequest_ParamsEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== "") {
-      obj.value = message.value;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<StreamRequest_ParamsEntry>): StreamRequest_ParamsEntry {
@@ -767,36 +587,6 @@ export const ConsumeResponse: MessageFns<ConsumeResponse> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ConsumeResponse {
-    return {
-      eventsConsumed: isSet(object.eventsConsumed)
-        ? BigInt(object.eventsConsumed)
-        : isSet(object.events_consumed)
-        ? BigInt(object.events_consumed)
-        : 0n,
-      eventsFailed: isSet(object.eventsFailed)
-        ? BigInt(object.eventsFailed)
-        : isSet(object.events_failed)
-        ? BigInt(object.events_failed)
-        : 0n,
-      errors: globalThis.Array.isArray(object?.errors) ? object.errors.map((e: any) => globalThis.String(e)) : [],
-    };
-  },
-
-  toJSON(message: ConsumeResponse): unknown {
-    const obj: any = {};
-    if (message.eventsConsumed !== 0n) {
-      obj.eventsConsumed = message.eventsConsumed.toString();
-    }
-    if (message.eventsFailed !== 0n) {
-      obj.eventsFailed = message.eventsFailed.toString();
-    }
-    if (message.errors?.length) {
-      obj.errors = message.errors;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ConsumeResponse>): ConsumeResponse {
@@ -896,14 +686,6 @@ export interface ConsumerServiceServer extends UntypedServiceImplementation {
   consume: handleClientStreamingCall<Event, ConsumeResponse>;
 }
 
-function bytesFromBase64(b64: string): Uint8Array {
-  return Uint8Array.from(globalThis.Buffer.from(b64, "base64"));
-}
-
-function base64FromBytes(arr: Uint8Array): string {
-  return globalThis.Buffer.from(arr).toString("base64");
-}
-
 type Builtin = Date | Function | Uint8Array | string | number | boolean | bigint | undefined;
 
 export type DeepPartial<T> = T extends bigint ? string | number | bigint
@@ -913,52 +695,9 @@ export type DeepPartial<T> = T extends bigint ? string | number | bigint
   : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
   : Partial<T>;
 
-function toTimestamp(date: Date): Timestamp {
-  const seconds = BigInt(Math.trunc(date.getTime() / 1_000));
-  const nanos = (date.getTime() % 1_000) * 1_000_000;
-  return { seconds, nanos };
-}
-
-function fromTimestamp(t: Timestamp): Date {
-  let millis = (globalThis.Number(t.seconds.toString()) || 0) * 1_000;
-  millis += (t.nanos || 0) / 1_000_000;
-  return new globalThis.Date(millis);
-}
-
-const timestampFractionRegex = /:\d{2}\.\d+/;
-
-function fromJsonTimestamp(o: any): Timestamp {
-  if (o instanceof globalThis.Date) {
-    return toTimestamp(o);
-  } else if (typeof o === "string") {
-    // Date only keeps milliseconds, and parses longer fractions in an engine-specific way,
-    // so parse the fractional seconds ourselves and give Date only the whole seconds
-    const fraction = timestampFractionRegex.exec(o);
-    if (fraction === null) {
-      return toTimestamp(new globalThis.Date(o));
-    }
-    const fractionNanos = Number(fraction[0].slice(4, 13).padEnd(9, "0"));
-    const wholeSeconds = new globalThis.Date(o.replace(fraction[0], fraction[0].slice(0, 3)));
-    const timestamp = toTimestamp(new globalThis.Date(wholeSeconds.getTime() + Math.trunc(fractionNanos / 1_000_000)));
-    return { ...timestamp, nanos: (timestamp.nanos ?? 0) + (fractionNanos % 1_000_000) };
-  } else {
-    return Timestamp.fromJSON(o);
-  }
-}
-
-function isObject(value: any): boolean {
-  return typeof value === "object" && value !== null;
-}
-
-function isSet(value: any): boolean {
-  return value !== null && value !== undefined;
-}
-
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
-  fromJSON(object: any): T;
-  toJSON(message: T): unknown;
   create(base?: DeepPartial<T>): T;
   fromPartial(object: DeepPartial<T>): T;
 }

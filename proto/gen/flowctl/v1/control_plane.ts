@@ -6,15 +6,7 @@ import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import type { handleUnaryCall, UntypedServiceImplementation } from "@grpc/grpc-js";
 import { Empty } from "../../google/protobuf/empty.ts";
 import { Timestamp } from "../../google/protobuf/timestamp.ts";
-import {
-  ComponentInfo,
-  ComponentType,
-  componentTypeFromJSON,
-  componentTypeToJSON,
-  HealthStatus,
-  healthStatusFromJSON,
-  healthStatusToJSON,
-} from "./common.ts";
+import { ComponentInfo, ComponentType, HealthStatus } from "./common.ts";
 
 export const protobufPackage = "flowctl.v1";
 
@@ -152,28 +144,6 @@ export const RegisterRequest: MessageFns<RegisterRequest> = {
     }
   },
 
-  fromJSON(object: any): RegisterRequest {
-    return {
-      component: isSet(object.component) ? ComponentInfo.fromJSON(object.component) : undefined,
-      componentId: isSet(object.componentId)
-        ? globalThis.String(object.componentId)
-        : isSet(object.component_id)
-        ? globalThis.String(object.component_id)
-        : "",
-    };
-  },
-
-  toJSON(message: RegisterRequest): unknown {
-    const obj: any = {};
-    if (message.component !== undefined) {
-      obj.component = ComponentInfo.toJSON(message.component);
-    }
-    if (message.componentId !== "") {
-      obj.componentId = message.componentId;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<RegisterRequest>): RegisterRequest {
     return RegisterRequest.fromPartial(base ?? {});
   },
@@ -257,68 +227,6 @@ export const RegisterResponse: MessageFns<RegisterResponse> = {
     }
   },
 
-  fromJSON(object: any): RegisterResponse {
-    return {
-      serviceId: isSet(object.serviceId)
-        ? globalThis.String(object.serviceId)
-        : isSet(object.service_id)
-        ? globalThis.String(object.service_id)
-        : "",
-      assignedTopics: globalThis.Array.isArray(object?.assignedTopics)
-        ? object.assignedTopics.map((e: any) => globalThis.String(e))
-        : globalThis.Array.isArray(object?.assigned_topics)
-        ? object.assigned_topics.map((e: any) => globalThis.String(e))
-        : [],
-      connectionInfo: isObject(object.connectionInfo)
-        ? (globalThis.Object.entries(object.connectionInfo) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : isObject(object.connection_info)
-        ? (globalThis.Object.entries(object.connection_info) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-    };
-  },
-
-  toJSON(message: RegisterResponse): unknown {
-    const obj: any = {};
-    if (message.serviceId !== "") {
-      obj.serviceId = message.serviceId;
-    }
-    if (message.assignedTopics?.length) {
-      obj.assignedTopics = message.assignedTopics;
-    }
-    if (message.connectionInfo) {
-      const entries = globalThis.Object.entries(message.connectionInfo) as [string, string][];
-      if (entries.length > 0) {
-        obj.connectionInfo = {};
-        entries.forEach(([k, v]) => {
-          obj.connectionInfo[k] = v;
-        });
-      }
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<RegisterResponse>): RegisterResponse {
     return RegisterResponse.fromPartial(base ?? {});
   },
@@ -395,24 +303,6 @@ export const RegisterResponse_ConnectionInfoEntry: MessageFns<RegisterResponse_C
     }
   },
 
-  fromJSON(object: any): RegisterResponse_ConnectionInfoEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.String(object.value) : "",
-    };
-  },
-
-  toJSON(message: RegisterResponse_ConnectionInfoEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== "") {
-      obj.value = message.value;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<RegisterResponse_ConnectionInfoEntry>): RegisterResponse_ConnectionInfoEntry {
     return RegisterResponse_ConnectionInfoEntry.fromPartial(base ?? {});
   },
@@ -467,24 +357,6 @@ export const UnregisterRequest: MessageFns<UnregisterRequest> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): UnregisterRequest {
-    return {
-      serviceId: isSet(object.serviceId)
-        ? globalThis.String(object.serviceId)
-        : isSet(object.service_id)
-        ? globalThis.String(object.service_id)
-        : "",
-    };
-  },
-
-  toJSON(message: UnregisterRequest): unknown {
-    const obj: any = {};
-    if (message.serviceId !== "") {
-      obj.serviceId = message.serviceId;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<UnregisterRequest>): UnregisterRequest {
@@ -567,64 +439,6 @@ export const DiscoveryRequest: MessageFns<DiscoveryRequest> = {
     }
   },
 
-  fromJSON(object: any): DiscoveryRequest {
-    return {
-      type: isSet(object.type) ? componentTypeFromJSON(object.type) : 0,
-      eventTypes: globalThis.Array.isArray(object?.eventTypes)
-        ? object.eventTypes.map((e: any) => globalThis.String(e))
-        : globalThis.Array.isArray(object?.event_types)
-        ? object.event_types.map((e: any) => globalThis.String(e))
-        : [],
-      metadataFilters: isObject(object.metadataFilters)
-        ? (globalThis.Object.entries(object.metadataFilters) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : isObject(object.metadata_filters)
-        ? (globalThis.Object.entries(object.metadata_filters) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-    };
-  },
-
-  toJSON(message: DiscoveryRequest): unknown {
-    const obj: any = {};
-    if (message.type !== 0) {
-      obj.type = componentTypeToJSON(message.type);
-    }
-    if (message.eventTypes?.length) {
-      obj.eventTypes = message.eventTypes;
-    }
-    if (message.metadataFilters) {
-      const entries = globalThis.Object.entries(message.metadataFilters) as [string, string][];
-      if (entries.length > 0) {
-        obj.metadataFilters = {};
-        entries.forEach(([k, v]) => {
-          obj.metadataFilters[k] = v;
-        });
-      }
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<DiscoveryRequest>): DiscoveryRequest {
     return DiscoveryRequest.fromPartial(base ?? {});
   },
@@ -701,24 +515,6 @@ export const DiscoveryRequest_MetadataFiltersEntry: MessageFns<DiscoveryRequest_
     }
   },
 
-  fromJSON(object: any): DiscoveryRequest_MetadataFiltersEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.String(object.value) : "",
-    };
-  },
-
-  toJSON(message: DiscoveryRequest_MetadataFiltersEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== "") {
-      obj.value = message.value;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<DiscoveryRequest_MetadataFiltersEntry>): DiscoveryRequest_MetadataFiltersEntry {
     return DiscoveryRequest_MetadataFiltersEntry.fromPartial(base ?? {});
   },
@@ -773,22 +569,6 @@ export const DiscoveryResponse: MessageFns<DiscoveryResponse> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): DiscoveryResponse {
-    return {
-      components: globalThis.Array.isArray(object?.components)
-        ? object.components.map((e: any) => ComponentInfo.fromJSON(e))
-        : [],
-    };
-  },
-
-  toJSON(message: DiscoveryResponse): unknown {
-    const obj: any = {};
-    if (message.components?.length) {
-      obj.components = message.components.map((e) => ComponentInfo.toJSON(e));
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<DiscoveryResponse>): DiscoveryResponse {
@@ -871,51 +651,6 @@ export const HeartbeatRequest: MessageFns<HeartbeatRequest> = {
     }
   },
 
-  fromJSON(object: any): HeartbeatRequest {
-    return {
-      serviceId: isSet(object.serviceId)
-        ? globalThis.String(object.serviceId)
-        : isSet(object.service_id)
-        ? globalThis.String(object.service_id)
-        : "",
-      status: isSet(object.status) ? healthStatusFromJSON(object.status) : 0,
-      metrics: isObject(object.metrics)
-        ? (globalThis.Object.entries(object.metrics) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-    };
-  },
-
-  toJSON(message: HeartbeatRequest): unknown {
-    const obj: any = {};
-    if (message.serviceId !== "") {
-      obj.serviceId = message.serviceId;
-    }
-    if (message.status !== 0) {
-      obj.status = healthStatusToJSON(message.status);
-    }
-    if (message.metrics) {
-      const entries = globalThis.Object.entries(message.metrics) as [string, string][];
-      if (entries.length > 0) {
-        obj.metrics = {};
-        entries.forEach(([k, v]) => {
-          obj.metrics[k] = v;
-        });
-      }
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<HeartbeatRequest>): HeartbeatRequest {
     return HeartbeatRequest.fromPartial(base ?? {});
   },
@@ -992,24 +727,6 @@ export const HeartbeatRequest_MetricsEntry: MessageFns<HeartbeatRequest_MetricsE
     }
   },
 
-  fromJSON(object: any): HeartbeatRequest_MetricsEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.String(object.value) : "",
-    };
-  },
-
-  toJSON(message: HeartbeatRequest_MetricsEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== "") {
-      obj.value = message.value;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<HeartbeatRequest_MetricsEntry>): HeartbeatRequest_MetricsEntry {
     return HeartbeatRequest_MetricsEntry.fromPartial(base ?? {});
   },
@@ -1064,24 +781,6 @@ export const ComponentStatusRequest: MessageFns<ComponentStatusRequest> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ComponentStatusRequest {
-    return {
-      serviceId: isSet(object.serviceId)
-        ? globalThis.String(object.serviceId)
-        : isSet(object.service_id)
-        ? globalThis.String(object.service_id)
-        : "",
-    };
-  },
-
-  toJSON(message: ComponentStatusRequest): unknown {
-    const obj: any = {};
-    if (message.serviceId !== "") {
-      obj.serviceId = message.serviceId;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ComponentStatusRequest>): ComponentStatusRequest {
@@ -1186,63 +885,6 @@ export const ComponentStatusResponse: MessageFns<ComponentStatusResponse> = {
     }
   },
 
-  fromJSON(object: any): ComponentStatusResponse {
-    return {
-      component: isSet(object.component) ? ComponentInfo.fromJSON(object.component) : undefined,
-      status: isSet(object.status) ? healthStatusFromJSON(object.status) : 0,
-      lastHeartbeat: isSet(object.lastHeartbeat)
-        ? fromJsonTimestamp(object.lastHeartbeat)
-        : isSet(object.last_heartbeat)
-        ? fromJsonTimestamp(object.last_heartbeat)
-        : undefined,
-      metrics: isObject(object.metrics)
-        ? (globalThis.Object.entries(object.metrics) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-      registeredAt: isSet(object.registeredAt)
-        ? fromJsonTimestamp(object.registeredAt)
-        : isSet(object.registered_at)
-        ? fromJsonTimestamp(object.registered_at)
-        : undefined,
-    };
-  },
-
-  toJSON(message: ComponentStatusResponse): unknown {
-    const obj: any = {};
-    if (message.component !== undefined) {
-      obj.component = ComponentInfo.toJSON(message.component);
-    }
-    if (message.status !== 0) {
-      obj.status = healthStatusToJSON(message.status);
-    }
-    if (message.lastHeartbeat !== undefined) {
-      obj.lastHeartbeat = fromTimestamp(message.lastHeartbeat).toISOString();
-    }
-    if (message.metrics) {
-      const entries = globalThis.Object.entries(message.metrics) as [string, string][];
-      if (entries.length > 0) {
-        obj.metrics = {};
-        entries.forEach(([k, v]) => {
-          obj.metrics[k] = v;
-        });
-      }
-    }
-    if (message.registeredAt !== undefined) {
-      obj.registeredAt = fromTimestamp(message.registeredAt).toISOString();
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ComponentStatusResponse>): ComponentStatusResponse {
     return ComponentStatusResponse.fromPartial(base ?? {});
   },
@@ -1327,24 +969,6 @@ export const ComponentStatusResponse_MetricsEntry: MessageFns<ComponentStatusRes
     }
   },
 
-  fromJSON(object: any): ComponentStatusResponse_MetricsEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.String(object.value) : "",
-    };
-  },
-
-  toJSON(message: ComponentStatusResponse_MetricsEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== "") {
-      obj.value = message.value;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ComponentStatusResponse_MetricsEntry>): ComponentStatusResponse_MetricsEntry {
     return ComponentStatusResponse_MetricsEntry.fromPartial(base ?? {});
   },
@@ -1412,32 +1036,6 @@ export const ListComponentsRequest: MessageFns<ListComponentsRequest> = {
     }
   },
 
-  fromJSON(object: any): ListComponentsRequest {
-    return {
-      typeFilter: isSet(object.typeFilter)
-        ? componentTypeFromJSON(object.typeFilter)
-        : isSet(object.type_filter)
-        ? componentTypeFromJSON(object.type_filter)
-        : 0,
-      includeUnhealthy: isSet(object.includeUnhealthy)
-        ? globalThis.Boolean(object.includeUnhealthy)
-        : isSet(object.include_unhealthy)
-        ? globalThis.Boolean(object.include_unhealthy)
-        : false,
-    };
-  },
-
-  toJSON(message: ListComponentsRequest): unknown {
-    const obj: any = {};
-    if (message.typeFilter !== 0) {
-      obj.typeFilter = componentTypeToJSON(message.typeFilter);
-    }
-    if (message.includeUnhealthy !== false) {
-      obj.includeUnhealthy = message.includeUnhealthy;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ListComponentsRequest>): ListComponentsRequest {
     return ListComponentsRequest.fromPartial(base ?? {});
   },
@@ -1492,22 +1090,6 @@ export const ListComponentsResponse: MessageFns<ListComponentsResponse> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ListComponentsResponse {
-    return {
-      components: globalThis.Array.isArray(object?.components)
-        ? object.components.map((e: any) => ComponentStatusResponse.fromJSON(e))
-        : [],
-    };
-  },
-
-  toJSON(message: ListComponentsResponse): unknown {
-    const obj: any = {};
-    if (message.components?.length) {
-      obj.components = message.components.map((e) => ComponentStatusResponse.toJSON(e));
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ListComponentsResponse>): ListComponentsResponse {
@@ -1603,52 +1185,9 @@ export type DeepPartial<T> = T extends bigint ? string | number | bigint
   : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
   : Partial<T>;
 
-function toTimestamp(date: Date): Timestamp {
-  const seconds = BigInt(Math.trunc(date.getTime() / 1_000));
-  const nanos = (date.getTime() % 1_000) * 1_000_000;
-  return { seconds, nanos };
-}
-
-function fromTimestamp(t: Timestamp): Date {
-  let millis = (globalThis.Number(t.seconds.toString()) || 0) * 1_000;
-  millis += (t.nanos || 0) / 1_000_000;
-  return new globalThis.Date(millis);
-}
-
-const timestampFractionRegex = /:\d{2}\.\d+/;
-
-function fromJsonTimestamp(o: any): Timestamp {
-  if (o instanceof globalThis.Date) {
-    return toTimestamp(o);
-  } else if (typeof o === "string") {
-    // Date only keeps milliseconds, and parses longer fractions in an engine-specific way,
-    // so parse the fractional seconds ourselves and give Date only the whole seconds
-    const fraction = timestampFractionRegex.exec(o);
-    if (fraction === null) {
-      return toTimestamp(new globalThis.Date(o));
-    }
-    const fractionNanos = Number(fraction[0].slice(4, 13).padEnd(9, "0"));
-    const wholeSeconds = new globalThis.Date(o.replace(fraction[0], fraction[0].slice(0, 3)));
-    const timestamp = toTimestamp(new globalThis.Date(wholeSeconds.getTime() + Math.trunc(fractionNanos / 1_000_000)));
-    return { ...timestamp, nanos: (timestamp.nanos ?? 0) + (fractionNanos % 1_000_000) };
-  } else {
-    return Timestamp.fromJSON(o);
-  }
-}
-
-function isObject(value: any): boolean {
-  return typeof value === "object" && value !== null;
-}
-
-function isSet(value: any): boolean {
-  return value !== null && value !== undefined;
-}
-
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
-  fromJSON(object: any): T;
-  toJSON(message: T): unknown;
   create(base?: DeepPartial<T>): T;
   fromPartial(object: DeepPartial<T>): T;
 }

@@ -1,7 +1,7 @@
 import { bearer, eventTypesOf, openChannel } from '@signaldb/component/wire';
 import { Status } from '@signaldb/grpc';
 import { PermanentError, type StepSpec } from '@signaldb/pipeline';
-import { serviceTypeToJSON } from '@signaldb/proto/flowctl/arrow';
+import { ServiceType } from '@signaldb/proto/flowctl/arrow';
 import { ComponentService } from '@signaldb/proto/flowctl/component';
 import { type Channel, ClientError, createClient } from 'nice-grpc';
 import type { Link } from './link.ts';
@@ -37,7 +37,8 @@ async function connectOwn({ role }: StepSpec, channel: Channel, { address, token
   const client = createClient(ComponentService, channel);
   const metadata = bearer(token);
   const info = await client.describe({}, { metadata, signal });
-  const type = serviceTypeToJSON(info.serviceType).replace('SERVICE_TYPE_', '').toLowerCase();
+  const [typeName] = Object.entries(ServiceType).find(([, value]) => value === info.serviceType) ?? ['UNRECOGNIZED'];
+  const type = typeName.replace('SERVICE_TYPE_', '').toLowerCase();
   if (type !== role) throw new PermanentError(`the component's type is ${type}, but the step is listed under ${role}s`);
   const stop = new AbortController();
   return {

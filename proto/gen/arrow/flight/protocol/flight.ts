@@ -39,43 +39,6 @@ export namespace CancelStatus {
   export type UNRECOGNIZED = typeof CancelStatus.UNRECOGNIZED;
 }
 
-export function cancelStatusFromJSON(object: any): CancelStatus {
-  switch (object) {
-    case 0:
-    case "CANCEL_STATUS_UNSPECIFIED":
-      return CancelStatus.CANCEL_STATUS_UNSPECIFIED;
-    case 1:
-    case "CANCEL_STATUS_CANCELLED":
-      return CancelStatus.CANCEL_STATUS_CANCELLED;
-    case 2:
-    case "CANCEL_STATUS_CANCELLING":
-      return CancelStatus.CANCEL_STATUS_CANCELLING;
-    case 3:
-    case "CANCEL_STATUS_NOT_CANCELLABLE":
-      return CancelStatus.CANCEL_STATUS_NOT_CANCELLABLE;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return CancelStatus.UNRECOGNIZED;
-  }
-}
-
-export function cancelStatusToJSON(object: CancelStatus): string {
-  switch (object) {
-    case CancelStatus.CANCEL_STATUS_UNSPECIFIED:
-      return "CANCEL_STATUS_UNSPECIFIED";
-    case CancelStatus.CANCEL_STATUS_CANCELLED:
-      return "CANCEL_STATUS_CANCELLED";
-    case CancelStatus.CANCEL_STATUS_CANCELLING:
-      return "CANCEL_STATUS_CANCELLING";
-    case CancelStatus.CANCEL_STATUS_NOT_CANCELLABLE:
-      return "CANCEL_STATUS_NOT_CANCELLABLE";
-    case CancelStatus.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 /** One step of authentication: what the payload means is up to the authentication in use. */
 export interface HandshakeRequest {
   protocolVersion: bigint;
@@ -153,38 +116,6 @@ export namespace FlightDescriptor_DescriptorType {
   export type PATH = typeof FlightDescriptor_DescriptorType.PATH;
   export type CMD = typeof FlightDescriptor_DescriptorType.CMD;
   export type UNRECOGNIZED = typeof FlightDescriptor_DescriptorType.UNRECOGNIZED;
-}
-
-export function flightDescriptor_DescriptorTypeFromJSON(object: any): FlightDescriptor_DescriptorType {
-  switch (object) {
-    case 0:
-    case "UNKNOWN":
-      return FlightDescriptor_DescriptorType.UNKNOWN;
-    case 1:
-    case "PATH":
-      return FlightDescriptor_DescriptorType.PATH;
-    case 2:
-    case "CMD":
-      return FlightDescriptor_DescriptorType.CMD;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return FlightDescriptor_DescriptorType.UNRECOGNIZED;
-  }
-}
-
-export function flightDescriptor_DescriptorTypeToJSON(object: FlightDescriptor_DescriptorType): string {
-  switch (object) {
-    case FlightDescriptor_DescriptorType.UNKNOWN:
-      return "UNKNOWN";
-    case FlightDescriptor_DescriptorType.PATH:
-      return "PATH";
-    case FlightDescriptor_DescriptorType.CMD:
-      return "CMD";
-    case FlightDescriptor_DescriptorType.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 /** How a flight is fetched: every endpoint once, in order where `ordered` says so. `schema` as in SchemaResult; totals are -1 where unknown. */
@@ -286,43 +217,6 @@ export namespace SetSessionOptionsResult_ErrorValue {
   export type UNRECOGNIZED = typeof SetSessionOptionsResult_ErrorValue.UNRECOGNIZED;
 }
 
-export function setSessionOptionsResult_ErrorValueFromJSON(object: any): SetSessionOptionsResult_ErrorValue {
-  switch (object) {
-    case 0:
-    case "UNSPECIFIED":
-      return SetSessionOptionsResult_ErrorValue.UNSPECIFIED;
-    case 1:
-    case "INVALID_NAME":
-      return SetSessionOptionsResult_ErrorValue.INVALID_NAME;
-    case 2:
-    case "INVALID_VALUE":
-      return SetSessionOptionsResult_ErrorValue.INVALID_VALUE;
-    case 3:
-    case "ERROR":
-      return SetSessionOptionsResult_ErrorValue.ERROR;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SetSessionOptionsResult_ErrorValue.UNRECOGNIZED;
-  }
-}
-
-export function setSessionOptionsResult_ErrorValueToJSON(object: SetSessionOptionsResult_ErrorValue): string {
-  switch (object) {
-    case SetSessionOptionsResult_ErrorValue.UNSPECIFIED:
-      return "UNSPECIFIED";
-    case SetSessionOptionsResult_ErrorValue.INVALID_NAME:
-      return "INVALID_NAME";
-    case SetSessionOptionsResult_ErrorValue.INVALID_VALUE:
-      return "INVALID_VALUE";
-    case SetSessionOptionsResult_ErrorValue.ERROR:
-      return "ERROR";
-    case SetSessionOptionsResult_ErrorValue.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 export interface SetSessionOptionsResult_Error {
   value: SetSessionOptionsResult_ErrorValue;
 }
@@ -369,43 +263,6 @@ export namespace CloseSessionResult_Status {
   export type CLOSING = typeof CloseSessionResult_Status.CLOSING;
   export type NOT_CLOSEABLE = typeof CloseSessionResult_Status.NOT_CLOSEABLE;
   export type UNRECOGNIZED = typeof CloseSessionResult_Status.UNRECOGNIZED;
-}
-
-export function closeSessionResult_StatusFromJSON(object: any): CloseSessionResult_Status {
-  switch (object) {
-    case 0:
-    case "UNSPECIFIED":
-      return CloseSessionResult_Status.UNSPECIFIED;
-    case 1:
-    case "CLOSED":
-      return CloseSessionResult_Status.CLOSED;
-    case 2:
-    case "CLOSING":
-      return CloseSessionResult_Status.CLOSING;
-    case 3:
-    case "NOT_CLOSEABLE":
-      return CloseSessionResult_Status.NOT_CLOSEABLE;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return CloseSessionResult_Status.UNRECOGNIZED;
-  }
-}
-
-export function closeSessionResult_StatusToJSON(object: CloseSessionResult_Status): string {
-  switch (object) {
-    case CloseSessionResult_Status.UNSPECIFIED:
-      return "UNSPECIFIED";
-    case CloseSessionResult_Status.CLOSED:
-      return "CLOSED";
-    case CloseSessionResult_Status.CLOSING:
-      return "CLOSING";
-    case CloseSessionResult_Status.NOT_CLOSEABLE:
-      return "NOT_CLOSEABLE";
-    case CloseSessionResult_Status.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 function createBaseHandshakeRequest(): HandshakeRequest {
@@ -465,28 +322,6 @@ export const HandshakeRequest: MessageFns<HandshakeRequest> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): HandshakeRequest {
-    return {
-      protocolVersion: isSet(object.protocolVersion)
-        ? BigInt(object.protocolVersion)
-        : isSet(object.protocol_version)
-        ? BigInt(object.protocol_version)
-        : 0n,
-      payload: isSet(object.payload) ? Buffer.from(bytesFromBase64(object.payload)) : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: HandshakeRequest): unknown {
-    const obj: any = {};
-    if (message.protocolVersion !== 0n) {
-      obj.protocolVersion = message.protocolVersion.toString();
-    }
-    if (message.payload.length !== 0) {
-      obj.payload = base64FromBytes(message.payload);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<HandshakeRequest>): HandshakeRequest {
@@ -561,28 +396,6 @@ export const HandshakeResponse: MessageFns<HandshakeResponse> = {
     }
   },
 
-  fromJSON(object: any): HandshakeResponse {
-    return {
-      protocolVersion: isSet(object.protocolVersion)
-        ? BigInt(object.protocolVersion)
-        : isSet(object.protocol_version)
-        ? BigInt(object.protocol_version)
-        : 0n,
-      payload: isSet(object.payload) ? Buffer.from(bytesFromBase64(object.payload)) : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: HandshakeResponse): unknown {
-    const obj: any = {};
-    if (message.protocolVersion !== 0n) {
-      obj.protocolVersion = message.protocolVersion.toString();
-    }
-    if (message.payload.length !== 0) {
-      obj.payload = base64FromBytes(message.payload);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<HandshakeResponse>): HandshakeResponse {
     return HandshakeResponse.fromPartial(base ?? {});
   },
@@ -652,24 +465,6 @@ export const BasicAuth: MessageFns<BasicAuth> = {
     }
   },
 
-  fromJSON(object: any): BasicAuth {
-    return {
-      username: isSet(object.username) ? globalThis.String(object.username) : "",
-      password: isSet(object.password) ? globalThis.String(object.password) : "",
-    };
-  },
-
-  toJSON(message: BasicAuth): unknown {
-    const obj: any = {};
-    if (message.username !== "") {
-      obj.username = message.username;
-    }
-    if (message.password !== "") {
-      obj.password = message.password;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<BasicAuth>): BasicAuth {
     return BasicAuth.fromPartial(base ?? {});
   },
@@ -713,15 +508,6 @@ export const Empty: MessageFns<Empty> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(_: any): Empty {
-    return {};
-  },
-
-  toJSON(_: Empty): unknown {
-    const obj: any = {};
-    return obj;
   },
 
   create(base?: DeepPartial<Empty>): Empty {
@@ -789,24 +575,6 @@ export const ActionType: MessageFns<ActionType> = {
     }
   },
 
-  fromJSON(object: any): ActionType {
-    return {
-      type: isSet(object.type) ? globalThis.String(object.type) : "",
-      description: isSet(object.description) ? globalThis.String(object.description) : "",
-    };
-  },
-
-  toJSON(message: ActionType): unknown {
-    const obj: any = {};
-    if (message.type !== "") {
-      obj.type = message.type;
-    }
-    if (message.description !== "") {
-      obj.description = message.description;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ActionType>): ActionType {
     return ActionType.fromPartial(base ?? {});
   },
@@ -861,18 +629,6 @@ export const Criteria: MessageFns<Criteria> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): Criteria {
-    return { expression: isSet(object.expression) ? Buffer.from(bytesFromBase64(object.expression)) : Buffer.alloc(0) };
-  },
-
-  toJSON(message: Criteria): unknown {
-    const obj: any = {};
-    if (message.expression.length !== 0) {
-      obj.expression = base64FromBytes(message.expression);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<Criteria>): Criteria {
@@ -941,24 +697,6 @@ export const Action: MessageFns<Action> = {
     }
   },
 
-  fromJSON(object: any): Action {
-    return {
-      type: isSet(object.type) ? globalThis.String(object.type) : "",
-      body: isSet(object.body) ? Buffer.from(bytesFromBase64(object.body)) : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: Action): unknown {
-    const obj: any = {};
-    if (message.type !== "") {
-      obj.type = message.type;
-    }
-    if (message.body.length !== 0) {
-      obj.body = base64FromBytes(message.body);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<Action>): Action {
     return Action.fromPartial(base ?? {});
   },
@@ -1013,18 +751,6 @@ export const CancelFlightInfoRequest: MessageFns<CancelFlightInfoRequest> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): CancelFlightInfoRequest {
-    return { info: isSet(object.info) ? FlightInfo.fromJSON(object.info) : undefined };
-  },
-
-  toJSON(message: CancelFlightInfoRequest): unknown {
-    const obj: any = {};
-    if (message.info !== undefined) {
-      obj.info = FlightInfo.toJSON(message.info);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<CancelFlightInfoRequest>): CancelFlightInfoRequest {
@@ -1084,18 +810,6 @@ export const RenewFlightEndpointRequest: MessageFns<RenewFlightEndpointRequest> 
     }
   },
 
-  fromJSON(object: any): RenewFlightEndpointRequest {
-    return { endpoint: isSet(object.endpoint) ? FlightEndpoint.fromJSON(object.endpoint) : undefined };
-  },
-
-  toJSON(message: RenewFlightEndpointRequest): unknown {
-    const obj: any = {};
-    if (message.endpoint !== undefined) {
-      obj.endpoint = FlightEndpoint.toJSON(message.endpoint);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<RenewFlightEndpointRequest>): RenewFlightEndpointRequest {
     return RenewFlightEndpointRequest.fromPartial(base ?? {});
   },
@@ -1153,18 +867,6 @@ export const Result: MessageFns<Result> = {
     }
   },
 
-  fromJSON(object: any): Result {
-    return { body: isSet(object.body) ? Buffer.from(bytesFromBase64(object.body)) : Buffer.alloc(0) };
-  },
-
-  toJSON(message: Result): unknown {
-    const obj: any = {};
-    if (message.body.length !== 0) {
-      obj.body = base64FromBytes(message.body);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<Result>): Result {
     return Result.fromPartial(base ?? {});
   },
@@ -1220,18 +922,6 @@ export const CancelFlightInfoResult: MessageFns<CancelFlightInfoResult> = {
     }
   },
 
-  fromJSON(object: any): CancelFlightInfoResult {
-    return { status: isSet(object.status) ? cancelStatusFromJSON(object.status) : 0 };
-  },
-
-  toJSON(message: CancelFlightInfoResult): unknown {
-    const obj: any = {};
-    if (message.status !== 0) {
-      obj.status = cancelStatusToJSON(message.status);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<CancelFlightInfoResult>): CancelFlightInfoResult {
     return CancelFlightInfoResult.fromPartial(base ?? {});
   },
@@ -1285,18 +975,6 @@ export const SchemaResult: MessageFns<SchemaResult> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): SchemaResult {
-    return { schema: isSet(object.schema) ? Buffer.from(bytesFromBase64(object.schema)) : Buffer.alloc(0) };
-  },
-
-  toJSON(message: SchemaResult): unknown {
-    const obj: any = {};
-    if (message.schema.length !== 0) {
-      obj.schema = base64FromBytes(message.schema);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<SchemaResult>): SchemaResult {
@@ -1374,28 +1052,6 @@ export const FlightDescriptor: MessageFns<FlightDescriptor> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): FlightDescriptor {
-    return {
-      type: isSet(object.type) ? flightDescriptor_DescriptorTypeFromJSON(object.type) : 0,
-      cmd: isSet(object.cmd) ? Buffer.from(bytesFromBase64(object.cmd)) : Buffer.alloc(0),
-      path: globalThis.Array.isArray(object?.path) ? object.path.map((e: any) => globalThis.String(e)) : [],
-    };
-  },
-
-  toJSON(message: FlightDescriptor): unknown {
-    const obj: any = {};
-    if (message.type !== 0) {
-      obj.type = flightDescriptor_DescriptorTypeToJSON(message.type);
-    }
-    if (message.cmd.length !== 0) {
-      obj.cmd = base64FromBytes(message.cmd);
-    }
-    if (message.path?.length) {
-      obj.path = message.path;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<FlightDescriptor>): FlightDescriptor {
@@ -1535,62 +1191,6 @@ export const FlightInfo: MessageFns<FlightInfo> = {
     }
   },
 
-  fromJSON(object: any): FlightInfo {
-    return {
-      schema: isSet(object.schema) ? Buffer.from(bytesFromBase64(object.schema)) : Buffer.alloc(0),
-      flightDescriptor: isSet(object.flightDescriptor)
-        ? FlightDescriptor.fromJSON(object.flightDescriptor)
-        : isSet(object.flight_descriptor)
-        ? FlightDescriptor.fromJSON(object.flight_descriptor)
-        : undefined,
-      endpoint: globalThis.Array.isArray(object?.endpoint)
-        ? object.endpoint.map((e: any) => FlightEndpoint.fromJSON(e))
-        : [],
-      totalRecords: isSet(object.totalRecords)
-        ? BigInt(object.totalRecords)
-        : isSet(object.total_records)
-        ? BigInt(object.total_records)
-        : 0n,
-      totalBytes: isSet(object.totalBytes)
-        ? BigInt(object.totalBytes)
-        : isSet(object.total_bytes)
-        ? BigInt(object.total_bytes)
-        : 0n,
-      ordered: isSet(object.ordered) ? globalThis.Boolean(object.ordered) : false,
-      appMetadata: isSet(object.appMetadata)
-        ? Buffer.from(bytesFromBase64(object.appMetadata))
-        : isSet(object.app_metadata)
-        ? Buffer.from(bytesFromBase64(object.app_metadata))
-        : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: FlightInfo): unknown {
-    const obj: any = {};
-    if (message.schema.length !== 0) {
-      obj.schema = base64FromBytes(message.schema);
-    }
-    if (message.flightDescriptor !== undefined) {
-      obj.flightDescriptor = FlightDescriptor.toJSON(message.flightDescriptor);
-    }
-    if (message.endpoint?.length) {
-      obj.endpoint = message.endpoint.map((e) => FlightEndpoint.toJSON(e));
-    }
-    if (message.totalRecords !== 0n) {
-      obj.totalRecords = message.totalRecords.toString();
-    }
-    if (message.totalBytes !== 0n) {
-      obj.totalBytes = message.totalBytes.toString();
-    }
-    if (message.ordered !== false) {
-      obj.ordered = message.ordered;
-    }
-    if (message.appMetadata.length !== 0) {
-      obj.appMetadata = base64FromBytes(message.appMetadata);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<FlightInfo>): FlightInfo {
     return FlightInfo.fromPartial(base ?? {});
   },
@@ -1691,40 +1291,6 @@ export const PollInfo: MessageFns<PollInfo> = {
     }
   },
 
-  fromJSON(object: any): PollInfo {
-    return {
-      info: isSet(object.info) ? FlightInfo.fromJSON(object.info) : undefined,
-      flightDescriptor: isSet(object.flightDescriptor)
-        ? FlightDescriptor.fromJSON(object.flightDescriptor)
-        : isSet(object.flight_descriptor)
-        ? FlightDescriptor.fromJSON(object.flight_descriptor)
-        : undefined,
-      progress: isSet(object.progress) ? globalThis.Number(object.progress) : undefined,
-      expirationTime: isSet(object.expirationTime)
-        ? fromJsonTimestamp(object.expirationTime)
-        : isSet(object.expiration_time)
-        ? fromJsonTimestamp(object.expiration_time)
-        : undefined,
-    };
-  },
-
-  toJSON(message: PollInfo): unknown {
-    const obj: any = {};
-    if (message.info !== undefined) {
-      obj.info = FlightInfo.toJSON(message.info);
-    }
-    if (message.flightDescriptor !== undefined) {
-      obj.flightDescriptor = FlightDescriptor.toJSON(message.flightDescriptor);
-    }
-    if (message.progress !== undefined) {
-      obj.progress = floatToJson(message.progress);
-    }
-    if (message.expirationTime !== undefined) {
-      obj.expirationTime = fromTimestamp(message.expirationTime).toISOString();
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<PollInfo>): PollInfo {
     return PollInfo.fromPartial(base ?? {});
   },
@@ -1822,40 +1388,6 @@ export const FlightEndpoint: MessageFns<FlightEndpoint> = {
     }
   },
 
-  fromJSON(object: any): FlightEndpoint {
-    return {
-      ticket: isSet(object.ticket) ? Ticket.fromJSON(object.ticket) : undefined,
-      location: globalThis.Array.isArray(object?.location) ? object.location.map((e: any) => Location.fromJSON(e)) : [],
-      expirationTime: isSet(object.expirationTime)
-        ? fromJsonTimestamp(object.expirationTime)
-        : isSet(object.expiration_time)
-        ? fromJsonTimestamp(object.expiration_time)
-        : undefined,
-      appMetadata: isSet(object.appMetadata)
-        ? Buffer.from(bytesFromBase64(object.appMetadata))
-        : isSet(object.app_metadata)
-        ? Buffer.from(bytesFromBase64(object.app_metadata))
-        : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: FlightEndpoint): unknown {
-    const obj: any = {};
-    if (message.ticket !== undefined) {
-      obj.ticket = Ticket.toJSON(message.ticket);
-    }
-    if (message.location?.length) {
-      obj.location = message.location.map((e) => Location.toJSON(e));
-    }
-    if (message.expirationTime !== undefined) {
-      obj.expirationTime = fromTimestamp(message.expirationTime).toISOString();
-    }
-    if (message.appMetadata.length !== 0) {
-      obj.appMetadata = base64FromBytes(message.appMetadata);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<FlightEndpoint>): FlightEndpoint {
     return FlightEndpoint.fromPartial(base ?? {});
   },
@@ -1918,18 +1450,6 @@ export const Location: MessageFns<Location> = {
     }
   },
 
-  fromJSON(object: any): Location {
-    return { uri: isSet(object.uri) ? globalThis.String(object.uri) : "" };
-  },
-
-  toJSON(message: Location): unknown {
-    const obj: any = {};
-    if (message.uri !== "") {
-      obj.uri = message.uri;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<Location>): Location {
     return Location.fromPartial(base ?? {});
   },
@@ -1983,18 +1503,6 @@ export const Ticket: MessageFns<Ticket> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): Ticket {
-    return { ticket: isSet(object.ticket) ? Buffer.from(bytesFromBase64(object.ticket)) : Buffer.alloc(0) };
-  },
-
-  toJSON(message: Ticket): unknown {
-    const obj: any = {};
-    if (message.ticket.length !== 0) {
-      obj.ticket = base64FromBytes(message.ticket);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<Ticket>): Ticket {
@@ -2090,48 +1598,6 @@ export const FlightData: MessageFns<FlightData> = {
     }
   },
 
-  fromJSON(object: any): FlightData {
-    return {
-      flightDescriptor: isSet(object.flightDescriptor)
-        ? FlightDescriptor.fromJSON(object.flightDescriptor)
-        : isSet(object.flight_descriptor)
-        ? FlightDescriptor.fromJSON(object.flight_descriptor)
-        : undefined,
-      dataHeader: isSet(object.dataHeader)
-        ? Buffer.from(bytesFromBase64(object.dataHeader))
-        : isSet(object.data_header)
-        ? Buffer.from(bytesFromBase64(object.data_header))
-        : Buffer.alloc(0),
-      appMetadata: isSet(object.appMetadata)
-        ? Buffer.from(bytesFromBase64(object.appMetadata))
-        : isSet(object.app_metadata)
-        ? Buffer.from(bytesFromBase64(object.app_metadata))
-        : Buffer.alloc(0),
-      dataBody: isSet(object.dataBody)
-        ? Buffer.from(bytesFromBase64(object.dataBody))
-        : isSet(object.data_body)
-        ? Buffer.from(bytesFromBase64(object.data_body))
-        : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: FlightData): unknown {
-    const obj: any = {};
-    if (message.flightDescriptor !== undefined) {
-      obj.flightDescriptor = FlightDescriptor.toJSON(message.flightDescriptor);
-    }
-    if (message.dataHeader.length !== 0) {
-      obj.dataHeader = base64FromBytes(message.dataHeader);
-    }
-    if (message.appMetadata.length !== 0) {
-      obj.appMetadata = base64FromBytes(message.appMetadata);
-    }
-    if (message.dataBody.length !== 0) {
-      obj.dataBody = base64FromBytes(message.dataBody);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<FlightData>): FlightData {
     return FlightData.fromPartial(base ?? {});
   },
@@ -2190,24 +1656,6 @@ export const PutResult: MessageFns<PutResult> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): PutResult {
-    return {
-      appMetadata: isSet(object.appMetadata)
-        ? Buffer.from(bytesFromBase64(object.appMetadata))
-        : isSet(object.app_metadata)
-        ? Buffer.from(bytesFromBase64(object.app_metadata))
-        : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: PutResult): unknown {
-    const obj: any = {};
-    if (message.appMetadata.length !== 0) {
-      obj.appMetadata = base64FromBytes(message.appMetadata);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<PutResult>): PutResult {
@@ -2317,48 +1765,6 @@ export const SessionOptionValue: MessageFns<SessionOptionValue> = {
     }
   },
 
-  fromJSON(object: any): SessionOptionValue {
-    return {
-      optionValue: isSet(object.stringValue)
-        ? { $case: "stringValue", value: globalThis.String(object.stringValue) }
-        : isSet(object.string_value)
-        ? { $case: "stringValue", value: globalThis.String(object.string_value) }
-        : isSet(object.boolValue)
-        ? { $case: "boolValue", value: globalThis.Boolean(object.boolValue) }
-        : isSet(object.bool_value)
-        ? { $case: "boolValue", value: globalThis.Boolean(object.bool_value) }
-        : isSet(object.int64Value)
-        ? { $case: "int64Value", value: BigInt(object.int64Value) }
-        : isSet(object.int64_value)
-        ? { $case: "int64Value", value: BigInt(object.int64_value) }
-        : isSet(object.doubleValue)
-        ? { $case: "doubleValue", value: globalThis.Number(object.doubleValue) }
-        : isSet(object.double_value)
-        ? { $case: "doubleValue", value: globalThis.Number(object.double_value) }
-        : isSet(object.stringListValue)
-        ? { $case: "stringListValue", value: SessionOptionValue_StringListValue.fromJSON(object.stringListValue) }
-        : isSet(object.string_list_value)
-        ? { $case: "stringListValue", value: SessionOptionValue_StringListValue.fromJSON(object.string_list_value) }
-        : undefined,
-    };
-  },
-
-  toJSON(message: SessionOptionValue): unknown {
-    const obj: any = {};
-    if (message.optionValue?.$case === "stringValue") {
-      obj.stringValue = message.optionValue.value;
-    } else if (message.optionValue?.$case === "boolValue") {
-      obj.boolValue = message.optionValue.value;
-    } else if (message.optionValue?.$case === "int64Value") {
-      obj.int64Value = message.optionValue.value.toString();
-    } else if (message.optionValue?.$case === "doubleValue") {
-      obj.doubleValue = floatToJson(message.optionValue.value);
-    } else if (message.optionValue?.$case === "stringListValue") {
-      obj.stringListValue = SessionOptionValue_StringListValue.toJSON(message.optionValue.value);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<SessionOptionValue>): SessionOptionValue {
     return SessionOptionValue.fromPartial(base ?? {});
   },
@@ -2448,20 +1854,6 @@ export const SessionOptionValue_StringListValue: MessageFns<SessionOptionValue_S
     }
   },
 
-  fromJSON(object: any): SessionOptionValue_StringListValue {
-    return {
-      values: globalThis.Array.isArray(object?.values) ? object.values.map((e: any) => globalThis.String(e)) : [],
-    };
-  },
-
-  toJSON(message: SessionOptionValue_StringListValue): unknown {
-    const obj: any = {};
-    if (message.values?.length) {
-      obj.values = message.values;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<SessionOptionValue_StringListValue>): SessionOptionValue_StringListValue {
     return SessionOptionValue_StringListValue.fromPartial(base ?? {});
   },
@@ -2518,52 +1910,6 @@ export const SetSessionOptionsRequest: MessageFns<SetSessionOptionsRequest> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): SetSessionOptionsRequest {
-    return {
-      sessionOptions: isObject(object.sessionOptions)
-        ? (globalThis.Object.entries(object.sessionOptions) as [string, any][]).reduce(
-          (acc: { [key: string]: SessionOptionValue }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: SessionOptionValue.fromJSON(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : isObject(object.session_options)
-        ? (globalThis.Object.entries(object.session_options) as [string, any][]).reduce(
-          (acc: { [key: string]: SessionOptionValue }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: SessionOptionValue.fromJSON(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-    };
-  },
-
-  toJSON(message: SetSessionOptionsRequest): unknown {
-    const obj: any = {};
-    if (message.sessionOptions) {
-      const entries = globalThis.Object.entries(message.sessionOptions) as [string, SessionOptionValue][];
-      if (entries.length > 0) {
-        obj.sessionOptions = {};
-        entries.forEach(([k, v]) => {
-          obj.sessionOptions[k] = SessionOptionValue.toJSON(v);
-        });
-      }
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<SetSessionOptionsRequest>): SetSessionOptionsRequest {
@@ -2641,24 +1987,6 @@ export const SetSessionOptionsRequest_SessionOptionsEntry: MessageFns<SetSession
     }
   },
 
-  fromJSON(object: any): SetSessionOptionsRequest_SessionOptionsEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? SessionOptionValue.fromJSON(object.value) : undefined,
-    };
-  },
-
-  toJSON(message: SetSessionOptionsRequest_SessionOptionsEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== undefined) {
-      obj.value = SessionOptionValue.toJSON(message.value);
-    }
-    return obj;
-  },
-
   create(
     base?: DeepPartial<SetSessionOptionsRequest_SessionOptionsEntry>,
   ): SetSessionOptionsRequest_SessionOptionsEntry {
@@ -2722,39 +2050,6 @@ export const SetSessionOptionsResult: MessageFns<SetSessionOptionsResult> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): SetSessionOptionsResult {
-    return {
-      errors: isObject(object.errors)
-        ? (globalThis.Object.entries(object.errors) as [string, any][]).reduce(
-          (acc: { [key: string]: SetSessionOptionsResult_Error }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: SetSessionOptionsResult_Error.fromJSON(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-    };
-  },
-
-  toJSON(message: SetSessionOptionsResult): unknown {
-    const obj: any = {};
-    if (message.errors) {
-      const entries = globalThis.Object.entries(message.errors) as [string, SetSessionOptionsResult_Error][];
-      if (entries.length > 0) {
-        obj.errors = {};
-        entries.forEach(([k, v]) => {
-          obj.errors[k] = SetSessionOptionsResult_Error.toJSON(v);
-        });
-      }
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<SetSessionOptionsResult>): SetSessionOptionsResult {
@@ -2824,18 +2119,6 @@ export const SetSessionOptionsResult_Error: MessageFns<SetSessionOptionsResult_E
     }
   },
 
-  fromJSON(object: any): SetSessionOptionsResult_Error {
-    return { value: isSet(object.value) ? setSessionOptionsResult_ErrorValueFromJSON(object.value) : 0 };
-  },
-
-  toJSON(message: SetSessionOptionsResult_Error): unknown {
-    const obj: any = {};
-    if (message.value !== 0) {
-      obj.value = setSessionOptionsResult_ErrorValueToJSON(message.value);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<SetSessionOptionsResult_Error>): SetSessionOptionsResult_Error {
     return SetSessionOptionsResult_Error.fromPartial(base ?? {});
   },
@@ -2902,24 +2185,6 @@ export const SetSessionOptionsResult_ErrorsEntry: MessageFns<SetSessionOptionsRe
     }
   },
 
-  fromJSON(object: any): SetSessionOptionsResult_ErrorsEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? SetSessionOptionsResult_Error.fromJSON(object.value) : undefined,
-    };
-  },
-
-  toJSON(message: SetSessionOptionsResult_ErrorsEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== undefined) {
-      obj.value = SetSessionOptionsResult_Error.toJSON(message.value);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<SetSessionOptionsResult_ErrorsEntry>): SetSessionOptionsResult_ErrorsEntry {
     return SetSessionOptionsResult_ErrorsEntry.fromPartial(base ?? {});
   },
@@ -2965,15 +2230,6 @@ export const GetSessionOptionsRequest: MessageFns<GetSessionOptionsRequest> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(_: any): GetSessionOptionsRequest {
-    return {};
-  },
-
-  toJSON(_: GetSessionOptionsRequest): unknown {
-    const obj: any = {};
-    return obj;
   },
 
   create(base?: DeepPartial<GetSessionOptionsRequest>): GetSessionOptionsRequest {
@@ -3031,52 +2287,6 @@ export const GetSessionOptionsResult: MessageFns<GetSessionOptionsResult> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): GetSessionOptionsResult {
-    return {
-      sessionOptions: isObject(object.sessionOptions)
-        ? (globalThis.Object.entries(object.sessionOptions) as [string, any][]).reduce(
-          (acc: { [key: string]: SessionOptionValue }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: SessionOptionValue.fromJSON(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : isObject(object.session_options)
-        ? (globalThis.Object.entries(object.session_options) as [string, any][]).reduce(
-          (acc: { [key: string]: SessionOptionValue }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: SessionOptionValue.fromJSON(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-    };
-  },
-
-  toJSON(message: GetSessionOptionsResult): unknown {
-    const obj: any = {};
-    if (message.sessionOptions) {
-      const entries = globalThis.Object.entries(message.sessionOptions) as [string, SessionOptionValue][];
-      if (entries.length > 0) {
-        obj.sessionOptions = {};
-        entries.forEach(([k, v]) => {
-          obj.sessionOptions[k] = SessionOptionValue.toJSON(v);
-        });
-      }
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<GetSessionOptionsResult>): GetSessionOptionsResult {
@@ -3154,24 +2364,6 @@ export const GetSessionOptionsResult_SessionOptionsEntry: MessageFns<GetSessionO
     }
   },
 
-  fromJSON(object: any): GetSessionOptionsResult_SessionOptionsEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? SessionOptionValue.fromJSON(object.value) : undefined,
-    };
-  },
-
-  toJSON(message: GetSessionOptionsResult_SessionOptionsEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== undefined) {
-      obj.value = SessionOptionValue.toJSON(message.value);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<GetSessionOptionsResult_SessionOptionsEntry>): GetSessionOptionsResult_SessionOptionsEntry {
     return GetSessionOptionsResult_SessionOptionsEntry.fromPartial(base ?? {});
   },
@@ -3219,15 +2411,6 @@ export const CloseSessionRequest: MessageFns<CloseSessionRequest> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(_: any): CloseSessionRequest {
-    return {};
-  },
-
-  toJSON(_: CloseSessionRequest): unknown {
-    const obj: any = {};
-    return obj;
   },
 
   create(base?: DeepPartial<CloseSessionRequest>): CloseSessionRequest {
@@ -3282,18 +2465,6 @@ export const CloseSessionResult: MessageFns<CloseSessionResult> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): CloseSessionResult {
-    return { status: isSet(object.status) ? closeSessionResult_StatusFromJSON(object.status) : 0 };
-  },
-
-  toJSON(message: CloseSessionResult): unknown {
-    const obj: any = {};
-    if (message.status !== 0) {
-      obj.status = closeSessionResult_StatusToJSON(message.status);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<CloseSessionResult>): CloseSessionResult {
@@ -3413,18 +2584,6 @@ export interface FlightServiceServer extends UntypedServiceImplementation {
   listActions: handleServerStreamingCall<Empty, ActionType>;
 }
 
-function bytesFromBase64(b64: string): Uint8Array {
-  return Uint8Array.from(globalThis.Buffer.from(b64, "base64"));
-}
-
-function base64FromBytes(arr: Uint8Array): string {
-  return globalThis.Buffer.from(arr).toString("base64");
-}
-
-function floatToJson(value: number | null | undefined): number | string | null | undefined {
-  return typeof value === "number" && !globalThis.Number.isFinite(value) ? globalThis.String(value) : value;
-}
-
 type Builtin = Date | Function | Uint8Array | string | number | boolean | bigint | undefined;
 
 export type DeepPartial<T> = T extends bigint ? string | number | bigint
@@ -3434,52 +2593,9 @@ export type DeepPartial<T> = T extends bigint ? string | number | bigint
   : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
   : Partial<T>;
 
-function toTimestamp(date: Date): Timestamp {
-  const seconds = BigInt(Math.trunc(date.getTime() / 1_000));
-  const nanos = (date.getTime() % 1_000) * 1_000_000;
-  return { seconds, nanos };
-}
-
-function fromTimestamp(t: Timestamp): Date {
-  let millis = (globalThis.Number(t.seconds.toString()) || 0) * 1_000;
-  millis += (t.nanos || 0) / 1_000_000;
-  return new globalThis.Date(millis);
-}
-
-const timestampFractionRegex = /:\d{2}\.\d+/;
-
-function fromJsonTimestamp(o: any): Timestamp {
-  if (o instanceof globalThis.Date) {
-    return toTimestamp(o);
-  } else if (typeof o === "string") {
-    // Date only keeps milliseconds, and parses longer fractions in an engine-specific way,
-    // so parse the fractional seconds ourselves and give Date only the whole seconds
-    const fraction = timestampFractionRegex.exec(o);
-    if (fraction === null) {
-      return toTimestamp(new globalThis.Date(o));
-    }
-    const fractionNanos = Number(fraction[0].slice(4, 13).padEnd(9, "0"));
-    const wholeSeconds = new globalThis.Date(o.replace(fraction[0], fraction[0].slice(0, 3)));
-    const timestamp = toTimestamp(new globalThis.Date(wholeSeconds.getTime() + Math.trunc(fractionNanos / 1_000_000)));
-    return { ...timestamp, nanos: (timestamp.nanos ?? 0) + (fractionNanos % 1_000_000) };
-  } else {
-    return Timestamp.fromJSON(o);
-  }
-}
-
-function isObject(value: any): boolean {
-  return typeof value === "object" && value !== null;
-}
-
-function isSet(value: any): boolean {
-  return value !== null && value !== undefined;
-}
-
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
-  fromJSON(object: any): T;
-  toJSON(message: T): unknown;
   create(base?: DeepPartial<T>): T;
   fromPartial(object: DeepPartial<T>): T;
 }

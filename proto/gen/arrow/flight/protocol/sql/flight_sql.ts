@@ -216,478 +216,6 @@ export namespace SqlInfo {
   export type UNRECOGNIZED = typeof SqlInfo.UNRECOGNIZED;
 }
 
-export function sqlInfoFromJSON(object: any): SqlInfo {
-  switch (object) {
-    case 0:
-    case "FLIGHT_SQL_SERVER_NAME":
-      return SqlInfo.FLIGHT_SQL_SERVER_NAME;
-    case 1:
-    case "FLIGHT_SQL_SERVER_VERSION":
-      return SqlInfo.FLIGHT_SQL_SERVER_VERSION;
-    case 2:
-    case "FLIGHT_SQL_SERVER_ARROW_VERSION":
-      return SqlInfo.FLIGHT_SQL_SERVER_ARROW_VERSION;
-    case 3:
-    case "FLIGHT_SQL_SERVER_READ_ONLY":
-      return SqlInfo.FLIGHT_SQL_SERVER_READ_ONLY;
-    case 4:
-    case "FLIGHT_SQL_SERVER_SQL":
-      return SqlInfo.FLIGHT_SQL_SERVER_SQL;
-    case 5:
-    case "FLIGHT_SQL_SERVER_SUBSTRAIT":
-      return SqlInfo.FLIGHT_SQL_SERVER_SUBSTRAIT;
-    case 6:
-    case "FLIGHT_SQL_SERVER_SUBSTRAIT_MIN_VERSION":
-      return SqlInfo.FLIGHT_SQL_SERVER_SUBSTRAIT_MIN_VERSION;
-    case 7:
-    case "FLIGHT_SQL_SERVER_SUBSTRAIT_MAX_VERSION":
-      return SqlInfo.FLIGHT_SQL_SERVER_SUBSTRAIT_MAX_VERSION;
-    case 8:
-    case "FLIGHT_SQL_SERVER_TRANSACTION":
-      return SqlInfo.FLIGHT_SQL_SERVER_TRANSACTION;
-    case 9:
-    case "FLIGHT_SQL_SERVER_CANCEL":
-      return SqlInfo.FLIGHT_SQL_SERVER_CANCEL;
-    case 10:
-    case "FLIGHT_SQL_SERVER_BULK_INGESTION":
-      return SqlInfo.FLIGHT_SQL_SERVER_BULK_INGESTION;
-    case 11:
-    case "FLIGHT_SQL_SERVER_INGEST_TRANSACTIONS_SUPPORTED":
-      return SqlInfo.FLIGHT_SQL_SERVER_INGEST_TRANSACTIONS_SUPPORTED;
-    case 100:
-    case "FLIGHT_SQL_SERVER_STATEMENT_TIMEOUT":
-      return SqlInfo.FLIGHT_SQL_SERVER_STATEMENT_TIMEOUT;
-    case 101:
-    case "FLIGHT_SQL_SERVER_TRANSACTION_TIMEOUT":
-      return SqlInfo.FLIGHT_SQL_SERVER_TRANSACTION_TIMEOUT;
-    case 500:
-    case "SQL_DDL_CATALOG":
-      return SqlInfo.SQL_DDL_CATALOG;
-    case 501:
-    case "SQL_DDL_SCHEMA":
-      return SqlInfo.SQL_DDL_SCHEMA;
-    case 502:
-    case "SQL_DDL_TABLE":
-      return SqlInfo.SQL_DDL_TABLE;
-    case 503:
-    case "SQL_IDENTIFIER_CASE":
-      return SqlInfo.SQL_IDENTIFIER_CASE;
-    case 504:
-    case "SQL_IDENTIFIER_QUOTE_CHAR":
-      return SqlInfo.SQL_IDENTIFIER_QUOTE_CHAR;
-    case 505:
-    case "SQL_QUOTED_IDENTIFIER_CASE":
-      return SqlInfo.SQL_QUOTED_IDENTIFIER_CASE;
-    case 506:
-    case "SQL_ALL_TABLES_ARE_SELECTABLE":
-      return SqlInfo.SQL_ALL_TABLES_ARE_SELECTABLE;
-    case 507:
-    case "SQL_NULL_ORDERING":
-      return SqlInfo.SQL_NULL_ORDERING;
-    case 508:
-    case "SQL_KEYWORDS":
-      return SqlInfo.SQL_KEYWORDS;
-    case 509:
-    case "SQL_NUMERIC_FUNCTIONS":
-      return SqlInfo.SQL_NUMERIC_FUNCTIONS;
-    case 510:
-    case "SQL_STRING_FUNCTIONS":
-      return SqlInfo.SQL_STRING_FUNCTIONS;
-    case 511:
-    case "SQL_SYSTEM_FUNCTIONS":
-      return SqlInfo.SQL_SYSTEM_FUNCTIONS;
-    case 512:
-    case "SQL_DATETIME_FUNCTIONS":
-      return SqlInfo.SQL_DATETIME_FUNCTIONS;
-    case 513:
-    case "SQL_SEARCH_STRING_ESCAPE":
-      return SqlInfo.SQL_SEARCH_STRING_ESCAPE;
-    case 514:
-    case "SQL_EXTRA_NAME_CHARACTERS":
-      return SqlInfo.SQL_EXTRA_NAME_CHARACTERS;
-    case 515:
-    case "SQL_SUPPORTS_COLUMN_ALIASING":
-      return SqlInfo.SQL_SUPPORTS_COLUMN_ALIASING;
-    case 516:
-    case "SQL_NULL_PLUS_NULL_IS_NULL":
-      return SqlInfo.SQL_NULL_PLUS_NULL_IS_NULL;
-    case 517:
-    case "SQL_SUPPORTS_CONVERT":
-      return SqlInfo.SQL_SUPPORTS_CONVERT;
-    case 518:
-    case "SQL_SUPPORTS_TABLE_CORRELATION_NAMES":
-      return SqlInfo.SQL_SUPPORTS_TABLE_CORRELATION_NAMES;
-    case 519:
-    case "SQL_SUPPORTS_DIFFERENT_TABLE_CORRELATION_NAMES":
-      return SqlInfo.SQL_SUPPORTS_DIFFERENT_TABLE_CORRELATION_NAMES;
-    case 520:
-    case "SQL_SUPPORTS_EXPRESSIONS_IN_ORDER_BY":
-      return SqlInfo.SQL_SUPPORTS_EXPRESSIONS_IN_ORDER_BY;
-    case 521:
-    case "SQL_SUPPORTS_ORDER_BY_UNRELATED":
-      return SqlInfo.SQL_SUPPORTS_ORDER_BY_UNRELATED;
-    case 522:
-    case "SQL_SUPPORTED_GROUP_BY":
-      return SqlInfo.SQL_SUPPORTED_GROUP_BY;
-    case 523:
-    case "SQL_SUPPORTS_LIKE_ESCAPE_CLAUSE":
-      return SqlInfo.SQL_SUPPORTS_LIKE_ESCAPE_CLAUSE;
-    case 524:
-    case "SQL_SUPPORTS_NON_NULLABLE_COLUMNS":
-      return SqlInfo.SQL_SUPPORTS_NON_NULLABLE_COLUMNS;
-    case 525:
-    case "SQL_SUPPORTED_GRAMMAR":
-      return SqlInfo.SQL_SUPPORTED_GRAMMAR;
-    case 526:
-    case "SQL_ANSI92_SUPPORTED_LEVEL":
-      return SqlInfo.SQL_ANSI92_SUPPORTED_LEVEL;
-    case 527:
-    case "SQL_SUPPORTS_INTEGRITY_ENHANCEMENT_FACILITY":
-      return SqlInfo.SQL_SUPPORTS_INTEGRITY_ENHANCEMENT_FACILITY;
-    case 528:
-    case "SQL_OUTER_JOINS_SUPPORT_LEVEL":
-      return SqlInfo.SQL_OUTER_JOINS_SUPPORT_LEVEL;
-    case 529:
-    case "SQL_SCHEMA_TERM":
-      return SqlInfo.SQL_SCHEMA_TERM;
-    case 530:
-    case "SQL_PROCEDURE_TERM":
-      return SqlInfo.SQL_PROCEDURE_TERM;
-    case 531:
-    case "SQL_CATALOG_TERM":
-      return SqlInfo.SQL_CATALOG_TERM;
-    case 532:
-    case "SQL_CATALOG_AT_START":
-      return SqlInfo.SQL_CATALOG_AT_START;
-    case 533:
-    case "SQL_SCHEMAS_SUPPORTED_ACTIONS":
-      return SqlInfo.SQL_SCHEMAS_SUPPORTED_ACTIONS;
-    case 534:
-    case "SQL_CATALOGS_SUPPORTED_ACTIONS":
-      return SqlInfo.SQL_CATALOGS_SUPPORTED_ACTIONS;
-    case 535:
-    case "SQL_SUPPORTED_POSITIONED_COMMANDS":
-      return SqlInfo.SQL_SUPPORTED_POSITIONED_COMMANDS;
-    case 536:
-    case "SQL_SELECT_FOR_UPDATE_SUPPORTED":
-      return SqlInfo.SQL_SELECT_FOR_UPDATE_SUPPORTED;
-    case 537:
-    case "SQL_STORED_PROCEDURES_SUPPORTED":
-      return SqlInfo.SQL_STORED_PROCEDURES_SUPPORTED;
-    case 538:
-    case "SQL_SUPPORTED_SUBQUERIES":
-      return SqlInfo.SQL_SUPPORTED_SUBQUERIES;
-    case 539:
-    case "SQL_CORRELATED_SUBQUERIES_SUPPORTED":
-      return SqlInfo.SQL_CORRELATED_SUBQUERIES_SUPPORTED;
-    case 540:
-    case "SQL_SUPPORTED_UNIONS":
-      return SqlInfo.SQL_SUPPORTED_UNIONS;
-    case 541:
-    case "SQL_MAX_BINARY_LITERAL_LENGTH":
-      return SqlInfo.SQL_MAX_BINARY_LITERAL_LENGTH;
-    case 542:
-    case "SQL_MAX_CHAR_LITERAL_LENGTH":
-      return SqlInfo.SQL_MAX_CHAR_LITERAL_LENGTH;
-    case 543:
-    case "SQL_MAX_COLUMN_NAME_LENGTH":
-      return SqlInfo.SQL_MAX_COLUMN_NAME_LENGTH;
-    case 544:
-    case "SQL_MAX_COLUMNS_IN_GROUP_BY":
-      return SqlInfo.SQL_MAX_COLUMNS_IN_GROUP_BY;
-    case 545:
-    case "SQL_MAX_COLUMNS_IN_INDEX":
-      return SqlInfo.SQL_MAX_COLUMNS_IN_INDEX;
-    case 546:
-    case "SQL_MAX_COLUMNS_IN_ORDER_BY":
-      return SqlInfo.SQL_MAX_COLUMNS_IN_ORDER_BY;
-    case 547:
-    case "SQL_MAX_COLUMNS_IN_SELECT":
-      return SqlInfo.SQL_MAX_COLUMNS_IN_SELECT;
-    case 548:
-    case "SQL_MAX_COLUMNS_IN_TABLE":
-      return SqlInfo.SQL_MAX_COLUMNS_IN_TABLE;
-    case 549:
-    case "SQL_MAX_CONNECTIONS":
-      return SqlInfo.SQL_MAX_CONNECTIONS;
-    case 550:
-    case "SQL_MAX_CURSOR_NAME_LENGTH":
-      return SqlInfo.SQL_MAX_CURSOR_NAME_LENGTH;
-    case 551:
-    case "SQL_MAX_INDEX_LENGTH":
-      return SqlInfo.SQL_MAX_INDEX_LENGTH;
-    case 552:
-    case "SQL_DB_SCHEMA_NAME_LENGTH":
-      return SqlInfo.SQL_DB_SCHEMA_NAME_LENGTH;
-    case 553:
-    case "SQL_MAX_PROCEDURE_NAME_LENGTH":
-      return SqlInfo.SQL_MAX_PROCEDURE_NAME_LENGTH;
-    case 554:
-    case "SQL_MAX_CATALOG_NAME_LENGTH":
-      return SqlInfo.SQL_MAX_CATALOG_NAME_LENGTH;
-    case 555:
-    case "SQL_MAX_ROW_SIZE":
-      return SqlInfo.SQL_MAX_ROW_SIZE;
-    case 556:
-    case "SQL_MAX_ROW_SIZE_INCLUDES_BLOBS":
-      return SqlInfo.SQL_MAX_ROW_SIZE_INCLUDES_BLOBS;
-    case 557:
-    case "SQL_MAX_STATEMENT_LENGTH":
-      return SqlInfo.SQL_MAX_STATEMENT_LENGTH;
-    case 558:
-    case "SQL_MAX_STATEMENTS":
-      return SqlInfo.SQL_MAX_STATEMENTS;
-    case 559:
-    case "SQL_MAX_TABLE_NAME_LENGTH":
-      return SqlInfo.SQL_MAX_TABLE_NAME_LENGTH;
-    case 560:
-    case "SQL_MAX_TABLES_IN_SELECT":
-      return SqlInfo.SQL_MAX_TABLES_IN_SELECT;
-    case 561:
-    case "SQL_MAX_USERNAME_LENGTH":
-      return SqlInfo.SQL_MAX_USERNAME_LENGTH;
-    case 562:
-    case "SQL_DEFAULT_TRANSACTION_ISOLATION":
-      return SqlInfo.SQL_DEFAULT_TRANSACTION_ISOLATION;
-    case 563:
-    case "SQL_TRANSACTIONS_SUPPORTED":
-      return SqlInfo.SQL_TRANSACTIONS_SUPPORTED;
-    case 564:
-    case "SQL_SUPPORTED_TRANSACTIONS_ISOLATION_LEVELS":
-      return SqlInfo.SQL_SUPPORTED_TRANSACTIONS_ISOLATION_LEVELS;
-    case 565:
-    case "SQL_DATA_DEFINITION_CAUSES_TRANSACTION_COMMIT":
-      return SqlInfo.SQL_DATA_DEFINITION_CAUSES_TRANSACTION_COMMIT;
-    case 566:
-    case "SQL_DATA_DEFINITIONS_IN_TRANSACTIONS_IGNORED":
-      return SqlInfo.SQL_DATA_DEFINITIONS_IN_TRANSACTIONS_IGNORED;
-    case 567:
-    case "SQL_SUPPORTED_RESULT_SET_TYPES":
-      return SqlInfo.SQL_SUPPORTED_RESULT_SET_TYPES;
-    case 568:
-    case "SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_UNSPECIFIED":
-      return SqlInfo.SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_UNSPECIFIED;
-    case 569:
-    case "SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_FORWARD_ONLY":
-      return SqlInfo.SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_FORWARD_ONLY;
-    case 570:
-    case "SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_SCROLL_SENSITIVE":
-      return SqlInfo.SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_SCROLL_SENSITIVE;
-    case 571:
-    case "SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_SCROLL_INSENSITIVE":
-      return SqlInfo.SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_SCROLL_INSENSITIVE;
-    case 572:
-    case "SQL_BATCH_UPDATES_SUPPORTED":
-      return SqlInfo.SQL_BATCH_UPDATES_SUPPORTED;
-    case 573:
-    case "SQL_SAVEPOINTS_SUPPORTED":
-      return SqlInfo.SQL_SAVEPOINTS_SUPPORTED;
-    case 574:
-    case "SQL_NAMED_PARAMETERS_SUPPORTED":
-      return SqlInfo.SQL_NAMED_PARAMETERS_SUPPORTED;
-    case 575:
-    case "SQL_LOCATORS_UPDATE_COPY":
-      return SqlInfo.SQL_LOCATORS_UPDATE_COPY;
-    case 576:
-    case "SQL_STORED_FUNCTIONS_USING_CALL_SYNTAX_SUPPORTED":
-      return SqlInfo.SQL_STORED_FUNCTIONS_USING_CALL_SYNTAX_SUPPORTED;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlInfo.UNRECOGNIZED;
-  }
-}
-
-export function sqlInfoToJSON(object: SqlInfo): string {
-  switch (object) {
-    case SqlInfo.FLIGHT_SQL_SERVER_NAME:
-      return "FLIGHT_SQL_SERVER_NAME";
-    case SqlInfo.FLIGHT_SQL_SERVER_VERSION:
-      return "FLIGHT_SQL_SERVER_VERSION";
-    case SqlInfo.FLIGHT_SQL_SERVER_ARROW_VERSION:
-      return "FLIGHT_SQL_SERVER_ARROW_VERSION";
-    case SqlInfo.FLIGHT_SQL_SERVER_READ_ONLY:
-      return "FLIGHT_SQL_SERVER_READ_ONLY";
-    case SqlInfo.FLIGHT_SQL_SERVER_SQL:
-      return "FLIGHT_SQL_SERVER_SQL";
-    case SqlInfo.FLIGHT_SQL_SERVER_SUBSTRAIT:
-      return "FLIGHT_SQL_SERVER_SUBSTRAIT";
-    case SqlInfo.FLIGHT_SQL_SERVER_SUBSTRAIT_MIN_VERSION:
-      return "FLIGHT_SQL_SERVER_SUBSTRAIT_MIN_VERSION";
-    case SqlInfo.FLIGHT_SQL_SERVER_SUBSTRAIT_MAX_VERSION:
-      return "FLIGHT_SQL_SERVER_SUBSTRAIT_MAX_VERSION";
-    case SqlInfo.FLIGHT_SQL_SERVER_TRANSACTION:
-      return "FLIGHT_SQL_SERVER_TRANSACTION";
-    case SqlInfo.FLIGHT_SQL_SERVER_CANCEL:
-      return "FLIGHT_SQL_SERVER_CANCEL";
-    case SqlInfo.FLIGHT_SQL_SERVER_BULK_INGESTION:
-      return "FLIGHT_SQL_SERVER_BULK_INGESTION";
-    case SqlInfo.FLIGHT_SQL_SERVER_INGEST_TRANSACTIONS_SUPPORTED:
-      return "FLIGHT_SQL_SERVER_INGEST_TRANSACTIONS_SUPPORTED";
-    case SqlInfo.FLIGHT_SQL_SERVER_STATEMENT_TIMEOUT:
-      return "FLIGHT_SQL_SERVER_STATEMENT_TIMEOUT";
-    case SqlInfo.FLIGHT_SQL_SERVER_TRANSACTION_TIMEOUT:
-      return "FLIGHT_SQL_SERVER_TRANSACTION_TIMEOUT";
-    case SqlInfo.SQL_DDL_CATALOG:
-      return "SQL_DDL_CATALOG";
-    case SqlInfo.SQL_DDL_SCHEMA:
-      return "SQL_DDL_SCHEMA";
-    case SqlInfo.SQL_DDL_TABLE:
-      return "SQL_DDL_TABLE";
-    case SqlInfo.SQL_IDENTIFIER_CASE:
-      return "SQL_IDENTIFIER_CASE";
-    case SqlInfo.SQL_IDENTIFIER_QUOTE_CHAR:
-      return "SQL_IDENTIFIER_QUOTE_CHAR";
-    case SqlInfo.SQL_QUOTED_IDENTIFIER_CASE:
-      return "SQL_QUOTED_IDENTIFIER_CASE";
-    case SqlInfo.SQL_ALL_TABLES_ARE_SELECTABLE:
-      return "SQL_ALL_TABLES_ARE_SELECTABLE";
-    case SqlInfo.SQL_NULL_ORDERING:
-      return "SQL_NULL_ORDERING";
-    case SqlInfo.SQL_KEYWORDS:
-      return "SQL_KEYWORDS";
-    case SqlInfo.SQL_NUMERIC_FUNCTIONS:
-      return "SQL_NUMERIC_FUNCTIONS";
-    case SqlInfo.SQL_STRING_FUNCTIONS:
-      return "SQL_STRING_FUNCTIONS";
-    case SqlInfo.SQL_SYSTEM_FUNCTIONS:
-      return "SQL_SYSTEM_FUNCTIONS";
-    case SqlInfo.SQL_DATETIME_FUNCTIONS:
-      return "SQL_DATETIME_FUNCTIONS";
-    case SqlInfo.SQL_SEARCH_STRING_ESCAPE:
-      return "SQL_SEARCH_STRING_ESCAPE";
-    case SqlInfo.SQL_EXTRA_NAME_CHARACTERS:
-      return "SQL_EXTRA_NAME_CHARACTERS";
-    case SqlInfo.SQL_SUPPORTS_COLUMN_ALIASING:
-      return "SQL_SUPPORTS_COLUMN_ALIASING";
-    case SqlInfo.SQL_NULL_PLUS_NULL_IS_NULL:
-      return "SQL_NULL_PLUS_NULL_IS_NULL";
-    case SqlInfo.SQL_SUPPORTS_CONVERT:
-      return "SQL_SUPPORTS_CONVERT";
-    case SqlInfo.SQL_SUPPORTS_TABLE_CORRELATION_NAMES:
-      return "SQL_SUPPORTS_TABLE_CORRELATION_NAMES";
-    case SqlInfo.SQL_SUPPORTS_DIFFERENT_TABLE_CORRELATION_NAMES:
-      return "SQL_SUPPORTS_DIFFERENT_TABLE_CORRELATION_NAMES";
-    case SqlInfo.SQL_SUPPORTS_EXPRESSIONS_IN_ORDER_BY:
-      return "SQL_SUPPORTS_EXPRESSIONS_IN_ORDER_BY";
-    case SqlInfo.SQL_SUPPORTS_ORDER_BY_UNRELATED:
-      return "SQL_SUPPORTS_ORDER_BY_UNRELATED";
-    case SqlInfo.SQL_SUPPORTED_GROUP_BY:
-      return "SQL_SUPPORTED_GROUP_BY";
-    case SqlInfo.SQL_SUPPORTS_LIKE_ESCAPE_CLAUSE:
-      return "SQL_SUPPORTS_LIKE_ESCAPE_CLAUSE";
-    case SqlInfo.SQL_SUPPORTS_NON_NULLABLE_COLUMNS:
-      return "SQL_SUPPORTS_NON_NULLABLE_COLUMNS";
-    case SqlInfo.SQL_SUPPORTED_GRAMMAR:
-      return "SQL_SUPPORTED_GRAMMAR";
-    case SqlInfo.SQL_ANSI92_SUPPORTED_LEVEL:
-      return "SQL_ANSI92_SUPPORTED_LEVEL";
-    case SqlInfo.SQL_SUPPORTS_INTEGRITY_ENHANCEMENT_FACILITY:
-      return "SQL_SUPPORTS_INTEGRITY_ENHANCEMENT_FACILITY";
-    case SqlInfo.SQL_OUTER_JOINS_SUPPORT_LEVEL:
-      return "SQL_OUTER_JOINS_SUPPORT_LEVEL";
-    case SqlInfo.SQL_SCHEMA_TERM:
-      return "SQL_SCHEMA_TERM";
-    case SqlInfo.SQL_PROCEDURE_TERM:
-      return "SQL_PROCEDURE_TERM";
-    case SqlInfo.SQL_CATALOG_TERM:
-      return "SQL_CATALOG_TERM";
-    case SqlInfo.SQL_CATALOG_AT_START:
-      return "SQL_CATALOG_AT_START";
-    case SqlInfo.SQL_SCHEMAS_SUPPORTED_ACTIONS:
-      return "SQL_SCHEMAS_SUPPORTED_ACTIONS";
-    case SqlInfo.SQL_CATALOGS_SUPPORTED_ACTIONS:
-      return "SQL_CATALOGS_SUPPORTED_ACTIONS";
-    case SqlInfo.SQL_SUPPORTED_POSITIONED_COMMANDS:
-      return "SQL_SUPPORTED_POSITIONED_COMMANDS";
-    case SqlInfo.SQL_SELECT_FOR_UPDATE_SUPPORTED:
-      return "SQL_SELECT_FOR_UPDATE_SUPPORTED";
-    case SqlInfo.SQL_STORED_PROCEDURES_SUPPORTED:
-      return "SQL_STORED_PROCEDURES_SUPPORTED";
-    case SqlInfo.SQL_SUPPORTED_SUBQUERIES:
-      return "SQL_SUPPORTED_SUBQUERIES";
-    case SqlInfo.SQL_CORRELATED_SUBQUERIES_SUPPORTED:
-      return "SQL_CORRELATED_SUBQUERIES_SUPPORTED";
-    case SqlInfo.SQL_SUPPORTED_UNIONS:
-      return "SQL_SUPPORTED_UNIONS";
-    case SqlInfo.SQL_MAX_BINARY_LITERAL_LENGTH:
-      return "SQL_MAX_BINARY_LITERAL_LENGTH";
-    case SqlInfo.SQL_MAX_CHAR_LITERAL_LENGTH:
-      return "SQL_MAX_CHAR_LITERAL_LENGTH";
-    case SqlInfo.SQL_MAX_COLUMN_NAME_LENGTH:
-      return "SQL_MAX_COLUMN_NAME_LENGTH";
-    case SqlInfo.SQL_MAX_COLUMNS_IN_GROUP_BY:
-      return "SQL_MAX_COLUMNS_IN_GROUP_BY";
-    case SqlInfo.SQL_MAX_COLUMNS_IN_INDEX:
-      return "SQL_MAX_COLUMNS_IN_INDEX";
-    case SqlInfo.SQL_MAX_COLUMNS_IN_ORDER_BY:
-      return "SQL_MAX_COLUMNS_IN_ORDER_BY";
-    case SqlInfo.SQL_MAX_COLUMNS_IN_SELECT:
-      return "SQL_MAX_COLUMNS_IN_SELECT";
-    case SqlInfo.SQL_MAX_COLUMNS_IN_TABLE:
-      return "SQL_MAX_COLUMNS_IN_TABLE";
-    case SqlInfo.SQL_MAX_CONNECTIONS:
-      return "SQL_MAX_CONNECTIONS";
-    case SqlInfo.SQL_MAX_CURSOR_NAME_LENGTH:
-      return "SQL_MAX_CURSOR_NAME_LENGTH";
-    case SqlInfo.SQL_MAX_INDEX_LENGTH:
-      return "SQL_MAX_INDEX_LENGTH";
-    case SqlInfo.SQL_DB_SCHEMA_NAME_LENGTH:
-      return "SQL_DB_SCHEMA_NAME_LENGTH";
-    case SqlInfo.SQL_MAX_PROCEDURE_NAME_LENGTH:
-      return "SQL_MAX_PROCEDURE_NAME_LENGTH";
-    case SqlInfo.SQL_MAX_CATALOG_NAME_LENGTH:
-      return "SQL_MAX_CATALOG_NAME_LENGTH";
-    case SqlInfo.SQL_MAX_ROW_SIZE:
-      return "SQL_MAX_ROW_SIZE";
-    case SqlInfo.SQL_MAX_ROW_SIZE_INCLUDES_BLOBS:
-      return "SQL_MAX_ROW_SIZE_INCLUDES_BLOBS";
-    case SqlInfo.SQL_MAX_STATEMENT_LENGTH:
-      return "SQL_MAX_STATEMENT_LENGTH";
-    case SqlInfo.SQL_MAX_STATEMENTS:
-      return "SQL_MAX_STATEMENTS";
-    case SqlInfo.SQL_MAX_TABLE_NAME_LENGTH:
-      return "SQL_MAX_TABLE_NAME_LENGTH";
-    case SqlInfo.SQL_MAX_TABLES_IN_SELECT:
-      return "SQL_MAX_TABLES_IN_SELECT";
-    case SqlInfo.SQL_MAX_USERNAME_LENGTH:
-      return "SQL_MAX_USERNAME_LENGTH";
-    case SqlInfo.SQL_DEFAULT_TRANSACTION_ISOLATION:
-      return "SQL_DEFAULT_TRANSACTION_ISOLATION";
-    case SqlInfo.SQL_TRANSACTIONS_SUPPORTED:
-      return "SQL_TRANSACTIONS_SUPPORTED";
-    case SqlInfo.SQL_SUPPORTED_TRANSACTIONS_ISOLATION_LEVELS:
-      return "SQL_SUPPORTED_TRANSACTIONS_ISOLATION_LEVELS";
-    case SqlInfo.SQL_DATA_DEFINITION_CAUSES_TRANSACTION_COMMIT:
-      return "SQL_DATA_DEFINITION_CAUSES_TRANSACTION_COMMIT";
-    case SqlInfo.SQL_DATA_DEFINITIONS_IN_TRANSACTIONS_IGNORED:
-      return "SQL_DATA_DEFINITIONS_IN_TRANSACTIONS_IGNORED";
-    case SqlInfo.SQL_SUPPORTED_RESULT_SET_TYPES:
-      return "SQL_SUPPORTED_RESULT_SET_TYPES";
-    case SqlInfo.SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_UNSPECIFIED:
-      return "SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_UNSPECIFIED";
-    case SqlInfo.SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_FORWARD_ONLY:
-      return "SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_FORWARD_ONLY";
-    case SqlInfo.SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_SCROLL_SENSITIVE:
-      return "SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_SCROLL_SENSITIVE";
-    case SqlInfo.SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_SCROLL_INSENSITIVE:
-      return "SQL_SUPPORTED_CONCURRENCIES_FOR_RESULT_SET_SCROLL_INSENSITIVE";
-    case SqlInfo.SQL_BATCH_UPDATES_SUPPORTED:
-      return "SQL_BATCH_UPDATES_SUPPORTED";
-    case SqlInfo.SQL_SAVEPOINTS_SUPPORTED:
-      return "SQL_SAVEPOINTS_SUPPORTED";
-    case SqlInfo.SQL_NAMED_PARAMETERS_SUPPORTED:
-      return "SQL_NAMED_PARAMETERS_SUPPORTED";
-    case SqlInfo.SQL_LOCATORS_UPDATE_COPY:
-      return "SQL_LOCATORS_UPDATE_COPY";
-    case SqlInfo.SQL_STORED_FUNCTIONS_USING_CALL_SYNTAX_SUPPORTED:
-      return "SQL_STORED_FUNCTIONS_USING_CALL_SYNTAX_SUPPORTED";
-    case SqlInfo.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 /** Value of FLIGHT_SQL_SERVER_TRANSACTION. */
 export const SqlSupportedTransaction = {
   SQL_SUPPORTED_TRANSACTION_NONE: 0,
@@ -704,38 +232,6 @@ export namespace SqlSupportedTransaction {
     typeof SqlSupportedTransaction.SQL_SUPPORTED_TRANSACTION_TRANSACTION;
   export type SQL_SUPPORTED_TRANSACTION_SAVEPOINT = typeof SqlSupportedTransaction.SQL_SUPPORTED_TRANSACTION_SAVEPOINT;
   export type UNRECOGNIZED = typeof SqlSupportedTransaction.UNRECOGNIZED;
-}
-
-export function sqlSupportedTransactionFromJSON(object: any): SqlSupportedTransaction {
-  switch (object) {
-    case 0:
-    case "SQL_SUPPORTED_TRANSACTION_NONE":
-      return SqlSupportedTransaction.SQL_SUPPORTED_TRANSACTION_NONE;
-    case 1:
-    case "SQL_SUPPORTED_TRANSACTION_TRANSACTION":
-      return SqlSupportedTransaction.SQL_SUPPORTED_TRANSACTION_TRANSACTION;
-    case 2:
-    case "SQL_SUPPORTED_TRANSACTION_SAVEPOINT":
-      return SqlSupportedTransaction.SQL_SUPPORTED_TRANSACTION_SAVEPOINT;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlSupportedTransaction.UNRECOGNIZED;
-  }
-}
-
-export function sqlSupportedTransactionToJSON(object: SqlSupportedTransaction): string {
-  switch (object) {
-    case SqlSupportedTransaction.SQL_SUPPORTED_TRANSACTION_NONE:
-      return "SQL_SUPPORTED_TRANSACTION_NONE";
-    case SqlSupportedTransaction.SQL_SUPPORTED_TRANSACTION_TRANSACTION:
-      return "SQL_SUPPORTED_TRANSACTION_TRANSACTION";
-    case SqlSupportedTransaction.SQL_SUPPORTED_TRANSACTION_SAVEPOINT:
-      return "SQL_SUPPORTED_TRANSACTION_SAVEPOINT";
-    case SqlSupportedTransaction.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 export const SqlSupportedCaseSensitivity = {
@@ -757,43 +253,6 @@ export namespace SqlSupportedCaseSensitivity {
   export type UNRECOGNIZED = typeof SqlSupportedCaseSensitivity.UNRECOGNIZED;
 }
 
-export function sqlSupportedCaseSensitivityFromJSON(object: any): SqlSupportedCaseSensitivity {
-  switch (object) {
-    case 0:
-    case "SQL_CASE_SENSITIVITY_UNKNOWN":
-      return SqlSupportedCaseSensitivity.SQL_CASE_SENSITIVITY_UNKNOWN;
-    case 1:
-    case "SQL_CASE_SENSITIVITY_CASE_INSENSITIVE":
-      return SqlSupportedCaseSensitivity.SQL_CASE_SENSITIVITY_CASE_INSENSITIVE;
-    case 2:
-    case "SQL_CASE_SENSITIVITY_UPPERCASE":
-      return SqlSupportedCaseSensitivity.SQL_CASE_SENSITIVITY_UPPERCASE;
-    case 3:
-    case "SQL_CASE_SENSITIVITY_LOWERCASE":
-      return SqlSupportedCaseSensitivity.SQL_CASE_SENSITIVITY_LOWERCASE;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlSupportedCaseSensitivity.UNRECOGNIZED;
-  }
-}
-
-export function sqlSupportedCaseSensitivityToJSON(object: SqlSupportedCaseSensitivity): string {
-  switch (object) {
-    case SqlSupportedCaseSensitivity.SQL_CASE_SENSITIVITY_UNKNOWN:
-      return "SQL_CASE_SENSITIVITY_UNKNOWN";
-    case SqlSupportedCaseSensitivity.SQL_CASE_SENSITIVITY_CASE_INSENSITIVE:
-      return "SQL_CASE_SENSITIVITY_CASE_INSENSITIVE";
-    case SqlSupportedCaseSensitivity.SQL_CASE_SENSITIVITY_UPPERCASE:
-      return "SQL_CASE_SENSITIVITY_UPPERCASE";
-    case SqlSupportedCaseSensitivity.SQL_CASE_SENSITIVITY_LOWERCASE:
-      return "SQL_CASE_SENSITIVITY_LOWERCASE";
-    case SqlSupportedCaseSensitivity.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 export const SqlNullOrdering = {
   SQL_NULLS_SORTED_HIGH: 0,
   SQL_NULLS_SORTED_LOW: 1,
@@ -812,43 +271,6 @@ export namespace SqlNullOrdering {
   export type UNRECOGNIZED = typeof SqlNullOrdering.UNRECOGNIZED;
 }
 
-export function sqlNullOrderingFromJSON(object: any): SqlNullOrdering {
-  switch (object) {
-    case 0:
-    case "SQL_NULLS_SORTED_HIGH":
-      return SqlNullOrdering.SQL_NULLS_SORTED_HIGH;
-    case 1:
-    case "SQL_NULLS_SORTED_LOW":
-      return SqlNullOrdering.SQL_NULLS_SORTED_LOW;
-    case 2:
-    case "SQL_NULLS_SORTED_AT_START":
-      return SqlNullOrdering.SQL_NULLS_SORTED_AT_START;
-    case 3:
-    case "SQL_NULLS_SORTED_AT_END":
-      return SqlNullOrdering.SQL_NULLS_SORTED_AT_END;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlNullOrdering.UNRECOGNIZED;
-  }
-}
-
-export function sqlNullOrderingToJSON(object: SqlNullOrdering): string {
-  switch (object) {
-    case SqlNullOrdering.SQL_NULLS_SORTED_HIGH:
-      return "SQL_NULLS_SORTED_HIGH";
-    case SqlNullOrdering.SQL_NULLS_SORTED_LOW:
-      return "SQL_NULLS_SORTED_LOW";
-    case SqlNullOrdering.SQL_NULLS_SORTED_AT_START:
-      return "SQL_NULLS_SORTED_AT_START";
-    case SqlNullOrdering.SQL_NULLS_SORTED_AT_END:
-      return "SQL_NULLS_SORTED_AT_END";
-    case SqlNullOrdering.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 export const SupportedSqlGrammar = {
   SQL_MINIMUM_GRAMMAR: 0,
   SQL_CORE_GRAMMAR: 1,
@@ -863,38 +285,6 @@ export namespace SupportedSqlGrammar {
   export type SQL_CORE_GRAMMAR = typeof SupportedSqlGrammar.SQL_CORE_GRAMMAR;
   export type SQL_EXTENDED_GRAMMAR = typeof SupportedSqlGrammar.SQL_EXTENDED_GRAMMAR;
   export type UNRECOGNIZED = typeof SupportedSqlGrammar.UNRECOGNIZED;
-}
-
-export function supportedSqlGrammarFromJSON(object: any): SupportedSqlGrammar {
-  switch (object) {
-    case 0:
-    case "SQL_MINIMUM_GRAMMAR":
-      return SupportedSqlGrammar.SQL_MINIMUM_GRAMMAR;
-    case 1:
-    case "SQL_CORE_GRAMMAR":
-      return SupportedSqlGrammar.SQL_CORE_GRAMMAR;
-    case 2:
-    case "SQL_EXTENDED_GRAMMAR":
-      return SupportedSqlGrammar.SQL_EXTENDED_GRAMMAR;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SupportedSqlGrammar.UNRECOGNIZED;
-  }
-}
-
-export function supportedSqlGrammarToJSON(object: SupportedSqlGrammar): string {
-  switch (object) {
-    case SupportedSqlGrammar.SQL_MINIMUM_GRAMMAR:
-      return "SQL_MINIMUM_GRAMMAR";
-    case SupportedSqlGrammar.SQL_CORE_GRAMMAR:
-      return "SQL_CORE_GRAMMAR";
-    case SupportedSqlGrammar.SQL_EXTENDED_GRAMMAR:
-      return "SQL_EXTENDED_GRAMMAR";
-    case SupportedSqlGrammar.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 export const SupportedAnsi92SqlGrammarLevel = {
@@ -914,38 +304,6 @@ export namespace SupportedAnsi92SqlGrammarLevel {
   export type UNRECOGNIZED = typeof SupportedAnsi92SqlGrammarLevel.UNRECOGNIZED;
 }
 
-export function supportedAnsi92SqlGrammarLevelFromJSON(object: any): SupportedAnsi92SqlGrammarLevel {
-  switch (object) {
-    case 0:
-    case "ANSI92_ENTRY_SQL":
-      return SupportedAnsi92SqlGrammarLevel.ANSI92_ENTRY_SQL;
-    case 1:
-    case "ANSI92_INTERMEDIATE_SQL":
-      return SupportedAnsi92SqlGrammarLevel.ANSI92_INTERMEDIATE_SQL;
-    case 2:
-    case "ANSI92_FULL_SQL":
-      return SupportedAnsi92SqlGrammarLevel.ANSI92_FULL_SQL;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SupportedAnsi92SqlGrammarLevel.UNRECOGNIZED;
-  }
-}
-
-export function supportedAnsi92SqlGrammarLevelToJSON(object: SupportedAnsi92SqlGrammarLevel): string {
-  switch (object) {
-    case SupportedAnsi92SqlGrammarLevel.ANSI92_ENTRY_SQL:
-      return "ANSI92_ENTRY_SQL";
-    case SupportedAnsi92SqlGrammarLevel.ANSI92_INTERMEDIATE_SQL:
-      return "ANSI92_INTERMEDIATE_SQL";
-    case SupportedAnsi92SqlGrammarLevel.ANSI92_FULL_SQL:
-      return "ANSI92_FULL_SQL";
-    case SupportedAnsi92SqlGrammarLevel.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 export const SqlOuterJoinsSupportLevel = {
   SQL_JOINS_UNSUPPORTED: 0,
   SQL_LIMITED_OUTER_JOINS: 1,
@@ -962,38 +320,6 @@ export namespace SqlOuterJoinsSupportLevel {
   export type UNRECOGNIZED = typeof SqlOuterJoinsSupportLevel.UNRECOGNIZED;
 }
 
-export function sqlOuterJoinsSupportLevelFromJSON(object: any): SqlOuterJoinsSupportLevel {
-  switch (object) {
-    case 0:
-    case "SQL_JOINS_UNSUPPORTED":
-      return SqlOuterJoinsSupportLevel.SQL_JOINS_UNSUPPORTED;
-    case 1:
-    case "SQL_LIMITED_OUTER_JOINS":
-      return SqlOuterJoinsSupportLevel.SQL_LIMITED_OUTER_JOINS;
-    case 2:
-    case "SQL_FULL_OUTER_JOINS":
-      return SqlOuterJoinsSupportLevel.SQL_FULL_OUTER_JOINS;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlOuterJoinsSupportLevel.UNRECOGNIZED;
-  }
-}
-
-export function sqlOuterJoinsSupportLevelToJSON(object: SqlOuterJoinsSupportLevel): string {
-  switch (object) {
-    case SqlOuterJoinsSupportLevel.SQL_JOINS_UNSUPPORTED:
-      return "SQL_JOINS_UNSUPPORTED";
-    case SqlOuterJoinsSupportLevel.SQL_LIMITED_OUTER_JOINS:
-      return "SQL_LIMITED_OUTER_JOINS";
-    case SqlOuterJoinsSupportLevel.SQL_FULL_OUTER_JOINS:
-      return "SQL_FULL_OUTER_JOINS";
-    case SqlOuterJoinsSupportLevel.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 export const SqlSupportedGroupBy = {
   SQL_GROUP_BY_UNRELATED: 0,
   SQL_GROUP_BY_BEYOND_SELECT: 1,
@@ -1006,33 +332,6 @@ export namespace SqlSupportedGroupBy {
   export type SQL_GROUP_BY_UNRELATED = typeof SqlSupportedGroupBy.SQL_GROUP_BY_UNRELATED;
   export type SQL_GROUP_BY_BEYOND_SELECT = typeof SqlSupportedGroupBy.SQL_GROUP_BY_BEYOND_SELECT;
   export type UNRECOGNIZED = typeof SqlSupportedGroupBy.UNRECOGNIZED;
-}
-
-export function sqlSupportedGroupByFromJSON(object: any): SqlSupportedGroupBy {
-  switch (object) {
-    case 0:
-    case "SQL_GROUP_BY_UNRELATED":
-      return SqlSupportedGroupBy.SQL_GROUP_BY_UNRELATED;
-    case 1:
-    case "SQL_GROUP_BY_BEYOND_SELECT":
-      return SqlSupportedGroupBy.SQL_GROUP_BY_BEYOND_SELECT;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlSupportedGroupBy.UNRECOGNIZED;
-  }
-}
-
-export function sqlSupportedGroupByToJSON(object: SqlSupportedGroupBy): string {
-  switch (object) {
-    case SqlSupportedGroupBy.SQL_GROUP_BY_UNRELATED:
-      return "SQL_GROUP_BY_UNRELATED";
-    case SqlSupportedGroupBy.SQL_GROUP_BY_BEYOND_SELECT:
-      return "SQL_GROUP_BY_BEYOND_SELECT";
-    case SqlSupportedGroupBy.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 export const SqlSupportedElementActions = {
@@ -1052,38 +351,6 @@ export namespace SqlSupportedElementActions {
   export type UNRECOGNIZED = typeof SqlSupportedElementActions.UNRECOGNIZED;
 }
 
-export function sqlSupportedElementActionsFromJSON(object: any): SqlSupportedElementActions {
-  switch (object) {
-    case 0:
-    case "SQL_ELEMENT_IN_PROCEDURE_CALLS":
-      return SqlSupportedElementActions.SQL_ELEMENT_IN_PROCEDURE_CALLS;
-    case 1:
-    case "SQL_ELEMENT_IN_INDEX_DEFINITIONS":
-      return SqlSupportedElementActions.SQL_ELEMENT_IN_INDEX_DEFINITIONS;
-    case 2:
-    case "SQL_ELEMENT_IN_PRIVILEGE_DEFINITIONS":
-      return SqlSupportedElementActions.SQL_ELEMENT_IN_PRIVILEGE_DEFINITIONS;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlSupportedElementActions.UNRECOGNIZED;
-  }
-}
-
-export function sqlSupportedElementActionsToJSON(object: SqlSupportedElementActions): string {
-  switch (object) {
-    case SqlSupportedElementActions.SQL_ELEMENT_IN_PROCEDURE_CALLS:
-      return "SQL_ELEMENT_IN_PROCEDURE_CALLS";
-    case SqlSupportedElementActions.SQL_ELEMENT_IN_INDEX_DEFINITIONS:
-      return "SQL_ELEMENT_IN_INDEX_DEFINITIONS";
-    case SqlSupportedElementActions.SQL_ELEMENT_IN_PRIVILEGE_DEFINITIONS:
-      return "SQL_ELEMENT_IN_PRIVILEGE_DEFINITIONS";
-    case SqlSupportedElementActions.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 export const SqlSupportedPositionedCommands = {
   SQL_POSITIONED_DELETE: 0,
   SQL_POSITIONED_UPDATE: 1,
@@ -1097,33 +364,6 @@ export namespace SqlSupportedPositionedCommands {
   export type SQL_POSITIONED_DELETE = typeof SqlSupportedPositionedCommands.SQL_POSITIONED_DELETE;
   export type SQL_POSITIONED_UPDATE = typeof SqlSupportedPositionedCommands.SQL_POSITIONED_UPDATE;
   export type UNRECOGNIZED = typeof SqlSupportedPositionedCommands.UNRECOGNIZED;
-}
-
-export function sqlSupportedPositionedCommandsFromJSON(object: any): SqlSupportedPositionedCommands {
-  switch (object) {
-    case 0:
-    case "SQL_POSITIONED_DELETE":
-      return SqlSupportedPositionedCommands.SQL_POSITIONED_DELETE;
-    case 1:
-    case "SQL_POSITIONED_UPDATE":
-      return SqlSupportedPositionedCommands.SQL_POSITIONED_UPDATE;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlSupportedPositionedCommands.UNRECOGNIZED;
-  }
-}
-
-export function sqlSupportedPositionedCommandsToJSON(object: SqlSupportedPositionedCommands): string {
-  switch (object) {
-    case SqlSupportedPositionedCommands.SQL_POSITIONED_DELETE:
-      return "SQL_POSITIONED_DELETE";
-    case SqlSupportedPositionedCommands.SQL_POSITIONED_UPDATE:
-      return "SQL_POSITIONED_UPDATE";
-    case SqlSupportedPositionedCommands.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 export const SqlSupportedSubqueries = {
@@ -1144,43 +384,6 @@ export namespace SqlSupportedSubqueries {
   export type UNRECOGNIZED = typeof SqlSupportedSubqueries.UNRECOGNIZED;
 }
 
-export function sqlSupportedSubqueriesFromJSON(object: any): SqlSupportedSubqueries {
-  switch (object) {
-    case 0:
-    case "SQL_SUBQUERIES_IN_COMPARISONS":
-      return SqlSupportedSubqueries.SQL_SUBQUERIES_IN_COMPARISONS;
-    case 1:
-    case "SQL_SUBQUERIES_IN_EXISTS":
-      return SqlSupportedSubqueries.SQL_SUBQUERIES_IN_EXISTS;
-    case 2:
-    case "SQL_SUBQUERIES_IN_INS":
-      return SqlSupportedSubqueries.SQL_SUBQUERIES_IN_INS;
-    case 3:
-    case "SQL_SUBQUERIES_IN_QUANTIFIEDS":
-      return SqlSupportedSubqueries.SQL_SUBQUERIES_IN_QUANTIFIEDS;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlSupportedSubqueries.UNRECOGNIZED;
-  }
-}
-
-export function sqlSupportedSubqueriesToJSON(object: SqlSupportedSubqueries): string {
-  switch (object) {
-    case SqlSupportedSubqueries.SQL_SUBQUERIES_IN_COMPARISONS:
-      return "SQL_SUBQUERIES_IN_COMPARISONS";
-    case SqlSupportedSubqueries.SQL_SUBQUERIES_IN_EXISTS:
-      return "SQL_SUBQUERIES_IN_EXISTS";
-    case SqlSupportedSubqueries.SQL_SUBQUERIES_IN_INS:
-      return "SQL_SUBQUERIES_IN_INS";
-    case SqlSupportedSubqueries.SQL_SUBQUERIES_IN_QUANTIFIEDS:
-      return "SQL_SUBQUERIES_IN_QUANTIFIEDS";
-    case SqlSupportedSubqueries.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 export const SqlSupportedUnions = { SQL_UNION: 0, SQL_UNION_ALL: 1, UNRECOGNIZED: -1 } as const;
 
 export type SqlSupportedUnions = typeof SqlSupportedUnions[keyof typeof SqlSupportedUnions];
@@ -1189,33 +392,6 @@ export namespace SqlSupportedUnions {
   export type SQL_UNION = typeof SqlSupportedUnions.SQL_UNION;
   export type SQL_UNION_ALL = typeof SqlSupportedUnions.SQL_UNION_ALL;
   export type UNRECOGNIZED = typeof SqlSupportedUnions.UNRECOGNIZED;
-}
-
-export function sqlSupportedUnionsFromJSON(object: any): SqlSupportedUnions {
-  switch (object) {
-    case 0:
-    case "SQL_UNION":
-      return SqlSupportedUnions.SQL_UNION;
-    case 1:
-    case "SQL_UNION_ALL":
-      return SqlSupportedUnions.SQL_UNION_ALL;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlSupportedUnions.UNRECOGNIZED;
-  }
-}
-
-export function sqlSupportedUnionsToJSON(object: SqlSupportedUnions): string {
-  switch (object) {
-    case SqlSupportedUnions.SQL_UNION:
-      return "SQL_UNION";
-    case SqlSupportedUnions.SQL_UNION_ALL:
-      return "SQL_UNION_ALL";
-    case SqlSupportedUnions.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 export const SqlTransactionIsolationLevel = {
@@ -1239,48 +415,6 @@ export namespace SqlTransactionIsolationLevel {
   export type UNRECOGNIZED = typeof SqlTransactionIsolationLevel.UNRECOGNIZED;
 }
 
-export function sqlTransactionIsolationLevelFromJSON(object: any): SqlTransactionIsolationLevel {
-  switch (object) {
-    case 0:
-    case "SQL_TRANSACTION_NONE":
-      return SqlTransactionIsolationLevel.SQL_TRANSACTION_NONE;
-    case 1:
-    case "SQL_TRANSACTION_READ_UNCOMMITTED":
-      return SqlTransactionIsolationLevel.SQL_TRANSACTION_READ_UNCOMMITTED;
-    case 2:
-    case "SQL_TRANSACTION_READ_COMMITTED":
-      return SqlTransactionIsolationLevel.SQL_TRANSACTION_READ_COMMITTED;
-    case 3:
-    case "SQL_TRANSACTION_REPEATABLE_READ":
-      return SqlTransactionIsolationLevel.SQL_TRANSACTION_REPEATABLE_READ;
-    case 4:
-    case "SQL_TRANSACTION_SERIALIZABLE":
-      return SqlTransactionIsolationLevel.SQL_TRANSACTION_SERIALIZABLE;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlTransactionIsolationLevel.UNRECOGNIZED;
-  }
-}
-
-export function sqlTransactionIsolationLevelToJSON(object: SqlTransactionIsolationLevel): string {
-  switch (object) {
-    case SqlTransactionIsolationLevel.SQL_TRANSACTION_NONE:
-      return "SQL_TRANSACTION_NONE";
-    case SqlTransactionIsolationLevel.SQL_TRANSACTION_READ_UNCOMMITTED:
-      return "SQL_TRANSACTION_READ_UNCOMMITTED";
-    case SqlTransactionIsolationLevel.SQL_TRANSACTION_READ_COMMITTED:
-      return "SQL_TRANSACTION_READ_COMMITTED";
-    case SqlTransactionIsolationLevel.SQL_TRANSACTION_REPEATABLE_READ:
-      return "SQL_TRANSACTION_REPEATABLE_READ";
-    case SqlTransactionIsolationLevel.SQL_TRANSACTION_SERIALIZABLE:
-      return "SQL_TRANSACTION_SERIALIZABLE";
-    case SqlTransactionIsolationLevel.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 export const SqlSupportedTransactions = {
   SQL_TRANSACTION_UNSPECIFIED: 0,
   SQL_DATA_DEFINITION_TRANSACTIONS: 1,
@@ -1295,38 +429,6 @@ export namespace SqlSupportedTransactions {
   export type SQL_DATA_DEFINITION_TRANSACTIONS = typeof SqlSupportedTransactions.SQL_DATA_DEFINITION_TRANSACTIONS;
   export type SQL_DATA_MANIPULATION_TRANSACTIONS = typeof SqlSupportedTransactions.SQL_DATA_MANIPULATION_TRANSACTIONS;
   export type UNRECOGNIZED = typeof SqlSupportedTransactions.UNRECOGNIZED;
-}
-
-export function sqlSupportedTransactionsFromJSON(object: any): SqlSupportedTransactions {
-  switch (object) {
-    case 0:
-    case "SQL_TRANSACTION_UNSPECIFIED":
-      return SqlSupportedTransactions.SQL_TRANSACTION_UNSPECIFIED;
-    case 1:
-    case "SQL_DATA_DEFINITION_TRANSACTIONS":
-      return SqlSupportedTransactions.SQL_DATA_DEFINITION_TRANSACTIONS;
-    case 2:
-    case "SQL_DATA_MANIPULATION_TRANSACTIONS":
-      return SqlSupportedTransactions.SQL_DATA_MANIPULATION_TRANSACTIONS;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlSupportedTransactions.UNRECOGNIZED;
-  }
-}
-
-export function sqlSupportedTransactionsToJSON(object: SqlSupportedTransactions): string {
-  switch (object) {
-    case SqlSupportedTransactions.SQL_TRANSACTION_UNSPECIFIED:
-      return "SQL_TRANSACTION_UNSPECIFIED";
-    case SqlSupportedTransactions.SQL_DATA_DEFINITION_TRANSACTIONS:
-      return "SQL_DATA_DEFINITION_TRANSACTIONS";
-    case SqlSupportedTransactions.SQL_DATA_MANIPULATION_TRANSACTIONS:
-      return "SQL_DATA_MANIPULATION_TRANSACTIONS";
-    case SqlSupportedTransactions.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 export const SqlSupportedResultSetType = {
@@ -1349,43 +451,6 @@ export namespace SqlSupportedResultSetType {
   export type UNRECOGNIZED = typeof SqlSupportedResultSetType.UNRECOGNIZED;
 }
 
-export function sqlSupportedResultSetTypeFromJSON(object: any): SqlSupportedResultSetType {
-  switch (object) {
-    case 0:
-    case "SQL_RESULT_SET_TYPE_UNSPECIFIED":
-      return SqlSupportedResultSetType.SQL_RESULT_SET_TYPE_UNSPECIFIED;
-    case 1:
-    case "SQL_RESULT_SET_TYPE_FORWARD_ONLY":
-      return SqlSupportedResultSetType.SQL_RESULT_SET_TYPE_FORWARD_ONLY;
-    case 2:
-    case "SQL_RESULT_SET_TYPE_SCROLL_INSENSITIVE":
-      return SqlSupportedResultSetType.SQL_RESULT_SET_TYPE_SCROLL_INSENSITIVE;
-    case 3:
-    case "SQL_RESULT_SET_TYPE_SCROLL_SENSITIVE":
-      return SqlSupportedResultSetType.SQL_RESULT_SET_TYPE_SCROLL_SENSITIVE;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlSupportedResultSetType.UNRECOGNIZED;
-  }
-}
-
-export function sqlSupportedResultSetTypeToJSON(object: SqlSupportedResultSetType): string {
-  switch (object) {
-    case SqlSupportedResultSetType.SQL_RESULT_SET_TYPE_UNSPECIFIED:
-      return "SQL_RESULT_SET_TYPE_UNSPECIFIED";
-    case SqlSupportedResultSetType.SQL_RESULT_SET_TYPE_FORWARD_ONLY:
-      return "SQL_RESULT_SET_TYPE_FORWARD_ONLY";
-    case SqlSupportedResultSetType.SQL_RESULT_SET_TYPE_SCROLL_INSENSITIVE:
-      return "SQL_RESULT_SET_TYPE_SCROLL_INSENSITIVE";
-    case SqlSupportedResultSetType.SQL_RESULT_SET_TYPE_SCROLL_SENSITIVE:
-      return "SQL_RESULT_SET_TYPE_SCROLL_SENSITIVE";
-    case SqlSupportedResultSetType.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 export const SqlSupportedResultSetConcurrency = {
   SQL_RESULT_SET_CONCURRENCY_UNSPECIFIED: 0,
   SQL_RESULT_SET_CONCURRENCY_READ_ONLY: 1,
@@ -1404,38 +469,6 @@ export namespace SqlSupportedResultSetConcurrency {
   export type SQL_RESULT_SET_CONCURRENCY_UPDATABLE =
     typeof SqlSupportedResultSetConcurrency.SQL_RESULT_SET_CONCURRENCY_UPDATABLE;
   export type UNRECOGNIZED = typeof SqlSupportedResultSetConcurrency.UNRECOGNIZED;
-}
-
-export function sqlSupportedResultSetConcurrencyFromJSON(object: any): SqlSupportedResultSetConcurrency {
-  switch (object) {
-    case 0:
-    case "SQL_RESULT_SET_CONCURRENCY_UNSPECIFIED":
-      return SqlSupportedResultSetConcurrency.SQL_RESULT_SET_CONCURRENCY_UNSPECIFIED;
-    case 1:
-    case "SQL_RESULT_SET_CONCURRENCY_READ_ONLY":
-      return SqlSupportedResultSetConcurrency.SQL_RESULT_SET_CONCURRENCY_READ_ONLY;
-    case 2:
-    case "SQL_RESULT_SET_CONCURRENCY_UPDATABLE":
-      return SqlSupportedResultSetConcurrency.SQL_RESULT_SET_CONCURRENCY_UPDATABLE;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlSupportedResultSetConcurrency.UNRECOGNIZED;
-  }
-}
-
-export function sqlSupportedResultSetConcurrencyToJSON(object: SqlSupportedResultSetConcurrency): string {
-  switch (object) {
-    case SqlSupportedResultSetConcurrency.SQL_RESULT_SET_CONCURRENCY_UNSPECIFIED:
-      return "SQL_RESULT_SET_CONCURRENCY_UNSPECIFIED";
-    case SqlSupportedResultSetConcurrency.SQL_RESULT_SET_CONCURRENCY_READ_ONLY:
-      return "SQL_RESULT_SET_CONCURRENCY_READ_ONLY";
-    case SqlSupportedResultSetConcurrency.SQL_RESULT_SET_CONCURRENCY_UPDATABLE:
-      return "SQL_RESULT_SET_CONCURRENCY_UPDATABLE";
-    case SqlSupportedResultSetConcurrency.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 /** Keys and items of SQL_SUPPORTS_CONVERT. */
@@ -1487,123 +520,6 @@ export namespace SqlSupportsConvert {
   export type SQL_CONVERT_VARBINARY = typeof SqlSupportsConvert.SQL_CONVERT_VARBINARY;
   export type SQL_CONVERT_VARCHAR = typeof SqlSupportsConvert.SQL_CONVERT_VARCHAR;
   export type UNRECOGNIZED = typeof SqlSupportsConvert.UNRECOGNIZED;
-}
-
-export function sqlSupportsConvertFromJSON(object: any): SqlSupportsConvert {
-  switch (object) {
-    case 0:
-    case "SQL_CONVERT_BIGINT":
-      return SqlSupportsConvert.SQL_CONVERT_BIGINT;
-    case 1:
-    case "SQL_CONVERT_BINARY":
-      return SqlSupportsConvert.SQL_CONVERT_BINARY;
-    case 2:
-    case "SQL_CONVERT_BIT":
-      return SqlSupportsConvert.SQL_CONVERT_BIT;
-    case 3:
-    case "SQL_CONVERT_CHAR":
-      return SqlSupportsConvert.SQL_CONVERT_CHAR;
-    case 4:
-    case "SQL_CONVERT_DATE":
-      return SqlSupportsConvert.SQL_CONVERT_DATE;
-    case 5:
-    case "SQL_CONVERT_DECIMAL":
-      return SqlSupportsConvert.SQL_CONVERT_DECIMAL;
-    case 6:
-    case "SQL_CONVERT_FLOAT":
-      return SqlSupportsConvert.SQL_CONVERT_FLOAT;
-    case 7:
-    case "SQL_CONVERT_INTEGER":
-      return SqlSupportsConvert.SQL_CONVERT_INTEGER;
-    case 8:
-    case "SQL_CONVERT_INTERVAL_DAY_TIME":
-      return SqlSupportsConvert.SQL_CONVERT_INTERVAL_DAY_TIME;
-    case 9:
-    case "SQL_CONVERT_INTERVAL_YEAR_MONTH":
-      return SqlSupportsConvert.SQL_CONVERT_INTERVAL_YEAR_MONTH;
-    case 10:
-    case "SQL_CONVERT_LONGVARBINARY":
-      return SqlSupportsConvert.SQL_CONVERT_LONGVARBINARY;
-    case 11:
-    case "SQL_CONVERT_LONGVARCHAR":
-      return SqlSupportsConvert.SQL_CONVERT_LONGVARCHAR;
-    case 12:
-    case "SQL_CONVERT_NUMERIC":
-      return SqlSupportsConvert.SQL_CONVERT_NUMERIC;
-    case 13:
-    case "SQL_CONVERT_REAL":
-      return SqlSupportsConvert.SQL_CONVERT_REAL;
-    case 14:
-    case "SQL_CONVERT_SMALLINT":
-      return SqlSupportsConvert.SQL_CONVERT_SMALLINT;
-    case 15:
-    case "SQL_CONVERT_TIME":
-      return SqlSupportsConvert.SQL_CONVERT_TIME;
-    case 16:
-    case "SQL_CONVERT_TIMESTAMP":
-      return SqlSupportsConvert.SQL_CONVERT_TIMESTAMP;
-    case 17:
-    case "SQL_CONVERT_TINYINT":
-      return SqlSupportsConvert.SQL_CONVERT_TINYINT;
-    case 18:
-    case "SQL_CONVERT_VARBINARY":
-      return SqlSupportsConvert.SQL_CONVERT_VARBINARY;
-    case 19:
-    case "SQL_CONVERT_VARCHAR":
-      return SqlSupportsConvert.SQL_CONVERT_VARCHAR;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return SqlSupportsConvert.UNRECOGNIZED;
-  }
-}
-
-export function sqlSupportsConvertToJSON(object: SqlSupportsConvert): string {
-  switch (object) {
-    case SqlSupportsConvert.SQL_CONVERT_BIGINT:
-      return "SQL_CONVERT_BIGINT";
-    case SqlSupportsConvert.SQL_CONVERT_BINARY:
-      return "SQL_CONVERT_BINARY";
-    case SqlSupportsConvert.SQL_CONVERT_BIT:
-      return "SQL_CONVERT_BIT";
-    case SqlSupportsConvert.SQL_CONVERT_CHAR:
-      return "SQL_CONVERT_CHAR";
-    case SqlSupportsConvert.SQL_CONVERT_DATE:
-      return "SQL_CONVERT_DATE";
-    case SqlSupportsConvert.SQL_CONVERT_DECIMAL:
-      return "SQL_CONVERT_DECIMAL";
-    case SqlSupportsConvert.SQL_CONVERT_FLOAT:
-      return "SQL_CONVERT_FLOAT";
-    case SqlSupportsConvert.SQL_CONVERT_INTEGER:
-      return "SQL_CONVERT_INTEGER";
-    case SqlSupportsConvert.SQL_CONVERT_INTERVAL_DAY_TIME:
-      return "SQL_CONVERT_INTERVAL_DAY_TIME";
-    case SqlSupportsConvert.SQL_CONVERT_INTERVAL_YEAR_MONTH:
-      return "SQL_CONVERT_INTERVAL_YEAR_MONTH";
-    case SqlSupportsConvert.SQL_CONVERT_LONGVARBINARY:
-      return "SQL_CONVERT_LONGVARBINARY";
-    case SqlSupportsConvert.SQL_CONVERT_LONGVARCHAR:
-      return "SQL_CONVERT_LONGVARCHAR";
-    case SqlSupportsConvert.SQL_CONVERT_NUMERIC:
-      return "SQL_CONVERT_NUMERIC";
-    case SqlSupportsConvert.SQL_CONVERT_REAL:
-      return "SQL_CONVERT_REAL";
-    case SqlSupportsConvert.SQL_CONVERT_SMALLINT:
-      return "SQL_CONVERT_SMALLINT";
-    case SqlSupportsConvert.SQL_CONVERT_TIME:
-      return "SQL_CONVERT_TIME";
-    case SqlSupportsConvert.SQL_CONVERT_TIMESTAMP:
-      return "SQL_CONVERT_TIMESTAMP";
-    case SqlSupportsConvert.SQL_CONVERT_TINYINT:
-      return "SQL_CONVERT_TINYINT";
-    case SqlSupportsConvert.SQL_CONVERT_VARBINARY:
-      return "SQL_CONVERT_VARBINARY";
-    case SqlSupportsConvert.SQL_CONVERT_VARCHAR:
-      return "SQL_CONVERT_VARCHAR";
-    case SqlSupportsConvert.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 /** SQL types by their JDBC and ODBC numbers. */
@@ -1661,140 +577,6 @@ export namespace XdbcDataType {
   export type XDBC_BIT = typeof XdbcDataType.XDBC_BIT;
   export type XDBC_WCHAR = typeof XdbcDataType.XDBC_WCHAR;
   export type XDBC_WVARCHAR = typeof XdbcDataType.XDBC_WVARCHAR;
-}
-
-export function xdbcDataTypeFromJSON(object: any): XdbcDataType {
-  switch (object) {
-    case 0:
-    case "XDBC_UNKNOWN_TYPE":
-      return XdbcDataType.XDBC_UNKNOWN_TYPE;
-    case 1:
-    case "XDBC_CHAR":
-      return XdbcDataType.XDBC_CHAR;
-    case 2:
-    case "XDBC_NUMERIC":
-      return XdbcDataType.XDBC_NUMERIC;
-    case 3:
-    case "XDBC_DECIMAL":
-      return XdbcDataType.XDBC_DECIMAL;
-    case 4:
-    case "XDBC_INTEGER":
-      return XdbcDataType.XDBC_INTEGER;
-    case 5:
-    case "XDBC_SMALLINT":
-      return XdbcDataType.XDBC_SMALLINT;
-    case 6:
-    case "XDBC_FLOAT":
-      return XdbcDataType.XDBC_FLOAT;
-    case 7:
-    case "XDBC_REAL":
-      return XdbcDataType.XDBC_REAL;
-    case 8:
-    case "XDBC_DOUBLE":
-      return XdbcDataType.XDBC_DOUBLE;
-    case 9:
-    case "XDBC_DATETIME":
-      return XdbcDataType.XDBC_DATETIME;
-    case 10:
-    case "XDBC_INTERVAL":
-      return XdbcDataType.XDBC_INTERVAL;
-    case 12:
-    case "XDBC_VARCHAR":
-      return XdbcDataType.XDBC_VARCHAR;
-    case 91:
-    case "XDBC_DATE":
-      return XdbcDataType.XDBC_DATE;
-    case 92:
-    case "XDBC_TIME":
-      return XdbcDataType.XDBC_TIME;
-    case 93:
-    case "XDBC_TIMESTAMP":
-      return XdbcDataType.XDBC_TIMESTAMP;
-    case -1:
-    case "XDBC_LONGVARCHAR":
-      return XdbcDataType.XDBC_LONGVARCHAR;
-    case -2:
-    case "XDBC_BINARY":
-      return XdbcDataType.XDBC_BINARY;
-    case -3:
-    case "XDBC_VARBINARY":
-      return XdbcDataType.XDBC_VARBINARY;
-    case -4:
-    case "XDBC_LONGVARBINARY":
-      return XdbcDataType.XDBC_LONGVARBINARY;
-    case -5:
-    case "XDBC_BIGINT":
-      return XdbcDataType.XDBC_BIGINT;
-    case -6:
-    case "XDBC_TINYINT":
-      return XdbcDataType.XDBC_TINYINT;
-    case -7:
-    case "XDBC_BIT":
-      return XdbcDataType.XDBC_BIT;
-    case -8:
-    case "XDBC_WCHAR":
-      return XdbcDataType.XDBC_WCHAR;
-    case -9:
-    case "XDBC_WVARCHAR":
-      return XdbcDataType.XDBC_WVARCHAR;
-    default:
-      return XdbcDataType.XDBC_LONGVARCHAR;
-  }
-}
-
-export function xdbcDataTypeToJSON(object: XdbcDataType): string {
-  switch (object) {
-    case XdbcDataType.XDBC_UNKNOWN_TYPE:
-      return "XDBC_UNKNOWN_TYPE";
-    case XdbcDataType.XDBC_CHAR:
-      return "XDBC_CHAR";
-    case XdbcDataType.XDBC_NUMERIC:
-      return "XDBC_NUMERIC";
-    case XdbcDataType.XDBC_DECIMAL:
-      return "XDBC_DECIMAL";
-    case XdbcDataType.XDBC_INTEGER:
-      return "XDBC_INTEGER";
-    case XdbcDataType.XDBC_SMALLINT:
-      return "XDBC_SMALLINT";
-    case XdbcDataType.XDBC_FLOAT:
-      return "XDBC_FLOAT";
-    case XdbcDataType.XDBC_REAL:
-      return "XDBC_REAL";
-    case XdbcDataType.XDBC_DOUBLE:
-      return "XDBC_DOUBLE";
-    case XdbcDataType.XDBC_DATETIME:
-      return "XDBC_DATETIME";
-    case XdbcDataType.XDBC_INTERVAL:
-      return "XDBC_INTERVAL";
-    case XdbcDataType.XDBC_VARCHAR:
-      return "XDBC_VARCHAR";
-    case XdbcDataType.XDBC_DATE:
-      return "XDBC_DATE";
-    case XdbcDataType.XDBC_TIME:
-      return "XDBC_TIME";
-    case XdbcDataType.XDBC_TIMESTAMP:
-      return "XDBC_TIMESTAMP";
-    case XdbcDataType.XDBC_LONGVARCHAR:
-      return "XDBC_LONGVARCHAR";
-    case XdbcDataType.XDBC_BINARY:
-      return "XDBC_BINARY";
-    case XdbcDataType.XDBC_VARBINARY:
-      return "XDBC_VARBINARY";
-    case XdbcDataType.XDBC_LONGVARBINARY:
-      return "XDBC_LONGVARBINARY";
-    case XdbcDataType.XDBC_BIGINT:
-      return "XDBC_BIGINT";
-    case XdbcDataType.XDBC_TINYINT:
-      return "XDBC_TINYINT";
-    case XdbcDataType.XDBC_BIT:
-      return "XDBC_BIT";
-    case XdbcDataType.XDBC_WCHAR:
-      return "XDBC_WCHAR";
-    case XdbcDataType.XDBC_WVARCHAR:
-      return "XDBC_WVARCHAR";
-    default:
-      return "XDBC_LONGVARCHAR";
-  }
 }
 
 export const XdbcDatetimeSubcode = {
@@ -1872,183 +654,6 @@ export namespace XdbcDatetimeSubcode {
   export type UNRECOGNIZED = typeof XdbcDatetimeSubcode.UNRECOGNIZED;
 }
 
-export function xdbcDatetimeSubcodeFromJSON(object: any): XdbcDatetimeSubcode {
-  switch (object) {
-    case 0:
-    case "XDBC_SUBCODE_UNKNOWN":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_UNKNOWN;
-    case 1:
-    case "XDBC_SUBCODE_YEAR":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_YEAR;
-    case 1:
-    case "XDBC_SUBCODE_DATE":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_DATE;
-    case 2:
-    case "XDBC_SUBCODE_TIME":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_TIME;
-    case 2:
-    case "XDBC_SUBCODE_MONTH":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_MONTH;
-    case 3:
-    case "XDBC_SUBCODE_TIMESTAMP":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_TIMESTAMP;
-    case 3:
-    case "XDBC_SUBCODE_DAY":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_DAY;
-    case 4:
-    case "XDBC_SUBCODE_TIME_WITH_TIMEZONE":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_TIME_WITH_TIMEZONE;
-    case 4:
-    case "XDBC_SUBCODE_HOUR":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_HOUR;
-    case 5:
-    case "XDBC_SUBCODE_TIMESTAMP_WITH_TIMEZONE":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_TIMESTAMP_WITH_TIMEZONE;
-    case 5:
-    case "XDBC_SUBCODE_MINUTE":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_MINUTE;
-    case 6:
-    case "XDBC_SUBCODE_SECOND":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_SECOND;
-    case 7:
-    case "XDBC_SUBCODE_YEAR_TO_MONTH":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_YEAR_TO_MONTH;
-    case 8:
-    case "XDBC_SUBCODE_DAY_TO_HOUR":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_DAY_TO_HOUR;
-    case 9:
-    case "XDBC_SUBCODE_DAY_TO_MINUTE":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_DAY_TO_MINUTE;
-    case 10:
-    case "XDBC_SUBCODE_DAY_TO_SECOND":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_DAY_TO_SECOND;
-    case 11:
-    case "XDBC_SUBCODE_HOUR_TO_MINUTE":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_HOUR_TO_MINUTE;
-    case 12:
-    case "XDBC_SUBCODE_HOUR_TO_SECOND":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_HOUR_TO_SECOND;
-    case 13:
-    case "XDBC_SUBCODE_MINUTE_TO_SECOND":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_MINUTE_TO_SECOND;
-    case 101:
-    case "XDBC_SUBCODE_INTERVAL_YEAR":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_YEAR;
-    case 102:
-    case "XDBC_SUBCODE_INTERVAL_MONTH":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_MONTH;
-    case 103:
-    case "XDBC_SUBCODE_INTERVAL_DAY":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_DAY;
-    case 104:
-    case "XDBC_SUBCODE_INTERVAL_HOUR":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_HOUR;
-    case 105:
-    case "XDBC_SUBCODE_INTERVAL_MINUTE":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_MINUTE;
-    case 106:
-    case "XDBC_SUBCODE_INTERVAL_SECOND":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_SECOND;
-    case 107:
-    case "XDBC_SUBCODE_INTERVAL_YEAR_TO_MONTH":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_YEAR_TO_MONTH;
-    case 108:
-    case "XDBC_SUBCODE_INTERVAL_DAY_TO_HOUR":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_DAY_TO_HOUR;
-    case 109:
-    case "XDBC_SUBCODE_INTERVAL_DAY_TO_MINUTE":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_DAY_TO_MINUTE;
-    case 110:
-    case "XDBC_SUBCODE_INTERVAL_DAY_TO_SECOND":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_DAY_TO_SECOND;
-    case 111:
-    case "XDBC_SUBCODE_INTERVAL_HOUR_TO_MINUTE":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_HOUR_TO_MINUTE;
-    case 112:
-    case "XDBC_SUBCODE_INTERVAL_HOUR_TO_SECOND":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_HOUR_TO_SECOND;
-    case 113:
-    case "XDBC_SUBCODE_INTERVAL_MINUTE_TO_SECOND":
-      return XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_MINUTE_TO_SECOND;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return XdbcDatetimeSubcode.UNRECOGNIZED;
-  }
-}
-
-export function xdbcDatetimeSubcodeToJSON(object: XdbcDatetimeSubcode): string {
-  switch (object) {
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_UNKNOWN:
-      return "XDBC_SUBCODE_UNKNOWN";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_YEAR:
-      return "XDBC_SUBCODE_YEAR";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_DATE:
-      return "XDBC_SUBCODE_DATE";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_TIME:
-      return "XDBC_SUBCODE_TIME";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_MONTH:
-      return "XDBC_SUBCODE_MONTH";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_TIMESTAMP:
-      return "XDBC_SUBCODE_TIMESTAMP";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_DAY:
-      return "XDBC_SUBCODE_DAY";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_TIME_WITH_TIMEZONE:
-      return "XDBC_SUBCODE_TIME_WITH_TIMEZONE";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_HOUR:
-      return "XDBC_SUBCODE_HOUR";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_TIMESTAMP_WITH_TIMEZONE:
-      return "XDBC_SUBCODE_TIMESTAMP_WITH_TIMEZONE";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_MINUTE:
-      return "XDBC_SUBCODE_MINUTE";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_SECOND:
-      return "XDBC_SUBCODE_SECOND";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_YEAR_TO_MONTH:
-      return "XDBC_SUBCODE_YEAR_TO_MONTH";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_DAY_TO_HOUR:
-      return "XDBC_SUBCODE_DAY_TO_HOUR";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_DAY_TO_MINUTE:
-      return "XDBC_SUBCODE_DAY_TO_MINUTE";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_DAY_TO_SECOND:
-      return "XDBC_SUBCODE_DAY_TO_SECOND";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_HOUR_TO_MINUTE:
-      return "XDBC_SUBCODE_HOUR_TO_MINUTE";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_HOUR_TO_SECOND:
-      return "XDBC_SUBCODE_HOUR_TO_SECOND";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_MINUTE_TO_SECOND:
-      return "XDBC_SUBCODE_MINUTE_TO_SECOND";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_YEAR:
-      return "XDBC_SUBCODE_INTERVAL_YEAR";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_MONTH:
-      return "XDBC_SUBCODE_INTERVAL_MONTH";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_DAY:
-      return "XDBC_SUBCODE_INTERVAL_DAY";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_HOUR:
-      return "XDBC_SUBCODE_INTERVAL_HOUR";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_MINUTE:
-      return "XDBC_SUBCODE_INTERVAL_MINUTE";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_SECOND:
-      return "XDBC_SUBCODE_INTERVAL_SECOND";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_YEAR_TO_MONTH:
-      return "XDBC_SUBCODE_INTERVAL_YEAR_TO_MONTH";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_DAY_TO_HOUR:
-      return "XDBC_SUBCODE_INTERVAL_DAY_TO_HOUR";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_DAY_TO_MINUTE:
-      return "XDBC_SUBCODE_INTERVAL_DAY_TO_MINUTE";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_DAY_TO_SECOND:
-      return "XDBC_SUBCODE_INTERVAL_DAY_TO_SECOND";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_HOUR_TO_MINUTE:
-      return "XDBC_SUBCODE_INTERVAL_HOUR_TO_MINUTE";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_HOUR_TO_SECOND:
-      return "XDBC_SUBCODE_INTERVAL_HOUR_TO_SECOND";
-    case XdbcDatetimeSubcode.XDBC_SUBCODE_INTERVAL_MINUTE_TO_SECOND:
-      return "XDBC_SUBCODE_INTERVAL_MINUTE_TO_SECOND";
-    case XdbcDatetimeSubcode.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 export const Nullable = {
   NULLABILITY_NO_NULLS: 0,
   NULLABILITY_NULLABLE: 1,
@@ -2063,38 +668,6 @@ export namespace Nullable {
   export type NULLABILITY_NULLABLE = typeof Nullable.NULLABILITY_NULLABLE;
   export type NULLABILITY_UNKNOWN = typeof Nullable.NULLABILITY_UNKNOWN;
   export type UNRECOGNIZED = typeof Nullable.UNRECOGNIZED;
-}
-
-export function nullableFromJSON(object: any): Nullable {
-  switch (object) {
-    case 0:
-    case "NULLABILITY_NO_NULLS":
-      return Nullable.NULLABILITY_NO_NULLS;
-    case 1:
-    case "NULLABILITY_NULLABLE":
-      return Nullable.NULLABILITY_NULLABLE;
-    case 2:
-    case "NULLABILITY_UNKNOWN":
-      return Nullable.NULLABILITY_UNKNOWN;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return Nullable.UNRECOGNIZED;
-  }
-}
-
-export function nullableToJSON(object: Nullable): string {
-  switch (object) {
-    case Nullable.NULLABILITY_NO_NULLS:
-      return "NULLABILITY_NO_NULLS";
-    case Nullable.NULLABILITY_NULLABLE:
-      return "NULLABILITY_NULLABLE";
-    case Nullable.NULLABILITY_UNKNOWN:
-      return "NULLABILITY_UNKNOWN";
-    case Nullable.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 export const Searchable = {
@@ -2115,43 +688,6 @@ export namespace Searchable {
   export type UNRECOGNIZED = typeof Searchable.UNRECOGNIZED;
 }
 
-export function searchableFromJSON(object: any): Searchable {
-  switch (object) {
-    case 0:
-    case "SEARCHABLE_NONE":
-      return Searchable.SEARCHABLE_NONE;
-    case 1:
-    case "SEARCHABLE_CHAR":
-      return Searchable.SEARCHABLE_CHAR;
-    case 2:
-    case "SEARCHABLE_BASIC":
-      return Searchable.SEARCHABLE_BASIC;
-    case 3:
-    case "SEARCHABLE_FULL":
-      return Searchable.SEARCHABLE_FULL;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return Searchable.UNRECOGNIZED;
-  }
-}
-
-export function searchableToJSON(object: Searchable): string {
-  switch (object) {
-    case Searchable.SEARCHABLE_NONE:
-      return "SEARCHABLE_NONE";
-    case Searchable.SEARCHABLE_CHAR:
-      return "SEARCHABLE_CHAR";
-    case Searchable.SEARCHABLE_BASIC:
-      return "SEARCHABLE_BASIC";
-    case Searchable.SEARCHABLE_FULL:
-      return "SEARCHABLE_FULL";
-    case Searchable.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 export const UpdateDeleteRules = {
   CASCADE: 0,
   RESTRICT: 1,
@@ -2170,48 +706,6 @@ export namespace UpdateDeleteRules {
   export type NO_ACTION = typeof UpdateDeleteRules.NO_ACTION;
   export type SET_DEFAULT = typeof UpdateDeleteRules.SET_DEFAULT;
   export type UNRECOGNIZED = typeof UpdateDeleteRules.UNRECOGNIZED;
-}
-
-export function updateDeleteRulesFromJSON(object: any): UpdateDeleteRules {
-  switch (object) {
-    case 0:
-    case "CASCADE":
-      return UpdateDeleteRules.CASCADE;
-    case 1:
-    case "RESTRICT":
-      return UpdateDeleteRules.RESTRICT;
-    case 2:
-    case "SET_NULL":
-      return UpdateDeleteRules.SET_NULL;
-    case 3:
-    case "NO_ACTION":
-      return UpdateDeleteRules.NO_ACTION;
-    case 4:
-    case "SET_DEFAULT":
-      return UpdateDeleteRules.SET_DEFAULT;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return UpdateDeleteRules.UNRECOGNIZED;
-  }
-}
-
-export function updateDeleteRulesToJSON(object: UpdateDeleteRules): string {
-  switch (object) {
-    case UpdateDeleteRules.CASCADE:
-      return "CASCADE";
-    case UpdateDeleteRules.RESTRICT:
-      return "RESTRICT";
-    case UpdateDeleteRules.SET_NULL:
-      return "SET_NULL";
-    case UpdateDeleteRules.NO_ACTION:
-      return "NO_ACTION";
-    case UpdateDeleteRules.SET_DEFAULT:
-      return "SET_DEFAULT";
-    case UpdateDeleteRules.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 /** In a FlightDescriptor: one row per info asked for, all when none is named. */
@@ -2350,42 +844,6 @@ export namespace ActionEndTransactionRequest_EndTransaction {
   export type UNRECOGNIZED = typeof ActionEndTransactionRequest_EndTransaction.UNRECOGNIZED;
 }
 
-export function actionEndTransactionRequest_EndTransactionFromJSON(
-  object: any,
-): ActionEndTransactionRequest_EndTransaction {
-  switch (object) {
-    case 0:
-    case "END_TRANSACTION_UNSPECIFIED":
-      return ActionEndTransactionRequest_EndTransaction.END_TRANSACTION_UNSPECIFIED;
-    case 1:
-    case "END_TRANSACTION_COMMIT":
-      return ActionEndTransactionRequest_EndTransaction.END_TRANSACTION_COMMIT;
-    case 2:
-    case "END_TRANSACTION_ROLLBACK":
-      return ActionEndTransactionRequest_EndTransaction.END_TRANSACTION_ROLLBACK;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return ActionEndTransactionRequest_EndTransaction.UNRECOGNIZED;
-  }
-}
-
-export function actionEndTransactionRequest_EndTransactionToJSON(
-  object: ActionEndTransactionRequest_EndTransaction,
-): string {
-  switch (object) {
-    case ActionEndTransactionRequest_EndTransaction.END_TRANSACTION_UNSPECIFIED:
-      return "END_TRANSACTION_UNSPECIFIED";
-    case ActionEndTransactionRequest_EndTransaction.END_TRANSACTION_COMMIT:
-      return "END_TRANSACTION_COMMIT";
-    case ActionEndTransactionRequest_EndTransaction.END_TRANSACTION_ROLLBACK:
-      return "END_TRANSACTION_ROLLBACK";
-    case ActionEndTransactionRequest_EndTransaction.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 /** Body of the action EndSavepoint. */
 export interface ActionEndSavepointRequest {
   savepointId: Buffer;
@@ -2407,38 +865,6 @@ export namespace ActionEndSavepointRequest_EndSavepoint {
   export type END_SAVEPOINT_RELEASE = typeof ActionEndSavepointRequest_EndSavepoint.END_SAVEPOINT_RELEASE;
   export type END_SAVEPOINT_ROLLBACK = typeof ActionEndSavepointRequest_EndSavepoint.END_SAVEPOINT_ROLLBACK;
   export type UNRECOGNIZED = typeof ActionEndSavepointRequest_EndSavepoint.UNRECOGNIZED;
-}
-
-export function actionEndSavepointRequest_EndSavepointFromJSON(object: any): ActionEndSavepointRequest_EndSavepoint {
-  switch (object) {
-    case 0:
-    case "END_SAVEPOINT_UNSPECIFIED":
-      return ActionEndSavepointRequest_EndSavepoint.END_SAVEPOINT_UNSPECIFIED;
-    case 1:
-    case "END_SAVEPOINT_RELEASE":
-      return ActionEndSavepointRequest_EndSavepoint.END_SAVEPOINT_RELEASE;
-    case 2:
-    case "END_SAVEPOINT_ROLLBACK":
-      return ActionEndSavepointRequest_EndSavepoint.END_SAVEPOINT_ROLLBACK;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return ActionEndSavepointRequest_EndSavepoint.UNRECOGNIZED;
-  }
-}
-
-export function actionEndSavepointRequest_EndSavepointToJSON(object: ActionEndSavepointRequest_EndSavepoint): string {
-  switch (object) {
-    case ActionEndSavepointRequest_EndSavepoint.END_SAVEPOINT_UNSPECIFIED:
-      return "END_SAVEPOINT_UNSPECIFIED";
-    case ActionEndSavepointRequest_EndSavepoint.END_SAVEPOINT_RELEASE:
-      return "END_SAVEPOINT_RELEASE";
-    case ActionEndSavepointRequest_EndSavepoint.END_SAVEPOINT_ROLLBACK:
-      return "END_SAVEPOINT_ROLLBACK";
-    case ActionEndSavepointRequest_EndSavepoint.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 /** In a FlightDescriptor: runs a query. */
@@ -2512,42 +938,6 @@ export namespace CommandStatementIngest_TableDefinitionOptions_TableNotExistOpti
   export type UNRECOGNIZED = typeof CommandStatementIngest_TableDefinitionOptions_TableNotExistOption.UNRECOGNIZED;
 }
 
-export function commandStatementIngest_TableDefinitionOptions_TableNotExistOptionFromJSON(
-  object: any,
-): CommandStatementIngest_TableDefinitionOptions_TableNotExistOption {
-  switch (object) {
-    case 0:
-    case "TABLE_NOT_EXIST_OPTION_UNSPECIFIED":
-      return CommandStatementIngest_TableDefinitionOptions_TableNotExistOption.TABLE_NOT_EXIST_OPTION_UNSPECIFIED;
-    case 1:
-    case "TABLE_NOT_EXIST_OPTION_CREATE":
-      return CommandStatementIngest_TableDefinitionOptions_TableNotExistOption.TABLE_NOT_EXIST_OPTION_CREATE;
-    case 2:
-    case "TABLE_NOT_EXIST_OPTION_FAIL":
-      return CommandStatementIngest_TableDefinitionOptions_TableNotExistOption.TABLE_NOT_EXIST_OPTION_FAIL;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return CommandStatementIngest_TableDefinitionOptions_TableNotExistOption.UNRECOGNIZED;
-  }
-}
-
-export function commandStatementIngest_TableDefinitionOptions_TableNotExistOptionToJSON(
-  object: CommandStatementIngest_TableDefinitionOptions_TableNotExistOption,
-): string {
-  switch (object) {
-    case CommandStatementIngest_TableDefinitionOptions_TableNotExistOption.TABLE_NOT_EXIST_OPTION_UNSPECIFIED:
-      return "TABLE_NOT_EXIST_OPTION_UNSPECIFIED";
-    case CommandStatementIngest_TableDefinitionOptions_TableNotExistOption.TABLE_NOT_EXIST_OPTION_CREATE:
-      return "TABLE_NOT_EXIST_OPTION_CREATE";
-    case CommandStatementIngest_TableDefinitionOptions_TableNotExistOption.TABLE_NOT_EXIST_OPTION_FAIL:
-      return "TABLE_NOT_EXIST_OPTION_FAIL";
-    case CommandStatementIngest_TableDefinitionOptions_TableNotExistOption.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
-}
-
 export const CommandStatementIngest_TableDefinitionOptions_TableExistsOption = {
   TABLE_EXISTS_OPTION_UNSPECIFIED: 0,
   TABLE_EXISTS_OPTION_FAIL: 1,
@@ -2571,47 +961,6 @@ export namespace CommandStatementIngest_TableDefinitionOptions_TableExistsOption
   export type TABLE_EXISTS_OPTION_REPLACE =
     typeof CommandStatementIngest_TableDefinitionOptions_TableExistsOption.TABLE_EXISTS_OPTION_REPLACE;
   export type UNRECOGNIZED = typeof CommandStatementIngest_TableDefinitionOptions_TableExistsOption.UNRECOGNIZED;
-}
-
-export function commandStatementIngest_TableDefinitionOptions_TableExistsOptionFromJSON(
-  object: any,
-): CommandStatementIngest_TableDefinitionOptions_TableExistsOption {
-  switch (object) {
-    case 0:
-    case "TABLE_EXISTS_OPTION_UNSPECIFIED":
-      return CommandStatementIngest_TableDefinitionOptions_TableExistsOption.TABLE_EXISTS_OPTION_UNSPECIFIED;
-    case 1:
-    case "TABLE_EXISTS_OPTION_FAIL":
-      return CommandStatementIngest_TableDefinitionOptions_TableExistsOption.TABLE_EXISTS_OPTION_FAIL;
-    case 2:
-    case "TABLE_EXISTS_OPTION_APPEND":
-      return CommandStatementIngest_TableDefinitionOptions_TableExistsOption.TABLE_EXISTS_OPTION_APPEND;
-    case 3:
-    case "TABLE_EXISTS_OPTION_REPLACE":
-      return CommandStatementIngest_TableDefinitionOptions_TableExistsOption.TABLE_EXISTS_OPTION_REPLACE;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return CommandStatementIngest_TableDefinitionOptions_TableExistsOption.UNRECOGNIZED;
-  }
-}
-
-export function commandStatementIngest_TableDefinitionOptions_TableExistsOptionToJSON(
-  object: CommandStatementIngest_TableDefinitionOptions_TableExistsOption,
-): string {
-  switch (object) {
-    case CommandStatementIngest_TableDefinitionOptions_TableExistsOption.TABLE_EXISTS_OPTION_UNSPECIFIED:
-      return "TABLE_EXISTS_OPTION_UNSPECIFIED";
-    case CommandStatementIngest_TableDefinitionOptions_TableExistsOption.TABLE_EXISTS_OPTION_FAIL:
-      return "TABLE_EXISTS_OPTION_FAIL";
-    case CommandStatementIngest_TableDefinitionOptions_TableExistsOption.TABLE_EXISTS_OPTION_APPEND:
-      return "TABLE_EXISTS_OPTION_APPEND";
-    case CommandStatementIngest_TableDefinitionOptions_TableExistsOption.TABLE_EXISTS_OPTION_REPLACE:
-      return "TABLE_EXISTS_OPTION_REPLACE";
-    case CommandStatementIngest_TableDefinitionOptions_TableExistsOption.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 export interface CommandStatementIngest_OptionsEntry {
@@ -2655,43 +1004,6 @@ export namespace ActionCancelQueryResult_CancelResult {
   export type CANCEL_RESULT_CANCELLING = typeof ActionCancelQueryResult_CancelResult.CANCEL_RESULT_CANCELLING;
   export type CANCEL_RESULT_NOT_CANCELLABLE = typeof ActionCancelQueryResult_CancelResult.CANCEL_RESULT_NOT_CANCELLABLE;
   export type UNRECOGNIZED = typeof ActionCancelQueryResult_CancelResult.UNRECOGNIZED;
-}
-
-export function actionCancelQueryResult_CancelResultFromJSON(object: any): ActionCancelQueryResult_CancelResult {
-  switch (object) {
-    case 0:
-    case "CANCEL_RESULT_UNSPECIFIED":
-      return ActionCancelQueryResult_CancelResult.CANCEL_RESULT_UNSPECIFIED;
-    case 1:
-    case "CANCEL_RESULT_CANCELLED":
-      return ActionCancelQueryResult_CancelResult.CANCEL_RESULT_CANCELLED;
-    case 2:
-    case "CANCEL_RESULT_CANCELLING":
-      return ActionCancelQueryResult_CancelResult.CANCEL_RESULT_CANCELLING;
-    case 3:
-    case "CANCEL_RESULT_NOT_CANCELLABLE":
-      return ActionCancelQueryResult_CancelResult.CANCEL_RESULT_NOT_CANCELLABLE;
-    case -1:
-    case "UNRECOGNIZED":
-    default:
-      return ActionCancelQueryResult_CancelResult.UNRECOGNIZED;
-  }
-}
-
-export function actionCancelQueryResult_CancelResultToJSON(object: ActionCancelQueryResult_CancelResult): string {
-  switch (object) {
-    case ActionCancelQueryResult_CancelResult.CANCEL_RESULT_UNSPECIFIED:
-      return "CANCEL_RESULT_UNSPECIFIED";
-    case ActionCancelQueryResult_CancelResult.CANCEL_RESULT_CANCELLED:
-      return "CANCEL_RESULT_CANCELLED";
-    case ActionCancelQueryResult_CancelResult.CANCEL_RESULT_CANCELLING:
-      return "CANCEL_RESULT_CANCELLING";
-    case ActionCancelQueryResult_CancelResult.CANCEL_RESULT_NOT_CANCELLABLE:
-      return "CANCEL_RESULT_NOT_CANCELLABLE";
-    case ActionCancelQueryResult_CancelResult.UNRECOGNIZED:
-    default:
-      return "UNRECOGNIZED";
-  }
 }
 
 function createBaseCommandGetSqlInfo(): CommandGetSqlInfo {
@@ -2753,18 +1065,6 @@ export const CommandGetSqlInfo: MessageFns<CommandGetSqlInfo> = {
     }
   },
 
-  fromJSON(object: any): CommandGetSqlInfo {
-    return { info: globalThis.Array.isArray(object?.info) ? object.info.map((e: any) => globalThis.Number(e)) : [] };
-  },
-
-  toJSON(message: CommandGetSqlInfo): unknown {
-    const obj: any = {};
-    if (message.info?.length) {
-      obj.info = message.info.map((e) => Math.round(e));
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<CommandGetSqlInfo>): CommandGetSqlInfo {
     return CommandGetSqlInfo.fromPartial(base ?? {});
   },
@@ -2820,24 +1120,6 @@ export const CommandGetXdbcTypeInfo: MessageFns<CommandGetXdbcTypeInfo> = {
     }
   },
 
-  fromJSON(object: any): CommandGetXdbcTypeInfo {
-    return {
-      dataType: isSet(object.dataType)
-        ? globalThis.Number(object.dataType)
-        : isSet(object.data_type)
-        ? globalThis.Number(object.data_type)
-        : undefined,
-    };
-  },
-
-  toJSON(message: CommandGetXdbcTypeInfo): unknown {
-    const obj: any = {};
-    if (message.dataType !== undefined) {
-      obj.dataType = Math.round(message.dataType);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<CommandGetXdbcTypeInfo>): CommandGetXdbcTypeInfo {
     return CommandGetXdbcTypeInfo.fromPartial(base ?? {});
   },
@@ -2880,15 +1162,6 @@ export const CommandGetCatalogs: MessageFns<CommandGetCatalogs> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(_: any): CommandGetCatalogs {
-    return {};
-  },
-
-  toJSON(_: CommandGetCatalogs): unknown {
-    const obj: any = {};
-    return obj;
   },
 
   create(base?: DeepPartial<CommandGetCatalogs>): CommandGetCatalogs {
@@ -2954,28 +1227,6 @@ export const CommandGetDbSchemas: MessageFns<CommandGetDbSchemas> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): CommandGetDbSchemas {
-    return {
-      catalog: isSet(object.catalog) ? globalThis.String(object.catalog) : undefined,
-      dbSchemaFilterPattern: isSet(object.dbSchemaFilterPattern)
-        ? globalThis.String(object.dbSchemaFilterPattern)
-        : isSet(object.db_schema_filter_pattern)
-        ? globalThis.String(object.db_schema_filter_pattern)
-        : undefined,
-    };
-  },
-
-  toJSON(message: CommandGetDbSchemas): unknown {
-    const obj: any = {};
-    if (message.catalog !== undefined) {
-      obj.catalog = message.catalog;
-    }
-    if (message.dbSchemaFilterPattern !== undefined) {
-      obj.dbSchemaFilterPattern = message.dbSchemaFilterPattern;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<CommandGetDbSchemas>): CommandGetDbSchemas {
@@ -3084,52 +1335,6 @@ export const CommandGetTables: MessageFns<CommandGetTables> = {
     }
   },
 
-  fromJSON(object: any): CommandGetTables {
-    return {
-      catalog: isSet(object.catalog) ? globalThis.String(object.catalog) : undefined,
-      dbSchemaFilterPattern: isSet(object.dbSchemaFilterPattern)
-        ? globalThis.String(object.dbSchemaFilterPattern)
-        : isSet(object.db_schema_filter_pattern)
-        ? globalThis.String(object.db_schema_filter_pattern)
-        : undefined,
-      tableNameFilterPattern: isSet(object.tableNameFilterPattern)
-        ? globalThis.String(object.tableNameFilterPattern)
-        : isSet(object.table_name_filter_pattern)
-        ? globalThis.String(object.table_name_filter_pattern)
-        : undefined,
-      tableTypes: globalThis.Array.isArray(object?.tableTypes)
-        ? object.tableTypes.map((e: any) => globalThis.String(e))
-        : globalThis.Array.isArray(object?.table_types)
-        ? object.table_types.map((e: any) => globalThis.String(e))
-        : [],
-      includeSchema: isSet(object.includeSchema)
-        ? globalThis.Boolean(object.includeSchema)
-        : isSet(object.include_schema)
-        ? globalThis.Boolean(object.include_schema)
-        : false,
-    };
-  },
-
-  toJSON(message: CommandGetTables): unknown {
-    const obj: any = {};
-    if (message.catalog !== undefined) {
-      obj.catalog = message.catalog;
-    }
-    if (message.dbSchemaFilterPattern !== undefined) {
-      obj.dbSchemaFilterPattern = message.dbSchemaFilterPattern;
-    }
-    if (message.tableNameFilterPattern !== undefined) {
-      obj.tableNameFilterPattern = message.tableNameFilterPattern;
-    }
-    if (message.tableTypes?.length) {
-      obj.tableTypes = message.tableTypes;
-    }
-    if (message.includeSchema !== false) {
-      obj.includeSchema = message.includeSchema;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<CommandGetTables>): CommandGetTables {
     return CommandGetTables.fromPartial(base ?? {});
   },
@@ -3176,15 +1381,6 @@ export const CommandGetTableTypes: MessageFns<CommandGetTableTypes> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(_: any): CommandGetTableTypes {
-    return {};
-  },
-
-  toJSON(_: CommandGetTableTypes): unknown {
-    const obj: any = {};
-    return obj;
   },
 
   create(base?: DeepPartial<CommandGetTableTypes>): CommandGetTableTypes {
@@ -3261,32 +1457,6 @@ export const CommandGetPrimaryKeys: MessageFns<CommandGetPrimaryKeys> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): CommandGetPrimaryKeys {
-    return {
-      catalog: isSet(object.catalog) ? globalThis.String(object.catalog) : undefined,
-      dbSchema: isSet(object.dbSchema)
-        ? globalThis.String(object.dbSchema)
-        : isSet(object.db_schema)
-        ? globalThis.String(object.db_schema)
-        : undefined,
-      table: isSet(object.table) ? globalThis.String(object.table) : "",
-    };
-  },
-
-  toJSON(message: CommandGetPrimaryKeys): unknown {
-    const obj: any = {};
-    if (message.catalog !== undefined) {
-      obj.catalog = message.catalog;
-    }
-    if (message.dbSchema !== undefined) {
-      obj.dbSchema = message.dbSchema;
-    }
-    if (message.table !== "") {
-      obj.table = message.table;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<CommandGetPrimaryKeys>): CommandGetPrimaryKeys {
@@ -3368,32 +1538,6 @@ export const CommandGetExportedKeys: MessageFns<CommandGetExportedKeys> = {
     }
   },
 
-  fromJSON(object: any): CommandGetExportedKeys {
-    return {
-      catalog: isSet(object.catalog) ? globalThis.String(object.catalog) : undefined,
-      dbSchema: isSet(object.dbSchema)
-        ? globalThis.String(object.dbSchema)
-        : isSet(object.db_schema)
-        ? globalThis.String(object.db_schema)
-        : undefined,
-      table: isSet(object.table) ? globalThis.String(object.table) : "",
-    };
-  },
-
-  toJSON(message: CommandGetExportedKeys): unknown {
-    const obj: any = {};
-    if (message.catalog !== undefined) {
-      obj.catalog = message.catalog;
-    }
-    if (message.dbSchema !== undefined) {
-      obj.dbSchema = message.dbSchema;
-    }
-    if (message.table !== "") {
-      obj.table = message.table;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<CommandGetExportedKeys>): CommandGetExportedKeys {
     return CommandGetExportedKeys.fromPartial(base ?? {});
   },
@@ -3471,32 +1615,6 @@ export const CommandGetImportedKeys: MessageFns<CommandGetImportedKeys> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): CommandGetImportedKeys {
-    return {
-      catalog: isSet(object.catalog) ? globalThis.String(object.catalog) : undefined,
-      dbSchema: isSet(object.dbSchema)
-        ? globalThis.String(object.dbSchema)
-        : isSet(object.db_schema)
-        ? globalThis.String(object.db_schema)
-        : undefined,
-      table: isSet(object.table) ? globalThis.String(object.table) : "",
-    };
-  },
-
-  toJSON(message: CommandGetImportedKeys): unknown {
-    const obj: any = {};
-    if (message.catalog !== undefined) {
-      obj.catalog = message.catalog;
-    }
-    if (message.dbSchema !== undefined) {
-      obj.dbSchema = message.dbSchema;
-    }
-    if (message.table !== "") {
-      obj.table = message.table;
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<CommandGetImportedKeys>): CommandGetImportedKeys {
@@ -3618,64 +1736,6 @@ export const CommandGetCrossReference: MessageFns<CommandGetCrossReference> = {
     }
   },
 
-  fromJSON(object: any): CommandGetCrossReference {
-    return {
-      pkCatalog: isSet(object.pkCatalog)
-        ? globalThis.String(object.pkCatalog)
-        : isSet(object.pk_catalog)
-        ? globalThis.String(object.pk_catalog)
-        : undefined,
-      pkDbSchema: isSet(object.pkDbSchema)
-        ? globalThis.String(object.pkDbSchema)
-        : isSet(object.pk_db_schema)
-        ? globalThis.String(object.pk_db_schema)
-        : undefined,
-      pkTable: isSet(object.pkTable)
-        ? globalThis.String(object.pkTable)
-        : isSet(object.pk_table)
-        ? globalThis.String(object.pk_table)
-        : "",
-      fkCatalog: isSet(object.fkCatalog)
-        ? globalThis.String(object.fkCatalog)
-        : isSet(object.fk_catalog)
-        ? globalThis.String(object.fk_catalog)
-        : undefined,
-      fkDbSchema: isSet(object.fkDbSchema)
-        ? globalThis.String(object.fkDbSchema)
-        : isSet(object.fk_db_schema)
-        ? globalThis.String(object.fk_db_schema)
-        : undefined,
-      fkTable: isSet(object.fkTable)
-        ? globalThis.String(object.fkTable)
-        : isSet(object.fk_table)
-        ? globalThis.String(object.fk_table)
-        : "",
-    };
-  },
-
-  toJSON(message: CommandGetCrossReference): unknown {
-    const obj: any = {};
-    if (message.pkCatalog !== undefined) {
-      obj.pkCatalog = message.pkCatalog;
-    }
-    if (message.pkDbSchema !== undefined) {
-      obj.pkDbSchema = message.pkDbSchema;
-    }
-    if (message.pkTable !== "") {
-      obj.pkTable = message.pkTable;
-    }
-    if (message.fkCatalog !== undefined) {
-      obj.fkCatalog = message.fkCatalog;
-    }
-    if (message.fkDbSchema !== undefined) {
-      obj.fkDbSchema = message.fkDbSchema;
-    }
-    if (message.fkTable !== "") {
-      obj.fkTable = message.fkTable;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<CommandGetCrossReference>): CommandGetCrossReference {
     return CommandGetCrossReference.fromPartial(base ?? {});
   },
@@ -3747,28 +1807,6 @@ export const ActionCreatePreparedStatementRequest: MessageFns<ActionCreatePrepar
     }
   },
 
-  fromJSON(object: any): ActionCreatePreparedStatementRequest {
-    return {
-      query: isSet(object.query) ? globalThis.String(object.query) : "",
-      transactionId: isSet(object.transactionId)
-        ? Buffer.from(bytesFromBase64(object.transactionId))
-        : isSet(object.transaction_id)
-        ? Buffer.from(bytesFromBase64(object.transaction_id))
-        : undefined,
-    };
-  },
-
-  toJSON(message: ActionCreatePreparedStatementRequest): unknown {
-    const obj: any = {};
-    if (message.query !== "") {
-      obj.query = message.query;
-    }
-    if (message.transactionId !== undefined) {
-      obj.transactionId = base64FromBytes(message.transactionId);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ActionCreatePreparedStatementRequest>): ActionCreatePreparedStatementRequest {
     return ActionCreatePreparedStatementRequest.fromPartial(base ?? {});
   },
@@ -3836,24 +1874,6 @@ export const SubstraitPlan: MessageFns<SubstraitPlan> = {
     }
   },
 
-  fromJSON(object: any): SubstraitPlan {
-    return {
-      plan: isSet(object.plan) ? Buffer.from(bytesFromBase64(object.plan)) : Buffer.alloc(0),
-      version: isSet(object.version) ? globalThis.String(object.version) : "",
-    };
-  },
-
-  toJSON(message: SubstraitPlan): unknown {
-    const obj: any = {};
-    if (message.plan.length !== 0) {
-      obj.plan = base64FromBytes(message.plan);
-    }
-    if (message.version !== "") {
-      obj.version = message.version;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<SubstraitPlan>): SubstraitPlan {
     return SubstraitPlan.fromPartial(base ?? {});
   },
@@ -3919,28 +1939,6 @@ export const ActionCreatePreparedSubstraitPlanRequest: MessageFns<ActionCreatePr
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ActionCreatePreparedSubstraitPlanRequest {
-    return {
-      plan: isSet(object.plan) ? SubstraitPlan.fromJSON(object.plan) : undefined,
-      transactionId: isSet(object.transactionId)
-        ? Buffer.from(bytesFromBase64(object.transactionId))
-        : isSet(object.transaction_id)
-        ? Buffer.from(bytesFromBase64(object.transaction_id))
-        : undefined,
-    };
-  },
-
-  toJSON(message: ActionCreatePreparedSubstraitPlanRequest): unknown {
-    const obj: any = {};
-    if (message.plan !== undefined) {
-      obj.plan = SubstraitPlan.toJSON(message.plan);
-    }
-    if (message.transactionId !== undefined) {
-      obj.transactionId = base64FromBytes(message.transactionId);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ActionCreatePreparedSubstraitPlanRequest>): ActionCreatePreparedSubstraitPlanRequest {
@@ -4039,48 +2037,6 @@ export const ActionCreatePreparedStatementResult: MessageFns<ActionCreatePrepare
     }
   },
 
-  fromJSON(object: any): ActionCreatePreparedStatementResult {
-    return {
-      preparedStatementHandle: isSet(object.preparedStatementHandle)
-        ? Buffer.from(bytesFromBase64(object.preparedStatementHandle))
-        : isSet(object.prepared_statement_handle)
-        ? Buffer.from(bytesFromBase64(object.prepared_statement_handle))
-        : Buffer.alloc(0),
-      datasetSchema: isSet(object.datasetSchema)
-        ? Buffer.from(bytesFromBase64(object.datasetSchema))
-        : isSet(object.dataset_schema)
-        ? Buffer.from(bytesFromBase64(object.dataset_schema))
-        : Buffer.alloc(0),
-      parameterSchema: isSet(object.parameterSchema)
-        ? Buffer.from(bytesFromBase64(object.parameterSchema))
-        : isSet(object.parameter_schema)
-        ? Buffer.from(bytesFromBase64(object.parameter_schema))
-        : Buffer.alloc(0),
-      isUpdate: isSet(object.isUpdate)
-        ? globalThis.Boolean(object.isUpdate)
-        : isSet(object.is_update)
-        ? globalThis.Boolean(object.is_update)
-        : undefined,
-    };
-  },
-
-  toJSON(message: ActionCreatePreparedStatementResult): unknown {
-    const obj: any = {};
-    if (message.preparedStatementHandle.length !== 0) {
-      obj.preparedStatementHandle = base64FromBytes(message.preparedStatementHandle);
-    }
-    if (message.datasetSchema.length !== 0) {
-      obj.datasetSchema = base64FromBytes(message.datasetSchema);
-    }
-    if (message.parameterSchema.length !== 0) {
-      obj.parameterSchema = base64FromBytes(message.parameterSchema);
-    }
-    if (message.isUpdate !== undefined) {
-      obj.isUpdate = message.isUpdate;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ActionCreatePreparedStatementResult>): ActionCreatePreparedStatementResult {
     return ActionCreatePreparedStatementResult.fromPartial(base ?? {});
   },
@@ -4139,24 +2095,6 @@ export const ActionClosePreparedStatementRequest: MessageFns<ActionClosePrepared
     }
   },
 
-  fromJSON(object: any): ActionClosePreparedStatementRequest {
-    return {
-      preparedStatementHandle: isSet(object.preparedStatementHandle)
-        ? Buffer.from(bytesFromBase64(object.preparedStatementHandle))
-        : isSet(object.prepared_statement_handle)
-        ? Buffer.from(bytesFromBase64(object.prepared_statement_handle))
-        : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: ActionClosePreparedStatementRequest): unknown {
-    const obj: any = {};
-    if (message.preparedStatementHandle.length !== 0) {
-      obj.preparedStatementHandle = base64FromBytes(message.preparedStatementHandle);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ActionClosePreparedStatementRequest>): ActionClosePreparedStatementRequest {
     return ActionClosePreparedStatementRequest.fromPartial(base ?? {});
   },
@@ -4199,15 +2137,6 @@ export const ActionBeginTransactionRequest: MessageFns<ActionBeginTransactionReq
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(_: any): ActionBeginTransactionRequest {
-    return {};
-  },
-
-  toJSON(_: ActionBeginTransactionRequest): unknown {
-    const obj: any = {};
-    return obj;
   },
 
   create(base?: DeepPartial<ActionBeginTransactionRequest>): ActionBeginTransactionRequest {
@@ -4275,28 +2204,6 @@ export const ActionBeginSavepointRequest: MessageFns<ActionBeginSavepointRequest
     }
   },
 
-  fromJSON(object: any): ActionBeginSavepointRequest {
-    return {
-      transactionId: isSet(object.transactionId)
-        ? Buffer.from(bytesFromBase64(object.transactionId))
-        : isSet(object.transaction_id)
-        ? Buffer.from(bytesFromBase64(object.transaction_id))
-        : Buffer.alloc(0),
-      name: isSet(object.name) ? globalThis.String(object.name) : "",
-    };
-  },
-
-  toJSON(message: ActionBeginSavepointRequest): unknown {
-    const obj: any = {};
-    if (message.transactionId.length !== 0) {
-      obj.transactionId = base64FromBytes(message.transactionId);
-    }
-    if (message.name !== "") {
-      obj.name = message.name;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ActionBeginSavepointRequest>): ActionBeginSavepointRequest {
     return ActionBeginSavepointRequest.fromPartial(base ?? {});
   },
@@ -4353,24 +2260,6 @@ export const ActionBeginTransactionResult: MessageFns<ActionBeginTransactionResu
     }
   },
 
-  fromJSON(object: any): ActionBeginTransactionResult {
-    return {
-      transactionId: isSet(object.transactionId)
-        ? Buffer.from(bytesFromBase64(object.transactionId))
-        : isSet(object.transaction_id)
-        ? Buffer.from(bytesFromBase64(object.transaction_id))
-        : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: ActionBeginTransactionResult): unknown {
-    const obj: any = {};
-    if (message.transactionId.length !== 0) {
-      obj.transactionId = base64FromBytes(message.transactionId);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ActionBeginTransactionResult>): ActionBeginTransactionResult {
     return ActionBeginTransactionResult.fromPartial(base ?? {});
   },
@@ -4424,24 +2313,6 @@ export const ActionBeginSavepointResult: MessageFns<ActionBeginSavepointResult> 
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ActionBeginSavepointResult {
-    return {
-      savepointId: isSet(object.savepointId)
-        ? Buffer.from(bytesFromBase64(object.savepointId))
-        : isSet(object.savepoint_id)
-        ? Buffer.from(bytesFromBase64(object.savepoint_id))
-        : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: ActionBeginSavepointResult): unknown {
-    const obj: any = {};
-    if (message.savepointId.length !== 0) {
-      obj.savepointId = base64FromBytes(message.savepointId);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ActionBeginSavepointResult>): ActionBeginSavepointResult {
@@ -4508,28 +2379,6 @@ export const ActionEndTransactionRequest: MessageFns<ActionEndTransactionRequest
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ActionEndTransactionRequest {
-    return {
-      transactionId: isSet(object.transactionId)
-        ? Buffer.from(bytesFromBase64(object.transactionId))
-        : isSet(object.transaction_id)
-        ? Buffer.from(bytesFromBase64(object.transaction_id))
-        : Buffer.alloc(0),
-      action: isSet(object.action) ? actionEndTransactionRequest_EndTransactionFromJSON(object.action) : 0,
-    };
-  },
-
-  toJSON(message: ActionEndTransactionRequest): unknown {
-    const obj: any = {};
-    if (message.transactionId.length !== 0) {
-      obj.transactionId = base64FromBytes(message.transactionId);
-    }
-    if (message.action !== 0) {
-      obj.action = actionEndTransactionRequest_EndTransactionToJSON(message.action);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ActionEndTransactionRequest>): ActionEndTransactionRequest {
@@ -4599,28 +2448,6 @@ export const ActionEndSavepointRequest: MessageFns<ActionEndSavepointRequest> = 
     }
   },
 
-  fromJSON(object: any): ActionEndSavepointRequest {
-    return {
-      savepointId: isSet(object.savepointId)
-        ? Buffer.from(bytesFromBase64(object.savepointId))
-        : isSet(object.savepoint_id)
-        ? Buffer.from(bytesFromBase64(object.savepoint_id))
-        : Buffer.alloc(0),
-      action: isSet(object.action) ? actionEndSavepointRequest_EndSavepointFromJSON(object.action) : 0,
-    };
-  },
-
-  toJSON(message: ActionEndSavepointRequest): unknown {
-    const obj: any = {};
-    if (message.savepointId.length !== 0) {
-      obj.savepointId = base64FromBytes(message.savepointId);
-    }
-    if (message.action !== 0) {
-      obj.action = actionEndSavepointRequest_EndSavepointToJSON(message.action);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ActionEndSavepointRequest>): ActionEndSavepointRequest {
     return ActionEndSavepointRequest.fromPartial(base ?? {});
   },
@@ -4686,28 +2513,6 @@ export const CommandStatementQuery: MessageFns<CommandStatementQuery> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): CommandStatementQuery {
-    return {
-      query: isSet(object.query) ? globalThis.String(object.query) : "",
-      transactionId: isSet(object.transactionId)
-        ? Buffer.from(bytesFromBase64(object.transactionId))
-        : isSet(object.transaction_id)
-        ? Buffer.from(bytesFromBase64(object.transaction_id))
-        : undefined,
-    };
-  },
-
-  toJSON(message: CommandStatementQuery): unknown {
-    const obj: any = {};
-    if (message.query !== "") {
-      obj.query = message.query;
-    }
-    if (message.transactionId !== undefined) {
-      obj.transactionId = base64FromBytes(message.transactionId);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<CommandStatementQuery>): CommandStatementQuery {
@@ -4777,28 +2582,6 @@ export const CommandStatementSubstraitPlan: MessageFns<CommandStatementSubstrait
     }
   },
 
-  fromJSON(object: any): CommandStatementSubstraitPlan {
-    return {
-      plan: isSet(object.plan) ? SubstraitPlan.fromJSON(object.plan) : undefined,
-      transactionId: isSet(object.transactionId)
-        ? Buffer.from(bytesFromBase64(object.transactionId))
-        : isSet(object.transaction_id)
-        ? Buffer.from(bytesFromBase64(object.transaction_id))
-        : undefined,
-    };
-  },
-
-  toJSON(message: CommandStatementSubstraitPlan): unknown {
-    const obj: any = {};
-    if (message.plan !== undefined) {
-      obj.plan = SubstraitPlan.toJSON(message.plan);
-    }
-    if (message.transactionId !== undefined) {
-      obj.transactionId = base64FromBytes(message.transactionId);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<CommandStatementSubstraitPlan>): CommandStatementSubstraitPlan {
     return CommandStatementSubstraitPlan.fromPartial(base ?? {});
   },
@@ -4857,24 +2640,6 @@ export const TicketStatementQuery: MessageFns<TicketStatementQuery> = {
     }
   },
 
-  fromJSON(object: any): TicketStatementQuery {
-    return {
-      statementHandle: isSet(object.statementHandle)
-        ? Buffer.from(bytesFromBase64(object.statementHandle))
-        : isSet(object.statement_handle)
-        ? Buffer.from(bytesFromBase64(object.statement_handle))
-        : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: TicketStatementQuery): unknown {
-    const obj: any = {};
-    if (message.statementHandle.length !== 0) {
-      obj.statementHandle = base64FromBytes(message.statementHandle);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<TicketStatementQuery>): TicketStatementQuery {
     return TicketStatementQuery.fromPartial(base ?? {});
   },
@@ -4928,24 +2693,6 @@ export const CommandPreparedStatementQuery: MessageFns<CommandPreparedStatementQ
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): CommandPreparedStatementQuery {
-    return {
-      preparedStatementHandle: isSet(object.preparedStatementHandle)
-        ? Buffer.from(bytesFromBase64(object.preparedStatementHandle))
-        : isSet(object.prepared_statement_handle)
-        ? Buffer.from(bytesFromBase64(object.prepared_statement_handle))
-        : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: CommandPreparedStatementQuery): unknown {
-    const obj: any = {};
-    if (message.preparedStatementHandle.length !== 0) {
-      obj.preparedStatementHandle = base64FromBytes(message.preparedStatementHandle);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<CommandPreparedStatementQuery>): CommandPreparedStatementQuery {
@@ -5014,28 +2761,6 @@ export const CommandStatementUpdate: MessageFns<CommandStatementUpdate> = {
     }
   },
 
-  fromJSON(object: any): CommandStatementUpdate {
-    return {
-      query: isSet(object.query) ? globalThis.String(object.query) : "",
-      transactionId: isSet(object.transactionId)
-        ? Buffer.from(bytesFromBase64(object.transactionId))
-        : isSet(object.transaction_id)
-        ? Buffer.from(bytesFromBase64(object.transaction_id))
-        : undefined,
-    };
-  },
-
-  toJSON(message: CommandStatementUpdate): unknown {
-    const obj: any = {};
-    if (message.query !== "") {
-      obj.query = message.query;
-    }
-    if (message.transactionId !== undefined) {
-      obj.transactionId = base64FromBytes(message.transactionId);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<CommandStatementUpdate>): CommandStatementUpdate {
     return CommandStatementUpdate.fromPartial(base ?? {});
   },
@@ -5090,24 +2815,6 @@ export const CommandPreparedStatementUpdate: MessageFns<CommandPreparedStatement
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): CommandPreparedStatementUpdate {
-    return {
-      preparedStatementHandle: isSet(object.preparedStatementHandle)
-        ? Buffer.from(bytesFromBase64(object.preparedStatementHandle))
-        : isSet(object.prepared_statement_handle)
-        ? Buffer.from(bytesFromBase64(object.prepared_statement_handle))
-        : Buffer.alloc(0),
-    };
-  },
-
-  toJSON(message: CommandPreparedStatementUpdate): unknown {
-    const obj: any = {};
-    if (message.preparedStatementHandle.length !== 0) {
-      obj.preparedStatementHandle = base64FromBytes(message.preparedStatementHandle);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<CommandPreparedStatementUpdate>): CommandPreparedStatementUpdate {
@@ -5246,71 +2953,6 @@ export const CommandStatementIngest: MessageFns<CommandStatementIngest> = {
     }
   },
 
-  fromJSON(object: any): CommandStatementIngest {
-    return {
-      tableDefinitionOptions: isSet(object.tableDefinitionOptions)
-        ? CommandStatementIngest_TableDefinitionOptions.fromJSON(object.tableDefinitionOptions)
-        : isSet(object.table_definition_options)
-        ? CommandStatementIngest_TableDefinitionOptions.fromJSON(object.table_definition_options)
-        : undefined,
-      table: isSet(object.table) ? globalThis.String(object.table) : "",
-      schema: isSet(object.schema) ? globalThis.String(object.schema) : undefined,
-      catalog: isSet(object.catalog) ? globalThis.String(object.catalog) : undefined,
-      temporary: isSet(object.temporary) ? globalThis.Boolean(object.temporary) : false,
-      transactionId: isSet(object.transactionId)
-        ? Buffer.from(bytesFromBase64(object.transactionId))
-        : isSet(object.transaction_id)
-        ? Buffer.from(bytesFromBase64(object.transaction_id))
-        : undefined,
-      options: isObject(object.options)
-        ? (globalThis.Object.entries(object.options) as [string, any][]).reduce(
-          (acc: { [key: string]: string }, [key, value]: [string, any]) => {
-            globalThis.Object.defineProperty(acc, key, {
-              value: globalThis.String(value),
-              enumerable: true,
-              configurable: true,
-              writable: true,
-            });
-            return acc;
-          },
-          {},
-        )
-        : {},
-    };
-  },
-
-  toJSON(message: CommandStatementIngest): unknown {
-    const obj: any = {};
-    if (message.tableDefinitionOptions !== undefined) {
-      obj.tableDefinitionOptions = CommandStatementIngest_TableDefinitionOptions.toJSON(message.tableDefinitionOptions);
-    }
-    if (message.table !== "") {
-      obj.table = message.table;
-    }
-    if (message.schema !== undefined) {
-      obj.schema = message.schema;
-    }
-    if (message.catalog !== undefined) {
-      obj.catalog = message.catalog;
-    }
-    if (message.temporary !== false) {
-      obj.temporary = message.temporary;
-    }
-    if (message.transactionId !== undefined) {
-      obj.transactionId = base64FromBytes(message.transactionId);
-    }
-    if (message.options) {
-      const entries = globalThis.Object.entries(message.options) as [string, string][];
-      if (entries.length > 0) {
-        obj.options = {};
-        entries.forEach(([k, v]) => {
-          obj.options[k] = v;
-        });
-      }
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<CommandStatementIngest>): CommandStatementIngest {
     return CommandStatementIngest.fromPartial(base ?? {});
   },
@@ -5398,32 +3040,6 @@ export const CommandStatementIngest_TableDefinitionOptions: MessageFns<CommandSt
       }
     },
 
-    fromJSON(object: any): CommandStatementIngest_TableDefinitionOptions {
-      return {
-        ifNotExist: isSet(object.ifNotExist)
-          ? commandStatementIngest_TableDefinitionOptions_TableNotExistOptionFromJSON(object.ifNotExist)
-          : isSet(object.if_not_exist)
-          ? commandStatementIngest_TableDefinitionOptions_TableNotExistOptionFromJSON(object.if_not_exist)
-          : 0,
-        ifExists: isSet(object.ifExists)
-          ? commandStatementIngest_TableDefinitionOptions_TableExistsOptionFromJSON(object.ifExists)
-          : isSet(object.if_exists)
-          ? commandStatementIngest_TableDefinitionOptions_TableExistsOptionFromJSON(object.if_exists)
-          : 0,
-      };
-    },
-
-    toJSON(message: CommandStatementIngest_TableDefinitionOptions): unknown {
-      const obj: any = {};
-      if (message.ifNotExist !== 0) {
-        obj.ifNotExist = commandStatementIngest_TableDefinitionOptions_TableNotExistOptionToJSON(message.ifNotExist);
-      }
-      if (message.ifExists !== 0) {
-        obj.ifExists = commandStatementIngest_TableDefinitionOptions_TableExistsOptionToJSON(message.ifExists);
-      }
-      return obj;
-    },
-
     create(
       base?: DeepPartial<CommandStatementIngest_TableDefinitionOptions>,
     ): CommandStatementIngest_TableDefinitionOptions {
@@ -5495,24 +3111,6 @@ export const CommandStatementIngest_OptionsEntry: MessageFns<CommandStatementIng
     }
   },
 
-  fromJSON(object: any): CommandStatementIngest_OptionsEntry {
-    return {
-      key: isSet(object.key) ? globalThis.String(object.key) : "",
-      value: isSet(object.value) ? globalThis.String(object.value) : "",
-    };
-  },
-
-  toJSON(message: CommandStatementIngest_OptionsEntry): unknown {
-    const obj: any = {};
-    if (message.key !== "") {
-      obj.key = message.key;
-    }
-    if (message.value !== "") {
-      obj.value = message.value;
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<CommandStatementIngest_OptionsEntry>): CommandStatementIngest_OptionsEntry {
     return CommandStatementIngest_OptionsEntry.fromPartial(base ?? {});
   },
@@ -5572,24 +3170,6 @@ export const DoPutUpdateResult: MessageFns<DoPutUpdateResult> = {
     }
   },
 
-  fromJSON(object: any): DoPutUpdateResult {
-    return {
-      recordCount: isSet(object.recordCount)
-        ? BigInt(object.recordCount)
-        : isSet(object.record_count)
-        ? BigInt(object.record_count)
-        : 0n,
-    };
-  },
-
-  toJSON(message: DoPutUpdateResult): unknown {
-    const obj: any = {};
-    if (message.recordCount !== 0n) {
-      obj.recordCount = message.recordCount.toString();
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<DoPutUpdateResult>): DoPutUpdateResult {
     return DoPutUpdateResult.fromPartial(base ?? {});
   },
@@ -5647,24 +3227,6 @@ export const DoPutPreparedStatementResult: MessageFns<DoPutPreparedStatementResu
     }
   },
 
-  fromJSON(object: any): DoPutPreparedStatementResult {
-    return {
-      preparedStatementHandle: isSet(object.preparedStatementHandle)
-        ? Buffer.from(bytesFromBase64(object.preparedStatementHandle))
-        : isSet(object.prepared_statement_handle)
-        ? Buffer.from(bytesFromBase64(object.prepared_statement_handle))
-        : undefined,
-    };
-  },
-
-  toJSON(message: DoPutPreparedStatementResult): unknown {
-    const obj: any = {};
-    if (message.preparedStatementHandle !== undefined) {
-      obj.preparedStatementHandle = base64FromBytes(message.preparedStatementHandle);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<DoPutPreparedStatementResult>): DoPutPreparedStatementResult {
     return DoPutPreparedStatementResult.fromPartial(base ?? {});
   },
@@ -5718,18 +3280,6 @@ export const ActionCancelQueryRequest: MessageFns<ActionCancelQueryRequest> = {
     } finally {
       (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
     }
-  },
-
-  fromJSON(object: any): ActionCancelQueryRequest {
-    return { info: isSet(object.info) ? Buffer.from(bytesFromBase64(object.info)) : Buffer.alloc(0) };
-  },
-
-  toJSON(message: ActionCancelQueryRequest): unknown {
-    const obj: any = {};
-    if (message.info.length !== 0) {
-      obj.info = base64FromBytes(message.info);
-    }
-    return obj;
   },
 
   create(base?: DeepPartial<ActionCancelQueryRequest>): ActionCancelQueryRequest {
@@ -5787,18 +3337,6 @@ export const ActionCancelQueryResult: MessageFns<ActionCancelQueryResult> = {
     }
   },
 
-  fromJSON(object: any): ActionCancelQueryResult {
-    return { result: isSet(object.result) ? actionCancelQueryResult_CancelResultFromJSON(object.result) : 0 };
-  },
-
-  toJSON(message: ActionCancelQueryResult): unknown {
-    const obj: any = {};
-    if (message.result !== 0) {
-      obj.result = actionCancelQueryResult_CancelResultToJSON(message.result);
-    }
-    return obj;
-  },
-
   create(base?: DeepPartial<ActionCancelQueryResult>): ActionCancelQueryResult {
     return ActionCancelQueryResult.fromPartial(base ?? {});
   },
@@ -5809,14 +3347,6 @@ export const ActionCancelQueryResult: MessageFns<ActionCancelQueryResult> = {
   },
 };
 
-function bytesFromBase64(b64: string): Uint8Array {
-  return Uint8Array.from(globalThis.Buffer.from(b64, "base64"));
-}
-
-function base64FromBytes(arr: Uint8Array): string {
-  return globalThis.Buffer.from(arr).toString("base64");
-}
-
 type Builtin = Date | Function | Uint8Array | string | number | boolean | bigint | undefined;
 
 export type DeepPartial<T> = T extends bigint ? string | number | bigint
@@ -5826,19 +3356,9 @@ export type DeepPartial<T> = T extends bigint ? string | number | bigint
   : T extends {} ? { [K in keyof T]?: DeepPartial<T[K]> }
   : Partial<T>;
 
-function isObject(value: any): boolean {
-  return typeof value === "object" && value !== null;
-}
-
-function isSet(value: any): boolean {
-  return value !== null && value !== undefined;
-}
-
 export interface MessageFns<T> {
   encode(message: T, writer?: BinaryWriter): BinaryWriter;
   decode(input: BinaryReader | Uint8Array, length?: number): T;
-  fromJSON(object: any): T;
-  toJSON(message: T): unknown;
   create(base?: DeepPartial<T>): T;
   fromPartial(object: DeepPartial<T>): T;
 }
