@@ -1,0 +1,61 @@
+import { expect, it } from '@jest/globals';
+import { rulesConfig } from './config.ts';
+import { RulesCluster } from './testing/rules-cluster.ts';
+
+const down = { alert: 'Down', expr: 'down' };
+const { removalGraceMs } = rulesConfig.parse({});
+
+/** A group that has run for half a minute. */
+async function running(rule: object = down) {
+  const cluster = new RulesCluster();
+  cluster.put('shop', rule);
+  const supervisor = cluster.startRunner('a');
+  await cluster.pass(30_000);
+  const [run] = supervisor.runs.values();
+  return { cluster, supervisor, run: run! };
+}
+
+const gapsOf = (times: readonly number[]) => times.slice(1).map((time, i) => time - times[i]!);
+
+it('evaluates at the interval of the group, and notifies once', async () => {
+  const { cluster } = await running();
+  expect(gapsOf(cluster.timesOf('down'))).toEqual([10_000, 10_000]);
+  expect(cluster.notifications).toEqual(['Down firing']);
+  expect(cluster.records.get('shop')!.checkpoint).not.toBe('');
+});
+
+it('skips the evaluations that were due while the process stood still, and counts them', async () => {
+  const { cluster } = await running();
+  cluster.nowMs += 60_000;
+  await cluster.pass(0);
+  expect(gapsOf(cluster.timesOf('down'))).toEqual([10_000, 10_000, 60_000]);
+  expect(cluster.missedEvaluations).toBe(5);
+});
+
+it('evaluates a changed definition, and keeps the alerts of the rules that stay', async () => {
+  const { cluster } = await running();
+  cluster.put('shop', down, { alert: 'Slow', expr: 'slow' });
+  await cluster.pass(20_000);
+  expect(cluster.notifications).toEqual(['Down firing', 'Slow firing']);
+});
+
+it('notifies nobody after another runner has claimed the group', async () => {
+  const { cluster, run } = await running({ ...down, for: '30s' });
+  // The supervisor isn't told, so only the rejected checkpoint can fence the run.
+  cluster.rejectsCheckpoints = true;
+  await cluster.pass(60_000);
+  expect(run.isFenced).toBe(true);
+  expect(cluster.timesOf('down')).toHaveLength(4);
+  expect(cluster.notifications).toEqual([]);
+});
+
+it('resolves the alerts of a deleted group after the grace period, and then removes the group', async () => {
+  const { cluster, supervisor, run } = await running();
+  cluster.edit('shop', { version: 2, deletedAtMs: cluster.nowMs });
+  await cluster.pass(removalGraceMs - 1000);
+  expect(cluster.notifications).toEqual(['Down firing']);
+  await cluster.pass(30_000);
+  await run.ended;
+  expect(cluster.notifications).toEqual(['Down firing', 'Down resolved']);
+  expect([cluster.records.size, supervisor.runs.size]).toEqual([0, 0]);
+});
