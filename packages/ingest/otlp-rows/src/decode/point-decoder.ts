@@ -5,8 +5,7 @@ import type { WordsColumn } from '../columns/words.ts';
 import { AttributesHash } from '../numbering/attributes-hash.ts';
 import type { SeriesHash } from '../numbering/series-hash.ts';
 import type { Envelope } from './envelope.ts';
-import { readKeyValue } from './events-column.ts';
-import { ExemplarsColumn } from './exemplars-column.ts';
+import { exemplarsOf, readKeyValue } from './message-lists.ts';
 import { type PointColumns, pointColumnsOf } from './point-columns.ts';
 import type { TableBuilder } from './table-builder.ts';
 
@@ -85,8 +84,8 @@ export class PointDecoder {
       this.#flagBits = wire.lo;
     });
     if (exemplars !== undefined) {
-      const column = new ExemplarsColumn(table.column('exemplars'));
-      this.#addField(exemplars, (wire, row, end) => column.add(row, wire, end));
+      const addExemplar = exemplarsOf(table.column('exemplars'));
+      this.#addField(exemplars, (wire, row, end) => addExemplar(row, wire, end));
     }
     for (const [tag, read] of Object.entries(others)) this.#addField(Number(tag), read);
   }

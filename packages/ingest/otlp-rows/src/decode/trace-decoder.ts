@@ -3,9 +3,8 @@ import type { Int32Column } from '../columns/int32.ts';
 import type { TextColumn } from '../columns/text.ts';
 import type { WordsColumn } from '../columns/words.ts';
 import type { Envelope } from './envelope.ts';
-import { EventsColumn } from './events-column.ts';
 import { isZero } from './ids.ts';
-import { LinksColumn } from './links-column.ts';
+import { type AddMessage, eventsOf, linksOf } from './message-lists.ts';
 import { SignalDecoder } from './signal-decoder.ts';
 import type { TableBuilder } from './table-builder.ts';
 
@@ -29,8 +28,8 @@ export class TraceDecoder extends SignalDecoder {
   readonly #droppedAttributes: WordsColumn;
   readonly #droppedEvents: WordsColumn;
   readonly #droppedLinks: WordsColumn;
-  readonly #events: EventsColumn;
-  readonly #links: LinksColumn;
+  readonly #addEvent: AddMessage;
+  readonly #addLink: AddMessage;
   // The status of the current span.
   #code = 0;
   #messagePos = 0;
@@ -54,8 +53,8 @@ export class TraceDecoder extends SignalDecoder {
     this.#droppedAttributes = table.column('dropped_attributes_count') as WordsColumn;
     this.#droppedEvents = table.column('dropped_events_count') as WordsColumn;
     this.#droppedLinks = table.column('dropped_links_count') as WordsColumn;
-    this.#events = new EventsColumn(table.column('events'));
-    this.#links = new LinksColumn(table.column('links'));
+    this.#addEvent = eventsOf(table.column('events'));
+    this.#addLink = linksOf(table.column('links'));
   }
 
   override item(envelope: Envelope, start: number, end: number): void {
@@ -140,24 +139,16 @@ export class TraceDecoder extends SignalDecoder {
           wire.varint(end);
           droppedAttributes = wire.lo;
           break;
-        case 0x5a: {
-          // events
-          const next = (wire.length(end) + wire.pos) | 0;
-          this.#events.add(row, wire, wire.pos, next);
-          wire.pos = next;
+        case 0x5a: // events
+          this.#addEvent(row, wire, end);
           break;
-        }
         case 0x60: // dropped_events_count
           wire.varint(end);
           droppedEvents = wire.lo;
           break;
-        case 0x6a: {
-          // links
-          const next = (wire.length(end) + wire.pos) | 0;
-          this.#links.add(row, wire, wire.pos, next);
-          wire.pos = next;
+        case 0x6a: // links
+          this.#addLink(row, wire, end);
           break;
-        }
         case 0x70: // dropped_links_count
           wire.varint(end);
           droppedLinks = wire.lo;
