@@ -6,6 +6,7 @@ export { pathAt } from './json/path.ts';
 export { parseSampleLine, type SampleLine, writeSeries } from './json/sample-lines.ts';
 export { type JsonObject, type JsonValue, toJson } from './json/to-json.ts';
 export { toProtobuf, writeJson } from './json/to-protobuf.ts';
+export { writeLabel, writeSample } from './remote-write.ts';
 export { type ReadRequest, readRequest } from './request/read-request.ts';
 export { encodeExportResponse, encodeStatus, type RejectedItems, type RpcStatus } from './responses.ts';
 export { WireReader } from './wire/reader.ts';

@@ -1,5 +1,5 @@
 // Encodes the results of rules as requests of remote write 1.0: https://prometheus.io/docs/specs/prw/remote_write_spec/
-import { WireWriter } from '@signaldb/otlp';
+import { WireWriter, writeLabel, writeSample } from '@signaldb/otlp';
 import type { WrittenSample } from '@signaldb/rules';
 
 type Histogram = Extract<WrittenSample['value'], object>;
@@ -7,21 +7,10 @@ type Histogram = Extract<WrittenSample['value'], object>;
 /** An acceptor takes actions of up to 1 MiB. */
 const requestBytesMax = 512 << 10;
 const customBoundsSchema = -53;
-const [varint, fixed64] = [0, 1];
-
-function writeDouble(wire: WireWriter, field: number, value: number): void {
-  wire.tag(field, fixed64);
-  wire.double(value);
-}
 
 function writeSigned(wire: WireWriter, field: number, value: number): void {
-  wire.tag(field, varint);
+  wire.tag(field, 0);
   wire.varint32((value << 1) ^ (value >> 31));
-}
-
-function writeTime(wire: WireWriter, field: number, timeMs: number): void {
-  wire.tag(field, varint);
-  wire.varint64(timeMs, Math.floor(timeMs / 2 ** 32));
 }
 
 function writeDoubles(wire: WireWriter, field: number, values: readonly number[]): void {
@@ -36,8 +25,7 @@ function writeBuckets(wire: WireWriter, spansField: number, { indexes, counts }:
     while (indexes[to] === indexes[to - 1]! + 1) to++;
     const span = wire.open(spansField);
     writeSigned(wire, 1, indexes[from]! - (from === 0 ? 0 : indexes[from - 1]! + 1));
-    wire.tag(2, varint);
-    wire.varint32(to - from);
+    wire.integerField(2, to - from);
     wire.close(span);
   }
   writeDoubles(wire, spansField + 2, counts);
@@ -45,25 +33,15 @@ function writeBuckets(wire: WireWriter, spansField: number, { indexes, counts }:
 
 function writeHistogram(wire: WireWriter, histogram: Histogram, timeMs: number): void {
   const start = wire.open(4);
-  writeDouble(wire, 2, histogram.count);
-  writeDouble(wire, 3, histogram.sum);
+  wire.doubleField(2, histogram.count);
+  wire.doubleField(3, histogram.sum);
   writeSigned(wire, 4, histogram.bounds ? customBoundsSchema : histogram.schema);
-  writeDouble(wire, 5, histogram.zeroThreshold);
-  writeDouble(wire, 7, histogram.zeroCount);
+  wire.doubleField(5, histogram.zeroThreshold);
+  wire.doubleField(7, histogram.zeroCount);
   writeBuckets(wire, 8, histogram.negative);
   writeBuckets(wire, 11, histogram.positive);
-  writeTime(wire, 15, timeMs);
+  wire.integerField(15, timeMs);
   writeDoubles(wire, 16, histogram.bounds ?? []);
-  wire.close(start);
-}
-
-function writeFloat(wire: WireWriter, value: number | 'stale', timeMs: number): void {
-  const start = wire.open(2);
-  wire.tag(1, fixed64);
-  // A stale marker is a NaN with these bits.
-  if (value === 'stale') wire.fixed64(2, 0x7ff0_0000);
-  else wire.double(Number.isNaN(value) ? Number.NaN : value);
-  writeTime(wire, 2, timeMs);
   wire.close(start);
 }
 
@@ -76,12 +54,7 @@ function encodeLabels(
   bytesOf: (text: string) => Uint8Array,
 ): string {
   wire.clear();
-  for (let at = 0; at < labels.length; at += 2) {
-    const label = wire.open(1);
-    wire.bytes(1, bytesOf(labels[at]!));
-    wire.bytes(2, bytesOf(labels[at + 1]!));
-    wire.close(label);
-  }
+  for (let at = 0; at < labels.length; at += 2) writeLabel(wire, bytesOf(labels[at]!), bytesOf(labels[at + 1]!));
   const { buffer, byteOffset, length } = wire.written;
   return Buffer.from(buffer, byteOffset, length).toString('latin1');
 }
@@ -102,7 +75,7 @@ export function* writeRequests(samples: readonly WrittenSample[], timeMs: number
     const series = wire.open(1);
     wire.latin1(known);
     if (typeof value === 'object') writeHistogram(wire, value, timeMs);
-    else writeFloat(wire, value, timeMs);
+    else writeSample(wire, value, timeMs);
     wire.close(series);
     if (wire.length < requestBytesMax && i < samples.length - 1) continue;
     yield wire.finish();

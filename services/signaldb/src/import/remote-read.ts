@@ -1,7 +1,7 @@
 // Prometheus' remote read, with the response type SAMPLES: https://prometheus.io/docs/prometheus/latest/querying/remote_read_api/
 // Its series have the same encoding as those of remote write 1.0. So samples, stale markers and native histograms are
 // passed on byte for byte.
-import { decompressSnappy, WireReader, WireWriter } from '@signaldb/otlp';
+import { decompressSnappy, WireReader, WireWriter, writeLabel } from '@signaldb/otlp';
 import type { Matcher } from '@signaldb/promql';
 import { readInteger, valuesOf } from './protobuf.ts';
 import type { Server } from './server.ts';
@@ -49,17 +49,11 @@ function readRequest(matchers: readonly LabelMatcher[], { startMs, endMs }: Wind
   const out = new WireWriter();
   const query = out.open(1);
   // Both ends are included.
-  for (const [field, ms] of [
-    [1, startMs],
-    [2, endMs - 1],
-  ] as const) {
-    out.tag(field, 0);
-    out.varint64(ms | 0, Math.floor(ms / 2 ** 32));
-  }
+  out.integerField(1, startMs);
+  out.integerField(2, endMs - 1);
   for (const { name, operator, value } of matchers) {
     const matcher = out.open(3);
-    out.tag(1, 0);
-    out.varint32(operators.indexOf(operator));
+    out.integerField(1, operators.indexOf(operator));
     out.bytes(2, Buffer.from(name));
     out.bytes(3, Buffer.from(value));
     out.close(matcher);
@@ -111,12 +105,7 @@ export function* writeRequests(chosen: readonly (readonly [ReadSeries, readonly 
   for (const [{ labels, encoded, starts, ends }, indexes] of chosen) {
     for (let next = 0; next < indexes.length; ) {
       const series = out.open(1);
-      for (const [name, value] of labels) {
-        const label = out.open(1);
-        out.bytes(1, Buffer.from(name));
-        out.bytes(2, Buffer.from(value));
-        out.close(label);
-      }
+      for (const [name, value] of labels) writeLabel(out, Buffer.from(name), Buffer.from(value));
       const isFull = () => samples >= requestSamples || out.length >= requestBytes;
       do {
         const i = indexes[next++]!;

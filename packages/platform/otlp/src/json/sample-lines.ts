@@ -1,5 +1,6 @@
 // VictoriaMetrics' JSON line format, converted to series of remote write 1.0:
 // https://docs.victoriametrics.com/victoriametrics/single-server-victoriametrics/#json-line-format
+import { writeLabel, writeSample } from '../remote-write.ts';
 import type { WireWriter } from '../wire/writer.ts';
 import { textEnd } from './long-integers.ts';
 
@@ -105,20 +106,8 @@ export function writeSeries(
   { start = 0, end = values.length, isNanStale = !Object.hasOwn(labels, 'quantile') }: SeriesOptions = {},
 ): void {
   const series = out.open(1);
-  for (const name of Object.keys(labels).sort()) {
-    const label = out.open(1);
-    out.bytes(1, Buffer.from(name));
-    out.bytes(2, Buffer.from(labels[name]!));
-    out.close(label);
-  }
-  for (let i = start; i < end; i++) {
-    const sample = out.open(2);
-    out.tag(1, 1);
-    if (isNanStale && Number.isNaN(values[i])) out.fixed64(2, 0x7ff0_0000);
-    else out.double(values[i]!);
-    out.tag(2, 0);
-    out.varint64(timestamps[i]! | 0, Math.floor(timestamps[i]! / 2 ** 32));
-    out.close(sample);
-  }
+  for (const name of Object.keys(labels).sort()) writeLabel(out, Buffer.from(name), Buffer.from(labels[name]!));
+  for (let i = start; i < end; i++)
+    writeSample(out, isNanStale && Number.isNaN(values[i]) ? 'stale' : values[i]!, timestamps[i]!);
   out.close(series);
 }

@@ -93,6 +93,17 @@ export class WireWriter {
     this.length += this.#buffer.write(bytes, this.length, 'latin1');
   }
 
+  /** Writes a field with a safe integer, as an `int64`. */
+  integerField(field: number, value: number): void {
+    this.tag(field, 0);
+    this.varint64(value | 0, Math.floor(value / 2 ** 32));
+  }
+
+  doubleField(field: number, value: number): void {
+    this.tag(field, 1);
+    this.double(value);
+  }
+
   /** Writes a field with bytes, text or an encoded message. */
   bytes(field: number, bytes: Uint8Array): void {
     this.tag(field, 2);
