@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readIfExists, replaceFileSync } from '@signaldb/runtime';
 
 /** The file of `ownClusterKey`. */
 export const keyFile = (dataDir: string): string => join(dataDir, 'cluster-key');
@@ -14,18 +14,15 @@ export function ownClusterKey(dataDir: string): string {
   const kept = readOwnClusterKey(dataDir);
   if (kept !== undefined) return kept;
   const key = randomBytes(32).toString('base64');
-  const file = keyFile(dataDir);
-  writeFileSync(`${file}.new`, `${key}\n`, { mode: 0o600, flush: true });
-  renameSync(`${file}.new`, file);
+  replaceFileSync(keyFile(dataDir), `${key}\n`, { mode: 0o600 });
   return key;
 }
 
 /** Reads the key of `ownClusterKey`, for commands that connect to that process. Undefined if there is none. */
 export function readOwnClusterKey(dataDir: string): string | undefined {
   try {
-    return readFileSync(keyFile(dataDir), 'utf8').trim();
+    return readIfExists(keyFile(dataDir))?.trim();
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw new Error(
       `The cluster’s key ${keyFile(dataDir)} can't be read (${(error as NodeJS.ErrnoException).code}). Check --data-dir, run this as the user of the server, or give --token.`,
       { cause: error },

@@ -1,6 +1,8 @@
-import { closeSync, fsyncSync, mkdirSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type FileLock, lockFile } from './file-lock.ts';
+import { readIfExists } from './input/text-file.ts';
+import { replaceFileSync } from './replace-file.ts';
 import type { Shutdown } from './shutdown.ts';
 import { StartupError, type StartupErrorCode } from './startup-error.ts';
 
@@ -56,9 +58,9 @@ function release(dir: string, lock: FileLock): void {
 
 function checkVersion(dir: string, formatVersion: number): void {
   const file = join(dir, 'version');
-  const found = readIfThere(file);
+  const found = readIfExists(file);
   if (found === undefined) {
-    writeDurably(dir, file, `${formatVersion}\n`);
+    replaceFileSync(file, `${formatVersion}\n`);
     return;
   }
   const text = found.trim();
@@ -79,32 +81,11 @@ function checkVersion(dir: string, formatVersion: number): void {
 }
 
 function inUse(dir: string): StartupError {
-  const holder = readIfThere(join(dir, 'lock.pid'))?.trim();
+  const holder = readIfExists(join(dir, 'lock.pid'))?.trim();
   return new StartupError(
     'FOLDER_IN_USE',
     `The data directory ${dir} is in use by another process${holder ? ` (pid ${holder})` : ''}. Stop it, or choose another directory.`,
   );
-}
-
-function readIfThere(file: string): string | undefined {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
-  }
-}
-
-function writeDurably(dir: string, file: string, text: string): void {
-  const temporary = `${file}.tmp`;
-  writeFileSync(temporary, text, { flush: true });
-  renameSync(temporary, file);
-  const handle = openSync(dir, 'r');
-  try {
-    fsyncSync(handle);
-  } finally {
-    closeSync(handle);
-  }
 }
 
 function withAdvice<T>(dir: string, action: () => T): T {

@@ -1,13 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { rename, rm } from 'node:fs/promises';
+import { replaceFile } from '@signaldb/runtime';
 
-/** Creates a file by way of another one, so that `path` never has a part of the content. `write` fills the file that it is given. */
-export async function writeThenRename(path: string, write: (partial: string) => Promise<void>): Promise<void> {
-  const partial = `${path}.${randomUUID()}.part`;
-  try {
-    await write(partial);
-    await rename(partial, path);
-  } finally {
-    await rm(partial, { force: true });
-  }
-}
+/** Creates a file that can be fetched again, also by several callers at once. `write` fills the file that it is given. */
+export const writeThenRename = (path: string, write: (partial: string) => Promise<void>): Promise<void> =>
+  replaceFile(path, write, { isDurable: false, temporary: `${path}.${randomUUID()}.part` });

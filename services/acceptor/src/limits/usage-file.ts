@@ -1,8 +1,8 @@
 // Keeps the active series over a restart, so that new ones can't take their place: docs/formats/tenant-usage.md.
-import { open, rename } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { usageMessage } from '@signaldb/protocol';
-import type { Logger } from '@signaldb/runtime';
+import { type Logger, replaceFile } from '@signaldb/runtime';
 import { inMessages, type Usage } from './usage.ts';
 
 const pauseMsMin = 2000;
@@ -28,10 +28,9 @@ export async function openUsageFile(dataDir: string, usage: Usage, logger: Logge
   let dueMs = 0;
   let saving = Promise.resolve();
 
-  async function write(): Promise<void> {
-    await using file = await open(`${path}.tmp`, 'w');
+  function* lines(): Generator<Uint8Array> {
     for (const message of inMessages(usage.all()))
-      await file.appendFile(Buffer.concat([usageMessage.encode(message), Buffer.from('\n')]));
+      yield Buffer.concat([usageMessage.encode(message), Buffer.from('\n')]);
   }
 
   async function save(): Promise<void> {
@@ -39,8 +38,7 @@ export async function openUsageFile(dataDir: string, usage: Usage, logger: Logge
     if (revision === savedRevision) return;
     dueMs = Number.POSITIVE_INFINITY;
     try {
-      await write();
-      await rename(`${path}.tmp`, path);
+      await replaceFile(path, lines(), { isDurable: false });
       savedRevision = revision;
     } catch (err) {
       logger.warn({ err, path }, 'cannot save the active series');

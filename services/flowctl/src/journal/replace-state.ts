@@ -1,8 +1,8 @@
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
+import { replaceFile, syncPath } from '@signaldb/runtime';
 import type { FlowState } from '../state/state.ts';
 import { keepFormerFiles } from './keep-former-files.ts';
-import { replaceFile, syncFolder } from './replace-file.ts';
 import { serializeSnapshot, snapshotName } from './snapshot-file.ts';
 import { restoredFile, restoredFileIn } from './state-files.ts';
 
@@ -25,6 +25,6 @@ export async function finishRestore(dir: string): Promise<string | undefined> {
   if (!restored) return undefined;
   const kept = await keepFormerFiles(dir, restored.atMs);
   await rename(join(dir, restored.name), join(dir, snapshotName(0)));
-  await syncFolder(dir);
+  await syncPath(dir);
   return kept;
 }

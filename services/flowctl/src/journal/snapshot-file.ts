@@ -1,10 +1,9 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { programVersion } from '@signaldb/runtime';
+import { programVersion, replaceFile } from '@signaldb/runtime';
 import { type FlowState, initialState } from '../state/state.ts';
 import { stateFromJson, stateToJson } from '../state/state-json.ts';
-import { replaceFile } from './replace-file.ts';
 
 /** The state after all commands up to this LSN, including it. */
 export interface Snapshot {

@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { mkdir, readFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { readStoreRecord } from '@signaldb/iceberg';
 import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
 import type { Logger } from '@signaldb/runtime';
-import { replaceFile } from '../journal/replace-file.ts';
+import { readIfExists, replaceFile } from '@signaldb/runtime';
 import { hasOwnState, nodeFile } from '../journal/state-files.ts';
 
 /** The identity of a node among the others. It stays the same as long as the node keeps its folder. */
@@ -38,10 +38,7 @@ const retryMs = 2000;
 export async function openIdentity(options: IdentityOptions): Promise<Identity> {
   const { dir, name } = options;
   const file = join(dir, nodeFile);
-  const found = await readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return undefined;
-    throw error;
-  });
+  const found = readIfExists(file);
   if (found !== undefined) return JSON.parse(found);
   const newId = `${name}~${randomBytes(4).toString('hex')}`;
   const identity: Identity = hasOwnState(dir)

@@ -1,6 +1,6 @@
 // How far an import has come. The file only saves time: without it, the import compares everything again.
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { z } from '@signaldb/runtime';
+import { rmSync } from 'node:fs';
+import { readIfExists, replaceFileSync, z } from '@signaldb/runtime';
 
 const count = z.number().int();
 const schema = z.object({
@@ -25,15 +25,14 @@ export type Checkpoint = z.output<typeof schema>;
 
 /** Undefined if there is no file. @throws Error if the file belongs to something else */
 export function readCheckpoint(file: string, id: string): Checkpoint | undefined {
-  let text: string;
+  let text: string | undefined;
   try {
-    text = readFileSync(file, 'utf8');
+    text = readIfExists(file);
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw unusable(file, error);
   }
   // A power failure can leave an empty file.
-  if (text === '') return undefined;
+  if (!text) return undefined;
   let checkpoint: Checkpoint | undefined;
   try {
     checkpoint = schema.parse(JSON.parse(text));
@@ -45,8 +44,7 @@ export function readCheckpoint(file: string, id: string): Checkpoint | undefined
 
 export function writeCheckpoint(file: string, checkpoint: Checkpoint): void {
   try {
-    writeFileSync(`${file}.new`, `${JSON.stringify(checkpoint)}\n`);
-    renameSync(`${file}.new`, file);
+    replaceFileSync(file, `${JSON.stringify(checkpoint)}\n`, { isDurable: false });
   } catch (error) {
     throw unusable(file, error);
   }

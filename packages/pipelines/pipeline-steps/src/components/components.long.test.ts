@@ -3,11 +3,11 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it } from '@jest/globals';
-import { until } from '@signaldb/cluster/testing/until';
 import { createGrpcServer } from '@signaldb/grpc';
 import { arrowBatchType, type Batch } from '@signaldb/pipeline';
 import { ComponentInfo } from '@signaldb/proto/flowctl/v1/common';
 import * as sdk from '@signaldb/proto/flowctl/v1/components';
+import { until } from '@signaldb/runtime/testing/until';
 import { Binary, Table, tableFromArrays, vectorFromArray } from 'apache-arrow';
 import { StepBench } from '../testing/open-step.ts';
 

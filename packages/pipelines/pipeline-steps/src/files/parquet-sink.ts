@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
-import { mkdir, open, rename, rm, stat } from 'node:fs/promises';
+import { mkdir, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { arrowBatchType, type Batch, type Sink, type StepContext, type StepSpec } from '@signaldb/pipeline';
+import { replaceFile, syncPath } from '@signaldb/runtime';
 import { fingerprint } from '@signaldb/schema';
 import type { RecordBatch } from 'apache-arrow';
 import type { FileEngine } from './file-engine.ts';
@@ -26,20 +27,16 @@ export function parquetSink(
     // Names rise, so that a file source can follow the folder.
     lastMs = Math.max(Date.now(), lastMs + 1);
     const name = `${new Date(lastMs).toISOString().replace(/[-:.]/g, '')}-${randomBytes(4).toString('hex')}.parquet`;
-    const temporary = join(target, `.${name}.tmp`);
     await mkdir(target, { recursive: true });
-    try {
+    const write = async (temporary: string) => {
       const startMs = performance.now();
       await engine.writeParquet(temporary, batches, arrow.compression);
       meter.serialized(performance.now() - startMs);
       const plainBytes = batches.reduce((sum, { data }) => sum + data.byteLength, 0);
       meter.compressed({ encodedBytes: (await stat(temporary)).size, plainBytes });
-      await sync(temporary);
-      await rename(temporary, join(target, name));
-    } finally {
-      await rm(temporary, { force: true });
-    }
-    for (const changed of new Set([target, folder])) await sync(changed);
+    };
+    await replaceFile(join(target, name), write, { temporary: join(target, `.${name}.tmp`) });
+    if (target !== folder) await syncPath(folder);
   }
 
   async function flush(): Promise<void> {
@@ -68,9 +65,4 @@ export function parquetSink(
     flush,
     close: async () => discard(),
   };
-}
-
-async function sync(path: string): Promise<void> {
-  await using handle = await open(path);
-  await handle.sync();
 }

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it } from '@jest/globals';
 import { KubeConfig } from '@kubernetes/client-node';
-import { until } from '@signaldb/cluster/testing/until';
+import { until } from '@signaldb/runtime/testing/until';
 import { StepBench } from '../testing/open-step.ts';
 import { launchWorkload } from './workloads.ts';
 

@@ -13,6 +13,16 @@ export function readTextFile(file: string): string {
   return decodeText(readBytes(file));
 }
 
+/** Reads a file as UTF-8. Undefined if it doesn't exist. */
+export function readIfExists(file: string): string | undefined {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
 /** @throws InputError that says why the file can't be read */
 export function readBytes(file: string): Buffer {
   try {
