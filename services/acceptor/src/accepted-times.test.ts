@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { createHarness, type Harness, until } from './testing/harness.ts';
+import { until } from '@signaldb/runtime/testing/until';
+import { createHarness, type Harness } from './testing/harness.ts';
 
 const hourMs = 3_600_000;
 const clocks: [string, number][] = [
@@ -20,9 +21,9 @@ describe('the times at which rows were accepted', () => {
     const beganMs = Date.now() + clockAheadMs;
     await acceptor.otlp.traces(['read from the log']); // there is no writer yet
     const { writer } = await harness.startWriter();
-    await until('a writer has the first row', () => writer.rows.length === 1);
+    await until(() => writer.rows.length === 1, 'a writer has the first row');
     await acceptor.otlp.traces(['sent on at once']);
-    await until('a writer has the second row', () => writer.rows.length === 2);
+    await until(() => writer.rows.length === 2, 'a writer has the second row');
     const endedMs = Date.now() + clockAheadMs;
     const times = writer.messages.flatMap((message) => (message.kind === 'batch' ? (message.acceptedMs ?? []) : []));
     expect(times).toHaveLength(2);
@@ -42,9 +43,9 @@ describe('the times at which rows were accepted', () => {
     await send('read from the WAL');
     await send('read from the WAL');
     const { writer } = await harness.startWriter();
-    await until('a writer has the first rows', () => writer.rows.length === 4);
+    await until(() => writer.rows.length === 4, 'a writer has the first rows');
     await send('sent on at once');
-    await until('a writer has the other rows', () => writer.rows.length === 8);
+    await until(() => writer.rows.length === 8, 'a writer has the other rows');
     const accepted = writer.messages.flatMap((message) => (message.kind === 'batch' ? (message.acceptedMs ?? []) : []));
     const times = accepted.map((ms) => BigInt(ms) * 1_000_000n).flatMap((ns) => [ns, 7n, 8n, ns + 1n]);
     expect(writer.rows.map(({ name: time }) => time)).toEqual(times);
@@ -58,7 +59,7 @@ describe('the times at which rows were accepted', () => {
       await otlp.traces(['no writer commits it']);
       const age = async () =>
         Number(/^signaldb_acceptor_oldest_uncommitted_row_age_seconds (\S+)$/m.exec(String(await metrics.text()))?.[1]);
-      await until('the age is shown', async () => (await age()) > 0);
+      await until(async () => (await age()) > 0, 'the age is shown');
       expect(await age()).toBeLessThan(hourMs / 2000);
     },
   );

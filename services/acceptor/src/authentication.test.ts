@@ -6,7 +6,8 @@ import { ClusterKey } from '@signaldb/cluster';
 import { connectFlight, type FlightClient } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
 import { createLogger } from '@signaldb/runtime';
-import { createHarness, type Harness, type RunningAcceptor, until } from './testing/harness.ts';
+import { until } from '@signaldb/runtime/testing/until';
+import { createHarness, type Harness, type RunningAcceptor } from './testing/harness.ts';
 import { traceRequest } from './testing/spans.ts';
 import { createStandInWriter, type StandInWriter } from './testing/stand-in-writer.ts';
 
@@ -66,7 +67,7 @@ describe('OTLP', () => {
     const response = await acceptor.otlp.http('/v1/traces', body, { 'content-type': 'application/json', ...headers });
     if (typeof expected === 'string') {
       expect(response.status).toBe(200);
-      await until('it is written', () => writer.rows.some((row) => row.name === `http ${name}`));
+      await until(() => writer.rows.some((row) => row.name === `http ${name}`), 'it is written');
       return;
     }
     expect(response.status).toBe(expected);
@@ -85,7 +86,7 @@ describe('OTLP', () => {
       return;
     }
     await sent;
-    await until('it is written', () => writer.rows.some((row) => row.name === `grpc ${name}`));
+    await until(() => writer.rows.some((row) => row.name === `grpc ${name}`), 'it is written');
   });
 });
 

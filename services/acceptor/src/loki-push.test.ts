@@ -2,7 +2,8 @@ import { deflateRawSync, deflateSync, gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { jsonPush, protobufPush } from '@signaldb/loki-streams/testing/push-request';
 import { snappy } from '@signaldb/otlp-rows/testing/remote-write';
-import { createHarness, type Harness, until } from './testing/harness.ts';
+import { until } from '@signaldb/runtime/testing/until';
+import { createHarness, type Harness } from './testing/harness.ts';
 
 const streams = (line: string) => [{ labels: { app: 'shop' }, entries: [[1767225600000000000n, line] as const] }];
 const json = (line: string) => jsonPush(streams(line));
@@ -62,7 +63,7 @@ describe('Loki’s push API', () => {
     expect((await post(Buffer.from(JSON.stringify(otlp)), asJson, '/otlp/v1/logs')).status).toBe(200);
 
     const { writer } = await harness.startWriter();
-    await until('the rows arrive', () => writer.rows.length >= 10);
+    await until(() => writer.rows.length >= 10, 'the rows arrive');
     expect(writer.rows.map(({ tenant }) => tenant).sort()).toEqual(['acme', ...Array(9).fill('default')]);
   });
 });

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
 import type { LogEntry } from '@signaldb/protocol';
-import { createHarness, type Harness, until } from './testing/harness.ts';
+import { until } from '@signaldb/runtime/testing/until';
+import { createHarness, type Harness } from './testing/harness.ts';
 
 /**
  * An acceptor may disappear at any moment. So the control plane always has to know which rows would then be missing.
@@ -24,7 +25,7 @@ describe('an acceptor that may be lost', () => {
   it('acknowledges what the writer has received, while its log is in sync', async () => {
     const { writer } = await harness.startWriter();
     const acceptor = await harness.start({ writerWaitMsMax: 60_000, batchAgeMsMax: 60_000 });
-    await until('the stream is open', () => writer.streams === 1);
+    await until(() => writer.streams === 1, 'the stream is open');
     for (let i = 1; i <= 20; i++) {
       await acceptor.otlp.traces([`s${i}`]);
       expect(writer.throughLsn).toBeGreaterThanOrEqual(i);
@@ -41,7 +42,7 @@ describe('an acceptor that may be lost', () => {
     await acceptor.otlp.traces(['s3'], { 'x-scope-orgid': 'team-a' });
     expect(tables()).toEqual(['default/traces', 'team-a/traces']);
     const { writer } = await harness.startWriter();
-    await until('the log is in sync again', () => writer.rows.length === 3 && record().behind === null);
+    await until(() => writer.rows.length === 3 && record().behind === null, 'the log is in sync again');
   });
 
   it('rejects writes that neither a writer nor the control plane would know of, until one of them is back', async () => {
@@ -54,11 +55,13 @@ describe('an acceptor that may be lost', () => {
       details: expect.stringContaining('neither a writer nor the control plane'),
     });
     harness.controlPlane.isAway = false;
-    await until('it accepts again', () =>
-      acceptor.otlp.traces(['s4'], { 'x-scope-orgid': 'team-a' }).then(
-        () => true,
-        () => false,
-      ),
+    await until(
+      () =>
+        acceptor.otlp.traces(['s4'], { 'x-scope-orgid': 'team-a' }).then(
+          () => true,
+          () => false,
+        ),
+      'it accepts again',
     );
     expect(tables()).toContain('team-a/traces');
   });
@@ -68,7 +71,7 @@ describe('an acceptor that may be lost', () => {
     one.writer.holdCommits = true;
     const acceptor = await harness.start({ writerWaitMsMax: 50 });
     await acceptor.otlp.traces(['s1']);
-    await until('the log is in sync', () => record().behind === null && record().epoch > 0);
+    await until(() => record().behind === null && record().epoch > 0, 'the log is in sync');
     await one.stop();
     const seen: unknown[] = [];
     const { assignLog } = harness.controlPlane;
@@ -78,8 +81,8 @@ describe('an acceptor that may be lost', () => {
     };
     await harness.startWriter(undefined, 'writer-2');
     await until(
-      'the log is in sync with the other',
       () => record().writerId === 'writer-2' && record().behind === null,
+      'the log is in sync with the other',
     );
     expect(seen[0]).toEqual([{ tenant: 'default', table: 'traces' }]);
   });
@@ -93,13 +96,13 @@ describe('an acceptor that may be lost', () => {
     await cp(wal, join(harness.dir, 'copy'), { recursive: true });
     const second = await harness.start();
     for (let i = 2; i <= 20; i++) await second.otlp.traces([`s${i}`]);
-    await until('all is committed', () => writer.rows.length === 20);
+    await until(() => writer.rows.length === 20, 'all is committed');
     await second.close();
     await rm(wal, { recursive: true });
     await cp(join(harness.dir, 'copy'), wal, { recursive: true });
     const third = await harness.start();
     await third.otlp.traces(['s21']);
-    await until('the new row is committed', () => writer.rows.length === 21);
+    await until(() => writer.rows.length === 21, 'the new row is committed');
     expect(new Set(writer.rows.map(({ name }) => name)).size).toBe(21);
   });
 
@@ -121,7 +124,7 @@ describe('an acceptor that may be lost', () => {
     }
     const { writer } = await harness.startWriter();
     await harness.start();
-    await until('all is committed', () => writer.rows.length === 3);
+    await until(() => writer.rows.length === 3, 'all is committed');
     // Each start skips LSNs, so the lost LSNs are all those between the rows.
     const [s1, s2, s3] = writer.rows.map(({ lsn }) => lsn) as [number, number, number];
     expect(writer.messages[0]).toMatchObject({

@@ -5,7 +5,8 @@ import { promisify } from 'node:util';
 import zlib from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { ExportTraceServiceResponse } from '@signaldb/proto/opentelemetry/proto/collector/trace/v1/trace_service';
-import { createHarness, type Harness, type RunningAcceptor, until } from './testing/harness.ts';
+import { until } from '@signaldb/runtime/testing/until';
+import { createHarness, type Harness, type RunningAcceptor } from './testing/harness.ts';
 import { traceRequest } from './testing/spans.ts';
 import { createStandInWriter, type StandInWriter } from './testing/stand-in-writer.ts';
 
@@ -52,7 +53,7 @@ describe('OTLP over HTTP', () => {
     const response = await acceptor.otlp.http('/v1/traces', body, headers);
     expect([response.status, response.headers.get('content-type')]).toEqual([200, headers['content-type']]);
     expect(await response.text()).toBe(encoding === 'json' ? '{}' : '');
-    await until('it is committed', () => writer.rows.some((row) => row.name === name));
+    await until(() => writer.rows.some((row) => row.name === name), 'it is committed');
   });
 
   it('takes parameters of the content type, any case, and an empty request', async () => {
@@ -63,7 +64,7 @@ describe('OTLP over HTTP', () => {
 
   it('names the tenant by a header', async () => {
     await acceptor.otlp.http('/v1/traces', traceRequest(['of a tenant']).json, { ...json, 'X-Scope-OrgID': 'team-a' });
-    await until('it is committed', () => writer.rows.some((row) => row.tenant === 'team-a'));
+    await until(() => writer.rows.some((row) => row.tenant === 'team-a'), 'it is committed');
   });
 
   it('tells of spans that it left out, in the encoding of the request', async () => {
@@ -85,7 +86,7 @@ describe('OTLP over HTTP', () => {
     const body = Buffer.from(`${lines.join('\n')}\n`);
     const response = await acceptor.otlp.http('/v1/traces', body, { 'content-type': 'application/x-ndjson' });
     expect([response.status, await response.json()]).toEqual([200, {}]);
-    await until('both are committed', () => writer.rows.filter(({ name }) => /^line/.test(`${name}`)).length === 2);
+    await until(() => writer.rows.filter(({ name }) => /^line/.test(`${name}`)).length === 2, 'both are committed');
   });
 
   const truncatedGzip = zlib.gzipSync(Buffer.alloc(1000, 'x')).subarray(0, 20);
@@ -178,7 +179,7 @@ describe('OTLP over HTTP', () => {
       const response = await acceptor.otlp.http('/ready', Buffer.alloc(0), {}, 'GET');
       return [response.status, await response.text()];
     };
-    await until('it is ready', async () => (await acceptor.readiness.report()).ready);
+    await until(async () => (await acceptor.readiness.report()).ready, 'it is ready');
     expect(await ask()).toEqual([200, 'ready\n']);
     const remove = acceptor.readiness.add('test', () => 'it is stopping');
     expect(await ask()).toEqual([503, 'not ready\n']);
@@ -226,7 +227,7 @@ describe('OTLP over HTTP', () => {
     const status = await new Promise((resolve) => stream.once('response', (headers) => resolve(headers[':status'])));
     expect(status).toBe(200);
     session.close();
-    await until('it is committed', () => writer.rows.some((row) => row.name === 'over h2c'));
+    await until(() => writer.rows.some((row) => row.name === 'over h2c'), 'it is committed');
   });
 
   it('lives on after clients that go away or send garbage', async () => {
@@ -314,12 +315,14 @@ describe('an acceptor whose log is full', () => {
       const checks = async () => (await small.readiness.report()).checks;
       expect(await checks()).toMatchObject({ 'acceptor.log': expect.stringContaining('log is full') });
       const { writer: late } = await full.startWriter();
-      await until('all is committed', () => late.rows.length === sent * 20);
-      await until('there is room again', () =>
-        small.otlp.traces(names).then(
-          () => true,
-          () => false,
-        ),
+      await until(() => late.rows.length === sent * 20, 'all is committed');
+      await until(
+        () =>
+          small.otlp.traces(names).then(
+            () => true,
+            () => false,
+          ),
+        'there is room again',
       );
       expect(await checks()).toMatchObject({ 'acceptor.log': 'ok' });
     } finally {

@@ -7,7 +7,8 @@ import {
   type SentSeries,
   sendRemoteWrite,
 } from '@signaldb/otlp-rows/testing/remote-write';
-import { createHarness, type Harness, until } from './testing/harness.ts';
+import { until } from '@signaldb/runtime/testing/until';
+import { createHarness, type Harness } from './testing/harness.ts';
 
 const series = (name: string, labels = {}): SentSeries => ({
   labels: { __name__: name, ...labels },
@@ -69,7 +70,7 @@ describe('remote write', () => {
     expect(await partial.text()).toMatch(/lacks the label __name__.*1 were rejected and 1 were stored/);
 
     const { writer } = await harness.startWriter();
-    await until('the rows arrive', () => writer.rows.length >= 3);
+    await until(() => writer.rows.length >= 3, 'the rows arrive');
     expect(writer.rows.map(({ tenant, name }) => `${tenant}/${name}`).sort()).toEqual([
       'acme/first',
       'default/second',

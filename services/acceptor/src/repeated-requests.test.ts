@@ -1,9 +1,10 @@
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { newTableRequest } from '@signaldb/iceberg';
+import { until } from '@signaldb/runtime/testing/until';
 import { acceptedAfterProperty } from '@signaldb/tables';
 import { Field, Schema, Utf8 } from 'apache-arrow';
-import { createHarness, type Harness, type RunningAcceptor, until } from './testing/harness.ts';
+import { createHarness, type Harness, type RunningAcceptor } from './testing/harness.ts';
 import { traceRequest } from './testing/spans.ts';
 import type { StandInWriter } from './testing/stand-in-writer.ts';
 
@@ -35,7 +36,7 @@ describe('an OTLP request that comes again', () => {
   /** Sends one more span, waits until it is stored, and returns the names of all others. */
   async function stored(): Promise<unknown[]> {
     await acceptor.otlp.traces(['last']);
-    await until('all is committed', () => writer.rows.some(({ name }) => name === 'last'));
+    await until(() => writer.rows.some(({ name }) => name === 'last'), 'all is committed');
     return writer.rows.filter(({ name }) => name !== 'last').map(({ tenant, name }) => `${tenant}/${name}`);
   }
 
@@ -93,12 +94,13 @@ describe('an OTLP request that comes again', () => {
   it('is another one after the table of the first was dropped', async () => {
     const body = traceRequest(['a']).protobuf;
     await acceptor.otlp.raw(body);
-    await until('the acceptor knows that it is committed', async () =>
-      /log_committed_lsn 1/.test(await acceptor.metrics.registry.metrics()),
+    await until(
+      async () => /log_committed_lsn 1/.test(await acceptor.metrics.registry.metrics()),
+      'the acceptor knows that it is committed',
     );
     await harness.catalog.dropTable('default', 'traces', { purge: true });
     const droppedMs = Date.now();
-    await until('the clock goes on', () => Date.now() > droppedMs + 1);
+    await until(() => Date.now() > droppedMs + 1, 'the clock goes on');
     await acceptor.otlp.raw(body);
     await createTraces(droppedMs); // as the writer does for the new rows
     await acceptor.otlp.raw(body);

@@ -2,7 +2,8 @@ import { expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
 import { sendRemoteWrite } from '@signaldb/otlp-rows/testing/remote-write';
 import { MemoryBudget } from '@signaldb/runtime';
-import { createHarness, until } from './testing/harness.ts';
+import { until } from '@signaldb/runtime/testing/until';
+import { createHarness } from './testing/harness.ts';
 import { traceRequest } from './testing/spans.ts';
 
 it('asks clients to retry while memory is short, and stores their requests afterwards', async () => {
@@ -31,7 +32,7 @@ it('asks clients to retry while memory is short, and stores their requests after
     usedBytes /= 2;
     memory.guard.check();
     await otlp.traces(['c']);
-    await until('the writer has rows', () => writer.rows.length > 0);
+    await until(() => writer.rows.length > 0, 'the writer has rows');
     expect(writer.rows).toHaveLength(1);
   } finally {
     await harness.close();

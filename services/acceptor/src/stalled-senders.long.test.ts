@@ -8,7 +8,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/glob
 import { createAccess } from '@signaldb/access';
 import { ClusterKey } from '@signaldb/cluster';
 import { createLogger } from '@signaldb/runtime';
-import { createHarness, type Harness, type RunningAcceptor, until } from './testing/harness.ts';
+import { until } from '@signaldb/runtime/testing/until';
+import { createHarness, type Harness, type RunningAcceptor } from './testing/harness.ts';
 import { traceRequest } from './testing/spans.ts';
 
 const inflightBytesMax = 4 << 20;
@@ -119,10 +120,10 @@ describe('without authentication', () => {
       return (await acceptor.otlp.http('/v1/traces', traceRequest(names).json, headers)).status === 200;
     };
     let served = 0;
-    await until('a sender is served 20 times', async () => {
+    await until(async () => {
       if (await send().catch(() => false)) served++;
       return served === 20;
-    });
+    }, 'a sender is served 20 times');
   });
 });
 

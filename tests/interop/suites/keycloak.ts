@@ -5,8 +5,8 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { setTimeout } from 'node:timers/promises';
 import { type ClusterPorts, startCluster } from '../../system/cluster.ts';
+import { until } from '../../system/until.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { installKeycloak, type Keycloak, startKeycloak, tokensOf } from '../oidc/keycloak.ts';
 import { listen } from '../oidc/provider.ts';
@@ -89,11 +89,6 @@ export async function run(context: SuiteContext): Promise<void> {
   }
 }
 
-async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
-  for (const deadline = Date.now() + 120_000; !(await holds()); await setTimeout(100))
-    assert.ok(Date.now() < deadline, `waited in vain until ${what}`);
-}
-
 const tokenOf = (tab: Tab) => tab.page.evaluate<string | null>('localStorage.getItem("signaldb.token")');
 
 /** Makes the renewal due in all tabs. Without an action of the user, they begin it within two seconds. */
@@ -122,7 +117,7 @@ async function acceptsOnlyBearerTokens({ keycloak, ports }: Scene): Promise<void
   const issuer = keycloak.issuerOf('company');
   const grant = { grant_type: 'client_credentials', client_id: 'collector', client_secret: secret };
   const { access_token: bearer } = await tokensOf(issuer, grant);
-  await until('the keys are loaded', async () => (await sendLine(ports, bearer, 'shop')) === 200);
+  await until(async () => (await sendLine(ports, bearer, 'shop')) === 200, 'the keys are loaded', 120_000);
   const bound = await tokensOf(issuer, grant, { dpop: dpopProof(`${issuer}/protocol/openid-connect/token`) });
   assert.equal(await sendLine(ports, bound.access_token, 'shop'), 401);
 }
@@ -154,7 +149,7 @@ async function renewsInThreeTabs({ keycloak, tab }: Scene): Promise<void> {
     // Each tab sends a request at the same moment.
     const query = `setTimeout(() => { document.querySelector('main form')?.requestSubmit() }, 400)`;
     await Promise.all([tab.page, ...others].map((page) => page.evaluate(query)));
-    await until('the token is renewed', async () => (await tokenOf(tab)) !== before);
+    await until(async () => (await tokenOf(tab)) !== before, 'the token is renewed', 120_000);
     assert.ok(await tokenOf(tab), 'the session has ended');
   }
   assert.equal(new Set(sent).size, sent.length, 'a refresh token was sent twice');
@@ -166,14 +161,14 @@ async function renewsInThreeTabs({ keycloak, tab }: Scene): Promise<void> {
 async function signsOutAfterAFailure({ keycloak, ports, tab, logoutTokens }: Scene): Promise<void> {
   await tab.settled();
   await tab.page.evaluate(`localStorage.setItem('signaldb.oidc.renewal', '{"refresh":"spent","dueMs":1}')`);
-  await until('the renewal has failed', async () => (await tokenOf(tab)) === null);
+  await until(async () => (await tokenOf(tab)) === null, 'the renewal has failed', 120_000);
   await tab.click('button', 'Sign out');
   assert.equal((await keycloak.admin<unknown[]>('GET', '/company/users/ada/sessions')).length, 1);
   await signInAs(tab, 'ada');
   await tab.sees('a line of shop');
 
   await keycloak.admin('POST', '/company/users/ada/logout');
-  await until('Keycloak has sent a logout token', async () => logoutTokens.length > 0);
+  await until(async () => logoutTokens.length > 0, 'Keycloak has sent a logout token', 120_000);
   assert.equal(await sendLine(ports, logoutTokens[0]!, 'shop'), 401);
   await tab.click('button', 'Sign out');
 }

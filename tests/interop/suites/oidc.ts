@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import type { Browser } from 'playwright-core';
 import { type ClusterPorts, startCluster } from '../../system/cluster.ts';
+import { until } from '../../system/until.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { consoleSecret, startProvider, type TestProvider } from '../oidc/provider.ts';
 import { startProxy } from '../oidc/proxy.ts';
@@ -68,7 +68,11 @@ async function runIn(processes: 'one' | 'five', browser: Browser, python: Venv, 
     assert.equal(await sendLine(ports, collectorToken, 'shop'), 503);
     provider.isDown = false;
     for (const tenant of ['shop', 'billing', 'payroll'])
-      await until(`${tenant} takes a line`, async () => (await sendLine(ports, collectorToken, tenant)) === 200);
+      await until(
+        async () => (await sendLine(ports, collectorToken, tenant)) === 200,
+        `${tenant} takes a line`,
+        120_000,
+      );
     log('a sender retries until the provider is up');
 
     const tab = await Tab.open(browser, proxy.base);
@@ -87,11 +91,6 @@ async function runIn(processes: 'one' | 'five', browser: Browser, python: Venv, 
     await cluster.stop();
     await rm(dir, { recursive: true, force: true });
   }
-}
-
-async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
-  for (const deadline = Date.now() + 120_000; !(await holds()); await setTimeout(200))
-    assert.ok(Date.now() < deadline, `waited in vain until ${what}`);
 }
 
 const tokenOf = (tab: Tab) => tab.page.evaluate<string>('localStorage.getItem("signaldb.token")');
@@ -136,7 +135,7 @@ async function signsOut({ provider, tab }: Scene): Promise<void> {
   await tab.click('button', 'Sign out');
   await tab.sees('Sign in to SignalDB');
   assert.equal(await tokenOf(tab), null);
-  await until('the refresh token is revoked', async () => provider.revocations === 1);
+  await until(async () => provider.revocations === 1, 'the refresh token is revoked', 120_000);
 }
 
 /** Two tabs share a refresh token that works only once. */
@@ -157,7 +156,7 @@ async function outlastsHerToken({ provider, ports, python, tab }: Scene): Promis
 
 async function leavesHerGroups({ provider, tab }: Scene): Promise<void> {
   provider.groups = [];
-  await until('the session ends', async () => (await tokenOf(tab).catch(() => 'reloading')) === null);
+  await until(async () => (await tokenOf(tab).catch(() => 'reloading')) === null, 'the session ends', 120_000);
   await tab.page.reload();
   await tab.click('button', 'Continue with single sign-on');
   await tab.sees(/"ada" has no tenant/);

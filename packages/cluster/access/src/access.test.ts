@@ -6,6 +6,7 @@ import { ClusterKey } from '@signaldb/cluster';
 import { connectFlight, createInprocNetwork, type FlightClient } from '@signaldb/flight';
 import { Metadata, Status } from '@signaldb/grpc';
 import { createLogger } from '@signaldb/runtime';
+import { until } from '@signaldb/runtime/testing/until';
 import { type Access, createAccess, credentialHeaders, openAccess } from './access.ts';
 import { parseAccessFile, tokenDigest } from './access-file.ts';
 import { accountOf } from './account.ts';
@@ -164,10 +165,6 @@ describe('the file', () => {
         () => true,
         () => false,
       );
-    const until = async (reached: () => boolean | Promise<boolean>) => {
-      for (let i = 0; i < 1200 && !(await reached()); i++) await new Promise((resolve) => setTimeout(resolve, 50));
-      expect(await reached()).toBe(true);
-    };
     writeFileSync(file, 'users: [{name: eve, password: topsecret, tenants: [acme');
     await until(() => log.includes('cannot read the changed authentication file'));
     expect(await known('root-token')).toBe(true);

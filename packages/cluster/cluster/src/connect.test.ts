@@ -3,6 +3,7 @@ import { afterEach, describe, expect, it } from '@jest/globals';
 import { createGrpcServer, GrpcError, type GrpcServer, type ServiceImplementation, Status } from '@signaldb/grpc';
 import { ControlPlaneService } from '@signaldb/proto/flowctl/control_plane';
 import { behindInAnyTable, type ClusterState, emptyClusterState, ruleStoreMethods, wire } from '@signaldb/protocol';
+import { until } from '@signaldb/runtime/testing/until';
 import { connectControlPlane } from './connect.ts';
 import type { ControlPlane } from './control-plane.ts';
 import { refusesConnections } from './refuses-connections.ts';
@@ -13,7 +14,6 @@ import {
   type FakeControlPlane,
 } from './testing/fake-control-plane.ts';
 import { joinCluster } from './testing/join-cluster.ts';
-import { until } from './testing/until.ts';
 
 const open: { close(): Promise<unknown> }[] = [];
 afterEach(async () => {

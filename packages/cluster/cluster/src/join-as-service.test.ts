@@ -2,10 +2,10 @@ import { hostname } from 'node:os';
 import { describe, expect, it } from '@jest/globals';
 import { createInprocNetwork } from '@signaldb/flight';
 import { createReadiness } from '@signaldb/runtime';
+import { until } from '@signaldb/runtime/testing/until';
 import { ClusterKey } from './cluster-key.ts';
 import { joinAsService } from './join-as-service.ts';
 import { createFakeControlPlane } from './testing/fake-control-plane.ts';
-import { until } from './testing/until.ts';
 
 const logger = { info() {}, warn() {} };
 const tls = { cert: Buffer.alloc(0), key: Buffer.alloc(0) };

@@ -1,9 +1,9 @@
 import { expect, it } from '@jest/globals';
 import { createMetrics } from '@signaldb/runtime';
+import { until } from '@signaldb/runtime/testing/until';
 import { addMembershipMetrics } from './membership-metrics.ts';
 import { createFakeControlPlane, exampleInfo } from './testing/fake-control-plane.ts';
 import { joinCluster } from './testing/join-cluster.ts';
-import { until } from './testing/until.ts';
 
 it('shows for each service whether it reaches the control plane, and how far the clocks differ', async () => {
   const metrics = createMetrics();

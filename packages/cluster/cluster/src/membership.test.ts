@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { until } from '@signaldb/runtime/testing/until';
 import type { Membership } from './membership.ts';
 import { createFakeControlPlane, exampleEntry, exampleInfo } from './testing/fake-control-plane.ts';
 import { joinCluster } from './testing/join-cluster.ts';
-import { until } from './testing/until.ts';
 
 let joined: Membership | undefined;
 afterEach(() => joined?.leave());

@@ -5,7 +5,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { rendezvous } from '@signaldb/cluster';
 import { barrier, callAction, type LogEntry } from '@signaldb/protocol';
-import { createHarness, type Harness, type RunningAcceptor, until } from '../testing/harness.ts';
+import { until } from '@signaldb/runtime/testing/until';
+import { createHarness, type Harness, type RunningAcceptor } from '../testing/harness.ts';
 
 describe('copies of an acceptor’s log', () => {
   let harness: Harness;
@@ -32,7 +33,7 @@ describe('copies of an acceptor’s log', () => {
     const [one, two, three] = await Promise.all(
       ['1', '2', '3'].map((name) => start(name, { durability: 'replicated' })),
     );
-    await until('every log has two copies', () => [one!, two!, three!].every((each) => holdersOf(each).length === 2));
+    await until(() => [one!, two!, three!].every((each) => holdersOf(each).length === 2), 'every log has two copies');
     expect(holdersOf(one!)).not.toContain(`acceptor-${one!.logId}`);
     await one!.otlp.traces(['s1']);
   });
@@ -51,7 +52,7 @@ describe('copies of an acceptor’s log', () => {
     const more = { durability: 'replicated', copyWaitMsMax: 60_000, logSegmentBytesMax: 16_000 } as const;
     const acceptor = await start('1', more);
     await start('2', { copiesBytesMax: 50_000 });
-    await until('the log has a copy', () => holdersOf(acceptor).length === 1);
+    await until(() => holdersOf(acceptor).length === 1, 'the log has a copy');
     const names = Array.from({ length: 50 }, () => randomBytes(3000).toString('base64'));
     const areAccepted = Promise.all(names.map((name) => acceptor.otlp.traces([name]))).then(() => true);
     expect(await Promise.race([areAccepted, pause(300, false)])).toBe(false);
@@ -62,13 +63,14 @@ describe('copies of an acceptor’s log', () => {
   it('get the rows of a lost acceptor to a writer that never saw it', async () => {
     const lost = await start('lost');
     const others = await Promise.all(['2', '3'].map((name) => start(name)));
-    await until('the log has two copies', () => holdersOf(lost).length === 2);
+    await until(() => holdersOf(lost).length === 2, 'the log has two copies');
     for (let i = 1; i <= 20; i++) await lost.otlp.traces([`s${i}`]);
     // Simulates the loss of the acceptor's machine.
     harness.controlPlane.setHealthy(`acceptor-${lost.logId}`, false);
     await rm(join(harness.dir, 'lost'), { recursive: true });
-    await until('a holder has the log', () =>
-      others.some(({ logId }) => record(lost.logId)!.acceptorId === `acceptor-${logId}`),
+    await until(
+      () => others.some(({ logId }) => record(lost.logId)!.acceptorId === `acceptor-${logId}`),
+      'a holder has the log',
     );
     const { writer } = await harness.startWriter();
     await committed(lost.logId);
@@ -80,19 +82,19 @@ describe('copies of an acceptor’s log', () => {
   it('give the log back to its acceptor if that returns, also while there is no writer', async () => {
     const acceptor = await start('1');
     const holder = await start('2');
-    await until('the log has a copy', () => holdersOf(acceptor).length === 1);
+    await until(() => holdersOf(acceptor).length === 1, 'the log has a copy');
     await acceptor.otlp.traces(['s1']);
     harness.controlPlane.setHealthy(`acceptor-${acceptor.logId}`, false);
-    await until('the holder has the log', () => record(acceptor.logId)!.acceptorId === `acceptor-${holder.logId}`);
+    await until(() => record(acceptor.logId)!.acceptorId === `acceptor-${holder.logId}`, 'the holder has the log');
     harness.controlPlane.setHealthy(`acceptor-${acceptor.logId}`, true);
     const isAccepted = () =>
       acceptor.otlp.traces(['s2']).then(
         () => true,
         () => false,
       );
-    await until('it accepts writes again', isAccepted);
+    await until(isAccepted, 'it accepts writes again');
     const { writer } = await harness.startWriter();
-    await until('everything is committed', () => writer.rows.length >= 2);
+    await until(() => writer.rows.length >= 2, 'everything is committed');
     // Writes that were refused meanwhile are in the log too.
     expect([...new Set(writer.rows.map(({ name }) => name))]).toEqual(['s1', 's2']);
   });
@@ -100,19 +102,19 @@ describe('copies of an acceptor’s log', () => {
   it('are left to another holder if the one that recovers the log is gone too, also when that one returns', async () => {
     const lost = await start('lost');
     const others = await Promise.all(['2', '3'].map((name) => start(name)));
-    await until('the log has two copies', () => holdersOf(lost).length === 2);
+    await until(() => holdersOf(lost).length === 2, 'the log has two copies');
     await lost.otlp.traces(['s1']);
     harness.controlPlane.setHealthy(`acceptor-${lost.logId}`, false);
     const isWith = ({ logId }: RunningAcceptor) => record(lost.logId)!.acceptorId === `acceptor-${logId}`;
-    await until('a holder has the log', () => others.some(isWith));
+    await until(() => others.some(isWith), 'a holder has the log');
     const first = others.find(isWith)!;
     const recovers = async () =>
       (await callAction(first.flight, barrier, {})).some(({ logId }) => logId === lost.logId);
-    await until('it recovers the log', recovers);
+    await until(recovers, 'it recovers the log');
     harness.controlPlane.setHealthy(`acceptor-${first.logId}`, false);
-    await until('the other one has the log', () => others.some((each) => each !== first && isWith(each)));
+    await until(() => others.some((each) => each !== first && isWith(each)), 'the other one has the log');
     harness.controlPlane.setHealthy(`acceptor-${first.logId}`, true);
-    await until('the first one has stopped', async () => !(await recovers()));
+    await until(async () => !(await recovers()), 'the first one has stopped');
     const { writer } = await harness.startWriter();
     await committed(lost.logId);
     expect(writer.rows.map(({ name }) => name)).toEqual(['s1']);
@@ -123,13 +125,13 @@ describe('copies of an acceptor’s log', () => {
     // Both copies have the same length, and the one that is offered first is chosen.
     const first = await start('first');
     const second = await start('second', { recoverAfterMs: 3000 });
-    await until('the log has two copies', () => holdersOf(lost).length === 2);
+    await until(() => holdersOf(lost).length === 2, 'the log has two copies');
     await lost.otlp.traces(['s1']);
     await mkdir(join(harness.dir, 'first', 'copies', lost.logId, '0000000000000002.copy')); // this should be a file
     harness.controlPlane.setHealthy(`acceptor-${lost.logId}`, false);
     const isWith = ({ logId }: RunningAcceptor) => record(lost.logId)!.acceptorId === `acceptor-${logId}`;
-    await until('the first holder has the log', () => isWith(first));
-    await until('the second holder has the log', () => isWith(second));
+    await until(() => isWith(first), 'the first holder has the log');
+    await until(() => isWith(second), 'the second holder has the log');
     const { writer } = await harness.startWriter();
     await committed(lost.logId);
     expect(writer.rows.map(({ name }) => name)).toEqual(['s1']);
@@ -139,7 +141,7 @@ describe('copies of an acceptor’s log', () => {
     const settings = { logSegmentBytesMax: 16_000, recoverAfterMs: 60_000 };
     const before = await start('1', settings);
     await Promise.all(['2', '3'].map((name) => start(name, settings)));
-    await until('the log has two copies', () => holdersOf(before).length === 2);
+    await until(() => holdersOf(before).length === 2, 'the log has two copies');
     const names = Array.from({ length: 50 }, (_, i) => `${i} ${randomBytes(750).toString('hex')}`);
     for (const name of names) await before.otlp.traces([name]);
     await before.close();
@@ -154,7 +156,7 @@ describe('copies of an acceptor’s log', () => {
     const after = await start('1', settings);
     expect(after.logId).toBe(before.logId);
     const { writer } = await harness.startWriter();
-    await until('everything is committed', () => writer.rows.length >= names.length);
+    await until(() => writer.rows.length >= names.length, 'everything is committed');
     expect(writer.rows.map(({ name }) => name)).toEqual(names);
   });
 
@@ -162,7 +164,7 @@ describe('copies of an acceptor’s log', () => {
     const settings = { logSegmentBytesMax: 16_000, recoverAfterMs: 60_000 };
     const before = await start('1', settings);
     const holder = await start('2', settings);
-    await until('the log has a copy', () => holdersOf(before).length === 1);
+    await until(() => holdersOf(before).length === 1, 'the log has a copy');
     const names = Array.from({ length: 30 }, (_, i) => `${i} ${randomBytes(750).toString('hex')}`);
     for (const name of names) await before.otlp.traces([name]);
     await before.close();
@@ -175,7 +177,7 @@ describe('copies of an acceptor’s log', () => {
     const refused = { details: expect.stringContaining('the acceptor is starting') };
     await expect(after.otlp.traces(['later'])).rejects.toMatchObject(refused);
     harness.controlPlane.setHealthy(`acceptor-${holder.logId}`, true);
-    await until('everything is committed', () => writer.rows.length >= names.length);
+    await until(() => writer.rows.length >= names.length, 'everything is committed');
     expect(writer.rows.map(({ name }) => name)).toEqual(names);
   });
 
@@ -183,20 +185,21 @@ describe('copies of an acceptor’s log', () => {
     const { writer, stop } = await harness.startWriter();
     const lost = await start('lost', { durability: 'disk' });
     const holder = await start('2', { copiesBytesMax: 1 });
-    await until('the log has a copy', () => holdersOf(lost).length === 1);
+    await until(() => holdersOf(lost).length === 1, 'the log has a copy');
     writer.holdCommits = true;
     await lost.otlp.traces(['s1']);
     const { controlPlane } = harness;
     const acceptorId = `acceptor-${lost.logId}`;
     const said = async () => (await controlPlane.serviceStatus(acceptorId)).metrics.acknowledged_lsn ?? 0;
-    await until('the acceptor has said how far it is', async () => (await said()) === 1);
+    await until(async () => (await said()) === 1, 'the acceptor has said how far it is');
     await stop();
     controlPlane.setHealthy(acceptorId, false);
-    await until('the holder has the log', () => record(lost.logId)!.acceptorId === `acceptor-${holder.logId}`);
+    await until(() => record(lost.logId)!.acceptorId === `acceptor-${holder.logId}`, 'the holder has the log');
     await harness.startWriter(undefined, 'writer-2');
     await committed(lost.logId);
-    await until('the loss is reported', async () =>
-      (await holder.metrics.text()).includes('signaldb_acceptor_lost_records_total 1'),
+    await until(
+      async () => (await holder.metrics.text()).includes('signaldb_acceptor_lost_records_total 1'),
+      'the loss is reported',
     );
   });
 
@@ -204,14 +207,14 @@ describe('copies of an acceptor’s log', () => {
     const { writer: former } = await harness.startWriter();
     const lost = await start('lost', { rebalanceDelayMs: 60_000 });
     const holder = await start('2', { rebalanceDelayMs: 60_000 });
-    await until('the log has a copy', () => holdersOf(lost).length === 1);
+    await until(() => holdersOf(lost).length === 1, 'the log has a copy');
     await lost.otlp.traces(['s1']);
     // Another writer joins, to which the log belongs from now on.
     const names = Array.from({ length: 100 }, (_, i) => `writer-${i + 2}`);
     const next = names.find((name) => rendezvous(lost.logId, ['writer-1', name], (id) => id) === name)!;
     await harness.startWriter(undefined, next);
     harness.controlPlane.setHealthy(`acceptor-${lost.logId}`, false);
-    await until('the holder has the log', () => record(lost.logId)!.acceptorId === `acceptor-${holder.logId}`);
+    await until(() => record(lost.logId)!.acceptorId === `acceptor-${holder.logId}`, 'the holder has the log');
     await committed(lost.logId);
     const openings = former.messages.filter((message) => message.kind === 'opening' && message.logId === lost.logId);
     expect(openings.at(-1)).toMatchObject({ acceptorId: `acceptor-${holder.logId}` });

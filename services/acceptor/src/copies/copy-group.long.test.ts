@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { CopyLogRequest, LogCopies, ServiceEntry } from '@signaldb/protocol';
 import { createLogger } from '@signaldb/runtime';
-import { until } from '../testing/harness.ts';
+import { until } from '@signaldb/runtime/testing/until';
 import { type CopyGroup, createCopyGroup } from './copy-group.ts';
 
 /** A holder as the group sees it: the test says how far its copy is. */
@@ -81,7 +81,7 @@ describe('the holders of copies', () => {
   afterEach(() => group.close());
 
   const onRecord = (...ids: string[]) =>
-    until(`${ids} on record`, () => [...(record?.holders ?? [])].sort().join() === ids.join());
+    until(() => [...(record?.holders ?? [])].sort().join() === ids.join(), `${ids} on record`);
   function sync(id: string, lsn: number): void {
     const holder = holders.get(id)!;
     holder.syncedLsn = lsn;
@@ -113,7 +113,7 @@ describe('the holders of copies', () => {
     healthy = ['a', 'c', 'd', 'e'];
     durableLsn = 12;
     const copied = group.whenCopied(12, true);
-    await until('others hold the copies', () => record!.holders.every((id) => id !== 'a' && id !== 'c'));
+    await until(() => record!.holders.every((id) => id !== 'a' && id !== 'c'), 'others hold the copies');
     expect(await copied).toBe(true);
   });
 
@@ -136,7 +136,7 @@ describe('the holders of copies', () => {
   });
 
   it('are not waited for where there are none, except by those who need them', async () => {
-    await until('the record is known', () => group.copiedLsn === Number.POSITIVE_INFINITY);
+    await until(() => group.copiedLsn === Number.POSITIVE_INFINITY, 'the record is known');
     expect(await group.whenCopied(10, false)).toBe(false);
     expect(() => group.check()).toThrow('start another acceptor');
     healthy = ['a'];
@@ -161,14 +161,14 @@ describe('the holders of copies', () => {
     await onRecord('a');
     const { epoch } = record!;
     holders.get('a')!.isFenced = true;
-    await until('the epoch rises', () => record!.epoch > epoch);
+    await until(() => record!.epoch > epoch, 'the epoch rises');
     expect(record!.holders).toEqual(['a']);
   });
 
   it('can be acceptors that have offered an old copy, under a new epoch', async () => {
     isFenced = true;
     healthy = ['a'];
-    await until('the epoch rises', () => record !== undefined);
+    await until(() => record !== undefined, 'the epoch rises');
     Object.assign(holders.get('a')!, { isFenced: false, isConnected: true });
     await onRecord('a');
   });

@@ -6,8 +6,8 @@ import type { Membership } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { LogEntry } from '@signaldb/protocol';
 import { createLogger, createMetrics } from '@signaldb/runtime';
+import { until } from '@signaldb/runtime/testing/until';
 import { acceptorMetrics } from '../metrics.ts';
-import { until } from '../testing/harness.ts';
 import { KeptCopy } from './kept-copy.ts';
 import { type LostOwners, watchLostOwners } from './lost-owners.ts';
 
@@ -68,7 +68,7 @@ it('a copy that can’t be used doesn’t keep the others from being offered', a
   await mkdir(join(dir, 'damaged', 'offered'), { recursive: true }); // this should be a file
   // The acceptor of `old` has continued without this copy. It may still be the best one that is left.
   watch([lost('damaged', ['own']), lost('whole', ['own']), lost('old', [])], ['damaged', 'whole', 'old']);
-  await until('the others are offered', () => offered.length > 1);
+  await until(() => offered.length > 1, 'the others are offered');
   expect(offered).toEqual(['whole', 'old']);
 });
 
@@ -76,7 +76,7 @@ it('copies are kept until the control plane says that everything in them is comm
   // A control plane that was restored from a backup has an old record of a log, or none.
   const logs = [lost('committed', [], true), lost('newer', [], true)];
   watch(logs, ['newer', 'unknown', 'committed'], ['committed']);
-  await until('one is deleted', () => deleted.length > 0);
+  await until(() => deleted.length > 0, 'one is deleted');
   expect(offered).toEqual(['newer', 'unknown', 'committed']);
   expect(deleted).toEqual(['committed']);
 });

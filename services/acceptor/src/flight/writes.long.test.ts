@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import type { FlightClient, FlightMessage } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
 import { barrier, callAction } from '@signaldb/protocol';
+import { until } from '@signaldb/runtime/testing/until';
 import { openLog } from '@signaldb/wal';
 import {
   Bool,
@@ -18,7 +19,7 @@ import {
   type Vector,
   vectorFromArray,
 } from 'apache-arrow';
-import { createHarness, type Harness, type RunningAcceptor, type Transport, until } from '../testing/harness.ts';
+import { createHarness, type Harness, type RunningAcceptor, type Transport } from '../testing/harness.ts';
 import type { StandInWriter } from '../testing/stand-in-writer.ts';
 import { arrowKind, encodeArrowPayload } from '../wal/log-record.ts';
 
@@ -60,7 +61,7 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
     expect(acks).toEqual(
       levels.map((level) => ({ lsn: 1, durability_level: level, timestamp_us: expect.any(Number), error: null })),
     );
-    await until('it is committed', () => writer.rows.length === 2);
+    await until(() => writer.rows.length === 2, 'it is committed');
     expect(writer.rows).toMatchObject([
       { tenant: 'default', table: 'sales', lsn: 1, name: 'a' },
       { tenant: 'default', table: 'sales', lsn: 1, name: 'b' },
@@ -79,7 +80,7 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
         if (appMetadata) seen.push(parsed(appMetadata).durability_level as string);
       }
     })();
-    await until('the writer has it, and the client knows', () => writer.throughLsn === 1 && seen.length >= 2);
+    await until(() => writer.throughLsn === 1 && seen.length >= 2, 'the writer has it, and the client knows');
     expect(seen).toEqual(['memory', 'disk']);
     writer.holdCommits = false;
     await done;
@@ -121,7 +122,7 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
     expect(lsns(await write(again.flight))).toEqual([1, 2]);
     await withWriter();
     await exchange(again.flight, [{ appMetadata: bytes({ table_name: 'sales' }) }, { batch: sales(['c']) }]);
-    await until('all is committed', () => writer.rows.length >= 3);
+    await until(() => writer.rows.length >= 3, 'all is committed');
     expect(writer.rows.map(({ name }) => name)).toEqual(['a', 'b', 'c']);
   });
 
@@ -143,7 +144,7 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
     const messages = [keyed('k', 'a'), keyed('other', 'b'), keyed('k', 'c'), { batch: sales(['d']) }, keyed('k', 'a')];
     expect(diskLsns(await exchange(acceptor.flight, messages))).toEqual([1, 2, 3, 4, 5]);
     expect(diskLsns(await exchange(acceptor.flight, messages))).toEqual([1, 2, 3, 4, 5]);
-    await until('all is committed', () => writer.rows.length === 5);
+    await until(() => writer.rows.length === 5, 'all is committed');
     expect(writer.rows.map(({ name }) => name)).toEqual(['a', 'b', 'c', 'd', 'a']);
   });
 
@@ -162,7 +163,7 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
     await exchange(acceptor.flight, [{ appMetadata: bytes({ table_name: 'sales', idempotency_key: 'k' }), batch }]);
     const crc = crcOfOlderVersion('a');
     const keys = () => writer.messages.flatMap((message) => (message.kind === 'batch' ? message.repeatKeys : []));
-    await until('the writer has the rows', () => keys().length > 0);
+    await until(() => keys().length > 0, 'the writer has the rows');
     expect(keys()).toEqual([
       [1, expect.stringMatching(new RegExp(`/k/0/${crc}$`))],
       [1, expect.not.stringContaining(crc)],
@@ -220,7 +221,7 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
       { batch: narrow },
       { batch: partial },
     ]);
-    await until('all is committed', () => writer.rows.length === 3);
+    await until(() => writer.rows.length === 3, 'all is committed');
     expect(writer.rows.map(({ name }) => name)).toEqual(['a', 'b', 'c']);
   });
 
@@ -238,7 +239,7 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
     await acceptor.close();
     await harness.start();
     await withWriter();
-    await until('all is committed', () => writer.rows.length === 2);
+    await until(() => writer.rows.length === 2, 'all is committed');
     expect(writer.rows.map(({ name }) => name)).toEqual(['a', 'b']);
   });
 
@@ -340,7 +341,7 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
       { appMetadata: bytes({ table_name: 'sales', schema_id: 0 }), batch: sales(['a']) },
       { appMetadata: bytes({ table_name: 'people' }), batch: batchOf({ name: vectorFromArray(['b'], new Utf8()) }) },
     ]);
-    await until('all is committed', () => writer.rows.length === 2);
+    await until(() => writer.rows.length === 2, 'all is committed');
     expect(writer.rows).toContainEqual(expect.objectContaining({ table: 'people', name: 'b' }));
   });
 
@@ -352,12 +353,12 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
     let isWritten = false;
     async function* messages(): AsyncGenerator<FlightMessage> {
       yield { appMetadata: bytes({ table_name: 'pairs' }), batch };
-      await until('the first batch is written', () => isWritten);
+      await until(() => isWritten, 'the first batch is written');
       await action(acceptor.flight, 'AlterTable', { name: 'pairs', rename_columns: { a: 'b', b: 'a' } });
       yield { appMetadata: bytes({ schema_id: 1 }), batch };
     }
     for await (const _ of acceptor.flight.doExchange(messages())) isWritten = true;
-    await until('all is committed', () => writer.rows.length === 2);
+    await until(() => writer.rows.length === 2, 'all is committed');
     expect(writer.rows.map(({ name }) => name)).toEqual([null, 'x']); // The values of the first column.
   });
 
@@ -375,12 +376,13 @@ describe.each<Transport>(['inproc', 'sockets'])('Flight writes over %s', (transp
     const small = await harness.start({ logBytesMax: 200_000, logSegmentBytesMax: 20_000, flightWaitMsMax: 20_000 });
     const many = Array.from({ length: 60 }, (_, i) => ({ batch: sales([`${i}`.padEnd(5000, '.')]) }));
     const writing = exchange(small.flight, [{ appMetadata: bytes({ table_name: 'sales' }) }, ...many]);
-    await until('the log is full', async () =>
-      /log_bytes (1[5-9]|2)\d{4}/.test(await small.metrics.registry.metrics()),
+    await until(
+      async () => /log_bytes (1[5-9]|2)\d{4}/.test(await small.metrics.registry.metrics()),
+      'the log is full',
     );
     await withWriter();
     expect((await writing).filter((ack) => ack.durability_level === 'disk')).toHaveLength(60);
-    await until('all is committed', () => writer.rows.length === 60);
+    await until(() => writer.rows.length === 60, 'all is committed');
   });
 
   it('are rejected at last when no room comes', async () => {

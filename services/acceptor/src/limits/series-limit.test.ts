@@ -1,7 +1,8 @@
 import { afterEach, expect, it } from '@jest/globals';
 import { type SentSeries, sendRemoteWrite } from '@signaldb/otlp-rows/testing/remote-write';
 import { MemoryBudget } from '@signaldb/runtime';
-import { createHarness, type Harness, until } from '../testing/harness.ts';
+import { until } from '@signaldb/runtime/testing/until';
+import { createHarness, type Harness } from '../testing/harness.ts';
 import { createStandInWriter } from '../testing/stand-in-writer.ts';
 
 let harness: Harness;
@@ -26,14 +27,14 @@ it('rejects new series beyond the limit, with and without a writer, and stores t
 
   const { writer } = await harness.startWriter();
   const names = () => writer.rows.map(({ name }) => name).join('');
-  await until('the replay', () => names() === 'abca');
+  await until(() => names() === 'abca', 'the replay');
   expect(await send('eb', nowMs + 2)).toMatch(/acceptor\.seriesMax.*memory\.bytesMax/);
   expect(await send('xyz', nowMs - 3_600_000)).toBe('204 ');
-  await until('the live rows', () => names() === 'abcabxyz');
+  await until(() => names() === 'abcabxyz', 'the live rows');
 
   writer.breakStreams();
   expect(await send('cb', nowMs + 3)).toBe('204 ');
-  await until('the rows of the next stream', () => names() === 'abcabxyzcb');
+  await until(() => names() === 'abcabxyzcb', 'the rows of the next stream');
   expect(writer.streams).toBe(2);
   expect(String(await acceptor.metrics.text())).toMatch(/live_series 3\n.*excess_samples_total 2\n/s);
 });
@@ -51,10 +52,10 @@ it('rejects new series while long labels fill the memory of the writer in its pr
   expect(await send('known')).toBe('');
   share = 2;
   let added = 0;
-  await until('a rejection', async () => (await send(`new_${added++}`)) !== '');
+  await until(async () => (await send(`new_${added++}`)) !== '', 'a rejection');
   expect(await send('known', 'other')).toMatch(/labels of \d+ live series fill.*1 were rejected and 1 were stored/);
   share = 1;
-  await until('room', async () => (await send('other')) === '');
+  await until(async () => (await send('other')) === '', 'room');
 });
 
 it('sends complete rows to a writer that does not ask for points', async () => {
@@ -62,6 +63,6 @@ it('sends complete rows to a writer that does not ask for points', async () => {
   const { writer } = await harness.startWriter(createStandInWriter({ series: false }));
   const acceptor = await harness.start();
   await sendRemoteWrite(`http://127.0.0.1:${acceptor.otlpHttpPort}`, series('ab', Date.now()));
-  await until('the rows', () => writer.rows.length === 2);
+  await until(() => writer.rows.length === 2, 'the rows');
   expect(writer.messages.filter((message) => 'numbering' in message && message.numbering !== undefined)).toEqual([]);
 });

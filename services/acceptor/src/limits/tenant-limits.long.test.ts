@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { jsonPush } from '@signaldb/loki-streams/testing/push-request';
 import { sendRemoteWrite } from '@signaldb/otlp-rows/testing/remote-write';
-import { createHarness, type Harness, type RunningAcceptor, until } from '../testing/harness.ts';
+import { until } from '@signaldb/runtime/testing/until';
+import { createHarness, type Harness, type RunningAcceptor } from '../testing/harness.ts';
 import { traceRequest } from '../testing/spans.ts';
 
 let harness: Harness;
@@ -108,7 +109,7 @@ test.each([
     expect(await metricOf(acceptor, `tenant_rejected_total{tenant="a",limit="${limit}"}`)).toBe(3);
 
     const { writer } = await harness.startWriter(); // gets all rows by a replay
-    await until('the last request is committed', () => writer.rows.some(({ tenant }) => tenant === 'b'));
+    await until(() => writer.rows.some(({ tenant }) => tenant === 'b'), 'the last request is committed');
     expect(writer.rows.filter(({ tenant }) => tenant === 'a')).toHaveLength(2 + 2 + 3 + 10);
   },
 );
@@ -137,7 +138,7 @@ test('acceptors share one limit, and reject the same series of a retry after the
   const active = (acceptor: RunningAcceptor) => metricOf(acceptor, 'tenant_active{tenant="a",limit="activeSeries"}');
   const now = Date.now();
   await Promise.all([send(one, [0], now), send(two, [1], now)]);
-  await until('both know each other', async () => (await active(one)) + (await active(two)) === 4);
+  await until(async () => (await active(one)) + (await active(two)) === 4, 'both know each other');
 
   const requests = range(1, 9).map((i) => range(30 * i, 30 * i + 30));
   const outcomes = await Promise.all(requests.map((ids, i) => send(i % 2 ? one : two, ids, now)));
@@ -148,7 +149,7 @@ test('acceptors share one limit, and reject the same series of a retry after the
   const partial = outcomes.findIndex(({ rejected }) => rejected === 22);
   const [first, other] = partial % 2 ? [one, two] : [two, one];
   await first.close();
-  await until('the limit is raised', async () => (await send(other, [999], Date.now())).status === 204);
+  await until(async () => (await send(other, [999], Date.now())).status === 204, 'the limit is raised');
   expect(await send(other, requests[partial]!, now)).toMatchObject({ rejected: 22 });
   expect(await send(other, requests[partial]!, now + 1)).toMatchObject({ status: 204 });
 });
@@ -159,7 +160,7 @@ test('an acceptor that joins accepts the known series and no others, also when i
   expect(await send(first, range(0, 10), Date.now())).toMatchObject({ status: 204 });
   const added = await start(limits, 'two');
   const active = () => metricOf(added, 'tenant_active{tenant="a",limit="activeSeries"}');
-  await until('it has the series', async () => (await active()) === 10);
+  await until(async () => (await active()) === 10, 'it has the series');
   await first.close();
   expect(await send(added, [20, 21, ...range(0, 10)], Date.now())).toMatchObject({ rejected: 2 });
 });

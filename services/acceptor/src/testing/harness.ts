@@ -1,7 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Access } from '@signaldb/access';
 import { addFlightService, connectFlight, createInprocNetwork, type FlightClient } from '@signaldb/flight';
 import { createGrpcServer, type GrpcServer } from '@signaldb/grpc';
@@ -134,12 +133,3 @@ const localSettings = {
   drainMsMax: 500,
   rebalanceDelayMs: 100,
 };
-
-/** Waits until a condition is true, with a time limit. */
-export async function until(what: string, holds: () => boolean | Promise<boolean>, ms = 60_000): Promise<void> {
-  const end = performance.now() + ms;
-  while (!(await holds())) {
-    if (performance.now() > end) throw new Error(`not within ${ms} ms: ${what}`);
-    await sleep(5);
-  }
-}

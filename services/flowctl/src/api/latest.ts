@@ -1,3 +1,6 @@
+import { addAbortListener } from 'node:events';
+import { WakeUp } from '@signaldb/runtime';
+
 /**
  * A value that can be watched. Watchers always get the newest value and may miss earlier ones. Only one value is
  * stored, however many watchers there are.
@@ -16,10 +19,7 @@ export function createLatest<T>(initial: T): Latest<T> {
   let value = initial;
   let version = 0;
   let closed = false;
-  const waiting = new Set<() => void>();
-  const wakeAll = () => {
-    for (const wake of [...waiting]) wake();
-  };
+  const changed = new WakeUp();
 
   return {
     get value() {
@@ -28,34 +28,23 @@ export function createLatest<T>(initial: T): Latest<T> {
     set(next) {
       value = next;
       version++;
-      wakeAll();
+      changed.wake();
     },
     async *follow(signal) {
       let seen = -1;
-      let wake = () => {};
-      const onAbort = () => wake();
-      signal?.addEventListener('abort', onAbort, { once: true });
-      try {
-        while (!closed && !signal?.aborted) {
-          if (seen !== version) {
-            seen = version;
-            yield value;
-            continue;
-          }
-          await new Promise<void>((resolve) => {
-            wake = resolve;
-            waiting.add(wake);
-          });
-          waiting.delete(wake);
+      // This also wakes the other watchers, which find no change.
+      using _ = signal && addAbortListener(signal, () => changed.wake());
+      while (!closed && !signal?.aborted) {
+        if (seen === version) await changed.next;
+        else {
+          seen = version;
+          yield value;
         }
-      } finally {
-        waiting.delete(wake);
-        signal?.removeEventListener('abort', onAbort);
       }
     },
     close() {
       closed = true;
-      wakeAll();
+      changed.wake();
     },
   };
 }

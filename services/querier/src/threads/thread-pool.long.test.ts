@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { afterEach, expect, it, jest } from '@jest/globals';
+import { until } from '@signaldb/runtime/testing/until';
 import type { AnsweredTicket } from '../query/answers.ts';
 import { ThreadPool, type ThreadPoolOptions } from './thread-pool.ts';
 
@@ -30,10 +30,6 @@ function open(options: Partial<ThreadPoolOptions> = {}): void {
     onEnd: ({ end }) => ends.push(end),
     ...options,
   } as ThreadPoolOptions);
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await setTimeout(5);
 }
 
 /** Resolves with the id of the thread that ran the query. */
