@@ -1,13 +1,13 @@
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlPlane } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { type Catalog, checkName, isCatalogError, isKeyOf } from '@signaldb/iceberg';
-import { type ObjectStore, openConfiguredStore } from '@signaldb/object-store';
-import { checkClusterStore, clusterCommandConfig, flag, isConfirmed, withCluster } from '@signaldb/operations';
+import type { ObjectStore } from '@signaldb/object-store';
+import { checkClusterStore, clusterCommandConfig, confirmLoss, flag, withCluster } from '@signaldb/operations';
 import { defineCommand, defineConfig, z } from '@signaldb/runtime';
 import { SetAsideFiles } from '@signaldb/tables/set-aside';
 import { signaldbConfig } from './config.ts';
+import { openOwnStore } from './own-store.ts';
 
 /** `signaldb tenant delete <tenant>`: deletes all data of a tenant that isn't needed any more. */
 export const deleteTenant = defineCommand({
@@ -27,52 +27,41 @@ export const deleteTenant = defineCommand({
   }),
   async run({ config, parameters: [tenant = ''] }) {
     checkName(tenant, 'namespace'); // The other folders of the object store don't belong to tenants.
-    const { store } = openConfiguredStore({ config: config.store, defaultDir: join(config.dataDir, 'warehouse') });
-    try {
-      await withCluster(config, async (plane, catalog) => {
-        await checkClusterStore(store, catalog);
-        const found = (await catalog.namespaceExists(tenant)) ? await catalog.listTables(tenant) : [];
-        const loss = `This deletes the tenant "${tenant}" for good: ${found.length} tables and everything in the directory ${store.uri(tenant)}.`;
-        if (!config.yes && !(await isConfirmed(`${loss} Delete it? [y/N] `)))
-          throw new Error(`${loss} Nothing was changed. Add --yes to confirm.`);
-        await deletePipelines(plane, tenant);
-        await deleteRules(plane, tenant);
-        await deleteDashboards(plane, tenant);
-        const { tables, files, bytes } = await eraseTenant({ catalog, store, tenant, quietMs: config.quietMs });
-        await deletePipelines(plane, tenant); // `runner.spanMetrics` may have added one meanwhile.
-        process.stdout.write(
-          `Deleted the tenant "${tenant}": ${tables} tables, ${files} files, ${bytes} bytes. Nothing of it is left in the object store.\n`,
-        );
-      });
-    } finally {
-      await store.close();
-    }
+    await using store = openOwnStore(config);
+    await withCluster(config, async (plane, catalog) => {
+      await checkClusterStore(store, catalog);
+      const found = (await catalog.namespaceExists(tenant)) ? await catalog.listTables(tenant) : [];
+      const loss = `This deletes the tenant "${tenant}" for good: ${found.length} tables and everything in the directory ${store.uri(tenant)}.`;
+      await confirmLoss(config, loss, 'Delete it?');
+      await deletePipelines(plane, tenant);
+      await deleteRules(plane, tenant);
+      await plane.dashboards.remove({ tenant }).catch(noneIfUnknown);
+      const { tables, files, bytes } = await eraseTenant({ catalog, store, tenant, quietMs: config.quietMs });
+      await deletePipelines(plane, tenant); // `runner.spanMetrics` may have added one meanwhile.
+      process.stdout.write(
+        `Deleted the tenant "${tenant}": ${tables} tables, ${files} files, ${bytes} bytes. Nothing of it is left in the object store.\n`,
+      );
+    });
   },
 });
 
+/** A control plane of an earlier version has nothing of a kind that it doesn't know. */
+function noneIfUnknown(error: GrpcError): [] {
+  if (error.code === Status.UNIMPLEMENTED) return [];
+  throw error;
+}
+
 /** They would create their tables again. */
 async function deletePipelines({ pipelines }: ControlPlane, tenant: string): Promise<void> {
-  const all = await pipelines.list().catch((error: GrpcError) => {
-    if (error.code === Status.UNIMPLEMENTED) return []; // The control plane has an earlier version.
-    throw error;
-  });
+  const all = await pipelines.list().catch(noneIfUnknown);
   for (const { name, epoch } of all.filter((one) => one.tenant === tenant))
     await pipelines.change({ tenant, name, epoch, change: null });
 }
 
 /** Their results would create the tables of metrics again. */
 async function deleteRules({ rules }: ControlPlane, tenant: string): Promise<void> {
-  const remove = await rules.list(tenant).catch((error: GrpcError) => {
-    if (error.code === Status.UNIMPLEMENTED) return []; // The control plane has an earlier version.
-    throw error;
-  });
+  const remove = await rules.list(tenant).catch(noneIfUnknown);
   if (remove.length > 0) await rules.change({ tenant, remove, put: [] });
-}
-
-async function deleteDashboards({ dashboards }: ControlPlane, tenant: string): Promise<void> {
-  await dashboards.remove({ tenant }).catch((error: GrpcError) => {
-    if (error.code !== Status.UNIMPLEMENTED) throw error; // Otherwise, the control plane has an earlier version.
-  });
 }
 
 interface Erased {

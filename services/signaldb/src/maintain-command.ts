@@ -1,10 +1,16 @@
-import { join } from 'node:path';
 import { deletionTime } from '@signaldb/cluster';
-import { openConfiguredStore } from '@signaldb/object-store';
-import { checkClusterStore, clusterCommandConfig, clusterTime, flag, withCluster } from '@signaldb/operations';
+import {
+  checkClusterStore,
+  clusterCommandConfig,
+  clusterTime,
+  flag,
+  onInterruption,
+  withCluster,
+} from '@signaldb/operations';
 import { createLogger, defineCommand, defineConfig, z } from '@signaldb/runtime';
 import { type MaintenanceStep, maintainTables, maintenanceSteps, type StepResult } from '@signaldb/writer';
 import { signaldbConfig } from './config.ts';
+import { openOwnStore } from './own-store.ts';
 
 /** `signaldb maintain`: runs retention, compaction, snapshot expiry and the search for unused files now. */
 export const maintain = defineCommand({
@@ -26,40 +32,33 @@ export const maintain = defineCommand({
     dryRun: flag('Only say what would be done'),
   }),
   async run({ config }) {
-    const { store } = openConfiguredStore({ config: config.store, defaultDir: join(config.dataDir, 'warehouse') });
-    const stop = new AbortController();
-    const interrupt = () => stop.abort(new Error('Interrupted. Everything that was reported is done.'));
-    process.once('SIGINT', interrupt);
+    await using store = openOwnStore(config);
+    using stop = onInterruption('Interrupted. Everything that was reported is done.');
     let failures = 0;
-    try {
-      const tables = await withCluster(config, async (plane, catalog) => {
-        await checkClusterStore(store, catalog);
-        const clusterMs = await clusterTime(plane);
-        return maintainTables({
-          now: () => deletionTime(clusterMs()),
-          config: config.writer,
-          catalog,
-          store,
-          logger: createLogger({ level: 'error' }),
-          tenant: config.tenant,
-          table: config.table,
-          steps: stepsOf(config.steps),
-          isDryRun: config.dryRun,
-          signal: stop.signal,
-          report(result) {
-            if (result.error) failures++;
-            if (result.error || result.count > 0) process.stdout.write(`${lineOf(result, config.dryRun)}\n`);
-            for (const line of conditionLines(result, config.dryRun)) process.stdout.write(`${line}\n`);
-          },
-        });
+    const tables = await withCluster(config, async (plane, catalog) => {
+      await checkClusterStore(store, catalog);
+      const clusterMs = await clusterTime(plane);
+      return maintainTables({
+        now: () => deletionTime(clusterMs()),
+        config: config.writer,
+        catalog,
+        store,
+        logger: createLogger({ level: 'error' }),
+        tenant: config.tenant,
+        table: config.table,
+        steps: stepsOf(config.steps),
+        isDryRun: config.dryRun,
+        signal: stop.signal,
+        report(result) {
+          if (result.error) failures++;
+          if (result.error || result.count > 0) process.stdout.write(`${lineOf(result, config.dryRun)}\n`);
+          for (const line of conditionLines(result, config.dryRun)) process.stdout.write(`${line}\n`);
+        },
       });
-      if (tables === 0 && (config.table ?? config.tenant) !== undefined)
-        throw new Error(`There is no such table. "signaldb status" lists the tables of each tenant.`);
-      process.stdout.write(`${config.dryRun ? 'Looked at' : 'Maintained'} ${tables} tables.\n`);
-    } finally {
-      process.off('SIGINT', interrupt);
-      await store.close();
-    }
+    });
+    if (tables === 0 && (config.table ?? config.tenant) !== undefined)
+      throw new Error(`There is no such table. "signaldb status" lists the tables of each tenant.`);
+    process.stdout.write(`${config.dryRun ? 'Looked at' : 'Maintained'} ${tables} tables.\n`);
     if (failures > 0) throw new Error(`${failures} steps failed. The others are done.`);
   },
 });

@@ -1,11 +1,8 @@
-import { join } from 'node:path';
-import { openConfiguredStore } from '@signaldb/object-store';
-import { checkClusterStore, isConfirmed, textTable } from '@signaldb/operations';
-import { defineCommand, defineConfig, z } from '@signaldb/runtime';
+import { checkClusterStore, flag, isConfirmed, textTable } from '@signaldb/operations';
+import { defineCommand, defineConfig } from '@signaldb/runtime';
 import { type SetAsideFile, SetAsideFiles } from '@signaldb/tables/set-aside';
 import { type SignaldbConfig, signaldbConfig } from './config.ts';
-
-const flag = (description: string) => z.boolean().default(false).describe(description);
+import { openOwnStore } from './own-store.ts';
 
 /** `signaldb set-aside list`: shows acknowledged rows that their table couldn't store. */
 export const listSetAside = defineCommand({
@@ -54,16 +51,12 @@ const countOf = ({ rows }: SetAsideFile): string =>
   rows === 0 ? 'an unknown number of rows' : `${rows} ${rows === 1 ? 'row' : 'rows'}`;
 
 async function withSetAside<T>(
-  { store: config, dataDir }: Pick<SignaldbConfig, 'store' | 'dataDir'>,
+  config: Pick<SignaldbConfig, 'store' | 'dataDir'>,
   use: (files: SetAsideFiles) => Promise<T>,
 ): Promise<T> {
-  const { store } = openConfiguredStore({ config, defaultDir: join(dataDir, 'warehouse') });
-  try {
-    const files = new SetAsideFiles(store);
-    await files.refresh();
-    if (files.all().length === 0) await checkClusterStore(store);
-    return await use(files);
-  } finally {
-    await store.close();
-  }
+  await using store = openOwnStore(config);
+  const files = new SetAsideFiles(store);
+  await files.refresh();
+  if (files.all().length === 0) await checkClusterStore(store);
+  return await use(files);
 }

@@ -12,7 +12,8 @@ export {
 } from './client-config.ts';
 export { clusterCommandConfig, clusterTime, flag, withCluster } from './cluster-connection.ts';
 export { checkClusterStore } from './cluster-store.ts';
-export { isConfirmed } from './confirm.ts';
+export { confirmLoss, isConfirmed } from './confirm.ts';
+export { onInterruption } from './interruption.ts';
 export { ownClusterKey, readOwnClusterKey } from './own-cluster-key.ts';
 export { diagnose, serverUrl } from './server-address.ts';
 export { bytesText } from './status/status-text.ts';

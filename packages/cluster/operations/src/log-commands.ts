@@ -2,7 +2,7 @@ import type { ControlPlane } from '@signaldb/cluster';
 import { emptyClusterState } from '@signaldb/protocol';
 import { defineCommand, defineConfig } from '@signaldb/runtime';
 import { clusterCommandConfig, flag, withCluster } from './cluster-connection.ts';
-import { isConfirmed } from './confirm.ts';
+import { confirmLoss } from './confirm.ts';
 import { type LogSummary, logTable, lossOf, summariseLogs } from './log-summary.ts';
 
 const listConfig = defineConfig({
@@ -42,8 +42,7 @@ export const giveUpLog = defineCommand({
       if (log.state !== 'lost')
         throw new Error(`The write-ahead log "${logId}" is ${log.state}: there is nothing to give up.`);
       const loss = `This may lose ${lossOf(log)}.`;
-      if (!config.yes && !(await isConfirmed(`${loss} Give up this write-ahead log? [y/N] `)))
-        throw new Error(`${loss} Nothing was changed. Add --yes to confirm.`);
+      await confirmLoss(config, loss, 'Give up this write-ahead log?');
       await plane.giveUpLog({ logId: log.logId, epoch: log.epoch });
       process.stdout.write(`Gave up the write-ahead log ${log.logId}. ${loss}\n`);
     }),

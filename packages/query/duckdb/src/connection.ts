@@ -1,10 +1,9 @@
 import type { RecordBatch } from 'apache-arrow';
-import { describePrepared, type StatementDescription, takeText } from './describe.ts';
+import { describePrepared, type StatementDescription } from './describe.ts';
 import { DuckDbError, parseError } from './error.ts';
 import { execute } from './execute.ts';
 import type { Calls } from './ffi/calls.ts';
-import { library, type Pointer } from './ffi/library.ts';
-import { cell, cString } from './ffi/memory.ts';
+import type { Pointer } from './ffi/library.ts';
 import { Lease } from './lease.ts';
 import { findLostReason } from './lost-reason.ts';
 import type { Parameters } from './parameters.ts';
@@ -143,21 +142,6 @@ export class Connection implements AsyncDisposable {
       interrupt: () => lease.interrupt(),
       release: () => lease.release(),
     };
-  }
-
-  /** The tables that a SELECT names, as they are written, with qualification and quotes. Names aren't resolved. */
-  tableNames(sql: string): Promise<string[]> {
-    return this.#during(undefined, async () => {
-      (await this.#extract(sql)).close();
-      const lib = library();
-      const list = await this.#calls.call<Pointer | null>(lib.get_table_names, this.#pointer, cString(sql), true);
-      if (list === null) return [];
-      try {
-        return Array.from({ length: Number(lib.get_list_size(list)) }, (_, i) => takeListText(list, i));
-      } finally {
-        lib.destroy_value(cell(list));
-      }
-    });
   }
 
   /** The syntax tree of SELECT statements. @throws DuckDbError `Parser` with the position, `Statement` for other statements */
@@ -316,15 +300,5 @@ async function useStatement<T>(preparing: Promise<Pointer>, use: (statement: Poi
     return await use(statement);
   } finally {
     destroyPrepared(statement);
-  }
-}
-
-function takeListText(list: Pointer, index: number): string {
-  const lib = library();
-  const item = lib.get_list_child(list, index) as Pointer;
-  try {
-    return takeText(lib.get_varchar(item));
-  } finally {
-    lib.destroy_value(cell(item));
   }
 }

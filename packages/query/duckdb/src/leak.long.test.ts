@@ -50,7 +50,6 @@ describe('memory', () => {
         () => {},
       );
       await connection.describe(`${wide} WHERE i > ?`);
-      await connection.tableNames('SELECT * FROM a, b');
       await connection.parse('SELECT 1');
       await connection.run('CREATE OR REPLACE TEMP TABLE x AS SELECT 1; DROP TABLE x');
     };

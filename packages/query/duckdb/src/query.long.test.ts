@@ -241,13 +241,6 @@ describe('statements', () => {
     ]);
   });
 
-  it('names the tables of a statement', async () => {
-    const names = await connection.tableNames(
-      'WITH c AS (SELECT * FROM a) SELECT * FROM c, s."B c", (SELECT * FROM d) x WHERE EXISTS (FROM e)',
-    );
-    expect(names.sort()).toEqual(['a', 'd', 'e', 's."B c"']);
-  });
-
   it('parses SELECT, and only that', async () => {
     expect((await connection.parse("SELECT * FROM read_csv('x')")).statements).toHaveLength(1);
     expect((await connection.parse(`SELECT 1e999, -1e999, '"value":Infinity'`)).statements).toHaveLength(1);

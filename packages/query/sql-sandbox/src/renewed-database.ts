@@ -1,4 +1,5 @@
 import { type Connection, type Database, type DatabaseOptions, openDatabase } from '@signaldb/duckdb';
+import { disposable } from '@signaldb/runtime/async';
 
 /** The shortest time between two checks of the footer cache, and how far it may exceed twice its first size. */
 const defaults = { checkMs: 30_000, spareBytes: 16 << 20 };
@@ -41,12 +42,8 @@ export class RenewedDatabase {
   }
 
   async #connected<T>(work: (connection: Connection) => Promise<T>): Promise<T> {
-    const connection = this.#database.connect();
-    try {
-      return await work(connection);
-    } finally {
-      await connection.close();
-    }
+    await using connection = disposable(this.#database.connect());
+    return await work(connection);
   }
 
   async #check(): Promise<void> {

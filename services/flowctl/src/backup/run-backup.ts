@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { openConfiguredStore, type StoreConfig } from '@signaldb/object-store';
+import { disposable } from '@signaldb/runtime/async';
 import type { FlowctlConfig } from '../config.ts';
 import { writeBackup } from './backup-store.ts';
 import { salvageState } from './salvage-state.ts';
@@ -24,11 +25,9 @@ export async function runBackup({ dataDir, stateFolder = '', ...options }: Backu
     throw new Error(
       `${join(dataDir, stateFolder)} has no complete state of a control plane, so nothing was backed up: ${existsSync(join(dataDir, stateFolder)) ? (problems[0] ?? 'it is empty') : 'there is no such directory'}. Run the command where the control plane runs, with its data directory (--data-dir)`,
     );
-  const { store } = openConfiguredStore({ config: options.store, defaultDir: options.defaultStoreDir });
-  try {
-    const key = await writeBackup(store, state, { nowMs: Date.now(), backupsKept: options.flowctl.backupsKept });
-    process.stdout.write(`Wrote ${store.uri(key)}\n`);
-  } finally {
-    await store.close();
-  }
+  await using store = disposable(
+    openConfiguredStore({ config: options.store, defaultDir: options.defaultStoreDir }).store,
+  );
+  const key = await writeBackup(store, state, { nowMs: Date.now(), backupsKept: options.flowctl.backupsKept });
+  process.stdout.write(`Wrote ${store.uri(key)}\n`);
 }

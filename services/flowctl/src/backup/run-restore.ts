@@ -1,5 +1,6 @@
 import { openConfiguredStore } from '@signaldb/object-store';
 import { openDataFolder, programCall, z } from '@signaldb/runtime';
+import { disposable } from '@signaldb/runtime/async';
 import type { FlowctlConfig } from '../config.ts';
 import { hasOwnState, isOfNode, restoredFileIn } from '../journal/state-files.ts';
 import { restoreState } from './restore-state.ts';
@@ -27,23 +28,20 @@ export interface RestoreCommandOptions extends Omit<BackupCommandOptions, 'flowc
 
 /** The command `restore`. It locks the data folder, so no control plane can run on it at the same time. */
 export async function runRestore(options: RestoreCommandOptions): Promise<void> {
-  const folder = openDataFolder({ dir: options.dataDir, formatVersion: 1 });
-  const { store } = openConfiguredStore({ config: options.store, defaultDir: options.defaultStoreDir });
-  try {
-    const dir = folder.path(options.stateFolder ?? '');
-    if (options.ifEmpty && (await hasState(dir, options.flowctl.nodes)))
-      return void process.stdout.write(`${dir} has a state, so nothing was restored.\n`);
-    await restoreState({
-      dir,
-      store,
-      apply: options.apply,
-      print: (line) => process.stdout.write(`${line}\n`),
-      now: Date.now,
-    });
-  } finally {
-    await store.close();
-    folder.close();
-  }
+  await using folder = disposable(openDataFolder({ dir: options.dataDir, formatVersion: 1 }));
+  await using store = disposable(
+    openConfiguredStore({ config: options.store, defaultDir: options.defaultStoreDir }).store,
+  );
+  const dir = folder.path(options.stateFolder ?? '');
+  if (options.ifEmpty && (await hasState(dir, options.flowctl.nodes)))
+    return void process.stdout.write(`${dir} has a state, so nothing was restored.\n`);
+  await restoreState({
+    dir,
+    store,
+    apply: options.apply,
+    print: (line) => process.stdout.write(`${line}\n`),
+    now: Date.now,
+  });
 }
 
 /** Whether the folder has a state that a control plane with these nodes uses, readable or not. */

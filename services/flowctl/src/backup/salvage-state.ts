@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
-import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { cp, mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { disposable } from '@signaldb/runtime/async';
 import { openLog } from '@signaldb/wal';
 import { parseJournalRecord } from '../journal/journal-record.ts';
 import { readSnapshot, type Snapshot, UnknownStateError } from '../journal/snapshot-file.ts';
@@ -27,15 +28,13 @@ export async function salvageState(dir: string): Promise<SalvagedState> {
   const isRestored = snapshot.lsn === 0 && snapshot.state !== initialState;
   if (isRestored && !existsSync(join(dir, 'journal'))) return { state: snapshot.state, lastWrittenAtMs: 0, problems };
   // Opening a journal repairs it, so a copy is opened.
-  const copy = await mkdtemp(join(tmpdir(), 'signaldb-restore-'));
+  await using copy = await mkdtempDisposable(join(tmpdir(), 'signaldb-restore-'));
   try {
-    await cp(join(dir, 'journal'), copy, { recursive: true, filter: (path) => !path.endsWith('/lock') });
-    return { ...(await replay(copy, snapshot, problems)), problems };
+    await cp(join(dir, 'journal'), copy.path, { recursive: true, filter: (path) => !path.endsWith('/lock') });
+    return { ...(await replay(copy.path, snapshot, problems)), problems };
   } catch (error) {
     problems.push(`the journal can't be read: ${(error as Error).message}`);
     return { state: snapshot.state, lastWrittenAtMs: 0, problems };
-  } finally {
-    await rm(copy, { recursive: true, force: true });
   }
 }
 
@@ -43,15 +42,13 @@ export async function salvageState(dir: string): Promise<SalvagedState> {
 async function salvageReplica(dir: string): Promise<SalvagedState> {
   const replicated = new ReplicatedState();
   const problems: string[] = [];
-  const copy = await mkdtemp(join(tmpdir(), 'signaldb-restore-'));
+  await using copy = await mkdtempDisposable(join(tmpdir(), 'signaldb-restore-'));
   try {
-    await cp(join(dir, replicaFolder), copy, { recursive: true, filter: (path) => !path.endsWith('/lock') });
+    await cp(join(dir, replicaFolder), copy.path, { recursive: true, filter: (path) => !path.endsWith('/lock') });
     const { readMachine } = await import('@signaldb/raft');
-    await readMachine(copy, replicated);
+    await readMachine(copy.path, replicated);
   } catch (error) {
     problems.push(`the replicated log can't be read: ${(error as Error).message}`);
-  } finally {
-    await rm(copy, { recursive: true, force: true });
   }
   return { state: replicated.flow, lastWrittenAtMs: replicated.lastWrittenAtMs, problems };
 }
@@ -67,26 +64,21 @@ async function newestSnapshot(dir: string, problems: string[]): Promise<Snapshot
 }
 
 async function replay(dir: string, snapshot: Snapshot, problems: string[]) {
-  const log = await openLog({ dir });
-  try {
-    for (const { offset, bytes, reason } of log.recovery.broken)
-      problems.push(`the journal has ${bytes} unreadable bytes at ${offset}: ${reason}`);
-    for (const { from, to } of log.recovery.missing)
-      problems.push(`records ${from} to ${to} of the journal are missing`);
-    let { state } = snapshot;
-    let lastWrittenAtMs = 0;
-    for await (const record of log.read(1)) {
-      lastWrittenAtMs = record.timeMs;
-      if (record.lsn <= snapshot.lsn) continue;
-      try {
-        const parsed = parseJournalRecord(record);
-        if (parsed.kind === 'command') [state] = reduce(state, parsed.command);
-      } catch (error) {
-        problems.push(`record ${record.lsn} of the journal was left out: ${(error as Error).message}`);
-      }
+  await using log = disposable(await openLog({ dir }));
+  for (const { offset, bytes, reason } of log.recovery.broken)
+    problems.push(`the journal has ${bytes} unreadable bytes at ${offset}: ${reason}`);
+  for (const { from, to } of log.recovery.missing) problems.push(`records ${from} to ${to} of the journal are missing`);
+  let { state } = snapshot;
+  let lastWrittenAtMs = 0;
+  for await (const record of log.read(1)) {
+    lastWrittenAtMs = record.timeMs;
+    if (record.lsn <= snapshot.lsn) continue;
+    try {
+      const parsed = parseJournalRecord(record);
+      if (parsed.kind === 'command') [state] = reduce(state, parsed.command);
+    } catch (error) {
+      problems.push(`record ${record.lsn} of the journal was left out: ${(error as Error).message}`);
     }
-    return { state, lastWrittenAtMs };
-  } finally {
-    await log.close();
   }
+  return { state, lastWrittenAtMs };
 }

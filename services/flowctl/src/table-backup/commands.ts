@@ -1,6 +1,7 @@
 import { openConfiguredStore, type StoreConfig, storeConfig } from '@signaldb/object-store';
-import { checkClusterStore, clusterCommandConfig, flag, withCluster } from '@signaldb/operations';
+import { checkClusterStore, clusterCommandConfig, flag, onInterruption, withCluster } from '@signaldb/operations';
 import { type Command, defineCommand, defineConfig, z } from '@signaldb/runtime';
+import { disposable } from '@signaldb/runtime/async';
 import { backupTables } from './backup-tables.ts';
 import { restoreTables } from './restore-tables.ts';
 
@@ -68,17 +69,10 @@ async function withStores(
 ): Promise<void> {
   if (config.backup.url === undefined)
     throw new Error('say where the backup is: --backup-url, such as /srv/backup/monday or s3://bucket/monday');
-  const { store } = openConfiguredStore({ config: config.store, defaultDir: warehouseOf(config.dataDir) });
-  const { store: backup } = openConfiguredStore({ config: config.backup, defaultDir: config.backup.url });
-  const stop = new AbortController();
-  const interrupt = () =>
-    stop.abort(new Error('Interrupted. Not everything was copied; the same command goes on with it.'));
-  process.once('SIGINT', interrupt);
-  try {
-    await use({ store, backup, signal: stop.signal, print: (line) => process.stdout.write(`${line}\n`) });
-  } finally {
-    process.off('SIGINT', interrupt);
-    await store.close();
-    await backup.close();
-  }
+  await using store = disposable(
+    openConfiguredStore({ config: config.store, defaultDir: warehouseOf(config.dataDir) }).store,
+  );
+  await using backup = disposable(openConfiguredStore({ config: config.backup, defaultDir: config.backup.url }).store);
+  using stop = onInterruption('Interrupted. Not everything was copied; the same command goes on with it.');
+  await use({ store, backup, signal: stop.signal, print: (line) => process.stdout.write(`${line}\n`) });
 }

@@ -3,7 +3,7 @@ import { recordBatchOf } from '@signaldb/flight';
 import { readDeletionVector } from '@signaldb/iceberg';
 import { type ObjectStore, writeThenRename } from '@signaldb/object-store';
 import { createEncoder } from '@signaldb/parquet';
-import { Turns } from '@signaldb/runtime/async';
+import { disposable, Turns } from '@signaldb/runtime/async';
 import { Field, Int64, makeData, Schema } from 'apache-arrow';
 import type { VectorPlace } from './table-file.ts';
 
@@ -30,12 +30,8 @@ async function convertVector(
 ): Promise<number> {
   const data = readDeletionVector(await store.get(store.keyOf(uri), { range: { offset, length } }), rows);
   const column = makeData({ type: new Int64(), length: rows, nullCount: 0, data });
-  const encoder = createEncoder({ workers: rows > rowsAtOnce ? 1 : 0 });
-  try {
-    const [file] = await encoder.encode([recordBatchOf(schema, [column], rows)], { randomColumns: ['pos'] });
-    await writeThenRename(to, (partial) => writeFile(partial, file!.bytes));
-    return file!.bytes.length;
-  } finally {
-    await encoder.close();
-  }
+  await using encoder = disposable(createEncoder({ workers: rows > rowsAtOnce ? 1 : 0 }));
+  const [file] = await encoder.encode([recordBatchOf(schema, [column], rows)], { randomColumns: ['pos'] });
+  await writeThenRename(to, (partial) => writeFile(partial, file!.bytes));
+  return file!.bytes.length;
 }

@@ -1,14 +1,6 @@
 import type { FileField, SchemaElement } from '@signaldb/parquet';
+import { ConvertedType } from '@signaldb/parquet/scan';
 
-const convertedType = {
-  utf8: 0,
-  decimal: 5,
-  date: 6,
-  timeMillis: 7,
-  timeMicros: 8,
-  timestampMillis: 9,
-  timestampMicros: 10,
-} as const;
 const physical = ['BOOLEAN', 'INTEGER', 'BIGINT', 'TIMESTAMP_NS', 'FLOAT', 'DOUBLE', 'BLOB', 'BLOB'];
 
 /** DuckDB's name for the type as which it reads a column. */
@@ -23,18 +15,18 @@ export function duckTypeOf({ element, kind, children, isUnwrapped }: FileField):
 
 function leafType(element: SchemaElement): string {
   const { logicalType: logical = {}, converted_type: converted, type = 6 } = element;
-  if (logical.STRING || logical.ENUM || converted === convertedType.utf8) return 'VARCHAR';
+  if (logical.STRING || logical.ENUM || converted === ConvertedType.UTF8) return 'VARCHAR';
   if (logical.JSON) return 'VARCHAR';
   if (logical.UUID) return 'UUID';
-  if (logical.DATE || converted === convertedType.date) return 'DATE';
-  if (logical.TIME || converted === convertedType.timeMillis || converted === convertedType.timeMicros) return 'TIME';
+  if (logical.DATE || converted === ConvertedType.DATE) return 'DATE';
+  if (logical.TIME || converted === ConvertedType.TIME_MILLIS || converted === ConvertedType.TIME_MICROS) return 'TIME';
   if (logical.TIMESTAMP) {
     if (logical.TIMESTAMP.isAdjustedToUTC) return 'TIMESTAMP WITH TIME ZONE';
     return logical.TIMESTAMP.unit.NANOS ? 'TIMESTAMP_NS' : 'TIMESTAMP';
   }
-  if (converted === convertedType.timestampMillis || converted === convertedType.timestampMicros)
+  if (converted === ConvertedType.TIMESTAMP_MILLIS || converted === ConvertedType.TIMESTAMP_MICROS)
     return 'TIMESTAMP WITH TIME ZONE';
-  if (logical.DECIMAL || converted === convertedType.decimal) {
+  if (logical.DECIMAL || converted === ConvertedType.DECIMAL) {
     return `DECIMAL(${logical.DECIMAL?.precision ?? element.precision ?? 18}, ${logical.DECIMAL?.scale ?? element.scale ?? 0})`;
   }
   if (logical.INTEGER) {

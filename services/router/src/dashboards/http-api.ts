@@ -1,9 +1,11 @@
 // The routes of dashboards, with the requests, responses and errors of Grafana's API: docs/explore/dashboards.md.
+
 import { challenge, checkWrite } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type DashboardStore, dashboardLimits } from '@signaldb/protocol';
 import { InputError } from '@signaldb/runtime';
 import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
+import { readRawBodies } from '../http/forms.ts';
 import { type HttpServerOptions, reportError } from '../http/http-server.ts';
 import { httpError } from '../http/http-status.ts';
 import { accountOf } from '../http/request.ts';
@@ -26,9 +28,7 @@ function failureOf(error: unknown): { status: number; message: string } {
 
 export async function addDashboardsApi(app: FastifyInstance, options: DashboardsApiOptions): Promise<void> {
   await app.register(async (api) => {
-    api.removeAllContentTypeParsers();
-    const bodyLimit = dashboardLimits.jsonBytes;
-    api.addContentTypeParser('*', { parseAs: 'buffer', bodyLimit }, (_, body, done) => done(null, body));
+    readRawBodies(api, 'buffer', dashboardLimits.jsonBytes);
     api.setErrorHandler((error, request, reply) => {
       const { status, message } = failureOf(error);
       reportError(options, request, error, { status, message });

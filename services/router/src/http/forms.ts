@@ -6,6 +6,12 @@ import { refuse } from './params.ts';
 /** The size limit of a URL, of a form and of a search by gRPC. A variable with 20,000 names of pods fits. */
 export const parameterBytesMax = 1 << 20;
 
+/** Makes the routes of a plugin get a body as it is, whatever type the client gives it. */
+export function readRawBodies(api: FastifyInstance, parseAs: 'string' | 'buffer', bodyLimit?: number): void {
+  api.removeAllContentTypeParsers();
+  api.addContentTypeParser('*', { parseAs, ...(bodyLimit && { bodyLimit }) }, (_, body, done) => done(null, body));
+}
+
 /** Makes a plugin read what `curl -F` sends. The body becomes `URLSearchParams`. */
 export function readMultipart(api: FastifyInstance): void {
   const options = { parseAs: 'buffer', bodyLimit: parameterBytesMax } as const;

@@ -1,14 +1,11 @@
 // The Model Context Protocol, for AI assistants: docs/explore/mcp.md. The SDK and the tools are loaded by the first request.
 import type { FastifyInstance } from 'fastify';
-import { parameterBytesMax } from '../http/forms.ts';
+import { parameterBytesMax, readRawBodies } from '../http/forms.ts';
 
 /** Adds `/api/mcp`. There are no sessions, so any router can take any request. */
 export function addMcpApi(app: FastifyInstance, version: string): void {
   void app.register(async (api) => {
-    api.removeAllContentTypeParsers();
-    api.addContentTypeParser('*', { parseAs: 'string', bodyLimit: parameterBytesMax }, (_, body, done) =>
-      done(null, body),
-    );
+    readRawBodies(api, 'string', parameterBytesMax);
     api.route({
       method: ['GET', 'POST', 'DELETE'],
       url: '/api/mcp',

@@ -11,6 +11,7 @@ import {
   type PipelineStatus,
 } from '@signaldb/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
+import { readRawBodies } from '../http/forms.ts';
 import { one } from '../http/params.ts';
 import { accountOf, clientGone, queryOf, singleTenant } from '../http/request.ts';
 
@@ -59,8 +60,7 @@ export async function addPipelineApi(api: FastifyInstance, { membership, clients
 
   await api.register(async (scope) => {
     // The body is the pipeline's file, whatever type the client gives it.
-    scope.removeAllContentTypeParsers();
-    scope.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, done) => done(null, body));
+    readRawBodies(scope, 'string');
     for (const [method, url, verb, right] of routes)
       scope.route({
         method,

@@ -1,7 +1,9 @@
 // Sends requests through a server of its own, so that V8 has compiled the router's code before the first query of metrics.
 // The server has no port, its querier is a stand-in, and nothing is counted.
+
 import type { Access } from '@signaldb/access';
 import { type LocalQuerier, type PromqlResult, queryOutcome, referTo } from '@signaldb/protocol';
+import { disposable } from '@signaldb/runtime/async';
 import type { RouterConfig } from '../config.ts';
 import { createHttpServer } from '../http/http-server.ts';
 import { sendInnerRequest } from '../http/inner-requests.ts';
@@ -30,7 +32,7 @@ const standIn: LocalQuerier = {
 /** @throws Error if a request fails */
 export async function warmUpPrometheusApi(config: RouterConfig, access: Access): Promise<void> {
   const uncounted = { requests: { answered() {}, failed() {} }, onError() {} };
-  const app = createHttpServer({ access, ...uncounted });
+  await using app = disposable(createHttpServer({ access, ...uncounted }));
   await app.register(
     async (api) => addQueryRoutes(api, { config, source: { queriers: () => [], local: standIn }, ...uncounted }),
     { prefix: '/api' },
@@ -41,16 +43,12 @@ export async function warmUpPrometheusApi(config: RouterConfig, access: Access):
   };
   const form = 'query=up&match%5B%5D=up&time=1800000000.5&start=1800000000&end=1800000300&step=15';
   const headers = { 'content-type': 'application/x-www-form-urlencoded', 'accept-encoding': 'gzip' };
-  try {
-    for (let pass = 0; pass < passes; pass++)
-      for (const path of ['/api/query', '/api/query_range', '/api/series', '/api/label/job/values']) {
-        const request =
-          pass % 2 === 0 ? { url: `${path}?${form}` } : { url: path, method: 'POST' as const, payload: form };
-        const { status, body } = await sendInnerRequest(app, caller, { ...request, headers });
-        await body.toArray();
-        if (status !== 200) throw new Error(`a sample request to ${path} has failed with the status ${status}`);
-      }
-  } finally {
-    await app.close();
-  }
+  for (let pass = 0; pass < passes; pass++)
+    for (const path of ['/api/query', '/api/query_range', '/api/series', '/api/label/job/values']) {
+      const request =
+        pass % 2 === 0 ? { url: `${path}?${form}` } : { url: path, method: 'POST' as const, payload: form };
+      const { status, body } = await sendInnerRequest(app, caller, { ...request, headers });
+      await body.toArray();
+      if (status !== 200) throw new Error(`a sample request to ${path} has failed with the status ${status}`);
+    }
 }

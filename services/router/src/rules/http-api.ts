@@ -1,7 +1,9 @@
 // The routes of rules: docs/process/rules.md. Their handlers are loaded with the first request, because they need all parsers.
+
 import { checkWrite } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
+import { readRawBodies } from '../http/forms.ts';
 import { accountOf } from '../http/request.ts';
 import type { RulesApiOptions } from './call.ts';
 
@@ -26,9 +28,7 @@ export const stateHandler =
 /** Adds the ruler APIs of Mimir and Loki, and SignalDB's own. */
 export async function addRulesApi(app: FastifyInstance, options: RulesApiOptions): Promise<void> {
   await app.register(async (api) => {
-    // The body is YAML, whatever type the client gives it.
-    api.removeAllContentTypeParsers();
-    api.addContentTypeParser('*', { parseAs: 'buffer', bodyLimit: bodyBytesMax }, (_, body, done) => done(null, body));
+    readRawBodies(api, 'buffer', bodyBytesMax);
     api.setErrorHandler((error) => {
       if ((error as { statusCode?: number }).statusCode === 413)
         throw new GrpcError(Status.INVALID_ARGUMENT, `the rules have more than ${bodyBytesMax} bytes; split them`);

@@ -3,8 +3,8 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { callAction, evaluatesRules, previewRule } from '@signaldb/protocol';
 import { type GroupDefinition, parseDefinition, readRules } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { refuse } from '../http/params.ts';
-import { clientGone, singleTenant } from '../http/request.ts';
+import { one, refuse } from '../http/params.ts';
+import { clientGone, queryOf, singleTenant } from '../http/request.ts';
 import { sendText } from '../http/responses.ts';
 import { checkSql, entryOf, groupInBody, groupsOf, namesIn, type RulesApiOptions, readBody } from './call.ts';
 
@@ -12,9 +12,6 @@ const editableSources = ['prometheus', 'loki', 'signaldb'];
 const previewMsMax = 120_000;
 /** Every account may ask for previews, and their queries and templates are parsed without a pause. */
 const previewLimits = { rulesMax: 1, limits: { bytes: 256 << 10, characters: 256 << 10, values: 2000 } };
-
-const paramOf = (request: FastifyRequest, name: string): string | undefined =>
-  [(request.query as Record<string, string | string[] | undefined>)[name]].flat()[0];
 
 /** A group that Mimir or Loki could have is stored for its API, so that Grafana can edit it. */
 function sourceOf({ written, languages }: GroupDefinition): string {
@@ -38,7 +35,7 @@ export async function load(request: FastifyRequest, _: FastifyReply, options: Ru
   const tenant = singleTenant(request);
   const put = [];
   const groups = readBody(request, (text) => readRules(text));
-  for (const { definition, line, namespace = paramOf(request, 'namespace'), tenant: named = tenant } of groups) {
+  for (const { definition, line, namespace = one(queryOf(request), 'namespace'), tenant: named = tenant } of groups) {
     if (named !== tenant)
       refuse(`line ${line}: the group names the tenant ${JSON.stringify(named)}, but the request is for "${tenant}"`);
     put.push(entryOf(sourceOf(definition), namespace || refuse('the parameter "namespace" is missing'), definition));
@@ -52,7 +49,7 @@ export async function load(request: FastifyRequest, _: FastifyReply, options: Ru
   const namespaces = [...new Set(put.map(({ namespace }) => namespace))];
   const removed = await options.controlPlane.rules.change({
     tenant,
-    remove: namespaces.flatMap((one) => everywhere(one)),
+    remove: namespaces.flatMap((name) => everywhere(name)),
     put,
   });
   return { namespaces, removed };
@@ -73,7 +70,7 @@ export async function remove(request: FastifyRequest, reply: FastifyReply, optio
   const removed = await options.controlPlane.rules.change(change);
   if (removed > 0) return { removed };
   const other = (await groupsOf(request, options)).find(
-    (one) => one.namespace === namespace && one.name === (group ?? one.name),
+    (found) => found.namespace === namespace && found.name === (group ?? found.name),
   );
   if (other)
     refuse(`these rules come from ${other.source === 'file' ? 'rules.files' : other.source}; remove them there`);
@@ -86,7 +83,7 @@ export async function preview(request: FastifyRequest, reply: FastifyReply, { cl
   const { rules } = definition.written;
   if (rules.length !== 1 || !rules[0]!.alert) refuse('a preview needs a group with exactly one rule, an alerting one');
   const timeMs = (name: string, otherwise: number) => {
-    const text = paramOf(request, name);
+    const text = one(queryOf(request), name);
     const ms = !text ? otherwise : /^[\d.]+$/.test(text) ? Math.round(Number(text) * 1000) : Date.parse(text);
     return ms >= 0 && ms < 4e12 ? ms : refuse(`"${name}" must be a Unix time in seconds, or an RFC 3339 time`);
   };

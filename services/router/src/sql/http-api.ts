@@ -11,7 +11,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { describe, rowsOf, sqlTicket } from '../flight/querier-sql.ts';
 import { update } from '../flight/updates.ts';
 import type { TenantBackend } from '../flight/writes.ts';
-import { readMultipart } from '../http/forms.ts';
+import { readMultipart, readRawBodies } from '../http/forms.ts';
 import { flag, one, refuse, shown } from '../http/params.ts';
 import { accountOf, clientGone, queryOf, singleTenant } from '../http/request.ts';
 import { allowsPartial } from '../partial-answers.ts';
@@ -29,9 +29,8 @@ const heldBytesMax = 1 << 20;
 /** Adds `POST /api/sql` and `POST /api/sql/describe`. */
 export function addSqlApi(app: FastifyInstance, options: SqlApiOptions): void {
   void app.register(async (api) => {
-    api.removeAllContentTypeParsers();
+    readRawBodies(api, 'string', bodyBytesMax);
     readMultipart(api);
-    api.addContentTypeParser('*', { parseAs: 'string', bodyLimit: bodyBytesMax }, (_, body, done) => done(null, body));
     api.post('/api/sql', (request, reply) => answer(options, request, reply));
     api.post('/api/sql/describe', async (request, reply) => {
       const tenant = singleTenant(request);

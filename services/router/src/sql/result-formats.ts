@@ -4,6 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { encodeIpcStream } from '@signaldb/flight';
 import type { QueryResult } from '@signaldb/flight-sql';
 import { type JsonOfRow, jsonOfColumn } from '@signaldb/protocol';
+import { disposable } from '@signaldb/runtime/async';
 import { DataType, type RecordBatch, type Schema } from 'apache-arrow';
 import { refuse } from '../http/params.ts';
 
@@ -113,14 +114,12 @@ async function* parquet({ schema, batches }: QueryResult): Chunks {
     if (bytes > parquetBytesMax) reject(`the rows have more than ${parquetBytesMax >> 20} MiB`);
     all.push(batch);
   }
-  const encoder = createEncoder({ workers: 0 });
+  await using encoder = disposable(createEncoder({ workers: 0 }));
   try {
     const [file] = await encoder.encode(all, { schema });
     if (!file) return reject('the result has no rows');
     yield file.bytes;
   } catch (error) {
     throw error instanceof ParquetError ? reject(error.message) : error;
-  } finally {
-    await encoder.close();
   }
 }

@@ -3,7 +3,7 @@ import { ClusterKey, clusterFetch, type OwnCertificate } from '@signaldb/cluster
 import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { type Credentials, diagnose, notAuthenticated } from '@signaldb/operations';
-import { createBackoff } from '@signaldb/runtime/async';
+import { createBackoff, disposable } from '@signaldb/runtime/async';
 import { explainFlightError } from '../flight-endpoint.ts';
 
 /** The addresses of a SignalDB and the credentials for it. */
@@ -132,7 +132,7 @@ async function get(target: RoundTripTarget, path: string, headers: Record<string
 
 async function isInTable(target: RoundTripTarget, headers: Record<string, string>, traceId: string): Promise<boolean> {
   const { flightUrl: url, credentials, tls } = target;
-  const client = connectFlight(url, { headers, ...(tls && { tls }) });
+  await using client = disposable(connectFlight(url, { headers, ...(tls && { tls }) }));
   try {
     const sql = `SELECT name FROM traces WHERE trace_id = '${traceId}'`;
     const stream = await createFlightSqlClient(client).query(sql, { timeoutMs: callMsMax });
@@ -141,7 +141,5 @@ async function isInTable(target: RoundTripTarget, headers: Record<string, string
     return rows === 1;
   } catch (error) {
     throw await explainFlightError(error, { url, credentials, tls });
-  } finally {
-    await client.close();
   }
 }

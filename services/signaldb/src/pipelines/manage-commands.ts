@@ -1,5 +1,5 @@
 // The commands for pipelines that a server has.
-import { flag, isConfirmed, outputConfig, printOutput } from '@signaldb/operations';
+import { confirmLoss, flag, outputConfig, printOutput } from '@signaldb/operations';
 import type { JsonRows, PipelineRun, PipelineStatus } from '@signaldb/protocol';
 import { type Command, defineCommand, defineConfig, z } from '@signaldb/runtime';
 import { type ApiConfig, apiConfig, callApi, pathOf, print } from './api-client.ts';
@@ -60,8 +60,7 @@ function confirmed(verb: 'reset' | 'delete', description: string, loss: string):
     shows,
     async run({ config, parameters: [name = ''] }) {
       await callApi(config, 'GET', pathOf(name));
-      if (!config.yes && !(await isConfirmed(`${loss} Continue? [y/N] `)))
-        throw new Error(`${loss} Nothing was changed. Add --yes to confirm.`);
+      await confirmLoss(config, loss, 'Continue?');
       if (verb === 'reset') return print(one(await post(verb)(config, name)));
       await callApi(config, 'DELETE', pathOf(name));
       print(`Deleted the pipeline "${name}". Its tables stay.`);

@@ -1,4 +1,5 @@
 // `signaldb test`: sample rows in, expected rows out. It runs the real steps, in a SignalDB with an empty temporary folder.
+
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -9,6 +10,7 @@ import { deadLettersType, type PipelineSpec, TypedYaml, unknown } from '@signald
 import type { JsonRows } from '@signaldb/protocol';
 import { runOnSamples } from '@signaldb/runner';
 import { defineCommand, defineConfig, loadConfig, z } from '@signaldb/runtime';
+import { disposable } from '@signaldb/runtime/async';
 import { signaldbConfig } from '../config.ts';
 import { print } from './api-client.ts';
 import { withLocalServer } from './local-server.ts';
@@ -80,17 +82,13 @@ export const testCommand = defineCommand({
 });
 
 async function runSetup(port: number, statements: readonly string[]): Promise<void> {
-  const flight = connectFlight(`grpc://127.0.0.1:${port}`);
-  try {
-    for (const [i, sql] of statements.entries())
-      await createFlightSqlClient(flight)
-        .update(sql)
-        .catch((error: { details: string }) => {
-          throw new Error(`setup[${i}]: ${error.details}`);
-        });
-  } finally {
-    await flight.close();
-  }
+  await using flight = disposable(connectFlight(`grpc://127.0.0.1:${port}`));
+  for (const [i, sql] of statements.entries())
+    await createFlightSqlClient(flight)
+      .update(sql)
+      .catch((error: { details: string }) => {
+        throw new Error(`setup[${i}]: ${error.details}`);
+      });
 }
 
 /** Rows may come in any order. Only the columns that an expected row names are compared. */

@@ -24,8 +24,6 @@ export interface FieldSpec {
   readonly name: string;
   readonly type: ScalarType | MessageSpec;
   readonly repeated: boolean;
-  /** Members of a oneof, and fields with presence, are written even when they have their default value. */
-  readonly presence: boolean;
   /** The numbers of an enum's names. */
   readonly names?: Readonly<Record<string, number>>;
 }
@@ -36,11 +34,10 @@ export interface MessageSpec {
   readonly byNumber: Map<number, FieldSpec>;
 }
 
-type Options = Partial<Pick<FieldSpec, 'repeated' | 'presence' | 'names'>>;
+type Options = Partial<Pick<FieldSpec, 'repeated' | 'names'>>;
 type Row = readonly [number: number, name: string, type: ScalarType | MessageSpec, options?: Options];
 
 const many: Options = { repeated: true };
-const present: Options = { presence: true };
 
 function message(name: string, ...rows: Row[]): MessageSpec {
   const spec: MessageSpec = { name, byName: new Map(), byNumber: new Map() };
@@ -49,7 +46,7 @@ function message(name: string, ...rows: Row[]): MessageSpec {
 
 function extend(spec: MessageSpec, ...rows: Row[]): MessageSpec {
   for (const [number, name, type, options] of rows) {
-    const field = { number, name, type, repeated: false, presence: typeof type !== 'string', ...options };
+    const field = { number, name, type, repeated: false, ...options };
     spec.byName.set(name, field);
     spec.byNumber.set(number, field);
   }
@@ -65,13 +62,13 @@ const anyValue = message('AnyValue');
 const keyValue = message('KeyValue', [1, 'key', 'string'], [2, 'value', anyValue]);
 extend(
   anyValue,
-  [1, 'stringValue', 'string', present],
-  [2, 'boolValue', 'bool', present],
-  [3, 'intValue', 'int64', present],
-  [4, 'doubleValue', 'double', present],
+  [1, 'stringValue', 'string'],
+  [2, 'boolValue', 'bool'],
+  [3, 'intValue', 'int64'],
+  [4, 'doubleValue', 'double'],
   [5, 'arrayValue', message('ArrayValue', [1, 'values', anyValue, many])],
   [6, 'kvlistValue', message('KeyValueList', [1, 'values', keyValue, many])],
-  [7, 'bytesValue', 'bytes', present],
+  [7, 'bytesValue', 'bytes'],
 );
 
 const entityRef = message(
@@ -158,10 +155,10 @@ const logRecord = message(
 const exemplar = message(
   'Exemplar',
   [2, 'timeUnixNano', 'fixed64'],
-  [3, 'asDouble', 'double', present],
+  [3, 'asDouble', 'double'],
   [4, 'spanId', 'id'],
   [5, 'traceId', 'id'],
-  [6, 'asInt', 'sfixed64', present],
+  [6, 'asInt', 'sfixed64'],
   [7, 'filteredAttributes', keyValue, many],
 );
 const times: Row[] = [
@@ -171,9 +168,9 @@ const times: Row[] = [
 const numberDataPoint = message(
   'NumberDataPoint',
   ...times,
-  [4, 'asDouble', 'double', present],
+  [4, 'asDouble', 'double'],
   [5, 'exemplars', exemplar, many],
-  [6, 'asInt', 'sfixed64', present],
+  [6, 'asInt', 'sfixed64'],
   [7, 'attributes', keyValue, many],
   [8, 'flags', 'uint32'],
 );
@@ -181,14 +178,14 @@ const histogramDataPoint = message(
   'HistogramDataPoint',
   ...times,
   [4, 'count', 'fixed64'],
-  [5, 'sum', 'double', present],
+  [5, 'sum', 'double'],
   [6, 'bucketCounts', 'fixed64', many],
   [7, 'explicitBounds', 'double', many],
   [8, 'exemplars', exemplar, many],
   [9, 'attributes', keyValue, many],
   [10, 'flags', 'uint32'],
-  [11, 'min', 'double', present],
-  [12, 'max', 'double', present],
+  [11, 'min', 'double'],
+  [12, 'max', 'double'],
 );
 const buckets = message('Buckets', [1, 'offset', 'sint32'], [2, 'bucketCounts', 'uint64', many]);
 const exponentialHistogramDataPoint = message(
@@ -196,15 +193,15 @@ const exponentialHistogramDataPoint = message(
   [1, 'attributes', keyValue, many],
   ...times,
   [4, 'count', 'fixed64'],
-  [5, 'sum', 'double', present],
+  [5, 'sum', 'double'],
   [6, 'scale', 'sint32'],
   [7, 'zeroCount', 'fixed64'],
   [8, 'positive', buckets],
   [9, 'negative', buckets],
   [10, 'flags', 'uint32'],
   [11, 'exemplars', exemplar, many],
-  [12, 'min', 'double', present],
-  [13, 'max', 'double', present],
+  [12, 'min', 'double'],
+  [13, 'max', 'double'],
   [14, 'zeroThreshold', 'double'],
 );
 const summaryDataPoint = message(

@@ -1,5 +1,6 @@
 export { aborted, orAborted } from './abort.ts';
 export { backoffMs, createBackoff } from './backoff.ts';
+export { disposable } from './disposable.ts';
 export { InFlight } from './in-flight.ts';
 export { KeyedTurns } from './keyed-turns.ts';
 export { pause } from './pause.ts';
