@@ -9,6 +9,7 @@ import type { LocalQuerier } from '@signaldb/protocol';
 import { nsPerMs } from '@signaldb/query-kit/time';
 import { hideFolders, type Logger, type MemoryBudget, type MemoryPart, type Metrics } from '@signaldb/runtime';
 import { InFlight, orAborted } from '@signaldb/runtime/async';
+import { reportFallbacks } from '@signaldb/runtime/fallbacks';
 import { Sandboxes } from '@signaldb/sql-sandbox';
 import { signals } from '@signaldb/tables';
 import type { Peers } from './barrier/peers.ts';
@@ -84,7 +85,8 @@ export function createEngine(
   const origins = { store, clients: peers };
   const localFiles = new LocalFiles({ dir: join(dataDir, 'cache'), origins, bytesMax: config.cacheBytesMax });
   const wantSideFile = askForSideFiles(catalog, (err) => logger.debug({ err }, 'side files cannot be requested'));
-  const access = new FileAccess({ onWanted: wantSideFile, origins, localFiles, caches });
+  const onFallback = reportFallbacks({ logger, metrics });
+  const access = new FileAccess({ onWanted: wantSideFile, onFallback, origins, localFiles, caches });
   const spillDir = join(dataDir, 'spill');
   rmSync(spillDir, { recursive: true, force: true });
   const sandboxes = new Sandboxes({
@@ -126,6 +128,7 @@ export function createEngine(
   memory.part('querier.trace-places', settings.traceFilterBytesMax);
   const data: MainDeps = {
     wantSideFile,
+    onFallback,
     origins,
     reader,
     deletedRows: (tenant, file) => deletedRows({ access, duck }, tenant, file),
@@ -182,7 +185,7 @@ export function createEngine(
       return threads.placement.answer(ticket, run);
     },
     tail: engines.tail,
-    divide: async (request) => (await divide({ ...request, partsOf: () => request.parts })).borders,
+    divide: (request) => divide({ ...request, partsOf: () => request.parts }),
     async purge({ tenant, table }) {
       await reader.purge(tenant, table);
       await localFiles.purge(tenant);
@@ -196,7 +199,7 @@ export function createEngine(
   };
   const scratchQuerier = () => {
     const answers = scratchAnswers({ promqlSeriesMax: Math.min(config.promqlSeriesMax, sampleSeriesMax) });
-    const placement = new QueryPlacement({ answers, pool: threads.pool, divide, afterMs: Infinity, onLongQuery() {} });
+    const placement = new QueryPlacement({ answers, pool: threads.pool, divide, afterMs: Infinity, onFallback });
     const answer: FlightServiceOptions['answer'] = (ticket, run) => placement.answer(ticket, run);
     return createLocalQuerier({ ...serving, answer, inFlight: new InFlight(), metrics: { started: () => () => {} } });
   };

@@ -6,6 +6,7 @@ import { writePathOf } from '@signaldb/http-writes';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { checkReady, type LocalQuerier } from '@signaldb/protocol';
 import { createProbe, keepAliveOf, MemoryBudget, programVersion, toStartupError } from '@signaldb/runtime';
+import { reportFallbacks } from '@signaldb/runtime/fallbacks';
 import { acceptorsOf, queriersOf, remoteQueriersOf } from './cluster-view.ts';
 import type { RouterConfig } from './config.ts';
 import { addConsoleApi } from './console/http-api.ts';
@@ -64,6 +65,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   const source: QuerierSource = {
     ...(remote ?? queriersOf(cluster, clusterKey)),
     splitAfterMs: config.splitAfterMs,
+    onFallback: reportFallbacks(deps),
     local: deps.querier,
   };
   const queries = createProbe(() => queryProblem(source), { intervalMs: 2000, timeoutMs: 10_000 });

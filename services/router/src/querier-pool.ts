@@ -11,6 +11,7 @@ import {
   type Ticket,
   ticketMessage,
 } from '@signaldb/protocol';
+import type { OnFallback } from '@signaldb/runtime/fallbacks';
 import type { Answer } from '@signaldb/split';
 import type { RecordBatch, Schema } from 'apache-arrow';
 
@@ -28,6 +29,7 @@ export interface QuerierSource {
   readonly replacements?: (msMax: number, signal?: AbortSignal) => Promise<readonly Querier[]>;
   /** After this time, `askQueriers` divides a query among the queriers. Default: never. */
   readonly splitAfterMs?: number;
+  readonly onFallback?: OnFallback;
   /** The querier of the same process, if there is no other. */
   readonly local?: LocalQuerier | undefined;
 }

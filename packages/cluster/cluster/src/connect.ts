@@ -10,7 +10,7 @@ import {
   serviceInfo,
   wire,
 } from '@signaldb/protocol';
-import { createBackoff } from '@signaldb/runtime/async';
+import { createBackoff, retry } from '@signaldb/runtime/async';
 import type { ControlPlane } from './control-plane.ts';
 import { type ChannelOptions, openChannel } from './control-plane-channel.ts';
 import { ipMetadata } from './dial.ts';
@@ -148,18 +148,9 @@ export function connectControlPlane(
   };
 
   /** Repeats an idempotent call of a service that is stopping, which can't try again later. */
-  async function overHandOver(call: () => Promise<unknown>): Promise<unknown> {
-    const deadlineMs = performance.now() + Math.min(timeoutMs, handOverMsMax);
-    const backoff = createBackoff({ maxMs: 250 });
-    for (;;) {
-      try {
-        return await call();
-      } catch (error) {
-        const mayPass = (error as GrpcError).code === Status.UNAVAILABLE && !closed.signal.aborted;
-        if (!mayPass || performance.now() > deadlineMs) throw error;
-      }
-      await backoff.wait(closed.signal);
-    }
+  function overHandOver(call: () => Promise<unknown>): Promise<unknown> {
+    const when = (error: unknown) => (error as GrpcError).code === Status.UNAVAILABLE && !closed.signal.aborted;
+    return retry(call, { when, msMax: Math.min(timeoutMs, handOverMsMax), backoff: { maxMs: 250 } });
   }
 
   async function* watchForever(signal: AbortSignal): AsyncIterable<ClusterState> {

@@ -1,10 +1,15 @@
 import type { Ticket } from '@signaldb/protocol';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { splitLogSearch, splitTraceSearch } from './searches.ts';
 import { splitSpanMetrics } from './span-metrics.ts';
 import type { Split } from './split.ts';
 
 /** Undefined if the query has to run whole. Rejects if it is invalid. */
-export async function splitOf(ticket: Ticket): Promise<Split | undefined> {
+export const splitOf = (ticket: Ticket): Promise<Split | undefined> =>
+  // An invalid query runs whole, and reports its own error.
+  splitByKind(ticket).catch((error) => (error instanceof QueryError ? undefined : Promise.reject(error)));
+
+async function splitByKind(ticket: Ticket): Promise<Split | undefined> {
   if (ticket.kind === 'search') return splitTraceSearch(ticket);
   if (ticket.kind === 'log_search') return splitLogSearch(ticket);
   if (ticket.kind === 'metrics') return splitSpanMetrics(ticket);

@@ -1,6 +1,7 @@
 import type { TableIdentifier } from '@signaldb/iceberg';
 import { CatalogError, checkName, isViewFile } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { retry } from '@signaldb/runtime/async';
 import { isClaimed } from './claimed-folders.ts';
 import { folderNotes } from './folder-notes.ts';
 import { findFolderOwners } from './folder-owners.ts';
@@ -11,7 +12,14 @@ import { messageOf } from './store-failure.ts';
 export type NamedKind = 'table' | 'view';
 
 /** How often a change is prepared again if a pointer has moved in the meantime. After that, the client gets an error. */
-export const swapAttemptsMax = 5;
+const swapAttemptsMax = 5;
+
+/** Repeats a change until it returns a result. It returns none if a pointer has moved since it was read. */
+export const untilSwapped = <T>(failure: CatalogError, change: () => Promise<T | false>): Promise<T> =>
+  retry(async () => (await change()) || Promise.reject(failure), {
+    when: (error) => error === failure,
+    attemptsMax: swapAttemptsMax,
+  });
 
 /** The folder that a table or view has or will get. */
 export interface TableFolder {
@@ -123,7 +131,7 @@ export class CatalogNames {
       await this.expectNamespace(to.namespace);
       throw new CatalogError('UnsupportedOperationException', `A ${kind} cannot be moved to another namespace`);
     }
-    for (let attempt = 1; attempt <= swapAttemptsMax; attempt++) {
+    await untilSwapped(keepsChanging(kind, from), async () => {
       const location = await this.expect(kind, from.namespace, from.name);
       const taken = await this.#deps.pointers.get(to.namespace, to.name);
       if (taken !== null)
@@ -133,9 +141,8 @@ export class CatalogNames {
         );
       const removal = { namespace: from.namespace, table: from.name, expected: location, next: null };
       const arrival = { namespace: to.namespace, table: to.name, expected: null, next: location };
-      if (await this.swap([removal, arrival])) return;
-    }
-    throw keepsChanging(kind, from);
+      return this.swap([removal, arrival]);
+    });
   }
 }
 

@@ -26,7 +26,7 @@ import {
   urisOf,
   withRenamesCounted,
 } from '@signaldb/iceberg';
-import { CatalogNames, keepsChanging, swapAttemptsMax } from './catalog-names.ts';
+import { CatalogNames, keepsChanging, untilSwapped } from './catalog-names.ts';
 import { writeFolderNote } from './folder-notes.ts';
 import { withImportedNames } from './imported-names.ts';
 import { createMetadataFiles, type MetadataFiles, type MetadataFilesOptions } from './metadata-files.ts';
@@ -151,7 +151,7 @@ class ServerCatalog {
   }
 
   private async commitTable(id: TableIdentifier, request: CommitRequest): Promise<LoadTableResult> {
-    for (let attempt = 1; ; attempt++) {
+    return untilSwapped(keepsChanging('table', id), async () => {
       const prepared = await this.prepare(id, request);
       if (prepared.next === prepared.expected) return this.result(prepared.next, prepared.metadata);
       if (await this.names.swap([prepared])) {
@@ -159,16 +159,15 @@ class ServerCatalog {
         return this.result(prepared.next, prepared.metadata);
       }
       await this.files.discard([prepared.next]);
-      if (attempt === swapAttemptsMax) throw keepsChanging('table', id);
-    }
+      return false;
+    });
   }
 
   private async commitTransaction(commits: readonly TableCommit[]): Promise<void> {
     const names = new Set(commits.map(({ identifier: { namespace, name } }) => JSON.stringify([namespace, name])));
     if (names.size < commits.length) throw badRequest('The transaction names a table twice: put its changes together');
-    for (let attempt = 1; !(await this.tryTransaction(commits)); attempt++)
-      if (attempt === swapAttemptsMax)
-        throw new CatalogError('CommitFailedException', 'A table of the transaction keeps changing, try again');
+    const failure = new CatalogError('CommitFailedException', 'A table of the transaction keeps changing, try again');
+    await untilSwapped(failure, () => this.tryTransaction(commits));
   }
 
   /** Returns false if one of the tables has changed in the meantime. */
@@ -239,7 +238,7 @@ class ServerCatalog {
   }
 
   private async dropTable(namespace: string, table: string, purge: boolean): Promise<void> {
-    for (let attempt = 1; attempt <= swapAttemptsMax; attempt++) {
+    await untilSwapped(keepsChanging('table', { namespace, name: table }), async () => {
       const location = await this.names.expect('table', namespace, table);
       const metadata = await this.files.read(location).catch(() => undefined);
       if (purge && metadata) await this.expectPurgeable(namespace, table, metadata);
@@ -248,11 +247,8 @@ class ServerCatalog {
       if (!purge && metadata && this.folders.holds(namespace, metadata.location))
         await this.purges.keepFiles({ namespace, name: table }, metadata);
       const drop = () => this.names.swap([{ namespace, table, expected: location, next: null }]);
-      const isDropped =
-        purge && metadata ? await this.purges.purge({ namespace, name: table }, metadata, drop) : await drop();
-      if (isDropped) return;
-    }
-    throw keepsChanging('table', { namespace, name: table });
+      return purge && metadata ? this.purges.purge({ namespace, name: table }, metadata, drop) : drop();
+    });
   }
 
   private async expectPurgeable(namespace: string, table: string, metadata: TableMetadata): Promise<void> {

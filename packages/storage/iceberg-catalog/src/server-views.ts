@@ -14,7 +14,7 @@ import {
   viewFormat,
 } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import { type CatalogNames, keepsChanging, swapAttemptsMax } from './catalog-names.ts';
+import { type CatalogNames, keepsChanging, untilSwapped } from './catalog-names.ts';
 import { createFilesOf, type MetadataFilesOptions } from './metadata-files.ts';
 import type { PointerStore } from './pointers.ts';
 import { expectViewVersion } from './rest/rest-requests.ts';
@@ -78,7 +78,7 @@ export function viewCalls(options: ViewCallsOptions): ViewCatalog {
       return publish(namespace, name, newViewMetadata(request, { uuid, location, nowMs: now() }));
     },
     async commitView(namespace: string, view: string, request: CommitViewRequest) {
-      for (let attempt = 1; attempt <= swapAttemptsMax; attempt++) {
+      return untilSwapped(keepsChanging('view', { namespace, name: view }), async () => {
         const { 'metadata-location': expected, metadata: base } = await load(namespace, view);
         const metadata = commitToView(base, request, now());
         if (metadata === base) return result(expected, base);
@@ -90,19 +90,17 @@ export function viewCalls(options: ViewCallsOptions): ViewCatalog {
         const isSwapped = await names.swap([{ namespace, table: view, expected, next }]);
         if (!isSwapped) await files.discard([next]);
         else if (mayDeleteFiles(base)) await files.discard([expected]);
-        if (isSwapped) return result(next, metadata);
-      }
-      throw keepsChanging('view', { namespace, name: view });
+        return isSwapped && result(next, metadata);
+      });
     },
     async dropView(namespace, view) {
-      for (let attempt = 1; attempt <= swapAttemptsMax; attempt++) {
+      await untilSwapped(keepsChanging('view', { namespace, name: view }), async () => {
         const expected = await names.expect('view', namespace, view);
         const metadata = await files.read(expected).catch(() => undefined);
-        if (!(await names.swap([{ namespace, table: view, expected, next: null }]))) continue;
+        if (!(await names.swap([{ namespace, table: view, expected, next: null }]))) return false;
         if (metadata && mayDeleteFiles(metadata)) await files.discard([expected]);
-        return;
-      }
-      throw keepsChanging('view', { namespace, name: view });
+        return true;
+      });
     },
     renameView: (from, to) => names.rename('view', from, to),
     async registerView(namespace, name, location) {

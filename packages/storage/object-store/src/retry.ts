@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { backoffMs } from '@signaldb/runtime/async';
+import { retry } from '@signaldb/runtime/async';
 import { ObjectStoreError } from './object-store.ts';
 
 export interface RetryPolicy {
@@ -34,23 +33,27 @@ export async function withRetries<T>(
   const deadline = AbortSignal.timeout(policy.callMsMax);
   const signal = caller ? AbortSignal.any([caller, deadline]) : deadline;
   const failures = { UNAVAILABLE: 0, THROTTLED: 0 };
-  for (let count = 0; ; count++) {
-    try {
-      return await attempt(signal);
-    } catch (error) {
-      caller?.throwIfAborted();
-      if (deadline.aborted) throw timedOut(what, policy, error);
-      const code = error instanceof ObjectStoreError ? error.code : undefined;
-      if (code !== 'UNAVAILABLE' && code !== 'THROTTLED') throw error;
-      const attemptsMax = code === 'THROTTLED' ? policy.throttledAttemptsMax : policy.attemptsMax;
-      if (++failures[code] >= attemptsMax) throw error;
-      policy.onRetry?.(code);
-      const pause = backoffMs(count, { firstMs: policy.pauseMs, maxMs: pauseMsMax });
-      await sleep(pause, undefined, { signal }).catch(() => {
-        caller?.throwIfAborted();
-        throw timedOut(what, policy, error);
-      });
-    }
+  let lastError: unknown;
+  function when(error: unknown): boolean {
+    const code = error instanceof ObjectStoreError ? error.code : undefined;
+    if (code !== 'UNAVAILABLE' && code !== 'THROTTLED') return false;
+    if (++failures[code] >= (code === 'THROTTLED' ? policy.throttledAttemptsMax : policy.attemptsMax)) return false;
+    policy.onRetry?.(code);
+    return true;
+  }
+  function noteError(error: unknown): never {
+    lastError = error;
+    throw error;
+  }
+  try {
+    return await retry(() => attempt(signal).catch(noteError), {
+      when,
+      backoff: { firstMs: policy.pauseMs, maxMs: pauseMsMax },
+      signal,
+    });
+  } catch (error) {
+    caller?.throwIfAborted();
+    throw deadline.aborted ? timedOut(what, policy, lastError) : error;
   }
 }
 

@@ -3,7 +3,7 @@ import { type GrpcError, Status } from '@signaldb/grpc';
 import { SeriesRegistry } from '@signaldb/otlp-rows';
 import { type LogEnd, lostRangesMax } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
-import { aborted, createBackoff } from '@signaldb/runtime/async';
+import { aborted, retry } from '@signaldb/runtime/async';
 import { type Log, type LogRecord, openLog } from '@signaldb/wal';
 import { lostLsnsOf } from '../admission.ts';
 import { type Forwarder, startForwarder } from '../forward/forwarder.ts';
@@ -135,14 +135,7 @@ async function drained(
   log: { readonly logId: string; readonly epoch: number },
   signal: AbortSignal,
 ): Promise<void> {
-  const backoff = createBackoff();
-  for (;;) {
-    signal.throwIfAborted();
-    try {
-      return await controlPlane.drainLog(log);
-    } catch (error) {
-      if ((error as GrpcError).code === Status.FAILED_PRECONDITION) throw error; // another acceptor has the WAL now
-    }
-    await backoff.wait(signal);
-  }
+  // FAILED_PRECONDITION means that another acceptor has the WAL now.
+  const when = (error: unknown) => (error as GrpcError).code !== Status.FAILED_PRECONDITION;
+  await retry(() => controlPlane.drainLog(log), { when, backoff: {}, signal });
 }

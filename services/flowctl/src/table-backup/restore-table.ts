@@ -10,6 +10,7 @@ import {
   type TableMetadata,
 } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { retry } from '@signaldb/runtime/async';
 import { acceptedAfterProperty, lastDropMs } from '@signaldb/tables';
 import { relocateDeletes } from '../store/relocate-deletes.ts';
 import type { BackupIndex, BackupTable } from './backup-index.ts';
@@ -94,19 +95,16 @@ async function takePlace(
 ): Promise<string | undefined> {
   const replacedAs = nameOfReplaced(name);
   const own = withoutMarks(metadata);
-  for (let attempt = 1; ; attempt++) {
+  async function replace(): Promise<string | undefined> {
     const { metadata: other, 'metadata-location': location } = await catalog.loadTable(tenant, name);
     // The same command may be running twice. Both restore the table with the same files, which two tables can't share.
     if (other['table-uuid'] === own['table-uuid']) return undefined;
     const properties = { ...own.properties, ...copiedMarks(other) };
     const uri = await write({ ...own, properties });
-    try {
-      await catalog.registerTable(tenant, name, uri, { replaced: { location: location!, name: replacedAs } });
-      return replacedAs;
-    } catch (error) {
-      if (!isCatalogError(error, 'CommitFailedException') || attempt === attemptsMax) throw error;
-    }
+    await catalog.registerTable(tenant, name, uri, { replaced: { location: location!, name: replacedAs } });
+    return replacedAs;
   }
+  return retry(replace, { when: (error) => isCatalogError(error, 'CommitFailedException'), attemptsMax });
 }
 
 interface CopiedTable {

@@ -30,18 +30,21 @@ it.each<[string, string, (files: SideFiles, key: string) => Promise<unknown>]>([
     'series index',
     '.series',
     async (files, key) => {
-      const opened = await files.getInParts(fileOf(key), { name: 'seriesIndex', key }, async (read) => {
+      const opened = await files.getInParts(fileOf(key), { name: 'seriesIndex', key }, async (read, onDamaged) => {
         const [first] = await read(0, 1);
+        if (first === undefined) onDamaged(new Error('damaged'));
         return first === undefined ? undefined : { first, bytes: 1 };
       });
       return opened?.first;
     },
   ],
-])('finds a %s that compaction adds later, keeps it, and ignores a damaged one', async (_, suffix, read) => {
+])('finds a %s that compaction adds later, keeps it, and reports a damaged one', async (_, suffix, read) => {
   let nowMs = 0;
   const origins = { store } as FileOrigins;
   const caches = createCaches({ part: () => 10_000 });
-  const files = new SideFiles({ origins, caches, now: () => nowMs });
+  const reports: string[] = [];
+  const onFallback = (...report: string[]) => void reports.push(report.join(' '));
+  const files = new SideFiles({ origins, caches, onFallback, now: () => nowMs });
   const get = (key: string) => read(files, key);
   expect(await get('a.parquet')).toBeUndefined();
   await store.put(`a.parquet${suffix}`, Uint8Array.of(7));
@@ -53,6 +56,7 @@ it.each<[string, string, (files: SideFiles, key: string) => Promise<unknown>]>([
   expect(await get('a.parquet')).toBe(7);
   await store.put(`b.parquet${suffix}`, new Uint8Array());
   expect(await get('b.parquet')).toBeUndefined();
+  expect(reports).toEqual([expect.stringMatching(`^side_file_damaged .*b.parquet${suffix}: damaged$`)]);
   forgetFiles(caches, () => true);
   expect(caches.traceFilters.bytes + caches.sideFiles.bytes).toBe(0);
 });

@@ -15,8 +15,8 @@ export const logOpener = ({ rowGroups, sideFiles }: ScanContext, tenant: string)
     const { key, groups, isAltered } = await open();
     const summaryOf = logSummaries(async () => {
       const name = 'logSummary';
-      const summary = await sideFiles.getInParts(file, { name, key }, (read) =>
-        openSummary<SummaryInfo>(read, { cache: rowGroups.cache, key }),
+      const summary = await sideFiles.getInParts(file, { name, key }, (read, onDamaged) =>
+        openSummary<SummaryInfo>(read, { cache: rowGroups.cache, key }, onDamaged),
       );
       if (summary === undefined) sideFiles.noteMissing(file, { tenant, name });
       return summary;

@@ -35,8 +35,8 @@ export async function openPointFile(
   const cache = placeIn(rowGroups.cache, `${key}\0\0`);
   const indexFor = (groups?: readonly RowGroup[]) =>
     file.source.kind === 'object' && isSortedFile(file.source.uri)
-      ? sideFiles.getInParts(file, { name: 'seriesIndex', key }, (read) =>
-          openSeriesIndex(read, table, { rowGroups: groups, cache }),
+      ? sideFiles.getInParts(file, { name: 'seriesIndex', key }, (read, onDamaged) =>
+          openSeriesIndex(read, table, { rowGroups: groups, cache, onDamaged }),
         )
       : undefined;
   const isAsWritten = key === fileId(file.source);

@@ -5,7 +5,7 @@ import { decodeHeadParts, type HeadTable, plainSeries, readHead } from '@signald
 import { headAction } from '@signaldb/protocol';
 import type { FileOrigins } from '../files/fetch-file.ts';
 import { fromWriter } from '../files/from-writer.ts';
-import type { TenantTables } from '../row-groups/scan-tables.ts';
+import type { ScanContext, TenantTables } from '../row-groups/scan-tables.ts';
 
 /** Finds listed generations in the writer of the single process. Throws NOT_FOUND if one is gone. */
 export type LocalHead = (tenant: string, generations: readonly string[]) => readonly HeadTable[];
@@ -19,13 +19,15 @@ export interface HeadOrigins {
 type HeadReader = Pick<MetricStore, 'head' | 'plainSeries'>;
 type Pacing = Pick<MetricStore, 'slice'> & { readonly signal: AbortSignal };
 
+type HeadQuery = Parameters<typeof plainSeries>[3];
+
 const timeoutMs = 60_000;
 
 const finite = (timeMs: number): number | undefined => (Number.isFinite(timeMs) ? timeMs : undefined);
 
 /** Reads the generations among the listed files. Its functions fail if one is gone (`isFileGone`). */
 export function headReader(
-  { origins, localHead }: HeadOrigins,
+  { origins, localHead, rowGroups }: HeadOrigins & Pick<ScanContext, 'rowGroups'>,
   { tenant, tables }: TenantTables,
   pacing: Pacing,
 ): HeadReader {
@@ -42,7 +44,7 @@ export function headReader(
         tenant,
         [...byWriter.values()].flatMap((names) => [...names]),
       ),
-      pacing,
+      { slice: pacing.slice, cache: rowGroups.cache },
     );
   return {
     async head(request) {
@@ -54,14 +56,14 @@ export function headReader(
   };
 }
 
-function localReader(tables: readonly HeadTable[], { slice }: Pacing): HeadReader {
+function localReader(tables: readonly HeadTable[], query: HeadQuery): HeadReader {
   return {
-    plainSeries: (selection, rules) => plainSeries(tables, selection, rules, slice),
+    plainSeries: (selection, rules) => plainSeries(tables, selection, rules, query),
     async head(request) {
       const parts: Uint8Array[] = [];
       for (const part of readHead(tables, request)) {
         if (part) parts.push(part);
-        await slice.pause();
+        await query.slice.pause();
       }
       return decodeHeadParts(parts);
     },

@@ -11,6 +11,7 @@ import type { DuckPool } from '../duckdb/duck-pool.ts';
 import { isFileGone } from '../files/fetch-file.ts';
 import { Outcome } from '../query/outcome.ts';
 import { allColumns } from '../tables/read-sql.ts';
+import { restarting } from '../tables/restarts.ts';
 import { type OpenTables, readError, type TableReader } from '../tables/table-reader.ts';
 import { type StatementAtHand, sqlError } from './errors/sql-errors.ts';
 import type { TableList } from './metadata/table-list.ts';
@@ -52,8 +53,6 @@ export interface Description {
   /** With this in its ticket, a query has the described columns, even if its tables and views change. */
   readonly announcement?: string;
 }
-
-const attemptsMax = 3;
 
 /** Runs the SQL of users, in a process for each tenant. */
 export class SqlService {
@@ -316,15 +315,15 @@ export class SqlService {
     const bounds = await this.#tables.boundsOf(sandbox, statement, params, signal);
     // The types of a query with parameters aren't announced, because they may depend on the values.
     const rowQuery = { ...query, areTypesKnown: params.length === 0 };
-    for (let attempt = 1; ; attempt++) {
+    return restarting(['fileGone'], async () => {
       const open = await this.#tables.open(tenant, { ...statement, part }, bounds, outcome, signal);
       try {
         return { open, result: await run(await this.#tables.rowViews(open, statement, bounds, rowQuery)) };
       } catch (error) {
         open.close();
-        if (!isFileGone(error) || attempt === attemptsMax) throw error;
+        throw error;
       }
-    }
+    });
   }
 
   /** The error as clients see it. */

@@ -13,13 +13,13 @@ it.each([
   ['no rows in the range', [file(100, 0n, 99n)], { min: 100n }, 2, []],
   ['a file without bounds', [file(100)], {}, 2, []],
 ])('divides %s', (_, files, range, parts, borders) => {
-  expect(divideRows(files, range, () => parts).borders).toEqual(borders);
+  expect(divideRows(files, range, () => parts)).toEqual(borders);
 });
 
 it('keeps a border at a whole hour while the range moves', () => {
   const minute = 60_000_000_000n;
   const files = [file(1e6, 0n, 20_000n * minute)];
   const bordersAt = (start: bigint) =>
-    divideRows(files, { min: start * minute, max: (start + 10_080n) * minute }, () => 2).borders;
+    divideRows(files, { min: start * minute, max: (start + 10_080n) * minute }, () => 2);
   expect([5n, 19n, 33n].map(bordersAt)).toEqual(Array(3).fill([85n * 60n * minute]));
 });

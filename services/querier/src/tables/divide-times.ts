@@ -10,18 +10,11 @@ export interface DivisionRequest extends Omit<DivideRequest, 'parts'> {
   readonly partsOf: (rows: number) => number;
 }
 
-export interface Division {
-  /** An estimate of the rows in the range. */
-  readonly rows: number;
-  /** The times between the parts. A part begins at its border. */
-  readonly borders: bigint[];
-}
-
-/** Rows that aren't committed yet are few, and don't count. */
+/** Returns the times at which the parts after the first begin. Rows that aren't committed yet are few, and don't count. */
 export async function divideRange(
   reader: Pick<TableReader, 'committedFiles'>,
   { tenant, signal, start, end, partsOf }: DivisionRequest,
-): Promise<Division> {
+): Promise<bigint[]> {
   const times = { min: start, max: end };
   const files = await Promise.all(signals[signal].tables.map(({ name }) => reader.committedFiles(tenant, name, times)));
   return divideRows(files.flat(), times, partsOf);
@@ -39,13 +32,13 @@ export function divideRows(
   files: readonly Pick<TableFile, 'rows' | 'times'>[],
   range: TimeRange,
   partsOf: DivisionRequest['partsOf'],
-): Division {
+): bigint[] {
   const spreads = files.flatMap(({ rows, times }) => {
     if (times.min === undefined || times.max === undefined) return [];
     const { min, max } = intersection(times, range) as { min: bigint; max: bigint };
     return min > max ? [] : [{ min, max, rowsPerNs: rows / Number(times.max - times.min + 1n) }];
   });
-  if (spreads.length === 0) return { rows: 0, borders: [] };
+  if (spreads.length === 0) return [];
   const rowsBefore = (time: bigint): number =>
     spreads.reduce(
       (sum, { min, max, rowsPerNs }) => sum + rowsPerNs * Math.max(0, Number((time > max ? max + 1n : time) - min)),
@@ -67,5 +60,5 @@ export function divideRows(
     }
     if (from * unit > first) borders.add(from * unit);
   }
-  return { rows, borders: [...borders] };
+  return [...borders];
 }

@@ -2,7 +2,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { isCatalogError, loadTable, MarkError } from '@signaldb/iceberg';
 import type { TablePart } from '@signaldb/protocol';
 import { allTime, nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
-import { createBackoff } from '@signaldb/runtime/async';
+import { retry } from '@signaldb/runtime/async';
 import { signalTableOf } from '@signaldb/tables';
 import pMap from 'p-map';
 import type { TailRequest } from '../barrier/ask-logs.ts';
@@ -13,9 +13,9 @@ import { Outcome } from '../query/outcome.ts';
 import { ListedFiles, type ListedFilesOptions } from './listed-files.ts';
 import { listedRowsOf, TailMovedError } from './listed-rows.ts';
 import { ReadViews } from './read-views.ts';
+import { restarting, storeError, unreadable } from './restarts.ts';
 import { type TableOverview, tableOverview } from './table-overview.ts';
 import { type SnapshotOptions, type TableSnapshot, takePart, takeSnapshot } from './table-snapshot.ts';
-import { storeError, unreadable, whileFilesVanish } from './vanishing-files.ts';
 
 /** The tables that a query reads, and the times of the rows that it needs. */
 export interface ReadRequest {
@@ -112,18 +112,16 @@ export class TableReader {
   async #openSettled(request: ReadRequest, outcome: Outcome): Promise<OpenTables> {
     this.#lastTenant = request.tenant;
     let untilMs: number | undefined;
-    const backoff = createBackoff({ firstMs: 25, maxMs: 250 });
-    for (let areMarksStale = false; ; areMarksStale = true) {
-      try {
-        const open = await this.#open({ ...request, areMarksStale }, outcome);
-        for (const [name, { columns }] of open.tables) this.#options.onTable?.(`${request.tenant}/${name}`, columns);
-        return open;
-      } catch (error) {
-        untilMs ??= performance.now() + this.#options.logMoveWaitMsMax; // The barrier may have waited as long already.
-        if (!(error instanceof TailMovedError) || performance.now() > untilMs) throw readError(error);
-      }
-      await backoff.wait();
-    }
+    const when = (error: unknown) => {
+      untilMs ??= performance.now() + this.#options.logMoveWaitMsMax; // The barrier may have waited as long already.
+      return error instanceof TailMovedError && performance.now() <= untilMs;
+    };
+    const attempt = (count: number) => this.#open({ ...request, areMarksStale: count > 1 }, outcome);
+    const open = await retry(attempt, { when, backoff: { firstMs: 25, maxMs: 250 } }).catch((error) =>
+      Promise.reject(readError(error)),
+    );
+    for (const [name, { columns }] of open.tables) this.#options.onTable?.(`${request.tenant}/${name}`, columns);
+    return open;
   }
 
   /**
@@ -135,7 +133,7 @@ export class TableReader {
     outcome: Outcome,
     work: (open: readonly OpenTables[]) => Promise<T>,
   ): Promise<T> {
-    return whileFilesVanish(async () => {
+    return restarting(['fileGone'], async () => {
       outcome.restart();
       // If one request fails, the others needn't be closed: they hold nothing until a file is used.
       const openOne = (request: ReadRequest) => this.#openSettled(request, outcome);

@@ -40,7 +40,7 @@ const partsInThreads = [
 
 /** Creates the pool of query threads, within the memory budget. No thread starts before a query needs it. */
 export function createThreads(deps: ThreadsDeps): { readonly pool: ThreadPool; readonly placement: QueryPlacement } {
-  const { config, memory, logger, metrics, engines, caches, divide } = deps;
+  const { config, memory, logger, metrics, engines, caches, divide, onFallback } = deps;
   const size =
     config.engineThreadsMax ??
     Math.min(availableParallelism(), defaultThreadsMax, Math.floor(memory.bytesMax / budgetBytesPerThread));
@@ -58,6 +58,7 @@ export function createThreads(deps: ThreadsDeps): { readonly pool: ThreadPool; r
     options: { config, parts, storeDir: localFolders(deps.origins.store)[0] },
     procedures: mainProcedures(deps),
     onUsage: trimMain,
+    onFallback,
     onEnd({ end, cause }) {
       if (end === 'closed') return;
       countEnd(end);
@@ -70,7 +71,7 @@ export function createThreads(deps: ThreadsDeps): { readonly pool: ThreadPool; r
   memory.track('querier.columns', { bytes: () => 0, shrink: (bytes) => pool.shrink(bytes) });
   const { answers } = engines;
   const afterMs = config.engineThreadAfterMs;
-  return { pool, placement: new QueryPlacement({ answers, pool, divide, afterMs, onLongQuery: trimMain }) };
+  return { pool, placement: new QueryPlacement({ answers, pool, divide, afterMs, onFallback, onQueryEnd: trimMain }) };
 }
 
 /** One thread's limits. Caches are divided, but not the limits beyond which a query fails. */

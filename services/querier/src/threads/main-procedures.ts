@@ -1,3 +1,4 @@
+import type { OnFallback } from '@signaldb/runtime/fallbacks';
 import type { AnswersDeps } from '../create-answers.ts';
 import { readBatches } from '../files/read-batches.ts';
 import { Outcome } from '../query/outcome.ts';
@@ -5,13 +6,15 @@ import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { transferable } from './channel.ts';
 import { decodeFile, encodeBatch, encodeFile, type MainProcedures, type SentTable } from './messages.ts';
 
-export type MainDeps = Pick<AnswersDeps, 'reader' | 'origins' | 'deletedRows'> & Pick<MainProcedures, 'wantSideFile'>;
+export type MainDeps = Pick<AnswersDeps, 'reader' | 'origins' | 'deletedRows'> &
+  Pick<MainProcedures, 'wantSideFile'> & { readonly onFallback: OnFallback };
 
 /** What the main thread does for query threads. */
-export function mainProcedures({ reader, origins, deletedRows, wantSideFile }: MainDeps): MainProcedures {
+export function mainProcedures({ reader, origins, deletedRows, wantSideFile, onFallback }: MainDeps): MainProcedures {
   const { store, clients } = origins;
   return {
     wantSideFile,
+    fallback: (report) => onFallback(...report),
     list({ requests, known }) {
       const outcome = new Outcome();
       return reader.use(requests, outcome, async (listed) => ({

@@ -1,9 +1,11 @@
 // What the main thread and a query thread offer each other. The main thread keeps all connections and the read barrier.
+
 import { decodeIpcStream, encodeIpcStream } from '@signaldb/flight/codec';
 import { FileProjection, type NewDataFile, type TableMetadata } from '@signaldb/iceberg';
 import type { QueryOutcome } from '@signaldb/protocol';
 import type { MemoryPart } from '@signaldb/runtime';
 import type { CacheUsage } from '@signaldb/runtime/cache';
+import type { OnFallback } from '@signaldb/runtime/fallbacks';
 import type { RecordBatch } from 'apache-arrow';
 import type { QuerierConfig } from '../config.ts';
 import type { ReadBatchesOptions } from '../files/read-batches.ts';
@@ -51,6 +53,7 @@ export interface MainProcedures {
   batches(request: { readonly files: readonly TableFile[] } & Omit<ReadBatchesOptions, 'signal'>): Promise<Buffers>;
   deletedRows(request: { tenant: string; file: SentFile; metadata: TableMetadata | undefined }): Promise<Uint32Array>;
   wantSideFile(request: WantedSideFile): void;
+  fallback(report: Parameters<OnFallback>): void;
   getObject(request: { uri: string; range: { offset: number; length: number } | undefined }): Promise<Buffers>;
   askWriter(request: { location: string; type: string; body: Uint8Array; timeoutMs?: number }): Promise<Buffers>;
 }

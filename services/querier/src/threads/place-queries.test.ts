@@ -9,7 +9,7 @@ function open({ canStart = true } = {}) {
   const events: string[] = [];
   const tags = async ({ q }: { q: string }, { signal }: QueryRun) => {
     events.push(`main ${q}`);
-    while (q === 'long' && !events.includes('no thread')) await setImmediate(undefined, { signal });
+    while (q.includes('long') && !events.includes('no thread')) await setImmediate(undefined, { signal });
     return [];
   };
   const pool: PlacementOptions['pool'] = {
@@ -26,11 +26,13 @@ function open({ canStart = true } = {}) {
       return { batches: [], outcome: { ...new Outcome().summary, reasons: ['a gap in /data'] } };
     },
   };
-  const answers = { tags } as unknown as Answers;
-  const placement = new QueryPlacement({ answers, pool, divide: Promise.reject, afterMs: 1, onLongQuery() {} });
-  async function ask(q: string, start = 0n, end = 1000n) {
+  const answers = { tags, metrics: tags } as unknown as Answers;
+  const divide = () => Promise.reject(new Error('no catalog'));
+  const onFallback = (reason: string, cause: string) => void events.push(`${reason} ${cause}`);
+  const placement = new QueryPlacement({ answers, pool, divide, afterMs: 1, onFallback });
+  async function ask(q: string, start = 0n, end = 1000n, kind = 'tags') {
     const outcome = new Outcome((text) => text.replace('/data', '…'));
-    const ticket: AnsweredTicket = { kind: 'tags', tenant: 'a', q, start, end, limit: 1 };
+    const ticket = { kind, tenant: 'a', q, start, end, step: 1n, limit: 1 } as AnsweredTicket;
     await placement.answer(ticket, { outcome, signal: new AbortController().signal });
     return outcome.reasons;
   }
@@ -57,8 +59,17 @@ it('continues on the main thread if no thread can start', async () => {
 });
 
 it.each([
-  [1100, 0, ['main']],
-  [1100, 5000, ['main']],
+  ['{ name = "long" } | rate()', ['division_failed Error: no catalog']],
+  ['long, and invalid', []],
+])('runs %s whole if it cannot be divided, and reports %j', async (q, reports) => {
+  const { events, ask } = open();
+  await ask(q, 0n, 1000n, 'metrics');
+  expect(events).toEqual([`main ${q}`, ...reports, 'thread 1']);
+});
+
+it.each([
+  [600, 0, ['main']],
+  [600, 5000, ['main']],
   [1300, 0, ['main', 'thread']],
   [1300, Infinity, ['main']],
 ])('runs PromQL whose plan shows %d ms, and %d undivided, in %j', async (plannedMs, undividedMs, expected) => {
@@ -67,8 +78,7 @@ it.each([
   async function promql(_: unknown, { signal, onPlanned }: QueryRun) {
     places.push('main');
     onPlanned!(plannedMs, undividedMs);
-    if (undividedMs > 0) planned.resolve();
-    // The plan counts once the query has been placed, for which it has to use some CPU time.
+    if (undividedMs === Infinity) planned.resolve();
     const isPlaced = planned.promise.then(() => setTimeout(60, true));
     while (expected.length > 1 || !(await Promise.race([isPlaced, false]))) await setImmediate(undefined, { signal });
     return [];
@@ -87,7 +97,7 @@ it.each([
     },
   };
   const answers = { promql } as unknown as Answers;
-  const placement = new QueryPlacement({ answers, pool, divide: Promise.reject, afterMs: undefined, onLongQuery() {} });
+  const placement = new QueryPlacement({ answers, pool, divide: async () => [], afterMs: undefined, onFallback() {} });
   const ticket: AnsweredTicket = { kind: 'promql', tenant: 'a', q: 'up', startMs: 0, endMs: 0 };
   await placement.answer(ticket, { outcome: new Outcome(), signal: new AbortController().signal });
   expect(places).toEqual(expected);

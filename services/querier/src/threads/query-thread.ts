@@ -4,6 +4,7 @@ import { Worker } from 'node:worker_threads';
 import { orAborted } from '@signaldb/runtime/async';
 import type { Answer } from '@signaldb/split';
 import type { AnsweredTicket } from '../query/answers.ts';
+import { RestartError } from '../tables/restarts.ts';
 import { Channel } from './channel.ts';
 import {
   decodeBatch,
@@ -17,11 +18,15 @@ import {
 export type ThreadEnd = 'overrun' | 'memory' | 'crashed' | 'closed';
 
 /** The thread of a query has ended, perhaps because of another query. */
-export class ThreadEndedError extends Error {
+export class ThreadEndedError extends RestartError {
   readonly end: ThreadEnd;
 
   constructor(end: ThreadEnd, cause?: unknown) {
-    super(`the query's thread has ended (${end})`, { cause });
+    super(
+      end === 'memory' || end === 'crashed' ? 'threadCrashed' : 'threadEnded',
+      `the query's thread has ended (${end})`,
+      { cause },
+    );
     this.end = end;
   }
 }

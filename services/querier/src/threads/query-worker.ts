@@ -63,6 +63,7 @@ const engines = createAnswers({
   sideFiles: new SideFiles({
     origins,
     caches,
+    onFallback: (...report) => void main.call('fallback', report).catch(() => {}),
     onWanted: (wanted) => void main.call('wantSideFile', wanted).catch(() => {}),
   }),
   fetchBatches: remoteBatches(main, batches),

@@ -5,8 +5,8 @@ import type { FileOrigins } from '../files/fetch-file.ts';
 import { fileId, type TableFile } from '../files/table-file.ts';
 import type { RowGroups } from '../row-groups/row-groups.ts';
 import type { TableLister } from '../row-groups/scan-tables.ts';
+import { restarting, storeError } from '../tables/restarts.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
-import { whileFilesVanish } from '../tables/vanishing-files.ts';
 import type { Channel } from './channel.ts';
 import { decodeBatch, decodeFile, type MainProcedures, type TableDefinition } from './messages.ts';
 
@@ -18,7 +18,7 @@ export function remoteLister(main: Main): TableLister {
   const definitions = new Cache<readonly [number, TableDefinition], number>({ entriesMax: definitionsMax });
   return {
     use: (all, outcome, work) =>
-      whileFilesVanish(async () => {
+      restarting(['fileGone'], async () => {
         outcome.restart();
         // Other queries may evict definitions during the call.
         const known = new Map(definitions.values());
@@ -37,7 +37,7 @@ export function remoteLister(main: Main): TableLister {
           return { tables };
         });
         return work(listed);
-      }),
+      }).catch((error) => Promise.reject(storeError(error))),
   };
 }
 

@@ -3,8 +3,10 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import type { MemoryPart } from '@signaldb/runtime';
 import { Turns } from '@signaldb/runtime/async';
 import type { CacheUsage } from '@signaldb/runtime/cache';
+import type { OnFallback } from '@signaldb/runtime/fallbacks';
 import type { Answer } from '@signaldb/split';
 import type { AnsweredTicket } from '../query/answers.ts';
+import { restarting } from '../tables/restarts.ts';
 import { bundleName, cachedBundle } from './bundle-worker.ts';
 import { QueryThread, type QueryThreadOptions, ThreadEndedError } from './query-thread.ts';
 
@@ -14,6 +16,7 @@ export interface ThreadPoolOptions extends Pick<QueryThreadOptions, 'options' | 
   /** How long a thread is kept after its last query. */
   readonly idleMsMax: number;
   readonly stopMsMax?: number;
+  readonly onFallback: OnFallback;
   /** Replaces the threads' code. */
   readonly program?: string;
 }
@@ -59,21 +62,13 @@ export class ThreadPool {
     await this.#thread(index).ready;
   }
 
-  /**
-   * Runs a query in a thread. If the thread is ended because of another query, this one starts again. After a crash,
-   * nobody knows which query caused it. So each of them starts again in a thread of its own, one after the other.
-   */
-  async answer(index: number, ticket: AnsweredTicket, signal: AbortSignal): Promise<Answer> {
-    for (;;) {
-      try {
-        return await this.#thread(index).answer(ticket, signal);
-      } catch (error) {
-        signal.throwIfAborted();
-        if (!(error instanceof ThreadEndedError)) throw error;
-        if (error.end === 'memory' || error.end === 'crashed')
-          return this.#isolation.run(() => this.#answerAlone(ticket, signal));
-      }
-    }
+  /** Runs a query in a thread. After a crash, its queries start again one after the other, each in a thread of its own. */
+  answer(index: number, ticket: AnsweredTicket, signal: AbortSignal): Promise<Answer> {
+    return restarting(['threadEnded', 'threadCrashed'], (reason) => {
+      signal.throwIfAborted();
+      if (reason === 'threadCrashed') return this.#isolation.run(() => this.#answerAlone(ticket, signal));
+      return this.#thread(index).answer(ticket, signal);
+    });
   }
 
   async #answerAlone(ticket: AnsweredTicket, signal: AbortSignal): Promise<Answer> {
@@ -82,7 +77,8 @@ export class ThreadPool {
     try {
       return await thread.answer(ticket, signal);
     } catch (error) {
-      if (!(error instanceof ThreadEndedError) || error.end !== 'memory') throw error;
+      if (!(error instanceof ThreadEndedError)) throw error;
+      if (error.end !== 'memory') throw new Error(error.message, { cause: error.cause });
       const message = 'the query filled the JavaScript heap (Node’s flag --max-old-space-size); read fewer rows';
       throw new GrpcError(Status.RESOURCE_EXHAUSTED, message);
     } finally {
@@ -125,7 +121,7 @@ export class ThreadPool {
     const running = this.#threads.get(index);
     if (running) return running;
     const { program, idleMsMax, stopMsMax = 2000, onEnd } = this.#options;
-    this.#program ??= program === undefined ? findProgram() : Promise.resolve(program);
+    this.#program ??= program === undefined ? findProgram(this.#options.onFallback) : Promise.resolve(program);
     this.#timer ??= setInterval(() => this.#endIdle(), Math.min(checkMsMax, idleMsMax)).unref();
     const thread: QueryThread = new QueryThread({
       ...this.#options,
@@ -155,7 +151,10 @@ export class ThreadPool {
 }
 
 /** The bundle is beside the compiled program. In a checkout that is read-only, threads run the sources. */
-async function findProgram(): Promise<string> {
+export async function findProgram(onFallback: OnFallback, bundle = cachedBundle): Promise<string> {
   if (!import.meta.url.endsWith('.ts')) return join(import.meta.dirname, bundleName);
-  return cachedBundle().catch(() => join(import.meta.dirname, 'query-worker.ts'));
+  return bundle().catch((error) => {
+    onFallback('bundle_failed', String(error));
+    return join(import.meta.dirname, 'query-worker.ts');
+  });
 }

@@ -13,8 +13,8 @@ export async function summaryOf(
 ): Promise<SpanSummary | undefined> {
   if (file.rows < summarizedRowsMin || file.deletes?.length) return undefined;
   const key = fileId(file.source);
-  const summary = await sideFiles.getInParts(file, { name: 'spanSummary', key }, (read) =>
-    openSummary<BlockInfo>(read, { cache, key }),
+  const summary = await sideFiles.getInParts(file, { name: 'spanSummary', key }, (read, onDamaged) =>
+    openSummary<BlockInfo>(read, { cache, key }, onDamaged),
   );
   if (summary === undefined) sideFiles.noteMissing(file, { tenant, name: 'spanSummary' });
   // The columns of other engines' files may have no ids, so they can't be compared one by one.

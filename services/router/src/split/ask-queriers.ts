@@ -41,7 +41,7 @@ export async function askQueriers(
   const planning = plan(queriers, ticket, {
     signal,
     timeoutMs: whole ? Math.min(timeoutMs, planningMsMax) : timeoutMs,
-  });
+  }).catch((error) => void (signal.aborted || source.onFallback?.('division_failed', String(error))));
   const planned = await (whole ? Promise.race([planning, whole.then(() => undefined)]) : planning);
   if (!planned) return whole ?? run(queriers, ticket);
   cancelWhole.abort();
@@ -54,19 +54,15 @@ export async function askQueriers(
   return merged ?? run(source.queriers(), ticket);
 }
 
-/** Undefined if the query can't be split, for example because it is invalid or the querier is of an earlier version. */
+/** Undefined if the query is of a kind that isn't divided. */
 async function plan(queriers: readonly Querier[], ticket: Ticket, options: { signal: AbortSignal; timeoutMs: number }) {
-  try {
-    const split = await splitOf(ticket);
-    if (!split) return undefined;
-    const request = { ...split.rows, tenant: ticket.tenant, parts: Math.min(subqueriesMax, queriers.length) };
-    // The first querier is busy with the whole query.
-    const [division] = await runAction({ queriers: () => rotate(queriers, 1) }, divideTimes, request, options);
-    const subqueries = split.subqueries(division!.borders);
-    return subqueries.length > 1 ? { split, subqueries } : undefined;
-  } catch {
-    return undefined;
-  }
+  const split = await splitOf(ticket);
+  if (!split) return undefined;
+  const request = { ...split.rows, tenant: ticket.tenant, parts: Math.min(subqueriesMax, queriers.length) };
+  // The first querier is busy with the whole query.
+  const [division] = await runAction({ queriers: () => rotate(queriers, 1) }, divideTimes, request, options);
+  const subqueries = split.subqueries(division!.borders);
+  return subqueries.length > 1 ? { split, subqueries } : undefined;
 }
 
 /**

@@ -5,6 +5,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { loadTable } from '@signaldb/iceberg';
 import { type PipelineSpec, readPipeline } from '@signaldb/pipeline';
 import type { PipelineChange, PipelineRecord } from '@signaldb/protocol';
+import { retry } from '@signaldb/runtime/async';
 import { signalViews } from '@signaldb/tables';
 import type { RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
@@ -39,23 +40,20 @@ export async function changePipeline(
   { tenant, name }: Place,
   changeOf: (before: PipelineRecord | undefined) => PipelineChange['change'] | undefined,
 ): Promise<void> {
-  for (let attempt = 1; ; attempt++) {
+  async function attempt() {
     const before = await recordOf({ controlPlane }, { tenant, name });
     const change = changeOf(before);
-    if (change === undefined) return;
-    try {
-      await controlPlane.pipelines.change({ tenant, name, epoch: before?.epoch ?? 0, change });
-    } catch (error) {
-      if (error instanceof GrpcError && error.code === Status.ABORTED && attempt < attemptsMax) continue;
-      throw error;
-    }
-    const kept = change === null ? [] : sourcesOf(name, change.yaml ?? before?.yaml);
-    for (const { table, hold } of sourcesOf(name, before?.yaml)) {
-      if (kept.some((other) => other.table === table && other.hold === hold)) continue;
-      const { properties = {} } = (await loadTable(catalog, tenant, table)) ?? {};
-      if (hold in properties) await setProperty(catalog, { tenant, table }, hold, undefined);
-    }
-    return;
+    if (change !== undefined) await controlPlane.pipelines.change({ tenant, name, epoch: before?.epoch ?? 0, change });
+    return { before, change };
+  }
+  const when = (error: unknown) => error instanceof GrpcError && error.code === Status.ABORTED;
+  const { before, change } = await retry(attempt, { when, attemptsMax });
+  if (change === undefined) return;
+  const kept = change === null ? [] : sourcesOf(name, change.yaml ?? before?.yaml);
+  for (const { table, hold } of sourcesOf(name, before?.yaml)) {
+    if (kept.some((other) => other.table === table && other.hold === hold)) continue;
+    const { properties = {} } = (await loadTable(catalog, tenant, table)) ?? {};
+    if (hold in properties) await setProperty(catalog, { tenant, table }, hold, undefined);
   }
 }
 

@@ -1,7 +1,7 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { appendFiles, isCatalogError, MarkMovedError, sameMark, type TableMetadata } from '@signaldb/iceberg';
 import type { LogStreamLevel } from '@signaldb/protocol';
-import { within } from '@signaldb/runtime/async';
+import { retry, within } from '@signaldb/runtime/async';
 import { unionFields } from '../columns/schema-groups.ts';
 import { isUnstorable } from '../columns/table-layout.ts';
 import type { Slot } from '../pacing/commit-slots.ts';
@@ -90,17 +90,14 @@ class RepeatedWritesError extends Error {
 }
 
 /** Returns the files that were committed, if any. Each further round leaves out more runs, so their number limits the rounds. */
-async function storeAndAppend(commit: Commit): Promise<ColdFile[] | undefined> {
+function storeAndAppend(commit: Commit): Promise<ColdFile[] | undefined> {
   const { table, shares } = commit;
-  for (;;) {
+  async function attempt() {
     const cold = await store(commit);
     commit.isAcknowledged ||= acknowledge(commit, 'object_storage');
-    try {
-      return (await table.commits.during(shares, () => appendOrDiscard(commit, cold))) ? cold : undefined;
-    } catch (error) {
-      if (!(error instanceof RepeatedWritesError)) throw error;
-    }
+    return (await table.commits.during(shares, () => appendOrDiscard(commit, cold))) ? cold : undefined;
   }
+  return retry(attempt, { when: (error) => error instanceof RepeatedWritesError });
 }
 
 const runsOf = (shares: readonly Share[]): LoggedRun[] =>

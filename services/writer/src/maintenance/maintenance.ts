@@ -1,7 +1,8 @@
 // Maintains the tables that this writer is responsible for, in the background: removes old rows, combines small files,
 // expires old snapshots, and deletes files that aren't needed any more.
+
 import { type Database, openDatabase } from '@signaldb/duckdb';
-import { everyTick } from '@signaldb/runtime/async';
+import { backoffMs, everyTick } from '@signaldb/runtime/async';
 import { isTransient } from '../pacing/retry-budget.ts';
 import { FileJobs } from '../side-files/file-jobs.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
@@ -29,8 +30,7 @@ export interface MaintenanceOptions {
 }
 
 /** The pause after a table's first failure. It doubles with each further failure, up to the maximum. */
-const failurePauseMs = 60_000;
-const failurePauseMsMax = 3_600_000;
+const failureBackoff = { firstMs: 60_000, maxMs: 3_600_000 };
 const burstCheckMs = 1000;
 
 /** The failures of a table that has a problem of its own, and when its maintenance is tried again. */
@@ -218,7 +218,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   /** Counts a failure. Returns how long the table is skipped. */
   function pauseAfter(uuid: string): number {
     const count = (failing.get(uuid)?.count ?? 0) + 1;
-    const retryMs = Math.min(failurePauseMs * 2 ** (count - 1), failurePauseMsMax);
+    const retryMs = Math.round(backoffMs(count - 1, failureBackoff));
     failing.set(uuid, { count, retryAt: performance.now() + retryMs });
     return retryMs;
   }

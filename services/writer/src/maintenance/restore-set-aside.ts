@@ -2,6 +2,7 @@
 
 import { appendFiles, type TableMetadata } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { backoffMs } from '@signaldb/runtime/async';
 import { lastDropMs } from '@signaldb/tables';
 import type { SetAsideFile } from '@signaldb/tables/set-aside';
 import { RecordBatch, RecordBatchReader, Schema } from 'apache-arrow';
@@ -24,11 +25,11 @@ const bytesAtOnceMax = 16 << 20;
  * The pause after a file's first failure. It doubles with each further one, up to a limit, because queries of the table
  * fail in the meantime.
  */
-const pauseMs = 60_000;
-const pauseMsMax = 600_000;
+const backoff = { firstMs: 60_000, maxMs: 600_000 };
 
 interface FailedTry {
-  readonly pauseMs: number;
+  /** The number of failures before this one, under the same condition. */
+  readonly earlier: number;
   /** When the file is tried again, by `performance.now()`. */
   readonly at: number;
   /** The condition of the table, see `conditionOf`. When it changes, the file is tried at once. */
@@ -176,8 +177,8 @@ function postpone({ context, failed }: Round, files: readonly SetAsideFile[], co
   if (files.length === 0) return;
   for (const { key } of files) {
     const before = failed.get(key);
-    const next = before?.condition === condition ? Math.min(before.pauseMs * 2, pauseMsMax) : pauseMs;
-    failed.set(key, { pauseMs: next, at: performance.now() + next, condition });
+    const earlier = before?.condition === condition ? before.earlier + 1 : 0;
+    failed.set(key, { earlier, at: performance.now() + backoffMs(earlier, backoff), condition });
   }
   const about = { err: error, files: files.length, key: files[0]!.key };
   context.logger.info(about, 'rows that were set aside cannot go into their table yet');

@@ -1,7 +1,7 @@
 import { Status } from '@signaldb/grpc';
 import { PermanentError, type StepContext, type StepSpec } from '@signaldb/pipeline';
 import type { Delivery, DeliveryAck } from '@signaldb/proto/flowctl/component';
-import { pause } from '@signaldb/runtime/async';
+import { backoffMs, pause } from '@signaldb/runtime/async';
 import { ClientError } from 'nice-grpc';
 import type { Instance, Launched } from '../launch/launched.ts';
 import { connect, hasCode } from './connect.ts';
@@ -92,7 +92,7 @@ export class Replicas {
         if (attempt >= attemptsMax) throw new Error(`the component failed ${attempt} times: ${reason}`);
         this.#context.logger.warn({ attempt, reason }, 'a delivery failed; repeating it');
         this.#reconnect(link);
-        await pause(Math.min(2000, 25 * 2 ** attempt), this.#context.signal);
+        await pause(backoffMs(attempt - 1, {}), this.#context.signal);
       } finally {
         clearTimeout(timer);
       }

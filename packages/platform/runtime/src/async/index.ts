@@ -4,6 +4,7 @@ export { disposable } from './disposable.ts';
 export { InFlight } from './in-flight.ts';
 export { KeyedTurns } from './keyed-turns.ts';
 export { pause } from './pause.ts';
+export { retry } from './retry.ts';
 export { succeeds } from './succeeds.ts';
 export { everyTick, untilTickMs } from './ticks.ts';
 export { orAfter, within } from './time-limit.ts';

@@ -1,8 +1,10 @@
 // The series of a selector straight from a head in the same thread. That works for series that need no merging: floats
 // of remote write from one replica, each with a single id.
+
 import { PairIndex } from '@signaldb/hash';
 import type { Labels, Selection, StoredSeries } from '@signaldb/promql';
 import type { TimeSlice } from '@signaldb/query-kit';
+import type { Cache } from '@signaldb/runtime/cache';
 import { mixedSenders } from '../merge/merge-family.ts';
 import { orderOf, sortSamples } from '../merge/merge-samples.ts';
 import { contextMs } from '../merge/times.ts';
@@ -26,28 +28,34 @@ interface Selected {
 
 interface Matched {
   readonly ids: Int32Array;
-  /** An index only grows, so the ids are right as long as these stay the same. */
+  /** An index only grows, so the ids are right as long as this stays the same. */
   readonly namedSeries: number;
-  readonly replicaLabels: string;
 }
 
-/** By the matchers of a selector. Those of rules live as long as the rules do. */
-const matchedIn = new WeakMap<LabelIndex, WeakMap<HeadRequest['matchers'], Matched>>();
+interface HeadQuery {
+  readonly slice: TimeSlice;
+  /** Keeps the ids that the selectors of rules match. */
+  readonly cache: Cache;
+}
 
-async function matchingIds(labels: LabelIndex, request: HeadRequest, slice: TimeSlice): Promise<Int32Array> {
+/** Numbers for indexes and for the matchers of selectors. Only rules pass the same matchers a second time. */
+const serials = new WeakMap<object, number>();
+let lastSerial = 0;
+const serialOf = (object: object): number => serials.get(object) ?? serials.set(object, ++lastSerial).get(object)!;
+
+async function matchingIds(labels: LabelIndex, request: HeadRequest, { slice, cache }: HeadQuery): Promise<Int32Array> {
   const count = namedSeries(labels, request);
   if (count === 0) return noIds;
-  const replicaLabels = String(request.replicaLabels);
-  const known = matchedIn.get(labels)?.get(request.matchers);
-  if (known && known.namedSeries === count && known.replicaLabels === replicaLabels) return known.ids;
+  const isRepeated = serials.has(request.matchers);
+  const key = `series ids ${serialOf(labels)} ${serialOf(request.matchers)} ${request.replicaLabels}`;
+  const known = isRepeated ? cache.get<Matched>(key) : undefined;
+  if (known && known.namedSeries === count) return known.ids;
   const matching = new MatchingSeries(labels, request).ids();
   let step = matching.next();
   for (; !step.done; step = matching.next()) await slice.pause();
-  if (count === undefined) return step.value;
+  if (count === undefined || !isRepeated) return step.value;
   const ids = step.value.slice();
-  if (!matchedIn.has(labels)) matchedIn.set(labels, new WeakMap());
-  matchedIn.get(labels)!.set(request.matchers, { ids, namedSeries: count, replicaLabels });
-  return ids;
+  return cache.set(key, { ids, namedSeries: count }, 512 + ids.byteLength).ids;
 }
 
 /** Undefined if some of the series aren't plain. */
@@ -55,7 +63,7 @@ export async function plainSeries(
   tables: readonly HeadTable[],
   selection: Selection,
   { replicaLabels, resourceLabels, hasScopeLabel }: LabelRules,
-  slice: TimeSlice,
+  query: HeadQuery,
 ): Promise<AsyncIterable<StoredSeries[]> | undefined> {
   const request = { ...selection, wanted: 'samples', replicaLabels, resourceLabels, hasScopeLabel } as const;
   const context = { startMs: request.startMs - contextMs, endMs: request.endMs + contextMs };
@@ -63,7 +71,7 @@ export async function plainSeries(
   const names = new Set<string>();
   for (const table of tables) {
     if (generationsAt(table, context).length === 0) continue;
-    const ids = await matchingIds(table.labels, request, slice);
+    const ids = await matchingIds(table.labels, request, query);
     if (ids.length === 0) continue;
     if (!arePlain(table.labels, ids, request, names)) return undefined;
     selected.push({ ...table, generations: generationsAt(table, request), ids });

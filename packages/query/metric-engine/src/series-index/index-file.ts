@@ -38,18 +38,19 @@ export interface OpenIndexOptions {
   readonly rowGroups?: readonly RowGroup[] | undefined;
   /** Keeps decoded postings. */
   readonly cache?: Pick<RowGroup, 'derived' | 'known'>;
+  readonly onDamaged?: ((error: unknown) => void) | undefined;
 }
 
 /** The index repeats what the data file has, so a damaged one is ignored. */
-function unlessDamaged<T>(decode: () => T): T | undefined {
+function unlessDamaged<T>({ onDamaged }: OpenIndexOptions, decode: () => T): T | undefined {
   try {
     return decode();
-  } catch {
-    return undefined;
+  } catch (error) {
+    return void onDamaged?.(error);
   }
 }
 
-interface IndexSource extends Pick<OpenIndexOptions, 'cache'> {
+interface IndexSource extends Pick<OpenIndexOptions, 'cache' | 'onDamaged'> {
   readonly read: ReadRange;
   /** The position after the directory. */
   readonly start: number;
@@ -141,7 +142,7 @@ export class SeriesIndexFile {
     const known = cache?.known<Postings>(key);
     if (known || place[0] === place[1]) return known?.value;
     const bytes = await read(...place);
-    const value = unlessDamaged(() => decodePostings(bytes));
+    const value = unlessDamaged(this.#source, () => decodePostings(bytes));
     return value && cache ? cache.derived(key, () => ({ value, bytes: value.bytes })) : value;
   }
 
@@ -160,7 +161,7 @@ export class SeriesIndexFile {
     const start = this.#sectionStarts[ordinal]!;
     const load = async () => {
       const section = await this.#source.read(start, start + length);
-      return unlessDamaged(() => new GroupIndex(summary, decodeSection(section)));
+      return unlessDamaged(this.#source, () => new GroupIndex(summary, decodeSection(section)));
     };
     return { file: this, ordinal, summary, load };
   }
@@ -170,18 +171,20 @@ export class SeriesIndexFile {
 export async function openSeriesIndex(
   readFile: ReadRange,
   table: string,
-  { rowGroups, cache }: OpenIndexOptions = {},
+  { rowGroups, cache, onDamaged }: OpenIndexOptions = {},
 ): Promise<SeriesIndexFile | undefined> {
   // A copy, so that it doesn't keep a larger buffer in memory.
   const first = Buffer.from(new Uint8Array(await readFile(0, firstReadBytes)).buffer);
-  if (first.length < headerBytes || !magic.equals(first.subarray(0, magic.length))) return undefined;
+  if (first.length < headerBytes || !magic.equals(first.subarray(0, magic.length)))
+    return void onDamaged?.(new Error('it is no series index'));
   const storedVersion = first[magic.length]!;
   const start = headerBytes + first.readUInt32LE(magic.length + 1);
-  if (storedVersion < verbatimVersion || storedVersion > version || start > frameBytesMax) return undefined;
+  if (storedVersion < verbatimVersion || storedVersion > version || start > frameBytesMax)
+    return void onDamaged?.(new Error(`its header is invalid, or its version ${storedVersion} is unknown`));
   const read: ReadRange = async (from, to) =>
     to <= first.length || first.length < firstReadBytes ? first.subarray(from, to) : readFile(from, to);
   const compressed = await read(headerBytes, start);
-  return unlessDamaged(() => {
+  return unlessDamaged({ onDamaged }, () => {
     const directory = JSON.parse(decompress(compressed).toString()) as Directory;
     const { groups, metrics } = directory;
     if (rowGroups && groups.length !== rowGroups.length) return undefined;
@@ -191,6 +194,6 @@ export async function openSeriesIndex(
     const outdated = new Set(
       rowGroups || storedVersion === verbatimVersion ? [...groups.keys()].filter(isOutdated) : [],
     );
-    return new SeriesIndexFile(directory, { read, start, outdated, ...(cache && { cache }) }, first.length);
+    return new SeriesIndexFile(directory, { read, start, outdated, onDamaged, ...(cache && { cache }) }, first.length);
   });
 }

@@ -1,5 +1,7 @@
 // A head in the same process, for tests.
+
 import { TimeSlice } from '@signaldb/query-kit';
+import { Cache } from '@signaldb/runtime/cache';
 import { seriesColumn, signalTableOf } from '@signaldb/tables';
 import { Field, Int32, makeData, type RecordBatch } from 'apache-arrow';
 import {
@@ -44,8 +46,10 @@ export class TestHead {
   readonly ask: NonNullable<MetricStore['head']> = async (request) =>
     decodeHeadParts([...readHead(this.#listed(), request)].filter((part) => part !== undefined));
 
+  readonly cache = new Cache({});
+
   readonly plainSeries: NonNullable<MetricStore['plainSeries']> = (selection, rules) =>
-    plainSeries(this.#listed(), selection, rules, new TimeSlice(undefined));
+    plainSeries(this.#listed(), selection, rules, { slice: new TimeSlice(undefined), cache: this.cache });
 
   #listed(): HeadTable[] {
     return Array.from(this.tables.values(), ({ series: { table, labels }, generations }) => ({

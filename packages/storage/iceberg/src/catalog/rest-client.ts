@@ -1,3 +1,4 @@
+import { retry } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
 import { CatalogError, isCatalogError } from '../catalog-error.ts';
 import { stringifyJson } from '../json.ts';
@@ -141,15 +142,12 @@ function caller(options: RestCatalogClientOptions): ClientCall {
         signal.aborted ? ask(AbortSignal.timeout(Math.ceil(0.75 * timeoutMs))) : Promise.reject(error),
       );
     }
-    for (let attempt = 1; ; attempt++) {
-      const asked = current;
-      try {
-        return await answer(send, `${roots[asked]}${path}`, { ...init, signal: AbortSignal.timeout(attemptMs) });
-      } catch (error) {
+    const askCurrent = (asked = current) =>
+      answer(send, `${roots[asked]}${path}`, { ...init, signal: AbortSignal.timeout(attemptMs) }).catch((error) => {
         if (current === asked) current = (asked + 1) % roots.length; // Calls that fail together switch once.
-        if (!isRead || attempt >= roots.length) throw error;
-      }
-    }
+        throw error;
+      });
+    return retry(() => askCurrent(), { when: () => isRead, attemptsMax: roots.length });
   }
 
   return async (method, path, body, knownEtag) => {

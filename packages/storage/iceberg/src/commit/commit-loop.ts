@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isNotFound } from '@signaldb/object-store';
-import { backoffMs } from '@signaldb/runtime/async';
+import { backoffMs, retry } from '@signaldb/runtime/async';
 import type { Catalog, CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
 import { CatalogError, isCatalogError } from '../catalog-error.ts';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
@@ -77,7 +77,7 @@ export async function commitWithRetry(options: CommitLoopOptions): Promise<Commi
       if (!isUnknown(error) && !isCatalogError(error, 'CommitFailedException')) throw error;
       if (count >= attemptsMax) throw error;
     }
-    await delay(pauseMs(count, options.retry), undefined, { signal: options.signal });
+    await delay(backoffMs(count - 1, backoffOf(options.retry)), undefined, { signal: options.signal });
     base = sameTable(base, await reload(options, unknown.length > 0 ? unknownMsMax : 0), options);
   }
 }
@@ -102,22 +102,20 @@ function isUnknown(error: unknown): boolean {
 
 /** Loads the current table. While an outcome is unknown, this is repeated if the catalog doesn't answer. */
 async function reload(options: CommitLoopOptions, retryMsMax: number): Promise<LoadTableResult> {
-  const { catalog, namespace, table } = options;
-  const deadline = performance.now() + retryMsMax;
-  for (let count = 1; ; count++) {
-    try {
-      return await catalog.loadTable(namespace, table);
-    } catch (cause) {
-      if (!isUnknown(cause) || isCatalogError(cause, 'TableDamagedException')) throw cause;
-      if (performance.now() >= deadline) {
-        const message = `Whether the commit to ${namespace}.${table} took effect isn't known`;
-        throw retryMsMax === 0 ? cause : new CatalogError('CommitStateUnknownException', message, { cause });
-      }
-    }
-    await delay(pauseMs(count, options.retry), undefined, { signal: options.signal });
-  }
+  const { catalog, namespace, table, signal } = options;
+  const when = (error: unknown) => isUnknown(error) && !isCatalogError(error, 'TableDamagedException');
+  const backoff = backoffOf(options.retry);
+  return retry(() => catalog.loadTable(namespace, table), { when, msMax: retryMsMax, backoff, signal }).catch(
+    (cause) => {
+      const message = `Whether the commit to ${namespace}.${table} took effect isn't known`;
+      const isDecided = retryMsMax === 0 || signal?.aborted || !when(cause);
+      throw isDecided ? cause : new CatalogError('CommitStateUnknownException', message, { cause });
+    },
+  );
 }
 
-function pauseMs(count: number, { pauseMs = 10, pauseMsMax = 1_000, random = Math.random }: RetryOptions = {}): number {
-  return backoffMs(count - 1, { firstMs: pauseMs, maxMs: pauseMsMax, random });
-}
+const backoffOf = ({ pauseMs = 10, pauseMsMax = 1_000, random = Math.random }: RetryOptions = {}) => ({
+  firstMs: pauseMs,
+  maxMs: pauseMsMax,
+  random,
+});

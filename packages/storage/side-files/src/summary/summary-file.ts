@@ -82,6 +82,7 @@ function directoryOf(bytes: Uint8Array): Buffer {
 export async function openSummary<Info>(
   read: (start: number, end: number) => Promise<Uint8Array>,
   { cache, key }: { readonly cache: Cache; readonly key: string },
+  onDamaged?: (error: Error) => void,
 ): Promise<Summary<Info>> {
   const first = await read(0, firstBytes);
   const partsAt = headLengthOf(first);
@@ -100,7 +101,8 @@ export async function openSummary<Info>(
         if (parts[i] !== undefined) continue;
         const [at, length, checksum] = block.parts[name]!;
         const own = bytes.subarray(at - start, at - start + length);
-        if (own.length !== length || crc32(own) !== checksum) return undefined;
+        if (own.length !== length || crc32(own) !== checksum)
+          return void onDamaged?.(new ParquetError(`the checksum of the part ${name} is wrong`));
         // Copied, so that a part in the cache doesn't keep the others in memory.
         parts[i] = cache.add(keys[i]!, (charge) => new Part(new Uint8Array(own), charge));
       }

@@ -61,8 +61,9 @@ describe('a summary', () => {
       onRead();
       return bytes.subarray(start, end);
     };
-    const summary = await openSummary<string>(read, { cache: new Cache({ bytesMax: 1 << 20 }), key: 'file' });
-    const found = summary.blocks.map(({ firstRowGroup, info }) => `${firstRowGroup}: ${info}`);
+    const place = { cache: new Cache({ bytesMax: 1 << 20 }), key: 'file' };
+    const summary = await openSummary<string>(read, place, () => found.push('reported'));
+    const found: string[] = summary.blocks.map(({ firstRowGroup, info }) => `${firstRowGroup}: ${info}`);
     for (const name of ['a', 'b', 'a'])
       found.push(`${(await summary.read(name, summary.blocks))?.map((part) => part.numbers('numbers'))}`);
     return found;
@@ -81,8 +82,8 @@ describe('a summary', () => {
   it('notices any damaged or missing byte', async () => {
     for (let at = 0; at < file.length; at += 3) {
       for (const bytes of [file.with(at, file[at]! ^ 1), file.subarray(0, at)]) {
-        const found = await readAll(bytes).catch((error) => [error instanceof ParquetError && 'undefined']);
-        expect(found).toContain('undefined');
+        const found = await readAll(bytes).catch((error) => error instanceof ParquetError && ['undefined', 'reported']);
+        expect(found).toEqual(expect.arrayContaining(['undefined', 'reported']));
         expect(() => mergeSummaries([{ bytes, firstRowGroup: 0 }])).toThrow(ParquetError);
       }
     }

@@ -6,8 +6,8 @@ import { type Catalog, currentSchema, loadTable, type TableMetadata } from '@sig
 import { schemaText, type TicketOf } from '@signaldb/protocol';
 import type { Sandbox, StatementRun } from '@signaldb/sql-sandbox';
 import { Schema } from 'apache-arrow';
-import { isFileGone } from '../../files/fetch-file.ts';
 import type { Outcome } from '../../query/outcome.ts';
+import { restarting } from '../../tables/restarts.ts';
 import { decodeParameterRows } from '../parameter-values.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
 import { hasParameters } from '../statement/checked-view.ts';
@@ -74,7 +74,6 @@ interface RowWrite {
   readonly signal: AbortSignal;
 }
 
-const attemptsMax = 3;
 const noSession: Session = { setup: [], close: () => {} };
 
 /**
@@ -178,16 +177,22 @@ export class WriteService {
     const { sandbox, tenant, statement, params, outcome, signal } = write;
     const query = await this.#query(sandbox, tenant, statement);
     const wanted = { outcome, sandbox, signal, params: params.length === 1 ? params[0] : undefined };
-    for (let attempt = 1; ; attempt++) {
+    // A file may have been replaced after it was listed. This shows before the first message, so the query can start again.
+    const { session, messages, first } = await restarting(['fileGone'], async () => {
       const session = query ? await this.#options.open(tenant, query, wanted) : noSession;
-      try {
-        return yield* this.#rowsIn(session, query, write);
-      } catch (error) {
-        // A file may have been replaced after it was listed. This shows before the first row is sent, so the query can start again.
-        if (!isFileGone(error) || attempt === attemptsMax) throw error;
-      } finally {
+      const messages = this.#rowsIn(session, query, write);
+      const first = await messages.next().catch((error) => {
         session.close();
-      }
+        throw error;
+      });
+      return { session, messages, first };
+    });
+    try {
+      yield first.value;
+      yield* messages;
+    } finally {
+      await messages.return(undefined);
+      session.close();
     }
   }
 
