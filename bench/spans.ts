@@ -62,7 +62,11 @@ type Pods = ReadonlyMap<Service, ReturnType<typeof podsOf>>;
 /** A request whose times start at 0. */
 function makeTemplate(
   random: Random,
-  { spansPerRequest: spanCount, requestNs, hasUsers }: { spansPerRequest: number; requestNs: number; hasUsers: boolean },
+  {
+    spansPerRequest: spanCount,
+    requestNs,
+    hasUsers,
+  }: { spansPerRequest: number; requestNs: number; hasUsers: boolean },
   pods: Pods,
 ): Template {
   const spans: ShopSpan[] = [];
@@ -71,8 +75,13 @@ function makeTemplate(
   const resourceSpans = groupByPod(spans.slice(0, spanCount), pods, random);
   const bytes = ExportTraceServiceRequest.encode({ resourceSpans }).finish();
   const endsOf = (pattern: RegExp, digits: number) =>
-    hasUsers ? [...Buffer.from(bytes).toString('latin1').matchAll(pattern)].map((m) => m.index + m[0].length - digits) : [];
-  const [users, sessions] = [endsOf(/customer-0{6}/g, userDigits), endsOf(/app\.session\.id.{4}[\da-f]{8}/gs, sessionDigits)];
+    hasUsers
+      ? [...Buffer.from(bytes).toString('latin1').matchAll(pattern)].map((m) => m.index + m[0].length - digits)
+      : [];
+  const [users, sessions] = [
+    endsOf(/customer-0{6}/g, userDigits),
+    endsOf(/app\.session\.id.{4}[\da-f]{8}/gs, sessionDigits),
+  ];
   return { bytes, places: placesOf(bytes), users, sessions };
 }
 

@@ -127,7 +127,7 @@ async function expectAltered(fresh: Readonly<Record<string, number>>): Promise<v
 it('shows old values only in the renamed column, and new ones under the old names', async () => {
   await start(300);
   await send(hour, oldRows, 'old', oldRows);
-  for (const [table, kinds] of Object.entries({ traces: ['spanSummary', 'spanValues'], logs: ['logSummary'] })) {
+  for (const [table, kinds] of Object.entries({ traces: ['spanSummary'], logs: ['logSummary'] })) {
     const updates = Object.fromEntries(kinds.map((kind) => [`signaldb.wanted.${kind}`, 'true']));
     await catalog().commitTable('default', table, {
       requirements: [],
@@ -135,7 +135,7 @@ it('shows old values only in the renamed column, and new ones under the old name
     });
   }
   const names = async () => readdirSync(join(dir, 'warehouse'), { recursive: true, encoding: 'utf8' });
-  for (const side of [/logs-.*\.summaries$/, /traces-.*\.summaries$/, /\.values$/, /\.series$/])
+  for (const side of [/logs-.*\.summaries$/, /traces-.*\.summaries$/, /\.series$/])
     await until(names, (all) => all.some((name) => side.test(name)));
   // Compaction would rewrite the files.
   await start(0);

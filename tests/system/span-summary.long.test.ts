@@ -15,7 +15,7 @@ afterEach(async () => {
   rmSync(dir, { recursive: true, force: true });
 });
 
-it('counts spans and values from the side files that queries have asked for, and scans if these are damaged', async () => {
+it('counts spans from the summaries that queries have asked for, and scans if these are damaged', async () => {
   const flags = { signaldb: ['maintenance', 'all-tables', 'commit'].map((name) => `--writer-${name}-interval-ms=500`) };
   cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags });
   await cluster.ready();
@@ -37,44 +37,38 @@ it('counts spans and values from the side files that queries have asked for, and
     return body.series.map(({ labels, samples }: Record<string, unknown>) => ({ labels, samples }));
   };
   const counts = '{ status = error } | count_over_time() by (resource.service.name)';
-  const comparison = '{} | compare({ status = error })';
   const findFiles = async (suffix: string) => globSync(join(dir, 'warehouse', '**', `*.${suffix}`));
   const scanned = await seriesOf(counts);
   // Only a query of committed files asks for side files.
-  const untilBuilt = (query: string, suffix: string) =>
-    until(
-      () => seriesOf(query).then(() => findFiles(suffix)),
-      ({ length }) => length > 0,
-    );
-  await untilBuilt(counts, 'summaries');
-  expect(await findFiles('values')).toEqual([]);
-  const compared = await seriesOf(comparison);
-  expect(compared.length).toBeGreaterThan(20);
+  const [summary] = await until(
+    () => seriesOf(counts).then(() => findFiles('summaries')),
+    ({ length }) => length > 0,
+  );
+  const data = summary!.replace(/\.summaries$/, '');
   const sums = scanned.map(({ samples }: { samples: { value?: number }[] }) =>
     samples.reduce((sum, { value = 0 }) => sum + value, 0),
   );
   expect(sums).toEqual([1000, 6000]);
 
-  const [values] = await untilBuilt(comparison, 'values');
-  const data = values!.replace(/\.values$/, '');
   /** Asks after a restart, while a file has zeros between its first bytes and its last tenth. */
   const askWithout = async (file: string) => {
     const bytes = readFileSync(file);
     await cluster.process('signaldb').kill('SIGTERM');
     writeFileSync(file, Buffer.from(bytes).fill(0, 4, Math.floor(bytes.length * 0.9)));
     await cluster.process('signaldb').restart();
-    return Promise.all([counts, comparison].map(seriesOf)).finally(() => writeFileSync(file, bytes));
+    return seriesOf(counts).finally(() => writeFileSync(file, bytes));
   };
-  for (const file of [data, `${data}.summaries`, values!]) expect(await askWithout(file)).toEqual([scanned, compared]);
+  for (const file of [data, summary!]) expect(await askWithout(file)).toEqual(scanned);
 
-  // Version 0.3 has another side file in place of the summary.
+  // Version 0.3 has other side files in place of the summary.
   await cluster.process('signaldb').kill('SIGTERM');
   rmSync(`${data}.summaries`);
-  writeFileSync(`${data}.summary`, 'SDBS');
+  const former = [`${data}.summary`, `${data}.values`];
+  for (const file of former) writeFileSync(file, 'SDB');
   await cluster.process('signaldb').restart();
   expect(await seriesOf(counts)).toEqual(scanned);
   await until(async () => existsSync(`${data}.summaries`), Boolean);
-  expect(existsSync(`${data}.summary`)).toBe(false);
+  expect(former.filter(existsSync)).toEqual([]);
   await user.close();
 });
 

@@ -16,5 +16,5 @@ export {
 export { longRange, markDoubles, markLongs } from './number-range.ts';
 export { readAhead } from './read-ahead.ts';
 export { countUpTo, type RowLists, rowsByKey } from './sorted.ts';
-export { detached, hashOfEnd, isSameText, markEqual, markTexts, type TextValues, textOf } from './texts.ts';
+export { detached, isSameText, markEqual, markTexts, type TextValues, textOf, viewOf } from './texts.ts';
 export { TimeSlice } from './time-slice.ts';

@@ -17,6 +17,8 @@ export const allRows = (rows: number): Mask => new Uint8Array(rows).fill(1);
 const wordsOf = ({ buffer, byteOffset, length }: Mask): Int32Array | undefined =>
   byteOffset % 4 === 0 ? new Int32Array(buffer, byteOffset, length >> 2) : undefined;
 
+const noWords = new Int32Array(0);
+
 /** Removes from `mask` the rows that aren't in `other`. */
 export function and(mask: Mask, other: Mask): Mask {
   const [words, others] = [wordsOf(mask), wordsOf(other)];
@@ -38,7 +40,7 @@ export function or(mask: Mask, other: Mask): Mask {
 export const andNot = (mask: Mask, other: Mask): Mask => and(mask, not(other.slice()));
 
 export function not(mask: Mask): Mask {
-  const words = wordsOf(mask) ?? new Int32Array(0);
+  const words = wordsOf(mask) ?? noWords;
   for (let i = 0; i < words.length; i++) words[i]! ^= 0x01010101;
   for (let row = words.length * 4; row < mask.length; row++) mask[row]! ^= 1;
   return mask;
@@ -49,20 +51,40 @@ export const isEmpty = ({ buffer, byteOffset, length }: Mask): boolean =>
   Buffer.from(buffer, byteOffset, length).indexOf(1) < 0;
 
 export function count(mask: Mask): number {
+  const words = wordsOf(mask) ?? noWords;
   let sum = 0;
-  for (let row = 0; row < mask.length; row++) sum += mask[row]!;
+  // The multiplication adds the four bytes of a word in its highest one.
+  for (let i = 0; i < words.length; i++) sum += Math.imul(words[i]!, 0x01010101) >>> 24;
+  for (let row = words.length * 4; row < mask.length; row++) sum += mask[row]!;
   return sum;
 }
 
-/** The numbers of the selected rows. */
-export function rowsIn(mask: Mask): Uint32Array {
-  const rows = new Uint32Array(count(mask));
-  // Without a branch, because selected rows are unpredictable.
-  for (let row = 0, i = 0; i < rows.length; row++) {
+/** The numbers of the selected rows. `memory` gives the array for them. */
+export function rowsIn(mask: Mask, memory = (length: number): Uint32Array => new Uint32Array(length)): Uint32Array {
+  const rows = memory(count(mask));
+  listRows(mask, wordsOf(mask) ?? noWords, rows);
+  return rows;
+}
+
+/** Has no branch for each row, because selected rows are unpredictable. */
+function listRows(mask: Mask, words: Int32Array, rows: Uint32Array): void {
+  let [row, i] = [0, 0];
+  for (; row < 4 * words.length && i + 4 <= rows.length; row += 4) {
+    const word = words[row >> 2]!;
+    if (word === 0) continue;
+    rows[i] = row;
+    i += word & 1;
+    rows[i] = row + 1;
+    i += (word >> 8) & 1;
+    rows[i] = row + 2;
+    i += (word >> 16) & 1;
+    rows[i] = row + 3;
+    i += word >> 24;
+  }
+  for (; i < rows.length; row++) {
     rows[i] = row;
     i += mask[row]!;
   }
-  return rows;
 }
 
 /** The elements of a column whose values are marked with 1 in `hits`, by value number. */
@@ -76,18 +98,17 @@ export function elementsWith(column: Pick<Column, 'codes' | 'length' | 'isIdenti
 
 /** The rows whose lists contain at least one of the elements. */
 export function rowsOfElements(column: Column, elements: Mask): Mask {
-  let selected = elements;
-  for (let level = column.lists.length - 1; level >= 0; level--) {
-    const offsets = column.lists[level]!;
-    const outer = new Uint8Array(offsets.length - 1);
-    for (let item = 0; item < outer.length; item++) {
-      for (let i = offsets[item]!; i < offsets[item + 1]!; i++) {
-        if (selected[i] === 0) continue;
-        outer[item] = 1;
-        break;
-      }
-    }
-    selected = outer;
+  return column.lists.reduceRight((selected, offsets) => itemsWith(offsets, rowsIn(selected)), elements);
+}
+
+/** Takes time only for the given elements, which ascend, and for the items up to the last of them. */
+function itemsWith(offsets: Uint32Array, elements: Uint32Array): Mask {
+  const items = new Uint8Array(offsets.length - 1);
+  for (let i = 0, item = 0; i < elements.length; i++) {
+    const element = elements[i]!;
+    if (element < offsets[0]!) continue;
+    while (item < items.length && offsets[item + 1]! <= element) item++;
+    if (item < items.length) items[item] = 1;
   }
-  return selected;
+  return items;
 }

@@ -35,15 +35,23 @@ export function markLongs(
   { min, max }: { readonly min: bigint; readonly max: bigint },
   hits: Uint8Array,
 ): boolean {
-  const [minHigh, minLow] = wordsOf(min);
-  const [maxHigh, maxLow] = wordsOf(max);
+  return markBetween(words, count, Float64Array.of(...wordsOf(min), ...wordsOf(max)), hits);
+}
+
+/** Has no branches. A difference may be rounded, but keeps its sign. */
+function markBetween(words: Int32Array, count: number, bounds: Float64Array, hits: Uint8Array): boolean {
+  const minHigh = bounds[0]!;
+  const minLow = bounds[1]!;
+  const maxHigh = bounds[2]!;
+  const maxLow = bounds[3]!;
   let any = 0;
   for (let value = 1; value <= count; value++) {
     const high = words[2 * value + 1]!;
-    if (high < minHigh || high > maxHigh) continue;
     const low = words[2 * value]! >>> 0;
-    if ((high === minHigh && low < minLow) || (high === maxHigh && low > maxLow)) continue;
-    hits[value] = any = 1;
+    const hit =
+      +((high - minHigh) * 2 ** 32 + (low - minLow) >= 0) & +((high - maxHigh) * 2 ** 32 + (low - maxLow) <= 0);
+    hits[value]! |= hit;
+    any |= hit;
   }
   return any === 1;
 }

@@ -3,14 +3,8 @@ import type { Values } from '@signaldb/columns';
 /** Distinct texts of a column. */
 export type TextValues = Extract<Values, { kind: 'text' }>;
 
-/** A hash of the last eight characters of a text, in which ids differ. Shorter texts are hashed as a whole. */
-export function hashOfEnd({ bytes, starts, ends }: TextValues, value: number): number {
-  const end = ends[value]!;
-  const start = starts[value]!;
-  let hash = end - start;
-  for (let at = Math.max(start, end - 8); at < end; at++) hash = Math.imul(hash, 0x01000193) ^ bytes[at]!;
-  return hash;
-}
+export const viewOf = ({ buffer, byteOffset, byteLength }: ArrayBufferView): DataView =>
+  new DataView(buffer, byteOffset, byteLength);
 
 /** Whether two texts are equal. */
 export function isSameText(a: TextValues, valueA: number, b: TextValues, valueB: number): boolean {
@@ -29,11 +23,30 @@ export function textOf({ bytes, starts, ends }: TextValues, value: number): stri
 /** A copy of a string. V8 makes a substring a view, which keeps the whole of a longer string in memory. */
 export const detached = (text: string): string => ` ${text}`.slice(1);
 
+const decodedBytesMax = 16 << 20;
+
+/** Decodes all bytes at once. A substring of these takes a fifth of the time of decoding a short text on its own. */
+function textReader(values: TextValues): (value: number) => string {
+  const { bytes, starts, ends, count } = values;
+  if (bytes.length > Math.min(decodedBytesMax, 256 * count)) return (value) => textOf(values, value);
+  const [all, view] = [bytes.toString('latin1'), viewOf(bytes)];
+  return (value) => {
+    const end = ends[value]!;
+    let at = starts[value]!;
+    let bits = 0;
+    for (; at + 4 <= end; at += 4) bits |= view.getInt32(at, true);
+    for (; at < end; at++) bits |= bytes[at]!;
+    const isAscii = (bits & 0x80808080) === 0;
+    return isAscii ? all.slice(starts[value], end) : textOf(values, value);
+  };
+}
+
 /** Sets 1 in `hits` for each text that passes. Returns whether any does. */
 export function markTexts(values: TextValues, passes: (text: string) => boolean, hits: Uint8Array): boolean {
+  const textAt = textReader(values);
   let any = false;
   for (let value = 1; value <= values.count; value++) {
-    if (!passes(textOf(values, value))) continue;
+    if (!passes(textAt(value))) continue;
     hits[value] = 1;
     any = true;
   }
@@ -44,7 +57,6 @@ export function markTexts(values: TextValues, passes: (text: string) => boolean,
 export function markEqual(values: TextValues, text: string, hits: Uint8Array): boolean {
   const wanted = Buffer.from(text);
   const { bytes, starts, ends, count } = values;
-  if (!bytes.includes(wanted)) return false;
   let any = false;
   for (let value = 1; value <= count; value++) {
     const start = starts[value]!;
@@ -55,7 +67,8 @@ export function markEqual(values: TextValues, text: string, hits: Uint8Array): b
   return any;
 }
 
+/** Begins at the end, because ids often have the same prefix. */
 function hasBytesAt(bytes: Uint8Array, start: number, wanted: Uint8Array): boolean {
-  for (let i = 0; i < wanted.length; i++) if (bytes[start + i] !== wanted[i]) return false;
+  for (let i = wanted.length - 1; i >= 0; i--) if (bytes[start + i] !== wanted[i]) return false;
   return true;
 }

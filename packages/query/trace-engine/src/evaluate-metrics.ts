@@ -11,7 +11,7 @@ import {
   type TimeSteps,
   timeSteps,
 } from '@signaldb/traceql';
-import { evaluateCompare } from './compare/evaluate-compare.ts';
+import { evaluateCompare } from './compare/compare-spans.ts';
 import { startsOfSteps } from './metrics/collect.ts';
 import { evaluateFunction, scanOfAll } from './metrics/evaluate-function.ts';
 import type { FunctionOptions } from './metrics/fill-aggregation.ts';

@@ -1,3 +1,5 @@
+import type { Values } from '@signaldb/columns';
+import { type TextValues, viewOf } from '@signaldb/query-kit';
 import { compareText } from '@signaldb/traceql';
 
 interface TypedText {
@@ -12,13 +14,17 @@ const compare = (a: TypedText, b: TypedText): number => compareText(a.text, b.te
 
 /** Collects the first different values, ordered as texts. Millions of spans may each have a value of their own. */
 export class FirstValues<V extends TypedText> {
-  readonly #limit: number;
+  readonly limit: number;
   readonly #values = new Map<string, V>();
-  /** Values after this one aren't among the first. */
   #last: V | undefined;
 
   constructor(limit: number) {
-    this.#limit = limit;
+    this.limit = limit;
+  }
+
+  /** Values after this one aren't among the first. Undefined while there are few. */
+  get last(): V | undefined {
+    return this.#last;
   }
 
   /** The number of values in memory. */
@@ -29,15 +35,69 @@ export class FirstValues<V extends TypedText> {
   add(value: V): void {
     if (this.#last !== undefined && compare(value, this.#last) > 0) return;
     this.#values.set(`${value.type} ${value.text}`, value);
-    if (this.#values.size < 2 * this.#limit + spareMin) return;
+    if (this.#values.size < 2 * this.limit + spareMin) return;
     const first = this.sorted();
     this.#last = first.at(-1);
     this.#values.clear();
     for (const kept of first) this.#values.set(`${kept.type} ${kept.text}`, kept);
   }
 
+  /** The values in memory, in any order. */
+  values(): V[] {
+    return [...this.#values.values()];
+  }
+
   /** At most as many values as the limit says. */
   sorted(): readonly V[] {
-    return [...this.#values.values()].sort(compare).slice(0, this.#limit);
+    return this.values().sort(compare).slice(0, this.limit);
   }
+}
+
+const [quote, backslash] = [0x22, 0x5c];
+
+/**
+ * Returns a test that is true only for values whose text follows `last`, also if both are quoted as in JSON. It creates no
+ * string, and may be false for some that do follow.
+ */
+export function followsTest(values: Values, last: string): (code: number) => boolean {
+  if (values.kind === 'text') {
+    return textFollows(values, last);
+  }
+  if (values.kind === 'bool' || !/^(-.*|0|0\.\d+|[1-9]\d*(\.\d+)?)$/.test(last)) return () => false;
+  // The margin is for integers that are rounded as doubles.
+  const leading = /^[1-9]/.test(last) ? Number(`${last[0]}.${last.slice(1).split('.')[0]}`) : Math.max(0, Number(last) || 0);
+  const bound = leading * (1 + 1e-12);
+  if (values.kind === 'double') return (code) => leadingDigits(values.doubles[code]!) > bound;
+  const { words } = values;
+  return (code) => leadingDigits(words[2 * code + 1]! * 2 ** 32 + (words[2 * code]! >>> 0)) > bound;
+}
+
+/** Like `followsTest`. The last `ignored` bytes of each text don't count, and the others may have JSON's escapes. */
+export function textFollows({ bytes, starts, ends }: TextValues, last: string, ignored = 0): (code: number) => boolean {
+  const bound = Buffer.from(last);
+  const [view, boundView] = [viewOf(bytes), viewOf(bound)];
+  const plainEnd = bound.includes(backslash) ? bound.indexOf(backslash) : bound.length;
+  return (code) => {
+    const start = starts[code]!;
+    const length = ends[code]! - ignored - start;
+    const sharedMax = Math.min(length, plainEnd);
+    let i = 0;
+    while (i + 4 <= sharedMax && view.getInt32(start + i, true) === boundView.getInt32(i, true)) i += 4;
+    while (i < sharedMax && bytes[start + i] === bound[i]) i++;
+    if (i >= length || bytes[start + i] === backslash) return false;
+    if (i === bound.length) return bytes[start + i]! > quote;
+    const other = bound[i]!;
+    return bytes[start + i]! > other && other >= 0x20 && other !== quote && other !== backslash;
+  };
+}
+
+const powersOfTen = Float64Array.from({ length: 22 }, (_, i) => Number(`1e${i}`));
+
+/** A number that grows with the order of the text: 1.23 for 123 and 123.4. NaN if the text has a sign or an exponent. */
+function leadingDigits(number: number): number {
+  if (!(number < 1e21 && (number >= 1e-6 || number === 0))) return Number.NaN;
+  if (number < 1) return number;
+  let exponent = 0;
+  while (number >= powersOfTen[exponent + 1]!) exponent++;
+  return Math.floor(number) / powersOfTen[exponent]!;
 }

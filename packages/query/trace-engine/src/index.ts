@@ -1,4 +1,3 @@
-export { valueCountsKind } from './compare/values-format.ts';
 export { evaluateMetrics } from './evaluate-metrics.ts';
 export { readTrace } from './read-trace.ts';
 export { columnsOfMetrics, columnsOfSearch, spanNodes } from './run/paths.ts';
@@ -7,7 +6,7 @@ export { PlacesOfTenants } from './run/places-of-tenants.ts';
 export type { SpanFile } from './run/span-file.ts';
 export { type SpanGroup, spanGroup } from './run/span-group.ts';
 export type { SpanSummary } from './run/summary-format.ts';
-export { type BlockInfo, countedRowsMin, summarizedRowsMin } from './run/summary-format.ts';
+export { type BlockInfo, summarizedRowsMin } from './run/summary-format.ts';
 export type { ListedSpans } from './run/tenant-spans.ts';
 export { TraceLimit } from './run/trace-limit.ts';
 export { TooManyTracesError, type TracePlaces } from './run/trace-places.ts';

@@ -47,8 +47,7 @@ it('gives the same results for spans in memory, committed, compacted and summari
   for (let round = 0; round < rounds; round++) {
     const traces = Array.from({ length: 1500 }, similarTrace);
     const summarized = await storeFiles(traces, { groups: 2, random, withSideFiles: true });
-    for (const { summary, valueCounts } of summarized)
-      expect([(await summary!())!.blocks.length, await valueCounts!()]).toEqual([1, expect.any(Uint8Array)]);
+    for (const { summary } of summarized) expect((await summary!())!.blocks).toHaveLength(1);
     const states = Object.entries({
       memory: storeTraces(traces, { groups: 3, random }),
       committed: await storeFiles(traces, { groups: 5, random }),

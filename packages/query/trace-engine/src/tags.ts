@@ -1,29 +1,11 @@
 // Data for autocompletion: the names of attributes, and the values of a field.
 
 import { type Column, pathOf, type RowGroup } from '@signaldb/columns';
-import {
-  allRows,
-  isEmpty,
-  type Mask,
-  readAhead,
-  rowsIn,
-  type TextValues,
-  TimeSlice,
-  textOf,
-} from '@signaldb/query-kit';
+import { allRows, isEmpty, type Mask, readAhead, type TextValues, TimeSlice, textOf } from '@signaldb/query-kit';
 import { isWithin, type TimeRange } from '@signaldb/query-kit/time';
-import {
-  type Field,
-  type FieldExpression,
-  formatExpression,
-  isOfSpanAlone,
-  type Scalar,
-  scalarsOf,
-  type Value,
-} from '@signaldb/traceql';
+import { type Field, type FieldExpression, formatExpression, isOfSpanAlone } from '@signaldb/traceql';
 import { selectSpans } from './filter/select-spans.ts';
 import { FirstValues } from './first-values.ts';
-import { codesOfRows } from './pipeline/group-rows.ts';
 import { pathsOfExpression, pathsOfField } from './run/paths.ts';
 import { type Found, PipelineRun, type PipelineRunOptions, type SpansOfTenant } from './run/pipeline-run.ts';
 import { groupsOfFiles, type SpanFile } from './run/span-file.ts';
@@ -31,10 +13,9 @@ import { readSpans, type SpanGroup } from './run/span-group.ts';
 import { partNames } from './run/summary-format.ts';
 import type { ListedSpans } from './run/tenant-spans.ts';
 import { groupsRunningIn, keepRunningIn } from './run/times.ts';
-import { isUnsent } from './spans/sources.ts';
-import type { Spans } from './spans/spans.ts';
 import { findBlocks, visitBlocks } from './summary/find-blocks.ts';
 import { needsOf, setsFor, spansOfGroups, timesOf } from './summary/read-summary.ts';
+import { addValues, elementsOfRows, type FieldValue, usedCodes } from './tag-values.ts';
 
 export type AttributePlace = 'span' | 'resource' | 'instrumentation' | 'event' | 'link';
 
@@ -94,13 +75,13 @@ async function addNamesOfMatching(names: NameSets, options: TaggedSpans): Promis
   };
   for await (const { spans, mask } of matchingSpans(options, { paths, wantsWholeTraces: false })) {
     for (const [path, { found, name }] of unseen) {
-      if (!spans.columns(path).some((column) => usedCodes(column, mask, 1).length > 0)) continue;
+      if (!spans.columns(path).some((column) => codesIn(column, mask).length > 0)) continue;
       found.add(name);
       unseen.delete(path);
     }
     for (const [place, found] of names)
       for (const column of spans.columns(places[place].keys))
-        for (const code of usedCodes(column, mask)) found.add(textOf(column.values as TextValues, code));
+        for (const code of codesIn(column, mask)) found.add(textOf(column.values as TextValues, code));
   }
 }
 
@@ -114,22 +95,9 @@ function ownColumns(place: AttributePlace, { leaves }: RowGroup): ReadonlyMap<st
   return columns;
 }
 
-/** The different codes of a column in the selected rows, except 0, or the first `max` of them. */
-function usedCodes({ codes, lists, values }: Column, mask: Mask, max = values.count): number[] {
-  const isUsed = new Uint8Array(values.count + 1);
-  const used: number[] = [];
-  for (let row = mask.indexOf(1); row >= 0 && used.length < max; row = mask.indexOf(1, row + 1)) {
-    let [from, to] = [row, row + 1];
-    for (const offsets of lists) [from, to] = [offsets[from]!, offsets[to]!];
-    for (let element = from; element < to; element++) {
-      const code = codes[element]!;
-      if (code === 0 || isUsed[code] === 1) continue;
-      isUsed[code] = 1;
-      used.push(code);
-    }
-  }
-  return used;
-}
+/** The different codes of a column in the selected rows, except 0. */
+const codesIn = (column: Column, mask: Mask): Uint32Array =>
+  usedCodes(column, elementsOfRows(column, mask)).filter((code) => code > 0);
 
 /** The spans that meet the condition and are running within the range of times, group by group. */
 async function* matchingSpans(
@@ -157,11 +125,6 @@ async function* matchingSpans(
   }
 }
 
-export interface FieldValue {
-  readonly type: 'string' | 'int' | 'float' | 'bool' | 'keyword';
-  readonly text: string;
-}
-
 /** The first `limit` values of a field, ordered as texts. The elements of arrays count as separate values. */
 export async function fieldValues(
   field: Field,
@@ -175,10 +138,10 @@ export async function fieldValues(
   const inspected = groupsRunningIn(options.groups, options.times);
   const takesAll = options.condition === undefined && isOfSpanAlone(field);
   const whole = new Set(takesAll ? inspected.filter((group) => isWithin(group.times, options.times)) : []);
-  for await (const values of valuesOfGroups([...whole], field, options)) for (const value of values) found.add(value);
+  await addValuesOfGroups(found, [...whole], field, options);
   const others = whole.size > 0 ? inspected.filter((group) => !whole.has(group)) : options.groups;
   for await (const { spans, mask } of matchingSpans({ ...options, groups: others }, needs))
-    for (const value of shownValuesIn(spans, field, mask)) found.add(value);
+    addValues(found, spans, field, mask);
   return { values: found.sorted(), inspected };
 }
 
@@ -200,7 +163,7 @@ async function addSummarizedValues(
     summarized,
     ({ block, set }, parts) => {
       const groups = spansOfGroups(block, set, parts.get(partNames.groups(set))!);
-      for (const value of shownValuesIn(groups, field, selectSpans(groups, condition))) found.add(value);
+      addValues(found, groups, field, selectSpans(groups, condition));
     },
     signal,
   );
@@ -210,54 +173,32 @@ async function addSummarizedValues(
 /** Of a row group with more different values than this, the list isn't kept. */
 const keptValuesMax = 1000;
 
-/** The values of a field in all spans of each group. Short lists are kept in the column cache. */
-async function* valuesOfGroups(
+/** Adds the values of a field in all spans of each group. Short lists are kept in the column cache. */
+async function addValuesOfGroups(
+  found: FirstValues<FieldValue>,
   groups: readonly SpanGroup[],
   field: Field,
   { signal, traceLimit }: TaggedSpans,
-): AsyncGenerator<readonly FieldValue[]> {
+): Promise<void> {
   const [key, paths] = [`all values of ${formatExpression(field)}`, pathsOfField(field)];
   const known = ({ rows }: SpanGroup) => rows.known<readonly FieldValue[]>(key)?.value;
   const isNeeded = (group: SpanGroup): boolean => known(group) === undefined;
   const readAfter = readAhead({ groups, paths: () => paths, isNeeded, bytesMax: traceLimit?.sideBytesMax, signal });
   const slice = new TimeSlice(signal);
   for (const [i, group] of groups.entries()) {
-    let values = known(group);
-    if (values === undefined) {
-      await slice.pause();
-      readAfter(i);
-      const spans = await readSpans(group, paths, signal);
-      const value = shownValuesIn(spans, field, allRows(spans.rows));
-      const bytes = value.reduce((sum, { text }) => sum + 64 + 2 * text.length, 256);
-      values = value.length > keptValuesMax ? value : spans.derived(key, () => ({ value, bytes }));
-    }
-    yield values;
+    const kept = known(group);
+    for (const value of kept ?? []) found.add(value);
+    if (kept) continue;
+    await slice.pause();
+    readAfter(i);
+    const spans = await readSpans(group, paths, signal);
+    // Without a last value, none is left out.
+    const own = found.last ? found : new FirstValues<FieldValue>(Math.max(found.limit, keptValuesMax));
+    addValues(own, spans, field, allRows(spans.rows));
+    if (own === found) continue;
+    const value = own.values();
+    for (const one of value) found.add(one);
+    const bytes = value.reduce((sum, { text }) => sum + 64 + 2 * text.length, 256);
+    if (own.last === undefined && value.length <= keptValuesMax) spans.derived(key, () => ({ value, bytes }));
   }
-}
-
-const shownValuesIn = (spans: Spans, field: Field, mask: Mask): FieldValue[] =>
-  valuesIn(spans, field, mask)
-    .flatMap(scalarsOf)
-    .filter((value) => !isUnsent(field, value))
-    .map(shown);
-
-/** The values of the selected rows. A value may occur several times. */
-function valuesIn(spans: Spans, field: Field, mask: Mask): readonly Value[] {
-  const { codes, codeMax, valueAt } = codesOfRows(spans, field, mask);
-  if (codes === undefined) return [];
-  const isUsed = new Uint8Array(codeMax + 1);
-  for (let row = 0; row < mask.length; row++) if (mask[row] === 1) isUsed[codes[row]!] = 1;
-  return Array.from(rowsIn(isUsed), valueAt);
-}
-
-const typeNames: Record<string, FieldValue['type']> = {
-  string: 'string',
-  bigint: 'int',
-  number: 'float',
-  boolean: 'bool',
-};
-
-function shown(value: Scalar): FieldValue {
-  if (typeof value === 'object') return { type: 'keyword', text: String(value.code) };
-  return { type: typeNames[typeof value]!, text: String(value) };
 }

@@ -154,7 +154,8 @@ export class ChunkColumn implements Column {
     const firstRows = [0];
     if (this.#leaf.maxRepetition === 0)
       for (const { header } of data) firstRows.push(firstRows.at(-1)! + countOf(header));
-    this.#placed = { leaf: this.#leaf, codec: this.#pages!.codec, dictionary, data, firstRows };
+    const { codec, rows } = this.#pages!;
+    this.#placed = { leaf: this.#leaf, codec, rows, dictionary, data, firstRows };
     return this.#placed;
   }
 

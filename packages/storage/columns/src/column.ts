@@ -62,10 +62,11 @@ export interface Column {
   encodedPages?(): EncodedPages | undefined;
 }
 
-/** The pages of a column, for `NumberReader`. */
+/** The pages of a column, for readers that decode them one at a time. */
 export interface EncodedPages {
   readonly leaf: SchemaLeaf & { readonly type: { readonly kind: Values['kind'] } | undefined };
   readonly codec: number;
+  readonly rows: number;
   readonly dictionary: PlacedPage | undefined;
   readonly data: readonly PlacedPage[];
   /** The first row of each data page, as far as it is known. Readers append to it. */

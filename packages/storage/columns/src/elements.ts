@@ -194,10 +194,12 @@ function elementCodes(present: Int32Array, definition: Int32Array, inList: numbe
   return codes.subarray(0, length);
 }
 
+const [chunkDefinitions, chunkRepetitions, chunkCodes] = [new ScratchInts(), new ScratchInts(), new ScratchInts()];
+
 function decodeNested({ leaf, codec, pages, distinct, sink, codeMax, total }: EncodedChunk): Elements {
-  const definition = new Int32Array(total).fill(leaf.maxDefinition);
-  const repetition = new Int32Array(total);
-  const present = new Int32Array(total);
+  const definition = chunkDefinitions.take(total).fill(leaf.maxDefinition);
+  const repetition = chunkRepetitions.take(total);
+  const present = chunkCodes.take(total);
   let [at, count] = [0, 0];
   for (const placed of pages) {
     const page = openDataPage(placed, codec, leaf, sink?.keepsPages ?? false);
@@ -234,33 +236,17 @@ export function nest(
   const depth = levels.length;
   const total = definition.length;
   if (total > 0 && repetition[0] !== 0) throw new ParquetError('a page begins within a row');
-  const outermost = levels[0]!.definition;
-  const innermost = levels[depth - 1]!.definition;
   const lists = levels.map(() => new Uint32Array(total + 1));
-  const codes = new Int32Array(total);
-  const outer = lists[0]!;
-  /** The number of items at each level of lists. */
+  const codes = spreadCodes.take(total);
+  /** The number of rows, and of items at each level of lists. */
   const counts = new Int32Array(depth + 1);
-  let rows = 0;
-  let next = 0;
-  for (let i = 0; i < total; i++) {
-    const defined = definition[i]!;
-    const repeated = repetition[i]!;
-    if (repeated === 0) outer[rows++] = counts[1]!;
-    if (defined < outermost) continue; // Most rows have no list at all.
-    for (let level = repeated === 0 ? 1 : repeated; level <= depth; level++) {
-      if (defined < levels[level - 1]!.definition) break;
-      if (level < depth) lists[level]![counts[level]!] = counts[level + 1]!;
-      counts[level]!++;
-    }
-    if (defined >= innermost) codes[counts[depth]! - 1] = defined === maxDefinition ? present[next++]! : 0;
-  }
-  counts[0] = rows;
+  const least = Int32Array.of(...levels.map((level) => level.definition), maxDefinition);
+  fillLists(definition, repetition, present, least, { lists, codes, counts });
   const length = counts[depth]!;
   const narrow = identityCodes(codeMax, length, 0);
   narrow.set(codes.subarray(0, length));
   return {
-    rows,
+    rows: counts[0]!,
     length,
     lists: lists.map((offsets, level) => {
       offsets[counts[level]!] = counts[level + 1]!;
@@ -268,4 +254,31 @@ export function nest(
     }),
     codes: narrow,
   };
+}
+
+/** @param least the definition level from which each list has an item, and then that of a value */
+function fillLists(
+  definition: Int32Array,
+  repetition: Int32Array,
+  present: Int32Array,
+  least: Int32Array,
+  { lists, codes, counts }: { lists: readonly Uint32Array[]; codes: Int32Array; counts: Int32Array },
+): void {
+  const depth = lists.length;
+  const outer = lists[0]!;
+  const outermost = least[0]!;
+  let [rows, items, next] = [0, 0, 0];
+  for (let i = 0; i < definition.length; i++) {
+    const defined = definition[i]!;
+    const repeated = repetition[i]!;
+    if (repeated === 0) outer[rows++] = items;
+    if (defined < outermost) continue; // Most rows have no list at all.
+    for (let level = repeated === 0 ? 1 : repeated; level <= depth && defined >= least[level - 1]!; level++) {
+      if (level < depth) lists[level]![counts[level]!] = counts[level + 1]!;
+      counts[level]!++;
+    }
+    if (defined >= least[depth - 1]!) codes[counts[depth]! - 1] = defined === least[depth] ? present[next++]! : 0;
+    items = counts[1]!;
+  }
+  counts[0] = rows;
 }

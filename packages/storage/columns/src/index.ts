@@ -10,3 +10,4 @@ export { coalescingReader } from './read-ranges.ts';
 export { bytesInBatch, toRecordBatch } from './record-batch.ts';
 export { countBelow, RemainingRows, type RowRange } from './remaining-rows.ts';
 export { SomeRows } from './some-rows.ts';
+export { type CodedRows, visitCodes } from './visit-codes.ts';

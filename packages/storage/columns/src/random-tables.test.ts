@@ -7,7 +7,7 @@ import { encode } from '@signaldb/parquet/testing/batches';
 import { type DuckDbReader, openDuckDbReader } from '@signaldb/parquet/testing/duckdb-reader';
 import { randomTable } from '@signaldb/parquet/testing/random-table';
 import { Cache } from '@signaldb/runtime/cache';
-import { openRowGroups, type RowGroup, rowGroupOfBatch } from './index.ts';
+import { openRowGroups, type RowGroup, rowGroupOfBatch, visitCodes } from './index.ts';
 import { plain, plainRows } from './testing/plain-rows.ts';
 
 let duckdb: DuckDbReader;
@@ -26,7 +26,20 @@ const open = (bytes: Uint8Array) =>
 
 /** As one text, which is compared faster than thousands of rows. */
 async function rowsOf(groups: readonly RowGroup[], names: readonly string[]): Promise<string> {
+  for (const group of groups) await expectSameCodes(group);
   return asText((await Promise.all(groups.map((group) => plainRows(group, names)))).flat());
+}
+
+/** Visits the codes before they are decoded. */
+async function expectSameCodes(group: RowGroup): Promise<void> {
+  for (const column of (await group.read([...group.leaves.keys()])).values()) {
+    if (column.lists.length > 0) continue;
+    const visited = new Int32Array(group.rows);
+    visitCodes(column, (codes, from, rows) => {
+      for (const [i, code] of codes.entries()) visited[from + (rows?.[i] ?? i)] = code;
+    });
+    expect(visited.join()).toBe(column.codes.join());
+  }
 }
 
 const asText = (rows: readonly unknown[]): string => rows.map((row) => JSON.stringify(row)).join('\n');

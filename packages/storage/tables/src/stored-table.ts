@@ -55,7 +55,7 @@ export function sideFileOf(file: string, sideFile: string): string {
 /** The suffixes of the side files of earlier versions, by the name of the side file that replaces them. */
 const formerSuffixes: Readonly<Record<string, readonly string[]>> = {
   traceFilter: ['.trace-index.parquet'],
-  spanSummary: ['.summary'],
+  spanSummary: ['.summary', '.values'],
 };
 
 /** What earlier versions may have stored in place of a side file. Nothing reads it. */

@@ -1,15 +1,7 @@
 import { RemainingRows, type RowRange, rowGroupOfBatch } from '@signaldb/columns';
 import type { MemoryConsumer } from '@signaldb/runtime';
 import { type TraceFilter, type TraceMatch, traceFilterKind } from '@signaldb/side-files/trace-index';
-import {
-  countedRowsMin,
-  PlacesOfTenants,
-  type SpanFile,
-  type SpanGroup,
-  spanGroup,
-  type TracePlaces,
-  valueCountsKind,
-} from '@signaldb/trace-engine';
+import { PlacesOfTenants, type SpanFile, type SpanGroup, spanGroup, type TracePlaces } from '@signaldb/trace-engine';
 import type { RecordBatch } from 'apache-arrow';
 import { fileId, type TableFile } from '../files/table-file.ts';
 import { noteRowsRead } from '../query/query-stages.ts';
@@ -87,7 +79,7 @@ export class SpanGroups {
     const opener: GroupOpener<SpanGroup> = {
       batchRows: traceId === undefined ? { columns } : { traceId },
       ofBatch: (file, batch) => this.#ofBatch(file, batch, traceId),
-      ofFile: (file, openRows) => this.#ofFile(tenant, file, openRows, traceId, () => summary(file)),
+      ofFile: (file, openRows) => this.#ofFile(file, openRows, traceId, () => summary(file)),
     };
     const open = async (some: readonly TableFile[]) => allGroups(await tables.open(opener, some));
     const { later = [], now = [] } = Object.groupBy(files, ({ source }) =>
@@ -119,7 +111,6 @@ export class SpanGroups {
   }
 
   async #ofFile(
-    tenant: string,
     file: TableFile,
     open: () => Promise<StoredRows>,
     traceId: string | undefined,
@@ -128,20 +119,19 @@ export class SpanGroups {
     const found = traceId === undefined ? undefined : (await this.#filterOf(file))?.lookup(traceId);
     if (found?.length === 0) return [];
     const rows = await open();
-    const spans =
-      this.#spans.get(rows) ?? rows.groups.map((_, i) => ({ ...this.#spanGroup(tenant, file, rows, i), summary }));
+    const spans = this.#spans.get(rows) ?? rows.groups.map((_, i) => ({ ...this.#spanGroup(file, rows, i), summary }));
     this.#spans.set(rows, spans);
     const opened = spans.flatMap((group, i) => {
       const matches = found?.filter(({ rowGroups }) => rowGroups.includes(i));
       if (matches?.length === 0 || group.rows.rows === 0) return [];
-      return matches ? this.#spanGroup(tenant, file, rows, i, rowsOfMatches(matches)) : group;
+      return matches ? this.#spanGroup(file, rows, i, rowsOfMatches(matches)) : group;
     });
     for (const { onRead } of opened) onRead?.();
     return opened;
   }
 
   /** @param matching the rows of one trace, numbered as in the file */
-  #spanGroup(tenant: string, file: TableFile, { key, groups }: StoredRows, i: number, matching?: RowRange): SpanGroup {
+  #spanGroup(file: TableFile, { key, groups }: StoredRows, i: number, matching?: RowRange): SpanGroup {
     const rows = groups[i]!;
     return spanGroup(`${key} ${i}`, rows, {
       ordinal: i,
@@ -152,20 +142,10 @@ export class SpanGroups {
       onRead: () => noteRowsRead({ file: key, key: `${key} ${i}` }),
       // Side files count deleted rows too.
       ...(!(rows instanceof RemainingRows) && {
-        valueCounts: async () => (await this.#countsOf(tenant, file))?.get(i),
         rowsOfTraces: async (fingerprints: readonly number[]) =>
           rowsOfTraces(await this.#filterOf(file), i, fingerprints),
       }),
     });
-  }
-
-  /** Only large committed files have counts of values. */
-  async #countsOf(tenant: string, file: TableFile): Promise<ReadonlyMap<number, Uint8Array> | undefined> {
-    if (file.source.kind !== 'object' || file.rows < countedRowsMin) return undefined;
-    const { sideFiles } = this.#options;
-    const counts = await sideFiles.get(file, valueCountsKind);
-    if (counts === undefined) sideFiles.noteMissing(file, { tenant, name: valueCountsKind.name });
-    return counts;
   }
 
   /** The fingerprints by row group. Queries ask for all row groups at once, which then share one pass over the filter. */

@@ -3,7 +3,7 @@
 import { summarizedLinesMin } from '@signaldb/log-engine/log-summary';
 import type { ByteReader } from '@signaldb/parquet';
 import type { SideFilePart } from '@signaldb/side-files';
-import { countedRowsMin, summarizedRowsMin } from '@signaldb/trace-engine/summary-format';
+import { summarizedRowsMin } from '@signaldb/trace-engine/summary-format';
 
 interface Builder {
   /**
@@ -30,12 +30,6 @@ export const kinds: Readonly<Record<string, Builder>> = {
     merge: async (parts) => (await import('@signaldb/side-files/summary')).mergeSummaries(parts),
     rowsMin: summarizedRowsMin,
     waitsFor: 'query or import',
-  },
-  spanValues: {
-    build: async (file) => (await import('@signaldb/trace-engine/build-values')).buildValueCounts(file),
-    merge: async (parts) => (await import('@signaldb/trace-engine/values-format')).mergeValueCounts(parts),
-    rowsMin: countedRowsMin,
-    waitsFor: 'query',
   },
   logSummary: {
     build: async (file) => (await import('@signaldb/log-engine/build-summary')).buildLogSummary(file),

@@ -1,6 +1,6 @@
-// compare() by a scan: for each attribute, a count of its values by step, in the selection and in the baseline.
+// compare(): for each attribute, a count of its values by step, in the selection and in the baseline.
 import { fnv1a } from '@signaldb/hash';
-import { and, type Mask, rowsIn, TimeSlice } from '@signaldb/query-kit';
+import { type Mask, noRows, TimeSlice } from '@signaldb/query-kit';
 import {
   type Compare,
   type Field,
@@ -14,14 +14,15 @@ import {
   type Value,
 } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
-import type { Collector } from '../metrics/collect.ts';
-import { stepsOfRows } from '../metrics/steps-of-rows.ts';
+import { type CollectOptions, type Collector, collect } from '../metrics/collect.ts';
+import { type SteppedRows, stepsOfRows } from '../metrics/steps-of-rows.ts';
 import { pathsOfExpression, pathsOfField, pathsOfPipeline } from '../run/paths.ts';
 import { keepStartsIn } from '../run/times.ts';
 import type { Spans } from '../spans/spans.ts';
 import {
   attributesIn,
   type BinnedRows,
+  type Cohorts,
   checkAttributeCount,
   countField,
   countOverflow,
@@ -29,9 +30,9 @@ import {
   rootFields,
   spanFields,
 } from './count-attributes.ts';
-import { addStored, type MappedCounts } from './stored-counts.ts';
-import { binOf, cohortNames, cohorts, ValueCounts } from './value-counts.ts';
+import { ValueCounts } from './value-counts.ts';
 
+const cohortNames = ['baseline', 'selection'] as const;
 const valueBytesDefault = 128 << 20;
 const rootLabels = rootFields.map(labelOf);
 
@@ -50,11 +51,22 @@ export interface CompareOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** @param options `onCut` is called if attributes are left out. @throws QueryError, TooManyTracesError */
+export async function evaluateCompare(
+  node: Compare,
+  options: CollectOptions & { readonly steps: TimeSteps; readonly onCut: () => void },
+): Promise<SparseSeries[]> {
+  const comparer = new SpanComparer(node, { ...options, valueBytesMax: options.tenants[0]?.traceLimit?.sideBytesMax });
+  for (const pass of comparer.passes) await collect(node, pass, options);
+  if (comparer.restartUncertain()) for (const pass of comparer.passes) await collect(node, pass, options);
+  return comparer.finish(options.onCut);
+}
+
 /** Compares how often each value of each attribute occurs in selected spans and in the others. */
 export class SpanComparer {
   readonly #compare: Compare;
   readonly #steps: TimeSteps;
-  readonly #counts = new Map<string, ValueCounts>();
+  readonly #counts = new Map<string, Cohorts>();
   /** The attributes that have a column in any row group, by their labels. */
   readonly #inColumns = new Map<string, Field>();
   /** If only some attributes are counted: their labels. */
@@ -75,16 +87,16 @@ export class SpanComparer {
    */
   get passes(): readonly Collector[] {
     const { pipeline, selection } = this.#compare;
-    if (!planOf(pipeline).isOfSpanAlone || !isOfSpanAlone(selection)) return [this.pass({ spans: true, roots: true })];
+    if (!planOf(pipeline).isOfSpanAlone || !isOfSpanAlone(selection)) return [this.#pass({ spans: true, roots: true })];
     const passes: Collector[] = [];
     if (this.#only === undefined || [...this.#only].some((label) => !rootLabels.includes(label)))
-      passes.push(this.pass({ spans: true }));
-    if (rootLabels.some((label) => this.#wants(label))) passes.push(this.pass({ roots: true }));
+      passes.push(this.#pass({ spans: true }));
+    if (rootLabels.some((label) => this.#wants(label))) passes.push(this.#pass({ roots: true }));
     return passes;
   }
 
-  /** Counts the spans' own fields and attributes, the fields of their roots, or both. A weight of -1 subtracts. */
-  pass({ spans: ofSpans = false, roots = false, weight = 1 as 1 | -1 }): Collector {
+  /** Counts the spans' own fields and attributes, the fields of their roots, or both. */
+  #pass({ spans: ofSpans = false, roots = false }): Collector {
     const { pipeline, selection } = this.#compare;
     const fields = () =>
       [...(ofSpans ? [...spanFields, ...this.#inColumns.values()] : []), ...(roots ? rootFields : [])].filter((field) =>
@@ -102,39 +114,29 @@ export class SpanComparer {
         return ofSpans ? [...paths, ...overflowPaths] : paths;
       },
       add: async (spans, mask) => {
-        const rows = this.#binRows(spans, mask, weight);
+        const rows = this.#binRows(spans, mask);
         if (rows === undefined) return;
         for (const field of fields()) {
           await this.#timeSlice.pause();
           countField(spans, field, rows, () => this.#countsOf(labelOf(field)));
-          this.#forgetRareValues();
         }
-        if (!ofSpans) return;
         const isUncounted = (label: string) => this.#wants(label) && !this.#inColumns.has(label);
-        countOverflow(spans, rows, (label) => (isUncounted(label) ? this.#countsOf(label) : undefined));
+        if (ofSpans) countOverflow(spans, rows, (label) => (isUncounted(label) ? this.#countsOf(label) : undefined));
         this.#forgetRareValues();
       },
     };
   }
 
-  /** Adds the stored counts of a row group. @throws QueryError */
-  async addStored(stored: MappedCounts, { withRoots }: { readonly withRoots: boolean }): Promise<void> {
-    await this.#timeSlice.pause();
-    for (const attribute of stored.attributes)
-      if (this.#wants(attribute.label) && (withRoots || !rootLabels.includes(attribute.label)))
-        addStored(attribute, stored, () => this.#countsOf(attribute.label));
-    this.#forgetRareValues();
-  }
-
   /**
-   * Stored counts omit rare values. Forgets the attributes whose result may depend on these, and returns whether there
-   * are any. From then on, the passes count only them.
+   * Resets the attributes whose listed values may lack spans, and returns whether there are any. From then on, the passes
+   * count only them.
    */
-  forgetUncertain(): boolean {
-    const { top } = this.#compare;
-    const uncertain = [...this.#counts].filter(([, counts]) => cohorts.some((one) => !counts.isCertain(one, top)));
+  restartUncertain(): boolean {
+    const uncertain = [...this.#counts].filter(([, cohorts]) =>
+      cohorts.some((one) => !one.isCertain(this.#compare.top)),
+    );
     this.#only = new Set(uncertain.map(([label]) => label));
-    for (const label of this.#only) this.#counts.delete(label);
+    for (const [, cohorts] of uncertain) for (const counts of cohorts) counts.restart();
     return uncertain.length > 0;
   }
 
@@ -157,10 +159,10 @@ export class SpanComparer {
       const labels = [['__meta_type', metaType] as const, [label, value] as const];
       return { labels, samples, exemplars: [] };
     };
-    return cohorts.flatMap((cohort) => {
-      const result = this.#counts.get(label)!.result(cohort, this.#compare.top);
+    return this.#counts.get(label)!.flatMap((counts, cohort) => {
+      const result = counts.result(this.#compare.top);
       if (result === undefined) return [];
-      const listed = result.listed.map(({ value, samples }) => series(cohortNames[cohort], value, samples));
+      const listed = result.listed.map(({ value, samples }) => series(cohortNames[cohort]!, value, samples));
       return [...listed, series(`${cohortNames[cohort]}_total`, undefined, result.total)];
     });
   }
@@ -169,32 +171,47 @@ export class SpanComparer {
     return (this.#only?.has(label) ?? true) && isInShare(label, this.#compare.share);
   }
 
-  #binRows(spans: Spans, found: Mask, weight: 1 | -1): BinnedRows | undefined {
+  #binRows(spans: Spans, found: Mask): BinnedRows | undefined {
     const { selection, within } = this.#compare;
     const stepped = stepsOfRows(spans, found, this.#steps);
     if (stepped === undefined) return undefined;
-    const { mask, steps, first, count } = stepped;
-    const selected = and(selectSpans(spans, selection), mask);
+    const selected = selectSpans(spans, selection);
     if (within !== undefined) keepStartsIn(spans, { min: within.from + 1n, max: within.to }, selected);
-    const bins = new Uint32Array(mask.length);
-    for (let row = 0; row < bins.length; row++) bins[row] = binOf(steps[row]! - first, selected[row]!);
-    return { mask, rows: rowsIn(mask), bins, firstBin: binOf(first, 0), binCount: binOf(count, 0), weight };
+    return binRows(stepped, selected);
   }
 
-  #countsOf(label: string): ValueCounts {
-    if (!this.#counts.has(label)) this.#counts.set(label, new ValueCounts(this.#steps.count));
+  #countsOf(label: string): Cohorts {
+    const { count } = this.#steps;
+    if (!this.#counts.has(label)) this.#counts.set(label, [new ValueCounts(count), new ValueCounts(count)]);
     checkAttributeCount(this.#counts.size);
     return this.#counts.get(label)!;
   }
 
   #forgetRareValues(): void {
-    let bytes = 0;
-    for (const { values } of this.#counts.values()) bytes += values.bytes;
-    while (bytes > this.#valueBytesMax) {
-      const largest = [...this.#counts.values()].reduce((a, b) => (b.values.bytes > a.values.bytes ? b : a));
-      bytes -= largest.values.bytes;
+    const all = [...this.#counts.values()].flat();
+    for (const counts of all) counts.forgetUnlisted();
+    for (let bytes = all.reduce((sum, counts) => sum + counts.bytes, 0); bytes > this.#valueBytesMax; ) {
+      const largest = all.reduce((a, b) => (b.bytes > a.bytes ? b : a));
+      bytes -= largest.bytes;
       largest.forgetRare();
-      bytes += largest.values.bytes;
+      bytes += largest.bytes;
     }
   }
+}
+
+function binRows({ rows, steps }: SteppedRows, selected: Mask): BinnedRows {
+  let [firstStep, lastStep] = [steps[0]!, steps[0]!];
+  for (let i = 0; i < steps.length; i++) {
+    if (steps[i]! < firstStep) firstStep = steps[i]!;
+    if (steps[i]! > lastStep) lastStep = steps[i]!;
+  }
+  const sizes = new Int32Array(2 * (lastStep - firstStep + 1));
+  const [mask, bins] = [noRows(selected.length), new Int32Array(selected.length).fill(sizes.length)];
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i]!;
+    mask[row] = 1;
+    bins[row] = 2 * (steps[i]! - firstStep) + selected[row]!;
+    sizes[bins[row]!]!++;
+  }
+  return { mask, bins, firstStep, sizes };
 }

@@ -1,15 +1,17 @@
-// Counts the values of attributes by bin, for a query or for the stored counts of a file. Rows are counted by their
-// dictionary codes, so each distinct value is looked up once.
-import { pathOf, type RowGroup } from '@signaldb/columns';
+// Counts the values of attributes by step and cohort. Rows are counted by their dictionary codes, so each distinct value is
+// looked up once.
+import { type CodedRows, pathOf, type RowGroup, visitCodes } from '@signaldb/columns';
 import { ScratchInts } from '@signaldb/parquet/scan';
 import type { Mask } from '@signaldb/query-kit';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { type Field, type Intrinsic, labelOf } from '@signaldb/traceql';
 import { visitOverflow } from '../fields/overflow.ts';
+import { mainColumn } from '../fields/read-field.ts';
 import { codesOfRows } from '../pipeline/group-rows.ts';
 import { isUnsent } from '../spans/sources.ts';
 import type { Spans } from '../spans/spans.ts';
-import type { ValueDictionary } from './value-dictionary.ts';
+import type { ValueCounts } from './value-counts.ts';
+import { type KeyReader, keyReader, ValueKey } from './value-key.ts';
 
 const at = { line: 1, column: 1 };
 const intrinsicsOf = (...names: Intrinsic[]) => names.map((intrinsic): Field => ({ node: 'intrinsic', intrinsic, at }));
@@ -39,92 +41,139 @@ export function checkAttributeCount(count: number): void {
   throw new QueryError('LIMIT', message);
 }
 
-/** The rows to count, and the bin of each. The caller decides what a bin means. */
+/** The counts of an attribute in the baseline and in the selection. */
+export type Cohorts = readonly [baseline: ValueCounts, selection: ValueCounts];
+
+/** The rows to count. A row's bin is twice its step after `firstStep`, plus 1 if it is in the selection. */
 export interface BinnedRows {
   readonly mask: Mask;
-  /** The rows in the mask. */
-  readonly rows: Uint32Array;
-  /** For each row, its bin minus `firstBin`, which is less than `binCount`. */
-  readonly bins: Uint32Array;
-  readonly firstBin: number;
-  readonly binCount: number;
-  /** -1 subtracts rows that were counted before. */
-  readonly weight: 1 | -1;
+  /** For each row, its bin. Rows outside the mask have the one after the last. */
+  readonly bins: Int32Array;
+  readonly firstStep: number;
+  /** The number of rows in each bin. */
+  readonly sizes: Int32Array;
 }
 
-/** Receives the counts of one attribute. */
-export interface Counter {
-  readonly values: ValueDictionary;
-  add(value: number, bin: number, count: number): void;
-}
+const [pairCounts, numbersOfCodes] = [new ScratchInts(), new ScratchInts()];
 
-// In place of the number of a code's value.
-const notLookedUp = 0;
-const absent = -1;
-
-/** Codes have one of three array types. Loops that see only one type are several times faster. */
-const wideCodes = new ScratchInts();
-
-/** Counts the values of a field. `counterOf` is called only if a row has a value. */
-export function countField(spans: Spans, field: Field, binned: BinnedRows, counterOf: () => Counter): void {
-  const { mask, rows, bins, firstBin, binCount, weight } = binned;
-  const { codes: narrowCodes, codeMax, valueAt, texts } = codesOfRows(spans, field, mask);
-  if (narrowCodes === undefined) return;
-  const codes = wideCodes.take(narrowCodes.length);
-  codes.set(narrowCodes);
-  let counter: Counter | undefined;
-  const dictionary = () => {
-    counter ??= counterOf();
-    return counter.values;
-  };
-  const lookUp = (code: number): number => {
-    if (texts !== undefined && texts.starts[code]! < texts.ends[code]!)
-      return dictionary().numberOfUtf8(texts.bytes, texts.starts[code]!, texts.ends[code]!);
-    const value = valueAt(code);
-    return value === undefined || isUnsent(field, value) ? absent : dictionary().numberOf(value);
-  };
-  const valueOfCode = new Int32Array(codeMax + 1);
-  const add = (code: number, bin: number, count: number): void => {
-    if (valueOfCode[code] === notLookedUp) valueOfCode[code] = lookUp(code);
-    if (valueOfCode[code] !== absent) counter!.add(valueOfCode[code]!, firstBin + bin, weight * count);
-  };
-  const pairCount = valueOfCode.length * binCount;
-  if (pairCount > rows.length) {
-    // Most attributes are missing in most rows.
-    const nullCode = valueAt(0) === undefined ? 0 : -1;
-    for (let i = 0; i < rows.length; i++) if (codes[rows[i]!] !== nullCode) add(codes[rows[i]!]!, bins[rows[i]!]!, 1);
-    return;
+/** Counts the values of a field. `cohortsOf` is called only if a row has a value. */
+export function countField(spans: Spans, field: Field, binned: BinnedRows, cohortsOf: () => Cohorts): void {
+  const { column, keyAt } = keyedRows(spans, field, binned.mask);
+  if (column === undefined) return;
+  const { bins, sizes } = binned;
+  const codeCount = column.values.count + 1;
+  const counter = new CodeCounter(binned, codeCount, keyAt, cohortsOf);
+  const width = sizes.length + 1;
+  if (codeCount * width > bins.length) visitCodes(column, (codes, from, rows) => counter.addRows(codes, from, rows));
+  else {
+    // There are fewer pairs of a code and a bin than rows, so the pairs are counted in an array first.
+    const counts = pairCounts.take(codeCount * width).fill(0);
+    visitCodes(column, (codes, from, rows) => countPairs(codes, rows, bins.subarray(from), width, counts));
+    counter.addPairs(counts, width);
   }
-  // There are fewer pairs of a code and a bin than rows, so the pairs are counted in an array first.
-  const counts = countPairs(codes, binned, new Uint32Array(pairCount));
-  for (let pair = 0; pair < pairCount; pair++)
-    if (counts[pair]! > 0) add(Math.floor(pair / binCount), pair % binCount, counts[pair]!);
+  counter.finish();
 }
 
-/** Adds each row to `counts`, at its code × `binCount` + its bin. */
-function countPairs(codes: Int32Array, { rows, bins, binCount }: BinnedRows, counts: Uint32Array): Uint32Array {
-  if (rows.length === bins.length)
-    for (let row = 0; row < bins.length; row++) counts[Math.imul(codes[row]!, binCount) + bins[row]!]!++;
-  else for (let i = 0; i < rows.length; i++) counts[Math.imul(codes[rows[i]!]!, binCount) + bins[rows[i]!]!]!++;
-  return counts;
+function keyedRows(spans: Spans, field: Field, mask: Mask): { column?: CodedRows | undefined; keyAt: KeyReader } {
+  const main = field.node === 'attribute' ? mainColumn(spans, field) : undefined;
+  if (main && main.exceptions === undefined) return { column: main.column, keyAt: keyReader(main) };
+  const { codes, codeMax, valueAt } = codesOfRows(spans, field, mask);
+  const sentValueAt = (code: number) => (isUnsent(field, valueAt(code)) ? undefined : valueAt(code));
+  return { column: codes && { codes, values: { count: codeMax } }, keyAt: keyReader({ valueAt: sentValueAt }) };
 }
 
-/** Counts the attributes in the overflow columns, except for those for whose label `counterOf` returns undefined. */
+/** Adds each row to `counts`, at its code × `width` + its bin. */
+function countPairs(
+  codes: Int32Array,
+  rows: Int32Array | undefined,
+  bins: Int32Array,
+  width: number,
+  counts: Int32Array,
+): void {
+  if (rows === undefined)
+    for (let i = 0; i < codes.length; i++) counts[(Math.imul(codes[i]!, width) + bins[i]!) | 0]!++;
+  else for (let i = 0; i < codes.length; i++) counts[(Math.imul(codes[i]!, width) + bins[rows[i]!]!) | 0]!++;
+}
+
+/** Passes the counts of a column's codes on to those of the values. */
+class CodeCounter {
+  readonly #binned: BinnedRows;
+  readonly #keyAt: KeyReader;
+  readonly #cohortsOf: () => Cohorts;
+  #cohorts: Cohorts | undefined;
+  /** At twice a code plus the cohort: the number of its value, or -1. */
+  readonly #numbers: Int32Array;
+  /** By bin: the rows that have a code other than 0, and those that have a value. */
+  readonly #coded: Int32Array;
+  readonly #totals: Int32Array;
+
+  constructor(binned: BinnedRows, codeCount: number, keyAt: KeyReader, cohortsOf: () => Cohorts) {
+    this.#binned = binned;
+    this.#keyAt = keyAt;
+    this.#cohortsOf = cohortsOf;
+    this.#numbers = numbersOfCodes.take(2 * codeCount).fill(-1);
+    this.#coded = new Int32Array(binned.sizes.length);
+    this.#totals = new Int32Array(binned.sizes.length);
+  }
+
+  addRows(codes: Int32Array, from: number, rows: Int32Array | undefined): void {
+    const { bins, sizes } = this.#binned;
+    for (let i = 0; i < codes.length; i++) {
+      const bin = bins[from + (rows === undefined ? i : rows[i]!)]!;
+      if (bin < sizes.length && codes[i] !== 0) this.#add(codes[i]!, bin, 1);
+    }
+  }
+
+  addPairs(counts: Int32Array, width: number): void {
+    for (let code = 1, at = width; at < counts.length; code++, at += width)
+      for (let bin = 0; bin < width - 1; bin++) if (counts[at + bin] !== 0) this.#add(code, bin, counts[at + bin]!);
+  }
+
+  /** Adds the other rows, which are null. For some fields, that is a value. */
+  finish(): void {
+    const { sizes, firstStep } = this.#binned;
+    for (let bin = 0; bin < sizes.length; bin++) {
+      if (sizes[bin]! > this.#coded[bin]!) this.#add(0, bin, sizes[bin]! - this.#coded[bin]!);
+      if (this.#totals[bin]! > 0) this.#cohorts![bin & 1]!.addTotal(firstStep + (bin >> 1), this.#totals[bin]!);
+    }
+  }
+
+  #add(code: number, bin: number, count: number): void {
+    const step = this.#binned.firstStep + (bin >> 1);
+    const at = 2 * code + (bin & 1);
+    this.#coded[bin]! += count;
+    if (this.#numbers[at]! >= 0) this.#cohorts![bin & 1]!.addAgain(this.#numbers[at]!, step, count);
+    else {
+      const key = this.#keyAt(code);
+      if (key === undefined) return;
+      this.#cohorts ??= this.#cohortsOf();
+      this.#numbers[at] = this.#cohorts[bin & 1]!.add(key, step, count);
+    }
+    this.#totals[bin]! += count;
+  }
+}
+
+/** Counts the attributes in the overflow columns, except for those for whose label `cohortsOf` returns undefined. */
 export function countOverflow(
   spans: Spans,
-  { mask, bins, firstBin, weight }: BinnedRows,
-  counterOf: (label: string) => Counter | undefined,
+  { mask, bins, firstStep }: BinnedRows,
+  cohortsOf: (label: string) => Cohorts | undefined,
 ): void {
+  const key = new ValueKey();
   for (const scope of scopes)
     visitOverflow(spans, `${scope}_overflow`, mask, (name) => {
-      const counter = counterOf(labelOf(attribute(scope, name)));
-      if (counter === undefined) return undefined;
-      const valueOfCode = new Map<number, number>();
+      const cohorts = cohortsOf(labelOf(attribute(scope, name)));
+      if (cohorts === undefined) return undefined;
+      /** Like those of `CodeCounter`. */
+      const numbers = new Map<number, number>();
       return (row, value, code) => {
-        const known = code === undefined ? undefined : valueOfCode.get(code);
-        const number = known ?? counter.values.numberOf(value());
-        if (code !== undefined) valueOfCode.set(code, number);
-        counter.add(number, firstBin + bins[row]!, weight);
+        const [cohort, step] = [bins[row]! & 1, firstStep + (bins[row]! >> 1)];
+        const counts = cohorts[cohort]!;
+        const known = code === undefined ? -1 : (numbers.get(2 * code + cohort) ?? -1);
+        counts.addTotal(step, 1);
+        if (known >= 0) return counts.addAgain(known, step, 1);
+        const number = counts.add(key.set(value()!), step, 1);
+        if (code !== undefined && number >= 0) numbers.set(2 * code + cohort, number);
       };
     });
 }

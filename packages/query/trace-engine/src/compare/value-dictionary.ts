@@ -1,103 +1,90 @@
-import { fnv1a, HashIndex, withCapacity } from '@signaldb/hash';
+import { HashIndex, sameBytes, withCapacity } from '@signaldb/hash';
+import { viewOf } from '@signaldb/query-kit';
 import { compareText, keyOf, type Value } from '@signaldb/traceql';
-
-/** The number that stands for all values that aren't counted individually. */
-export const otherValues = 0;
+import { keyTypes, ValueKey } from './value-key.ts';
 
 const quote = 0x22;
 const backslash = 0x5c;
 const isEscaped = (byte: number): boolean => byte < 0x20 || byte === quote || byte === backslash;
 
-/** The memory of a value besides its bytes, including its counts. */
-const valueBytes = 256;
+const found = new ValueKey();
 
-/** Encodes short strings, because allocating a buffer takes longer than the look-up. */
-const scratch = Buffer.allocUnsafe(4096);
-
-/** Numbers distinct values from 1. Strings are kept as UTF-8, because decoding each would take several times longer. */
+/** Numbers distinct values from 0. They are kept as their keys. */
 export class ValueDictionary {
-  /** The approximate memory that the values take. */
-  bytes = 0;
-  /** Finds strings. Other values have an entry too, so that an entry's number is that of its value. */
-  readonly #index = new HashIndex(64);
-  /** The string of value i is `#utf8` from `#offsets[i]` to `#offsets[i + 1]`. */
-  #utf8 = Buffer.allocUnsafe(1024);
-  #offsets = new Float64Array(8);
-  readonly #numbersByKey = new Map<string | bigint | number, number>();
-  readonly #nonStrings = new Map<number, Value>();
-
-  constructor() {
-    this.numberOf(undefined); // takes the number `otherValues`
-  }
+  readonly #index = new HashIndex();
+  /** Value i is `#bytes` from `#offsets[i]` to `#offsets[i + 1]`: its type, and then the bytes of its key. */
+  #bytes = Buffer.allocUnsafeSlow(128);
+  #view = viewOf(this.#bytes);
+  #offsets = new Int32Array(8);
 
   get size(): number {
     return this.#index.size;
   }
 
-  numberOf(value: Value): number {
-    if (typeof value === 'string') {
-      const bytes = 3 * value.length <= scratch.length ? scratch : Buffer.allocUnsafe(3 * value.length);
-      return this.numberOfUtf8(bytes, 0, bytes.write(value));
+  /** The size of all keys. */
+  get bytes(): number {
+    return this.#offsets[this.size]!;
+  }
+
+  /** The number of a value, or -1. */
+  find({ type, view, start, end }: ValueKey, hash: number): number {
+    for (let number = this.#index.find(hash); number >= 0; number = this.#index.findNext(number)) {
+      const at = this.#offsets[number]!;
+      if (this.#offsets[number + 1]! - at - 1 !== end - start || this.#bytes[at] !== type) continue;
+      if (sameBytes(this.#view, at + 1, view, start, end - start)) return number;
     }
-    const key = typeof value === 'bigint' || typeof value === 'number' ? value : keyOf(value);
-    const known = this.#numbersByKey.get(key);
-    if (known !== undefined) return known;
-    const number = this.#add(this.size, 0);
-    if (typeof key === 'string') this.bytes += 4 * key.length;
-    this.#numbersByKey.set(key, number);
-    this.#nonStrings.set(number, value);
+    return -1;
+  }
+
+  /** Adds a value that `find` doesn't know, and returns its number. */
+  add({ type, view, start, end }: ValueKey, hash: number): number {
+    const number = this.#index.add(hash);
+    if (number + 2 > this.#offsets.length) this.#offsets = withCapacity(this.#offsets, number + 2);
+    let at = this.#offsets[number]!;
+    const to = at + 1 + end - start;
+    this.#offsets[number + 1] = to;
+    if (to > this.#bytes.length) {
+      this.#bytes = Buffer.concat([this.#bytes], 2 * to);
+      this.#view = viewOf(this.#bytes);
+    }
+    const own = this.#view;
+    own.setUint8(at++, type);
+    for (; at + 4 <= to; at += 4, start += 4) own.setInt32(at, view.getInt32(start, true), true);
+    while (at < to) own.setUint8(at++, view.getUint8(start++));
     return number;
   }
 
-  /** The number of the string from `start` to `end`. */
-  numberOfUtf8(bytes: Uint8Array, start: number, end: number): number {
-    const hash = fnv1a(bytes, start, end);
-    for (let number = this.#index.find(hash); number >= 0; number = this.#index.findNext(number))
-      if (this.#isString(number, bytes, start, end)) return number;
-    const number = this.#add(hash, end - start);
-    const to = this.#offsets[number + 1]!;
-    if (to > this.#utf8.length) this.#utf8 = Buffer.concat([this.#utf8], 2 * to);
-    for (let i = start, at = this.#offsets[number]!; i < end; ) this.#utf8[at++] = bytes[i++]!;
-    return number;
+  /** The key is valid until the next call. */
+  keyAt(number: number): ValueKey {
+    const at = this.#offsets[number]!;
+    return found.setBytes(this.#bytes[at]!, this.#view, at + 1, this.#offsets[number + 1]!);
+  }
+
+  hashAt(number: number): number {
+    return this.#index.hashOf(number);
   }
 
   valueAt(number: number): Value {
-    if (this.#nonStrings.has(number)) return this.#nonStrings.get(number);
-    return this.#utf8.toString('utf8', this.#offsets[number], this.#offsets[number + 1]);
+    return this.keyAt(number).value();
   }
 
-  /** The number of a value of another dictionary. */
-  numberFrom(other: ValueDictionary, number: number): number {
-    if (other.#nonStrings.has(number)) return this.numberOf(other.#nonStrings.get(number));
-    return this.numberOfUtf8(other.#utf8, other.#offsets[number]!, other.#offsets[number + 1]!);
-  }
-
-  /** Compares two values in the order of the strings that `keyOf` returns for them. */
-  compareKeys(a: number, b: number): number {
-    if (!this.#nonStrings.has(a) && !this.#nonStrings.has(b)) {
-      const [bytes, endA, endB] = [this.#utf8, this.#offsets[a + 1]!, this.#offsets[b + 1]!];
-      let [i, j] = [this.#offsets[a]!, this.#offsets[b]!];
-      for (; i < endA && j < endB && bytes[i] === bytes[j]; i++) j++;
-      // The key of a string ends with a quotation mark. Bytes decide only if the key escapes neither of them.
-      const x = i === endA ? quote : bytes[i]!;
-      const y = j === endB ? quote : bytes[j]!;
-      if ((i === endA || !isEscaped(x)) && (j === endB || !isEscaped(y))) return x - y;
-    }
-    return compareText(keyOf(this.valueAt(a)), keyOf(this.valueAt(b)));
-  }
-
-  #isString(number: number, bytes: Uint8Array, start: number, end: number): boolean {
-    const from = this.#offsets[number]!;
-    if (this.#offsets[number + 1]! - from !== end - start) return false;
-    for (let i = start, at = from; i < end; ) if (this.#utf8[at++] !== bytes[i++]) return false;
-    return start < end || !this.#nonStrings.has(number);
-  }
-
-  #add(hash: number, length: number): number {
-    const number = this.#index.add(hash);
-    if (number + 2 > this.#offsets.length) this.#offsets = withCapacity(this.#offsets, number + 2);
-    this.#offsets[number + 1] = this.#offsets[number]! + length;
-    this.bytes += valueBytes + length;
-    return number;
+  /** Returns a function that compares two values in the order of the strings that `keyOf` returns for them. */
+  order(): (a: number, b: number) => number {
+    const [bytes, offsets] = [this.#bytes, this.#offsets];
+    // One value is often compared with many others.
+    let last = { number: -1, key: '' };
+    return (a, b) => {
+      let [i, j] = [offsets[a]!, offsets[b]!];
+      if (bytes[i] === keyTypes.string && bytes[j] === keyTypes.string) {
+        const [endA, endB] = [offsets[a + 1]!, offsets[b + 1]!];
+        for (; i < endA && j < endB && bytes[i] === bytes[j]; i++) j++;
+        // The string of `keyOf` ends with a quotation mark. Bytes decide only if it escapes neither of them.
+        const x = i === endA ? quote : bytes[i]!;
+        const y = j === endB ? quote : bytes[j]!;
+        if ((i === endA || !isEscaped(x)) && (j === endB || !isEscaped(y))) return x - y;
+      }
+      if (last.number !== b) last = { number: b, key: keyOf(this.valueAt(b)) };
+      return compareText(keyOf(this.valueAt(a)), last.key);
+    };
   }
 }

@@ -26,7 +26,8 @@ export function haveField(spans: Spans, field: Field): Mask {
 
 const types: readonly ScalarType[] = ['string', 'number', 'boolean', 'status', 'kind'];
 
-function haveValue(spans: Spans, sources: readonly Source[]): Mask {
+/** The spans that have a value in any of some places. */
+export function haveValue(spans: Spans, sources: readonly Source[]): Mask {
   return sources
     .map((source) => {
       if (source.place !== 'list') return types.map((type) => matchSources(spans, [source], isOfType(type))).reduce(or);

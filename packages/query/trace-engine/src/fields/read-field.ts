@@ -1,4 +1,4 @@
-import type { Codes, Column } from '@signaldb/columns';
+import type { CodedRows, Column } from '@signaldb/columns';
 import { type Mask, maskOf, or, rowsOfElements, textOf } from '@signaldb/query-kit';
 import {
   differentScalars,
@@ -121,7 +121,7 @@ function columnReader(column: Column, meaning: Meaning, ofList: JoinElements): F
 }
 
 /** Reads values by their number. Texts are decoded once. */
-function scalarReader(column: Column, meaning: Meaning): (code: number) => Scalar | undefined {
+export function scalarReader(column: Column, meaning: Meaning): (code: number) => Scalar | undefined {
   const { values } = column;
   const missing = valueOfNull(meaning);
   if (values.kind !== 'text') return (code) => (code === 0 ? missing : numberOf(column, meaning, code));
@@ -149,13 +149,6 @@ function elementsOfRow({ lists }: Column, row: number): [start: number, end: num
   return [start, end];
 }
 
-/** Rows with one value each. A `Column` without lists is one. */
-interface CodedRows {
-  /** For each row, the number of its value; 0 is null. */
-  readonly codes: Codes;
-  readonly values: { readonly count: number };
-}
-
 /** The column with a field's values, for most rows with one value each. An array is one value. */
 export interface MainColumn {
   /** Gives the value of a code. */
@@ -164,6 +157,8 @@ export interface MainColumn {
   readonly column?: CodedRows;
   /** The same column, if its values are numbers or texts as they are stored. */
   readonly scalars?: Column;
+  /** If its values are the arrays of a column: for each code, a row that has the array. */
+  readonly arrays?: { readonly column: Column; readonly rows: Uint32Array };
   /** Rows that have further values in other columns. */
   readonly exceptions?: Mask;
 }
@@ -204,12 +199,13 @@ function holdersOf(spans: Spans, source: Source): readonly MainColumn[] {
   return columns.map((column) => {
     if (column.lists.length === 0) return { column, scalars: column, valueAt: scalarReader(column, meaning) };
     const [name, join] = isComputed ? [source.name, joinValues] : [source.path, joinerOf(source.path)];
-    return listsAsValues(spans, name, column, columnReader(column, meaning, join));
+    return listsAsValues(spans, name, column, join);
   });
 }
 
 /** Numbers the different lists of a column, so that each is read once. */
-function listsAsValues(spans: Spans, name: string, column: Column, read: FieldReader): MainColumn {
+function listsAsValues(spans: Spans, name: string, column: Column, join: JoinElements): MainColumn {
+  const read = columnReader(column, 'plain', join);
   const { numbers, rows } = spans.derived(`lists of ${name} ${columnTypeOf(column)}`, () => {
     const value = distinctLists(column);
     return { value, bytes: value.numbers.byteLength + value.rows.byteLength };
@@ -217,6 +213,7 @@ function listsAsValues(spans: Spans, name: string, column: Column, read: FieldRe
   return {
     column: { codes: numbers, values: { count: rows.length - 1 } },
     valueAt: (code) => (code === 0 ? undefined : read(rows[code]!)),
+    ...(join === asArray && column.lists.length === 1 && { arrays: { column, rows } }),
   };
 }
 

@@ -4,13 +4,14 @@ import {
   type Field,
   type FieldExpression,
   fieldsOf,
+  formatExpression,
   isField,
   typeOfScalar,
   valueOfLiteral,
 } from '@signaldb/traceql';
 import { patternsOf } from '../fields/bounded-pattern.ts';
 import { haveField, matchField } from '../fields/match-field.ts';
-import { type FieldReader, fieldReader } from '../fields/read-field.ts';
+import { type FieldReader, fieldReader, mainColumn } from '../fields/read-field.ts';
 import { isOfType, isOneOf, testAgainst } from '../fields/value-test.ts';
 import type { Spans } from '../spans/spans.ts';
 
@@ -75,13 +76,20 @@ function selectByComparison(spans: Spans, comparison: Comparison): Mask {
   return andNot(matchField(spans, left, comparable), matchField(spans, left, equal));
 }
 
-/**
- * Evaluates conditions that can't be decided by distinct values: comparisons of fields with each other, and arithmetic.
- */
+/** Evaluates comparisons of fields with each other, and arithmetic. With only one field, each value is evaluated once. */
 function selectRowByRow(spans: Spans, condition: FieldExpression): Mask {
   const evaluate = expressionReader(spans, condition);
+  const fields = fieldsOf(condition);
+  const main = new Set(fields.map(formatExpression)).size === 1 ? mainColumn(spans, fields[0]!) : undefined;
+  const column = main?.exceptions === undefined ? main?.column : undefined;
+  const codes = column?.codes;
+  const known = new Int8Array((column?.values.count ?? spans.rows) + 1).fill(-1);
   const mask = noRows(spans.rows);
-  for (let row = 0; row < mask.length; row++) if (evaluate(row) === true) mask[row] = 1;
+  for (let row = 0; row < mask.length; row++) {
+    const code = codes === undefined ? row : codes[row]!;
+    if (known[code] === -1) known[code] = evaluate(row) === true ? 1 : 0;
+    mask[row] = known[code]!;
+  }
   return mask;
 }
 

@@ -5,6 +5,7 @@ import { compensated, type Metrics, type MetricsFunction, roundingErrorOf, Sampl
 import type { MergedSketch } from '../summary/merged-sketch.ts';
 import { TooManySeriesError } from './groups.ts';
 import { Distributions, rankOfQuantile, roundToBucket } from './quantiles.ts';
+import { scratchOf } from './scratch.ts';
 
 // The offsets of the numbers in an accumulator.
 const countAt = 0;
@@ -25,6 +26,8 @@ const kinds = {
 } as const satisfies Record<MetricsFunction, string>;
 const widths = { count: 1, quantile: 1, min: 2, max: 2, sum: 3, avg: 3 };
 
+const takeAccumulators = scratchOf(Uint32Array);
+
 /** Whether a function is 0 in a step without spans. */
 export const isCount = (name: MetricsFunction): boolean => kinds[name] === 'count';
 
@@ -44,6 +47,8 @@ export class Accumulators {
   readonly #steps: number;
   readonly #accumulatorsMax: number;
   readonly #table: StepCells;
+  /** Two numbers for each series: the step of its latest observation plus 1, and that step's accumulator. */
+  #latest = new Int32Array(0);
   /** For quantiles: the values of each accumulator. */
   readonly #distributions = new Distributions();
 
@@ -72,16 +77,30 @@ export class Accumulators {
 
   /** @throws TooManySeriesError */
   add({ series, steps, values, weights }: Observations): void {
-    const accumulators = new Uint32Array(this.#kind === 'quantile' ? series.length : 0);
-    const width = this.#width;
-    for (let i = 0, accumulator = 0; i < series.length; i++) {
-      const isNewRun = i === 0 || series[i] !== series[i - 1] || steps[i] !== steps[i - 1];
-      if (isNewRun) accumulator = this.#accumulatorOf(series[i]!, steps[i]!);
-      if (width > valueAt) this.#addValue(accumulator * width, values[i]!);
-      if (i < accumulators.length) accumulators[i] = accumulator;
-      this.#table.numbers[accumulator * width + countAt]! += weights === undefined ? 1 : weights[i]!;
+    const accumulators = this.#accumulatorsOf(series, steps);
+    const [{ numbers }, width] = [this.#table, this.#width];
+    for (let i = 0; i < accumulators.length; i++) {
+      const at = Math.imul(accumulators[i]!, width);
+      if (width > valueAt) this.#addValue(at, values[i]!);
+      numbers[at + countAt]! += weights === undefined ? 1 : weights[i]!;
     }
-    if (accumulators.length > 0) this.#distributions.add(accumulators, values, this.#table.count);
+    if (this.#kind === 'quantile') this.#distributions.add(accumulators, values, this.#table.count);
+  }
+
+  /** Most observations are in the same step as the previous one of their series, which saves a look-up. */
+  #accumulatorsOf(series: Uint32Array, steps: Uint32Array): Uint32Array {
+    const accumulators = takeAccumulators(series.length);
+    let latest = this.#latest;
+    for (let i = 0; i < series.length; i++) {
+      const at = 2 * series[i]!;
+      if (at >= latest.length) this.#latest = latest = withCapacity(latest, at + 2);
+      if (latest[at] !== steps[i]! + 1) {
+        latest[at + 1] = this.#accumulatorOf(series[i]!, steps[i]!);
+        latest[at] = steps[i]! + 1;
+      }
+      accumulators[i] = latest[at + 1]!;
+    }
+    return accumulators;
   }
 
   /**

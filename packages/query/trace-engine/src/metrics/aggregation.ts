@@ -2,7 +2,7 @@
 // row group can be cached. A histogram is a count that is also grouped by its bucket.
 
 import { PairIndex } from '@signaldb/hash';
-import { type Mask, rowsByKey, rowsIn } from '@signaldb/query-kit';
+import { type Mask, rowsByKey } from '@signaldb/query-kit';
 import {
   bucketBound,
   bucketNumberOf,
@@ -17,14 +17,13 @@ import {
   type TimeSteps,
 } from '@signaldb/traceql';
 import type { Spans } from '../spans/spans.ts';
-import { durationsOf } from '../spans/trace-facts.ts';
 import { MergedSketch } from '../summary/merged-sketch.ts';
 import { type Runs, totalsOfRuns } from '../summary/runs.ts';
 import { Accumulators } from './accumulators.ts';
-import { type Candidates, Exemplars } from './exemplars.ts';
+import { Exemplars } from './exemplars.ts';
 import { Groups } from './groups.ts';
-import { numbersOfRows } from './numbers-of-rows.ts';
-import { stepsOfRows } from './steps-of-rows.ts';
+import { numbersAt, observe } from './observations.ts';
+import { scratchOf } from './scratch.ts';
 import type { SummarizedSpans } from './use-summaries.ts';
 
 export interface AggregationOptions {
@@ -42,6 +41,8 @@ export const accumulatorsMax = 1.5 * samplesMax;
 /** The memory of an exemplar, and of a group besides the strings of its labels. */
 const exemplarBytes = 300;
 const groupBytes = 500;
+
+const takeSeries = scratchOf(Uint32Array);
 
 interface SeriesId {
   readonly series: number;
@@ -68,7 +69,7 @@ export class Aggregation {
     this.#buckets = metrics.function === 'histogram_over_time' ? new PairIndex() : undefined;
     this.#accumulators = new Accumulators(metrics, { steps: steps.count, accumulatorsMax });
     const prefers = metrics.function === 'min_over_time' ? 'least' : 'greatest';
-    this.#exemplars = new Exemplars({ steps: steps.count, windows: exemplarsMax, prefers });
+    this.#exemplars = new Exemplars({ steps, windows: exemplarsMax, prefers });
     this.#unit = metrics.field && isDuration(metrics.field) ? 1e9 : 1;
   }
 
@@ -81,18 +82,25 @@ export class Aggregation {
 
   /** Adds the selected spans that start within the steps. `group` is their row group, if they have one. */
   addSpans(spans: Spans, selected: Mask, group?: { readonly key: string }): void {
-    const observed = this.#observe(spans, selected);
+    const { field } = this.#metrics;
+    const observed = observe(spans, selected, this.#steps, field);
     if (observed === undefined) return;
-    this.#accumulators.add({ ...observed, series: this.#seriesOfAll(observed.groups, observed.values) });
-    this.#offerExemplars(spans, observed, group?.key);
+    const { rows, steps, values } = observed;
+    const groups = this.#groups.ofRows(spans, selected, rows);
+    this.#accumulators.add({ series: this.#seriesOfAll(groups, values), steps, values });
+    if (this.#exemplars.windows === 0) return;
+    // If spans are counted, the longest ones are chosen.
+    const ranks = field ? values : numbersAt(spans.columns('duration_ns')[0], rows, 0);
+    this.#exemplars.offerRows(spans, { rows, groups, steps, values: ranks }, group?.key);
   }
 
   /** @param isLast whether nothing more will be added to a step */
   addSummarized(spans: SummarizedSpans, isLast: (step: number) => boolean): void {
     const { runs, sketch, totals } = spans;
     if (runs.rows.length === 0) return;
-    const groupOfRow = this.#groups.ofRows(spans.groups, spans.used);
-    const groups = gather(groupOfRow, runs.rows);
+    const groups = this.#groups.ofRows(spans.groups, spans.used, runs.rows);
+    const groupOfRow = new Uint32Array(spans.groups.rows);
+    for (let run = 0; run < groups.length; run++) groupOfRow[runs.rows[run]!] = groups[run]!;
     if (sketch) this.#addSketches(groups, runs, new MergedSketch(sketch), isLast);
     else {
       const values = totals
@@ -189,29 +197,10 @@ export class Aggregation {
     }
   }
 
-  /** One observation for each selected span within the steps, or for each value of the function's field. */
-  #observe(spans: Spans, selected: Mask): Candidates | undefined {
-    const stepped = stepsOfRows(spans, selected, this.#steps);
-    if (stepped === undefined) return undefined;
-    const { field } = this.#metrics;
-    const { rows, numbers } = field
-      ? numbersOfRows(spans, field, stepped.mask)
-      : { rows: rowsIn(stepped.mask), numbers: new Float64Array(0) };
-    const groups = gather(this.#groups.ofRows(spans, stepped.mask), rows);
-    return { rows, groups, steps: gather(stepped.steps, rows), values: numbers };
-  }
-
-  /** If spans are counted, the longest ones are chosen. */
-  #offerExemplars(spans: Spans, observed: Candidates, source: string | undefined): void {
-    if (this.#exemplars.windows === 0) return;
-    const values = this.#metrics.field ? observed.values : durationsAt(spans, observed.rows);
-    this.#exemplars.offerRows(spans, { ...observed, values }, this.#groups.labels.length, source);
-  }
-
   #seriesOfAll(groups: Uint32Array, values: Float64Array): Uint32Array {
     const buckets = this.#buckets;
     if (buckets === undefined) return groups;
-    const series = new Uint32Array(groups.length);
+    const series = takeSeries(groups.length);
     // An observation usually has the group of the previous one in its bucket, which saves a look-up.
     const previous = new Int32Array(bucketNumberOf(Number.POSITIVE_INFINITY) + 1).fill(-1);
     for (let i = 0; i < series.length; i++) {
@@ -231,17 +220,4 @@ export class Aggregation {
       bucket: buckets?.secondOf(series) ?? 0,
     }));
   }
-}
-
-function gather(byRow: Uint32Array, rows: Uint32Array): Uint32Array {
-  const gathered = new Uint32Array(rows.length);
-  for (let i = 0; i < rows.length; i++) gathered[i] = byRow[rows[i]!]!;
-  return gathered;
-}
-
-function durationsAt(spans: Spans, rows: Uint32Array): Float64Array {
-  const byRow = durationsOf(spans);
-  const durations = new Float64Array(rows.length);
-  for (let i = 0; i < rows.length; i++) durations[i] = byRow[rows[i]!]!;
-  return durations;
 }

@@ -35,10 +35,15 @@ export interface CollectOptions {
 }
 
 /** The CPU time of a scan for each row, and for each row and column. Measured with `rate()` and `compare()`. */
-const [cpuMsPerRow, cpuMsPerValue] = [100e-6, 40e-6];
+const [cpuMsPerRow, cpuMsPerValue] = [60e-6, 6e-6];
+/** Ids and times have a value of their own in each row, and take longer than a column with a dictionary. */
+const cpuMsPerTraceRow = 100e-6;
 
-const cpuMsOf = (groups: readonly SpanGroup[], columns: number): number =>
-  groups.reduce((sum, { rows }) => sum + rows.rows, 0) * (cpuMsPerRow + columns * cpuMsPerValue);
+function cpuMsOf(groups: readonly SpanGroup[], paths: readonly string[], needsTraces: boolean): number {
+  const columns = new Set(paths.filter((path) => groups[0]!.rows.leaves.has(path))).size;
+  const eachMs = cpuMsPerRow + columns * cpuMsPerValue + (needsTraces ? cpuMsPerTraceRow : 0);
+  return groups.reduce((sum, { rows }) => sum + rows.rows, 0) * eachMs;
+}
 
 /** Gives a collector the spans that a function's pipeline selects. */
 export async function collect(
@@ -60,7 +65,7 @@ export async function collect(
       },
     };
     const scanned = inspected.filter((group) => cached(group) === undefined);
-    if (scanned[0]) onPlanned?.(cpuMsOf(scanned, new Set(paths(scanned[0])).size));
+    if (scanned[0]) onPlanned?.(cpuMsOf(scanned, paths(scanned[0]), run.selection === undefined));
     for await (const found of run.findIn(inspected, visits)) await collector.add(found.spans, found.mask, found);
   }
 }

@@ -4,13 +4,16 @@ import { firstSeries, type Metrics, planOf, type SparseSeries, samplesMax, type 
 import { keyOfQuery } from '../run/selections.ts';
 import { Aggregation, type AggregationOptions, accumulatorsMax } from './aggregation.ts';
 import { bytesOfSeries, joinSeries } from './cached-series.ts';
-import { collect, startsOfSteps } from './collect.ts';
+import { type Collector, collect, startsOfSteps } from './collect.ts';
 import { withIds } from './exemplars.ts';
 import { type FunctionOptions, fill, needsOfScan, needsWholeTraces } from './fill-aggregation.ts';
 import { FirstGroups } from './first-groups.ts';
 import { undefinedIfTooMany } from './groups.ts';
 import { exactMax } from './quantiles.ts';
 import { needsOfMetrics } from './use-summaries.ts';
+
+/** At least this many groups may be aggregated although others then take their place among the first. */
+const passedGroupsMin = 20_000;
 
 /** Returns the first `seriesMax` series in the order of their labels. They must not be changed. */
 export async function evaluateFunction(metrics: Metrics, options: FunctionOptions): Promise<readonly SparseSeries[]> {
@@ -52,8 +55,8 @@ export async function evaluateFunction(metrics: Metrics, options: FunctionOption
 }
 
 /**
- * If the groups exceed the limits, one more pass finds the first ones in the order of their labels, and only those are
- * aggregated. So samples are exact, and don't depend on the order of the spans.
+ * If the groups exceed the limits, one more pass aggregates only the first ones in the order of their labels. If too many
+ * others seem to be among these at first, that takes a further pass. So samples are exact, and don't depend on the order of the spans.
  */
 async function aggregate(metrics: Metrics, options: FunctionOptions): Promise<Iterable<SparseSeries>> {
   const { steps, seriesMax, exemplarsMax, signal } = options;
@@ -67,7 +70,22 @@ async function aggregate(metrics: Metrics, options: FunctionOptions): Promise<It
   const needs = needsOfScan(metrics, exemplarsMax);
   const scan = { tenants: await scanOfAll(options), signal };
   const first = new FirstGroups(metrics, steps, seriesMax + 1);
-  await collect(metrics, { ...needs, add: (spans, mask) => first.add(spans, mask) }, scan);
+  // It also gets groups that are among the first only for a while. Their samples are incomplete, but they come last.
+  let likely: Aggregation | undefined = new Aggregation(metrics, {
+    ...limits,
+    groupsMax: 4 * seriesMax + passedGroupsMin,
+  });
+  const add: Collector['add'] = (spans, mask, origin) => {
+    const kept = first.add(spans, mask);
+    try {
+      likely?.addSpans(spans, kept, origin?.group);
+    } catch (error) {
+      likely = undefinedIfTooMany(error);
+    }
+  };
+  await collect(metrics, { ...needs, add }, scan);
+  if (likely) return likely.results(isExact);
+
   // With this many groups, only a histogram can have too many accumulators.
   const denseGroupsMax = Math.floor(samplesMax / steps.count);
   for (let count = seriesMax; ; count = Math.max(1, count > denseGroupsMax ? denseGroupsMax : count >> 2)) {

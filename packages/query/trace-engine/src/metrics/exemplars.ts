@@ -1,5 +1,6 @@
+import { withCapacity } from '@signaldb/hash';
 import { Turns } from '@signaldb/runtime/async';
-import type { Exemplar, SparseSeries } from '@signaldb/traceql';
+import type { Exemplar, SparseSeries, TimeSteps } from '@signaldb/traceql';
 import type { TenantSpans } from '../run/tenant-spans.ts';
 import { startReader, textReader } from '../spans/column-readers.ts';
 import { Spans } from '../spans/spans.ts';
@@ -15,46 +16,51 @@ export interface Candidates {
 /** Divides the time range into equal windows, and keeps the span with the greatest or least value in each, for each group. */
 export class Exemplars {
   readonly windows: number;
+  readonly #steps: TimeSteps;
   readonly #windowOfStep: Uint32Array;
   readonly #sign: 1 | -1;
   /** By group × `windows` + window. */
-  readonly #best: (Exemplar | undefined)[] = [];
+  readonly #best = new Map<number, Exemplar>();
+  /** Their values times `#sign`, or NaN. */
+  #values = new Float64Array(0);
 
-  constructor({ steps, windows, prefers }: { steps: number; windows: number; prefers: 'greatest' | 'least' }) {
-    this.windows = Math.min(windows, steps);
-    this.#windowOfStep = new Uint32Array(steps).map((_, step) => Math.floor((step * this.windows) / steps));
+  constructor({ steps, windows, prefers }: { steps: TimeSteps; windows: number; prefers: 'greatest' | 'least' }) {
+    this.windows = Math.min(windows, steps.count);
+    this.#steps = steps;
+    this.#windowOfStep = new Uint32Array(steps.count).map((_, step) => Math.floor((step * this.windows) / steps.count));
     this.#sign = prefers === 'greatest' ? 1 : -1;
   }
 
-  /**
-   * @param groupCount a number greater than all `groups`
-   * @param source the key of the spans' row group, from which `withIds` reads the ids. Without it, `spans` must have them
-   */
-  offerRows(spans: Spans, { rows, groups, steps, values }: Candidates, groupCount: number, source?: string): void {
-    const best = new Int32Array(groupCount * this.windows).fill(-1);
-    for (let i = 0; i < rows.length; i++) {
+  /** @param source the key of the spans' row group, from which `withIds` reads ids and times. Without it, `spans` must have them */
+  offerRows(spans: Spans, candidates: Candidates, source?: string): void {
+    const { rows, steps, values } = candidates;
+    const { first, stepNs } = this.#steps;
+    const describe = source === undefined ? spanReader(spans) : undefined;
+    for (const [slot, i] of this.#improvements(candidates)) {
+      const [row, value] = [rows[i]!, values[i]!];
+      // Until the start is read, any time in the same step will do.
+      const unread = { traceId: '', spanId: '', startNs: first + BigInt(steps[i]!) * stepNs, place: { source, row } };
+      this.#best.set(slot, { ...(describe?.(row) ?? unread), value });
+    }
+  }
+
+  /** For each slot, the position of the best candidate, if it is better than the slot's exemplar. */
+  #improvements({ groups, steps, values }: Candidates): ReadonlyMap<number, number> {
+    const better = new Map<number, number>();
+    for (let i = 0; i < values.length; i++) {
       const slot = this.#slotOf(groups[i]!, steps[i]!);
-      const known = best[slot]!;
-      if (known < 0 || this.#sign * values[i]! > this.#sign * values[known]!) best[slot] = i;
+      if (!this.#isBetter(slot, values[i]!)) continue;
+      this.#setValue(slot, values[i]!);
+      better.set(slot, i);
     }
-    const idsOf =
-      source === undefined ? idReader(spans) : (row: number) => ({ traceId: '', spanId: '', place: { source, row } });
-    const startOf = startReader(spans);
-    for (let slot = 0; slot < best.length; slot++) {
-      const i = best[slot]!;
-      if (i < 0 || !this.#isBetter(slot, values[i]!)) continue;
-      const row = rows[i]!;
-      this.#best[slot] = {
-        ...idsOf(row),
-        startNs: startOf(row),
-        value: values[i]!,
-      };
-    }
+    return better;
   }
 
   offer(group: number, step: number, exemplar: Exemplar | undefined): void {
     const slot = this.#slotOf(group, step);
-    if (exemplar !== undefined && this.#isBetter(slot, exemplar.value)) this.#best[slot] = exemplar;
+    if (exemplar === undefined || !this.#isBetter(slot, exemplar.value)) return;
+    this.#setValue(slot, exemplar.value);
+    this.#best.set(slot, exemplar);
   }
 
   /** Whether a span with this value would be kept. */
@@ -64,35 +70,46 @@ export class Exemplars {
 
   /** The exemplar of the window that contains a step. */
   at(group: number, step: number): Exemplar | undefined {
-    return this.#best[this.#slotOf(group, step)];
+    return this.#best.get(this.#slotOf(group, step));
   }
 
   /** The exemplars of a group, oldest first. */
   of(group: number): Exemplar[] {
-    return this.#best.slice(group * this.windows, (group + 1) * this.windows).filter((one) => one !== undefined);
+    return Array.from({ length: this.windows }, (_, i) => this.#best.get(group * this.windows + i)).filter(
+      (one) => one !== undefined,
+    );
   }
 
   #slotOf(group: number, step: number): number {
-    return group * this.windows + this.#windowOfStep[step]!;
+    return Math.imul(group, this.windows) + this.#windowOfStep[step]!;
   }
 
   #isBetter(slot: number, value: number): boolean {
-    const known = this.#best[slot];
-    return known === undefined || this.#sign * value > this.#sign * known.value;
+    return slot >= this.#values.length || !(this.#sign * value <= this.#values[slot]!);
+  }
+
+  #setValue(slot: number, value: number): void {
+    const { length } = this.#values;
+    if (slot >= length) this.#values = withCapacity(this.#values, slot + 1).fill(Number.NaN, length);
+    this.#values[slot] = this.#sign * value;
   }
 }
 
-function idReader(spans: Spans): (row: number) => Pick<Exemplar, 'traceId' | 'spanId'> {
-  const [traceIdOf, spanIdOf] = [textReader(spans, 'trace_id'), textReader(spans, 'span_id')];
-  return (row) => ({ traceId: traceIdOf(row) ?? '', spanId: spanIdOf(row) ?? '' });
+function spanReader(spans: Spans): (row: number) => Omit<Exemplar, 'value'> {
+  const [traceIdOf, spanIdOf, startOf] = [
+    textReader(spans, 'trace_id'),
+    textReader(spans, 'span_id'),
+    startReader(spans),
+  ];
+  return (row) => ({ traceId: traceIdOf(row) ?? '', spanId: spanIdOf(row) ?? '', startNs: startOf(row) });
 }
 
 /** An exemplar whose ids haven't been read has the place of its span. */
 type Candidate = Exemplar & { readonly place?: { readonly source: string; readonly row: number } };
 
-const idPaths = ['trace_id', 'span_id'];
-/** For more exemplars in a row group, whole columns are read instead of single pages. */
-const singleRowsMax = 4;
+const idPaths = ['trace_id', 'span_id', 'start_time'];
+/** With more than one exemplar for this many rows, most pages are needed, so whole columns are read. */
+const rowsPerExemplarMin = 4096;
 const groupsAtOnce = 8;
 
 /** Reads the ids of the exemplars that remain. Ids are a third of a file, so a scan doesn't read them. */
@@ -105,18 +122,18 @@ export async function withIds(
   const read = new Map<Exemplar, Exemplar>();
   const readGroup = async (source: string, own: readonly Candidate[]): Promise<void> => {
     const { rows } = tenants.find(({ collected }) => collected.has(source))!.collected.get(source)!;
-    const whole = own.length > singleRowsMax ? await rows.read(idPaths, signal) : undefined;
-    const readOne = async (candidate: Candidate): Promise<void> => {
-      const { place, ...exemplar } = candidate;
-      const columns = whole ?? (await rows.readRows(idPaths, place!.row, place!.row + 1, signal));
+    const whole = own.length * rowsPerExemplarMin > rows.rows ? await rows.read(idPaths, signal) : undefined;
+    // One after the other, so that they find the dictionary and the pages of the earlier ones.
+    for (const candidate of own) {
+      const { row } = candidate.place!;
+      const columns = whole ?? (await rows.readRows(idPaths, row, row + 1, signal));
       const spans = new Spans({
         rows: 0,
         epoch: 0n,
         columns: (path) => (columns.has(path) ? [columns.get(path)!] : []),
       });
-      read.set(candidate, { ...exemplar, ...idReader(spans)(whole ? place!.row : 0) });
-    };
-    await Promise.all(own.map(readOne));
+      read.set(candidate, { ...spanReader(spans)(whole ? row : 0), value: candidate.value });
+    }
   };
   const turns = new Turns({ atOnce: groupsAtOnce });
   const bySource = Map.groupBy(unread, ({ place }) => place!.source);

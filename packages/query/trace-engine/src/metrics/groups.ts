@@ -7,9 +7,12 @@ import { SeriesTable } from '@signaldb/query-kit/series';
 import { type Field, keyOf, type Labels, labelOf } from '@signaldb/traceql';
 import { codesOfRows } from '../pipeline/group-rows.ts';
 import type { Spans } from '../spans/spans.ts';
+import { scratchOf } from './scratch.ts';
 
 /** Up to this many combinations of codes, an array has room for all of them. With more, those that occur are hashed. */
 const combinationsMax = 2 ** 20;
+
+const [takeGroups, takeKnown] = [scratchOf(Uint32Array), scratchOf(Int32Array)];
 
 /** An aggregation has exceeded its limits. The engine then aggregates fewer groups, so users never see it. */
 export class TooManySeriesError extends Error {}
@@ -43,26 +46,29 @@ export class Groups {
     return this.#table.add(key, labels);
   }
 
-  /** The group of each row. It is valid for selected rows only. @throws TooManySeriesError */
-  ofRows(spans: Spans, mask: Mask): Uint32Array {
-    const groups = new Uint32Array(mask.length);
+  /** The group of each of `rows`, which are in the mask. The result is valid until the next call. @throws TooManySeriesError */
+  ofRows(spans: Spans, mask: Mask, rows: Uint32Array): Uint32Array {
+    const groups = takeGroups(rows.length);
     if (this.#fields.length === 0) return groups.fill(this.numberOf([]));
     const columns = this.#fields.map((field) => {
       const { codes = new Uint8Array(mask.length), codeMax, valueAt } = codesOfRows(spans, field, mask);
       return { name: labelOf(field), codes, count: codeMax + 1, valueAt };
     });
     // Each row first gets the number of its combination of codes, which is then replaced by its group.
-    const combinations = columns.reduce((count, column) => addColumn(groups, count, column, mask), 1);
-    const known = new Int32Array(combinations).fill(-1);
-    const labelsOf = (row: number): Labels => columns.map(({ name, codes, valueAt }) => [name, valueAt(codes[row]!)]);
-    for (let row = 0; row < mask.length; row++) {
-      if (mask[row] === 0) continue;
-      const combination = groups[row]!;
-      if (known[combination] === -1) known[combination] = this.numberOf(labelsOf(row));
-      groups[row] = known[combination]!;
-    }
+    groups.fill(0);
+    const combinations = columns.reduce((count, column) => addColumn(groups, count, column, rows), 1);
+    const known = takeKnown(combinations).fill(-1);
+    for (let i = replaceKnown(groups, known, 0); i < rows.length; i = replaceKnown(groups, known, i))
+      known[groups[i]!] = this.numberOf(columns.map(({ name, codes, valueAt }) => [name, valueAt(codes[rows[i]!]!)]));
     return groups;
   }
+}
+
+/** Replaces combinations by their groups, beginning at `from`. Returns the position of the first one that has none yet. */
+function replaceKnown(groups: Uint32Array, known: Int32Array, from: number): number {
+  let i = from;
+  for (; i < groups.length && known[groups[i]!]! >= 0; i++) groups[i] = known[groups[i]!]!;
+  return i;
 }
 
 /** Extends the combination of each row by its code in a column. Returns the new number of combinations. */
@@ -70,14 +76,13 @@ function addColumn(
   ofRows: Uint32Array,
   combinations: number,
   { codes, count }: { readonly codes: Codes; readonly count: number },
-  mask: Mask,
+  rows: Uint32Array,
 ): number {
-  if (combinations * count <= combinationsMax) {
-    for (let row = 0; row < mask.length; row++) ofRows[row] = ofRows[row]! * count + codes[row]!;
+  if (combinations * count < combinationsMax) {
+    for (let i = 0; i < rows.length; i++) ofRows[i] = Math.imul(ofRows[i]!, count) + codes[rows[i]!]!;
     return combinations * count;
   }
   const pairs = new PairIndex();
-  for (let row = 0; row < mask.length; row++)
-    if (mask[row] === 1) ofRows[row] = pairs.numberOf(ofRows[row]!, codes[row]!);
+  for (let i = 0; i < rows.length; i++) ofRows[i] = pairs.numberOf(ofRows[i]!, codes[rows[i]!]!);
   return pairs.size;
 }

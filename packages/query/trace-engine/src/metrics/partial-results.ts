@@ -58,17 +58,8 @@ function aggregateRowGroup(
     hasExemplars,
   }: { readonly group: SpanGroup; readonly stepNs: bigint; readonly hasExemplars: boolean },
 ): Aggregation | undefined {
-  const { starts, epoch } = spans;
-  let earliest = Number.POSITIVE_INFINITY;
-  let latest = Number.NEGATIVE_INFINITY;
-  for (let row = 0; row < mask.length; row++) {
-    if (mask[row] === 0) continue;
-    if (starts[row]! < earliest) earliest = starts[row]!;
-    if (starts[row]! > latest) latest = starts[row]!;
-  }
-  if (latest < earliest) return undefined;
   // `timeSteps` rounds the start down, but the first span belongs to the step that ends at or after it.
-  const steps = timeSteps({ startNs: epoch + BigInt(earliest) + stepNs - 1n, endNs: epoch + BigInt(latest), stepNs });
+  const steps = timeSteps({ startNs: group.times.min + stepNs - 1n, endNs: group.times.max, stepNs });
   const groupsMax = Math.floor(spans.rows / (spansPerSampleMin * steps.count));
   if (groupsMax === 0) return undefined;
   const partial = new Aggregation(metrics, {

@@ -1,47 +1,74 @@
-import type { Mask } from '@signaldb/query-kit';
-import type { TimeSteps } from '@signaldb/traceql';
+import type { Column } from '@signaldb/columns';
+import { type Mask, rowsIn } from '@signaldb/query-kit';
+import { stepOf, type TimeSteps } from '@signaldb/traceql';
 import type { Spans } from '../spans/spans.ts';
+import { scratchOf } from './scratch.ts';
 
-/** Spans that start within the steps. */
+/** Spans that start within the steps. The arrays may be changed, and are valid until the next call of `stepsOfRows`. */
 export interface SteppedRows {
-  readonly mask: Mask;
-  /** For each row in the mask, the number of the step in which it starts. */
+  /** Ascending. */
+  readonly rows: Uint32Array;
+  /** For each of `rows`, the number of the step in which it starts. */
   readonly steps: Uint32Array;
-  /** The first step that has any spans, and the number of steps from it to the last one that has any. */
-  readonly first: number;
-  readonly count: number;
 }
 
+const [takeRows, takeSteps] = [scratchOf(Uint32Array), scratchOf(Uint32Array)];
+const wordValues = 2 ** 32;
+
 /** Divides the selected spans by the steps in which they start. Undefined if none starts in any. */
-export function stepsOfRows(
-  spans: Spans,
-  selected: Mask,
-  { first, stepNs, count }: TimeSteps,
-): SteppedRows | undefined {
-  const { starts } = spans;
-  const offset = Number(spans.epoch - first);
-  const length = Number(stepNs);
-  const steps = new Uint32Array(selected.length);
-  const mask = new Uint8Array(selected.length);
-  let firstUsed = count;
-  let lastUsed = -1;
+export function stepsOfRows(spans: Spans, selected: Mask, timeSteps: TimeSteps): SteppedRows | undefined {
+  const rows = rowsIn(selected, takeRows);
+  const steps = takeSteps(rows.length);
+  let count = rows.length;
+  if (count === 0) return undefined;
+  // The start times aren't decoded if their bounds lie within one step.
+  const step = spans.times && stepOf(timeSteps, spans.times.min);
+  if (step === undefined || step !== stepOf(timeSteps, spans.times!.max))
+    count = findSteps(spans.required('start_time'), timeSteps, rows, steps);
+  else if (step >= 0 && step < timeSteps.count) steps.fill(step);
+  else count = 0;
+  return count === 0 ? undefined : { rows: rows.subarray(0, count), steps: steps.subarray(0, count) };
+}
+
+/** Writes the step of each row, and removes the rows outside the steps. Returns how many remain. */
+function findSteps(starts: Column, { first, stepNs, count }: TimeSteps, rows: Uint32Array, steps: Uint32Array): number {
+  const { values } = starts;
+  if (values.kind !== 'long') throw new TypeError(`times have to be 64-bit integers, not ${values.kind}`);
+  const codes = starts.isIdentity ? undefined : starts.codes;
+  const [high, low] = [Number(first >> 32n), Number(BigInt.asUintN(32, first))];
+  return placeRows(values.words, codes, Float64Array.of(high, low, Number(stepNs), count), rows, steps);
+}
+
+/** @param grid the upper and the lower word of the first step's time, the length of a step, and the number of steps */
+function placeRows(
+  words: Int32Array,
+  codes: Column['codes'] | undefined,
+  grid: Float64Array,
+  rows: Uint32Array,
+  steps: Uint32Array,
+): number {
+  const high = grid[0]!;
+  const low = grid[1]!;
+  const length = grid[2]!;
+  const count = grid[3]!;
+  let kept = 0;
   // Neighbouring spans often start in the same step, which begins after `stepStart` and ends at `stepEnd`.
   let step = 0;
-  let stepStart = 0;
+  let stepStart = -length;
   let stepEnd = 0;
-  for (let row = 0; row < steps.length; row++) {
-    if (selected[row] === 0) continue;
-    const start = offset + starts[row]!;
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i]!;
+    const code = codes === undefined ? row + 1 : codes[row]!;
+    const start = (words[2 * code + 1]! - high) * wordValues + ((words[2 * code]! >>> 0) - low);
     if (start <= stepStart || start > stepEnd) {
-      step = Math.ceil(start / length);
-      stepStart = (step - 1) * length;
-      stepEnd = step * length;
+      const own = Math.ceil(start / length);
+      if (own < 0 || own >= count) continue;
+      step = own | 0;
+      stepStart = (own - 1) * length;
+      stepEnd = own * length;
     }
-    if (step < 0 || step >= count) continue;
-    steps[row] = step;
-    mask[row] = 1;
-    if (step < firstUsed) firstUsed = step;
-    if (step > lastUsed) lastUsed = step;
+    rows[kept] = row;
+    steps[kept++] = step;
   }
-  return lastUsed < 0 ? undefined : { steps, mask, first: firstUsed, count: lastUsed - firstUsed + 1 };
+  return kept;
 }

@@ -1,5 +1,5 @@
-import type { Codes } from '@signaldb/columns';
-import type { Mask, TextValues } from '@signaldb/query-kit';
+import type { Codes, Values } from '@signaldb/columns';
+import type { Mask } from '@signaldb/query-kit';
 import { type FieldExpression, formatExpression, keyOf, type Value } from '@signaldb/traceql';
 import { type MainColumn, mainColumn } from '../fields/read-field.ts';
 import { expressionReader } from '../filter/select-spans.ts';
@@ -26,8 +26,8 @@ export interface RowCodes {
   readonly codes?: Codes | undefined;
   readonly codeMax: number;
   readonly valueAt: (code: number) => Value;
-  /** If all values are texts: those of all codes except for 0. */
-  readonly texts?: TextValues | undefined;
+  /** If the codes are those of a column of scalars: its values. */
+  readonly scalars?: Values | undefined;
 }
 
 /** The codes that an expression has in the selected rows. This costs less than to number the values. */
@@ -40,8 +40,7 @@ export function codesOfRows(spans: Spans, expression: FieldExpression, mask: Mas
     return { codes: numbers, codeMax: values.length, valueAt: (number) => values[number] };
   }
   const { column, scalars, valueAt } = main;
-  const texts = scalars?.values.kind === 'text' ? scalars.values : undefined;
-  return { codes: column?.codes, codeMax: column?.values.count ?? 0, valueAt, texts };
+  return { codes: column?.codes, codeMax: column?.values.count ?? 0, valueAt, scalars: scalars?.values };
 }
 
 /** Looks up the code of each row's parent. Undefined if a parent may have several values, or a row several parents. */

@@ -25,6 +25,8 @@ interface Place {
 
 /** The greatest number of groups that are read at the same time. */
 const groupsAtOnce = 16;
+/** For so few traces, reading their pages costs less than decoding columns that the query may not need otherwise. */
+const singleTracesMax = 8;
 
 /**
  * Collects the spans of some traces from all groups. If the traces exceed the limit together, some follow in further
@@ -59,7 +61,8 @@ async function gatherFirst(
     const read = await Promise.all(
       needed.map(async ({ group, paths: own, wanted }) => {
         const fingerprints = wanted.map((trace) => traces.fingerprints[trace]!);
-        const part = (isBeside?.(group) && (await partWithTraces(group, fingerprints))) || group;
+        const wantsPart = wanted.length <= singleTracesMax || isBeside?.(group);
+        const part = (wantsPart && (await partWithTraces(group, fingerprints))) || group;
         return part.rows.rows > 0 ? readSpans(part, own, signal) : undefined;
       }),
     );

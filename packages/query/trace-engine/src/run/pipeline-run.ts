@@ -1,5 +1,6 @@
 import { allRows, isEmpty, type Mask, readAhead, TimeSlice } from '@signaldb/query-kit';
 import { type FieldExpression, isOfSpanAlone, type Pipeline, planOf } from '@signaldb/traceql';
+import { mayMatch } from '../filter/may-match.ts';
 import { selectSpans } from '../filter/select-spans.ts';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
 import { spansetsOfTraces } from '../pipeline/spansets.ts';
@@ -98,7 +99,7 @@ export class PipelineRun {
     this.#groups = new Set(groups);
     let ruledOut: ReadonlySet<SpanGroup> | undefined;
     const selectsSome = (group: SpanGroup): boolean =>
-      !ruledOut?.has(group) && !selectsNothing(group.rows, this.#foundKey);
+      !ruledOut?.has(group) && !selectsNothing(group.rows, this.#foundKey) && mayMatch(group.rows, this.#found);
     const willRead = (group: SpanGroup): boolean => selectsSome(group) && isNeeded?.(group) !== false;
     // The ids of spans are a third of a file. While no span matches, only the columns of the condition are fetched.
     const tested = this.#found && pathsOfExpression(this.#found);

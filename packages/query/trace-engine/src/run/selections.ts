@@ -31,13 +31,16 @@ export function selectsNothing(rows: RowGroup, key: string | undefined): boolean
  */
 export function keptSelection(spans: Spans, key: string | undefined, select: () => Mask): Mask {
   if (key === undefined) return select();
+  let selected: Mask | undefined;
   const kept = spans.derived(nameOf(key), () => {
     const mask = select();
+    selected = mask;
     // Few rows are kept by their numbers, which take 4 bytes each.
     const value = count(mask) * 4 < mask.length ? rowsIn(mask) : mask;
     return { value, bytes: value.byteLength + 2 * key.length + entryBytes };
   });
   if (kept instanceof Uint8Array) return kept.slice();
+  if (selected) return selected;
   const mask = noRows(spans.rows);
   for (let i = 0; i < kept.length; i++) mask[kept[i]!] = 1;
   return mask;

@@ -23,8 +23,6 @@ export interface SpanGroup {
   readonly ordinal?: number | undefined;
   /** The summary of its file, if there is one. */
   readonly summary?: (() => Promise<SpanSummary | undefined>) | undefined;
-  /** The group's part of its file's counts of values, if there is one. It is for `unpackCounts`. */
-  readonly valueCounts?: (() => Promise<Uint8Array | undefined>) | undefined;
   /** Ranges that have all rows of the traces with these fingerprints. Undefined if they aren't known. */
   readonly rowsOfTraces?: ((fingerprints: readonly number[]) => Promise<readonly RowRange[] | undefined>) | undefined;
 }
@@ -65,6 +63,7 @@ export async function readSpans(
   const columns = await rows.read(paths, signal);
   return new Spans({
     rows: rows.rows,
+    times,
     epoch: times.max - times.min <= exactNsMax ? times.min : usualStart(columns.get('start_time'), times.min),
     columns: (path) => {
       const column = columns.get(path);

@@ -3,8 +3,6 @@ import type { Summary } from '@signaldb/side-files/summary';
 
 /** Smaller files are scanned as fast as their summary is fetched, so they have none. */
 export const summarizedRowsMin = 5000;
-/** The same for the counts of values. */
-export const countedRowsMin = 20_000;
 
 /** The grouping sets, those with fewer groups first. All group by service, kind, status and having a parent. */
 export const setNames = ['services', 'resources', 'operations'] as const;

@@ -10,7 +10,7 @@ import { tracesOfIds } from '../spans/group-traces.ts';
 import { none } from '../spans/span-links.ts';
 import { startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';
-import { traceDurations, traceFacts } from '../spans/trace-facts.ts';
+import { traceDurations, traceFacts, traceRoots } from '../spans/trace-facts.ts';
 import { type AnyValueJson, scalarValueOf } from './any-value.ts';
 import { shownValues } from './shown-values.ts';
 
@@ -88,7 +88,7 @@ export async function describeTraces(options: DescribeOptions): Promise<FoundTra
 
 function summaryOf(spans: Spans, trace: number): Omit<FoundTrace, 'isCut' | 'spansets'> {
   const { traces } = spans;
-  const { roots, firstRows } = traceFacts(spans);
+  const [roots, { firstRows }] = [traceRoots(spans), traceFacts(spans)];
   const root = roots[trace]!;
   const [name, service] = [textReader(spans, 'name'), textReader(spans, 'service_name')];
   const statuses = longReader(spans, 'status_code');

@@ -6,7 +6,7 @@ import { nestedSets } from './nested-sets.ts';
 import type { ComputedName } from './sources.ts';
 import { none } from './span-links.ts';
 import type { Spans } from './spans.ts';
-import { childCounts, traceDurations, traceFacts } from './trace-facts.ts';
+import { childCounts, traceDurations, traceRoots } from './trace-facts.ts';
 
 /** A computed field of all spans. */
 export function computedColumn(spans: Spans, name: ComputedName): Column {
@@ -49,16 +49,20 @@ const longValues = (longs: BigInt64Array): Values => ({
 });
 
 /** A column in which all rows of a trace have the same code. */
-function columnOfTraces({ rows, traces }: Spans, values: Values, codeOf: (trace: number) => number): Column {
-  const byTrace = Uint32Array.from({ length: traces.count }, (_, trace) => codeOf(trace));
-  const codes = new Uint32Array(rows);
-  for (let row = 0; row < rows; row++) codes[row] = byTrace[traces.ofRow[row]!]!;
-  return columnOf(values, codes);
+function columnOfTraces({ traces }: Spans, values: Values, codeOf: (trace: number) => number): Column {
+  const byTrace = new Uint32Array(traces.count).map((_, trace) => codeOf(trace));
+  return columnOf(values, lookUp(byTrace, traces.ofRow));
+}
+
+function lookUp(table: Uint32Array, keys: Uint32Array): Uint32Array {
+  const found = new Uint32Array(keys.length);
+  for (let i = 0; i < keys.length; i++) found[i] = table[keys[i]!]!;
+  return found;
 }
 
 /** The value that each trace's root has in a column. */
 function ofRoots(spans: Spans, path: string): Column {
-  const { roots } = traceFacts(spans);
+  const roots = traceRoots(spans);
   const [column] = spans.columns(path);
   if (column === undefined) return columnOf(longValues(new BigInt64Array(1)), new Uint32Array(spans.rows));
   const { codes } = column;

@@ -1,6 +1,6 @@
 import type { Column } from '@signaldb/columns';
-import { HashIndex } from '@signaldb/hash';
-import { hashOfEnd, isSameText, type RowLists, rowsByKey, type TextValues } from '@signaldb/query-kit';
+import { HashIndex, hashBytes, sameBytes } from '@signaldb/hash';
+import { type RowLists, rowsByKey, type TextValues, viewOf } from '@signaldb/query-kit';
 import { kindCodes } from '@signaldb/traceql';
 import type { GroupTraces } from './group-traces.ts';
 
@@ -44,13 +44,21 @@ export function linkSpans(
   }
   const count = hasRepeatedIds ? separateServers({ nodes: nodes.count, nodeOf, parentNodeOf }, kindOf) : nodes.count;
   // Rows without a parent are assigned to an additional last node.
-  const parentOrLast = Uint32Array.from(parentNodeOf, (node) => (node === none ? count : node));
+  const parentOrLast = () => new Uint32Array(parentNodeOf).map((node) => Math.min(node, count));
+  const lists: { spansOf?: RowLists; childrenOf?: RowLists } = {};
   return {
     nodes: count,
     nodeOf,
     parentNodeOf,
-    spansOf: rowsByKey(nodeOf, count),
-    childrenOf: rowsByKey(parentOrLast, count + 1),
+    // Few operators need these two.
+    get spansOf() {
+      lists.spansOf ??= rowsByKey(nodeOf, count);
+      return lists.spansOf;
+    },
+    get childrenOf() {
+      lists.childrenOf ??= rowsByKey(parentOrLast(), count + 1);
+      return lists.childrenOf;
+    },
   };
 }
 
@@ -103,7 +111,7 @@ export function parentsOf({ nodeOf, parentNodeOf, spansOf }: SpanLinks, row: num
 }
 
 /** Returns a function that tells whether a row has a value. */
-export function hasValue(column: Column): (row: number) => boolean {
+function hasValue(column: Column): (row: number) => boolean {
   if (column.isIdentity) return () => true;
   const { codes } = column;
   return (row) => codes[row] !== 0;
@@ -115,7 +123,7 @@ class NodeTable {
   readonly #traces: Uint32Array;
   readonly #values: Uint32Array;
   /** The columns to which the values belong. */
-  readonly #columns: TextValues[] = [];
+  readonly #columns: (TextValues & { readonly view: DataView })[] = [];
   readonly #columnOf: Uint8Array;
 
   constructor(nodesMax: number) {
@@ -133,7 +141,7 @@ class NodeTable {
   numbersOf({ ofRow }: GroupTraces, ids: Column): Uint32Array {
     const { values } = ids;
     if (values.kind !== 'text') throw new TypeError(`span ids have to be text, not ${values.kind}`);
-    const column = this.#columns.push(values) - 1;
+    const column = this.#columns.push({ ...values, view: viewOf(values.bytes) }) - 1;
     const codes = ids.isIdentity ? undefined : ids.codes;
     const numbers = new Uint32Array(ofRow.length);
     for (let row = 0; row < numbers.length; row++) {
@@ -144,11 +152,16 @@ class NodeTable {
   }
 
   #numberOf(trace: number, column: number, value: number): number {
-    const values = this.#columns[column]!;
-    const hash = hashOfEnd(values, value) ^ Math.imul(trace, 0x9e3779b1);
+    const { view, starts, ends } = this.#columns[column]!;
+    const start = starts[value]!;
+    const length = ends[value]! - start;
+    const hash = hashBytes(view, start, length, trace);
     for (let node = this.#index.find(hash); node >= 0; node = this.#index.findNext(node)) {
       if (this.#traces[node] !== trace) continue;
-      if (isSameText(values, value, this.#columns[this.#columnOf[node]!]!, this.#values[node]!)) return node;
+      const other = this.#columns[this.#columnOf[node]!]!;
+      const from = other.starts[this.#values[node]!]!;
+      if (other.ends[this.#values[node]!]! - from === length && sameBytes(view, start, other.view, from, length))
+        return node;
     }
     const node = this.#index.add(hash);
     this.#traces[node] = trace;

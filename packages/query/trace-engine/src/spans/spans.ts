@@ -1,4 +1,5 @@
 import type { Column, Values } from '@signaldb/columns';
+import type { BoundedRange } from '@signaldb/query-kit/time';
 import { bytesOfTraces, type GroupTraces, groupTraces } from './group-traces.ts';
 import { bytesOfLinks, linkSpans, type SpanLinks } from './span-links.ts';
 
@@ -12,6 +13,8 @@ export const sized = <T extends ArrayBufferView>(value: T): Derived<T> => ({ val
 
 export interface SpansOptions {
   readonly rows: number;
+  /** Bounds of the start times, if they are known. They may be wider. */
+  readonly times?: BoundedRange;
   /** A time close to those of the spans. `starts` are relative to it. */
   readonly epoch: bigint;
   /**
@@ -26,12 +29,14 @@ export interface SpansOptions {
 /** Rows of spans whose columns are in memory. Expressions are evaluated over them. */
 export class Spans {
   readonly rows: number;
+  readonly times: BoundedRange | undefined;
   readonly epoch: bigint;
   readonly columns: (path: string) => readonly Column[];
   readonly derived: <T>(key: string, make: () => Derived<T>) => T;
 
-  constructor({ rows, epoch, columns, derived }: SpansOptions) {
+  constructor({ rows, times, epoch, columns, derived }: SpansOptions) {
     this.rows = rows;
+    this.times = times;
     this.epoch = epoch;
     this.columns = columns;
     const kept = new Map<string, unknown>();

@@ -1,6 +1,6 @@
 import { latest } from '@signaldb/query-kit/time';
 import { longReader, startReader } from './column-readers.ts';
-import { hasValue, none } from './span-links.ts';
+import { none } from './span-links.ts';
 import { spanOrder } from './span-order.ts';
 import { numbersByValue, rowsOf, type Spans, sized } from './spans.ts';
 
@@ -11,8 +11,6 @@ export interface TraceFacts {
   /** The rows of the span that starts first, and of the one that ends last. */
   readonly firstRows: Int32Array;
   readonly lastRows: Int32Array;
-  /** The row of the root, which is the earliest span without a parent id; -1 if there is none. */
-  readonly roots: Int32Array;
 }
 
 /** Calculates the information once. */
@@ -24,9 +22,6 @@ export function traceFacts(spans: Spans): TraceFacts {
     const lastEnds = new Float64Array(traces.count).fill(Number.NEGATIVE_INFINITY);
     const firstRows = new Int32Array(traces.count).fill(none);
     const lastRows = new Int32Array(traces.count).fill(none);
-    const roots = new Int32Array(traces.count).fill(none);
-    const hasParent = parentIdTest(spans);
-    const order = spanOrder(spans);
     for (let row = 0; row < spans.rows; row++) {
       const trace = traces.ofRow[row]!;
       const start = starts[row]!;
@@ -40,15 +35,29 @@ export function traceFacts(spans: Spans): TraceFacts {
         lastEnds[trace] = end;
         lastRows[trace] = row;
       }
-      if (hasParent(row)) continue;
-      const root = roots[trace]!;
-      if (root === none || start < starts[root]! || (start === starts[root] && order(row, root) < 0))
-        roots[trace] = row;
     }
     for (let trace = 0; trace < traces.count; trace++)
       if (Math.max(-firstStarts[trace]!, lastEnds[trace]!) > Number.MAX_SAFE_INTEGER)
         [firstRows[trace], lastRows[trace]] = exactEnds(spans, trace);
-    return { value: { firstRows, lastRows, roots }, bytes: traces.count * 12 };
+    return { value: { firstRows, lastRows }, bytes: traces.count * 8 };
+  });
+}
+
+/** For each trace, the row of its root, which is the earliest span without a parent id; -1 if there is none. */
+export function traceRoots(spans: Spans): Int32Array {
+  return spans.derived('roots', () => {
+    const { count, ofRow } = spans.traces;
+    const roots = new Int32Array(count).fill(none);
+    const [parents] = spans.columns('parent_span_id');
+    const codes = parents?.codes ?? new Uint8Array(spans.rows);
+    // Few traces have several such spans, so most queries decode no times.
+    let order: ReturnType<typeof spanOrder> | undefined;
+    for (let row = codes.indexOf(0); row >= 0; row = codes.indexOf(0, row + 1)) {
+      const root = roots[ofRow[row]!]!;
+      if (root !== none) order ??= spanOrder(spans);
+      if (root === none || order!(row, root) < 0) roots[ofRow[row]!] = row;
+    }
+    return sized(roots);
   });
 }
 
@@ -86,12 +95,6 @@ export function durationsOf(spans: Spans): Float64Array {
   });
 }
 
-/** Returns a function that tells whether a row's span names a parent. */
-export function parentIdTest(spans: Spans): (row: number) => boolean {
-  const [column] = spans.columns('parent_span_id');
-  return column === undefined ? () => false : hasValue(column);
-}
-
 /** The number of children of each span. */
 export function childCounts({ links, rows }: Spans): Float64Array {
   const { nodes, nodeOf, parentNodeOf } = links;
@@ -100,5 +103,7 @@ export function childCounts({ links, rows }: Spans): Float64Array {
     const parent = parentNodeOf[row]!;
     if (parent !== none && parent !== nodeOf[row]) counts[parent]!++;
   }
-  return Float64Array.from(nodeOf, (node) => counts[node]!);
+  const ofRows = new Float64Array(rows);
+  for (let row = 0; row < rows; row++) ofRows[row] = counts[nodeOf[row]!]!;
+  return ofRows;
 }

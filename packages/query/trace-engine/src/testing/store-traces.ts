@@ -4,8 +4,6 @@ import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { Cache } from '@signaldb/runtime/cache';
 import { type PlainTrace, type Random, resourceSpansOf } from '@signaldb/traceql/reference';
 import type { RecordBatch } from 'apache-arrow';
-import { buildValueCounts } from '../compare/build-values.ts';
-import { openValueCounts } from '../compare/values-format.ts';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { summarize } from './summarize.ts';
 
@@ -40,9 +38,8 @@ export async function storeFiles(
     const [encoded] = await createEncoder({ workers: 0 }).encode([batch], { rowGroupRowsMax, order });
     const file = bytesReader(encoded!.bytes);
     const summary = withSideFiles && (await summarize(encoded!.bytes));
-    const counts = withSideFiles && openValueCounts(await buildValueCounts(file));
     for (const [i, rows] of (await openRowGroups(file, { cache, key: `${key}` })).entries()) {
-      const sideFiles = { ordinal: i, summary: async () => summary, valueCounts: async () => counts?.get(i) };
+      const sideFiles = { ordinal: i, summary: async () => summary };
       groups.push(spanGroup(`file ${key} ${i}`, rows, sideFiles));
     }
   }

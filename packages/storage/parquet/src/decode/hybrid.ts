@@ -50,7 +50,7 @@ export function decodeHybrid(page: PageBytes, end: number, width: number, out: I
  * `count + 8`. Returns their number. Throws ParquetError if there are too few values before `end`.
  */
 export function decodeOnes(page: PageBytes, end: number, count: number, out: Int32Array): number {
-  const { bytes } = page;
+  const { bytes, view } = page;
   let ones = 0;
   for (let i = 0; i < count; ) {
     const header = page.varint(end);
@@ -63,17 +63,21 @@ export function decodeOnes(page: PageBytes, end: number, count: number, out: Int
       continue;
     }
     const size = Math.min(length, (count - i + 7) >> 3);
-    for (let at = page.skip(size, end), last = at + size; at < last; at++, i += 8) {
-      const byte = bytes[at]!;
-      // Without branches, because nulls are unpredictable.
-      for (let bit = 0; bit < 8; bit++) {
-        out[ones] = i + bit;
-        ones += (byte >> bit) & 1;
-      }
-    }
+    ones = listOnes(view, page.skip(size, end), size, i, out, ones);
+    i += 8 * size;
   }
   // The last byte may have bits beyond the end.
   while (ones > 0 && out[ones - 1]! >= count) ones--;
+  return ones;
+}
+
+/** Takes time for each word and each bit that is 1. Returns the new number of positions in `out`. */
+function listOnes(view: DataView, at: number, size: number, first: number, out: Int32Array, ones: number): number {
+  for (let done = 0; done < size; done += 4, first += 32) {
+    let bits = view.getInt32(at + done, true);
+    if (size - done < 4) bits &= maskOf(8 * (size - done));
+    for (; bits !== 0; bits &= (bits - 1) | 0) out[ones++] = first + 31 - Math.clz32(bits & (-bits | 0));
+  }
   return ones;
 }
 
@@ -137,11 +141,20 @@ export function unpack(
     const b = (word >> width) & mask;
     const c = (word >> (2 * width)) & mask;
     const d = (word >> (3 * width)) & mask;
-    if ((a | b | c | d) > greatest) greatest = Math.max(greatest, a, b, c, d);
+    if (a > greatest || b > greatest || c > greatest || d > greatest) greatest = Math.max(a, b, c, d);
     out[from] = a + plus;
     out[from + 1] = b + plus;
     out[from + 2] = c + plus;
     out[from + 3] = d + plus;
+  }
+  // And two of up to 12 bits.
+  for (; width <= 12 && from + 2 <= end; from += 2, bit += 2 * width) {
+    const word = view.getInt32(bit >>> 3, true) >> (bit & 7);
+    const a = word & mask;
+    const b = (word >> width) & mask;
+    if (a > greatest || b > greatest) greatest = Math.max(a, b);
+    out[from] = a + plus;
+    out[from + 1] = b + plus;
   }
   if (width <= 25)
     for (let i = from; i < end; i++, bit += width) {

@@ -66,7 +66,6 @@ const spans = defineTable({
   sideFiles: {
     traceFilter: '.trace-filter',
     spanSummary: '.summaries',
-    spanValues: '.values',
   },
 });
 

@@ -1,0 +1,97 @@
+// The spans that a metrics function counts, or the numbers that it aggregates, as lists in memory that is reused.
+import type { Codes, Column } from '@signaldb/columns';
+import type { Mask } from '@signaldb/query-kit';
+import { type FieldExpression, numbersOf, type TimeSteps } from '@signaldb/traceql';
+import { soleColumn } from '../fields/read-field.ts';
+import { expressionReader } from '../filter/select-spans.ts';
+import type { Spans } from '../spans/spans.ts';
+import { scratchOf } from './scratch.ts';
+import { type SteppedRows, stepsOfRows } from './steps-of-rows.ts';
+
+/** Element i of each array describes one observation. A row may occur several times. */
+export interface ObservedRows extends SteppedRows {
+  /** Empty if spans are counted. Durations are in nanoseconds. */
+  readonly values: Float64Array;
+}
+
+const takeNumbers = scratchOf(Float64Array);
+const noNumbers = new Float64Array(0);
+
+/**
+ * One observation for each selected span within the steps, or for each number that a field has in them. Undefined if there
+ * are none. The result is valid until the next call.
+ */
+export function observe(
+  spans: Spans,
+  selected: Mask,
+  steps: TimeSteps,
+  field: FieldExpression | undefined,
+): ObservedRows | undefined {
+  const stepped = stepsOfRows(spans, selected, steps);
+  if (stepped === undefined) return undefined;
+  if (field === undefined) return { ...stepped, values: noNumbers };
+  const column = soleColumn(spans, field);
+  const isNumeric = column?.values.kind === 'long' || column?.values.kind === 'double';
+  const observed = isNumeric
+    ? withoutNaN(stepped, numbersAt(column, stepped.rows))
+    : readNumbers(spans, field, stepped);
+  return observed.rows.length > 0 ? observed : undefined;
+}
+
+/** The numbers that some rows have in a column, with `ofNull` for null. The result is valid until the next call. */
+export function numbersAt(column: Column | undefined, rows: Uint32Array, ofNull = Number.NaN): Float64Array {
+  const numbers = takeNumbers(rows.length);
+  const codes = column?.isIdentity ? undefined : column?.codes;
+  if (column?.values.kind === 'long') gatherLongs(column.values.words, codes, rows, numbers);
+  else if (column?.values.kind === 'double') gatherDoubles(column.values.doubles, codes, rows, numbers);
+  else return numbers.fill(ofNull);
+  if (codes) for (let i = 0; i < rows.length; i++) if (codes[rows[i]!] === 0) numbers[i] = ofNull;
+  return numbers;
+}
+
+function gatherLongs(words: Int32Array, codes: Codes | undefined, rows: Uint32Array, numbers: Float64Array): void {
+  for (let i = 0; i < rows.length; i++) {
+    const code = codes === undefined ? rows[i]! + 1 : codes[rows[i]!]!;
+    numbers[i] = words[2 * code + 1]! * 2 ** 32 + (words[2 * code]! >>> 0);
+  }
+}
+
+function gatherDoubles(
+  doubles: Float64Array,
+  codes: Codes | undefined,
+  rows: Uint32Array,
+  numbers: Float64Array,
+): void {
+  for (let i = 0; i < rows.length; i++) numbers[i] = doubles[codes === undefined ? rows[i]! + 1 : codes[rows[i]!]!]!;
+}
+
+function withoutNaN({ rows, steps }: SteppedRows, values: Float64Array): ObservedRows {
+  const count = removeNaN(rows, steps, values);
+  return { rows: rows.subarray(0, count), steps: steps.subarray(0, count), values: values.subarray(0, count) };
+}
+
+/** Returns how many elements remain. */
+function removeNaN(rows: Uint32Array, steps: Uint32Array, values: Float64Array): number {
+  let count = 0;
+  while (count < values.length && !Number.isNaN(values[count])) count++;
+  for (let i = count; i < values.length; i++) {
+    if (Number.isNaN(values[i])) continue;
+    rows[count] = rows[i]!;
+    steps[count] = steps[i]!;
+    values[count++] = values[i]!;
+  }
+  return count;
+}
+
+function readNumbers(spans: Spans, expression: FieldExpression, stepped: SteppedRows): ObservedRows {
+  const read = expressionReader(spans, expression);
+  const [rows, steps, values]: [number[], number[], number[]] = [[], [], []];
+  stepped.rows.forEach((row, i) => {
+    for (const value of numbersOf([read(row)])) {
+      rows.push(row);
+      steps.push(stepped.steps[i]!);
+      values.push(Number(value));
+    }
+  });
+  return { rows: new Uint32Array(rows), steps: new Uint32Array(steps), values: new Float64Array(values) };
+}

@@ -1,0 +1,117 @@
+// Collects the values of a field from the dictionaries of its columns. Only values that may be among the first become strings.
+import type { Column } from '@signaldb/columns';
+import { and, andNot, isEmpty, type Mask, noRows, rowsIn } from '@signaldb/query-kit';
+import { type Field, type Scalar, scalarsOf, type Value } from '@signaldb/traceql';
+import { elementsWithKey, haveValue } from './fields/match-field.ts';
+import { scalarReader } from './fields/read-field.ts';
+import { type FirstValues, followsTest, textFollows } from './first-values.ts';
+import { codesOfRows } from './pipeline/group-rows.ts';
+import { computedColumn } from './spans/computed-columns.ts';
+import { valueOfJson } from './spans/json-values.ts';
+import { isUnsent, type Source, sourcesOf, valueOfNull } from './spans/sources.ts';
+import type { Spans } from './spans/spans.ts';
+
+export interface FieldValue {
+  readonly type: 'string' | 'int' | 'float' | 'bool' | 'keyword';
+  readonly text: string;
+}
+
+/** The values that selected rows have in one place. */
+interface UsedValues {
+  readonly codes: ArrayLike<number>;
+  readonly valueAt: (code: number) => Value;
+  /** See `followsTest`. */
+  readonly follows?: (last: string) => (code: number) => boolean;
+}
+
+/** Adds the values of a field in the selected rows, except for most of those that follow `found.last`. */
+export function addValues(
+  found: Pick<FirstValues<FieldValue>, 'add' | 'last'>,
+  spans: Spans,
+  field: Field,
+  mask: Mask,
+): void {
+  for (const { codes, valueAt, follows } of usedValues(spans, field, mask)) {
+    let { last } = found;
+    let isLater = last && follows?.(last.text);
+    for (let i = 0; i < codes.length; i++) {
+      const code = codes[i]!;
+      if (code > 0 && isLater?.(code)) continue;
+      for (const value of scalarsOf(valueAt(code))) if (!isUnsent(field, value)) found.add(shown(value));
+      if (found.last === last) continue;
+      last = found.last;
+      isLater = follows?.(last!.text);
+    }
+  }
+}
+
+function usedValues(spans: Spans, field: Field, mask: Mask): readonly UsedValues[] {
+  if (isEmpty(mask)) return [];
+  if (field.node === 'parent') {
+    const { codes, codeMax, valueAt } = codesOfRows(spans, field, mask);
+    return codes ? [{ codes: usedCodes({ codes, values: { count: codeMax } }, mask), valueAt }] : [];
+  }
+  const [own, other = []] = sourcesOf(field);
+  const inSources = (sources: readonly Source[], rows: Mask) => sources.flatMap((one) => usedIn(spans, one, rows));
+  // The resource's values count only for spans that have none themselves.
+  const hasOther = inSources(other, mask).length > 0;
+  return [
+    ...inSources(own!, mask),
+    ...(hasOther ? inSources(other, andNot(mask.slice(), haveValue(spans, own!))) : []),
+  ];
+}
+
+function usedIn(spans: Spans, source: Source, mask: Mask): readonly UsedValues[] {
+  if (source.place !== 'list') {
+    const isComputed = source.place === 'computed';
+    const columns = isComputed ? [computedColumn(spans, source.name)] : spans.columns(source.path);
+    const meaning = isComputed ? 'plain' : source.meaning;
+    const missing = valueOfNull(meaning);
+    if (columns.length === 0 && missing !== undefined) return [{ codes: [0], valueAt: () => missing }];
+    return columns.map((column) => ({
+      codes: usedCodes(column, elementsOfRows(column, mask)),
+      valueAt: scalarReader(column, meaning),
+      follows: (last) => followsTest(column.values, last),
+    }));
+  }
+  const [[keys], [column]] = [spans.columns(source.keys), spans.columns(source.values)];
+  const elements = keys && elementsWithKey(keys, source.key);
+  if (elements === undefined || column?.values.kind !== 'text') return [];
+  const { values } = column;
+  // The other types begin with a letter before `s`, so they never follow.
+  const follows = (last: string) => textFollows(values, `{"stringValue":"${last}`, '"}'.length);
+  const codes = usedCodes(column, and(elements, elementsOfRows(keys!, mask)));
+  return [{ codes, valueAt: (code) => valueOfJson(values, code), follows }];
+}
+
+/** The elements that the selected rows have in a column. */
+export function elementsOfRows({ lists }: Column, mask: Mask): Mask {
+  return lists.reduce<Mask>((outer, offsets) => {
+    const inner = noRows(offsets.at(-1)!);
+    for (let item = 0; item < outer.length; item++)
+      for (let i = offsets[item]!; i < offsets[item + 1]!; i++) inner[i] = outer[item]!;
+    return inner;
+  }, mask);
+}
+
+/** The different codes of the selected elements, in ascending order. */
+export function usedCodes(
+  { codes, values }: Pick<Column, 'codes'> & { readonly values: { readonly count: number } },
+  elements: Mask,
+): Uint32Array {
+  const isUsed = noRows(values.count + 1);
+  for (let i = 0; i < elements.length; i++) if (elements[i] === 1) isUsed[codes[i]!] = 1;
+  return rowsIn(isUsed);
+}
+
+const typeNames: Record<string, FieldValue['type']> = {
+  string: 'string',
+  bigint: 'int',
+  number: 'float',
+  boolean: 'bool',
+};
+
+function shown(value: Scalar): FieldValue {
+  if (typeof value === 'object') return { type: 'keyword', text: String(value.code) };
+  return { type: typeNames[typeof value]!, text: String(value) };
+}
