@@ -1,16 +1,20 @@
 // `npm run bench query [-- --spans 1000000 --rounds 200 --tempo PATH]`: measures look-ups of traces by id, searches and
-// metrics over the Tempo API. SignalDB and each peer in turn store the same spans, restart, and get the same requests.
+// metrics over the Tempo API. SignalDB and each peer in turn store the same spans, and get the same requests. Each cold
+// request follows a restart of its own. SignalDB's results are compared with SQL, and the peers' with SignalDB's.
 // Without a peer, the repeated requests also run during ingest at full rate.
+// `-- --scan [--spans 10000000 --dir DIR --cold]` measures scans without summaries instead: see query/scan.ts.
 import { parseArgs } from 'node:util';
 import { ExportTraceServiceRequest } from '@signaldb/proto/opentelemetry/proto/collector/trace/v1/trace_service';
 import { untilIdle } from './console/data.ts';
 import { keepSending } from './load.ts';
 import { sendAll } from './otlp-sender.ts';
 import { peakMemoryOf } from './process-usage.ts';
-import { differences } from './query/answers.ts';
-import { type Measurement, measure, measureRepeated } from './query/measure.ts';
-import { type Question, questionsOf, type StoredData, stepSeconds } from './query/questions.ts';
+import { differences, type Summary } from './query/answers.ts';
+import { ask, type Measurement, measure, measureRepeated, type Response } from './query/measure.ts';
+import { type Question, questionsOf, stepSeconds } from './query/questions.ts';
+import { measureScans } from './query/scan.ts';
 import { measureSmallSql } from './query/small-sql.ts';
+import { type Range, sqlOf } from './query/sql-checks.ts';
 import { figure, geometricMean, hardware, printTable } from './report.ts';
 import { makeTraceRequests, type TraceRequestsOptions } from './spans.ts';
 import { chosenPeers, peerFlags } from './subjects/peers.ts';
@@ -35,44 +39,60 @@ export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
     args,
     options: {
-      spans: { type: 'string', default: '1000000' },
+      spans: { type: 'string' },
       rounds: { type: 'string', default: roundsUsual },
+      scan: { type: 'boolean' },
+      dir: { type: 'string' },
+      cold: { type: 'boolean', default: false },
       ...peerFlags,
     },
   });
   const rounds = Number(values.rounds);
   const peers = chosenPeers(values);
-  const { load, data } = planData(Math.ceil(Number(values.spans) / spansPerRequest), rounds + 1);
+  const { load, range } = planLoad(Math.ceil(Number(values.spans ?? (values.scan ? 1e7 : 1e6)) / spansPerRequest));
+  if (values.scan) return report(await measureScans({ load, range, dir: values.dir, isCold: values.cold }));
+  const data = { ...range, traceIds: traceIdsOf(load, rounds + 1) };
   const questions = questionsOf(data, rounds);
   const columns: Column[] = [];
   const mismatches: string[] = [];
-  let own: Measurement[] | undefined;
+  let own: Summary[] | undefined;
   for (const start of [startSignaldb, ...peers]) {
     let subject = await start();
     try {
       await store(subject, load);
       const storingBytes = peakMemoryOf(subject.pid);
-      subject = await subject.restart();
       console.error(`querying ${subject.name} …`);
+      const cold: Response[] = [];
+      for (const question of questions) {
+        subject = await subject.restart();
+        cold.push(await ask(subject, question, question.url));
+      }
       const measured: Measurement[] = [];
       for (const question of questions) measured.push(await measure(subject, question, rounds));
-      own ??= measured;
       const [storing, querying] = [storingBytes, peakMemoryOf(subject.pid)].map((bytes) => figure(bytes / 2 ** 20));
       console.log(`${subject.name}: at most ${storing} MiB of memory while storing, and ${querying} while querying.`);
       const column = (heading: string, time: (measurement: Measurement) => number | undefined) =>
         columns.push({ heading, timesMs: measured.map(time) });
-      column(`${subject.name}: cold`, ({ coldMs }) => coldMs);
+      columns.push({ heading: `${subject.name}: cold`, timesMs: cold.map(({ ms }) => ms) });
       column('new', ({ firstTimeMs }) => firstTimeMs);
       column('repeated', ({ repeatedMs }) => repeatedMs);
+      const sql = own === undefined ? sqlOf(subject.tempoUrl) : undefined;
+      own ??= questions.map(({ summarize }, i) => summarize(cold[i]!.body));
+      for (const [i, { name, check, summarize, url }] of questions.entries())
+        for (const response of [cold[i]!, ...measured[i]!.responses]) {
+          // A new request for a trace has another id. A new query has the same result.
+          const isComparable = response.url === url || url.includes('&q=');
+          const found = sql
+            ? await check(response, sql)
+            : isComparable
+              ? differences(own[i]!, summarize(response.body))
+              : [];
+          if (found.length > 0) mismatches.push(`${subject.name}, ${name}: ${found.slice(0, 5).join('; ')}`);
+        }
       if (peers.length === 0) {
         column('repeated, p99', ({ repeatedP99Ms }) => repeatedP99Ms);
         column('repeated, CPU', ({ repeatedCpuMs }) => repeatedCpuMs);
         columns.push({ heading: 'repeated during ingest', timesMs: await duringIngest(subject, questions) });
-      }
-      for (const [i, { name }] of questions.entries()) {
-        const { summary, variantDifferences } = measured[i]!;
-        const found = [...differences(own[i]!.summary, summary), ...variantDifferences.map((d) => `new query: ${d}`)];
-        if (found.length > 0) mismatches.push(`${subject.name}, ${name}: ${found.slice(0, 5).join('; ')}`);
       }
     } finally {
       await subject.stop();
@@ -81,28 +101,37 @@ export async function main(args: string[]): Promise<void> {
   console.log(`\n${figure(load.requests * spansPerRequest)} spans; ${hardware()}. Times are in milliseconds.`);
   print(questions, columns);
   console.log(await measureSmallSql().catch((error: Error) => `SQL through ADBC wasn't measured: ${error.message}`));
-  if (mismatches.length > 0) {
-    console.log(`These answers differ, so their times aren't comparable:\n- ${mismatches.join('\n- ')}`);
-    process.exitCode = 1;
-  } else if (peers.length > 0) console.log(`All ${questions.length} questions got matching answers.`);
+  report(mismatches);
 }
 
-/** Chooses the spans, and takes ids of traces from their whole time range. */
-function planData(requests: number, idsWanted: number): { load: TraceRequestsOptions; data: StoredData } {
+function report(mismatches: readonly string[]): void {
+  if (mismatches.length > 0) process.exitCode = 1;
+  console.log(
+    mismatches.length > 0 ? `These results are wrong:\n- ${mismatches.join('\n- ')}` : 'All results are right.',
+  );
+}
+
+/** Chooses the spans, and a range that has all of them. */
+function planLoad(requests: number): { load: TraceRequestsOptions; range: Range } {
   const steps = Math.ceil((requests * spansPerRequest) / spansPerSecond / stepSeconds);
   const first = (Math.floor((Date.now() / 1000 - ageSecondsMin) / stepSeconds) - steps) * stepSeconds;
   const load = { requests, spansPerRequest, spansPerSecond, seed: 1, startTimeNs: BigInt(first) * 1_000_000_000n };
+  return { load, range: { start: first - stepSeconds, end: first + (steps + 1) * stepSeconds, step: stepSeconds } };
+}
+
+/** Takes ids of traces from the whole time range. */
+function traceIdsOf(load: TraceRequestsOptions, idsWanted: number): string[] {
   const traceIds: string[] = [];
   let count = 0;
   for (const body of makeTraceRequests(load)) {
-    const missing = Math.floor((++count * idsWanted) / requests) - traceIds.length;
+    const missing = Math.floor((++count * idsWanted) / load.requests) - traceIds.length;
     if (missing <= 0) continue;
     const spans = ExportTraceServiceRequest.decode(body).resourceSpans.flatMap(
       ({ scopeSpans }) => scopeSpans[0]!.spans,
     );
     traceIds.push(...[...new Set(spans.map(({ traceId }) => Buffer.from(traceId).toString('hex')))].slice(0, missing));
   }
-  return { load, data: { start: first - stepSeconds, end: first + (steps + 1) * stepSeconds, traceIds } };
+  return traceIds;
 }
 
 async function store(subject: Subject, load: TraceRequestsOptions): Promise<void> {

@@ -14,7 +14,7 @@ interface Series {
 export const searchLimit = 20;
 
 /** Systems put spans at the edge of a step into different steps, which changes sums of ranked series a little. */
-const tolerance = 0.01;
+const toleranceOfPeers = 0.01;
 
 const seriesOf = (body: Buffer): Series[] => JSON.parse(body.toString()).series ?? [];
 const labelOf = ({ labels }: Series, name: string) => labels.find(({ key }) => key === name)?.value;
@@ -56,8 +56,8 @@ export const tagValues: Summarize = (body) => {
   return ones(values.map(({ value }) => value));
 };
 
-/** Describes each amount in which two summaries differ by more than 1 %. A missing amount counts as 0. */
-export function differences(expected: Summary, actual: Summary): string[] {
+/** Describes each amount in which two summaries differ by more than a share. A missing amount counts as 0. */
+export function differences(expected: Summary, actual: Summary, tolerance = toleranceOfPeers): string[] {
   return Object.keys({ ...expected, ...actual }).flatMap((name) => {
     const [a, b] = [expected[name] ?? 0, actual[name] ?? 0];
     return Math.abs(a - b) > tolerance * Math.max(a, b) ? [`${name} is ${b}, not ${a}`] : [];

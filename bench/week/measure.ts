@@ -20,9 +20,12 @@ export interface Dashboard {
   readonly tenant?: string;
 }
 
-async function ask(url: string, tenant?: string): Promise<{ ms: number; body: string }> {
+async function ask(url: string, tenant?: string, posted?: string): Promise<{ ms: number; body: string }> {
   const beganMs = performance.now();
-  const response = await fetch(url, { headers: { ...uncompressed, ...(tenant && { 'x-scope-orgid': tenant }) } });
+  const response = await fetch(url, {
+    ...(posted && { method: 'POST', body: posted }),
+    headers: { ...uncompressed, ...(tenant && { 'x-scope-orgid': tenant }) },
+  });
   const body = await response.text();
   if (!response.ok) throw new Error(`${decodeURIComponent(url)} responds with ${response.status}: ${body}`);
   return { ms: performance.now() - beganMs, body };
@@ -44,7 +47,7 @@ interface Timed extends Asked {
 
 async function timeAll(dashboard: Dashboard, refresh: number): Promise<Timed[]> {
   const { week, panels, system, peers, tenant } = dashboard;
-  const askAgain = async (path: string) => (await ask(system.tempoUrl + path, tenant)).body;
+  const askAgain = async (path: string, posted?: string) => (await ask(system.tempoUrl + path, tenant, posted)).body;
   const timed: Timed[] = [];
   for (const panel of panels) {
     const range = rangeOf(dashboard, panel.signal, refresh);

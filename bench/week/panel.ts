@@ -19,7 +19,7 @@ export interface Asked {
   /** Undefined if no peer runs. */
   readonly peerBody: string | undefined;
   /** Sends another request to SignalDB. All times have been measured by then, and all refreshes have sent their data. */
-  ask(path: string): Promise<string>;
+  ask(path: string, postedBody?: string): Promise<string>;
 }
 
 export interface Panel {

@@ -65,7 +65,9 @@ export function followsTest(values: Values, last: string): (code: number) => boo
   }
   if (values.kind === 'bool' || !/^(-.*|0|0\.\d+|[1-9]\d*(\.\d+)?)$/.test(last)) return () => false;
   // The margin is for integers that are rounded as doubles.
-  const leading = /^[1-9]/.test(last) ? Number(`${last[0]}.${last.slice(1).split('.')[0]}`) : Math.max(0, Number(last) || 0);
+  const leading = /^[1-9]/.test(last)
+    ? Number(`${last[0]}.${last.slice(1).split('.')[0]}`)
+    : Math.max(0, Number(last) || 0);
   const bound = leading * (1 + 1e-12);
   if (values.kind === 'double') return (code) => leadingDigits(values.doubles[code]!) > bound;
   const { words } = values;

@@ -146,7 +146,10 @@ function expectedSeries(label: string, read: (span: Span) => Value | null): stri
       .filter(([, same]) => same.length >= listedCountMin(own.length))
       .sort(([a, x], [b, y]) => y.length - x.length || compareText(a, b))
       .slice(0, 2);
-    return [...listed.map(([, same]) => line(type, read(same[0]!)!, same)).sort(), line(`${type}_total`, undefined, own)];
+    return [
+      ...listed.map(([, same]) => line(type, read(same[0]!)!, same)).sort(),
+      line(`${type}_total`, undefined, own),
+    ];
   });
 }
 
