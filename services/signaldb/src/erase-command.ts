@@ -104,7 +104,7 @@ export const erase = defineCommand({
     const atServices = await purgeCopies(connect(ofOperator), table, config.writer.deleteGraceMs);
     const left = [...undecided, ...inStore, ...atServices];
     const summary = `Erased ${rows} rows of ${tenant}.${table}, which were in ${files} files.`;
-    for (const place of left) process.stderr.write(`Not erased: ${place}.\n`);
+    for (const location of left) process.stderr.write(`Not erased: ${location}.\n`);
     if (left.length > 0)
       throw new Error(`${summary} Others may be left, as listed above. Remove the causes, and erase again.`);
     process.stdout.write(`${summary} No file of the table has them any more.\n`);

@@ -44,7 +44,7 @@ export class Fields {
 
   secret(key: string): string | undefined {
     const node = this.#values.get(key);
-    if (node?.kind === 'scalar' && node.doubt) throw new InputError(node.doubt, node.line);
+    if (node?.kind === 'scalar' && node.warning) throw new InputError(node.warning, node.line);
     const text = this.text(key);
     if (node && !text)
       throw this.problem(key, 'is empty. If it begins with # or is the word null, put it in single quotes');

@@ -23,7 +23,7 @@ export interface QueryOptions extends BatchLimits {
    * computed first, in turns with other queries. This is better for results that are known to be small.
    */
   readonly stream?: boolean;
-  /** The types of statements that may run. Others are refused. Default: all. */
+  /** The types of statements that may run. Others are rejected. Default: all. */
   readonly statementTypes?: readonly StatementType[] | undefined;
 }
 
@@ -50,7 +50,7 @@ export interface Loan {
 
 /**
  * One session of a database. It does one thing at a time. While a call is pending or a result is open, other calls are
- * refused with `Busy`. Connections are cheap, so use several. After `close`, every call rejects with `Closed`.
+ * rejected with `Busy`. Connections are cheap, so use several. After `close`, every call rejects with `Closed`.
  */
 export class Connection implements AsyncDisposable {
   readonly #calls: Calls;
@@ -164,7 +164,7 @@ export class Connection implements AsyncDisposable {
   /**
    * Makes batches available as a table of this connection, without copying them. Only one such table can exist at a
    * time, and its memory is kept until it is released. If schemas differ, columns are matched by name, and missing ones
-   * are null. A statement may read the table only once; one that would read it twice is refused. `CREATE TEMP TABLE …
+   * are null. A statement may read the table only once; one that would read it twice is rejected. `CREATE TEMP TABLE …
    * AS` makes a copy without this limit.
    * @throws DuckDbError `Unsupported` for types that DuckDB doesn't support, `Busy` while another table is registered
    */

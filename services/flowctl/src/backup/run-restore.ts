@@ -50,7 +50,7 @@ async function hasState(dir: string, nodes: string | undefined): Promise<boolean
   if (isOfNode(dir)) return nodes !== undefined || hasOwnState(dir);
   if (!hasOwnState(dir)) return false;
   if (restoredFileIn(dir)) return true;
-  // If the state was lost, a start is refused, but leaves an empty journal.
+  // If the state was lost, a start fails, but leaves an empty journal.
   const { state, problems } = await salvageState(dir);
   return problems.length > 0 || state.clusterId !== '' || state.namespaces.size > 0;
 }

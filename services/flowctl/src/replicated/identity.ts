@@ -33,7 +33,7 @@ const retryMs = 2000;
  * it the votes that it gave. If the object store belongs to a cluster already, the node therefore joins under a new id.
  *
  * A node that begins alone gets a new id too. After a restore, other nodes may still have folders with the former state, and
- * would replace the restored one. But their messages are for the former id, so they are refused.
+ * would replace the restored one. But their messages are for the former id, so they are rejected.
  */
 export async function openIdentity(options: IdentityOptions): Promise<Identity> {
   const { dir, name } = options;

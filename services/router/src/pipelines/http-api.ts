@@ -1,4 +1,4 @@
-// The HTTP API of pipelines: docs/process/pipelines.md. The router checks rights, and a runner answers.
+// The HTTP API of pipelines: docs/process/pipelines.md. The router checks rights, and a runner responds.
 
 import { checkWrite } from '@signaldb/access';
 import type { JoinedService } from '@signaldb/cluster';
@@ -36,7 +36,7 @@ const noRunner = 'no runner is registered: pipelines are turned off (runner.enab
 const timeoutMs = 60_000;
 
 export async function addPipelineApi(api: FastifyInstance, { membership, clients }: JoinedService): Promise<void> {
-  async function answer(verb: Verb, request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
+  async function respond(verb: Verb, request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
     const tenant = singleTenant(request);
     const { name = one(queryOf(request), 'name') ?? '' } = request.params as { name?: string };
     const [step = '', limit = '10', baseDir = ''] = ['step', 'limit', 'base_dir'].map((key) =>
@@ -46,7 +46,7 @@ export async function addPipelineApi(api: FastifyInstance, { membership, clients
     const signal = clientGone(reply);
     const ask = async ({ location }: { location: string }) =>
       (await callAction(clients.get(location), managePipelines, asked, { signal, timeoutMs }))[0];
-    // A runner whose heartbeat is late may still answer.
+    // A runner whose heartbeat is late may still respond.
     const runner =
       membership.pick('runner', `${tenant}/${name}`) ??
       membership.state.services.findLast(({ role }) => role === 'runner');
@@ -66,7 +66,7 @@ export async function addPipelineApi(api: FastifyInstance, { membership, clients
         method,
         url,
         onRequest: async (request) => (right === 'write' ? checkWrite(accountOf(request)) : undefined),
-        handler: (request, reply) => answer(verb, request, reply),
+        handler: (request, reply) => respond(verb, request, reply),
       });
   });
 }
@@ -74,12 +74,12 @@ export async function addPipelineApi(api: FastifyInstance, { membership, clients
 /** Each runner lists all pipelines, but has the live figures of its own only. */
 async function joined(asked: readonly Promise<unknown>[]): Promise<PipelineStatus[]> {
   const settled = await Promise.allSettled(asked);
-  const answers = settled.flatMap((one) =>
+  const responses = settled.flatMap((one) =>
     one.status === 'fulfilled' ? [one.value as { pipelines: PipelineStatus[] }] : [],
   );
-  if (answers.length === 0) await asked[0];
+  if (responses.length === 0) await asked[0];
   const byName = new Map<string, PipelineStatus>();
-  for (const pipeline of answers.flatMap(({ pipelines }) => pipelines))
+  for (const pipeline of responses.flatMap(({ pipelines }) => pipelines))
     if (pipeline.isLive || !byName.has(pipeline.name)) byName.set(pipeline.name, pipeline);
   return [...byName.values()].sort((a, b) => a.name.localeCompare(b.name));
 }

@@ -23,7 +23,7 @@ type SqlApiOptions = Omit<TenantBackend, 'tenant'>;
 /** The size limit of a request. */
 const bodyBytesMax = 4 << 20;
 const jsonValuesMax = 10_000;
-/** An answer of up to this size is sent only when it is whole, so that an error gets its own status. */
+/** A response of up to this size is sent only when it is whole, so that an error gets its own status. */
 const heldBytesMax = 1 << 20;
 
 /** Adds `POST /api/sql` and `POST /api/sql/describe`. */
@@ -31,7 +31,7 @@ export function addSqlApi(app: FastifyInstance, options: SqlApiOptions): void {
   void app.register(async (api) => {
     readRawBodies(api, 'string', bodyBytesMax);
     readMultipart(api);
-    api.post('/api/sql', (request, reply) => answer(options, request, reply));
+    api.post('/api/sql', (request, reply) => respond(options, request, reply));
     api.post('/api/sql/describe', async (request, reply) => {
       const tenant = singleTenant(request);
       const isQuery = await reads(options.source, tenant, statementOf(request), clientGone(reply));
@@ -40,11 +40,11 @@ export function addSqlApi(app: FastifyInstance, options: SqlApiOptions): void {
   });
 }
 
-/** Whether a statement is a query. A querier's parser decides, unless the first word leaves no doubt. */
+/** Whether a statement is a query. A querier's parser decides, unless it begins with SELECT. */
 const reads = async (source: QuerierSource, tenant: string, sql: string, signal: AbortSignal): Promise<boolean> =>
   /^select\s/i.test(sql) || Boolean((await describe(source, tenant, sql, signal)).schema);
 
-async function answer(options: SqlApiOptions, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
+async function respond(options: SqlApiOptions, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
   const { mediaType, write } = formatOf(request, (await import('./result-formats.ts')).formats);
   const isRaw = flag(queryOf(request), 'raw');
   const chunks = write(await run(options, request, clientGone(reply)), { isRaw });
@@ -113,7 +113,7 @@ async function run(options: SqlApiOptions, request: FastifyRequest, signal: Abor
   return countOf(await update({ ...options, tenant }, { sql }, { metadata, signal }));
 }
 
-/** The answer to a statement that writes. */
+/** The result of a statement that writes. */
 function countOf(rows: number): QueryResult {
   const type = new Int64();
   const schema = new Schema([new Field('count', type)]);

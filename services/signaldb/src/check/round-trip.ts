@@ -27,7 +27,7 @@ const callMsMax = 20_000;
 
 /**
  * Writes one span, then reads it by id, by a search and by SQL.
- * @throws Error that names the step and the unexpected answer
+ * @throws Error that names the step and the unexpected response
  */
 export async function roundTrip(target: RoundTripTarget): Promise<void> {
   const traceId = randomBytes(16).toString('hex');
@@ -53,7 +53,7 @@ export async function roundTrip(target: RoundTripTarget): Promise<void> {
   }
 }
 
-/** The statuses after which OTLP clients try again. A proxy answers 502 or 504 if it can't reach the acceptor. */
+/** The statuses after which OTLP clients try again. A proxy returns 502 or 504 if it can't reach the acceptor. */
 const temporaryFailures: ReadonlySet<number> = new Set([429, 502, 503, 504]);
 
 const spanName = 'signaldb check';

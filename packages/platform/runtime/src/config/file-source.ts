@@ -17,7 +17,7 @@ export function readConfigFile(file: string, leaves: readonly ConfigLeaf[], othe
       const key = path + name;
       const from = `${file}:${line}`;
       const leaf = leaves.find((candidate) => candidate.key === key);
-      if (leaf?.secret && value.kind === 'scalar' && value.doubt) throw new InputError(value.doubt, line);
+      if (leaf?.secret && value.kind === 'scalar' && value.warning) throw new InputError(value.warning, line);
       if (leaf?.isExact && value.kind === 'scalar')
         return [{ path: leaf.path, value: value.block ?? value.text, from }];
       if (leaf) return [{ path: leaf.path, value: plainYaml(value), from }];

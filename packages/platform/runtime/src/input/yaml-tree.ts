@@ -14,7 +14,7 @@ export interface YamlScalar {
   /** For a block (`|` or `>`): its text with the last line ends, which `text` leaves out. */
   readonly block?: string;
   /** Why YAML may have read something else than the author meant. It matters for secrets, whose value nobody sees. */
-  readonly doubt?: string;
+  readonly warning?: string;
 }
 
 export interface YamlList {
@@ -122,8 +122,8 @@ function treeOf({ document, aliases, lineAt }: YamlSyntax, limits: YamlLimits, i
       ? { kind: 'scalar', line, text: source.replace(/(?<!\n)\n+$/, ''), block: source }
       : { kind: 'scalar', line, text: value === null ? null : source };
     if (anchor === undefined || aliases.has(anchor)) return scalar;
-    const doubt = `YAML reads a word that begins with & as an anchor, and drops it. ${quoteAdvice}`;
-    return { ...scalar, doubt };
+    const warning = `YAML reads a word that begins with & as an anchor, and drops it. ${quoteAdvice}`;
+    return { ...scalar, warning };
   }
 
   function mapOf(pairs: readonly { key: unknown; value: unknown }[], line: number, depth: number): YamlMap {
