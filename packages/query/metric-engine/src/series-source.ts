@@ -33,7 +33,7 @@ interface Scan extends Plan {
   /** The array that all batches use. The evaluator drops each batch before it asks for the next. */
   readonly numbers: Float64Array;
   /** The buffer of `numbers`, whose getter is too slow to call for each series. */
-  readonly buffer: ArrayBuffer;
+  readonly buffer: ArrayBufferLike;
 }
 
 /** The most samples that each stream of a plan may have. */
@@ -207,8 +207,11 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
     batches.reduce((ms, { size }) => ms + size * cpuMsPerNumber, 0),
     plan.found.size * cpuMsPerSeries,
   );
-  const numbers = new Float64Array(batches.reduce((size, batch) => Math.max(size, batch.size), 0));
   const { found, reads, targets, times } = plan;
+  const hasStarts = store.usesStartTimes || found.metrics.some((_, stream) => needsStarts(found, stream));
+  const pathsIn = samplePaths([...new Set(found.metrics)], hasStarts);
+  const reader = new BatchReader({ slice: store.slice, signal: store.signal, batches, times, pathsIn });
+  const { numbers } = reader;
   const scan: Scan = {
     found,
     reads,
@@ -221,9 +224,6 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
     buffer: numbers.buffer,
     warn: selection.warn,
   };
-  const hasStarts = store.usesStartTimes || found.metrics.some((_, stream) => needsStarts(found, stream));
-  const pathsIn = samplePaths([...new Set(found.metrics)], hasStarts);
-  const reader = new BatchReader({ slice: store.slice, signal: store.signal, batches, numbers, times, pathsIn });
   for (const batch of batches) {
     const streams = streamsOf(scan, batch);
     await reader.read(batch, (stream) => streams[scan.places[stream]!]!);
@@ -234,6 +234,7 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
     }
     if (shared.length > 0) yield await mergeFamilies(shared, scan.warn, () => store.slice.pause());
   }
+  reader.release();
 }
 
 /** The series of a store, for one PromQL query. */

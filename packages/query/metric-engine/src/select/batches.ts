@@ -6,7 +6,10 @@ import { type Plan, type PlannedRead, tooManySamples } from './plan.ts';
 
 /** The least size of a batch, in numbers of 8 bytes. A small array stays in the processor's cache. */
 const batchSizeMin = 1 << 17;
-/** A row group that isn't sorted by series is visited by every batch, so there should be few of them. */
+/** The reads whose pages stay open between batches. Each has a dictionary and a page of each column, about 300 KB. */
+export const keptCopiersMax = 48;
+const longRunRowsMin = 1000;
+/** A row group that isn't sorted by series is visited by every batch, so there usually are few of them. */
 const batchesMax = 16;
 /** Nearly the rows of a page. */
 const longVisitRowsMin = 12_000;
@@ -29,6 +32,17 @@ export interface Batch {
   }[];
 }
 
+/** Whether the streams have few and long runs. Then the pages of all reads of a batch stay open for the next one. */
+function hasCheapVisits(reads: Plan['reads'], streams: number): boolean {
+  let runs = 0;
+  let rows = 0;
+  for (const { lengths } of reads) {
+    runs += lengths.length;
+    for (let run = 0; run < lengths.length; run++) rows += lengths[run]!;
+  }
+  return runs <= (keptCopiersMax / 2) * streams && rows >= longRunRowsMin * runs;
+}
+
 /**
  * Divides the streams.
  * @param capacities the most samples of each stream
@@ -46,7 +60,10 @@ export function divide({ found, reads }: Plan, capacities: Float64Array, samples
     familyWeights[families[stream]!]! += own;
     total += own;
   }
-  const weightMax = Math.min(samplesMax / 4, Math.max(batchSizeMin, total / batchesMax));
+  const weightMax = Math.min(
+    samplesMax / 4,
+    Math.max(batchSizeMin, hasCheapVisits(reads, metrics.length) ? 0 : total / batchesMax),
+  );
   const batches: Batch[] = [];
   const batchOf = new Uint32Array(metrics.length);
   let weight = Infinity;

@@ -91,20 +91,17 @@ function copyBuckets(
 
 /** Copies the runs of one read at a time. */
 export class PageCopier {
-  readonly #numbers: Float64Array;
-  readonly #times: Times;
+  #numbers: Float64Array = new Float64Array(0);
+  #times: Times = { startMs: 0, endMs: 0 };
   readonly #readers = new Map<string, NumberReader>();
   /** For the paths that the current read has needed, their readers if these can read them. */
   readonly #opened = new Map<string, NumberReader | undefined>();
   #columns: Columns = new Map();
 
-  constructor(numbers: Float64Array, times: Times) {
+  /** Changes to the columns of a read whose runs are consecutive rows in the order of time. */
+  open(columns: Columns, numbers: Float64Array, times: Times): void {
     this.#numbers = numbers;
     this.#times = times;
-  }
-
-  /** Changes to the columns of a read whose runs are consecutive rows in the order of time. */
-  open(columns: Columns): void {
     this.#columns = columns;
     this.#opened.clear();
   }

@@ -1,21 +1,25 @@
 // Fetches the rows of a selector's batches, and copies them into the array that the batches share.
 import type { RowGroup } from '@signaldb/columns';
-import type { Batch } from './batches.ts';
+import { type Batch, keptCopiersMax } from './batches.ts';
 import { PageCopier } from './copy-pages.ts';
 import { RunCopier, type StreamSamples } from './copy-samples.ts';
 import { type FetchedRows, fetchRows, type PlannedRead } from './plan.ts';
 import { aheadMax, type MetricStore, type Times } from './point-groups.ts';
 
-/** A copier has the dictionary and a decompressed page of each column, about 300 KB. */
-const keptCopiersMax = 48;
-
 /** Whether the runs of a read can be copied from their pages. */
 const isPaged = ({ group, isIndirect, isAscending }: PlannedRead): boolean =>
   group.stored !== undefined && !isIndirect && isAscending;
 
+interface Memory {
+  readonly numbers: Float64Array;
+  readonly copiers: PageCopier[];
+}
+
+/** What the last selector has used, until the next full garbage collection. New memory costs a page fault for every 4 KB. */
+let spare: WeakRef<Memory> | undefined;
+
 export interface BatchReaderOptions extends Pick<MetricStore, 'slice' | 'signal'> {
   readonly batches: readonly Batch[];
-  readonly numbers: Float64Array;
   readonly times: Times;
   /** The columns of a row group that have samples, except for `time`. */
   readonly pathsIn: (rows: RowGroup) => string[];
@@ -23,6 +27,8 @@ export interface BatchReaderOptions extends Pick<MetricStore, 'slice' | 'signal'
 
 /** Reads batches in their order. It fetches ahead across them, so that requests to the object store overlap. */
 export class BatchReader {
+  /** The array that all batches use. */
+  readonly numbers: Float64Array;
   readonly #options: BatchReaderOptions;
   /** The reads of all batches. Those before `#visited` are copied, and those before `#requested` have been fetched. */
   readonly #visits: readonly PlannedRead[];
@@ -31,16 +37,26 @@ export class BatchReader {
   readonly #fetching = new Map<PlannedRead, Promise<FetchedRows>>();
   /** A read that a later batch continues keeps its copier, and so its last pages. */
   readonly #kept = new Map<PlannedRead, { readonly copier: PageCopier; readonly fetched: FetchedRows }>();
-  readonly #free: PageCopier[] = [];
+  readonly #free: PageCopier[];
 
   constructor(options: BatchReaderOptions) {
     this.#options = options;
     this.#visits = options.batches.flatMap(({ reads }) => reads.map(({ read }) => read));
+    const size = options.batches.reduce((most, batch) => Math.max(most, batch.size), 0);
+    const memory = spare?.deref();
+    spare = undefined;
+    this.numbers = memory && memory.numbers.length >= size ? memory.numbers : new Float64Array(size);
+    this.#free = memory?.copiers ?? [];
+  }
+
+  /** Gives its memory to the next selector. Nothing may refer to `numbers` any more. */
+  release(): void {
+    spare = new WeakRef({ numbers: this.numbers, copiers: this.#free });
   }
 
   /** @param streamOf the samples of a stream of the batch, by its number in the plan */
   async read({ reads }: Batch, streamOf: (number: number) => StreamSamples): Promise<void> {
-    const { slice, numbers, times } = this.#options;
+    const { slice, times } = this.#options;
     for (const { read, runs, hasLongVisits, isContinued } of reads) {
       this.#fetchAhead();
       const kept = this.#kept.get(read);
@@ -53,7 +69,7 @@ export class BatchReader {
       for (let i = 0; i < runs.length; i++) {
         const stream = streamOf(read.streams[runs[i]!]!);
         if (paged?.copy(read, runs[i]!, stream)) continue;
-        decoded ??= new RunCopier(read, fetched, numbers, times);
+        decoded ??= new RunCopier(read, fetched, this.numbers, times);
         decoded.copy(runs[i]!, stream);
       }
       if (paged && isContinued && canKeep) this.#kept.set(read, { copier: paged, fetched });
@@ -63,8 +79,8 @@ export class BatchReader {
   }
 
   #open({ columns }: FetchedRows): PageCopier {
-    const copier = this.#free.pop() ?? new PageCopier(this.#options.numbers, this.#options.times);
-    copier.open(columns);
+    const copier = this.#free.pop() ?? new PageCopier();
+    copier.open(columns, this.numbers, this.#options.times);
     return copier;
   }
 

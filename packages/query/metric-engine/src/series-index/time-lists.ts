@@ -87,11 +87,11 @@ export class TimeLists {
       const repeats = steps[at + 1]!;
       // An interval of 0 skips all.
       const skipped = timeMs >= startMs ? 0 : Math.min(repeats, Math.ceil((startMs - timeMs) / intervalMs) - 1);
-      timeMs += skipped * intervalMs;
-      for (const stop = Math.min(end, next + repeats - skipped); next < stop; next++) {
-        timeMs += intervalMs;
-        into[next] = timeMs;
-      }
+      const written = Math.min(end - next, repeats - skipped);
+      const firstMs = timeMs + (skipped + 1) * intervalMs;
+      for (let i = 0; i < written; i++) into[next + i] = firstMs + i * intervalMs;
+      next += written;
+      timeMs += repeats * intervalMs;
     }
   }
 }
