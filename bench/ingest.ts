@@ -1,10 +1,9 @@
 // `npm run bench ingest [-- --spans 1000000 --concurrency 32 --tempo PATH]`: a second process sends OTLP over gRPC to the
 // single process, and then the same requests to each peer. Measures until the spans are in the long-term store.
 import { parseArgs } from 'node:util';
-import { untilIdle } from './console/data.ts';
 import { type LoadReport, startLoad } from './load.ts';
 import type { LoadOptions } from './load-process.ts';
-import { type CpuUsage, cpuOf, peakMemoryOf } from './process-usage.ts';
+import { type CpuUsage, cpuOf, peakMemoryOf, untilIdle } from './process-usage.ts';
 import { figure, hardware, printTable } from './report.ts';
 import { chosenPeers, peerFlags } from './subjects/peers.ts';
 import { startSignaldb } from './subjects/signaldb.ts';

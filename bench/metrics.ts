@@ -1,21 +1,20 @@
 // `npm run bench metrics [-- --pods 250 --steps 200 --prometheus PATH --victoria-metrics PATH]`: measures ingest, storage and
-// PromQL. SignalDB and each peer in turn store the same samples, compact them, restart, and get the same requests.
+// PromQL. SignalDB and each peer in turn store the same samples, compact them, and get the same requests, with a restart before each question.
 import { parseArgs } from 'node:util';
 import { remoteWriteHeaders } from '@signaldb/otlp-rows/testing/remote-write';
+import { isEmpty, roughDifferenceOf } from './metrics/compare.ts';
 import { type Database, peerNames, startPeer, startSignaldb } from './metrics/databases.ts';
-import { type Question, questionsOf, summaryOf } from './metrics/questions.ts';
+import { type Question, questionsOf } from './metrics/questions.ts';
 import { pointsPerPod, type ScrapeOptions, scrapes, seriesPerPod } from './metrics/scrapes.ts';
 import { postUntilAccepted, protobufHeaders, uncompressed } from './post.ts';
-import { cpuOf, peakMemoryOf, runTimeMsOf } from './process-usage.ts';
+import { cpuOf, peakMemoryOf, runTimeMsOf, untilIdle } from './process-usage.ts';
 import { programAt } from './program.ts';
 import { figure, hardware, printTable, summaryRows } from './report.ts';
 
 const hourMs = 3_600_000;
 const requestsAtOnce = 4;
-/** A question is repeated until it has used this much CPU time, or `--rounds` times. */
+/** A question is repeated until SignalDB has used about this much CPU time for it, or `--rounds` times. */
 const repeatedCpuMsMax = 2000;
-/** VictoriaMetrics computes rates in its own way. */
-const meanTolerance = 0.03;
 
 export async function main(args: string[]): Promise<void> {
   const { values } = parseArgs({
@@ -44,8 +43,8 @@ export async function main(args: string[]): Promise<void> {
   }
   const questions = questionsOf(load);
   const results: Result[] = [];
-  for (const start of starts.toReversed())
-    results.unshift(await run(await start(), load, questions, Number(values.rounds)));
+  for (const start of starts)
+    results.push(await run(await start(), load, questions, Number(values.rounds), results[0]));
   console.log(
     `\n${figure(pods * steps * seriesPerPod)} samples of ${figure(pods * seriesPerPod)} series; ${hardware()}.`,
   );
@@ -53,10 +52,11 @@ export async function main(args: string[]): Promise<void> {
 }
 
 interface Answer {
-  /** CPU time in milliseconds, of the first request after the restart and of each later one. */
+  /** CPU time in milliseconds, of the first request after a restart and of each later one. */
   readonly firstMs: number;
   readonly repeatedMs: number;
-  readonly summary: ReturnType<typeof summaryOf>;
+  /** The response to each variant. */
+  readonly bodies: readonly string[];
 }
 
 interface Result {
@@ -71,6 +71,7 @@ async function run(
   load: ScrapeOptions,
   questions: readonly Question[],
   rounds: number,
+  own: Result | undefined,
 ): Promise<Result> {
   let database = started;
   try {
@@ -98,10 +99,15 @@ async function run(
       ['peak memory while writing, MiB', figure(writingBytes / 2 ** 20)],
       ['peak memory while compacting, MiB', figure(peakMemoryOf(database.pid) / 2 ** 20)],
     ];
-    database = await database.restart();
     console.error(`querying ${name} …`);
-    const answers = await measure(database, questions, rounds);
-    storage.push(['peak memory while querying, MiB', figure(peakMemoryOf(database.pid) / 2 ** 20)]);
+    const answers: (Answer | string)[] = [];
+    let queryingBytes = 0;
+    for (const [i, question] of questions.entries()) {
+      database = await database.restart();
+      answers.push(await measure(database, question, rounds, own?.answers[i]).catch((error: Error) => error.message));
+      queryingBytes = Math.max(queryingBytes, peakMemoryOf(database.pid));
+    }
+    storage.push(['peak memory while querying, MiB', figure(queryingBytes / 2 ** 20)]);
     return { name, storage, answers };
   } finally {
     await database.stop();
@@ -113,37 +119,41 @@ async function sendEach(url: string, headers: Record<string, string>, requests: 
   for (let body = requests.pop(); body; body = requests.pop()) await postUntilAccepted(url, headers, body);
 }
 
-/** Asks each question once, and then repeats each. The first half of the repetitions warms the compiler up. */
-async function measure(
+/** Asks `count` variants of a question, or as many as `cpuMsMax` allows. Returns the mean CPU time. */
+async function timeVariants(
   { apiUrl, pid }: Database,
-  questions: readonly Question[],
+  question: Question,
+  bodies: string[],
+  count: number,
+  cpuMsMax: number,
+) {
+  const before = runTimeMsOf(pid);
+  let asked = 0;
+  do {
+    const response = await fetch(`${apiUrl}/api/v1/${question.request(bodies.length)}`, { headers: uncompressed });
+    bodies.push(await response.text());
+    if (!response.ok) throw new Error(bodies.at(-1)!.slice(0, 300));
+  } while (++asked < count && runTimeMsOf(pid) - before < cpuMsMax);
+  return (runTimeMsOf(pid) - before) / asked;
+}
+
+/**
+ * Asks a database that has just started. The first half of the repetitions warms the compiler up.
+ * @param own SignalDB's answer. A peer gets the same requests
+ */
+async function measure(
+  database: Database,
+  question: Question,
   rounds: number,
-): Promise<(Answer | string)[]> {
-  const timed = async (question: Question, from: number, count: number) => {
-    const before = runTimeMsOf(pid);
-    let [asked, body] = [0, ''];
-    do {
-      const response = await fetch(`${apiUrl}/api/v1/${question.request(from + asked++)}`, { headers: uncompressed });
-      body = await response.text();
-      if (!response.ok) throw new Error(body.slice(0, 300));
-    } while (asked < count && runTimeMsOf(pid) - before < repeatedCpuMsMax / 2);
-    return { ms: (runTimeMsOf(pid) - before) / asked, body };
-  };
-  const failure = (error: Error) => error.message;
-  // This request loads the code, and reads no samples.
-  await timed({ name: '', request: () => 'query?query=nothing&time=0' }, 0, 1);
-  const firsts = [];
-  for (const question of questions) firsts.push(await timed(question, 0, 1).catch(failure));
-  const answers: (Answer | string)[] = [];
-  for (const [i, first] of firsts.entries()) {
-    if (typeof first === 'string') answers.push(first);
-    else {
-      await timed(questions[i]!, 1, rounds / 2);
-      const { ms } = await timed(questions[i]!, rounds, rounds / 2);
-      answers.push({ firstMs: first.ms, repeatedMs: ms, summary: summaryOf(first.body) });
-    }
-  }
-  return answers;
+  own: Answer | string | undefined,
+): Promise<Answer> {
+  const bodies: string[] = [];
+  await untilIdle(database);
+  const firstMs = await timeVariants(database, question, bodies, 1, Infinity);
+  const known = typeof own === 'object' ? (own.bodies.length - 1) / 2 : undefined;
+  await timeVariants(database, question, bodies, known ?? rounds / 2, known ? Infinity : repeatedCpuMsMax / 2);
+  const repeatedMs = await timeVariants(database, question, bodies, bodies.length - 1, Infinity);
+  return { firstMs, repeatedMs, bodies };
 }
 
 function report(results: readonly Result[], questions: readonly Question[]): void {
@@ -174,9 +184,13 @@ function report(results: readonly Result[], questions: readonly Question[]): voi
 
 function problemOf(answer: Answer | string, own: Answer | string): string | undefined {
   if (typeof answer === 'string') return answer;
-  if (answer.summary.count === 0) return 'the response is empty';
-  if (typeof own === 'string') return undefined;
-  const [a, b] = [answer.summary, own.summary];
-  const isEqual = a.count === b.count && Math.abs(a.mean - b.mean) <= meanTolerance * Math.abs(b.mean);
-  return isEqual ? undefined : `the response differs: ${JSON.stringify(a)}, and SignalDB has ${JSON.stringify(b)}`;
+  for (const [variant, body] of answer.bodies.entries()) {
+    const problem = isEmpty(body)
+      ? 'the response is empty'
+      : typeof own === 'string'
+        ? undefined
+        : roughDifferenceOf(own.bodies[variant]!, body);
+    if (problem !== undefined) return `request ${variant}: ${problem}`;
+  }
+  return undefined;
 }

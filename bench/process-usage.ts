@@ -1,5 +1,6 @@
 // Reads from Linux's /proc what a process has used.
 import { readdirSync, readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const ticksPerSecond = 100;
 
@@ -29,6 +30,12 @@ export function runTimeMsOf(pid: number): number {
     }
   }
   return nanoseconds / 1e6;
+}
+
+/** Waits until a process has had almost nothing to do for this long. */
+export async function untilIdle({ pid }: { readonly pid: number }, pauseMs = 1000): Promise<void> {
+  for (let before = -Infinity; Math.abs(runTimeMsOf(pid) - before) > 0.08 * pauseMs; await sleep(pauseMs))
+    before = runTimeMsOf(pid);
 }
 
 function statOf(path: string, isMain: boolean): { name: string; seconds: number } {

@@ -1,5 +1,8 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { accessSync, constants } from 'node:fs';
 import { resolve } from 'node:path';
+import { waitFor } from './subjects/wait-for.ts';
 
 /** A peer that runs. */
 export interface PeerProcess {
@@ -30,4 +33,30 @@ export function programAt(path: string): string {
     throw new Error(`a peer's flag needs the path of its program, but ${program} can't be run`, { cause });
   }
   return program;
+}
+
+/** Starts a peer's program, and waits until `readyUrl` responds. @throws with its output if it ends instead */
+export async function launchPeer(
+  name: string,
+  program: string,
+  args: readonly string[],
+  readyUrl: string,
+): Promise<Pick<PeerProcess, 'name' | 'pid' | 'end'>> {
+  const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'] });
+  const exit = once(child, 'exit');
+  let output = '';
+  child.stderr.on('data', (text) => (output = (output + text).slice(-5000)));
+  const end = async (signal: NodeJS.Signals = 'SIGTERM') => {
+    child.kill(signal);
+    await exit;
+  };
+  const isReady = async () => {
+    if (child.exitCode !== null || child.signalCode !== null) throw new Error(`${name} has ended:\n${output}`);
+    return (await fetch(readyUrl).catch(() => undefined))?.ok === true;
+  };
+  await waitFor(`the start of ${name}`, isReady).catch(async (error) => {
+    await end('SIGKILL');
+    throw error;
+  });
+  return { name, pid: child.pid!, end };
 }

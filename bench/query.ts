@@ -5,10 +5,9 @@
 // `-- --scan [--spans 10000000 --dir DIR --cold]` measures scans without summaries instead: see query/scan.ts.
 import { parseArgs } from 'node:util';
 import { ExportTraceServiceRequest } from '@signaldb/proto/opentelemetry/proto/collector/trace/v1/trace_service';
-import { untilIdle } from './console/data.ts';
 import { keepSending } from './load.ts';
 import { sendAll } from './otlp-sender.ts';
-import { peakMemoryOf } from './process-usage.ts';
+import { peakMemoryOf, untilIdle } from './process-usage.ts';
 import { differences, type Summary } from './query/answers.ts';
 import { ask, type Measurement, measure, measureRepeated, type Response } from './query/measure.ts';
 import { type Question, questionsOf, stepSeconds } from './query/questions.ts';

@@ -6,10 +6,10 @@ import { ExportTraceServiceRequest } from '@signaldb/proto/opentelemetry/proto/c
 import { logRequests } from '../logs/lines.ts';
 import { pointsPerPod, scrapes, seriesPerPod } from '../metrics/scrapes.ts';
 import { postUntilAccepted, protobufHeaders } from '../post.ts';
-import { runTimeMsOf } from '../process-usage.ts';
+import { untilIdle } from '../process-usage.ts';
 import { makeTraceRequests } from '../spans.ts';
 import { waitFor } from '../subjects/wait-for.ts';
-import { committed, pause, type System, startSystem } from '../system.ts';
+import { committed, type System, startSystem } from '../system.ts';
 
 export interface Sizes {
   readonly spans: number;
@@ -98,12 +98,6 @@ export async function store(system: Addresses, sizes: Sizes): Promise<StoredData
 export function firstTraceId(request: Uint8Array): string {
   const { traceId } = ExportTraceServiceRequest.decode(request).resourceSpans[0]!.scopeSpans[0]!.spans[0]!;
   return Buffer.from(traceId).toString('hex');
-}
-
-/** Waits until the process has had almost nothing to do for this long. */
-export async function untilIdle({ pid }: Pick<System, 'pid'>, pauseMs = 1000): Promise<void> {
-  for (let before = -Infinity; Math.abs(runTimeMsOf(pid) - before) > 0.08 * pauseMs; await pause(pauseMs))
-    before = runTimeMsOf(pid);
 }
 
 /** Sends four requests at a time. */

@@ -24,9 +24,12 @@ function summaryOf(points: Result[string]): Summary {
   return { points: finite.length, lastSeconds: finite.at(-1)?.[0] ?? 0, mean: sum / Math.max(1, finite.length) };
 }
 
+/** A series of `count by (__name__)` keeps its only label. */
+const sharedKeyOf = (key: string): string => (key.includes('",') ? key.replace(ownLabels, '').replace(',}', '}') : key);
+
 function summariesOf(body: string): Map<string, Summary> {
   const entries = Object.entries(resultOf(body, 0)).filter(([key]) => !ownEntries.has(key));
-  return new Map(entries.map(([key, points]) => [key.replace(ownLabels, '').replace(',}', '}'), summaryOf(points)]));
+  return new Map(entries.map(([key, points]) => [sharedKeyOf(key), summaryOf(points)]));
 }
 
 /** Describes the first difference in the series, in their numbers of points, in their last times or in their means. */

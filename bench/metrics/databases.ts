@@ -1,6 +1,5 @@
 // The databases of metrics that the benchmark measures. Each takes OTLP over HTTP and remote write, and has Prometheus' API.
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { spawnSync } from 'node:child_process';
 import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -8,7 +7,7 @@ import { planFiles, type TableMetadata } from '@signaldb/iceberg';
 import { openStore } from '@signaldb/object-store';
 import { sideFileOf, sortedRunOf } from '@signaldb/tables';
 import { cpuOf } from '../process-usage.ts';
-import type { PeerProcess } from '../program.ts';
+import { launchPeer, type PeerProcess } from '../program.ts';
 import { waitFor } from '../subjects/wait-for.ts';
 import { committed, folderBytes, freePorts, type System, startSystem } from '../system.ts';
 
@@ -56,6 +55,7 @@ export async function startSignaldb(memoryBytesMax: string | undefined): Promise
     SIGNALDB_QUERIER_QUERY_TIMEOUT_MS: '5m',
     ...(memoryBytesMax && { SIGNALDB_MEMORY_BYTES_MAX: memoryBytesMax }),
   };
+  let restarts = 0;
   const databaseOf = (system: System): Database => ({
     name: 'SignalDB',
     pid: system.pid,
@@ -83,8 +83,8 @@ export async function startSignaldb(memoryBytesMax: string | undefined): Promise
       return (await Promise.all(paths.map((path) => stat(path)))).reduce((sum, { size }) => sum + size, 0);
     },
     async restart() {
-      // The second restart is for the queries, which run without maintenance.
-      const intervalMs = env.SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS === '0' ? '2000' : '0';
+      // Later restarts are for the queries, which run without maintenance.
+      const intervalMs = restarts++ === 0 ? '2000' : '0';
       Object.assign(env, {
         SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: intervalMs,
         SIGNALDB_WRITER_ALL_TABLES_INTERVAL_MS: '2000',
@@ -176,32 +176,11 @@ export async function startPeer(
   const address = `127.0.0.1:${(await freePorts(1))[0]}`;
   const apiUrl = `http://${address}`;
   const hasOtlp = peer.hasOtlp(program);
-  const child = spawn(program, await peer.args(dir, address, { ...options, hasOtlp }), {
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  const exit = once(child, 'exit');
-  let output = '';
-  child.stderr.on('data', (text) => (output = (output + text).slice(-5000)));
-  const stop = async () => {
-    child.kill('SIGKILL');
-    await exit;
-    await rm(dir, { recursive: true, force: true });
-  };
-  const end = async (signal: NodeJS.Signals = 'SIGTERM') => {
-    child.kill(signal);
-    await exit;
-  };
-  const isReady = async () => {
-    if (child.exitCode !== null || child.signalCode !== null) throw new Error(`${peer.name} has ended:\n${output}`);
-    return (await fetch(`${apiUrl}/-/ready`).catch(() => undefined))?.ok === true;
-  };
-  await waitFor(`the start of ${peer.name}`, isReady).catch(async (error) => {
-    await stop();
-    throw error;
-  });
+  const args = await peer.args(dir, address, { ...options, hasOtlp });
+  const { pid, end } = await launchPeer(peer.name, program, args, `${apiUrl}/-/ready`);
   return {
     name: peer.name,
-    pid: child.pid!,
+    pid,
     otlpUrl: apiUrl + peer.otlpPath,
     lacksOtlp: !hasOtlp,
     remoteWriteUrl: `${apiUrl}/api/v1/write`,
@@ -210,6 +189,6 @@ export async function startPeer(
     compact: () => peer.compact(apiUrl, dir),
     end,
     restart: () => end().then(() => startPeer(name, program, dir, options)),
-    stop,
+    stop: () => end('SIGKILL').then(() => rm(dir, { recursive: true, force: true })),
   };
 }

@@ -1,10 +1,10 @@
 // Grafana Tempo 3 as a peer: one process with a local folder, which only this machine can reach.
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { glob, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { launchPeer } from '../program.ts';
 import { folderBytes, freePorts } from '../system.ts';
 import type { Subject } from './subject.ts';
 import { waitFor } from './wait-for.ts';
@@ -28,26 +28,11 @@ async function start(program: string, name: string, dir: string): Promise<Subjec
   const [http, grpc, otlp, gossip] = (await freePorts(4)) as [number, number, number, number];
   const configFile = join(dir, 'tempo.yaml');
   await writeFile(configFile, JSON.stringify(configOf(dir, { http, grpc, otlp, gossip })));
-  const child = spawn(program, [`-config.file=${configFile}`], { stdio: ['ignore', 'ignore', 'pipe'] });
-  const exit = once(child, 'exit');
-  let output = '';
-  child.stderr.on('data', (text) => (output = (output + text).slice(-5000)));
   const tempoUrl = `http://${loopback}:${http}`;
-  const end = async (signal: NodeJS.Signals) => {
-    child.kill(signal);
-    await exit;
-  };
-  const isReady = async () => {
-    if (child.exitCode !== null || child.signalCode !== null) throw new Error(`${name} has ended:\n${output}`);
-    return (await fetch(`${tempoUrl}/ready`).catch(() => undefined))?.ok === true;
-  };
-  await waitFor(`the start of ${name}`, isReady).catch(async (error) => {
-    await end('SIGKILL');
-    throw error;
-  });
+  const { pid, end } = await launchPeer(name, program, [`-config.file=${configFile}`], `${tempoUrl}/ready`);
   return {
     name,
-    pid: child.pid!,
+    pid,
     otlpGrpcUrl: `http://${loopback}:${otlp}`,
     tempoUrl,
     async stored() {

@@ -1,6 +1,6 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { untilIdle } from '../console/data.ts';
+import { untilIdle } from '../process-usage.ts';
 import { startSlowStore } from '../slow-store.ts';
 import { type System, type SystemOptions, startSystem } from '../system.ts';
 import { copyData } from './stored.ts';

@@ -1,13 +1,15 @@
 // A directory that keeps the week's data of SignalDB and its peers. Measurements run on copies, which they may write to.
+
 import { existsSync } from 'node:fs';
 import { cp, link, mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, relative } from 'node:path';
 import { planFiles, type TableMetadata } from '@signaldb/iceberg';
 import { openStore } from '@signaldb/object-store';
-import { startIn, untilIdle } from '../console/data.ts';
+import { startIn } from '../console/data.ts';
 import { startVictoriaLogs } from '../logs/databases.ts';
 import { startPeer } from '../metrics/databases.ts';
 import { protobufHeaders } from '../post.ts';
+import { untilIdle } from '../process-usage.ts';
 import type { PeerProcess } from '../program.ts';
 import type { System } from '../system.ts';
 import { requestsOf, type Signal, secondsOf, send, sendToPeer, signals, sparseTenant, type Week } from './requests.ts';
