@@ -1,11 +1,13 @@
 // `npm run bench -- fleet [--prometheus PATH --victoria-metrics PATH]`: sends the million series of a Kubernetes cluster to
-// each store in turn, queries it, and compares the results with Prometheus'. docs/benchmarks.md explains the flags.
+// each store in turn, queries it, and compares the results with Prometheus'. With `--logs`, it measures the cluster's
+// logs instead. docs/benchmarks.md explains the flags.
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { intervalMs, seriesPerPod } from './fleet/cluster.ts';
+import { measureLogs } from './fleet/logs/measure.ts';
 import { type Measurement, measure, type Plan } from './fleet/measure.ts';
 import { type ProtocolName, protocols } from './fleet/protocols.ts';
 import { peer, processCluster, runningServer, type StartStore, singleProcess } from './fleet/stores.ts';
@@ -18,6 +20,7 @@ import { figure, hardware } from './report.ts';
 const [minuteMs, hourMs] = [60_000, 3_600_000];
 
 export async function main(args: string[]): Promise<void> {
+  if (args.includes('--logs')) return measureLogs(args.filter((arg) => arg !== '--logs'));
   const flags = flagsOf(args);
   const shape = shapeOf(flags);
   const plan = planOf(flags);

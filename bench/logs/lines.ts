@@ -60,7 +60,7 @@ const messages = {
 };
 const severityNumbers = { DEBUG: 5, INFO: 9, WARN: 13, ERROR: 17 } as const;
 
-function levelOf(share: number): LogLine['level'] {
+export function levelOf(share: number): LogLine['level'] {
   if (share < 0.03) return 'ERROR';
   if (share < 0.1) return 'WARN';
   return share < 0.2 ? 'DEBUG' : 'INFO';
@@ -75,7 +75,7 @@ function stackTrace(random: Random, service: string): string {
   return ['java.net.SocketTimeoutException: Read timed out', ...frames].join('\n');
 }
 
-function bodyOf(
+export function bodyOf(
   random: Random,
   service: (typeof logServices)[number],
   level: LogLine['level'],
@@ -173,7 +173,8 @@ export function* logRequests(options: LogRequestsOptions): Generator<Uint8Array>
   for (let first = 0; first < lines; first += linesPerRequest) {
     const own = Array.from({ length: Math.min(linesPerRequest, lines - first) }, (_, i) => {
       const offsetUs = Math.floor(((first + i + seeded(first + i, 1).next()) * 1e6) / linesPerSecond);
-      const timeNs = startNs + BigInt(offsetUs) * 1000n;
+      // No line is at the end of a step, which LogQL and LogsQL count for different steps.
+      const timeNs = startNs + BigInt(offsetUs) * 1000n + 1n;
       return { timeNs, ...logLine(first + i, Number(timeNs / 1_000_000n)) };
     });
     yield encodeRequest(own);

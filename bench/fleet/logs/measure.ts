@@ -1,0 +1,139 @@
+// `npm run bench -- fleet --logs [--victoria-logs PATH]`: sends a cluster's log lines to SignalDB and VictoriaLogs at
+// once, queries both, and compares the results. With `--dir`, a later run only queries.
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { untilIdle } from '../../console/data.ts';
+import { askEach, type LogServer, type Range, type Timing } from '../../logs/ask.ts';
+import { startVictoriaLogs } from '../../logs/databases.ts';
+import { cpuOf, peakMemoryOf } from '../../process-usage.ts';
+import { programAt, userPath } from '../../program.ts';
+import { figure, hardware, printTable, summaryRows } from '../../report.ts';
+import { pause, startSystem } from '../../system.ts';
+import { linesBySecond, linesPerSecond } from './lines.ts';
+import { queriesOf } from './queries.ts';
+import { sendLines } from './send.ts';
+import { measureTail } from './tail.ts';
+
+type Server = LogServer & { readonly otlpUrl: string };
+
+/** What a directory has. */
+interface Stored {
+  readonly range: Range;
+  readonly hasPeer: boolean;
+  /** The table of its ingest. */
+  readonly ingest: string[][];
+}
+
+const flagError = (message: string): Error =>
+  Object.assign(new Error(message), { code: 'ERR_PARSE_ARGS_INVALID_OPTION_VALUE' });
+
+function flagsOf(args: string[]) {
+  const text = (value: string) => ({ type: 'string', default: value }) as const;
+  const options = {
+    minutes: text('60'),
+    // Lines of the past, without pauses.
+    fast: { type: 'boolean', default: false },
+    // Seconds after the last line. SignalDB maintains its tables each minute.
+    settle: text('65'),
+    rounds: text('3'),
+    // Only the queries whose names match this regular expression. The tail's name is `tail`.
+    only: text(''),
+    // The server's CPU time instead of the client's waiting time, for a busy machine.
+    cpu: { type: 'boolean', default: false },
+    'node-flag': { type: 'string', multiple: true },
+    'victoria-logs': { type: 'string' },
+    dir: { type: 'string' },
+  } as const;
+  const { values } = parseArgs({ args, options });
+  const integerOf = (name: 'minutes' | 'settle' | 'rounds', min: number): number => {
+    if (Number.isSafeInteger(Number(values[name])) && Number(values[name]) >= min) return Number(values[name]);
+    throw flagError(`--${name} must be an integer of at least ${min}, not "${values[name]}"`);
+  };
+  return { ...values, minutes: integerOf('minutes', 1), settle: integerOf('settle', 0), rounds: integerOf('rounds', 1) };
+}
+
+type Flags = ReturnType<typeof flagsOf>;
+
+export async function measureLogs(args: string[]): Promise<void> {
+  const flags = flagsOf(args);
+  const program = flags['victoria-logs'] && programAt(flags['victoria-logs']);
+  await using cleanUp = new AsyncDisposableStack();
+  const dir = flags.dir
+    ? userPath(flags.dir)
+    : cleanUp.adopt(await mkdtemp(join(tmpdir(), 'signaldb-bench-fleet-')), (path) => rm(path, { recursive: true }));
+  await mkdir(dir, { recursive: true });
+  const description = join(dir, 'logs.json');
+  let stored: Stored | undefined = existsSync(description) ? JSON.parse(await readFile(description, 'utf8')) : undefined;
+  if (stored ? program && !stored.hasPeer : (await readdir(dir)).length > 0)
+    throw flagError(`${dir} lacks the lines of a store; delete it, or choose another --dir`);
+
+  const system = await startSystem({ dir: join(dir, 'signaldb'), nodeFlags: flags['node-flag'] ?? [] });
+  cleanUp.defer(() => system.end());
+  const { pid, tempoUrl: apiUrl, otlpHttpUrl } = system;
+  const servers: Server[] = [{ name: 'SignalDB', pid, apiUrl, otlpUrl: `${otlpHttpUrl}/v1/logs` }];
+  if (program)
+    servers.push(cleanUp.adopt(await startVictoriaLogs(program, join(dir, 'victoria-logs')), (peer) => peer.end()));
+  const when = stored ? 'after a restart' : 'after ingest';
+  stored ??= await ingest(servers, flags);
+  await writeFile(description, JSON.stringify(stored));
+  for (const server of servers) await untilIdle(server);
+
+  const { range } = stored;
+  console.log(`\n${figure(linesPerSecond)} lines a second for ${(range.end - range.start) / 60} minutes; ${hardware()}.`);
+  printTable(stored.ingest);
+  const queries = await query(servers, range, flags, when);
+  if (queries) printTable(queries);
+  if (new RegExp(flags.only).test('tail')) printTable(await measureTail(servers));
+}
+
+async function ingest(servers: readonly Server[], { minutes, fast, settle }: Flags): Promise<Stored> {
+  const seconds = 60 * minutes;
+  const start = 60 * Math.floor(Date.now() / 60_000) + (fast ? -seconds : 60);
+  const cpuSince = (before?: number[]) => servers.map(({ pid }, i) => cpuOf(pid).total - (before?.[i] ?? 0));
+  const idle = cpuSince();
+  console.error('writing …');
+  const urls = servers.map(({ otlpUrl }) => otlpUrl);
+  const requests = await sendLines(urls, linesBySecond(start, seconds), !fast);
+  const writing = cpuSince(idle);
+  await pause(1000 * settle);
+  for (const server of servers) await untilIdle(server, 2000);
+  const all = cpuSince(idle);
+  const lines = seconds * linesPerSecond;
+  return {
+    range: { start, end: start + seconds, step: 60 },
+    hasPeer: servers.length > 1,
+    ingest: [
+      [`${figure(lines)} lines in ${figure(requests)} requests`, ...servers.map(({ name }) => name)],
+      ['CPU seconds until the last acknowledgement', ...writing.map(figure)],
+      ['CPU seconds with all maintenance', ...all.map(figure)],
+      ['lines per CPU-second', ...all.map((cpu) => figure(lines / cpu))],
+      ['peak memory, MiB', ...servers.map(({ pid }) => figure(peakMemoryOf(pid) / 2 ** 20))],
+    ],
+  };
+}
+
+/** No query precedes the first round. */
+async function query(servers: readonly Server[], range: Range, { rounds, only, cpu }: Flags, when: string) {
+  const names = Object.keys(queriesOf(0)).filter((name) => new RegExp(only).test(name));
+  if (names.length === 0) return undefined;
+  const timings = names.map((): Timing[][] => []);
+  for (let round = 0; round <= rounds; round++)
+    for (const [i, name] of names.entries()) timings[i]!.push(await askEach(servers, queriesOf(round)[name]!, range));
+  const times = timings.map((ofRounds) =>
+    servers.flatMap((_, server) => {
+      const [first, ...later] = ofRounds.map((round) => round[server]![cpu ? 'cpuMs' : 'ms']);
+      return [first!, later.sort((a, b) => a - b)[later.length >> 1]!];
+    }),
+  );
+  const excessOf = ([first, later, peerFirst, peerLater]: number[]) =>
+    first! > 2 * peerFirst! + 20 || later! > 2 * peerLater! + 20 ? ' (over twice the peer’s plus 20 ms)' : '';
+  return [
+    [`${cpu ? 'CPU ms' : 'ms'} ${when}`, ...servers.flatMap(({ name }) => [`${name}: first round`, 'later rounds'])],
+    ...names.map((name, i) => [name + excessOf(times[i]!), ...times[i]!.map(figure)]),
+    ...summaryRows(times, 2),
+    ['peak memory, MiB', ...servers.flatMap(({ pid }) => ['', figure(peakMemoryOf(pid) / 2 ** 20)])],
+  ];
+}

@@ -1,0 +1,47 @@
+import { Agent, request } from 'node:http';
+import { gzipSync } from 'node:zlib';
+import { protobufHeaders } from '../../post.ts';
+import { pause } from '../../system.ts';
+import { type Line, requestsOf } from './lines.ts';
+
+/** The Collectors of 200 nodes don't wait for each other. */
+const requestsAtOnce = 64;
+const headers = { ...protobufHeaders, 'content-encoding': 'gzip' };
+
+/** `fetch` would take more CPU time than the servers. */
+async function deliver(url: string, body: Buffer, agent: Agent): Promise<void> {
+  for (; ; await pause(200)) {
+    const status = await new Promise<number>((resolve, reject) => {
+      const call = request(url, { method: 'POST', agent, headers }, (response) =>
+        response.resume().on('end', () => resolve(response.statusCode!)),
+      );
+      call.on('error', reject).end(body);
+    });
+    if (status < 300) return;
+    if (status !== 429 && status !== 503) throw new Error(`${url} responds with ${status}`);
+  }
+}
+
+/**
+ * Sends each request to all URLs, compressed as the Collector does. Returns the number of requests.
+ * @param isRealTime whether the requests of a second are spread over the next one. Otherwise none waits
+ */
+export async function sendLines(urls: readonly string[], seconds: Iterable<Line[]>, isRealTime: boolean) {
+  const agent = new Agent({ keepAlive: true });
+  const queue = Iterator.from(seconds).flatMap((lines) => {
+    const bodies = [...requestsOf(lines)];
+    const endMs = Number(lines.at(-1)!.timeNs / 1_000_000n);
+    return bodies.map((body, i) => ({ body, dueMs: endMs + (1000 * i) / bodies.length }));
+  });
+  let requests = 0;
+  const sendEach = async () => {
+    for (const { body, dueMs } of queue) {
+      const bytes = gzipSync(body, { level: 1 });
+      if (isRealTime) await pause(Math.max(0, dueMs - Date.now()));
+      await Promise.all(urls.map((url) => deliver(url, bytes, agent)));
+      requests++;
+    }
+  };
+  await Promise.all(Array.from({ length: requestsAtOnce }, sendEach)).finally(() => agent.destroy());
+  return requests;
+}
