@@ -45,7 +45,7 @@ export function logqlPath({ kind, logql, limit = 1000, label }: LogRequest, { st
 
 /** The path and parameters for VictoriaLogs. */
 export function logsqlPath({ kind, logsql, limit = 1000, label }: LogRequest, { start, end, step }: Range): string {
-  const common = { query: logsql.replaceAll('$step', String(step)), start, end };
+  const common = { query: logsql, start, end };
   const api = '/select/logsql';
   if (kind === 'steps') return pathOf(`${api}/stats_query_range`, { ...common, step: `${step}s` });
   if (kind === 'values') return pathOf(`${api}/stream_field_values`, { ...common, field: label });

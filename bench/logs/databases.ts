@@ -144,8 +144,11 @@ export async function startVictoriaLogs(program: string, folder?: string): Promi
     name: 'VictoriaLogs',
     pid: child.pid!,
     otlpUrl: `${url}/insert/opentelemetry/v1/logs`,
-    // It writes its parts from memory every five seconds.
-    flush: () => untilIdle(child.pid!),
+    async flush(lines) {
+      await get(`${url}/internal/force_flush`);
+      // It writes its parts from memory every five seconds.
+      if (lines > 0) await untilIdle(child.pid!);
+    },
     async compact() {
       await get(`${url}/internal/force_merge`);
       await untilIdle(child.pid!);

@@ -55,6 +55,8 @@ export async function measureTail(servers: readonly (LogServer & { otlpUrl: stri
   const tails = servers.map(({ apiUrl }, i) => {
     const [times, delaysMs]: [string[], number[]] = [[], []];
     const onLine: OnLine = (timeNs) => {
+      // A tail of VictoriaLogs begins some seconds in the past.
+      if (Number(timeNs) / 1e9 < start) return;
       times.push(timeNs);
       delaysMs.push(Date.now() - Number(timeNs) / 1e6);
     };
