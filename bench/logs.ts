@@ -1,12 +1,18 @@
 // `npm run bench logs [-- --lines 2000000 --victoria-logs PATH]`: measures ingest, storage and LogQL. SignalDB and
-// VictoriaLogs store the same lines, compact them, restart, and get the same questions.
+// VictoriaLogs store the same lines, compact them, and get the same queries. With `--dir`, a later run only queries.
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { type Database, type Period, startSignaldb, startVictoriaLogs } from './logs/databases.ts';
+import { untilIdle } from './console/data.ts';
+import { askEach, type Range } from './logs/ask.ts';
+import { type Database, startSignaldb, startVictoriaLogs } from './logs/databases.ts';
 import { logRequests } from './logs/lines.ts';
 import { questionsOf } from './logs/questions.ts';
 import { postUntilAccepted, protobufHeaders } from './post.ts';
-import { cpuOf, peakMemoryOf, runTimeMsOf } from './process-usage.ts';
-import { programAt } from './program.ts';
+import { cpuOf, peakMemoryOf } from './process-usage.ts';
+import { programAt, userPath } from './program.ts';
 import { figure, hardware, printTable, summaryRows } from './report.ts';
 import { pause } from './system.ts';
 
@@ -17,15 +23,20 @@ const warmUpRounds = 30;
 
 interface Lines {
   readonly count: number;
-  readonly startNs: bigint;
-  readonly period: Period;
+  readonly range: Range;
+}
+
+/** What a directory has. */
+interface Stored extends Record<'measured' | 'warmUp', Lines> {
+  /** The table of its ingest, with a column for each database. */
+  readonly storage: string[][];
 }
 
 /** Lines that begin at a whole hour and end before a time. Their hours have passed, so all of them are compacted. */
 function linesBefore(endSeconds: number, count: number): Lines {
   const seconds = 60 * Math.ceil(count / linesPerSecond / 60 + 0.01);
   const start = Math.floor((endSeconds - seconds) / 3600) * 3600;
-  return { count, startNs: BigInt(start) * 1_000_000_000n, period: { start: start - 60, end: start + seconds } };
+  return { count, range: { start, end: start + seconds, step: 60 } };
 }
 
 export async function main(args: string[]): Promise<void> {
@@ -36,27 +47,39 @@ export async function main(args: string[]): Promise<void> {
       rounds: { type: 'string', default: '10' },
       memory: { type: 'string' },
       'victoria-logs': { type: 'string' },
+      dir: { type: 'string' },
     },
   });
-  const lines = Number(values.lines);
-  const measured = linesBefore(Date.now() / 1000 - 2 * 3600, lines);
-  const warmUp = linesBefore(measured.period.start - 3600, Math.min(lines, warmUpLines));
   const program = values['victoria-logs'] && programAt(values['victoria-logs']);
-  const databases = [await startSignaldb(values.memory)];
-  try {
-    if (program) databases.push(await startVictoriaLogs(program));
-    const storage = await store(databases, [warmUp, measured]);
-    const queries = await query(databases, { measured, warmUp }, Number(values.rounds));
-    console.log(`\n${figure(lines)} lines; ${hardware()}.`);
-    printTable(storage);
-    printTable(queries);
-  } finally {
-    await Promise.all(databases.map((database) => database.stop()));
+  await using cleanUp = new AsyncDisposableStack();
+  const dir = values.dir
+    ? userPath(values.dir)
+    : cleanUp.adopt(await mkdtemp(join(tmpdir(), 'signaldb-bench-logs-')), (path) => rm(path, { recursive: true }));
+  await mkdir(dir, { recursive: true });
+  const description = join(dir, 'logs.json');
+  let stored: Stored | undefined = existsSync(description)
+    ? JSON.parse(await readFile(description, 'utf8'))
+    : undefined;
+  if (stored ? program && !existsSync(join(dir, 'victoria-logs')) : (await readdir(dir)).length > 0)
+    throw new Error(`${dir} lacks the lines of a database; delete it, or choose another --dir`);
+  const databases = [await startSignaldb(join(dir, 'signaldb'), values.memory)];
+  cleanUp.defer(async () => void (await Promise.all(databases.map((database) => database.end()))));
+  if (program) databases.push(await startVictoriaLogs(program, join(dir, 'victoria-logs')));
+  if (!stored) {
+    const measured = linesBefore(Date.now() / 1000 - 2 * 3600, Number(values.lines));
+    const warmUp = linesBefore(measured.range.start - 3600, Math.min(measured.count, warmUpLines));
+    stored = { measured, warmUp, storage: await store(databases, [warmUp, measured]) };
+    await writeFile(description, JSON.stringify(stored));
   }
+  const queries = await query(databases, stored, Number(values.rounds));
+  console.log(`\n${figure(stored.measured.count)} lines; ${hardware()}.`);
+  printTable(stored.storage);
+  printTable(queries);
 }
 
 function* requestsOf(all: readonly Lines[]): Generator<Uint8Array, undefined> {
-  for (const { count, startNs } of all) yield* logRequests({ lines: count, linesPerSecond, startNs });
+  for (const { count, range } of all)
+    yield* logRequests({ lines: count, linesPerSecond, startNs: BigInt(range.start) * 1_000_000_000n });
 }
 
 /** 600,000 lines. */
@@ -80,8 +103,8 @@ async function write(databases: readonly Database[], all: readonly Lines[]): Pro
   }
 }
 
-async function restart(databases: Database[]): Promise<void> {
-  for (const [i, database] of databases.entries()) databases[i] = await database.restart();
+async function restart(databases: Database[], maintains = false): Promise<void> {
+  for (const [i, database] of databases.entries()) databases[i] = await database.restart({ maintains });
 }
 
 /** Writes and compacts the lines. Returns the table of results. */
@@ -92,12 +115,11 @@ async function store(databases: Database[], all: readonly Lines[]): Promise<stri
   const idle = cpuSince();
   await write(databases, all);
   const writing = await Promise.all(databases.map(({ flush }, i) => flush(lines).then(() => cpuSince(idle)[i]!)));
-  await restart(databases);
+  await restart(databases, true);
   console.error('compacting …');
   const restarted = cpuSince();
   const bytes = await Promise.all(databases.map((database) => database.compact()));
   const compacting = cpuSince(restarted);
-  await restart(databases);
   return [
     ['', ...databases.map(({ name }) => name)],
     ['lines per CPU-second', ...writing.map((seconds) => figure(lines / seconds))],
@@ -106,40 +128,35 @@ async function store(databases: Database[], all: readonly Lines[]): Promise<stri
   ];
 }
 
-/** Asks all databases each question. Returns their CPU times in milliseconds, by question and database. */
-async function askAll(databases: readonly Database[], { count, period }: Lines, round: number): Promise<number[][]> {
+/**
+ * Asks all databases each question. Returns their CPU times in milliseconds, by question and database.
+ * @param before is awaited before each question
+ */
+async function askAll(databases: Database[], { count, range }: Lines, round: number, before?: () => Promise<void>) {
   const times: number[][] = [];
-  for (const { name, request } of questionsOf(count)) {
-    const asked = request(round);
-    const [own, counts]: [number[], number[]] = [[], []];
-    for (const { pid, ask } of databases) {
-      const before = runTimeMsOf(pid);
-      counts.push(await ask(asked, period));
-      own.push(runTimeMsOf(pid) - before);
-    }
-    times.push(own);
-    if (counts.every((count) => count > 0 && count === counts[0])) continue;
-    console.log(`${name}: the responses are empty or differ: ${counts.join(' and ')} lines`);
-    process.exitCode = 1;
+  for (const { request } of questionsOf(count)) {
+    await before?.();
+    times.push((await askEach(databases, request(round), range)).map(({ cpuMs }) => cpuMs));
   }
   return times;
 }
 
-/** Asks each question after a start, after another start and a warm-up, and in further rounds. Returns the table of results. */
-async function query(
-  databases: Database[],
-  { measured, warmUp }: Record<'measured' | 'warmUp', Lines>,
-  rounds: number,
-): Promise<string[][]> {
+/**
+ * Returns the table of results. The operating system has the files in memory throughout.
+ * - Cold: each query is the first request that a new process gets.
+ * - First: the process has only had queries of other lines, and the earlier queries of the table.
+ * - Again: the median of further rounds. Where a round can't vary the query, SignalDB's cache has its result.
+ */
+async function query(databases: Database[], { measured, warmUp }: Stored, rounds: number): Promise<string[][]> {
   console.error('querying …');
-  // This loads the code and the lists of files. No line matches.
-  const none = { query: '{job="none"}', logsql: '{job="none"}', kind: 'lines' } as const;
-  const open = () => Promise.all(databases.map(({ ask }) => ask(none, measured.period)));
-  await open();
-  const cold = await askAll(databases, measured, 0);
-  await restart(databases);
+  const startAnew = async () => {
+    await restart(databases);
+    // What remains of the start must not count as the query's CPU time.
+    await Promise.all(databases.map((database) => untilIdle(database, 500)));
+  };
+  const cold = await askAll(databases, measured, 0, startAnew);
+  await startAnew();
   for (let round = 0; round < warmUpRounds; round++) await askAll(databases, warmUp, round);
-  await open();
   const first = await askAll(databases, measured, 0);
   const later: number[][][] = [];
   for (let round = 1; round <= rounds; round++) later.push(await askAll(databases, measured, round));
@@ -149,7 +166,7 @@ async function query(
     databases.flatMap((_, d) => [cold[q]![d]!, first[q]![d]!, median(later.map((round) => round[q]![d]!))]),
   );
   return [
-    ['CPU ms', ...databases.flatMap(({ name }) => [`${name}: cold`, 'uncached', 'repeated'])],
+    ['CPU ms', ...databases.flatMap(({ name }) => [`${name}: cold`, 'first', 'again'])],
     ...questions.map(({ name }, q) => [name, ...times[q]!.map(figure)]),
     ...summaryRows(times, 3),
     ['peak memory, MiB', ...databases.flatMap(({ pid }) => ['', '', figure(peakMemoryOf(pid) / 2 ** 20)])],

@@ -13,26 +13,18 @@ import { runTimeMsOf } from '../process-usage.ts';
 import type { PeerProcess } from '../program.ts';
 import { waitFor } from '../subjects/wait-for.ts';
 import { committed, freePorts, pause, type System, startSystem } from '../system.ts';
-import type { Request } from './questions.ts';
+import type { LogServer } from './ask.ts';
 
-/** Seconds since 1970, at whole minutes. All lines are between them. */
-export interface Period {
-  readonly start: number;
-  readonly end: number;
-}
-
-export interface Database {
-  readonly name: string;
-  readonly pid: number;
+export interface Database extends LogServer {
   readonly otlpUrl: string;
   /** Waits until the acknowledged lines are in its files. */
   flush(lines: number): Promise<void>;
   /** Brings the files into their long-term form, and returns their bytes. */
   compact(): Promise<number>;
-  /** Returns the number of lines that the answer has or counts. */
-  ask(request: Request, period: Period): Promise<number>;
   /** Restarts it with the same data. Use the returned object from then on. */
-  restart(): Promise<Database>;
+  restart(options?: { readonly maintains?: boolean }): Promise<Database>;
+  /** Stops it and keeps its data. */
+  end(): Promise<void>;
   /** Stops it and deletes its data. */
   stop(): Promise<void>;
 }
@@ -40,11 +32,8 @@ export interface Database {
 const sum = (numbers: readonly (number | string)[]): number =>
   numbers.reduce<number>((total, n) => total + Number(n), 0);
 
-async function get(url: string, parameters: Record<string, string | number> = {}): Promise<string> {
-  const query = new URLSearchParams(
-    Object.entries(parameters).map(([name, value]): [string, string] => [name, String(value)]),
-  );
-  const response = await fetch(`${url}?${query}`, { headers: uncompressed });
+async function get(url: string): Promise<string> {
+  const response = await fetch(url, { headers: uncompressed });
   const text = await response.text();
   if (!response.ok) throw new Error(`${url} answered ${response.status}: ${text.slice(0, 300)}`);
   return text;
@@ -67,25 +56,15 @@ async function storedBytes({ dir, catalogUrl }: System): Promise<number> {
   return sum(sizes.map(({ size }) => size));
 }
 
-async function askSignaldb(url: string, { query, kind }: Request, { start, end }: Period): Promise<number> {
-  const text =
-    kind === 'total'
-      ? await get(`${url}/query`, { query: query.replace('$range', `${end - start}s`), time: end })
-      : await get(`${url}/query_range`, { query, start, end, step: 60, limit: 100 });
-  const { result } = JSON.parse(text).data as { result: { value?: string[]; values?: string[][] }[] };
-  const values = result.flatMap(({ value, values }) => values ?? [value!]);
-  return kind === 'lines' ? values.length : sum(values.map(([, count]) => count!));
-}
-
-/** Starts the single process. It compacts only after its first restart, so that ingest is measured alone. */
-export async function startSignaldb(memoryBytesMax: string | undefined): Promise<Database> {
+/** Starts the single process. It compacts only after a restart with `maintains`, so that ingest is measured alone. */
+export async function startSignaldb(dir: string, memoryBytesMax: string | undefined): Promise<Database> {
   const env = {
     SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '0',
     SIGNALDB_WRITER_ALL_TABLES_INTERVAL_MS: '2000',
     SIGNALDB_QUERIER_QUERY_TIMEOUT_MS: '5m',
     ...(memoryBytesMax && { SIGNALDB_MEMORY_BYTES_MAX: memoryBytesMax }),
   };
-  const databaseOf = (system: System, restarts: number): Database => ({
+  const databaseOf = (system: System): Database => ({
     name: 'SignalDB',
     pid: system.pid,
     otlpUrl: `${system.otlpHttpUrl}/v1/logs`,
@@ -94,14 +73,15 @@ export async function startSignaldb(memoryBytesMax: string | undefined): Promise
       await untilIdle(system.pid);
       return storedBytes(system);
     },
-    ask: (request, period) => askSignaldb(`${system.tempoUrl}/loki/api/v1`, request, period),
-    async restart() {
-      env.SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS = restarts === 0 ? '2000' : '0';
-      return databaseOf(await system.restart(), restarts + 1);
+    apiUrl: system.tempoUrl,
+    async restart({ maintains } = {}) {
+      env.SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS = maintains ? '2000' : '0';
+      return databaseOf(await system.restart());
     },
+    end: () => system.end(),
     stop: system.stop,
   });
-  return databaseOf(await startSystem({ env }), 0);
+  return databaseOf(await startSystem({ dir, env }));
 }
 
 /** Starts VictoriaLogs with its defaults, so that only this machine can reach it. */
@@ -132,14 +112,6 @@ export async function startVictoriaLogs(program: string, folder?: string): Promi
     return (await fetch(`${url}/health`).catch(() => undefined))?.ok === true;
   };
   await waitFor('the start of VictoriaLogs', isReady).catch((error) => stop().then(() => Promise.reject(error)));
-  const ask: Database['ask'] = async ({ logsql, kind }, period) => {
-    const rows = (
-      await get(`${url}/select/logsql/query`, { query: logsql, ...period, ...(kind === 'lines' && { limit: 100 }) })
-    )
-      .split('\n')
-      .filter(Boolean);
-    return kind === 'lines' ? rows.length : sum(rows.map((row) => JSON.parse(row).n));
-  };
   return {
     name: 'VictoriaLogs',
     pid: child.pid!,
@@ -156,7 +128,6 @@ export async function startVictoriaLogs(program: string, folder?: string): Promi
         [...(await get(`${url}/metrics`)).matchAll(/^vl_data_size_bytes\S* (\S+)$/gm)].map(([, bytes]) => bytes!),
       );
     },
-    ask,
     apiUrl: url,
     end,
     restart: () => end().then(() => startVictoriaLogs(program, dir)),

@@ -1,18 +1,11 @@
 // The queries of the benchmark, in LogQL and in VictoriaLogs' LogsQL.
+import type { LogRequest } from './ask.ts';
 import { type LineFormat, logLine, logServices, rare } from './lines.ts';
-
-/** One request. `query` is LogQL, and `logsql` asks VictoriaLogs the same. */
-export interface Request {
-  readonly query: string;
-  readonly logsql: string;
-  /** Lines, one count for each group, or a count for each group and minute. */
-  readonly kind: 'lines' | 'total' | 'minutes';
-}
 
 export interface Question {
   readonly name: string;
   /** Each round asks for something else where the question allows that. */
-  readonly request: (round: number) => Request;
+  readonly request: (round: number) => LogRequest;
 }
 
 const all = '{service_name=~".+"}';
@@ -20,7 +13,7 @@ const all = '{service_name=~".+"}';
 function countAfter(format: LineFormat, stage: string, pipe: string): Question['request'] {
   const names = logServices.flatMap(({ name, format: own }) => (own === format ? name : [])).join('|');
   return () => ({
-    query: `sum by (status) (count_over_time({service_name=~"${names}"} | ${stage} | drop __error__ [$range]))`,
+    logql: `sum by (status) (count_over_time({service_name=~"${names}"} | ${stage} | drop __error__ [$range]))`,
     logsql: `{service.name=~"${names}"} | ${pipe} | stats by (status) count() as n`,
     kind: 'total',
   });
@@ -34,7 +27,12 @@ export function questionsOf(lines: number): Question[] {
       if (found !== undefined) return found;
     }
   };
-  const containing = (word: string): Request => ({ query: `${all} |= "${word}"`, logsql: `"${word}"`, kind: 'lines' });
+  const containing = (word: string): LogRequest => ({
+    logql: `${all} |= "${word}"`,
+    logsql: `"${word}"`,
+    kind: 'lines',
+    limit: 100,
+  });
   return [
     { name: 'a rare word', request: () => containing(rare.word) },
     {
@@ -45,30 +43,30 @@ export function questionsOf(lines: number): Question[] {
       name: 'the lines of a trace',
       request(round) {
         const id = sample(round, ({ traceId }) => traceId);
-        return { query: `${all} | trace_id="${id}"`, logsql: `trace_id:="${id}"`, kind: 'lines' };
+        return { logql: `${all} | trace_id="${id}"`, logsql: `trace_id:="${id}"`, kind: 'lines', limit: 100 };
       },
     },
     {
       name: 'the newest 100 lines of a service',
       request(round) {
         const { name } = logServices[round % logServices.length]!;
-        return { query: `{service_name="${name}"}`, logsql: `{service.name="${name}"}`, kind: 'lines' };
+        return { logql: `{service_name="${name}"}`, logsql: `{service.name="${name}"}`, kind: 'lines', limit: 100 };
       },
     },
     {
       name: 'count by level',
       request: () => ({
-        query: `sum by (detected_level) (count_over_time(${all} [$range]))`,
-        logsql: '* | stats by (severity) count() as n',
+        logql: `sum by (detected_level) (count_over_time(${all} [$range]))`,
+        logsql: '* | stats by (severity_text) count() as n',
         kind: 'total',
       }),
     },
     {
       name: 'count by level and minute',
       request: () => ({
-        query: `sum by (level, detected_level) (count_over_time(${all} | drop __error__ [1m]))`,
-        logsql: '* | stats by (_time:1m, severity) count() as n',
-        kind: 'minutes',
+        logql: `sum by (level, detected_level) (count_over_time(${all} | drop __error__ [1m]))`,
+        logsql: '* | stats by (severity_text) count()',
+        kind: 'steps',
       }),
     },
     {

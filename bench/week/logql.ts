@@ -68,7 +68,12 @@ export const logqlPanels: readonly Panel[] = [
     'sum by (level, detected_level) (count_over_time(@ | drop __error__ [$step]))',
     '@ | stats by (severity_text) count()',
   ),
-  steps('volume by service', all, 'sum by (service_name) (count_over_time(@ [$step]))', '@ | stats by (service.name) count()'),
+  steps(
+    'volume by service',
+    all,
+    'sum by (service_name) (count_over_time(@ [$step]))',
+    '@ | stats by (service.name) count()',
+  ),
   steps(
     "a service's rate by pod",
     service('fraud'),
@@ -94,7 +99,12 @@ export const logqlPanels: readonly Panel[] = [
     'sum(count_over_time(@ |~ "(?i)(error|exception|fatal)" [$step]))',
     '@ ~"(?i)(error|exception|fatal)" | stats count()',
   ),
-  total('a phrase in total', service('scheduler'), 'sum(count_over_time(@ |= "slow query" [$range]))', '@ "slow query" | stats count() n'),
+  total(
+    'a phrase in total',
+    service('scheduler'),
+    'sum(count_over_time(@ |= "slow query" [$range]))',
+    '@ "slow query" | stats count() n',
+  ),
   steps(
     'a status by regular expression',
     service('admin'),

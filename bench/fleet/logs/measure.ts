@@ -52,7 +52,12 @@ function flagsOf(args: string[]) {
     if (Number.isSafeInteger(Number(values[name])) && Number(values[name]) >= min) return Number(values[name]);
     throw flagError(`--${name} must be an integer of at least ${min}, not "${values[name]}"`);
   };
-  return { ...values, minutes: integerOf('minutes', 1), settle: integerOf('settle', 0), rounds: integerOf('rounds', 1) };
+  return {
+    ...values,
+    minutes: integerOf('minutes', 1),
+    settle: integerOf('settle', 0),
+    rounds: integerOf('rounds', 1),
+  };
 }
 
 type Flags = ReturnType<typeof flagsOf>;
@@ -66,7 +71,9 @@ export async function measureLogs(args: string[]): Promise<void> {
     : cleanUp.adopt(await mkdtemp(join(tmpdir(), 'signaldb-bench-fleet-')), (path) => rm(path, { recursive: true }));
   await mkdir(dir, { recursive: true });
   const description = join(dir, 'logs.json');
-  let stored: Stored | undefined = existsSync(description) ? JSON.parse(await readFile(description, 'utf8')) : undefined;
+  let stored: Stored | undefined = existsSync(description)
+    ? JSON.parse(await readFile(description, 'utf8'))
+    : undefined;
   if (stored ? program && !stored.hasPeer : (await readdir(dir)).length > 0)
     throw flagError(`${dir} lacks the lines of a store; delete it, or choose another --dir`);
 
@@ -82,7 +89,9 @@ export async function measureLogs(args: string[]): Promise<void> {
   for (const server of servers) await untilIdle(server);
 
   const { range } = stored;
-  console.log(`\n${figure(linesPerSecond)} lines a second for ${(range.end - range.start) / 60} minutes; ${hardware()}.`);
+  console.log(
+    `\n${figure(linesPerSecond)} lines a second for ${(range.end - range.start) / 60} minutes; ${hardware()}.`,
+  );
   printTable(stored.ingest);
   const queries = await query(servers, range, flags, when);
   if (queries) printTable(queries);

@@ -22,17 +22,21 @@ async function deliver(url: string, body: Buffer, agent: Agent): Promise<void> {
   }
 }
 
+function* scheduled(seconds: Iterable<Line[]>): Generator<{ body: Uint8Array; dueMs: number }> {
+  for (const lines of seconds) {
+    const bodies = [...requestsOf(lines)];
+    const endMs = Number(lines.at(-1)!.timeNs / 1_000_000n);
+    yield* bodies.map((body, i) => ({ body, dueMs: endMs + (1000 * i) / bodies.length }));
+  }
+}
+
 /**
  * Sends each request to all URLs, compressed as the Collector does. Returns the number of requests.
  * @param isRealTime whether the requests of a second are spread over the next one. Otherwise none waits
  */
 export async function sendLines(urls: readonly string[], seconds: Iterable<Line[]>, isRealTime: boolean) {
   const agent = new Agent({ keepAlive: true });
-  const queue = Iterator.from(seconds).flatMap((lines) => {
-    const bodies = [...requestsOf(lines)];
-    const endMs = Number(lines.at(-1)!.timeNs / 1_000_000n);
-    return bodies.map((body, i) => ({ body, dueMs: endMs + (1000 * i) / bodies.length }));
-  });
+  const queue = scheduled(seconds);
   let requests = 0;
   const sendEach = async () => {
     for (const { body, dueMs } of queue) {
