@@ -1,6 +1,7 @@
 // Regular expressions in RE2's syntax that search in a string and capture groups.
 import type { RE2JS } from 're2js';
 import { boundedMatches, timeLimitFor } from './bounded-matches.ts';
+import { nativePattern } from './native.ts';
 import { Program, type ProgramOptions } from './program.ts';
 
 /** The whole match, and then the groups. A group that took no part in the match is `undefined`. */
@@ -37,9 +38,15 @@ export class Regexp {
     this.source = source;
     this.names = new Map(Object.entries(program.variantFor('').namedGroups()));
     this.prefilter = program.skeleton.re2().prefilter;
-    this.test = boundedMatches((text) => program.test(text));
-    this.first = boundedMatches((text) => program.variantFor(text).re2().findSubmatch(text));
-    this.all = boundedMatches((text) => allMatches(program.variantFor(text), text));
+    const native = options.dotAll ? undefined : nativePattern(source);
+    const global = native && new RegExp(native.regexp, `${native.regexp.flags}g`);
+    this.test = boundedMatches((text) => (native?.suits(text) ? native.regexp.test(text) : program.test(text)));
+    this.first = boundedMatches((text) =>
+      native?.suits(text) ? native.regexp.exec(text) : program.variantFor(text).re2().findSubmatch(text),
+    );
+    this.all = boundedMatches((text) =>
+      native?.suits(text) ? nativeMatches(global!, text) : allMatches(program.variantFor(text), text),
+    );
   }
 
   /** Replaces `$1`, `${1}` and `$name` by groups of a match, and `$$` by `$`. `check` is told the size so far. */
@@ -57,6 +64,16 @@ export class Regexp {
       },
     );
   }
+}
+
+function nativeMatches(global: RegExp, text: string): Match[] {
+  const matches: Match[] = [];
+  for (let groups = global.exec(text); groups; groups = global.exec(text)) {
+    const [start, end] = [groups.index, global.lastIndex];
+    if (start === end) global.lastIndex++;
+    if (start < end || start !== matches.at(-1)?.end) matches.push({ start, end, groups });
+  }
+  return matches;
 }
 
 /** Each search may read to the end of the text, as that for `a*b|a` does. So all of them together have a limit of time. */
