@@ -126,6 +126,8 @@ export interface RangeAggregation {
   readonly rangeNs: bigint;
   readonly offsetNs: bigint;
   readonly grouping: Grouping | undefined;
+  /** Whether the grouping is that of `max` or `min` around it. Parsers then read whole lines, as without a grouping. */
+  readonly isGroupedEarly?: boolean;
 }
 
 export const vectorFunctions = [

@@ -63,3 +63,33 @@ test.each([
   const { series } = await evaluateMetric(parseQuery(query) as MetricQuery, options);
   expect(series.map(({ values }) => values.length)).toEqual([2500, 2500, 2500, 2500]);
 });
+
+test.each([
+  ['max by (path) (max_over_time(… | __error__="" [1m]))', 'path,a=7 path,b=2'],
+  ['min by (path, ms) (min_over_time(… | __error__="" [1m]))', 'path,a=1 path,b=2'],
+  ['max(max_over_time(… | __error__="" [1m]))', '=7'],
+  ['max(min_over_time(… | __error__="" [1m]) by (path))', '=2'],
+  ['topk(2, sum by (id) (sum_over_time(… | __error__="" [1m])))', 'id,2=7 id,3=2'],
+  ['bottomk(2, sum by (id) (sum_over_time(… | __error__="" [1m])))', 'id,1=1 id,3=2'],
+  // The last line is broken after the fields that the query uses.
+  ['max(max_over_time(… [1m]))', 'JSONParserErr'],
+])('%s gives %s', async (query, expected) => {
+  const lines = ['1,"path":"a","ms":1}', '2,"path":"a","ms":7}', '4,"path":"b","ms":2}', '3,"path":"b","ms":2}'];
+  const entries = [...lines, '5,"ms":9,'].map((rest, i) => [epochNs + BigInt(i), `{"id":${rest}`] as const);
+  const groups = await storeLines([{ labels: { app: 'a' }, entries }]);
+  const parsed = parseQuery(query.replace('…', '{app="a"} | json | unwrap ms')) as MetricQuery;
+  const found = await evaluateMetric(parsed, {
+    groups,
+    startNs: epochNs + second,
+    endNs: epochNs + second,
+    stepNs: 0n,
+  }).then(
+    ({ series }) =>
+      series
+        .map(({ labels, values }) => `${labels}=${values}`)
+        .sort()
+        .join(' '),
+    (error) => /JSONParserErr/.exec(error.message)?.[0],
+  );
+  expect(found).toBe(expected);
+});

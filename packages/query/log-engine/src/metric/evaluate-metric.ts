@@ -106,7 +106,7 @@ class RangeEvaluation {
         const segments = this.#segments.firstSteps.length;
         return collectorOf(range, { segments, reserve: reserveForGroup }) as PartialAggregates;
       };
-      const query = formatQuery(range);
+      const query = `${formatQuery(range)} ${range.isGroupedEarly ?? ''}`;
       this.#groupResults = new GroupResults(
         { results, query, segments: this.#segments, sampler: this.#sampler, total, create },
         run,

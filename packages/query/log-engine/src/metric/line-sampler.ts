@@ -24,7 +24,7 @@ export class LineSampler {
   readonly #sample: () => number | undefined;
   readonly #grouping: Sampling['grouping'];
   readonly #options: SamplerOptions;
-  /** The labels that identify a series. Undefined for `without`. */
+  /** The labels that identify a series, sorted. Undefined for `without`. */
   readonly #by: readonly Label[] | undefined;
   /** The label of `unwrap`. */
   readonly #unwrapped: Label | undefined;
@@ -36,7 +36,7 @@ export class LineSampler {
     this.#sample = compileSampler(line, sampling);
     this.#grouping = grouping;
     this.#options = options;
-    this.#by = grouping.without ? undefined : grouping.names.map((name) => line.pin(name));
+    this.#by = grouping.without ? undefined : [...new Set(grouping.names)].sort().map((name) => line.pin(name));
     this.#unwrapped = typeof sampling.value === 'object' ? line.pin(sampling.value.name) : undefined;
   }
 
@@ -58,7 +58,11 @@ export class LineSampler {
     if (by) for (let i = 0; i < by.length; i++) key[i] = by[i]!.value;
     else key[0] = JSON.stringify(seriesLabels(this.#line, this.#grouping));
     const known = this.series.find(key);
-    return known >= 0 ? known : this.#addSeries(seriesLabels(this.#line, this.#grouping));
+    if (known >= 0) return known;
+    if (!by) return this.#addSeries(seriesLabels(this.#line, this.#grouping));
+    const labels: string[] = [];
+    for (const { name, value } of by) if (value !== undefined) labels.push(name, value);
+    return this.#addSeries(labels);
   }
 
   /** The series with these labels, or `noSeries`. */

@@ -95,6 +95,17 @@ function withSumInRange(query: MetricQuery): MetricQuery {
   return grouping.without ? { ...query, operand: { ...operand, grouping } } : { ...operand, grouping };
 }
 
+/** The greatest of some maxima is the maximum of all their lines, so the series in between are never built either. */
+function withExtremeInRange(query: MetricQuery): MetricQuery {
+  if (query.type !== 'aggregation') return query;
+  const { operator, operand, grouping = allTogether } = query;
+  if ((operator !== 'max' && operator !== 'min') || grouping.without) return query;
+  if (operand.type !== 'range' || operand.operator !== `${operator}_over_time` || operand.grouping) return query;
+  // Without a grouping of their own, series lack the label of `unwrap`.
+  const names = grouping.names.filter((name) => name !== operand.unwrap?.name);
+  return { ...query, operand: { ...operand, grouping: { without: false, names }, isGroupedEarly: true } };
+}
+
 /** As in Loki, operators that change or match labels take an empty label as none. */
 const withoutEmpty = (labels: Labels): Labels =>
   labels.includes('') ? labels.filter((_, i) => labels[i | 1] !== '') : labels;
@@ -117,7 +128,7 @@ class Evaluation {
   async vector(query: MetricQuery): Promise<Vector> {
     const { budget, steps } = this.#frame;
     const used = budget.used;
-    const vector = await this.#evaluate(withSumInRange(query));
+    const vector = await this.#evaluate(withExtremeInRange(withSumInRange(query)));
     // The operands are no longer in memory.
     budget.used = used + sizeOf(vector, steps);
     await budget.pause();
@@ -161,11 +172,13 @@ class Evaluation {
   async #aggregation({ operator, parameter, grouping = allTogether, operand }: VectorAggregation): Promise<Vector> {
     if (operator === 'approx_topk' && this.#options.stepNs > 0n)
       throw new QueryError('BAD_QUERY', 'approx_topk is only supported for instant queries; use topk');
-    const vector = await this.vector(operand);
+    let vector = await this.vector(operand);
     if (operator === 'sort' || operator === 'sort_desc')
       return vector.sort((a, b) => compareFloats(a.values[0]!, b.values[0]!, operator === 'sort' ? 1 : -1));
     if (operator !== 'topk' && operator !== 'bottomk' && operator !== 'approx_topk')
       return aggregate(this.#frame, operator, grouping, grouping.without ? withoutEmptyLabels(vector) : vector);
+    if (this.#frame.steps === 1 && !grouping.without && grouping.names.length === 0)
+      vector = candidatesOf(vector, parameter!, operator === 'bottomk' ? -1 : 1);
     // Of equal values, those with the first labels are taken.
     vector.sort((a, b) => compareLabels(a.labels, b.labels));
     return aggregateTop(
@@ -199,6 +212,16 @@ class Evaluation {
     if (right.type === 'number') return vectorWithScalar(frame, operation, first, second[0]!.values, 'right');
     return vectorWithVector(frame, operation, matching, withoutEmptyLabels(first), withoutEmptyLabels(second));
   }
+}
+
+/** The series of one step that may be among the `count` greatest, or the least for the sign -1. Sorting labels is slow. */
+function candidatesOf(vector: Vector, count: number, sign: 1 | -1): Vector {
+  // NaN loses against any number.
+  const keys = Float64Array.from(vector, ({ values }) =>
+    Number.isNaN(sign * values[0]!) ? -Infinity : sign * values[0]!,
+  );
+  const least = keys.toSorted()[keys.length - count] ?? -Infinity;
+  return vector.filter((_, i) => keys[i]! >= least);
 }
 
 function replaceLabel({ name, replacement, from, regexp }: LabelReplace, labels: Labels): Labels {

@@ -29,7 +29,8 @@ const filterStages = (unwrap: Unwrap | undefined): Stage[] =>
  * Plans the samples of a range aggregation. A parser reads only as much of a line as the query needs, as in Loki. So
  * `sum(count_over_time({…} | json [1m]))`, which needs no field, also counts lines that aren't JSON.
  */
-export function samplingOf({ operator, logs, unwrap, grouping: own }: RangeAggregation): Sampling {
+export function samplingOf(range: RangeAggregation): Sampling {
+  const { operator, logs, unwrap, grouping: own, isGroupedEarly } = range;
   const given = operator === 'absent_over_time' ? { without: false, names: [] } : (own ?? { without: true, names: [] });
   const grouping = given.without && unwrap ? { without: true, names: [...given.names, unwrap.name] } : given;
   const value = unwrap ?? (operator.startsWith('bytes') ? 'bytes' : 'one');
@@ -44,8 +45,8 @@ export function samplingOf({ operator, logs, unwrap, grouping: own }: RangeAggre
   const used = logs.stages.filter(({ type }, i) => type !== 'line_format' || i < lastReader);
   const wanted = namesUsed(used, results && new Set([...results, '__error__']));
   const read = used.map(namesRead);
-  const awaited =
-    results && !read.includes(undefined) ? new Set([...results, ...read.flatMap((names) => names!)]) : undefined;
+  const mayStopEarly = results && !read.includes(undefined) && !isGroupedEarly;
+  const awaited = mayStopEarly ? new Set([...results, ...read.flatMap((names) => names!)]) : undefined;
   const stages = awaited?.size === 0 ? used.filter((stage) => !isParser(stage)) : used;
   return { stages, value, grouping, wanted: wanted && (unwrap ? new Set([...wanted, unwrap.name]) : wanted), awaited };
 }
