@@ -21,6 +21,15 @@ export const streamAttributes: ReadonlySet<string> = new Set([
   ...kubernetesKinds.split(' ').map((kind) => `k8s.${kind}.name`),
 ]);
 
+/**
+ * Compaction sorts a cluster's lines by the columns whose names begin with these, and then by time. So lines keep the
+ * order of their request only if they are equal in them.
+ */
+export const streamOrder: readonly string[] = [
+  'service_name',
+  ...['namespace', 'container', 'pod'].flatMap((kind) => [`resource.k8s.${kind}.name`, `resource.${kind}`]),
+];
+
 /** The label of an attribute. Characters that LogQL can't have in a name become `_`, and no name begins with a digit. */
 export function labelName(key: string): string {
   const name = /^\w*$/.test(key) ? key : key.replace(/[^a-zA-Z0-9]+/g, '_');

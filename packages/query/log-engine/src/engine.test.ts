@@ -82,10 +82,23 @@ test('a filter reads the pages of the selected rows alone', async () => {
   expect(
     await search('{app="b"} |= "n=42" | logfmt | n > 4250', { groups: [watched(older!, reads)], direction: 'forward' }),
   ).toEqual([4251, 4252, 4253]);
-  expect(reads[0]).toBe('4096-8400');
+  expect(reads[0]).toBe('4200-8400');
 });
 
-test('the first scan of lines keeps none of them, and later ones give the same answers from the cache', async () => {
+test('the level is looked for only in the lines that the selector has selected', async () => {
+  const [group] = await storeLines([linesOf('a', 1, 9000), linesOf('b', 9001, 10)], 'file');
+  const reads: string[] = [];
+  const { rows } = watched(group!, reads);
+  const leaves = new Map([...rows.leaves].filter(([path]) => path !== 'severity_number'));
+  const without = <T extends Map<string, unknown> | ReadonlyMap<string, unknown>>(columns: T) =>
+    new Map([...columns].filter(([path]) => leaves.has(path))) as unknown as T;
+  const readRows: typeof rows.readRows = async (...request) => without(await rows.readRows(...request));
+  const groups = [{ ...group!, rows: { ...rows, leaves, readRows } }];
+  const { series } = await metric('sum(count_over_time({app="b"} | detected_level="info" [1m]))', { groups });
+  expect([series[0]!.values[0], reads]).toEqual([10, ['9000-9010']]);
+});
+
+test('a scan of lines reads their pages, and no column', async () => {
   const [group] = await storeLines([linesOf('a', 1, 4200), linesOf('b', 4201, 9000)], 'file');
   const reads: string[] = [];
   const { rows } = group!;
@@ -93,10 +106,8 @@ test('the first scan of lines keeps none of them, and later ones give the same a
   const groups = [{ ...group!, rows: { ...own, known: rows.known.bind(rows), derived: rows.derived.bind(rows) } }];
   const query = 'sum(sum_over_time({app="b"} |= "00" | logfmt | unwrap n [1m]))';
   const numbers = Array.from({ length: 9000 }, (_, i) => 4201 + i).filter((n) => String(n).includes('00'));
-  for (const expected of [[], ['4096-13200']]) {
-    expect((await metric(query, { groups })).series[0]!.values[0]).toBe(numbers.reduce((a, b) => a + b));
-    expect(reads).toEqual(expected);
-  }
+  expect((await metric(query, { groups })).series[0]!.values[0]).toBe(numbers.reduce((a, b) => a + b));
+  expect(reads).toEqual([]);
   expect(await search('{app=~".+"} | logfmt | n < 4098', { groups })).toEqual([4097, 4096, 4095]);
 });
 

@@ -10,4 +10,5 @@ export { getBit } from './format/bits.ts';
 export { type ColumnNode, leafTypes } from './format/column-tree.ts';
 export { ParquetError } from './format/footer.ts';
 export { isLess, longAt } from './format/longs.ts';
+export { type RegroupOptions, regroupFiles } from './sort-files/regroup-files.ts';
 export { type SortFilesOptions, sortFiles } from './sort-files/sort-files.ts';

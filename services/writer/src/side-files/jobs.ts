@@ -3,12 +3,32 @@ import { statSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ByteReader } from '@signaldb/parquet';
-import { blockingReader, type SortFilesOptions, sortFiles } from '@signaldb/parquet/thread';
+import {
+  blockingReader,
+  type RegroupOptions,
+  regroupFiles,
+  type SortFilesOptions,
+  sortFiles,
+} from '@signaldb/parquet/thread';
 import { kinds } from './kinds.ts';
 
-export interface SortJob extends SortFilesOptions {
+interface InFolder {
   /** An empty folder for the new files. The caller deletes it. */
   readonly folder: string;
+}
+
+export type SortJob = SortFilesOptions & InFolder;
+export type RegroupJob = RegroupOptions & InFolder;
+
+/** Files are named by their paths. */
+function storageIn(folder: string) {
+  let count = 0;
+  const write = async (bytes: Uint8Array) => {
+    const path = join(folder, `${++count}.parquet`);
+    await writeFile(path, bytes);
+    return path;
+  };
+  return { open: async (path: string) => diskReader(path), write, remove: (path: string) => rm(path) };
 }
 
 export interface SideFileJob {
@@ -20,16 +40,9 @@ export interface SideFileJob {
 }
 
 export const jobs = {
-  /** See `sortFiles`. Files are named by their paths. */
-  sort({ folder, ...options }: SortJob): Promise<readonly string[]> {
-    let count = 0;
-    const write = async (bytes: Uint8Array) => {
-      const path = join(folder, `${++count}.parquet`);
-      await writeFile(path, bytes);
-      return path;
-    };
-    return sortFiles({ open: async (path) => diskReader(path), write, remove: (path) => rm(path) }, options);
-  },
+  sort: (job: SortJob): Promise<readonly string[]> => sortFiles(storageIn(job.folder), job),
+
+  regroup: (job: RegroupJob): Promise<readonly string[]> => regroupFiles(storageIn(job.folder), job),
 
   /** Builds a side file of a data file. Throws ParquetError. */
   sideFile({ name, table, path, footer }: SideFileJob): Promise<Uint8Array> {
@@ -50,7 +63,7 @@ export type Jobs = typeof jobs;
 
 export interface JobRequest {
   readonly name: keyof Jobs;
-  readonly job: SortJob & SideFileJob;
+  readonly job: SortJob & RegroupJob & SideFileJob;
 }
 
 export type JobReply =

@@ -108,11 +108,11 @@ async function sampleFields(query: LogQuery, valuesMax: number, options: FieldOp
 /** The fields of the lines that pass a query, sorted by name. */
 export async function detectFields(query: LogQuery, options: FieldOptions): Promise<DetectedField[]> {
   const fields = await sampleFields(query, cardinalityMax, options);
-  for await (const { group, rows } of scanLogs(query, { ...options, keepsDuplicates: true })) {
-    for (const name of (await readNames(group.rows, options.signal)).metadata) {
+  for await (const { slice, rows } of scanLogs(query, { ...options, keepsDuplicates: true })) {
+    for (const name of (await readNames(slice, options.signal)).metadata) {
       const hasRoom = fields.byName.has(name) ? !fields.isFull(name) : fields.byName.size < options.limit;
       if (hasRoom && keepsMetadata(query, name))
-        fields.addColumn(name, await readMetadata(group.rows, name, options.signal), rows);
+        fields.addColumn(name, await readMetadata(slice, name, options.signal), rows);
     }
   }
   return [...fields.byName]
@@ -140,8 +140,8 @@ export async function detectFieldValues(query: LogQuery, name: string, options: 
   const isParsed = (fields.byName.get(name)?.parsers.size ?? 0) > 0;
   let isStored = false;
   if (!isParsed && keepsMetadata(query, name)) {
-    for await (const { group, rows } of scanLogs(query, { ...options, keepsDuplicates: true })) {
-      const column = await readLabel(group.rows, name, options.signal);
+    for await (const { slice, rows } of scanLogs(query, { ...options, keepsDuplicates: true })) {
+      const column = await readLabel(slice, name, options.signal);
       isStored ||= column !== undefined;
       fields.addColumn(name, column, rows);
       if (fields.isFull(name)) break;

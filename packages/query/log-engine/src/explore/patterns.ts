@@ -33,11 +33,11 @@ export async function detectPatterns(
     const plain = Buffer.from(decolorized(bytes.toString('utf8', start, end)));
     return plain.length > 0 ? miner.add(plain, 0, plain.length, level) : undefined;
   }
-  for await (const { group, rows } of scanLogs(query, options, run)) {
+  for await (const { slice, rows } of scanLogs(query, options, run)) {
     const [{ codes, values }, levels, times] = await Promise.all([
-      readLines(group.rows, run.signal),
-      distinctLabel(group.rows, levelLabel, run.signal),
-      run.timesOf(group.rows),
+      readLines(slice, run.signal),
+      distinctLabel(slice, levelLabel, run.signal),
+      run.timesOf(slice),
     ]);
     const stepOf = stepsOf(times, stepMs);
     await run.inChunks(rows.length, 1024, (from, to) => {

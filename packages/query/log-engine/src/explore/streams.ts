@@ -9,14 +9,14 @@ import { scanUnsummarized } from './summarized.ts';
 
 /** Yields the rows of a query that no summary covers. `visit` gets the streams of the others, some of them repeatedly. */
 const scanStreams = (query: LogQuery, options: ScanOptions, run: Run, visit: (stream: LabelSet) => void) =>
-  scanUnsummarized(query, { ...options, keepsDuplicates: true }, run, ({ stream }) => {
+  scanUnsummarized(query, { ...options, keepsDuplicates: true, listsStreams: true }, run, ({ stream }) => {
     visit(stream);
     return () => {};
   });
 
 async function forEachStream(query: LogQuery, options: ScanOptions, run: Run, visit: (stream: LabelSet) => void) {
-  for await (const { group, rows } of scanStreams(query, options, run, visit)) {
-    const { codes, labels } = await readStreams(group.rows, run.signal);
+  for await (const { slice, rows } of scanStreams(query, options, run, visit)) {
+    const { codes, labels } = await readStreams(slice, run.signal);
     for (const code of codesIn(codes, labels.length, rows)) visit(labels[code]!);
   }
 }
@@ -58,8 +58,8 @@ export async function listLabelValues(query: LogQuery, name: string, options: Sc
   const run = new Run(options);
   const found = new Set<string>();
   const visit = (stream: LabelSet) => stream.has(name) && addNew(found, stream.get(name)!, run);
-  for await (const { group, rows } of scanStreams(query, options, run, visit)) {
-    const column = await readStreamLabel(group.rows, name, run.signal);
+  for await (const { slice, rows } of scanStreams(query, options, run, visit)) {
+    const column = await readStreamLabel(slice, name, run.signal);
     if (!column) continue;
     for (const code of codesIn(column.codes, column.count, rows)) if (code !== 0) addNew(found, column.text(code), run);
   }

@@ -34,10 +34,10 @@ export async function countLogs(query: LogQuery, options: ScanOptions) {
     addNew(streams, streamKey(stream), run);
     return addLines;
   };
-  for await (const { group, rows } of scanUnsummarized(query, options, run, open)) {
-    const { codes, labels } = await readStreams(group.rows, run.signal);
+  for await (const { group, slice, rows } of scanUnsummarized(query, options, run, open)) {
+    const { codes, labels } = await readStreams(slice, run.signal);
     for (const code of codesIn(codes, labels.length, rows)) addNew(streams, streamKey(labels[code]!), run);
-    const lengths = await readLengths(group.rows, run);
+    const lengths = await readLengths(slice, run);
     for (const row of rows) bytes += lengths[row]!;
     entries += rows.length;
     groups.add(group.key);
@@ -122,11 +122,11 @@ export async function measureVolume(query: LogQuery, options: VolumeOptions): Pr
       for (const totals of all) if (totals.add(step, bytes)) run.addListItem(0);
     };
   };
-  for await (const { group, rows } of scanUnsummarized(query, { ...options, names: names ?? [], stepMs }, run, open)) {
-    const { columns, seriesOf } = await groupRows(group.rows, names, options);
+  for await (const { slice, rows } of scanUnsummarized(query, { ...options, names: names ?? [], stepMs }, run, open)) {
+    const { columns, seriesOf } = await groupRows(slice, names, options);
     const { numbers } = combinationsOf(columns, rows);
-    const lengths = await readLengths(group.rows, run);
-    const stepOf = stepMs === undefined ? () => 0 : stepsOf(await run.timesOf(group.rows), stepMs);
+    const lengths = await readLengths(slice, run);
+    const stepOf = stepMs === undefined ? () => 0 : stepsOf(await run.timesOf(slice), stepMs);
     const ofCombination: Totals[][] = [];
     for (let i = 0; i < rows.length; ) {
       const [number, step] = [numbers[i]!, stepOf(rows[i]!)];

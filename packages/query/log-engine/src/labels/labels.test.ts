@@ -4,6 +4,7 @@ import { pushToOtlp } from '@signaldb/loki-streams';
 import { jsonPush } from '@signaldb/loki-streams/testing/push-request';
 import { createSignalAppender } from '@signaldb/otlp-rows';
 import { textOfValue } from '@signaldb/query-kit/label-values';
+import { sliceOf } from '../select/rows.ts';
 import {
   distinctLabel,
   readLabel,
@@ -134,7 +135,10 @@ test.each([200, 3, 0])('rows and columns have the same labels, with %i attribute
   const [lines, reader, names] = await Promise.all([readLines(group), readRowLabels(group), readNames(group)]);
   for (const [row, { line, ...own }] of expected.entries()) {
     expect(textOfValue(lines.values, lines.codes[row]!)).toBe(line);
-    for (const { stream, metadata } of [reader(row), (await readRowLabels(group, undefined, row, row + 1))(row)]) {
+    for (const { stream, metadata } of [
+      reader(row),
+      (await readRowLabels(sliceOf(group, { from: row, to: row + 1 })))(0),
+    ]) {
       expect({ stream: Object.fromEntries(stream), metadata: Object.fromEntries(metadata) }).toEqual(own);
       expect([...metadata.keys()]).toEqual([...metadata.keys()].sort());
     }

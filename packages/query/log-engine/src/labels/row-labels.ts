@@ -117,18 +117,9 @@ export function readStreams(rows: RowGroup, signal?: AbortSignal): Promise<Strea
   });
 }
 
-/**
- * Reads all labels of the rows from `from` to `to`, and only the pages of these rows if they are few. The result takes
- * a row's number in the whole group. Rows of one stream share the object `stream`.
- */
-export async function readRowLabels(
-  group: RowGroup,
-  signal?: AbortSignal,
-  from = 0,
-  to = group.rows,
-): Promise<(row: number) => RowLabels> {
-  const isWhole = 2 * (to - from) > group.rows;
-  const [rows, first] = isWhole ? [group, 0] : [await someRows(group, from, to, signal), from];
+/** Reads all labels of a group's rows. Rows of one stream share the object `stream`. */
+export async function readRowLabels(group: RowGroup, signal?: AbortSignal): Promise<(row: number) => RowLabels> {
+  const rows = await withLabelColumns(group, signal);
   const read = (source: Source) => {
     if (source.scope !== 'resource') return readSource(rows, source, signal);
     return source.isStreamAttribute ? undefined : readSourceIf(rows, source, false, signal);
@@ -140,8 +131,7 @@ export async function readRowLabels(
     ...(['field', ...scopes] as const).map((scope) => readScope(rows, scope, read, signal)),
   ]);
   const resource = all.pop()!;
-  return (rowOfGroup) => {
-    const row = rowOfGroup - first;
+  return (row) => {
     const stream = streams.labels[streams.codes[row]!]!;
     const metadata = new Map([[levelLabel, levels.text(levels.codes[row]!)]]);
     for (const scope of all) addLabels(metadata, scope, row, () => true);
@@ -158,31 +148,17 @@ function renameClashes(metadata: Map<string, string>, stream: LabelSet): void {
   for (const [name, value] of clashes) if (!stream.has(name + clashSuffix)) metadata.set(name + clashSuffix, value);
 }
 
-/**
- * Some rows of a group as a group of their own. What is derived from them is kept only as long as the result. The columns
- * of labels are fetched together, which takes fewer requests.
- */
-async function someRows(group: RowGroup, from: number, to: number, signal?: AbortSignal): Promise<RowGroup> {
-  const derived = new Map<string, { readonly value: unknown }>();
-  const fetched = await group.readRows(
-    sourcesOf(group).map(({ path }) => path),
-    from,
-    to,
-    signal,
-  );
+/** Fetches the columns of all labels together, which takes fewer requests. */
+async function withLabelColumns(group: RowGroup, signal?: AbortSignal): Promise<RowGroup> {
+  const paths = sourcesOf(group).map(({ path }) => path);
+  const fetched = await group.read(paths, signal);
   return {
-    rows: to - from,
+    rows: group.rows,
     leaves: group.leaves,
     range: (path) => group.range(path),
-    read: async (paths, signal) =>
-      paths.every((path) => fetched.has(path))
-        ? new Map(paths.map((path) => [path, fetched.get(path)!]))
-        : group.readRows(paths, from, to, signal),
-    readRows: (paths, start, end, signal) => group.readRows(paths, from + start, from + end, signal),
-    known: <T>(key: string) => derived.get(key) as { readonly value: T } | undefined,
-    derived<T>(key: string, make: () => { readonly value: T }): T {
-      if (!derived.has(key)) derived.set(key, make());
-      return derived.get(key)!.value as T;
-    },
+    read: async (paths, signal) => (paths.every((path) => fetched.has(path)) ? fetched : group.read(paths, signal)),
+    readRows: (...request) => group.readRows(...request),
+    known: (key) => group.known(key),
+    derived: (key, make) => group.derived(key, make),
   };
 }

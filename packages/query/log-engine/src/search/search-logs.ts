@@ -7,11 +7,11 @@ import { textOf } from '@signaldb/query-kit';
 import type { BoundedRange } from '@signaldb/query-kit/time';
 import { type Lines, readRowLabels } from '../labels/index.ts';
 import { Duplicates } from '../select/duplicates.ts';
-import { orderColumns, readOrders } from '../select/line-order.ts';
+import { orderColumnsOf, readOrders } from '../select/line-order.ts';
 import type { LogGroup, RunOptions } from '../select/log-group.ts';
 import { openAhead } from '../select/open-ahead.ts';
 import { type Plan, planOf } from '../select/plan.ts';
-import { byPages, type Part, rowsMarked, sliceOf } from '../select/rows.ts';
+import { narrowed, type Part, rowsMarked } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { readLinesOf, selectParts } from '../select/select-parts.ts';
 import { highOf, lowOf } from '../select/times.ts';
@@ -50,14 +50,6 @@ function shortLine({ codes, values }: Lines, row: number): string | undefined {
   return values.ends[code]! - values.starts[code]! <= keptLineBytesMax ? textOf(values, code) : undefined;
 }
 
-/** Reads the pages from the first row of a part to its last. The result gives the line of the part's nth row. */
-async function lineReader({ slice, rows }: Part, run: Run): Promise<(n: number) => string> {
-  const from = rows[0]!;
-  const own = { slice: sliceOf(slice, { from, to: rows.at(-1)! + 1 }), rows: rows.map((row) => row - from) };
-  const { codes, values } = await readLinesOf(own, run);
-  return (n) => textOf(values, codes[own.rows[n]!]!);
-}
-
 /**
  * A duplicate has the time of its original, so the two are neighbours in the order of time. Most results have no such
  * neighbours, and need no search for duplicates.
@@ -88,9 +80,9 @@ async function findFirstRows(
   const remaining = () => (isBackward ? { ...range, min: bound() } : { ...range, max: bound() });
   let part: (Hit['part'] & { readonly orderOf: (row: number) => Hit['order'] }) | undefined;
   const readAhead = async ({ isRemote }: LogGroup, slice: RowGroup) =>
-    isRemote && Promise.all([slice.read(orderColumns, run.signal), filter.readAhead(slice)]);
+    isRemote && Promise.all([slice.read(orderColumnsOf(slice), run.signal), filter.readAhead(slice)]);
   const select = { plan, range: remaining, direction, readsLines: filter.readsLines, duplicates, readAhead };
-  for await (const selected of selectParts(select, run)) {
+  for await (const selected of selectParts({ ...select, narrowsRange: true }, run)) {
     const { group, slice, first, rows, lines } = selected;
     if (part?.slice !== slice) part = { slice, first, orderOf: await readOrders(group, selected, run) };
     const { codes, longs, words } = await run.timesOf(slice);
@@ -148,7 +140,7 @@ interface HitPages extends Part {
 function inPages(all: readonly Hit[]): HitPages[] {
   return [...Map.groupBy(all, ({ part }) => part)].flatMap(([found, hits]) => {
     hits.sort((a, b) => a.row - b.row);
-    const parts = byPages({ ...found, rows: Uint32Array.from(hits, ({ row }) => row) });
+    const parts = narrowed({ ...found, rows: Uint32Array.from(hits, ({ row }) => row) });
     return parts.map((part) => ({ ...part, hits: hits.splice(0, part.rows.length) }));
   });
 }
@@ -159,19 +151,21 @@ export async function readEntries(query: LogQuery, hits: readonly Hit[], run: Ru
   const entries = new Map<Hit, LogEntry | undefined>();
   const open = (part: HitPages) =>
     Promise.all([
-      part.hits.every(({ line }) => line !== undefined) ? undefined : lineReader(part, run),
-      readRowLabels(part.slice, run.signal, part.rows[0], part.rows.at(-1)! + 1),
+      part.hits.every(({ line }) => line !== undefined) ? undefined : readLinesOf(part, run),
+      readRowLabels(part.slice, run.signal),
     ]);
   const costOf = ({ slice, hits }: HitPages) => {
     const { isRemote, bytes, rows } = hits[0]!.group;
     return { isRemote, bytes: (decodedPerStoredByte * bytes * slice.rows) / rows.rows };
   };
   let bytes = 0;
-  for await (const [part, [lineOf, labelsOf]] of openAhead(inPages(hits), { open, costOf }))
+  for await (const [part, [lines, labelsOf]] of openAhead(inPages(hits), { open, costOf }))
     await run.inChunks(part.rows.length, 64, (from, to) => {
       for (let i = from; i < to; i++) {
         const hit = part.hits[i]!;
-        const entry = entryOf({ timeNs: hit.timeNs, line: hit.line ?? lineOf!(i), ...labelsOf(part.rows[i]!) });
+        const row = part.rows[i]!;
+        const line = hit.line ?? textOf(lines!.values, lines!.codes[row]!);
+        const entry = entryOf({ timeNs: hit.timeNs, line, ...labelsOf(row) });
         bytes += entry ? bytesOfEntry(entry) : 0;
         run.checkMemory(bytes, 'ask for fewer lines');
         entries.set(hit, entry);
@@ -196,12 +190,12 @@ export async function searchLogs(query: LogQuery, options: SearchOptions): Promi
   );
 }
 
-/** Yields the rows that pass a query, in ascending order, newest group first. A group may come several times, with other rows. */
+/** Yields the rows that pass a query, newest group first. A group or slice may come several times, with other rows. */
 export async function* scanLogs(
   query: LogQuery,
   options: ScanOptions,
   run = new Run(options),
-): AsyncGenerator<{ group: LogGroup; rows: Uint32Array }> {
+): AsyncGenerator<Part & { readonly group: LogGroup }> {
   const plan = planOf(query.matchers, query.stages);
   const filter = new RowFilter(plan.stages, run);
   const range = () => ({ min: options.startNs, max: options.endNs - 1n });
@@ -215,7 +209,6 @@ export async function* scanLogs(
       for (let i = from; i < to; i++) marks[i] = passes(i) ? 1 : 0;
     });
     const rows = rowsMarked(part.rows, marks);
-    for (let i = 0; i < rows.length; i++) rows[i]! += part.first;
-    if (rows.length > 0) yield { group: part.group, rows };
+    if (rows.length > 0) yield { group: part.group, slice: part.slice, first: part.first, rows };
   }
 }

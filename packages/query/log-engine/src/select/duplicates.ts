@@ -10,15 +10,15 @@ import { countBelow } from '@signaldb/columns';
 import { hashBytes, PairIndex } from '@signaldb/hash';
 import { textOf } from '@signaldb/query-kit';
 import type { TimeRange } from '@signaldb/query-kit/time';
-import { Cache } from '@signaldb/runtime/cache';
 import { cached, readLines, readRowLabels, readStreams, streamKey } from '../labels/index.ts';
 import { compareOrders, hashOfString, type LineOrder, readOrders } from './line-order.ts';
 import type { LogGroup } from './log-group.ts';
-import { type LogSummary, readStreamBounds, type StreamBounds } from './log-summary.ts';
+import type { LogSummary } from './log-summary.ts';
 import type { Plan } from './plan.ts';
-import { byPages, type Part, type Rows } from './rows.ts';
+import { narrowed, type Part, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
 import { matchingParts } from './select-rows.ts';
+import { boundsOfStreams, haveOverlap, readSummarizedStreams, type StreamBounds } from './summarized-streams.ts';
 import { joinKeys, type Outline, readKeys } from './time-keys.ts';
 
 /** Rows that may have an equal row, with the class of each. */
@@ -30,8 +30,6 @@ interface Candidates extends Part {
 const noRows: Rows = new Uint32Array(0);
 /** The memory of an entry of the cache, besides its arrays. */
 const entryBytes = 400;
-/** The bounds of streams are remembered for this many groups. */
-const streamBoundsMax = 64;
 const spanOf = ({ times }: LogGroup): bigint => times.max - times.min;
 const digestOf = (text: string): string => hash('sha1', text, 'base64');
 
@@ -41,7 +39,6 @@ export class Duplicates {
   readonly #run: Run;
   /** Stands for the selected rows in the keys of the cache. */
   readonly #selection: string;
-  readonly #streamBounds = new Cache<Promise<StreamBounds | undefined>, LogGroup>({ entriesMax: streamBoundsMax });
   readonly #reading = new Map<LogGroup, ReturnType<typeof readKeys>>();
   readonly #found = new Map<LogGroup, Promise<Rows>>();
 
@@ -76,9 +73,10 @@ export class Duplicates {
   }
 
   async #cachedOf(group: LogGroup): Promise<Rows> {
+    const around = this.#run.overlapping(group).filter((other) => other !== group);
+    const bounds = around.length > 0 ? await this.#streamBoundsOf(group) : undefined;
     const others: LogGroup[] = [];
-    for (const other of this.#run.overlapping(group))
-      if (other !== group && (await this.#mayShare(group, other))) others.push(other);
+    for (const other of around) if (await this.#mayShare(group, bounds, other)) others.push(other);
     const isDistinct = group.hasDistinctRows || isSummaryDistinct(await group.summary?.());
     if (others.length === 0 && isDistinct) return noRows;
     // The order of groups decides between lines that arrived together.
@@ -91,18 +89,27 @@ export class Duplicates {
   }
 
   /** Whether two groups may have equal lines. Their summaries can rule that out without any column. */
-  async #mayShare(a: LogGroup, b: LogGroup): Promise<boolean> {
-    const [ofA, ofB] = await Promise.all([this.#streamBoundsOf(a), this.#streamBoundsOf(b)]);
-    if (ofA && ofB && !haveOverlap(ofA, ofB)) return false;
+  async #mayShare(a: LogGroup, ofA: StreamBounds | undefined, b: LogGroup): Promise<boolean> {
+    const ofB = ofA && (await this.#streamBoundsOf(b));
+    if (ofB && !haveOverlap(ofA, ofB)) return false;
     const [wider, narrower] = spanOf(a) > spanOf(b) ? [a, b] : [b, a];
     if (!(await this.mayHaveRowsIn(wider, narrower.times))) return false;
     const outline = await this.#outlineOf(narrower);
     return (await this.#outlineOf(wider)).blocks.some((block) => outline.meets(block));
   }
 
-  #streamBoundsOf(group: LogGroup): Promise<StreamBounds | undefined> | undefined {
-    const read = () => group.summary!().then((summary) => summary && readStreamBounds(summary));
-    return group.summary && this.#streamBounds.memo(group, read);
+  /** Of the streams that may be selected. Undefined without a summary, which maintenance may add later. */
+  async #streamBoundsOf(group: LogGroup): Promise<StreamBounds | undefined> {
+    const key = `stream bounds ${this.#selection}`;
+    const known = group.rows.known<StreamBounds>(key);
+    if (known) return known.value;
+    const summary = await group.summary?.();
+    const streams = summary && (await readSummarizedStreams(summary, this.#plan));
+    if (!streams) return undefined;
+    return group.rows.derived(key, () => {
+      const value = boundsOfStreams(summary, streams);
+      return { value, bytes: entryBytes + value.byteLength };
+    });
   }
 
   async #find(group: LogGroup, others: readonly LogGroup[], isDistinct: boolean): Promise<Rows> {
@@ -155,18 +162,10 @@ export class Duplicates {
 const isSummaryDistinct = (summary: LogSummary | undefined): boolean =>
   summary?.info.columns !== undefined && summary.info.isDistinct;
 
-function haveOverlap(a: StreamBounds, b: StreamBounds): boolean {
-  for (const [stream, { min, max }] of a) {
-    const other = b.get(stream);
-    if (other && other.min <= max && other.max >= min) return true;
-  }
-  return false;
-}
-
 /** Divides candidates into the runs of pages that have them. */
 function inPages({ group, classes, ...part }: Candidates): Candidates[] {
   let end = 0;
-  return byPages(part).map((pages) => {
+  return narrowed(part).map((pages) => {
     end += pages.rows.length;
     return { ...pages, group, classes: classes.subarray(end - pages.rows.length, end) };
   });

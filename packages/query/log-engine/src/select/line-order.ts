@@ -1,7 +1,9 @@
 // The order of lines: by time, and lines with the same time by arrival. It is the same wherever the rows are stored.
-import type { Codes, RowGroup } from '@signaldb/columns';
+import type { Codes, Column, RowGroup } from '@signaldb/columns';
 import { fnv1a } from '@signaldb/hash';
+import { streamOrder } from '@signaldb/loki-streams';
 import { cached, readStreamLabel } from '../labels/index.ts';
+import { labelOfColumn } from '../labels/value-text.ts';
 import type { LogGroup } from './log-group.ts';
 import type { Part } from './rows.ts';
 import type { Run } from './run.ts';
@@ -10,13 +12,17 @@ import type { Run } from './run.ts';
  * Six numbers that are compared in turn:
  * - the upper and the lower word of `time`;
  * - those of `received_time`, which is the same for all lines of a request, and 0 in files that lack it;
- * - a hash of the service, because sorting a file keeps the order of a request only within each service;
+ * - a hash of the columns of `streamOrder`, because sorting keeps the order of a request only if these are equal;
  * - the place of the row among all groups of the query.
  */
 export type LineOrder = number[];
 export const orderWidth = 6;
+
+const streamColumnsOf = ({ leaves }: RowGroup): string[] =>
+  [...leaves.keys()].filter((path) => streamOrder.some((start) => path.startsWith(start)));
+
 /** The columns that it comes from. */
-export const orderColumns = ['time', 'received_time', 'service_name'];
+export const orderColumnsOf = (rows: RowGroup): string[] => ['time', 'received_time', ...streamColumnsOf(rows)];
 
 /** Compares the orders that begin at `a[i]` and at `b[j]`. */
 export function compareOrders(a: ArrayLike<number>, b: ArrayLike<number>, i = 0, j = 0): number {
@@ -42,17 +48,25 @@ export const readServices = (rows: RowGroup, run: Run): Promise<Services> =>
     return { value: { codes, hashes }, bytes: codes.byteLength + hashes.byteLength };
   });
 
+/** Returns a function that hashes a row's value. A row without one has 0. */
+function hasherOf(column: Column): (row: number) => number {
+  const { codes, text } = labelOfColumn(column);
+  const hashes: number[] = [0];
+  return (row) => {
+    hashes[codes[row]!] ??= hashOfString(text(codes[row]!));
+    return hashes[codes[row]!]!;
+  };
+}
+
 /** Returns a function that writes the order of a row of the slice into an array. */
 export async function readOrders(
   group: LogGroup,
   { slice, first }: Omit<Part, 'rows'>,
   run: Run,
 ): Promise<(row: number, into?: LineOrder) => LineOrder> {
-  const [times, services, columns] = await Promise.all([
-    run.timesOf(slice),
-    readServices(slice, run),
-    slice.read(['received_time'], run.signal),
-  ]);
+  const paths = streamColumnsOf(slice);
+  const [times, columns] = await Promise.all([run.timesOf(slice), slice.read(['received_time', ...paths], run.signal)]);
+  const hashers = paths.map((path) => hasherOf(columns.get(path)!));
   const received = columns.get('received_time');
   const receivedWords = received?.values.kind === 'long' ? received.values.words : undefined;
   const receivedCodes = received?.codes;
@@ -64,7 +78,8 @@ export async function readOrders(
     into[1] = times.words[time]! >>> 0;
     into[2] = arrival === 0 ? 0 : receivedWords![arrival + 1]!;
     into[3] = arrival === 0 ? 0 : receivedWords![arrival]! >>> 0;
-    into[4] = services.hashes[services.codes[row]!]!;
+    into[4] = 0;
+    for (const hashOf of hashers) into[4] += hashOf(row);
     into[5] = firstPlace + row;
     return into;
   };

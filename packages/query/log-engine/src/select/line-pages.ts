@@ -1,33 +1,14 @@
 // A scan of many lines decodes them page by page and keeps none. So it needs little new memory, and doesn't displace other
-// columns from the cache. Lines that are scanned a second time are likely to be asked for again, so they are kept.
+// columns from the cache.
 import { countBelow, type RowGroup, type TextPage } from '@signaldb/columns';
 import type { TextValues } from '@signaldb/query-kit';
 import { cached, type Lines, readLines } from '../labels/index.ts';
-import type { LogGroup } from './log-group.ts';
 import { firstRows, type Part, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
 
-const scannedKey = 'lines were scanned';
-/** A scan keeps the lines of this many stored bytes. With more, its last lines would displace its first ones. */
-const keptBytesMax = 16 << 20;
-
 /** Fetches the pages with the lines of some rows. Undefined if the lines aren't stored as such pages, or are cached. */
-const readLinePages = async (group: RowGroup, first: number, rows: Rows, signal: AbortSignal | undefined) =>
+export const readLinePages = async (group: RowGroup, first: number, rows: Rows, signal: AbortSignal | undefined) =>
   group.leaves.has('body_value') ? undefined : group.readPages?.('body', first, rows, signal);
-
-/** Fetches the pages with the lines of a part. Undefined if its lines should be read as a column. */
-export async function fetchLinePages(
-  { rows, bytes }: LogGroup,
-  { slice, first, rows: selected }: Part,
-  run: Run,
-): Promise<readonly TextPage[] | undefined> {
-  run.scannedBytes += (bytes * slice.rows) / rows.rows;
-  const mayKeep = run.scannedBytes <= keptBytesMax;
-  if (mayKeep && slice.known(scannedKey)) return undefined;
-  const pages = await readLinePages(rows, first, selected, run.signal);
-  if (pages && mayKeep) slice.derived(scannedKey, () => ({ value: true, bytes: 200 }));
-  return pages;
-}
 
 /** Some rows of a part, and a way to read their lines. */
 export interface Portion {

@@ -16,12 +16,20 @@ export interface SummaryInfo {
 }
 
 /** Changes if a column with values in a row group is dropped, renamed or replaced by another one of its name. */
-export const columnsSignature = ({ leaves, fieldIds }: RowGroup): number =>
-  crc32(
-    Array.from(leaves.keys(), (path) => `${path} ${fieldIds?.get(path) ?? ''}`)
-      .sort()
-      .join('\n'),
-  );
+export function columnsSignature({ leaves, fieldIds }: RowGroup): number {
+  const known = signatures.get(leaves);
+  if (known && known.fieldIds === fieldIds) return known.signature;
+  const lines = Array.from(leaves.keys(), (path) => `${path} ${fieldIds?.get(path) ?? ''}`);
+  const signature = crc32(lines.sort().join('\n'));
+  signatures.set(leaves, { fieldIds, signature });
+  return signature;
+}
+
+/** Row groups with the same columns share their maps. */
+const signatures = new WeakMap<RowGroup['leaves'], { fieldIds: RowGroup['fieldIds']; signature: number }>();
+
+/** The structured metadata by which a summary groups. Grafana's histogram asks for the first two. */
+export const summarizedMetadata: readonly string[] = ['detected_level', 'level', 'severity_text'];
 
 /** Smaller files get no summary. */
 export const summarizedLinesMin = 8192;
@@ -68,21 +76,4 @@ export function logSummaries(
       block && { info: block.info, has: (part) => part in block.parts, read: (part) => read(summary!, block, part) }
     );
   };
-}
-
-/** The distinct strings of a column of a part, and the number of each element's. */
-export function stringsOf(part: Part, name: string): { strings: string[]; codes: ArrayLike<number> } {
-  return { strings: part.strings(name), codes: part.numbers(name) };
-}
-
-/** For each stream, the bounds of its times in microseconds of Unix time, rounded down. */
-export type StreamBounds = ReadonlyMap<string, { readonly min: number; readonly max: number }>;
-
-export async function readStreamBounds({ info, read }: LogSummary): Promise<StreamBounds | undefined> {
-  const part = await read('groups');
-  if (!part) return undefined;
-  const { strings, codes } = stringsOf(part, 'streams');
-  const [firsts, lasts] = [part.numbers('firsts'), part.numbers('lasts')];
-  const base = Number(BigInt(info.baseNs) / 1000n);
-  return new Map(Array.from(firsts, (first, i) => [strings[codes[i]!]!, { min: base + first, max: base + lasts[i]! }]));
 }

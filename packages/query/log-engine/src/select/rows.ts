@@ -4,8 +4,8 @@ import { type Codes, countBelow, type RowGroup, type RowRange } from '@signaldb/
 /** Numbers of rows, in ascending order. The array may be shared, so it must not be changed. */
 export type Rows = Uint32Array;
 
-/** The writer starts new pages of `logs` at the multiples of this many rows. Other files are read correctly too, only with more bytes. */
-const pageRows = 4096;
+/** Rows that are closer often share their pages, so they are read together. */
+const gapRowsMax = 2048;
 
 let counting = new Uint32Array(0);
 
@@ -55,22 +55,22 @@ export function sliceOf(group: RowGroup, { from, to }: RowRange): RowGroup {
   };
 }
 
-/** Divides a part into the runs of pages that have its rows. It stays whole if most of its pages have some. */
-export function byPages(part: Part): Part[] {
+/** Narrows a part to the ranges that have its rows, so that few others are read. It stays whole if they cover most of it. */
+export function narrowed(part: Part): Part[] {
   const { slice, first, rows } = part;
-  const runs: { from: number; to: number }[] = [];
+  const starts: number[] = [];
   let covered = 0;
-  for (let i = 0; i < rows.length; i = countBelow(rows, runs.at(-1)!.to)) {
-    const from = rows[i]! - (rows[i]! % pageRows);
-    const to = Math.min(slice.rows, from + pageRows);
-    if (runs.at(-1)?.to === from) runs.at(-1)!.to = to;
-    else runs.push({ from, to });
-    covered += to - from;
+  for (let i = 0; i < rows.length; ) {
+    const from = rows[i]!;
+    starts.push(i);
+    for (let next = i + 1; next > i; next = countBelow(rows, rows[i - 1]! + gapRowsMax)) i = next;
+    covered += rows[i - 1]! + 1 - from;
   }
   if (covered > 0.75 * slice.rows) return [part];
-  return runs.map(({ from, to }) => {
-    const own = rows.slice(countBelow(rows, from), countBelow(rows, to));
-    for (let i = 0; i < own.length; i++) own[i]! -= from;
-    return { slice: sliceOf(slice, { from, to }), first: first + from, rows: own };
+  return starts.map((start, i) => {
+    const own = rows.slice(start, starts[i + 1]);
+    const range = { from: own[0]!, to: own.at(-1)! + 1 };
+    for (let at = 0; at < own.length; at++) own[at]! -= range.from;
+    return { slice: sliceOf(slice, range), first: first + range.from, rows: own };
   });
 }

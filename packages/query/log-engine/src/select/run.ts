@@ -17,8 +17,6 @@ export class Run {
   readonly onPlanned: RunOptions['onPlanned'];
   /** The result of the template function `now`. */
   readonly nowNs = BigInt(Date.now()) * 1_000_000n;
-  /** The stored size of the parts whose lines the query has asked for. */
-  scannedBytes = 0;
   readonly #slice: TimeSlice;
   #numbers: Map<LogGroup, number> | undefined;
   /** The bounds of each group's times, rounded. */

@@ -7,7 +7,7 @@ import { type Lines, readLines } from '../labels/index.ts';
 import type { Duplicates } from './duplicates.ts';
 import { markByLabels, planForGroup } from './label-tests.ts';
 import { filterLines } from './line-filter.ts';
-import { fetchLinePages, portionsOf } from './line-pages.ts';
+import { type Portion, portionsOf, readLinePages } from './line-pages.ts';
 import type { LogGroup } from './log-group.ts';
 import { openAhead } from './open-ahead.ts';
 import type { Plan } from './plan.ts';
@@ -21,13 +21,19 @@ type OpenPart = Part & { readonly pages?: readonly TextPage[] | undefined };
 
 /** The parts of a group whose labels match. */
 async function openGroup(group: LogGroup, options: SelectOptions, run: Run): Promise<OpenPart[]> {
-  const { plan, readAhead, duplicates } = options;
-  const parts = await matchingParts(group, await planForGroup(plan, group, run), run);
+  const { plan, range, readAhead, duplicates } = options;
+  let parts = await matchingParts(group, await planForGroup(plan, group, run), run);
   if (parts) run.stats.groupsRead++;
   else run.stats.groupsSkipped++;
   if (!parts?.length) return [];
+  // A sorted group spans minutes, of which a query may need only seconds.
+  if (needsLines(options) && !group.isRemote && !isWithin(group.times, range())) {
+    const times = await Promise.all(parts.map(({ slice }) => run.timesOf(slice)));
+    parts = parts.map((part, i) => ({ ...part, rows: rowsWithin(times[i]!, part.rows, range()) }));
+    parts = parts.filter(({ rows }) => rows.length > 0);
+  }
   const withLines = async (part: Part): Promise<OpenPart> => {
-    const pages = await fetchLinePages(group, part, run);
+    const pages = await readLinePages(group.rows, part.first, part.rows, run.signal);
     if (!pages) await part.slice.read(['body'], run.signal);
     return { ...part, pages };
   };
@@ -47,6 +53,8 @@ export interface SelectOptions {
   readonly plan: Plan;
   /** The times that are of interest. It is asked again for each part, because a search narrows it. */
   readonly range: () => BoundedRange;
+  /** Whether the caller narrows `range` when it has enough rows. */
+  readonly narrowsRange?: boolean;
   readonly direction: 'backward' | 'forward';
   /** Whether the caller reads the lines of the parts. */
   readonly readsLines: boolean;
@@ -81,6 +89,13 @@ export interface Selected extends Part {
   readonly lines: Lines | undefined;
 }
 
+/** Each stream has its own pages. If a search begins with the newest of each, it can skip most others. */
+async function byTime(portions: Portion[], { slice }: Part, run: Run): Promise<Portion[]> {
+  const { codes, longs } = await run.timesOf(slice);
+  const timeOf = ({ rows }: Portion) => longs[codes[rows.at(-1)!]!]!;
+  return portions.sort((a, b) => Number(timeOf(a) - timeOf(b)));
+}
+
 async function* narrow(
   group: LogGroup,
   { pages, ...part }: OpenPart,
@@ -89,7 +104,8 @@ async function* narrow(
 ): AsyncGenerator<Selected> {
   const { plan, range, direction, duplicates } = options;
   const portions = pages ? portionsOf(part, pages, run) : [{ rows: part.rows, decode: undefined }];
-  for (let { rows, decode } of direction === 'backward' ? portions.reverse() : portions) {
+  const inOrder = options.narrowsRange && pages ? await byTime(portions as Portion[], part, run) : portions;
+  for (let { rows, decode } of direction === 'backward' ? inOrder.reverse() : inOrder) {
     if (!isWithin(group.times, range())) rows = rowsWithin(await run.timesOf(part.slice), rows, range());
     run.stats.lines += rows.length;
     let lines: Lines | undefined;

@@ -1,50 +1,64 @@
 // Selects rows by the side file and by conditions on stored labels, which are evaluated once for each distinct value.
-import { pathOf, type RowGroup } from '@signaldb/columns';
+import { type Codes, countBelow, pathOf, type RowGroup } from '@signaldb/columns';
 import { joinNeeds, type Matcher } from '@signaldb/logql';
-import { and, elementsWith, isEmpty, type Mask, markEqual, not, or, rowsIn, textOf } from '@signaldb/query-kit';
+import { and, isEmpty, type Mask, markEqual, not, or, textOf } from '@signaldb/query-kit';
 import { cached, distinctLabel, readLabel } from '../labels/index.ts';
 import { hasZero } from '../labels/label-column.ts';
 import { scopes, sourcesOf } from '../labels/sources.ts';
 import type { LogGroup } from './log-group.ts';
 import type { Condition, Plan } from './plan.ts';
-import { byPages, firstRows, type Part, sliceOf } from './rows.ts';
+import { firstRows, narrowed, type Part, sliceOf } from './rows.ts';
 import type { Run } from './run.ts';
 
 /** Up to this number, all values of a column are decoded and tested, even if some repeat. */
 const fewValues = 256;
+/** Up to this number, the values of a matcher are searched in a column's bytes. */
+const searchedValuesMax = 8;
 
 /** The rows that match. A boolean stands for all rows or none. */
 async function matchLabel(rows: RowGroup, matcher: Matcher, signal?: AbortSignal): Promise<Mask | boolean> {
-  const { name, operator, value, matches } = matcher;
+  const { name, operator, matches } = matcher;
   let column = await readLabel(rows, name, signal);
   if (!column) return matches('');
-  const stored = operator.endsWith('=') && value !== '' ? column.values : undefined;
-  if (!stored && column.count > fewValues) column = (await distinctLabel(rows, name, signal))!;
-  const { codes, count } = column;
+  const values = operator === '!=' ? [matcher.value] : [...(matcher.values ?? [''])];
+  const stored = values.length <= searchedValuesMax && !values.includes('') ? column.values : undefined;
+  if (!stored && column.count > Math.max(fewValues, rows.rows / 16))
+    column = (await distinctLabel(rows, name, signal))!;
+  const { count } = column;
   const hits = new Uint8Array(Math.max(count, stored?.count ?? 0) + 1);
-  if (stored) markEqual(stored, value, hits);
+  if (stored) for (const value of values) markEqual(stored, value, hits);
   else for (let code = 0; code <= count; code++) hits[code] = Number(matches(column.text(code)));
   if (stored && operator === '!=') not(hits);
-  if (!hits.includes(1 - hits[count]!, 1) && (hits[0] === hits[count] || !hasZero(codes))) return hits[count] === 1;
-  const mask = elementsWith({ codes, length: codes.length, isIdentity: false }, hits);
+  if (!hits.includes(1 - hits[count]!, 1) && (hits[0] === hits[count] || !hasZero(column.codes)))
+    return hits[count] === 1;
+  return maskOfHits(column.codes, hits);
+}
+
+/** Rows are sorted by their labels, so most of them lie before the first hit or after the last. */
+function maskOfHits(codes: Codes, hits: Uint8Array): Mask | false {
+  let [from, to] = [0, codes.length];
+  const only = hits.indexOf(1);
+  if (only === hits.lastIndexOf(1)) {
+    const searched = codes instanceof Uint8Array && only < 256 ? bytesOf(codes) : codes;
+    [from, to] = [searched.indexOf(only), searched.lastIndexOf(only) + 1];
+    if (from < 0) return false;
+  }
+  const mask = new Uint8Array(codes.length);
+  for (let row = from; row < to; row++) mask[row] = hits[codes[row]!]!;
   return isEmpty(mask) ? false : mask;
 }
 
+/** Its searches are much faster than those of other arrays. */
+const bytesOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer => Buffer.from(buffer, byteOffset, length);
+
 async function match(rows: RowGroup, condition: Condition, signal?: AbortSignal): Promise<Mask | boolean> {
   if (condition.type === 'matcher') return matchLabel(rows, condition.matcher, signal);
-  return matchAll(rows, condition.type, [condition.left, condition.right], signal);
-}
-
-/** Joins conditions, and reads no further column once the result is certain. */
-async function matchAll(rows: RowGroup, type: 'and' | 'or', conditions: readonly Condition[], signal?: AbortSignal) {
-  const decisive = type === 'or';
-  let found: Mask | undefined;
-  for (const condition of conditions) {
-    const own = await match(rows, condition, signal);
-    if (own === decisive) return decisive;
-    if (typeof own !== 'boolean') found = found ? (type === 'and' ? and : or)(found, own) : own;
-  }
-  return found ?? !decisive;
+  const decisive = condition.type === 'or';
+  const left = await match(rows, condition.left, signal);
+  if (left === decisive) return left;
+  const right = await match(rows, condition.right, signal);
+  if (typeof left === 'boolean' || right === decisive) return right;
+  return typeof right === 'boolean' ? left : (decisive ? or : and)(left, right);
 }
 
 /** The side file knows the column `trace_id`, but an attribute can give the same label. */
@@ -75,11 +89,26 @@ export async function matchingParts(group: LogGroup, plan: Plan, { signal }: Run
   const ranges = ((needs && (await group.rowsWith?.(needs))) ?? whole).filter(({ from, to }) => from < to);
   if (ranges.length === 0) return undefined;
   const isMost = ranges.reduce((sum, { from, to }) => sum + to - from, 0) > 0.75 * group.rows.rows;
-  const partsOf = async (range: (typeof ranges)[number]) => {
-    const slice = sliceOf(group.rows, range);
-    const found = await matchAll(slice, 'and', plan.conditions, signal);
-    const rows = typeof found === 'boolean' ? firstRows(found ? slice.rows : 0) : rowsIn(found);
-    return byPages({ slice, first: range.from, rows });
-  };
-  return (await Promise.all((isMost ? whole : ranges).map(partsOf))).flat();
+  let parts = (isMost ? whole : ranges).map(
+    (range): Part => ({ slice: sliceOf(group.rows, range), first: range.from, rows: firstRows(range.to - range.from) }),
+  );
+  // Each condition reads its label only where the earlier ones have left rows. A level may have to be found in the lines.
+  for (const condition of plan.conditions)
+    parts = (await Promise.all(parts.map((part) => meeting(part, condition, signal)))).flat();
+  return parts;
+}
+
+async function meeting(part: Part, condition: Condition, signal: AbortSignal | undefined): Promise<Part[]> {
+  const found = await match(part.slice, condition, signal);
+  if (typeof found === 'boolean') return found ? [part] : [];
+  const [first, last] = [bytesOf(found).indexOf(1), bytesOf(found).lastIndexOf(1)];
+  const rows = part.rows.slice(countBelow(part.rows, first), countBelow(part.rows, last + 1));
+  let count = 0;
+  // Without a branch, because selected rows are unpredictable.
+  for (let i = 0; i < rows.length; i++) {
+    const row = rows[i]!;
+    rows[count] = row;
+    count += found[row]!;
+  }
+  return narrowed({ ...part, rows: rows.subarray(0, count) });
 }

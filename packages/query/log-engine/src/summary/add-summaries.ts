@@ -8,10 +8,11 @@ import type { Numbers, Part } from '@signaldb/side-files/summary';
 import type { LabelSet } from '../labels/index.ts';
 import type { Duplicates } from '../select/duplicates.ts';
 import type { LogGroup } from '../select/log-group.ts';
-import { type LogSummary, stringsOf, type Unit, unitsNs } from '../select/log-summary.ts';
+import { type LogSummary, summarizedMetadata, type Unit, unitsNs } from '../select/log-summary.ts';
 import { openAhead } from '../select/open-ahead.ts';
 import type { Condition, Plan } from '../select/plan.ts';
 import type { Run } from '../select/run.ts';
+import { readSummarizedStreams, type SummarizedStreams } from '../select/summarized-streams.ts';
 
 /** The labels of some lines. `levels` has the structured metadata by which summaries group. */
 export interface SummarizedLabels {
@@ -29,6 +30,8 @@ export interface SummaryQuery {
   readonly names: Iterable<string>;
   /** If false, the bytes of lines aren't decoded, and count as 0. */
   readonly needsBytes?: boolean;
+  /** If true, only `open` matters: it may be called for labels whose lines are never added. */
+  readonly listsStreams?: boolean | undefined;
   /** Without it, duplicates count too. */
   readonly duplicates: Duplicates | undefined;
   /** The number of the step or segment that has all of a range, or -1 if none has any of it. Otherwise undefined. */
@@ -40,9 +43,9 @@ export interface SummaryQuery {
 /** Summaries are fetched for this many row groups at a time. */
 const groupsAtOnce = 96;
 
-interface Fetched {
-  readonly groups: Part;
-  readonly cells: Part;
+interface Fetched extends SummarizedStreams {
+  /** Undefined if only the streams are needed, and all of them have lines in the range. */
+  readonly cells: Part | undefined;
   /** For each slot of time, its bucket or -1. */
   readonly buckets: Int32Array;
 }
@@ -51,7 +54,7 @@ interface Fetched {
 export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery, run: Run): Promise<LogGroup[]> {
   if (query.plan.lineFilters.length > 0) return [...all];
   const names = new Set([...query.names, ...query.plan.conditions.flatMap(namesInFilter)]);
-  const adder = new CellAdder(query, run);
+  const adder = new CellAdder(query, names, run);
   const rest: LogGroup[] = [];
   for (let from = 0; from < all.length; from += groupsAtOnce) {
     const groups = all.slice(from, from + groupsAtOnce);
@@ -59,8 +62,9 @@ export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery
       await Promise.all(groups.map(async (own) => [own, await fetchCells(own, names, query)] as const)),
     );
     const open = async (group: LogGroup) => cells.get(group) && query.duplicates?.of(group);
-    for await (const [group, duplicates] of openAhead(groups, { open, costOf: (group) => group })) {
-      const fetched = cells.get(group);
+    const selected = groups.filter((group) => cells.get(group) !== 'unselected');
+    for await (const [group, duplicates] of openAhead(selected, { open, costOf: (group) => group })) {
+      const fetched = cells.get(group) as Fetched | undefined;
       if (!fetched || duplicates?.length) rest.push(group);
       else adder.add(group, fetched);
       await run.pause();
@@ -69,18 +73,28 @@ export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery
   return rest;
 }
 
+/** With a suffix, a name stands for metadata that clashes with a stream label. */
+const readsLevels = (names: ReadonlySet<string>): boolean =>
+  [...names].some((name) => summarizedMetadata.some((own) => name.startsWith(own)));
+
 async function fetchCells(
   group: LogGroup,
   names: ReadonlySet<string>,
   query: SummaryQuery,
-): Promise<Fetched | undefined> {
+): Promise<Fetched | 'unselected' | undefined> {
   const summary = await group.summary?.();
   if (!summary || summary.info.otherNames.some((name) => names.has(name))) return undefined;
+  if (query.listsStreams && !readsLevels(names) && query.bucketOf(group.times) === 0) {
+    const streams = await readSummarizedStreams(summary, query.plan);
+    return streams && { ...streams, cells: undefined, buckets: new Int32Array() };
+  }
   for (const unit of ['hours', 'minutes'] satisfies Unit[]) {
     const buckets = summary.has(unit) && bucketsOf(group.times, summary, unitsNs[unit], query);
     if (!buckets) continue;
-    const [groups, cells] = await Promise.all([summary.read('groups'), summary.read(unit)]);
-    return groups && cells && { groups, cells, buckets: Int32Array.from(buckets) };
+    const streams = await readSummarizedStreams(summary, query.plan);
+    if (streams?.streams.size === 0) return 'unselected';
+    const cells = streams && (await summary.read(unit));
+    return cells && { ...streams, cells, buckets: Int32Array.from(buckets) };
   }
   return undefined;
 }
@@ -157,41 +171,60 @@ function addCells(
   return total;
 }
 
+/** A stream, and by the JSON of each of its levels how lines are added. Undefined for labels that aren't selected. */
+interface KnownStream {
+  readonly stream: LabelSet;
+  readonly adders: Map<string, AddLines | undefined>;
+}
+
 class CellAdder {
   readonly #query: SummaryQuery;
   readonly #run: Run;
-  /** By the strings of a stream and of its levels. Undefined for labels that aren't selected. */
-  readonly #known = new Cache<Map<string, AddLines | undefined>>({ entriesMax: streamsMax });
+  readonly #readsLevels: boolean;
+  /** By the JSON of the stream. */
+  readonly #known = new Cache<KnownStream>({ entriesMax: streamsMax });
 
-  constructor(query: SummaryQuery, run: Run) {
+  /** @param names the labels that the query reads, besides those of streams */
+  constructor(query: SummaryQuery, names: ReadonlySet<string>, run: Run) {
     this.#query = query;
     this.#run = run;
+    this.#readsLevels = readsLevels(names);
   }
 
-  add(group: LogGroup, { groups, cells, buckets }: Fetched): void {
-    const [streams, levels] = [stringsOf(groups, 'streams'), stringsOf(groups, 'levels')];
-    const streamNumbers = groups.numbers('streamNumbers');
+  add(group: LogGroup, { part, streams, cells, buckets }: Fetched): void {
+    this.#run.stats.groupsRead++;
+    if (!cells) {
+      for (const json of streams.values()) this.#adderOf(this.#streamOf(json), '[]');
+      return;
+    }
+    const [levels, levelCodes] = [part.strings('levels'), part.numbers('levels')];
+    const streamNumbers = part.numbers('streamNumbers');
     const [lengths, distances] = [cells.numbers('lengths'), cells.numbers('distances')];
-    const counts = cells.numbers('counts');
     const sizes = this.#query.needsBytes === false ? undefined : cells.numbers('bytes');
+    const all = { group, buckets, distances, counts: cells.numbers('counts'), sizes };
+    const known: KnownStream[] = [];
     let total = 0;
     for (let i = 0, from = 0; i < lengths.length; from += lengths[i++]!) {
-      const to = from + lengths[i]!;
-      if (!hasBucket(buckets, distances, from, to)) continue;
-      const add = this.#adderOf(streams.strings[streams.codes[streamNumbers[i]!]!]!, levels.strings[levels.codes[i]!]!);
-      if (add) total += addCells({ group, buckets, distances, counts, sizes }, from, to, add);
+      const [number, to] = [streamNumbers[i]!, from + lengths[i]!];
+      const json = streams.get(number);
+      if (json === undefined || !hasBucket(buckets, distances, from, to)) continue;
+      known[number] ??= this.#streamOf(json);
+      const add = this.#adderOf(known[number], this.#readsLevels ? levels[levelCodes[i]!]! : '[]');
+      if (add) total += addCells(all, from, to, add);
     }
     this.#run.stats.lines += total;
-    this.#run.stats.groupsRead++;
   }
 
-  #adderOf(stream: string, levels: string): AddLines | undefined {
-    const ofStream = this.#known.memo(stream, () => new Map<string, AddLines | undefined>());
-    if (!ofStream.has(levels)) {
-      const labels = { stream: new Map(JSON.parse(stream)), levels: new Map(JSON.parse(levels)) } as SummarizedLabels;
+  #streamOf(json: string): KnownStream {
+    return this.#known.memo(json, () => ({ stream: new Map(JSON.parse(json)), adders: new Map() }));
+  }
+
+  #adderOf({ stream, adders }: KnownStream, levels: string): AddLines | undefined {
+    if (!adders.has(levels)) {
+      const labels: SummarizedLabels = { stream, levels: new Map(JSON.parse(levels)) };
       const isSelected = this.#query.plan.conditions.every((condition) => meets(labels, condition));
-      ofStream.set(levels, isSelected ? this.#query.open(labels) : undefined);
+      adders.set(levels, isSelected ? this.#query.open(labels) : undefined);
     }
-    return ofStream.get(levels);
+    return adders.get(levels);
   }
 }

@@ -1,7 +1,5 @@
 // Builds the summary of a file of logs, with a block for each row group. docs/formats/summaries.md describes it.
-
 import { openRowGroups, type RowGroup } from '@signaldb/columns';
-import { levelLabel } from '@signaldb/loki-streams';
 import type { ByteReader } from '@signaldb/parquet';
 import { Cache } from '@signaldb/runtime/cache';
 import { type BlockInput, numberCells, type PartInput, sumByCell, writeSummary } from '@signaldb/side-files/summary';
@@ -10,14 +8,12 @@ import { distinct } from '../labels/label-column.ts';
 import { Duplicates } from '../select/duplicates.ts';
 import { readLengths } from '../select/line-pages.ts';
 import { logGroup } from '../select/log-group.ts';
-import { columnsSignature, type SummaryInfo, type Unit, unitsNs } from '../select/log-summary.ts';
+import { columnsSignature, type SummaryInfo, summarizedMetadata, type Unit, unitsNs } from '../select/log-summary.ts';
 import { planOf } from '../select/plan.ts';
 import { firstRows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { highOf, lowOf, type Times } from '../select/times.ts';
 
-/** The structured metadata by which a summary groups. Grafana's histogram asks for the first two. */
-const levelNames = [levelLabel, 'level', 'severity_text'];
 /** With fewer rows for each group or cell, reading the summary would save little. */
 const rowsPerGroupMin = 8;
 const rowsPerCellMin = 3;
@@ -58,7 +54,7 @@ async function summarize(rows: RowGroup): Promise<Pick<BlockInput<SummaryInfo>, 
   }
   const info = {
     baseNs: String(baseNs),
-    otherNames: (await readNames(rows)).metadata.filter((name) => !levelNames.includes(name)),
+    otherNames: (await readNames(rows)).metadata.filter((name) => !summarizedMetadata.includes(name)),
     isDistinct: (await new Duplicates(planOf([], []), run).of(group)).length === 0,
     columns: columnsSignature(rows),
   };
@@ -68,8 +64,10 @@ async function summarize(rows: RowGroup): Promise<Pick<BlockInput<SummaryInfo>, 
 /** Numbers the combinations of a stream and levels. Undefined if there are too many. */
 async function groupsOf(rows: RowGroup) {
   const streams = await readStreams(rows);
-  const columns = await Promise.all(levelNames.map((name) => readMetadata(rows, name)));
-  const levels = columns.flatMap((column, i) => (column ? { name: levelNames[i]!, ...distinct(column).value } : []));
+  const columns = await Promise.all(summarizedMetadata.map((name) => readMetadata(rows, name)));
+  const levels = columns.flatMap((column, i) =>
+    column ? { name: summarizedMetadata[i]!, ...distinct(column).value } : [],
+  );
   const all = [{ codes: streams.codes, count: streams.labels.length }, ...levels];
   const { numbers, count } = combinationsOf(all, firstRows(rows.rows));
   const groupOf = new Int32Array(count).fill(-1);

@@ -68,6 +68,7 @@ test.each<[string, string, Query]>([
   ['levels', '2 3', metric(levels, 120)],
   ['hours', '2 3', metric('sum by (pod) (bytes_over_time({app=~".+"} [1h]))', 3600, 3600)],
   ['conditions', '3', metric('sum(rate({app="a"} | pod="a1" or detected_level="error" [5m] offset 1m))', 60)],
+  ['some pods', '', metric('sum by (pod) (count_over_time({pod=~"a1|b1.*"} [1m]))', 60)],
   ['formats', '3', metric('sum by (x) (count_over_time({app="a"} | label_format x="{{.pod}}{{.level}}" [1m]))', 60)],
   ['an instant', '0', metric('sum(count_over_time({app="a"} [1h]))', 0, 6630)],
   ['steps within minutes', '0 1 2 3', metric(levels, 90)],
@@ -103,6 +104,13 @@ test.each<[string, string, Query]>([
   });
   expect(await query(watched)).toEqual(await query(stored.map((group) => ({ ...group, summary: undefined }))));
   expect([...read].sort().join(' ')).toBe(expected);
+});
+
+test('finds a stream whose name JSON escapes, and the duplicates of lines that metadata selects', async () => {
+  const streams = [stream('a"\\é', 0, 300)];
+  const groups = [...(await storeLines(streams, 'summarized')), ...(await storeLines(streams, 'summarized'))];
+  const count = async (query: string) => (await countLogs(parseLogQuery(query), { groups, ...times })).entries;
+  expect([await count('{pod=`a"\\é`}'), await count('{app="a"} | user="u1"')]).toEqual([150, 50]);
 });
 
 test('reads a summary that version 0.3 has stored', async () => {

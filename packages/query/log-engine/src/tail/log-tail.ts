@@ -198,14 +198,15 @@ export class LogTail<File extends TailFile> {
     for (const [file, groups] of opened) {
       matches.set(file, []);
       const options = { ...this.#options, ...allTimes, groups, signal, keepsDuplicates: true };
-      for await (const { group, rows } of scanLogs(this.#query, options)) {
+      for await (const { group, slice, first, rows } of scanLogs(this.#query, options)) {
         bytes += matchBytes * rows.length;
         if (bytes > memoryBytesMax)
           throw new QueryError(
             'LIMIT',
             `the tail matches too many lines for ${memoryBytesMax} bytes of memory; use a narrower query`,
           );
-        matches.get(file)!.push({ group, rows, prints: await printsOfRows(group.rows, rows, signal) });
+        const prints = await printsOfRows(slice, rows, signal);
+        matches.get(file)!.push({ group, rows: rows.map((row) => first + row), prints });
       }
     }
     return matches;

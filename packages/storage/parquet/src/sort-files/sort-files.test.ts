@@ -11,6 +11,7 @@ import { bytesReader, ParquetError } from '../format/footer.ts';
 import { batchOf, encode } from '../testing/batches.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb-reader.ts';
 import { integer, randomOf, randomTable } from '../testing/random-table.ts';
+import { regroupFiles } from './regroup-files.ts';
 import { sortFiles } from './sort-files.ts';
 
 let reader: DuckDbReader;
@@ -176,4 +177,22 @@ it('rejects a file with a column of another type', async () => {
   const given = await files.add(batchOf({ time: [new Int64(), [1n]], name: [new Int32(), [1]] }));
   files.columns[1] = { ...files.columns[0]!, name: 'name', fieldId: 2 };
   await expect(files.sort([], [given], 1e6)).rejects.toThrow(ParquetError);
+});
+
+it.each(seeds)('regroups files by their key in steps, and keeps each row (SEED=%i)', async (seed) => {
+  const batches = randomPoints(seed);
+  const files = new Files(batches);
+  const added = await Promise.all(batches.map((batch) => files.add(batch, 50)));
+  // It expects sorted files, but must not lose rows of others.
+  const inputs = await Promise.all(added.map(async (name, i) => (i === 0 ? [name] : files.sort([], [name], Infinity))));
+  const compression = { zstdLevel: 1, randomColumns: [] };
+  const regroup = (bytesMax: number) =>
+    regroupFiles(files, { files: inputs.flat(), columns: files.columns, order, bytesMax, compression });
+  expect(await files.rows(await regroup(Infinity))).toEqual(await files.rows(added, inOrder));
+  const steps = await regroup(8000);
+  expect(steps.length).toBeGreaterThan(1);
+  expect(await files.rows(steps, inOrder)).toEqual(await files.rows(added, inOrder));
+  expect(await files.rows(steps, 'SELECT name FROM FILE')).toEqual(
+    await files.rows(added, 'SELECT name FROM FILE ORDER BY name NULLS FIRST'),
+  );
 });

@@ -96,7 +96,8 @@ export async function sortFiles(storage: SortStorage, options: SortFilesOptions)
   return merge(runs, final);
 }
 
-function columnsIn(run: Run, columns: readonly ColumnNode[]): ColumnNode[] {
+/** The columns that some rows have. */
+export function columnsIn(run: Run, columns: readonly ColumnNode[]): ColumnNode[] {
   return columns.filter((column) => {
     const { fieldId } = leafColumns([column])[0]!.node;
     return run.some(({ group }) => group.chunks.has(fieldId!));

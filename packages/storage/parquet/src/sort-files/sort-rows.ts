@@ -5,6 +5,7 @@ import { type Compression, type EncodedChunk, encodeChunk, nullChunk } from '../
 import { buildDictionary, releaseDictionary } from '../encode/dictionary.ts';
 import { assembleFile, cutRowGroups } from '../encode/encode.ts';
 import { giveInts, takeInts } from '../encode/int-pool.ts';
+import { bordersOf } from '../encode/page-parts.ts';
 import { rankLeaf, rankValues, type SeriesOrder, SeriesSort, seriesLeaves } from '../encode/series-order.ts';
 import { encodeStretches } from '../encode/stretch-chunk.ts';
 import { type ColumnNode, type LeafColumn, leafColumns } from '../format/column-tree.ts';
@@ -126,10 +127,12 @@ export class RowSorter {
         if (dictionary) releaseDictionary(dictionary);
         return chunk;
       });
-    const dictionary = buildDictionary(values.column, physical, true);
-    const chunks = rowGroups.map((own) =>
-      encodeChunk(leaf, this.#rowReader.gather(own), own.length, dictionary, compression),
-    );
+    const varied = compression.variedColumns?.get(leaf.path[0]!);
+    const dictionary = buildDictionary(values.column, physical, !varied, probationValues);
+    const chunks = rowGroups.map((own) => {
+      const borders = varied?.hasPagesByKey ? bordersOf(own, this.#series) : undefined;
+      return encodeChunk(leaf, this.#rowReader.gather(own), own.length, dictionary, compression, borders);
+    });
     if (dictionary) releaseDictionary(dictionary);
     return chunks;
   }

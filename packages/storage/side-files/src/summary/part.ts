@@ -95,6 +95,7 @@ export class Part {
   readonly #numbers = new Map<string, Numbers>();
   readonly #planes = new Map<string, readonly Uint8Array[]>();
   readonly #columns = new Map<string, Column>();
+  readonly #strings = new Map<string, readonly string[]>();
   readonly #charge: (bytes: number) => void;
 
   /** @param charge is told the memory that the part takes, and again whenever it grows */
@@ -138,9 +139,20 @@ export class Part {
     return planes;
   }
 
-  /** The distinct strings of a column that the part has, by the codes of `numbers`. Code 0 is null. They aren't kept. */
-  strings(name: string): string[] {
-    return ['', ...JSON.parse(this.#stored.get(name)!.dictionary!.json.toString())];
+  /** The distinct strings of a column that the part has, by the codes of `numbers`. Code 0 is null. */
+  strings(name: string): readonly string[] {
+    let strings = this.#strings.get(name);
+    if (strings === undefined) {
+      strings = ['', ...JSON.parse(this.json(name).toString())] as string[];
+      this.#strings.set(name, strings);
+      this.#charge(this.json(name).length + 32 * strings.length);
+    }
+    return strings;
+  }
+
+  /** The JSON of a column's distinct strings. Searching it is much faster than parsing it. */
+  json(name: string): Buffer {
+    return this.#stored.get(name)!.dictionary!.json;
   }
 
   column(name: string): Column | undefined {

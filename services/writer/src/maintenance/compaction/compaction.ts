@@ -1,4 +1,4 @@
-// Compaction: small files of a partition are combined, metrics are sorted by series, files with deleted rows or former
+// Compaction: small files of a partition are combined, metrics and logs are sorted, files with deleted rows or former
 // column names are rewritten, finished hours are merged, and missing side files are added.
 
 import { dirname } from 'node:path';
@@ -14,6 +14,7 @@ import {
   totalBytes,
 } from '@signaldb/iceberg';
 import { freeDiskBytes } from '@signaldb/runtime';
+import { isSortedFile } from '@signaldb/tables';
 import { isOfFormerSpec, isOfMergedHours } from '../../columns/partitioning.ts';
 import { NotRewritableError } from '../../files/foreign-files.ts';
 import { hasUniqueKeys } from '../../keys/key-indexes.ts';
@@ -25,13 +26,14 @@ import { deletionsKeptMs } from '../rewrite/rewrite-keyed-files.ts';
 import { addSideFiles, type CheckedFiles } from './add-side-files.ts';
 import { besideFirst, chooseMisnamedFiles, chooseSmallFiles } from './choose-files.ts';
 import { filesOf, WaitingMerges } from './choose-hours.ts';
-import { chooseRuns, freeBytesPerSortedByte, type RunPolicy, shortLivedFiles } from './choose-runs.ts';
+import { chooseRuns, type FileRun, freeBytesPerSortedByte, type RunPolicy, shortLivedFiles } from './choose-runs.ts';
+import { chooseStreamSorts } from './choose-streams.ts';
 import { combineFiles, type LocalFile } from './combine-files.ts';
 import { compactKeys } from './compact-keys.ts';
 import { HourStates } from './hour-states.ts';
 import { findMerges, mergeHours } from './merge-hours.ts';
 import { findFilesWithDeletes, findRenamedFiles, findSmallFiles, type SmallFiles } from './small-files.ts';
-import { FormerEncodingError, seriesOrderOf, sortSeries } from './sort-series.ts';
+import { FormerEncodingError, seriesOrderOf, sortSeries, streamOrderOf } from './sort-series.ts';
 
 /**
  * The settings of the database that reads the rows of files to sort them together. It reads each file once, so a cache
@@ -43,7 +45,7 @@ export const compactionMemory = { memoryLimit: '256MB', threads: 1, settings: { 
 export interface CompactionNotes {
   /** The paths of data files that can't be compacted. They stay as they are. */
   readonly leftAlone: Set<string>;
-  /** The paths of files of metrics that can't be sorted by series. They are compacted like those of other tables. */
+  /** The paths of files of metrics or logs that can't be sorted. They are compacted like those of other tables. */
   readonly unsortable: Set<string>;
   /** The paths of files that can't be merged with those of other hours. */
   readonly unmergeable: Set<string>;
@@ -115,16 +117,22 @@ export async function compactTable(
   const unsortable = new FilesLeftAlone(context, table, notes.unsortable, 'files cannot be sorted by series');
   unsortable.keepOnly(small);
   const isSortable = sortableTest(table, unsortable);
-  const combinable = small.filter((file) => !isSortable(file) && !isMerged(table, file));
   const sortable = small.filter(isSortable);
-  const policy = runPolicy(context, table, sortable, notes);
-  notes.awaitsRest = chooseRuns(sortable, allFinished) !== undefined;
+  const lines = small.filter((file) => mayBeSortedByStream(table, file) && !unsortable.has(file));
+  const policy = runPolicy(context, table, [...sortable, ...lines], notes);
+  const isQuiet = notes.hasBurstEnded || isResting(context, metadata);
+  const streams = chooseStreamSorts(lines, metadata, (file) => isQuiet || policy.stateOf(file) === 'finished');
+  const combinable = small.filter(
+    (file) => !isSortable(file) && isCombinable(table, file) && !streams.waiting.includes(file),
+  );
+  notes.awaitsRest = chooseRuns(sortable, allFinished) !== undefined || streams.waiting.length > 0;
   notes.wasImported ||= notes.hasBurstEnded;
   const { isByHand, wasImported } = notes;
   const sideFiles = { postponed: shortLivedFiles(sortable, policy.stateOf), isByHand, wasImported };
   return (
     (await rewriteSome(context, table, database, withDeletes, leftAlone)) ||
     (await sortSome(context, table, database, sortable, policy, unsortable)) ||
+    (streams.due !== undefined && (await sortStreams(context, table, streams.due, unsortable))) ||
     (await combineSome(context, table, database, { small: combinable, renamed }, leftAlone)) ||
     (await mergeSome(context, table, small, notes)) ||
     (await addSideFiles(context, table, notes.checked, sideFiles))
@@ -133,6 +141,29 @@ export async function compactTable(
 
 const isMerged = ({ state }: MaintainedTable, file: DataFile): boolean =>
   state.signal !== undefined && isOfMergedHours(file, state.metadata);
+
+const mayBeSortedByStream = (table: MaintainedTable, file: DataFile): boolean =>
+  streamOrderOf(table) !== undefined && !isOfFormerSpec(file, table.state.metadata);
+
+/** Joined with others, a file that is sorted by stream would lose its name, and be sorted again. */
+const isCombinable = (table: MaintainedTable, file: DataFile): boolean =>
+  !isMerged(table, file) && !(mayBeSortedByStream(table, file) && isSortedFile(file['file-path']));
+
+/** Sorts files of logs, or notes those that can't be sorted. Returns false if the disk is too full. */
+async function sortStreams(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  runs: readonly FileRun[],
+  unsortable: FilesLeftAlone,
+): Promise<boolean> {
+  const files = runs.flatMap((run) => run.files);
+  const freeBytes = await freeDiskBytes(dirname(context.hotFiles.scratchPath()));
+  if (totalBytes(files) * freeBytesPerSortedByte > freeBytes) return false;
+  await sortSeries(context, table, runs).catch((error) =>
+    unsortable.add(error, error instanceof FormerEncodingError ? [error.file] : files),
+  );
+  return true;
+}
 
 function sortableTest(table: MaintainedTable, unsortable?: FilesLeftAlone): (file: DataFile) => boolean {
   const hasSeries = seriesOrderOf(table) !== undefined;
@@ -353,10 +384,11 @@ export async function findFilesToCompact(
   const isSortable = sortableTest(table);
   for (;;) {
     const { sortable = [], other = [] } = Object.groupBy(
-      files.filter((file) => !found.has(file) && !isMerged(table, file)),
+      files.filter((file) => !found.has(file) && isCombinable(table, file)),
       (file) => (isSortable(file) ? 'sortable' : 'other'),
     );
-    const runs = chooseRuns(sortable, allFinished);
+    const lines = other.filter((file) => mayBeSortedByStream(table, file));
+    const runs = chooseRuns(sortable, allFinished) ?? chooseStreamSorts(lines, table.state.metadata, () => true).due;
     const group = runs?.flatMap((run) => run.files) ?? chooseSmallFiles(context, table, other);
     if (!group) break;
     for (const file of group) found.add(file);

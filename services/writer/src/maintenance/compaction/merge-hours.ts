@@ -56,7 +56,7 @@ export function findMerges(
   const files = small.filter(
     (file) =>
       (!isOfFormerSpec(file, metadata) || isOfMergedHours(file, metadata)) &&
-      hasSeries === isSortedFile(file['file-path']),
+      (!hasSeries || isSortedFile(file['file-path'])),
   );
   const limits = hasSeries
     ? { rowsMax: bytesMax / seriesRowBytes, shortBytesMax: bytesMax * seriesShortFactor }

@@ -236,3 +236,40 @@ it('adds the word index to a file of logs that lacks it, and deletes it with the
   const left = (await readdir(dirname(path!))).map((name) => join(dirname(path!), name));
   expect(left.sort()).toEqual([joined, `${joined}.words`]);
 });
+
+it.each([
+  [400, true],
+  [20, false],
+])('sorts the lines of %i services by stream: %s', async (services, isSorted) => {
+  const logs = (lsn: number) => ({
+    resourceLogs: Array.from({ length: 800 }, (_, pod) => ({
+      resource: {
+        attributes: Object.entries({
+          'service.name': `service-${((pod % services) * 2_654_435_761).toString(36)}`,
+          'k8s.pod.name': `pod-${pod}`,
+        }).map(([key, stringValue]) => ({ key, value: { stringValue } })),
+      },
+      scopeLogs: [
+        {
+          logRecords: Array.from({ length: 51 }, (_, i) => ({
+            timeUnixNano: String(BigInt(timeOf(lsn)) + BigInt(i >> 1)),
+            body: { stringValue: `${pod} ${51 * lsn + i}` },
+          })),
+        },
+      ],
+    })),
+  });
+  const { writer, write } = await start();
+  await write([1, 2, 3], 'logs', logs);
+  await writer.maintain();
+  const paths = await harness.files('default', 'logs');
+  expect(paths.map(isSortedFile)).toEqual([isSorted]);
+  const lines = (await reader.query(paths, 'SELECT body FROM FILES')).flat() as string[];
+  expect(new Set(lines).size).toBe(800 * 153);
+  const pods = lines.filter((_, row) => row % 153 === 0).map((line) => line.split(' ')[0]);
+  const byPod = pods.flatMap((pod) => Array.from({ length: 153 }, (_, i) => `${pod} ${51 + i}`));
+  expect(lines.join() === byPod.join()).toBe(isSorted);
+  expect(['.words', '.summaries'].map((suffix) => existsSync(paths[0] + suffix))).toEqual([true, true]);
+  await writer.maintain();
+  expect(await harness.files('default', 'logs')).toEqual(paths);
+});

@@ -1,4 +1,4 @@
-// Replaces files of metrics with files that have the same rows, sorted by series and time.
+// Replaces files of metrics or logs with files that have the same rows, sorted by series or stream, and by time.
 
 import { randomUUID } from 'node:crypto';
 import { mkdir, rm, stat } from 'node:fs/promises';
@@ -11,6 +11,7 @@ import {
   type TableMetadata,
   totalRows,
 } from '@signaldb/iceberg';
+import { streamOrder } from '@signaldb/loki-streams';
 import { isNotFound } from '@signaldb/object-store';
 import { type ColumnNode, columnsOfIceberg, hasOtherEncodings, ParquetError, whyNotSortable } from '@signaldb/parquet';
 import { sortedFileName, versionFields } from '@signaldb/tables';
@@ -28,6 +29,12 @@ export function seriesOrderOf({ state: { signal, metadata } }: MaintainedTable) 
   // Files that lack a column with a default value would get nulls.
   if (!signal || !('seriesBy' in signal.order) || currentSchema(metadata).fields.some(hasDefault)) return undefined;
   return signal.order;
+}
+
+/** The order of a table's rows, if compaction may sort them by stream. */
+export function streamOrderOf({ state: { signal, metadata } }: MaintainedTable) {
+  if (signal?.name !== 'logs' || currentSchema(metadata).fields.some(hasDefault)) return undefined;
+  return { seriesBy: streamOrder, time: signal.timeColumn };
 }
 
 /** A file of version 0.1. It can be sorted after its rows were written anew. */
@@ -61,7 +68,7 @@ export async function sortSeries(
 ): Promise<void> {
   const { stopping: signal } = context;
   const { metadata } = table.state;
-  const order = seriesOrderOf(table)!;
+  const order = (seriesOrderOf(table) ?? streamOrderOf(table))!;
   const remove = runs.flatMap(({ files }) => files);
   const columns = columnsOfIceberg([...currentSchema(metadata).fields, ...versionFields]);
   const timeId = currentSchema(metadata).fields.find(({ name }) => name === order.time)?.id;
@@ -79,9 +86,15 @@ export async function sortSeries(
     const byTime = runs.toSorted((a, b) => endOf(a.files[0]!) - endOf(b.files[0]!));
     const sorted = byTime.filter((run) => run.isSorted).map(({ files }) => files.map(pathOf));
     const unsorted = byTime.flatMap(({ isSorted, files }) => (isSorted ? [] : files.map(pathOf)));
-    const job = { folder, sorted, unsorted, columns, order, bytesMax: context.config.rewriteBytesMax };
+    const job = { folder, columns, order, bytesMax: context.config.rewriteBytesMax };
+    const { randomColumns, variedColumns } = table.state.signal!;
+    const compression = { zstdLevel: 3, randomColumns, variedColumns };
+    const paths = await (seriesOrderOf(table)
+      ? context.jobs.run('sort', { ...job, sorted, unsorted }, signal)
+      : // Lines are in memory twice: as they were read, and in their pages.
+        context.jobs.run('regroup', { ...job, bytesMax: job.bytesMax / 2, files: unsorted, compression }, signal));
     const { 'spec-id': specId, partition } = remove[0]!;
-    const sources = await sourcesOf(await context.jobs.run('sort', job, signal), target ?? { specId, partition });
+    const sources = await sourcesOf(paths, target ?? { specId, partition });
     await storeRun(context, table, metadata, sources, cold);
     const [before, after] = [remove, cold.map(({ dataFile }) => dataFile)].map(totalRows);
     if (before !== after) throw new ParquetError(`files that list ${before} rows have ${after}`);
