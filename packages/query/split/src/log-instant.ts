@@ -53,11 +53,14 @@ export async function splitLogInstant(ticket: TicketOf<'log_metrics'>): Promise<
 
   const queryOf = (rangeNs: bigint): MetricQuery => {
     const part = { ...range, operator, rangeNs, offsetNs: 0n };
-    if (combine !== combinations.sum || !range.grouping) return part;
+    const extreme = operator === 'max_over_time' ? 'max' : 'min';
+    const around = combine === combinations.sum ? 'sum' : range.isGroupedEarly && extreme;
+    if (!around || !range.grouping) return part;
     const operand = { ...part, grouping: undefined };
-    return { type: 'aggregation', operator: 'sum', parameter: undefined, grouping: range.grouping, operand };
+    return { type: 'aggregation', operator: around, parameter: undefined, grouping: range.grouping, operand };
   };
-  const limits = { seriesMax: isResult ? seriesMax : operandSeriesMax, isPartialAllowed: true };
+  // A part with too many series for an operator fails as soon as it has them, instead of reading all its lines in vain.
+  const limits = { seriesMax: isResult ? seriesMax : operandSeriesMax, isPartialAllowed: isResult };
   const end = ticket.end - range.offsetNs;
   const start = end - range.rangeNs;
   // LogQL has no shorter unit for ranges.
@@ -69,7 +72,10 @@ export async function splitLogInstant(ticket: TicketOf<'log_metrics'>): Promise<
         return { ...ticket, ...limits, q: formatQuery(queryOf(to - from)), start: to, end: to };
       }),
     async merge(pending) {
-      const results = await Promise.all(pending);
+      const results = await Promise.all(pending).catch((error: Error) => {
+        if (!error.message.includes('maximum number of series')) throw error;
+      });
+      if (!results) return undefined;
       const parts = results.map(({ batches }) => parsePromqlResult(batches));
       const all = parts.flatMap((part) => ('series' in part ? part.series : []));
       if (parts.some(({ warnings }) => warnings.length > 0) || all.some(({ values }) => Number.isNaN(values[0])))
