@@ -89,6 +89,9 @@ export interface Selected extends Part {
   readonly lines: Lines | undefined;
 }
 
+/** Reading the times to skip some of these would not pay. */
+const fewPages = 4;
+
 /** Each stream has its own pages. If a search begins with the newest of each, it can skip most others. */
 async function byTime(portions: Portion[], { slice }: Part, run: Run): Promise<Portion[]> {
   const { codes, longs } = await run.timesOf(slice);
@@ -104,7 +107,7 @@ async function* narrow(
 ): AsyncGenerator<Selected> {
   const { plan, range, direction, duplicates } = options;
   const portions = pages ? portionsOf(part, pages, run) : [{ rows: part.rows, decode: undefined }];
-  const inOrder = options.narrowsRange && pages ? await byTime(portions as Portion[], part, run) : portions;
+  const inOrder = options.narrowsRange && portions.length > fewPages ? await byTime(portions as Portion[], part, run) : portions;
   for (let { rows, decode } of direction === 'backward' ? inOrder.reverse() : inOrder) {
     if (!isWithin(group.times, range())) rows = rowsWithin(await run.timesOf(part.slice), rows, range());
     run.stats.lines += rows.length;
