@@ -5,13 +5,12 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { untilIdle } from './console/data.ts';
 import { askEach, type Range } from './logs/ask.ts';
 import { type Database, startSignaldb, startVictoriaLogs } from './logs/databases.ts';
 import { logRequests } from './logs/lines.ts';
 import { questionsOf } from './logs/questions.ts';
 import { postUntilAccepted, protobufHeaders } from './post.ts';
-import { cpuOf, peakMemoryOf } from './process-usage.ts';
+import { cpuOf, peakMemoryOf, untilIdle } from './process-usage.ts';
 import { programAt, userPath } from './program.ts';
 import { figure, hardware, printTable, summaryRows } from './report.ts';
 import { pause } from './system.ts';

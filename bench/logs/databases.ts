@@ -1,7 +1,5 @@
 // The databases of logs that the benchmark measures. Both take OTLP over HTTP.
 
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtemp, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,10 +7,10 @@ import { planFiles, type TableMetadata } from '@signaldb/iceberg';
 import { openStore } from '@signaldb/object-store';
 import { sideFileOf } from '@signaldb/tables';
 import { uncompressed } from '../post.ts';
-import { runTimeMsOf } from '../process-usage.ts';
-import type { PeerProcess } from '../program.ts';
+import { untilIdle } from '../process-usage.ts';
+import { launchPeer, type PeerProcess } from '../program.ts';
 import { waitFor } from '../subjects/wait-for.ts';
-import { committed, freePorts, pause, type System, startSystem } from '../system.ts';
+import { committed, freePorts, type System, startSystem } from '../system.ts';
 import type { LogServer } from './ask.ts';
 
 export interface Database extends LogServer {
@@ -39,10 +37,8 @@ async function get(url: string): Promise<string> {
   return text;
 }
 
-/** Waits until a process has had almost nothing to do for five seconds. */
-async function untilIdle(pid: number): Promise<void> {
-  for (let before = -Infinity; Math.abs(runTimeMsOf(pid) - before) > 150; await pause(5000)) before = runTimeMsOf(pid);
-}
+/** Both systems flush and merge at intervals of up to five seconds. */
+const idleMs = 5000;
 
 async function storedBytes({ dir, catalogUrl }: System): Promise<number> {
   const store = openStore(join(dir, 'warehouse'));
@@ -70,7 +66,7 @@ export async function startSignaldb(dir: string, memoryBytesMax: string | undefi
     otlpUrl: `${system.otlpHttpUrl}/v1/logs`,
     flush: (lines) => waitFor('the commits', async () => (await committed(system, 'logs')).rows >= lines, 1000),
     async compact() {
-      await untilIdle(system.pid);
+      await untilIdle(system, idleMs);
       return storedBytes(system);
     },
     apiUrl: system.tempoUrl,
@@ -89,48 +85,28 @@ export async function startVictoriaLogs(program: string, folder?: string): Promi
   const dir = folder ?? (await mkdtemp(join(tmpdir(), 'signaldb-bench-victoria-logs-')));
   const address = `127.0.0.1:${(await freePorts(1))[0]}`;
   const url = `http://${address}`;
-  const child = spawn(
-    program,
-    [
-      ...[`-storageDataPath=${dir}`, `-httpListenAddr=${address}`, '-retentionPeriod=10y'],
-      ...['-search.maxQueryDuration=5m', '-loggerLevel=FATAL'],
-    ],
-    { stdio: ['ignore', 'ignore', 'inherit'] },
-  );
-  const exit = once(child, 'exit');
-  const stop = async () => {
-    child.kill('SIGKILL');
-    await exit;
-    await rm(dir, { recursive: true, force: true });
-  };
-  const end = async () => {
-    child.kill('SIGTERM');
-    await exit;
-  };
-  const isReady = async () => {
-    if (child.exitCode !== null) throw new Error(`VictoriaLogs has ended with the status ${child.exitCode}`);
-    return (await fetch(`${url}/health`).catch(() => undefined))?.ok === true;
-  };
-  await waitFor('the start of VictoriaLogs', isReady).catch((error) => stop().then(() => Promise.reject(error)));
+  const args = [
+    ...[`-storageDataPath=${dir}`, `-httpListenAddr=${address}`, '-retentionPeriod=10y'],
+    ...['-search.maxQueryDuration=5m', '-loggerLevel=FATAL'],
+  ];
+  const peer = await launchPeer('VictoriaLogs', program, args, `${url}/health`);
   return {
-    name: 'VictoriaLogs',
-    pid: child.pid!,
+    ...peer,
     otlpUrl: `${url}/insert/opentelemetry/v1/logs`,
     async flush(lines) {
       await get(`${url}/internal/force_flush`);
       // It writes its parts from memory every five seconds.
-      if (lines > 0) await untilIdle(child.pid!);
+      if (lines > 0) await untilIdle(peer, idleMs);
     },
     async compact() {
       await get(`${url}/internal/force_merge`);
-      await untilIdle(child.pid!);
+      await untilIdle(peer, idleMs);
       return sum(
         [...(await get(`${url}/metrics`)).matchAll(/^vl_data_size_bytes\S* (\S+)$/gm)].map(([, bytes]) => bytes!),
       );
     },
     apiUrl: url,
-    end,
-    restart: () => end().then(() => startVictoriaLogs(program, dir)),
-    stop,
+    restart: () => peer.end().then(() => startVictoriaLogs(program, dir)),
+    stop: () => peer.end('SIGKILL').then(() => rm(dir, { recursive: true, force: true })),
   };
 }

@@ -5,10 +5,9 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { untilIdle } from '../../console/data.ts';
 import { askEach, type LogServer, type Range, type Timing } from '../../logs/ask.ts';
 import { startVictoriaLogs } from '../../logs/databases.ts';
-import { cpuOf, peakMemoryOf } from '../../process-usage.ts';
+import { cpuOf, peakMemoryOf, untilIdle } from '../../process-usage.ts';
 import { programAt, userPath } from '../../program.ts';
 import { figure, hardware, printTable, summaryRows } from '../../report.ts';
 import { pause, startSystem } from '../../system.ts';
