@@ -107,7 +107,8 @@ async function* narrow(
 ): AsyncGenerator<Selected> {
   const { plan, range, direction, duplicates } = options;
   const portions = pages ? portionsOf(part, pages, run) : [{ rows: part.rows, decode: undefined }];
-  const inOrder = options.narrowsRange && portions.length > fewPages ? await byTime(portions as Portion[], part, run) : portions;
+  const inOrder =
+    options.narrowsRange && portions.length > fewPages ? await byTime(portions as Portion[], part, run) : portions;
   for (let { rows, decode } of direction === 'backward' ? inOrder.reverse() : inOrder) {
     if (!isWithin(group.times, range())) rows = rowsWithin(await run.timesOf(part.slice), rows, range());
     run.stats.lines += rows.length;
