@@ -3,6 +3,7 @@ import { QueryError } from '@signaldb/query-kit/errors';
 import { splitLogSearch, splitTraceSearch } from './searches.ts';
 import { splitSpanMetrics } from './span-metrics.ts';
 import type { Split } from './split.ts';
+import { splitTagValues } from './tag-values.ts';
 
 /** Undefined if the query has to run whole. Rejects if it is invalid. */
 export const splitOf = (ticket: Ticket): Promise<Split | undefined> =>
@@ -13,6 +14,7 @@ async function splitByKind(ticket: Ticket): Promise<Split | undefined> {
   if (ticket.kind === 'search') return splitTraceSearch(ticket);
   if (ticket.kind === 'log_search') return splitLogSearch(ticket);
   if (ticket.kind === 'metrics') return splitSpanMetrics(ticket);
+  if (ticket.kind === 'tag_values') return splitTagValues(ticket);
   // This loads PromQL, which many installations never need.
   if (ticket.kind === 'log_metrics' && ticket.stepNs === 0n)
     return (await import('./log-instant.ts')).splitLogInstant(ticket);

@@ -44,3 +44,15 @@ it.each([
   expect(wrong).toEqual([]);
   expect(ruledOut).toBeGreaterThan(later / 4);
 });
+
+it('orders by code points, and keeps equal texts of different types', () => {
+  const first = new FirstValues(3);
+  const values = [
+    ['int', '1'],
+    ['string', '1'],
+    ['string', '\uffff'],
+    ['string', '😀'],
+  ].map(([type, text]) => ({ type: type!, text: text! }));
+  for (const value of [...values.toReversed(), ...values]) first.add(value);
+  expect(first.sorted()).toEqual(values.slice(0, 3));
+});

@@ -12,14 +12,22 @@ const spareMin = 1000;
 
 const compare = (a: TypedText, b: TypedText): number => compareText(a.text, b.text) || compareText(a.type, b.type);
 
+/** V8 compares strings several times faster, but by UTF-16 code units. That order differs only for these characters. */
+const highCharacter = /[\ud800-\uffff]/;
+const compareUnits = (a: TypedText, b: TypedText): number =>
+  a.text < b.text ? -1 : a.text === b.text ? compareText(a.type, b.type) : 1;
+
 /** Collects the first different values, ordered as texts. Millions of spans may each have a value of their own. */
 export class FirstValues<V extends TypedText> {
-  readonly limit: number;
-  readonly #values = new Map<string, V>();
+  readonly #limit: number;
+  readonly #list: V[] = [];
+  /** The same by their text. */
+  readonly #values = new Map<string, V[]>();
+  #compare = compareUnits;
   #last: V | undefined;
 
   constructor(limit: number) {
-    this.limit = limit;
+    this.#limit = limit;
   }
 
   /** Values after this one aren't among the first. Undefined while there are few. */
@@ -29,27 +37,26 @@ export class FirstValues<V extends TypedText> {
 
   /** The number of values in memory. */
   get size(): number {
-    return this.#values.size;
+    return this.#list.length;
   }
 
   add(value: V): void {
-    if (this.#last !== undefined && compare(value, this.#last) > 0) return;
-    this.#values.set(`${value.type} ${value.text}`, value);
-    if (this.#values.size < 2 * this.limit + spareMin) return;
-    const first = this.sorted();
-    this.#last = first.at(-1);
-    this.#values.clear();
-    for (const kept of first) this.#values.set(`${kept.type} ${kept.text}`, kept);
-  }
-
-  /** The values in memory, in any order. */
-  values(): V[] {
-    return [...this.#values.values()];
+    const { text, type } = value;
+    const known = this.#values.get(text);
+    if (known?.some((other) => other.type === type)) return;
+    if (highCharacter.test(text)) this.#compare = compare;
+    if (this.#last !== undefined && this.#compare(value, this.#last) > 0) return;
+    if (known) known.push(value);
+    else this.#values.set(text, [value]);
+    if (this.#list.push(value) < 2 * this.#limit + spareMin) return;
+    for (const later of this.#list.sort(this.#compare).splice(this.#limit))
+      if (later.text !== this.#list.at(-1)?.text) this.#values.delete(later.text);
+    this.#last = this.#list.at(-1);
   }
 
   /** At most as many values as the limit says. */
   sorted(): readonly V[] {
-    return this.values().sort(compare).slice(0, this.limit);
+    return this.#list.sort(this.#compare).slice(0, this.#limit);
   }
 }
 

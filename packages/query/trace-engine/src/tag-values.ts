@@ -1,5 +1,5 @@
 // Collects the values of a field from the dictionaries of its columns. Only values that may be among the first become strings.
-import type { Column } from '@signaldb/columns';
+import type { CodedRows, Codes, Column } from '@signaldb/columns';
 import { and, andNot, isEmpty, type Mask, noRows, rowsIn } from '@signaldb/query-kit';
 import { type Field, type Scalar, scalarsOf, type Value } from '@signaldb/traceql';
 import { elementsWithKey, haveValue } from './fields/match-field.ts';
@@ -18,31 +18,43 @@ export interface FieldValue {
 
 /** The values that selected rows have in one place. */
 interface UsedValues {
-  readonly codes: ArrayLike<number>;
+  readonly codes: Uint32Array;
   readonly valueAt: (code: number) => Value;
   /** See `followsTest`. */
   readonly follows?: (last: string) => (code: number) => boolean;
 }
 
+const sliceCodes = 8192;
+
 /** Adds the values of a field in the selected rows, except for most of those that follow `found.last`. */
 export function addValues(
-  found: Pick<FirstValues<FieldValue>, 'add' | 'last'>,
+  found: FirstValues<FieldValue>,
   spans: Spans,
   field: Field,
   mask: Mask,
+  onAdd?: (value: FieldValue) => void,
 ): void {
   for (const { codes, valueAt, follows } of usedValues(spans, field, mask)) {
-    let { last } = found;
-    let isLater = last && follows?.(last.text);
-    for (let i = 0; i < codes.length; i++) {
-      const code = codes[i]!;
-      if (code > 0 && isLater?.(code)) continue;
-      for (const value of scalarsOf(valueAt(code))) if (!isUnsent(field, value)) found.add(shown(value));
-      if (found.last === last) continue;
-      last = found.last;
-      isLater = follows?.(last!.text);
+    // The bound gets lower from slice to slice.
+    for (let from = 0; from < codes.length; from += sliceCodes) {
+      const slice = codes.subarray(from, from + sliceCodes);
+      const count = found.last && follows ? removeLater(slice, follows(found.last.text)) : slice.length;
+      for (const code of slice.subarray(0, count))
+        for (const scalar of scalarsOf(valueAt(code))) {
+          if (isUnsent(field, scalar)) continue;
+          const value = shown(scalar);
+          found.add(value);
+          onAdd?.(value);
+        }
     }
   }
+}
+
+/** Returns how many codes remain. */
+function removeLater(codes: Uint32Array, follows: (code: number) => boolean): number {
+  let count = 0;
+  for (let i = 0; i < codes.length; i++) if (codes[i] === 0 || !follows(codes[i]! | 0)) codes[count++] = codes[i]!;
+  return count;
 }
 
 function usedValues(spans: Spans, field: Field, mask: Mask): readonly UsedValues[] {
@@ -67,7 +79,7 @@ function usedIn(spans: Spans, source: Source, mask: Mask): readonly UsedValues[]
     const columns = isComputed ? [computedColumn(spans, source.name)] : spans.columns(source.path);
     const meaning = isComputed ? 'plain' : source.meaning;
     const missing = valueOfNull(meaning);
-    if (columns.length === 0 && missing !== undefined) return [{ codes: [0], valueAt: () => missing }];
+    if (columns.length === 0 && missing !== undefined) return [{ codes: Uint32Array.of(0), valueAt: () => missing }];
     return columns.map((column) => ({
       codes: usedCodes(column, elementsOfRows(column, mask)),
       valueAt: scalarReader(column, meaning),
@@ -95,13 +107,15 @@ export function elementsOfRows({ lists }: Column, mask: Mask): Mask {
 }
 
 /** The different codes of the selected elements, in ascending order. */
-export function usedCodes(
-  { codes, values }: Pick<Column, 'codes'> & { readonly values: { readonly count: number } },
-  elements: Mask,
-): Uint32Array {
-  const isUsed = noRows(values.count + 1);
-  for (let i = 0; i < elements.length; i++) if (elements[i] === 1) isUsed[codes[i]!] = 1;
+export function usedCodes(column: CodedRows & { readonly isIdentity?: boolean }, elements: Mask): Uint32Array {
+  const isUsed = noRows(column.values.count + 1);
+  if (column.isIdentity) isUsed.set(elements, 1);
+  else markCodes(column.codes, elements, isUsed);
   return rowsIn(isUsed);
+}
+
+function markCodes(codes: Codes, elements: Mask, isUsed: Mask): void {
+  for (let i = 0; i < elements.length; i++) if (elements[i] === 1) isUsed[codes[i]!] = 1;
 }
 
 const typeNames: Record<string, FieldValue['type']> = {

@@ -33,6 +33,8 @@ interface TaggedSpans extends SpansOfTenant {
   readonly condition: FieldExpression | undefined;
   readonly times: TimeRange;
   readonly signal?: AbortSignal | undefined;
+  /** Called with an estimate of the remaining CPU time, once a field turns out to have many values. */
+  readonly onPlanned?: ((cpuMs: number) => void) | undefined;
 }
 
 type NameSets = ReadonlyMap<AttributePlace, Set<string>>;
@@ -172,13 +174,15 @@ async function addSummarizedValues(
 
 /** Of a row group with more different values than this, the list isn't kept. */
 const keptValuesMax = 1000;
+/** For a field that has another value in each row. */
+const cpuMsPerRow = 60e-6;
 
 /** Adds the values of a field in all spans of each group. Short lists are kept in the column cache. */
 async function addValuesOfGroups(
   found: FirstValues<FieldValue>,
   groups: readonly SpanGroup[],
   field: Field,
-  { signal, traceLimit }: TaggedSpans,
+  { signal, traceLimit, onPlanned }: TaggedSpans,
 ): Promise<void> {
   const [key, paths] = [`all values of ${formatExpression(field)}`, pathsOfField(field)];
   const known = ({ rows }: SpanGroup) => rows.known<readonly FieldValue[]>(key)?.value;
@@ -192,13 +196,12 @@ async function addValuesOfGroups(
     await slice.pause();
     readAfter(i);
     const spans = await readSpans(group, paths, signal);
-    // Without a last value, none is left out.
-    const own = found.last ? found : new FirstValues<FieldValue>(Math.max(found.limit, keptValuesMax));
-    addValues(own, spans, field, allRows(spans.rows));
-    if (own === found) continue;
-    const value = own.values();
-    for (const one of value) found.add(one);
+    const hadFew = found.last === undefined;
+    const value: FieldValue[] = [];
+    addValues(found, spans, field, allRows(spans.rows), (one) => hadFew && value.push(one));
     const bytes = value.reduce((sum, { text }) => sum + 64 + 2 * text.length, 256);
-    if (own.last === undefined && value.length <= keptValuesMax) spans.derived(key, () => ({ value, bytes }));
+    // Without a last value, none was left out.
+    if (found.last === undefined && value.length <= keptValuesMax) spans.derived(key, () => ({ value, bytes }));
+    if (hadFew && found.last) onPlanned?.(cpuMsPerRow * groups.slice(i).reduce((sum, { rows }) => sum + rows.rows, 0));
   }
 }

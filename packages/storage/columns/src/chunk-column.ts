@@ -126,6 +126,7 @@ export class ChunkColumn implements Column {
     const sink = needsSink ? this.#dictionary(inPages) : undefined;
     if (!sink && !this.#values) this.#decodeValues();
     const distinct = sink?.count ?? this.#values!.count;
+    sink?.reserve?.(data.reduce((sum, { header }) => sum + header.uncompressed_page_size, 0));
     const elements = decodeElements(this.#leaf, codec, data, distinct, sink);
     if (elements.rows !== rows) throw new ParquetError(`it has ${elements.rows} rows instead of ${rows}`);
     if (sink) this.#values = this.#charged(sink.finish());

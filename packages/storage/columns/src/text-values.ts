@@ -5,14 +5,20 @@ import { fixedWidthBytes, trimmed, unsupportedEncoding, type ValueSink } from '.
 /** Far more than any row group has. With DELTA_BYTE_ARRAY, a small damaged page could expand to more. */
 const columnBytesMax = 1 << 30;
 
+const reservedBytesMax = 64 << 20;
+/** A page asks for this much more than its size. The next page may overwrite it. */
+const slackBytes = 8;
+
 /** Collects byte arrays. They stay in the memory of the decompressed pages. */
 export class TextSink implements ValueSink {
-  readonly keepsPages = true;
+  keepsPages: ValueSink['keepsPages'] = true;
   readonly #width: number | undefined;
   readonly #starts: Uint32Array;
   readonly #ends: Uint32Array;
   readonly #parts: Buffer[] = [];
   #bytes = 0;
+  /** Of the reserved memory. */
+  #used = 0;
   count = 0;
 
   /** `width`: the length of every value, if the type has a fixed length. */
@@ -20,6 +26,20 @@ export class TextSink implements ValueSink {
     this.#width = width;
     this.#starts = new Uint32Array(capacity + 1);
     this.#ends = new Uint32Array(capacity + 1);
+  }
+
+  /** Pages that are decompressed one after the other needn't be copied to join them. */
+  reserve(bytes: number): void {
+    if (this.#parts.length > 0 || !(bytes >= 0 && bytes <= reservedBytesMax)) return;
+    let memory: Buffer | undefined;
+    this.keepsPages = (size) => {
+      memory ??= Buffer.allocUnsafeSlow(bytes + slackBytes);
+      const end = this.#used + size;
+      if (end > memory.length) return Buffer.allocUnsafeSlow(size);
+      const own = memory.subarray(this.#used, end);
+      this.#used = end - slackBytes;
+      return own;
+    };
   }
 
   add(encoding: number, page: PageBytes, count: number): void {
@@ -37,7 +57,7 @@ export class TextSink implements ValueSink {
 
   finish(): Values {
     const { count } = this;
-    const bytes = this.#parts.length === 1 ? this.#parts[0]! : Buffer.concat(this.#parts);
+    const bytes = joined(this.#parts, this.#bytes);
     const [starts, ends] = [trimmed(this.#starts, count + 1), trimmed(this.#ends, count + 1)];
     return { kind: 'text', count, bytes, starts, ends };
   }
@@ -98,6 +118,14 @@ export class TextSink implements ValueSink {
     }
     this.#append(bytes, 0, lengths);
   }
+}
+
+function joined(parts: readonly Buffer[], length: number): Buffer {
+  const follows = ({ buffer, byteOffset }: Buffer, i: number) =>
+    i === 0 || (buffer === parts[0]!.buffer && byteOffset === parts[i - 1]!.byteOffset + parts[i - 1]!.length);
+  return parts[0] && parts.every(follows)
+    ? Buffer.from(parts[0].buffer, parts[0].byteOffset, length)
+    : Buffer.concat(parts);
 }
 
 function readLengths(page: PageBytes, count: number): Int32Array {

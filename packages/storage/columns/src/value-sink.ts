@@ -6,7 +6,9 @@ export interface ValueSink {
   /** The number of values so far. */
   readonly count: number;
   /** Whether the pages must not be changed, because the values stay in their memory. */
-  readonly keepsPages: boolean;
+  readonly keepsPages: boolean | ((size: number) => Buffer);
+  /** Announces the size of the pages that follow. `keepsPages` may then supply their memory. */
+  reserve?(bytes: number): void;
   /** Adds `count` values, beginning at the page's position. Throws ParquetError. */
   add(encoding: number, page: PageBytes, count: number): void;
   finish(): Values;

@@ -4,6 +4,7 @@ import { type Mask, noRows, TimeSlice } from '@signaldb/query-kit';
 import {
   type Compare,
   type Field,
+  fieldsOfPipeline,
   isOfSpanAlone,
   labelOf,
   planOf,
@@ -98,6 +99,10 @@ export class SpanComparer {
   /** Counts the spans' own fields and attributes, the fields of their roots, or both. */
   #pass({ spans: ofSpans = false, roots = false }): Collector {
     const { pipeline, selection } = this.#compare;
+    // Only whole traces need the ids, which are a third of a file.
+    const ofPipeline = roots
+      ? pathsOfPipeline(pipeline)
+      : ['start_time', ...fieldsOfPipeline(pipeline).flatMap(pathsOfField)];
     const fields = () =>
       [...(ofSpans ? [...spanFields, ...this.#inColumns.values()] : []), ...(roots ? rootFields : [])].filter((field) =>
         this.#wants(labelOf(field)),
@@ -106,11 +111,7 @@ export class SpanComparer {
       needsWholeTraces: roots,
       paths: (group) => {
         if (ofSpans) for (const field of attributesIn(group.rows)) this.#inColumns.set(labelOf(field), field);
-        const paths = [
-          ...pathsOfPipeline(pipeline),
-          ...pathsOfExpression(selection),
-          ...fields().flatMap(pathsOfField),
-        ];
+        const paths = [...ofPipeline, ...pathsOfExpression(selection), ...fields().flatMap(pathsOfField)];
         return ofSpans ? [...paths, ...overflowPaths] : paths;
       },
       add: async (spans, mask) => {

@@ -1,6 +1,6 @@
 // Counts the values of attributes by step and cohort. Rows are counted by their dictionary codes, so each distinct value is
 // looked up once.
-import { type CodedRows, pathOf, type RowGroup, visitCodes } from '@signaldb/columns';
+import { type CodedRows, type Column, pathOf, type RowGroup, visitCodes } from '@signaldb/columns';
 import { ScratchInts } from '@signaldb/parquet/scan';
 import type { Mask } from '@signaldb/query-kit';
 import { QueryError } from '@signaldb/query-kit/errors';
@@ -11,7 +11,7 @@ import { codesOfRows } from '../pipeline/group-rows.ts';
 import { isUnsent } from '../spans/sources.ts';
 import type { Spans } from '../spans/spans.ts';
 import type { ValueCounts } from './value-counts.ts';
-import { type KeyReader, keyReader, ValueKey } from './value-key.ts';
+import { hashKeys, type KeyReader, keyReader, ValueKey } from './value-key.ts';
 
 const at = { line: 1, column: 1 };
 const intrinsicsOf = (...names: Intrinsic[]) => names.map((intrinsic): Field => ({ node: 'intrinsic', intrinsic, at }));
@@ -54,19 +54,23 @@ export interface BinnedRows {
   readonly sizes: Int32Array;
 }
 
-const [pairCounts, numbersOfCodes] = [new ScratchInts(), new ScratchInts()];
+const [pairCounts, numbersOfCodes, hashesOfCodes] = [new ScratchInts(), new ScratchInts(), new ScratchInts()];
 
-/** Counts the values of a field. `cohortsOf` is called only if a row has a value. */
+/** Counts the values of a field. `cohortsOf` is called only if the spans have a column for it, or a value. */
 export function countField(spans: Spans, field: Field, binned: BinnedRows, cohortsOf: () => Cohorts): void {
-  const { column, keyAt } = keyedRows(spans, field, binned.mask);
+  const { column, scalars, keyAt } = keyedRows(spans, field, binned.mask);
   if (column === undefined) return;
   const { bins, sizes } = binned;
   const codeCount = column.values.count + 1;
-  const counter = new CodeCounter(binned, codeCount, keyAt, cohortsOf);
+  const cohorts = cohortsOf();
+  const hashes = scalars && cohorts.some((one) => one.hasRareValues) ? hashesOfCodes.take(codeCount) : undefined;
+  if (hashes) hashKeys(scalars!.values, hashes);
+  const counter = new CodeCounter({ binned, codeCount, keyAt, hashes, cohorts });
   const width = sizes.length + 1;
-  if (codeCount * width > bins.length) visitCodes(column, (codes, from, rows) => counter.addRows(codes, from, rows));
+  if (4 * codeCount * width > bins.length)
+    visitCodes(column, (codes, from, rows) => counter.addRows(codes, from, rows));
   else {
-    // There are fewer pairs of a code and a bin than rows, so the pairs are counted in an array first.
+    // There are far fewer pairs of a code and a bin than rows, so the pairs are counted in an array first.
     const counts = pairCounts.take(codeCount * width).fill(0);
     visitCodes(column, (codes, from, rows) => countPairs(codes, rows, bins.subarray(from), width, counts));
     counter.addPairs(counts, width);
@@ -74,9 +78,14 @@ export function countField(spans: Spans, field: Field, binned: BinnedRows, cohor
   counter.finish();
 }
 
-function keyedRows(spans: Spans, field: Field, mask: Mask): { column?: CodedRows | undefined; keyAt: KeyReader } {
+function keyedRows(
+  spans: Spans,
+  field: Field,
+  mask: Mask,
+): { column?: CodedRows | undefined; scalars?: Column | undefined; keyAt: KeyReader } {
   const main = field.node === 'attribute' ? mainColumn(spans, field) : undefined;
-  if (main && main.exceptions === undefined) return { column: main.column, keyAt: keyReader(main) };
+  if (main && main.exceptions === undefined)
+    return { column: main.column, scalars: main.scalars, keyAt: keyReader(main) };
   const { codes, codeMax, valueAt } = codesOfRows(spans, field, mask);
   const sentValueAt = (code: number) => (isUnsent(field, valueAt(code)) ? undefined : valueAt(code));
   return { column: codes && { codes, values: { count: codeMax } }, keyAt: keyReader({ valueAt: sentValueAt }) };
@@ -95,32 +104,40 @@ function countPairs(
   else for (let i = 0; i < codes.length; i++) counts[(Math.imul(codes[i]!, width) + bins[rows[i]!]!) | 0]!++;
 }
 
+interface CodeCounterOptions {
+  readonly binned: BinnedRows;
+  readonly codeCount: number;
+  readonly keyAt: KeyReader;
+  /** By code, if many values are rare. */
+  readonly hashes: Int32Array | undefined;
+  readonly cohorts: Cohorts;
+}
+
 /** Passes the counts of a column's codes on to those of the values. */
 class CodeCounter {
-  readonly #binned: BinnedRows;
-  readonly #keyAt: KeyReader;
-  readonly #cohortsOf: () => Cohorts;
-  #cohorts: Cohorts | undefined;
+  readonly #options: CodeCounterOptions;
   /** At twice a code plus the cohort: the number of its value, or -1. */
   readonly #numbers: Int32Array;
-  /** By bin: the rows that have a code other than 0, and those that have a value. */
-  readonly #coded: Int32Array;
-  readonly #totals: Int32Array;
+  /** By bin: the rows that were added, and those of them that have no value. */
+  readonly #added: Int32Array;
+  readonly #absent: Int32Array;
 
-  constructor(binned: BinnedRows, codeCount: number, keyAt: KeyReader, cohortsOf: () => Cohorts) {
-    this.#binned = binned;
-    this.#keyAt = keyAt;
-    this.#cohortsOf = cohortsOf;
-    this.#numbers = numbersOfCodes.take(2 * codeCount).fill(-1);
-    this.#coded = new Int32Array(binned.sizes.length);
-    this.#totals = new Int32Array(binned.sizes.length);
+  constructor(options: CodeCounterOptions) {
+    this.#options = options;
+    this.#numbers = numbersOfCodes.take(2 * options.codeCount).fill(-1);
+    this.#added = new Int32Array(options.binned.sizes.length);
+    this.#absent = new Int32Array(options.binned.sizes.length);
   }
 
   addRows(codes: Int32Array, from: number, rows: Int32Array | undefined): void {
-    const { bins, sizes } = this.#binned;
+    const { binned, hashes, cohorts } = this.#options;
+    const [bins, added] = [binned.bins, this.#added];
     for (let i = 0; i < codes.length; i++) {
       const bin = bins[from + (rows === undefined ? i : rows[i]!)]!;
-      if (bin < sizes.length && codes[i] !== 0) this.#add(codes[i]!, bin, 1);
+      const code = codes[i]!;
+      if (bin >= added.length || code === 0) continue;
+      if (hashes !== undefined && cohorts[bin & 1]!.addIfRare(hashes[code]!, 1)) added[bin]!++;
+      else this.#add(code, bin, 1);
     }
   }
 
@@ -131,25 +148,24 @@ class CodeCounter {
 
   /** Adds the other rows, which are null. For some fields, that is a value. */
   finish(): void {
-    const { sizes, firstStep } = this.#binned;
-    for (let bin = 0; bin < sizes.length; bin++) {
-      if (sizes[bin]! > this.#coded[bin]!) this.#add(0, bin, sizes[bin]! - this.#coded[bin]!);
-      if (this.#totals[bin]! > 0) this.#cohorts![bin & 1]!.addTotal(firstStep + (bin >> 1), this.#totals[bin]!);
+    const { binned, cohorts } = this.#options;
+    for (const [bin, size] of binned.sizes.entries()) {
+      if (size > this.#added[bin]!) this.#add(0, bin, size - this.#added[bin]!);
+      if (size > this.#absent[bin]!)
+        cohorts[bin & 1]!.addTotal(binned.firstStep + (bin >> 1), size - this.#absent[bin]!);
     }
   }
 
   #add(code: number, bin: number, count: number): void {
-    const step = this.#binned.firstStep + (bin >> 1);
+    const { binned, keyAt, cohorts } = this.#options;
+    const step = binned.firstStep + (bin >> 1);
     const at = 2 * code + (bin & 1);
-    this.#coded[bin]! += count;
-    if (this.#numbers[at]! >= 0) this.#cohorts![bin & 1]!.addAgain(this.#numbers[at]!, step, count);
-    else {
-      const key = this.#keyAt(code);
-      if (key === undefined) return;
-      this.#cohorts ??= this.#cohortsOf();
-      this.#numbers[at] = this.#cohorts[bin & 1]!.add(key, step, count);
-    }
-    this.#totals[bin]! += count;
+    this.#added[bin]! += count;
+    const known = this.#numbers[at]!;
+    const key = known < 0 ? keyAt(code) : undefined;
+    if (known >= 0) cohorts[bin & 1]!.addAgain(known, step, count);
+    else if (key === undefined) this.#absent[bin]! += count;
+    else this.#numbers[at] = cohorts[bin & 1]!.add(key, step, count);
   }
 }
 

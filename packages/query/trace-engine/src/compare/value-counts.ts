@@ -1,6 +1,6 @@
 // The most frequent values of one attribute in one cohort, with their exact counts by step. Among many spans, only values
 // with a minimum share are listed, so rare ones needn't be kept: they are counted together by their hash, as in one row of
-// a count-min sketch. A value whose bucket reaches half of that share is counted on its own from then on. If such a value
+// a count-min sketch. A value whose bucket reaches that share is counted on its own from then on. If such a value
 // could be listed, its earlier spans are missing, and the attribute has to be counted again.
 import { withCapacity } from '@signaldb/hash';
 import { StepCells } from '@signaldb/query-kit/series';
@@ -9,7 +9,7 @@ import { ValueDictionary } from './value-dictionary.ts';
 import type { ValueKey } from './value-key.ts';
 
 /** Up to this many values are all kept, however rare they are. */
-const keptValuesMin = 4096;
+const keptValuesMin = 1000;
 /** A bucket with only rare values stays far below the share at which values are counted on their own. */
 const bucketCount = 1 << 13;
 /** The memory of a value besides its key and its cells. */
@@ -103,6 +103,21 @@ export class ValueCounts {
     return value;
   }
 
+  /** Whether `addIfRare` can succeed. */
+  get hasRareValues(): boolean {
+    return this.#buckets !== undefined;
+  }
+
+  /** Counts spans by the hash of their value alone, if that is enough. Otherwise, returns false and counts nothing. */
+  addIfRare(hash: number, count: number): boolean {
+    const buckets = this.#buckets;
+    const bucket = hash & (bucketCount - 1);
+    if (buckets === undefined || buckets[bucket]! + count >= this.#keptCountMin || this.#values.mayHave(hash))
+      return false;
+    buckets[bucket]! += count;
+    return true;
+  }
+
   /** Numbers are valid until values are forgotten. */
   addAgain(value: number, step: number, count: number): void {
     this.#counts.add(value, step, count);
@@ -121,7 +136,7 @@ export class ValueCounts {
       this.#keepOnly((value) => this.#countMaxOf(value) >= countMin / 2);
       this.#valuesMax = Math.max(keptValuesMin, 2 * this.#values.size);
     }
-    if (this.#buckets) this.#keptCountMin = countMin / 2;
+    if (this.#buckets) this.#keptCountMin = countMin;
   }
 
   /** Forgets three quarters of the values, the rarest, to save memory. If these occur again, their counts may be too low. */

@@ -26,6 +26,10 @@ export class ValueDictionary {
     return this.#offsets[this.size]!;
   }
 
+  mayHave(hash: number): boolean {
+    return this.#index.find(hash) >= 0;
+  }
+
   /** The number of a value, or -1. */
   find({ type, view, start, end }: ValueKey, hash: number): number {
     for (let number = this.#index.find(hash); number >= 0; number = this.#index.findNext(number)) {

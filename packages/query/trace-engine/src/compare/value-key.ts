@@ -134,6 +134,25 @@ export function keyReader({ scalars, arrays, valueAt }: Pick<MainColumn, 'scalar
   };
 }
 
+/** Writes the hash of each value's key. One loop for all values takes a fraction of the time of a key for each. */
+export function hashKeys(values: Values, hashes: Int32Array): void {
+  if (values.kind === 'text') hashTexts(viewOf(values.bytes), values.starts, values.ends, hashes);
+  else if (values.kind === 'long') hashNumbers(viewOf(values.longs), keyTypes.bigint, hashes);
+  else {
+    const stored = new StoredKeys(values, key);
+    for (let code = 1; code < hashes.length; code++) hashes[code] = stored.at(code).hash;
+  }
+}
+
+function hashTexts(view: DataView, starts: Uint32Array, ends: Uint32Array, hashes: Int32Array): void {
+  for (let code = 1; code < hashes.length; code++)
+    hashes[code] = hashBytes(view, starts[code]! | 0, (ends[code]! - starts[code]!) | 0, keyTypes.string);
+}
+
+function hashNumbers(view: DataView, type: number, hashes: Int32Array): void {
+  for (let code = 1; code < hashes.length; code++) hashes[code] = hashBytes(view, 8 * code, 8, type);
+}
+
 class StoredKeys {
   readonly #values: Values;
   readonly #key: ValueKey;

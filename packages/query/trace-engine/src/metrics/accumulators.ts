@@ -79,11 +79,13 @@ export class Accumulators {
   add({ series, steps, values, weights }: Observations): void {
     const accumulators = this.#accumulatorsOf(series, steps);
     const [{ numbers }, width] = [this.#table, this.#width];
-    for (let i = 0; i < accumulators.length; i++) {
-      const at = Math.imul(accumulators[i]!, width);
-      if (width > valueAt) this.#addValue(at, values[i]!);
-      numbers[at + countAt]! += weights === undefined ? 1 : weights[i]!;
-    }
+    if (width === 1 && weights === undefined) countEach(accumulators, numbers);
+    else
+      for (let i = 0; i < accumulators.length; i++) {
+        const at = Math.imul(accumulators[i]!, width);
+        if (width > valueAt) this.#addValue(at, values[i]!);
+        numbers[at + countAt]! += weights === undefined ? 1 : weights[i]!;
+      }
     if (this.#kind === 'quantile') this.#distributions.add(accumulators, values, this.#table.count);
   }
 
@@ -204,4 +206,8 @@ export class Accumulators {
     const sum = compensated(numbers[at + valueAt]!, numbers[at + errorAt]!) / divisor;
     return this.#kind === 'avg' ? sum / numbers[at + countAt]! : sum;
   }
+}
+
+function countEach(accumulators: Uint32Array, counts: Float64Array): void {
+  for (let i = 0; i < accumulators.length; i++) counts[accumulators[i]!]!++;
 }

@@ -47,9 +47,10 @@ export class Exemplars {
   /** For each slot, the position of the best candidate, if it is better than the slot's exemplar. */
   #improvements({ groups, steps, values }: Candidates): ReadonlyMap<number, number> {
     const better = new Map<number, number>();
-    for (let i = 0; i < values.length; i++) {
+    const next = (from: number) =>
+      nextBetter(groups, steps, values, this.#values, this.#windowOfStep, this.windows, this.#sign, from);
+    for (let i = next(0); i < values.length; i = next(i + 1)) {
       const slot = this.#slotOf(groups[i]!, steps[i]!);
-      if (!this.#isBetter(slot, values[i]!)) continue;
       this.#setValue(slot, values[i]!);
       better.set(slot, i);
     }
@@ -93,6 +94,25 @@ export class Exemplars {
     if (slot >= length) this.#values = withCapacity(this.#values, slot + 1).fill(Number.NaN, length);
     this.#values[slot] = this.#sign * value;
   }
+}
+
+/** The position of the next candidate that `#isBetter`. It visits each span, so it has nothing else in its loop. */
+function nextBetter(
+  groups: Uint32Array,
+  steps: Uint32Array,
+  values: Float64Array,
+  best: Float64Array,
+  windowOfStep: Uint32Array,
+  windows: number,
+  sign: number,
+  from: number,
+): number {
+  let i = from;
+  for (; i < values.length; i++) {
+    const slot = (Math.imul(groups[i]!, windows) + windowOfStep[steps[i]!]!) | 0;
+    if (slot >= best.length || !(sign * values[i]! <= best[slot]!)) break;
+  }
+  return i;
 }
 
 function spanReader(spans: Spans): (row: number) => Omit<Exemplar, 'value'> {

@@ -42,6 +42,9 @@ export interface LeafLevels {
   readonly wantsRowStarts?: boolean;
 }
 
+/** See `decompress`. */
+type Keeping = Parameters<typeof decompress>[3];
+
 const definitions = new ScratchInts();
 const repetitions = new ScratchInts();
 
@@ -73,7 +76,7 @@ export const encodingOf = ({ data_page_header: v1, data_page_header_v2: v2 }: Pa
  * Decompresses a data page and decodes its levels. Unless `isKept` is set, its bytes are only valid until the next page
  * is opened.
  */
-export function openDataPage(page: PlacedPage, codec: number, levels: LeafLevels, isKept: boolean): DataPage {
+export function openDataPage(page: PlacedPage, codec: number, levels: LeafLevels, isKept: Keeping): DataPage {
   const { header, body } = page;
   return header.data_page_header_v2
     ? openVersion2(header, header.data_page_header_v2, body, codec, levels, isKept)
@@ -85,7 +88,7 @@ function openVersion1(
   body: Uint8Array,
   codec: number,
   leaf: LeafLevels,
-  isKept: boolean,
+  isKept: Keeping,
 ): DataPage {
   const { maxDefinition, maxRepetition } = leaf;
   const { definition_level_encoding, repetition_level_encoding, encoding } = header.data_page_header!;
@@ -114,7 +117,7 @@ function openVersion2(
   body: Uint8Array,
   codec: number,
   leaf: LeafLevels,
-  isKept: boolean,
+  isKept: Keeping,
 ): DataPage {
   const { maxDefinition, maxRepetition } = leaf;
   const count = countOf(header);
@@ -204,6 +207,6 @@ function pageOf(
  * Decompresses a dictionary page, whose values have the encoding PLAIN. Unless `isKept` is set, its bytes are only
  * valid until the next page is opened.
  */
-export function openDictionaryPage({ header, body }: PlacedPage, codec: number, isKept: boolean): PageBytes {
+export function openDictionaryPage({ header, body }: PlacedPage, codec: number, isKept: Keeping): PageBytes {
   return decompress(codec, body, header.uncompressed_page_size, isKept);
 }

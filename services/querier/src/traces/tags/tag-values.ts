@@ -22,7 +22,14 @@ export async function tagValues(
   const times = { min: ticket.start, max: ticket.end };
   return useSpans(context, { ticket, times, withLongSpans: true, opensOnDemand: true }, run, async (inUse) => {
     const limit = Math.min(ticket.limit, context.config.tagsLimitMax);
-    const found = await fieldValues(field, { ...inUse, condition, times, limit, signal: run.signal });
+    const found = await fieldValues(field, {
+      ...inUse,
+      condition,
+      times,
+      limit,
+      signal: run.signal,
+      onPlanned: run.onPlanned,
+    });
     run.outcome.addGroups(found.inspected);
     return tagValueRows.encode(found.values.map(({ type, text }) => ({ type, value: text })));
   });

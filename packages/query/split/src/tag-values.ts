@@ -1,0 +1,28 @@
+import { type TicketOf, tagValueRows } from '@signaldb/protocol';
+import { compareText } from '@signaldb/traceql';
+import { joinOutcomes } from './answer.ts';
+import type { Split } from './split.ts';
+
+/** The first values of the whole range are among the first values of its parts. */
+export function splitTagValues(ticket: TicketOf<'tag_values'>): Split {
+  const { start, end, limit } = ticket;
+  return {
+    rows: { signal: 'traces', start, end },
+    subqueries(boundaries) {
+      const inner = boundaries.filter(
+        (time) => (start === undefined || time > start) && (end === undefined || time < end),
+      );
+      return [...inner, end].map((to, i) => ({ ...ticket, start: inner[i - 1] ?? start, end: to }));
+    },
+    async merge(pending) {
+      const results = await Promise.all(pending);
+      const rows = results.flatMap(({ batches }) => batches.flatMap((batch) => tagValueRows.parse(batch)));
+      rows.sort((a, b) => compareText(a.value, b.value) || compareText(a.type, b.type));
+      const distinct = rows.filter(({ type, value }, i) => value !== rows[i - 1]?.value || type !== rows[i - 1]?.type);
+      return {
+        batches: [tagValueRows.encode(distinct.slice(0, limit))],
+        outcome: joinOutcomes(results.map(({ outcome }) => outcome)),
+      };
+    },
+  };
+}
