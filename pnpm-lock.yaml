@@ -1086,6 +1086,9 @@ importers:
       '@signaldb/hash':
         specifier: workspace:*
         version: link:../../platform/hash
+      '@signaldb/runtime':
+        specifier: workspace:*
+        version: link:../../platform/runtime
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0

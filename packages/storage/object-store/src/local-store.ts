@@ -15,7 +15,7 @@ import {
   unlink,
 } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { succeeds } from '@signaldb/runtime/async';
+import { retry, succeeds } from '@signaldb/runtime/async';
 import { checkKey, checkPrefix } from './keys.ts';
 import { localError } from './local-errors.ts';
 import {
@@ -108,16 +108,9 @@ export function createLocalStore(options: LocalStoreOptions): ObjectStore {
   }
 
   async function place(path: string, move: () => Promise<void>): Promise<void> {
-    for (let attempt = 1; ; attempt++) {
-      await makeFolder(dirname(path));
-      try {
-        await move();
-        break;
-      } catch (error) {
-        // The folder was empty, and somebody has just deleted it.
-        if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || attempt === placeAttemptsMax) throw error;
-      }
-    }
+    // The folder may be empty, so that somebody deletes it before the move.
+    const when = (error: unknown) => (error as NodeJS.ErrnoException).code === 'ENOENT';
+    await retry(() => makeFolder(dirname(path)).then(move), { when, attemptsMax: placeAttemptsMax });
     if (fsync) await syncFolder(dirname(path));
   }
 

@@ -35,11 +35,11 @@ const [{ bytes } = { bytes: new Uint8Array() }] = await createEncoder({ workers:
 const index = await buildSeriesIndex(bytesReader(bytes), table.name);
 
 /** The result of a query over a stored file, and how many of the file's bytes it has read. */
-async function queryOver(stored: Uint8Array, query: string) {
+async function queryOver(stored: Uint8Array, query: string, storedIndex = index) {
   const local = createLocalStore({ dir: await mkdtemp(join(dir, 'store-')), fsync: false });
   const key = sortedFileName('0'.repeat(36), 0);
   await local.put(key, stored);
-  await local.put(`${key}.series`, index);
+  await local.put(`${key}.series`, storedIndex);
   let bytesRead = 0;
   const get: ObjectStore['get'] = async (wanted, options) => {
     const read = await local.get(wanted, options);
@@ -49,12 +49,13 @@ async function queryOver(stored: Uint8Array, query: string) {
   const origins = { store: { ...local, get } } as FileOrigins;
   const caches = createCaches({ part: () => 1e7 });
   const rowGroups = new RowGroups({ origins, caches, deletedRows: async () => new Uint32Array(0) });
-  const sideFiles = new SideFiles({ origins, caches });
+  const fallbacks = new Set<string>();
+  const sideFiles = new SideFiles({ origins, caches, onFallback: (reason) => fallbacks.add(reason) });
   const file = { source: { kind: 'object', uri: local.uri(key) }, bytes: stored.length } as TableFile;
   const open = () => rowGroups.ofFile('default', file, []);
   const groups = await openPointFile({ rowGroups, sideFiles } as ScanContext, file, open, table);
   const result = await ask(storeOf([], { groups: (_, choose) => groups(choose) }), query, 1000);
-  return { result, bytesRead };
+  return { result, bytesRead, fallbacks: [...fallbacks] };
 }
 
 it('reads only the metadata and the rows of the row group that has a series', async () => {
@@ -62,6 +63,15 @@ it('reads only the metadata and the rows of the row group that has a series', as
   expect(result).toEqual({ 'm{pod=pod-500}': [500], 'm{pod=pod-501}': [501] });
   expect(bytesRead).toBeLessThan(bytes.length / 50);
   expect((await queryOver(bytes, 'sum(m)')).result).toEqual({ '{}': [319_600] });
+});
+
+it.each([
+  ['whole', index, []],
+  ['empty', index.subarray(0, 0), ['side_file_damaged']],
+  ['cut within its directory', index.subarray(0, 40), ['side_file_damaged']],
+  ['cut within its last section', index.subarray(0, -4), ['side_file_damaged']],
+])('has the same result with an index that is %s, and reports damage', async (_, stored, fallbacks) => {
+  expect(await queryOver(bytes, 'sum(m)', stored)).toMatchObject({ result: { '{}': [319_600] }, fallbacks });
 });
 
 it('reads the whole footer of a file that has got another one', async () => {

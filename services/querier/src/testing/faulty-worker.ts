@@ -1,5 +1,5 @@
 // Stands in for a query thread whose engines fail. The ticket's query says what happens. It writes the messages of
-// threads/channel.ts itself, because loading that module's dependencies would take a second for each thread.
+// `Channel` itself, so that it can leave calls unanswered.
 import { parentPort, threadId } from 'node:worker_threads';
 
 const port = parentPort!;

@@ -1,15 +1,19 @@
-// Structured cloning keeps neither the class nor the fields of an error, and queries act on both.
+// Queries act on the class and the fields of an error, so these have to survive the way between threads.
+
 import { GrpcError } from '@signaldb/grpc';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
+import type { ErrorCodec } from '@signaldb/runtime/threads';
 import { WriterGoneError } from '../files/from-writer.ts';
 
-export type SentError =
+type SentError =
   | { readonly kind: 'grpc' | 'writer'; readonly code: number; readonly message: string }
   | { readonly kind: 'store'; readonly code: ObjectStoreError['code']; readonly message: string }
   | { readonly kind: 'other'; readonly message: string; readonly stack: string | undefined };
 
-export function encodeError(thrown: unknown): SentError {
+export const queryErrors: ErrorCodec<SentError> = { encode, decode };
+
+function encode(thrown: unknown): SentError {
   const error = toGrpcError(thrown);
   if (error instanceof WriterGoneError) {
     const { code, details } = error.cause as GrpcError;
@@ -21,7 +25,7 @@ export function encodeError(thrown: unknown): SentError {
   return { kind: 'other', message, stack };
 }
 
-export function decodeError(sent: SentError): Error {
+function decode(sent: SentError): Error {
   if (sent.kind === 'other') return Object.assign(new Error(sent.message), { stack: sent.stack });
   if (sent.kind === 'store') return new ObjectStoreError(sent.code, sent.message);
   const error = new GrpcError(sent.code, sent.message);

@@ -1,9 +1,9 @@
 import type { OnFallback } from '@signaldb/runtime/fallbacks';
+import { transferable } from '@signaldb/runtime/threads';
 import type { AnswersDeps } from '../create-answers.ts';
 import { readBatches } from '../files/read-batches.ts';
 import { Outcome } from '../query/outcome.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
-import { transferable } from './channel.ts';
 import { decodeFile, encodeBatch, encodeFile, type MainProcedures, type SentTable } from './messages.ts';
 
 export type MainDeps = Pick<AnswersDeps, 'reader' | 'origins' | 'deletedRows'> &

@@ -6,6 +6,7 @@ import type { QueryOutcome } from '@signaldb/protocol';
 import type { MemoryPart } from '@signaldb/runtime';
 import type { CacheUsage } from '@signaldb/runtime/cache';
 import type { OnFallback } from '@signaldb/runtime/fallbacks';
+import { transferable } from '@signaldb/runtime/threads';
 import type { RecordBatch } from 'apache-arrow';
 import type { QuerierConfig } from '../config.ts';
 import type { ReadBatchesOptions } from '../files/read-batches.ts';
@@ -14,7 +15,6 @@ import type { WantedSideFile } from '../files/wanted-side-files.ts';
 import type { AnsweredTicket } from '../query/answers.ts';
 import type { ReadRequest } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
-import { transferable } from './channel.ts';
 
 export type BytesByPart = Readonly<Partial<Record<MemoryPart, number>>>;
 

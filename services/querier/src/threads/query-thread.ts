@@ -2,10 +2,11 @@ import { addAbortListener } from 'node:events';
 import { getCompileCacheDir } from 'node:module';
 import { Worker } from 'node:worker_threads';
 import { orAborted } from '@signaldb/runtime/async';
+import { Channel } from '@signaldb/runtime/threads';
 import type { Answer } from '@signaldb/split';
 import type { AnsweredTicket } from '../query/answers.ts';
 import { RestartError } from '../tables/restarts.ts';
-import { Channel } from './channel.ts';
+import { queryErrors } from './errors.ts';
 import {
   decodeBatch,
   type MainProcedures,
@@ -82,7 +83,7 @@ export class QueryThread {
       void this.end(error.code === 'ERR_WORKER_OUT_OF_MEMORY' ? 'memory' : 'crashed', error);
     });
     this.#worker.on('exit', () => void this.end('crashed'));
-    this.#channel = new Channel(this.#worker, procedures);
+    this.#channel = new Channel(this.#worker, procedures, queryErrors);
     await this.#channel.call('usage', undefined);
     this.isReady = true;
   }

@@ -7,13 +7,14 @@ import { v8Collector } from '@signaldb/grpc/garbage';
 import type { MemoryConsumer, MemoryPart } from '@signaldb/runtime';
 import { Cache, cacheUsage } from '@signaldb/runtime/cache';
 import { keepThreadSmall } from '@signaldb/runtime/garbage';
+import { Channel } from '@signaldb/runtime/threads';
 import { createAnswers } from '../create-answers.ts';
 import { createCaches, forgetFiles } from '../files/caches.ts';
 import { SideFiles } from '../files/side-files.ts';
 import { answerTicket } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
 import { isGoneOf } from '../tables/listed-files.ts';
-import { Channel } from './channel.ts';
+import { queryErrors } from './errors.ts';
 import { encodeBatch, encodeFile, type MainProcedures, type ThreadOptions, type ThreadProcedures } from './messages.ts';
 import { remoteBatches, remoteLister, remoteOrigins } from './remote-data.ts';
 
@@ -49,7 +50,7 @@ const procedures: ThreadProcedures = {
   forget: (ids) => forgetFiles({ ...caches, batches }, isGoneOf(ids)),
 };
 
-const main = new Channel<MainProcedures>(parentPort!, procedures);
+const main = new Channel<MainProcedures>(parentPort!, procedures, queryErrors);
 const origins = remoteOrigins(main, storeDir);
 const caches = createCaches(memory);
 const batches = new Cache({ name: 'copied-batches', bytesMax: memory.part('querier.columns') / 4 });

@@ -4,10 +4,11 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { recentBatches } from '@signaldb/protocol';
 import { Cache } from '@signaldb/runtime/cache';
+import { Channel } from '@signaldb/runtime/threads';
 import { tableFromArrays } from 'apache-arrow';
 import { isFileGone } from '../files/fetch-file.ts';
 import type { TableFile } from '../files/table-file.ts';
-import { Channel } from './channel.ts';
+import { queryErrors } from './errors.ts';
 import { type MainDeps, mainProcedures } from './main-procedures.ts';
 import type { MainProcedures } from './messages.ts';
 import { remoteBatches, remoteOrigins } from './remote-data.ts';
@@ -17,8 +18,8 @@ afterEach(() => ports.port1.close());
 
 function connect(origins: object): Channel<MainProcedures> {
   ports = new MessageChannel();
-  new Channel(ports.port1, mainProcedures({ origins } as MainDeps));
-  return new Channel(ports.port2, {});
+  new Channel(ports.port1, mainProcedures({ origins } as MainDeps), queryErrors);
+  return new Channel(ports.port2, {}, queryErrors);
 }
 
 const batchesNamed = (...names: string[]) =>

@@ -1,13 +1,13 @@
 // How the engines of a query thread reach tables, files and writers.
 import { createLocalStore, type ObjectStore } from '@signaldb/object-store';
 import { Cache } from '@signaldb/runtime/cache';
+import type { Channel } from '@signaldb/runtime/threads';
 import type { FileOrigins } from '../files/fetch-file.ts';
 import { fileId, type TableFile } from '../files/table-file.ts';
 import type { RowGroups } from '../row-groups/row-groups.ts';
 import type { TableLister } from '../row-groups/scan-tables.ts';
 import { restarting, storeError } from '../tables/restarts.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
-import type { Channel } from './channel.ts';
 import { decodeBatch, decodeFile, type MainProcedures, type TableDefinition } from './messages.ts';
 
 type Main = Pick<Channel<MainProcedures>, 'call'>;

@@ -1,23 +1,13 @@
 // The entry point of the thread of `FileJobs`.
 import { flushCompileCache } from 'node:module';
-import { parentPort } from 'node:worker_threads';
 import { dropUnusedInts } from '@signaldb/parquet/thread';
 import { keepThreadSmall } from '@signaldb/runtime/garbage';
-import { type JobReply, type JobRequest, jobs } from './jobs.ts';
+import { serveThread } from '@signaldb/runtime/threads';
+import { jobs } from './jobs.ts';
 
-async function answer({ name: job, job: options }: JobRequest): Promise<JobReply> {
-  try {
-    const result = await jobs[job](options);
-    flushCompileCache(); // Node would do it at an orderly exit, but this thread is terminated.
-    return { result };
-  } catch (error) {
-    const { name, message, code, syscall } = error as NodeJS.ErrnoException;
-    return { error: { name, message, ...(code && { code }), ...(syscall && { syscall }) } };
-  }
-}
+/** Node would flush the cache at an orderly exit, but this thread is terminated. */
+const withFlush = (job: (request: never) => Promise<unknown>) => (request: never) =>
+  job(request).finally(flushCompileCache);
 
 keepThreadSmall(dropUnusedInts);
-parentPort!.on(
-  'message',
-  (request: JobRequest) => void answer(request).then((reply) => parentPort!.postMessage(reply)),
-);
+serveThread(Object.fromEntries(Object.entries(jobs).map(([name, job]) => [name, withFlush(job)])));

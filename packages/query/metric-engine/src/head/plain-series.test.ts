@@ -177,4 +177,6 @@ it('finds a series that was added since the same selector was last used', async 
     counts.push('series' in result && result.series[0]!.values[0]);
   }
   expect(counts).toEqual([1, 1, 1, 2]);
+  await instantQuery('m', t0 + 10_000, { source });
+  expect([head.cache.size, head.cache.bytes > 0]).toEqual([1, true]); // Only the repeated selector is kept.
 });

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { Worker } from 'node:worker_threads';
+import { LazyThread } from '@signaldb/runtime/threads';
 import { type Field, type RecordBatch, Schema } from 'apache-arrow';
 import pLimit from 'p-limit';
 import { ParquetError } from '../format/footer.ts';
@@ -55,13 +55,10 @@ export interface Encoder {
   close(): Promise<void>;
 }
 
-export interface EncodeRequest {
-  readonly packed: PackedRows;
-  readonly options: EncodeOptions;
+/** What the thread offers. */
+export interface EncoderProcedures {
+  encode(request: { readonly packed: PackedRows; readonly options: EncodeOptions }): Promise<EncodedFile[]>;
 }
-export type EncodeReply =
-  | { readonly files: EncodedFile[] }
-  | { readonly error: { readonly name: string; readonly message: string } };
 
 /** The columns of all batches, in order of appearance. Throws ParquetError if a column has different types. */
 export function unionSchema(batches: readonly RecordBatch[]): Schema {
@@ -141,14 +138,13 @@ const bufferIdleMsMax = 10_000;
 
 /** A worker thread, which takes one call at a time. It starts with a call, and ends when it has long been idle. */
 class EncodeThread {
-  readonly #module: URL;
+  readonly #thread: LazyThread<EncoderProcedures>;
   readonly #inTurn = pLimit(1);
   readonly #idleTimers: readonly NodeJS.Timeout[];
   #memory = new SharedPackingBuffer();
-  #worker: Worker | undefined;
 
   constructor(module: URL, idleMsMax: number) {
-    this.#module = module;
+    this.#thread = new LazyThread(module, ParquetError);
     const whenIdle = (ms: number, release: () => unknown) => setTimeout(() => this.pending || release(), ms).unref();
     this.#idleTimers = [
       whenIdle(bufferIdleMsMax, () => (this.#memory = new SharedPackingBuffer())),
@@ -165,39 +161,15 @@ class EncodeThread {
       const memory = this.#memory.take();
       const packed = await pack(memory);
       this.#memory.note(memory);
-      const reply = await this.#ask({ packed, options });
-      if ('files' in reply) return reply.files;
-      const { name, message } = reply.error;
-      throw name === 'ParquetError' ? new ParquetError(message) : Object.assign(new Error(message), { name });
+      return this.#thread.call('encode', { packed, options }).finally(() => {
+        for (const timer of this.#idleTimers) timer.refresh();
+      });
     });
-  }
-
-  async #ask(request: EncodeRequest): Promise<EncodeReply> {
-    this.#worker ??= this.#start();
-    const worker = this.#worker;
-    const { promise, resolve, reject } = Promise.withResolvers<EncodeReply>();
-    const onExit = (code: number) => reject(new Error(`the encoder's thread ended with code ${code}`));
-    worker.on('message', resolve).on('error', reject).on('exit', onExit).ref();
-    try {
-      worker.postMessage(request);
-      return await promise;
-    } finally {
-      worker.off('message', resolve).off('error', reject).off('exit', onExit).unref();
-      for (const timer of this.#idleTimers) timer.refresh();
-    }
-  }
-
-  #start(): Worker {
-    const worker = new Worker(this.#module);
-    const forget = () => {
-      if (this.#worker === worker) this.#worker = undefined;
-    };
-    return worker.on('error', forget).on('exit', forget);
   }
 
   /** The next call starts a new thread. */
   #end(): Promise<void> {
-    return this.#inTurn(async () => void (await this.#worker?.terminate()));
+    return this.#inTurn(() => this.#thread.close());
   }
 
   close(): Promise<void> {

@@ -1,7 +1,12 @@
 // Remote procedure calls between two threads, in both directions.
 import { addAbortListener } from 'node:events';
 import type { MessagePort, Worker } from 'node:worker_threads';
-import { decodeError, encodeError, type SentError } from './errors.ts';
+
+/** Structured cloning keeps neither the class nor the fields of an error. */
+export interface ErrorCodec<Sent = unknown> {
+  encode(error: unknown): Sent;
+  decode(sent: Sent): Error;
+}
 
 /** The functions that one side offers. If a result has `buffers`, these are transferred instead of copied. */
 export type Procedures<T> = { readonly [Name in keyof T]: (request: never, signal: AbortSignal) => unknown };
@@ -10,7 +15,7 @@ type Message =
   | { readonly type: 'call'; readonly id: number; readonly name: string; readonly request: unknown }
   | { readonly type: 'abort'; readonly id: number }
   | { readonly type: 'result'; readonly id: number; readonly result: unknown }
-  | { readonly type: 'error'; readonly id: number; readonly error: SentError };
+  | { readonly type: 'error'; readonly id: number; readonly error: unknown };
 
 type Handlers = Readonly<Record<string, (request: unknown, signal: AbortSignal) => unknown>>;
 
@@ -18,12 +23,14 @@ type Handlers = Readonly<Record<string, (request: unknown, signal: AbortSignal) 
 export class Channel<Remote extends Procedures<Remote>> {
   readonly #port: MessagePort | Worker;
   readonly #local: Handlers;
+  readonly #errors: ErrorCodec;
   readonly #outgoing = new Map<number, PromiseWithResolvers<unknown>>();
   readonly #incoming = new Map<number, AbortController>();
   #lastId = 0;
   #closedBy: Error | undefined;
 
-  constructor(port: MessagePort | Worker, local: object) {
+  constructor(port: MessagePort | Worker, local: object, errors: ErrorCodec) {
+    this.#errors = errors;
     this.#port = port;
     this.#local = local as Handlers;
     port.on('message', (message: Message) => this.#receive(message));
@@ -65,7 +72,7 @@ export class Channel<Remote extends Procedures<Remote>> {
     if (message.type === 'call') void this.#serve(message);
     else if (message.type === 'abort') this.#incoming.get(message.id)?.abort();
     else if (message.type === 'result') this.#outgoing.get(message.id)?.resolve(message.result);
-    else this.#outgoing.get(message.id)?.reject(decodeError(message.error));
+    else this.#outgoing.get(message.id)?.reject(this.#errors.decode(message.error));
   }
 
   async #serve({ id, name, request }: Message & { type: 'call' }): Promise<void> {
@@ -76,7 +83,7 @@ export class Channel<Remote extends Procedures<Remote>> {
       const { buffers = [] } = (result ?? {}) as { buffers?: readonly Uint8Array<ArrayBuffer>[] };
       this.#post({ type: 'result', id, result }, buffers);
     } catch (error) {
-      this.#post({ type: 'error', id, error: encodeError(error) });
+      this.#post({ type: 'error', id, error: this.#errors.encode(error) });
     } finally {
       this.#incoming.delete(id);
     }
