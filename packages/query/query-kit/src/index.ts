@@ -14,7 +14,7 @@ export {
   rowsOfElements,
 } from './mask.ts';
 export { longRange, markDoubles, markLongs } from './number-range.ts';
-export { readAhead } from './read-ahead.ts';
+export { type ReadAheadOptions, readAhead } from './read-ahead.ts';
 export { countUpTo, type RowLists, rowsByKey } from './sorted.ts';
 export { detached, isSameText, markEqual, markTexts, type TextValues, textOf, viewOf } from './texts.ts';
 export { TimeSlice } from './time-slice.ts';

@@ -1,49 +1,58 @@
-import type { RowGroup } from '@signaldb/columns';
+// Read-ahead, so that requests to the object store overlap with each other and with the work on earlier rows.
 
-/** The greatest number of groups that are read ahead. */
-const aheadMax = 8;
-
-/** A row group with its approximate size in storage or memory. */
-interface SizedGroup {
-  readonly rows: RowGroup;
-  readonly bytes: number;
+export interface ReadAheadOptions<Item, Opened> {
+  open(item: Item): Promise<Opened>;
+  /** How many items may be open before this one. `openBytes` is their size. */
+  aheadMax(item: Item, openBytes: number): number;
+  bytesOf?(item: Item): number;
+  /** An item that has nothing to read makes room for the next one at once. */
+  isEmpty?(opened: Opened): boolean;
+  /** Asked before an item is opened, and again before it is yielded. Default: all are. */
+  isNeeded?(item: Item): boolean;
+  /** Many searches end in the first item. With this, the number of items that are opened ahead grows from 0. */
+  readonly startsSlowly?: boolean;
 }
 
-interface ReadAheadOptions<Group> {
-  /** In the order in which they are needed. */
-  readonly groups: readonly Group[];
-  /** The columns of a group that are needed. */
-  readonly paths: (group: Group) => readonly string[];
-  /** Whether a group will be read, as far as is known. */
-  readonly isNeeded: (group: Group) => boolean;
-  /** Their greatest size, but for the last of them. Groups with long texts can have hundreds of MB. Default 128 MiB. */
-  readonly bytesMax?: number | undefined;
-  readonly signal?: AbortSignal | undefined;
-}
+/** Yields the items in their order, each with the result of `open`. A failure is thrown when its item has its turn. */
+export async function* readAhead<Item, Opened>(
+  items: Iterable<Item>,
+  { open, aheadMax, bytesOf, isEmpty, isNeeded = () => true, startsSlowly = false }: ReadAheadOptions<Item, Opened>,
+): AsyncGenerator<[Item, Opened]> {
+  type Entry = { readonly item: Item; readonly opened: Promise<Opened> };
+  const queue: Entry[] = [];
+  const held = new Set<Entry>();
+  const iterator = items[Symbol.iterator]();
+  let next = iterator.next();
+  let heldBytes = 0;
+  let rampMax = startsSlowly ? 0 : Infinity;
 
-/**
- * Returns a function that is called for each group that is needed, with its number. It starts to read the next ones, so
- * that requests to the object store overlap. Many searches find enough in the first group, so the number of groups that
- * are read ahead grows from 0.
- */
-export function readAhead<Group extends SizedGroup>({
-  groups,
-  paths,
-  isNeeded,
-  bytesMax = 128 << 20,
-  signal,
-}: ReadAheadOptions<Group>): (current: number) => void {
-  let next = 0;
-  return (current) => {
-    next = Math.max(next, current + 1);
-    const end = Math.min(groups.length, current + 1 + Math.min(aheadMax, current));
-    let ahead = groups.slice(current + 1, next).reduce((sum, { bytes }) => sum + bytes, 0);
-    for (; next < end && ahead < bytesMax; next++) {
-      const group = groups[next]!;
-      if (!isNeeded(group)) continue;
-      ahead += group.bytes;
-      // If this fails, the query learns it when it reads the group.
-      group.rows.read(paths(group), signal).catch(() => {});
+  function fill(): void {
+    for (; !next.done && held.size <= rampMax; next = iterator.next()) {
+      const item = next.value;
+      if (!isNeeded(item)) continue;
+      if (held.size > aheadMax(item, heldBytes)) return;
+      const entry = { item, opened: open(item) };
+      held.add(entry);
+      heldBytes += bytesOf?.(item) ?? 0;
+      queue.push(entry);
+      entry.opened.then((result) => isEmpty?.(result) && release(entry)).catch(() => {});
     }
-  };
+  }
+
+  function release(entry: Entry): void {
+    if (!held.delete(entry)) return;
+    heldBytes -= bytesOf?.(entry.item) ?? 0;
+    rampMax++;
+    fill();
+  }
+
+  try {
+    fill();
+    for (let first = queue.shift(); first; first = queue.shift()) {
+      if (isNeeded(first.item)) yield [first.item, await first.opened];
+      release(first);
+    }
+  } finally {
+    next = { done: true, value: undefined };
+  }
 }

@@ -1,13 +1,14 @@
 // Data for autocompletion: the names of attributes, and the values of a field.
 
 import { type Column, pathOf, type RowGroup } from '@signaldb/columns';
-import { allRows, isEmpty, type Mask, readAhead, type TextValues, TimeSlice, textOf } from '@signaldb/query-kit';
+import { allRows, isEmpty, type Mask, type TextValues, TimeSlice, textOf } from '@signaldb/query-kit';
 import { isWithin, type TimeRange } from '@signaldb/query-kit/time';
 import { type Field, type FieldExpression, formatExpression, isOfSpanAlone } from '@signaldb/traceql';
 import { selectSpans } from './filter/select-spans.ts';
 import { FirstValues } from './first-values.ts';
 import { pathsOfExpression, pathsOfField } from './run/paths.ts';
 import { type Found, PipelineRun, type PipelineRunOptions, type SpansOfTenant } from './run/pipeline-run.ts';
+import { groupsAhead } from './run/read-ahead.ts';
 import { groupsOfFiles, type SpanFile } from './run/span-file.ts';
 import { readSpans, type SpanGroup } from './run/span-group.ts';
 import { partNames } from './run/summary-format.ts';
@@ -186,15 +187,13 @@ async function addValuesOfGroups(
 ): Promise<void> {
   const [key, paths] = [`all values of ${formatExpression(field)}`, pathsOfField(field)];
   const known = ({ rows }: SpanGroup) => rows.known<readonly FieldValue[]>(key)?.value;
-  const isNeeded = (group: SpanGroup): boolean => known(group) === undefined;
-  const readAfter = readAhead({ groups, paths: () => paths, isNeeded, bytesMax: traceLimit?.sideBytesMax, signal });
+  const pathsOf = (group: SpanGroup) => (known(group) ? undefined : paths);
   const slice = new TimeSlice(signal);
-  for (const [i, group] of groups.entries()) {
+  for await (const [group] of groupsAhead(groups, { pathsOf, bytesMax: traceLimit?.sideBytesMax, signal })) {
     const kept = known(group);
     for (const value of kept ?? []) found.add(value);
     if (kept) continue;
     await slice.pause();
-    readAfter(i);
     const spans = await readSpans(group, paths, signal);
     const hadFew = found.last === undefined;
     const value: FieldValue[] = [];

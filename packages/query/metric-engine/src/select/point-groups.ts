@@ -1,7 +1,9 @@
 // The row groups that a query reads, and their indexes.
+
 import type { RowGroup } from '@signaldb/columns';
 import type { Selection, StoredSeries } from '@signaldb/promql';
 import type { TimeSlice } from '@signaldb/query-kit';
+import { readAhead } from '@signaldb/query-kit';
 import { type Metric, namingPaths } from '../rows/metric.ts';
 import { buildIndex, sourcePaths } from '../series-index/build-index.ts';
 import { bytesOfSummary, type GroupIndex, type GroupSummary } from '../series-index/group-index.ts';
@@ -168,19 +170,10 @@ export async function fetchAhead<Item, Fetched>(
   fetch: (item: Item) => Promise<Fetched>,
   use: (item: Item, fetched: Fetched) => void,
 ): Promise<void> {
-  const pending: (readonly [Item, Promise<Fetched>])[] = [];
-  const useFirst = async () => {
-    const [item, fetching] = pending.shift()!;
-    use(item, await fetching);
+  for await (const [item, fetched] of readAhead(items, { open: fetch, aheadMax: () => aheadMax })) {
+    use(item, fetched);
     await slice.pause();
-  };
-  for (const item of items) {
-    const fetching = fetch(item);
-    // A failure is reported when it is this item's turn.
-    fetching.catch(() => {});
-    if (pending.push([item, fetching]) > aheadMax) await useFirst();
   }
-  while (pending.length > 0) await useFirst();
 }
 
 export const overlaps = ({ minTimeMs, maxTimeMs }: GroupSummary, { startMs, endMs }: Times): boolean =>

@@ -1,4 +1,4 @@
-import { allRows, isEmpty, type Mask, readAhead, TimeSlice } from '@signaldb/query-kit';
+import { allRows, isEmpty, type Mask, TimeSlice } from '@signaldb/query-kit';
 import { type FieldExpression, isOfSpanAlone, type Pipeline, planOf } from '@signaldb/traceql';
 import { mayMatch } from '../filter/may-match.ts';
 import { selectSpans } from '../filter/select-spans.ts';
@@ -8,6 +8,7 @@ import type { GroupTraces } from '../spans/group-traces.ts';
 import type { Spans } from '../spans/spans.ts';
 import { gatherTraces } from './gather-traces.ts';
 import { pathsOfExpression } from './paths.ts';
+import { groupsAhead } from './read-ahead.ts';
 import { keptSelection, keyOfQuery, selectsNothing } from './selections.ts';
 import { readSpans, type SpanGroup } from './span-group.ts';
 import { TraceLimit } from './trace-limit.ts';
@@ -104,20 +105,13 @@ export class PipelineRun {
     // The ids of spans are a third of a file. While no span matches, only the columns of the condition are fetched.
     const tested = this.#found && pathsOfExpression(this.#found);
     let isMatching = true;
-    const readAfter = readAhead({
-      groups,
-      paths: (group) => (isMatching ? paths(group) : tested!),
-      isNeeded: willRead,
-      bytesMax: this.#options.limit?.sideBytesMax,
-      signal,
-    });
-    for (const [i, group] of groups.entries()) {
+    const pathsOf = (group: SpanGroup) => (!willRead(group) ? undefined : isMatching ? paths(group) : tested);
+    for await (const [group] of groupsAhead(groups, { pathsOf, bytesMax: this.#options.limit?.sideBytesMax, signal })) {
       const next = begin?.(group) ?? 'read';
       if (next === 'stop') return;
       signal?.throwIfAborted();
       await this.#slice.pause();
       if (next === 'skip' || !selectsSome(group)) continue;
-      readAfter(i);
       let spans = await readSpans(group, isMatching ? paths(group) : tested!, signal);
       const candidates = this.#found
         ? keptSelection(spans, this.#foundKey, () => selectSpans(spans, this.#found))
@@ -126,7 +120,8 @@ export class PipelineRun {
       if (hasCandidates && !isMatching) spans = await readSpans(group, paths(group), signal);
       isMatching = hasCandidates || tested === undefined;
       if (hasCandidates) yield* this.#findInGroup(group, spans, candidates);
-      else if (ruleOut && this.#found) ruledOut ??= new Set(await ruleOut(groups.slice(i + 1), this.#found));
+      else if (ruleOut && this.#found)
+        ruledOut ??= new Set(await ruleOut(groups.slice(groups.indexOf(group) + 1), this.#found));
     }
   }
 

@@ -69,7 +69,11 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
         inspected.add(group);
         return 'read';
       };
-      const visits: Visits = { begin, ruleOut: (later, condition) => ruleOut(ofLargeFiles(later), condition, signal) };
+      const visits: Visits = {
+        begin,
+        isNeeded: (group) => !ranking.isComplete(group),
+        ruleOut: (later, condition) => ruleOut(ofLargeFiles(later), condition, signal),
+      };
       for await (const found of run.findIn(ranking.order(groups), visits)) {
         const countsOwn = query.wantsTotal && found.group !== undefined;
         ranking.add(found, countsOwn ? await (await placesOfAll()).sharedIn(found.group) : undefined);

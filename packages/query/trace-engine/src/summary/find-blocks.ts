@@ -1,5 +1,5 @@
 // Divides the files of a query into blocks of summaries and row groups that have to be scanned, and fetches the blocks.
-import { TimeSlice } from '@signaldb/query-kit';
+import { readAhead, TimeSlice } from '@signaldb/query-kit';
 import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { Part } from '@signaldb/side-files/summary';
 import { type SpanFile, summariesOf } from '../run/span-file.ts';
@@ -60,15 +60,9 @@ export async function visitBlocks<Use extends BlockUse>(
   signal: AbortSignal | undefined,
 ): Promise<Map<SpanGroup, Use & { readonly block: SpanBlock }>> {
   const slice = new TimeSlice(signal);
-  const fetching: ReturnType<typeof fetchParts>[] = [];
   const scanned = new Map<SpanGroup, Use & { readonly block: SpanBlock }>();
-  for (const [i, { file, blocks }] of found.entries()) {
-    for (const next of found.slice(i + fetching.length, i + filesAhead)) {
-      fetching.push(fetchParts(next));
-      // If this fails, the query learns it when it gets to the file.
-      fetching.at(-1)!.catch(() => {});
-    }
-    const parts = await fetching.shift()!;
+  const ahead = { open: (one: FoundBlocks<Use>) => fetchParts(one), aheadMax: () => filesAhead };
+  for await (const [{ file, blocks }, parts] of readAhead(found, ahead)) {
     if (parts === undefined) {
       for (const group of await file.groups())
         for (const use of blocks) if (isIn([use.block], group)) scanned.set(group, use);
