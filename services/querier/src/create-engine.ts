@@ -217,7 +217,7 @@ export function createEngine(
     async startSql(others, stop) {
       isSqlStarting = true;
       const signal = AbortSignal.any([stop, AbortSignal.timeout(sqlStartMsMax)]);
-      await orAborted(startSql(catalog, sql, others, signal), signal).catch(onError);
+      await orAborted(startSql({ catalog, sql, onError }, others, signal), signal).catch(onError);
       isSqlStarting = false;
     },
     probes,

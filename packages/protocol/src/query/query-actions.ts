@@ -103,13 +103,15 @@ export const checkReady: Action<object, never> = {
   result: answerMessage('answer to ready', z.never()),
 };
 
+// Clients hold tickets that are sealed with the same key as actions, so no ticket may pass for this request.
+const sqlTenantsRequest = requestMessage('sql_tenants request', fields({ allTenants: z.literal(true) }));
 const sqlTenant = answerMessage('answer to sql_tenants', fields({ tenant: tenantName }));
 
 /** Each result is a tenant that has an SQL process. A new querier asks this of the others. */
-export const listSqlTenants: Action<object, Content<typeof sqlTenant>> = {
+export const listSqlTenants: Action<Content<typeof sqlTenantsRequest>, Content<typeof sqlTenant>> = {
   type: 'sql_tenants',
   description: 'lists the tenants that have an SQL process, the most recently used first',
-  request: emptyRequest,
+  request: sqlTenantsRequest,
   result: sqlTenant,
 };
 

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
+import type { FlightAction } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { listSqlTenants } from '@signaldb/protocol';
+import { listSqlTenants, ticketMessage } from '@signaldb/protocol';
 import { tracesOf } from '../testing/spans.ts';
 import { TestQuerier } from '../testing/test-querier.ts';
 import { TestWorld } from '../testing/test-world.ts';
@@ -24,19 +25,29 @@ it('is not ready until it has started SQL for the tenants that use it in another
     await world.write('traces', tracesOf([{ trace: 'a', id: '1' }]));
     await world.commit();
     await engine.startSql([old], signal);
-    expect(await replacement.call(listSqlTenants, {})).toEqual([]);
+    expect(await replacement.call(listSqlTenants, { allTenants: true })).toEqual([]);
 
     await old.sql('SELECT 1');
     await old.sql('SELECT 1', { tenant: 'shop' });
     await engine.startSql([failing(Status.UNIMPLEMENTED)], signal);
-    expect(await replacement.call(listSqlTenants, {})).toEqual([]);
+    expect(await replacement.call(listSqlTenants, { allTenants: true })).toEqual([]);
 
-    const started = engine.startSql([failing(Status.UNAVAILABLE), old], signal);
+    let calls = 0;
+    const late = {
+      doAction: (action: FlightAction) => (calls++ === 0 ? failing(Status.UNAVAILABLE) : old).doAction(action),
+    };
+    const started = engine.startSql([replacement, late], signal);
     expect(await engine.probes.tables.check()).toBe('the first SQL query is running');
     await started;
     expect(await engine.probes.tables.check()).toBeUndefined();
-    expect(await replacement.call(listSqlTenants, {})).toEqual([{ tenant: 'default' }, { tenant: 'shop' }]);
+    expect(await replacement.call(listSqlTenants, { allTenants: true })).toEqual([
+      { tenant: 'default' },
+      { tenant: 'shop' },
+    ]);
     expect(errors).toEqual([]);
+
+    const body = ticketMessage.encode({ kind: 'sql', tenant: 'shop', sql: 'SELECT 1' });
+    await expect(Array.fromAsync(old.doAction({ type: listSqlTenants.type, body }))).rejects.toThrow('all_tenants');
   } finally {
     await Promise.all([engine.close(), old.engine.close()]);
     await world.close();

@@ -4,7 +4,7 @@ import type { FlightClient } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { Catalog } from '@signaldb/iceberg';
 import { callAction, listSqlTenants } from '@signaldb/protocol';
-import { createBackoff } from '@signaldb/runtime/async';
+import { retry } from '@signaldb/runtime/async';
 import { signalNames, signals } from '@signaldb/tables';
 import { Outcome } from '../query/outcome.ts';
 import type { SqlService } from './sql-service.ts';
@@ -12,35 +12,42 @@ import type { SqlService } from './sql-service.ts';
 export type OtherQuerier = Pick<FlightClient, 'doAction'>;
 
 /** A network policy may take some seconds to admit a new pod. */
-const askMsMax = 5000;
+const askMsMax = 4000;
 
-/** The tenants with an SQL process in the first querier that responds, the most recently used first. */
-async function sqlTenantsOf(others: readonly OtherQuerier[], stop: AbortSignal): Promise<string[]> {
+/** The tenants with an SQL process in the queriers that respond. */
+async function sqlTenantsOf(others: readonly OtherQuerier[], stop: AbortSignal): Promise<Set<string>> {
   const signal = AbortSignal.any([stop, AbortSignal.timeout(askMsMax)]);
+  const when = (error: unknown) => error instanceof GrpcError && error.code === Status.UNAVAILABLE;
   const ask = (other: OtherQuerier) =>
-    callAction(other, listSqlTenants, {}, { signal }).catch((error: unknown) => {
-      if (error instanceof GrpcError && error.code === Status.UNIMPLEMENTED) return [];
-      throw error;
-    });
-  for (const backoff = createBackoff(); !signal.aborted; await backoff.wait(signal)) {
-    const found = await Promise.any(others.map(ask)).catch(() => undefined);
-    if (found) return found.map(({ tenant }) => tenant);
-  }
-  return [];
+    retry(() => callAction(other, listSqlTenants, { allTenants: true }, { signal }), {
+      when,
+      signal,
+      backoff: {},
+    }).catch(() => []);
+  const found = await Promise.all(others.map(ask));
+  return new Set(found.flat().map(({ tenant }) => tenant));
+}
+
+export interface StartSqlDeps {
+  readonly catalog: Pick<Catalog, 'listTables'>;
+  readonly sql: Pick<SqlService, 'query'>;
+  readonly onError: (error: unknown) => void;
 }
 
 /** Runs a small query for each tenant that uses SQL in another querier. */
 export async function startSql(
-  catalog: Pick<Catalog, 'listTables'>,
-  service: Pick<SqlService, 'query'>,
+  deps: StartSqlDeps,
   others: readonly OtherQuerier[],
   signal: AbortSignal,
 ): Promise<void> {
-  for (const tenant of await sqlTenantsOf(others, signal)) {
-    // A tenant that has never written has no namespace.
-    const names = await catalog.listTables(tenant).catch((): string[] => []);
-    const table = signalNames.flatMap((name) => signals[name].tables).find(({ name }) => names.includes(name));
-    const sql = table ? `SELECT count(*) FROM ${table.name} WHERE ${table.timeColumn} > ago('5 seconds')` : 'SELECT 1';
-    for await (const _ of service.query({ kind: 'sql', tenant, sql }, new Outcome(), signal));
-  }
+  for (const tenant of await sqlTenantsOf(others, signal)) await queryOnce(deps, tenant, signal).catch(deps.onError);
+}
+
+async function queryOnce(deps: StartSqlDeps, tenant: string, signal: AbortSignal): Promise<void> {
+  signal.throwIfAborted();
+  // A tenant that has never written has no namespace.
+  const names = await deps.catalog.listTables(tenant).catch((): string[] => []);
+  const table = signalNames.flatMap((name) => signals[name].tables).find(({ name }) => names.includes(name));
+  const sql = table ? `SELECT count(*) FROM ${table.name} WHERE ${table.timeColumn} > ago('5 seconds')` : 'SELECT 1';
+  for await (const _ of deps.sql.query({ kind: 'sql', tenant, sql }, new Outcome(), signal));
 }
