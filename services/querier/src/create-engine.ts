@@ -176,12 +176,13 @@ export function createEngine(
   };
   const onError = (err: unknown) => logger.debug({ err }, 'a step of preloading has failed');
   let promqlQueries = 0;
+  const firstPromql = new AbortController();
   const serving: FlightServiceOptions = {
     config,
     guard,
     inFlight: queries,
     answer(ticket, run) {
-      if (ticket.kind === 'promql') promqlQueries++;
+      if (ticket.kind === 'promql' && promqlQueries++ === 0) firstPromql.abort();
       return threads.placement.answer(ticket, run);
     },
     tail: engines.tail,
@@ -213,7 +214,11 @@ export function createEngine(
   return {
     warmUp: (options) =>
       warmUp({ catalog, hasMetrics, scratchQuerier, queries, answered: () => promqlQueries, onError }, options),
-    preload: (signal) => preload({ catalog, engines, queries, scratchAnswers, scratchQuerier, onError }, signal),
+    preload: (signal) =>
+      preload(
+        { catalog, engines, queries, scratchAnswers, scratchQuerier, firstPromql: firstPromql.signal, onError },
+        signal,
+      ),
     async startSql(others, stop) {
       isSqlStarting = true;
       const signal = AbortSignal.any([stop, AbortSignal.timeout(sqlStartMsMax)]);

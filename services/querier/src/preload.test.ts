@@ -44,3 +44,17 @@ it('reads the newest files of a few tenants, so that their first query finds the
     await querier.close();
   }
 });
+
+it('runs no sample queries of metrics once a client has sent one', async () => {
+  const querier = new TestQuerier(world);
+  const ticket = { kind: 'promql', tenant: 'default', q: 'g', startMs: nowMs, endMs: nowMs } as const;
+  await querier.engine.local.answer(ticket, { signal: new AbortController().signal, timeoutMs: 60_000, tooLong: '' });
+  const get = jest.spyOn(world.store, 'get');
+  try {
+    expect(await querier.engine.preload(new AbortController().signal)).toContain('metrics');
+    expect(get.mock.calls.filter(([key]) => /^default\/metrics.*\.parquet$/.test(key))).toEqual([]);
+  } finally {
+    get.mockRestore();
+    await querier.close();
+  }
+});

@@ -19,6 +19,8 @@ export interface PreloadDeps extends Pick<WarmUpDeps, 'scratchQuerier'> {
   readonly queries: Pick<InFlight, 'drained'>;
   /** Creates engines whose caches are dropped afterwards. They run the queries that make V8 compile the code. */
   readonly scratchAnswers: () => Answers;
+  /** Aborts at the first PromQL query of a client or rule, which sample queries would only delay. */
+  readonly firstPromql: AbortSignal;
   /** A step has failed. Queries that need the same data report that to their clients. */
   readonly onError: (error: unknown) => void;
 }
@@ -88,6 +90,12 @@ export async function preload(deps: PreloadDeps, abort: AbortSignal): Promise<Se
     return work({ outcome: new Outcome(), signal }).catch((error) => void (signal.aborted || onError(error)));
   }
 
+  async function sampleMetrics(range: Range, run: QueryRun): Promise<void> {
+    const signal = AbortSignal.any([run.signal, deps.firstPromql]);
+    const unlessAborted = (error: unknown) => void (signal.aborted || onError(error));
+    await querySamples({ ...deps, onError: unlessAborted }, inMs(range), signal).catch(unlessAborted);
+  }
+
   /** Lists the newest committed files, and reads their footers. */
   async function openNewest(tenant: string, signal: SignalName): Promise<TableFile[]> {
     const tables = signals[signal].tables.map(({ name }) => name);
@@ -130,7 +138,7 @@ export async function preload(deps: PreloadDeps, abort: AbortSignal): Promise<Se
       if (found.has(signal)) continue;
       found.add(signal);
       const range = rangeOf(tenant, files, sampleRows[signal]);
-      if (signal === 'metrics') await attempt((run) => querySamples(deps, inMs(range), run.signal));
+      if (signal === 'metrics') await attempt((run) => sampleMetrics(range, run));
       else
         for (const ticket of sampleTickets(signal, range))
           await attempt((run) => splitOf(ticket).then(() => answerTicket(scratchAnswers(), ticket, run)), sampleMsMax);
