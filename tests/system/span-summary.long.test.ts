@@ -3,6 +3,7 @@ import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
+import type { TableMetadata } from '@signaldb/iceberg';
 import { createSystemClient } from './client.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import { shopTrace } from './shop-trace.ts';
@@ -72,7 +73,7 @@ it('counts spans from the summaries that queries have asked for, and scans if th
   await user.close();
 });
 
-it('builds summaries right after an import, and at light load writes one hot file for each commit', async () => {
+it('summarizes imported logs at once but no spans unasked, and at light load writes one hot file for each commit', async () => {
   const flags = { signaldb: ['--writer-maintenance-interval-ms', '1h', '--writer-commit-interval-ms', '2s'] };
   cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags });
   await cluster.ready();
@@ -97,9 +98,26 @@ it('builds summaries right after an import, and at light load writes one hot fil
   expect(hot.length).toBeLessThanOrEqual((await committed()).length + 1);
 
   for (let i = 0; i < 10; i++) await send(26_000);
-  await until(
+  const spansUrl = `http://127.0.0.1:${cluster.ports.flowctlHttp}/v1/namespaces/default/tables/traces`;
+  await until(async () => {
+    const { metadata } = (await (await fetch(spansUrl)).json()) as { metadata: TableMetadata };
+    return metadata.snapshots.some(({ summary }) => Number(summary['total-records']) > 260_000);
+  }, 'the commit of the spans');
+  const logRecords = new Array(26_000).fill({ body: { stringValue: 'imported' } });
+  for (let i = 0; i < 10; i++) {
+    logRecords[0] = { body: { stringValue: `request ${i}` } }; // Equal requests would be stored once.
+    const response = await fetch(`http://127.0.0.1:${cluster.ports.otlpHttp}/v1/logs`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ resourceLogs: [{ scopeLogs: [{ logRecords }] }] }),
+    });
+    expect(response.status).toBe(200);
+  }
+  // Maintenance has visited the spans before the logs.
+  const summaries = await until(
     async () => filesIn('warehouse', '**', '*.summaries'),
     ({ length }) => length > 0,
   );
+  expect(summaries.filter((path) => !path.includes('/logs'))).toEqual([]);
   await user.close();
 });

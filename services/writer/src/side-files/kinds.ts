@@ -29,7 +29,7 @@ export const kinds: Readonly<Record<string, Builder>> = {
     build: async (file) => (await import('@signaldb/trace-engine/build-summary')).buildSummary(file),
     merge: async (parts) => (await import('@signaldb/side-files/summary')).mergeSummaries(parts),
     rowsMin: summarizedRowsMin,
-    waitsFor: 'query or import',
+    waitsFor: 'query',
   },
   logSummary: {
     build: async (file) => (await import('@signaldb/log-engine/build-summary')).buildLogSummary(file),
