@@ -2,13 +2,21 @@
 // `npm start` and the benchmarks run it, so that they need as little memory as an installed package or an image.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  globSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '..');
 const builds = join(root, 'node_modules', '.cache', 'program');
-/** A running server loads parts of its build when it needs them, so a new build doesn't replace the last ones. */
-const buildsMax = 8;
 
 function* sourcesIn(folder: string): Generator<string> {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
@@ -20,10 +28,24 @@ function* sourcesIn(folder: string): Generator<string> {
 
 const changedMs = (path: string): number => statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0;
 
+/** Writing the mark of the calling process, which lives as long as its server, keeps a build from being deleted. */
+const markUsed = (folder: string): void => writeFileSync(join(folder, `${process.ppid}.user`), '');
+
+function isUsed(folder: string): boolean {
+  const pids = globSync('*.user', { cwd: folder }).map((name) => Number.parseInt(name, 10));
+  return pids.some((pid) => {
+    try {
+      return process.kill(pid, 0);
+    } catch (error) {
+      return (error as NodeJS.ErrnoException).code === 'EPERM';
+    }
+  });
+}
+
 function compile(folder: string): void {
-  console.error('Compiling SignalDB (once after each change of its sources) …');
-  mkdirSync(builds, { recursive: true });
   const draft = mkdtempSync(`${folder}-`);
+  markUsed(draft);
+  console.error('Compiling SignalDB (once after each change of its sources) …');
   try {
     execFileSync(process.execPath, [join(root, 'scripts', 'build.ts'), 'signaldb', draft], { stdio: [0, 2, 2] });
     writeFileSync(join(draft, 'package.json'), '{ "type": "module" }');
@@ -33,13 +55,21 @@ function compile(folder: string): void {
     // Another process may have compiled the same sources meanwhile.
     if (!existsSync(folder)) throw error;
   }
-  const all = readdirSync(builds).map((name) => join(builds, name));
-  for (const old of all.sort((a, b) => changedMs(b) - changedMs(a)).slice(buildsMax))
-    rmSync(old, { recursive: true, force: true });
+  // A running server loads parts of its build when it needs them.
+  for (const other of readdirSync(builds).map((name) => join(builds, name)))
+    if (other !== folder && !isUsed(other)) rmSync(other, { recursive: true, force: true });
 }
 
 const sources = ['packages', 'services', 'proto'].flatMap((name) => [...sourcesIn(join(root, name))]);
 const stamps = [...sources, join(root, 'scripts', 'build.ts'), join(root, 'pnpm-lock.yaml')].map(changedMs);
 const folder = join(builds, createHash('sha256').update(stamps.join()).digest('hex').slice(0, 16));
-if (!existsSync(folder)) compile(folder);
-console.log(join(folder, 'main.js'));
+try {
+  mkdirSync(builds, { recursive: true });
+  if (!existsSync(folder)) compile(folder);
+  markUsed(folder);
+  console.log(join(folder, 'main.js'));
+} catch (error) {
+  if (!['EACCES', 'EPERM', 'EROFS'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+  console.error(`${builds} is not writable, so SignalDB runs from its sources, which takes more memory.`);
+  console.log(join(root, 'services', 'signaldb', 'src', 'main.ts'));
+}
