@@ -43,9 +43,10 @@ export function handedOver<T extends Int32Array<ArrayBuffer> | Uint8Array<ArrayB
   return (used * 2 >= buffer.length ? buffer.subarray(0, used) : buffer.slice(0, used)) as T;
 }
 
-/** The initial capacity for the next batch: that of the last one, or less if it was far too large. */
+/** The initial capacity for the next batch: a little more than recent ones needed. Spare room stays with a batch. */
 export function nextCapacity(capacity: number, used: number): number {
-  return used * 8 < capacity ? capacity >> 1 : capacity;
+  const wanted = Math.ceil(used * 1.125);
+  return used * 1.5 < capacity ? Math.max(wanted, Math.floor(capacity * 0.7)) : Math.max(wanted, capacity);
 }
 
 /** Sets the offsets of the rows (rows, row] to the start of row `rows`, so that they are empty. */

@@ -71,6 +71,7 @@ export class TableBuilder {
 
   /** The size of the rows in bytes. */
   get bytes(): number {
+    if (this.rows === 0) return 0; // Most builders of metrics have none.
     let bytes = 0;
     for (const column of this.#columns.values()) bytes += column.byteLength;
     for (const key of this.#attributeColumns.active) bytes += key.column!.byteLength;

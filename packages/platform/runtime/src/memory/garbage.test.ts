@@ -34,6 +34,8 @@ it('collects garbage only in a quiet or large process that has grown, and not ag
 
   expect(after({ used: 20, garbage: 40 }, 'anyProcess')).toEqual([5, 60]);
   expect(after({ garbage: 60 }, 'idleThread')).toEqual([6, 20]);
+  expect(after({ garbage: 20 }, 'busyThread')).toEqual([6, 40]);
+  expect(after({ garbage: 30 }, 'busyThread')).toEqual([7, 20]);
 });
 
 it('collects when tracked memory is released, not while it grows', () => {

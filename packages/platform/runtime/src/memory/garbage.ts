@@ -16,6 +16,7 @@ const thresholds = {
   anyProcess: (least: number) => Math.max(768 * MiB, 1.15 * least),
   // A thread's heap is small, so a collection takes about 10 ms.
   idleThread: (least: number) => least + Math.max(4 * MiB, least / 4),
+  busyThread: (least: number) => least + Math.max(24 * MiB, least / 2),
 };
 
 /** The memory of a process or of a thread. */
@@ -117,9 +118,14 @@ export function keepThreadSmall(dropUnused?: () => void): void {
   }, checkMs).unref();
 }
 
+/** Call this between two large tasks of a worker thread, when little of its memory is in use. */
+export function tidyBetweenTasks(): void {
+  thread.collectIfGrown('busyThread');
+}
+
 /**
  * Makes V8 collect early in the threads that start from now on. They would otherwise have the main thread's limit, with
- * which each of them gathers 160 MB of garbage.
+ * which each of them gathers over 100 MB of garbage.
  */
 export function limitGarbageOfThreads(): void {
   v8.setFlagsFromString('--initial-old-space-size=48');

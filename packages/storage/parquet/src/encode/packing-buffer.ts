@@ -60,11 +60,11 @@ class PackingBuffer implements Allocator {
 }
 
 const bufferBytesMax = 128 << 20;
-const granule = 1 << 20;
 
 /**
- * The buffer that is filled for a thread, for one call after the other. Its size follows the recent demand. A buffer that
- * is replaced stays in memory until both threads have collected their garbage, so it is replaced rarely.
+ * The buffer that is filled for a thread, for one call after the other. Pages that were never written take no memory, so
+ * it has its full size from the second call on. It is replaced when most of the written pages are no longer needed, and
+ * then stays in memory until both threads have collected their garbage.
  *
  * Nothing is transferred in either direction. After a thread's first transfer, V8 discards its optimized code, and from
  * then on checks at each access of a typed array whether the buffer is still there.
@@ -72,18 +72,21 @@ const granule = 1 << 20;
 export class SharedPackingBuffer {
   #buffer = new SharedArrayBuffer(0);
   #wanted = 0;
+  #written = 0;
 
   /** Arrays from earlier calls must not be used from now on. */
   take(): PackingBuffer {
-    const { byteLength } = this.#buffer;
-    // Pages that were never written take no memory, so room to grow costs nothing.
-    const size = Math.min(Math.ceil((2 * this.#wanted) / granule) * granule, bufferBytesMax);
-    if (byteLength < Math.min(this.#wanted, size) || byteLength > 4 * size) this.#buffer = new SharedArrayBuffer(size);
+    const isMissing = this.#wanted > 0 && this.#buffer.byteLength === 0;
+    if (isMissing || this.#written > 4 * this.#wanted) {
+      this.#buffer = new SharedArrayBuffer(bufferBytesMax);
+      this.#written = 0;
+    }
     return new PackingBuffer(this.#buffer);
   }
 
   /** Records how much of the buffer was needed. */
   note({ bytesWanted }: PackingBuffer): void {
     this.#wanted = Math.max(bytesWanted, this.#wanted * 0.9);
+    this.#written = Math.max(bytesWanted, this.#written);
   }
 }
