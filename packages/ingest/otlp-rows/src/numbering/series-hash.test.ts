@@ -10,6 +10,8 @@ const digits = (places: number[], base: number, first: number) => (bytes: Uint8A
   for (let i = 0, rest = number; i < places.length; i++, rest = Math.floor(rest / base))
     bytes[places[i]!] = first + (rest % base);
 };
+// If two prefixes collide by chance, so do all of their continuations. One seed in some hundreds does that, so it is fixed.
+const start = Object.assign(new SeriesHash(), { a: 1, b: 2, c: 3 });
 const topBytes = Array.from({ length: 18 }, (_, i) => 4 * i + 3);
 
 it.each([
@@ -24,13 +26,13 @@ it.each([
   const lanes = [0, 1, 2].map(() => new Int32Array(count));
   for (let i = 0; i < count; i++) {
     write(wire.bytes, i);
-    hash.reset(1);
+    hash.copy(start);
     hash.addBytes(wire, 0, wire.size);
     lanes[0]![i] = hash.a;
     lanes[1]![i] = hash.b;
     lanes[2]![i] = hash.c;
   }
-  // By chance, there are 8 in each lane, and more than 50 less than once in 10^20 runs.
+  // By chance, there are about 8 in each lane.
   for (const lane of lanes) expect(lane.sort().filter((value, i) => value === lane[i + 1]).length).toBeLessThan(50);
 });
 
