@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { readStoreRecord } from '@signaldb/iceberg';
 import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
 import type { Logger } from '@signaldb/runtime';
 import { readIfExists, replaceFile } from '@signaldb/runtime';
+import { retry } from '@signaldb/runtime/async';
 import { hasOwnState, nodeFile } from '../journal/state-files.ts';
 
 /** The identity of a node among the others. It stays the same as long as the node keeps its folder. */
@@ -25,8 +25,6 @@ export interface IdentityOptions {
   readonly store: ObjectStore;
   readonly logger: Logger;
 }
-
-const retryMs = 2000;
 
 /**
  * Reads the identity of this node, or decides it on its first start. A node without a folder may have lost it, and with
@@ -52,14 +50,11 @@ export async function openIdentity(options: IdentityOptions): Promise<Identity> 
 }
 
 async function isStoreInUse({ store, logger }: IdentityOptions): Promise<boolean> {
-  for (;;) {
-    try {
-      await store.ready();
-      return (await readStoreRecord(store)) !== undefined;
-    } catch (error) {
-      if (!(error instanceof ObjectStoreError && error.retryable)) throw error;
-      logger.warn({ err: error }, 'waiting for the object store');
-      await pause(retryMs);
-    }
+  function when(error: unknown): boolean {
+    if (!(error instanceof ObjectStoreError && error.retryable)) return false;
+    logger.warn({ err: error }, 'waiting for the object store');
+    return true;
   }
+  const read = () => store.ready().then(() => readStoreRecord(store));
+  return (await retry(read, { when, backoff: { firstMs: 1000 } })) !== undefined;
 }

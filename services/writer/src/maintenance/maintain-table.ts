@@ -89,7 +89,7 @@ export async function maintainTable(
     if (!(retention.reason instanceof RangeError)) throw retention.reason;
     warnRarely(context, table, visits, 'the retention of a table cannot be applied', retention.reason);
   }
-  const isCompact = groups === 0 && !visits.compaction.awaitsRest;
+  const isCompact = groups === 0 && !visits.compaction.awaitsIdle;
   const isDone = isCompact && (retention.status === 'rejected' || !retention.value);
   visits.done = isDone ? table.state.base['metadata-location'] : undefined;
 }

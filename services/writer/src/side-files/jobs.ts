@@ -60,19 +60,3 @@ export const jobs = {
 const diskReader = (path: string): ByteReader => blockingReader(path, statSync(path).size);
 
 export type Jobs = typeof jobs;
-
-export interface JobRequest {
-  readonly name: keyof Jobs;
-  readonly job: SortJob & RegroupJob & SideFileJob;
-}
-
-export type JobReply =
-  | { readonly result: unknown }
-  | {
-      readonly error: {
-        readonly name: string;
-        readonly message: string;
-        readonly code?: string;
-        readonly syscall?: string;
-      };
-    };

@@ -24,8 +24,8 @@ interface TableRows extends Pick<IndexedTable, 'files' | 'replaced'> {
 
 interface CompactKeysOptions {
   /** Whether nobody writes to the table at the moment, so that rows which are left out now aren't soon followed by others. */
-  readonly isAtRest: boolean;
-  readonly isLeftAlone: (file: DataFile) => boolean;
+  readonly isIdle: boolean;
+  readonly isExcluded: (file: DataFile) => boolean;
 }
 
 /** Compacts one group of files. Returns false if there is none. */
@@ -68,12 +68,12 @@ async function estimateRows({ store, reader }: MaintenanceContext, metadata: Tab
 function chooseGroup(
   { config }: MaintenanceContext,
   { files, replaced, deletedByValue }: TableRows,
-  { metadata, isAtRest, isLeftAlone }: CompactKeysOptions & { readonly metadata: TableMetadata },
+  { metadata, isIdle, isExcluded }: CompactKeysOptions & { readonly metadata: TableMetadata },
 ): DataFile[] | undefined {
-  const own = files.filter((file) => file['file-format'] === 'PARQUET' && !isLeftAlone(file));
+  const own = files.filter((file) => file['file-format'] === 'PARQUET' && !isExcluded(file));
   const isSmall = (file: DataFile) => file['file-size-in-bytes'] < config.compactFileBytesMax;
   const isWasteful = (file: DataFile) => {
-    const shareMin = !isAtRest ? deletedShareMin : isSmall(file) ? 0 : restingShareMin;
+    const shareMin = !isIdle ? deletedShareMin : isSmall(file) ? 0 : restingShareMin;
     return (replaced.get(file['file-path']) ?? 0) > file['record-count'] * shareMin;
   };
   for (const group of Map.groupBy(own, partitionKey).values()) {
@@ -84,7 +84,7 @@ function chooseGroup(
     for (const alike of Map.groupBy(group.filter(isSmall), sizeClass).values())
       if (alike.length >= filesMin) return atOnce([...new Set([...alike, ...wasteful])], (file) => file);
     // Otherwise, a small file whose rows are replaced repeatedly would be rewritten in each round.
-    if (wasteful.some((file) => isAtRest || !isSmall(file))) return atOnce(wasteful, (file) => file);
+    if (wasteful.some((file) => isIdle || !isSmall(file))) return atOnce(wasteful, (file) => file);
   }
   const outdated = own.filter((file) => formerVersionIds.some((id) => file['value-counts']?.has(id)));
   const [first] = Map.groupBy(outdated, partitionKey).values();

@@ -14,6 +14,7 @@ import {
   totalBytes,
 } from '@signaldb/iceberg';
 import { freeDiskBytes } from '@signaldb/runtime';
+import { retry } from '@signaldb/runtime/async';
 import { isSortedFile } from '@signaldb/tables';
 import { isOfFormerSpec, isOfMergedHours } from '../../columns/partitioning.ts';
 import { NotRewritableError } from '../../files/foreign-files.ts';
@@ -44,7 +45,7 @@ export const compactionMemory = { memoryLimit: '256MB', threads: 1, settings: { 
 /** What is remembered about a table between two compactions. */
 export interface CompactionNotes {
   /** The paths of data files that can't be compacted. They stay as they are. */
-  readonly leftAlone: Set<string>;
+  readonly excluded: Set<string>;
   /** The paths of files of metrics or logs that can't be sorted. They are compacted like those of other tables. */
   readonly unsortable: Set<string>;
   /** The paths of files that can't be merged with those of other hours. */
@@ -61,14 +62,14 @@ export interface CompactionNotes {
   /** The table's name mapping. With another one, these files are tried again. */
   mapping: string | undefined;
   readonly smallFiles: SmallFiles;
-  /** For a primary-key table that had nothing to compact: its metadata file, whether it was at rest, and the day. */
+  /** For a primary-key table that had nothing to compact: its metadata file, whether it was idle, and the day. */
   keysDone: string | undefined;
   /** Whether there will be more to compact later, even without a further commit. */
-  awaitsRest: boolean;
+  awaitsIdle: boolean;
 }
 
 export const newCompactionNotes = (): CompactionNotes => ({
-  leftAlone: new Set(),
+  excluded: new Set(),
   unsortable: new Set(),
   unmergeable: new Set(),
   hours: new HourStates(),
@@ -77,7 +78,7 @@ export const newCompactionNotes = (): CompactionNotes => ({
   mapping: undefined,
   smallFiles: new Map(),
   keysDone: undefined,
-  awaitsRest: false,
+  awaitsIdle: false,
   isByHand: false,
   hasBurstEnded: false,
   wasImported: false,
@@ -95,45 +96,45 @@ export async function compactTable(
 ): Promise<boolean> {
   const { metadata } = table.state;
   if (!takesRows(metadata)) return false;
-  const leftAlone = new FilesLeftAlone(context, table, notes.leftAlone);
-  if (notes.mapping !== metadata.properties[nameMappingProperty]) notes.leftAlone.clear();
+  const excluded = new ExcludedFiles(context, table, notes.excluded);
+  if (notes.mapping !== metadata.properties[nameMappingProperty]) notes.excluded.clear();
   notes.mapping = metadata.properties[nameMappingProperty];
   if (hasUniqueKeys(metadata)) {
-    const isAtRest = isResting(context, metadata);
-    notes.awaitsRest = !isAtRest && currentSnapshot(metadata)?.summary['total-position-deletes'] !== '0';
+    const isIdle = isIdleTable(context, metadata);
+    notes.awaitsIdle = !isIdle && currentSnapshot(metadata)?.summary['total-position-deletes'] !== '0';
     // Deletions are kept for a day, so there may be more to compact even if nobody has written.
     const day = Math.floor(context.now() / deletionsKeptMs);
-    const version = `${table.state.base['metadata-location']} ${isAtRest} ${day}`;
+    const version = `${table.state.base['metadata-location']} ${isIdle} ${day}`;
     if (notes.keysDone === version) return false;
-    const isCompacted = await compactKeyed(context, table, isAtRest, leftAlone);
+    const isCompacted = await compactKeyed(context, table, isIdle, excluded);
     notes.keysDone = isCompacted ? undefined : version;
     return isCompacted;
   }
-  notes.awaitsRest = false;
+  notes.awaitsIdle = false;
   const small = await findSmallFiles(context, table, notes.smallFiles);
   const renamed = await findRenamedFiles(context, table);
   const withDeletes = await findFilesWithDeletes(context, table);
-  leftAlone.keepOnly([...small, ...[...renamed, ...withDeletes].map(({ file }) => file)]);
-  const unsortable = new FilesLeftAlone(context, table, notes.unsortable, 'files cannot be sorted by series');
+  excluded.keepOnly([...small, ...[...renamed, ...withDeletes].map(({ file }) => file)]);
+  const unsortable = new ExcludedFiles(context, table, notes.unsortable, 'files cannot be sorted by series');
   unsortable.keepOnly(small);
   const isSortable = sortableTest(table, unsortable);
   const sortable = small.filter(isSortable);
   const lines = small.filter((file) => mayBeSortedByStream(table, file) && !unsortable.has(file));
   const policy = runPolicy(context, table, [...sortable, ...lines], notes);
-  const isQuiet = notes.hasBurstEnded || isResting(context, metadata);
+  const isQuiet = notes.hasBurstEnded || isIdleTable(context, metadata);
   const streams = chooseStreamSorts(lines, metadata, (file) => isQuiet || policy.stateOf(file) === 'finished');
   const combinable = small.filter(
     (file) => !isSortable(file) && isCombinable(table, file) && !streams.waiting.includes(file),
   );
-  notes.awaitsRest = chooseRuns(sortable, allFinished) !== undefined || streams.waiting.length > 0;
+  notes.awaitsIdle = chooseRuns(sortable, allFinished) !== undefined || streams.waiting.length > 0;
   notes.wasImported ||= notes.hasBurstEnded;
   const { isByHand, wasImported } = notes;
   const sideFiles = { postponed: shortLivedFiles(sortable, policy.stateOf), isByHand, wasImported };
   return (
-    (await rewriteSome(context, table, database, withDeletes, leftAlone)) ||
+    (await rewriteSome(context, table, database, withDeletes, excluded)) ||
     (await sortSome(context, table, database, sortable, policy, unsortable)) ||
     (streams.due !== undefined && (await sortStreams(context, table, streams.due, unsortable))) ||
-    (await combineSome(context, table, database, { small: combinable, renamed }, leftAlone)) ||
+    (await combineSome(context, table, database, { small: combinable, renamed }, excluded)) ||
     (await mergeSome(context, table, small, notes)) ||
     (await addSideFiles(context, table, notes.checked, sideFiles))
   );
@@ -154,7 +155,7 @@ async function sortStreams(
   context: MaintenanceContext,
   table: MaintainedTable,
   runs: readonly FileRun[],
-  unsortable: FilesLeftAlone,
+  unsortable: ExcludedFiles,
 ): Promise<boolean> {
   const files = runs.flatMap((run) => run.files);
   const freeBytes = await freeDiskBytes(dirname(context.hotFiles.scratchPath()));
@@ -165,7 +166,7 @@ async function sortStreams(
   return true;
 }
 
-function sortableTest(table: MaintainedTable, unsortable?: FilesLeftAlone): (file: DataFile) => boolean {
+function sortableTest(table: MaintainedTable, unsortable?: ExcludedFiles): (file: DataFile) => boolean {
   const hasSeries = seriesOrderOf(table) !== undefined;
   return (file) => hasSeries && !isOfFormerSpec(file, table.state.metadata) && !unsortable?.has(file);
 }
@@ -184,7 +185,7 @@ function runPolicy(
   const quietMs = notes.hasBurstEnded ? 0 : (config.maintenanceIntervalMs || roundMs) / 2;
   return {
     stateOf: notes.hours.look(files, metadata, { nowMs: now(), quietMs }),
-    unsortedMin: isResting(context, metadata) ? 1 : config.compactFilesMin,
+    unsortedMin: isIdleTable(context, metadata) ? 1 : config.compactFilesMin,
   };
 }
 
@@ -195,9 +196,9 @@ async function sortSome(
   database: () => Database,
   files: readonly DataFile[],
   policy: RunPolicy,
-  unsortable: FilesLeftAlone,
+  unsortable: ExcludedFiles,
 ): Promise<boolean> {
-  for (;;) {
+  return unsortable.untilCompacted(async (suspect) => {
     const possible = files.filter((file) => !unsortable.has(file));
     if (!chooseRuns(possible, policy)) return false;
     const freeBytes = await freeDiskBytes(dirname(context.hotFiles.scratchPath()));
@@ -206,23 +207,18 @@ async function sortSome(
       throw new Error(
         `metrics can't be sorted by series: the writer's disk has ${freeBytes} bytes free, and a sort needs ${freeBytesPerSortedByte} times the size of its files; free some space or enlarge the disk`,
       );
-    try {
-      await sortSeries(context, table, runs);
-      return true;
-    } catch (error) {
-      if (!(error instanceof FormerEncodingError))
-        unsortable.add(
-          error,
-          runs.flatMap((run) => run.files),
-        );
-      else if (await rewriteSome(context, table, database, [{ file: error.file, deletes: [] }], unsortable))
-        return true;
-    }
-  }
+    suspect(runs.flatMap((run) => run.files));
+    await sortSeries(context, table, runs).catch(async (error) => {
+      if (!(error instanceof FormerEncodingError)) throw error;
+      suspect([error.file]);
+      if (!(await rewriteSome(context, table, database, [{ file: error.file, deletes: [] }], unsortable))) throw error;
+    });
+    return true;
+  });
 }
 
 /** Files that can't be compacted. They aren't tried again. */
-class FilesLeftAlone {
+class ExcludedFiles {
   readonly #context: MaintenanceContext;
   readonly #table: MaintainedTable;
   readonly #paths: Set<string>;
@@ -242,6 +238,24 @@ class FilesLeftAlone {
 
   has(file: DataFile): boolean {
     return this.#paths.has(file['file-path']);
+  }
+
+  /**
+   * Repeats `compact` until it returns. It names the files that it works on with `suspect`, and these are excluded if it
+   * fails. An earlier failure, or one that may be temporary, is thrown.
+   */
+  untilCompacted(compact: (suspect: (files: readonly DataFile[]) => void) => Promise<boolean>): Promise<boolean> {
+    let suspects: readonly DataFile[] | undefined;
+    const when = (error: unknown): boolean => {
+      if (!suspects) return false;
+      this.add(error, suspects);
+      suspects = undefined;
+      return true;
+    };
+    const suspect = (files: readonly DataFile[]): void => {
+      suspects = files;
+    };
+    return retry(() => compact(suspect), { when });
   }
 
   /** Forgets all files except these. */
@@ -265,17 +279,15 @@ class FilesLeftAlone {
 async function compactKeyed(
   context: MaintenanceContext,
   table: MaintainedTable,
-  isAtRest: boolean,
-  leftAlone: FilesLeftAlone,
+  isIdle: boolean,
+  excluded: ExcludedFiles,
 ): Promise<boolean> {
-  for (;;) {
-    try {
-      return await compactKeys(context, table, { isAtRest, isLeftAlone: (file) => leftAlone.has(file) });
-    } catch (error) {
-      if (!(error instanceof NotRewritableError)) throw error;
-      leftAlone.add(error, []);
-    }
-  }
+  return excluded.untilCompacted((suspect) =>
+    compactKeys(context, table, { isIdle, isExcluded: (file) => excluded.has(file) }).catch((error) => {
+      if (error instanceof NotRewritableError) suspect([]); // The error names the file.
+      throw error;
+    }),
+  );
 }
 
 /** Rewrites files of one partition row by row, without those that other engines have deleted. Returns false if there are none. */
@@ -284,22 +296,16 @@ async function rewriteSome(
   table: MaintainedTable,
   database: () => Database,
   planned: readonly FileWithDeletes[],
-  leftAlone: FilesLeftAlone,
+  excluded: ExcludedFiles,
 ): Promise<boolean> {
-  for (;;) {
-    const group = besideFirst(planned.filter(({ file }) => !leftAlone.has(file)));
+  return excluded.untilCompacted(async (suspect) => {
+    const group = besideFirst(planned.filter(({ file }) => !excluded.has(file)));
     if (group.length === 0) return false;
-    try {
-      await using connection = database().connect();
-      await rewriteFiles(context, table, connection, group);
-      return true;
-    } catch (error) {
-      leftAlone.add(
-        error,
-        group.map(({ file }) => file),
-      );
-    }
-  }
+    suspect(group.map(({ file }) => file));
+    await using connection = database().connect();
+    await rewriteFiles(context, table, connection, group);
+    return true;
+  });
 }
 
 /** Combines files of one partition. Returns false if there are none. */
@@ -308,26 +314,27 @@ async function combineSome(
   table: MaintainedTable,
   database: () => Database,
   { small, renamed }: { readonly small: readonly DataFile[]; readonly renamed: readonly PlannedFile[] },
-  leftAlone: FilesLeftAlone,
+  excluded: ExcludedFiles,
 ): Promise<boolean> {
-  for (;;) {
+  return excluded.untilCompacted(async (suspect) => {
     const misnamed = chooseMisnamedFiles(
       table,
-      renamed.filter(({ file }) => !leftAlone.has(file)),
+      renamed.filter(({ file }) => !excluded.has(file)),
     );
-    const possible = small.filter((file) => !leftAlone.has(file));
+    const possible = small.filter((file) => !excluded.has(file));
     const group = misnamed ?? chooseSmallFiles(context, table, possible);
     if (!group) return false;
     const local: LocalFile[] = [];
-    try {
-      await combineFiles(context, table, database, { group, isMisnamed: misnamed !== undefined }, local);
-      return true;
-    } catch (error) {
-      // Files of other engines are the likely cause.
-      const foreign = local.filter(({ isOwn }) => !isOwn).map(({ file }) => file);
-      leftAlone.add(error, foreign.length > 0 ? foreign : group);
-    }
-  }
+    await combineFiles(context, table, database, { group, isMisnamed: misnamed !== undefined }, local).catch(
+      (error) => {
+        // Files of other engines are the likely cause.
+        const foreign = local.filter(({ isOwn }) => !isOwn).map(({ file }) => file);
+        suspect(foreign.length > 0 ? foreign : group);
+        throw error;
+      },
+    );
+    return true;
+  });
 }
 
 /** While a table is written to, hours are merged when their files have been the same for this many rounds. */
@@ -341,37 +348,34 @@ async function mergeSome(
   notes: CompactionNotes,
 ): Promise<boolean> {
   const { config, now } = context;
-  const unmergeable = new FilesLeftAlone(context, table, notes.unmergeable, 'files of several hours cannot be merged');
+  const unmergeable = new ExcludedFiles(context, table, notes.unmergeable, 'files of several hours cannot be merged');
   unmergeable.keepOnly(small);
-  const isAtRest = notes.isByHand || isResting(context, table.state.metadata);
+  const isIdle = notes.isByHand || isIdleTable(context, table.state.metadata);
   // An import adds one hour after the other. Without the wait, its day would be rewritten for each of them.
-  const waitMs = isAtRest ? 0 : unchangedRounds * (config.maintenanceIntervalMs || roundMs);
-  for (;;) {
+  const waitMs = isIdle ? 0 : unchangedRounds * (config.maintenanceIntervalMs || roundMs);
+  return unmergeable.untilCompacted(async (suspect) => {
     const possible = small.filter((file) => !unmergeable.has(file));
     const merges = [...findMerges(context, table, possible)];
-    notes.awaitsRest ||= merges.length > 0 && !isAtRest;
+    notes.awaitsIdle ||= merges.length > 0 && !isIdle;
     const due = notes.merges.next(merges, now(), waitMs);
     if (!due) return false;
     const freeBytes = await freeDiskBytes(dirname(context.hotFiles.scratchPath()));
     if (totalBytes(filesOf(due)) * freeBytesPerSortedByte > freeBytes) return false;
-    try {
-      await mergeHours(context, table, due);
-      return true;
-    } catch (error) {
-      unmergeable.add(error, filesOf(due));
-    }
-  }
+    suspect(filesOf(due));
+    await mergeHours(context, table, due);
+    return true;
+  });
 }
 
-/** A table is at rest if it had no commits for this many rounds of maintenance. */
-const restingRounds = 2;
+/** A table is idle if it had no commits for this many rounds of maintenance. */
+const idleRounds = 2;
 const roundMs = 60_000;
 
 /** Whether nobody has written to a table for a while. */
-function isResting({ config, now }: MaintenanceContext, metadata: TableMetadata): boolean {
-  // Commits of compaction itself don't count. Otherwise each group of files would have to wait until the table is at rest again.
+function isIdleTable({ config, now }: MaintenanceContext, metadata: TableMetadata): boolean {
+  // Commits of compaction itself don't count. Otherwise each group of files would have to wait until the table is idle again.
   const written = metadata.snapshots.findLast(({ summary }) => summary?.operation !== 'replace');
-  return now() - (written?.['timestamp-ms'] ?? 0) >= restingRounds * (config.maintenanceIntervalMs || roundMs);
+  return now() - (written?.['timestamp-ms'] ?? 0) >= idleRounds * (config.maintenanceIntervalMs || roundMs);
 }
 
 /** The files that compaction would combine now. Files that this would create aren't included. */
