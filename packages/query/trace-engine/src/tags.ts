@@ -201,6 +201,7 @@ async function addValuesOfGroups(
     const bytes = value.reduce((sum, { text }) => sum + 64 + 2 * text.length, 256);
     // Without a last value, none was left out.
     if (found.last === undefined && value.length <= keptValuesMax) spans.derived(key, () => ({ value, bytes }));
-    if (hadFew && found.last) onPlanned?.(cpuMsPerRow * groups.slice(i).reduce((sum, { rows }) => sum + rows.rows, 0));
+    if (!hadFew || !found.last) continue;
+    onPlanned?.(cpuMsPerRow * groups.slice(groups.indexOf(group)).reduce((sum, { rows }) => sum + rows.rows, 0));
   }
 }
