@@ -12,11 +12,14 @@ it('divides the range at the borders within it', () => {
   ]);
 });
 
-it('returns the first different values of all parts', async () => {
+it.each([
+  [3, false],
+  [10, true],
+])('returns the first different values of all parts, with the limit %i (a querier has 3: %p)', async (limit, isCut) => {
   const rowsOf = (...all: string[]) => all.map((one) => ({ type: one.split(' ')[0]!, value: one.split(' ')[1]! }));
   const parts = [rowsOf('string 1', 'string b', 'string c'), rowsOf('int 1', 'string 1', 'string a')];
-  const merged = await splitTagValues(ticket).merge(
-    parts.map(async (rows) => ({ batches: [tagValueRows.encode(rows)], outcome: joinOutcomes([]) })),
+  const merged = await splitTagValues({ ...ticket, limit }).merge(
+    parts.map(async (rows) => ({ batches: [tagValueRows.encode(rows)], outcome: { ...joinOutcomes([]), isCut } })),
   );
   expect(tagValueRows.parse(merged!.batches[0]!)).toEqual(rowsOf('int 1', 'string 1', 'string a'));
 });

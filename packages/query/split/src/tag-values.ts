@@ -16,11 +16,14 @@ export function splitTagValues(ticket: TicketOf<'tag_values'>): Split {
     },
     async merge(pending) {
       const results = await Promise.all(pending);
-      const rows = results.flatMap(({ batches }) => batches.flatMap((batch) => tagValueRows.parse(batch)));
+      const parts = results.map(({ batches }) => batches.flatMap((batch) => tagValueRows.parse(batch)));
+      // A querier may have a lower limit of its own.
+      const ownLimits = parts.filter((_, i) => results[i]!.outcome.isCut).map(({ length }) => length);
+      const rows = parts.flat();
       rows.sort((a, b) => compareText(a.value, b.value) || compareText(a.type, b.type));
       const distinct = rows.filter(({ type, value }, i) => value !== rows[i - 1]?.value || type !== rows[i - 1]?.type);
       return {
-        batches: [tagValueRows.encode(distinct.slice(0, limit))],
+        batches: [tagValueRows.encode(distinct.slice(0, Math.min(limit, ...ownLimits)))],
         outcome: joinOutcomes(results.map(({ outcome }) => outcome)),
       };
     },

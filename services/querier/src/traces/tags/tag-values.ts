@@ -31,6 +31,8 @@ export async function tagValues(
       onPlanned: run.onPlanned,
     });
     run.outcome.addGroups(found.inspected);
+    // The parts of a divided query are merged up to the same limit.
+    run.outcome.isCut = limit < ticket.limit && found.values.length === limit;
     return tagValueRows.encode(found.values.map(({ type, text }) => ({ type, value: text })));
   });
 }
