@@ -82,8 +82,11 @@ export const samplesAre =
 export const quantileIs = (q: number, { by = [], ...others }: SeriesSql): Check =>
   samplesAre({ ...others, by: [...by, `'${q}'`], value: `quantile_disc(duration_ns, ${q}) / 1e9`, tolerance: 0.008 });
 
+/** Without an exponent, as JavaScript writes bounds from a microsecond on. */
+const bucket = "rtrim(printf('%.9f', pow(2, ceil(log2(duration_ns))) / 1e9), '0')";
+
 export const histogramIs = (where = 'true'): Check =>
-  samplesAre({ where, by: ['pow(2, ceil(log2(duration_ns))) / 1e9'], value: 'count(*)' });
+  samplesAre({ where, by: [bucket], value: 'count(*)' });
 
 /** Compares the listed values and the totals of some attributes, given by their labels and columns, over all steps. */
 export const comparisonIs =
