@@ -85,8 +85,7 @@ export const quantileIs = (q: number, { by = [], ...others }: SeriesSql): Check 
 /** Without an exponent, as JavaScript writes bounds from a microsecond on. */
 const bucket = "rtrim(printf('%.9f', pow(2, ceil(log2(duration_ns))) / 1e9), '0')";
 
-export const histogramIs = (where = 'true'): Check =>
-  samplesAre({ where, by: [bucket], value: 'count(*)' });
+export const histogramIs = (where = 'true'): Check => samplesAre({ where, by: [bucket], value: 'count(*)' });
 
 /** Compares the listed values and the totals of some attributes, given by their labels and columns, over all steps. */
 export const comparisonIs =
