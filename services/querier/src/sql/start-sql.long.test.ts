@@ -47,7 +47,8 @@ it('is not ready until it has started SQL for the tenants that use it in another
     expect(errors).toEqual([]);
 
     const body = ticketMessage.encode({ kind: 'sql', tenant: 'shop', sql: 'SELECT 1' });
-    await expect(Array.fromAsync(old.doAction({ type: listSqlTenants.type, body }))).rejects.toThrow('all_tenants');
+    const results = old.doAction({ type: listSqlTenants.type, body });
+    await expect(results[Symbol.asyncIterator]().next()).rejects.toThrow('all_tenants');
   } finally {
     await Promise.all([engine.close(), old.engine.close()]);
     await world.close();

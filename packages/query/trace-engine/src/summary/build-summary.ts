@@ -54,7 +54,7 @@ export async function buildSummary(file: ByteReader): Promise<Uint8Array> {
   return writeSummary(blocks);
 }
 
-export const canBeSummarized = ({ times, rows }: SpanGroup): boolean =>
+const canBeSummarized = ({ times, rows }: SpanGroup): boolean =>
   times.max - times.min <= extentNsMax &&
   ['trace_id', 'span_id', 'start_time', 'duration_ns'].every((path) => rows.leaves.has(path));
 

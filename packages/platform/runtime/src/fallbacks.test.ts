@@ -1,6 +1,6 @@
 import { expect, it, jest } from '@jest/globals';
 import { reportFallbacks } from './fallbacks.ts';
-import { createMetrics } from './metrics.ts';
+import { createMetrics } from './monitoring/metrics.ts';
 
 it('counts every fallback, and logs the first of each kind', async () => {
   const warn = jest.fn();

@@ -1,6 +1,6 @@
-import { Cache } from '../cache/index.ts';
-import type { Logger } from '../logging/logger.ts';
-import type { Metrics } from './metrics.ts';
+import { Cache } from './cache/index.ts';
+import type { Logger } from './logging/logger.ts';
+import type { Metrics } from './monitoring/metrics.ts';
 
 const messages = {
   side_file_damaged: 'a side file is damaged or of another version; queries read its data file, which takes longer',
