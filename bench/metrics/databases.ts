@@ -1,5 +1,6 @@
 // The databases of metrics that the benchmark measures. Each takes OTLP over HTTP and remote write, and has Prometheus' API.
 import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -76,7 +77,8 @@ export async function startSignaldb(memoryBytesMax: string | undefined): Promise
         const runs = new Set(files.map((path) => sortedRunOf(path)?.uuid));
         const hours = new Set(files.map((path) => dirname(path)));
         // Compaction doesn't rewrite a large run for a few further rows.
-        return !runs.has(undefined) && (runs.size === hours.size || performance.now() - busyAt > idleMs);
+        const isMerged = !runs.has(undefined) && (runs.size === hours.size || performance.now() - busyAt > idleMs);
+        return isMerged && files.every((path) => existsSync(sideFileOf(path, 'seriesIndex')));
       };
       await waitFor('the compaction', isCompacted, 2000, compactionMsMax);
       const paths = (await dataFiles(system)).flatMap((path) => [path, sideFileOf(path, 'seriesIndex')]);
