@@ -182,7 +182,7 @@ export function describePrometheusApi(running: () => Cluster): void {
         'bad_data',
         /"start_timestamp" is an experimental feature/,
       ],
-      ['targets/metadata', {}, 404, 'not_found', /docs\/promql.md/],
+      ['targets/metadata', {}, 404, 'not_found', /docs\/query\/promql.md/],
     ])('rejects %s with %j', async (path, parameters, code, errorType, error) => {
       const expected = { code, status: 'error', errorType, error: expect.stringMatching(error) };
       expect(await client.ask(path, parameters)).toEqual(expected);
