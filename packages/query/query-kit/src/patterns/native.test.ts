@@ -15,6 +15,9 @@ test.each([
   ['a?a?a?a?a?a?a?a?a?a?aaaaaaaaaa', 0],
   [String.raw`\pL+`, 0],
   ['[[:alpha:]]', 0],
+  ['[^][ ]+', 0],
+  ['[^]([a]', 0],
+  ['[][a]', 0],
   ['(?s).', 0],
   ['é', 0],
 ])('%s may backtrack in texts of up to %d characters', (source, lengthMax) => {

@@ -13,7 +13,7 @@ interface Token {
 const space = String.raw`\t\n\f\r `;
 const escaped = String.raw`\\[!-/:-@[-\x60{-~ tnr]`;
 const member = String.raw`(?:${escaped}|[^\\[\]-])`;
-const atom = String.raw`\[\^?-?(?:\\[dws]|${member}(?:-${member})?)+-?\]|\\[dwsDWS]|${escaped}|[^\\[\](){}|^$*+?]`;
+const atom = String.raw`\[(?!\^\])\^?-?(?:\\[dws]|${member}(?:-${member})?)+-?\]|\\[dwsDWS]|${escaped}|[^\\[\](){}|^$*+?]`;
 const token = new RegExp(
   String.raw`(${atom})((?:[*+?]|\{(?:0|[1-9]\d?)(?:,(?:[1-9]\d?)?)?\})\??)?|(\))(\?)?|\((?:\?:|\?P?<\w+>)?|[|^$]|\\b`,
   'gy',
