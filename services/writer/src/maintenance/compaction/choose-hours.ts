@@ -38,8 +38,8 @@ export const hoursPerDay = 24;
 const windowHours = [hoursPerDay, 6];
 /** Late rows are rare this long after the end of a window. */
 const settledMs = hourMs;
-/** Retention removes whole files, so a merged window is at most this share of what the table keeps. */
-const retentionShareMax = 0.1;
+/** Retention removes whole files and runs, so each is at most this share of what the table keeps. */
+export const retentionShareMax = 0.1;
 /** These files are open at the same time. */
 const runsMax = 64;
 

@@ -5,6 +5,7 @@ import { isSortedFile, timeColumnOf } from '@signaldb/tables';
 import { partitionKey } from '../../columns/partitioning.ts';
 import { endOfRows } from '../../files/row-times.ts';
 import { sortedRowsMax } from './choose-files.ts';
+import { retentionShareMax } from './choose-hours.ts';
 import type { FileRun } from './choose-runs.ts';
 
 /** A query reads one place in each run, and each file that waits for the next one. */
@@ -29,17 +30,23 @@ function hasManyServices(file: DataFile, metadata: TableMetadata): boolean {
   return bytes - file['record-count'] / rowsPerHeaderByte >= manyServicesBytes * (file['split-offsets']?.length ?? 1);
 }
 
-/** @param isFinished whether few further rows are expected for a file's hour */
+/**
+ * @param isFinished whether few further rows are expected for a file's hour
+ * @param tableBytesMax the size to which retention limits the table
+ */
 export function chooseStreamSorts(
   files: readonly DataFile[],
   metadata: TableMetadata,
   isFinished: (file: DataFile) => boolean,
+  tableBytesMax = Infinity,
 ): StreamSorts {
   const unsorted = files.filter((file) => !isSortedFile(file['file-path']));
   let due: DataFile[] | undefined;
   const waiting: DataFile[] = [];
   for (const own of Map.groupBy(unsorted, partitionKey).values()) {
     if (!own.some((file) => hasManyServices(file, metadata))) continue;
+    const rowBytes = own.reduce((sum, file) => sum + file['file-size-in-bytes'], 0) / totalRows(own);
+    if (2 * runRows * rowBytes > tableBytesMax * retentionShareMax) continue;
     const isLast = own.every(isFinished);
     if (totalRows(own) > (isLast ? sortedRowsMax : runRows)) due ??= firstRun(own, metadata);
     else if (!isLast) waiting.push(...own.filter((file) => file['record-count'] >= waitingRowsMin));

@@ -32,7 +32,7 @@ import { chooseStreamSorts } from './choose-streams.ts';
 import { combineFiles, type LocalFile } from './combine-files.ts';
 import { compactKeys } from './compact-keys.ts';
 import { HourStates } from './hour-states.ts';
-import { findMerges, mergeHours } from './merge-hours.ts';
+import { findMerges, mergeHours, retentionOf } from './merge-hours.ts';
 import { findFilesWithDeletes, findRenamedFiles, findSmallFiles, type SmallFiles } from './small-files.ts';
 import { FormerEncodingError, seriesOrderOf, sortSeries, streamOrderOf } from './sort-series.ts';
 
@@ -122,7 +122,13 @@ export async function compactTable(
   const lines = small.filter((file) => mayBeSortedByStream(table, file) && !unsortable.has(file));
   const policy = runPolicy(context, table, [...sortable, ...lines], notes);
   const isQuiet = notes.hasBurstEnded || isIdleTable(context, metadata);
-  const streams = chooseStreamSorts(lines, metadata, (file) => isQuiet || policy.stateOf(file) === 'finished');
+  const isFinished = (file: DataFile) => isQuiet || policy.stateOf(file) === 'finished';
+  const streams = chooseStreamSorts(
+    lines,
+    metadata,
+    isFinished,
+    retentionOf(context.config.retention, table)?.bytesMax,
+  );
   const combinable = small.filter(
     (file) => !isSortable(file) && isCombinable(table, file) && !streams.waiting.includes(file),
   );
@@ -385,6 +391,7 @@ export async function findFilesToCompact(
 ): Promise<DataFile[]> {
   const files = takesRows(table.state.metadata) ? await findSmallFiles(context, table, new Map()) : [];
   const found = new Set<DataFile>();
+  const bytesMax = retentionOf(context.config.retention, table)?.bytesMax;
   const isSortable = sortableTest(table);
   for (;;) {
     const { sortable = [], other = [] } = Object.groupBy(
@@ -392,7 +399,8 @@ export async function findFilesToCompact(
       (file) => (isSortable(file) ? 'sortable' : 'other'),
     );
     const lines = other.filter((file) => mayBeSortedByStream(table, file));
-    const runs = chooseRuns(sortable, allFinished) ?? chooseStreamSorts(lines, table.state.metadata, () => true).due;
+    const runs =
+      chooseRuns(sortable, allFinished) ?? chooseStreamSorts(lines, table.state.metadata, () => true, bytesMax).due;
     const group = runs?.flatMap((run) => run.files) ?? chooseSmallFiles(context, table, other);
     if (!group) break;
     for (const file of group) found.add(file);

@@ -66,7 +66,7 @@ export function findMerges(
 }
 
 /** Undefined if the table's property is invalid, which retention reports. */
-function retentionOf(setting: string, { tenant, name, state }: MaintainedTable): Retention | undefined {
+export function retentionOf(setting: string, { tenant, name, state }: MaintainedTable): Retention | undefined {
   try {
     const property = state.metadata.properties[retentionProperty];
     const [rules, table] = [parseRetentionRules(setting), { tenant, name, isSignal: true }];

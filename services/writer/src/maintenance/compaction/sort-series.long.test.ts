@@ -238,9 +238,11 @@ it('adds the word index to a file of logs that lacks it, and deletes it with the
 });
 
 it.each([
-  [400, true],
-  [20, false],
-])('sorts the lines of %i services by stream: %s', async (services, isSorted) => {
+  [400, '', true],
+  [20, '', false],
+  // Retention would remove the whole run at once.
+  [400, '*/logs=10MB', false],
+])('sorts the lines of %i services with the retention "%s" by stream: %s', async (services, retention, isSorted) => {
   const logs = (lsn: number) => ({
     resourceLogs: Array.from({ length: 800 }, (_, pod) => ({
       resource: {
@@ -259,7 +261,7 @@ it.each([
       ],
     })),
   });
-  const { writer, write } = await start();
+  const { writer, write } = await start({ retention });
   await write([1, 2, 3], 'logs', logs);
   await writer.maintain();
   const paths = await harness.files('default', 'logs');
