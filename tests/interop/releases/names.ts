@@ -1,5 +1,7 @@
 // The names on which users' programs depend, read from a checkout of any release.
-import { existsSync, globSync, readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
 
 const libraries = ['grpc', 'flight', 'flight-sql', 'protocol', 'client', 'raft'];
@@ -16,6 +18,22 @@ export function publicNames(checkout: string): Set<string> {
       .map((name) => `setting ${name}`),
     ...Object.keys(JSON.parse(read('package.json')).scripts).map((name) => `npm script ${name}`),
   ]);
+}
+
+/** The exports that `npm run pack` generates for `@signaldb/proto`, which include JSON methods that `proto/gen` lacks. */
+export function packedProtoNames(checkout: string): string[] {
+  const dir = mkdtempSync(join(tmpdir(), 'signaldb-proto-'));
+  try {
+    const buf = join(checkout, 'node_modules/.bin/buf');
+    execFileSync(buf, ['generate', '--output', dir], { cwd: join(checkout, 'proto') });
+    return globSync('**/*.ts', { cwd: join(dir, 'gen') }).flatMap((file) =>
+      exportsOf(readFileSync(join(dir, 'gen', file), 'utf8')).map(
+        (name) => `export ${name} of @signaldb/proto/${file.replace(/\.ts$/, '')}`,
+      ),
+    );
+  } finally {
+    rmSync(dir, { recursive: true, force: true });
+  }
 }
 
 /** What a program can import from a packed library, and its source file relative to the checkout. */

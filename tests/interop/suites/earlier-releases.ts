@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { freePorts } from '@signaldb/runtime/testing/free-ports';
 import { ServiceProcess } from '../../system/service-process.ts';
 import { checkOut, repository } from '../releases/checkout.ts';
-import { metricNames, publicNames } from '../releases/names.ts';
+import { metricNames, packedProtoNames, publicNames } from '../releases/names.ts';
 import { checkPushes, sendPushes } from '../releases/pushes.ts';
 import { type Release, releases } from '../releases/releases.ts';
 import { checkRules, startRules } from '../releases/rules.ts';
@@ -20,9 +20,10 @@ export const name = 'earlier-releases';
 const execute = promisify(execFile);
 
 export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
+  const names = new Set([...publicNames(repository), ...packedProtoNames(repository)]);
   for (const release of releases) {
     const checkout = await checkOut(release.commit, cacheDir);
-    assert.deepEqual(missing(publicNames(checkout), publicNames(repository)), [], `names of ${release.commit}`);
+    assert.deepEqual(missing(publicNames(checkout), names), [], `names of ${release.commit}`);
     const dataDir = await mkdtemp(join(tmpdir(), 'signaldb-release-'));
     try {
       await upgrade(release, checkout, dataDir);
