@@ -83,7 +83,10 @@ describe('without the control plane', () => {
   it('queries see the rows of tables that don’t exist yet', async () => {
     const samples = [{ labels: { __name__: 'first' }, samples: [[Date.now() - 1000, 7] as const] }];
     expect((await sendRemoteWrite(`http://127.0.0.1:${cluster.ports.otlpHttp}`, samples)).ok).toBe(true);
-    const logRecords = [{ body: { stringValue: 'first line' }, attributes: [{ key: 'n', value: { intValue: 1 } }] }];
+    // Without a time, the line would get one from the cluster's clock, which may be ahead of the query's end.
+    const timeUnixNano = `${Date.now()}000000`;
+    const attributes = [{ key: 'n', value: { intValue: 1 } }];
+    const logRecords = [{ timeUnixNano, body: { stringValue: 'first line' }, attributes }];
     const resource = { attributes: [{ key: 'service.name', value: { stringValue: 'shop' } }] };
     const response = await fetch(`http://127.0.0.1:${cluster.ports.otlpHttp}/v1/logs`, {
       method: 'POST',
