@@ -6,7 +6,7 @@ FROM node:24-bookworm-slim AS changed
 ARG OLD NEW
 COPY --from=service /app/*.js /app/
 # The compiled program contains the version of its package.json.
-RUN grep -q "version: \"$OLD\"" /app/*.js && sed -i "s/version: \"$OLD\"/version: \"$NEW\"/" /app/*.js
+RUN grep -q "version:\"$OLD\"" /app/*.js && sed -i "s/version:\"$OLD\"/version:\"$NEW\"/g" /app/*.js
 
 FROM service
 COPY --from=changed /app /app
