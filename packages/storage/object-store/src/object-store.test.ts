@@ -23,8 +23,9 @@ afterAll(async () => {
 });
 
 const endpointOf = (server: string) => running.get(server)!.endpoint;
-const s3 = (options = {}, server = 'MinIO') =>
-  createS3Store({ endpoint: endpointOf(server), bucket: 'test', ...s3ServerKeys, createBucket: true, ...options });
+// SeaweedFS may take long for a bucket's first object. An attempt that was given up could then overwrite a later one.
+const defaults = { bucket: 'test', ...s3ServerKeys, createBucket: true, silenceMsMax: 120_000 };
+const s3 = (options = {}, server = 'MinIO') => createS3Store({ endpoint: endpointOf(server), ...defaults, ...options });
 
 async function keysIn(store: ObjectStore, prefix: string, options?: ListOptions): Promise<string[]> {
   const found: string[] = [];
