@@ -1,6 +1,6 @@
 // `npm run bench -- fleet [--prometheus PATH --victoria-metrics PATH]`: sends the million series of a Kubernetes cluster to
 // each store in turn, queries it, and compares the results with Prometheus'. With `--logs`, it measures the cluster's
-// logs instead. docs/benchmarks.md explains the flags.
+// logs instead. README.md explains the flags.
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
