@@ -45,7 +45,7 @@ export const deleteTenant = defineCommand({
   },
 });
 
-/** A control plane of an earlier version has nothing of a kind that it doesn't know. */
+/** An older control plane rejects the listing of a newer kind of object. It stores none, so the list is empty. */
 function noneIfUnknown(error: GrpcError): [] {
   if (error.code === Status.UNIMPLEMENTED) return [];
   throw error;

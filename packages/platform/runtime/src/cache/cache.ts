@@ -117,6 +117,7 @@ export class Cache<V = unknown, K = string> {
     if (!this.#loading.has(key)) {
       const loading = make().finally(() => this.#loading.delete(key));
       this.#loading.set(key, loading);
+      // Callers get the failure from `loading` itself.
       loading.then((value) => this.set(key, value, bytesOf?.(value))).catch(() => {});
     }
     return this.#loading.get(key) as Promise<T>;

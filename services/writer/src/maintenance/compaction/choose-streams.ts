@@ -12,7 +12,7 @@ import type { FileRun } from './choose-runs.ts';
 const runRows = 1_500_000;
 /** Smaller files are combined while they wait. */
 const waitingRowsMin = sortedRowsMax / 8;
-/** What the column of services takes in a row group with about 100 services, besides the headers of its pages. */
+/** The size of the column `service_name` in a row group with about 100 services, without page headers. */
 const manyServicesBytes = 700;
 const rowsPerHeaderByte = 100;
 
