@@ -9,5 +9,5 @@ try {
   await suite.run({ cacheDir, isShort: flag === '--short', log: (line) => console.log(`  ${line}`) });
   process.exit(0);
 } catch (error) {
-  process.send!(inspect(error), () => process.exit(1));
+  process.send!(inspect(error, { depth: 5 }), () => process.exit(1));
 }

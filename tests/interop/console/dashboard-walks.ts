@@ -40,14 +40,18 @@ async function panels(tab: Tab): Promise<void> {
   assert.equal(await panel(tab, 30).count(), 2);
 }
 
+/** Legends have buttons of the same names, which are there before the list is. */
+async function choose(tab: Tab, variable: string, name: string): Promise<void> {
+  await tab.click('button', variable);
+  await tab.page.locator('.choices').getByRole('button', { name, exact: true }).click();
+}
+
 async function variables(tab: Tab): Promise<void> {
-  await tab.click('button', 'pod: All');
-  await tab.click('button', 'cart-2');
+  await choose(tab, 'pod: All', 'cart-2');
   await tab.page.keyboard.press('Escape');
   await shows(tab, 3, '2 MiB');
   assert.deepEqual(paramsOf(tab).getAll('var-pod'), ['cart-2']);
-  await tab.click('button', 'service: cart');
-  await tab.click('button', 'pay');
+  await choose(tab, 'service: cart', 'pay');
   await shows(tab, 3, '3 MiB');
   assert.deepEqual(paramsOf(tab).getAll('var-pod'), ['$__all']);
   await tab.page.goBack();
