@@ -1,6 +1,14 @@
 import type { CallContext, CallOptions, FlightClient, FlightService } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
-import type { Message } from './message.ts';
+import { z } from 'zod';
+import {
+  answerMessage,
+  type Content,
+  clientMessage,
+  type DeepReadonly,
+  type Message,
+  requestMessage,
+} from './message.ts';
 
 /** A Flight action (DoAction) that one service offers to others: a request, and any number of results. */
 export interface Action<Request, Result> {
@@ -11,6 +19,22 @@ export interface Action<Request, Result> {
   readonly clients?: 'all' | 'writers';
   readonly request: Message<Request>;
   readonly result: Message<Result>;
+}
+
+type Body = z.ZodType | Message<unknown>;
+type ValueOf<B extends Body> = B extends z.ZodType ? DeepReadonly<z.output<B>> : Content<B>;
+
+/** Defines an action. A request or a result that is given as a schema is a JSON message, which errors name after the action. */
+export function defineAction<Request extends Body, Result extends Body>(
+  action: Omit<ActionHandler, 'run'> & { readonly request: Request; readonly result: Result },
+): Action<ValueOf<Request>, ValueOf<Result>> {
+  const { type, clients, request, result } = action;
+  const requestOf = clients ? clientMessage : requestMessage;
+  return {
+    ...action,
+    request: request instanceof z.ZodType ? requestOf(`${type} request`, request) : request,
+    result: result instanceof z.ZodType ? answerMessage(`answer to ${type}`, result) : result,
+  } as Action<ValueOf<Request>, ValueOf<Result>>;
 }
 
 /** Calls an action and returns all of its results. */

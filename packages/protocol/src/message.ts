@@ -18,7 +18,7 @@ export interface Message<T> {
 /** What a {@link Message} carries. */
 export type Content<M> = M extends Message<infer T> ? T : never;
 
-type DeepReadonly<T> = unknown extends T
+export type DeepReadonly<T> = unknown extends T
   ? T
   : T extends string | number | bigint | boolean | null | undefined
     ? T

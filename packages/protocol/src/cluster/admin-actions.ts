@@ -1,7 +1,7 @@
 // The router's actions for operators.
 import { z } from 'zod';
-import type { Action } from '../action.ts';
-import { answerMessage, type Content, emptyRequest, fields, requestMessage } from '../message.ts';
+import { type Action, defineAction } from '../action.ts';
+import { answerMessage, type Content, emptyRequest, fields } from '../message.ts';
 
 /** The result has the same names as the JSON of `signaldb status`. docs/send/flight.md lists them. */
 export const statusAction: Action<object, object> = {
@@ -21,18 +21,22 @@ export const maintenanceAction: Action<object, { readonly status: 'done'; readon
 };
 
 /** Writers answer it for routers. Each result is one tenant. */
-export const tenantsAction: Action<object, string> = {
+export const tenantsAction = defineAction({
   type: 'tenants',
   description: 'lists the tenants that have tables',
   request: emptyRequest,
-  result: answerMessage('answer to tenants', z.string()),
-};
+  result: z.string(),
+});
 
 /** `null` if it is unknown. */
 const total = z.number().nullable();
-const storedTable = answerMessage(
-  'answer to storage',
-  fields({
+
+/** Writers answer it for routers, because they have the rules of retention. Each result is one table. */
+export const storageAction = defineAction({
+  type: 'storage',
+  description: 'lists the tables of all tenants with their size and retention',
+  request: emptyRequest,
+  result: fields({
     tenant: z.string(),
     table: z.string(),
     rows: total,
@@ -43,83 +47,66 @@ const storedTable = answerMessage(
     /** Why the table's metadata or its retention can't be read. */
     problem: z.string().optional(),
   }),
-);
-export type StoredTable = Content<typeof storedTable>;
-
-/** Writers answer it for routers, because they have the rules of retention. Each result is one table. */
-export const storageAction: Action<object, StoredTable> = {
-  type: 'storage',
-  description: 'lists the tables of all tenants with their size and retention',
-  request: emptyRequest,
-  result: storedTable,
-};
-
-const tableRetention = answerMessage(
-  'response to retention',
-  fields({
-    table: z.string(),
-    ageMsMax: z.number().optional(),
-    bytesMax: z.number().optional(),
-    /** The age of rows that no condition is true for. */
-    defaultAgeMsMax: z.number().optional(),
-    /** The rules that give some rows another age. */
-    conditions: z.array(fields({ condition: z.string(), ageMsMax: z.number().optional() })).optional(),
-  }),
-);
-export type TableRetention = Content<typeof tableRetention>;
+});
+export type StoredTable = Content<typeof storageAction.result>;
 
 /** Writers serve it for routers. Each result is one table of the signals, whether it exists yet or not. */
-export const retentionAction: Action<{ readonly tenant: string }, TableRetention> = {
+export const retentionAction = defineAction({
   type: 'retention',
   description: 'returns the retention of a tenant’s traces, logs and metrics',
-  request: requestMessage('retention request', fields({ tenant: z.string() })),
-  result: tableRetention,
-};
+  request: fields({ tenant: z.string() }),
+  result: answerMessage(
+    'response to retention',
+    fields({
+      table: z.string(),
+      ageMsMax: z.number().optional(),
+      bytesMax: z.number().optional(),
+      /** The age of rows that no condition is true for. */
+      defaultAgeMsMax: z.number().optional(),
+      /** The rules that give some rows another age. */
+      conditions: z.array(fields({ condition: z.string(), ageMsMax: z.number().optional() })).optional(),
+    }),
+  ),
+});
+export type TableRetention = Content<typeof retentionAction.result>;
 
 const purgeFields = {
   table: z.string(),
   /** Hot files that were committed at least this long ago are deleted. */
   graceMs: z.number().nonnegative(),
 };
-const purgeCopiesRequest = requestMessage('PurgeCopies request', fields(purgeFields));
-const purgedCopies = answerMessage('response to PurgeCopies', fields({ left: z.array(z.string()) }));
 
 /** The last step of `signaldb erase`. `left` has a sentence for each service that may still have a copy. */
-export const purgeCopiesAction: Action<Content<typeof purgeCopiesRequest>, Content<typeof purgedCopies>> = {
+export const purgeCopiesAction = defineAction({
   type: 'PurgeCopies',
   description: 'deletes committed rows from write-ahead logs, and replaced files from caches: {"table", "grace_ms"}',
-  request: purgeCopiesRequest,
-  result: purgedCopies,
-};
-
-const purgeRequest = requestMessage('purge request', fields({ ...purgeFields, tenant: z.string() }));
-export type PurgeRequest = Content<typeof purgeRequest>;
+  request: fields(purgeFields),
+  result: answerMessage('response to PurgeCopies', fields({ left: z.array(z.string()) })),
+});
 
 /** Writers and queriers serve it for routers. They delete their copies of files that the table no longer has. */
-export const purgeAction: Action<PurgeRequest, never> = {
+export const purgeAction = defineAction({
   type: 'purge',
   description: 'deletes local copies of files that have left their table',
-  request: purgeRequest,
+  request: fields({ ...purgeFields, tenant: z.string() }),
   result: answerMessage('response to purge', z.never()),
-};
-
-const trimRequest = requestMessage('trim request', fields({ throughLsn: z.number().optional() }));
-const trimmedLog = answerMessage(
-  'response to trim',
-  fields({
-    logId: z.string(),
-    /** As in the request. Default: the last LSN of the WAL. */
-    throughLsn: z.number(),
-    /** The WAL and the copies on this disk, each with the lowest LSN that it may still have. */
-    kept: z.array(fields({ logId: z.string(), firstLsn: z.number() })),
-  }),
-);
-export type TrimmedLog = Content<typeof trimmedLog>;
+});
+export type PurgeRequest = Content<typeof purgeAction.request>;
 
 /** Acceptors serve it for routers. The records up to the LSN are deleted as soon as they are committed. */
-export const trimAction: Action<Content<typeof trimRequest>, TrimmedLog> = {
+export const trimAction = defineAction({
   type: 'trim',
   description: 'ends the open segment of the write-ahead log, and deletes committed segments',
-  request: trimRequest,
-  result: trimmedLog,
-};
+  request: fields({ throughLsn: z.number().optional() }),
+  result: answerMessage(
+    'response to trim',
+    fields({
+      logId: z.string(),
+      /** As in the request. Default: the last LSN of the WAL. */
+      throughLsn: z.number(),
+      /** The WAL and the copies on this disk, each with the lowest LSN that it may still have. */
+      kept: z.array(fields({ logId: z.string(), firstLsn: z.number() })),
+    }),
+  ),
+});
+export type TrimmedLog = Content<typeof trimAction.result>;

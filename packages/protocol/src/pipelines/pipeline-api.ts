@@ -1,6 +1,6 @@
 // What users can ask about pipelines. Routers serve it over HTTP, and pass it to runners as Flight actions.
 import { z } from 'zod';
-import type { Action } from '../action.ts';
+import { defineAction } from '../action.ts';
 import { answerMessage, type Content, fields, requestMessage } from '../message.ts';
 import { tenantName } from '../values.ts';
 import { pipelineCharsMax } from './pipeline-store.ts';
@@ -57,38 +57,36 @@ export interface PipelineCheck {
 /** Rows in the JSON forms of docs/query/sql.md, except that a number which JavaScript would round is a text. */
 export type JsonRows = readonly Readonly<Record<string, unknown>>[];
 
-const request = requestMessage(
-  'request about pipelines',
-  fields({
-    tenant: tenantName,
-    verb: z.enum([
-      'list',
-      'runs',
-      'status',
-      'file',
-      'check',
-      'apply',
-      'delete',
-      'pause',
-      'resume',
-      'reset',
-      'replay',
-      'tap',
-    ]),
-    name: z.string().max(200).default(''),
-    yaml: z.string().max(pipelineCharsMax, `must have at most ${pipelineCharsMax} characters`).default(''),
-    baseDir: z.string().max(4096).default(''),
-    /** For `tap`: the step, and how many rows of its next batch. */
-    step: z.string().max(200).default(''),
-    limit: z.number().int().min(1).max(1000).default(10),
-  }),
-);
-export type PipelineRequest = Content<typeof request>;
-
 /** Its result is the body of the HTTP answer: see docs/process/pipelines.md. */
-export const managePipelines: Action<PipelineRequest, unknown> = {
+export const managePipelines = defineAction({
   type: 'pipelines',
   description: 'lists, checks and changes the pipelines of a tenant',
-  request,
+  request: requestMessage(
+    'request about pipelines',
+    fields({
+      tenant: tenantName,
+      verb: z.enum([
+        'list',
+        'runs',
+        'status',
+        'file',
+        'check',
+        'apply',
+        'delete',
+        'pause',
+        'resume',
+        'reset',
+        'replay',
+        'tap',
+      ]),
+      name: z.string().max(200).default(''),
+      yaml: z.string().max(pipelineCharsMax, `must have at most ${pipelineCharsMax} characters`).default(''),
+      baseDir: z.string().max(4096).default(''),
+      /** For `tap`: the step, and how many rows of its next batch. */
+      step: z.string().max(200).default(''),
+      limit: z.number().int().min(1).max(1000).default(10),
+    }),
+  ),
   result: answerMessage('answer about pipelines', z.unknown()),
-};
+});
+export type PipelineRequest = Content<typeof managePipelines.request>;

@@ -1,15 +1,20 @@
 // What services ask of the metrics in a writer's memory.
 import { z } from 'zod';
-import type { Action } from '../action.ts';
-import { answerMessage, bytesMessage, type Content, fields, requestMessage } from '../message.ts';
+import { defineAction } from '../action.ts';
+import { answerMessage, bytesMessage, type Content, fields } from '../message.ts';
 import { tenantName, text } from '../values.ts';
 
 /** A querier reads only heads of its own version. It changes with their bytes, and with the translation of labels. */
 export const headVersion = 1;
 
-const headQuery = requestMessage(
-  'read_head request',
-  fields({
+/**
+ * Reads the series of one selector. The results are the parts that `decodeHeadParts` reads. NOT_FOUND: a generation is no
+ * longer in memory, so the rows have to be listed again.
+ */
+export const headAction = defineAction({
+  type: 'read_head',
+  description: 'returns the series of a selector from generations that hot_files has listed',
+  request: fields({
     tenant: tenantName,
     /** As `hot_files` has listed them. */
     generations: z.array(text),
@@ -24,33 +29,18 @@ const headQuery = requestMessage(
     hasScopeLabel: z.boolean().optional(),
     replicaLabels: z.array(z.string()).optional(),
   }),
-);
-export type HeadQuery = Content<typeof headQuery>;
-
-/**
- * Reads the series of one selector. The results are the parts that `decodeHeadParts` reads. NOT_FOUND: a generation is no
- * longer in memory, so the rows have to be listed again.
- */
-export const headAction: Action<HeadQuery, Uint8Array> = {
-  type: 'read_head',
-  description: 'returns the series of a selector from generations that hot_files has listed',
-  request: headQuery,
   result: bytesMessage,
-};
+});
+export type HeadQuery = Content<typeof headAction.request>;
 
-const commitRequest = requestMessage(
-  'commit_metrics request',
-  fields({
+/** Ends when the metrics that a writer has received from a WAL are committed, and other rows that it lets wait. */
+export const commitMetrics = defineAction({
+  type: 'commit_metrics',
+  description: 'commits the metrics of a write-ahead log now: {"log_id", "all_tables"?}',
+  request: fields({
     logId: text,
     /** Commits the WAL's rows of all tables, because the WAL ends or moves. Earlier writers ignore it. */
     allTables: z.boolean().optional(),
   }),
-);
-
-/** Ends when the metrics that a writer has received from a WAL are committed, and other rows that it lets wait. */
-export const commitMetrics: Action<Content<typeof commitRequest>, never> = {
-  type: 'commit_metrics',
-  description: 'commits the metrics of a write-ahead log now: {"log_id", "all_tables"?}',
-  request: commitRequest,
   result: answerMessage('response to commit_metrics', z.never()),
-};
+});

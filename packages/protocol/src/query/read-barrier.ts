@@ -1,13 +1,16 @@
 // What a query asks before it reads: how far each write-ahead log (WAL) was acknowledged, and which of its rows aren't committed yet.
 import { z } from 'zod';
-import type { Action } from '../action.ts';
-import { answerMessage, bytesMessage, type Content, emptyRequest, fields, requestMessage } from '../message.ts';
+import { defineAction } from '../action.ts';
+import { bytesMessage, type Content, emptyRequest, fields, requestMessage } from '../message.ts';
 import { count, nanoseconds, tenantName, text } from '../values.ts';
 
-/** How far a WAL has got: every row that was acknowledged before the question has an LSN up to `lsn`. */
-const logEnd = answerMessage(
-  'answer to barrier',
-  fields({
+/** Asks an acceptor for the end of its WAL. */
+export const barrier = defineAction({
+  type: 'barrier',
+  description: 'sends waiting rows to the writer, and returns the last acknowledged LSN',
+  request: emptyRequest,
+  /** How far a WAL has got: every row that was acknowledged before the question has an LSN up to `lsn`. */
+  result: fields({
     logId: text,
     /** 0 while no writer has the WAL. */
     epoch: count.default(0),
@@ -20,39 +23,8 @@ const logEnd = answerMessage(
      */
     revision: count.optional(),
   }),
-);
-export type LogEnd = Content<typeof logEnd>;
-
-/** Asks an acceptor for the end of its WAL. */
-export const barrier: Action<object, LogEnd> = {
-  type: 'barrier',
-  description: 'sends waiting rows to the writer, and returns the last acknowledged LSN',
-  request: emptyRequest,
-  result: logEnd,
-};
-
-const hotFilesRequest = requestMessage(
-  'hot_files request',
-  fields({
-    tenant: tenantName,
-    /** Default: all tables. */
-    tables: z.array(z.string()).optional(),
-    /** The WALs, by id, with what the writer must have received of them. */
-    logs: z.record(z.string(), fields({ epoch: count, lsn: count })).default({}),
-    minTime: nanoseconds.optional(),
-    maxTime: nanoseconds.optional(),
-    /** The query found that another writer has committed some of the listed rows: the tables have to be read again. */
-    staleMarks: z.boolean().optional(),
-    /**
-     * Rows of the signals' tables that are in memory are listed as batches, and no file is cut for them. Writers of older versions
-     * cut files all the same.
-     */
-    batches: z.boolean().optional(),
-    /** Metrics in memory are listed as generations, if the writer's head has this version. Otherwise files are cut. */
-    headVersion: count.optional(),
-  }),
-);
-export type HotFilesRequest = Content<typeof hotFilesRequest>;
+});
+export type LogEnd = Content<typeof barrier.result>;
 
 /** Rows of one WAL and table that a writer has and that may not be committed. */
 const uncommittedRows = {
@@ -77,9 +49,30 @@ const uncommittedRows = {
   name: z.string().regex(/^[A-Za-z0-9_.-]+$/, 'must be a file name'),
 };
 
-const hotFilesAnswer = answerMessage(
-  'answer to hot_files',
-  fields({
+/** Asks a writer for the hot files that hold the rows of some WALs, up to the LSNs that were acknowledged. */
+export const hotFiles = defineAction({
+  type: 'hot_files',
+  description:
+    'lists the hot files of write-ahead logs, once they have the acknowledged rows: {"tenant", "tables"?, "logs": {"<log id>": {"epoch", "lsn"}}, "min_time"?, "max_time"?, "batches"?}',
+  request: fields({
+    tenant: tenantName,
+    /** Default: all tables. */
+    tables: z.array(z.string()).optional(),
+    /** The WALs, by id, with what the writer must have received of them. */
+    logs: z.record(z.string(), fields({ epoch: count, lsn: count })).default({}),
+    minTime: nanoseconds.optional(),
+    maxTime: nanoseconds.optional(),
+    /** The query found that another writer has committed some of the listed rows: the tables have to be read again. */
+    staleMarks: z.boolean().optional(),
+    /**
+     * Rows of the signals' tables that are in memory are listed as batches, and no file is cut for them. Writers of older versions
+     * cut files all the same.
+     */
+    batches: z.boolean().optional(),
+    /** Metrics in memory are listed as generations, if the writer's head has this version. Otherwise files are cut. */
+    headVersion: count.optional(),
+  }),
+  result: fields({
     files: z.array(
       fields({
         ...uncommittedRows,
@@ -129,27 +122,17 @@ const hotFilesAnswer = answerMessage(
       )
       .default([]),
   }),
-);
-export type HotFilesAnswer = Content<typeof hotFilesAnswer>;
-
-/** Asks a writer for the hot files that hold the rows of some WALs, up to the LSNs that were acknowledged. */
-export const hotFiles: Action<HotFilesRequest, HotFilesAnswer> = {
-  type: 'hot_files',
-  description:
-    'lists the hot files of write-ahead logs, once they have the acknowledged rows: {"tenant", "tables"?, "logs": {"<log id>": {"epoch", "lsn"}}, "min_time"?, "max_time"?, "batches"?}',
-  request: hotFilesRequest,
-  result: hotFilesAnswer,
-};
-
-const hotFileName = requestMessage('fetch_hot_file request', fields({ name: text }));
+});
+export type HotFilesRequest = Content<typeof hotFiles.request>;
+export type HotFilesAnswer = Content<typeof hotFiles.result>;
 
 /** Fetches a hot file, or one of the files beside it, from a writer. The results are its bytes, in order. */
-export const fetchHotFile: Action<Content<typeof hotFileName>, Uint8Array> = {
+export const fetchHotFile = defineAction({
   type: 'fetch_hot_file',
   description: 'returns the bytes of a hot file, or of <name>.trace-filter: {"name"}',
-  request: hotFileName,
+  request: fields({ name: text }),
   result: bytesMessage,
-};
+});
 
 /**
  * The ticket by which DoGet fetches rows from a writer's memory: batches that `hot_files` has listed. Each answer has the name of a batch

@@ -1,6 +1,6 @@
 // Only runners have the addresses and credentials of receivers, so routers ask them about deliveries and silences.
 import { z } from 'zod';
-import type { Action } from '../action.ts';
+import { defineAction } from '../action.ts';
 import { answerMessage, type Content, fields, requestMessage, variants } from '../message.ts';
 import { count, tenantName } from '../values.ts';
 
@@ -11,40 +11,36 @@ const listPart = answerMessage(
 );
 export type ListPart = Content<typeof listPart>;
 
-const deliveriesRequest = requestMessage('request for deliveries', fields({ tenant: tenantName }));
-
-export const alertDeliveries: Action<Content<typeof deliveriesRequest>, ListPart> = {
+export const alertDeliveries = defineAction({
   type: 'alert_deliveries',
   description: 'says for each firing alert of a tenant on this runner whether the receivers have it',
-  request: deliveriesRequest,
+  request: requestMessage('request for deliveries', fields({ tenant: tenantName })),
   result: listPart,
-};
+});
 
 /** `withShared` includes the silences that belong to no tenant. */
 const scope = { tenant: tenantName, withShared: z.boolean() };
 const matcher = fields({ name: z.string(), value: z.string(), isRegex: z.boolean(), isEqual: z.boolean() });
 
-const silenceRequest = requestMessage(
-  'request about silences',
-  variants({
-    list: fields(scope),
-    end: fields({ ...scope, id: z.string() }),
-    create: fields({
-      ...scope,
-      matchers: z.array(matcher),
-      startsAtMs: count.optional(),
-      endsAtMs: count,
-      createdBy: z.string(),
-      comment: z.string(),
-    }),
-  }),
-);
-export type SilenceRequest = Content<typeof silenceRequest>;
-
 /** The items are silences, or the id of the one that was created or ended. */
-export const manageSilences: Action<SilenceRequest, ListPart> = {
+export const manageSilences = defineAction({
   type: 'manage_silences',
   description: 'lists, creates or ends silences of a tenant in the Alertmanagers',
-  request: silenceRequest,
+  request: requestMessage(
+    'request about silences',
+    variants({
+      list: fields(scope),
+      end: fields({ ...scope, id: z.string() }),
+      create: fields({
+        ...scope,
+        matchers: z.array(matcher),
+        startsAtMs: count.optional(),
+        endsAtMs: count,
+        createdBy: z.string(),
+        comment: z.string(),
+      }),
+    }),
+  ),
   result: listPart,
-};
+});
+export type SilenceRequest = Content<typeof manageSilences.request>;

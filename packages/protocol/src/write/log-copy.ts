@@ -1,9 +1,9 @@
 // The stream (DoExchange) by which an acceptor keeps a copy of its write-ahead log (WAL) on another acceptor's disk.
 import { GrpcError, Status } from '@signaldb/grpc';
 import { z } from 'zod';
-import type { Action } from '../action.ts';
+import { defineAction } from '../action.ts';
 import { copyPieceBytesMax } from '../limits.ts';
-import { answerMessage, type Content, fields, type Message, requestMessage } from '../message.ts';
+import { answerMessage, fields, type Message, requestMessage } from '../message.ts';
 import { count, text } from '../values.ts';
 
 /** A header of the call, which tells the stream from a client's write. */
@@ -88,24 +88,19 @@ export const logCopyPiece: Message<LogCopyPiece> = {
   },
 };
 
-const missingPieces = requestMessage(
-  'fetch_log_copy request',
-  fields({
+/** Asks an acceptor for what a damaged WAL lacks. It answers with pieces of its copy, or with none if it has no copy. */
+export const fetchLogCopy = defineAction({
+  type: 'fetch_log_copy',
+  description: 'returns what a damaged write-ahead log lacks from a copy of it: {"log_id", "after_lsn", "intact"}',
+  request: fields({
     logId: z.uuid(),
     /** Records up to this LSN aren't needed. */
     afterLsn: count,
     /** The segments that the caller has, each with an offset before which everything is readable. */
     intact: z.array(place),
   }),
-);
-
-/** Asks an acceptor for what a damaged WAL lacks. It answers with pieces of its copy, or with none if it has no copy. */
-export const fetchLogCopy: Action<Content<typeof missingPieces>, LogCopyPiece> = {
-  type: 'fetch_log_copy',
-  description: 'returns what a damaged write-ahead log lacks from a copy of it: {"log_id", "after_lsn", "intact"}',
-  request: missingPieces,
   result: logCopyPiece,
-};
+});
 
 function invalid(reason: string): GrpcError {
   return new GrpcError(Status.INVALID_ARGUMENT, `invalid piece of a log copy: ${reason}`);

@@ -1,7 +1,7 @@
 // Actions by which clients and routers manage a tenant's own tables, at an acceptor. The tenant is in the call's header.
 import { z } from 'zod';
-import type { Action, ActionHandler } from '../action.ts';
-import { answerMessage, type Content, clientMessage, emptyRequest, fields } from '../message.ts';
+import { type ActionHandler, defineAction } from '../action.ts';
+import { answerMessage, type Content, emptyRequest, fields } from '../message.ts';
 
 /** `bucket[16]`, for example. Programs in Rust may write it as an enum: `{"Bucket": 16}`. */
 const transform = z.codec(z.union([z.string(), z.record(z.string(), z.number())], 'must be a text'), z.string(), {
@@ -26,28 +26,6 @@ export type PartitionFieldRequest = z.output<typeof partitionField>;
 
 const partitionSpec = fields({ fields: z.array(partitionField).default([]) });
 
-const createRequest = clientMessage(
-  'CreateTable request',
-  fields({
-    name: z.string(),
-    /** Arrow's JSON for schemas, or a text of it. */
-    schemaJson: z.unknown().optional(),
-    /** Instead of `schemaJson`: see `schemaText`. */
-    schemaIpc: z.string().optional(),
-    /** The names of columns. */
-    primaryKey: z.union([z.string(), z.array(z.string())], 'must be a name or a list of names').nullish(),
-    tableType: z.enum(['append_only', 'primary_key']).optional(),
-    partitionSpec: partitionSpec.nullish(),
-    /** A table of the same name is dropped first, once the request has been found valid. */
-    orReplace: z.boolean().optional(),
-    /** A request with the key of the one that created the table changes nothing. */
-    idempotencyKey: z.string().optional(),
-  }),
-);
-export type CreateTableRequest = Content<typeof createRequest>;
-
-const dropRequest = clientMessage('DropTable request', fields({ name: z.string() }));
-const dropViewRequest = clientMessage('DropView request', fields({ name: z.string() }));
 const changed = answerMessage(
   'answer to a table action',
   fields({ name: z.string(), status: z.enum(['created', 'dropped', 'altered']) }),
@@ -85,22 +63,61 @@ const changes = {
 };
 export const tableChanges = fields(changes);
 
-const alterRequest = clientMessage(
-  'AlterTable request',
-  fields({
+export type TableChanges = Omit<AlterTableRequest, 'name' | 'idempotencyKey'>;
+
+export const createTable = defineAction({
+  type: 'CreateTable',
+  clients: 'writers',
+  description:
+    'creates a table: {"name", "schema_json", "primary_key", "table_type", "partition_spec", "or_replace", "idempotency_key"}',
+  request: fields({
+    name: z.string(),
+    /** Arrow's JSON for schemas, or a text of it. */
+    schemaJson: z.unknown().optional(),
+    /** Instead of `schemaJson`: see `schemaText`. */
+    schemaIpc: z.string().optional(),
+    /** The names of columns. */
+    primaryKey: z.union([z.string(), z.array(z.string())], 'must be a name or a list of names').nullish(),
+    tableType: z.enum(['append_only', 'primary_key']).optional(),
+    partitionSpec: partitionSpec.nullish(),
+    /** A table of the same name is dropped first, once the request has been found valid. */
+    orReplace: z.boolean().optional(),
+    /** A request with the key of the one that created the table changes nothing. */
+    idempotencyKey: z.string().optional(),
+  }),
+  result: changed,
+});
+export type CreateTableRequest = Content<typeof createTable.request>;
+
+export const dropTable = defineAction({
+  type: 'DropTable',
+  clients: 'writers',
+  description: 'drops a table: {"name"}',
+  request: fields({ name: z.string() }),
+  result: changed,
+});
+
+export const alterTable = defineAction({
+  type: 'AlterTable',
+  clients: 'writers',
+  description:
+    'changes a table: {"name", "schema_json", "drop_columns", "rename_columns", "nullable_columns", "column_comments", "move_columns", "partition_spec", "properties", "rename_to", "idempotency_key"}',
+  request: fields({
     name: z.string(),
     ...changes,
     /** A request with the key of the last change has no effect: it is a retry. */
     idempotencyKey: z.string().optional(),
   }),
-);
-export type AlterTableRequest = Content<typeof alterRequest>;
-export type TableChanges = Omit<AlterTableRequest, 'name' | 'idempotencyKey'>;
+  result: changed,
+});
+export type AlterTableRequest = Content<typeof alterTable.request>;
 
-const describeRequest = clientMessage('DescribeTable request', fields({ name: z.string() }));
-const description = answerMessage(
-  'answer to DescribeTable',
-  fields({
+export const describeTable = defineAction({
+  type: 'DescribeTable',
+  clients: 'all',
+  description: 'describes a table: {"name"}',
+  request: fields({ name: z.string() }),
+  result: fields({
     name: z.string(),
     uuid: z.string(),
     tableType: z.string(),
@@ -124,13 +141,22 @@ const description = answerMessage(
     }),
     properties: z.record(z.string(), z.string()),
   }),
-);
-export type DescribedTable = Content<typeof description>;
-const names = answerMessage('answer to ListTables', fields({ tables: z.array(z.string()) }));
+});
+export type DescribedTable = Content<typeof describeTable.result>;
 
-const createViewRequest = clientMessage(
-  'CreateView request',
-  fields({
+export const listTables = defineAction({
+  type: 'ListTables',
+  clients: 'all',
+  description: 'lists the tables of the tenant',
+  request: emptyRequest,
+  result: fields({ tables: z.array(z.string()) }),
+});
+
+export const createView = defineAction({
+  type: 'CreateView',
+  clients: 'writers',
+  description: 'creates a view: {"name", "sql", "schema_ipc", "or_replace", "idempotency_key"}',
+  request: fields({
     name: z.string(),
     /** Its query, in DuckDB's dialect. Whoever reads the view checks it. */
     sql: z.string(),
@@ -141,66 +167,17 @@ const createViewRequest = clientMessage(
     /** A request with the key of the one that created the view changes nothing. */
     idempotencyKey: z.string().optional(),
   }),
-);
-export type CreateViewRequest = Content<typeof createViewRequest>;
-
-export const createTable: Action<CreateTableRequest, Content<typeof changed>> = {
-  type: 'CreateTable',
-  clients: 'writers',
-  description:
-    'creates a table: {"name", "schema_json", "primary_key", "table_type", "partition_spec", "or_replace", "idempotency_key"}',
-  request: createRequest,
   result: changed,
-};
+});
+export type CreateViewRequest = Content<typeof createView.request>;
 
-export const dropTable: Action<Content<typeof dropRequest>, Content<typeof changed>> = {
-  type: 'DropTable',
-  clients: 'writers',
-  description: 'drops a table: {"name"}',
-  request: dropRequest,
-  result: changed,
-};
-
-export const alterTable: Action<AlterTableRequest, Content<typeof changed>> = {
-  type: 'AlterTable',
-  clients: 'writers',
-  description:
-    'changes a table: {"name", "schema_json", "drop_columns", "rename_columns", "nullable_columns", "column_comments", "move_columns", "partition_spec", "properties", "rename_to", "idempotency_key"}',
-  request: alterRequest,
-  result: changed,
-};
-
-export const describeTable: Action<Content<typeof describeRequest>, DescribedTable> = {
-  type: 'DescribeTable',
-  clients: 'all',
-  description: 'describes a table: {"name"}',
-  request: describeRequest,
-  result: description,
-};
-
-export const listTables: Action<object, Content<typeof names>> = {
-  type: 'ListTables',
-  clients: 'all',
-  description: 'lists the tables of the tenant',
-  request: emptyRequest,
-  result: names,
-};
-
-export const createView: Action<CreateViewRequest, Content<typeof changed>> = {
-  type: 'CreateView',
-  clients: 'writers',
-  description: 'creates a view: {"name", "sql", "schema_ipc", "or_replace", "idempotency_key"}',
-  request: createViewRequest,
-  result: changed,
-};
-
-export const dropView: Action<Content<typeof dropViewRequest>, Content<typeof changed>> = {
+export const dropView = defineAction({
   type: 'DropView',
   clients: 'writers',
   description: 'drops a view: {"name"}',
-  request: dropViewRequest,
+  request: fields({ name: z.string() }),
   result: changed,
-};
+});
 
 /** The actions that the router passes on to the acceptors. It refuses others. */
 export const tableActions: readonly Pick<ActionHandler, 'type' | 'description' | 'clients'>[] = [

@@ -1,6 +1,6 @@
 // How acceptors enforce the limits of tenants together: docs/design/tenant-limits.md.
 import { z } from 'zod';
-import type { Action } from '../action.ts';
+import { type Action, defineAction } from '../action.ts';
 import { answerMessage, type Content, emptyRequest, fields, requestMessage } from '../message.ts';
 import { count, tenantName } from '../values.ts';
 
@@ -35,16 +35,14 @@ export const shareUsage: Action<readonly UsageRecord[], object> = {
   result: emptyRequest,
 };
 
-const admitRequest = requestMessage(
-  'request to admit series',
-  fields({ tenant: tenantName, limit: cardinalityLimit, max: count, hashes: z.string() }),
-);
-export type AdmitRequest = Content<typeof admitRequest>;
-
 /** The result has a byte for each hash, which is 1 if the series is active or has become so. */
-export const admitSeries: Action<AdmitRequest, { readonly admitted: string }> = {
+export const admitSeries = defineAction({
   type: 'admit_series',
   description: 'decides which new series or log streams fit within the limit of a tenant',
-  request: admitRequest,
+  request: requestMessage(
+    'request to admit series',
+    fields({ tenant: tenantName, limit: cardinalityLimit, max: count, hashes: z.string() }),
+  ),
   result: answerMessage('admitted series', fields({ admitted: z.string() })),
-};
+});
+export type AdmitRequest = Content<typeof admitSeries.request>;
