@@ -2,11 +2,11 @@ import type { LookupFunction, Socket } from 'node:net';
 import { withCallHeaders } from './client/call-headers.ts';
 import type { FlightClient } from './client.ts';
 import { type AskedCompression, COMPRESSION_HEADER } from './compression-header.ts';
-import { InprocClient } from './inproc/inproc-client.ts';
+import { inprocClient } from './inproc/inproc-client.ts';
 import { type InprocNetwork, LocalNetwork } from './inproc/inproc-network.ts';
 import { parseLocation } from './location.ts';
 import type { ClientTls } from './network/client-tls.ts';
-import { type GrpcClientSettings, GrpcFlightClient } from './network/grpc-client.ts';
+import { type GrpcClientSettings, grpcClient } from './network/grpc-client.ts';
 import { Http2Link } from './network/http2-link.ts';
 
 export interface ConnectOptions extends GrpcClientSettings {
@@ -60,10 +60,10 @@ function connect(location: string, options: ConnectOptions): FlightClient {
     const { keepAliveMs, connectTimeoutMs = 10_000, collectGarbage, lookup, onSocket } = options;
     const tls = parsed.tls ? (options.tls ?? {}) : undefined;
     const settings = { target: parsed.target, tls, keepAliveMs, connectTimeoutMs, collectGarbage, lookup, onSocket };
-    return new GrpcFlightClient(location, new Http2Link(settings), options);
+    return grpcClient(location, new Http2Link(settings), options);
   }
   if (!(options.inproc instanceof LocalNetwork)) {
     throw new TypeError(`location "${location}" needs the option inproc, with the network that serves it`);
   }
-  return new InprocClient(options.inproc, parsed.name);
+  return inprocClient(options.inproc, parsed.name);
 }

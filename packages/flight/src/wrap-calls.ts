@@ -55,6 +55,17 @@ export function wrapClient(client: FlightClient, wrapper: CallWrapper<CallOption
   return { ...methods, location: client.location, close: () => client.close() } as FlightClient;
 }
 
+/** Wraps a client so that every call gets other options. */
+export function mapOptions(
+  client: FlightClient,
+  map: (options: CallOptions, call: FlightCall) => CallOptions,
+): FlightClient {
+  return wrapClient(client, {
+    unary: ({ name, context }, next) => next(map(context, name)),
+    stream: ({ name, context }, next) => next(map(context, name)),
+  });
+}
+
 function wrapMethods<C>(
   target: object,
   wrapper: CallWrapper<C>,

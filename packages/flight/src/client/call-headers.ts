@@ -1,5 +1,5 @@
-import type { CallOptions, FlightClient } from '../client.ts';
-import { wrapClient } from '../wrap-calls.ts';
+import type { FlightClient } from '../client.ts';
+import { mapOptions } from '../wrap-calls.ts';
 
 /**
  * Wraps a client so that it sends headers with every call. Headers of a single call take precedence. A function is
@@ -9,12 +9,8 @@ export function withCallHeaders(
   client: FlightClient,
   headers: Readonly<Record<string, string>> | (() => Readonly<Record<string, string>>),
 ): FlightClient {
-  const withHeaders = (options: CallOptions): CallOptions => ({
+  return mapOptions(client, (options) => ({
     ...options,
     metadata: { ...(typeof headers === 'function' ? headers() : headers), ...options.metadata },
-  });
-  return wrapClient(client, {
-    unary: ({ context }, next) => next(withHeaders(context)),
-    stream: ({ context }, next) => next(withHeaders(context)),
-  });
+  }));
 }

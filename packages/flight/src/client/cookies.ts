@@ -1,6 +1,5 @@
 import type { Metadata } from '@signaldb/grpc';
-import type { CallOptions, FlightClient } from '../client.ts';
-import { type ClientMiddleware, wrapClient } from '../wrap-calls.ts';
+import { type ClientMiddleware, mapOptions } from '../wrap-calls.ts';
 
 const COOKIES_MAX = 100;
 
@@ -16,9 +15,9 @@ interface Cookie {
  * https://www.rfc-editor.org/rfc/rfc6265
  */
 export function clientCookies(): ClientMiddleware {
-  return (client: FlightClient) => {
+  return (client) => {
     const jar = new CookieJar();
-    const withCookies = (options: CallOptions): CallOptions => {
+    return mapOptions(client, (options) => {
       const cookie = jar.header();
       return {
         ...options,
@@ -28,10 +27,6 @@ export function clientCookies(): ClientMiddleware {
           options.onHeaders?.(headers);
         },
       };
-    };
-    return wrapClient(client, {
-      unary: ({ context }, next) => next(withCookies(context)),
-      stream: ({ context }, next) => next(withCookies(context)),
     });
   };
 }

@@ -3,10 +3,9 @@ import { asGrpcError, cancelled } from '../call-failure.ts';
 import type { CallOptions } from '../client.ts';
 import type { FlightEndpoint } from '../flight-info.ts';
 import type { FlightMessage } from '../flight-message.ts';
+import { messageBytes } from '../stream/message-bytes.ts';
 import type { KeptEndpoint } from './kept-endpoint.ts';
 import type { LocationClients } from './location-clients.ts';
-
-const MESSAGE_BYTES = 64;
 
 export interface EndpointFetchOptions {
   readonly clients: LocationClients;
@@ -78,7 +77,7 @@ export class EndpointFetch {
     if (signal.aborted) throw cancelled();
     for await (const message of clients.get(location).doGet(ticket, { ...callOptions(), signal })) {
       this.#began = true;
-      const bytes = MESSAGE_BYTES + (message.batch?.data.byteLength ?? 0) + (message.appMetadata?.length ?? 0);
+      const bytes = messageBytes(message);
       this.#items.push({ message, bytes });
       this.#bytes += bytes;
       this.#options.onChange();

@@ -1,10 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { cancelFlightInfo } from '../actions/client-actions.ts';
-import { cancelled } from '../call-failure.ts';
 import type { CallOptions, FlightClient } from '../client.ts';
 import type { FlightDescriptor } from '../descriptor.ts';
 import type { FlightEndpoint, FlightInfo, PollInfo } from '../flight-info.ts';
+import { pause } from '../timer.ts';
 import { remainingOptions } from './remaining-options.ts';
 
 export interface PollOptions extends Pick<CallOptions, 'metadata' | 'signal' | 'timeoutMs'> {
@@ -31,7 +30,7 @@ export async function* pollFlight(
   descriptor: FlightDescriptor,
   options: PollOptions = {},
 ): AsyncGenerator<FlightEndpoint, void, undefined> {
-  const { onPoll, wait = defaultWait, ...calls } = options;
+  const { onPoll, wait, ...calls } = options;
   const { signal } = calls;
   const remaining = remainingOptions(calls);
   let known = 0;
@@ -51,11 +50,7 @@ export async function* pollFlight(
       const news = fresh.length > 0 || poll.progress !== progress;
       progress = poll.progress;
       waitMs = news ? WAIT_MS.first : Math.min(waitMs * 2, WAIT_MS.max);
-      if (next && !news) {
-        await wait(waitMs, signal).catch(() => {
-          throw cancelled();
-        });
-      }
+      if (next && !news) await pause(waitMs, signal, wait);
     }
     last = undefined;
   } finally {
@@ -78,8 +73,4 @@ async function pollOnce(
     if (!first || !(error instanceof GrpcError) || error.code !== Status.UNIMPLEMENTED) throw error;
     return { info: await client.getFlightInfo(descriptor, options), progress: 1 };
   }
-}
-
-async function defaultWait(ms: number, signal: AbortSignal | undefined): Promise<void> {
-  await sleep(ms, undefined, signal && { signal });
 }

@@ -3,10 +3,9 @@ import type { Compression } from './compression.ts';
 import { malformed, unsupported } from './ipc-error.ts';
 import type { IpcLimits } from './limits.ts';
 import { IpcDecoder } from './read/ipc-decoder.ts';
+import { CONTINUATION, prefixedHeader } from './schema-bytes.ts';
 import { padding } from './write/body.ts';
 import { IpcEncoder, type IpcUnit } from './write/ipc-encoder.ts';
-
-const CONTINUATION = 0xffff_ffff;
 
 /** A schema and its batches. */
 export interface IpcStream {
@@ -56,15 +55,9 @@ export function decodeIpcStream(bytes: Uint8Array, limits: Partial<IpcLimits> = 
 }
 
 function encapsulate({ header, body }: IpcUnit): Uint8Array[] {
-  const length = header.length + padding(header.length);
-  const prefix = new Uint8Array(8 + length);
-  const view = new DataView(prefix.buffer);
-  view.setUint32(0, CONTINUATION, true);
-  view.setUint32(4, length, true);
-  prefix.set(header, 8);
   const parts = (body?.parts ?? []).flatMap((part) => {
     const zeros = padding(part.length);
     return zeros === 0 ? [part] : [part, new Uint8Array(zeros)];
   });
-  return [prefix, ...parts];
+  return [prefixedHeader(header), ...parts];
 }

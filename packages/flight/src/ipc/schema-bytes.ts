@@ -5,14 +5,18 @@ import { MessageKind, readMessage } from './read/message.ts';
 import { readSchema } from './read/read-schema.ts';
 import { writeSchema } from './write/write-schema.ts';
 
-const CONTINUATION = 0xffff_ffff;
+export const CONTINUATION = 0xffff_ffff;
 
 /**
  * Encodes a schema as an encapsulated IPC message, which FlightInfo, SchemaResult and Flight SQL contain.
  * https://arrow.apache.org/docs/format/Columnar.html#encapsulated-message-format
  */
 export function encodeSchemaBytes(schema: Schema): Uint8Array {
-  const header = writeSchema(schema);
+  return prefixedHeader(writeSchema(schema));
+}
+
+/** A message's flatbuffer after the continuation marker and its length, padded to a multiple of 8. */
+export function prefixedHeader(header: Uint8Array): Uint8Array {
   const length = (header.length + 7) & ~7;
   const bytes = new Uint8Array(8 + length);
   const view = new DataView(bytes.buffer);

@@ -1,4 +1,4 @@
-import { type GrpcError, Status } from '@signaldb/grpc';
+import type { GrpcError } from '@signaldb/grpc';
 import type { Principal } from '../auth/principal.ts';
 import type { CallOptions } from '../client.ts';
 import type { FlightMessage } from '../flight-message.ts';
@@ -10,8 +10,7 @@ import {
   wrapClient,
   wrapService,
 } from '../wrap-calls.ts';
-import { type Ending, endingOf, failure } from './ending.ts';
-import { watched } from './watched-stream.ts';
+import { observing } from './observing.ts';
 
 /** A call that has ended. */
 export interface FlightCallReport {
@@ -62,55 +61,24 @@ function reporting<C extends { readonly signal?: AbortSignal }>(
   observer: CallObserver,
   about: (context: C) => Pick<FlightCallReport, 'peer' | 'principal'>,
 ): CallWrapper<C> {
-  const begin = (call: FlightCall, context: C) => {
+  return observing((call, context) => {
     const startedMs = performance.now();
     observer.began?.(call);
-    const messages = { request: 0, response: 0 };
-    const rows = { request: 0, response: 0 };
-    const count = (side: 'request' | 'response', item: unknown): void => {
-      messages[side]++;
-      rows[side] += (item as FlightMessage).batch?.numRows ?? 0;
+    const counts = { requestMessages: 0, responseMessages: 0, requestRows: 0, responseRows: 0 };
+    return {
+      context,
+      onRequest(message) {
+        counts.requestMessages++;
+        counts.requestRows += rowsOf(message);
+      },
+      onResponse(message) {
+        counts.responseMessages++;
+        counts.responseRows += rowsOf(message);
+      },
+      onEnd: (ending) =>
+        observer.ended({ call, ...ending, durationMs: performance.now() - startedMs, ...counts, ...about(context) }),
     };
-    const end = (ending: Ending): void =>
-      observer.ended({
-        call,
-        ...ending,
-        durationMs: performance.now() - startedMs,
-        requestMessages: messages.request,
-        responseMessages: messages.response,
-        requestRows: rows.request,
-        responseRows: rows.response,
-        ...about(context),
-      });
-    return { messages, count, end };
-  };
-  return {
-    async unary({ name, context }, next) {
-      const { messages, end } = begin(name, context);
-      messages.request = 1;
-      try {
-        const answer = await next(context);
-        messages.response = 1;
-        end({ code: Status.OK });
-        return answer;
-      } catch (error) {
-        end(failure(error));
-        throw error;
-      }
-    },
-    stream({ name, context, requests }, next) {
-      const { messages, count, end } = begin(name, context);
-      if (!requests) messages.request = 1;
-      const counted = requests && watched(requests, { item: (item) => count('request', item), over: () => {} });
-      try {
-        return watched(next(context, counted), {
-          item: (item) => count('response', item),
-          over: (how) => end(endingOf(how, context)),
-        });
-      } catch (error) {
-        end(failure(error));
-        throw error;
-      }
-    },
-  };
+  });
 }
+
+const rowsOf = (message: unknown): number => (message as FlightMessage | undefined)?.batch?.numRows ?? 0;

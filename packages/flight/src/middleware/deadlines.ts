@@ -1,9 +1,8 @@
 import { deadlineExceeded } from '../call-failure.ts';
-import type { CallOptions } from '../client.ts';
 import type { CallContext, FlightCall } from '../service.ts';
+import { endedBy, failedBy } from '../stream/ended-by.ts';
 import { startTimer } from '../timer.ts';
-import { type ClientMiddleware, type ServiceMiddleware, wrapClient, wrapService } from '../wrap-calls.ts';
-import { endedBy, failedBy } from './ended-by.ts';
+import { type ClientMiddleware, mapOptions, type ServiceMiddleware, wrapService } from '../wrap-calls.ts';
 
 /** Time limits in ms, either one for all calls or one per method. Without a value there is no limit. */
 export type CallTimes = number | Readonly<Partial<Record<FlightCall, number>>>;
@@ -25,9 +24,9 @@ export function serviceDeadlines(options: DeadlineOptions): ServiceMiddleware {
       async unary({ name, context }, next) {
         const timeoutMs = imposedMs(name, options, remainingMs(context));
         if (timeoutMs === undefined) return next(context);
-        const timed = new TimedCall(context, timeoutMs);
+        const timed = timedCall(context, timeoutMs);
         try {
-          return await failedBy(timed.signal, next(timed.context));
+          return await failedBy(timed.context.signal, next(timed.context));
         } finally {
           timed.end();
         }
@@ -35,22 +34,18 @@ export function serviceDeadlines(options: DeadlineOptions): ServiceMiddleware {
       stream({ name, context }, next) {
         const timeoutMs = imposedMs(name, options, remainingMs(context));
         if (timeoutMs === undefined) return next(context);
-        const timed = new TimedCall(context, timeoutMs);
-        return endedBy(timed.signal, next(timed.context), () => timed.end());
+        const timed = timedCall(context, timeoutMs);
+        return endedBy(timed.context.signal, next(timed.context), timed.end);
       },
     });
 }
 
 /** Sets deadlines on calls that have none, or one that is later than `maxMs`. */
 export function clientDeadlines(options: DeadlineOptions): ClientMiddleware {
-  const timed = (name: FlightCall, given: CallOptions): CallOptions => {
-    const timeoutMs = imposedMs(name, options, given.timeoutMs);
-    return timeoutMs === undefined ? given : { ...given, timeoutMs };
-  };
   return (client) =>
-    wrapClient(client, {
-      unary: ({ name, context }, next) => next(timed(name, context)),
-      stream: ({ name, context }, next) => next(timed(name, context)),
+    mapOptions(client, (given, call) => {
+      const timeoutMs = imposedMs(call, options, given.timeoutMs);
+      return timeoutMs === undefined ? given : { ...given, timeoutMs };
     });
 }
 
@@ -75,30 +70,18 @@ function remainingMs({ deadline }: CallContext): number | undefined {
   return deadline && deadline.getTime() - Date.now();
 }
 
-/** The context of a call with an additional deadline. */
-class TimedCall {
-  readonly context: CallContext;
-  readonly #controller = new AbortController();
-  readonly #timer: NodeJS.Timeout | undefined;
-  readonly #outer: AbortSignal;
-
-  constructor(context: CallContext, timeoutMs: number) {
-    const { signal } = this.#controller;
-    this.context = { ...context, signal, deadline: new Date(Date.now() + timeoutMs) };
-    this.#timer = startTimer(timeoutMs, () => this.#controller.abort(deadlineExceeded(timeoutMs)))?.unref();
-    this.#outer = context.signal;
-    if (this.#outer.aborted) this.#onOuter();
-    else this.#outer.addEventListener('abort', this.#onOuter, { once: true });
-  }
-
-  get signal(): AbortSignal {
-    return this.#controller.signal;
-  }
-
-  end(): void {
-    clearTimeout(this.#timer);
-    this.#outer.removeEventListener('abort', this.#onOuter);
-  }
-
-  readonly #onOuter = (): void => this.#controller.abort(this.#outer.reason);
+/** The context of a call with an additional deadline. `end` releases its timer. */
+function timedCall(outer: CallContext, timeoutMs: number): { readonly context: CallContext; readonly end: () => void } {
+  const controller = new AbortController();
+  const timer = startTimer(timeoutMs, () => controller.abort(deadlineExceeded(timeoutMs)))?.unref();
+  const onOuter = (): void => controller.abort(outer.signal.reason);
+  if (outer.signal.aborted) onOuter();
+  else outer.signal.addEventListener('abort', onOuter, { once: true });
+  return {
+    context: { ...outer, signal: controller.signal, deadline: new Date(Date.now() + timeoutMs) },
+    end() {
+      clearTimeout(timer);
+      outer.signal.removeEventListener('abort', onOuter);
+    },
+  };
 }

@@ -1,8 +1,8 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type GrpcError, type Metadata, Status } from '@signaldb/grpc';
-import { asGrpcError, cancelled, deadlineExceeded } from '../call-failure.ts';
+import { asGrpcError, deadlineExceeded } from '../call-failure.ts';
 import type { CallOptions } from '../client.ts';
 import type { FlightCall } from '../service.ts';
+import { pause } from '../timer.ts';
 import { type ClientMiddleware, wrapClient } from '../wrap-calls.ts';
 import { retryHint } from './retry-hint.ts';
 
@@ -95,14 +95,12 @@ class Attempts {
   /** Resolves when the call is to be repeated. Throws if it isn't. */
   async repeat(thrown: unknown): Promise<void> {
     const error = asGrpcError(thrown);
-    const { attemptsMax = 4, onRetry, wait = defaultWait } = this.#options;
+    const { attemptsMax = 4, onRetry, wait } = this.#options;
     const waitMs = this.#made < attemptsMax ? this.#waitMs(error) : undefined;
     if (waitMs === undefined || this.#given.signal?.aborted || performance.now() + waitMs >= this.#deadlineMs)
       throw thrown;
     onRetry?.({ call: this.#call, attempt: this.#made, error, waitMs });
-    await wait(waitMs, this.#given.signal).catch(() => {
-      throw cancelled();
-    });
+    await pause(waitMs, this.#given.signal, wait);
     if (performance.now() >= this.#deadlineMs) throw deadlineExceeded(this.#given.timeoutMs as number);
   }
 
@@ -172,8 +170,4 @@ class RepeatedStream<T> implements AsyncIterable<T>, AsyncIterator<T> {
   [Symbol.asyncIterator](): this {
     return this;
   }
-}
-
-function defaultWait(ms: number, signal: AbortSignal | undefined): Promise<void> {
-  return sleep(ms, undefined, signal && { signal });
 }

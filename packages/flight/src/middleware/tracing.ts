@@ -1,16 +1,9 @@
-import { type GrpcError, Status } from '@signaldb/grpc';
+import type { GrpcError } from '@signaldb/grpc';
 import type { CallOptions } from '../client.ts';
 import type { CallContext, FlightCall } from '../service.ts';
-import {
-  type CallWrapper,
-  type ClientMiddleware,
-  type ServiceMiddleware,
-  wrapClient,
-  wrapService,
-} from '../wrap-calls.ts';
-import { endingOf, failure } from './ending.ts';
+import { type ClientMiddleware, type ServiceMiddleware, wrapClient, wrapService } from '../wrap-calls.ts';
+import { type Ending, observing } from './observing.ts';
 import { readTraceParent, type TraceParent, traceHeaders } from './trace-parent.ts';
-import { watched } from './watched-stream.ts';
 
 /** The call for which a span starts. */
 export interface TracedCall {
@@ -42,9 +35,9 @@ export function serviceTracing(tracer: CallTracer): ServiceMiddleware {
     const parent = readTraceParent(context.metadata);
     const span = tracer.start({ call, side: 'server', peer: context.peer, ...(parent && { parent }) });
     const trace = span?.trace ?? parent;
-    return { span, context: trace ? { ...context, trace } : context };
+    return { onEnd: ending(span), context: trace ? { ...context, trace } : context };
   };
-  return (service) => wrapService(service, tracing(start));
+  return (service) => wrapService(service, observing(start));
 }
 
 /**
@@ -58,47 +51,12 @@ export function clientTracing(tracer: CallTracer): ClientMiddleware {
       const span = tracer.start({ call, side: 'client', peer: client.location, ...(parent && { parent }) });
       const trace = span?.trace ?? parent;
       return {
-        span,
+        onEnd: ending(span),
         context: trace ? { ...options, metadata: { ...options.metadata, ...traceHeaders(trace) } } : options,
       };
     };
-    return wrapClient(client, tracing(start));
+    return wrapClient(client, observing(start));
   };
 }
 
-function tracing<C extends { readonly signal?: AbortSignal }>(
-  start: (call: FlightCall, context: C) => { readonly span: CallSpan | undefined; readonly context: C },
-): CallWrapper<C> {
-  const fail = (span: CallSpan | undefined, thrown: unknown): void => {
-    const { code, error } = failure(thrown);
-    span?.end(code, error);
-  };
-  return {
-    async unary({ name, context: given }, next) {
-      const { span, context } = start(name, given);
-      try {
-        const answer = await next(context);
-        span?.end(Status.OK);
-        return answer;
-      } catch (error) {
-        fail(span, error);
-        throw error;
-      }
-    },
-    stream({ name, context: given }, next) {
-      const { span, context } = start(name, given);
-      if (!span) return next(context);
-      try {
-        return watched(next(context), {
-          over: (how) => {
-            const { code, error } = endingOf(how, context);
-            span.end(code, error);
-          },
-        });
-      } catch (error) {
-        fail(span, error);
-        throw error;
-      }
-    },
-  };
-}
+const ending = (span: CallSpan | undefined) => span && (({ code, error }: Ending) => span.end(code, error));

@@ -1,15 +1,23 @@
 import type { GrpcServer, Interceptor, ServerCall } from '@signaldb/grpc';
 import { arrowStatusTrailers } from '../arrow-status.ts';
 import { admissionOf } from '../auth/admission.ts';
-import { type AskedCompression, askedCompression } from '../compression-header.ts';
+import { askedCompression } from '../compression-header.ts';
 import type { FlightMessage } from '../flight-message.ts';
 import type { Compression } from '../ipc/compression.ts';
 import type { IpcLimits } from '../ipc/limits.ts';
 import { encodeSchemaBytes } from '../ipc/schema-bytes.ts';
 import type { CallContext, FlightService } from '../service.ts';
 import { FlightDataDecoder } from '../stream/decode.ts';
-import { type EncodedMessage, FlightDataEncoder } from '../stream/encode.ts';
-import { descriptorFromWire, flightInfoToWire, pollInfoToWire } from '../wire/messages.ts';
+import { encodeMessages } from '../stream/encode.ts';
+import { mapped } from '../stream/mapped.ts';
+import {
+  asBuffer,
+  descriptorFromWire,
+  flightInfoToWire,
+  handshakeFromWire,
+  handshakeToWire,
+  pollInfoToWire,
+} from '../wire/messages.ts';
 import { flightMethods } from './flight-methods.ts';
 
 /** @grpc/grpc-js puts a message and its length prefix into the same buffer. */
@@ -66,20 +74,11 @@ function implementation(service: Partial<FlightService>, options: FlightServerOp
   const decoded = (requests: AsyncIterable<Buffer>) => decodeMessages(requests, options.limits);
   const encoded = (call: ServerCall, serve: () => AsyncIterable<FlightMessage>) => {
     const compression = askedCompression(call.metadata, options.compression);
-    return encodeMessages(serve(), compression);
+    return encodeMessages(serve(), { compression, messageStart: CLIENT_PREFIX_BYTES });
   };
   return {
     handshake: (requests: AsyncIterable<{ protocolVersion: bigint; payload: Buffer }>, call: ServerCall) =>
-      mapped(
-        service.handshake!(
-          mapped(requests, ({ protocolVersion, payload }) => ({ protocolVersion: Number(protocolVersion), payload })),
-          contextOf(call),
-        ),
-        ({ protocolVersion = 0, payload }) => ({
-          protocolVersion: BigInt(protocolVersion),
-          payload: asBuffer(payload),
-        }),
-      ),
+      mapped(service.handshake!(mapped(requests, handshakeFromWire), contextOf(call)), handshakeToWire),
     listFlights: ({ expression }: { expression: Buffer }, call: ServerCall) =>
       mapped(service.listFlights!(expression, contextOf(call)), flightInfoToWire),
     getFlightInfo: async (wire: Parameters<typeof descriptorFromWire>[0], call: ServerCall) =>
@@ -126,20 +125,4 @@ async function* decodeMessages(
     const message = decoder.decode(bytes);
     if (message) yield message;
   }
-}
-
-async function* encodeMessages(
-  messages: AsyncIterable<FlightMessage>,
-  compression: AskedCompression | undefined,
-): AsyncGenerator<EncodedMessage> {
-  const encoder = new FlightDataEncoder({ compression, messageStart: CLIENT_PREFIX_BYTES });
-  for await (const message of messages) yield* encoder.encode(message);
-}
-
-async function* mapped<T, U>(items: AsyncIterable<T>, map: (item: T) => U): AsyncGenerator<U> {
-  for await (const item of items) yield map(item);
-}
-
-function asBuffer(bytes: Uint8Array): Buffer {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }

@@ -12,6 +12,7 @@ import {
 } from '@signaldb/grpc';
 import { withArrowCode } from '../arrow-status.ts';
 import { cancelled, deadlineExceeded } from '../call-failure.ts';
+import { requestMetadata } from '../call-metadata.ts';
 import type { CallOptions } from '../client.ts';
 import type { EncodedMessage } from '../stream/encode.ts';
 import { startTimer } from '../timer.ts';
@@ -27,12 +28,8 @@ const timeoutDigitsMax = 99_999_999;
 interface CallEvents {
   metadata: [Metadata];
   data: [Buffer];
-  /** All messages have arrived and the call has succeeded. */
-  end: [];
-  /** The call has failed. */
-  error: [GrpcError];
-  /** The call has ended, successfully or not. */
-  status: [];
+  /** The call has ended. Without an error, all messages have arrived. */
+  end: [GrpcError | undefined];
 }
 
 /** The properties of a call, apart from its options. */
@@ -175,9 +172,7 @@ export class Http2Call extends EventEmitter<CallEvents> {
     clearTimeout(this.#timer);
     // The remaining messages are no longer needed.
     if (!this.#stream.writableFinished) this.#stream.close(constants.NGHTTP2_CANCEL);
-    if (error) this.emit('error', error);
-    else this.emit('end');
-    this.emit('status');
+    this.emit('end', error);
   }
 
   /** Ends the call from this side. */
@@ -249,7 +244,7 @@ function reasonOf(error: Error): string {
   return error instanceof AggregateError ? error.errors.map(({ message }) => message).join('; ') : error.message;
 }
 
-function headersOf(path: string, { metadata = {}, timeoutMs }: CallOptions): Record<string, string> {
+function headersOf(path: string, options: CallOptions): Record<string, string> {
   const headers: Record<string, string> = {
     ':method': 'POST',
     ':path': path,
@@ -257,11 +252,8 @@ function headersOf(path: string, { metadata = {}, timeoutMs }: CallOptions): Rec
     'content-type': 'application/grpc',
     'user-agent': 'signaldb-flight/2',
   };
-  const own = new Metadata();
-  for (const [key, value] of Object.entries(metadata))
-    own.set(key, key.toLowerCase().endsWith('-bin') ? Buffer.from(value, 'base64') : value);
-  own.addTo(headers);
-  if (timeoutMs !== undefined) headers['grpc-timeout'] = timeoutText(timeoutMs);
+  requestMetadata(options).addTo(headers);
+  if (options.timeoutMs !== undefined) headers['grpc-timeout'] = timeoutText(options.timeoutMs);
   return headers;
 }
 

@@ -1,17 +1,16 @@
-/** A call to which messages can be sent, of either client. */
-export interface RequestSink<T> {
-  write(message: T, onSent: () => void): unknown;
-  end(): unknown;
-}
+import type { EncodedMessage } from '../stream/encode.ts';
+import type { Http2Call } from './http2-call.ts';
+
+/** The memory that a message uses in addition to its bytes. */
+export const overheadBytes = 256;
 
 /**
  * Sends the messages of an iterable. At most `bytesMax` wait to be sent, in addition to one message. Resolves when
  * everything is sent or the call has ended. Rejects with an error of the iterable.
  */
-export async function sendRequests<T>(
-  call: RequestSink<T>,
-  requests: AsyncIterable<T>,
-  bytesOf: (request: T) => number,
+export async function sendRequests(
+  call: Http2Call,
+  requests: AsyncIterable<EncodedMessage>,
   bytesMax: number,
   over: AbortSignal,
 ): Promise<void> {
@@ -29,7 +28,7 @@ export async function sendRequests<T>(
       const { done, value } = await iterator.next();
       if (over.aborted) return;
       if (done) break;
-      const bytes = bytesOf(value);
+      const bytes = value.reduce((sum, part) => sum + part.length, overheadBytes);
       waiting += bytes;
       call.write(value, () => {
         waiting -= bytes;

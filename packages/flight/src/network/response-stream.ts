@@ -2,9 +2,7 @@ import { cancelled } from '../call-failure.ts';
 import type { CallOptions } from '../client.ts';
 import { BoundedQueue } from '../stream/bounded-queue.ts';
 import type { Http2Call } from './http2-call.ts';
-
-/** The memory that an answer uses in addition to its bytes. */
-const answerBytes = 256;
+import { overheadBytes } from './request-writer.ts';
 
 /**
  * The answers of a call. They are read ahead up to `bytesMax`; then flow control slows the server. Leaving the stream
@@ -29,14 +27,14 @@ export class ResponseStream<T> implements AsyncIterable<T>, AsyncIterator<T, und
     const abort = (): void => this.fail(cancelled());
     if (onHeaders) call.on('metadata', onHeaders);
     call.on('data', (bytes) => {
-      const room = this.#queue.push(bytes, answerBytes + bytes.length);
+      const room = this.#queue.push(bytes, overheadBytes + bytes.length);
       if (typeof room === 'boolean') return;
       call.pause();
       void room.then(() => call.resume());
     });
-    call.on('end', () => this.#queue.end());
-    call.on('error', (error) => this.#queue.fail(error));
-    call.on('status', () => {
+    call.on('end', (error) => {
+      if (error) this.#queue.fail(error);
+      else this.#queue.end();
       signal?.removeEventListener('abort', abort);
       onOver();
     });

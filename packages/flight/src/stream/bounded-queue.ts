@@ -139,3 +139,10 @@ export class BoundedQueue<T> implements AsyncIterable<T>, AsyncIterator<T, undef
     }
   }
 }
+
+/** A stream whose first read throws the error. */
+export function failedStream<T>(error: unknown): AsyncIterable<T> {
+  const queue = new BoundedQueue<T>(0, () => {});
+  queue.fail(error);
+  return queue;
+}

@@ -1,4 +1,4 @@
-import type { Schema } from 'apache-arrow';
+import type { RecordBatch, Schema } from 'apache-arrow';
 import type { FlightMessage } from '../flight-message.ts';
 import type { IpcLimits } from '../ipc/limits.ts';
 import { type IpcContent, IpcDecoder } from '../ipc/read/ipc-decoder.ts';
@@ -6,9 +6,19 @@ import { writeSchema } from '../ipc/write/write-schema.ts';
 import { decodeFlightData } from '../wire/flight-data.ts';
 import { decodeDescriptor } from '../wire/messages.ts';
 import { decodingTimes } from './codec-costs.ts';
-import { rememberEncoded } from './encoded-batch.ts';
 
 const EMPTY = new Uint8Array(0);
+
+/** The IPC message from which a batch was decoded. */
+export interface EncodedBatch {
+  /** The flatbuffer of the message, which may be followed by zeros. */
+  readonly header: Uint8Array;
+  readonly body: Uint8Array;
+  readonly isCompressed: boolean;
+}
+
+/** The messages that can be reused with the schema as this package writes it, so that forwarding needs no encoding. */
+export const encodedForms = new WeakMap<RecordBatch, EncodedBatch>();
 
 /**
  * Decodes the FlightData messages of one stream, in order. All values are checked before they are used. Batches are
@@ -36,7 +46,7 @@ export class FlightDataDecoder {
       isCompressed = false,
     } = header && header.length > 0 ? this.#ipc.decode(header, body) : ({} as IpcContent);
     if (schema) this.#passesOn = isOurs(schema, header!);
-    else if (batch && this.#passesOn) rememberEncoded(batch, { header: header!, body, isCompressed });
+    else if (batch && this.#passesOn) encodedForms.set(batch, { header: header!, body, isCompressed });
     if (batch) decodingTimes.set(batch, performance.now() - beganMs);
     const message: FlightMessage = {
       ...(descriptor && { descriptor: decodeDescriptor(descriptor) }),

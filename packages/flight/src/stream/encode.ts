@@ -4,7 +4,7 @@ import { IpcEncoder } from '../ipc/write/ipc-encoder.ts';
 import { encodeFlightData, type FlightFrame } from '../wire/flight-data.ts';
 import { encodeDescriptor } from '../wire/messages.ts';
 import { encodingListeners } from './codec-costs.ts';
-import { type EncodedBatch, encodedForm } from './encoded-batch.ts';
+import { type EncodedBatch, encodedForms } from './decode.ts';
 import { SchemaTracker } from './schema-tracker.ts';
 import { splitMessage } from './split-message.ts';
 
@@ -56,7 +56,7 @@ export class FlightDataEncoder {
     };
     if (message.schema) return [encodeFlightData({ ...frame, header: this.#ipc.schema(message.schema).header })];
     if (!message.batch) return [encodeFlightData(frame)];
-    const form = encodedForm(message.batch);
+    const form = encodedForms.get(message.batch);
     if (form && this.#mayPassOn(form))
       return [encodeFlightData({ ...frame, header: form.header }, [form.body], this.#messageStart)];
     const units = this.#ipc.batch(message.batch);
@@ -68,4 +68,13 @@ export class FlightDataEncoder {
   #mayPassOn({ isCompressed }: EncodedBatch): boolean {
     return this.#compression === undefined || (this.#compression === 'none' && !isCompressed);
   }
+}
+
+/** Encodes a stream with a `FlightDataEncoder`. */
+export async function* encodeMessages(
+  messages: AsyncIterable<FlightMessage>,
+  options: EncodeOptions,
+): AsyncGenerator<EncodedMessage> {
+  const encoder = new FlightDataEncoder(options);
+  for await (const message of messages) yield* encoder.encode(message);
 }

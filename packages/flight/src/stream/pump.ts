@@ -1,8 +1,12 @@
 import { setImmediate } from 'node:timers/promises';
 import type { BoundedQueue } from './bounded-queue.ts';
 
-/** Converts an item to the items to pass on: usually one, sometimes several or none. */
-export type Expand<S, T> = (item: S) => readonly T[];
+/** How the items of a stream are passed on. */
+export interface ItemKind<T> {
+  /** Converts an item to the items to pass on: usually one, sometimes several or none. */
+  readonly expand: (item: T) => readonly T[];
+  readonly bytesOf: (item: T) => number;
+}
 
 /**
  * If the source and the reader are always ready, timers and sockets would never run. So the loop yields after this
@@ -15,11 +19,10 @@ const itemsBetweenLooks = 64;
  * Moves the items of an iterable into a queue, after conversion with `expand`. Resolves when the source has ended or
  * the reader has left. Rejects with the source's error. If the reader leaves, the source's `return` is called.
  */
-export async function pump<S, T>(
-  source: AsyncIterable<S>,
-  expand: Expand<S, T>,
+export async function pump<T>(
+  source: AsyncIterable<T>,
+  { expand, bytesOf }: ItemKind<T>,
   queue: BoundedQueue<T>,
-  bytesOf: (item: T) => number,
   signal: AbortSignal,
 ): Promise<void> {
   const iterator = source[Symbol.asyncIterator]();

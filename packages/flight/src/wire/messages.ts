@@ -3,6 +3,7 @@ import {
   type FlightDescriptor as WireDescriptor,
   FlightDescriptor as WireDescriptorCodec,
   type FlightEndpoint as WireEndpoint,
+  type HandshakeRequest as WireHandshake,
   type FlightInfo as WireInfo,
   type PollInfo as WirePollInfo,
 } from '@signaldb/proto/arrow/flight/protocol/flight';
@@ -10,8 +11,17 @@ import type { FlightDescriptor } from '../descriptor.ts';
 import type { FlightEndpoint, FlightInfo, PollInfo } from '../flight-info.ts';
 import { malformed } from '../ipc/ipc-error.ts';
 import { decodeSchemaBytes, encodeSchemaBytes } from '../ipc/schema-bytes.ts';
+import type { HandshakeMessage } from '../service.ts';
 
 const EMPTY = Buffer.alloc(0);
+
+export function handshakeToWire({ protocolVersion = 0, payload }: HandshakeMessage): WireHandshake {
+  return { protocolVersion: BigInt(protocolVersion), payload: asBuffer(payload) };
+}
+
+export function handshakeFromWire({ protocolVersion, payload }: WireHandshake): HandshakeMessage {
+  return { protocolVersion: Number(protocolVersion), payload };
+}
 
 export function descriptorToWire(descriptor: FlightDescriptor): WireDescriptor {
   return descriptor.path
@@ -109,6 +119,6 @@ function timestampFromWire(wire: { seconds: bigint; nanos: number }): Date {
   return new Date(Number(wire.seconds) * 1000 + Math.floor(wire.nanos / 1_000_000));
 }
 
-function asBuffer(bytes: Uint8Array | undefined): Buffer {
+export function asBuffer(bytes: Uint8Array | undefined): Buffer {
   return bytes ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength) : EMPTY;
 }

@@ -1,6 +1,6 @@
 /** Observes a stream while it is read. */
 export interface StreamWatcher<T> {
-  item?(item: T): void;
+  readonly item?: ((item: T) => void) | undefined;
   /** Called once: the stream ended (`completed`), failed with the error, or its reader left it (`left`). */
   over(how: 'completed' | 'left' | { readonly error: unknown }): void;
 }
