@@ -1,5 +1,5 @@
 import type { CallOptions, FetchOptions, FlightClient, FlightInfo, FlightMessage } from '@signaldb/flight';
-import { fetchFlight } from '@signaldb/flight';
+import { fetchFlight, remainingOptions } from '@signaldb/flight';
 import { type RecordBatch, Schema } from 'apache-arrow';
 import type { QueryStream } from './client.ts';
 
@@ -7,16 +7,18 @@ import type { QueryStream } from './client.ts';
 export type FetchSettings = Pick<FetchOptions, 'connect' | 'parallel' | 'bufferBytesMax'>;
 
 /**
- * Returns the rows of a FlightInfo, which are fetched when they are read. If the info has no schema, it is taken from
+ * Runs a command with GetFlightInfo. Its rows are fetched when they are read. If the info has no schema, it is taken from
  * the first rows.
  */
-export async function fetchQuery(
+export async function runQuery(
   client: FlightClient,
   settings: FetchSettings,
-  info: FlightInfo,
+  command: Uint8Array,
   options: CallOptions = {},
 ): Promise<QueryStream> {
-  const messages = fetchFlight(client, info, fetchOptions(settings, options));
+  const remaining = remainingOptions(options);
+  const info = await client.getFlightInfo({ command }, remaining());
+  const messages = fetchFlight(client, info, fetchOptions(settings, remaining()));
   if (!info.schema) return readQuery(messages, () => info);
   return Object.assign(batchesOf(messages), { schema: info.schema, info });
 }

@@ -3,13 +3,14 @@ import {
   decodeSchemaBytes,
   type FlightAction,
   type FlightClient,
+  type FlightMessage,
   remainingOptions,
 } from '@signaldb/flight';
 import { DoPutPreparedStatementResult, DoPutUpdateResult } from '@signaldb/proto/arrow/flight/protocol/sql/flight_sql';
 import type { RecordBatch } from 'apache-arrow';
 import { decodeAs, encodeCommand } from '../wire/command.ts';
 import type { PreparedStatement } from './client.ts';
-import { type FetchSettings, fetchQuery } from './fetch-query.ts';
+import { type FetchSettings, runQuery } from './fetch-query.ts';
 import { firstResult, requiredResult } from './first-result.ts';
 
 /** Prepares an SQL statement or a Substrait plan with an action. */
@@ -34,13 +35,11 @@ export async function prepareStatement(
         ? await bind(client, preparedStatementHandle, parameters, remaining())
         : preparedStatementHandle;
       const command = encodeCommand('CommandPreparedStatementQuery', { preparedStatementHandle: handle });
-      const info = await client.getFlightInfo({ command }, remaining());
-      return fetchQuery(client, settings, info, remaining());
+      return runQuery(client, settings, command, remaining());
     },
     update: async (parameters, callOptions) => {
       const command = encodeCommand('CommandPreparedStatementUpdate', { preparedStatementHandle });
-      const result = await requiredResult(client.doPut(messages(command, parameters), callOptions));
-      return Number(DoPutUpdateResult.decode(result).recordCount);
+      return updatedRows(client, commandMessages(command, parameters), callOptions);
     },
     close: async (callOptions) => {
       const body = encodeCommand('ActionClosePreparedStatementRequest', { preparedStatementHandle });
@@ -60,10 +59,15 @@ async function bind(
   options: CallOptions | undefined,
 ): Promise<Buffer> {
   const command = encodeCommand('CommandPreparedStatementQuery', { preparedStatementHandle: handle });
-  const result = await firstResult(client.doPut(messages(command, parameters), options));
+  const result = await firstResult(client.doPut(commandMessages(command, parameters), options));
   return (result && DoPutPreparedStatementResult.decode(result).preparedStatementHandle) ?? handle;
 }
 
-async function* messages(command: Uint8Array, batch: RecordBatch | undefined) {
+/** Makes a DoPut that changes rows. Returns their number, or -1 if unknown. */
+export async function updatedRows(client: FlightClient, messages: AsyncIterable<FlightMessage>, options?: CallOptions) {
+  return Number(DoPutUpdateResult.decode(await requiredResult(client.doPut(messages, options))).recordCount);
+}
+
+export async function* commandMessages(command: Uint8Array, batch?: RecordBatch): AsyncGenerator<FlightMessage> {
   yield batch ? { descriptor: { command }, batch } : { descriptor: { command } };
 }

@@ -6,6 +6,7 @@ import {
 } from '@signaldb/proto/arrow/flight/protocol/sql/flight_sql';
 import { decodeAs, encodeCommand } from '../wire/command.ts';
 import type { SqlSavepoint, SqlTransaction } from './client.ts';
+import { firstResult } from './first-result.ts';
 
 export async function beginTransaction(client: FlightClient, options?: CallOptions): Promise<SqlTransaction> {
   const request = encodeCommand('ActionBeginTransactionRequest', {});
@@ -43,15 +44,8 @@ async function beginSavepoint(
   };
 }
 
-async function act(
-  client: FlightClient,
-  type: string,
-  body: Uint8Array,
-  options: CallOptions | undefined,
-): Promise<Uint8Array | undefined> {
-  let first: Uint8Array | undefined;
-  for await (const result of client.doAction({ type, body }, options)) first ??= result;
-  return first;
+function act(client: FlightClient, type: string, body: Uint8Array, options?: CallOptions) {
+  return firstResult(client.doAction({ type, body }, options));
 }
 
 function answered(result: Uint8Array | undefined): Uint8Array {

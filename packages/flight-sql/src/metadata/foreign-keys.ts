@@ -1,11 +1,9 @@
 import type { CallContext } from '@signaldb/flight';
 import { UpdateDeleteRules } from '@signaldb/proto/arrow/flight/protocol/sql/flight_sql';
-import type { RecordBatch } from 'apache-arrow';
 import type { Command } from '../wire/command.ts';
 import type { ForeignKeyColumn, KeyColumn, SqlMetadata, TableName } from './metadata.ts';
 import { compareTexts, isTable } from './metadata-order.ts';
-import { batchOf } from './rows.ts';
-import { foreignKeysSchema } from './schemas.ts';
+import type { Row } from './rows.ts';
 
 type KeysCommand = Extract<
   Command,
@@ -13,26 +11,21 @@ type KeysCommand = Extract<
 >;
 
 /** The answer to GetExportedKeys, GetImportedKeys and GetCrossReference. */
-export async function foreignKeys(
-  command: KeysCommand,
-  metadata: SqlMetadata,
-  context: CallContext,
-): Promise<RecordBatch> {
+export async function foreignKeys(command: KeysCommand, metadata: SqlMetadata, context: CallContext): Promise<Row[]> {
   const { primary, foreign } = tablesOf(command);
   const asked = { ...(primary && { primary }), ...(foreign && { foreign }) };
   const found = [...((await metadata.foreignKeys?.(asked, context)) ?? [])]
     .filter((key) => (!primary || isTable(key.primary, primary)) && (!foreign || isTable(key.foreign, foreign)))
     .sort(command.name === 'CommandGetExportedKeys' ? byForeign : byPrimary);
-  const columns: unknown[][] = [
-    ...columnsOf(found.map(({ primary: key }) => key)),
-    ...columnsOf(found.map(({ foreign: key }) => key)),
-    found.map(({ sequence }) => sequence),
-    found.map(({ foreignKeyName }) => foreignKeyName ?? null),
-    found.map(({ primaryKeyName }) => primaryKeyName ?? null),
-    found.map(({ updateRule }) => UpdateDeleteRules[updateRule ?? 'NO_ACTION']),
-    found.map(({ deleteRule }) => UpdateDeleteRules[deleteRule ?? 'NO_ACTION']),
-  ];
-  return batchOf(foreignKeysSchema, columns, found.length);
+  return found.map((key) => [
+    ...namesOf(key.primary),
+    ...namesOf(key.foreign),
+    key.sequence,
+    key.foreignKeyName,
+    key.primaryKeyName,
+    UpdateDeleteRules[key.updateRule ?? 'NO_ACTION'],
+    UpdateDeleteRules[key.deleteRule ?? 'NO_ACTION'],
+  ]);
 }
 
 function tablesOf({ name, message }: KeysCommand): { primary?: TableName; foreign?: TableName } {
@@ -49,14 +42,7 @@ function tablesOf({ name, message }: KeysCommand): { primary?: TableName; foreig
   }
 }
 
-function columnsOf(keys: readonly KeyColumn[]): unknown[][] {
-  return [
-    keys.map(({ catalog }) => catalog ?? null),
-    keys.map(({ schema }) => schema ?? null),
-    keys.map(({ table }) => table),
-    keys.map(({ column }) => column),
-  ];
-}
+const namesOf = ({ catalog, schema, table, column }: KeyColumn): Row => [catalog, schema, table, column];
 
 function byForeign(a: ForeignKeyColumn, b: ForeignKeyColumn): number {
   return compareKeys(a.foreign, b.foreign, a.foreignKeyName, b.foreignKeyName) || a.sequence - b.sequence;

@@ -4,9 +4,7 @@ import {
   XdbcDataType,
   XdbcDatetimeSubcode,
 } from '@signaldb/proto/arrow/flight/protocol/sql/flight_sql';
-import type { RecordBatch } from 'apache-arrow';
-import { batchOf } from './rows.ts';
-import { xdbcTypeInfoSchema } from './schemas.ts';
+import type { Row } from './rows.ts';
 
 /** An SQL type, as GetXdbcTypeInfo describes it. */
 export interface SqlType {
@@ -66,31 +64,29 @@ export const defaultSqlTypes: readonly SqlType[] = [
 ];
 
 /** The rows of GetXdbcTypeInfo, ordered by data type. If a data type is given, only its types are returned. */
-export function xdbcTypesBatch(types: readonly SqlType[], dataType: number | undefined): RecordBatch {
+export function xdbcTypeRows(types: readonly SqlType[], dataType: number | undefined): Row[] {
   const found = types
     .filter((type) => dataType === undefined || type.dataType === dataType)
     .toSorted((a, b) => a.dataType - b.dataType);
-  const isDatetime = (type: SqlType) => type.datetimeSubcode !== undefined;
-  const columns: unknown[][] = [
-    found.map((type) => type.name),
-    found.map((type) => type.dataType),
-    found.map((type) => type.columnSize ?? null),
-    found.map((type) => type.quote ?? null),
-    found.map((type) => type.quote ?? null),
-    found.map((type) => type.createParams ?? null),
-    found.map(() => Nullable.NULLABILITY_NULLABLE),
-    found.map((type) => type.dataType === XdbcDataType.XDBC_VARCHAR),
-    found.map(() => Searchable.SEARCHABLE_FULL),
-    found.map((type) => (type.unsigned === undefined ? null : type.unsigned)),
-    found.map((type) => type.scales?.[1] === 0),
-    found.map((type) => (type.unsigned === undefined ? null : false)),
-    found.map((type) => type.name),
-    found.map((type) => type.scales?.[0] ?? null),
-    found.map((type) => type.scales?.[1] ?? null),
-    found.map((type) => (isDatetime(type) ? XdbcDataType.XDBC_DATETIME : type.dataType)),
-    found.map((type) => type.datetimeSubcode ?? null),
-    found.map((type) => type.radix ?? null),
-    found.map(() => null),
-  ];
-  return batchOf(xdbcTypeInfoSchema, columns, found.length);
+  return found.map((type) => [
+    type.name,
+    type.dataType,
+    type.columnSize,
+    type.quote,
+    type.quote,
+    type.createParams,
+    Nullable.NULLABILITY_NULLABLE,
+    type.dataType === XdbcDataType.XDBC_VARCHAR,
+    Searchable.SEARCHABLE_FULL,
+    type.unsigned,
+    type.scales?.[1] === 0,
+    type.unsigned === undefined ? null : false,
+    type.name,
+    type.scales?.[0],
+    type.scales?.[1],
+    type.datetimeSubcode === undefined ? type.dataType : XdbcDataType.XDBC_DATETIME,
+    type.datetimeSubcode,
+    type.radix,
+    null,
+  ]);
 }

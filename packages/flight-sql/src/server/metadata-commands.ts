@@ -1,11 +1,10 @@
 import { type CallContext, encodeSchemaBytes } from '@signaldb/flight';
-import { GrpcError, Status } from '@signaldb/grpc';
 import { type RecordBatch, Schema } from 'apache-arrow';
 import { foreignKeys } from '../metadata/foreign-keys.ts';
 import { likePattern } from '../metadata/like-pattern.ts';
-import type { TableEntry } from '../metadata/metadata.ts';
+import type { SqlMetadata, TableEntry } from '../metadata/metadata.ts';
 import { compareTexts as compare, isNamed, isTable } from '../metadata/metadata-order.ts';
-import { batchOf } from '../metadata/rows.ts';
+import { batchOf, type Row } from '../metadata/rows.ts';
 import {
   catalogsSchema,
   dbSchemasSchema,
@@ -18,90 +17,74 @@ import {
   xdbcTypeInfoSchema,
 } from '../metadata/schemas.ts';
 import { type SqlInfoValue, sqlInfoBatch } from '../metadata/sql-info.ts';
-import { defaultSqlTypes, xdbcTypesBatch } from '../metadata/xdbc-types.ts';
+import { defaultSqlTypes, xdbcTypeRows } from '../metadata/xdbc-types.ts';
 import type { Command, CommandMessage } from '../wire/command.ts';
-import type { FlightSqlHandlers } from './handlers.ts';
 
-/** The schema of a metadata command's rows, or undefined for other commands. */
-export function metadataSchema(command: Command): Schema | undefined {
-  switch (command.name) {
+/** The result of a metadata command. Its schema is known before its rows are read. */
+interface MetadataResult {
+  readonly schema: Schema;
+  read(metadata: SqlMetadata, context: CallContext, info: Readonly<Record<number, SqlInfoValue>>): Promise<RecordBatch>;
+}
+
+function resultOf(
+  schema: Schema,
+  rows: (metadata: SqlMetadata, context: CallContext) => Promise<Row[]>,
+): MetadataResult {
+  return { schema, read: async (metadata, context) => batchOf(schema, await rows(metadata, context)) };
+}
+
+/** Undefined for other commands than those of metadata. */
+export function metadataResult(command: Command): MetadataResult | undefined {
+  const { name, message } = command;
+  switch (name) {
     case 'CommandGetSqlInfo':
-      return sqlInfoSchema;
+      return { schema: sqlInfoSchema, read: async (_metadata, _context, info) => sqlInfoBatch(info, message.info) };
     case 'CommandGetXdbcTypeInfo':
-      return xdbcTypeInfoSchema;
+      return resultOf(xdbcTypeInfoSchema, async ({ types }) =>
+        xdbcTypeRows(types ?? defaultSqlTypes, message.dataType),
+      );
     case 'CommandGetCatalogs':
-      return catalogsSchema;
+      return resultOf(catalogsSchema, async (metadata, context) => sortedNames(await metadata.catalogs(context)));
     case 'CommandGetDbSchemas':
-      return dbSchemasSchema;
+      return resultOf(dbSchemasSchema, (metadata, context) => dbSchemas(message, metadata, context));
     case 'CommandGetTables':
-      return command.message.includeSchema ? tablesWithColumnsSchema : tablesSchema;
+      return resultOf(message.includeSchema ? tablesWithColumnsSchema : tablesSchema, (metadata, context) =>
+        tables(message, metadata, context),
+      );
     case 'CommandGetTableTypes':
-      return tableTypesSchema;
+      return resultOf(tableTypesSchema, async (metadata, context) =>
+        sortedNames((await metadata.tableTypes?.(context)) ?? ['TABLE', 'VIEW']),
+      );
     case 'CommandGetPrimaryKeys':
-      return primaryKeysSchema;
+      return resultOf(primaryKeysSchema, (metadata, context) => primaryKeys(message, metadata, context));
     case 'CommandGetExportedKeys':
     case 'CommandGetImportedKeys':
     case 'CommandGetCrossReference':
-      return foreignKeysSchema;
+      return resultOf(foreignKeysSchema, (metadata, context) => foreignKeys(command, metadata, context));
     default:
       return undefined;
   }
 }
 
-/** The rows of a metadata command. */
-export async function metadataRows(
-  command: Command,
-  handlers: FlightSqlHandlers,
-  info: Readonly<Record<number, SqlInfoValue>>,
-  context: CallContext,
-): Promise<RecordBatch> {
-  const { metadata } = handlers;
-  switch (command.name) {
-    case 'CommandGetSqlInfo':
-      return sqlInfoBatch(info, command.message.info);
-    case 'CommandGetXdbcTypeInfo':
-      return xdbcTypesBatch(metadata.types ?? defaultSqlTypes, command.message.dataType);
-    case 'CommandGetCatalogs': {
-      const names = [...(await metadata.catalogs(context))].sort();
-      return batchOf(catalogsSchema, [names], names.length);
-    }
-    case 'CommandGetDbSchemas':
-      return dbSchemas(command.message, handlers, context);
-    case 'CommandGetTables':
-      return tables(command.message, handlers, context);
-    case 'CommandGetTableTypes': {
-      const types = [...((await metadata.tableTypes?.(context)) ?? ['TABLE', 'VIEW'])].sort();
-      return batchOf(tableTypesSchema, [types], types.length);
-    }
-    case 'CommandGetPrimaryKeys':
-      return primaryKeys(command.message, handlers, context);
-    case 'CommandGetExportedKeys':
-    case 'CommandGetImportedKeys':
-    case 'CommandGetCrossReference':
-      return foreignKeys(command, metadata, context);
-    default:
-      throw new GrpcError(Status.INVALID_ARGUMENT, `${command.name} has no rows to fetch`);
-  }
-}
+const sortedNames = (names: readonly string[]): Row[] => [...names].sort().map((name) => [name]);
 
 async function dbSchemas(
   { catalog, dbSchemaFilterPattern }: CommandMessage<'CommandGetDbSchemas'>,
-  { metadata }: FlightSqlHandlers,
+  metadata: SqlMetadata,
   context: CallContext,
-): Promise<RecordBatch> {
+): Promise<Row[]> {
   const matches = likePattern(dbSchemaFilterPattern);
   const found = (await metadata.schemas(context))
     .filter((entry) => isNamed(entry.catalog, catalog) && matches(entry.schema))
     .sort((a, b) => compare(a.catalog, b.catalog) || compare(a.schema, b.schema));
-  const columns = [found.map((entry) => entry.catalog ?? null), found.map((entry) => entry.schema)];
-  return batchOf(dbSchemasSchema, columns, found.length);
+  return found.map((entry) => [entry.catalog, entry.schema]);
 }
 
 async function tables(
   command: CommandMessage<'CommandGetTables'>,
-  { metadata }: FlightSqlHandlers,
+  metadata: SqlMetadata,
   context: CallContext,
-): Promise<RecordBatch> {
+): Promise<Row[]> {
   const { catalog, dbSchemaFilterPattern, tableNameFilterPattern, tableTypes, includeSchema } = command;
   const schemaMatches = likePattern(dbSchemaFilterPattern);
   const tableMatches = likePattern(tableNameFilterPattern);
@@ -121,22 +104,15 @@ async function tables(
         (tableTypes.length === 0 || tableTypes.includes(entry.type)),
     )
     .sort(byName);
-  const columns: unknown[][] = [
-    found.map((entry) => entry.catalog ?? null),
-    found.map((entry) => entry.schema ?? null),
-    found.map((entry) => entry.table),
-    found.map((entry) => entry.type),
-  ];
-  if (!includeSchema) return batchOf(tablesSchema, columns, found.length);
-  columns.push(found.map((entry) => encodeSchemaBytes(entry.columns ?? new Schema([]))));
-  return batchOf(tablesWithColumnsSchema, columns, found.length);
+  const columnsOf = ({ columns }: TableEntry) => (includeSchema ? [encodeSchemaBytes(columns ?? new Schema([]))] : []);
+  return found.map((entry) => [entry.catalog, entry.schema, entry.table, entry.type, ...columnsOf(entry)]);
 }
 
 async function primaryKeys(
   { catalog, dbSchema, table }: CommandMessage<'CommandGetPrimaryKeys'>,
-  { metadata }: FlightSqlHandlers,
+  metadata: SqlMetadata,
   context: CallContext,
-): Promise<RecordBatch> {
+): Promise<Row[]> {
   const found = [...((await metadata.primaryKeys?.({ catalog, schema: dbSchema, table }, context)) ?? [])]
     .filter((key) => isTable(key, { catalog, schema: dbSchema, table }))
     .sort(
@@ -146,15 +122,7 @@ async function primaryKeys(
         compare(a.keyName, b.keyName) ||
         a.sequence - b.sequence,
     );
-  const columns = [
-    found.map((key) => key.catalog ?? null),
-    found.map((key) => key.schema ?? null),
-    found.map((key) => key.table),
-    found.map((key) => key.column),
-    found.map((key) => key.sequence),
-    found.map((key) => key.keyName ?? null),
-  ];
-  return batchOf(primaryKeysSchema, columns, found.length);
+  return found.map((key) => [key.catalog, key.schema, key.table, key.column, key.sequence, key.keyName]);
 }
 
 function byName(a: TableEntry, b: TableEntry): number {

@@ -16,9 +16,9 @@ import { type Command, decodeCommand } from '../wire/command.ts';
 import { planFromWire, transactionFromWire } from '../wire/statement-wire.ts';
 import { type ActionContext, sqlAction, sqlActions } from './actions.ts';
 import type { ParameterLimits } from './bound-rows.ts';
-import { Endpoints } from './endpoints.ts';
+import { endpointActions } from './endpoints.ts';
 import type { FlightSqlHandlers } from './handlers.ts';
-import { metadataRows, metadataSchema } from './metadata-commands.ts';
+import { metadataResult } from './metadata-commands.ts';
 import { peek } from './peek.ts';
 import { type PutContext, put, updateResult } from './put.ts';
 import { RunningQueries } from './running-queries.ts';
@@ -129,10 +129,8 @@ class SqlCalls implements ActionContext, PutContext {
     this.handleSeal = options.handleSeal ?? this.#seal;
     const running = new RunningQueries(options.cancelledMax ?? 10_000);
     this.statements = new Statements(handlers, this.#seal, running);
-    const endpoints = new Endpoints(handlers, running, this.#seal);
     this.standard = flightActions({
-      cancel: endpoints.cancel.bind(endpoints),
-      renew: endpoints.renew.bind(endpoints),
+      ...endpointActions(handlers, running, this.#seal),
       sessions: handlers.sessions ?? fixedSessions({}),
     });
     this.parameterLimits = {
@@ -143,25 +141,26 @@ class SqlCalls implements ActionContext, PutContext {
   }
 
   async info(command: Command, descriptor: FlightDescriptor, context: CallContext): Promise<FlightInfo> {
-    const schema = metadataSchema(command);
+    const schema = metadataResult(command)?.schema;
     if (!schema) return this.statements.info(this.#statement(command), descriptor, context);
     const endpoints = [{ ticket: descriptor.command!, locations: [] }];
     return { schema, descriptor, endpoints, totalRecords: -1, totalBytes: -1, ordered: true };
   }
 
   async poll(command: Command, descriptor: FlightDescriptor, context: CallContext): Promise<PollInfo> {
-    if (metadataSchema(command)) return { info: await this.info(command, descriptor, context), progress: 1 };
+    if (metadataResult(command)) return { info: await this.info(command, descriptor, context), progress: 1 };
     const held = command.name === 'TicketStatementQuery' ? this.#ticket(command) : this.#statement(command);
     return this.statements.poll(held, descriptor, context);
   }
 
   async schema(command: Command, context: CallContext): Promise<Schema> {
-    return metadataSchema(command) ?? this.statements.schema(this.#statement(command), context);
+    return metadataResult(command)?.schema ?? this.statements.schema(this.#statement(command), context);
   }
 
   async *rows(command: Command, context: CallContext): AsyncGenerator<FlightMessage> {
-    if (metadataSchema(command)) {
-      const rows = await metadataRows(command, this.handlers, this.#info, context);
+    const result = metadataResult(command);
+    if (result) {
+      const rows = await result.read(this.handlers.metadata, context, this.#info);
       for (const batch of fittingBatches(rows)) yield { batch };
     } else if (command.name === 'TicketStatementQuery') yield* this.statements.rows(this.#ticket(command), context);
     else throw new GrpcError(Status.INVALID_ARGUMENT, `${command.name} is not allowed in a ticket`);

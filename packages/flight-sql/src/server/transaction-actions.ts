@@ -32,41 +32,31 @@ export async function transactionAction(
   transactions: SqlTransactions | undefined,
   context: CallContext,
 ): Promise<Uint8Array[] | undefined> {
-  const served = transactionActions(transactions).some((action) => action.type === type);
-  if (!served) {
-    if (![...whole, ...savepoints].some((action) => action.type === type)) return undefined;
-    throw unserved(type, transactions);
-  }
-  const { begin, end, beginSavepoint, endSavepoint } = bound(transactions!);
+  const isOfType = (action: FlightActionType) => action.type === type;
+  if (![...whole, ...savepoints].some(isOfType)) return undefined;
+  if (!transactions || !transactionActions(transactions).some(isOfType)) throw unserved(type, transactions);
   switch (type) {
-    case 'BeginTransaction':
+    case 'BeginTransaction': {
       decodeAs('ActionBeginTransactionRequest', body);
-      return [encodeCommand('ActionBeginTransactionResult', { transactionId: Buffer.from(await begin(context)) })];
+      const transactionId = Buffer.from(await transactions.begin(context));
+      return [encodeCommand('ActionBeginTransactionResult', { transactionId })];
+    }
     case 'EndTransaction': {
       const { transactionId, action } = decodeAs('ActionEndTransactionRequest', body);
-      await end(transactionId, endOf(action), context);
+      await transactions.end(transactionId, endOf(action), context);
       return [];
     }
     case 'BeginSavepoint': {
       const { transactionId, name } = decodeAs('ActionBeginSavepointRequest', body);
-      const savepointId = Buffer.from(await beginSavepoint!(transactionId, name, context));
+      const savepointId = Buffer.from(await transactions.beginSavepoint!(transactionId, name, context));
       return [encodeCommand('ActionBeginSavepointResult', { savepointId })];
     }
     default: {
       const { savepointId, action } = decodeAs('ActionEndSavepointRequest', body);
-      await endSavepoint!(savepointId, savepointEndOf(action), context);
+      await transactions.endSavepoint!(savepointId, savepointEndOf(action), context);
       return [];
     }
   }
-}
-
-function bound(transactions: SqlTransactions): SqlTransactions {
-  return {
-    begin: transactions.begin.bind(transactions),
-    end: transactions.end.bind(transactions),
-    ...(transactions.beginSavepoint && { beginSavepoint: transactions.beginSavepoint.bind(transactions) }),
-    ...(transactions.endSavepoint && { endSavepoint: transactions.endSavepoint.bind(transactions) }),
-  };
 }
 
 function unserved(type: string, transactions: SqlTransactions | undefined): GrpcError {
