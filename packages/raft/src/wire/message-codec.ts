@@ -36,36 +36,11 @@ function encodeLarge(body: LargeBody): Parts {
   return encoded;
 }
 
-function bodyToWire(body: SmallBody): WireBody {
-  switch (body.type) {
-    case 'preVote':
-    case 'vote': {
-      const { lastIndex, lastTerm, isTransfer } = body;
-      const value = { lastIndex: BigInt(lastIndex), lastTerm: BigInt(lastTerm), isTransfer };
-      return { $case: body.type, value };
-    }
-    case 'preVoteResponse':
-    case 'voteResponse':
-      return { $case: body.type, value: { isGranted: body.isGranted } };
-    case 'appendResponse': {
-      const { round, matched, stored } = body;
-      return {
-        $case: 'appendResponse',
-        value: { round: BigInt(round), matched: BigInt(matched), stored: BigInt(stored) },
-      };
-    }
-    case 'appendRefusal': {
-      const { round, prevIndex, hintIndex, hintTerm } = body;
-      const hint = { hintIndex: BigInt(hintIndex), hintTerm: BigInt(hintTerm) };
-      return { $case: 'appendRefusal', value: { round: BigInt(round), prevIndex: BigInt(prevIndex), ...hint } };
-    }
-    case 'timeoutNow':
-      return { $case: 'timeoutNow', value: {} };
-    case 'read':
-      return { $case: 'read', value: { id: BigInt(body.id) } };
-    case 'readResponse':
-      return { $case: 'readResponse', value: { id: BigInt(body.id), index: BigInt(body.index) } };
-  }
+/** A small body has the same fields in both forms, with numbers as bigints on the wire. */
+function bodyToWire({ type, ...fields }: SmallBody): WireBody {
+  const value: Record<string, unknown> = {};
+  for (const [name, field] of Object.entries(fields)) value[name] = typeof field === 'number' ? BigInt(field) : field;
+  return { $case: type, value } as WireBody;
 }
 
 /** @throws RaftError INVALID for a message that this version doesn't know */
@@ -76,46 +51,22 @@ export function messageFromWire({ term, body }: pb.Message): { readonly term: nu
 
 function bodyFromWire(body: WireBody): MessageBody {
   switch (body.$case) {
-    case 'preVote':
-    case 'vote': {
-      const { lastIndex, lastTerm, isTransfer } = body.value;
-      return { type: body.$case, lastIndex: toNumber(lastIndex), lastTerm: toNumber(lastTerm), isTransfer };
-    }
-    case 'preVoteResponse':
-    case 'voteResponse':
-      return { type: body.$case, isGranted: body.value.isGranted };
     case 'append': {
       const { prevIndex, prevTerm, entries, commit, round } = body.value;
       const place = { prevIndex: toNumber(prevIndex), prevTerm: toNumber(prevTerm) };
       const decoded = entriesFromWire(place.prevIndex + 1, entries);
       return { type: 'append', ...place, entries: decoded, commit: toNumber(commit), round: toNumber(round) };
     }
-    case 'appendResponse': {
-      const { round, matched, stored } = body.value;
-      return {
-        type: 'appendResponse',
-        round: toNumber(round),
-        matched: toNumber(matched),
-        stored: toNumber(stored),
-      };
-    }
-    case 'appendRefusal': {
-      const { round, prevIndex, hintIndex, hintTerm } = body.value;
-      const hint = { hintIndex: toNumber(hintIndex), hintTerm: toNumber(hintTerm) };
-      return { type: 'appendRefusal', round: toNumber(round), prevIndex: toNumber(prevIndex), ...hint };
-    }
     case 'snapshot': {
       const { snapshot, round } = body.value;
       if (!snapshot) throw new RaftError('INVALID', 'the message must contain a snapshot, but has none');
       return { type: 'snapshot', snapshot: snapshotFromWire(snapshot), round: toNumber(round) };
     }
-    case 'timeoutNow':
-      return { type: 'timeoutNow' };
-    case 'propose':
-      return { type: 'propose', commands: body.value.commands };
-    case 'read':
-      return { type: 'read', id: toNumber(body.value.id) };
-    case 'readResponse':
-      return { type: 'readResponse', id: toNumber(body.value.id), index: toNumber(body.value.index) };
+    default: {
+      const fields: Record<string, unknown> = { type: body.$case };
+      for (const [name, field] of Object.entries(body.value))
+        fields[name] = typeof field === 'bigint' ? toNumber(field) : field;
+      return fields as MessageBody;
+    }
   }
 }
