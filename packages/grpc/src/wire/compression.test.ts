@@ -79,6 +79,25 @@ describe('Decompressor', () => {
     }
   });
 
+  it('does not trust the size in the trailer of gzip', async () => {
+    const decompressor = new Decompressor(1 << 20);
+    const unpack = (body: Buffer) => decompressor.decompress(body, 'gzip').then(String, ({ code }) => code);
+    const packed = zlib.gzipSync('a small message');
+    expect(await unpack(Buffer.concat([packed, packed]))).toBe('a small messagea small message');
+    expect(await unpack(Buffer.concat([zlib.gzipSync(''), packed]))).toBe('a small message');
+    // Its first ten bytes are a header without a checksum.
+    for (let at = 10; at < packed.length; at++) {
+      const damaged = Buffer.from(packed);
+      damaged[at]! ^= 1;
+      expect([at, await unpack(damaged)]).toEqual([at, Status.INTERNAL]);
+      expect([at, await unpack(Buffer.concat([packed.subarray(0, at - 4), packed.subarray(-4)]))]).toEqual([
+        at,
+        Status.INTERNAL,
+      ]);
+      expect(await unpack(packed)).toBe('a small message');
+    }
+  });
+
   it('works on many at once', async () => {
     const decompressor = new Decompressor(1 << 30);
     const packed = zlib.gzipSync(Buffer.concat(Array.from({ length: 40 }, (_, i) => noise.subarray(i))), { level: 1 });

@@ -2,6 +2,7 @@ import { promisify } from 'node:util';
 import zlib from 'node:zlib';
 import { GrpcError } from './grpc-error.ts';
 import { messageTooLarge, ofThisCall } from './message-decoder.ts';
+import { gunzipSmall } from './small-gzip.ts';
 import { Status } from './status.ts';
 
 /** The encodings of requests that the server supports. gRPC's `deflate` is the zlib format (RFC 1950). */
@@ -11,9 +12,6 @@ export const acceptedEncodings = 'identity,deflate,gzip,zstd';
 export type Encoding = 'gzip' | 'deflate';
 export type RequestEncoding = Encoding | 'zstd';
 
-// Messages up to this size are decompressed synchronously, because the thread pool would cost more. With deflate's best
-// ratio of about 1000, this blocks the event loop for a few milliseconds.
-const syncBytesMax = 4 << 10;
 const concurrentMax = 4;
 // zlib returns its output in pieces, each of which takes a turn of the event loop. With this assumed ratio, one piece
 // usually suffices.
@@ -84,13 +82,9 @@ export class Decompressor {
   ): Promise<Buffer> {
     // zlib requires at least 1, and Node can't create buffers that are larger than this.
     const maxOutputLength = Math.max(1, Math.min(bytesMax, this.#bytesMax, 2 ** 32));
+    const small = encoding === 'gzip' && gunzipSmall(body, maxOutputLength);
+    if (small) return small;
     try {
-      // A few bytes of zstd can expand by a factor of a hundred thousand.
-      if (body.length <= syncBytesMax && (encoding === 'gzip' || encoding === 'deflate')) {
-        return encoding === 'gzip'
-          ? zlib.gunzipSync(body, { maxOutputLength })
-          : zlib.inflateSync(body, { maxOutputLength });
-      }
       await this.#enter(sender);
       try {
         const chunkSize = Math.min(Math.max(body.length * usualRatio, chunkBytesMin), chunkBytesMax);

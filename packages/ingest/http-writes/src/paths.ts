@@ -35,5 +35,5 @@ const mainPaths = new Map([
 /** The main path of the protocol that a request's URL names. Undefined if the URL isn't that of a write. */
 export function writePathOf(url = ''): string | undefined {
   // Some clients append a path to a URL that ends with a slash.
-  return mainPaths.get(url.split('?', 1)[0]!.replace(/\/{2,}/g, '/'));
+  return mainPaths.get(url) ?? mainPaths.get(url.split('?', 1)[0]!.replace(/\/{2,}/g, '/'));
 }

@@ -24,14 +24,13 @@ export function encodeExportResponse(
     };
     return utf8(JSON.stringify({ partialSuccess }));
   }
+  if (!rejected) return new Uint8Array(0);
   const out = new WireWriter();
-  if (rejected) {
-    const partialSuccess = out.open(1);
-    out.tag(1, 0);
-    out.varint64(rejected.count | 0, Math.floor(rejected.count / 0x1_0000_0000));
-    out.bytes(2, utf8(rejected.reason));
-    out.close(partialSuccess);
-  }
+  const partialSuccess = out.open(1);
+  out.tag(1, 0);
+  out.varint64(rejected.count | 0, Math.floor(rejected.count / 0x1_0000_0000));
+  out.bytes(2, utf8(rejected.reason));
+  out.close(partialSuccess);
   return out.finish();
 }
 
