@@ -37,11 +37,7 @@ export interface TableName {
   readonly table: string;
 }
 
-export interface PrimaryKeyColumn {
-  readonly catalog?: string;
-  readonly schema?: string;
-  readonly table: string;
-  readonly column: string;
+export interface PrimaryKeyColumn extends KeyColumn {
   /** The position in the key, starting with 1. */
   readonly sequence: number;
   readonly keyName?: string;

@@ -14,20 +14,9 @@ import {
 import { decodeAs, encodeCommand } from '../wire/command.ts';
 import { planFromWire, transactionFromWire } from '../wire/statement-wire.ts';
 import { announcedParameters } from './announced-parameters.ts';
-import type { FlightSqlHandlers } from './handlers.ts';
+import type { ServiceParts } from './parts.ts';
 import { encodeHandle, type HeldStatement } from './statement-handle.ts';
-import type { Statements } from './statements.ts';
-import type { TicketSeal } from './ticket-seal.ts';
 import { transactionAction, transactionActions } from './transaction-actions.ts';
-
-export interface ActionContext {
-  readonly handlers: FlightSqlHandlers;
-  readonly statements: Statements;
-  /** Protects the handles of prepared statements. */
-  readonly handleSeal: TicketSeal;
-  /** The actions that Flight itself defines. */
-  readonly standard: FlightActions;
-}
 
 const always: readonly FlightActionType[] = [
   { type: 'CreatePreparedStatement', description: 'Prepares a statement; every server accepts its handle.' },
@@ -36,7 +25,7 @@ const always: readonly FlightActionType[] = [
 ];
 
 /** The actions that these handlers support, with their descriptions for ListActions. */
-export function sqlActions({ handlers, standard }: ActionContext): readonly FlightActionType[] {
+export function sqlActions({ handlers, standard }: ServiceParts): readonly FlightActionType[] {
   const { substrait, transactions } = handlers;
   const plans = [{ type: 'CreatePreparedSubstraitPlan', description: 'Prepares a Substrait plan, as a statement.' }];
   return [...always, ...(substrait ? plans : []), ...transactionActions(transactions), ...standard.types];
@@ -45,7 +34,7 @@ export function sqlActions({ handlers, standard }: ActionContext): readonly Flig
 /** Serves an action. Returns its results, or undefined if it isn't an action of Flight SQL. */
 export async function sqlAction(
   action: FlightAction,
-  calls: ActionContext,
+  calls: ServiceParts,
   context: CallContext,
 ): Promise<Uint8Array[] | undefined> {
   const { type, body } = action;
@@ -73,7 +62,7 @@ export async function sqlAction(
 
 async function prepare(
   held: HeldStatement,
-  { statements, handleSeal }: ActionContext,
+  { statements, handleSeal }: ServiceParts,
   context: CallContext,
 ): Promise<Uint8Array> {
   const { schema, parameters } = await statements.prepare(held, context);

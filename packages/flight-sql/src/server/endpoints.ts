@@ -1,10 +1,10 @@
 import type { FlightActionHandlers, FlightInfo } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { type Command, decodeCommand, encodeCommand } from '../wire/command.ts';
+import { decodeCommand, encodeCommand } from '../wire/command.ts';
 import type { FlightSqlHandlers } from './handlers.ts';
 import { metadataResult } from './metadata-commands.ts';
 import type { RunningQueries } from './running-queries.ts';
-import { decodeHandle } from './statement-handle.ts';
+import { ticketOf } from './statement-handle.ts';
 import type { TicketSeal } from './ticket-seal.ts';
 
 /** Cancels queries and extends the lifetime of their endpoints. */
@@ -46,15 +46,13 @@ export function endpointActions(
 
 /** The id in this package's own tickets (or in the descriptor of a poll), and the tickets that the handlers created. */
 function queryOf({ endpoints, descriptor }: FlightInfo, seal: TicketSeal) {
-  const idOf = (command: Command | undefined) =>
-    command?.name === 'TicketStatementQuery' ? decodeHandle(command.message.statementHandle, seal).id : undefined;
   let id: string | undefined;
   const tickets: Uint8Array[] = [];
   for (const { ticket } of endpoints) {
     const command = decodeCommand(ticket);
-    if (command) id ??= idOf(command);
+    if (command) id ??= ticketOf(command, seal)?.id;
     else tickets.push(ticket);
   }
   const polled = descriptor?.command && decodeCommand(descriptor.command);
-  return { id: id ?? idOf(polled), tickets };
+  return { id: id ?? ticketOf(polled, seal)?.id, tickets };
 }

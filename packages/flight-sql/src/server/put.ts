@@ -4,25 +4,15 @@ import { DoPutPreparedStatementResult, DoPutUpdateResult } from '@signaldb/proto
 import type { Command } from '../wire/command.ts';
 import { ingestFromWire } from '../wire/ingest-request.ts';
 import { planFromWire, transactionFromWire } from '../wire/statement-wire.ts';
-import { boundRows, type ParameterLimits } from './bound-rows.ts';
-import type { FlightSqlHandlers } from './handlers.ts';
+import { boundRows } from './bound-rows.ts';
+import type { ServiceParts } from './parts.ts';
 import { decodeHandle, encodeHandle } from './statement-handle.ts';
-import type { Statements } from './statements.ts';
-import type { TicketSeal } from './ticket-seal.ts';
-
-/** The parts of the service that DoPut needs. */
-export interface PutContext {
-  readonly handlers: FlightSqlHandlers;
-  readonly statements: Statements;
-  readonly handleSeal: TicketSeal;
-  readonly parameterLimits: ParameterLimits;
-}
 
 /** Serves the commands of DoPut. Each returns one PutResult. */
 export async function put(
   command: Command,
   messages: AsyncIterable<FlightMessage>,
-  { handlers, statements, handleSeal, parameterLimits }: PutContext,
+  { handlers, statements, handleSeal, parameterLimits }: ServiceParts,
   context: CallContext,
 ): Promise<Uint8Array> {
   switch (command.name) {

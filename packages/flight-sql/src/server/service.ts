@@ -1,30 +1,24 @@
 import {
-  type CallContext,
-  type FlightActions,
   type FlightDescriptor,
   type FlightInfo,
-  type FlightMessage,
   type FlightService,
   fittingBatches,
   flightActions,
-  type PollInfo,
 } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
-import type { Schema } from 'apache-arrow';
-import type { SqlInfoValue } from '../metadata/sql-info.ts';
 import { type Command, decodeCommand } from '../wire/command.ts';
 import { planFromWire, transactionFromWire } from '../wire/statement-wire.ts';
-import { type ActionContext, sqlAction, sqlActions } from './actions.ts';
-import type { ParameterLimits } from './bound-rows.ts';
+import { sqlAction, sqlActions } from './actions.ts';
 import { endpointActions } from './endpoints.ts';
 import type { FlightSqlHandlers } from './handlers.ts';
 import { metadataResult } from './metadata-commands.ts';
+import type { ServiceParts } from './parts.ts';
 import { peek } from './peek.ts';
-import { type PutContext, put, updateResult } from './put.ts';
+import { put, updateResult } from './put.ts';
 import { RunningQueries } from './running-queries.ts';
 import { fixedSessions } from './sessions.ts';
 import { defaultSqlInfo } from './sql-info-defaults.ts';
-import { decodeHandle, type HeldStatement } from './statement-handle.ts';
+import { decodeHandle, type HeldStatement, ticketOf } from './statement-handle.ts';
 import { Statements } from './statements.ts';
 import { plainSeal, type TicketSeal } from './ticket-seal.ts';
 
@@ -64,7 +58,18 @@ export function createFlightSqlService(
   options: FlightSqlOptions = {},
 ): Partial<FlightService> {
   const { fallback = {} } = options;
-  const sql = new SqlCalls(handlers, options);
+  const seal = options.seal ?? plainSeal;
+  const handleSeal = options.handleSeal ?? seal;
+  const running = new RunningQueries(options.cancelledMax ?? 10_000);
+  const statements = new Statements(handlers, seal, running);
+  const sessions = handlers.sessions ?? fixedSessions({});
+  const standard = flightActions({ ...endpointActions(handlers, running, seal), sessions });
+  const parameterLimits = {
+    rowsMax: options.parameterRowsMax ?? 10_000,
+    bytesMax: options.parameterBytesMax ?? 16 << 20,
+  };
+  const parts: ServiceParts = { handlers, statements, handleSeal, standard, parameterLimits };
+  const sqlInfo = { ...defaultSqlInfo(handlers, options.server), ...handlers.info };
   const { handshake, listFlights, doExchange } = fallback;
   return {
     ...(handshake && { handshake: handshake.bind(fallback) }),
@@ -72,115 +77,74 @@ export function createFlightSqlService(
     ...(doExchange && { doExchange: doExchange.bind(fallback) }),
     async getFlightInfo(descriptor, context) {
       const command = commandOf(descriptor);
-      if (command) return sql.info(command, descriptor, context);
-      return required(fallback, 'getFlightInfo', descriptor)(descriptor, context);
+      if (!command) return required(fallback, 'getFlightInfo', descriptor)(descriptor, context);
+      return (
+        metadataInfo(command, descriptor) ?? statements.info(statementOf(command, handleSeal), descriptor, context)
+      );
     },
     async pollFlightInfo(descriptor, context) {
       const command = commandOf(descriptor);
-      if (command) return sql.poll(command, descriptor, context);
-      return required(fallback, 'pollFlightInfo', descriptor)(descriptor, context);
+      if (!command) return required(fallback, 'pollFlightInfo', descriptor)(descriptor, context);
+      const info = metadataInfo(command, descriptor);
+      if (info) return { info, progress: 1 };
+      return statements.poll(ticketOf(command, seal) ?? statementOf(command, handleSeal), descriptor, context);
     },
     async getSchema(descriptor, context) {
       const command = commandOf(descriptor);
-      if (command) return sql.schema(command, context);
-      return required(fallback, 'getSchema', descriptor)(descriptor, context);
+      if (!command) return required(fallback, 'getSchema', descriptor)(descriptor, context);
+      return metadataResult(command)?.schema ?? statements.schema(statementOf(command, handleSeal), context);
     },
     async *doGet(ticket, context) {
       const command = decodeCommand(ticket);
-      if (command) yield* sql.rows(command, context);
-      else if (fallback.doGet) yield* fallback.doGet(ticket, context);
-      else throw new GrpcError(Status.INVALID_ARGUMENT, 'the ticket was not created by this service');
+      if (!command) {
+        if (fallback.doGet) return yield* fallback.doGet(ticket, context);
+        throw new GrpcError(Status.INVALID_ARGUMENT, 'the ticket was not created by this service');
+      }
+      const held = ticketOf(command, seal);
+      if (held) return yield* statements.rows(held, context);
+      const rows = await metadataResult(command)?.read(handlers.metadata, context, sqlInfo);
+      if (!rows) throw new GrpcError(Status.INVALID_ARGUMENT, `${command.name} is not allowed in a ticket`);
+      for (const batch of fittingBatches(rows)) yield { batch };
     },
     async *doPut(messages, context) {
       const { first, all } = await peek(messages);
       const command = first?.descriptor && commandOf(first.descriptor);
-      if (command) yield await put(command, all, sql, context);
+      if (command) yield await put(command, all, parts, context);
       // For a table without batches, ADBC's bulk ingest sends nothing and waits for the number of rows.
       else if (!first) yield updateResult(0);
       else if (fallback.doPut) yield* fallback.doPut(all, context);
       else throw new GrpcError(Status.INVALID_ARGUMENT, 'DoPut needs a descriptor with a Flight SQL command');
     },
     async *doAction(action, context) {
-      const results = await sqlAction(action, sql, context);
+      const results = await sqlAction(action, parts, context);
       if (results) yield* results;
       else if (fallback.doAction) yield* fallback.doAction(action, context);
       else throw new GrpcError(Status.UNIMPLEMENTED, `there is no action ${JSON.stringify(action.type)}`);
     },
     async *listActions(context) {
-      yield* sqlActions(sql);
+      yield* sqlActions(parts);
       if (fallback.listActions) yield* fallback.listActions(context);
     },
   };
 }
 
-/** Serves Flight SQL's commands, for every call that can contain them. */
-class SqlCalls implements ActionContext, PutContext {
-  readonly handlers: FlightSqlHandlers;
-  readonly statements: Statements;
-  readonly handleSeal: TicketSeal;
-  readonly standard: FlightActions;
-  readonly parameterLimits: ParameterLimits;
-  readonly #seal: TicketSeal;
-  readonly #info: Readonly<Record<number, SqlInfoValue>>;
+/** A metadata command is its own ticket. Undefined for other commands. */
+function metadataInfo(command: Command, descriptor: FlightDescriptor): FlightInfo | undefined {
+  const schema = metadataResult(command)?.schema;
+  const endpoints = [{ ticket: descriptor.command!, locations: [] }];
+  return schema && { schema, descriptor, endpoints, totalRecords: -1, totalBytes: -1, ordered: true };
+}
 
-  constructor(handlers: FlightSqlHandlers, options: FlightSqlOptions) {
-    this.handlers = handlers;
-    this.#seal = options.seal ?? plainSeal;
-    this.handleSeal = options.handleSeal ?? this.#seal;
-    const running = new RunningQueries(options.cancelledMax ?? 10_000);
-    this.statements = new Statements(handlers, this.#seal, running);
-    this.standard = flightActions({
-      ...endpointActions(handlers, running, this.#seal),
-      sessions: handlers.sessions ?? fixedSessions({}),
-    });
-    this.parameterLimits = {
-      rowsMax: options.parameterRowsMax ?? 10_000,
-      bytesMax: options.parameterBytesMax ?? 16 << 20,
-    };
-    this.#info = { ...defaultSqlInfo(handlers, options.server), ...handlers.info };
-  }
-
-  async info(command: Command, descriptor: FlightDescriptor, context: CallContext): Promise<FlightInfo> {
-    const schema = metadataResult(command)?.schema;
-    if (!schema) return this.statements.info(this.#statement(command), descriptor, context);
-    const endpoints = [{ ticket: descriptor.command!, locations: [] }];
-    return { schema, descriptor, endpoints, totalRecords: -1, totalBytes: -1, ordered: true };
-  }
-
-  async poll(command: Command, descriptor: FlightDescriptor, context: CallContext): Promise<PollInfo> {
-    if (metadataResult(command)) return { info: await this.info(command, descriptor, context), progress: 1 };
-    const held = command.name === 'TicketStatementQuery' ? this.#ticket(command) : this.#statement(command);
-    return this.statements.poll(held, descriptor, context);
-  }
-
-  async schema(command: Command, context: CallContext): Promise<Schema> {
-    return metadataResult(command)?.schema ?? this.statements.schema(this.#statement(command), context);
-  }
-
-  async *rows(command: Command, context: CallContext): AsyncGenerator<FlightMessage> {
-    const result = metadataResult(command);
-    if (result) {
-      const rows = await result.read(this.handlers.metadata, context, this.#info);
-      for (const batch of fittingBatches(rows)) yield { batch };
-    } else if (command.name === 'TicketStatementQuery') yield* this.statements.rows(this.#ticket(command), context);
-    else throw new GrpcError(Status.INVALID_ARGUMENT, `${command.name} is not allowed in a ticket`);
-  }
-
-  #ticket({ message }: Extract<Command, { name: 'TicketStatementQuery' }>): HeldStatement {
-    return decodeHandle(message.statementHandle, this.#seal);
-  }
-
-  #statement(command: Command): HeldStatement {
-    switch (command.name) {
-      case 'CommandStatementQuery':
-        return { sql: command.message.query, ...transactionFromWire(command.message.transactionId) };
-      case 'CommandPreparedStatementQuery':
-        return decodeHandle(command.message.preparedStatementHandle, this.handleSeal);
-      case 'CommandStatementSubstraitPlan':
-        return { plan: planFromWire(command.message.plan), ...transactionFromWire(command.message.transactionId) };
-      default:
-        throw new GrpcError(Status.INVALID_ARGUMENT, `${command.name} has no rows to fetch`);
-    }
+function statementOf({ name, message }: Command, handleSeal: TicketSeal): HeldStatement {
+  switch (name) {
+    case 'CommandStatementQuery':
+      return { sql: message.query, ...transactionFromWire(message.transactionId) };
+    case 'CommandPreparedStatementQuery':
+      return decodeHandle(message.preparedStatementHandle, handleSeal);
+    case 'CommandStatementSubstraitPlan':
+      return { plan: planFromWire(message.plan), ...transactionFromWire(message.transactionId) };
+    default:
+      throw new GrpcError(Status.INVALID_ARGUMENT, `${name} has no rows to fetch`);
   }
 }
 

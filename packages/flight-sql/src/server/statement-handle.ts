@@ -2,6 +2,7 @@ import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
 import { decodeIpcStream, encodeIpcStream } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { RecordBatch } from 'apache-arrow';
+import type { Command } from '../wire/command.ts';
 import type { SubstraitPlan } from '../wire/statement.ts';
 import type { TicketSeal } from './ticket-seal.ts';
 
@@ -86,4 +87,9 @@ export function decodeHandle(bytes: Uint8Array, seal: TicketSeal): HeldStatement
     ...(pollToken && { pollToken }),
     ...(announcement && { announcement }),
   };
+}
+
+/** The statement in a ticket of this package. Undefined for other commands. Throws like `decodeHandle`. */
+export function ticketOf(command: Command | undefined, seal: TicketSeal): HeldStatement | undefined {
+  return command?.name === 'TicketStatementQuery' ? decodeHandle(command.message.statementHandle, seal) : undefined;
 }

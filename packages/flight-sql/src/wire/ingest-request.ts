@@ -31,15 +31,15 @@ const modes = {
   create_append: { ifMissing: 'create', ifExists: 'append' },
 } as const satisfies Record<IngestMode, Pick<IngestRequest, 'ifMissing' | 'ifExists'>>;
 
-const missing = new Map([
-  [Missing.TABLE_NOT_EXIST_OPTION_CREATE, 'create'],
-  [Missing.TABLE_NOT_EXIST_OPTION_FAIL, 'fail'],
-] as const);
-const exists = new Map([
-  [Exists.TABLE_EXISTS_OPTION_FAIL, 'fail'],
-  [Exists.TABLE_EXISTS_OPTION_APPEND, 'append'],
-  [Exists.TABLE_EXISTS_OPTION_REPLACE, 'replace'],
-] as const);
+const missing = { create: Missing.TABLE_NOT_EXIST_OPTION_CREATE, fail: Missing.TABLE_NOT_EXIST_OPTION_FAIL } as const;
+const exists = {
+  fail: Exists.TABLE_EXISTS_OPTION_FAIL,
+  append: Exists.TABLE_EXISTS_OPTION_APPEND,
+  replace: Exists.TABLE_EXISTS_OPTION_REPLACE,
+} as const;
+
+const nameOf = <Name extends string>(options: Record<Name, number>, number: number | undefined): Name | undefined =>
+  (Object.keys(options) as Name[]).find((name) => options[name] === number);
 
 type Wire = CommandMessage<'CommandStatementIngest'>;
 
@@ -47,8 +47,8 @@ type Wire = CommandMessage<'CommandStatementIngest'>;
 export function ingestFromWire(command: Wire): IngestRequest {
   const { catalog, schema, table, temporary, transactionId, options } = command;
   if (table === '') throw new GrpcError(Status.INVALID_ARGUMENT, 'the ingest names no table');
-  const ifMissing = missing.get(command.tableDefinitionOptions?.ifNotExist as never);
-  const ifExists = exists.get(command.tableDefinitionOptions?.ifExists as never);
+  const ifMissing = nameOf(missing, command.tableDefinitionOptions?.ifNotExist);
+  const ifExists = nameOf(exists, command.tableDefinitionOptions?.ifExists);
   if (!ifMissing || !ifExists) {
     const option = ifMissing ? 'if_exists (FAIL, APPEND or REPLACE)' : 'if_not_exist (CREATE or FAIL)';
     throw new GrpcError(Status.INVALID_ARGUMENT, `the ingest's table_definition_options lack ${option}`);
@@ -75,13 +75,6 @@ export function ingestToWire(request: Omit<IngestRequest, 'ifMissing' | 'ifExist
     temporary: request.temporary,
     transactionId: request.transaction && Buffer.from(request.transaction),
     options: { ...request.options },
-    tableDefinitionOptions: {
-      ifNotExist: ifMissing === 'create' ? Missing.TABLE_NOT_EXIST_OPTION_CREATE : Missing.TABLE_NOT_EXIST_OPTION_FAIL,
-      ifExists: {
-        fail: Exists.TABLE_EXISTS_OPTION_FAIL,
-        append: Exists.TABLE_EXISTS_OPTION_APPEND,
-        replace: Exists.TABLE_EXISTS_OPTION_REPLACE,
-      }[ifExists],
-    },
+    tableDefinitionOptions: { ifNotExist: missing[ifMissing], ifExists: exists[ifExists] },
   };
 }
