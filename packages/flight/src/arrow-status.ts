@@ -1,19 +1,19 @@
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
 
-/** The codes of Arrow's status, with the numbers of its C++ library. */
+/** The codes of Arrow's status, with the numbers of its C++ library and their gRPC statuses. */
 const codes = {
-  OutOfMemory: 1,
-  KeyError: 2,
-  TypeError: 3,
-  Invalid: 4,
-  IOError: 5,
-  CapacityError: 6,
-  IndexError: 7,
-  Cancelled: 8,
-  UnknownError: 9,
-  NotImplemented: 10,
-  SerializationError: 11,
-  AlreadyExists: 45,
+  OutOfMemory: { number: 1, status: Status.RESOURCE_EXHAUSTED },
+  KeyError: { number: 2, status: Status.NOT_FOUND },
+  TypeError: { number: 3, status: Status.INVALID_ARGUMENT },
+  Invalid: { number: 4, status: Status.INVALID_ARGUMENT },
+  IOError: { number: 5, status: Status.UNKNOWN },
+  CapacityError: { number: 6, status: Status.RESOURCE_EXHAUSTED },
+  IndexError: { number: 7, status: Status.OUT_OF_RANGE },
+  Cancelled: { number: 8, status: Status.CANCELLED },
+  UnknownError: { number: 9, status: Status.UNKNOWN },
+  NotImplemented: { number: 10, status: Status.UNIMPLEMENTED },
+  SerializationError: { number: 11, status: Status.INVALID_ARGUMENT },
+  AlreadyExists: { number: 45, status: Status.ALREADY_EXISTS },
 } as const;
 
 /** Arrow's name for an error. pyarrow raises the exception of that name: `Invalid` becomes `ArrowInvalid`. */
@@ -36,7 +36,7 @@ const EXTRA_HEADER = 'grpc-status-details-bin';
 const MESSAGE_BYTES_MAX = 2048;
 
 const codeNames = new Map<number, ArrowStatusCode>(
-  Object.entries(codes).map(([name, code]) => [code, name as ArrowStatusCode]),
+  Object.entries(codes).map(([name, { number }]) => [number, name as ArrowStatusCode]),
 );
 
 /** Arrow's code for each gRPC status. C++ clients use the same mapping if the server doesn't send a code. */
@@ -59,30 +59,15 @@ const fromGrpc: Readonly<Record<number, ArrowStatusCode>> = {
   [Status.UNAUTHENTICATED]: 'IOError',
 };
 
-const toGrpc: Readonly<Record<ArrowStatusCode, number>> = {
-  OutOfMemory: Status.RESOURCE_EXHAUSTED,
-  KeyError: Status.NOT_FOUND,
-  TypeError: Status.INVALID_ARGUMENT,
-  Invalid: Status.INVALID_ARGUMENT,
-  IOError: Status.UNKNOWN,
-  CapacityError: Status.RESOURCE_EXHAUSTED,
-  IndexError: Status.OUT_OF_RANGE,
-  Cancelled: Status.CANCELLED,
-  UnknownError: Status.UNKNOWN,
-  NotImplemented: Status.UNIMPLEMENTED,
-  SerializationError: Status.INVALID_ARGUMENT,
-  AlreadyExists: Status.ALREADY_EXISTS,
-};
-
 /**
  * Creates an error with Arrow's code: `arrowError({code: 'TypeError', message: '…'})` becomes a TypeError in pyarrow
  * too.
  */
 export function arrowError({ code, message, detail, extraInfo }: ArrowStatus): GrpcError {
-  const metadata = new Metadata({ [CODE_HEADER]: String(codes[code]) });
+  const metadata = new Metadata({ [CODE_HEADER]: String(codes[code].number) });
   if (detail !== undefined) metadata.set(DETAIL_HEADER, Buffer.from(detail));
   if (extraInfo !== undefined) metadata.set(EXTRA_HEADER, extraInfo);
-  return new GrpcError(toGrpc[code], message, metadata);
+  return new GrpcError(codes[code].status, message, metadata);
 }
 
 /** Arrow's status of an error, from the headers that the server sent. Undefined if it sent none. */
@@ -107,7 +92,7 @@ export function arrowStatusOf(error: GrpcError): ArrowStatus | undefined {
 export function arrowStatusTrailers(error: GrpcError): Metadata {
   const trailers = new Metadata();
   if (!error.metadata?.has(CODE_HEADER)) {
-    trailers.set(CODE_HEADER, String(codes[fromGrpc[error.code] ?? 'UnknownError']));
+    trailers.set(CODE_HEADER, String(codes[fromGrpc[error.code] ?? 'UnknownError'].number));
   }
   const message = Buffer.from(error.details);
   if (message.length <= MESSAGE_BYTES_MAX && !error.metadata?.has(MESSAGE_HEADER))
@@ -122,7 +107,7 @@ export function arrowStatusTrailers(error: GrpcError): Metadata {
 export function withArrowCode(error: GrpcError): GrpcError {
   if (error.code !== Status.UNKNOWN) return error;
   const status = arrowStatusOf(error);
-  const code = status && toGrpc[status.code];
+  const code = status && codes[status.code].status;
   return code === undefined || code === Status.UNKNOWN
     ? error
     : new GrpcError(code, error.details, error.metadata, { cause: error.cause });

@@ -1,3 +1,4 @@
+import { FlightServiceService } from '@signaldb/proto/arrow/flight/protocol/flight';
 import type { CallOptions, FlightClient } from './client.ts';
 import type { CallContext, FlightCall, FlightService } from './service.ts';
 
@@ -25,21 +26,6 @@ export interface CallWrapper<C> {
 }
 
 type Method = (request: unknown, context: unknown) => unknown;
-
-const unaryCalls = new Set<FlightCall>(['getFlightInfo', 'pollFlightInfo', 'getSchema']);
-const clientStreams = new Set<FlightCall>(['handshake', 'doPut', 'doExchange']);
-const calls: readonly FlightCall[] = [
-  'handshake',
-  'listFlights',
-  'getFlightInfo',
-  'pollFlightInfo',
-  'getSchema',
-  'doGet',
-  'doPut',
-  'doExchange',
-  'doAction',
-  'listActions',
-];
 
 /** Wraps every call that the service serves. */
 export function wrapService(
@@ -72,15 +58,16 @@ function wrapMethods<C>(
   contextOf: (given: unknown) => C,
 ): Partial<Record<FlightCall, unknown>> {
   const wrapped: Partial<Record<FlightCall, unknown>> = {};
-  for (const name of calls) {
+  for (const name of Object.keys(FlightServiceService) as FlightCall[]) {
+    const { requestStream, responseStream } = FlightServiceService[name];
     const method = (target as Partial<Record<FlightCall, Method>>)[name]?.bind(target);
     if (!method) continue;
     const call = (request: unknown, given: unknown, invoke: Method) => {
       const context = contextOf(given);
-      if (unaryCalls.has(name)) {
+      if (!responseStream) {
         return wrapper.unary({ name, context }, (inner) => invoke(request, inner) as Promise<unknown>);
       }
-      const requests = clientStreams.has(name) ? (request as AsyncIterable<unknown>) : undefined;
+      const requests = requestStream ? (request as AsyncIterable<unknown>) : undefined;
       return wrapper.stream(
         { name, context, ...(requests && { requests }) },
         (inner, others) => invoke(others ?? request, inner) as AsyncIterable<unknown>,

@@ -1,14 +1,17 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { asGrpcError, cancelled } from '../call-failure.ts';
-import type { CallOptions } from '../client.ts';
+import type { CallOptions, FlightClient } from '../client.ts';
 import type { FlightEndpoint } from '../flight-info.ts';
 import type { FlightMessage } from '../flight-message.ts';
+import { failedBy } from '../stream/ended-by.ts';
 import { messageBytes } from '../stream/message-bytes.ts';
 import type { KeptEndpoint } from './kept-endpoint.ts';
-import type { LocationClients } from './location-clients.ts';
 
 export interface EndpointFetchOptions {
-  readonly clients: LocationClients;
+  /** The location of the service that returned the endpoint. */
+  readonly homeLocation: string;
+  /** Throws if the location is invalid or can't be reached from here. */
+  readonly clientAt: (location: string) => FlightClient;
   /** Returns the options for a call that starts now. */
   readonly callOptions: () => CallOptions;
   /** The number of bytes that may wait here, in addition to one message. */
@@ -24,7 +27,7 @@ export class EndpointFetch {
   readonly #options: EndpointFetchOptions;
   readonly #items: { readonly message: FlightMessage; readonly bytes: number }[] = [];
   #bytes = 0;
-  #wake: (() => void) | undefined;
+  #room: PromiseWithResolvers<void> | undefined;
   #over = false;
 
   constructor(kept: KeptEndpoint, options: EndpointFetchOptions) {
@@ -47,14 +50,14 @@ export class EndpointFetch {
     const item = this.#items.shift();
     if (!item) return undefined;
     this.#bytes -= item.bytes;
-    if (this.#bytes <= this.#options.bufferBytesMax) this.#wake?.();
+    if (this.#bytes <= this.#options.bufferBytesMax) this.#room?.resolve();
     return item.message;
   }
 
   /** Tries the locations in order until one of them answers, and then reads from that one. */
   async #run(kept: KeptEndpoint): Promise<void> {
     const endpoint = await kept.take();
-    const locations = endpoint.locations.length > 0 ? endpoint.locations : [this.#options.clients.home.location];
+    const locations = endpoint.locations.length > 0 ? endpoint.locations : [this.#options.homeLocation];
     const failures: { location: string; error: GrpcError }[] = [];
     for (const location of locations) {
       try {
@@ -73,28 +76,20 @@ export class EndpointFetch {
   #began = false;
 
   async #readFrom(location: string, { ticket }: FlightEndpoint): Promise<void> {
-    const { clients, callOptions, signal } = this.#options;
+    const { clientAt, callOptions, signal } = this.#options;
     if (signal.aborted) throw cancelled();
-    for await (const message of clients.get(location).doGet(ticket, { ...callOptions(), signal })) {
+    for await (const message of clientAt(location).doGet(ticket, { ...callOptions(), signal })) {
       this.#began = true;
       const bytes = messageBytes(message);
       this.#items.push({ message, bytes });
       this.#bytes += bytes;
       this.#options.onChange();
-      while (this.#bytes > this.#options.bufferBytesMax && !signal.aborted) await this.#room(signal);
+      while (this.#bytes > this.#options.bufferBytesMax) {
+        this.#room = Promise.withResolvers();
+        await failedBy(signal, this.#room.promise);
+        this.#room = undefined;
+      }
     }
-  }
-
-  #room(signal: AbortSignal): Promise<void> {
-    return new Promise((resolve) => {
-      const wake = (): void => {
-        signal.removeEventListener('abort', wake);
-        this.#wake = undefined;
-        resolve();
-      };
-      this.#wake = wake;
-      signal.addEventListener('abort', wake, { once: true });
-    });
   }
 }
 

@@ -1,11 +1,13 @@
-import { cancelled, deadlineExceeded } from '../call-failure.ts';
+import { cancelled } from '../call-failure.ts';
 import type { CallOptions, FlightClient } from '../client.ts';
-import type { FlightEndpoint, FlightInfo } from '../flight-info.ts';
+import { connectFlight } from '../connect.ts';
+import { type FlightEndpoint, type FlightInfo, REUSE_CONNECTION_LOCATION } from '../flight-info.ts';
 import type { FlightMessage } from '../flight-message.ts';
+import { SchemaTracker } from '../stream/schema-tracker.ts';
+import { splitMessage } from '../stream/split-message.ts';
 import { EndpointFetch } from './endpoint-fetch.ts';
-import { FetchedSchema } from './fetched-schema.ts';
 import { KeptEndpoint } from './kept-endpoint.ts';
-import { LocationClients } from './location-clients.ts';
+import { remainingOptions } from './remaining-options.ts';
 
 /** `metadata` is sent with every call, including those to other locations. `timeoutMs` applies to the whole fetch. */
 export interface FetchOptions extends Pick<CallOptions, 'metadata' | 'signal' | 'timeoutMs'> {
@@ -46,13 +48,19 @@ export function fetchEndpoints(
   return { [Symbol.asyncIterator]: () => new FlightFetch(client, endpoints, options) };
 }
 
+const reuseScheme = REUSE_CONNECTION_LOCATION.slice(0, REUSE_CONNECTION_LOCATION.indexOf(':') + 1);
+
 class FlightFetch implements AsyncIterator<FlightMessage, undefined> {
   readonly #source: Iterable<FlightEndpoint> | AsyncIterable<FlightEndpoint>;
   readonly #options: FetchOptions & { readonly ordered?: boolean };
   readonly #parallel: number;
-  readonly #clients: LocationClients;
+  /** The client that returned the endpoints. */
+  readonly #home: FlightClient;
+  /** The clients for other locations that this fetch has opened, and closes. */
+  readonly #opened = new Map<string, FlightClient>();
   readonly #controller = new AbortController();
-  readonly #schema = new FetchedSchema();
+  /** A schema that one stream has announced isn't announced again by the next. */
+  readonly #schema = new SchemaTracker();
   readonly #waiting: KeptEndpoint[] = [];
   #active: EndpointFetch[] = [];
   #ready: FlightMessage[] = [];
@@ -60,7 +68,7 @@ class FlightFetch implements AsyncIterator<FlightMessage, undefined> {
   #sourceEnded = false;
   #sourceIterator: AsyncIterator<FlightEndpoint> | undefined;
   #failure: { readonly error: unknown } | undefined;
-  #deadlineMs = Number.POSITIVE_INFINITY;
+  #callOptions: () => CallOptions = () => ({});
   #wake: (() => void) | undefined;
 
   constructor(
@@ -71,7 +79,7 @@ class FlightFetch implements AsyncIterator<FlightMessage, undefined> {
     this.#source = source;
     this.#options = options;
     this.#parallel = Math.max(1, options.parallel ?? 4);
-    this.#clients = new LocationClients(client, options.connect);
+    this.#home = client;
   }
 
   async next(): Promise<IteratorResult<FlightMessage, undefined>> {
@@ -101,8 +109,9 @@ class FlightFetch implements AsyncIterator<FlightMessage, undefined> {
 
   #start(): void {
     this.#state = 'open';
-    const { signal, timeoutMs } = this.#options;
-    if (timeoutMs !== undefined) this.#deadlineMs = performance.now() + timeoutMs;
+    const { metadata, signal, timeoutMs } = this.#options;
+    const given = { ...(metadata && { metadata }), ...(timeoutMs !== undefined && { timeoutMs }) };
+    this.#callOptions = remainingOptions({ ...given, signal: this.#controller.signal });
     if (signal?.aborted) this.#onAbort();
     else signal?.addEventListener('abort', this.#onAbort, { once: true });
     this.#readSource().then(
@@ -132,7 +141,7 @@ class FlightFetch implements AsyncIterator<FlightMessage, undefined> {
   }
 
   #add(endpoint: FlightEndpoint): void {
-    this.#waiting.push(new KeptEndpoint(endpoint, this.#clients.home, this.#callOptions()));
+    this.#waiting.push(new KeptEndpoint(endpoint, this.#home, this.#callOptions()));
     this.#fill();
   }
 
@@ -143,8 +152,9 @@ class FlightFetch implements AsyncIterator<FlightMessage, undefined> {
       if (!kept) return;
       this.#active.push(
         new EndpointFetch(kept, {
-          clients: this.#clients,
-          callOptions: () => this.#callOptions(),
+          homeLocation: this.#home.location,
+          clientAt: (location) => this.#clientAt(location),
+          callOptions: this.#callOptions,
           bufferBytesMax: (this.#options.bufferBytesMax ?? 32 << 20) / this.#parallel,
           signal: this.#controller.signal,
           onChange: (failure) => (failure ? this.#fail(failure.error) : this.#changed()),
@@ -153,12 +163,12 @@ class FlightFetch implements AsyncIterator<FlightMessage, undefined> {
     }
   }
 
-  #callOptions(): CallOptions {
-    const { metadata, timeoutMs } = this.#options;
-    if (timeoutMs === undefined) return { ...(metadata && { metadata }), signal: this.#controller.signal };
-    const restMs = this.#deadlineMs - performance.now();
-    if (restMs <= 0) throw deadlineExceeded(timeoutMs);
-    return { ...(metadata && { metadata }), signal: this.#controller.signal, timeoutMs: restMs };
+  #clientAt(location: string): FlightClient {
+    if (location.startsWith(reuseScheme) || location === this.#home.location) return this.#home;
+    if (this.#options.connect) return this.#options.connect(location);
+    const client = this.#opened.get(location) ?? connectFlight(location);
+    this.#opened.set(location, client);
+    return client;
   }
 
   /** The next message: from the first endpoint if the flight is ordered, otherwise from each endpoint in turn. */
@@ -169,7 +179,7 @@ class FlightFetch implements AsyncIterator<FlightMessage, undefined> {
       const message = fetch.take();
       if (!this.#options.ordered) this.#active.push(this.#active.shift()!);
       if (!message) continue;
-      const [first, ...rest] = this.#schema.of(message);
+      const [first, ...rest] = splitMessage(message, this.#schema);
       this.#ready = rest;
       if (first) return first;
       i--;
@@ -202,7 +212,7 @@ class FlightFetch implements AsyncIterator<FlightMessage, undefined> {
     this.#sourceIterator?.return?.()?.catch(() => {});
     this.#active = [];
     this.#ready = [];
-    this.#clients.close();
+    for (const client of this.#opened.values()) void client.close();
     this.#changed();
   }
 

@@ -53,7 +53,9 @@ export class Http2Call extends EventEmitter<CallEvents> {
   readonly #startMs = performance.now();
   readonly #timer: NodeJS.Timeout | undefined;
   #stream: ClientHttp2Stream;
-  #sent: SentRequests | undefined = new SentRequests();
+  /** The messages that the call has sent, as long as they are small. They have to be sent again if it is refused. */
+  #sent: { messages: EncodedMessage[]; bytes: number } | undefined = { messages: [], bytes: 0 };
+  #isSent = false;
   #refusals = 0;
   #status: IncomingHttpHeaders | undefined;
   #allRead = false;
@@ -107,7 +109,7 @@ export class Http2Call extends EventEmitter<CallEvents> {
     this.#allRead = false;
     this.#stream = this.#open();
     for (const message of sent.messages) writeMessage(this.#stream, message, serializedBytes(message), false);
-    if (sent.isComplete) this.#stream.end();
+    if (this.#isSent) this.#stream.end();
     return true;
   }
 
@@ -197,28 +199,19 @@ export class Http2Call extends EventEmitter<CallEvents> {
   /** Sends a message. `onSent` is called when the connection has accepted it, or can't any more. */
   write(message: EncodedMessage, onSent: () => void): void {
     const stream = this.#stream;
-    if (this.#sent && !this.#sent.add(message)) this.#sent = undefined;
+    const bytes = serializedBytes(message);
+    if (this.#sent) {
+      this.#sent.messages.push(message);
+      this.#sent.bytes += bytes;
+      if (this.#sent.bytes > sentBytesMax) this.#sent = undefined;
+    }
     if (this.#isOver || stream.destroyed || stream.writableEnded) onSent();
-    else writeMessage(stream, message, serializedBytes(message), false, () => onSent());
+    else writeMessage(stream, message, bytes, false, () => onSent());
   }
 
   end(): void {
-    if (this.#sent) this.#sent.isComplete = true;
+    this.#isSent = true;
     if (!this.#stream.destroyed) this.#stream.end();
-  }
-}
-
-/** The messages that a call has sent, as long as they are small. They have to be sent again if the call is refused. */
-class SentRequests {
-  readonly messages: EncodedMessage[] = [];
-  isComplete = false;
-  #bytes = 0;
-
-  /** Returns false if the messages have become too large to keep. */
-  add(message: EncodedMessage): boolean {
-    this.#bytes += serializedBytes(message);
-    this.messages.push(message);
-    return this.#bytes <= sentBytesMax;
   }
 }
 

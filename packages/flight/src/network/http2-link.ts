@@ -12,21 +12,32 @@ import { startTimer } from '../timer.ts';
 import { type ClientTls, tlsOptions } from './client-tls.ts';
 import { ProxyTunnel, proxyFor } from './proxy.ts';
 
-export interface LinkSettings {
+export interface LinkOptions {
+  readonly tls?: ClientTls;
+  /** The time limit for connecting and for the first HTTP/2 frame of the server. Default 10 s. */
+  readonly connectTimeoutMs?: number;
+  /**
+   * Pings the server at this interval while calls are running, and closes the connection if no answer comes within the
+   * same time. This detects a server that has disappeared. By default, no pings are sent, because other servers may
+   * take them for an attack.
+   */
+  readonly keepAliveMs?: number;
+  /** Resolves the location's host name, as in `net.connect`. */
+  readonly lookup?: LookupFunction;
+  /** Called with each new TCP socket, before it is connected. Not called if a proxy is used. */
+  readonly onSocket?: (socket: Socket, host: string) => void;
+  /**
+   * Called regularly while batches are received, to free their memory early. Use `youngGarbageCollector()` of
+   * `@signaldb/grpc`, which halves the CPU time of a client that receives much data.
+   */
+  readonly collectGarbage?: () => void;
+}
+
+interface LinkSettings extends Omit<LinkOptions, 'tls'> {
   /** `host:port` or `unix:/path`. */
   readonly target: string;
   /** Set if the connection uses TLS. */
   readonly tls: ClientTls | undefined;
-  /** See ConnectOptions. */
-  readonly keepAliveMs: number | undefined;
-  /** See ConnectOptions. */
-  readonly connectTimeoutMs: number;
-  /** See ConnectOptions. */
-  readonly collectGarbage: (() => void) | undefined;
-  /** See ConnectOptions. */
-  readonly lookup?: LookupFunction | undefined;
-  /** See ConnectOptions. */
-  readonly onSocket?: ((socket: Socket, host: string) => void) | undefined;
 }
 
 /** How much a server may send before the client allows more, for one call and for all calls together. */
@@ -111,7 +122,7 @@ export class Http2Link {
   }
 
   #dial(): ClientHttp2Session {
-    const { target, tls: security, keepAliveMs, connectTimeoutMs } = this.#settings;
+    const { target, tls: security, keepAliveMs, connectTimeoutMs = 10_000 } = this.#settings;
     const host = security?.serverName ?? (target.startsWith('unix:') ? 'localhost' : target);
     const socket = connectTo(this.#settings);
     const session = http2.connect(`${security ? 'https' : 'http'}://${host}`, {

@@ -7,42 +7,31 @@ export interface StreamWatcher<T> {
 
 /** Passes on a stream and reports to the watcher. */
 export function watched<T>(source: AsyncIterable<T>, watcher: StreamWatcher<T>): AsyncIterable<T> {
-  return { [Symbol.asyncIterator]: () => new WatchedIterator(source[Symbol.asyncIterator](), watcher) };
+  return { [Symbol.asyncIterator]: () => watchedIterator(source[Symbol.asyncIterator](), watcher) };
 }
 
-class WatchedIterator<T> implements AsyncIterator<T> {
-  readonly #inner: AsyncIterator<T>;
-  readonly #watcher: StreamWatcher<T>;
-  #over = false;
-
-  constructor(inner: AsyncIterator<T>, watcher: StreamWatcher<T>) {
-    this.#inner = inner;
-    this.#watcher = watcher;
-  }
-
-  next(): Promise<IteratorResult<T>> {
-    return this.#inner.next().then(
-      (step) => {
-        if (step.done) this.#end('completed');
-        else this.#watcher.item?.(step.value);
-        return step;
-      },
-      (error) => {
-        this.#end({ error });
-        throw error;
-      },
-    );
-  }
-
-  async return(): Promise<IteratorResult<T>> {
-    this.#end('left');
-    await this.#inner.return?.();
-    return { done: true, value: undefined };
-  }
-
-  #end(how: Parameters<StreamWatcher<T>['over']>[0]): void {
-    if (this.#over) return;
-    this.#over = true;
-    this.#watcher.over(how);
-  }
+function watchedIterator<T>(inner: AsyncIterator<T>, watcher: StreamWatcher<T>): AsyncIterator<T> {
+  let isOver = false;
+  const end: StreamWatcher<T>['over'] = (how) => {
+    if (isOver) return;
+    isOver = true;
+    watcher.over(how);
+  };
+  const onStep = (step: IteratorResult<T>): IteratorResult<T> => {
+    if (step.done) end('completed');
+    else watcher.item?.(step.value);
+    return step;
+  };
+  const onError = (error: unknown): never => {
+    end({ error });
+    throw error;
+  };
+  return {
+    next: () => inner.next().then(onStep, onError),
+    async return() {
+      end('left');
+      await inner.return?.();
+      return { done: true, value: undefined };
+    },
+  };
 }

@@ -68,7 +68,7 @@ export class Responses {
    * other status in trailers.
    */
   end(status: OutgoingHttpHeaders, failed: boolean, onSent: () => void): void {
-    this.cancel();
+    this.#wake?.(); // A caller may wait in `send`.
     const stream = this.#stream;
     if (stream.destroyed || stream.closed) return;
     if (!this.headersSent && failed) {
@@ -89,13 +89,6 @@ export class Responses {
     } catch {
       this.#stream.close(constants.NGHTTP2_INTERNAL_ERROR);
     }
-  }
-
-  /** Releases all callers that wait in `send`. */
-  cancel(): void {
-    const wake = this.#wake;
-    this.#wake = undefined;
-    wake?.();
   }
 }
 

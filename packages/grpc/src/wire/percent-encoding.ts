@@ -25,14 +25,6 @@ function escaped(character: string): string {
 /** Decodes a `grpc-message`. Invalid percent-encoding is left as it is. */
 export function percentDecode(encoded: string): string {
   if (!encoded.includes('%')) return encoded;
-  const bytes: number[] = [];
-  for (let i = 0; i < encoded.length; i++) {
-    const hex = encoded[i] === '%' ? /^[0-9a-fA-F]{2}/.exec(encoded.slice(i + 1, i + 3)) : null;
-    if (!hex) bytes.push(encoded.charCodeAt(i) & 0xff);
-    else {
-      bytes.push(Number.parseInt(hex[0], 16));
-      i += 2;
-    }
-  }
-  return Buffer.from(bytes).toString('utf8');
+  const bytes = encoded.replace(/%([0-9a-f]{2})/gi, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)));
+  return Buffer.from(bytes, 'latin1').toString('utf8');
 }
