@@ -37,9 +37,14 @@ const [lines, steps, total, top] = [panelOf('lines'), panelOf('steps'), panelOf(
 
 /** The fields of an access log. */
 const access = '<ip> - <user> [<_>] "<method> <path> <_>" <status> <size> "<_>" "<agent>"';
-const requestId = Array.from({ length: 50 }, (_, i) => /request_id=(\w+)/.exec(logLine(70_000 + i).body)?.[1]).find(
-  Boolean,
-);
+/** A string from one of the week's first lines of a service. */
+const foundIn = (name: string, pattern: RegExp): string =>
+  pattern.exec(
+    Array.from({ length: 500 }, (_, i) => logLine(70_000 + i)).find(
+      ({ service, body }) => service === name && pattern.test(body),
+    )!.body,
+  )![0];
+const [requestId, user] = [foundIn('cart', /(?<=request_id=)\w+/), foundIn('frontend', /\bu\d+/)];
 
 export const logqlPanels: readonly Panel[] = [
   lines("a service's lines", service('cart')),
@@ -47,7 +52,7 @@ export const logqlPanels: readonly Panel[] = [
   lines('an id within a line', all, `@ |= "${requestId}"`, `"${requestId}"`),
   lines('the lines of a trace', all, `@ | trace_id="${rare.traceId}"`, `trace_id:="${rare.traceId}"`),
   lines('a search in any case', services('auth|search'), '@ |~ "(?i)Deadline"', '@ i(deadline)'),
-  lines("a user's requests", service('frontend'), '@ |= " u4711 "', '@ u4711'),
+  lines("a user's requests", service('frontend'), `@ |= " ${user} "`, `@ ${user}`),
   lines("a pod's errors", pod('email-1'), '@ | detected_level="error"', '@ severity_text:=ERROR'),
   lines('without noise', service('cdn'), '@ != "GET" != "okhttp"', '@ -GET -okhttp'),
   lines(
