@@ -16,6 +16,7 @@ import {
 } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { retry, succeeds } from '@signaldb/runtime/async';
+import { BlockingReads } from './blocking-reads.ts';
 import { checkKey, checkPrefix } from './keys.ts';
 import { localError } from './local-errors.ts';
 import {
@@ -60,6 +61,7 @@ export function createLocalStore(options: LocalStoreOptions): ObjectStore {
    */
   let isOpen = false;
   const sharedFiles = new SharedFiles({ idleMs: openMsMax });
+  const blockingReads = new BlockingReads();
 
   /** Creates the store's folder on first use. @throws ObjectStoreError UNAVAILABLE if it has disappeared since */
   async function openFolder(): Promise<void> {
@@ -170,7 +172,9 @@ export function createLocalStore(options: LocalStoreOptions): ObjectStore {
 
     get: (key, o?: GetOptions) => {
       const path = pathOf(key);
-      return guarded('get', key, o, () => {
+      return guarded('get', key, o, async () => {
+        const part = o?.range && blockingReads.read(path, o.range.offset, o.range.length);
+        if (part) return part;
         // Only objects that never change are read in parts. A whole object may just have been replaced.
         const files = o?.range ? sharedFiles : new SharedFiles();
         return files.use(path, async ({ file, size }) => {
