@@ -8,6 +8,7 @@ import { beginLines, countCodes, endLine } from './signature';
 
 export {
   codesAt,
+  entriesAt,
   fieldsAt,
   fieldsMax,
   lastBytesAt,

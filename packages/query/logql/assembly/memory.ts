@@ -28,7 +28,7 @@ export const measuresAt: usize = codesAt + 2 * linesMax;
 export const slotCount: usize = 2 * linesMax;
 /** A hash table of the codes of signatures. */
 export const slotsAt: usize = measuresAt + 8 * linesMax * measuresMax;
-/** For each code, the address and the length of its signature. */
+/** Output: for each code, the address, the length and the hash of its signature. The address is 0 if it has none. */
 export const entriesAt: usize = slotsAt + 2 * slotCount;
-export const signaturesAt: usize = entriesAt + 8 * (linesMax + 1);
+export const signaturesAt: usize = entriesAt + 16 * (linesMax + 1);
 export const signaturesEnd: usize = signaturesAt + (1 << 18);

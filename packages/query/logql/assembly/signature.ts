@@ -88,6 +88,7 @@ export function endLine(isRegular: bool): usize {
   const isSigned = isRegular && !isIncomplete;
   for (let measure: usize = 0; !isSigned && measure < measuresMax; measure++) store<u64>(rangeOf(measure), 0);
   const code = isSigned ? codeOfSignature() : ++codeCount;
+  if (!isSigned) store<u32>(entryOf(code), 0);
   end = start;
   isIncomplete = false;
   line++;
@@ -103,16 +104,22 @@ function codeOfSignature(): usize {
   store<u64>(end, 0);
   let hash: u64 = 0;
   for (let at = start; at < end; at += 8) hash = rotl((hash ^ load<u64>(at)) * 0x2545f491, 29);
-  let slot = <usize>((hash * 0x2545f491) >> 40) & (slotCount - 1);
+  hash = (hash * 0x2545f491) >> 32;
+  let slot = <usize>(hash >> 8) & (slotCount - 1);
   for (let code = codeIn(slot); code !== 0; code = codeIn(slot)) {
-    if (<usize>load<u32>(entriesAt + 8 * code, 4) === length && isSame(load<u32>(entriesAt + 8 * code))) return code;
+    if (<usize>load<u32>(entryOf(code), 4) === length && isSame(load<u32>(entryOf(code)))) return code;
     slot = (slot + 1) & (slotCount - 1);
   }
   store<u16>(slotsAt + 2 * slot, ++codeCount);
-  store<u32>(entriesAt + 8 * codeCount, start);
-  store<u32>(entriesAt + 8 * codeCount, length, 4);
+  store<u32>(entryOf(codeCount), start);
+  store<u32>(entryOf(codeCount), length, 4);
+  store<u32>(entryOf(codeCount), <u32>hash, 8);
   start = (end + 7) & ~7;
   return codeCount;
+}
+
+function entryOf(code: usize): usize {
+  return entriesAt + 16 * code;
 }
 
 function codeIn(slot: usize): usize {

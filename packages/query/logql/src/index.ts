@@ -39,5 +39,6 @@ export {
 export { type Classify, compileClassifier } from './scan/classify.ts';
 export type { Usage } from './scan/fields.ts';
 export { type Needle, needleOf } from './scan/needle.ts';
-export { joinNeeds, type Needs } from './values/regexp.ts';
+export { idsMax, noId } from './scan/signature-table.ts';
+export { joinNeeds, type Needs, needsText } from './values/regexp.ts';
 export { parseBytes, parseGoDuration, parseNumber } from './values/units.ts';

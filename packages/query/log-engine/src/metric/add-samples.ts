@@ -1,5 +1,6 @@
 // Adds the samples of a part's rows to a collector, in one of two ways.
 import type { Codes } from '@signaldb/columns';
+import type { ClassResults } from '../select/class-results.ts';
 import type { LineOrder } from '../select/line-order.ts';
 import type { RowClasses } from '../select/row-pipeline.ts';
 import type { Rows } from '../select/rows.ts';
@@ -36,8 +37,12 @@ const rowsPerClassMin = 4;
 /** Finding a row of each class takes too long for more than this many. */
 const countedMax = 512;
 
+/** The numbers that `addByClass` keeps for a class: its series, its value, and whether each row has its own. */
+export const classResultWidth = 3;
+
 /** Runs the pipeline once for each class of rows. Long runs are counted, unless each row has a value of its own. */
-export function addByClass(sampled: SampledRows, { numbers, count, values: ofRows }: RowClasses): AddRun {
+export function addByClass(sampled: SampledRows, classes: RowClasses, known: ClassResults): AddRun {
+  const { numbers, count, values: ofRows, idAt } = classes;
   const { rows, load, orderOf, sampler, collector } = sampled;
   const seriesOf = new Int32Array(count).fill(notSampled);
   const values = new Float64Array(count);
@@ -46,10 +51,19 @@ export function addByClass(sampled: SampledRows, { numbers, count, values: ofRow
 
   function sampleAt(position: number): void {
     const number = numbers[position]!;
+    const id = idAt(position);
+    const at = known.find(id);
+    if (at > 0) {
+      seriesOf[number] = known.numbers[at]!;
+      values[number] = known.numbers[at + 1]!;
+      hasOwnValues[number] = known.numbers[at + 2]!;
+      return;
+    }
     load(rows[position]!);
     seriesOf[number] = sampler.sample();
     values[number] = sampler.value;
     hasOwnValues[number] = Number(ofRows !== undefined && !Number.isNaN(ofRows[position]) && sampler.isValueOfLine);
+    known.keep(id, [seriesOf[number]!, values[number]!, hasOwnValues[number]!]);
   }
 
   const addEach: AddRun = (segment, from, to) => {

@@ -20,6 +20,7 @@ import type { Vector } from '@signaldb/promql/vector';
 import type { PartialResults } from '@signaldb/query-kit/partial-results';
 import { overlaps } from '@signaldb/query-kit/time';
 import type { Lines } from '../labels/index.ts';
+import { ClassResults } from '../select/class-results.ts';
 import { Duplicates } from '../select/duplicates.ts';
 import { type LineOrder, readOrders } from '../select/line-order.ts';
 import type { LogGroup, RunOptions } from '../select/log-group.ts';
@@ -29,7 +30,7 @@ import type { Rows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { needsLines, type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
 import { type AddLines, addSummaries, type SummarizedLabels } from '../summary/add-summaries.ts';
-import { addByClass, addEachLine } from './add-samples.ts';
+import { addByClass, addEachLine, classResultWidth } from './add-samples.ts';
 import type { Collector } from './collector.ts';
 import { GroupResults } from './group-results.ts';
 import { LineSampler, noSeries } from './line-sampler.ts';
@@ -65,6 +66,7 @@ class RangeEvaluation {
   readonly #collector: Collector;
   readonly #select: SelectOptions;
   readonly #sampling: Sampling;
+  readonly #classResults = new ClassResults(classResultWidth);
   readonly #groupResults: GroupResults | undefined;
 
   /** It keeps one series more than `seriesMax`, so that the caller notices the excess. */
@@ -177,7 +179,7 @@ class RangeEvaluation {
       const rows = classes?.rows ?? part.rows.subarray(done);
       const sampled = { rows, load: opened.load, orderOf, sampler: this.#sampler, collector };
       const values = classes && this.#sampling.value === 'bytes' ? lengthsOf(part.lines!, rows) : classes?.values;
-      const addRun = classes ? addByClass(sampled, { ...classes, values }) : addEachLine(sampled);
+      const addRun = classes ? addByClass(sampled, { ...classes, values }, this.#classResults) : addEachLine(sampled);
       await run.inChunks(rows.length, this.#pipeline.chunkMax * (classes ? classSpeedup : 1), (from, to) => {
         if (times) this.#segments.forEachRun(times, rows, from, to, addRun);
         else addRun(segment!, from, to);

@@ -1,5 +1,6 @@
 import type { RowGroup } from '@signaldb/columns';
 import { compileStages, namesUsed, type Stage } from '@signaldb/logql';
+import { ClassResults } from '../select/class-results.ts';
 import { type RowClasses, RowPipeline } from '../select/row-pipeline.ts';
 import type { Run } from '../select/run.ts';
 import type { Selected } from '../select/select-parts.ts';
@@ -13,6 +14,7 @@ export class RowFilter {
   readonly chunkMax: number;
   readonly #pipeline: RowPipeline | undefined;
   readonly #passes: () => boolean;
+  readonly #known = new ClassResults(1);
 
   constructor(all: readonly Stage[], run: Run) {
     const stages = all.slice(0, all.findLastIndex(({ type }) => type === 'line-filter' || type === 'label-filter') + 1);
@@ -53,7 +55,12 @@ export class RowFilter {
       }
       const number = classes?.numbers[position - (block << blockBits)];
       if (number === undefined) return passes(position);
-      if (results[number] === untested) results[number] = passes(position) ? kept : dropped;
+      if (results[number] === untested) {
+        const id = classes!.idAt(position - (block << blockBits));
+        const at = this.#known.find(id);
+        results[number] = at > 0 ? this.#known.numbers[at]! : passes(position) ? kept : dropped;
+        if (at === 0) this.#known.keep(id, [results[number]]);
+      }
       return results[number] === kept;
     };
   }

@@ -10,6 +10,7 @@ import {
   namesInFilter,
   type Stage,
 } from '@signaldb/logql';
+import { type ImpliedFilter, impliedFilters } from './implied-filters.ts';
 
 /** Matchers of stored labels, joined by `and` and `or`. */
 export type Condition =
@@ -23,6 +24,8 @@ export interface Plan {
   readonly lineFilters: readonly LineFilter[];
   /** The other stages, in their order. */
   readonly stages: readonly Stage[];
+  /** They exclude lines that these stages would exclude. */
+  readonly implied: readonly ImpliedFilter[];
   /** What the side file is asked for. */
   readonly textNeeds: Needs | undefined;
   readonly traceNeeds: Needs | undefined;
@@ -63,6 +66,7 @@ export function planOf(matchers: readonly Matcher[], all: readonly Stage[]): Pla
     conditions,
     lineFilters,
     stages,
+    implied: impliedFilters(stages),
     textNeeds: joinNeeds(
       'and',
       positive.map(({ tests }) =>

@@ -1,13 +1,16 @@
 // Runs stages on single rows. A row gets only the stored labels that the query uses.
 import type { RowGroup } from '@signaldb/columns';
+import { PairIndex } from '@signaldb/hash';
 import {
   type Classify,
   compileClassifier,
+  idsMax,
   isParser,
   type Label,
   Line,
   loadLabels,
   type Names,
+  noId,
   readsLine,
   type Usage,
 } from '@signaldb/logql';
@@ -22,6 +25,7 @@ import {
   readRowLabels,
   readStreamLabel,
 } from '../labels/index.ts';
+import { hasZero } from '../labels/label-column.ts';
 import { firstRows, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
 import type { Selected } from './select-parts.ts';
@@ -31,6 +35,8 @@ import type { Times } from './times.ts';
 const columnsMax = 64;
 /** A column with more values probably has no dictionary, and repeats them. */
 const fewValues = 64;
+/** The size of the stored labels that get ids. */
+const storedKeysLengthMax = 1 << 20;
 const noBytes = Buffer.alloc(0);
 
 /** A stored label of a part. */
@@ -39,7 +45,7 @@ interface Source {
   /** Its texts are decoded, and few of them are equal. */
   readonly column: LabelColumn;
   /** Not 0 in the rows that have it as a stream label. It is read only if a parser may clash with it. */
-  readonly stream: LabelColumn['codes'] | undefined;
+  readonly stream: LabelColumn | undefined;
 }
 
 function decoded({ codes, count, text }: LabelColumn): LabelColumn {
@@ -53,6 +59,8 @@ export interface OpenRows {
   readonly load: (row: number) => void;
   /** All labels that `load` sets. Undefined if they aren't read as columns. */
   readonly columns: readonly LabelColumn[] | undefined;
+  /** A string that is equal for rows with equal labels, in all parts. Undefined without `columns`. */
+  readonly keyOf?: (row: number) => string;
 }
 
 /** Some rows in classes. The pipeline has the same result for all rows of a class. */
@@ -60,6 +68,8 @@ export interface RowClasses extends Combinations {
   readonly rows: Rows;
   /** For each of the rows, the value of its sample if the parser sets the label of `unwrap`, or NaN. */
   readonly values: Float64Array | undefined;
+  /** A number that the class of a position in `rows` has throughout the query, or `noId`. */
+  readonly idAt: (position: number) => number;
 }
 
 /** The line of a query, and the way to fill it from rows. */
@@ -74,6 +84,10 @@ export class RowPipeline {
   readonly #hasParser: boolean;
   readonly #hasTemplate: boolean;
   readonly #run: Run;
+  readonly #storedIds = new Map<string, number>();
+  #storedKeysLength = 0;
+  /** For each column of the classifier: the ids of the pairs of its id and that of all earlier columns. */
+  readonly #pairs: PairIndex[] = [];
   #times: Times | undefined;
   #row = 0;
   #lines: Lines | undefined;
@@ -110,15 +124,43 @@ export class RowPipeline {
   }
 
   /** Classifies the first of some rows of the open part, at least one. Undefined if each row has to pass the pipeline. */
-  classesOf({ columns }: OpenRows, all: Rows): RowClasses | undefined {
+  classesOf({ columns, keyOf }: OpenRows, all: Rows): RowClasses | undefined {
     if (!columns) return undefined;
-    if (!this.readsLines) return { ...combinationsOf(columns, all), rows: all, values: undefined };
+    if (!this.readsLines) return { ...combinationsOf(columns, all), rows: all, values: undefined, idAt: () => noId };
     const ofLines = this.#classify?.(this.#lines!, all);
     if (!ofLines) return undefined;
     const rows = all.subarray(0, ofLines.length);
     const stored = combinationsOf(columns, rows);
     const both = [{ codes: stored.numbers, count: stored.count - 1 }, ...ofLines.columns];
-    return { ...combinationsOf(both, firstRows(rows.length)), rows, values: ofLines.values };
+    const storedIds: number[] = [];
+    const idAt = (position: number): number => {
+      storedIds[stored.numbers[position]!] ??= this.#storedIdOf(keyOf!(rows[position]!));
+      let id = storedIds[stored.numbers[position]!]!;
+      // The first column has the most ids.
+      for (let i = ofLines.columns.length - 1; i >= 0 && id !== noId; i--) {
+        const { codes, ids } = ofLines.columns[i]!;
+        id = this.#pairIdOf(i, id, ids[codes[position]!]!);
+      }
+      return id;
+    };
+    return { ...combinationsOf(both, firstRows(rows.length)), rows, values: ofLines.values, idAt };
+  }
+
+  #storedIdOf(key: string): number {
+    if (!this.#storedIds.has(key) && this.#storedKeysLength < storedKeysLengthMax) {
+      this.#storedIds.set(key, this.#storedIds.size);
+      this.#storedKeysLength += key.length;
+    }
+    return this.#storedIds.get(key) ?? noId;
+  }
+
+  #pairIdOf(column: number, first: number, second: number): number {
+    if (second === noId) return noId;
+    // Most queries have only one first id, and then need no table.
+    if (first === 0) return 2 * second;
+    this.#pairs[column] ??= new PairIndex();
+    const pairs = this.#pairs[column];
+    return pairs.size > idsMax ? noId : 2 * pairs.numberOf(first, second) + 1;
   }
 
   /** Brings the labels that the query names into the cache. */
@@ -153,10 +195,16 @@ export class RowPipeline {
       for (let i = 0; i < sources.length; i++) {
         const { label, column, stream } = sources[i]!;
         const code = column.codes[row]!;
-        if (code !== 0) line.load(label, column.text(code), stream?.[row] ? 'stream' : 'metadata');
+        if (code !== 0) line.load(label, column.text(code), stream?.codes[row] ? 'stream' : 'metadata');
       }
     };
-    return { load, columns: sources.map(({ column }) => column) };
+    const keyOf = (row: number) =>
+      JSON.stringify(
+        sources.map(({ label, column, stream }) => [label.name, column.text(column.codes[row]!), !stream?.codes[row]]),
+      );
+    // A parser renames its fields by the kind of a stored label, so the kind divides classes too.
+    const kinds = sources.flatMap(({ stream }) => (stream && hasZero(stream.codes) ? stream : []));
+    return { load, columns: [...sources.map(({ column }) => column), ...kinds], keyOf };
   }
 
   async #read(slice: RowGroup, name: string): Promise<Source[]> {
@@ -165,6 +213,6 @@ export class RowPipeline {
     if (!stored) return [];
     const column = stored.count <= fewValues ? decoded(stored) : (await distinctLabel(slice, name, signal))!;
     const stream = this.#hasParser ? await readStreamLabel(slice, name, signal) : undefined;
-    return [{ label: this.line.pin(name), column, stream: stream?.codes }];
+    return [{ label: this.line.pin(name), column, stream }];
   }
 }

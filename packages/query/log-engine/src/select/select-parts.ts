@@ -6,7 +6,7 @@ import { type BoundedRange, isWithin, overlaps } from '@signaldb/query-kit/time'
 import { type Lines, readLines } from '../labels/index.ts';
 import type { Duplicates } from './duplicates.ts';
 import { markByLabels, planForGroup } from './label-tests.ts';
-import { filterLines } from './line-filter.ts';
+import { filterImplied, filterLines } from './line-filter.ts';
 import { type Portion, portionsOf, readLinePages } from './line-pages.ts';
 import type { LogGroup } from './log-group.ts';
 import { openAhead } from './open-ahead.ts';
@@ -118,6 +118,8 @@ async function* narrow(
     for (const filter of plan.lineFilters)
       if (rows.length > 0)
         rows = await filterLines(lines!, rows, filter, run, await markByLabels(group, part.first, rows, filter, run));
+    for (const filter of plan.implied)
+      if (rows.length > 0 && lines) rows = await filterImplied(lines, { ...part, rows }, filter, run);
     if (rows.length > 0 && duplicates) rows = await duplicates.removeFrom(rows, group, part.first);
     if (rows.length > 0) yield { ...part, group, rows, lines };
     await run.pause();

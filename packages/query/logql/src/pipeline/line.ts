@@ -64,7 +64,7 @@ const sharedLengthMax = 2048;
 const noBytes = Buffer.alloc(0);
 
 /** Makes a key a valid name: other characters become `_`, and a first digit gets one before it. */
-function nameOf(key: string, prefix: string): string {
+export function nameOf(key: string, prefix: string): string {
   const name = key.trim().replace(/\W/gu, '_');
   if (prefix === '') return /^\d/.test(name) ? `_${name}` : name;
   return name === '' ? prefix : `${prefix}_${name}`;

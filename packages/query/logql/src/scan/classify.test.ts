@@ -6,8 +6,9 @@ import { parseQuery } from '../parse/parse.ts';
 import { Line } from '../pipeline/line.ts';
 import { seededRandom } from '../testing/random-logs.ts';
 import { compileClassifier } from './classify.ts';
+import { noId } from './signature-table.ts';
 
-/** The class and the result of each line. A value of its own is compared here, and left out of the result. */
+/** The class and the result of each line. Classes with ids hold across calls. A value of its own is compared here, and left out of the result. */
 function classesAndResults(query: string, lines: readonly string[]): [string, string][] {
   const range = parseQuery(query) as RangeAggregation;
   const sampling = samplingOf(range);
@@ -33,7 +34,8 @@ function classesAndResults(query: string, lines: readonly string[]): [string, st
       if (isOwn && values![i] !== value) throw new Error(`${values![i]} is not the value of ${lines[first + i]}`);
       const labels = [line.error.value, ...seriesLabels(line, sampling.grouping)];
       const result = value === undefined ? 'none' : `${isOwn ? 'own' : value} ${labels}`;
-      found.push([`${first} ${columns.map(({ codes }) => codes[i])}`, result]);
+      const ids = columns.map(({ codes, ids }) => ids[codes[i]!]!);
+      found.push([ids.includes(noId) ? `${first}: ${columns.map(({ codes }) => codes[i])}` : `${ids}`, result]);
     }
   }
   return found;
@@ -68,6 +70,8 @@ test.each([
   ['logfmt n, n="b_c", a | unwrap n', 'a', logfmt],
   ['pattern "a=<a> n=<n> <_>" | n != 12 | unwrap n', 'a', logfmt],
   ['pattern "<_> t=<t>" | unwrap duration(t)', '', logfmt],
+  ['regexp `a=(?P<a>\\w*) (?:n=(?P<n>[\\d.]+))?` | unwrap n', 'a', logfmt],
+  ['regexp `(?i)^A=(?P<a>.)` | logfmt | unwrap n', 'a', logfmt],
 ])('%s by (%s)', (pipeline, labels, originals) => {
   const lines = mutations(originals);
   const found = classesAndResults(`avg_over_time({app="a"} | ${pipeline} [1m]) by (${labels})`, lines);
@@ -80,8 +84,14 @@ test('lines that differ only in the number and in unused fields are one class, u
   const long = (bytes: number) => `{"a":"x","m":"${'m'.repeat(bytes)}","n":5}`;
   const lines = ['{"a":"x","n":1}', '{"m":[2],"a":"x","n":-0.25e1}', long(600_000), long(600_000), long(2_000_000)];
   expect(classesAndResults('avg_over_time({app="a"} | json | unwrap n [1m]) by (a)', lines)).toEqual([
-    ...Array(3).fill(['0 1,0', 'own ,a,x']),
-    ['3 1,0', 'own ,a,x'],
-    ['4 ', '5 ,a,x'],
+    ...Array(4).fill(['0,0', 'own ,a,x']),
+    ['4: 0', '5 ,a,x'],
   ]);
+});
+
+test.each(['logfmt', 'regexp `a=(?P<a>\\d+) n=(?P<n>1)`'])('a class keeps its id among thousands: %s', (parser) => {
+  const lines = Array.from({ length: 6000 }, (_, i) => `a=${i % 3000} n=1`);
+  const found = classesAndResults(`avg_over_time({app="a"} | ${parser} | unwrap n [1m]) by (a)`, lines);
+  expect(found.slice(3000)).toEqual(found.slice(0, 3000));
+  expect(new Map(found).size).toBe(3000);
 });

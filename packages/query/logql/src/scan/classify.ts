@@ -4,12 +4,16 @@ import { ByteCache } from '../pipeline/byte-cache.ts';
 import { converter } from '../pipeline/label-filter.ts';
 import { secondsOf } from '../values/units.ts';
 import { knownParsers, type Measure, measuresOf, type Usage } from './fields.ts';
-import { Signer, type StoredLines } from './signer.ts';
+import { RegexpSigner } from './regexp-signer.ts';
+import { noId } from './signature-table.ts';
+import { KernelSigner, type StoredLines } from './signer.ts';
 
 /** A code for each line, from 0 to `count`. */
 interface Codes {
   readonly codes: Uint16Array | Uint32Array;
   readonly count: number;
+  /** For each code, a number that has the same meaning in all calls, or `noId`. */
+  readonly ids: Int32Array;
 }
 
 /** The classes of some lines. */
@@ -24,7 +28,7 @@ export interface LineClasses {
 /** Classifies the first of some rows: at least one, and at most a few thousand. Undefined if that wouldn't pay. */
 export type Classify = (lines: StoredLines, rows: Uint32Array) => LineClasses | undefined;
 
-/** If more than half of this many lines are in a class of their own, the next calls classify nothing. */
+/** If more than half of this many lines are in a class of their own without an id, the next calls classify nothing. */
 const judgedLinesMin = 512;
 const skippedCalls = 15;
 
@@ -34,28 +38,41 @@ export function compileClassifier(usage: Usage): Classify | undefined {
   const parsers = knownParsers(stages);
   if (!wanted || parsers.length === 0) return undefined;
   // Of several parsers, any may give a number, so it is part of their signatures.
-  const signers = parsers.map((parser) => Signer.of(parser, wanted, parsers.length === 1 ? measuresOf(usage) : []));
+  const wished = parsers.length === 1 ? measuresOf(usage) : [];
+  const signers = parsers.map((parser) =>
+    parser.type === 'regexp' ? RegexpSigner.of(parser.regexp, wanted) : KernelSigner.of(parser, wanted, wished),
+  );
   if (!signers.every((signer) => signer !== undefined)) return undefined;
   const { measures } = signers[0]!;
   const readers = measures.map(numberReader);
   let toSkip = 0;
-  return (lines, rows) => {
+  return (lines, all) => {
     if (toSkip-- > 0) return undefined;
+    let rows = all;
     const columns: Codes[] = [];
     let values: Float64Array | undefined;
     for (const signer of signers) {
-      const { codes, count, ranges, bytes } = signer.sign(lines, rows);
-      if (codes.length === 0) return { length: 1, columns: [], values: undefined };
-      toSkip = Math.max(toSkip, codes.length >= judgedLinesMin && 2 * count > codes.length ? skippedCalls : 0);
-      columns.push({ codes: codes.slice(), count });
+      const { codes, ids, ranges, bytes } = signer.sign(lines, rows);
+      if (codes.length === 0) return { length: 1, columns: [unsigned], values: undefined };
+      rows = rows.subarray(0, codes.length);
+      if (codes.length >= judgedLinesMin && 2 * countWithoutId(ids) > codes.length) toSkip = skippedCalls;
+      columns.push({ codes: codes.slice(), count: ids.length - 1, ids });
       for (const [i, { label, unit, thresholds }] of measures.entries()) {
         const numbers = readNumbers(bytes, ranges[i]!, readers[i]!);
         columns.push(classesOf(numbers, ranges[i]!, thresholds));
         if (label === unwrap?.name) values = unit === 'duration' ? numbers.map(secondsOf) : numbers;
       }
     }
-    return { length: columns[0]!.codes.length, columns, values };
+    return { length: rows.length, columns, values };
   };
+}
+
+const unsigned: Codes = { codes: Uint16Array.of(0), count: 0, ids: Int32Array.of(noId) };
+
+function countWithoutId(ids: Int32Array): number {
+  let count = 0;
+  for (let code = 1; code < ids.length; code++) if (ids[code] === noId) count++;
+  return count;
 }
 
 /** Returns NaN if the bytes aren't a number of the unit. */
@@ -115,5 +132,9 @@ function classesOf(numbers: Float64Array, ranges: Int32Array, thresholds: readon
       for (let k = 0; k < thresholds.length; k++)
         codes[i]! += Number(value >= thresholds[k]!) + Number(value > thresholds[k]!);
   }
-  return { codes, count };
+  return {
+    codes,
+    count,
+    ids: new Int32Array(count + 1).map((_, code) => (code > 2 * thresholds.length ? noId : code)),
+  };
 }

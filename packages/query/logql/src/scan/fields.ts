@@ -19,7 +19,7 @@ export interface Field {
   readonly isWithin?: boolean;
 }
 
-export type Parser = Extract<Stage, { type: 'json' | 'logfmt' | 'pattern' }>;
+export type Parser = Extract<Stage, { type: 'json' | 'logfmt' | 'pattern' | 'regexp' }>;
 
 /** What is known of a query. `labels` are those of its result, such as the names in `by`. */
 export interface Usage {
@@ -30,15 +30,15 @@ export interface Usage {
 }
 
 const isKnown = (stage: Stage): stage is Parser =>
-  stage.type === 'json' || stage.type === 'pattern' || (stage.type === 'logfmt' && !stage.strict);
+  ['json', 'pattern', 'regexp'].includes(stage.type) || (stage.type === 'logfmt' && !stage.strict);
 
-/** The parsers of a pipeline, if nothing else reads the line and the kernel knows all of them. Otherwise none. */
+/** The parsers of a pipeline, if nothing else reads the line and all of them have signatures. Otherwise none. */
 export function knownParsers(stages: readonly Stage[]): Parser[] {
   const readers = stages.filter(readsLine);
   return readers.every(isKnown) ? readers : [];
 }
 
-export function fieldsOf(parser: Exclude<Parser, { type: 'pattern' }>, wanted: ReadonlySet<string>): Field[] {
+export function fieldsOf(parser: Extract<Parser, { type: 'json' | 'logfmt' }>, wanted: ReadonlySet<string>): Field[] {
   if (parser.extractions.length === 0)
     return [...wanted].map((label) => ({ label, path: parser.type === 'json' ? label.split('_') : [label] }));
   return parser.extractions

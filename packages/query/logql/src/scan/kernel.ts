@@ -12,7 +12,7 @@ declare const WebAssembly: {
 /** The sizes, addresses and roles of assembly/memory.ts and assembly/signature.ts. */
 type Constant =
   | `${'lines' | 'textBytes' | 'fields' | 'measures' | 'needleBytes'}Max`
-  | `${'text' | 'lines' | 'fields' | 'lastBytes' | 'needles' | 'codes' | 'measures'}At`
+  | `${'text' | 'lines' | 'fields' | 'lastBytes' | 'needles' | 'codes' | 'entries' | 'measures'}At`
   | 'unused'
   | 'parent'
   | 'plain';

@@ -5,6 +5,9 @@
 import { type Field, fieldsOf, type Measure, type Parser } from './fields.ts';
 import type { Kernel } from './kernel.ts';
 import { encodeNeedle, loadKernel } from './kernel.ts';
+import { noId, SignatureTable } from './signature-table.ts';
+
+type KernelParser = Exclude<Parser, { type: 'regexp' }>;
 
 /** The line of row r is `bytes` from `starts[codes[r]]` to `ends[codes[r]]`. */
 export interface StoredLines {
@@ -58,7 +61,7 @@ function roleOf({ plain }: Kernel, measures: readonly Measure[], label: string):
 
 function setupOf(
   kernel: Kernel,
-  parser: Parser,
+  parser: KernelParser,
   wished: readonly Measure[],
   wanted: ReadonlySet<string>,
 ): Setup | undefined {
@@ -84,21 +87,29 @@ function setupOf(
 
 /** The codes of some lines. The arrays are views of the kernel's memory, and valid until its next use. */
 export interface Signed {
-  /** One for each line, from 1 to `count`. */
+  /** One for each line, from 1 on. */
   readonly codes: Uint16Array;
-  readonly count: number;
+  /** For each code, a number that its signature has in all calls, or `noId`. */
+  readonly ids: Int32Array;
   /** For each measure: where its value starts and ends in `bytes` for each line. Both are 0 if a line has none. */
   readonly ranges: readonly Int32Array[];
   readonly bytes: Buffer;
 }
 
-export class Signer {
+export interface Signer {
   readonly measures: readonly Measure[];
+  /** Signs some of the first rows. These are none if the first line is too long. */
+  sign(lines: StoredLines, rows: Uint32Array): Signed;
+}
+
+export class KernelSigner implements Signer {
+  readonly measures: readonly Measure[];
+  readonly #signatures = new SignatureTable();
   readonly #kernel: Kernel;
   readonly #parser: number;
   readonly #setup: Setup;
 
-  private constructor(kernel: Kernel, parser: Parser, setup: Setup) {
+  private constructor(kernel: Kernel, parser: KernelParser, setup: Setup) {
     this.measures = setup.measures;
     this.#kernel = kernel;
     this.#parser = parserNumbers[parser.type];
@@ -106,13 +117,12 @@ export class Signer {
   }
 
   /** Undefined if the kernel can't do it. The signer may have only some of the measures. */
-  static of(parser: Parser, wanted: ReadonlySet<string>, measures: readonly Measure[]): Signer | undefined {
+  static of(parser: KernelParser, wanted: ReadonlySet<string>, measures: readonly Measure[]): Signer | undefined {
     const kernel = loadKernel();
     const setup = kernel && setupOf(kernel, parser, measures, wanted);
-    return setup && setup.fields.length <= 2 * kernel.fieldsMax ? new Signer(kernel, parser, setup) : undefined;
+    return setup && setup.fields.length <= 2 * kernel.fieldsMax ? new KernelSigner(kernel, parser, setup) : undefined;
   }
 
-  /** Signs as many of the first rows as fit into the kernel. These are none if the first line is too long. */
   sign(lines: StoredLines, rows: Uint32Array): Signed {
     const { bytes, words, fieldsAt, lastBytesAt, needlesAt, measuresAt, codesAt, linesMax, signLines } = this.#kernel;
     const { fields, lastBytes, needles } = this.#setup;
@@ -124,7 +134,20 @@ export class Signer {
       new Int32Array(bytes.buffer, measuresAt + 8 * linesMax * i, 2 * length).fill(0),
     );
     const count = signLines(this.#parser, fields.length / 2, length);
-    return { codes: new Uint16Array(bytes.buffer, codesAt, length), count, ranges, bytes };
+    return { codes: new Uint16Array(bytes.buffer, codesAt, length), ids: this.#idsOf(count), ranges, bytes };
+  }
+
+  #idsOf(count: number): Int32Array {
+    const { words, entriesAt } = this.#kernel;
+    const ids = new Int32Array(count + 1).fill(noId);
+    for (let code = 1; code <= count; code++) {
+      const entry = (entriesAt >> 2) + 4 * code;
+      const from = words[entry]! >> 2;
+      // Each part begins with its length, so the zeros that fill the last word can't make two signatures equal.
+      const to = from + ((words[entry + 1]! + 3) >> 2);
+      if (from !== 0) ids[code] = this.#signatures.idOf(words[entry + 2]!, words, from, to);
+    }
+    return ids;
   }
 
   /** Lines that follow each other closely are copied together. Returns the number of lines. */

@@ -97,6 +97,8 @@ function degreeOf(tokens: readonly Token[], flags: string): number {
 
 export interface NativePattern {
   readonly regexp: RegExp;
+  /** The length of the longest ASCII text that suits it. */
+  readonly lengthMax: number;
   /** Whether `regexp` has the same matches in a text as RE2, in a bounded time. */
   suits(text: string): boolean;
 }
@@ -111,6 +113,7 @@ export function nativePattern(source: string): NativePattern | undefined {
   const lengthMax = degree === 2 ? quadraticLengthMax : Infinity;
   return {
     regexp: new RegExp(tokens!.map(({ source, repeat }) => source + repeat).join(''), flags),
+    lengthMax,
     suits: (text) => text.length <= lengthMax && !/[\x80-\uffff]/.test(text),
   };
 }

@@ -1,7 +1,7 @@
 // Regular expressions in RE2's syntax that search in a string and capture groups.
 import type { RE2JS } from 're2js';
 import { boundedMatches, timeLimitFor } from './bounded-matches.ts';
-import { nativePattern } from './native.ts';
+import { type NativePattern, nativePattern } from './native.ts';
 import { Program, type ProgramOptions } from './program.ts';
 
 /** The whole match, and then the groups. A group that took no part in the match is `undefined`. */
@@ -27,6 +27,8 @@ export class Regexp {
   /** The numbers of the named groups. */
   readonly names: ReadonlyMap<string, number>;
   readonly prefilter: Prefilter | null;
+  /** The same expression for V8's engine, if it is simple. */
+  readonly native: NativePattern | undefined;
   readonly test: (text: string) => boolean;
   readonly first: (text: string) => Groups | null;
   /** All matches that don't overlap. */
@@ -39,6 +41,7 @@ export class Regexp {
     this.names = new Map(Object.entries(program.variantFor('').namedGroups()));
     this.prefilter = program.skeleton.re2().prefilter;
     const native = options.dotAll ? undefined : nativePattern(source);
+    this.native = native;
     const global = native && new RegExp(native.regexp, `${native.regexp.flags}g`);
     this.test = boundedMatches((text) => (native?.suits(text) ? native.regexp.test(text) : program.test(text)));
     this.first = boundedMatches((text) =>
