@@ -45,7 +45,7 @@ datasources:
     jsonData:
       httpMethod: POST
       prometheusType: Prometheus
-      prometheusVersion: 3.14.0
+      prometheusVersion: 3.16.0
       # OpenTelemetry's SDKs export once a minute. $__rate_interval is at least four times this interval.
       timeInterval: 60s
       # Grafana shows SignalDB's rules, but can't change them with a read-only account. The header makes each data source

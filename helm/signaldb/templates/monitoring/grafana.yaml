@@ -56,7 +56,7 @@ data:
         secureJsonData: { basicAuthPassword: $SIGNALDB_TOKEN, tlsCACert: $SIGNALDB_CA, httpHeaderValue1: prometheus }
         jsonData:
           prometheusType: Prometheus
-          prometheusVersion: 3.14.0
+          prometheusVersion: 3.16.0
           timeInterval: 60s
           # The header makes each data source list only the rules in its language.
           manageAlerts: true
