@@ -7,7 +7,8 @@ import type { Pointer } from './ffi/library.ts';
 import { Lease } from './lease.ts';
 import { findLostReason } from './lost-reason.ts';
 import type { Parameters } from './parameters.ts';
-import { destroyPrepared, type ExtractedStatements, extractStatements, refuseNul } from './prepared.ts';
+import type { Prepared } from './prepared.ts';
+import { type ExtractedStatements, extractStatements, refuseNul } from './prepared.ts';
 import type { BatchLimits, QueryResult } from './query-result.ts';
 import { quoteLiteral } from './quote.ts';
 import { RegisteredBatches, type Registration } from './registered-batches.ts';
@@ -57,7 +58,7 @@ export class Connection implements AsyncDisposable {
   readonly #sqlBytesMax: number;
   readonly #onClose: (pointer: Pointer) => void;
   readonly #pointer: Pointer;
-  readonly #registered: RegisteredBatches;
+  #registered: RegisteredBatches | undefined;
   #lease: Lease | undefined;
   #result: QueryResult | undefined;
   #closing: Promise<void> | undefined;
@@ -68,7 +69,6 @@ export class Connection implements AsyncDisposable {
     this.#calls = calls;
     this.#sqlBytesMax = sqlBytesMax;
     this.#onClose = onClose;
-    this.#registered = new RegisteredBatches(pointer);
   }
 
   /**
@@ -107,18 +107,12 @@ export class Connection implements AsyncDisposable {
   /** Runs any number of statements in order and discards their results. Returns how many rows the last one changed. */
   run(sql: string, options: Pick<QueryOptions, 'params' | 'signal' | 'statementTypes'> = {}): Promise<number> {
     return this.#during(options.signal, async (lease) => {
-      const statements = await this.#extract(sql);
+      using statements = await this.#extract(sql);
       let changed = 0;
-      try {
-        for (let i = 0; i < statements.count; i++) {
-          changed = await useStatement(this.#prepare(statements, i, sql, lease), async (statement) => {
-            const result = await this.#execute(statement, lease, sql, options);
-            await result.close();
-            return result.rowsChanged;
-          });
-        }
-      } finally {
-        statements.close();
+      for (let i = 0; i < statements.count; i++) {
+        using statement = await this.#prepare(statements, i, sql, lease);
+        await using result = await this.#execute(statement.pointer, lease, sql, options);
+        changed = result.rowsChanged;
       }
       return changed;
     });
@@ -170,13 +164,19 @@ export class Connection implements AsyncDisposable {
    */
   registerBatches(name: string, batches: readonly RecordBatch[]): Registration {
     this.#throwIfTaken();
-    const registration = this.#registered.register(name, batches);
+    if (this.#registered !== undefined)
+      throw new DuckDbError(
+        'Busy',
+        `the batches of ${this.#registered.name} are already registered on this connection`,
+      );
+    const registered = new RegisteredBatches(this.#pointer, name, batches);
+    this.#registered = registered;
     return {
-      name,
       release: () => {
-        if (this.#closing !== undefined) return;
+        if (this.#closing !== undefined || this.#registered !== registered) return;
         this.#throwIfTaken();
-        registration.release();
+        this.#registered = undefined;
+        registered.drop();
       },
     };
   }
@@ -199,7 +199,8 @@ export class Connection implements AsyncDisposable {
     // DuckDB's threads may still be working on a result that wasn't read to the end, and read the batches meanwhile.
     // Disconnecting waits for them.
     this.#onClose(this.#pointer);
-    this.#registered.close();
+    this.#registered?.free();
+    this.#registered = undefined;
   }
 
   #throwIfTaken(): void {
@@ -233,8 +234,8 @@ export class Connection implements AsyncDisposable {
     }
   }
 
-  async #prepare(statements: ExtractedStatements, index: number, sql: string, lease: Lease): Promise<Pointer> {
-    if (this.#registered.scans > 0) {
+  async #prepare(statements: ExtractedStatements, index: number, sql: string, lease: Lease): Promise<Prepared> {
+    if (this.#registered !== undefined) {
       if (statements.count !== 1)
         throw new DuckDbError('Statement', 'only one statement can run at a time while batches are registered');
       this.#registered.arm();
@@ -247,16 +248,11 @@ export class Connection implements AsyncDisposable {
   /** The plan of a statement as JSON text, or '' if it has none. */
   async #plan(sql: string, lease: Lease): Promise<string> {
     const explain = `EXPLAIN (FORMAT json) ${sql}`;
-    const statements = await this.#extract(explain).catch(() => undefined);
+    using statements = await this.#extract(explain).catch(() => undefined);
     if (statements === undefined) return '';
-    try {
-      return await useStatement(statements.prepare(0), async (statement) => {
-        const result = await this.#execute(statement, lease, sql, { params: [] });
-        return String((await result.table()).getChild('explain_value')?.get(0));
-      });
-    } finally {
-      statements.close();
-    }
+    using statement = await statements.prepare(0);
+    const result = await this.#execute(statement.pointer, lease, sql, { params: [] });
+    return String((await result.table()).getChild('explain_value')?.get(0));
   }
 
   /** Runs a prepared statement to its end. Its result doesn't release the lease. */
@@ -276,29 +272,16 @@ export class Connection implements AsyncDisposable {
   }
 
   async #prepared<T>(sql: string, lease: Lease, use: (statement: Pointer) => Promise<T>): Promise<T> {
-    const statements = await this.#extract(sql);
-    try {
-      if (statements.count !== 1)
-        throw new DuckDbError('Statement', `expected one statement, but the SQL text has ${statements.count}`);
-      return await useStatement(this.#prepare(statements, 0, sql, lease), use);
-    } finally {
-      statements.close();
-    }
+    using statements = await this.#extract(sql);
+    if (statements.count !== 1)
+      throw new DuckDbError('Statement', `expected one statement, but the SQL text has ${statements.count}`);
+    using statement = await this.#prepare(statements, 0, sql, lease);
+    return await use(statement.pointer);
   }
 
   #runToEnd(sql: string, lease: Lease, params: Parameters | undefined): Promise<void> {
     return this.#prepared(sql, lease, async (statement) => {
       await (await this.#execute(statement, lease, sql, { params })).close();
     });
-  }
-}
-
-/** Passes a prepared statement to `use`, and destroys it afterwards. */
-async function useStatement<T>(preparing: Promise<Pointer>, use: (statement: Pointer) => Promise<T>): Promise<T> {
-  const statement = await preparing;
-  try {
-    return await use(statement);
-  } finally {
-    destroyPrepared(statement);
   }
 }

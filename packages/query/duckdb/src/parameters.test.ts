@@ -76,7 +76,6 @@ describe('parameters', () => {
   });
 
   it('takes names, and lists for ANY', async () => {
-    expect(await first('SELECT $b::BIGINT - $a::BIGINT', { a: 1, b: 10 })).toBe(9n);
     expect(await first('SELECT $b::BIGINT - $a::BIGINT + $b::BIGINT', [10, 1])).toBe(19n);
     expect(await first('SELECT count(*) FROM range(100) t(i) WHERE i = ANY(?)', [[1, 5, 500]])).toBe(2n);
   });
@@ -84,7 +83,6 @@ describe('parameters', () => {
   it.each<[sql: string, params: Parameters, message: RegExp]>([
     ['SELECT ?', [], /has 1 parameter, but 0 were given/],
     ['SELECT 1', [1], /has 0 parameters, but 1 was given/],
-    ['SELECT $a', { b: 1 }, /no parameter \$b/],
     ['SELECT ?', [2n ** 127n], /doesn't fit 128 bits/],
     ['SELECT ?', [new Date(Number.NaN)], /invalid date/],
     ['SELECT ?', [{ type: 'day', value: 1n } as never], /unknown type day/],

@@ -38,39 +38,24 @@ export type TypedParameter =
   | { readonly type: 'struct'; readonly fields: readonly (readonly [name: string, value: Parameter])[] }
   | { readonly type: 'map'; readonly entries: readonly (readonly [key: Parameter, value: Parameter])[] };
 
-/** By position or by name. By position, named parameters are numbered in the order of their first occurrence. */
-export type Parameters = readonly Parameter[] | Readonly<Record<string, Parameter>>;
+/** By position. Named parameters are numbered in the order of their first occurrence. */
+export type Parameters = readonly Parameter[];
 
 /**
- * Binds all parameters of a prepared statement. @throws DuckDbError `Parameter` if one is missing, unknown or of an
+ * Binds all parameters of a prepared statement. @throws DuckDbError `Parameter` if one is missing or of an
  * unsupported type
  */
 export function bindParameters(statement: Pointer, parameters: Parameters): void {
   const lib = library();
   const wanted = Number(lib.nparams(statement));
-  const given = Array.isArray(parameters) ? parameters : Object.entries(parameters);
-  if (given.length !== wanted) {
+  const given = parameters.length;
+  if (given !== wanted) {
     throw new DuckDbError(
       'Parameter',
-      `the statement has ${wanted} parameter${wanted === 1 ? '' : 's'}, but ${given.length} ${given.length === 1 ? 'was' : 'were'} given`,
+      `the statement has ${wanted} parameter${wanted === 1 ? '' : 's'}, but ${given} ${given === 1 ? 'was' : 'were'} given`,
     );
   }
-  if (Array.isArray(parameters)) {
-    parameters.forEach((value: Parameter, i: number) => {
-      bindOne(statement, BigInt(i + 1), `$${i + 1}`, value);
-    });
-  } else {
-    for (const [name, value] of Object.entries(parameters))
-      bindOne(statement, indexOf(statement, name), `$${name}`, value);
-  }
-}
-
-function indexOf(statement: Pointer, name: string): bigint {
-  const index = cell();
-  if (library().bind_parameter_index(statement, index, cString(name)) !== 0) {
-    throw new DuckDbError('Parameter', `the statement has no parameter $${name}`);
-  }
-  return index.readBigUInt64LE();
+  for (const [i, value] of parameters.entries()) bindOne(statement, BigInt(i + 1), `$${i + 1}`, value);
 }
 
 function bindOne(statement: Pointer, index: bigint, name: string, parameter: Parameter): void {

@@ -3,12 +3,15 @@ import type { Calls } from './ffi/calls.ts';
 import { library, type Pointer, resultBytes } from './ffi/library.ts';
 import { cell, cString, pointerIn } from './ffi/memory.ts';
 
-/** The parsed statements of one SQL text. Close it when they are prepared. */
-export interface ExtractedStatements {
+/** A statement that is bound and planned. */
+export interface Prepared extends Disposable {
+  readonly pointer: Pointer;
+}
+
+/** The parsed statements of one SQL text. */
+export interface ExtractedStatements extends Disposable {
   readonly count: number;
-  /** Binds and plans a statement. The caller has to destroy the pointer with `destroyPrepared`. */
-  prepare(index: number): Promise<Pointer>;
-  close(): void;
+  prepare(index: number): Promise<Prepared>;
 }
 
 /** DuckDB would ignore everything after a NUL. @throws DuckDbError `Statement` */
@@ -45,21 +48,16 @@ export async function extractStatements(
   }
   return {
     count,
-    close,
+    [Symbol.dispose]: close,
     async prepare(index) {
       const prepared = cell();
       const state = await calls.call<number>(lib.prepare_extracted_statement, connection, extracted, index, prepared);
-      if (state === 0) return pointerIn(prepared);
+      if (state === 0) return { pointer: pointerIn(prepared), [Symbol.dispose]: () => lib.destroy_prepare(prepared) };
       const error = parseError(lib.prepare_error(pointerIn(prepared)), sql);
-      destroyPrepared(pointerIn(prepared));
+      lib.destroy_prepare(prepared);
       throw error;
     },
   };
-}
-
-/** Frees a prepared statement. */
-export function destroyPrepared(statement: Pointer): void {
-  library().destroy_prepare(cell(statement));
 }
 
 /** Runs a short statement on this thread and discards its result. @throws DuckDbError */

@@ -1,7 +1,7 @@
 import { type Data, makeData, RecordBatch, type Schema, Struct, Table } from 'apache-arrow';
 import koffi from 'koffi';
 import { arrayLayout, releaseStruct } from './arrow/c-schema.ts';
-import { type ColumnCopier, createCopier } from './arrow/column-copier.ts';
+import { ColumnCopier } from './arrow/column-copier.ts';
 import { resultSchema, throwIfError } from './arrow/result-schema.ts';
 import { DuckDbError, parseError } from './error.ts';
 import type { Calls } from './ffi/calls.ts';
@@ -84,7 +84,7 @@ export class QueryResult implements AsyncIterable<RecordBatch>, AsyncDisposable 
     this.#nextBatchRows = Math.min(this.#batchRows, firstBatchRows);
     try {
       this.schema = resultSchema(result, this.#arrowOptions);
-      this.#copiers = this.schema.fields.map((field) => createCopier(field.type, owner.limits.reuseMemory));
+      this.#copiers = this.schema.fields.map((field) => new ColumnCopier(field.type, owner.limits.reuseMemory));
     } catch (error) {
       this.#free();
       throw error;

@@ -1,7 +1,7 @@
 import {
   Binary,
   Bool,
-  type DataType,
+  DataType,
   DateDay,
   DateMillisecond,
   Decimal,
@@ -39,52 +39,53 @@ import {
 import { DuckDbError } from '../error.ts';
 import type { CSchema } from './c-schema.ts';
 
-const plainTypes: Readonly<Record<string, () => DataType>> = {
-  n: () => new Null(),
-  b: () => new Bool(),
-  c: () => new Int8(),
-  C: () => new Uint8(),
-  s: () => new Int16(),
-  S: () => new Uint16(),
-  i: () => new Int32(),
-  I: () => new Uint32(),
-  l: () => new Int64(),
-  L: () => new Uint64(),
-  e: () => new Float16(),
-  f: () => new Float32(),
-  g: () => new Float64(),
-  z: () => new Binary(),
-  Z: () => new LargeBinary(),
-  u: () => new Utf8(),
-  U: () => new LargeUtf8(),
-  tdD: () => new DateDay(),
-  tdm: () => new DateMillisecond(),
-  tts: () => new Time(TimeUnit.SECOND, 32),
-  ttm: () => new Time(TimeUnit.MILLISECOND, 32),
-  ttu: () => new Time(TimeUnit.MICROSECOND, 64),
-  ttn: () => new Time(TimeUnit.NANOSECOND, 64),
-  tDs: () => new Duration(TimeUnit.SECOND),
-  tDm: () => new Duration(TimeUnit.MILLISECOND),
-  tDu: () => new Duration(TimeUnit.MICROSECOND),
-  tDn: () => new Duration(TimeUnit.NANOSECOND),
-  tiM: () => new Interval(IntervalUnit.YEAR_MONTH),
-  tiD: () => new Interval(IntervalUnit.DAY_TIME),
-  tin: () => new Interval(IntervalUnit.MONTH_DAY_NANO),
+/**
+ * The types without parameters and children, by their format strings.
+ * @see https://arrow.apache.org/docs/format/CDataInterface.html#data-type-description-format-strings
+ */
+const plainTypes: Readonly<Record<string, DataType>> = {
+  n: new Null(),
+  b: new Bool(),
+  c: new Int8(),
+  C: new Uint8(),
+  s: new Int16(),
+  S: new Uint16(),
+  i: new Int32(),
+  I: new Uint32(),
+  l: new Int64(),
+  L: new Uint64(),
+  e: new Float16(),
+  f: new Float32(),
+  g: new Float64(),
+  z: new Binary(),
+  Z: new LargeBinary(),
+  u: new Utf8(),
+  U: new LargeUtf8(),
+  tdD: new DateDay(),
+  tdm: new DateMillisecond(),
+  tts: new Time(TimeUnit.SECOND, 32),
+  ttm: new Time(TimeUnit.MILLISECOND, 32),
+  ttu: new Time(TimeUnit.MICROSECOND, 64),
+  ttn: new Time(TimeUnit.NANOSECOND, 64),
+  tDs: new Duration(TimeUnit.SECOND),
+  tDm: new Duration(TimeUnit.MILLISECOND),
+  tDu: new Duration(TimeUnit.MICROSECOND),
+  tDn: new Duration(TimeUnit.NANOSECOND),
+  tiM: new Interval(IntervalUnit.YEAR_MONTH),
+  tiD: new Interval(IntervalUnit.DAY_TIME),
+  tin: new Interval(IntervalUnit.MONTH_DAY_NANO),
 };
 
-const timeUnits: Readonly<Record<string, TimeUnit>> = {
-  s: TimeUnit.SECOND,
-  m: TimeUnit.MILLISECOND,
-  u: TimeUnit.MICROSECOND,
-  n: TimeUnit.NANOSECOND,
-};
+const plainFormats = new Map(Object.entries(plainTypes).map(([format, type]) => [String(type), format]));
+
+/** In the order of `TimeUnit`. */
+const unitLetters = 'smun';
 
 /** Converts the root struct of a C schema to an Arrow schema. @throws DuckDbError `Unsupported`, naming the column */
 export function toSchema(root: CSchema): Schema {
   return new Schema(root.children.map((child) => toField(child)));
 }
 
-/** @see https://arrow.apache.org/docs/format/CDataInterface.html#data-type-description-format-strings */
 function toField(c: CSchema): Field {
   return new Field(c.name, toType(c), c.nullable);
 }
@@ -127,24 +128,43 @@ function toType(c: CSchema): DataType {
     case 'tsm':
     case 'tsu':
     case 'tsn':
-      return new Timestamp(timeUnits[kind[2]!]!, argument === '' ? null : argument);
+      return new Timestamp(unitLetters.indexOf(kind[2]!), argument === '' ? null : argument);
     default:
       return plainType(c);
   }
 }
 
 function plainType(c: CSchema): DataType {
-  const make = plainTypes[c.format];
-  if (make === undefined) {
+  const type = plainTypes[c.format];
+  if (type === undefined) {
     throw new DuckDbError(
       'Unsupported',
       `column "${c.name}" has an Arrow type (${c.format}) that can't be sent; cast it, for example to VARCHAR`,
     );
   }
-  return make();
+  return type;
 }
 
 function splitFormat(format: string): [kind: string, argument?: string] {
   const colon = format.indexOf(':');
   return colon < 0 ? [format] : [format.slice(0, colon), format.slice(colon + 1)];
+}
+
+/** The format string of a type, without its children and dictionary. @throws DuckDbError `Unsupported` */
+export function formatOf(type: DataType): string {
+  if (DataType.isUtf8View(type)) return 'vu';
+  if (DataType.isBinaryView(type)) return 'vz';
+  if (DataType.isFixedSizeBinary(type)) return `w:${type.byteWidth}`;
+  if (DataType.isDecimal(type))
+    return `d:${type.precision},${type.scale}${type.bitWidth === 128 ? '' : `,${type.bitWidth}`}`;
+  if (DataType.isTimestamp(type)) return `ts${unitLetters[type.unit]}:${type.timezone ?? ''}`;
+  if (DataType.isList(type)) return '+l';
+  if (DataType.isLargeList(type)) return '+L';
+  if (DataType.isStruct(type)) return '+s';
+  if (DataType.isMap(type)) return '+m';
+  if (DataType.isFixedSizeList(type)) return `+w:${type.listSize}`;
+  const format = plainFormats.get(String(type));
+  if (format === undefined)
+    throw new DuckDbError('Unsupported', `Arrow type ${String(type)} is not supported by DuckDB`);
+  return format;
 }

@@ -1,11 +1,9 @@
-import { addressOf, copyBytes } from '../ffi/memory.ts';
 import { GrowingBuffer } from './growing-buffer.ts';
 
 /** A growing bitmap, least significant bit first, as in Arrow. */
 export class BitBuffer {
   readonly #bytes: GrowingBuffer;
-  #scratch = Buffer.allocUnsafeSlow(1024);
-  #scratchAddress = addressOf(this.#scratch);
+  readonly #scratch = new GrowingBuffer(true);
   length = 0;
 
   /** @param reused see GrowingBuffer */
@@ -16,13 +14,9 @@ export class BitBuffer {
   /** Appends `count` bits of a bitmap in C's memory. */
   appendFrom(address: number, count: number): void {
     if (count === 0) return;
-    const bytes = (count + 7) >> 3;
-    if (bytes > this.#scratch.length) {
-      this.#scratch = Buffer.allocUnsafeSlow(bytes);
-      this.#scratchAddress = addressOf(this.#scratch);
-    }
-    copyBytes(this.#scratchAddress, address, bytes);
-    this.#append(count, (i) => this.#scratch[i]!);
+    this.#scratch.appendFrom(address, (count + 7) >> 3);
+    const bytes = this.#scratch.take();
+    this.#append(count, (i) => bytes[i]!);
   }
 
   /** Appends `count` set bits. */

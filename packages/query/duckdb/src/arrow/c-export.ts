@@ -2,7 +2,7 @@ import { type Data, DataType, Field, Null, type RecordBatch, type Schema } from 
 import { DuckDbError } from '../error.ts';
 import { library } from '../ffi/library.ts';
 import { addressOf, cString, pointerList } from '../ffi/memory.ts';
-import { formatOf } from './arrow-formats.ts';
+import { formatOf } from './arrow-types.ts';
 import { arrayLayout, nullableFlag, schemaLayout } from './c-schema.ts';
 
 /**

@@ -50,7 +50,6 @@ const signatures = {
   nparams: [n, [p]],
   parameter_name: [p, [p, n]],
   param_logical_type: [p, [p, n]],
-  bind_parameter_index: ['int', [p, p, p]],
   bind_value: ['int', [p, n, p]],
   prepared_statement_type: ['int', [p]],
   prepared_statement_column_count: [n, [p]],
