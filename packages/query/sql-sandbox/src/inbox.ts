@@ -1,22 +1,27 @@
-import { DuckDbError } from '@signaldb/duckdb';
 import type { FromProcess } from './process-messages.ts';
+import { errorOf } from './process-messages.ts';
 
-/** The messages that belong to one query, in order. */
+/** The messages that belong to one call, in order. */
 export class Inbox {
   readonly #messages: FromProcess[] = [];
   #failure: { readonly error: unknown } | undefined;
   #wake: () => void = () => {};
+  readonly #over = Promise.withResolvers<void>();
+  /** Resolves when the last message has arrived, or none will. */
+  readonly over = this.#over.promise;
   /** Whether the last message has arrived. */
   isOver = false;
 
   put(message: FromProcess): void {
     if (message.type === 'end' || message.type === 'error') this.isOver = true;
+    if (this.isOver) this.#over.resolve();
     this.#messages.push(message);
     this.#wake();
   }
 
   fail(error: unknown): void {
     this.#failure ??= { error };
+    this.#over.resolve();
     this.#wake();
   }
 
@@ -24,20 +29,13 @@ export class Inbox {
     for (;;) {
       if (this.#failure !== undefined) throw this.#failure.error;
       const message = this.#messages.shift();
-      if (message?.type === 'error') throw errorOf(message);
+      if (message?.type === 'error') throw errorOf(message.error);
       if (message !== undefined) return message;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });
     }
   }
-}
-
-/** The error that the process reports. */
-export function errorOf({
-  error: { kind, message, position, details },
-}: Extract<FromProcess, { type: 'error' }>): DuckDbError {
-  return new DuckDbError(kind, message, position, details);
 }
 
 /** The error after a message that the process must not send now. */

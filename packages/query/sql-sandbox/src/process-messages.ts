@@ -99,3 +99,6 @@ export function errorParts(error: unknown): ErrorParts {
   }
   return { kind: 'Unknown', message: error instanceof Error ? error.message : String(error), details: {} };
 }
+
+export const errorOf = ({ kind, message, position, details }: ErrorParts): DuckDbError =>
+  new DuckDbError(kind, message, position, details);

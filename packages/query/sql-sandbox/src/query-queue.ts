@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
 import { busyHeader } from '@signaldb/protocol';
 import { UnreadQueries } from './unread-queries.ts';
@@ -53,8 +54,8 @@ export class QueryQueue {
    */
   async enter(tenant: string, signal?: AbortSignal): Promise<() => void> {
     signal?.throwIfAborted();
-    if (!this.#hasPlace(tenant)) await this.#wait(tenant, signal);
-    this.#running.set(tenant, this.#of(tenant) + 1);
+    if (this.#hasPlace(tenant)) this.#take(tenant);
+    else await this.#wait(tenant, signal);
     let left = false;
     return () => {
       if (left) return;
@@ -63,6 +64,10 @@ export class QueryQueue {
       else this.#running.delete(tenant);
       this.#next();
     };
+  }
+
+  #take(tenant: string): void {
+    this.#running.set(tenant, this.#of(tenant) + 1);
   }
 
   #of(tenant: string): number {
@@ -77,37 +82,20 @@ export class QueryQueue {
     return this.#of(tenant) >= Math.max(1, Math.floor(this.#options.runningMax / 2));
   }
 
-  #wait(tenant: string, signal: AbortSignal | undefined): Promise<void> {
+  async #wait(tenant: string, signal: AbortSignal | undefined): Promise<void> {
     const { waitingMax, waitMs } = this.#options;
     if (this.#waiting.size >= waitingMax)
       throw this.#full(tenant, `${waitingMax} more are waiting (setting querier.sqlWaitingMax)`);
-    return new Promise((resolve, reject) => {
-      const leave = (): void => {
-        clearTimeout(timer);
-        clearInterval(checks);
-        signal?.removeEventListener('abort', onAbort);
-        this.#waiting.delete(entry);
-      };
-      const entry: Waiting = {
-        tenant,
-        enter: () => {
-          leave();
-          resolve();
-        },
-      };
-      const onAbort = (): void => {
-        leave();
-        reject(signal!.reason);
-      };
-      const timer = setTimeout(() => {
-        leave();
-        reject(this.#full(tenant, `none ended within ${waitMs} ms (setting querier.sqlWaitMs)`));
-      }, waitMs);
-      const checks = setInterval(() => this.#makeRoom(tenant), checkMs);
-      signal?.addEventListener('abort', onAbort, { once: true });
-      this.#waiting.add(entry);
-      this.#makeRoom(tenant);
-    });
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const entry: Waiting = { tenant, enter: resolve };
+    const giveUp = (error: unknown) => this.#waiting.delete(entry) && reject(error);
+    const tooLong = `none ended within ${waitMs} ms (setting querier.sqlWaitMs)`;
+    using _timer = setTimeout(() => giveUp(this.#full(tenant, tooLong)), waitMs);
+    using _listener = signal && addAbortListener(signal, () => giveUp(signal.reason));
+    using _checks = setInterval(() => this.#makeRoom(tenant), checkMs);
+    this.#waiting.add(entry);
+    this.#makeRoom(tenant);
+    await promise;
   }
 
   #makeRoom(tenant: string): void {
@@ -116,11 +104,12 @@ export class QueryQueue {
 
   /** Admits the queries that have waited longest, as far as there are places for their tenants. */
   #next(): void {
-    for (const { tenant, enter } of this.#waiting) {
-      if (!this.#hasPlace(tenant)) continue;
-      enter();
-      return;
-    }
+    const next = [...this.#waiting].find(({ tenant }) => this.#hasPlace(tenant));
+    if (next === undefined) return;
+    this.#waiting.delete(next);
+    // The place is taken at once, so that a query that arrives before the waiting one continues can't have it too.
+    this.#take(next.tenant);
+    next.enter();
   }
 
   #full(tenant: string, why: string): GrpcError {

@@ -1,4 +1,6 @@
+import { on } from 'node:events';
 import { Worker } from 'node:worker_threads';
+import { errorOf } from './process-messages.ts';
 import type { RowJob, RowNews } from './row-thread.ts';
 
 /** The number of threads that are kept for later queries. Others are ended when they have been idle for a while. */
@@ -9,47 +11,33 @@ const keptMax = 2;
  */
 const idleMs = 10_000;
 
-/** The threads of the SQL process. Each runs one query at a time. */
-class RowThreads {
-  readonly #idle: Worker[] = [];
+/** The threads of the SQL process that run no query. */
+const idle: Worker[] = [];
 
-  /** Starts a thread in advance, so that the first query needn't wait for it. */
-  warm(): void {
-    if (this.#idle.length === 0) this.#idle.push(start());
-  }
+/** Starts a thread in advance, so that the first query needn't wait for it. */
+export const warmThread = (): void => void idle.push(start());
 
-  /** Runs a query. Resolves when it has ended, successfully or not. Rejects if the thread itself has ended. */
-  async run(job: RowJob, onNews: (news: RowNews) => void): Promise<void> {
-    const worker = this.#idle.pop() ?? start();
-    await new Promise<void>((resolve, reject) => {
-      const onMessage = (news: RowNews): void => {
-        if (news.type === 'over') {
-          worker.off('message', onMessage);
-          worker.off('error', onError);
-          this.#rest(worker);
-          resolve();
-        }
-        onNews(news);
-      };
-      const onError = (error: Error): void => reject(error);
-      worker.on('message', onMessage);
-      worker.on('error', onError);
-      worker.postMessage(job);
-    });
-  }
-
-  #rest(worker: Worker): void {
-    this.#idle.push(worker);
-    if (this.#idle.length > keptMax) setTimeout(() => this.#trim(), idleMs).unref();
-  }
-
-  /** The newest idle thread is used first, so the oldest one wasn't needed. */
-  #trim(): void {
-    if (this.#idle.length > keptMax) void this.#idle.shift()!.terminate();
+/** Runs a query on a thread of its own. Rejects with its DuckDbError, or if the thread itself has ended. */
+export async function runInThread(
+  job: RowJob,
+  onNews: (news: Exclude<RowNews, { type: 'over' }>) => void,
+): Promise<void> {
+  const worker = idle.pop() ?? start();
+  worker.postMessage(job);
+  for await (const [news] of on(worker, 'message') as AsyncIterable<[RowNews]>) {
+    if (news.type === 'over') {
+      if (idle.push(worker) > keptMax) setTimeout(trim, idleMs).unref();
+      if (news.error) throw errorOf(news.error);
+      return;
+    }
+    onNews(news);
   }
 }
 
-export const threads = new RowThreads();
+/** The newest idle thread is used first, so the oldest one wasn't needed. */
+function trim(): void {
+  if (idle.length > keptMax) void idle.shift()!.terminate();
+}
 
 function start(): Worker {
   const file = import.meta.url.endsWith('.ts') ? './row-thread.ts' : './row-thread.js';

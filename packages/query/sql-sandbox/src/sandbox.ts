@@ -5,7 +5,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { orAborted } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
 import type { RecordBatch, Schema } from 'apache-arrow';
-import { errorOf, Inbox, unexpected } from './inbox.ts';
+import { Inbox, unexpected } from './inbox.ts';
 import type { FirstRuns, FromProcess, ToProcess } from './process-messages.ts';
 import { RowFile } from './row-file.ts';
 import { endError, memoryLimits, type SandboxEnd } from './sandbox-end.ts';
@@ -46,12 +46,6 @@ export interface SandboxOptions {
   readonly onEnd: (end: SandboxEnd) => void;
 }
 
-/** Receives the messages that belong to one call. */
-interface Call {
-  readonly onMessage: (message: FromProcess) => void;
-  readonly onEnd: (error: GrpcError) => void;
-}
-
 const cancelGraceMsDefault = 2000;
 /** A process that uses no CPU time either is ended after this multiple of the grace time. */
 const stuckFactor = 15;
@@ -68,7 +62,7 @@ export class Sandbox {
   readonly #cancelGraceMs: number;
   readonly #onMemory: () => void;
   readonly #rows: RowFile;
-  readonly #calls = new Map<number, Call>();
+  readonly #calls = new Map<number, Inbox>();
   /** The last parsed statements. A client of Flight SQL has each one prepared, planned and run. */
   readonly #trees = new Cache<string>({ name: 'sql-syntax-trees', entriesMax: keptTreesMax });
   readonly #opened = Promise.withResolvers<void>();
@@ -180,7 +174,7 @@ export class Sandbox {
     if (this.#end !== undefined) throw this.#end;
     const lane = this.#rows.take();
     const tables = this.#rows.writeTables(lane, first?.tables ?? []);
-    this.#open(id, { onMessage: (message) => inbox.put(message), onEnd: (error) => inbox.fail(error) });
+    this.#calls.set(id, inbox);
     const stop = this.#stopper(id, lane, inbox, signal);
     this.#send({
       type: 'query',
@@ -268,17 +262,13 @@ export class Sandbox {
   #cancel(id: number, lane: number): void {
     const timer = setTimeout(() => this.kill(), stuckFactor * this.#cancelGraceMs).unref();
     this.#cancelling++;
-    const over = (): void => {
+    const rest = new Inbox();
+    this.#calls.set(id, rest);
+    void rest.over.then(() => {
       this.#cancelling--;
       clearTimeout(timer);
       this.#calls.delete(id);
       this.#rows.give(lane);
-    };
-    this.#calls.set(id, {
-      onMessage: (message) => {
-        if (message.type === 'end' || message.type === 'error') over();
-      },
-      onEnd: over,
     });
     this.#send({ type: 'cancel', id, graceMs: this.#cancelGraceMs });
   }
@@ -313,23 +303,12 @@ export class Sandbox {
   }
 
   async #call(request: (id: number) => ToProcess): Promise<FromProcess> {
-    const id = this.#nextId++;
-    return new Promise((resolve, reject) => {
-      const settle = (then: () => void): void => {
-        this.#calls.delete(id);
-        then();
-      };
-      this.#open(id, {
-        onMessage: (message) => settle(() => (message.type === 'error' ? reject(errorOf(message)) : resolve(message))),
-        onEnd: (error) => settle(() => reject(error)),
-      });
-      this.#send(request(id));
-    });
-  }
-
-  #open(id: number, call: Call): void {
     if (this.#end !== undefined) throw this.#end;
-    this.#calls.set(id, call);
+    const id = this.#nextId++;
+    const inbox = new Inbox();
+    this.#calls.set(id, inbox);
+    this.#send(request(id));
+    return inbox.take().finally(() => this.#calls.delete(id));
   }
 
   #send(message: ToProcess): void {
@@ -343,13 +322,13 @@ export class Sandbox {
       this.#residentBytes = message.bytes;
       this.#onMemory();
     } else if (message.type === 'opened') this.#opened.resolve();
-    else this.#calls.get(message.id)?.onMessage(message);
+    else this.#calls.get(message.id)?.put(message);
   }
 
   #onClose(): void {
     this.#rows.close();
     this.#opened.resolve();
     this.#end = endError(this.#outOfMemory, this.#calls.size <= 1, this.#cancelling > 0);
-    for (const { onEnd } of [...this.#calls.values()]) onEnd(this.#end);
+    for (const inbox of this.#calls.values()) inbox.fail(this.#end);
   }
 }

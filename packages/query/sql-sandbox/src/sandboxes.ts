@@ -80,8 +80,7 @@ export class Sandboxes {
     for (const [tenant, { sandbox, inUse }] of this.#open) {
       if (inUse > 0 || freed >= bytes) continue;
       freed += sandbox.residentBytes;
-      this.#open.delete(tenant);
-      sandbox.close().catch(() => {});
+      this.#end(tenant);
     }
     return freed;
   }
@@ -168,25 +167,24 @@ export class Sandboxes {
   #keepWithinTotal(): void {
     const users = [...this.#open].map(([tenant, { sandbox, inUse }]) => ({
       tenant,
-      sandbox,
       inUse,
       residentBytes: sandbox.residentBytes,
     }));
     const ended = processToEnd(users, this.#memory.total);
-    if (ended === undefined) return;
-    this.#open.delete(ended.tenant);
-    if (ended.inUse > 0) ended.sandbox.endForOthers();
-    else ended.sandbox.close().catch(() => {});
+    if (ended !== undefined) this.#end(ended.tenant);
   }
 
   #endOldest(): void {
     if (this.#open.size < this.#options.config.sqlTenantsMax) return;
-    for (const [tenant, { sandbox, inUse }] of this.#open) {
-      if (inUse > 0) continue;
-      this.#open.delete(tenant);
-      sandbox.close().catch(() => {});
-      return;
-    }
+    const oldest = [...this.#open.keys()].find((tenant) => this.#open.get(tenant)!.inUse === 0);
+    if (oldest !== undefined) this.#end(oldest);
+  }
+
+  #end(tenant: string): void {
+    const { sandbox, inUse } = this.#open.get(tenant)!;
+    this.#open.delete(tenant);
+    if (inUse > 0) sandbox.endForOthers();
+    else sandbox.close().catch(() => {});
   }
 
   async close(): Promise<void> {

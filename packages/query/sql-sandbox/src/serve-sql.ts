@@ -1,4 +1,5 @@
 // Answers the querier's messages in the process that runs the SQL of one tenant.
+
 import { writeFileSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { type Connection, DuckDbError } from '@signaldb/duckdb';
@@ -10,7 +11,6 @@ import { withEnumTexts } from './enum-texts.ts';
 import { createTables } from './input-tables.ts';
 import {
   type DescriptionParts,
-  type ErrorParts,
   errorParts,
   type FirstRuns,
   type FromProcess,
@@ -19,7 +19,7 @@ import {
 import { RenewedDatabase } from './renewed-database.ts';
 import { RowGate } from './row-gate.ts';
 import { slotsPerLane } from './row-slots.ts';
-import { threads } from './row-threads.ts';
+import { runInThread } from './row-threads.ts';
 
 type Of<K extends ToProcess['type']> = Extract<ToProcess, { type: K }>;
 
@@ -52,7 +52,8 @@ process.on('message', (message: ToProcess) => {
     case 'open':
       return open(message);
     case 'limit':
-      return limit(message);
+      residentBytesMax = message.residentBytesMax;
+      return;
     case 'parse':
       return answer(message.id, () => parse(message));
     case 'query':
@@ -79,13 +80,9 @@ function send(message: FromProcess): void {
   process.send?.(message);
 }
 
-function limit(message: Of<'open' | 'limit'>): void {
-  residentBytesMax = message.residentBytesMax;
-}
-
 function open(message: Of<'open'>): void {
   const { settings } = message;
-  limit(message);
+  residentBytesMax = message.residentBytesMax;
   database = new RenewedDatabase({ ...settings, sqlBytesMax, concurrentCallsMax: callsAtOnce });
   send({ type: 'opened' });
   setInterval(watchMemory, watchIntervalMs);
@@ -188,18 +185,14 @@ async function sendRows(
     repeated = setInterval(() => loan.interrupt(), interruptIntervalMs);
   };
   signal.addEventListener('abort', stop, { once: true });
-  let failure: ErrorParts | undefined;
   try {
-    await threads.run({ connection: loan.address, sql, sqlBytesMax, params, gate: gate.shared, lane }, (news) => {
-      if (news.type === 'over') failure = news.error;
-      else send({ ...news, id });
-    });
+    const job = { connection: loan.address, sql, sqlBytesMax, params, gate: gate.shared, lane };
+    await runInThread(job, (news) => send({ ...news, id }));
   } finally {
     signal.removeEventListener('abort', stop);
     clearInterval(repeated);
     loan.release();
   }
-  if (failure !== undefined) throw new DuckDbError(failure.kind, failure.message, failure.position, failure.details);
 }
 
 async function describe({ id, views, statements }: Of<'describe'>): Promise<void> {
