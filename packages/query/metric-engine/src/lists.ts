@@ -18,7 +18,7 @@ import {
   visitIndexes,
 } from './select/point-groups.ts';
 import type { SelectedMetric } from './select/selected-metric.ts';
-import { choiceOf, narrowedTo, Selector } from './select/selector.ts';
+import { choiceOf, Selector } from './select/selector.ts';
 import { groupsWithNewValues } from './select/stored-values.ts';
 import { LabelLookup, labelsOf, withRequiredReplicas } from './select/stream-labels.ts';
 import { possibleValues } from './series-index/column-values.ts';
@@ -116,7 +116,7 @@ export async function listSeries(store: MetricStore, listing: Listing, limit = I
   const selectors = selectorsOf(store, listing);
   const recent = (await askHeads(store, listing, { wanted: 'series' })).flatMap(({ groups }) => groups);
   await visitListed(
-    { ...store, groups: async (times) => [...recent, ...(await narrowedTo(store, selectors).groups(times))] },
+    { ...store, groups: async (times) => [...recent, ...(await store.groups(times, choiceOf(selectors)))] },
     listing,
     (summary) => found.size <= limit && selectors.some((selector) => selector.mayMatch(summary)),
     (index, hasPoints) => {

@@ -1,4 +1,5 @@
 // Collects the values of a field from the dictionaries of its columns. Only values that may be among the first become strings.
+
 import type { CodedRows, Codes, Column } from '@signaldb/columns';
 import { and, andNot, isEmpty, type Mask, noRows, rowsIn } from '@signaldb/query-kit';
 import { type Field, type Scalar, scalarsOf, type Value } from '@signaldb/traceql';
@@ -6,7 +7,7 @@ import { elementsWithKey, haveValue } from './fields/match-field.ts';
 import { scalarReader } from './fields/read-field.ts';
 import { type FirstValues, followsTest, textFollows } from './first-values.ts';
 import { codesOfRows } from './pipeline/group-rows.ts';
-import { computedColumn } from './spans/computed-columns.ts';
+import { columnsOf } from './spans/computed-columns.ts';
 import { valueOfJson } from './spans/json-values.ts';
 import { isUnsent, type Source, sourcesOf, valueOfNull } from './spans/sources.ts';
 import type { Spans } from './spans/spans.ts';
@@ -75,9 +76,8 @@ function usedValues(spans: Spans, field: Field, mask: Mask): readonly UsedValues
 
 function usedIn(spans: Spans, source: Source, mask: Mask): readonly UsedValues[] {
   if (source.place !== 'list') {
-    const isComputed = source.place === 'computed';
-    const columns = isComputed ? [computedColumn(spans, source.name)] : spans.columns(source.path);
-    const meaning = isComputed ? 'plain' : source.meaning;
+    const columns = columnsOf(spans, source);
+    const { meaning } = source;
     const missing = valueOfNull(meaning);
     if (columns.length === 0 && missing !== undefined) return [{ codes: Uint32Array.of(0), valueAt: () => missing }];
     return columns.map((column) => ({

@@ -49,9 +49,6 @@ export function copyBytes(from: DataView, start: number, end: number, to: DataVi
   for (; start < end; start++, at++) to.setUint8(at, from.getUint8(start));
 }
 
-export const viewOf = ({ buffer, byteOffset, byteLength }: ArrayBufferView): DataView =>
-  new DataView(buffer, byteOffset, byteLength);
-
 const seed = crypto.getRandomValues(new Int32Array(1))[0]!;
 
 /** Numbers distinct byte strings from 0, and keeps them in one buffer. */

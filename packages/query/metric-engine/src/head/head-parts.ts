@@ -1,14 +1,16 @@
 // The parts of a head's answer as bytes. Each begins with the length of a JSON object, and that object. For a list, that is
 // all. A row group goes on with the integers of its index, and with its samples as runs. A change of these
 // bytes needs a new `headVersion` in @signaldb/protocol.
+
 import { type Columns, type RowGroup, sliceColumn } from '@signaldb/columns';
 import { withCapacity } from '@signaldb/hash';
+import { viewOf } from '@signaldb/query-kit';
 import { signalTableOf } from '@signaldb/tables';
 import type { Metric } from '../rows/metric.ts';
 import { type HeadAnswer, indexedGroup, type PointGroup, type Times } from '../select/point-groups.ts';
 import { GroupIndex } from '../series-index/group-index.ts';
 import type { Span } from '../series-index/spans.ts';
-import { Bytes, viewOf } from './bytes.ts';
+import { Bytes } from './bytes.ts';
 import { type Generation, writeBase } from './generation.ts';
 import type { LabelIndex } from './label-index.ts';
 import type { SampleBuffer } from './sample-buffer.ts';

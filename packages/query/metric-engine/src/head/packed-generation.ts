@@ -1,5 +1,6 @@
+import { viewOf } from '@signaldb/query-kit';
 import { mergeSpans, type Span } from '../series-index/spans.ts';
-import { Bytes, viewOf } from './bytes.ts';
+import { Bytes } from './bytes.ts';
 import { type Generation, writeBase } from './generation.ts';
 import { hourOf, isOneHour } from './hours.ts';
 import type { OpenGeneration } from './open-generation.ts';

@@ -1,6 +1,6 @@
 // Samples as bytes, in a writer's memory and on their way to a querier. A run has samples of one series: their number as
 // a varint, and then for each a tag, the change of its time, the change of its value, and its other columns.
-import { type Column, type Columns, type RowGroup, rowGroupOfBatch, type Values } from '@signaldb/columns';
+import { type Columns, columnOf, type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
 import { sameBytes } from '@signaldb/hash';
 import { pointColumns, type SignalTable } from '@signaldb/tables';
 import type { Field } from 'apache-arrow';
@@ -196,14 +196,6 @@ function identityCodes(rows: number): Uint32Array {
   return identity.subarray(0, rows);
 }
 
-const flatColumn = (values: Values, codes: Uint32Array, isIdentity: boolean): Column => ({
-  length: codes.length,
-  lists: [],
-  values,
-  isIdentity,
-  codes,
-});
-
 /** The times and values of samples, and their other columns if they have any. */
 export interface DecodedSamples {
   readonly columns: Columns;
@@ -237,8 +229,8 @@ export function decodeRuns(table: SignalTable, view: DataView, rows: number): De
     }
   }
   const columns = new Map([
-    ['time', flatColumn({ kind: 'long', count: rows, longs, words }, all, true)],
-    ['value', flatColumn({ kind: 'double', count: rows, doubles }, codes, codes === all)],
+    ['time', { ...columnOf({ kind: 'long', count: rows, longs, words }, all), isIdentity: true }],
+    ['value', { ...columnOf({ kind: 'double', count: rows, doubles }, codes), isIdentity: codes === all }],
   ]);
   return { columns, others: othersAt && decodeOthers(otherFields(table), view, othersAt) };
 }

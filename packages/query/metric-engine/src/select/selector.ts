@@ -8,7 +8,7 @@ import { type GroupIndex, type GroupSummary, noLabel, tickOf } from '../series-i
 import type { SeriesIndexFile } from '../series-index/index-file.ts';
 import { labelKeyOf, mayHaveLabel } from '../series-index/label-filter.ts';
 import type { Postings } from '../series-index/postings.ts';
-import type { GroupChoice, MetricStore, Times } from './point-groups.ts';
+import type { GroupChoice, Times } from './point-groups.ts';
 import { metricKey, type SelectedMetric, selectOutputs } from './selected-metric.ts';
 import { LabelLookup, type LabelRules } from './stream-labels.ts';
 
@@ -208,9 +208,3 @@ export const choiceOf =
     const chosen = await Promise.all(selectors.map((selector) => selector.groupsIn(file)));
     return [...new Set(chosen.flat())].sort((a, b) => a - b);
   };
-
-/** The store without the row groups in which none of the selectors can match. */
-export const narrowedTo = (store: MetricStore, selectors: readonly Selector[]): MetricStore => ({
-  ...store,
-  groups: (times) => store.groups(times, choiceOf(selectors)),
-});

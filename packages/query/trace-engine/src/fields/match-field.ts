@@ -1,7 +1,7 @@
 import type { Column } from '@signaldb/columns';
 import { allRows, andNot, elementsWith, type Mask, noRows, or, rowsOfElements } from '@signaldb/query-kit';
 import { type Field, scalarsOf } from '@signaldb/traceql';
-import { computedColumn } from '../spans/computed-columns.ts';
+import { columnsOf } from '../spans/computed-columns.ts';
 import { valueOfJson } from '../spans/json-values.ts';
 import { type Meaning, type Source, sourcesOf, valueOfNull } from '../spans/sources.ts';
 import { childrenOf } from '../spans/span-links.ts';
@@ -45,20 +45,11 @@ function matchSources(spans: Spans, sources: readonly Source[], test: ValueTest)
 }
 
 function matchSource(spans: Spans, source: Source, test: ValueTest): Mask | undefined {
-  switch (source.place) {
-    case 'column': {
-      const columns = spans.columns(source.path);
-      const found = columns
-        .map((column) => matchColumn(column, source.meaning, test))
-        .filter((mask) => mask !== undefined);
-      if (columns.length === 0 && passesNull(source.meaning, test)) return allRows(spans.rows);
-      return found.length === 0 ? undefined : found.reduce(or);
-    }
-    case 'computed':
-      return matchColumn(computedColumn(spans, source.name), 'plain', test);
-    case 'list':
-      return matchList(spans, source, test);
-  }
+  if (source.place === 'list') return matchList(spans, source, test);
+  const columns = columnsOf(spans, source);
+  if (columns.length === 0 && passesNull(source.meaning, test)) return allRows(spans.rows);
+  const found = columns.map((column) => matchColumn(column, source.meaning, test)).filter((mask) => mask !== undefined);
+  return found.length === 0 ? undefined : found.reduce(or);
 }
 
 function matchColumn(column: Column, meaning: Meaning, test: ValueTest): Mask | undefined {

@@ -1,4 +1,5 @@
 import type { CodedRows, Column } from '@signaldb/columns';
+import { columnOf } from '@signaldb/columns';
 import { type Mask, maskOf, or, rowsOfElements, textOf } from '@signaldb/query-kit';
 import {
   differentScalars,
@@ -10,7 +11,7 @@ import {
   type Value,
   valueOfMany,
 } from '@signaldb/traceql';
-import { computedColumn } from '../spans/computed-columns.ts';
+import { columnsOf } from '../spans/computed-columns.ts';
 import { distinctLists } from '../spans/distinct-lists.ts';
 import { columnTypeOf } from '../spans/gather-spans.ts';
 import { valueOfJson } from '../spans/json-values.ts';
@@ -36,10 +37,7 @@ export function fieldReader(spans: Spans, field: Field): FieldReader {
 /** Returns a function for the values that a field of events or links has in each of a row's events or links. */
 export function itemsReader(spans: Spans, field: OwnField): (row: number) => readonly Value[] {
   const source = sourcesOf(field)[0]![0]!;
-  const [column] =
-    source.place === 'computed'
-      ? [computedColumn(spans, source.name)]
-      : spans.columns(source.place === 'list' ? source.values : source.path);
+  const [column] = source.place === 'list' ? spans.columns(source.values) : columnsOf(spans, source);
   if (column === undefined) return () => [];
   // Without the outermost list, each event or link is a row.
   const inner = { ...column, lists: column.lists.slice(1) };
@@ -73,18 +71,18 @@ export function joinValues(values: readonly Value[]): Value {
 }
 
 function sourceReaders(spans: Spans, source: Source): readonly FieldReader[] {
-  if (source.place === 'computed') return [columnReader(computedColumn(spans, source.name), 'plain', joinValues)];
   if (source.place === 'list') return listReaders(spans, source);
-  const columns = spans.columns(source.path);
+  const columns = columnsOf(spans, source);
   const missing = valueOfNull(source.meaning);
   if (columns.length === 0 && missing !== undefined) return [() => missing];
-  return columns.map((column) => columnReader(column, source.meaning, joinerOf(source.path)));
+  return columns.map((column) => columnReader(column, source.meaning, joinerOf(source)));
 }
 
 type JoinElements = (values: readonly (Scalar | undefined)[]) => Value;
 
 /** The elements in an attribute's column are one array. In columns of events, each element is a separate value. */
-const joinerOf = (path: string): JoinElements => (path.includes('\0') ? joinValues : asArray);
+const joinerOf = (source: Source): JoinElements =>
+  source.place === 'column' && !source.path.includes('\0') ? asArray : joinValues;
 
 const asArray: JoinElements = (values) =>
   values.length === 0 ? undefined : values.filter((value) => value !== undefined);
@@ -189,17 +187,15 @@ export function soleColumn(spans: Spans, field: FieldExpression): Column | undef
 /** The columns in which a source has values. */
 function holdersOf(spans: Spans, source: Source): readonly MainColumn[] {
   if (source.place === 'list') return listColumn(spans, source) ?? [];
-  const isComputed = source.place === 'computed';
-  const columns = isComputed ? [computedColumn(spans, source.name)] : spans.columns(source.path);
-  const meaning = isComputed ? 'plain' : source.meaning;
+  const columns = columnsOf(spans, source);
+  const { meaning } = source;
   const missing = valueOfNull(meaning);
   // `spans` has no column in which all rows are null.
   if (columns.length === 0 && missing !== undefined)
     return [{ column: { codes: new Uint8Array(spans.rows), values: { count: 0 } }, valueAt: () => missing }];
   return columns.map((column) => {
     if (column.lists.length === 0) return { column, scalars: column, valueAt: scalarReader(column, meaning) };
-    const [name, join] = isComputed ? [source.name, joinValues] : [source.path, joinerOf(source.path)];
-    return listsAsValues(spans, name, column, join);
+    return listsAsValues(spans, source.place === 'computed' ? source.name : source.path, column, joinerOf(source));
   });
 }
 
@@ -249,7 +245,7 @@ function listColumn(spans: Spans, source: Source & { place: 'list' }): readonly 
         }
       }
     }
-    const column: Column = { length: codes.length, lists: [], values: texts, isIdentity: false, codes };
+    const column = columnOf(texts, codes);
     const valueAt = (code: number): Value => (code === 0 ? undefined : valueOfJson(texts, code));
     const value = [{ column, valueAt, ...(exceptions && { exceptions }) }] as const;
     return { value, bytes: 5 * codes.length };

@@ -115,7 +115,7 @@ function nextBetter(
   return i;
 }
 
-function spanReader(spans: Spans): (row: number) => Omit<Exemplar, 'value'> {
+export function spanReader(spans: Spans): (row: number) => Omit<Exemplar, 'value'> {
   const [traceIdOf, spanIdOf, startOf] = [
     textReader(spans, 'trace_id'),
     textReader(spans, 'span_id'),

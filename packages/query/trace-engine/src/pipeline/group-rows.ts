@@ -1,23 +1,17 @@
 import type { Codes, Values } from '@signaldb/columns';
 import type { Mask } from '@signaldb/query-kit';
 import { type FieldExpression, formatExpression, keyOf, type Value } from '@signaldb/traceql';
-import { type MainColumn, mainColumn } from '../fields/read-field.ts';
+import { mainColumn } from '../fields/read-field.ts';
 import { expressionReader } from '../filter/select-spans.ts';
 import type { Spans } from '../spans/spans.ts';
 
 /**
  * The values of an expression, and for each row the number of its value. Rows with equal values have the same number.
  */
-export interface RowValues extends ValueList {
+export interface RowValues {
   /** Only valid for selected rows. */
   readonly numbers: Uint32Array;
-}
-
-/** Distinct values. Some may belong to no row. */
-export interface ValueList {
   readonly values: readonly Value[];
-  /** The result of `keyOf` for each value. */
-  readonly keys: readonly string[];
 }
 
 /** The values of an expression by code. Only those of selected rows have to be read. */
@@ -35,12 +29,26 @@ export function codesOfRows(spans: Spans, expression: FieldExpression, mask: Mas
   const ofParents = expression.node === 'parent' && codesOfParents(spans, expression.field, mask);
   if (ofParents) return ofParents;
   const main = mainColumn(spans, expression);
-  if (main === undefined || main.exceptions !== undefined) {
-    const { numbers, values } = valuesOfRows(spans, expression, mask);
+  if (main === undefined) {
+    const { numbers, values } = readRows(spans, expression, mask);
     return { codes: numbers, codeMax: values.length, valueAt: (number) => values[number] };
   }
-  const { column, scalars, valueAt } = main;
-  return { codes: column?.codes, codeMax: column?.values.count ?? 0, valueAt, scalars: scalars?.values };
+  const { column, scalars, valueAt, exceptions } = main;
+  const count = column?.values.count ?? 0;
+  if (exceptions === undefined) return { codes: column?.codes, codeMax: count, valueAt, scalars: scalars?.values };
+
+  // Exceptions are read one by one, for all rows, so that the result can be cached. Their codes follow those of the column.
+  const { codes, values } = spans.derived(`codes of ${formatExpression(expression)}`, () => {
+    const { numbers: codes, values, bytes } = readRows(spans, expression, exceptions);
+    for (let row = 0; row < codes.length; row++)
+      codes[row] = exceptions[row] === 1 ? count + 1 + codes[row]! : (column?.codes[row] ?? 0);
+    return { value: { codes, values }, bytes: codes.byteLength + bytes };
+  });
+  return {
+    codes,
+    codeMax: count + values.length,
+    valueAt: (code) => (code > count ? values[code - count - 1] : valueAt(code)),
+  };
 }
 
 /** Looks up the code of each row's parent. Undefined if a parent may have several values, or a row several parents. */
@@ -64,75 +72,41 @@ function codesOfParents(spans: Spans, field: FieldExpression, mask: Mask): RowCo
 
 /** The distinct values of an expression in the selected rows. */
 export function valuesOfRows(spans: Spans, expression: FieldExpression, mask: Mask): RowValues {
-  const main = mainColumn(spans, expression);
-  if (main === undefined) return readRows(spans, expression, mask, new Uint32Array(spans.rows), new DistinctValues());
-  if (main.exceptions !== undefined) return valuesOfAllRows(spans, expression, main, main.exceptions);
-  return valuesInColumn(spans, expression, main);
-}
-
-function valuesInColumn(spans: Spans, expression: FieldExpression, main: MainColumn): RowValues {
+  const { codes, codeMax, valueAt } = codesOfRows(spans, expression, mask);
+  const distinct = new DistinctValues();
+  const byCode = new Int32Array(codeMax + 1).fill(-1);
   const numbers = new Uint32Array(spans.rows);
-  const { byCode, ...list } = valuesOfCodes(spans, expression, main);
-  const codes = main.column?.codes;
-  if (codes) for (let row = 0; row < numbers.length; row++) numbers[row] = byCode[codes[row]!]!;
-  return { numbers, ...list };
+  for (let row = 0; row < numbers.length; row++) {
+    if (mask[row] === 0) continue;
+    const code = codes === undefined ? 0 : codes[row]!;
+    if (byCode[code] === -1) byCode[code] = distinct.numberOf(valueAt(code));
+    numbers[row] = byCode[code]!;
+  }
+  return { numbers, values: distinct.values };
 }
 
-/** If rows have to be read one by one, the result is calculated for all of them and cached. */
-function valuesOfAllRows(spans: Spans, expression: FieldExpression, main: MainColumn, exceptions: Mask): RowValues {
-  return spans.derived(`values by row of ${formatExpression(expression)}`, () => {
-    const { numbers, ...list } = valuesInColumn(spans, expression, main);
-    const value = readRows(spans, expression, exceptions, numbers, new DistinctValues(list));
-    return { value, bytes: 4 * numbers.length + bytesOfKeys(value) };
-  });
-}
-
-/** Values and their keys, as texts of two bytes a character. */
-const bytesOfKeys = ({ keys }: ValueList): number => keys.reduce((sum, key) => sum + 64 + 4 * key.length, 0);
-
-/** Reads rows one by one and records the numbers of their values. */
-function readRows(
-  spans: Spans,
-  expression: FieldExpression,
-  mask: Mask,
-  numbers: Uint32Array,
-  distinct: DistinctValues,
-): RowValues {
+/** Reads the selected rows one by one. */
+function readRows(spans: Spans, expression: FieldExpression, mask: Mask): RowValues & { readonly bytes: number } {
   const read = expressionReader(spans, expression);
+  const distinct = new DistinctValues();
+  const numbers = new Uint32Array(spans.rows);
   for (let row = mask.indexOf(1); row >= 0; row = mask.indexOf(1, row + 1)) numbers[row] = distinct.numberOf(read(row));
-  return { numbers, values: distinct.values, keys: distinct.keys };
-}
-
-/** The values of all codes of a column, which are calculated once. */
-function valuesOfCodes(spans: Spans, expression: FieldExpression, { column, valueAt }: MainColumn) {
-  return spans.derived(`values of ${formatExpression(expression)}`, () => {
-    const count = column?.values.count ?? 0;
-    const distinct = new DistinctValues();
-    const byCode = new Uint32Array(count + 1);
-    for (let code = 0; code <= count; code++) byCode[code] = distinct.numberOf(valueAt(code));
-    const { values, keys } = distinct;
-    return { value: { byCode, values, keys }, bytes: 4 * count + bytesOfKeys(distinct) };
-  });
+  return { numbers, values: distinct.values, bytes: distinct.bytes };
 }
 
 /** Numbers values from 0. */
-class DistinctValues implements ValueList {
-  readonly values: Value[];
-  readonly keys: string[];
-  readonly #numbers: Map<string, number>;
+class DistinctValues {
+  readonly values: Value[] = [];
+  /** The memory of the values, as texts of two bytes a character. */
+  bytes = 0;
+  readonly #numbers = new Map<string, number>();
 
-  /** Starts with the values of another list. */
-  constructor({ values, keys }: ValueList = { values: [], keys: [] }) {
-    this.values = [...values];
-    this.keys = [...keys];
-    this.#numbers = new Map(keys.map((key, number) => [key, number]));
-  }
-
-  numberOf(value: Value, key = keyOf(value)): number {
+  numberOf(value: Value): number {
+    const key = keyOf(value);
     const known = this.#numbers.get(key);
     if (known !== undefined) return known;
     this.#numbers.set(key, this.values.length);
-    this.keys.push(key);
+    this.bytes += 64 + 2 * key.length;
     return this.values.push(value) - 1;
   }
 }

@@ -1,61 +1,42 @@
 // Structural operators within spansets: `by()` can divide a trace into as many of them as it has spans.
 
+import { PairIndex } from '@signaldb/hash';
 import { isEmpty, type Mask, maskOf, noRows, or } from '@signaldb/query-kit';
 import { QueryError } from '@signaldb/query-kit/errors';
-import type { Relation, SpansetOperator } from '@signaldb/traceql';
+import type { SpansetOperator } from '@signaldb/traceql';
+import type { NearLinks } from '../spans/span-links.ts';
 import { none } from '../spans/span-links.ts';
 import { spanTrees } from '../spans/span-trees.ts';
 import type { Spans } from '../spans/spans.ts';
-import { combineRelated, relate } from './relate.ts';
+import { combineRelated, relate, relateNear } from './relate.ts';
 import type { Spansets } from './spansets.ts';
 
 /** Relates only spans of the same spanset. The time grows with the number of spans, however many spansets there are. */
 export function relateInSets(spans: Spans, operator: SpansetOperator, left: Mask, right: Mask, sets: Spansets): Mask {
-  const isFar = operator.endsWith('>>') || operator.endsWith('<<');
-  const { isOdd } = isFar ? spanTrees(spans) : { isOdd: undefined };
-  const ofOdd = (side: Mask): Mask => maskOf(side.length, (row) => side[row]! & isOdd![spans.traces.ofRow[row]!]!);
-  const [oddLeft, oddRight] = isOdd?.includes(1) ? [ofOdd(left), ofOdd(right)] : [];
-  const found = combineRelated(operator, left, right, (relation, of) => finders[relation](spans, of, sets));
+  if (!operator.endsWith('>>') && !operator.endsWith('<<'))
+    return relateNear(linksWithin(spans.links, sets), operator, left, right);
+  const { isOdd } = spanTrees(spans);
+  const ofOdd = (side: Mask): Mask => maskOf(side.length, (row) => side[row]! & isOdd[spans.traces.ofRow[row]!]!);
+  const [oddLeft, oddRight] = isOdd.includes(1) ? [ofOdd(left), ofOdd(right)] : [];
+  const found = combineRelated(operator, left, right, (relation, of) =>
+    finders[relation as '>>' | '<<'](spans, of, sets),
+  );
   if (oddLeft === undefined || oddRight === undefined) return found;
-  for (let row = 0; row < found.length; row++) found[row]! &= isOdd![spans.traces.ofRow[row]!]! ^ 1;
+  for (let row = 0; row < found.length; row++) found[row]! &= isOdd[spans.traces.ofRow[row]!]! ^ 1;
   return isEmpty(oddRight) ? found : or(found, relateSetBySet(spans, operator, oddLeft, oddRight, sets));
+}
+
+/** Gives each id a node of its own in each spanset, so that no link leads from one spanset into another. */
+function linksWithin({ nodeOf, parentNodeOf }: NearLinks, { setOf }: Spansets): NearLinks {
+  const nodes = new PairIndex();
+  const inSet = (node: number, row: number) => (node === none ? none : nodes.numberOf(setOf[row]!, node));
+  return { nodeOf: nodeOf.map(inSet), parentNodeOf: parentNodeOf.map(inSet), nodes: nodes.size };
 }
 
 /** Finds the spans that have a relation to one of some spans in their own spanset. */
 type Finder = (spans: Spans, of: Mask, sets: Spansets) => Mask;
 
-const finders: Readonly<Record<Relation, Finder>> = {
-  '>': ({ links: { nodes, nodeOf, parentNodeOf } }, of, { setOf }) => {
-    const parents = new Set<number>();
-    for (let row = 0; row < of.length; row++) if (of[row] === 1) parents.add(setOf[row]! * nodes + nodeOf[row]!);
-    return maskOf(of.length, (row) => {
-      const parent = parentNodeOf[row]!;
-      return parent !== none && parent !== nodeOf[row] && parents.has(setOf[row]! * nodes + parent) ? 1 : 0;
-    });
-  },
-  '<': ({ links: { nodes, nodeOf, parentNodeOf } }, of, { setOf }) => {
-    const parents = new Set<number>();
-    for (let row = 0; row < of.length; row++) {
-      const parent = parentNodeOf[row]!;
-      if (of[row] === 1 && parent !== none && parent !== nodeOf[row]) parents.add(setOf[row]! * nodes + parent);
-    }
-    return maskOf(of.length, (row) => (parents.has(setOf[row]! * nodes + nodeOf[row]!) ? 1 : 0));
-  },
-  '~': ({ links: { nodes, nodeOf, parentNodeOf } }, of, { setOf }) => {
-    // One child of each parent in each spanset; `none` if there are several.
-    const children = new Map<number, number>();
-    for (let row = 0; row < of.length; row++) {
-      if (of[row] === 0 || parentNodeOf[row] === none) continue;
-      const family = setOf[row]! * nodes + parentNodeOf[row]!;
-      const other = children.get(family) ?? nodeOf[row]!;
-      children.set(family, other === nodeOf[row] ? other : none);
-    }
-    return maskOf(of.length, (row) => {
-      if (parentNodeOf[row] === none) return 0;
-      const child = children.get(setOf[row]! * nodes + parentNodeOf[row]!);
-      return child !== undefined && child !== nodeOf[row] ? 1 : 0;
-    });
-  },
+const finders: Readonly<Record<'>>' | '<<', Finder>> = {
   '>>': (spans, of, { setOf, count }) => {
     const { nodes, lastPlaces } = spanTrees(spans);
     const { starts, rows } = spans.links.spansOf;

@@ -2,6 +2,7 @@
 
 import { and, andNot, type Mask, maskOf, noRows, or } from '@signaldb/query-kit';
 import { oppositeRelations, type Relation, type SpansetOperator } from '@signaldb/traceql';
+import type { NearLinks } from '../spans/span-links.ts';
 import { childrenOf, none, type SpanLinks } from '../spans/span-links.ts';
 import type { Spans } from '../spans/spans.ts';
 
@@ -11,6 +12,10 @@ import type { Spans } from '../spans/spans.ts';
  */
 export const relate = ({ links }: Spans, operator: SpansetOperator, left: Mask, right: Mask): Mask =>
   combineRelated(operator, left, right, (relation, of) => finders[relation](links, of));
+
+/** The same for the operators of children, parents and siblings, which need only these links. */
+export const relateNear = (links: NearLinks, operator: SpansetOperator, left: Mask, right: Mask): Mask =>
+  combineRelated(operator, left, right, (relation, of) => nearFinders[relation as keyof typeof nearFinders](links, of));
 
 /** The spans that an operator selects. `find` returns the spans that have a relation to at least one of the given spans. */
 export function combineRelated(
@@ -31,13 +36,8 @@ export function combineRelated(
  * Functions that select the spans with a relation to one of the given spans: for `>` their children, for `<` their
  * parents, and so on.
  */
-const finders: Readonly<Record<Relation, (links: SpanLinks, of: Mask) => Mask>> = {
-  '>': childrenOf,
-  '<': findParents,
-  '>>': findDescendants,
-  '<<': findAncestors,
-  '~': findSiblings,
-};
+const nearFinders = { '>': childrenOf, '<': findParents, '~': findSiblings };
+const finders = { ...nearFinders, '>>': findDescendants, '<<': findAncestors };
 
 /** Marks the nodes of some spans. */
 function nodesOf({ nodes, nodeOf }: SpanLinks, mask: Mask): Uint8Array {
@@ -46,7 +46,7 @@ function nodesOf({ nodes, nodeOf }: SpanLinks, mask: Mask): Uint8Array {
   return found;
 }
 
-function findParents({ nodes, nodeOf, parentNodeOf }: SpanLinks, of: Mask): Mask {
+function findParents({ nodes, nodeOf, parentNodeOf }: NearLinks, of: Mask): Mask {
   const parents = new Uint8Array(nodes);
   for (let row = 0; row < of.length; row++) {
     const parent = parentNodeOf[row]!;
@@ -56,7 +56,7 @@ function findParents({ nodes, nodeOf, parentNodeOf }: SpanLinks, of: Mask): Mask
 }
 
 /** Spans that name the same parent and have a different id. */
-function findSiblings({ nodes, nodeOf, parentNodeOf }: SpanLinks, of: Mask): Mask {
+function findSiblings({ nodes, nodeOf, parentNodeOf }: NearLinks, of: Mask): Mask {
   // One child of each parent, and whether there are others.
   const first = new Int32Array(nodes).fill(none);
   const hasMore = new Uint8Array(nodes);

@@ -1,3 +1,4 @@
+import { Cache } from '@signaldb/runtime/cache';
 import { TracePlaces } from './trace-places.ts';
 
 /** More tenants than ever send queries within the same few seconds. */
@@ -6,8 +7,7 @@ const tenantsMax = 10_000;
 /** Remembers where the traces of all tenants are. */
 export class PlacesOfTenants {
   readonly #bytesMax: number;
-  /** The least recently used ones come first. */
-  readonly #byTenant = new Map<string, TracePlaces>();
+  readonly #byTenant = new Cache<TracePlaces>({ entriesMax: tenantsMax });
 
   /** @param bytesMax the most memory that the places of all tenants take together, in bytes */
   constructor({ bytesMax }: { readonly bytesMax: number }) {
@@ -20,12 +20,7 @@ export class PlacesOfTenants {
   }
 
   of(tenant: string): TracePlaces {
-    const known = this.#byTenant.get(tenant);
-    const places = known ?? new TracePlaces({ hasRoomFor: (bytes) => this.#makeRoom(tenant, bytes) });
-    this.#byTenant.delete(tenant);
-    this.#byTenant.set(tenant, places);
-    if (this.#byTenant.size > tenantsMax) this.#forget(this.#byTenant.keys().next().value!);
-    return places;
+    return this.#byTenant.memo(tenant, () => new TracePlaces({ hasRoomFor: (bytes) => this.#makeRoom(tenant, bytes) }));
   }
 
   /** Forgets what no query uses at the moment. Returns how many bytes that frees. */
@@ -37,20 +32,15 @@ export class PlacesOfTenants {
 
   /** Forgets the places of other tenants until a tenant's places can take `bytes`. Returns whether they can. */
   #makeRoom(tenant: string, bytes: number): boolean {
-    let total = this.bytes - (this.#byTenant.get(tenant)?.bytes ?? 0) + bytes;
-    for (const [other, places] of this.#byTenant) {
+    const own = this.#byTenant.peek(tenant);
+    let total = this.bytes - (own?.bytes ?? 0) + bytes;
+    for (const places of this.#byTenant.values()) {
       if (total <= this.#bytesMax) break;
-      if (other === tenant) continue;
+      if (places === own) continue;
       const before = places.bytes;
       places.clear();
       total -= before - places.bytes;
     }
     return total <= this.#bytesMax;
-  }
-
-  #forget(tenant: string): void {
-    const places = this.#byTenant.get(tenant)!;
-    places.clear();
-    if (places.isEmpty) this.#byTenant.delete(tenant);
   }
 }

@@ -1,15 +1,19 @@
 // Fields that aren't stored. They are computed from whole traces and returned as columns, so they are read and compared
 // like all others.
-import { type Column, pathOf, type Values } from '@signaldb/columns';
+
+import { type Column, columnOf, pathOf, type Values } from '@signaldb/columns';
 import { startReader } from './column-readers.ts';
 import { nestedSets } from './nested-sets.ts';
-import type { ComputedName } from './sources.ts';
+import type { ComputedName, Source } from './sources.ts';
 import { none } from './span-links.ts';
 import type { Spans } from './spans.ts';
 import { childCounts, traceDurations, traceRoots } from './trace-facts.ts';
 
-/** A computed field of all spans. */
-export function computedColumn(spans: Spans, name: ComputedName): Column {
+/** The columns of a source, whether they are stored or computed. */
+export const columnsOf = (spans: Spans, source: Exclude<Source, { place: 'list' }>): readonly Column[] =>
+  source.place === 'computed' ? [computedColumn(spans, source.name)] : spans.columns(source.path);
+
+function computedColumn(spans: Spans, name: ComputedName): Column {
   return spans.derived(`computed ${name}`, () => {
     const value = makers[name](spans);
     return { value, bytes: value.codes.byteLength + 8 * value.values.count };
@@ -32,14 +36,6 @@ const makers: Readonly<Record<ComputedName, (spans: Spans) => Column>> = {
   nestedSetParent: (spans) => smallNumbers(nestedSets(spans).parents),
   eventTimeSinceStart,
 };
-
-const columnOf = (values: Values, codes: Uint32Array, lists: readonly Uint32Array[] = []): Column => ({
-  length: codes.length,
-  lists,
-  values,
-  isIdentity: false,
-  codes,
-});
 
 const longValues = (longs: BigInt64Array): Values => ({
   kind: 'long',
@@ -84,7 +80,8 @@ function smallNumbers(numbers: Float64Array | Int32Array): Column {
 function eventTimeSinceStart(spans: Spans): Column {
   const [times] = spans.columns(pathOf('events', 'time'));
   const none = new Uint32Array(0);
-  if (times === undefined) return columnOf(longValues(new BigInt64Array(1)), none, [new Uint32Array(spans.rows + 1)]);
+  if (times === undefined)
+    return { ...columnOf(longValues(new BigInt64Array(1)), none), lists: [new Uint32Array(spans.rows + 1)] };
   const offsets = times.lists[0]!;
   const { values, codes: codeOf } = times;
   const startOf = startReader(spans);
@@ -93,5 +90,5 @@ function eventTimeSinceStart(spans: Spans): Column {
   for (let row = 0; row < spans.rows; row++)
     for (let i = offsets[row]!; i < offsets[row + 1]!; i++) longs[i + 1] = values.longs[codeOf[i]!]! - startOf(row);
   const codes = Uint32Array.from({ length: times.length }, (_, i) => i + 1);
-  return columnOf(longValues(longs), codes, times.lists);
+  return { ...columnOf(longValues(longs), codes), lists: times.lists };
 }

@@ -30,7 +30,7 @@ export type Source =
   | { readonly place: 'column'; readonly path: string; readonly meaning: Meaning }
   /** A list of keys and values; values are in OTLP's JSON. */
   | { readonly place: 'list'; readonly keys: string; readonly values: string; readonly key: string }
-  | { readonly place: 'computed'; readonly name: ComputedName };
+  | { readonly place: 'computed'; readonly name: ComputedName; readonly meaning: 'plain' };
 
 type StoredScope = Exclude<AttributeScope, 'any'>;
 
@@ -57,7 +57,7 @@ const list = (key: string, ...path: string[]): Source => ({
   values: pathOf(...path, 'value'),
   key,
 });
-const computed = (name: ComputedName): Source => ({ place: 'computed', name });
+const computed = (name: ComputedName): Source => ({ place: 'computed', name, meaning: 'plain' });
 
 const intrinsicSources: Readonly<Record<Intrinsic, Source>> = {
   'span:duration': column('duration_ns'),

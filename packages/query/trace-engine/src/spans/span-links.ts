@@ -23,6 +23,8 @@ export interface SpanLinks {
   readonly childrenOf: RowLists;
 }
 
+export type NearLinks = Pick<SpanLinks, 'nodes' | 'nodeOf' | 'parentNodeOf'>;
+
 export const bytesOfLinks = ({ nodeOf, nodes }: SpanLinks): number => 16 * nodeOf.length + 8 * nodes;
 
 /** Links spans by their ids. */
@@ -67,7 +69,7 @@ export function linkSpans(
  * client span and its children, as a trace by id shows them. Returns the new number of nodes.
  */
 function separateServers(
-  { nodes, nodeOf, parentNodeOf }: Pick<SpanLinks, 'nodes' | 'nodeOf' | 'parentNodeOf'>,
+  { nodes, nodeOf, parentNodeOf }: NearLinks,
   kindOf: (row: number) => bigint | undefined,
 ): number {
   const [client, server] = [BigInt(kindCodes.client), BigInt(kindCodes.server)];
@@ -92,7 +94,7 @@ function separateServers(
  * The spans whose parent is one of the given spans. A span is neither its own child nor that of another span with the
  * same id.
  */
-export function childrenOf({ nodes, nodeOf, parentNodeOf }: SpanLinks, parents: Uint8Array): Uint8Array {
+export function childrenOf({ nodes, nodeOf, parentNodeOf }: NearLinks, parents: Uint8Array): Uint8Array {
   const isParent = new Uint8Array(nodes);
   for (let row = 0; row < parents.length; row++) if (parents[row] === 1) isParent[nodeOf[row]!] = 1;
   const found = new Uint8Array(parents.length);

@@ -83,25 +83,23 @@ const wordValues = 2 ** 32;
 
 /** Values as doubles, from a column of 64-bit integers or floating-point numbers. */
 export function numbersByValue(values: Extract<Values, { kind: 'long' | 'double' }>): Float64Array {
-  if (values.kind === 'double') return values.doubles;
-  const { words, count } = values;
-  const numbers = new Float64Array(count + 1);
-  for (let value = 1; value <= count; value++)
-    numbers[value] = words[2 * value + 1]! * wordValues + (words[2 * value]! >>> 0);
-  return numbers;
+  return values.kind === 'double' ? values.doubles : longsAfter(0n, values);
 }
 
 /** The difference between each row's 64-bit integer and `epoch`. */
 function nanosecondsAfter(epoch: bigint, column: Column): Float64Array {
   const { values } = column;
   if (values.kind !== 'long') throw new TypeError(`times have to be 64-bit integers, not ${values.kind}`);
-  const { words, count } = values;
+  return rowsOf(column, longsAfter(epoch, values));
+}
+
+function longsAfter(epoch: bigint, { words, count }: Extract<Values, { kind: 'long' }>): Float64Array {
   const high = Number(BigInt.asIntN(64, epoch) >> 32n);
   const low = Number(BigInt.asUintN(32, epoch));
   const differences = new Float64Array(count + 1);
   for (let value = 1; value <= count; value++)
     differences[value] = (words[2 * value + 1]! - high) * wordValues + ((words[2 * value]! >>> 0) - low);
-  return rowsOf(column, differences);
+  return differences;
 }
 
 /** Expands an array with an element for each value of a column to one for each row. */

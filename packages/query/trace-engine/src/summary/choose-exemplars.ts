@@ -1,11 +1,12 @@
 // Chooses the spans whose ids a summary keeps, so that series have exemplars without a read of the data file.
+
 import type { RowGroup } from '@signaldb/columns';
 import { mix } from '@signaldb/hash';
 import { nsPerSecond } from '@signaldb/query-kit/time';
 import type { PartInput } from '@signaldb/side-files/summary';
+import { spanReader } from '../metrics/exemplars.ts';
 import { readSpans, spanGroup } from '../run/span-group.ts';
 import { type SetName, setNames } from '../run/summary-format.ts';
-import { startReader, textReader } from '../spans/column-readers.ts';
 import type { Grouping } from './grouping.ts';
 
 /** An exemplar takes about 36 bytes. */
@@ -27,14 +28,10 @@ export async function chooseExemplars(
     const longest = (set: SetName) => longestRows(sets[set], durations, from, to).sort((a, b) => mix(a) - mix(b));
     const rows = [...new Set([...longest('services'), ...longest('operations')])];
     const spans = await readSpans(spanGroup('', group), ['trace_id', 'span_id', 'start_time']);
-    const [traceIdOf, spanIdOf, startOf] = [
-      textReader(spans, 'trace_id'),
-      textReader(spans, 'span_id'),
-      startReader(spans),
-    ];
+    const describe = spanReader(spans);
     for (const row of rows.slice(0, Math.ceil(group.rows / spansPerExemplar))) {
-      const start = Number(startOf(row - from) - BigInt(base) * nsPerSecond);
-      chosen.push({ row, traceId: traceIdOf(row - from) ?? '', spanId: spanIdOf(row - from) ?? '', start });
+      const { traceId, spanId, startNs } = describe(row - from);
+      chosen.push({ row, traceId, spanId, start: Number(startNs - BigInt(base) * nsPerSecond) });
     }
     from = to;
   }
