@@ -2,20 +2,17 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type ArrowMeter, createArrowMeter } from '@signaldb/cluster';
 import { openDatabase } from '@signaldb/duckdb';
-import type { FlightService } from '@signaldb/flight';
 import type { Catalog } from '@signaldb/iceberg';
 import { localFolders, type ObjectStore } from '@signaldb/object-store';
 import type { LocalQuerier } from '@signaldb/protocol';
-import { nsPerMs } from '@signaldb/query-kit/time';
 import { hideFolders, type Logger, type MemoryBudget, type MemoryPart, type Metrics } from '@signaldb/runtime';
 import { InFlight, orAborted } from '@signaldb/runtime/async';
 import { reportFallbacks } from '@signaldb/runtime/fallbacks';
 import { Sandboxes } from '@signaldb/sql-sandbox';
-import { signals } from '@signaldb/tables';
 import type { Peers } from './barrier/peers.ts';
-import { type QuerierConfig, type QuerierSettings, withMemory } from './config.ts';
+import { type QuerierSettings, withMemory } from './config.ts';
 import { createAnswers } from './create-answers.ts';
-import { DuckPool } from './duckdb/duck-pool.ts';
+import { OwnDatabase } from './duckdb/own-database.ts';
 import { createCaches } from './files/caches.ts';
 import { FileAccess } from './files/file-access.ts';
 import { LocalFiles } from './files/local-files.ts';
@@ -24,8 +21,9 @@ import { askForSideFiles } from './files/wanted-side-files.ts';
 import type { LocalHead } from './metrics/read-heads.ts';
 import { countSqlProcessEnds, createQuerierMetrics } from './metrics.ts';
 import { preload } from './preload.ts';
-import { Outcome } from './query/outcome.ts';
 import { deletedRows } from './row-groups/deleted-rows.ts';
+import { uncounted } from './serve/execution.ts';
+import type { QuerierService } from './serve/flight-service.ts';
 import { createFlightService, type FlightServiceOptions } from './serve/flight-service.ts';
 import { createQuerierProbes, type QuerierProbes } from './serve/health.ts';
 import { createLocalQuerier } from './serve/local-querier.ts';
@@ -56,7 +54,7 @@ export interface EngineDeps {
 
 /** A querier without its listener and its registration in the cluster. */
 export interface Engine {
-  readonly service: Partial<FlightService>;
+  readonly service: QuerierService;
   readonly local: LocalQuerier;
   readonly probes: QuerierProbes;
   readonly arrow: ArrowMeter;
@@ -115,7 +113,7 @@ export function createEngine(
       threads.pool.forget(ids);
     },
   });
-  const duck = new DuckPool(() =>
+  const duck = new OwnDatabase(() =>
     openDatabase({
       locked: true,
       allowedDirectories: [join(dataDir, 'cache')],
@@ -160,20 +158,6 @@ export function createEngine(
     logger.warn({ reason }, 'a query could not read everything'),
   );
   const queries = new InFlight();
-  const untracked = { part: (name: MemoryPart) => memory.part(name), track() {} };
-  const scratchAnswers = (limits: Partial<QuerierConfig> = {}) => {
-    // Open summaries refer to the cache of columns, so these engines can't share the side files of the others.
-    const own = createCaches({ part: untracked.part });
-    const sideFiles = new SideFiles({ origins, caches: own });
-    return createAnswers({
-      ...data,
-      localHead,
-      config: { ...config, ...limits },
-      memory: untracked,
-      caches: own,
-      sideFiles,
-    }).answers;
-  };
   const onError = (err: unknown) => logger.debug({ err }, 'a step of preloading has failed');
   let promqlQueries = 0;
   const firstPromql = new AbortController();
@@ -198,27 +182,29 @@ export function createEngine(
     probes,
     forClients,
   };
+  const untracked = { part: (name: MemoryPart) => memory.part(name), track() {} };
+  const sampleConfig = { ...config, promqlSeriesMax: Math.min(config.promqlSeriesMax, sampleSeriesMax) };
+  const scratchAnswers = () => {
+    // Open summaries refer to the cache of columns, so these engines can't share the side files of the others.
+    const own = createCaches({ part: untracked.part });
+    const sideFiles = new SideFiles({ origins, caches: own });
+    return createAnswers({ ...data, localHead, config: sampleConfig, memory: untracked, caches: own, sideFiles })
+      .answers;
+  };
   const scratchQuerier = () => {
-    const answers = scratchAnswers({ promqlSeriesMax: Math.min(config.promqlSeriesMax, sampleSeriesMax) });
-    const placement = new QueryPlacement({ answers, pool: threads.pool, divide, afterMs: Infinity, onFallback });
-    const answer: FlightServiceOptions['answer'] = (ticket, run) => placement.answer(ticket, run);
-    return createLocalQuerier({ ...serving, answer, inFlight: new InFlight(), metrics: { started: () => () => {} } });
+    const placement = new QueryPlacement({
+      answers: scratchAnswers(),
+      pool: threads.pool,
+      divide,
+      afterMs: Infinity,
+      onFallback,
+    });
+    return createLocalQuerier({ ...serving, ...uncounted, answer: (ticket, run) => placement.answer(ticket, run) });
   };
-  const hasMetrics = (tenant: string, startMs: number) => {
-    const tables = signals.metrics.tables.map(({ name }) => name);
-    const request = { tenant, tables, times: { min: BigInt(startMs) * nsPerMs }, batches: true };
-    return reader.use([request], new Outcome(), async ([open]) =>
-      [...open!.tables.values()].some(({ files }) => files.length > 0),
-    );
-  };
+  const warming = { catalog, engines, queries, scratchAnswers, scratchQuerier, onError };
   return {
-    warmUp: (options) =>
-      warmUp({ catalog, hasMetrics, scratchQuerier, queries, answered: () => promqlQueries, onError }, options),
-    preload: (signal) =>
-      preload(
-        { catalog, engines, queries, scratchAnswers, scratchQuerier, firstPromql: firstPromql.signal, onError },
-        signal,
-      ),
+    warmUp: (options) => warmUp({ ...warming, answered: () => promqlQueries }, options),
+    preload: (signal) => preload({ ...warming, firstPromql: firstPromql.signal }, signal),
     async startSql(others, stop) {
       isSqlStarting = true;
       const signal = AbortSignal.any([stop, AbortSignal.timeout(sqlStartMsMax)]);

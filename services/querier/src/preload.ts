@@ -1,32 +1,22 @@
 // Prepares a querier that has just started, so that the first query doesn't pay for loading and compiling an engine, or
 // for reading the metadata of the newest files. docs/design/read-path.md#after-a-start has the limits.
-import type { Catalog } from '@signaldb/iceberg';
+
 import { nsPerMs } from '@signaldb/query-kit/time';
-import type { InFlight } from '@signaldb/runtime/async';
 import { splitOf } from '@signaldb/split';
 import { type SignalName, signalNames, signals } from '@signaldb/tables';
-import type { Engines } from './create-answers.ts';
 import type { TableFile } from './files/table-file.ts';
 import { type AnsweredTicket, type Answers, answerTicket, type QueryRun } from './query/answers.ts';
 import { Outcome } from './query/outcome.ts';
 import { scanTables } from './row-groups/scan-tables.ts';
-import { querySamples, type WarmUpDeps } from './warm-up.ts';
+import { querySamples, queryWaitMsMax, tenantsMax, type WarmUpDeps } from './warm-up.ts';
 
-export interface PreloadDeps extends Pick<WarmUpDeps, 'scratchQuerier'> {
-  readonly catalog: Pick<Catalog, 'listNamespaces'>;
-  readonly engines: Pick<Engines, 'answers' | 'scan'>;
-  /** Clients' queries go first. */
-  readonly queries: Pick<InFlight, 'drained'>;
+export interface PreloadDeps extends Omit<WarmUpDeps, 'answered'> {
   /** Creates engines whose caches are dropped afterwards. They run the queries that make V8 compile the code. */
   readonly scratchAnswers: () => Answers;
   /** Aborts at the first PromQL query of a client or rule, which sample queries would only delay. */
   readonly firstPromql: AbortSignal;
-  /** A step has failed. Queries that need the same data report that to their clients. */
-  readonly onError: (error: unknown) => void;
 }
 
-const tenantsMax = 4;
-const queryWaitMsMax = 10_000;
 /** Only files with rows that are at most this old are preloaded. */
 const activeNs = 86_400_000n * nsPerMs;
 /** The most files whose metadata is preloaded, for each signal of a tenant. */

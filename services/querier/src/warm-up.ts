@@ -1,20 +1,26 @@
 // Keeps the first queries of metrics from paying for cold code. A small query runs thousands of functions once each, and
 // V8 compiles a function only when it has been called often. So sample queries run when a tenant has recent samples.
+
 import { setTimeout as pause, setImmediate } from 'node:timers/promises';
 import type { Catalog } from '@signaldb/iceberg';
 import { type LocalQuerier, type MetricTicket, metricLabelRows, metricSeriesRows, parseRows } from '@signaldb/protocol';
+import { nsPerMs } from '@signaldb/query-kit/time';
 import type { InFlight } from '@signaldb/runtime/async';
+import { signals } from '@signaldb/tables';
+import type { Engines } from './create-answers.ts';
+import { Outcome } from './query/outcome.ts';
+import type { TableLister } from './row-groups/scan-tables.ts';
 
 export interface WarmUpDeps {
   readonly catalog: Pick<Catalog, 'listNamespaces'>;
-  /** Whether a tenant has points from this time on. It loads no engine. */
-  readonly hasMetrics: (tenant: string, startMs: number) => Promise<boolean>;
+  readonly engines: Pick<Engines, 'answers' | 'scan'>;
   /** Creates a querier whose caches are dropped afterwards, and whose queries aren't counted. */
   readonly scratchQuerier: () => LocalQuerier;
   /** Clients' queries go first. */
   readonly queries: Pick<InFlight, 'drained'>;
   /** The number of PromQL queries of clients and rules so far. */
   readonly answered: () => number;
+  /** A step has failed. Queries that need the same data report that to their clients. */
   readonly onError: (error: unknown) => void;
 }
 
@@ -26,13 +32,13 @@ export interface WarmUpOptions {
   readonly pausesMs?: readonly number[];
 }
 
-const tenantsMax = 4;
+export const tenantsMax = 4;
 const rangeMs = 600_000;
 const stepsMax = 200;
 /** So many real queries have compiled the code already. */
 const warmQueriesMin = 200;
 const checkMs = 10_000;
-const queryWaitMsMax = 10_000;
+export const queryWaitMsMax = 10_000;
 /** A round takes at most about this long, and has at most this many passes through its queries. */
 const [roundMsMax, passesMax] = [3000, 20];
 /** The first passes select the series of this many targets, so that loops are compiled. The others select one. */
@@ -106,10 +112,16 @@ export async function querySamples(
   }
 }
 
-async function findTenant({ catalog, hasMetrics }: WarmUpDeps): Promise<string | undefined> {
+/** A tenant with recent points. This loads no engine. */
+async function findTenant({ catalog, engines }: WarmUpDeps): Promise<string | undefined> {
+  const tables = signals.metrics.tables.map(({ name }) => name);
+  const times = { min: BigInt(Date.now() - rangeMs) * nsPerMs };
+  const hasFiles: Parameters<TableLister['use']>[2] = async ([listed]) =>
+    [...listed!.tables.values()].some(({ files }) => files.length > 0);
   // The catalog may not know a tenant before its first commit.
   for (const tenant of [...new Set(['default', ...(await catalog.listNamespaces())])].slice(0, tenantsMax))
-    if (await hasMetrics(tenant, Date.now() - rangeMs)) return tenant;
+    if (await engines.scan.reader.use([{ tenant, tables, times, batches: true }], new Outcome(), hasFiles))
+      return tenant;
   return undefined;
 }
 

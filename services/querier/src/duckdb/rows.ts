@@ -1,4 +1,6 @@
+import { Readable } from 'node:stream';
 import { textAt } from '@signaldb/flight';
+import type { SandboxResult } from '@signaldb/sql-sandbox';
 import { DataType, type RecordBatch, type Vector } from 'apache-arrow';
 
 /** The rows of batches. Each row is a function that returns the value of a column. Only for small results. */
@@ -13,3 +15,6 @@ function valueAt(column: Vector | null | undefined, row: number): unknown {
   if (!column) return null;
   return DataType.isUtf8(column.type) ? textAt(column, row) : column.get(row);
 }
+
+/** The same for the result of a query in a tenant's process. */
+export const rowsOfResult = async ({ batches }: SandboxResult) => [...rowsOf(await Readable.from(batches).toArray())];

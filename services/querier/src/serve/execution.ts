@@ -1,27 +1,29 @@
-import { GrpcError, Status } from '@signaldb/grpc';
+import { GrpcError, Metadata, Status } from '@signaldb/grpc';
+import { busyHeader } from '@signaldb/protocol';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
-import type { Logger } from '@signaldb/runtime';
+import type { Logger, MemoryGuard } from '@signaldb/runtime';
 import type { InFlight } from '@signaldb/runtime/async';
 import type { QuerierConfig } from '../config.ts';
 import type { QuerierMetrics, QueryEnd } from '../metrics.ts';
 import type { QueryRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
-import { type QueryGuard, QueryMemory } from './query-memory.ts';
 
 export interface ExecutionOptions {
-  readonly guard: QueryGuard;
+  readonly guard: Pick<MemoryGuard, 'admitQuery' | 'mayEnd' | 'growthFromNow'>;
   /** Counts the running queries, without live tails. */
-  readonly inFlight?: InFlight;
+  readonly inFlight?: InFlight | undefined;
   readonly metrics: Pick<QuerierMetrics, 'started'>;
   readonly logger: Logger;
   /** Returns a text without what clients must not see, such as local folders. */
   readonly forClients: (text: string) => string;
 }
 
+/** For work that appears neither among the running queries nor in their metrics. */
+export const uncounted = { inFlight: undefined, metrics: { started: () => () => {} } };
+
 /** What every query has from its start to its end: its time limit, its memory and its metrics. */
 export class Execution {
   readonly run: QueryRun;
-  readonly memory: QueryMemory;
   readonly #stop = new AbortController();
   readonly #options: ExecutionOptions;
   readonly #ticket: Parameters<typeof clientError>[3];
@@ -29,6 +31,8 @@ export class Execution {
   readonly #timer: NodeJS.Timeout;
   readonly #inFlight: Disposable | undefined;
   readonly #ended: (end: QueryEnd) => void;
+  /** These give its memory back to the guard. */
+  readonly #leave: (() => void)[] = [];
   /** This remains if the caller stops reading. */
   #end: QueryEnd = 'refused';
   /** Called when the query is cancelled or has run out of time. Its work may continue for a moment. */
@@ -44,7 +48,6 @@ export class Execution {
     this.#ticket = ticket;
     this.#callSignal = callSignal;
     this.#inFlight = options.inFlight?.enter();
-    this.memory = new QueryMemory(options.guard, this.#stop);
     this.run = { outcome: new Outcome(options.forClients), signal: this.#stop.signal };
     // `AbortSignal.any` and `timeout` would take a good part of a small query's time, most of it in the garbage collector.
     this.#timer = setTimeout(() => this.#abort(tooLong(limit)), limit.ms).unref();
@@ -58,6 +61,31 @@ export class Execution {
   #abort(reason: unknown): void {
     this.#stop.abort(reason);
     this.onStop?.();
+  }
+
+  /** Waits until there is memory for the query. @throws GrpcError RESOURCE_EXHAUSTED; the signal's reason */
+  async admit(): Promise<void> {
+    const { signal } = this.run;
+    signal.throwIfAborted();
+    try {
+      this.#leave.push(await this.#options.guard.admitQuery(signal));
+    } catch (error) {
+      if (signal.aborted || !(error instanceof GrpcError)) throw error;
+      // Tells routers to ask another querier.
+      throw new GrpcError(error.code, error.details, new Metadata({ [busyHeader]: 'true' }));
+    }
+  }
+
+  /** Admits and runs work in this process, which the guard may end. SQL is ended together with its own process instead. */
+  async compute<T>(work: (run: QueryRun) => Promise<T>): Promise<T> {
+    await this.admit();
+    const { guard } = this.#options;
+    const advice = 'and this query used the most; read fewer rows, raise the limit, or try again later';
+    const end = (reason: string) => this.#stop.abort(new GrpcError(Status.RESOURCE_EXHAUSTED, `${reason}, ${advice}`));
+    this.#leave.push(guard.mayEnd({ bytes: guard.growthFromNow(), end }));
+    const result = await work(this.run);
+    for (const leave of this.#leave.splice(0)) leave();
+    return result;
   }
 
   succeed(): void {
@@ -74,7 +102,7 @@ export class Execution {
   [Symbol.dispose](): void {
     clearTimeout(this.#timer);
     this.#callSignal.removeEventListener('abort', this.#onCancel);
-    this.memory.close();
+    for (const leave of this.#leave) leave();
     this.#ended(this.#end);
     this.#inFlight?.[Symbol.dispose]();
   }
@@ -91,7 +119,7 @@ export const limitOf = (config: QuerierConfig, setting: 'sqlTimeoutMs' | 'queryT
   message: `the query took longer than ${config[setting]} ms (setting querier.${setting})`,
 });
 
-export const tooLong = ({ message }: TimeLimit): GrpcError => new GrpcError(Status.DEADLINE_EXCEEDED, message);
+const tooLong = ({ message }: TimeLimit): GrpcError => new GrpcError(Status.DEADLINE_EXCEEDED, message);
 
 export const endOf = ({ code }: GrpcError): QueryEnd => (code === Status.INTERNAL ? 'failed' : 'refused');
 

@@ -24,9 +24,8 @@ import type { QuerierConfig } from '../config.ts';
 import type { AnsweredTicket, QueryRun, Tail } from '../query/answers.ts';
 import { type ReceivedStep, receiveStep } from '../sql/receive-step.ts';
 import type { SqlService } from '../sql/sql-service.ts';
-import { clientError, Execution, type ExecutionOptions, endOf, limitOf, tooLong } from './execution.ts';
+import { clientError, Execution, type ExecutionOptions, endOf, limitOf, uncounted } from './execution.ts';
 import { problemsOf, type QuerierProbes } from './health.ts';
-import { QueryMemory } from './query-memory.ts';
 import { RunningQueries } from './running-queries.ts';
 
 export interface FlightServiceOptions extends ExecutionOptions {
@@ -42,8 +41,10 @@ export interface FlightServiceOptions extends ExecutionOptions {
   readonly probes: QuerierProbes;
 }
 
+export type QuerierService = Pick<FlightService, 'doGet' | 'doExchange' | 'doAction'> & Partial<FlightService>;
+
 /** The Flight service that routers call: `DoGet` with a ticket, and actions. */
-export function createFlightService(options: FlightServiceOptions): Partial<FlightService> {
+export function createFlightService(options: FlightServiceOptions): QuerierService {
   const { sql } = options;
   const queries = new RunningQueries();
   return {
@@ -106,17 +107,15 @@ async function* answer(
   const isSql = ticket.kind === 'sql' || ticket.kind === 'step' || ticket.kind === 'share' || ticket.kind === 'write';
   const limit = limitOf(config, isSql ? 'sqlTimeoutMs' : 'queryTimeoutMs');
   using execution = new Execution(options, ticket, callSignal, limit);
-  const { run, memory } = execution;
+  const { run } = execution;
   try {
-    await memory.admit(run.signal);
+    if (isSql) await execution.admit();
     if (ticket.kind === 'sql') yield* sql.query(ticket, run.outcome, run.signal);
     else if (ticket.kind === 'step') yield* sql.step(ticket, ticket.tables, run.outcome, run.signal);
     else if (ticket.kind === 'share') yield* sql.share(ticket, run.outcome, run.signal);
     else if (ticket.kind === 'write') yield* sql.write(ticket, run.outcome, run.signal);
     else {
-      memory.allowEnding();
-      const batches = await options.answer(ticket, run);
-      memory.close();
+      const batches = await execution.compute(() => options.answer(ticket, run));
       for (const batch of batches) yield { schema: batch.schema, batch };
       yield { appMetadata: isInProcess ? queryOutcome.refer!(run.outcome.summary) : run.outcome.toBytes() };
     }
@@ -157,23 +156,9 @@ async function* follow(
 ): AsyncGenerator<FlightMessage> {
   const limit = limitOf(options.config, 'queryTimeoutMs');
   async function asQuery<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const stop = new AbortController();
-    const memory = new QueryMemory(options.guard, stop);
-    const abort = () => stop.abort();
-    const timer = setTimeout(() => stop.abort(tooLong(limit)), limit.ms);
-    signal.addEventListener('abort', abort);
-    try {
-      signal.throwIfAborted();
-      await memory.admit(stop.signal);
-      memory.allowEnding();
-      return await work(stop.signal);
-    } catch (error) {
-      throw stop.signal.reason ?? error;
-    } finally {
-      signal.removeEventListener('abort', abort);
-      clearTimeout(timer);
-      memory.close();
-    }
+    using execution = new Execution({ ...options, ...uncounted }, ticket, signal, limit);
+    const { signal: stop } = execution.run;
+    return await execution.compute(() => work(stop)).catch((error) => Promise.reject(stop.reason ?? error));
   }
   try {
     for await (const batch of options.tail(ticket, { signal, asQuery })) yield { schema: batch.schema, batch };

@@ -9,14 +9,10 @@ export function createLocalQuerier(
   const ownLimit = limitOf(options.config, 'queryTimeoutMs');
   async function runToEnd(execution: Execution, ticket: MetricTicket) {
     using _ = execution;
-    const { outcome, signal } = execution.run;
     try {
-      signal.throwIfAborted();
-      await execution.memory.admit(signal);
-      execution.memory.allowEnding();
-      const batches = await options.answer(ticket, { outcome, signal, isLocal: true });
+      const batches = await execution.compute((run) => options.answer(ticket, { ...run, isLocal: true }));
       execution.succeed();
-      return { batches, outcome: outcome.summary };
+      return { batches, outcome: execution.run.outcome.summary };
     } catch (error) {
       throw execution.fail(error);
     }

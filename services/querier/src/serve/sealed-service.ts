@@ -9,6 +9,7 @@ import {
 } from '@signaldb/flight';
 import { createHmacSeal, type TicketSeal } from '@signaldb/flight-sql';
 import { ticketKeyPurpose } from '@signaldb/protocol';
+import type { QuerierService } from './flight-service.ts';
 import { rowsForClients } from './rows-for-clients.ts';
 
 /**
@@ -17,41 +18,34 @@ import { rowsForClients } from './rows-for-clients.ts';
  * because drivers that have a password send it wherever they connect. Only the ticket counts. Listing the
  * actions takes no ticket, so it needs credentials.
  */
-export function sealedService(service: Partial<FlightService>, access: Access): Partial<FlightService> {
+export function sealedService(service: QuerierService, access: Access): Partial<FlightService> {
   const { clusterKey } = access;
   const open = (sealed: Uint8Array, { trust }: CallContext) => {
     const opened = sealOf(clusterKey).open(sealed);
     trust?.();
     return opened;
   };
-  const { doGet, doExchange, doAction } = service;
   const { listActions } = access.flight(service);
   return {
     handshake: openHandshake(),
-    ...(doGet && {
-      async *doGet(ticket, context) {
-        const messages: AsyncIterable<FlightMessage> = doGet.call(service, open(ticket, context), context);
-        yield* isOfCluster(context, clusterKey) ? messages : rowsForClients(messages, context);
-      },
-    }),
-    ...(doExchange && {
-      doExchange(messages, context) {
-        async function* withOpenedQuery(): AsyncGenerator<FlightMessage> {
-          let isOpened = false;
-          for await (const message of messages) {
-            const { appMetadata = new Uint8Array() } = message;
-            yield isOpened ? message : { appMetadata: open(appMetadata, context) };
-            isOpened = true;
-          }
+    async *doGet(ticket, context) {
+      const messages = service.doGet(open(ticket, context), context);
+      yield* isOfCluster(context, clusterKey) ? messages : rowsForClients(messages, context);
+    },
+    doExchange(messages, context) {
+      async function* withOpenedQuery(): AsyncGenerator<FlightMessage> {
+        let isOpened = false;
+        for await (const message of messages) {
+          const { appMetadata = new Uint8Array() } = message;
+          yield isOpened ? message : { appMetadata: open(appMetadata, context) };
+          isOpened = true;
         }
-        return doExchange.call(service, withOpenedQuery(), context);
-      },
-    }),
-    ...(doAction && {
-      async *doAction({ type, body }, context) {
-        yield* doAction.call(service, { type, body: open(body, context) }, context);
-      },
-    }),
+      }
+      return service.doExchange(withOpenedQuery(), context);
+    },
+    async *doAction({ type, body }, context) {
+      yield* service.doAction({ type, body: open(body, context) }, context);
+    },
     ...(listActions && { listActions }),
   };
 }

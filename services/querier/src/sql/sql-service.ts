@@ -2,28 +2,27 @@ import type { Parameter } from '@signaldb/duckdb';
 import { type FlightMessage, fittingBatches } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { Catalog } from '@signaldb/iceberg';
-import type { PlanRequest, StatementPlan, StepQuery, TableDescription, TablePart, TicketOf } from '@signaldb/protocol';
+import type { PlanRequest, StatementPlan, StepQuery, TableDescription, TicketOf } from '@signaldb/protocol';
 import { allTime } from '@signaldb/query-kit/time';
+import { disposable } from '@signaldb/runtime/async';
 import type { FirstRuns, Sandbox, Sandboxes, SandboxResult } from '@signaldb/sql-sandbox';
 import type { Schema } from 'apache-arrow';
 import type { QuerierConfig } from '../config.ts';
-import type { DuckPool } from '../duckdb/duck-pool.ts';
 import { isFileGone } from '../files/fetch-file.ts';
 import { Outcome } from '../query/outcome.ts';
 import { allColumns } from '../tables/read-sql.ts';
-import { restarting } from '../tables/restarts.ts';
-import { type OpenTables, readError, type TableReader } from '../tables/table-reader.ts';
+import { readError } from '../tables/table-reader.ts';
 import { type StatementAtHand, sqlError } from './errors/sql-errors.ts';
-import type { TableList } from './metadata/table-list.ts';
 import { decodeParameters } from './parameter-values.ts';
-import { type Announcement, announcementOf, announcementText } from './schemas/announcement.ts';
-import type { OverflowNumbers } from './schemas/overflow-numbers.ts';
+import { announcementOf, announcementText } from './schemas/announcement.ts';
 import { describesOnly, sessionSql, wantedFiles } from './session.ts';
 import { canBeShared, planOf, shareView, sizeOf } from './split/share-plan.ts';
 import { isUnfiltered, splitTableOf } from './split/split-table.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { hasParameters } from './statement/checked-view.ts';
+import type { QueryPlace } from './statement-reader.ts';
 import { StatementReader } from './statement-reader.ts';
+import type { RowQuery, Started, StatementTablesOptions } from './statement-tables.ts';
 import { StatementTables } from './statement-tables.ts';
 import { TableListing } from './table-listing.ts';
 import type { TableView } from './table-view.ts';
@@ -31,17 +30,11 @@ import { withUtcParameters } from './times/offset-times.ts';
 import type { StoredViews } from './views/stored-views.ts';
 import { WriteService } from './write/write-service.ts';
 
-export interface SqlServiceOptions {
+export interface SqlServiceOptions extends StatementTablesOptions {
   readonly config: QuerierConfig;
   readonly catalog: Catalog;
-  readonly tables: TableList;
   readonly views: StoredViews;
-  readonly reader: TableReader;
   readonly sandboxes: Sandboxes;
-  readonly duck: DuckPool;
-  readonly numbers: OverflowNumbers;
-  /** Memory for the keys and current rows of primary-key tables, in bytes. */
-  readonly keyBytesMax: number;
 }
 
 /** The description of a statement for clients, without running it. */
@@ -65,18 +58,9 @@ export class SqlService {
   constructor(options: SqlServiceOptions) {
     this.#options = options;
     this.#tables = new StatementTables(options);
-    this.#statements = new StatementReader({
-      ...options,
-      openSession: (tenant, query) => this.#tables.openSession(tenant, query, undefined),
-    });
+    this.#statements = new StatementReader({ ...options, sessions: this.#tables });
     this.#listing = new TableListing({ list: options.tables, statements: this.#statements, tables: this.#tables });
-    this.#writes = new WriteService({
-      catalog: options.catalog,
-      tableNames: (tenant) => options.tables.names(tenant),
-      viewNames: (tenant) => options.views.names(tenant),
-      check: (sandbox, tenant, sql, view) => this.#statements.readQuery(sandbox, tenant, sql, { view }),
-      open: (tenant, query, rows) => this.#tables.openSession(tenant, query, rows),
-    });
+    this.#writes = new WriteService({ ...options, statements: this.#statements, sessions: this.#tables });
   }
 
   close(): Promise<void> {
@@ -86,8 +70,8 @@ export class SqlService {
   /** Runs a query. The first message has the schema, and says if rows may be missing. */
   async *query(ticket: TicketOf<'sql'>, outcome: Outcome, signal: AbortSignal): AsyncGenerator<FlightMessage> {
     const announcement = ticket.announcement === undefined ? undefined : announcementOf(ticket.announcement);
-    yield* this.#streamed({ ...ticket, announcement }, outcome, signal, (sandbox, statement, params, at, stop) =>
-      this.#start({ sandbox, tenant: ticket.tenant, statement, params, announcement, outcome, signal: stop, at }),
+    yield* this.#streamed({ ...ticket, announcement }, outcome, signal, (query) =>
+      this.#start({ ...query, announcement }),
     );
   }
 
@@ -99,21 +83,18 @@ export class SqlService {
     signal: AbortSignal,
   ): AsyncGenerator<FlightMessage> {
     const ticket = { tenant, sql, inputs: tables.map(({ name }) => name) };
-    const own = { tenant, outcome, announcement: undefined, part, first: { tables, runs: [] } };
-    yield* this.#streamed(ticket, outcome, signal, (sandbox, statement, params, at, stop) =>
-      this.#start({ ...own, sandbox, statement, params, signal: stop, at }),
-    );
+    yield* this.#streamed(ticket, outcome, signal, (query) => this.#start({ ...query, part }, { tables, runs: [] }));
   }
 
   /** Runs a query on some of the files of its table. */
   async *share(ticket: TicketOf<'share'>, outcome: Outcome, signal: AbortSignal): AsyncGenerator<FlightMessage> {
-    yield* this.#streamed(ticket, outcome, signal, async (sandbox, statement, params, _at, stop) => {
+    yield* this.#streamed(ticket, outcome, signal, async ({ sandbox, statement, params, signal: stop }) => {
       const open = this.#options.reader.openFiles({ tenant: ticket.tenant, reader: 'sandbox', signal: stop });
       try {
         const view = await shareView(open.files, ticket);
         outcome.addFiles(ticket.files);
         const session = sessionSql(statement, [view], { tenant: ticket.tenant, tables: [] });
-        return { open, result: await sandbox.query(session, statement.sql, params, stop) };
+        return { result: await sandbox.query(session, statement.sql, params, stop), [Symbol.dispose]: open.close };
       } catch (error) {
         open.close();
         if (!isFileGone(error)) throw error;
@@ -172,52 +153,41 @@ export class SqlService {
       at.statement = statement;
       const table = splitTableOf(statement, await this.#tables.functionFacts());
       if (table === undefined) return undefined;
-      const params = parametersOf(statement, parameters);
-      const bounds = await this.#tables.boundsOf(sandbox, statement, params, signal);
-      const outcome = new Outcome();
-      const open = await this.#tables.open(tenant, statement, bounds, outcome, signal);
-      try {
-        const snapshot = open.tables.get(table);
-        if (snapshot === undefined || outcome.reasons.length > 0) return undefined;
-        if (!canBeShared(snapshot)) return undefined;
-        // Other files decide which of these rows still exist.
-        if (snapshot.keys !== undefined || snapshot.files.some((file) => file.deletes !== undefined)) return undefined;
-        const { files, times } = await wantedFiles(open, snapshot, bounds.get(table) ?? { times: allTime });
-        const { splitRowsMin, splitBytesMin, splitFilesMax } = this.#options.config;
-        const { rows, bytes } = sizeOf(files);
-        if (files.length < 2 || files.length > splitFilesMax || (rows < splitRowsMin && bytes < splitBytesMin))
-          return undefined;
-        const stored = allColumns(snapshot.columns, await open.files.local(snapshot.uncommitted));
-        const columns = await this.#tables.columnsFor(open, statement, { name: table, columns: stored, files });
-        const view = { name: table, columns, files: [], times: allTime };
-        const session = sessionSql(statement, [view], { tenant, tables: [] });
-        const [described] = await sandbox.describe(session, [statement.sql]);
-        const answer = { schema: described!.schema, hasAllRows: isUnfiltered(statement) };
-        return planOf(request, { name: table, columns, files, times }, answer);
-      } finally {
-        open.close();
-      }
+      const query = {
+        sandbox,
+        tenant,
+        statement,
+        params: parametersOf(statement, parameters),
+        outcome: new Outcome(),
+        signal,
+      };
+      const bounds = await this.#tables.boundsOf(query);
+      await using open = disposable(await this.#tables.open(query, bounds));
+      const snapshot = open.tables.get(table);
+      if (snapshot === undefined || query.outcome.reasons.length > 0) return undefined;
+      if (!canBeShared(snapshot)) return undefined;
+      // Other files decide which of these rows still exist.
+      if (snapshot.keys !== undefined || snapshot.files.some((file) => file.deletes !== undefined)) return undefined;
+      const { files, times } = await wantedFiles(open, snapshot, bounds.get(table) ?? { times: allTime });
+      const { splitRowsMin, splitBytesMin, splitFilesMax } = this.#options.config;
+      const { rows, bytes } = sizeOf(files);
+      if (files.length < 2 || files.length > splitFilesMax || (rows < splitRowsMin && bytes < splitBytesMin))
+        return undefined;
+      const stored = allColumns(snapshot.columns, await open.files.local(snapshot.uncommitted));
+      const columns = await this.#tables.columnsFor(open, statement, { name: table, columns: stored, files });
+      const view = { name: table, columns, files: [], times: allTime };
+      const session = sessionSql(statement, [view], { tenant, tables: [] });
+      const [described] = await sandbox.describe(session, [statement.sql]);
+      const answer = { schema: described!.schema, hasAllRows: isUnfiltered(statement) };
+      return planOf(request, { name: table, columns, files, times }, answer);
     });
   }
 
   async *#streamed(
-    ticket: {
-      readonly tenant: string;
-      readonly sql: string;
-      readonly parameters?: string | undefined;
-      readonly announcement?: Announcement | undefined;
-      readonly inputs?: readonly string[];
-      readonly ruleTimeMs?: number | undefined;
-    },
+    ticket: Pick<TicketOf<'sql'>, 'tenant' | 'sql' | 'parameters'> & QueryPlace,
     outcome: Outcome,
     signal: AbortSignal,
-    start: (
-      sandbox: Sandbox,
-      statement: CheckedStatement,
-      params: readonly Parameter[],
-      at: StatementAtHand,
-      stop: AbortSignal,
-    ) => Promise<Started>,
+    start: (query: QueryToStart) => Promise<Started<SandboxResult>>,
   ): AsyncGenerator<FlightMessage> {
     const { sandbox, release } = await this.#options.sandboxes.lend(ticket.tenant, signal);
     const left = new AbortController();
@@ -225,14 +195,13 @@ export class SqlService {
       left.abort(reason);
       release();
     };
-    let open: Pick<OpenTables, 'close'> | undefined;
     const at: StatementAtHand = { sql: ticket.sql };
     try {
       const statement = await this.#statements.readQuery(sandbox, ticket.tenant, ticket.sql, ticket);
       at.statement = statement;
       const params = parametersOf(statement, ticket.parameters);
-      const started = await start(sandbox, statement, params, at, AbortSignal.any([signal, left.signal]));
-      open = started.open;
+      const stop = AbortSignal.any([signal, left.signal]);
+      using started = await start({ sandbox, tenant: ticket.tenant, statement, params, outcome, signal: stop, at });
       const { schema, batches } = started.result;
       yield outcome.reasons.length === 0 ? { schema } : { schema, appMetadata: outcome.toBytes() };
       for await (const whole of batches) {
@@ -249,7 +218,6 @@ export class SqlService {
     } catch (error) {
       throw this.#errorOf(error, at);
     } finally {
-      open?.close();
       release();
     }
   }
@@ -288,7 +256,7 @@ export class SqlService {
     signal: AbortSignal,
   ): Promise<Description> {
     const areRowsKnown = !hasParameters(statement) && !describesOnly(statement);
-    const boundsOf = areRowsKnown ? () => this.#tables.boundsOf(sandbox, statement, [], signal) : undefined;
+    const boundsOf = areRowsKnown ? () => this.#tables.boundsOf({ sandbox, statement, params: [], signal }) : undefined;
     const { views, announcement } = await this.#tables.described(tenant, statement, signal, boundsOf);
     const session = await this.#tables.sessionSql(tenant, statement, views, at);
     const { statementType, schema, parameters } = (await sandbox.describe(session, [statement.sql]))[0]!;
@@ -300,9 +268,9 @@ export class SqlService {
     };
   }
 
-  /** Opens the tables and starts the query. Tries again if a file was replaced meanwhile. */
-  async #start(query: QueryToStart): Promise<Started> {
-    const { sandbox, tenant, statement, params, outcome, signal, at, part, first } = query;
+  /** Opens the tables and starts the query. */
+  async #start(query: QueryToStart, first?: FirstRuns): Promise<Started<SandboxResult>> {
+    const { sandbox, tenant, statement, params, signal, at } = query;
     const listed = statement.schemaViews.includes('columns')
       ? await this.#listing.of(tenant, (work) => work(sandbox), signal)
       : undefined;
@@ -310,20 +278,10 @@ export class SqlService {
       const session = await this.#tables.sessionSql(tenant, statement, views, at, listed);
       return sandbox.query(session, statement.sql, params, signal, first);
     };
-    if (describesOnly(statement))
-      return { result: await run((await this.#tables.described(tenant, statement, signal)).views) };
-    const bounds = await this.#tables.boundsOf(sandbox, statement, params, signal);
     // The types of a query with parameters aren't announced, because they may depend on the values.
-    const rowQuery = { ...query, areTypesKnown: params.length === 0 };
-    return restarting(['fileGone'], async () => {
-      const open = await this.#tables.open(tenant, { ...statement, part }, bounds, outcome, signal);
-      try {
-        return { open, result: await run(await this.#tables.rowViews(open, statement, bounds, rowQuery)) };
-      } catch (error) {
-        open.close();
-        throw error;
-      }
-    });
+    if (!describesOnly(statement)) return this.#tables.start({ ...query, areTypesKnown: params.length === 0 }, run);
+    const { views } = await this.#tables.described(tenant, statement, signal);
+    return { result: await run(views), [Symbol.dispose]() {} };
   }
 
   /** The error as clients see it. */
@@ -335,21 +293,8 @@ export class SqlService {
 const parametersOf = (statement: CheckedStatement, parameters: string | undefined): readonly Parameter[] =>
   parameters === undefined ? [] : withUtcParameters(statement, decodeParameters(parameters));
 
-interface QueryToStart {
+interface QueryToStart extends RowQuery {
   readonly sandbox: Sandbox;
-  readonly tenant: string;
-  readonly statement: CheckedStatement;
   readonly params: readonly Parameter[];
-  readonly announcement: Announcement | undefined;
-  readonly outcome: Outcome;
-  readonly signal: AbortSignal;
   readonly at: StatementAtHand;
-  readonly part?: TablePart | undefined;
-  readonly first?: FirstRuns;
-}
-
-/** A query that runs, and the files that it uses. */
-interface Started {
-  readonly open?: Pick<OpenTables, 'close'>;
-  readonly result: SandboxResult;
 }

@@ -10,21 +10,20 @@ import type { Announcement } from './schemas/announcement.ts';
 import { checkStatement } from './statement/check-statement.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { withoutDefaultSchema } from './statement/default-schema.ts';
+import type { StatementTables } from './statement-tables.ts';
 import { agoEdits, type FirstValid } from './times/ago-calls.ts';
 import { offsetEdits } from './times/offset-times.ts';
 import type { StoredViews } from './views/stored-views.ts';
-import type { Session } from './write/write-service.ts';
 import { parseWrite, type WriteStatement } from './write/write-statement.ts';
 
 export interface StatementReaderOptions {
   readonly config: QuerierConfig;
   readonly tables: TableList;
   readonly views: StoredViews;
-  /** Opens a session with the columns of the tables that a query reads. */
-  readonly openSession: (tenant: string, query: CheckedStatement) => Promise<Session>;
+  readonly sessions: Pick<StatementTables, 'describedSql'>;
 }
 
-interface QueryPlace extends Pick<CheckedStatement, 'ruleTimeMs'> {
+export interface QueryPlace extends Pick<CheckedStatement, 'ruleTimeMs'> {
   /** The view that the statement is the query of. It can't read itself. */
   readonly view?: string | undefined;
   /** Its views have the queries that they had then. */
@@ -97,23 +96,19 @@ export class StatementReader {
     query: CheckedStatement,
     texts: readonly string[],
   ): Promise<number | undefined> {
-    const session = await this.#options.openSession(tenant, {
+    const setup = await this.#options.sessions.describedSql(tenant, {
       ...query,
       functions: [...query.functions, timestampAgo],
     });
-    try {
-      for (const [i, text] of texts.entries()) {
-        try {
-          await sandbox.describe(session.setup, [text]);
-          return i;
-        } catch (error) {
-          if (!(error instanceof DuckDbError)) throw error;
-        }
+    for (const [i, text] of texts.entries()) {
+      try {
+        await sandbox.describe(setup, [text]);
+        return i;
+      } catch (error) {
+        if (!(error instanceof DuckDbError)) throw error;
       }
-      return undefined;
-    } finally {
-      session.close();
     }
+    return undefined;
   }
 
   #checkText(sql: string): void {

@@ -1,13 +1,13 @@
 import { expect, it } from '@jest/globals';
 import { openDatabase } from '@signaldb/duckdb';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { DuckPool } from '../duckdb/duck-pool.ts';
+import { OwnDatabase } from '../duckdb/own-database.ts';
 import { StatementTables, type StatementTablesOptions } from './statement-tables.ts';
 
 it('reads the facts about functions again if DuckDB was out of memory', async () => {
-  const duck = new DuckPool(openDatabase);
+  const duck = new OwnDatabase(openDatabase);
   let isFull = true;
-  const rows: DuckPool['rows'] = async (...query) => {
+  const rows: OwnDatabase['rows'] = async (...query) => {
     if (isFull) throw new GrpcError(Status.RESOURCE_EXHAUSTED, 'no memory');
     return duck.rows(...query);
   };

@@ -1,12 +1,12 @@
 import type { Parameter } from '@signaldb/duckdb';
 import { allTime } from '@signaldb/query-kit/time';
-import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { TableColumn } from '../columns/table-columns.ts';
-import type { DuckPool } from '../duckdb/duck-pool.ts';
+import type { OwnDatabase } from '../duckdb/own-database.ts';
 import { rowsOf } from '../duckdb/rows.ts';
 import type { TableFile } from '../files/table-file.ts';
 import { Outcome } from '../query/outcome.ts';
 import { KeyIndexes } from '../tables/key-indexes.ts';
+import { restarting } from '../tables/restarts.ts';
 import { type MarkingQuery, RowMarker } from '../tables/row-marker.ts';
 import type { OpenTables, ReadRequest, TableReader } from '../tables/table-reader.ts';
 import { type FunctionFacts, factsOf, functionFactsSql } from './bounds/constants.ts';
@@ -22,21 +22,31 @@ import type { CheckedStatement } from './statement/checked-statement.ts';
 import { usedColumns } from './statement/find-used-columns.ts';
 import type { TableView } from './table-view.ts';
 import { type BoundsOf, type RowsRequest, TableViews, type ViewsRequest } from './table-views.ts';
-import type { RowsWanted, Session } from './write/write-service.ts';
 
 export interface StatementTablesOptions {
   readonly tables: TableList;
   readonly reader: TableReader;
-  readonly duck: DuckPool;
+  readonly duck: OwnDatabase;
   readonly numbers: OverflowNumbers;
   /** Memory for the keys and current rows of primary-key tables, in bytes. */
   readonly keyBytesMax: number;
 }
 
 /** A query that reads rows. */
-export interface RowQuery extends MarkingQuery, Pick<RowsRequest, 'announcement' | 'areTypesKnown'> {
+export interface RowQuery
+  extends MarkingQuery,
+    Pick<RowsRequest, 'announcement' | 'areTypesKnown'>,
+    Pick<ReadRequest, 'part'> {
   readonly tenant: string;
+  readonly statement: CheckedStatement;
   readonly outcome: Outcome;
+  /** Undefined if there are several rows of them. */
+  readonly params: readonly Parameter[] | undefined;
+}
+
+/** What has been started, with the files that it reads. Dispose of it when the query has ended. */
+export interface Started<T> extends Disposable {
+  readonly result: T;
 }
 
 /** The tables of a statement without their rows. */
@@ -72,40 +82,45 @@ export class StatementTables {
   }
 
   /** Which rows of each table the statement can use, by the conditions in it. */
-  async boundsOf(
-    sandbox: Sandbox,
-    statement: CheckedStatement,
-    params: readonly Parameter[],
-    signal: AbortSignal,
-  ): Promise<ReadonlyMap<string, RowBounds>> {
+  async boundsOf({
+    sandbox,
+    statement,
+    params,
+    signal,
+  }: Omit<RowQuery, 'tenant' | 'outcome'>): Promise<ReadonlyMap<string, RowBounds>> {
+    if (params === undefined) return new Map();
     const facts = await this.functionFacts();
     return rowBoundsOf(rowConditionsOf(statement), { facts, sandbox, params, signal, nowMs: statement.ruleTimeMs });
   }
 
   /** The caller closes what is returned. When `signal` aborts, no further file is fetched. */
   open(
-    tenant: string,
-    { tables, part }: Pick<CheckedStatement, 'tables'> & Pick<ReadRequest, 'part'>,
+    { tenant, statement: { tables }, part, outcome, signal }: RowQuery,
     bounds: ReadonlyMap<string, RowBounds>,
-    outcome: Outcome,
-    signal?: AbortSignal,
   ): Promise<OpenTables> {
     const timesOf = new Map([...bounds].map(([table, { times }]) => [table, times]));
-    const request = { tenant, tables, times: allTime, timesOf, reader: 'sandbox', ...(signal && { signal }) } as const;
-    return this.#options.reader.open({ ...request, part }, outcome);
+    return this.#options.reader.open(
+      { tenant, tables, times: allTime, timesOf, reader: 'sandbox', part, signal },
+      outcome,
+    );
   }
 
-  /** The tables with the rows that the statement can use. */
-  async rowViews(
-    open: OpenTables,
-    statement: CheckedStatement,
-    bounds: ReadonlyMap<string, RowBounds>,
-    query: RowQuery,
-  ): Promise<TableView[]> {
-    const views = await rowViews(open, bounds, query.outcome, (rows, columns) =>
-      this.#marker.mark(open.files, rows, columns, query),
-    );
-    return this.#views.forRows(views, { ...query, open, used: usedColumns(statement) });
+  /** Calls `run` with the rows that a query can use. If a file was replaced after it was listed, it does so again. */
+  async start<T>(query: RowQuery, run: (views: readonly TableView[]) => Promise<T>): Promise<Started<T>> {
+    const bounds = await this.boundsOf(query);
+    return restarting(['fileGone'], async () => {
+      const open = await this.open(query, bounds);
+      try {
+        const stored = await rowViews(open, bounds, query.outcome, (rows, columns) =>
+          this.#marker.mark(open.files, rows, columns, query),
+        );
+        const views = await this.#views.forRows(stored, { ...query, open, used: usedColumns(query.statement) });
+        return { result: await run(views), [Symbol.dispose]: open.close };
+      } catch (error) {
+        open.close();
+        throw error;
+      }
+    });
   }
 
   /** The columns of a table for a statement that reads some of its files, which needn't be on this machine. */
@@ -150,8 +165,7 @@ export class StatementTables {
     request: Omit<ViewsRequest, 'open'>,
     boundsOf?: BoundsOf,
   ): Promise<TableView[]> {
-    const { signal } = request;
-    const wanted = { tenant, tables, times: allTime, reader: 'sandbox', ...(signal && { signal }) } as const;
+    const wanted = { tenant, tables, times: allTime, reader: 'sandbox', signal: request.signal } as const;
     return this.#options.reader.use([wanted], new Outcome(), ([open]) =>
       this.#views.described({ ...request, open: open! }, boundsOf),
     );
@@ -173,20 +187,12 @@ export class StatementTables {
     return sessionSql(statement, views, { tenant, tables });
   }
 
-  /** A session for the query of a statement that writes: with the rows of its tables, or with their columns only. */
-  async openSession(tenant: string, query: CheckedStatement, rows: RowsWanted | undefined): Promise<Session> {
-    if (rows === undefined) {
-      const views = await this.#describedViews(tenant, query.tables, { used: usedColumns(query) });
-      return { setup: await this.sessionSql(tenant, query, views), close: () => {} };
-    }
-    const bounds = rows.params ? await this.boundsOf(rows.sandbox, query, rows.params, rows.signal) : new Map();
-    const open = await this.open(tenant, query, bounds, rows.outcome, rows.signal);
-    try {
-      const views = await this.rowViews(open, query, bounds, { ...rows, tenant });
-      return { setup: await this.sessionSql(tenant, query, views), close: () => open.close() };
-    } catch (error) {
-      open.close();
-      throw error;
-    }
+  /** The same with the columns of the tables only. */
+  async describedSql(tenant: string, query: CheckedStatement): Promise<string[]> {
+    return this.sessionSql(
+      tenant,
+      query,
+      await this.#describedViews(tenant, query.tables, { used: usedColumns(query) }),
+    );
   }
 }

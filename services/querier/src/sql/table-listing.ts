@@ -2,8 +2,7 @@ import { DuckDbError, quoteIdentifier } from '@signaldb/duckdb';
 import { GrpcError } from '@signaldb/grpc';
 import { Cache } from '@signaldb/runtime/cache';
 import type { Sandbox } from '@signaldb/sql-sandbox';
-import type { RecordBatch } from 'apache-arrow';
-import { rowsOf } from '../duckdb/rows.ts';
+import { rowsOfResult } from '../duckdb/rows.ts';
 import { readError } from '../tables/table-reader.ts';
 import { type CurrentView, currentListing } from './metadata/current-listing.ts';
 import type { ListedTable, TableList } from './metadata/table-list.ts';
@@ -56,10 +55,8 @@ export class TableListing {
     const statement = await statements.readQuery(sandbox, tenant, `SELECT * FROM ${quoteIdentifier(name)}`);
     const { views, announcement } = await tables.described(tenant, statement, signal);
     const session = await tables.sessionSql(tenant, statement, views);
-    const batches: RecordBatch[] = [];
-    for await (const batch of (await sandbox.query(session, `DESCRIBE ${statement.sql}`, [], signal)).batches)
-      batches.push(batch);
-    const columns = Array.from(rowsOf(batches), (row) => ({
+    const rows = await rowsOfResult(await sandbox.query(session, `DESCRIBE ${statement.sql}`, [], signal));
+    const columns = rows.map((row) => ({
       name: String(row('column_name')),
       type: spelledAsInTables(String(row('column_type'))),
     }));

@@ -5,7 +5,6 @@ import { type ShownColumn, shownColumns } from '../columns/shown-columns.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile } from '../files/file-access.ts';
 import { currentRowsSql, type TableRows } from '../tables/current-rows.ts';
-import { timeCondition } from '../traces/conditions.ts';
 
 /** A table as a session sees it. */
 export interface TableView {
@@ -58,8 +57,10 @@ export function createView(view: TableView): string {
   const shown = shownOf(view).map(({ name: column, expression }) =>
     expression === undefined ? quoteIdentifier(column) : `${expression} AS ${quoteIdentifier(column)}`,
   );
-  const signal = signalTableOf(name);
-  const conditions = signal === undefined ? [] : [...timeCondition(signal.timeColumn, times), ...checks];
+  const time = signalTableOf(name)?.timeColumn;
+  const conditions = [...checks];
+  if (time && times.max !== undefined) conditions.unshift(`${time} <= ${times.max}`);
+  if (time && times.min !== undefined) conditions.unshift(`${time} >= ${times.min}`);
   const where = conditions.length === 0 ? '' : ` WHERE ${conditions.join(' AND ')}`;
   return `CREATE TEMP VIEW ${quoteIdentifier(name)} AS SELECT ${shown.join(', ')} FROM (${currentRowsSql({ files, ...rows }, columns)})${where}`;
 }

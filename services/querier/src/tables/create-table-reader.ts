@@ -1,5 +1,4 @@
-import { type Catalog, createManifestReader } from '@signaldb/iceberg';
-import type { ObjectStore } from '@signaldb/object-store';
+import { createManifestReader } from '@signaldb/iceberg';
 import { orAfter } from '@signaldb/runtime/async';
 import { SetAsideFiles } from '@signaldb/tables/set-aside';
 import { askLogs, type TailRequest } from '../barrier/ask-logs.ts';
@@ -7,24 +6,19 @@ import type { Peers } from '../barrier/peers.ts';
 import { RecentFailures } from '../barrier/recent-failures.ts';
 import { SharedBarrier } from '../barrier/shared-barrier.ts';
 import type { QuerierConfig } from '../config.ts';
-import type { FileAccess } from '../files/file-access.ts';
 import { PlannedFiles } from './planned-files.ts';
 import { TableReader, type TableReaderOptions } from './table-reader.ts';
 
 /** What a table reader needs. */
-export interface TableReaderDeps {
+export interface TableReaderDeps
+  extends Pick<TableReaderOptions, 'catalog' | 'store' | 'access' | 'onTable' | 'onFilesGone'> {
   readonly config: Pick<QuerierConfig, 'barrierTimeoutMs' | 'hotFilesTimeoutMs' | 'logMoveWaitMsMax'>;
-  readonly catalog: Catalog;
-  readonly store: ObjectStore;
-  readonly access: FileAccess;
   /** The acceptors and writers. */
   readonly peers: Pick<Peers, 'currentState' | 'get'>;
   /** Memory for Iceberg manifests, in bytes. */
   readonly manifestBytesMax: number;
   /** Called after each barrier with its duration and the number of WALs and services that didn't answer. */
   readonly onBarrier?: (seconds: number, gaps: number) => void;
-  readonly onTable?: TableReaderOptions['onTable'];
-  readonly onFilesGone?: TableReaderOptions['onFilesGone'];
 }
 
 /** How long an acceptor that didn't answer isn't asked again, if its WAL is in sync. */
@@ -40,15 +34,12 @@ const roundMsMax = 2000;
 
 /** Creates a table reader. Its queries share read barriers. */
 export function createTableReader(deps: TableReaderDeps): TableReader {
-  const { catalog, store, access, peers, onBarrier } = deps;
+  const { store, peers, onBarrier } = deps;
   const { barrierTimeoutMs, hotFilesTimeoutMs, logMoveWaitMsMax } = deps.config;
   const setAside = new SetAsideFiles(store);
   const findSetAside = async (tenant: string) => {
-    const isListed = await orAfter(
-      setAside.refreshAfter(setAsideMsMax).then(() => true),
-      hotFilesTimeoutMs,
-      false,
-    );
+    const listing = setAside.refreshAfter(setAsideMsMax).then(() => true);
+    const isListed = await orAfter(listing, hotFilesTimeoutMs);
     if (!isListed) throw new Error('the object store does not answer');
     return setAside.missingFor(tenant);
   };
@@ -70,14 +61,10 @@ export function createTableReader(deps: TableReaderDeps): TableReader {
     return tail;
   };
   return new TableReader({
-    catalog,
-    store,
+    ...deps,
     reader: createManifestReader({ store, cacheBytesMax: deps.manifestBytesMax }),
     planned: new PlannedFiles(),
-    access,
     logMoveWaitMsMax,
-    onTable: deps.onTable,
-    onFilesGone: deps.onFilesGone,
     barrier: new SharedBarrier(ask),
   });
 }

@@ -190,7 +190,7 @@ export function deletedRowsSql(file: TableFile, deletes: TableRows['deletes'], l
  * SQL for the rows that position deletes name, as `file_path` and `pos`. The files of deletion vectors contain only the
  * positions.
  */
-export function positionsOf(files: Iterable<DeletedRows>, deletes: TableRows['deletes']): string {
+function positionsOf(files: Iterable<DeletedRows>, deletes: TableRows['deletes']): string {
   const pathOf = (file: DeletedRows): string => quoteLiteral(deletes.get(file)!.path);
   const [lists, vectors] = [[...files].filter(({ vector }) => !vector), [...files].filter(({ vector }) => vector)];
   const scans: string[] = [];
@@ -204,29 +204,33 @@ export function positionsOf(files: Iterable<DeletedRows>, deletes: TableRows['de
   return `(${scans.join(' UNION ALL ')})`;
 }
 
+export const hasPositionDeletes = ({ file }: LocalFile): boolean => deletesOf(file)[0].length > 0;
+
+/** SQL for the places of the rows that are deleted by their positions: the index in `files`, and the number of the row. */
+export function deletedPlacesSql(files: readonly LocalFile[], deletes: TableRows['deletes']): string {
+  const byPosition = new Set(files.flatMap(({ file }) => deletesOf(file)[0]));
+  const numbers = files.map(({ file }, i) => `(${quoteLiteral(uriOf(file))}, ${i})`);
+  return `
+    SELECT place.file, gone.pos FROM ${positionsOf(byPosition, deletes)} gone
+    JOIN (VALUES ${numbers.join(', ')}) place(uri, file) ON place.uri = gone.file_path`;
+}
+
 function groupSql(
   deletes: TableRows['deletes'],
   files: readonly LocalFile[],
   columns: readonly TableColumn[],
   changes: ChangedKeys | undefined,
 ): string {
-  const byPosition = new Set(files.flatMap(({ file }) => deletesOf(file)[0]));
+  const withPositions = files.some(hasPositionDeletes);
   const [, byValue] = deletesOf(files[0]!.file);
-  const withPlaces = byPosition.size > 0 || changes !== undefined;
+  const withPlaces = withPositions || changes !== undefined;
   if (!withPlaces && byValue.length === 0) return readSql(files, columns);
   const wanted = new Map([...columns, ...byValue.flatMap(({ equalColumns }) => equalColumns!)].map((c) => [c.name, c]));
   const conditions = byValue.map((file) => hasOtherValues(deletes.get(file)!, file.equalColumns!));
   const read = readSql(files, [...wanted.values()], { withPlaces });
   // One look-up in the places of all rows to skip takes less time than a look-up for each reason.
   const places: string[] = [];
-  if (byPosition.size > 0) {
-    const numbers = numberedFiles(files, [...wanted.values()]).map(
-      ({ file }, i) => `(${quoteLiteral(uriOf(file))}, ${i})`,
-    );
-    places.push(`
-      SELECT place.file, gone.pos FROM ${positionsOf(byPosition, deletes)} gone
-      JOIN (VALUES ${numbers.join(', ')}) place(uri, file) ON place.uri = gone.file_path`);
-  }
+  if (withPositions) places.push(deletedPlacesSql(numberedFiles(files, [...wanted.values()]), deletes));
   if (changes)
     places.push(
       `SELECT ${placeColumns.file}, ${placeColumns.row} FROM (${read}) JOIN (${changes.changed}) USING (${changes.key})`,

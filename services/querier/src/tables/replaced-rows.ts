@@ -1,15 +1,15 @@
-import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
+import { quoteIdentifier } from '@signaldb/duckdb';
 import { versionColumns } from '@signaldb/tables';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile } from '../files/file-access.ts';
 import {
   contestedFiles,
+  deletedPlacesSql,
   deletesOf,
+  hasPositionDeletes,
   newestFirst,
-  positionsOf,
   type TableKeys,
   type TableRows,
-  uriOf,
   versions,
 } from './current-rows.ts';
 import { numberedFiles, placeColumns, readSql } from './read-sql.ts';
@@ -36,14 +36,7 @@ export function replacedRows(
   const cold = files.filter((file) => !hot.includes(file));
   if (cold.some(({ file }) => deletesOf(file)[1].length > 0)) return undefined;
   const committed = numberedFiles(cold, columns);
-  const places: string[] = [];
-  const byPosition = new Set(cold.flatMap(({ file }) => deletesOf(file)[0]));
-  if (byPosition.size > 0) {
-    const numbers = committed.map(({ file }, i) => `(${quoteLiteral(uriOf(file))}, ${i})`);
-    places.push(`
-      SELECT place.file, gone.pos FROM ${positionsOf(byPosition, deletes)} gone
-      JOIN (VALUES ${numbers.join(', ')}) place(uri, file) ON place.uri = gone.file_path`);
-  }
+  const places = cold.some(hasPositionDeletes) ? [deletedPlacesSql(committed, deletes)] : [];
   if (hot.length === 0) return places.length === 0 ? undefined : { files: committed, sql: places.join(' UNION ALL ') };
   const key = keys!.columns.map(quoteIdentifier).join(', ');
   // The limit tells DuckDB how few keys these are. Otherwise, it builds a hash table of all rows.

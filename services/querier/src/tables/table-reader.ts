@@ -36,7 +36,7 @@ export interface ReadRequest {
   /** Requests with the same view may get the rows of the first one's moment. Only without `part` and `timesOf`. */
   readonly view?: string | undefined;
   /** When it aborts, no further file is fetched. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 export type FilesRequest = Pick<ReadRequest, 'tenant' | 'reader' | 'signal'>;

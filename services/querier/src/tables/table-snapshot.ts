@@ -87,8 +87,8 @@ export async function takeSnapshot(
   const signal = signalTableOf(table.name);
   if (metadata === undefined && signal === undefined) return undefined;
   const hot = await listedRowsOf(tail, table, metadata, options.store);
-  const [cold, uncommitted] =
-    metadata === undefined ? [[], hot] : await plan(options, { ...table, metadata, signal }, hot);
+  const uncommitted = hot.filter((file) => !metadata || !isCommitted(file, metadata));
+  const cold = metadata ? await committedFiles(options, { ...table, metadata, signal }) : [];
   const wanted = uncommitted.filter((file) => overlaps(file.times, table.times));
   const isKeyed = hasKeys(metadata, signal);
   const gaps = gapsOf(tail.gaps, table, metadata);
@@ -146,16 +146,11 @@ interface LoadedTable extends ReadTable {
   readonly signal: SignalTable | undefined;
 }
 
-async function plan(
-  options: SnapshotOptions,
-  table: LoadedTable,
-  hot: readonly (HotFile | RecentBatch)[],
-): Promise<[cold: TableFile[], uncommitted: (HotFile | RecentBatch)[]]> {
+function committedFiles(options: SnapshotOptions, table: LoadedTable): Promise<TableFile[]> {
   const { metadata, signal, times } = table;
-  const uncommitted = hot.filter((file) => !isCommitted(file, metadata));
   const filesIn = async (range: TimeRange) =>
     coldFiles(table, supportedFiles(await readManifests(options, table, signal ? rangesOf(signal, range) : [])));
-  return [await ((signal && options.planned?.get(metadata, times, filesIn)) ?? filesIn(times)), uncommitted];
+  return (signal && options.planned?.get(metadata, times, filesIn)) ?? filesIn(times);
 }
 
 function supportedFiles(planned: FilePlan): readonly PlannedFile[] {
@@ -169,18 +164,24 @@ function supportedFiles(planned: FilePlan): readonly PlannedFile[] {
 }
 
 function coldFiles({ metadata, signal }: LoadedTable, files: readonly PlannedFile[]): TableFile[] {
-  const timeField = signal && currentSchema(metadata).fields.find(({ name }) => name === signal.timeColumn)?.id;
-  const durationField = signal && currentSchema(metadata).fields.find(({ name }) => name === 'duration_ns')?.id;
+  const idOf = (column?: string) => signal && currentSchema(metadata).fields.find(({ name }) => name === column)?.id;
+  const timeField = idOf(signal?.timeColumn);
+  const durationField = idOf('duration_ns');
   const hasTraceFilter = signal?.sideFiles.traceFilter !== undefined;
   const deletedRows = deletedRowsOf(metadata, columnsOf(metadata, signal));
   return files.map((planned) => {
     const { file, deletes: all } = planned;
     const deletes = all.filter((deletion) => deletion['record-count'] > 0);
-    const longest = durationField === undefined ? undefined : file['upper-bounds']?.get(durationField);
+    const longestNs = longOf(file['upper-bounds'], durationField);
     return {
-      ...coldTableFile(planned, timeField, { hasTraceFilter, hasKeys: hasKeys(metadata, signal) }),
+      source: { kind: 'object', uri: file['file-path'], stamp: fileStampOf(planned) },
+      rows: file['record-count'],
+      bytes: file['file-size-in-bytes'],
+      times: { min: longOf(file['lower-bounds'], timeField), max: longOf(file['upper-bounds'], timeField) },
+      hasTraceFilter,
+      hasKeys: hasKeys(metadata, signal),
       projection: new FileProjection(metadata, file),
-      ...(longest && { longestNs: deserializeValue('long', longest) as bigint }),
+      ...(longestNs !== undefined && { longestNs }),
       ...(deletes.length > 0 && { deletes: deletes.map(deletedRows) }),
     };
   });
@@ -273,23 +274,9 @@ function rangesOf({ timeColumn }: SignalTable, { min, max }: TimeRange) {
   return [byTime, { column: hourColumn, min: hourOf(min), max: hourOf(max) }];
 }
 
-function coldTableFile(
-  planned: PlannedFile,
-  timeField: number | undefined,
-  about: Pick<TableFile, 'hasTraceFilter' | 'hasKeys'>,
-): TableFile {
-  const { file } = planned;
-  const bound = (side: 'lower-bounds' | 'upper-bounds'): bigint | undefined => {
-    const bytes = timeField === undefined ? undefined : file[side]?.get(timeField);
-    return bytes === undefined ? undefined : (deserializeValue('long', bytes) as bigint);
-  };
-  return {
-    source: { kind: 'object', uri: file['file-path'], stamp: fileStampOf(planned) },
-    rows: file['record-count'],
-    bytes: file['file-size-in-bytes'],
-    times: { min: bound('lower-bounds'), max: bound('upper-bounds') },
-    ...about,
-  };
+function longOf(bounds: DataFile['lower-bounds'], fieldId: number | undefined): bigint | undefined {
+  const bytes = fieldId === undefined ? undefined : bounds?.get(fieldId);
+  return bytes && (deserializeValue('long', bytes) as bigint);
 }
 
 function hotTableFile(file: HotFile | RecentBatch, isKeyed: boolean): TableFile {

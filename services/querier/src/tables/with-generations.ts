@@ -1,5 +1,6 @@
 import type { Tail } from '../barrier/ask-logs.ts';
 import type { TableFile } from '../files/table-file.ts';
+import { uriOf } from './current-rows.ts';
 
 /** Whether a file has the rows that its writer has committed. */
 const isWhole = ({ source, deletes }: TableFile): boolean =>
@@ -12,7 +13,6 @@ const isWhole = ({ source, deletes }: TableFile): boolean =>
 export function withGenerations(files: TableFile[], table: string, { generations = [] }: Tail): TableFile[] {
   const own = generations.filter((generation) => generation.table === table);
   if (own.length === 0) return files;
-  const uriOf = ({ source }: TableFile) => (source.kind === 'object' ? source.uri : '');
   const revisions = new Map(files.filter(isWhole).map((file) => [uriOf(file), file.projection?.revision]));
   const byUri = new Map<string, TableFile['generation']>();
   for (const { name, location, files: its, revision } of own)

@@ -24,8 +24,9 @@ export interface SpanGroupsOptions extends Omit<ScanContext, 'reader'> {
 const manyFiles = 300;
 
 export interface OpenSpansOptions {
+  /** The top-level columns that the query reads. All if absent. */
   readonly columns?: readonly string[] | undefined;
-  /** 32 hexadecimal digits in lower case. */
+  /** Only files and batches that may have spans of this trace. 32 hexadecimal digits in lower case. */
   readonly traceId?: string | undefined;
   /** Whether committed files are returned unopened, for queries that summaries or cached results may serve. */
   readonly opensOnDemand?: boolean | undefined;

@@ -2,8 +2,7 @@ import type { Answers } from '../query/answers.ts';
 import type { QueryContext } from './context.ts';
 import { queryMetrics } from './metrics.ts';
 import { searchTraces } from './search.ts';
-import { tagNames } from './tags/tag-names.ts';
-import { tagValues } from './tags/tag-values.ts';
+import { tagNames, tagValues } from './tags/tag-lists.ts';
 import { traceById } from './trace-by-id.ts';
 
 /** Answers the tickets of Tempo's API. */

@@ -8,6 +8,7 @@ import type { QueryRun } from '../query/answers.ts';
 import { scanTables } from '../row-groups/scan-tables.ts';
 import type { QueryContext } from './context.ts';
 import { longSpanTimes, withoutEndedFiles } from './long-spans.ts';
+import type { OpenSpansOptions } from './span-groups.ts';
 
 /** The spans that a query can use. */
 export interface SpansInUse extends ListedSpans {
@@ -15,17 +16,11 @@ export interface SpansInUse extends ListedSpans {
   readonly traceLimit: TraceLimit;
 }
 
-export interface UseSpansOptions {
+export interface UseSpansOptions extends OpenSpansOptions {
   readonly ticket: { readonly tenant: string };
   readonly times: TimeRange;
-  /** The top-level columns that the query reads. All if absent. */
-  readonly columns?: readonly string[] | undefined;
-  /** Only files and batches that may have spans of this trace. */
-  readonly traceId?: string;
   /** Whether spans are needed that started long before the times and were still running. */
   readonly withLongSpans?: boolean;
-  /** Whether committed files are left unopened, in `files`. */
-  readonly opensOnDemand?: boolean;
 }
 
 /** Opens a tenant's spans for `work` and closes them afterwards. This includes rows in the writers' memory. */

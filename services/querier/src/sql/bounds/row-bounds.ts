@@ -3,8 +3,7 @@ import { nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
 import { allTime, hull, intersection, type TimeRange, widen } from '@signaldb/query-kit/time';
 import type { Needs } from '@signaldb/side-files/word-index';
 import type { Sandbox } from '@signaldb/sql-sandbox';
-import type { RecordBatch } from 'apache-arrow';
-import { rowsOf } from '../../duckdb/rows.ts';
+import { rowsOfResult } from '../../duckdb/rows.ts';
 import { createFunctions, scalarFunctionOf } from '../builtins/builtins.ts';
 import { createClock } from '../builtins/clock.ts';
 import { type FunctionFacts, hasExactNumbers, integerOf, selectOf, stabilityOf, textOf } from './constants.ts';
@@ -23,7 +22,7 @@ export const allRows: RowBounds = { times: allTime };
 
 export interface EvaluationOptions {
   readonly facts: FunctionFacts;
-  readonly sandbox: Sandbox;
+  readonly sandbox: Pick<Sandbox, 'query'>;
   readonly params: readonly Parameter[];
   readonly signal: AbortSignal;
   /** The Unix time at which the statement's clock is stopped, if it is. */
@@ -146,11 +145,8 @@ async function calculate(
   expressions: readonly { readonly node: TreeNode; readonly wrap: (sql: string) => string }[],
   { sandbox, params, signal, nowMs }: EvaluationOptions,
 ): Promise<unknown[]> {
-  const row = async (setup: readonly string[], sql: string, values: readonly Parameter[]) => {
-    const batches: RecordBatch[] = [];
-    for await (const batch of (await sandbox.query(setup, sql, values, signal)).batches) batches.push(batch);
-    return [...rowsOf(batches)][0]!;
-  };
+  const row = async (setup: readonly string[], sql: string, values: readonly Parameter[]) =>
+    (await rowsOfResult(await sandbox.query(setup, sql, values, signal)))[0]!;
   const trees = expressions.map(({ node }, i) => `json_deserialize_sql(${quoteLiteral(selectOf(node))}) AS c${i}`);
   const texts = await row([], `SELECT ${trees.join(', ')}`, []);
   const columns = expressions.map(({ wrap }, i) => wrap(String(texts(`c${i}`)).replace(/^SELECT /, '')));

@@ -1,6 +1,7 @@
 import { DuckDbError } from '@signaldb/duckdb';
+import { Cache } from '@signaldb/runtime/cache';
 import { type DataType, Null } from 'apache-arrow';
-import type { DuckPool } from '../../duckdb/duck-pool.ts';
+import type { OwnDatabase } from '../../duckdb/own-database.ts';
 
 /** The kinds of errors that are about a type itself. */
 const typeErrors: readonly string[] = ['Binder', 'Parser', 'Unsupported'];
@@ -10,38 +11,31 @@ const charsMax = 4 << 20;
 
 /** The Arrow types in which DuckDB returns its own types. DuckDB is asked for each type once. */
 export class ArrowTypes {
-  readonly #duck: Pick<DuckPool, 'describe'>;
-  #known = new Map<string, DataType>();
-  #chars = 0;
+  readonly #duck: Pick<OwnDatabase, 'describe'>;
+  readonly #known = new Cache<DataType>({ bytesMax: charsMax });
 
-  constructor(duck: Pick<DuckPool, 'describe'>) {
+  constructor(duck: Pick<OwnDatabase, 'describe'>) {
     this.#duck = duck;
   }
 
   /**
-   * Returns a function that converts the name of a type to its Arrow type. This is Null for types that no query can
+   * Converts the name of a type to its Arrow type. This is Null for types that no query can
    * return, such as deeply nested ones: a table with such a column must not prevent others from being listed.
    */
-  async of(duckTypes: Iterable<string>): Promise<(duckType: string) => DataType> {
-    if (this.#chars > charsMax) [this.#known, this.#chars] = [new Map(), 0];
-    const known = this.#known;
-    const missing = [...new Set(duckTypes)].filter((type) => !known.has(type));
-    if (missing.length > 0) await this.#learn(missing, known);
-    for (const { length } of missing) this.#chars += length;
-    return (type) => known.get(type)!;
+  of(duckType: string): Promise<DataType> {
+    return this.#known.load(
+      duckType,
+      () => this.#ask(duckType),
+      () => duckType.length,
+    );
   }
 
-  async #learn(types: readonly string[], known: Map<string, DataType>): Promise<void> {
-    const columns = types.map((type, i) => `NULL::${type} AS c${i}`);
+  async #ask(duckType: string): Promise<DataType> {
     try {
-      const { fields } = (await this.#duck.describe(`SELECT ${columns.join(', ')}`)).schema;
-      types.forEach((type, i) => {
-        known.set(type, fields[i]!.type);
-      });
+      return (await this.#duck.describe(`SELECT NULL::${duckType}`)).schema.fields[0]!.type;
     } catch (error) {
       if (!(error instanceof DuckDbError) || !typeErrors.includes(error.kind)) throw error;
-      if (types.length === 1) known.set(types[0]!, new Null());
-      else for (const type of types) await this.#learn([type], known);
+      return new Null();
     }
   }
 }

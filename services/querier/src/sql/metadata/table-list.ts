@@ -100,13 +100,13 @@ export class TableList {
 
   #schemaOf(tenant: string, table: ListedTable): Promise<string> {
     return this.#cached([tenant, table.name, table.type, table.version], async () => {
-      const arrowType = await this.#options.types.of(table.shown.map(({ type }) => type));
       // This takes a while for thousands of columns, so other work gets its turn in between.
       await nextTurn();
-      const fields = table.shown.map((column) => {
-        const metadata = columnMetadata(tenant, table, column);
-        return new Field(column.name, arrowType(column.type), column.isRequired !== true, metadata);
-      });
+      const fields: Field[] = [];
+      for (const column of table.shown) {
+        const type = await this.#options.types.of(column.type);
+        fields.push(new Field(column.name, type, column.isRequired !== true, columnMetadata(tenant, table, column)));
+      }
       return schemaText(new Schema(fields));
     });
   }

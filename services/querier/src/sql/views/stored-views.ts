@@ -35,15 +35,10 @@ export class StoredViews {
   }
 
   async names(tenant: string): Promise<string[]> {
-    try {
-      return await this.#catalog.listViews(tenant);
-    } catch (error) {
-      // Nothing was written yet, or the control plane has a version without views.
-      const isNone =
-        isCatalogError(error, 'NoSuchNamespaceException') || isCatalogError(error, 'NoSuchEndpointException');
-      if (isNone) return [];
+    return this.#catalog.listViews(tenant).catch((error: unknown) => {
+      if (isCatalogError(error, 'NoSuchNamespaceException')) return []; // Nothing was written yet.
       throw readError(error);
-    }
+    });
   }
 
   /** Throws GrpcError NOT_FOUND, or FAILED_PRECONDITION if SQL can't use the view. */

@@ -2,27 +2,15 @@ import { quoteLiteral } from '@signaldb/duckdb';
 import { isWord, tokensOf } from '@signaldb/duckdb/syntax';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { SchemaError, storeColumns } from '@signaldb/iceberg';
-import type { Sandbox, SandboxResult } from '@signaldb/sql-sandbox';
+import type { Sandbox, SandboxResult, StatementRun } from '@signaldb/sql-sandbox';
 import { DataType, Field, FixedSizeBinary, Schema } from 'apache-arrow';
 import type { AlterStatement } from './alter-statement.ts';
 import type { CreateStatement, CreateViewStatement } from './write-statement.ts';
+import type { RunText } from './write-text.ts';
 import { runText, targetName, targetSql } from './write-text.ts';
 
-interface CreatedColumn {
-  readonly name: string;
-  readonly type: string;
-  readonly isNullable: boolean;
-  readonly default: string | null;
-}
-
-interface Constraint {
-  readonly type: string;
-  readonly text: string;
-  readonly columns: readonly string[];
-}
-
 /** SQL that describes the target table: a row for each column and constraint. */
-export const targetInspection = `
+const targetInspection = `
   SELECT column_name AS name, data_type AS type, is_nullable AS nullable, column_default AS text, NULL::VARCHAR[] AS columns
   FROM (FROM duckdb_columns() WHERE table_name = ${quoteLiteral(targetName)} ORDER BY column_index)
   UNION ALL
@@ -30,24 +18,29 @@ export const targetInspection = `
   FROM duckdb_constraints() WHERE table_name = ${quoteLiteral(targetName)}`;
 
 interface InspectedRow {
+  /** Null for a constraint. */
   readonly name: string | null;
   readonly type: string;
   readonly nullable: boolean | null;
+  /** A constraint, or the default of a column. */
   readonly text: string | null;
   readonly columns: readonly string[] | null;
 }
 
-function readInspected(inspected: readonly unknown[]): {
-  readonly columns: readonly CreatedColumn[];
-  readonly constraints: readonly Constraint[];
-} {
-  const columns: CreatedColumn[] = [];
-  const constraints: Constraint[] = [];
-  for (const { name, type, nullable, text, columns: of } of inspected as readonly InspectedRow[]) {
-    if (name === null) constraints.push({ type, text: text ?? '', columns: of ?? [] });
-    else columns.push({ name, type, isNullable: nullable === true, default: text });
-  }
-  return { columns, constraints };
+/** Runs a statement that creates the target table. The result has its rows, and what `createdColumns` needs. */
+export function createTarget(
+  sandbox: Sandbox,
+  text: RunText,
+  {
+    setup,
+    params,
+    signal,
+  }: Pick<StatementRun, 'params'> & { readonly setup: readonly string[]; readonly signal: AbortSignal },
+): Promise<SandboxResult> {
+  const first = { runs: [{ type: 'CREATE', sql: text.sql, params }], inspect: targetInspection } as const;
+  return sandbox
+    .query(setup, `FROM ${targetSql}`, [], signal, first)
+    .catch((error) => Promise.reject(text.errorOf(error)));
 }
 
 /** The columns of a new table, and those of its primary key. */
@@ -66,14 +59,8 @@ export async function createColumns(
   statement: CreateStatement | CreateViewStatement | AlterStatement,
   { setup, query }: { readonly setup: readonly string[]; readonly query?: string } = { setup: [] },
 ): Promise<TableColumns> {
-  const text = runText(statement, query);
-  const runs = [{ type: 'CREATE', sql: text.sql, params: [[]] }] as const;
   const { signal } = new AbortController();
-  const created = await sandbox
-    .query(setup, `FROM ${targetSql}`, [], signal, { runs, inspect: targetInspection })
-    .catch((error: unknown) => {
-      throw text.errorOf(error);
-    });
+  const created = await createTarget(sandbox, runText(statement, query), { setup, params: [[]], signal });
   for await (const _ of created.batches) {
     // The table has no rows, but the query ends only when its result was read.
   }
@@ -81,22 +68,24 @@ export async function createColumns(
 }
 
 /**
- * The columns of a table that DuckDB has created, from the result of a run with `targetInspection`.
+ * The columns of a table that DuckDB has created, from the result of `createTarget`.
  * @throws GrpcError INVALID_ARGUMENT if the table has something that isn't supported
  */
 export function createdColumns({ inspected, schema }: Pick<SandboxResult, 'inspected' | 'schema'>): TableColumns {
-  const { columns, constraints } = readInspected(inspected);
+  const { columns = [], constraints = [] } = Object.groupBy(inspected as InspectedRow[], ({ name }) =>
+    name === null ? 'constraints' : 'columns',
+  );
   for (const { type, text } of constraints) {
     if (type === 'NOT NULL' || type === 'PRIMARY KEY') continue;
     throw refused(`the constraint ${text} isn’t supported; use NOT NULL and PRIMARY KEY only`);
   }
   for (const column of columns) {
-    if (column.default === null) continue;
+    if (column.text === null) continue;
     throw refused(
-      `column "${column.name}": defaults and generated columns aren’t supported (${column.default}); set the value in INSERT`,
+      `column "${column.name}": defaults and generated columns aren’t supported (${column.text}); set the value in INSERT`,
     );
   }
-  const primaryKey = constraints.flatMap(({ type, columns: keys }) => (type === 'PRIMARY KEY' ? keys : []));
+  const primaryKey = constraints.flatMap(({ type, columns: keys }) => (type === 'PRIMARY KEY' ? keys! : []));
   return {
     schema: storable(new Schema(schema.fields.map((field, i) => columnField(field, columns[i]!)))),
     primaryKey,
@@ -119,7 +108,7 @@ const uuid = new Map([
   ['ARROW:extension:metadata', ''],
 ]);
 
-function columnField(field: Field, created: CreatedColumn): Field {
+function columnField(field: Field, created: InspectedRow): Field {
   const tokens = [...tokensOf(created.type)];
   if (tokens.some((token, i) => isWord(token, 'ENUM') && tokens[i + 1]?.text === '('))
     throw refused(
@@ -130,7 +119,7 @@ function columnField(field: Field, created: CreatedColumn): Field {
     (token, i) => isWord(token, 'VARCHAR', 'JSON', 'UUID') && [undefined, ',', ')', '['].includes(tokens[i + 1]?.text),
   );
   const areUuids = texts.map((token) => isWord(token, 'UUID'));
-  return withUuids(new Field(field.name, field.type, created.isNullable), areUuids);
+  return withUuids(new Field(field.name, field.type, created.nullable === true), areUuids);
 }
 
 /** DuckDB returns UUIDs as text. `areUuids` says for each text in the field whether it is one, and is used up. */

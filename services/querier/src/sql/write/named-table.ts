@@ -4,13 +4,15 @@ import { signalTableOf } from '@signaldb/tables';
 import { catalogName } from '../builtins/catalog-name.ts';
 import { nearestName } from '../errors/nearest-name.ts';
 import { invalidAt } from '../errors/sql-errors.ts';
+import type { TableList } from '../metadata/table-list.ts';
+import type { StoredViews } from '../views/stored-views.ts';
 import type { WriteStatement } from './write-statement.ts';
 import { existingView } from './written-view.ts';
 
 /** The names of a tenant's tables, and of its views in the catalog. */
 export interface KnownNames {
-  readonly tableNames: (tenant: string) => Promise<readonly string[]>;
-  readonly viewNames: (tenant: string) => Promise<readonly string[]>;
+  readonly tables: Pick<TableList, 'names'>;
+  readonly views: Pick<StoredViews, 'names'>;
 }
 
 /**
@@ -20,7 +22,7 @@ export interface KnownNames {
 export async function findNamed(
   statement: WriteStatement,
   tenant: string,
-  { tableNames, viewNames }: KnownNames,
+  { tables, views }: KnownNames,
 ): Promise<string | undefined> {
   const { sql, table, kind } = statement;
   const at = (message: string, status: number = Status.INVALID_ARGUMENT) =>
@@ -30,9 +32,9 @@ export async function findNamed(
     throw at(`there is no catalog ${catalog}; the only one is ${catalogName}`, Status.NOT_FOUND);
   if (schema !== '' && ![tenant.toLowerCase(), 'main'].includes(schema.toLowerCase()))
     throw at(`you can’t write to the schema ${schema}; yours is ${tenant}`, Status.PERMISSION_DENIED);
-  const known = await tableNames(tenant);
+  const known = await tables.names(tenant);
   const found = findName(known, name);
-  const view = found === undefined ? findName(await viewNames(tenant), name) : undefined;
+  const view = found === undefined ? findName(await views.names(tenant), name) : undefined;
   if (statement.kind === 'CREATE_VIEW' || statement.kind === 'DROP_VIEW') {
     if (statement.kind === 'CREATE_VIEW') checkName(name, at);
     return existingView(statement, { table: found, view }, at);

@@ -4,18 +4,19 @@ import type { FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Catalog, currentSchema, loadTable, type TableMetadata } from '@signaldb/iceberg';
 import { schemaText, type TicketOf } from '@signaldb/protocol';
-import type { Sandbox, StatementRun } from '@signaldb/sql-sandbox';
+import type { Sandbox, SandboxResult, StatementRun } from '@signaldb/sql-sandbox';
 import { Schema } from 'apache-arrow';
 import type { Outcome } from '../../query/outcome.ts';
-import { restarting } from '../../tables/restarts.ts';
 import { decodeParameterRows } from '../parameter-values.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
 import { hasParameters } from '../statement/checked-view.ts';
+import type { StatementReader } from '../statement-reader.ts';
+import type { StatementTables } from '../statement-tables.ts';
 import type { AlterStatement } from './alter-statement.ts';
 import { alteredColumns } from './altered-columns.ts';
 import { changeAsInsert } from './change-statement.ts';
 import type { TypedParameters } from './change-writer.ts';
-import { createColumns, createdColumns, storable, type TableColumns, targetInspection } from './created-table.ts';
+import { createColumns, createdColumns, createTarget, storable, type TableColumns } from './created-table.ts';
 import { joinedRuns } from './joined-runs.ts';
 import { findNamed, type KnownNames } from './named-table.ts';
 import { createPlan, type PlanParts, planMessage } from './plan-message.ts';
@@ -28,30 +29,13 @@ import {
   onlyPieces,
   type WriteStatement,
 } from './write-statement.ts';
-import { runText, targetSql } from './write-text.ts';
+import { runText } from './write-text.ts';
 import { viewText } from './written-view.ts';
-
-/** What a session needs to run a statement's query: SQL that makes its tables visible. */
-export interface Session {
-  readonly setup: readonly string[];
-  close(): void;
-}
-
-/** What is needed to run a query, and not only to describe it. */
-export interface RowsWanted {
-  readonly outcome: Outcome;
-  readonly sandbox: Sandbox;
-  readonly signal: AbortSignal;
-  /** The query's parameters. Undefined if there are several rows of them. */
-  readonly params: readonly Parameter[] | undefined;
-}
 
 export interface WriteServiceOptions extends KnownNames {
   readonly catalog: Catalog;
-  /** Checks that a query only reads. `view` is the view that it belongs to, which can't read itself. */
-  readonly check: (sandbox: Sandbox, tenant: string, sql: string, view?: string) => Promise<CheckedStatement>;
-  /** Opens the tables that a query reads, with their rows or with their columns alone. */
-  readonly open: (tenant: string, query: CheckedStatement, rows: RowsWanted | undefined) => Promise<Session>;
+  readonly statements: StatementReader;
+  readonly sessions: StatementTables;
 }
 
 /** The description of a statement that wasn't run. */
@@ -73,8 +57,6 @@ interface RowWrite {
   readonly outcome: Outcome;
   readonly signal: AbortSignal;
 }
-
-const noSession: Session = { setup: [], close: () => {} };
 
 /**
  * Statements that write. DuckDB runs them on a temporary table with the columns of the table that the statement names. So DuckDB checks
@@ -116,23 +98,17 @@ export class WriteService {
       return { statementType, parameters: undefined };
     }
     const query = await this.#query(sandbox, tenant, statement);
-    const session = query ? await this.#options.open(tenant, query, undefined) : noSession;
-    try {
-      // DuckDB knows the types of CREATE TABLE AS's parameters only when they are bound. Those of its query are the same.
-      const isCreate = statement.kind === 'CREATE_TABLE_AS';
-      const text = isCreate ? undefined : runText(statement, query?.sql);
-      const target = isCreate ? [] : [targetTable(await this.#load(tenant, existing!), existing!, statement).sql];
-      const [found] = await sandbox
-        .describe([...session.setup, ...target], [text?.sql ?? query!.sql])
-        .catch((error: unknown) => {
-          throw text ? text.errorOf(error) : error;
-        });
-      if (isCreate) storable(found!.schema);
-      const { parameters } = found!;
-      return { statementType, parameters: parameters.fields.length === 0 ? undefined : parameters };
-    } finally {
-      session.close();
-    }
+    const setup = query ? await this.#options.sessions.describedSql(tenant, query) : [];
+    // DuckDB knows the types of CREATE TABLE AS's parameters only when they are bound. Those of its query are the same.
+    const isCreate = statement.kind === 'CREATE_TABLE_AS';
+    const text = isCreate ? undefined : runText(statement, query?.sql);
+    const target = isCreate ? [] : [targetTable(await this.#load(tenant, existing!), existing!, statement).sql];
+    const [found] = await sandbox.describe([...setup, ...target], [text?.sql ?? query!.sql]).catch((error: unknown) => {
+      throw text ? text.errorOf(error) : error;
+    });
+    if (isCreate) storable(found!.schema);
+    const { parameters } = found!;
+    return { statementType, parameters: parameters.fields.length === 0 ? undefined : parameters };
   }
 
   /** Runs a statement. The first message is a `WritePlan`, which says what to do with which table. The rows to write follow. */
@@ -174,33 +150,25 @@ export class WriteService {
 
   /** Answers with the plan and the rows to write. */
   async *#rows(write: RowWrite): AsyncGenerator<FlightMessage> {
-    const { sandbox, tenant, statement, params, outcome, signal } = write;
+    const { sandbox, tenant, statement, params } = write;
+    const { sessions } = this.#options;
     const query = await this.#query(sandbox, tenant, statement);
-    const wanted = { outcome, sandbox, signal, params: params.length === 1 ? params[0] : undefined };
-    // A file may have been replaced after it was listed. This shows before the first message, so the query can start again.
-    const { session, messages, first } = await restarting(['fileGone'], async () => {
-      const session = query ? await this.#options.open(tenant, query, wanted) : noSession;
-      const messages = this.#rowsIn(session, query, write);
-      const first = await messages.next().catch((error) => {
-        session.close();
-        throw error;
-      });
-      return { session, messages, first };
-    });
-    try {
-      yield first.value;
-      yield* messages;
-    } finally {
-      await messages.return(undefined);
-      session.close();
-    }
+    using started =
+      query &&
+      (await sessions.start(
+        { ...write, statement: query, params: params.length === 1 ? params[0] : undefined },
+        async (views) => this.#runRows(write, await sessions.sessionSql(tenant, query, views), query),
+      ));
+    const { plan, rows } = started?.result ?? (await this.#runRows(write, [], undefined));
+    yield planMessage(plan, rows.schema);
+    for await (const batch of rows.batches) yield { batch };
   }
 
-  async *#rowsIn(
-    session: Session,
-    query: CheckedStatement | undefined,
+  async #runRows(
     { sandbox, tenant, statement, existing, params, outcome, signal }: RowWrite,
-  ): AsyncGenerator<FlightMessage> {
+    setup: readonly string[],
+    query: CheckedStatement | undefined,
+  ): Promise<{ readonly plan: PlanParts; readonly rows: SandboxResult }> {
     if (outcome.reasons.length > 0) {
       const why = outcome.reasons.join('; ');
       throw new GrpcError(
@@ -210,20 +178,12 @@ export class WriteService {
     }
     const text = runText(statement, query?.sql);
     if (statement.kind === 'CREATE_TABLE_AS') {
-      const runs = [{ type: 'CREATE', sql: text.sql, params }] as const;
-      const created = await sandbox
-        .query(session.setup, `FROM ${targetSql}`, [], signal, { runs, inspect: targetInspection })
-        .catch((error: unknown) => {
-          throw text.errorOf(error);
-        });
-      const { schema } = createdColumns(created);
-      yield planMessage(createPlan('create_table_as', statement, { schema, primaryKey: [] }), created.schema);
-      for await (const batch of created.batches) yield { batch };
-      return;
+      const rows = await createTarget(sandbox, text, { setup, params, signal });
+      return { plan: createPlan('create_table_as', statement, { ...createdColumns(rows), primaryKey: [] }), rows };
     }
     const target = targetTable(await this.#load(tenant, existing!), existing!, statement);
     const insert = (runs: readonly StatementRun[]) =>
-      sandbox.query([...session.setup, target.sql], target.rows, [], signal, { runs });
+      sandbox.query([...setup, target.sql], target.rows, [], signal, { runs });
     const inserted = await insert(joinedRuns(statement, text, params))
       .catch((error: unknown) => {
         if (params.length === 1 || statement.row === undefined) throw error;
@@ -233,8 +193,7 @@ export class WriteService {
       .catch((error: unknown) => {
         throw text.errorOf(error);
       });
-    yield planMessage({ action: 'insert', table: existing!, schemaId: target.schemaId }, inserted.schema);
-    for await (const batch of inserted.batches) yield { batch };
+    return { plan: { action: 'insert', table: existing!, schemaId: target.schemaId }, rows: inserted };
   }
 
   /** The query of the statement, after checking that it only reads. */
@@ -246,7 +205,7 @@ export class WriteService {
   ): Promise<CheckedStatement | undefined> {
     if (query.length === 0) return undefined;
     const text = onlyPieces(sql, query);
-    const checked = await this.#options.check(sandbox, tenant, text, view);
+    const checked = await this.#options.statements.readQuery(sandbox, tenant, text, { view });
     if (checked.isExplain || checked.sql.length !== text.length)
       throw new GrpcError(
         Status.INVALID_ARGUMENT,
@@ -265,12 +224,8 @@ export class WriteService {
     const query = (await this.#query(sandbox, tenant, statement, existing ?? statement.table.name))!;
     if (hasParameters(query))
       throw new GrpcError(Status.INVALID_ARGUMENT, 'the query of a view can’t have parameters; write the values');
-    const session = await this.#options.open(tenant, query, undefined);
-    try {
-      return await createColumns(sandbox, statement, { setup: session.setup, query: query.sql });
-    } finally {
-      session.close();
-    }
+    const setup = await this.#options.sessions.describedSql(tenant, query);
+    return createColumns(sandbox, statement, { setup, query: query.sql });
   }
 
   async #alteration(sandbox: Sandbox, tenant: string, name: string, statement: AlterStatement): Promise<PlanParts> {

@@ -1,20 +1,11 @@
-import {
-  type Connection,
-  type Database,
-  DuckDbError,
-  type QueryOptions,
-  type StatementDescription,
-} from '@signaldb/duckdb';
+import { type Database, DuckDbError, type QueryOptions, type StatementDescription } from '@signaldb/duckdb';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { RecordBatch } from 'apache-arrow';
 
-const idleMax = 16;
-
-/** Connections to one DuckDB database, for SignalDB's own queries with small results. The first one opens it. */
-export class DuckPool {
+/** The DuckDB database for SignalDB's own queries with small results. The first one opens it. */
+export class OwnDatabase {
   readonly #open: () => Database;
   #opened: Database | undefined;
-  readonly #idle: Connection[] = [];
   #closed = false;
 
   constructor(open: () => Database) {
@@ -35,15 +26,12 @@ export class DuckPool {
 
   /** Runs one statement and returns its rows. @throws GrpcError RESOURCE_EXHAUSTED if there isn't enough memory */
   async rows(sql: string, options: Omit<QueryOptions, 'stream'>): Promise<RecordBatch[]> {
-    const connection = this.#idle.pop() ?? this.#database.connect();
+    await using connection = this.#database.connect();
     try {
       const result = await connection.query(sql, { ...options, stream: false });
       return await result.batches();
     } catch (error) {
       throw memoryError(error);
-    } finally {
-      if (this.#closed || this.#idle.length >= idleMax) await connection.close();
-      else this.#idle.push(connection);
     }
   }
 
