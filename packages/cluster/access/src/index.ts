@@ -12,4 +12,13 @@ export {
 export { type Account, accountOf, isOperator, mayName, mayWrite, theCluster } from './account.ts';
 export type { OpenCall } from './grant.ts';
 export { requireClusterKey } from './require-cluster-key.ts';
-export { checkTenant, checkWrite, defaultTenant, isTenant, tenantInHeader, tenantOf, tenantsOf } from './tenant.ts';
+export {
+  checkOperator,
+  checkTenant,
+  checkWrite,
+  defaultTenant,
+  isTenant,
+  tenantInHeader,
+  tenantOf,
+  tenantsOf,
+} from './tenant.ts';

@@ -1,6 +1,6 @@
 import { GrpcError, type Metadata, Status } from '@signaldb/grpc';
 import { tenantHeader, tenantPattern } from '@signaldb/protocol';
-import { type Account, mayName } from './account.ts';
+import { type Account, isOperator, mayName } from './account.ts';
 import { isOnlyReadable, notedTenants, noteTenant, noteWrite, wasAdmittedTo } from './grant.ts';
 
 /** The tenant of requests that name none, if the account allows it. */
@@ -42,6 +42,13 @@ export function checkWrite(account: Account): void {
     return;
   }
   throw readOnlyError(account, readOnly);
+}
+
+/** @throws PERMISSION_DENIED unless the account may see and change the whole cluster. `action` is what it has tried */
+export function checkOperator(account: Account, action: string): void {
+  if (isOperator(account)) return;
+  const remedy = 'its tenants have to be "*", with "write: true"';
+  throw new GrpcError(Status.PERMISSION_DENIED, `"${account.name}" may not ${action}: ${remedy}`);
 }
 
 function readOnlyError(account: Account, tenant: string | undefined): GrpcError {

@@ -1,6 +1,7 @@
 import http, { type IncomingMessage } from 'node:http';
 import https from 'node:https';
 import { buffer } from 'node:stream/consumers';
+import { retry } from '@signaldb/runtime/async';
 import type { ClusterKey } from './cluster-key.ts';
 import { dialTimeoutCode, limitDial } from './dial.ts';
 import type { OwnCertificate } from './own-certificate.ts';
@@ -25,14 +26,10 @@ const dialsMax = 3;
  * it connects again: a Service of Kubernetes may lead to a stopped pod for a moment.
  */
 export function catalogFetch(clusterKey: ClusterKey, certificate: Partial<OwnCertificate> = {}): typeof fetch {
-  return async (input, init = {}) => {
-    for (let dials = 1; ; dials++) {
-      try {
-        return await send(String(input), { ...init, headers: signed(init, clusterKey) }, certificate, limitDial);
-      } catch (error) {
-        if ((error as NodeJS.ErrnoException).code !== dialTimeoutCode || dials === dialsMax) throw error;
-      }
-    }
+  const when = (error: unknown) => (error as NodeJS.ErrnoException).code === dialTimeoutCode;
+  return (input, init = {}) => {
+    const dial = () => send(String(input), { ...init, headers: signed(init, clusterKey) }, certificate, limitDial);
+    return retry(dial, { when, attemptsMax: dialsMax });
   };
 }
 

@@ -90,7 +90,7 @@ export interface ControlPlane {
   registerSchema(schema: SchemaInfo, serviceId?: string): Promise<SchemaInfo>;
   /** @throws NOT_FOUND */
   getSchema(query: SchemaQuery): Promise<SchemaInfo>;
-  /** All versions of all event types, and which services can read which. @throws UNIMPLEMENTED by SignalDB 0.1 */
+  /** All versions of all event types, and which services can read which. */
   listSchemas(): Promise<SchemaOverview>;
   readonly pipelines: PipelineStore;
   readonly rules: RuleStore;

@@ -1,9 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { checkServerIdentity, type PeerCertificate } from 'node:tls';
-import { type ClientTls, connectFlight, type FlightClient, wrapClient } from '@signaldb/flight';
+import { type CallOptions, type ClientTls, connectFlight, type FlightClient, wrapClient } from '@signaldb/flight';
 import { GrpcError, Status, youngGarbageCollector } from '@signaldb/grpc';
 import { type ClusterState, emptyClusterState } from '@signaldb/protocol';
-import { authorizedClient } from './authorized-client.ts';
 import type { ClusterKey } from './cluster-key.ts';
 import { limitDial, lookupIn } from './dial.ts';
 
@@ -58,8 +57,7 @@ export function createFlightClients({ membership, clusterKey, ...options }: Flig
         const tls = options.tls && runners.has(location) && { tls: forRunner(options.tls) };
         const plain = connectFlight(location, { collectGarbage, lookup, onSocket: limitDial, ...options, ...tls });
         const hasLeft = () => left.has(client!);
-        if (location.startsWith('inproc:')) client = plain;
-        else client = unavailableIf(hasLeft, clusterKey ? authorizedClient(plain, clusterKey) : plain);
+        client = location.startsWith('inproc:') ? plain : ofCluster(plain, clusterKey, hasLeft);
         clients.set(location, client);
       }
       return client;
@@ -75,15 +73,19 @@ export function createFlightClients({ membership, clusterKey, ...options }: Flig
 }
 
 /**
- * Closing a client cancels its calls. If the reason is that the service has left, queries and actions fail with
- * UNAVAILABLE instead, so that their callers try another service.
+ * Sends the cluster's credentials with each call. Closing a client cancels its calls. If the reason is that the service
+ * has left, queries and actions fail with UNAVAILABLE instead, so that their callers try another service.
  */
-function unavailableIf(hasLeft: () => boolean, client: FlightClient): FlightClient {
+function ofCluster(client: FlightClient, clusterKey: ClusterKey | undefined, hasLeft: () => boolean): FlightClient {
+  const signed = (options: CallOptions): CallOptions => {
+    const authorization = clusterKey?.authorization();
+    return authorization ? { ...options, metadata: { authorization, ...options.metadata } } : options;
+  };
   return wrapClient(client, {
-    unary: ({ context }, next) => next(context),
+    unary: ({ context }, next) => next(signed(context)),
     stream({ context, requests }, next) {
-      if (requests) return next(context);
-      const responses = next(context)[Symbol.asyncIterator]();
+      if (requests) return next(signed(context));
+      const responses = next(signed(context))[Symbol.asyncIterator]();
       const explain = (error: unknown): never => {
         const isCancelled = error instanceof GrpcError && error.code === Status.CANCELLED;
         if (!isCancelled || !hasLeft() || context.signal?.aborted) throw error;

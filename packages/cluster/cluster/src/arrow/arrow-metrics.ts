@@ -13,7 +13,7 @@ export interface ArrowLabels {
 export type ExportedArrowMeter = ArrowMeter & { close(): void };
 
 const labelNames = ['service', 'pipeline', 'step'];
-const meterSets = new WeakMap<Metrics, Map<ArrowMeter, ArrowLabels>>();
+const meterSets = new WeakMap<Metrics, Map<ArrowMeter, Record<string, string>>>();
 
 /** The gauges, each with its name, its description and the figure that it shows. */
 const gauges: readonly (readonly [string, string, keyof ArrowFigures])[] = [
@@ -60,21 +60,14 @@ export function createArrowMeter(
   });
 }
 
-function metersOf(metrics: Metrics): Map<ArrowMeter, ArrowLabels> {
+function metersOf(metrics: Metrics): Map<ArrowMeter, Record<string, string>> {
   const known = meterSets.get(metrics);
   if (known) return known;
-  const meters = new Map<ArrowMeter, ArrowLabels>();
+  const meters = new Map<ArrowMeter, Record<string, string>>();
   meterSets.set(metrics, meters);
   for (const [name, help, figure] of gauges) {
-    metrics.gauge({
-      name,
-      help,
-      labels: labelNames,
-      collect(gauge) {
-        gauge.reset();
-        for (const [meter, labels] of meters) gauge.set({ ...labels }, meter.figures()[figure]);
-      },
-    });
+    const values = () => Array.from(meters, ([meter, labels]) => [labels, meter.figures()[figure]] as const);
+    metrics.gauge({ name, help, labels: labelNames, values });
   }
   return meters;
 }
