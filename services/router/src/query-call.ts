@@ -1,8 +1,13 @@
 import { type Account, tenantHeader, tenantsOf } from '@signaldb/access';
-import { type MetricTicket, type QueryOutcome, requireComplete, type Ticket } from '@signaldb/protocol';
+import {
+  allowPartialHeader,
+  type MetricTicket,
+  type QueryOutcome,
+  requireComplete,
+  type Ticket,
+} from '@signaldb/protocol';
 import { type Answer, joinOutcomes } from '@signaldb/split';
 import type { RouterConfig } from './config.ts';
-import { allowsPartial } from './partial-answers.ts';
 import { type QuerierSource, tooLong } from './querier-pool.ts';
 import { askQueriers } from './split/ask-queriers.ts';
 
@@ -21,6 +26,9 @@ export interface Caller {
   setHeader(name: string, value: string): void;
 }
 
+/** Whether the caller accepts an incomplete result. */
+export const allowsPartial = (header: Caller['header']): boolean => header(allowPartialHeader) === 'true';
+
 /** One request to the API of a query language, whatever its protocol. */
 export class QueryCall {
   readonly config: RouterConfig;
@@ -36,6 +44,12 @@ export class QueryCall {
   /** The tenants whose data the request reads. */
   get tenants(): readonly string[] {
     return tenantsOf(this.#caller.account, this.#caller.header(tenantHeader));
+  }
+
+  /** The tenants, as a ticket names them that reads them together. */
+  get ofTenants(): { readonly tenant: string; readonly otherTenants?: string[] } {
+    const [tenant, ...otherTenants] = this.tenants as [string, ...string[]];
+    return otherTenants.length > 0 ? { tenant, otherTenants } : { tenant };
   }
 
   /** Runs a ticket. The result may be partial: see `checkComplete`. */

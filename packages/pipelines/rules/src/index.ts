@@ -7,7 +7,14 @@ export { sampleAt, samplesOf } from './evaluate/samples.ts';
 export { RejectedSamplesError, type RuleQuery, type RuleStorage, type WrittenSample } from './evaluate/storage.ts';
 export { languageNames, sqlAt } from './files/languages.ts';
 export { type FileGroup, readRuleGroup, readRules } from './files/read-rules.ts';
-export { type GroupDefinition, groupOf, parseDefinition, type Rule, type RuleGroup } from './files/rule-group.ts';
+export {
+  entryOf,
+  type GroupDefinition,
+  groupOf,
+  parseDefinition,
+  type Rule,
+  type RuleGroup,
+} from './files/rule-group.ts';
 export { expandPaths, type FoundFile, findFiles, isEmptyFile, readRuleFile, textOfFile } from './files/rule-paths.ts';
 export { RuleFileError } from './files/yaml-fields.ts';
 export { alertsJson, groupJson, labelsOf, ruleJson } from './report/api-json.ts';

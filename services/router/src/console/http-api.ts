@@ -1,6 +1,13 @@
 // Sign-in, tenants, tables and the cluster's state as JSON, for the console and for scripts: docs/explore/console.md.
 
-import { type Access, type Account, admitRequest, credentialHeaders, isOperator } from '@signaldb/access';
+import {
+  type Access,
+  type Account,
+  admitRequest,
+  checkOperator,
+  credentialHeaders,
+  isOperator,
+} from '@signaldb/access';
 import { credentialsOf } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Action, callAction } from '@signaldb/protocol';
@@ -95,16 +102,12 @@ function addCluster(api: FastifyInstance, { controlPlane, cluster, source }: Con
     tables: await askWriter(retentionAction, { tenant: singleTenant(request) }, reply),
   }));
 
-  const forOperators = { onRequest: async (request: FastifyRequest) => checkOperator(accountOf(request)) };
+  const forOperators = {
+    onRequest: async (request: FastifyRequest) => checkOperator(accountOf(request), 'see the whole cluster'),
+  };
   api.get('/api/cluster', forOperators, async () =>
     (await import('@signaldb/operations')).servicesStatus(controlPlane),
   );
   api.get('/api/schemas', forOperators, () => controlPlane.listSchemas());
   api.get('/api/storage', forOperators, async (_, reply) => ({ tables: await askWriter(storageAction, {}, reply) }));
-}
-
-function checkOperator(account: Account): void {
-  if (isOperator(account)) return;
-  const remedy = 'its tenants have to be "*", with "write: true"';
-  throw new GrpcError(Status.PERMISSION_DENIED, `"${account.name}" may not see the whole cluster: ${remedy}`);
 }

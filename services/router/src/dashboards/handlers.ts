@@ -15,7 +15,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import type { DashboardEntry, DashboardStore } from '@signaldb/protocol';
 import { decodeText } from '@signaldb/runtime';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { one, refuse } from '../http/params.ts';
+import { one, reject } from '../http/params.ts';
 import { accountOf, queryOf, singleTenant } from '../http/request.ts';
 import { builtInOf, entryOfBuiltIn, usefulBuiltIns } from './built-in.ts';
 
@@ -29,12 +29,12 @@ function addressOf({ uid, title }: DashboardEntry): { slug: string; url: string 
   return { slug, url: `/d/${uid}/${slug}` };
 }
 
-function refuseProvisioned({ source, origin }: DashboardEntry, verb: string): void {
+function rejectProvisioned({ source, origin }: DashboardEntry, verb: string): void {
   if (source === 'api') return;
   if (source === 'builtin')
-    refuse(`Cannot ${verb} provisioned dashboard: it is built in. Save a copy with another uid`);
+    reject(`Cannot ${verb} provisioned dashboard: it is built in. Save a copy with another uid`);
   const place = `${source === 'file' ? 'the file' : 'the ConfigMap'} ${origin}`;
-  refuse(
+  reject(
     `Cannot ${verb} provisioned dashboard: it comes from ${place}. Change it there, or save a copy with another uid`,
   );
 }
@@ -95,7 +95,7 @@ async function put(reply: FastifyReply, store: DashboardStore, { file, expectedV
   const existing = entries.find(({ uid, title, source }) =>
     file.uid ? uid === file.uid : source === 'api' && title === file.title,
   );
-  if (existing) refuseProvisioned(existing, 'save');
+  if (existing) rejectProvisioned(existing, 'save');
   if (existing && !file.uid && expectedVersion !== undefined) {
     const message = 'A dashboard with the same name already exists. Choose another title, or set "overwrite"';
     return reply.code(412).send({ message, status: 'name-exists' });
@@ -117,7 +117,7 @@ async function put(reply: FastifyReply, store: DashboardStore, { file, expectedV
 export function save(request: FastifyRequest, reply: FastifyReply, store: DashboardStore) {
   const body = readJson(decodeText(bodyOf(request)));
   if (!isObject(body) || !isObject(body.dashboard))
-    return refuse('the body has no "dashboard". Send {"dashboard": …}, or send the file to POST /api/dashboards');
+    return reject('the body has no "dashboard". Send {"dashboard": …}, or send the file to POST /api/dashboards');
   const file = dashboardOf(body.dashboard);
   return put(reply, store, { file, expectedVersion: body.overwrite === true ? undefined : file.version });
 }
@@ -131,7 +131,7 @@ export function load(request: FastifyRequest, reply: FastifyReply, store: Dashbo
 export async function remove(request: FastifyRequest, reply: FastifyReply, store: DashboardStore) {
   const entry = (await entriesOf(singleTenant(request), store)).find(({ uid }) => uid === uidIn(request));
   if (!entry) return notFound(reply);
-  refuseProvisioned(entry, 'delete');
+  rejectProvisioned(entry, 'delete');
   await store.remove(entry);
   const { id, uid, title } = entry;
   return { id, uid, title, message: `Dashboard ${title} deleted` };

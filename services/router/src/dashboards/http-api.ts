@@ -1,6 +1,5 @@
 // The routes of dashboards, with the requests, responses and errors of Grafana's API: docs/explore/dashboards.md.
 
-import { challenge, checkWrite } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type DashboardStore, dashboardLimits } from '@signaldb/protocol';
 import { InputError } from '@signaldb/runtime';
@@ -8,7 +7,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 
 import { readRawBodies } from '../http/forms.ts';
 import { type HttpServerOptions, reportError } from '../http/http-server.ts';
 import { httpError } from '../http/http-status.ts';
-import { accountOf } from '../http/request.ts';
+import { forWriters } from '../http/request.ts';
 
 export interface DashboardsApiOptions extends Pick<HttpServerOptions, 'onError' | 'requests'> {
   readonly store: DashboardStore;
@@ -29,17 +28,16 @@ function failureOf(error: unknown): { status: number; message: string } {
 export async function addDashboardsApi(app: FastifyInstance, options: DashboardsApiOptions): Promise<void> {
   await app.register(async (api) => {
     readRawBodies(api, 'buffer', dashboardLimits.jsonBytes);
-    api.setErrorHandler((error, request, reply) => {
+    api.setErrorHandler((error, _, reply) => {
       const { status, message } = failureOf(error);
-      reportError(options, request, error, { status, message });
-      if (status === 401) reply.header('www-authenticate', challenge);
+      reportError(options, reply, error, { status, message });
       return reply.code(status).send({ message });
     });
     const route = (method: HTTPMethods, url: string, name: 'list' | 'get' | 'save' | 'load' | 'remove') =>
       api.route({
         method,
         url,
-        onRequest: async (request) => (method === 'GET' ? undefined : checkWrite(accountOf(request))),
+        onRequest: method === 'GET' ? [] : forWriters,
         handler: async (request: FastifyRequest, reply: FastifyReply) =>
           (await import('./handlers.ts'))[name](request, reply.header('cache-control', 'no-store'), options.store),
       });

@@ -1,5 +1,5 @@
 // Actions for operators on the Flight endpoint for clients.
-import { accountOf, checkWrite, isOperator } from '@signaldb/access';
+import { accountOf, checkOperator, checkWrite, isOperator } from '@signaldb/access';
 import type { ClusterKey, ControlPlane, JoinedService } from '@signaldb/cluster';
 import type { CallContext } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
@@ -46,7 +46,7 @@ export function adminActions(
   }
 
   async function maintain(context: CallContext): Promise<string[]> {
-    checkOperator(context);
+    checkMaintainer(context);
     const writers = cluster.membership.services('writer');
     if (writers.length === 0) throw new GrpcError(Status.UNAVAILABLE, 'no writer is registered; try again in a moment');
     const { signal } = context;
@@ -63,7 +63,7 @@ export function adminActions(
       writers: await maintain(context),
     })),
     actionHandler({ ...purgeCopiesAction, clients: 'writers' }, async (request, context) => {
-      checkOperator(context);
+      checkMaintainer(context);
       const services = cluster.membership.state.services
         .filter(({ role }) => ['acceptor', 'writer', 'querier'].includes(role))
         .map(({ serviceId, role, location }) => {
@@ -75,12 +75,8 @@ export function adminActions(
   ];
 }
 
-function checkOperator(context: CallContext): void {
+function checkMaintainer(context: CallContext): void {
   const account = accountOf(context);
   checkWrite(account);
-  if (!isOperator(account))
-    throw new GrpcError(
-      Status.PERMISSION_DENIED,
-      `"${account.name}" may not start maintenance: its tenants have to be "*"`,
-    );
+  checkOperator(account, 'start maintenance');
 }

@@ -1,7 +1,7 @@
 import { accountOf, checkTenant, isTenant, tenantInHeader, tenantOf } from '@signaldb/access';
 import type { CallContext, FlightDescriptor } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { refuse } from '../http/params.ts';
+import { reject } from '../http/params.ts';
 import type { SessionCookies } from './session-cookies.ts';
 
 /** The only catalog. Its schemas are the tenants. */
@@ -37,7 +37,7 @@ export function checkTicketTenant(context: CallContext, tenant: string): void {
 export function tableInPath(path: readonly string[]): string {
   const table = path.at(-1);
   if (!table || path.length > 3)
-    refuse('a path is the name of a table, or [tenant, table], or [catalog, tenant, table]');
+    reject('a path is the name of a table, or [tenant, table], or [catalog, tenant, table]');
   return table;
 }
 
@@ -50,6 +50,6 @@ function tenantInPath(path: readonly string[]): string | undefined {
       `there is no catalog ${JSON.stringify(path[0]!.slice(0, 80))}; the only one is "${catalogName}"`,
     );
   if (!isTenant(tenant))
-    refuse(`the path names ${JSON.stringify(tenant.slice(0, 80))}, which isn’t a valid tenant name`);
+    reject(`the path names ${JSON.stringify(tenant.slice(0, 80))}, which isn’t a valid tenant name`);
   return tenant;
 }

@@ -1,7 +1,7 @@
 import type { CallContext, FlightEndpoint } from '@signaldb/flight';
 import type { TicketSeal } from '@signaldb/flight-sql';
 import { type Ticket, ticketMessage } from '@signaldb/protocol';
-import { allowsPartial } from '../partial-answers.ts';
+import { allowsPartial } from '../query-call.ts';
 import { checkTicketTenant } from './call-tenant.ts';
 import type { TenantBackend } from './writes.ts';
 

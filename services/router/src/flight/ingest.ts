@@ -7,7 +7,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { createTable, schemaText } from '@signaldb/protocol';
 import { signalTableOf } from '@signaldb/tables';
 import type { Schema } from 'apache-arrow';
-import { refuse } from '../http/params.ts';
+import { reject } from '../http/params.ts';
 import { catalogName } from './call-tenant.ts';
 import { inPieces, readSchema } from './row-batches.ts';
 import { TableWrites } from './table-writes.ts';
@@ -36,7 +36,7 @@ export async function ingest(
 
 function checkTarget({ catalog, schema, table, temporary, transaction }: IngestRequest, tenant: string): void {
   if (signalTableOf(table.toLowerCase()))
-    refuse(`the table "${table}" stores OpenTelemetry data: send its rows through OTLP`);
+    reject(`the table "${table}" stores OpenTelemetry data: send its rows through OTLP`);
   if (catalog && catalog !== catalogName)
     throw new GrpcError(Status.NOT_FOUND, `there is no catalog "${catalog}"; the only one is "${catalogName}"`);
   if (schema && schema !== tenant)
@@ -66,7 +66,7 @@ async function prepareTable(
   if (found !== undefined && ifExists === 'append') return { table: found, isNewTable: false };
   if (found === undefined && ifMissing === 'fail')
     throw new GrpcError(Status.NOT_FOUND, `there is no table "${table}"; the mode create creates it`);
-  if (schema === undefined) refuse(`the table "${table}" can’t be created, because no columns were sent`);
+  if (schema === undefined) reject(`the table "${table}" can’t be created, because no columns were sent`);
   const orReplace = ifExists === 'replace';
   if (await tables.create(createTable, { name: table, schemaIpc: schemaText(schema), primaryKey: [], orReplace }))
     return { table, isNewTable: true };

@@ -13,7 +13,7 @@ import {
 } from '@signaldb/flight';
 import type { QueryPlan } from '@signaldb/flight-sql';
 import { Field, Schema } from 'apache-arrow';
-import { refuse } from '../http/params.ts';
+import { reject } from '../http/params.ts';
 import { announcedSchema } from './announced-schema.ts';
 import { tableInPath } from './call-tenant.ts';
 import { fetchOptions, openTicket, sealedEndpoint, type TenantFlights } from './client-tickets.ts';
@@ -53,7 +53,7 @@ export function plainFlights(flights: TenantFlights): Partial<FlightService> {
   };
   const queryOf = async (sql: string, context: CallContext) => {
     const { schema, announcement } = await describe(source, tenant, sql, context.signal);
-    if (!schema) refuse('the statement returns no rows; to change data, send it with Flight SQL');
+    if (!schema) reject('the statement returns no rows; to change data, send it with Flight SQL');
     return { schema, ...(announcement && { announcement }) };
   };
   const getFlightInfo = async (descriptor: FlightDescriptor, context: CallContext): Promise<FlightInfo> => ({
@@ -99,7 +99,7 @@ export function plainFlights(flights: TenantFlights): Partial<FlightService> {
 
 function statementOf({ path, command }: FlightDescriptor): string {
   if (path) return tableQuery(tableInPath(path));
-  if (!isUtf8(command)) refuse('the command isn’t valid UTF-8: send an SQL statement');
+  if (!isUtf8(command)) reject('the command isn’t valid UTF-8: send an SQL statement');
   return Buffer.from(command).toString('utf8');
 }
 

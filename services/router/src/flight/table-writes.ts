@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { tenantHeader } from '@signaldb/access';
 import type { CallContext } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
@@ -12,7 +11,8 @@ import {
   listTables,
   type TableChanges,
 } from '@signaldb/protocol';
-import { refuse } from '../http/params.ts';
+import { retry } from '@signaldb/runtime/async';
+import { reject } from '../http/params.ts';
 import { pauseMs, type RowWrite, retryMsDefault, writeRows } from './row-writer.ts';
 import { acceptorOf, type TenantBackend } from './writes.ts';
 
@@ -35,12 +35,12 @@ export class TableWrites {
     const given = metadata.get(durabilityHeader) || 'disk';
     const durability =
       durabilityLevels.find((level) => level === given) ??
-      refuse(
+      reject(
         `invalid value ${JSON.stringify(given)} of the header ${durabilityHeader}: use one of ${durabilityLevels.join(', ')}`,
       );
     const idempotencyKey = metadata.get(keyHeader) || randomUUID();
     if (Buffer.byteLength(idempotencyKey) > keyBytesMax)
-      refuse(`the header ${keyHeader} is longer than ${keyBytesMax} bytes`);
+      reject(`the header ${keyHeader} is longer than ${keyBytesMax} bytes`);
     this.#write = { acceptor: acceptorOf(backend), tenant: backend.tenant, durability, idempotencyKey, signal };
   }
 
@@ -82,17 +82,17 @@ export class TableWrites {
    */
   async #act<Request, Result>(action: Action<Request, Result>, request: Request, expected?: Status) {
     const { acceptor, tenant, signal } = this.#write;
-    const until = performance.now() + retryMsDefault;
-    for (let isRepeated = false; ; isRepeated = true) {
+    const call = async (attempt: number) => {
+      const isRepeated = attempt > 1;
       try {
         const [result] = await callAction(acceptor, action, request, { metadata: { [tenantHeader]: tenant }, signal });
         return { result, isRepeated };
       } catch (error) {
-        if (!(error instanceof GrpcError)) throw error;
-        if (error.code === expected) return { error, isRepeated };
-        if (error.code !== Status.UNAVAILABLE || performance.now() > until) throw error;
-        await sleep(pauseMs, undefined, { signal });
+        if (error instanceof GrpcError && error.code === expected) return { error, isRepeated };
+        throw error;
       }
-    }
+    };
+    const when = (error: unknown) => error instanceof GrpcError && error.code === Status.UNAVAILABLE;
+    return retry(call, { when, msMax: retryMsDefault, backoff: { firstMs: pauseMs, maxMs: pauseMs }, signal });
   }
 }

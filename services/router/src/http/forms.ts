@@ -1,7 +1,7 @@
 // Parameters in the body of a POST request, which the APIs of Loki and Prometheus accept beside those in the URL.
 
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { refuse } from './params.ts';
+import { reject } from './params.ts';
 
 /** The size limit of a URL, of a form and of a search by gRPC. A variable with 20,000 names of pods fits. */
 export const parameterBytesMax = 1 << 20;
@@ -18,7 +18,7 @@ export function readMultipart(api: FastifyInstance): void {
   api.addContentTypeParser('multipart/form-data', options, async ({ headers }: FastifyRequest, body: Buffer) => {
     const form = await new Response(body, { headers: { 'content-type': headers['content-type']! } })
       .formData()
-      .catch(() => refuse('invalid multipart form; check the boundary in the header Content-Type'));
+      .catch(() => reject('invalid multipart form; check the boundary in the header Content-Type'));
     const params = new URLSearchParams();
     for (const [name, value] of form) params.append(name, typeof value === 'string' ? value : await value.text());
     return params;

@@ -5,7 +5,7 @@ import { type Access, challenge } from '@signaldb/access';
 import type { RequestMetrics } from '@signaldb/cluster';
 import { GrpcError } from '@signaldb/grpc';
 import { compressResponse } from '@signaldb/runtime';
-import fastify, { type FastifyInstance, type FastifyRequest } from 'fastify';
+import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { acceptBrowserCredentials } from './browser-credentials.ts';
 import { httpError } from './http-status.ts';
 import { admitAccounts } from './request.ts';
@@ -28,8 +28,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   });
   app.setErrorHandler((error, request, reply) => {
     const { status, message } = httpError(error, request.routeOptions.url);
-    reportError(options, request, error, { status, message });
-    if (status === 401) reply.header('www-authenticate', challenge);
+    reportError(options, reply, error, { status, message });
     return sendText(reply, status, message);
   });
   app.setNotFoundHandler((request, reply) =>
@@ -53,13 +52,15 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   return app;
 }
 
-/** Logs an error that isn't the client's. */
+/** Logs an error that isn't the client's, and asks for credentials if they are missing. */
 export function reportError(
   { onError, requests }: Pick<HttpServerOptions, 'onError' | 'requests'>,
-  request: FastifyRequest,
+  reply: FastifyReply,
   error: unknown,
   { status, message }: { readonly status: number; readonly message: string },
 ): void {
+  const { request } = reply;
+  if (status === 401) reply.header('www-authenticate', challenge);
   if (!(error instanceof GrpcError) && status >= 500) onError(error, request.url);
   else if (status >= 500 && status !== 501)
     requests.failed({ route: routeOf(request), status: String(status), reason: message });

@@ -9,7 +9,7 @@ export type QueryString = Readonly<Record<string, string | readonly string[] | u
 export const shown = (text: string): string => JSON.stringify(text.slice(0, 100));
 
 /** Rejects the request with the status 400. */
-export function refuse(message: string): never {
+export function reject(message: string): never {
   throw new GrpcError(Status.INVALID_ARGUMENT, message);
 }
 
@@ -24,7 +24,7 @@ export const reader =
   <T>(parse: (text: string) => T | undefined, expected: string) =>
   (query: QueryString, name: string): T | undefined => {
     const text = one(query, name);
-    return text === undefined ? undefined : (parse(text) ?? refuse(`invalid ${name} ${shown(text)}: ${expected}`));
+    return text === undefined ? undefined : (parse(text) ?? reject(`invalid ${name} ${shown(text)}: ${expected}`));
   };
 
 /** Parses a whole number and checks its limits. */

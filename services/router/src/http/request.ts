@@ -1,5 +1,5 @@
 // What the routes of all HTTP APIs need to know about a request.
-import { type Access, type Account, admitRequest, tenantHeader, tenantOf } from '@signaldb/access';
+import { type Access, type Account, admitRequest, checkWrite, tenantHeader, tenantOf } from '@signaldb/access';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Caller } from '../query-call.ts';
 import { admitInnerRequest } from './inner-requests.ts';
@@ -44,6 +44,9 @@ export const singleTenant = (request: FastifyRequest): string =>
 
 /** The parameters in the URL. */
 export const queryOf = (request: FastifyRequest): QueryString => request.query as QueryString;
+
+/** The hook `onRequest` of a route that changes something. It runs before the body is read. */
+export const forWriters = async (request: FastifyRequest): Promise<void> => checkWrite(accountOf(request));
 
 /** Aborts when the client goes away, so that the work behind the request stops. */
 export function clientGone(reply: FastifyReply): AbortSignal {

@@ -2,7 +2,7 @@ import type { QueryOutcome, Ticket } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { paramsOf } from '../http/forms.ts';
-import { one, type QueryString, refuse } from '../http/params.ts';
+import { one, type QueryString, reject } from '../http/params.ts';
 import { callerOf } from '../http/request.ts';
 import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 
@@ -30,13 +30,12 @@ export class Call extends QueryCall {
 
   /** The name of a label in the path. */
   get name(): string {
-    return (this.request.params as { name: string }).name || refuse('the path lacks the name of a label');
+    return (this.request.params as { name: string }).name || reject('the path lacks the name of a label');
   }
 
   /** Asks a querier. Rejects the request if the result may lack rows, unless the request allows that. */
   async ask(ticket: LogTicket): Promise<readonly RecordBatch[]> {
-    const [tenant, ...otherTenants] = this.tenants;
-    const { batches, outcome } = await this.run({ ...ticket, tenant: tenant!, otherTenants });
+    const { batches, outcome } = await this.run({ ...ticket, ...this.ofTenants });
     this.checkComplete(outcome);
     this.#metrics = outcome.metrics;
     return batches;

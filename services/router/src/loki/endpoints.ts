@@ -14,7 +14,7 @@ import {
 } from '@signaldb/protocol';
 import { QueryError } from '@signaldb/query-kit/errors';
 import type { RecordBatch } from 'apache-arrow';
-import { choice, nowNs, one, refuse, step, time } from '../http/params.ts';
+import { choice, nowNs, one, reject, step, time } from '../http/params.ts';
 import { bodyOf } from '../http/responses.ts';
 import { resultParts } from '../prometheus/result-json.ts';
 import type { Call } from './call.ts';
@@ -51,7 +51,7 @@ async function queryRange(call: Call): Promise<string | Readable> {
 function query(call: Call): Promise<string> {
   const timeNs = time(call.params, 'time') ?? nowNs() + 1_000_000n;
   if (isLogQuery(parseQuery(call.q)))
-    refuse('log queries are not supported as an instant query type, please change your query to a range query type');
+    reject('log queries are not supported as an instant query type, please change your query to a range query type');
   return metrics(call, { start: timeNs, end: timeNs }, 0n);
 }
 
@@ -98,7 +98,7 @@ async function series(call: Call): Promise<string> {
 }
 
 const requiredQuery = ({ q }: Call): string =>
-  q || refuse('the parameter query is missing; send a selector such as {service_name="shop"}');
+  q || reject('the parameter query is missing; send a selector such as {service_name="shop"}');
 
 async function stats(call: Call): Promise<string> {
   const [totals] = await call.askFor(logStatsRows, {
@@ -121,7 +121,7 @@ const volume =
       .split(',')
       .map((name) => name.trim())
       .filter(Boolean);
-    if (targets.length > targetLabelsMax) refuse(`targetLabels has more than ${targetLabelsMax} names; send fewer`);
+    if (targets.length > targetLabelsMax) reject(`targetLabels has more than ${targetLabelsMax} names; send fewer`);
     const batches = await call.ask({
       kind: 'log_volume',
       q: requiredQuery(call),

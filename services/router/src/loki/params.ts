@@ -1,6 +1,6 @@
 // The parameters of Loki's API.
 import { latest, nsPerSecond, stepsMax } from '@signaldb/query-kit/time';
-import { duration, nowNs, one, type QueryString, refuse, shown, step, time, wholeNumber } from '../http/params.ts';
+import { duration, nowNs, one, type QueryString, reject, shown, step, time, wholeNumber } from '../http/params.ts';
 
 export const hourNs = 3600n * nsPerSecond;
 
@@ -16,17 +16,17 @@ export function range(params: QueryString, sinceDefaultNs = hourNs): Range {
   const now = nowNs() + 1_000_000n;
   const end = time(params, 'end') ?? now;
   const start = time(params, 'start') ?? (end < now ? end : now) - (duration(params, 'since') ?? sinceDefaultNs);
-  if (end < start) refuse(`end timestamp must not be before start time: start is ${start} and end is ${end}`);
+  if (end < start) reject(`end timestamp must not be before start time: start is ${start} and end is ${end}`);
   return { start: start < -latest ? -latest : start, end };
 }
 
 /** Reads `step`. By default, a range has about 250 steps of whole seconds. */
 export function stepOf(params: QueryString, { start, end }: Range): bigint {
   const stepNs = step(params, 'step') ?? ((end - start) / nsPerSecond / 250n || 1n) * nsPerSecond;
-  if (stepNs === 0n) refuse('zero or negative query resolution step widths are not accepted. Try a positive integer');
-  if (stepNs > latest / 4n) refuse(`invalid step ${shown(one(params, 'step')!)}: it is too long`);
+  if (stepNs === 0n) reject('zero or negative query resolution step widths are not accepted. Try a positive integer');
+  if (stepNs > latest / 4n) reject(`invalid step ${shown(one(params, 'step')!)}: it is too long`);
   if ((end - start) / stepNs > stepsMax)
-    refuse(
+    reject(
       `exceeded maximum resolution of ${stepsMax.toLocaleString('en')} points per time series. Try increasing the value of the step parameter`,
     );
   return stepNs;
@@ -46,7 +46,7 @@ export const limitOf = (params: QueryString, name: string, otherwise: number): n
 export function lineLimit(params: QueryString, name: string, linesMax: number): number {
   const limit = wholeNumber(params, name, { min: 1, max: 2 ** 32 - 1, default: Math.min(100, linesMax) });
   if (limit <= linesMax) return limit;
-  return refuse(
+  return reject(
     `max entries limit per query exceeded, ${name} > max_entries_limit_per_query (${limit} > ${linesMax}); lower it, or raise the setting router.logLinesMax`,
   );
 }

@@ -9,7 +9,7 @@ import { busyHeader, logEntryRows } from '@signaldb/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { httpError } from '../http/http-status.ts';
-import { refuse, wholeNumber } from '../http/params.ts';
+import { reject, wholeNumber } from '../http/params.ts';
 import { runTicket } from '../querier-pool.ts';
 import type { QueryRouteOptions } from '../query-call.ts';
 import { Call } from './call.ts';
@@ -81,14 +81,14 @@ export class Tails {
     const call = new Call(request, reply, this.#options);
     const { params, q } = call;
     const [tenant, ...others] = call.tenants as [string, ...string[]];
-    if (others.length > 0) refuse('a tail reads one tenant; open one for each');
-    if (!isLogQuery(parseQuery(call.q))) refuse('a tail takes a log query, not a metric query');
+    if (others.length > 0) reject('a tail reads one tenant; open one for each');
+    if (!isLogQuery(parseQuery(call.q))) reject('a tail takes a log query, not a metric query');
     // Loki waits this long for late lines. Here they are sent whenever they arrive.
     wholeNumber(params, 'delay_for', { min: 0, max: 5, default: 0 });
     const limit = lineLimit(params, 'limit', config.logLinesMax);
     const { start } = range({ start: params.start, since: params.since, end: String(2n ** 63n - 1n) });
     if (request.raw.httpVersionMajor > 1 || request.headers.upgrade?.toLowerCase() !== 'websocket')
-      refuse(
+      reject(
         'a tail needs a WebSocket over HTTP/1.1; a proxy in between has to pass the headers Upgrade and Connection',
       );
     if (this.#isClosed) throw new GrpcError(Status.UNAVAILABLE, 'the router is stopping; try again');

@@ -1,6 +1,5 @@
 // The HTTP API of pipelines: docs/process/pipelines.md. The router checks rights, and a runner responds.
 
-import { checkWrite } from '@signaldb/access';
 import type { JoinedService } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {
@@ -13,7 +12,7 @@ import {
 import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
 import { readRawBodies } from '../http/forms.ts';
 import { one } from '../http/params.ts';
-import { accountOf, clientGone, queryOf, singleTenant } from '../http/request.ts';
+import { clientGone, forWriters, queryOf, singleTenant } from '../http/request.ts';
 
 type Verb = PipelineRequest['verb'];
 
@@ -61,13 +60,10 @@ export async function addPipelineApi(api: FastifyInstance, { membership, clients
   await api.register(async (scope) => {
     // The body is the pipeline's file, whatever type the client gives it.
     readRawBodies(scope, 'string');
-    for (const [method, url, verb, right] of routes)
-      scope.route({
-        method,
-        url,
-        onRequest: async (request) => (right === 'write' ? checkWrite(accountOf(request)) : undefined),
-        handler: (request, reply) => respond(verb, request, reply),
-      });
+    for (const [method, url, verb, right] of routes) {
+      const onRequest = right === 'write' ? forWriters : [];
+      scope.route({ method, url, onRequest, handler: (request, reply) => respond(verb, request, reply) });
+    }
   });
 }
 

@@ -17,7 +17,7 @@ import { QueryError } from '@signaldb/query-kit/errors';
 import type { RecordBatch } from 'apache-arrow';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { paramsOf } from '../http/forms.ts';
-import { one, refuse } from '../http/params.ts';
+import { one, reject } from '../http/params.ts';
 import { callerOf, singleTenant } from '../http/request.ts';
 import { bodyOf } from '../http/responses.ts';
 import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
@@ -36,12 +36,6 @@ class Call extends QueryCall {
     super(options, callerOf(reply));
     this.params = paramsOf(request);
     this.request = request;
-  }
-
-  /** The tenants, as a ticket names them. */
-  get ofTenants(): { readonly tenant: string; readonly otherTenants?: string[] } {
-    const [tenant, ...otherTenants] = this.tenants as [string, ...string[]];
-    return otherTenants.length > 0 ? { tenant, otherTenants } : { tenant };
   }
 
   /** Returns the rows of a complete result. */
@@ -112,7 +106,7 @@ const endpoints = {
 
   async series(call) {
     const { listing } = call;
-    if (listing.match.length === 0) refuse('no match[] parameter provided; send a selector such as match[]=up');
+    if (listing.match.length === 0) reject('no match[] parameter provided; send a selector such as match[]=up');
     const rows = await call.rows({ kind: 'metric_series', ...listing }, metricSeriesRows);
     const labelsJson = labelsWriter();
     return listParts(rows, ({ labels }) => labelsJson(labels));
@@ -121,7 +115,7 @@ const endpoints = {
   labels: async (call) => texts(await call.rows({ kind: 'metric_labels', ...call.listing }, metricLabelRows)),
 
   async 'label/:name/values'(call) {
-    const label = unescapeName((call.request.params as { name: string }).name) || refuse('the label name is empty');
+    const label = unescapeName((call.request.params as { name: string }).name) || reject('the label name is empty');
     return texts(await call.rows({ kind: 'metric_label_values', ...call.listing, label }, metricLabelRows));
   },
 

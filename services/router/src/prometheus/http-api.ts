@@ -1,6 +1,5 @@
 // Prometheus' HTTP API: https://prometheus.io/docs/prometheus/latest/querying/api/
 
-import { challenge } from '@signaldb/access';
 import type { FastifyInstance } from 'fastify';
 import { readForms } from '../http/forms.ts';
 import { type HttpServerOptions, reportError } from '../http/http-server.ts';
@@ -8,7 +7,7 @@ import { httpError } from '../http/http-status.ts';
 import { buildInfo, noEndpoint, sendText } from '../http/responses.ts';
 import type { QueryRouteOptions } from '../query-call.ts';
 import type { RulesApiOptions } from '../rules/call.ts';
-import { stateHandler } from '../rules/http-api.ts';
+import { stateHandlers } from '../rules/http-api.ts';
 import type { EndpointName } from './endpoints.ts';
 
 export interface PrometheusApiOptions extends QueryRouteOptions, Pick<HttpServerOptions, 'requests' | 'onError'> {
@@ -19,7 +18,7 @@ export interface PrometheusApiOptions extends QueryRouteOptions, Pick<HttpServer
 }
 
 /** Clients enable features by Prometheus' version. This is the one whose language and API the router supports. */
-const prometheusVersion = '3.14.0';
+const prometheusVersion = '3.16.0';
 
 const paths: readonly EndpointName[] = [
   ...(['query', 'query_range', 'series', 'labels', 'label/:name/values', 'metadata'] as const),
@@ -59,11 +58,10 @@ export function addQueryRoutes(
   options: Pick<PrometheusApiOptions, 'config' | 'source' | 'requests' | 'onError'>,
 ): void {
   readForms(api);
-  api.setErrorHandler((error, request, reply) => {
+  api.setErrorHandler((error, _, reply) => {
     const { status: usual, message } = httpError(error, '/prometheus/api/v1');
     const [status, errorType] = errorKinds[usual] ?? [usual, usual < 500 ? 'bad_data' : 'internal'];
-    reportError(options, request, error, { status, message });
-    if (status === 401) reply.header('www-authenticate', challenge);
+    reportError(options, reply, error, { status, message });
     return reply.code(status).send({ status: 'error', errorType, error: message });
   });
   api.setNotFoundHandler((request, reply) => {
@@ -88,7 +86,7 @@ export function addQueryRoutes(
 function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
   addQueryRoutes(api, options);
   for (const what of ['rules', 'alerts', 'alertmanagers'] as const)
-    api.route({ method, url: `/${what}`, handler: stateHandler(what, options.rules) });
+    api.route({ method, url: `/${what}`, handler: stateHandlers(options.rules)(what) });
   // Grafana edits the rules of a server that has this feature, through Mimir's API.
   const data = { ...buildInfo(prometheusVersion, options.version), features: { ruler_config_api: 'true' } };
   api.route({ method, url: '/status/buildinfo', handler: async () => ({ status: 'success', data }) });

@@ -1,9 +1,9 @@
 // The parameters of Prometheus' API. Errors begin as its own do, with the name of the parameter.
 import { latest, nsPerMs, parseDurationMs, parseSeconds, parseTime } from '@signaldb/query-kit/time';
-import { one, type QueryString, refuse, shown } from '../http/params.ts';
+import { one, type QueryString, reject, shown } from '../http/params.ts';
 
 /** Rejects a request with the status 400. */
-export const invalid = (name: string, reason: string): never => refuse(`invalid parameter "${name}": ${reason}`);
+export const invalid = (name: string, reason: string): never => reject(`invalid parameter "${name}": ${reason}`);
 
 const reader =
   (parse: (text: string) => number | undefined, problem: (value: string) => string) =>

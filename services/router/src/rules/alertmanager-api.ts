@@ -12,7 +12,7 @@ import {
 import { parseDurationMs } from '@signaldb/query-kit/time';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { refuse } from '../http/params.ts';
+import { reject } from '../http/params.ts';
 import { accountOf, clientGone, singleTenant } from '../http/request.ts';
 import type { RulesApiOptions } from './call.ts';
 
@@ -70,15 +70,15 @@ function scopeOf(request: FastifyRequest) {
 }
 
 function silenceInBody({ body = '' }: FastifyRequest): z.output<typeof newSilence> {
-  if ((body as Buffer).length > silenceBytesMax) refuse(`a silence may have at most ${silenceBytesMax} bytes`);
+  if ((body as Buffer).length > silenceBytesMax) reject(`a silence may have at most ${silenceBytesMax} bytes`);
   let json: unknown;
   try {
     json = JSON.parse(String(body));
   } catch {
-    refuse('the body must be JSON, such as {"matchers": [{"name": "job", "value": "shop"}], "duration": "2h"}');
+    reject('the body must be JSON, such as {"matchers": [{"name": "job", "value": "shop"}], "duration": "2h"}');
   }
   const { data, error } = newSilence.safeParse(json);
-  return data ?? refuse(`invalid silence: ${[...error.issues[0]!.path, error.issues[0]!.message].join(': ')}`);
+  return data ?? reject(`invalid silence: ${[...error.issues[0]!.path, error.issues[0]!.message].join(': ')}`);
 }
 
 export async function create(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
@@ -86,15 +86,15 @@ export async function create(request: FastifyRequest, reply: FastifyReply, optio
   const equalities = matchers.filter(({ isEqual, isRegex }) => isEqual && !isRegex);
   for (const [name, same] of Map.groupBy(equalities, ({ name }) => name))
     if (same.some(({ value }) => value !== same[0]!.value))
-      refuse(`no alert has two values of ${JSON.stringify(name)}; for either of them, use a regular expression: a|b`);
-  if ((endsAt === undefined) === (duration === undefined)) refuse('a silence needs either "endsAt" or "duration"');
+      reject(`no alert has two values of ${JSON.stringify(name)}; for either of them, use a regular expression: a|b`);
+  if ((endsAt === undefined) === (duration === undefined)) reject('a silence needs either "endsAt" or "duration"');
   const startsAtMs = startsAt && Date.parse(startsAt) > Date.now() ? Date.parse(startsAt) : undefined;
   const fromMs = startsAtMs ?? Date.now();
   const lengthMs = endsAt
     ? Date.parse(endsAt) - fromMs
-    : (parseDurationMs(duration!) ?? refuse('the duration must be such as 30m, 2h or 1d12h'));
+    : (parseDurationMs(duration!) ?? reject('the duration must be such as 30m, 2h or 1d12h'));
   if (!(lengthMs > 0 && lengthMs <= durationMsMax))
-    refuse('a silence must end in the future, after its start, and within 10 years');
+    reject('a silence must end in the future, after its start, and within 10 years');
   const silence = { matchers, startsAtMs, endsAtMs: fromMs + lengthMs, comment, createdBy: accountOf(request).name };
   const { items, warnings } = await askRunner({ kind: 'create', ...scopeOf(request), ...silence }, reply, options);
   return { id: items[0], warnings };

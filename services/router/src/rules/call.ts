@@ -1,10 +1,10 @@
 import type { ControlPlane, JoinedService } from '@signaldb/cluster';
-import { type GrpcError, Status } from '@signaldb/grpc';
-import { describeStatement, type RuleGroupRecord, type RuleGroupsChange } from '@signaldb/protocol';
+import type { GrpcError } from '@signaldb/grpc';
+import { describeStatement, type RuleGroupRecord } from '@signaldb/protocol';
 import { type GroupDefinition, RuleFileError, readRuleGroup } from '@signaldb/rules';
 import { decodeText, InputError } from '@signaldb/runtime';
 import type { FastifyRequest } from 'fastify';
-import { refuse } from '../http/params.ts';
+import { reject } from '../http/params.ts';
 import { singleTenant } from '../http/request.ts';
 import { type QuerierSource, runAction } from '../querier-pool.ts';
 
@@ -20,10 +20,7 @@ const compare = (a: string, b: string) => (a < b ? -1 : Number(a > b));
 
 /** The tenant's groups, sorted by namespace and name. */
 export async function groupsOf(request: FastifyRequest, { controlPlane }: RulesApiOptions): Promise<RuleGroupRecord[]> {
-  const groups = await controlPlane.rules.list(singleTenant(request)).catch((error: GrpcError) => {
-    if (error.code === Status.UNIMPLEMENTED) return []; // The control plane has an earlier version.
-    throw error;
-  });
+  const groups = await controlPlane.rules.list(singleTenant(request));
   return groups.toSorted(
     (a, b) => compare(a.namespace, b.namespace) || compare(a.name, b.name) || compare(a.source, b.source),
   );
@@ -34,14 +31,14 @@ export function readBody<T>(request: FastifyRequest, read: (text: string) => T):
   try {
     return read(decodeText((request.body as Buffer | undefined) ?? Buffer.alloc(0)));
   } catch (error) {
-    if (error instanceof InputError) refuse(`line ${error.line}: ${error.message}`);
-    if (error instanceof RuleFileError) refuse(error.message);
+    if (error instanceof InputError) reject(`line ${error.line}: ${error.message}`);
+    if (error instanceof RuleFileError) reject(error.message);
     throw error;
   }
 }
 
 export const groupInBody = (request: FastifyRequest, options?: Parameters<typeof readRuleGroup>[1]): GroupDefinition =>
-  readBody(request, (text) => readRuleGroup(text, options)) ?? refuse('the body is empty; send a rule group as YAML');
+  readBody(request, (text) => readRuleGroup(text, options)) ?? reject('the body is empty; send a rule group as YAML');
 
 const sqlCheckMsMax = 10_000;
 const neverRuns = /syntax error|parser error|only queries|one statement at a time/i;
@@ -55,16 +52,7 @@ export async function checkSql(definitions: readonly GroupDefinition[], tenant: 
         ([found]) => (found?.schema ? undefined : 'it must be a query that changes nothing'),
         ({ details = '' }: GrpcError) => (neverRuns.test(details) ? details : undefined),
       );
-      if (problem) refuse(`invalid SQL in the rule ${JSON.stringify(alert ?? record)}: ${problem}`);
+      if (problem) reject(`invalid SQL in the rule ${JSON.stringify(alert ?? record)}: ${problem}`);
     }
   }
-}
-
-export function entryOf(
-  source: string,
-  namespace: string,
-  definition: GroupDefinition,
-): RuleGroupsChange['put'][number] {
-  const { written, languages } = definition;
-  return { source, namespace, name: written.name, definition: JSON.stringify(definition), rules: languages.length };
 }

@@ -1,13 +1,15 @@
 // The routes of rules: docs/process/rules.md. Their handlers are loaded with the first request, because they need all parsers.
 
-import { checkWrite } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
 import { readRawBodies } from '../http/forms.ts';
-import { accountOf } from '../http/request.ts';
+import { reject } from '../http/params.ts';
+import { forWriters } from '../http/request.ts';
 import type { RulesApiOptions } from './call.ts';
 
 type Handler = (request: FastifyRequest, reply: FastifyReply) => Promise<unknown>;
+
+type Endpoint<Options> = (request: FastifyRequest, reply: FastifyReply, options: Options) => Promise<unknown>;
 
 const bodyBytesMax = 1 << 20;
 
@@ -19,11 +21,15 @@ const rulerApis = [
   ['/api/prom/rules', 'loki'],
 ] as const;
 
-/** Returns the `data` of Prometheus' `/api/v1/rules`, `/alerts` or `/alertmanagers`, with warnings. */
-export const stateHandler =
-  (what: 'rules' | 'alerts' | 'alertmanagers', options: RulesApiOptions): Handler =>
+/** The handlers of a module by their names. The module is loaded by the first request. */
+const handlersOf =
+  <Options, Name extends string>(load: () => Promise<Record<Name, Endpoint<Options>>>, options: Options) =>
+  (name: Name): Handler =>
   async (request, reply) =>
-    (await import('./state-api.ts'))[what](request, reply, options);
+    (await load())[name](request, reply, options);
+
+/** Prometheus' `/api/v1/rules`, `/alerts` and `/alertmanagers`. */
+export const stateHandlers = (options: RulesApiOptions) => handlersOf(() => import('./state-api.ts'), options);
 
 /** Adds the ruler APIs of Mimir and Loki, and SignalDB's own. */
 export async function addRulesApi(app: FastifyInstance, options: RulesApiOptions): Promise<void> {
@@ -31,43 +37,28 @@ export async function addRulesApi(app: FastifyInstance, options: RulesApiOptions
     readRawBodies(api, 'buffer', bodyBytesMax);
     api.setErrorHandler((error) => {
       if ((error as { statusCode?: number }).statusCode === 413)
-        throw new GrpcError(Status.INVALID_ARGUMENT, `the rules have more than ${bodyBytesMax} bytes; split them`);
-      if (error instanceof GrpcError && error.code === Status.FAILED_PRECONDITION)
-        throw new GrpcError(Status.INVALID_ARGUMENT, error.details);
+        reject(`the rules have more than ${bodyBytesMax} bytes; split them`);
+      if (error instanceof GrpcError && error.code === Status.FAILED_PRECONDITION) reject(error.details);
       throw error;
     });
     const route = (method: HTTPMethods, url: string, handler: Handler, isChange = method !== 'GET') =>
-      api.route({
-        method,
-        url,
-        handler,
-        onRequest: async (request) => (isChange ? checkWrite(accountOf(request)) : undefined),
-      });
+      api.route({ method, url, handler, onRequest: isChange ? forWriters : [] });
 
     for (const [base, source] of rulerApis) {
-      const ruler =
-        (name: 'read' | 'store' | 'remove'): Handler =>
-        async (request, reply) =>
-          (await import('./ruler-api.ts'))[name](request, reply, { ...options, groupSource: source });
+      const ruler = handlersOf(() => import('./ruler-api.ts'), { ...options, groupSource: source });
       for (const path of ['', '/', '/:namespace', '/:namespace/:group']) route('GET', base + path, ruler('read'));
       route('POST', `${base}/:namespace`, ruler('store'));
       for (const path of ['/:namespace', '/:namespace/:group']) route('DELETE', base + path, ruler('remove'));
     }
 
-    const own =
-      (name: 'list' | 'load' | 'store' | 'remove' | 'preview'): Handler =>
-      async (request, reply) =>
-        (await import('./own-api.ts'))[name](request, reply, options);
+    const own = handlersOf(() => import('./own-api.ts'), options);
     route('GET', '/api/rules', own('list'));
     route('POST', '/api/rules', own('load'));
     route('POST', '/api/rules/:namespace', own('store'));
     for (const path of ['/:namespace', '/:namespace/:group']) route('DELETE', `/api/rules${path}`, own('remove'));
     route('POST', '/api/rule-preview', own('preview'), false);
 
-    const alertmanager =
-      (name: 'deliveries' | 'list' | 'create' | 'end'): Handler =>
-      async (request, reply) =>
-        (await import('./alertmanager-api.ts'))[name](request, reply, options);
+    const alertmanager = handlersOf(() => import('./alertmanager-api.ts'), options);
     route('GET', '/api/alert-deliveries', alertmanager('deliveries'));
     route('GET', '/api/silences', alertmanager('list'));
     route('POST', '/api/silences', alertmanager('create'));

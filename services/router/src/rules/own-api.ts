@@ -1,12 +1,12 @@
 // SignalDB's own API of rules, for its commands and its console. It takes whole files, and all four languages.
 import { GrpcError, Status } from '@signaldb/grpc';
 import { callAction, evaluatesRules, previewRule } from '@signaldb/protocol';
-import { type GroupDefinition, parseDefinition, readRules } from '@signaldb/rules';
+import { entryOf, type GroupDefinition, parseDefinition, readRules } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { one, refuse } from '../http/params.ts';
+import { one, reject } from '../http/params.ts';
 import { clientGone, queryOf, singleTenant } from '../http/request.ts';
 import { sendText } from '../http/responses.ts';
-import { checkSql, entryOf, groupInBody, groupsOf, namesIn, type RulesApiOptions, readBody } from './call.ts';
+import { checkSql, groupInBody, groupsOf, namesIn, type RulesApiOptions, readBody } from './call.ts';
 
 const editableSources = ['prometheus', 'loki', 'signaldb'];
 const previewMsMax = 120_000;
@@ -37,10 +37,10 @@ export async function load(request: FastifyRequest, _: FastifyReply, options: Ru
   const groups = readBody(request, (text) => readRules(text));
   for (const { definition, line, namespace = one(queryOf(request), 'namespace'), tenant: named = tenant } of groups) {
     if (named !== tenant)
-      refuse(`line ${line}: the group names the tenant ${JSON.stringify(named)}, but the request is for "${tenant}"`);
-    put.push(entryOf(sourceOf(definition), namespace || refuse('the parameter "namespace" is missing'), definition));
+      reject(`line ${line}: the group names the tenant ${JSON.stringify(named)}, but the request is for "${tenant}"`);
+    put.push(entryOf(sourceOf(definition), namespace || reject('the parameter "namespace" is missing'), definition));
   }
-  if (put.length === 0) refuse('the file has no groups. To remove rules, delete their namespace');
+  if (put.length === 0) reject('the file has no groups. To remove rules, delete their namespace');
   await checkSql(
     groups.map(({ definition }) => definition),
     tenant,
@@ -73,7 +73,7 @@ export async function remove(request: FastifyRequest, reply: FastifyReply, optio
     (found) => found.namespace === namespace && found.name === (group ?? found.name),
   );
   if (other)
-    refuse(`these rules come from ${other.source === 'file' ? 'rules.files' : other.source}; remove them there`);
+    reject(`these rules come from ${other.source === 'file' ? 'rules.files' : other.source}; remove them there`);
   return sendText(reply, 404, group === undefined ? 'there is no such namespace' : 'there is no such group');
 }
 
@@ -81,15 +81,15 @@ export async function remove(request: FastifyRequest, reply: FastifyReply, optio
 export async function preview(request: FastifyRequest, reply: FastifyReply, { cluster }: RulesApiOptions) {
   const [tenant, definition] = [singleTenant(request), groupInBody(request, previewLimits)];
   const { rules } = definition.written;
-  if (rules.length !== 1 || !rules[0]!.alert) refuse('a preview needs a group with exactly one rule, an alerting one');
+  if (rules.length !== 1 || !rules[0]!.alert) reject('a preview needs a group with exactly one rule, an alerting one');
   const timeMs = (name: string, otherwise: number) => {
     const text = one(queryOf(request), name);
     const ms = !text ? otherwise : /^[\d.]+$/.test(text) ? Math.round(Number(text) * 1000) : Date.parse(text);
-    return ms >= 0 && ms < 4e12 ? ms : refuse(`"${name}" must be a Unix time in seconds, or an RFC 3339 time`);
+    return ms >= 0 && ms < 4e12 ? ms : reject(`"${name}" must be a Unix time in seconds, or an RFC 3339 time`);
   };
   const endMs = timeMs('end', Date.now());
   const startMs = timeMs('start', Math.max(0, endMs - 3_600_000));
-  if (startMs > endMs) refuse('"start" must not be after "end"');
+  if (startMs > endMs) reject('"start" must not be after "end"');
   const runner = cluster.membership.services('runner').find(evaluatesRules);
   if (!runner) throw new GrpcError(Status.UNAVAILABLE, 'no runner is available; see the setting runner.enabled');
   const asked = { tenant, definition: JSON.stringify(definition), startMs, endMs };

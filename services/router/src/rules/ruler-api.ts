@@ -1,13 +1,13 @@
 // The ruler APIs of Mimir and Loki, which Grafana's editor, mimirtool, lokitool and Alloy use.
 // https://grafana.com/docs/mimir/latest/references/http-api/#ruler
-import { parseDefinition } from '@signaldb/rules';
+import { entryOf, parseDefinition } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { stringify } from 'yaml';
 import { tables } from '../flight/querier-sql.ts';
-import { refuse } from '../http/params.ts';
+import { reject } from '../http/params.ts';
 import { clientGone, singleTenant } from '../http/request.ts';
 import { sendText } from '../http/responses.ts';
-import { checkSql, entryOf, groupInBody, groupsOf, namesIn, type RulesApiOptions } from './call.ts';
+import { checkSql, groupInBody, groupsOf, namesIn, type RulesApiOptions } from './call.ts';
 
 interface RulerOptions extends RulesApiOptions {
   /** Each API shows only the groups that were stored for it. */
@@ -48,7 +48,7 @@ async function checkFakeTenant(request: FastifyRequest, reply: FastifyReply, opt
   if ((await groupsOf(request, options)).length > 0) return;
   const found = await tables(options.source, 'fake', clientGone(reply)).catch(() => undefined);
   if (found?.every(({ rows }) => rows <= 0))
-    refuse(
+    reject(
       'the tenant "fake" has no data, so its rules would never fire. Data without a tenant is in "default": use --id=default. If your agents send "fake", load the rules after their first data',
     );
 }

@@ -5,7 +5,7 @@ import { callAction, evaluatesRules, type LiveRuleGroup, ruleGroupId, ruleStates
 import { parseSelectors } from '@signaldb/query-kit/syntax';
 import { alertsJson, decodeState, groupJson, groupOf, parseDefinition, type Rule, ruleJson } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { refuse } from '../http/params.ts';
+import { reject } from '../http/params.ts';
 import { clientGone, singleTenant } from '../http/request.ts';
 import { groupsOf, type RulesApiOptions } from './call.ts';
 
@@ -18,7 +18,7 @@ async function statesOf(request: FastifyRequest, reply: FastifyReply, options: R
   const { membership, clients } = options.cluster;
   const kind = request.headers[kindHeader];
   if (kind !== undefined && kind !== 'prometheus' && kind !== 'loki')
-    refuse(`${kindHeader} must be prometheus or loki`);
+    reject(`${kindHeader} must be prometheus or loki`);
   const records = await groupsOf(request, options);
   const runners = records.length > 0 ? membership.services('runner').filter(evaluatesRules) : [];
   const limits = { signal: clientGone(reply), timeoutMs: runnerMsMax };
@@ -49,20 +49,20 @@ function selectorsOf(texts: readonly string[]): (readonly Matcher[])[] {
   try {
     return parseSelectors(texts, parseSelector);
   } catch (error) {
-    return refuse(`invalid parameter "match[]": ${(error as Error).message}`);
+    return reject(`invalid parameter "match[]": ${(error as Error).message}`);
   }
 }
 
 function filtersOf(request: FastifyRequest) {
   const params = new URLSearchParams(`${request.url.replace(/^[^?]*\??/, '')}&${request.body ?? ''}`);
   const type = params.get('type')?.toLowerCase() || undefined;
-  if (type && type !== 'alert' && type !== 'record') refuse('invalid parameter "type": it must be alert or record');
+  if (type && type !== 'alert' && type !== 'record') reject('invalid parameter "type": it must be alert or record');
   const excludes = params.get('exclude_alerts') || 'false';
   if (!/^(?:[01tf]|true|false)$/i.test(excludes))
-    refuse('invalid parameter "exclude_alerts": it must be true or false');
+    reject('invalid parameter "exclude_alerts": it must be true or false');
   const [limit, token] = [params.get('group_limit') || undefined, params.get('group_next_token') || undefined];
-  if (limit !== undefined && !/^[1-9]\d*$/.test(limit)) refuse('invalid parameter "group_limit": it must be 1 or more');
-  if (token && !limit) refuse('invalid parameter "group_next_token": it needs "group_limit"');
+  if (limit !== undefined && !/^[1-9]\d*$/.test(limit)) reject('invalid parameter "group_limit": it must be 1 or more');
+  if (token && !limit) reject('invalid parameter "group_next_token": it needs "group_limit"');
   const selectors = selectorsOf(params.getAll('match[]'));
   const wanted = new Map(['rule_name[]', 'rule_group[]', 'file[]'].map((name) => [name, new Set(params.getAll(name))]));
   const allows = (name: string, value: string) => wanted.get(name)!.size === 0 || wanted.get(name)!.has(value);
@@ -88,7 +88,7 @@ export async function rules(request: FastifyRequest, reply: FastifyReply, option
     }))
     .filter((one) => one.rules.length > 0);
   const from = filters.token ? listed.findIndex(({ token }) => token === filters.token) : 0;
-  if (from < 0) refuse('invalid parameter "group_next_token": its group is gone; start again without it');
+  if (from < 0) reject('invalid parameter "group_next_token": its group is gone; start again without it');
   const page = listed.slice(from, from + filters.limit).map(({ record, group, state, rules }) => ({
     ...groupJson(group, state),
     file: record.namespace,

@@ -12,10 +12,10 @@ import { describe, rowsOf, sqlTicket } from '../flight/querier-sql.ts';
 import { update } from '../flight/updates.ts';
 import type { TenantBackend } from '../flight/writes.ts';
 import { readMultipart, readRawBodies } from '../http/forms.ts';
-import { flag, one, refuse, shown } from '../http/params.ts';
+import { flag, one, reject, shown } from '../http/params.ts';
 import { accountOf, clientGone, queryOf, singleTenant } from '../http/request.ts';
-import { allowsPartial } from '../partial-answers.ts';
 import type { QuerierSource } from '../querier-pool.ts';
+import { allowsPartial } from '../query-call.ts';
 import type { Chunks, formats } from './result-formats.ts';
 
 type SqlApiOptions = Omit<TenantBackend, 'tenant'>;
@@ -76,7 +76,7 @@ function formatOf(request: FastifyRequest, known: typeof formats): (typeof forma
   const name = one(queryOf(request), 'format');
   if (name === undefined)
     return Object.values(known).find(({ mediaType }) => request.headers.accept?.includes(mediaType)) ?? known.json;
-  if (!Object.hasOwn(known, name)) refuse(`invalid format ${shown(name)}: one of ${Object.keys(known).join(', ')}`);
+  if (!Object.hasOwn(known, name)) reject(`invalid format ${shown(name)}: one of ${Object.keys(known).join(', ')}`);
   return known[name as keyof typeof formats];
 }
 
@@ -88,16 +88,16 @@ function statementOf({ body }: FastifyRequest): string {
   else if (/^(sql|query)=/.test(text)) fields = Object.fromEntries(new URLSearchParams(text));
   else if (text.startsWith('{')) {
     if (hasMoreValues(Buffer.from(text), jsonValuesMax))
-      refuse(`the JSON in the body has more than ${jsonValuesMax} values; expected {"sql": "SELECT 1"}`);
+      reject(`the JSON in the body has more than ${jsonValuesMax} values; expected {"sql": "SELECT 1"}`);
     try {
       fields = JSON.parse(text);
     } catch (error) {
-      refuse(`invalid JSON in the body: ${(error as Error).message}`);
+      reject(`invalid JSON in the body: ${(error as Error).message}`);
     }
   }
   const sql = fields.sql ?? fields.query;
   if (typeof sql === 'string' && sql !== '') return sql;
-  return refuse('the request has no statement: send it as the body, or as JSON such as {"sql": "SELECT 1"}');
+  return reject('the request has no statement: send it as the body, or as JSON such as {"sql": "SELECT 1"}');
 }
 
 async function run(options: SqlApiOptions, request: FastifyRequest, signal: AbortSignal): Promise<QueryResult> {

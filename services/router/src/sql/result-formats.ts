@@ -6,7 +6,7 @@ import type { QueryResult } from '@signaldb/flight-sql';
 import { type JsonOfRow, jsonOfColumn } from '@signaldb/protocol';
 import { disposable } from '@signaldb/runtime/async';
 import { DataType, type RecordBatch, type Schema } from 'apache-arrow';
-import { refuse } from '../http/params.ts';
+import { reject } from '../http/params.ts';
 
 export type Chunks = AsyncGenerator<string | Uint8Array>;
 
@@ -36,7 +36,7 @@ async function* lines(batches: QueryResult['batches'], line: (columns: JsonOfRow
   const spend = (chars: number) => {
     rowChars += chars;
     if (rowChars > rowCharsMax)
-      refuse(`a row has more than ${rowCharsMax >> 20} MiB as text. Shorten its values, or use the format arrow`);
+      reject(`a row has more than ${rowCharsMax >> 20} MiB as text. Shorten its values, or use the format arrow`);
   };
   for await (const { schema, data, numRows } of batches) {
     const textOf = line(data.children.map((column, i) => jsonOfColumn(column, schema.fields[i]!, spend)));
@@ -104,22 +104,23 @@ async function* arrow({ schema, batches }: QueryResult): Chunks {
 
 async function* parquet({ schema, batches }: QueryResult): Chunks {
   const { createEncoder, ParquetError } = await import('@signaldb/parquet');
-  const reject = (reason: string) =>
-    refuse(`cannot write Parquet: ${reason}. Change the query, or use the format arrow`);
-  if (uniqueNames(schema).some((name, i) => name !== schema.fields[i]!.name)) reject('two columns have the same name');
+  const cannotWrite = (reason: string) =>
+    reject(`cannot write Parquet: ${reason}. Change the query, or use the format arrow`);
+  if (uniqueNames(schema).some((name, i) => name !== schema.fields[i]!.name))
+    cannotWrite('two columns have the same name');
   const all: RecordBatch[] = [];
   let bytes = 0;
   for await (const batch of batches) {
     bytes += batch.data.byteLength;
-    if (bytes > parquetBytesMax) reject(`the rows have more than ${parquetBytesMax >> 20} MiB`);
+    if (bytes > parquetBytesMax) cannotWrite(`the rows have more than ${parquetBytesMax >> 20} MiB`);
     all.push(batch);
   }
   await using encoder = disposable(createEncoder({ workers: 0 }));
   try {
     const [file] = await encoder.encode(all, { schema });
-    if (!file) return reject('the result has no rows');
+    if (!file) return cannotWrite('the result has no rows');
     yield file.bytes;
   } catch (error) {
-    throw error instanceof ParquetError ? reject(error.message) : error;
+    throw error instanceof ParquetError ? cannotWrite(error.message) : error;
   }
 }

@@ -1,5 +1,5 @@
 import { ParseError } from '@signaldb/query-kit/errors';
-import { refuse } from '../http/params.ts';
+import { reject } from '../http/params.ts';
 
 /**
  * Parses a query, so that an invalid one is refused before a querier is asked.
@@ -9,7 +9,7 @@ export function checkTraceQL<T>(parse: () => T): T {
   try {
     return parse();
   } catch (error) {
-    if (error instanceof ParseError) refuse(`invalid TraceQL query: ${error.message}`);
+    if (error instanceof ParseError) reject(`invalid TraceQL query: ${error.message}`);
     throw error;
   }
 }

@@ -4,7 +4,7 @@ import { type KeyValueJson, metricsRows } from '@signaldb/protocol';
 import { nsPerMs, nsPerSecond, stepsMax } from '@signaldb/query-kit/time';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
-import { nowNs, refuse } from '../http/params.ts';
+import { nowNs, reject } from '../http/params.ts';
 import type { QueryCall } from '../query-call.ts';
 import { checkTraceQL } from './check-traceql.ts';
 import { checkRange } from './params.ts';
@@ -58,7 +58,7 @@ export async function queryRange(call: QueryCall, query: MetricsQuery): Promise<
   // The steps around a single moment still have a length.
   if (start !== end || step === undefined) checkRange({ start, end });
   if ((end - start) / stepNs >= stepsMax)
-    refuse(
+    reject(
       `the step is too short: a series can have at most ${stepsMax} samples, so for this range of times it must be at least ${(end - start) / nsPerSecond / BigInt(stepsMax) + 1n}s`,
     );
   const { exemplarsMax = query.exemplars || exemplarsDefault } = checkTraceQL(() => parseMetricsQuery(query.q));
@@ -80,10 +80,8 @@ async function evaluate(
   steps: { start: bigint; end: bigint; step?: bigint | undefined; exemplars: number },
 ): Promise<TempoResult<SeriesList>> {
   // A querier measures all tenants together, since averages and quantiles can't be calculated from those of each.
-  const [tenant, ...others] = call.tenants as [string, ...string[]];
-  const otherTenants = others.length > 0 ? others : undefined;
   const limit = call.config.seriesMax;
-  const { batches, outcome } = await call.run({ kind: 'metrics', tenant, otherTenants, q, ...steps, limit });
+  const { batches, outcome } = await call.run({ kind: 'metrics', ...call.ofTenants, q, ...steps, limit });
   call.checkComplete(outcome);
   const list = firstSeries(
     batches.flatMap((batch) => seriesOf(batch, q)),

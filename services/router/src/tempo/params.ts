@@ -1,6 +1,6 @@
 // Parses the parameters of the Tempo API. Errors name the parameter and the values that it accepts.
 import { nsPerSecond, parseTime } from '@signaldb/query-kit/time';
-import { one, type QueryString, reader, refuse, shown } from '../http/params.ts';
+import { one, type QueryString, reader, reject, shown } from '../http/params.ts';
 
 /** A range of Unix times in nanoseconds, as tickets have it. */
 export interface SpanTimes {
@@ -19,7 +19,7 @@ export const timeRange = (query: QueryString, check = checkRange): SpanTimes =>
 export function checkRange(range: SpanTimes): SpanTimes {
   const { start, end } = range;
   if (start === undefined || end === undefined || start < end) return range;
-  return refuse(`start (${start / nsPerSecond}) has to be before end (${end / nsPerSecond})`);
+  return reject(`start (${start / nsPerSecond}) has to be before end (${end / nsPerSecond})`);
 }
 
 /** Like `checkRange`, but the range may be a single moment, as for Tempo's tags. */
@@ -27,7 +27,7 @@ export const checkTagRange = (range: SpanTimes): SpanTimes => (range.start === r
 
 /** A trace id of 1 to 32 hex digits, padded to 32 in lower case. */
 export function traceId(text: string): string {
-  if (!/^[0-9a-fA-F]{1,32}$/.test(text)) refuse(`invalid trace id ${shown(text)}: 1 to 32 hex digits`);
+  if (!/^[0-9a-fA-F]{1,32}$/.test(text)) reject(`invalid trace id ${shown(text)}: 1 to 32 hex digits`);
   return text.toLowerCase().padStart(32, '0');
 }
 
@@ -42,12 +42,12 @@ export function logfmt(text: string): Record<string, string> {
     const start = name.end + (hasValue ? 1 : 0);
     const value = isQuoted ? quotedAt(text, start) : wordAt(text, start, hasValue ? /[^\s"]*/y : /(?:)/y);
     if (name.text === '' || value === undefined || !/^\s?$/.test(text.charAt(value.end)))
-      return refuse(`invalid tags at character ${offset + 1}: logfmt such as service.name=shop http.url="/a b"`);
+      return reject(`invalid tags at character ${offset + 1}: logfmt such as service.name=shop http.url="/a b"`);
     // Readers of JSON messages ignore a field with this name, so the condition would be lost.
     if (name.text === '__proto__')
-      return refuse('invalid tags: an attribute named __proto__ is searched for with q, not tags');
+      return reject('invalid tags: an attribute named __proto__ is searched for with q, not tags');
     if ((tags[name.text] ?? value.text) !== value.text)
-      return refuse(`invalid tags: ${shown(name.text)} has two values; use q to search for both`);
+      return reject(`invalid tags: ${shown(name.text)} has two values; use q to search for both`);
     tags[name.text] = value.text;
     offset = value.end;
   }

@@ -9,7 +9,7 @@ import {
   SearchTagValuesV2Response,
 } from '@signaldb/proto/tempopb/tempo';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { count, duration, flag, one, type QueryString, refuse, step, time, wholeNumber } from '../http/params.ts';
+import { count, duration, flag, one, type QueryString, reject, step, time, wholeNumber } from '../http/params.ts';
 import { callerOf, queryOf } from '../http/request.ts';
 import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 import { type MetricsQuery, queryInstant, queryRange } from './metrics.ts';
@@ -67,7 +67,7 @@ export function addQueries(app: FastifyInstance, options: QueryRouteOptions): vo
 
 function searchQuery({ config }: QueryCall, query: QueryString): SearchQuery {
   const q = one(query, 'q');
-  if (q !== undefined && one(query, 'tags') !== undefined) refuse('a search has either q or tags, not both');
+  if (q !== undefined && one(query, 'tags') !== undefined) reject('a search has either q or tags, not both');
   const { searchLimitMax, spansPerSpanSetMax: spssMax } = config;
   const limit = wholeNumber(query, 'limit', { min: 1, max: searchLimitMax, default: config.searchLimitDefault });
   const spss = wholeNumber(query, 'spss', { min: 0, max: spssMax, default: config.spansPerSpanSetDefault });
@@ -84,7 +84,7 @@ function searchQuery({ config }: QueryCall, query: QueryString): SearchQuery {
 }
 
 const metricsQuery = (query: QueryString): MetricsQuery => ({
-  q: one(query, 'q') ?? one(query, 'query') ?? refuse('missing q: a metrics query such as {} | rate()'),
+  q: one(query, 'q') ?? one(query, 'query') ?? reject('missing q: a metrics query such as {} | rate()'),
   startNs: time(query, 'start'),
   endNs: time(query, 'end'),
   sinceNs: duration(query, 'since'),

@@ -1,7 +1,7 @@
 import { type ServiceStats, type SpanSetJson, searchRows, type TicketOf } from '@signaldb/protocol';
 import { parseSearch } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
-import { refuse } from '../http/params.ts';
+import { reject } from '../http/params.ts';
 import type { QueryCall } from '../query-call.ts';
 import { checkTraceQL } from './check-traceql.ts';
 import type { TempoResult } from './responses.ts';
@@ -29,7 +29,7 @@ export async function search(
 ): Promise<TempoResult<{ traces: readonly TraceSummaryJson[] }>> {
   const { tags, minDurationNs, maxDurationNs } = query;
   if (maxDurationNs && maxDurationNs < (minDurationNs ?? 0n))
-    refuse('invalid maxDuration: it must not be less than minDuration');
+    reject('invalid maxDuration: it must not be less than minDuration');
   const q = query.q ?? ((tags ?? minDurationNs ?? maxDurationNs) === undefined ? '{}' : undefined);
   const order = q === undefined ? undefined : checkTraceQL(() => parseSearch(q)).order;
   const ticket = { ...query, kind: 'search', q, tags: q === undefined ? (tags ?? {}) : undefined } as const;

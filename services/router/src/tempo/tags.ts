@@ -2,7 +2,7 @@ import { type QueryOutcome, type TicketOf, tagRows, tagValueRows } from '@signal
 import { joinOutcomes } from '@signaldb/split';
 import { intrinsicTypes, unscopedIntrinsics } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
-import { refuse, shown } from '../http/params.ts';
+import { reject, shown } from '../http/params.ts';
 import type { QueryCall } from '../query-call.ts';
 import type { SpanTimes } from './params.ts';
 import type { TempoResult } from './responses.ts';
@@ -33,7 +33,7 @@ const limitOf = ({ config }: QueryCall, { limit }: TagQuery) => Math.min(limit |
 function scopeOf(text: string | undefined) {
   if (!text || text === 'all' || text === 'none') return undefined;
   const scope = ([...scopes, 'trace'] as const).find((name) => name === text);
-  return scope ?? refuse(`invalid scope ${shown(text)}: one of ${scopes.join(', ')}`);
+  return scope ?? reject(`invalid scope ${shown(text)}: one of ${scopes.join(', ')}`);
 }
 
 /** The rows of all tenants, each of them once. */

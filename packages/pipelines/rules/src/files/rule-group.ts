@@ -131,6 +131,12 @@ export function groupOf({ written, languages }: GroupDefinition, defaults = stan
   };
 }
 
+/** A group as the control plane takes it. */
+export function entryOf(source: string, namespace: string, definition: GroupDefinition) {
+  const { written, languages } = definition;
+  return { source, namespace, name: written.name, definition: JSON.stringify(definition), rules: languages.length };
+}
+
 /** Reads a stored definition. @throws Error if a later release has written it */
 export function parseDefinition(json: string): GroupDefinition {
   const definition = JSON.parse(json) as GroupDefinition;
