@@ -9,13 +9,11 @@ export function createRunnerMetrics(metrics: Metrics, pipelines: () => Iterable<
       name,
       help,
       labels,
-      collect(shown) {
-        shown.reset();
-        for (const pipeline of pipelines()) {
+      values: () =>
+        [...pipelines()].flatMap((pipeline) => {
           const value = read(pipeline);
-          if (value !== undefined) shown.set({ pipeline: pipeline.key }, value);
-        }
-      },
+          return value === undefined ? [] : [[{ pipeline: pipeline.key }, value] as const];
+        }),
     });
   gauge('signaldb_pipeline_lag_seconds', 'Age of the oldest committed data that the sinks lack', ({ state }) =>
     state.lagSeconds(),

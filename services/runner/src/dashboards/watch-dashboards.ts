@@ -2,11 +2,12 @@
 import { basename, resolve } from 'node:path';
 import { defaultTenant } from '@signaldb/access';
 import { findDashboardFiles, readDashboard, readDashboardFile } from '@signaldb/dashboard-files';
+import type { DashboardEntry } from '@signaldb/protocol';
 import { callerDir, InputError, type Logger, type Metrics } from '@signaldb/runtime';
 import type { RunnerHost } from '../host.ts';
 import type { KubernetesObject } from '../sources/kubernetes-api.ts';
 import { stampOf, watchFiles } from '../sources/watch-files.ts';
-import { isInScope, keyOf, type ScopeFollower, tenantOf, watchObjects } from '../sources/watch-objects.ts';
+import { keyOf, type ObjectWatch, tenantOf, watchObjects } from '../sources/watch-objects.ts';
 import type { DashboardsConfig } from './config.ts';
 import { type FoundDashboard, Synchroniser } from './synchroniser.ts';
 
@@ -73,33 +74,32 @@ export function watchDashboards({ host, config, logger, metrics }: WatchDeps): {
     errors.set({ source: 'file', scope: '' }, await fileSynchroniser.run(await storedOf('file'), found));
   }
 
-  function followerOf(scope: string): ScopeFollower {
-    const synchroniser = new Synchroniser(store, logger.child({ source: 'kubernetes', scope }));
-    failures.inc({ scope }, 0);
-    return {
-      async synchronise(list) {
-        // The state is read first, so that a dashboard that another runner adds meanwhile doesn't seem deleted.
-        const stored = (await storedOf('kubernetes')).filter(({ origin }) => isInScope(scope, origin));
-        const found = (await list()).flatMap((object) => dashboardsOf(object, config));
+  const configMaps: ObjectWatch<DashboardEntry> = {
+    kind: 'ConfigMap',
+    config,
+    membership,
+    logger,
+    failureMessage: 'cannot follow ConfigMaps, will keep trying; their dashboards stay',
+    failures,
+    stored: () => storedOf('kubernetes'),
+    originOf: ({ origin }) => origin,
+    async remove(entries) {
+      for (const entry of entries) await store.remove(entry);
+    },
+    synchroniser(scope) {
+      const synchroniser = new Synchroniser(store, logger.child({ source: 'kubernetes', scope }));
+      return async (stored, objects) => {
+        const found = objects.flatMap((object) => dashboardsOf(object, config));
         errors.set({ source: 'kubernetes', scope }, await synchroniser.run(stored, found));
-      },
-      onFailure(reason, isNew) {
-        if (isNew) logger.warn({ scope, reason }, 'cannot follow ConfigMaps, will keep trying; their dashboards stay');
-        failures.inc({ scope });
-      },
-    };
-  }
-
-  async function removeUnwatched(scopes: readonly string[]): Promise<void> {
-    for (const entry of await storedOf('kubernetes'))
-      if (!scopes.some((scope) => isInScope(scope, entry.origin))) await store.remove(entry);
-  }
+      };
+    },
+  };
 
   const hasPaths = config.files.length + Object.keys(config.tenantFiles).length > 0;
   const find = async () => findFiles(config);
   const watching = Promise.all([
     watchFiles({ setting: 'dashboards.files', hasPaths, membership, logger, find, store: storeFiles }, closing.signal),
-    watchObjects({ kind: 'ConfigMap', config, membership, removeUnwatched, followerOf }, closing.signal),
+    watchObjects(configMaps, closing.signal),
   ]);
   return {
     async close() {

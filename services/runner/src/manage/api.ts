@@ -75,11 +75,11 @@ function changeOf(
     return { ...(before.state !== 'paused' && running), id: newPipelineId(), checkpoint: '', replayThrough: 0 };
   if (verb === 'replay')
     return { ...(before.state === 'completed' && running), replayThrough: progressOf(before)?.round ?? 0 };
-  refuseIfOwn(options, before);
+  rejectIfOwn(options, before);
   return null;
 }
 
-function refuseIfOwn({ own, host }: ApiOptions, { tenant, name, isFromSettings, baseDir }: PipelineRecord): void {
+function rejectIfOwn({ own, host }: ApiOptions, { tenant, name, isFromSettings, baseDir }: PipelineRecord): void {
   const isFile = own.some((one) => one.tenant === tenant && one.name === name);
   if (!isFile && !(isFromSettings && baseDir === '' && host.config.spanMetrics)) return;
   const setting = isFile ? 'runner.files' : 'runner.spanMetrics';
@@ -129,7 +129,7 @@ async function checkAndApply(
   const problems = refused.length > 0 ? refused : await stepProblems(options, spec, request, signal);
   if (problems.length > 0 || verb === 'check') return { problems };
   await changePipeline(options.host, { tenant, name }, (before) => {
-    if (before) refuseIfOwn(options, before);
+    if (before) rejectIfOwn(options, before);
     return withFile(before, { yaml, baseDir, isFromSettings: false });
   });
   return { problems, pipeline: await status(options, await find(options, { tenant, name })) };

@@ -10,16 +10,11 @@ export type RunningGroups = () => Iterable<{
 /** The metrics of rules. docs/run/metrics.md describes them. */
 export function createRuleMetrics(metrics: Metrics, groups: RunningGroups) {
   const labels = ['tenant'];
-  const gauge = (name: string, help: string, read: (evaluator: GroupEvaluator) => number) =>
-    metrics.gauge({
-      name,
-      help,
-      labels,
-      collect(shown) {
-        shown.reset();
-        for (const { record, evaluator } of groups()) shown.inc({ tenant: record.tenant }, read(evaluator));
-      },
-    });
+  const gauge = (name: string, help: string, read: (evaluator: GroupEvaluator) => number) => {
+    const values = () =>
+      Array.from(groups(), ({ record, evaluator }) => [{ tenant: record.tenant }, read(evaluator)] as const);
+    metrics.gauge({ name, help, labels, values });
+  };
   gauge('signaldb_rule_groups', 'Rule groups that this runner evaluates', () => 1);
   gauge('signaldb_rule_series', 'Series that rules write', ({ seriesCount }) => seriesCount);
   const counter = (name: string, help: string) => metrics.counter({ name, help, labels });

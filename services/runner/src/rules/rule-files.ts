@@ -1,11 +1,12 @@
 // Keeps the groups of `rules.files` in the control plane's state.
 import { resolve, sep } from 'node:path';
 import { defaultTenant, isTenant } from '@signaldb/access';
-import type { RuleGroupRecord, RuleGroupsChange, RuleStore } from '@signaldb/protocol';
+import type { RuleGroupRecord, RuleStore } from '@signaldb/protocol';
 import type { FileGroup, FoundFile } from '@signaldb/rules';
 import { callerDir, InputError } from '@signaldb/runtime';
 import { isBeyondLimits } from '../sources/rejection.ts';
 import { watchFiles } from '../sources/watch-files.ts';
+import { removeGroups } from './rule-objects.ts';
 import type { RulesHost } from './rules-host.ts';
 
 const source = 'file';
@@ -15,20 +16,14 @@ const isFrom = (file: string, { namespace }: RuleGroupRecord) =>
   namespace === file || namespace.startsWith(`${file}#`) || namespace.startsWith(file + sep);
 
 /** The namespace is the path. Objects in one file may have groups of the same name, and then it has theirs too. */
-function entriesOf(file: string, groups: readonly FileGroup[]): RuleGroupsChange['put'] {
-  const byName = Map.groupBy(groups, ({ definition }) => definition.written.name);
-  return groups.map(({ definition, namespace = '' }) => ({
-    source,
-    namespace: byName.get(definition.written.name)!.length > 1 ? `${file}#${namespace}` : file,
-    name: definition.written.name,
-    definition: JSON.stringify(definition),
-    rules: definition.languages.length,
-  }));
+function namespaceOf(file: string, { definition, namespace = '' }: FileGroup, all: readonly FileGroup[]): string {
+  const namesakes = all.filter((other) => other.definition.written.name === definition.written.name);
+  return namesakes.length > 1 ? `${file}#${namespace}` : file;
 }
 
 async function storeFile(store: RuleStore, found: FoundFile, stored: readonly RuleGroupRecord[]): Promise<void> {
   const { path: file, tenant: fallback = defaultTenant } = found;
-  const { isEmptyFile, readRuleFile, RuleFileError } = await loadRules();
+  const { entryOf, isEmptyFile, readRuleFile, RuleFileError } = await loadRules();
   const groups = readRuleFile(file);
   if (groups.length === 0 && stored.length > 0 && isEmptyFile(file))
     throw new RuleFileError([
@@ -42,7 +37,9 @@ async function storeFile(store: RuleStore, found: FoundFile, stored: readonly Ru
   const wanted = Map.groupBy(groups, ({ tenant = fallback }) => tenant);
   for (const tenant of new Set([...wanted.keys(), ...stored.map((group) => group.tenant)])) {
     const remove = stored.filter((group) => group.tenant === tenant);
-    await store.change({ tenant, remove, put: entriesOf(file, wanted.get(tenant) ?? []) });
+    const own = wanted.get(tenant) ?? [];
+    const put = own.map((group) => entryOf(source, namespaceOf(file, group, own), group.definition));
+    await store.change({ tenant, remove, put });
   }
 }
 
@@ -63,8 +60,7 @@ async function storeFiles(store: RuleStore, found: readonly FoundFile[]) {
     else files.push(file);
   }
   const gone = stored.filter((group) => !files.some(({ path }) => isFrom(path, group)));
-  for (const [tenant, remove] of Map.groupBy(gone, (group) => group.tenant))
-    await store.change({ tenant, remove, put: [] });
+  await removeGroups(store, gone);
   const problems: string[] = [];
   for (const one of files) {
     const file = one.path;

@@ -2,16 +2,12 @@
 import type { RuleGroupRecord, RuleGroupsChange, RuleStore } from '@signaldb/protocol';
 import type { KubernetesObject } from '../sources/kubernetes-api.ts';
 import { isBeyondLimits } from '../sources/rejection.ts';
-import { isInScope, keyOf, type ScopeFollower, tenantOf, watchObjects } from '../sources/watch-objects.ts';
+import { keyOf, type ObjectWatch, tenantOf, watchObjects } from '../sources/watch-objects.ts';
 import type { RulesHost } from './rules-host.ts';
 
 const source = 'kubernetes';
 
-/** The namespace of a stored group is the object's `namespace/name`. */
-const isIn = (scope: string, group: RuleGroupRecord) => isInScope(scope, group.namespace);
-const storedGroups = async (store: RuleStore) => (await store.list()).filter((group) => group.source === source);
-
-async function remove(store: RuleStore, groups: readonly RuleGroupRecord[]): Promise<void> {
+export async function removeGroups(store: RuleStore, groups: readonly RuleGroupRecord[]): Promise<void> {
   for (const [tenant, own] of Map.groupBy(groups, (group) => group.tenant))
     await store.change({ tenant, remove: own, put: [] });
 }
@@ -21,17 +17,10 @@ async function readObject(
   object: KubernetesObject,
   tenant: string,
 ): Promise<Omit<RuleGroupsChange, 'remove'> | string> {
-  const { readRules, RuleFileError } = await import('@signaldb/rules');
+  const { entryOf, readRules, RuleFileError } = await import('@signaldb/rules');
   const text = JSON.stringify({ kind: 'PrometheusRule', spec: object.spec }, null, 1);
   try {
-    const put = readRules(text).map(({ definition }) => ({
-      source,
-      namespace: keyOf(object),
-      name: definition.written.name,
-      definition: JSON.stringify(definition),
-      rules: definition.languages.length,
-    }));
-    return { tenant, put };
+    return { tenant, put: readRules(text).map(({ definition }) => entryOf(source, keyOf(object), definition)) };
   } catch (error) {
     if (!(error instanceof RuleFileError)) throw error;
     // The author has never seen these lines, so their content says more than their number.
@@ -56,22 +45,19 @@ async function storeObject({ host, config }: RulesHost, object: KubernetesObject
   }
   // The previous rules of a rejected object stay, but only in a tenant that its namespace may still use.
   const kept = typeof read === 'string' || problem ? allowed : read.tenant;
-  await remove(store, kept === '*' ? [] : stored.filter(({ tenant }) => tenant !== kept));
+  await removeGroups(store, kept === '*' ? [] : stored.filter(({ tenant }) => tenant !== kept));
   return problem;
 }
 
-function followerOf(scope: string, rules: RulesHost, closing: AbortSignal): ScopeFollower {
+function synchroniserOf(scope: string, rules: RulesHost, closing: AbortSignal) {
   const { host, logger, metrics } = rules;
   let known = new Map<string, { readonly stamp: string; readonly problem: string | undefined }>();
 
-  async function synchronise(list: () => Promise<readonly KubernetesObject[]>): Promise<void> {
-    // The state is read first, so that a group that another runner adds meanwhile doesn't seem deleted.
-    const groups = (await storedGroups(host.controlPlane.rules)).filter((group) => isIn(scope, group));
+  return async (groups: readonly RuleGroupRecord[], items: readonly KubernetesObject[]): Promise<void> => {
     const stored = Map.groupBy(groups, ({ namespace }) => namespace);
-    const items = await list();
     const listed = new Set(items.map(keyOf));
     const gone = groups.filter(({ namespace }) => !listed.has(namespace));
-    await remove(host.controlPlane.rules, gone);
+    await removeGroups(host.controlPlane.rules, gone);
     const next: typeof known = new Map();
     for (const object of items) {
       closing.throwIfAborted();
@@ -88,27 +74,25 @@ function followerOf(scope: string, rules: RulesHost, closing: AbortSignal): Scop
     if (next.size !== known.size) logger.info({ scope, objects: next.size }, 'loaded PrometheusRule objects');
     known = next;
     metrics.objectErrors.set({ scope }, [...known.values()].filter(({ problem }) => problem).length);
-  }
-
-  metrics.watchFailures.inc({ scope }, 0);
-  return {
-    synchronise,
-    onFailure(reason, isNew) {
-      if (isNew)
-        logger.warn({ scope, reason }, 'cannot follow PrometheusRule objects, will keep trying; their rules go on');
-      metrics.watchFailures.inc({ scope });
-    },
   };
 }
 
-/** Also removes the rules of namespaces that the settings don't name. With a watch, resolves after `closing` has aborted. */
+/** With a watch, resolves after `closing` has aborted. */
 export function watchRuleObjects(rules: RulesHost, closing: AbortSignal): Promise<void> {
-  const { host, config } = rules;
-  async function removeUnwatched(scopes: readonly string[]): Promise<void> {
-    const groups = await storedGroups(host.controlPlane.rules);
-    const unwatched = groups.filter((group) => !scopes.some((scope) => isIn(scope, group)));
-    await remove(host.controlPlane.rules, unwatched);
-  }
-  const watch = { kind: 'PrometheusRule', config, membership: host.membership, removeUnwatched } as const;
-  return watchObjects({ ...watch, followerOf: (scope) => followerOf(scope, rules, closing) }, closing);
+  const { host, config, logger, metrics } = rules;
+  const store = host.controlPlane.rules;
+  const watch: ObjectWatch<RuleGroupRecord> = {
+    kind: 'PrometheusRule',
+    config,
+    membership: host.membership,
+    logger,
+    failureMessage: 'cannot follow PrometheusRule objects, will keep trying; their rules go on',
+    failures: metrics.watchFailures,
+    stored: async () => (await store.list()).filter((group) => group.source === source),
+    // The namespace of a stored group is the object's `namespace/name`.
+    originOf: ({ namespace }) => namespace,
+    remove: (groups) => removeGroups(store, groups),
+    synchroniser: (scope) => synchroniserOf(scope, rules, closing),
+  };
+  return watchObjects(watch, closing);
 }

@@ -2,8 +2,8 @@
 // state. So a lost event or an unavailable API deletes nothing, and runners that race each other end with the same state.
 import { resolve } from 'node:path';
 import { defaultTenant, isTenant } from '@signaldb/access';
-import { callerDir } from '@signaldb/runtime';
-import { aborted, createBackoff, orAborted, pause } from '@signaldb/runtime/async';
+import { callerDir, type Logger, type Metrics } from '@signaldb/runtime';
+import { aborted, createBackoff, orAborted, pause, succeeds } from '@signaldb/runtime/async';
 import type { RunnerHost } from '../host.ts';
 import type { KubernetesObject, ObjectKind } from './kubernetes-api.ts';
 
@@ -14,21 +14,21 @@ interface WatchSettings {
   readonly kubeconfig?: string | undefined;
 }
 
-/** What follows one scope, which is a namespace or `*` for all. */
-export interface ScopeFollower {
-  /** Brings the state in line with the objects that `list` returns. */
-  synchronise(list: () => Promise<readonly KubernetesObject[]>): Promise<void>;
-  /** `isNew` is false if the last attempt has failed for the same reason. */
-  onFailure(reason: string, isNew: boolean): void;
-}
-
-export interface ObjectWatch {
+/** `Stored` is what objects bring into the control plane's state. A scope is a namespace, or `*` for all. */
+export interface ObjectWatch<Stored> {
   readonly kind: ObjectKind;
   readonly config: WatchSettings;
   readonly membership: RunnerHost['membership'];
-  /** Removes what objects outside of these scopes have brought. */
-  removeUnwatched(scopes: readonly string[]): Promise<void>;
-  followerOf(scope: string): ScopeFollower;
+  readonly logger: Logger;
+  /** Logged when attempts begin to fail, or fail for another reason. */
+  readonly failureMessage: string;
+  readonly failures: ReturnType<Metrics['counter']>;
+  stored(): Promise<readonly Stored[]>;
+  /** A name that begins with the key of the entry's object. */
+  originOf(entry: Stored): string;
+  remove(entries: readonly Stored[]): Promise<void>;
+  /** Creates the function that brings a scope's entries in line with its objects. */
+  synchroniser(scope: string): (stored: readonly Stored[], objects: readonly KubernetesObject[]) => Promise<void>;
 }
 
 const tenantAnnotation = 'signaldb/tenant';
@@ -40,7 +40,7 @@ const listEveryMs = 300_000;
 export const keyOf = ({ metadata }: KubernetesObject): string => `${metadata.namespace}/${metadata.name}`;
 
 /** Whether a name that begins with an object's key belongs to a scope. */
-export const isInScope = (scope: string, key: string): boolean => scope === '*' || key.startsWith(`${scope}/`);
+const isInScope = (scope: string, key: string): boolean => scope === '*' || key.startsWith(`${scope}/`);
 
 /**
  * The operator chooses the tenant of a namespace, which is `allowed`, or leaves it to its objects with `*`. `problem` is
@@ -57,21 +57,21 @@ export function tenantOf({ metadata }: KubernetesObject, { kubernetesTenants }: 
   return { allowed, tenant, problem };
 }
 
-async function follow(scope: string, { kind, config, followerOf }: ObjectWatch, closing: AbortSignal): Promise<void> {
+async function follow<Stored>(scope: string, watch: ObjectWatch<Stored>, closing: AbortSignal): Promise<void> {
+  const { kind, config, logger, failures } = watch;
   const kubeconfig = config.kubeconfig && resolve(callerDir(), config.kubeconfig);
   const backoff = createBackoff({ firstMs: 1000, maxMs: 30_000 });
-  const follower = followerOf(scope);
+  const store = watch.synchroniser(scope);
   let failure: string | undefined;
+  failures.inc({ scope }, 0);
 
   async function synchronise(): Promise<void> {
     const api = (await import('./kubernetes-api.ts')).objectsApi(kind, kubeconfig, scope, config.kubernetesSelector);
-    let version = '';
-    await follower.synchronise(async () => {
-      const { items, resourceVersion } = await api.list();
-      version = resourceVersion;
-      return items;
-    });
-    await api.changed(version, AbortSignal.any([closing, AbortSignal.timeout(listEveryMs)]));
+    // The state is read first, so that an entry that another runner adds meanwhile doesn't seem deleted.
+    const stored = (await watch.stored()).filter((entry) => isInScope(scope, watch.originOf(entry)));
+    const { items, resourceVersion } = await api.list();
+    await store(stored, items);
+    await api.changed(resourceVersion, AbortSignal.any([closing, AbortSignal.timeout(listEveryMs)]));
   }
 
   while (!closing.aborted) {
@@ -83,20 +83,21 @@ async function follow(scope: string, { kind, config, followerOf }: ObjectWatch, 
     } catch (error) {
       if (closing.aborted) return;
       const { message: reason } = error as Error;
-      follower.onFailure(reason, reason !== failure);
+      if (reason !== failure) logger.warn({ scope, reason }, watch.failureMessage);
+      failures.inc({ scope });
       failure = reason;
       await backoff.wait(closing);
     }
   }
 }
 
-/** If the settings name a namespace, this resolves after `closing` has aborted. */
-export async function watchObjects(watch: ObjectWatch, closing: AbortSignal): Promise<void> {
+/** Also removes the entries of other namespaces. If the settings name one, this resolves after `closing` has aborted. */
+export async function watchObjects<Stored>(watch: ObjectWatch<Stored>, closing: AbortSignal): Promise<void> {
   const { kubernetesNamespaces } = watch.config;
   const scopes = kubernetesNamespaces.includes('*') ? ['*'] : [...new Set(kubernetesNamespaces)];
-  const removeUnwatched = () => watch.removeUnwatched(scopes).then(() => true);
+  const isUnwatched = (entry: Stored) => !scopes.some((scope) => isInScope(scope, watch.originOf(entry)));
+  const removeUnwatched = async () => watch.remove((await watch.stored()).filter(isUnwatched));
   await Promise.race([watch.membership.ready, aborted(closing)]);
-  while (!closing.aborted && !(await orAborted(removeUnwatched(), closing).catch(() => false)))
-    await pause(1000, closing);
+  while (!closing.aborted && !(await succeeds(orAborted(removeUnwatched(), closing)))) await pause(1000, closing);
   await Promise.all(scopes.map((scope) => follow(scope, watch, closing)));
 }
