@@ -1,5 +1,5 @@
-export { backupDescription, runBackup } from './backup/run-backup.ts';
-export { restoreCommandLine, restoreDescription, restoreSettings, runRestore } from './backup/run-restore.ts';
+export { stateCommands } from './backup/commands.ts';
+export { restoreCommandLine } from './backup/run-restore.ts';
 export { flowctlConfig } from './config.ts';
 export { createFlowctl, type Flowctl } from './flowctl.ts';
 export { schemaCommands } from './schemas/schema-commands.ts';

@@ -5,7 +5,6 @@ import { clusterCommands } from '@signaldb/operations';
 import {
   authConfig,
   commonConfig,
-  defineCommand,
   defineConfig,
   openDataDir,
   path,
@@ -13,8 +12,8 @@ import {
   tlsConfig,
   watchTls,
 } from '@signaldb/runtime';
-import { backupDescription, runBackup } from './backup/run-backup.ts';
-import { restoreCommandLine, restoreDescription, restoreSettings, runRestore } from './backup/run-restore.ts';
+import { stateCommands } from './backup/commands.ts';
+import { restoreCommandLine } from './backup/run-restore.ts';
 import { flowctlConfig } from './config.ts';
 import { createFlowctl } from './flowctl.ts';
 import { readNodes } from './replicated/nodes.ts';
@@ -30,24 +29,16 @@ const settings = {
   tls: tlsConfig,
   flowctl: flowctlConfig,
 };
-const backup = defineCommand({
-  name: 'backup',
-  description: backupDescription,
-  config: defineConfig(settings),
-  run: ({ config }) => runBackup({ ...config, defaultStoreDir: defaultWarehouse() }),
-});
-const restore = defineCommand({
-  name: 'restore',
-  description: restoreDescription,
-  config: defineConfig({ ...settings, ...restoreSettings }),
-  run: ({ config }) => runRestore({ ...config, defaultStoreDir: defaultWarehouse() }),
-});
-
 await runService({
   name: 'flowctl',
   description: 'the control plane: who is there, which writer has which log, and the Iceberg catalog',
   config: defineConfig(settings),
-  commands: [...clusterCommands, ...schemaCommands, backup, restore, ...tableBackupCommands(defaultWarehouse)],
+  commands: [
+    ...clusterCommands,
+    ...schemaCommands,
+    ...stateCommands(settings.dataDir, defaultWarehouse),
+    ...tableBackupCommands(defaultWarehouse),
+  ],
   // A leader may need several election timeouts to hand over.
   shutdownMs: ({ flowctl }) => 9000 + 4 * flowctl.electionTimeoutMs,
   async start(context) {

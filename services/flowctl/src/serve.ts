@@ -8,7 +8,7 @@ import { type CatalogOptions, createCatalog } from '@signaldb/iceberg-catalog';
 import type { ObjectStore } from '@signaldb/object-store';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { ControlPlaneServiceService as ComponentService } from '@signaldb/proto/flowctl/v1/control_plane';
-import { type ClusterState, dashboardStoreMethods, pipelineStoreMethods, ruleStoreMethods } from '@signaldb/protocol';
+import { dashboardStoreMethods, pipelineStoreMethods, ruleStoreMethods } from '@signaldb/protocol';
 import {
   createProbe,
   createShutdown,
@@ -17,16 +17,15 @@ import {
   type Readiness,
   type TlsMaterial,
 } from '@signaldb/runtime';
+import { everyTick } from '@signaldb/runtime/async';
 import { noteDrops } from '@signaldb/tables';
 import { componentService } from './api/component-service.ts';
 import { createControlPlane } from './api/control-plane.ts';
 import { controlPlaneMethods, controlPlaneService } from './api/control-plane-service.ts';
-import { createLatest } from './api/latest.ts';
 import { keepBackups } from './backup/keep-backups.ts';
 import { createCatalogServer } from './catalog/catalog-server.ts';
 import { keepPurging } from './catalog/keep-purging.ts';
 import { createPointerStore } from './catalog/pointer-store.ts';
-import { recordDays } from './catalog/record-days.ts';
 import type { FlowctlConfig } from './config.ts';
 import { type DashboardStoreOptions, dashboardStoreService } from './dashboards/dashboard-store.ts';
 import { createLeases } from './membership/leases.ts';
@@ -36,7 +35,6 @@ import { pipelineStoreService } from './pipelines/pipeline-store.ts';
 import { ruleStoreService } from './rules/rule-store.ts';
 import { schemaMetrics } from './schemas/schema-metrics.ts';
 import { createSchemaRegistry } from './schemas/schema-registry.ts';
-import { clusterState } from './state/cluster-state.ts';
 import { type DurableMachine, proposeOrThrow } from './state/machine.ts';
 import { openStoreBinding } from './store/open-store-binding.ts';
 
@@ -96,30 +94,35 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
         "the control plane's time is ahead of this machine's clock. This clock is behind, or the control plane once ran with one that was ahead: its time never goes back. See SignalDBClockWrong in docs/operations/alerts.md",
       );
     opened.add('object store record', await openStoreBinding({ machine, store, logger, restoreCommand, now, fail }));
-    opened.add('time', recordDays({ machine, logger }));
+    // Otherwise, a control plane whose state doesn't change for years would later take its machine's clock for wrong.
+    const recordTime = () =>
+      machine.recordTime().catch((err) => logger.warn({ err }, 'could not record the time, trying again tomorrow'));
+    opened.add('time', everyTick(86_400_000, recordTime));
     const { backupIntervalMs, backupsKept } = config;
     opened.add('backups', keepBackups({ machine, store, logger, backupIntervalMs, backupsKept, now }));
     if (!access.required && !access.clusterKey.known) {
       const made = { type: 'make-cluster-key', key: randomBytes(32).toString('base64') } as const;
       access.clusterKey.learn(Buffer.from(await proposeOrThrow<string>(machine, made), 'base64'));
     }
-    const watched = opened.add('watches', createLatest<ClusterState>(clusterState(machine.state)));
-    machine.onChange((state) => {
-      if (state.revision !== watched.value.revision) watched.set(clusterState(state));
-    });
+    const watches = new AbortController();
+    opened.add('watches', { close: () => watches.abort() });
 
     const { leaseMs, forgetAfterMs } = config;
     const elapsedMs = () => Math.round(performance.now());
     const leases = createLeases({ machine, logger, leaseMs, forgetAfterMs, now, elapsedMs });
-    const ticks = setInterval(
-      () => leases.tick().catch((error) => logger.error({ err: error }, 'lease check failed')),
-      leaseMs / 4,
-    );
-    opened.add('leases', { close: () => clearInterval(ticks) });
+    const checkLeases = () => leases.tick().catch((err) => logger.error({ err }, 'lease check failed'));
+    opened.add('leases', everyTick(leaseMs / 4, checkLeases));
 
     const schemas = createSchemaRegistry(machine, now);
     opened.add('schema metrics', schemaMetrics(metrics, schemas));
-    const controlPlane = createControlPlane({ machine, leases, schemas, watched, now, olderNodes: deps.olderNodes });
+    const controlPlane = createControlPlane({
+      machine,
+      leases,
+      schemas,
+      closing: watches.signal,
+      now,
+      olderNodes: deps.olderNodes,
+    });
     const repairAdvice = `Restore the file from a backup of the object store, or go back to the newest metadata that is there with: ${restoreCommand}`;
     const pointers = createPointerStore(machine);
     const catalogOptions: CatalogOptions = {
@@ -174,14 +177,12 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
     server.addHealth();
     server.addReflection(fileDescriptorSet);
     const catalogServer = await createCatalogServer({
+      config,
       catalog,
       store,
       pointers,
       access,
       tls,
-      host: config.host,
-      port: config.httpPort,
-      requestBytesMax: config.catalogRequestBytesMax,
       logger,
       requests,
     });

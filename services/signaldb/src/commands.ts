@@ -1,6 +1,5 @@
-import { join } from 'node:path';
 import { walCommands } from '@signaldb/acceptor';
-import { schemaCommands, tableBackupCommands } from '@signaldb/flowctl';
+import { schemaCommands, stateCommands, tableBackupCommands } from '@signaldb/flowctl';
 import { clusterCommands } from '@signaldb/operations';
 import { check } from './check/check-command.ts';
 import { signaldbConfig } from './config.ts';
@@ -10,13 +9,13 @@ import { deleteTenant } from './delete-tenant-command.ts';
 import { erase } from './erase-command.ts';
 import { importCommands } from './import/commands.ts';
 import { maintain } from './maintain-command.ts';
+import { warehouseOf } from './own-store.ts';
 import { fileCommands } from './pipelines/file-commands.ts';
 import { manageCommands } from './pipelines/manage-commands.ts';
 import { processorCommands } from './pipelines/processor-commands.ts';
 import { withPipelines } from './pipelines/status-command.ts';
 import { testCommand } from './pipelines/test-command.ts';
 import { translate } from './pipelines/translate-command.ts';
-import { backup, restore } from './restore-command.ts';
 import { ruleFileCommands } from './rules/file-commands.ts';
 import { ruleServerCommands } from './rules/server-commands.ts';
 import { discardSetAside, listSetAside } from './set-aside-commands.ts';
@@ -46,7 +45,6 @@ export const commands = [
   discardSetAside,
   deleteTenant,
   erase,
-  backup,
-  restore,
-  ...tableBackupCommands((dataDir) => join(dataDir, 'warehouse')),
+  ...stateCommands(signaldbConfig.shape.dataDir, warehouseOf, 'flowctl'),
+  ...tableBackupCommands(warehouseOf),
 ];

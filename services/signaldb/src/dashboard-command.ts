@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
-import { serverUrl } from '@signaldb/operations';
+import { print } from '@signaldb/operations';
 import { defineCommand, defineConfig, z } from '@signaldb/runtime';
-import { hasTls } from './flight-endpoint.ts';
-import { apiConfig, print } from './pipelines/api-client.ts';
+import { apiConfig } from './api-client.ts';
+import { routerUrl } from './endpoint.ts';
 
 const openers: Readonly<Record<string, string>> = { darwin: 'open', win32: 'explorer' };
 
@@ -15,8 +15,7 @@ export const dashboard = defineCommand({
   }),
   shows: [],
   async run({ config }) {
-    const { host, httpPort: port } = config.router;
-    const url = `${serverUrl(config.url, { protocol: 'http', host, port, hasTls: hasTls(config) })}/`;
+    const url = `${routerUrl('http', config.url, config)}/`;
     print(`The console is at ${url}`);
     if (!config.open) return;
     // On a machine without a browser, the address is the answer.

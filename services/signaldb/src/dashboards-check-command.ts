@@ -1,11 +1,7 @@
 import { relative, resolve } from 'node:path';
 import { findDashboardFiles, packDashboard, readDashboardFile } from '@signaldb/dashboard-files';
+import { counted, print, printable } from '@signaldb/operations';
 import { callerDir, defineCommand, defineConfig, InputError } from '@signaldb/runtime';
-import { print } from './pipelines/api-client.ts';
-import { counted } from './rules/file-commands.ts';
-
-/** A stranger's names mustn't break the line or control the terminal. */
-const printable = (text: string) => text.replace(/[\p{Cc}\u2028\u2029]+/gu, ' ');
 
 /** Returns the file's line of the report, and whether it lacks nothing. */
 async function checkFile(path: string, shown: string): Promise<[line: string, isWhole: boolean]> {

@@ -35,7 +35,10 @@ export const deleteTenant = defineCommand({
       await confirmLoss(config, loss, 'Delete it?');
       await deletePipelines(plane, tenant);
       await deleteRules(plane, tenant);
-      await plane.dashboards.remove({ tenant }).catch(noneIfUnknown);
+      await plane.dashboards.remove({ tenant }).catch((error: GrpcError) => {
+        // A control plane of version 0.3 stores no dashboards.
+        if (error.code !== Status.UNIMPLEMENTED) throw error;
+      });
       const { tables, files, bytes } = await eraseTenant({ catalog, store, tenant, quietMs: config.quietMs });
       await deletePipelines(plane, tenant); // `runner.spanMetrics` may have added one meanwhile.
       process.stdout.write(
@@ -45,29 +48,17 @@ export const deleteTenant = defineCommand({
   },
 });
 
-/** An older control plane rejects the listing of a newer kind of object. It stores none, so the list is empty. */
-function noneIfUnknown(error: GrpcError): [] {
-  if (error.code === Status.UNIMPLEMENTED) return [];
-  throw error;
-}
-
 /** They would create their tables again. */
 async function deletePipelines({ pipelines }: ControlPlane, tenant: string): Promise<void> {
-  const all = await pipelines.list().catch(noneIfUnknown);
+  const all = await pipelines.list();
   for (const { name, epoch } of all.filter((one) => one.tenant === tenant))
     await pipelines.change({ tenant, name, epoch, change: null });
 }
 
 /** Their results would create the tables of metrics again. */
 async function deleteRules({ rules }: ControlPlane, tenant: string): Promise<void> {
-  const remove = await rules.list(tenant).catch(noneIfUnknown);
+  const remove = await rules.list(tenant);
   if (remove.length > 0) await rules.change({ tenant, remove, put: [] });
-}
-
-interface Erased {
-  readonly tables: number;
-  readonly files: number;
-  readonly bytes: number;
 }
 
 const deletedAtOnce = 500;
@@ -85,7 +76,7 @@ async function eraseTenant(o: {
   readonly store: ObjectStore;
   readonly tenant: string;
   readonly quietMs: number;
-}): Promise<Erased> {
+}): Promise<{ tables: number; files: number; bytes: number }> {
   const { catalog, store, tenant, quietMs } = o;
   const setAside = new SetAsideFiles(store);
   const total = { tables: 0, files: 0, bytes: 0 };

@@ -1,8 +1,6 @@
-import { connectFlight, type FlightClient } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { checkName } from '@signaldb/iceberg';
 import {
-  type Credentials,
   checkClusterStore,
   clientTls,
   clusterCommandConfig,
@@ -16,13 +14,12 @@ import {
 import { callAction } from '@signaldb/protocol';
 import { purgeCopiesAction } from '@signaldb/protocol/admin-actions';
 import { createLogger, defineCommand, defineConfig } from '@signaldb/runtime';
-import { disposable } from '@signaldb/runtime/async';
 import { signals } from '@signaldb/tables';
 import { eraseFromTable } from '@signaldb/writer';
 import { signaldbConfig } from './config.ts';
+import { type Endpoint, explainFlightError, flightUrlSetting, openFlight, routerUrl } from './endpoint.ts';
 import { progressPrinter } from './erase-progress.ts';
 import { eraseQueries } from './erase-queries.ts';
-import { explainFlightError, flightUrlOf, flightUrlSetting } from './flight-endpoint.ts';
 import { openOwnStore } from './own-store.ts';
 
 /** `signaldb erase <tenant> <table> <condition>`: erases personal data. */
@@ -43,37 +40,24 @@ export const erase = defineCommand({
     // With the cluster's key at hand, the account only counts the rows, so it needs no more than permission to read them.
     const ofCluster = clusterCredentials(config);
     const ofOperator = ofCluster.source ? ofCluster : credentials;
-    const endpoint = { url: flightUrlOf(config), credentials, ...clientTls(config) };
-    const connect = ({ key }: Credentials) => {
-      const authorization = key.authorization();
-      return connectFlight(endpoint.url, {
-        headers: { 'x-scope-orgid': tenant, ...(authorization && { authorization }) },
-        ...(endpoint.tls && { tls: endpoint.tls }),
-      });
-    };
-    await using flight = disposable(connect(credentials));
-    const { countRows, checkAttributes, undecidedRows, similarRows } = eraseQueries(
-      createFlightSqlClient(flight),
-      table,
-      where,
-    );
+    const endpoint = { url: routerUrl('grpc', config.flightUrl, config), tenant, credentials, ...clientTls(config) };
+    const purge = () => purgeCopies({ ...endpoint, credentials: ofOperator }, table, config.writer.deleteGraceMs);
+    await using flight = openFlight(endpoint);
+    const queries = eraseQueries(createFlightSqlClient(flight), table, where);
     process.stderr.write(`Counting the matching rows of ${tenant}.${table}.\n`);
-    const count = await checkAttributes()
-      .then(countRows)
+    const count = await queries
+      .checkAttributes()
+      .then(queries.countRows)
       .catch(async (error) => {
         throw await explainFlightError(error, endpoint);
       });
-    let undecided = await undecidedRows();
+    let undecided = await queries.undecidedRows();
     for (const rows of undecided) process.stderr.write(`This leaves ${rows}.\n`);
-    for (const rows of await similarRows())
+    for (const rows of await queries.similarRows())
       process.stderr.write(`${rows}. They stay, unless you test that column: COLUMN::VARCHAR LIKE '%value%'.\n`);
     const loss = `This erases ${count} rows of ${tenant}.${table} for good.`;
     await confirmLoss(config, loss, 'Erase them?');
-    const {
-      rows,
-      files,
-      left: inStore = [],
-    } = await withCluster(
+    const erased = await withCluster(
       config,
       async (plane, catalog) => {
         await checkClusterStore(store, catalog);
@@ -88,11 +72,10 @@ export const erase = defineCommand({
           table,
           where,
           async countRows() {
-            const rows = await countRows();
-            if (rows === 0) undecided = await undecidedRows();
+            const rows = await queries.countRows();
+            if (rows === 0) undecided = await queries.undecidedRows();
             // Metrics wait minutes for their commit, unless their write-ahead logs have to be trimmed.
-            else if (signals.metrics.tables.some(({ name }) => name === table))
-              await purgeCopies(connect(ofOperator), table, config.writer.deleteGraceMs);
+            else if (signals.metrics.tables.some(({ name }) => name === table)) await purge();
             return rows;
           },
           onProgress: progressPrinter((line) => process.stderr.write(line)),
@@ -101,9 +84,9 @@ export const erase = defineCommand({
       ofOperator,
     );
     process.stderr.write('Deleting the copies in write-ahead logs, hot files and caches.\n');
-    const atServices = await purgeCopies(connect(ofOperator), table, config.writer.deleteGraceMs);
-    const left = [...undecided, ...inStore, ...atServices];
-    const summary = `Erased ${rows} rows of ${tenant}.${table}, which were in ${files} files.`;
+    const atServices = await purge();
+    const left = [...undecided, ...(erased.left ?? []), ...atServices];
+    const summary = `Erased ${erased.rows} rows of ${tenant}.${table}, which were in ${erased.files} files.`;
     for (const location of left) process.stderr.write(`Not erased: ${location}.\n`);
     if (left.length > 0)
       throw new Error(`${summary} Others may be left, as listed above. Remove the causes, and erase again.`);
@@ -111,13 +94,12 @@ export const erase = defineCommand({
   },
 });
 
-/** Returns a sentence for each service that may still have a copy, and closes the client. */
-async function purgeCopies(router: FlightClient, table: string, graceMs: number): Promise<readonly string[]> {
+/** Returns a sentence for each service that may still have a copy. */
+async function purgeCopies(endpoint: Endpoint, table: string, graceMs: number): Promise<readonly string[]> {
+  await using router = openFlight(endpoint);
   try {
     return (await callAction(router, purgeCopiesAction, { table, graceMs })).flatMap(({ left }) => left);
   } catch (error) {
     return [`write-ahead logs, hot files and caches, because the router has failed: ${(error as Error).message}`];
-  } finally {
-    await router.close();
   }
 }

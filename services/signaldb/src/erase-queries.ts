@@ -2,18 +2,7 @@
 import type { FlightSqlClient } from '@signaldb/flight-sql';
 import { eraseCondition, kindOf } from '@signaldb/writer';
 
-export interface EraseQueries {
-  /** The number of rows to erase. */
-  countRows(): Promise<number>;
-  /** Throws if the condition names an attribute that no row has, which is probably a typing error. */
-  checkAttributes(): Promise<void>;
-  /** A sentence for each kind of rows that stay, because the condition can't be decided for them. */
-  undecidedRows(): Promise<string[]>;
-  /** A sentence for each place in which rows that don't match have the same key and value. */
-  similarRows(): Promise<string[]>;
-}
-
-export function eraseQueries(client: FlightSqlClient, table: string, where: string): EraseQueries {
+export function eraseQueries(client: FlightSqlClient, table: string, where: string) {
   const from = `FROM "${table.replaceAll('"', '""')}"`;
 
   async function count(condition: string): Promise<number> {
@@ -29,8 +18,19 @@ export function eraseQueries(client: FlightSqlClient, table: string, where: stri
     return eraseCondition(where, new Map(fields.map(({ name, type }) => [name, kindOf(type)])));
   }
 
+  /** Describes each kind of rows that the table has. */
+  async function describe<Kind extends { where: string }>(kinds: readonly Kind[], text: (kind: Kind) => string) {
+    const sentences: string[] = [];
+    for (const kind of kinds) {
+      const rows = await count(kind.where);
+      if (rows > 0) sentences.push(`${rows} ${text(kind)}`);
+    }
+    return sentences;
+  }
   return {
+    /** The number of rows to erase. */
     countRows: async () => count((await condition()).erased),
+    /** Throws if the condition names an attribute that no row has, which is probably a typing error. */
     async checkAttributes() {
       for (const attribute of (await condition()).withoutColumn) {
         if ((await count(attribute.where)) === 0)
@@ -39,21 +39,11 @@ export function eraseQueries(client: FlightSqlClient, table: string, where: stri
           );
       }
     },
-    async undecidedRows() {
-      const sentences: string[] = [];
-      for (const undecided of (await condition()).undecided) {
-        const rows = await count(undecided.where);
-        if (rows > 0) sentences.push(`${rows} rows of the table, because ${undecided.reason}`);
-      }
-      return sentences;
-    },
-    async similarRows() {
-      const sentences: string[] = [];
-      for (const similar of (await condition()).similar) {
-        const rows = await count(similar.where);
-        if (rows > 0) sentences.push(`${rows} other rows have this key and value in ${similar.place}`);
-      }
-      return sentences;
-    },
+    /** A sentence for each kind of rows that stay, because the condition can't be decided for them. */
+    undecidedRows: async () =>
+      describe((await condition()).undecided, ({ reason }) => `rows of the table, because ${reason}`),
+    /** A sentence for each place in which rows that don't match have the same key and value. */
+    similarRows: async () =>
+      describe((await condition()).similar, ({ place }) => `other rows have this key and value in ${place}`),
   };
 }

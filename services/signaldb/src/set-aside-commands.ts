@@ -1,4 +1,4 @@
-import { checkClusterStore, flag, isConfirmed, textTable } from '@signaldb/operations';
+import { checkClusterStore, confirmLoss, counted, flag, printOutput, textTable } from '@signaldb/operations';
 import { defineCommand, defineConfig } from '@signaldb/runtime';
 import { type SetAsideFile, SetAsideFiles } from '@signaldb/tables/set-aside';
 import { type SignaldbConfig, signaldbConfig } from './config.ts';
@@ -11,7 +11,7 @@ export const listSetAside = defineCommand({
   config: defineConfig({ ...signaldbConfig.shape, json: flag('Print JSON') }),
   async run({ config }) {
     const files = await withSetAside(config, async (found) => found.all());
-    process.stdout.write(config.json ? `${JSON.stringify(files, undefined, 2)}\n` : listing(files));
+    printOutput(config.json ? 'json' : 'table', files, () => listing(files));
   },
 });
 
@@ -26,8 +26,7 @@ export const discardSetAside = defineCommand({
       const file = found.all().find((each) => each.key === key);
       if (!file) throw new Error(`No rows were set aside as "${key}". "signaldb set-aside list" shows all.`);
       const loss = `This deletes ${countOf(file)} of ${nameOf(file)}${file.isUncertain ? ', which the table may have already' : ' for good'}.`;
-      if (!config.yes && !(await isConfirmed(`${loss} Discard them? [y/N] `)))
-        throw new Error(`${loss} Nothing was changed; --yes confirms it.`);
+      await confirmLoss(config, loss, 'Discard them?');
       await found.delete([file.key]);
       process.stdout.write(`Discarded ${file.key}. Queries notice it within a minute.\n`);
     }),
@@ -47,8 +46,7 @@ function listing(files: readonly SetAsideFile[]): string {
 }
 
 const nameOf = ({ tenant, table }: SetAsideFile): string => `${tenant}.${table}`;
-const countOf = ({ rows }: SetAsideFile): string =>
-  rows === 0 ? 'an unknown number of rows' : `${rows} ${rows === 1 ? 'row' : 'rows'}`;
+const countOf = ({ rows }: SetAsideFile): string => (rows === 0 ? 'an unknown number of rows' : counted(rows, 'row'));
 
 async function withSetAside<T>(
   config: Pick<SignaldbConfig, 'store' | 'dataDir'>,

@@ -1,7 +1,7 @@
 import { bytesText, outputConfig, printOutput, textTable } from '@signaldb/operations';
 import type { UsageList, UsageReport } from '@signaldb/protocol';
 import { defineCommand, defineConfig, z } from '@signaldb/runtime';
-import { apiConfig, callApi } from './pipelines/api-client.ts';
+import { apiConfig, callApi } from './api-client.ts';
 
 /** `signaldb usage`: docs/run/usage.md. */
 export const usage = defineCommand({
@@ -24,8 +24,7 @@ const countText = (count: number) => count.toLocaleString('en');
 function listText({ title, unit, period, entries }: UsageList): string {
   const amount = unit === 'bytes' ? bytesText : countText;
   const rows = entries.map(({ name, value, before }) => [
-    // Names are users' strings, which must not control the terminal.
-    name.replace(/\p{Cc}+/gu, ' '),
+    name,
     amount(value),
     before === null ? '-' : amount(before),
     before === null || before === value ? '-' : `${value > before ? '+' : '-'}${amount(Math.abs(value - before))}`,

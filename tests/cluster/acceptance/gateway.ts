@@ -1,6 +1,7 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { tokenCredentials } from '../../../packages/cluster/operations/src/index.ts';
 import { roundTrip } from '../../../services/signaldb/src/check/round-trip.ts';
 import { createOtlpCaller } from '../../chaos/clients/otlp-call.ts';
 import { searchByStream } from '../../system/search-stream.ts';
@@ -33,7 +34,7 @@ export async function checkGateway(release: Release, { tls }: Mode): Promise<voi
     otlpUrl: origin('otlpHttp'),
     tempoUrl: origin('tempo'),
     flightUrl: `${tls ? 'grpc+tls' : 'grpc'}://${routedHosts.flightSql}:${port}`,
-    token,
+    credentials: tokenCredentials(token),
     tenant: 'gateway',
     print: () => undefined,
   });

@@ -44,16 +44,18 @@ export interface Credentials {
 export function credentialsOf(config: ClientConfig): Credentials {
   const { token, user, password } = config;
   if (token && user) throw new Error('Give either --token or --user, not both.');
-  if (token) {
-    if (!/^[\x20-\x7e]+$/.test(token)) throw new Error('The token has a line break or a character that is not ASCII.');
-    return { key: new AccountHeader(`Bearer ${token.replace(/^Bearer /i, '')}`), source: 'the token' };
-  }
+  if (token) return tokenCredentials(token);
   if (user === undefined && password === undefined) return clusterCredentials(config);
   // As with curl, the name may be followed by the password.
   const pair = password === undefined ? user : user && `${user}:${password}`;
   if (!pair?.includes(':')) throw new Error('--user and --password belong together: give both.');
   const key = new AccountHeader(`Basic ${Buffer.from(pair).toString('base64')}`);
   return { key, source: `the password of "${pair.split(':', 1)[0]}"` };
+}
+
+export function tokenCredentials(token: string): Credentials {
+  if (!/^[\x20-\x7e]+$/.test(token)) throw new Error('The token has a line break or a character that is not ASCII.');
+  return { key: new AccountHeader(`Bearer ${token.replace(/^Bearer /i, '')}`), source: 'the token' };
 }
 
 /** The configured cluster key, or that in the data folder of the single process. */

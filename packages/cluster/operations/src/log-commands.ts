@@ -2,8 +2,8 @@ import type { ControlPlane } from '@signaldb/cluster';
 import { emptyClusterState } from '@signaldb/protocol';
 import { defineCommand, defineConfig } from '@signaldb/runtime';
 import { clusterCommandConfig, flag, withCluster } from './cluster-connection.ts';
-import { confirmLoss } from './confirm.ts';
 import { type LogSummary, logTable, lossOf, summariseLogs } from './log-summary.ts';
+import { confirmLoss, printOutput } from './terminal.ts';
 
 const listConfig = defineConfig({
   ...clusterCommandConfig,
@@ -25,7 +25,7 @@ export const listLogs = defineCommand({
   async run({ config }) {
     const logs = await withCluster(config, readLogs);
     const shown = config.all ? logs : logs.filter(({ state }) => state !== 'drained');
-    process.stdout.write(config.json ? `${JSON.stringify(shown, undefined, 2)}\n` : logTable(shown));
+    printOutput(config.json ? 'json' : 'table', shown, () => logTable(shown));
   },
 });
 

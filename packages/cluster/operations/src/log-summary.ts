@@ -1,5 +1,5 @@
 import { type ClusterState, isRecovered, type LogEntry, type ServiceStatus } from '@signaldb/protocol';
-import { textTable } from './text-table.ts';
+import { textTable } from './terminal.ts';
 
 /** The state of a write-ahead log, as operators see it. */
 export interface LogSummary {

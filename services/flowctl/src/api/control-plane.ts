@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { ControlPlane } from '@signaldb/cluster';
-import { behindInAnyTable, type ClusterState, type OpenedLog } from '@signaldb/protocol';
+import { behindInAnyTable, type OpenedLog } from '@signaldb/protocol';
 import { createDashboardStore, type DashboardStoreOptions } from '../dashboards/dashboard-store.ts';
 import type { Leases } from '../membership/leases.ts';
 import {
@@ -14,22 +14,22 @@ import { createPipelineStore } from '../pipelines/pipeline-store.ts';
 import { createRuleStore } from '../rules/rule-store.ts';
 import { inTextFormat } from '../schemas/schema-formats.ts';
 import type { SchemaRegistry } from '../schemas/schema-registry.ts';
-import { clusterState } from '../state/cluster-state.ts';
+import { clusterState, watchClusterState } from '../state/cluster-state.ts';
 import { type Machine, proposeOrThrow } from '../state/machine.ts';
-import type { Latest } from './latest.ts';
 
 export interface ControlPlaneParts extends Pick<DashboardStoreOptions, 'olderNodes'> {
   readonly machine: Machine;
   readonly leases: Leases;
   readonly schemas: SchemaRegistry;
-  readonly watched: Latest<ClusterState>;
+  /** Ends all watches. */
+  readonly closing: AbortSignal;
   /** Milliseconds since 1970. */
   readonly now: () => number;
 }
 
 /** The control plane's operations on its state. The gRPC services use them, and so do services in the same process. */
 export function createControlPlane(parts: ControlPlaneParts): ControlPlane {
-  const { machine, leases, schemas, watched, now } = parts;
+  const { machine, leases, schemas, closing, now } = parts;
   return {
     async register(info) {
       checkServiceInfo(info);
@@ -50,7 +50,7 @@ export function createControlPlane(parts: ControlPlaneParts): ControlPlane {
     },
     serviceStatus: async (serviceId) => leases.status(serviceId),
     listServices: async () => leases.list(),
-    watch: (signal) => watched.follow(signal),
+    watch: (signal) => watchClusterState(machine, AbortSignal.any(signal ? [signal, closing] : [closing])),
     async currentState(known) {
       const state = await machine.read();
       return known.revision === state.revision ? known : clusterState(state);

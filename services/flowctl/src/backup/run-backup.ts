@@ -6,8 +6,6 @@ import type { FlowctlConfig } from '../config.ts';
 import { writeBackup } from './backup-store.ts';
 import { salvageState } from './salvage-state.ts';
 
-export const backupDescription = "writes the control plane's state to the object store now";
-
 export interface BackupCommandOptions {
   readonly dataDir: string;
   /** The folder of the state within the data folder. Default: the data folder itself. */

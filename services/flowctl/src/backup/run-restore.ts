@@ -7,8 +7,6 @@ import { restoreState } from './restore-state.ts';
 import type { BackupCommandOptions } from './run-backup.ts';
 import { salvageState } from './salvage-state.ts';
 
-export const restoreDescription = "rebuilds the control plane's state from its readable parts and the object store";
-
 /** The command's setting, in addition to those of the program. */
 export const restoreSettings = {
   apply: z.boolean().default(false).describe('Write the new state instead of only printing it'),

@@ -8,6 +8,7 @@ import { localFolders, type ObjectStore } from '@signaldb/object-store';
 import { hasMoreValues } from '@signaldb/protocol';
 import { compressResponse, hideFolders, type Logger, type TlsMaterial } from '@signaldb/runtime';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
+import type { FlowctlConfig } from '../config.ts';
 import { catalogOf } from './account-catalog.ts';
 import { guardSignals } from './guard-signals.ts';
 import { addTokenEndpoint, tokenPath } from './token-endpoint.ts';
@@ -20,9 +21,7 @@ export interface CatalogServerOptions {
   readonly pointers: PointerStore;
   readonly access: Access;
   readonly tls?: TlsMaterial | undefined;
-  readonly host: string;
-  readonly port: number;
-  readonly requestBytesMax: number;
+  readonly config: Pick<FlowctlConfig, 'host' | 'httpPort' | 'catalogRequestBytesMax'>;
   readonly logger: Logger;
   /** Called with each request after it was answered. */
   readonly requests: Pick<RequestMetrics, 'answered'>;
@@ -35,7 +34,8 @@ export interface CatalogServer {
 
 /** The Iceberg REST catalog over HTTP. */
 export async function createCatalogServer(options: CatalogServerOptions): Promise<CatalogServer> {
-  const { catalog, store, pointers, access, tls, host, port, requestBytesMax, logger, requests } = options;
+  const { catalog, store, pointers, access, tls, logger, requests } = options;
+  const { host, httpPort: port, catalogRequestBytesMax: requestBytesMax } = options.config;
   // The cluster's writers name only their own files, so they don't need the rules for signal tables. All other clients
   // are checked.
   const guarded = guardSignals(guardFiles(catalog, { store, pointers }), store);
@@ -76,7 +76,7 @@ export async function createCatalogServer(options: CatalogServerOptions): Promis
       request.routeOptions.url === tokenPath
         ? { bytesMax: credentialBytesMax }
         : { bytesMax: requestBytesMax, limitName };
-    return readBody(request.raw, { memory, ...limit }, async (body) => textOf(body)).catch(refuseBody);
+    return readBody(request.raw, { memory, ...limit }, async (body) => textOf(body)).catch(rejectBody);
   });
   server.setErrorHandler(answerError);
   const endpoints = new WeakMap<FastifyRequest, string>();
@@ -157,7 +157,7 @@ function answerEarly(reply: FastifyReply, code: number, json: object): void {
   });
 }
 
-function refuseBody(error: unknown): never {
+function rejectBody(error: unknown): never {
   if (!(error instanceof GrpcError)) throw error;
   throw Object.assign(new Error(error.details, { cause: error }), { statusCode: bodyStatus[error.code] ?? 400 });
 }

@@ -91,27 +91,27 @@ const layoutOf = (metadata: TableMetadata): string => `${metadata['format-versio
 
 /** Checks that a table can take a signal's rows. SignalDB itself adds the columns that may be null. */
 function checkFit({ name: signal, baseSchema }: SignalTable, metadata: TableMetadata): void {
-  const refuse = (reason: string): never => {
+  const reject = (reason: string): never => {
     throw new CatalogError(
       'ValidationException',
       `The table ${signal} has to take the ${signal} that SignalDB receives, and this one can't: ${reason}. Use another name`,
     );
   };
-  if (metadata.properties[userTableProperty] !== undefined) refuse('clients write other rows to it');
+  if (metadata.properties[userTableProperty] !== undefined) reject('clients write other rows to it');
   if (!takesRows(metadata))
-    refuse(`it has the format version ${metadata['format-version']}, and SignalDB writes version 2`);
+    reject(`it has the format version ${metadata['format-version']}, and SignalDB writes version 2`);
   const schema = currentSchema(metadata);
   const required = baseSchema.fields.flatMap(({ name, nullable }) => (nullable ? [] : [name]));
   const missing = required.find((name) => schema.fields.every((field) => field.name !== name));
-  if (missing !== undefined) refuse(`it lacks the column ${missing}`);
+  if (missing !== undefined) reject(`it lacks the column ${missing}`);
   const keys = schema['identifier-field-ids'] ?? [];
   const key = schema.fields.find(({ id, name }) => keys.includes(id) && !required.includes(name));
-  if (key) refuse(`its key has the column ${key.name}, which can be null`);
+  if (key) reject(`its key has the column ${key.name}, which can be null`);
   try {
     evolveSchema(schema, baseSchema);
   } catch (error) {
     if (!(error instanceof SchemaError)) throw error;
-    refuse(error.message);
+    reject(error.message);
   }
 }
 

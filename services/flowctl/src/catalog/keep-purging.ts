@@ -1,6 +1,7 @@
 import type { Catalog } from '@signaldb/iceberg';
 import { type CatalogOptions, continuePurges } from '@signaldb/iceberg-catalog';
 import type { Logger } from '@signaldb/runtime';
+import { pause } from '@signaldb/runtime/async';
 
 export interface KeepPurgingOptions {
   readonly catalog: Catalog;
@@ -16,19 +17,13 @@ export interface KeepPurgingOptions {
  * has failed. Looks for them now and at regular intervals.
  */
 export function keepPurging({ catalog, options, logger, intervalMs = 600_000 }: KeepPurgingOptions): { close(): void } {
-  let isClosed = false;
-  let timer: NodeJS.Timeout | undefined;
-  const look = async (): Promise<void> => {
-    await continuePurges(catalog, options).catch((err) =>
-      logger.warn({ err }, 'files of dropped tables may be left, trying again later'),
-    );
-    if (!isClosed) timer = setTimeout(look, intervalMs).unref();
-  };
-  void look();
-  return {
-    close() {
-      isClosed = true;
-      clearTimeout(timer);
-    },
-  };
+  const closed = new AbortController();
+  async function keepLooking(): Promise<void> {
+    for (; !closed.signal.aborted; await pause(intervalMs, closed.signal))
+      await continuePurges(catalog, options).catch((err) =>
+        logger.warn({ err }, 'files of dropped tables may be left, trying again later'),
+      );
+  }
+  void keepLooking();
+  return { close: () => closed.abort() };
 }

@@ -16,11 +16,11 @@ const tokenExchange = 'urn:ietf:params:oauth:grant-type:token-exchange';
 export function addTokenEndpoint(server: FastifyInstance, access: Access): void {
   server.post(tokenPath, async (request, reply) => {
     const form = new URLSearchParams(typeof request.body === 'string' ? request.body : '');
-    const refuse = (code: number, error: string, description: string) =>
+    const reject = (code: number, error: string, description: string) =>
       reply.code(code).header('cache-control', 'no-store').send({ error, error_description: description });
     const grant = form.get('grant_type');
     if (grant !== 'client_credentials' && grant !== tokenExchange)
-      return refuse(400, 'unsupported_grant_type', `the grant_type has to be client_credentials or ${tokenExchange}`);
+      return reject(400, 'unsupported_grant_type', `the grant_type has to be client_credentials or ${tokenExchange}`);
     const isRenewal = grant === tokenExchange && !hasPassword(request.headers);
     try {
       const { token, expires } = isRenewal
@@ -34,10 +34,10 @@ export function addTokenEndpoint(server: FastifyInstance, access: Access): void 
       });
     } catch (error) {
       if (!(error instanceof GrpcError)) throw error;
-      if (error.code === Status.UNAVAILABLE) return refuse(503, 'temporarily_unavailable', error.details);
+      if (error.code === Status.UNAVAILABLE) return reject(503, 'temporarily_unavailable', error.details);
       reply.header('www-authenticate', challenge);
       const isClient = access.required && !isRenewal;
-      return refuse(isClient ? 401 : 400, isClient ? 'invalid_client' : 'invalid_request', error.details);
+      return reject(isClient ? 401 : 400, isClient ? 'invalid_client' : 'invalid_request', error.details);
     }
   });
 }

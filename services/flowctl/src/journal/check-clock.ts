@@ -11,7 +11,7 @@ export interface ClockFacts {
 
 /**
  * The control plane's time never goes back. So a clock that is years ahead must not become its time: on a single machine, all
- * rows would exceed their retention. While the control plane runs, it records the time every day (`recordDays`).
+ * rows would exceed their retention. While the control plane runs, it records the time every day.
  * @throws StartupError if the clock is more than a year ahead of what is known
  */
 export function checkClock({ lastWrittenAtMs, confirmedDate }: ClockFacts): void {

@@ -1,6 +1,6 @@
 import type { LogRecord } from '@signaldb/wal';
 import type { Command } from '../state/command.ts';
-import { unknownPart } from '../state/known-command.ts';
+import { unknownPart } from '../state/reduce.ts';
 
 /** The kinds of journal records. Their numbers are part of the format. */
 export const recordKind = {

@@ -1,5 +1,5 @@
-import { type Access, checkWrite } from '@signaldb/access';
-import { GrpcError, type Interceptor, Status } from '@signaldb/grpc';
+import { type Access, checkOperator, checkWrite } from '@signaldb/access';
+import { GrpcError, type Interceptor } from '@signaldb/grpc';
 
 /** Decides who may call the control plane, and whether it hands out the cluster's key. */
 export interface Members {
@@ -25,11 +25,7 @@ export function admitMembers(access: Access): Members {
       });
       // This comes first, because it leaves the account only the tenants that it may change.
       checkWrite(account);
-      if (account.tenants !== '*')
-        throw new GrpcError(
-          Status.PERMISSION_DENIED,
-          `"${account.name}" may not use the control plane: its tenants have to be "*"`,
-        );
+      checkOperator(account, 'use the control plane');
     },
     keyToHandOut: () => (access.required || clusterKey.configured ? undefined : clusterKey.secret),
   };

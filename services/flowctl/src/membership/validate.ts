@@ -20,26 +20,26 @@ const limits = {
   holdersMax: 16,
 };
 
-function refuse(details: string): never {
+function reject(details: string): never {
   throw new GrpcError(Status.INVALID_ARGUMENT, details);
 }
 
 /** @throws GrpcError INVALID_ARGUMENT, naming the field */
 export function checkServiceInfo(info: ServiceInfo): void {
-  if (info.serviceId.length > limits.idCharsMax) refuse(`service_id is longer than ${limits.idCharsMax} characters.`);
+  if (info.serviceId.length > limits.idCharsMax) reject(`service_id is longer than ${limits.idCharsMax} characters.`);
   for (const [field, list] of [
     ['input_event_types', info.inputEventTypes],
     ['output_event_types', info.outputEventTypes],
     ['supported_schemas', info.supportedSchemas],
   ] as const) {
-    if (list.length > limits.listMax) refuse(`${field} has more than ${limits.listMax} entries.`);
+    if (list.length > limits.listMax) reject(`${field} has more than ${limits.listMax} entries.`);
   }
   const texts = [info.role, info.location, info.healthEndpoint, ...info.inputEventTypes, ...info.outputEventTypes];
   const metadata = Object.entries(info.metadata);
-  if (metadata.length > limits.metadataMax) refuse(`metadata has more than ${limits.metadataMax} entries.`);
+  if (metadata.length > limits.metadataMax) reject(`metadata has more than ${limits.metadataMax} entries.`);
   for (const text of [...texts, ...metadata.flat()]) {
     if (text.length > limits.textCharsMax)
-      refuse(`A text of the registration is longer than ${limits.textCharsMax} characters.`);
+      reject(`A text of the registration is longer than ${limits.textCharsMax} characters.`);
   }
   for (const schema of info.supportedSchemas) checkSchemaText(schema.schemaDefinition);
   evolutionModeOf(info);
@@ -52,13 +52,13 @@ export function checkServiceInfo(info: ServiceInfo): void {
 export function evolutionModeOf({ metadata }: ServiceInfo): EvolutionMode {
   const mode = metadata.schema_evolution || 'none';
   if (isEvolutionMode(mode)) return mode;
-  return refuse(`schema_evolution "${mode.slice(0, 100)}" is unknown. Use one of ${evolutionModes.join(', ')}.`);
+  return reject(`schema_evolution "${mode.slice(0, 100)}" is unknown. Use one of ${evolutionModes.join(', ')}.`);
 }
 
 /** @throws GrpcError INVALID_ARGUMENT */
 export function checkEventType(eventType: string): void {
-  if (eventType === '') refuse('event_type is missing.');
-  if (eventType.length > limits.textCharsMax) refuse(`event_type is longer than ${limits.textCharsMax} characters.`);
+  if (eventType === '') reject('event_type is missing.');
+  if (eventType.length > limits.textCharsMax) reject(`event_type is longer than ${limits.textCharsMax} characters.`);
 }
 
 /**
@@ -67,19 +67,19 @@ export function checkEventType(eventType: string): void {
  */
 export function checkServiceVersion({ serviceId, metadata }: ServiceInfo, others: Iterable<ServiceRecord> = []): void {
   const joining = metadata[versionMetadata] ?? '';
-  const refuseBeside = (name: string, version = '') => {
+  const rejectBeside = (name: string, version = '') => {
     const conflict = versionConflict(joining, { name, version });
     if (conflict) throw new GrpcError(Status.FAILED_PRECONDITION, `"${serviceId}" was rejected: ${conflict}.`);
   };
-  refuseBeside('control plane', programVersion);
+  rejectBeside('control plane', programVersion);
   for (const { info, healthy } of others)
     if (healthy && info.serviceId !== serviceId)
-      refuseBeside(`${info.role} "${info.serviceId}"`, info.metadata[versionMetadata]);
+      rejectBeside(`${info.role} "${info.serviceId}"`, info.metadata[versionMetadata]);
 }
 
 export function checkSchemaText(definition: string): void {
   if (definition.length > limits.schemaCharsMax)
-    refuse(
+    reject(
       `schema_definition is longer than ${limits.schemaCharsMax} characters, or ${limits.schemaCharsMax * 0.75} bytes of a binary format. Send the schema without rows.`,
     );
 }
@@ -87,13 +87,13 @@ export function checkSchemaText(definition: string): void {
 export function checkLogIds(ids: Readonly<Partial<Record<'logId' | 'acceptorId' | 'writerId', string>>>): void {
   for (const [name, value] of Object.entries(ids)) {
     if (value === '' || value.length > limits.idCharsMax)
-      refuse(`${name} must have 1 to ${limits.idCharsMax} characters.`);
+      reject(`${name} must have 1 to ${limits.idCharsMax} characters.`);
   }
 }
 
 /** @throws GrpcError INVALID_ARGUMENT */
 export function checkHolders(holders: readonly string[]): void {
-  if (holders.length > limits.holdersMax) refuse(`holders has more than ${limits.holdersMax} entries.`);
+  if (holders.length > limits.holdersMax) reject(`holders has more than ${limits.holdersMax} entries.`);
   for (const acceptorId of holders) checkLogIds({ acceptorId });
 }
 
@@ -104,9 +104,9 @@ export function checkHolders(holders: readonly string[]): void {
  */
 export function checkBehind(behind: LogBehind | null): void {
   const tables = behind?.tables ?? [];
-  if (tables.length > behindTablesMax) refuse(`behind has more than ${behindTablesMax} tables.`);
+  if (tables.length > behindTablesMax) reject(`behind has more than ${behindTablesMax} tables.`);
   for (const { tenant, table, tableUuid = '' } of tables) {
     if ([tenant, table, tableUuid].some((text) => text.length > limits.textCharsMax))
-      refuse(`A table in behind has a name longer than ${limits.textCharsMax} characters.`);
+      reject(`A table in behind has a name longer than ${limits.textCharsMax} characters.`);
   }
 }

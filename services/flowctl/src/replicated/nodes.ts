@@ -22,16 +22,16 @@ export function readNodes(
   for (const part of nodes.split(',')) {
     const [name = '', endpoint = '', ...more] = part.trim().split('=');
     if (!isName(name) || !isEndpoint(endpoint) || more.length > 0)
-      throw refuse(`"${part.trim()}" names no node. ${advice}`);
+      throw invalid(`"${part.trim()}" names no node. ${advice}`);
     if (endpoint.startsWith('grpc+tls:') !== isTls)
-      throw refuse(
+      throw invalid(
         `flowctl.nodes has ${endpoint}. ${isTls ? 'With TLS, endpoints begin with grpc+tls://' : 'It needs TLS: set tls.certFile, tls.keyFile and tls.caFile'}`,
       );
-    if (endpoints.has(name)) throw refuse(`flowctl.nodes names "${name}" twice`);
+    if (endpoints.has(name)) throw invalid(`flowctl.nodes names "${name}" twice`);
     endpoints.set(name, endpoint);
   }
   if (!endpoints.has(node))
-    throw refuse(
+    throw invalid(
       `flowctl.nodes has no "${node}", which is this node. Set flowctl.node to one of: ${[...endpoints.keys()].join(', ')}`,
     );
   return { own: node, endpoints };
@@ -42,7 +42,7 @@ export const nameOfId = (id: string): string => id.split('~')[0]!;
 
 export const hostOf = (endpoint: string): string => new URL(endpoint).hostname.replace(/^\[(.*)\]$/, '$1');
 
-const refuse = (message: string) => new StartupError('CONFIG_INVALID', `${message}.`);
+const invalid = (message: string) => new StartupError('CONFIG_INVALID', `${message}.`);
 
 const isName = (text: string) => /^[A-Za-z0-9._-]{1,200}$/.test(text);
 

@@ -17,10 +17,10 @@ export function createReplicatedMachine(
   state: ReplicatedState,
   ended?: AbortSignal,
 ): DurableMachine {
-  const stops: (() => void)[] = [];
+  const stops = new Set<() => void>();
   const { lastWrittenAtMs } = state;
   let isClosed = false;
-  const propose = (entry: Uint8Array) => server.propose(entry).catch(refuse);
+  const propose = (entry: Uint8Array) => server.propose(entry).catch(reject);
   return {
     lastWrittenAtMs,
     now: () => state.now(),
@@ -41,13 +41,16 @@ export function createReplicatedMachine(
     },
     propose: (command) => propose(state.record(recordKind.command, command)),
     async read() {
-      await orAborted(server.read(), ended).catch(refuse);
+      await orAborted(server.read(), ended).catch(reject);
       return state.flow;
     },
     onChange(listener) {
       const stop = state.onChange(listener);
-      stops.push(stop);
-      return stop;
+      stops.add(stop);
+      return () => {
+        stops.delete(stop);
+        stop();
+      };
     },
     async close() {
       isClosed = true;
@@ -56,7 +59,7 @@ export function createReplicatedMachine(
   };
 }
 
-function refuse(error: unknown): never {
+function reject(error: unknown): never {
   if (!(error instanceof RaftError)) throw error;
   if (error.code === 'TOO_LARGE') throw new GrpcError(Status.INVALID_ARGUMENT, error.message);
   const code = error.code === 'TIMEOUT' ? Status.DEADLINE_EXCEEDED : Status.UNAVAILABLE;

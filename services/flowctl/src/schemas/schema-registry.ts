@@ -2,11 +2,10 @@ import type { SchemaOverview } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { SchemaInfo, SchemaQuery, ServiceInfo } from '@signaldb/protocol';
 import { Turns } from '@signaldb/runtime/async';
-import { CompatibilityLevel, compatibility } from '@signaldb/schema';
+import { CompatibilityLevel, changesText, compatibility, evolutionRules, forbiddenChanges } from '@signaldb/schema';
 import { checkEventType, evolutionModeOf } from '../membership/validate.ts';
 import type { Machine } from '../state/machine.ts';
 import { newestIndex, type RegisteredSchema, schemaReference } from '../state/schemas.ts';
-import { checkEvolution } from './check-evolution.ts';
 import { checkNeighbours, type ReadSupported } from './connections.ts';
 import { isBinaryFormat, type ParsedSchema, parseSchema } from './schema-formats.ts';
 import { schemaOverview } from './schema-overview.ts';
@@ -96,6 +95,7 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
    * Compares each schema with the newest version that the service supports so far, or with the event type's newest one
    * if it supports none. A registered version is compared only if it is a step forward for the service, so that a
    * service can always restart or be rolled back.
+   * @throws GrpcError FAILED_PRECONDITION, naming the columns and the rule
    */
   async function checkChanges(service: ServiceInfo, schemas: readonly SchemaInfo[]): Promise<void> {
     const { serviceId } = service;
@@ -114,7 +114,14 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
       if (previous && (isNew || index > olderIndex)) {
         const older = (await parse(previous)).schema;
         const newer = (await parse(versions[index] ?? schema)).schema;
-        checkEvolution({ serviceId, mode, eventType, olderVersion: olderIndex + 1, older, newer });
+        const forbidden = forbiddenChanges(older, newer, mode);
+        if (forbidden.length > 0)
+          throw new GrpcError(
+            Status.FAILED_PRECONDITION,
+            `The schema of "${eventType}" was rejected, because "${serviceId}" has schema_evolution "${mode}": ` +
+              `${evolutionRules[mode]}. Forbidden changes since version ${olderIndex + 1}: ${changesText(forbidden)}. ` +
+              'Undo them, use another event type, or register the service with another schema_evolution.',
+          );
       }
       if (isNew) added.push(schema);
       supported.push(schema);

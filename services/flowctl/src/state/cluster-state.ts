@@ -1,4 +1,7 @@
+import { addAbortListener } from 'node:events';
 import type { ClusterState } from '@signaldb/protocol';
+import { WakeUp } from '@signaldb/runtime';
+import type { Machine } from './machine.ts';
 import type { FlowState } from './state.ts';
 
 /** The part of the state that services watch. */
@@ -27,4 +30,19 @@ export function clusterState({ revision, services, logs }: FlowState): ClusterSt
       ...(copies.epoch > 0 && { copies }),
     })),
   };
+}
+
+/** Yields that part now and after each change, until the signal aborts. A slow reader misses states, but never the last. */
+export async function* watchClusterState(machine: Machine, signal: AbortSignal): AsyncGenerator<ClusterState> {
+  const changed = new WakeUp();
+  using listeners = new DisposableStack();
+  listeners.defer(machine.onChange(() => changed.wake()));
+  listeners.use(addAbortListener(signal, () => changed.wake()));
+  for (let revision: number | undefined; !signal.aborted; ) {
+    if (revision === machine.state.revision) await changed.next;
+    else {
+      revision = machine.state.revision;
+      yield clusterState(machine.state);
+    }
+  }
 }

@@ -11,98 +11,49 @@ import type {
   SchemaInfo,
   ServiceInfo,
 } from '@signaldb/protocol';
-import type { FlowState, RunStatus } from './state.ts';
+import type { FlowState, RunRecord } from './state.ts';
+
+/** The fields of each command, by its type. */
+interface Commands {
+  register: { info: ServiceInfo; atMs: number };
+  /** With `epoch`, only if the service is still in this run. */
+  unregister: { serviceId: string; epoch?: number };
+  'set-health': { serviceId: string; epoch: number; healthy: boolean };
+  /** `behind` is absent in older journals, where it means any table. */
+  'assign-log': { logId: string; acceptorId: string; writerId: string; renew: boolean; behind?: LogBehind | null };
+  'open-log': OpenLogRequest;
+  'report-log': LogReport;
+  'drain-log': { logId: string; epoch: number; onlyInSync?: boolean };
+  'give-up-log': { logId: string; epoch: number };
+  'copy-log': CopyLogRequest;
+  'offer-copy': CopyOffer;
+  /** `serviceId` names a service that supports the schema. */
+  'register-schema': { schema: SchemaInfo; serviceId?: string };
+  'create-namespace': { namespace: string; properties: readonly (readonly [string, string])[] };
+  'drop-namespace': { namespace: string };
+  'set-namespace': Commands['create-namespace'];
+  'make-cluster-key': { key: string };
+  'bind-store': { clusterId: string; generation: number };
+  'swap-pointers': { changes: readonly PointerChange[] };
+  'change-pipeline': PipelineChange & { atMs: number };
+  'change-rule-groups': RuleGroupsChange;
+  'claim-rule-group': { id: string };
+  /** `checkpoint` is absent if the alerts haven't changed. */
+  'save-rule-group': { id: string; epoch: number; checkpoint?: string | undefined; aliveAtMs: number };
+  'put-dashboard': { dashboard: DashboardPut; atMs: number };
+  /** An absent `source` or `origin` means any. */
+  'remove-dashboards': { tenant: string; source?: string | undefined; origin?: string | undefined };
+  'create-run': Pick<RunRecord, 'runId' | 'pipelineName' | 'configYaml' | 'componentIds'> & { atMs: number };
+  'update-run': Pick<RunRecord, 'runId' | 'status' | 'error' | 'metricsJson'> & { atMs: number };
+}
+
+export type CommandOf<T extends keyof Commands> = Readonly<{ type: T } & Commands[T]>;
 
 /**
  * The changes of the state. A command has everything that its effect depends on besides the state, including the time
  * and new ids. So replicas that apply the same commands in the same order have the same state.
  */
-export type Command =
-  | { readonly type: 'register'; readonly info: ServiceInfo; readonly atMs: number }
-  | {
-      readonly type: 'unregister';
-      readonly serviceId: string;
-      /** Only if the service is still in this run. */
-      readonly epoch?: number;
-    }
-  | { readonly type: 'set-health'; readonly serviceId: string; readonly epoch: number; readonly healthy: boolean }
-  | {
-      readonly type: 'assign-log';
-      readonly logId: string;
-      readonly acceptorId: string;
-      readonly writerId: string;
-      readonly renew: boolean;
-      /** Absent in older journals, where it means any table. */
-      readonly behind?: LogBehind | null;
-    }
-  | ({ readonly type: 'open-log' } & OpenLogRequest)
-  | ({ readonly type: 'report-log' } & LogReport)
-  | {
-      readonly type: 'drain-log';
-      readonly logId: string;
-      readonly epoch: number;
-      readonly onlyInSync?: boolean;
-    }
-  | { readonly type: 'give-up-log'; readonly logId: string; readonly epoch: number }
-  | ({ readonly type: 'copy-log' } & CopyLogRequest)
-  | ({ readonly type: 'offer-copy' } & CopyOffer)
-  | {
-      readonly type: 'register-schema';
-      readonly schema: SchemaInfo;
-      /** A service that supports the schema. */
-      readonly serviceId?: string;
-    }
-  | {
-      readonly type: 'create-namespace';
-      readonly namespace: string;
-      readonly properties: readonly (readonly [string, string])[];
-    }
-  | { readonly type: 'drop-namespace'; readonly namespace: string }
-  | {
-      readonly type: 'set-namespace';
-      readonly namespace: string;
-      readonly properties: readonly (readonly [string, string])[];
-    }
-  | { readonly type: 'make-cluster-key'; readonly key: string }
-  | { readonly type: 'bind-store'; readonly clusterId: string; readonly generation: number }
-  | { readonly type: 'swap-pointers'; readonly changes: readonly PointerChange[] }
-  | ({ readonly type: 'change-pipeline'; readonly atMs: number } & PipelineChange)
-  | ({ readonly type: 'change-rule-groups' } & RuleGroupsChange)
-  | { readonly type: 'put-dashboard'; readonly dashboard: DashboardPut; readonly atMs: number }
-  | {
-      readonly type: 'remove-dashboards';
-      readonly tenant: string;
-      /** Absent: any. */
-      readonly source?: string | undefined;
-      readonly origin?: string | undefined;
-    }
-  | { readonly type: 'claim-rule-group'; readonly id: string }
-  | {
-      readonly type: 'save-rule-group';
-      readonly id: string;
-      readonly epoch: number;
-      /** Absent if the alerts haven't changed. */
-      readonly checkpoint?: string | undefined;
-      readonly aliveAtMs: number;
-    }
-  | {
-      readonly type: 'create-run';
-      readonly runId: string;
-      readonly pipelineName: string;
-      readonly configYaml: string;
-      readonly componentIds: readonly string[];
-      readonly atMs: number;
-    }
-  | {
-      readonly type: 'update-run';
-      readonly runId: string;
-      readonly status: RunStatus;
-      readonly error: string;
-      readonly metricsJson: string;
-      readonly atMs: number;
-    };
-
-export type CommandOf<T extends Command['type']> = Extract<Command, { type: T }>;
+export type Command = { [T in keyof Commands]: CommandOf<T> }[keyof Commands];
 
 /** The result of a command. If it is refused, the state stays as it was. */
 export type Outcome<T = unknown> =

@@ -24,7 +24,7 @@ export interface CheckStoreOptions {
 export async function checkStore(options: CheckStoreOptions): Promise<void> {
   const { machine, store, restoreCommand } = options;
   const place = store.uri('x').slice(0, -2);
-  const refuse = (what: string, advice: string) => new StartupError('STORE_MISMATCH', `${what} ${advice}`);
+  const mismatch = (what: string, advice: string) => new StartupError('STORE_MISMATCH', `${what} ${advice}`);
   const restore = `Restore the control plane's directory from a backup, or rebuild it from the object store with: ${restoreCommand}`;
 
   await store.ready();
@@ -34,28 +34,28 @@ export async function checkStore(options: CheckStoreOptions): Promise<void> {
   if (record === undefined) {
     const pointers = pointersOf(namespaces);
     if (pointers.length === 0 && (await hasTables(store)))
-      throw refuse(`The object store ${place} has tables, but the control plane knows none of them.`, restore);
+      throw mismatch(`The object store ${place} has tables, but the control plane knows none of them.`, restore);
     if (pointers.length > 0 && !(await hasAnyOf(store, pointers)))
-      throw refuse(
+      throw mismatch(
         `The object store ${place} has none of the ${pointers.length} tables of this cluster, such as ${pointers[0]!.location}.`,
         'Set store.url to the store that has them, or restore its contents from a backup.',
       );
     return claim(options);
   }
   if (clusterId === '') {
-    throw refuse(
+    throw mismatch(
       `The object store ${place} belongs to an existing cluster, but the control plane's state is missing or empty.`,
       `${restore}. To begin anew instead, delete everything in the object store.`,
     );
   }
   if (record.clusterId !== clusterId) {
-    throw refuse(
+    throw mismatch(
       `The object store ${place} belongs to cluster ${record.clusterId}, and the control plane's state to cluster ${clusterId}.`,
       "Two clusters can't share a store: set store.url to the store of this cluster, or to an empty one for a new cluster with an empty data directory.",
     );
   }
   if (record.generation > storeGeneration) {
-    throw refuse(
+    throw mismatch(
       `The control plane's state is older than the object store ${place}, as after restoring an old backup: newer tables and rows would be missing.`,
       `Restore a newer backup, or bring the state up to date from the object store with: ${restoreCommand}`,
     );

@@ -1,5 +1,12 @@
 import { openConfiguredStore, type StoreConfig, storeConfig } from '@signaldb/object-store';
-import { checkClusterStore, clusterCommandConfig, flag, onInterruption, withCluster } from '@signaldb/operations';
+import {
+  checkClusterStore,
+  clusterCommandConfig,
+  flag,
+  onInterruption,
+  print,
+  withCluster,
+} from '@signaldb/operations';
 import { type Command, defineCommand, defineConfig, z } from '@signaldb/runtime';
 import { disposable } from '@signaldb/runtime/async';
 import { backupTables } from './backup-tables.ts';
@@ -74,5 +81,5 @@ async function withStores(
   );
   await using backup = disposable(openConfiguredStore({ config: config.backup, defaultDir: config.backup.url }).store);
   using stop = onInterruption('Interrupted. Not everything was copied; the same command goes on with it.');
-  await use({ store, backup, signal: stop.signal, print: (line) => process.stdout.write(`${line}\n`) });
+  await use({ store, backup, signal: stop.signal, print });
 }

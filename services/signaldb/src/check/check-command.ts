@@ -1,7 +1,7 @@
-import { clientConfig, clientTls, credentialsOf, serverUrl } from '@signaldb/operations';
+import { clientConfig, clientTls, credentialsOf, print, serverUrl } from '@signaldb/operations';
 import { defineCommand, defineConfig, z } from '@signaldb/runtime';
 import { signaldbConfig } from '../config.ts';
-import { flightUrlOf, flightUrlSetting, hasTls } from '../flight-endpoint.ts';
+import { flightUrlSetting, hasTls, routerUrl } from '../endpoint.ts';
 import { roundTrip } from './round-trip.ts';
 
 /** `signaldb check`: what `helm test` runs. */
@@ -27,16 +27,15 @@ export const check = defineCommand({
   }),
   shows: ['tls.caFile', 'dataDir'],
   run({ config }) {
-    const { acceptor, router } = config;
-    const http = { protocol: 'http', hasTls: hasTls(config) } as const;
+    const { host, otlpHttpPort: port } = config.acceptor;
     return roundTrip({
-      otlpUrl: serverUrl(config.otlpUrl, { ...http, host: acceptor.host, port: acceptor.otlpHttpPort }),
-      tempoUrl: serverUrl(config.tempoUrl, { ...http, host: router.host, port: router.httpPort }),
-      flightUrl: flightUrlOf(config),
+      otlpUrl: serverUrl(config.otlpUrl, { protocol: 'http', host, port, hasTls: hasTls(config) }),
+      tempoUrl: routerUrl('http', config.tempoUrl, config),
+      flightUrl: routerUrl('grpc', config.flightUrl, config),
       tenant: config.tenant,
       credentials: credentialsOf(config),
       ...clientTls(config),
-      print: (line) => process.stdout.write(`${line}\n`),
+      print,
     });
   },
 });

@@ -1,23 +1,15 @@
 import { randomBytes } from 'node:crypto';
-import { ClusterKey, clusterFetch, type OwnCertificate } from '@signaldb/cluster';
-import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
-import { type Credentials, diagnose, notAuthenticated } from '@signaldb/operations';
-import { createBackoff, disposable } from '@signaldb/runtime/async';
-import { explainFlightError } from '../flight-endpoint.ts';
+import { retry } from '@signaldb/runtime/async';
+import { type Endpoint, explainFlightError, openFlight, send } from '../endpoint.ts';
 
 /** The addresses of a SignalDB and the credentials for it. */
-export interface RoundTripTarget {
+export interface RoundTripTarget extends Omit<Endpoint, 'url'> {
   /** OTLP over HTTP, such as `http://localhost:4318`. */
   readonly otlpUrl: string;
   readonly tempoUrl: string;
   /** Flight SQL, such as `grpc://localhost:8082`. */
   readonly flightUrl: string;
-  /** A bearer token, in place of `credentials`. */
-  readonly token?: string | undefined;
-  readonly credentials?: Credentials;
-  readonly tls?: Partial<OwnCertificate>;
-  readonly tenant: string | undefined;
   readonly print: (line: string) => void;
 }
 
@@ -31,26 +23,18 @@ const callMsMax = 20_000;
  */
 export async function roundTrip(target: RoundTripTarget): Promise<void> {
   const traceId = randomBytes(16).toString('hex');
-  const authorization = target.token === undefined ? target.credentials?.key.authorization() : `Bearer ${target.token}`;
-  const headers = { ...(target.tenant && { 'x-scope-orgid': target.tenant }), ...(authorization && { authorization }) };
-  const steps: readonly (readonly [string, () => Promise<boolean>])[] = [
-    ['written by OTLP/HTTP', () => writeSpan(target, headers, traceId)],
-    ['found by id', async () => (await get(target, `/api/traces/${traceId}`, headers)).includes(spanName)],
-    [
-      'found by search',
-      async () => {
-        const query = encodeURIComponent(`{ name = "${spanName}" && span.check.id = "${traceId}" }`);
-        const now = Math.floor(Date.now() / 1000);
-        const found = await get(target, `/api/search?q=${query}&start=${now - 3600}&end=${now + 60}`, headers);
-        return found.includes(traceId.replace(/^0+/, ''));
-      },
-    ],
-    ['found by SQL', () => isInTable(target, headers, traceId)],
-  ];
-  for (const [what, isDone] of steps) {
-    if (!(await isDone())) throw new Error(`Trace ${traceId} was not ${what}.`);
-    target.print(`Trace ${traceId} ${what}.`);
+  function report(step: string, isDone: boolean): void {
+    if (!isDone) throw new Error(`Trace ${traceId} was not ${step}.`);
+    target.print(`Trace ${traceId} ${step}.`);
   }
+  await writeSpan(target, traceId);
+  report('written by OTLP/HTTP', true);
+  report('found by id', (await get(target, `/api/traces/${traceId}`)).includes(spanName));
+  const query = encodeURIComponent(`{ name = "${spanName}" && span.check.id = "${traceId}" }`);
+  const now = Math.floor(Date.now() / 1000);
+  const found = await get(target, `/api/search?q=${query}&start=${now - 3600}&end=${now + 60}`);
+  report('found by search', found.includes(traceId.replace(/^0+/, '')));
+  report('found by SQL', await isInTable({ ...target, url: target.flightUrl }, traceId));
 }
 
 /** The statuses after which OTLP clients try again. A proxy returns 502 or 504 if it can't reach the acceptor. */
@@ -58,8 +42,8 @@ const temporaryFailures: ReadonlySet<number> = new Set([429, 502, 503, 504]);
 
 const spanName = 'signaldb check';
 
-async function writeSpan(target: RoundTripTarget, headers: Record<string, string>, traceId: string): Promise<boolean> {
-  const { otlpUrl: url, credentials } = target;
+async function writeSpan(target: RoundTripTarget, traceId: string): Promise<void> {
+  const { otlpUrl: url } = target;
   const startMs = Date.now();
   const text = (key: string, stringValue: string) => ({ key, value: { stringValue } });
   const span = {
@@ -73,66 +57,32 @@ async function writeSpan(target: RoundTripTarget, headers: Record<string, string
   };
   const resource = { attributes: [text('service.name', 'signaldb-check')] };
   const body = JSON.stringify({ resourceSpans: [{ resource, scopeSpans: [{ spans: [span] }] }] });
-  const giveUp = AbortSignal.timeout(writeMsMax);
-  const backoff = createBackoff({ firstMs: 100, maxMs: 2000 });
-  for (let attempt = 1; ; attempt++) {
-    const problem = await fetchOf(target)(`${url}/v1/traces`, {
-      method: 'POST',
-      headers: { ...headers, 'content-type': 'application/json' },
-      body,
-      signal: AbortSignal.timeout(callMsMax),
-    }).then(
-      async (response) => {
-        const { ok, status } = response;
-        if (ok) return undefined;
-        if (status === 401 && credentials) return { error: notAuthenticated(credentials), mayPass: false };
-        const error = new Error(`Writing to ${url} failed with ${status}: ${await response.text()}`);
-        return { error, mayPass: temporaryFailures.has(status) };
-      },
-      (error) => unreachable(target, 'otlpUrl', error),
-    );
-    if (!problem) return true;
-    if (!problem.mayPass || giveUp.aborted) throw problem.error;
-    if (attempt === 1) target.print(`Trying again for ${writeMsMax / 1000} s: ${problem.error.message}`);
-    await backoff.wait(giveUp);
+  async function write(): Promise<void> {
+    const headers = { 'content-type': 'application/json' };
+    const request = { method: 'POST', headers, body, signal: AbortSignal.timeout(callMsMax) };
+    const response = await send({ ...target, url }, 'otlpUrl', '/v1/traces', request);
+    if (response.ok) return;
+    const error = new Error(`Writing to ${url} failed with ${response.status}: ${await response.text()}`);
+    throw Object.assign(error, { mayPass: temporaryFailures.has(response.status) });
   }
+  function when(error: unknown, attempt: number): boolean {
+    const { message, mayPass = false } = error as Error & { mayPass?: boolean };
+    if (mayPass && attempt === 1) target.print(`Trying again for ${writeMsMax / 1000} s: ${message}`);
+    return mayPass;
+  }
+  await retry(write, { when, msMax: writeMsMax, backoff: { firstMs: 100, maxMs: 2000 } });
 }
 
-/** An error that says what to do if no connection was made, or if it was lost. */
-async function unreachable(
-  target: RoundTripTarget,
-  setting: 'otlpUrl' | 'tempoUrl',
-  failure: Error,
-): Promise<{ error: Error; mayPass: boolean }> {
-  const url = target[setting];
-  const { text, mayPass } = await diagnose({ url, setting, tls: target.tls, reason: reasonOf(failure) });
-  return { error: new Error(`${url} can't be reached: ${text}`), mayPass };
-}
-
-/** A `fetch` with the target's TLS options. The credentials are in the headers already. */
-const fetchOf = ({ tls }: RoundTripTarget): typeof fetch => clusterFetch(new ClusterKey(), tls);
-
-/** Why `fetch` failed. Its own message only says that it did, and the message is empty if several addresses were tried. */
-function reasonOf(error: Error): string {
-  const { message, code } = (error.cause ?? error) as NodeJS.ErrnoException;
-  return message || code || error.message;
-}
-
-async function get(target: RoundTripTarget, path: string, headers: Record<string, string>): Promise<string> {
+async function get(target: RoundTripTarget, path: string): Promise<string> {
   const url = target.tempoUrl;
-  const response = await fetchOf(target)(`${url}${path}`, { headers, signal: AbortSignal.timeout(callMsMax) }).catch(
-    async (error) => {
-      throw (await unreachable(target, 'tempoUrl', error)).error;
-    },
-  );
+  const response = await send({ ...target, url }, 'tempoUrl', path, { signal: AbortSignal.timeout(callMsMax) });
   const text = await response.text();
   if (!response.ok) throw new Error(`GET ${url}${path} answered ${response.status}: ${text}`);
   return text;
 }
 
-async function isInTable(target: RoundTripTarget, headers: Record<string, string>, traceId: string): Promise<boolean> {
-  const { flightUrl: url, credentials, tls } = target;
-  await using client = disposable(connectFlight(url, { headers, ...(tls && { tls }) }));
+async function isInTable(endpoint: Endpoint, traceId: string): Promise<boolean> {
+  await using client = openFlight(endpoint);
   try {
     const sql = `SELECT name FROM traces WHERE trace_id = '${traceId}'`;
     const stream = await createFlightSqlClient(client).query(sql, { timeoutMs: callMsMax });
@@ -140,6 +90,6 @@ async function isInTable(target: RoundTripTarget, headers: Record<string, string
     for await (const batch of stream) rows += batch.numRows;
     return rows === 1;
   } catch (error) {
-    throw await explainFlightError(error, { url, credentials, tls });
+    throw await explainFlightError(error, endpoint);
   }
 }

@@ -27,39 +27,28 @@ export const importCommands: readonly Command[] = sources.map(([name, descriptio
     config: importConfig,
     shows: ['tls.caFile', 'dataDir'],
     async run({ config, parameters: [url = ''] }) {
-      const { start, end = 'now', match, sourceTenant, rowsPerSecondMax, dryRun } = config;
+      const { start, end = 'now', match, sourceTenant, tenant = sourceTenant, dryRun } = config;
       const nowMs = Date.now();
       const startMs = start === undefined ? undefined : parseTimeFlag('--start', start, nowMs);
       const endMs = Math.min(nowMs, parseTimeFlag('--end', end, nowMs));
       const progress = new Progress(process.stdout);
       const warn = (message: string) => progress.say(message);
       const from = openSource(name, url, config, warn);
-      const to = openTarget(config, warn);
+      const to = openTarget({ ...config, tenant }, warn);
       // Tempo's usual port is also SignalDB's.
-      if (from.url === to.url && sourceTenant === to.tenant)
+      if (from.url === to.url && sourceTenant === tenant)
         throw new Error(`The source and SignalDB are both at ${to.url}. Name SignalDB with --url.`);
-      const source = createSource(from.server, to.server, match);
+      const source = createSource(from, to, match);
       const id = hash(
         'sha256',
-        JSON.stringify([name, from.url, sourceTenant, to.url, to.tenant, start, end, match]),
+        JSON.stringify([name, from.url, sourceTenant, to.url, tenant, start, end, match]),
       ).slice(0, 12);
       const stateFile = config.stateFile ?? join(callerDir(), `signaldb-import-${id}.json`);
       progress.say(
-        `${dryRun ? 'Comparing' : 'Importing'} ${source.noun}: ${from.url} → ${to.url}${to.tenant ? `, tenant ${to.tenant}` : ''}.`,
+        `${dryRun ? 'Comparing' : 'Importing'} ${source.noun}: ${from.url} → ${to.url}${tenant ? `, tenant ${tenant}` : ''}.`,
       );
       const isSelection = match !== undefined;
-      await runImport({
-        source,
-        target: to.server,
-        startMs,
-        endMs,
-        isSelection,
-        stateFile,
-        id,
-        rowsPerSecondMax,
-        dryRun,
-        progress,
-      });
+      await runImport({ ...config, source, target: to, startMs, endMs, isSelection, stateFile, id, progress });
     },
   }),
 );

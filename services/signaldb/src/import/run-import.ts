@@ -20,7 +20,7 @@ export interface ImportOptions {
   readonly stateFile: string;
   /** Tells this import's state file from that of another one. */
   readonly id: string;
-  readonly rowsPerSecondMax: number | undefined;
+  readonly rowsPerSecondMax?: number | undefined;
   /** Only compares. It neither reads nor writes the state file. */
   readonly dryRun: boolean;
   readonly progress: Progress;

@@ -57,11 +57,13 @@ const timeoutMs = 3 * 60_000;
 const internalErrorsMax = 4;
 
 export class Server {
+  readonly url: string;
   readonly #options: ServerOptions;
   #hasResponded = false;
   #restUntilMs = 0;
 
   constructor(options: ServerOptions) {
+    this.url = options.url;
     this.#options = options;
   }
 

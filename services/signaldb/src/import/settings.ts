@@ -1,12 +1,11 @@
 // The flags of `signaldb import`, and the two servers that they name.
 import { unescape as unescapeUrl } from 'node:querystring';
 import { ClusterKey, clusterFetch } from '@signaldb/cluster';
-import { clientTls, credentialsOf, notAuthenticated, serverUrl } from '@signaldb/operations';
+import { notAuthenticated } from '@signaldb/operations';
 import { tenantHeader } from '@signaldb/protocol';
 import { parseDurationNs, parseTime } from '@signaldb/query-kit/time';
 import { defineConfig, path, readAuthorities, secret, z } from '@signaldb/runtime';
-import { hasTls } from '../flight-endpoint.ts';
-import { apiConfig } from '../pipelines/api-client.ts';
+import { apiConfig, routerOf } from '../api-client.ts';
 import { Server } from './server.ts';
 
 const timeForms = 'a time such as 2026-01-31 or 2026-01-31T12:00:00Z, Unix time in seconds, or an age such as 30d';
@@ -76,12 +75,7 @@ export function parseTimeFlag(flag: string, text: string, nowMs: number): number
 type Warn = (message: string) => void;
 
 /** Connects to the source. Its URL may have credentials, and may end with the path of one of its endpoints. */
-export function openSource(
-  name: string,
-  given: string,
-  config: ImportConfig,
-  warn: Warn,
-): { url: string; server: Server } {
+export function openSource(name: string, given: string, config: ImportConfig, warn: Warn): Server {
   const parsed = URL.parse(given.includes('://') ? given : `http://${given}`);
   if (!parsed || !/^https?:$/.test(parsed.protocol))
     throw new Error(`The URL of ${name} must have the form http://host:port or https://host/path.`);
@@ -115,21 +109,12 @@ export function openSource(
     new ClusterKey(),
     config.sourceCaFile ? { ca: readAuthorities(config.sourceCaFile) } : undefined,
   );
-  return {
-    url,
-    server: new Server({ name, url, fetch, headers, advice, loadPercent: config.sourceLoadPercent, warn }),
-  };
+  return new Server({ name, url, fetch, headers, advice, loadPercent: config.sourceLoadPercent, warn });
 }
 
 /** Connects to SignalDB. */
-export function openTarget(
-  config: ImportConfig,
-  warn: Warn,
-): { url: string; tenant: string | undefined; server: Server } {
-  const { host, httpPort: port } = config.router;
-  const url = serverUrl(config.url, { protocol: 'http', host, port, hasTls: hasTls(config) });
-  const credentials = credentialsOf(config);
-  const tenant = config.tenant ?? config.sourceTenant;
+export function openTarget(config: ImportConfig, warn: Warn): Server {
+  const { url, tenant, credentials, tls } = routerOf(config);
   const headers = { ...(tenant && { [tenantHeader]: tenant }) };
   checkHeaders(headers);
   const advice = (status: number) => {
@@ -138,8 +123,8 @@ export function openTarget(
       ? '--url has to name the router of this version of SignalDB; its usual port is 3200.'
       : '';
   };
-  const fetch = clusterFetch(credentials.key, clientTls(config).tls);
-  return { url, tenant, server: new Server({ name: 'SignalDB', url, fetch, headers, advice, warn }) };
+  const fetch = clusterFetch(credentials.key, tls);
+  return new Server({ name: 'SignalDB', url, fetch, headers, advice, warn });
 }
 
 /** The error of `fetch` would show the value, which may be a secret. */

@@ -1,15 +1,16 @@
 // The commands that take a pipeline from its first file to its start.
 import { writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { flag, textTable } from '@signaldb/operations';
+import { flag, print, textTable } from '@signaldb/operations';
 import { deadLettersType, deliveryOf, permissionsOf, unknown } from '@signaldb/pipeline';
 import type { PipelineCheck, PipelineStatus } from '@signaldb/protocol';
 import { presets, stepTypes } from '@signaldb/runner';
 import { callerDir, defineCommand, defineConfig, programCall, z } from '@signaldb/runtime';
 import { pause } from '@signaldb/runtime/async';
-import { type ApiConfig, apiConfig, callApi, pathOf, print, UnreachableError } from './api-client.ts';
+import { type ApiConfig, apiConfig, callApi, pathOf } from '../api-client.ts';
+import { UnreachableError } from '../endpoint.ts';
 import { runLocally } from './local-server.ts';
-import { readPipelineFile, refuse, warn } from './pipeline-file.ts';
+import { readPipelineFile, reject, warn } from './pipeline-file.ts';
 import { pipelineText } from './status-text.ts';
 
 const defaultFile = 'pipeline.yaml';
@@ -58,7 +59,7 @@ const validate = defineCommand({
             if (!(error instanceof UnreachableError) || config.url !== undefined) throw error;
           },
         );
-    if (checked?.problems.length) refuse(file, checked.problems);
+    if (checked?.problems.length) reject(file, checked.problems);
     const rows = spec.steps
       .filter(({ type, line }) => type !== deadLettersType || line > 0)
       .map((step) => [
@@ -103,7 +104,7 @@ const run = defineCommand({
         ? new Error(`${error.message} With --local, this command starts one.`)
         : error;
     });
-    if (problems.length > 0) refuse(file, problems);
+    if (problems.length > 0) reject(file, problems);
     // A short wait lets the next command find the first rows.
     const untilMs = config.wait ? Number.POSITIVE_INFINITY : performance.now() + firstRowsMsMax;
     const isDone = (found: PipelineStatus) =>

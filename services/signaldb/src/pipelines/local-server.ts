@@ -1,10 +1,11 @@
 // SignalDB within a command.
 import { once } from 'node:events';
+import { print } from '@signaldb/operations';
 import { createLogger, createMetrics, createReadiness, type Logger } from '@signaldb/runtime';
 import { orAfter, pause } from '@signaldb/runtime/async';
+import type { ApiConfig } from '../api-client.ts';
 import type { SignaldbConfig } from '../config.ts';
 import { createSignaldb, type Signaldb } from '../create-signaldb.ts';
-import { type ApiConfig, print } from './api-client.ts';
 
 const startMsMax = 60_000;
 

@@ -1,8 +1,8 @@
 // The commands for pipelines that a server has.
-import { confirmLoss, flag, outputConfig, printOutput } from '@signaldb/operations';
+import { confirmLoss, flag, outputConfig, print, printOutput } from '@signaldb/operations';
 import type { JsonRows, PipelineRun, PipelineStatus } from '@signaldb/protocol';
 import { type Command, defineCommand, defineConfig, z } from '@signaldb/runtime';
-import { type ApiConfig, apiConfig, callApi, pathOf, print } from './api-client.ts';
+import { type ApiConfig, apiConfig, callApi, pathOf } from '../api-client.ts';
 import { pipelinesText, pipelineText, runsText } from './status-text.ts';
 
 const shows = ['tls.caFile', 'dataDir'];

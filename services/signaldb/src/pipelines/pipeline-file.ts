@@ -5,7 +5,7 @@ import { stepTypes } from '@signaldb/runner';
 import { callerDir, InputError, readTextFile } from '@signaldb/runtime';
 
 /** Prints each problem on a line of its own, and ends the command. */
-export function refuse(file: string, problems: readonly PipelineProblem[]): never {
+export function reject(file: string, problems: readonly PipelineProblem[]): never {
   for (const problem of problems) process.stderr.write(`${problemText(problem, file)}\n`);
   throw new Error(`${file} has ${problems.length === 1 ? 'a problem' : `${problems.length} problems`}.`);
 }
@@ -22,7 +22,7 @@ export function readFileWith<T>(file: string, read: (text: string) => T): { path
     const text = readTextFile(path);
     return { path, text, content: read(text) };
   } catch (error) {
-    if (error instanceof PipelineFileError) refuse(file, error.problems);
+    if (error instanceof PipelineFileError) reject(file, error.problems);
     throw error instanceof InputError ? new Error(error.in(file)) : error;
   }
 }

@@ -59,8 +59,7 @@ function entriesText(entries: readonly Entry[], isWide: boolean): string {
   const rows = entries.map(
     ({ name, type, status, description, inputEventTypes = [], outputEventTypes = [], endpoint }) => {
       const more = [inputEventTypes.join(','), outputEventTypes.join(','), endpoint].map((text) => text || '-');
-      // Components choose these texts, which mustn't control the terminal.
-      return [name, type, status, ...(isWide ? more : []), description].map((text) => text.replace(/\p{Cc}/gu, ' '));
+      return [name, type, status, ...(isWide ? more : []), description];
     },
   );
   return rows.length > 0 ? textTable(heads, rows) : 'Nothing matches.\n';

@@ -1,7 +1,7 @@
-import { clusterCommandConfig, flag, withCluster } from '@signaldb/operations';
+import { clusterCommandConfig, flag, print, withCluster } from '@signaldb/operations';
 import { type Command, defineConfig, z } from '@signaldb/runtime';
 import { pause } from '@signaldb/runtime/async';
-import { apiConfig, print } from './api-client.ts';
+import { apiConfig } from '../api-client.ts';
 import { listPipelines } from './manage-commands.ts';
 import { pipelinesText } from './status-text.ts';
 
@@ -34,8 +34,7 @@ export function withPipelines(status: Command): Command {
 }
 
 async function printPipelines(config: Config): Promise<void> {
-  // A control plane of an earlier version has no pipelines.
-  const records = await withCluster(config, (plane) => plane.pipelines.list().catch(() => []));
+  const records = await withCluster(config, (plane) => plane.pipelines.list());
   const { address } = config.controlPlane;
   const host =
     (address && URL.parse(address.includes('://') ? address.split(',')[0]! : `grpc://${address}`)?.hostname) ||

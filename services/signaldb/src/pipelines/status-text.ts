@@ -1,9 +1,7 @@
-import { textTable } from '@signaldb/operations';
+import { printable, textTable } from '@signaldb/operations';
 import type { PipelineRun, PipelineStatus } from '@signaldb/protocol';
 
 const number = (value: number): string => Math.round(value).toLocaleString('en-US');
-/** An error may quote a row, whose control characters could command a terminal. */
-const printable = (text: string): string => text.replace(/\p{Cc}+/gu, ' ');
 const lag = ({ lagSeconds }: PipelineStatus): string => (lagSeconds === null ? '-' : `${lagSeconds.toFixed(1)} s`);
 const time = (ms: number): string => (ms === 0 ? '-' : new Date(ms).toISOString().replace(/\.\d+/, ''));
 
@@ -45,7 +43,7 @@ export function runsText(runs: readonly PipelineRun[]): string {
     run.status,
     time(run.startedAtMs),
     time(run.endedAtMs),
-    printable(run.error),
+    run.error,
   ]);
   return textTable(['RUN', 'PIPELINE', 'STATUS', 'STARTED', 'ENDED', 'ERROR'], rows);
 }

@@ -6,13 +6,13 @@ import { dirname, join } from 'node:path';
 import { defaultTenant } from '@signaldb/access';
 import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
+import { counted, print } from '@signaldb/operations';
 import { deadLettersType, type PipelineSpec, TypedYaml, unknown } from '@signaldb/pipeline';
 import type { JsonRows } from '@signaldb/protocol';
 import { runOnSamples } from '@signaldb/runner';
 import { defineCommand, defineConfig, loadConfig, z } from '@signaldb/runtime';
 import { disposable } from '@signaldb/runtime/async';
 import { signaldbConfig } from '../config.ts';
-import { print } from './api-client.ts';
 import { withLocalServer } from './local-server.ts';
 import { readFileWith, readPipelineFile } from './pipeline-file.ts';
 
@@ -105,7 +105,7 @@ function compare(id: string, expected: JsonRows, actual: JsonRows): boolean {
       return at < 0;
     });
   const isOk = missing.length + left.length === 0;
-  print(`${isOk ? 'ok  ' : 'FAIL'} ${id}: ${actual.length} ${actual.length === 1 ? 'row' : 'rows'}`);
+  print(`${isOk ? 'ok  ' : 'FAIL'} ${id}: ${counted(actual.length, 'row')}`);
   const shown = (row: Row) => JSON.stringify(row, (name, value) => (name === 'payload' ? undefined : value));
   for (const row of missing) print(`  missing:    ${shown(row)}`);
   for (const row of left) print(`  unexpected: ${shown(row)}`);

@@ -1,5 +1,5 @@
+import { print } from '@signaldb/operations';
 import { defineCommand, defineConfig, programVersion, z } from '@signaldb/runtime';
-import { print } from './api-client.ts';
 import { readPipelineFile } from './pipeline-file.ts';
 
 const targets = ['docker-compose', 'kubernetes', 'helm', 'local'] as const;

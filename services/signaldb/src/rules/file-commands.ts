@@ -1,13 +1,11 @@
 // `signaldb rules check` and `signaldb rules test`. They need no server.
 import { dirname, relative, resolve } from 'node:path';
+import { counted, print } from '@signaldb/operations';
 import type { FileGroup } from '@signaldb/rules';
 import { callerDir, defineCommand, defineConfig, z } from '@signaldb/runtime';
-import { print } from '../pipelines/api-client.ts';
 
 /** The parsers of all languages are loaded only when a command needs them. */
 export const loadRules = () => import('@signaldb/rules');
-
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 
 export const summaryOf = (groups: readonly FileGroup[]): string =>
   `${counted(groups.flatMap(({ definition }) => definition.languages).length, 'rule')} in ${counted(groups.length, 'group')}`;

@@ -1,9 +1,9 @@
 // `signaldb rules load`, `list` and `delete`, through the router's HTTP API.
 import { parse } from 'node:path';
-import { textTable } from '@signaldb/operations';
+import { counted, print, textTable } from '@signaldb/operations';
 import { defineCommand, defineConfig, z } from '@signaldb/runtime';
-import { apiConfig, callApi, print } from '../pipelines/api-client.ts';
-import { counted, forEachFile, loadRules, summaryOf } from './file-commands.ts';
+import { apiConfig, callApi } from '../api-client.ts';
+import { forEachFile, loadRules, summaryOf } from './file-commands.ts';
 
 const load = defineCommand({
   name: 'rules load',
@@ -66,19 +66,15 @@ const list = defineCommand({
   async run({ config }) {
     type Listed = { data: { groups: { file: string; name: string; rules: ListedRule[] }[] }; warnings?: string[] };
     const { data, warnings = [] } = await callApi<Listed>(config, 'GET', '/prometheus/api/v1/rules');
-    // Names and errors are users' strings, which must not control the terminal.
-    const plain = (text: string) => text.replace(/\p{Cc}+/gu, ' ');
     const rows = data.groups.flatMap(({ file, name: group, rules }) =>
-      rules.map(({ name, language, health, lastError, state = 'recording', alerts = [] }) =>
-        [
-          file,
-          group,
-          name,
-          language,
-          alerts.length > 0 ? `${state} (${alerts.length})` : state,
-          lastError ?? health,
-        ].map(plain),
-      ),
+      rules.map(({ name, language, health, lastError, state = 'recording', alerts = [] }) => [
+        file,
+        group,
+        name,
+        language,
+        alerts.length > 0 ? `${state} (${alerts.length})` : state,
+        lastError ?? health,
+      ]),
     );
     const head = ['NAMESPACE', 'GROUP', 'RULE', 'LANGUAGE', 'STATE', 'HEALTH'];
     print(rows.length > 0 ? textTable(head, rows) : 'There are no rules. "signaldb rules load FILE" adds some.');

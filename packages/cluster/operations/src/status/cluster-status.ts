@@ -1,5 +1,4 @@
 import type { ControlPlane } from '@signaldb/cluster';
-import { GrpcError, Status } from '@signaldb/grpc';
 import { type Catalog, summarizeTables, type TableSummary } from '@signaldb/iceberg';
 import { emptyClusterState, versionMetadata } from '@signaldb/protocol';
 import { type LogSummary, summariseLogs } from '../log-summary.ts';
@@ -86,10 +85,7 @@ export async function servicesStatus(plane: ControlPlane): Promise<ServicesStatu
   const [state, statuses, { connections }] = await Promise.all([
     plane.currentState(emptyClusterState),
     plane.listServices(),
-    plane.listSchemas().catch((error) => {
-      if (error instanceof GrpcError && error.code === Status.UNIMPLEMENTED) return { connections: [] }; // SignalDB 0.1
-      throw error;
-    }),
+    plane.listSchemas(),
   ]);
   const flow = { components: componentsOf(state.services, statuses), connections };
   const heartbeats = new Map(statuses.map((status) => [status.serviceId, status]));

@@ -1,5 +1,6 @@
 import { defineCommand, defineConfig } from '@signaldb/runtime';
 import { clusterCommandConfig, flag, withCluster } from '../cluster-connection.ts';
+import { printOutput } from '../terminal.ts';
 import { clusterStatus } from './cluster-status.ts';
 import { statusText } from './status-text.ts';
 
@@ -11,6 +12,6 @@ export const showStatus = defineCommand({
   config: defineConfig({ ...clusterCommandConfig, json: flag('Print JSON') }),
   async run({ config }) {
     const status = await withCluster(config, clusterStatus);
-    process.stdout.write(config.json ? `${JSON.stringify(status, undefined, 2)}\n` : statusText(status));
+    printOutput(config.json ? 'json' : 'table', status, () => statusText(status));
   },
 });

@@ -1,5 +1,5 @@
 import { copiesText, lossOf } from '../log-summary.ts';
-import { textTable } from '../text-table.ts';
+import { textTable } from '../terminal.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 
 /** Formats the status as tables for a terminal. */
