@@ -8,9 +8,9 @@ export {
 export { ConformError, conformBatch } from './conform/conform-batch.ts';
 export { planColumns } from './conform/plan-columns.ts';
 export type { SeriesSource } from './decode/point-table.ts';
-export { encodeLogs } from './encode/logs.ts';
+export { encodeLogs, encodeTraces } from './encode/items.ts';
 export { encodeMetrics } from './encode/metrics.ts';
-export { encodeTraces } from './encode/traces.ts';
+
 export { SeriesRegistry, type SeriesSession } from './numbering/series-registry.ts';
 export { type RemoteWriteEncoding, remoteWritePayload } from './remote-write/payload.ts';
 export { type RequestSeries, readSeries, readStreams, withoutExcess } from './series/request-series.ts';

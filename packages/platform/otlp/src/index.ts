@@ -1,6 +1,14 @@
 export { OtlpDecodeError, WireError } from './errors.ts';
 export type { ExportService } from './export-service.ts';
-export { anyValue, entityRef, requests } from './json/messages.ts';
+export {
+  anyValue,
+  entityRef,
+  type FieldSpec,
+  keyValue,
+  type MessageSpec,
+  messages,
+  requests,
+} from './json/messages.ts';
 export { decimalOf, doubleOf } from './json/numbers.ts';
 export { pathAt } from './json/path.ts';
 export { parseSampleLine, type SampleLine, writeSeries } from './json/sample-lines.ts';

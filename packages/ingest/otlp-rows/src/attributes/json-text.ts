@@ -8,7 +8,7 @@ const BACKSLASH = 0x5c;
 const ESCAPES: Record<number, string> = { 8: '\\b', 9: '\\t', 10: '\\n', 12: '\\f', 13: '\\r', 34: '\\"', 92: '\\\\' };
 
 /** Writes the text in [pos, end) as a JSON string. */
-export function writeJsonString(out: TextColumn, { bytes }: { bytes: Uint8Array }, pos: number, end: number): void {
+export function writeJsonString(out: TextColumn, { bytes }: WireReader, pos: number, end: number): void {
   const text = wellFormedUtf8(bytes, pos, end);
   out.writeAscii('"');
   let from = 0;

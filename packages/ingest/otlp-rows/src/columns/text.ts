@@ -68,7 +68,10 @@ export class TextColumn implements Column {
     this.begin(row, length * 2);
     const view = this.#view;
     const { end } = this;
-    for (let i = 0; i < length; i++) view.setUint16((end + i * 2) | 0, HEX[bytes[(pos + i) | 0]!]!, true);
+    let i = 0;
+    for (; i < length - 1; i = (i + 2) | 0)
+      view.setInt32((end + i * 2) | 0, HEX[bytes[(pos + i) | 0]!]! | (HEX[bytes[(pos + i + 1) | 0]!]! << 16), true);
+    if (i < length) view.setUint16(end + i * 2, HEX[bytes[pos + i]!]!, true);
     this.end = (end + length * 2) | 0;
     this.finish(row);
   }

@@ -1,30 +1,15 @@
 import type { WireReader } from '@signaldb/otlp';
+import { metricTypes } from '../metric-types.ts';
 import type { Envelope } from './envelope.ts';
-import { MetricHeader, type PointDecoder } from './point-decoder.ts';
+import { MetricHeader, PointDecoder } from './point-decoder.ts';
 import { MetricHash, PointNumbers } from './point-numbers.ts';
 import type { PointTable } from './point-table.ts';
-import {
-  exponentialHistogramPoints,
-  histogramPoints,
-  numberPoints,
-  type PointType,
-  summaryPoints,
-} from './point-types.ts';
 import { SignalDecoder } from './signal-decoder.ts';
 import type { TableBuilder } from './table-builder.ts';
 
 const METRIC_FIELDS = 0b1_1110_1010_1110; // 1, 2, 3, 5, 7, 9 to 12
 const GAUGE_FIELDS = 0b10;
 const SUM_FIELDS = 0b1110;
-
-/** In the order of the tables: the number of the field that contains the points, and their type. */
-const types: readonly (readonly [field: number, type: PointType])[] = [
-  [5, numberPoints],
-  [7, numberPoints],
-  [9, histogramPoints],
-  [10, exponentialHistogramPoints],
-  [11, summaryPoints],
-];
 
 /** Converts metrics to rows of their five tables, with one row per data point. Metrics without points aren't stored. */
 export class MetricDecoder extends SignalDecoder {
@@ -37,13 +22,13 @@ export class MetricDecoder extends SignalDecoder {
   /** @param pointTables if present, they get the points, and `tables` get only definitions */
   constructor(tables: readonly TableBuilder[], pointTables?: readonly PointTable[]) {
     super(tables);
-    this.#points = new Map(types.map(([field, type], i) => [field, type(tables[i]!)]));
+    this.#points = new Map(metricTypes.map(({ field, point }, i) => [field, new PointDecoder(tables[i]!, point)]));
     this.#numbers =
       pointTables &&
       new Map(
-        types.map(([field, type], i) => [
+        metricTypes.map(({ field, point }, i) => [
           field,
-          new PointNumbers(type, pointTables[i]!, this.#points.get(field)!, this.#hash),
+          new PointNumbers(point, pointTables[i]!, this.#points.get(field)!, this.#hash),
         ]),
       );
   }

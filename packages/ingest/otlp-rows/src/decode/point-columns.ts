@@ -7,8 +7,6 @@ import type { TableBuilder } from './table-builder.ts';
 
 /** The columns that all tables of metrics have, and those of aggregated points. */
 export function pointColumnsOf(table: TableBuilder) {
-  const optional = (name: string) =>
-    table.table.baseSchema.fields.some((field) => field.name === name) ? table.column(name) : undefined;
   return {
     name: table.column('name') as TextColumn,
     description: table.column('description') as TextColumn,
@@ -17,8 +15,8 @@ export function pointColumnsOf(table: TableBuilder) {
     startTime: table.column('start_time') as WordsColumn,
     flags: table.column('flags') as WordsColumn,
     metadata: table.column('metadata') as KeyValueListColumn,
-    temporality: optional('aggregation_temporality') as Int32Column | undefined,
-    monotonic: optional('is_monotonic') as BoolColumn | undefined,
+    temporality: table.columnOf('aggregation_temporality') as Int32Column | undefined,
+    monotonic: table.columnOf('is_monotonic') as BoolColumn | undefined,
   };
 }
 

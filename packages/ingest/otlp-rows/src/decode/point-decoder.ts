@@ -1,11 +1,11 @@
-import type { WireReader } from '@signaldb/otlp';
+import type { MessageSpec, WireReader } from '@signaldb/otlp';
 import { pointColumns } from '@signaldb/tables';
-import { KeyValueCursor } from '../attributes/any-value-json.ts';
-import type { WordsColumn } from '../columns/words.ts';
+import { readKeyValue } from '../attributes/key-value-list.ts';
+
 import { AttributesHash } from '../numbering/attributes-hash.ts';
 import type { SeriesHash } from '../numbering/series-hash.ts';
 import type { Envelope } from './envelope.ts';
-import { exemplarsOf, readKeyValue } from './message-lists.ts';
+import { type FieldValue, listReader, MessageDecoder, type ReadField } from './message-decoder.ts';
 import { type PointColumns, pointColumnsOf } from './point-columns.ts';
 import type { TableBuilder } from './table-builder.ts';
 
@@ -28,71 +28,48 @@ export class MetricHeader {
   monotonic = false;
 }
 
-/** Reads a field into its column. `wire` is after the field's tag, and after the field afterwards. */
-export type ReadField = (wire: WireReader, row: number, end: number) => void;
-
-/** What distinguishes a type of data points. Fields are named by their tags in the protocol. */
-export interface PointFields {
-  readonly attributes: number;
-  readonly flags: number;
-  readonly exemplars?: number;
-  /** Adds the values of a point that stay if it lacks the fields. */
-  readonly begin?: (row: number) => void;
-  /** The fields that other types don't have, or have with other tags. */
-  readonly others: Readonly<Record<number, ReadField>>;
+interface SeriesHashes {
+  readonly hash: SeriesHash;
+  readonly attributes: AttributesHash;
 }
 
 /** Converts data points of one type to rows of their table. */
 export class PointDecoder {
   readonly table: TableBuilder;
   readonly #columns: PointColumns;
-  readonly #entry = new KeyValueCursor();
-  readonly #begin: ((row: number) => void) | undefined;
-  /** By tag. */
-  readonly #fields: (ReadField | undefined)[] = [];
-  /** A bit for the number of each field. */
-  #known = 0;
-  // The time of the current point.
-  #timeLo = 0;
-  #timeHi = 0;
-  #flagBits = 0;
-  readonly #series: { readonly hash: SeriesHash; readonly attributes: AttributesHash } | undefined;
+  readonly #point: MessageDecoder;
+  readonly #time: FieldValue;
+  readonly #flags: FieldValue;
+  /** The sum, if a point of this type may lack it. */
+  readonly #optionalSum: FieldValue | undefined;
+  readonly #series: SeriesHashes | undefined;
   readonly #pointsHaveMetadata: boolean;
 
   /** @param hash for `addPoint`: gets the fields that belong to the series, in place of their columns */
-  constructor(table: TableBuilder, { attributes, flags, exemplars, begin, others }: PointFields, hash?: SeriesHash) {
+  constructor(table: TableBuilder, message: MessageSpec, hash?: SeriesHash) {
     const series = hash && { hash, attributes: new AttributesHash() };
     this.#series = series;
     this.#pointsHaveMetadata = pointColumns(table.table).includes('metadata');
     this.table = table;
     this.#columns = pointColumnsOf(table);
-    this.#begin = begin;
-    this.#addField(0x11, (wire, row, end) => {
-      wire.fixed64(end);
-      this.#columns.startTime.truncate(row);
-      if ((wire.lo | wire.hi) !== 0) this.#columns.startTime.append(row, wire.lo, wire.hi);
+    const hasOptionalSum = message.byName.get('sum')?.hasPresence;
+    this.#point = new MessageDecoder(message, {
+      columnOf: table.columnOf,
+      withDefaults: [
+        'time',
+        'flags',
+        'count',
+        'scale',
+        'zero_count',
+        'zero_threshold',
+        ...(hasOptionalSum ? [] : ['sum']),
+      ],
+      readers: series ? seriesReaders(table, message, series) : { attributes: attributesReader(table) },
     });
-    this.#addField(0x19, (wire, _row, end) => {
-      wire.fixed64(end);
-      this.#timeLo = wire.lo;
-      this.#timeHi = wire.hi;
-    });
-    if (series) this.#addField(attributes, (wire, _row, end) => series.attributes.add(wire, end));
-    else this.#addField(attributes, (wire, row, end) => this.#addAttribute(wire, row, end));
-    this.#addField(flags, (wire, _row, end) => {
-      wire.varint(end);
-      this.#flagBits = wire.lo;
-    });
-    if (exemplars !== undefined) {
-      const addExemplar = exemplarsOf(table.column('exemplars'));
-      this.#addField(exemplars, (wire, row, end) => addExemplar(row, wire, end));
-    }
-    for (const [tag, read] of Object.entries(others)) this.#addField(Number(tag), read);
-  }
-
-  #addField(tag: number, read: ReadField): void {
-    this.#fields[tag] = read;
-    this.#known |= 1 << (tag >>> 3);
+    const { timeUnixNano, flags, sum } = this.#point.fields;
+    this.#time = timeUnixNano!;
+    this.#flags = flags!;
+    this.#optionalSum = hasOptionalSum ? sum : undefined;
   }
 
   /** Adds the point in [start, end). After the last point of a metric, call `finishMetric`. */
@@ -104,9 +81,8 @@ export class PointDecoder {
     const row = table.rows;
     if (row === header.firstRow) this.#addTexts(wire, row, header);
     if (header.metadata.length > 0) this.#addMetadata(wire, row, header);
-    wire.pos = start;
-    this.#readFields(wire, row, end);
-    table.hour.append(row, this.#timeLo, this.#timeHi);
+    this.#readFields(wire, row, start, end);
+    table.hour.append(row, this.#time.lo, this.#time.hi);
     this.#columns.temporality?.append(row, header.temporality);
     this.#columns.monotonic?.append(row, header.monotonic);
     table.rows = row + 1;
@@ -118,15 +94,16 @@ export class PointDecoder {
     const row = this.table.rows;
     if (this.#pointsHaveMetadata && header.metadata.length > 0) this.#addMetadata(wire, row, header);
     attributes.clear();
-    wire.pos = start;
-    this.#readFields(wire, row, end);
+    this.#readFields(wire, row, start, end);
+    // Whether there is a sum belongs to the series.
+    if (this.#optionalSum?.pos) hash.addWord(1);
     attributes.addTo(hash);
     this.table.rows = row + 1;
   }
 
   /** The approximate Unix time of the last point in milliseconds, or -Infinity if it has no recorded value. */
   get sampleMs(): number {
-    return this.#flagBits & 1 ? Number.NEGATIVE_INFINITY : (this.#timeHi >>> 0) * (2 ** 32 / 1e6);
+    return this.#flags.lo & 1 ? Number.NEGATIVE_INFINITY : (this.#time.hi >>> 0) * (2 ** 32 / 1e6);
   }
 
   /** Copies the texts of a metric from its first row to the others. */
@@ -148,34 +125,44 @@ export class PointDecoder {
   #addMetadata(wire: WireReader, row: number, header: MetricHeader): void {
     for (const pos of header.metadata) {
       wire.pos = pos;
-      readKeyValue(this.#columns.metadata, row, wire, header.end, this.#entry);
+      readKeyValue(this.#columns.metadata, row, wire, header.end);
     }
   }
 
-  #readFields(wire: WireReader, row: number, end: number): void {
-    this.#timeLo = this.#timeHi = this.#flagBits = 0;
-    this.#begin?.(row);
-    while (wire.pos < end) {
-      const tag = wire.tag(end);
-      const read = this.#fields[tag];
-      if (read) read(wire, row, end);
-      else wire.skip(tag, end, this.#known);
-    }
-    this.#columns.time.append(row, this.#timeLo, this.#timeHi);
-    this.#columns.flags.append(row, this.#flagBits, 0);
-  }
-
-  #addAttribute(wire: WireReader, row: number, end: number): void {
-    const next = (wire.length(end) + wire.pos) | 0;
-    this.table.attributes.add(wire, row, wire.pos, next);
-    wire.pos = next;
+  #readFields(wire: WireReader, row: number, start: number, end: number): void {
+    this.#point.clear();
+    this.#point.read(wire, row, start, end);
+    this.#point.append(wire, row);
   }
 }
 
-/** Reads 64-bit numbers into a column. */
-export const fixed64Into =
-  (column: WordsColumn): ReadField =>
-  (wire, row, end) => {
-    wire.fixed64(end);
-    column.append(row, wire.lo, wire.hi);
+function attributesReader({ attributes }: TableBuilder): ReadField {
+  return (wire, row, outerEnd) => {
+    const end = (wire.length(outerEnd) + wire.pos) | 0;
+    attributes.add(wire, row, wire.pos, end);
+    wire.pos = end;
   };
+}
+
+/** The attributes, the bounds of a histogram and the ranks of a summary's quantiles belong to the series. */
+function seriesReaders(
+  table: TableBuilder,
+  message: MessageSpec,
+  { hash, attributes }: SeriesHashes,
+): Record<string, ReadField> {
+  const quantiles = message.byName.get('quantileValues');
+  const hashRank = ({ quantile }: MessageDecoder['fields']) => {
+    hash.addWord(quantile!.lo);
+    hash.addWord(quantile!.hi);
+  };
+  return {
+    attributes: (wire, _row, end) => attributes.add(wire, end),
+    explicitBounds(wire, _row, end, tag) {
+      const start = wire.pos;
+      wire.skip(tag, end);
+      hash.addWord(tag);
+      hash.addBytes(wire, start, wire.pos - start);
+    },
+    ...(quantiles && { quantileValues: listReader(quantiles, table.column('quantiles'), hashRank) }),
+  };
+}

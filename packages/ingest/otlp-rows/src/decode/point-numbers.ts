@@ -1,11 +1,10 @@
-import { WireError } from '@signaldb/otlp';
+import { type MessageSpec, WireError } from '@signaldb/otlp';
 import { AttributesHash } from '../numbering/attributes-hash.ts';
 import { HashKind, SeriesHash } from '../numbering/series-hash.ts';
 import type { Envelope } from './envelope.ts';
 import { JSON_GROWTH } from './origin-columns.ts';
-import type { MetricHeader, PointDecoder } from './point-decoder.ts';
+import { type MetricHeader, PointDecoder } from './point-decoder.ts';
 import type { PointTable } from './point-table.ts';
-import type { PointType } from './point-types.ts';
 
 /** The hash of what the points of a metric share: resource, scope and header. Each part is computed when it is needed. */
 export class MetricHash {
@@ -98,10 +97,10 @@ export class PointNumbers {
   readonly #points: PointDecoder;
   readonly #definitions: PointDecoder;
 
-  constructor(type: PointType, table: PointTable, definitions: PointDecoder, metric: MetricHash) {
+  constructor(message: MessageSpec, table: PointTable, definitions: PointDecoder, metric: MetricHash) {
     this.#table = table;
     this.#metric = metric;
-    this.#points = type(table.points, this.#hash);
+    this.#points = new PointDecoder(table.points, message, this.#hash);
     this.#definitions = definitions;
   }
 

@@ -1,5 +1,5 @@
 import { recordBatchOf } from '@signaldb/flight';
-import { WireReader } from '@signaldb/otlp';
+import { messages, WireReader } from '@signaldb/otlp';
 import type { SignalTable } from '@signaldb/tables';
 import { hourColumn } from '@signaldb/tables';
 import { Field, type RecordBatch, Schema } from 'apache-arrow';
@@ -13,7 +13,7 @@ import type { TextColumn } from '../columns/text.ts';
 import type { WordsColumn } from '../columns/words.ts';
 import type { Envelope } from './envelope.ts';
 import { HourColumn } from './hour-column.ts';
-import { ResourceColumns, ScopeColumns } from './origin-columns.ts';
+import { OriginColumns } from './origin-columns.ts';
 
 const SERVICE_NAME = new WireReader(new TextEncoder().encode('service.name'));
 
@@ -38,8 +38,8 @@ export class TableBuilder {
   readonly #columns: ReadonlyMap<string, Column>;
   readonly #rowColumns: readonly Column[];
   readonly #attributeColumns: AttributeColumns;
-  readonly #resource: ResourceColumns;
-  readonly #scope: ScopeColumns;
+  readonly #resource: OriginColumns;
+  readonly #scope: OriginColumns;
   #sealed: { readonly columns: string; readonly schema: Schema } | undefined;
 
   constructor(table: SignalTable, attributeColumnsMax: number) {
@@ -52,8 +52,8 @@ export class TableBuilder {
     const scope = this.#attributeScope('scope');
     this.#scopes = [this.attributes, resource, scope];
     resource.pin(SERVICE_NAME, this.column('service_name') as TextColumn);
-    this.#resource = new ResourceColumns(this, resource);
-    this.#scope = new ScopeColumns(this, scope);
+    this.#resource = new OriginColumns(this, resource, messages.resource, ['service_name', 'resource_entity_refs']);
+    this.#scope = new OriginColumns(this, scope, messages.scope, ['scope_name', 'scope_version']);
     const shared = new Set([...this.#resource.columns, ...this.#scope.columns]);
     this.#rowColumns = [...this.#columns.values()].filter((column) => !shared.has(column));
   }
@@ -61,6 +61,9 @@ export class TableBuilder {
   #attributeScope(name: string): AttributeScope {
     return new AttributeScope(name, this.#attributeColumns, this.column(`${name}_overflow`) as KeyValueListColumn);
   }
+
+  /** The base column with this name, if the table has it. */
+  readonly columnOf = (name: string): Column | undefined => this.#columns.get(name);
 
   /** The base column with this name. */
   column(name: string): Column {

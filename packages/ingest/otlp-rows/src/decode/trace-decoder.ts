@@ -1,61 +1,38 @@
-import type { WireReader } from '@signaldb/otlp';
+import { messages, type WireReader } from '@signaldb/otlp';
 import type { Int32Column } from '../columns/int32.ts';
 import type { TextColumn } from '../columns/text.ts';
 import type { WordsColumn } from '../columns/words.ts';
 import type { Envelope } from './envelope.ts';
 import { isZero } from './ids.ts';
-import { type AddMessage, eventsOf, linksOf } from './message-lists.ts';
+import { listReader } from './message-decoder.ts';
 import { SignalDecoder } from './signal-decoder.ts';
-import type { TableBuilder } from './table-builder.ts';
 
 const SPAN_FIELDS = 0x1_fffe; // 1 to 16
 const STATUS_FIELDS = 0b1100;
 
-/** Converts spans to rows of `traces`. */
+/** Converts spans to rows of `traces`. With `MessageDecoder` in place of this loop, that would take a tenth longer. */
 export class TraceDecoder extends SignalDecoder {
-  readonly #table: TableBuilder;
-  readonly #traceId: TextColumn;
-  readonly #spanId: TextColumn;
-  readonly #parentSpanId: TextColumn;
-  readonly #traceState: TextColumn;
-  readonly #name: TextColumn;
-  readonly #kind: Int32Column;
-  readonly #startTime: WordsColumn;
-  readonly #duration: WordsColumn;
-  readonly #statusCode: Int32Column;
-  readonly #statusMessage: TextColumn;
-  readonly #flags: WordsColumn;
-  readonly #droppedAttributes: WordsColumn;
-  readonly #droppedEvents: WordsColumn;
-  readonly #droppedLinks: WordsColumn;
-  readonly #addEvent: AddMessage;
-  readonly #addLink: AddMessage;
+  readonly #table = this.tables[0]!;
+  readonly #traceId = this.#table.column('trace_id') as TextColumn;
+  readonly #spanId = this.#table.column('span_id') as TextColumn;
+  readonly #parentSpanId = this.#table.column('parent_span_id') as TextColumn;
+  readonly #traceState = this.#table.column('trace_state') as TextColumn;
+  readonly #name = this.#table.column('name') as TextColumn;
+  readonly #kind = this.#table.column('kind') as Int32Column;
+  readonly #startTime = this.#table.column('start_time') as WordsColumn;
+  readonly #duration = this.#table.column('duration_ns') as WordsColumn;
+  readonly #statusCode = this.#table.column('status_code') as Int32Column;
+  readonly #statusMessage = this.#table.column('status_message') as TextColumn;
+  readonly #flags = this.#table.column('flags') as WordsColumn;
+  readonly #droppedAttributes = this.#table.column('dropped_attributes_count') as WordsColumn;
+  readonly #droppedEvents = this.#table.column('dropped_events_count') as WordsColumn;
+  readonly #droppedLinks = this.#table.column('dropped_links_count') as WordsColumn;
+  readonly #addEvent = listReader(messages.span.byName.get('events')!, this.#table.column('events'));
+  readonly #addLink = listReader(messages.span.byName.get('links')!, this.#table.column('links'));
   // The status of the current span.
   #code = 0;
   #messagePos = 0;
   #messageLength = 0;
-
-  constructor(tables: readonly TableBuilder[]) {
-    super(tables);
-    const table = tables[0]!;
-    this.#table = table;
-    this.#traceId = table.column('trace_id') as TextColumn;
-    this.#spanId = table.column('span_id') as TextColumn;
-    this.#parentSpanId = table.column('parent_span_id') as TextColumn;
-    this.#traceState = table.column('trace_state') as TextColumn;
-    this.#name = table.column('name') as TextColumn;
-    this.#kind = table.column('kind') as Int32Column;
-    this.#startTime = table.column('start_time') as WordsColumn;
-    this.#duration = table.column('duration_ns') as WordsColumn;
-    this.#statusCode = table.column('status_code') as Int32Column;
-    this.#statusMessage = table.column('status_message') as TextColumn;
-    this.#flags = table.column('flags') as WordsColumn;
-    this.#droppedAttributes = table.column('dropped_attributes_count') as WordsColumn;
-    this.#droppedEvents = table.column('dropped_events_count') as WordsColumn;
-    this.#droppedLinks = table.column('dropped_links_count') as WordsColumn;
-    this.#addEvent = eventsOf(table.column('events'));
-    this.#addLink = linksOf(table.column('links'));
-  }
 
   override item(envelope: Envelope, start: number, end: number): void {
     const table = this.#table;
@@ -140,14 +117,14 @@ export class TraceDecoder extends SignalDecoder {
           droppedAttributes = wire.lo;
           break;
         case 0x5a: // events
-          this.#addEvent(row, wire, end);
+          this.#addEvent(wire, row, end, tag);
           break;
         case 0x60: // dropped_events_count
           wire.varint(end);
           droppedEvents = wire.lo;
           break;
         case 0x6a: // links
-          this.#addLink(row, wire, end);
+          this.#addLink(wire, row, end, tag);
           break;
         case 0x70: // dropped_links_count
           wire.varint(end);

@@ -29,7 +29,8 @@ function columnAttribute(key: string, cells: Cells | undefined, field: number): 
   };
 }
 
-function writeValue(out: WireWriter, cells: Cells, row: number): void {
+/** Writes a cell as the fields of an AnyValue. */
+export function writeValue(out: WireWriter, cells: Cells, row: number): void {
   switch (cells.type.typeId) {
     case Type.Utf8:
     case Type.LargeUtf8:

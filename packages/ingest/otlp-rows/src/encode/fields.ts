@@ -1,56 +1,57 @@
 // Functions that write columns as protobuf fields, and that combine such functions into messages.
-import type { WireWriter } from '@signaldb/otlp';
-import { type Cells, cellsOf, type Source } from './cells.ts';
+import type { FieldSpec, WireWriter } from '@signaldb/otlp';
+import type { Cells } from './cells.ts';
 
 /** Writes a row's value as fields of the current message. Nulls and protobuf's defaults are omitted. */
 export type FieldWriter = (out: WireWriter, row: number) => void;
 
-/** Defines the writer of a type of field. It writes nothing for a column that the source lacks. */
-export const fieldType =
-  (writerOf: (cells: Cells, field: number) => FieldWriter) =>
-  (source: Source, column: string, field: number): FieldWriter => {
-    const cells = cellsOf(source, column);
-    return cells ? writerOf(cells, field) : () => {};
+/** Writes a column of strings, ids, numbers or booleans, or of lists of numbers. */
+export function scalarField(cells: Cells, spec: FieldSpec): FieldWriter {
+  const { number, type, repeated, hasPresence } = spec;
+  if (repeated) return packedField(cells, spec);
+  if (type === 'string' || type === 'id')
+    return (out, row) => {
+      if (cells.isNull(row)) return;
+      const bytes = type === 'id' ? cells.hex(row) : cells.text(row);
+      if (bytes.length > 0) out.bytes(number, bytes);
+    };
+  const wireType = type === 'fixed32' ? 5 : ['double', 'fixed64', 'sfixed64'].includes(type as string) ? 1 : 0;
+
+  return (out, row) => {
+    if (cells.isNull(row) || (!hasPresence && isDefault(type, cells, row))) return;
+    out.tag(number, wireType);
+    writeNumber(out, type, cells, row);
   };
-
-export const stringField = fieldType((cells, field) => (out, row) => {
-  if (cells.isNull(row)) return;
-  const text = cells.text(row);
-  if (text.length > 0) out.bytes(field, text);
-});
-
-/** Writes a hexadecimal string as bytes. */
-export const idField = fieldType((cells, field) => (out, row) => {
-  if (cells.isNull(row)) return;
-  const id = cells.hex(row);
-  if (id.length > 0) out.bytes(field, id);
-});
-
-/** Reads an integer into `lo` and `hi`. Returns whether it is neither null nor 0. */
-function readNonZero(cells: Cells, row: number): boolean {
-  if (cells.isNull(row)) return false;
-  cells.integer(row);
-  return (cells.lo | cells.hi) !== 0;
 }
 
-/** Writes a varint, for integers and enums. */
-export const integerField = fieldType((cells, field) => (out, row) => {
-  if (!readNonZero(cells, row)) return;
-  out.tag(field, 0);
-  out.varint64(cells.lo, cells.hi);
-});
+function isDefault(type: FieldSpec['type'], cells: Cells, row: number): boolean {
+  if (type === 'bool') return !cells.bool(row);
+  if (type === 'double') return Object.is(cells.number(row), 0);
+  cells.integer(row);
+  return (cells.lo | cells.hi) === 0;
+}
 
-export const fixed64Field = fieldType((cells, field) => (out, row) => {
-  if (!readNonZero(cells, row)) return;
-  out.tag(field, 1);
-  out.fixed64(cells.lo, cells.hi);
-});
+function packedField(cells: Cells, { number, type }: FieldSpec): FieldWriter {
+  return (out, row) => {
+    if (!cells.child || cells.isNull(row) || cells.start(row) === cells.start(row + 1)) return;
+    const start = out.open(number);
+    for (let i = cells.start(row); i < cells.start(row + 1); i++) writeNumber(out, type, cells.child, i);
+    out.close(start);
+  };
+}
 
-export const fixed32Field = fieldType((cells, field) => (out, row) => {
-  if (!readNonZero(cells, row) || cells.lo === 0) return;
-  out.tag(field, 5);
-  out.fixed32(cells.lo);
-});
+function writeNumber(out: WireWriter, type: FieldSpec['type'], cells: Cells, row: number): void {
+  if (type === 'double') out.double(cells.number(row));
+  else if (type === 'bool') out.varint32(Number(cells.bool(row)));
+  else {
+    cells.integer(row);
+    const { lo, hi } = cells;
+    if (type === 'fixed64' || type === 'sfixed64') out.fixed64(lo, hi);
+    else if (type === 'fixed32') out.fixed32(lo);
+    else if (type === 'sint32') out.varint32((lo << 1) ^ (lo >> 31));
+    else out.varint64(lo, hi);
+  }
+}
 
 /** Writes several fields in order. */
 export function all(...fields: FieldWriter[]): FieldWriter {

@@ -1,7 +1,49 @@
-import { WireWriter } from '@signaldb/otlp';
+import { entityRef, messages, WireWriter, writeJson } from '@signaldb/otlp';
 import type { RecordBatch } from 'apache-arrow';
-import { type FieldWriter, messageField } from './fields.ts';
-import { type Origins, originsOf } from './origin.ts';
+import { attributesField } from './attributes.ts';
+import { cellsOf } from './cells.ts';
+import { type FieldWriter, messageField, scalarField } from './fields.ts';
+import { messageFields } from './message-encoder.ts';
+
+/**
+ * A row's ResourceSpans without its scopes, and its ScopeSpans without its items, or their equivalents. Each call
+ * overwrites the previous result.
+ */
+export type Origins = Record<'resource' | 'scope', (row: number) => Uint8Array>;
+
+export function originsOf(batch: RecordBatch): Origins {
+  const out = new WireWriter();
+  const encoderOf = (name: keyof Origins) => {
+    const own = {
+      attributes: (field: number) => attributesField(batch, name, field),
+      entityRefs: (field: number) => entityRefs(batch, field),
+    };
+    const writeOrigin = messageField(1, messageFields(messages[name], batch, own, `${name}_`));
+    const urls = cellsOf(batch, `${name}_schema_url`);
+    const writeUrl = urls && scalarField(urls, { number: 3, name: 'schemaUrl', type: 'string', repeated: false });
+    return (row: number) => {
+      out.clear();
+      writeOrigin(out, row);
+      writeUrl?.(out, row);
+      return out.written;
+    };
+  };
+  return { resource: encoderOf('resource'), scope: encoderOf('scope') };
+}
+
+const decoder = new TextDecoder();
+
+function entityRefs(batch: RecordBatch, field: number): FieldWriter {
+  const cells = cellsOf(batch, 'resource_entity_refs');
+  return (out, row) => {
+    if (!cells || cells.isNull(row)) return;
+    for (const ref of JSON.parse(decoder.decode(cells.text(row)))) {
+      const start = out.open(field);
+      writeJson(out, entityRef, ref);
+      out.close(start);
+    }
+  };
+}
 
 interface ResourceGroup {
   readonly header: Uint8Array;
@@ -54,20 +96,6 @@ export class OriginGroups {
     }
     return out.finish();
   }
-}
-
-/** Encodes rows that are one item each: spans or log records. */
-export function encodeItems(
-  batches: readonly RecordBatch[],
-  fieldsOf: (batch: RecordBatch) => FieldWriter[],
-): Uint8Array {
-  const groups = new OriginGroups();
-  for (const batch of batches) {
-    const origins = originsOf(batch);
-    const writeItem = messageField(2, ...fieldsOf(batch));
-    for (let row = 0; row < batch.numRows; row++) writeItem(groups.scope(origins, row).items, row);
-  }
-  return groups.finish();
 }
 
 /** Converts bytes to a key for a map. */

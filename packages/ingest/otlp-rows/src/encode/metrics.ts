@@ -1,10 +1,10 @@
-import { type JsonObject, requests, toJson, WireWriter } from '@signaldb/otlp';
+import { type JsonObject, messages, requests, toJson, WireWriter } from '@signaldb/otlp';
 import type { RecordBatch } from 'apache-arrow';
-import { attributeList } from './attributes.ts';
-import { all, fieldType, integerField, messageField, stringField } from './fields.ts';
-import { keyOf, OriginGroups, type ScopeGroup } from './groups.ts';
-import { originsOf } from './origin.ts';
-import { pointTypes } from './points.ts';
+import { metricTypes } from '../metric-types.ts';
+import { attributesField } from './attributes.ts';
+import { messageField } from './fields.ts';
+import { keyOf, OriginGroups, originsOf, type ScopeGroup } from './groups.ts';
+import { messageFields } from './message-encoder.ts';
 
 /** Rows of one of the metrics' tables. */
 export interface MetricRows {
@@ -33,10 +33,11 @@ export function encodeMetrics(rows: readonly MetricRows[], as: 'protobuf' | 'jso
   const metrics = new Map<ScopeGroup, Map<string, MetricGroup>>();
   for (const { table, batch } of rows) {
     const origins = originsOf(batch);
-    const type = pointTypes[table];
+    const type = metricTypes.find((each) => each.table === table);
     if (!type) throw new TypeError(`${table} is not a table of metrics`);
-    const metricOf = metricFinder(type.field, batch);
-    const writePoint = messageField(1, ...type.fieldsOf(batch));
+    const metricOf = metricFinder(type, batch);
+    const attributes = (field: number) => attributesField(batch, 'metric', field);
+    const writePoint = messageField(1, messageFields(type.point, batch, { attributes }));
     for (let row = 0; row < batch.numRows; row++) {
       const scope = groups.scope(origins, row);
       const ofScope = metrics.get(scope) ?? new Map<string, MetricGroup>();
@@ -49,20 +50,15 @@ export function encodeMetrics(rows: readonly MetricRows[], as: 'protobuf' | 'jso
   return as === 'protobuf' ? bytes : { resourceMetrics: [], ...toJson(requests.metrics, bytes) };
 }
 
-function metricFinder(field: number, batch: RecordBatch) {
-  const header = all(
-    stringField(batch, 'name', 1),
-    stringField(batch, 'description', 2),
-    stringField(batch, 'unit', 3),
-    attributeList(batch, 'metadata', 12),
-  );
-  const aggregation = [integerField(batch, 'aggregation_temporality', 2), boolField(batch, 'is_monotonic', 3)];
+function metricFinder({ field, data }: (typeof metricTypes)[number], batch: RecordBatch) {
+  const header = messageFields(messages.metric, batch);
+  const aggregation = messageFields(data, batch);
   const out = new WireWriter();
   return (metrics: Map<string, MetricGroup>, row: number): MetricGroup => {
     out.clear();
     header(out, row);
     const headerLength = out.length;
-    for (const write of aggregation) write(out, row);
+    aggregation(out, row);
     const key = `${field} ${headerLength} ${keyOf(out.written)}`;
     let group = metrics.get(key);
     if (!group) {
@@ -74,12 +70,6 @@ function metricFinder(field: number, batch: RecordBatch) {
     return group;
   };
 }
-
-const boolField = fieldType((cells, field) => (out, row) => {
-  if (cells.isNull(row) || !cells.bool(row)) return;
-  out.tag(field, 0);
-  out.varint32(1);
-});
 
 function writeMetric(out: WireWriter, { field, header, aggregation, points }: MetricGroup): void {
   const metric = out.open(2);

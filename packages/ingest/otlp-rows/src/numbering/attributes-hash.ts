@@ -5,6 +5,9 @@ import { HashKind, SeriesHash } from './series-hash.ts';
 /** Keys are compared with each other, so further attributes are hashed with their position instead. */
 const unorderedMax = 256;
 
+const empty = new SeriesHash();
+empty.reset(HashKind.Attributes);
+
 /**
  * Hashes OTLP attributes in any order. Senders that take them from a hash map, such as the Collector's processor
  * `k8sattributes`, change the order with each request. Only the order of attributes with the same key counts.
@@ -18,7 +21,7 @@ export class AttributesHash {
   #count = 0;
 
   clear(): void {
-    this.#set.reset(HashKind.Attributes);
+    this.#set.copy(empty);
     this.#count = 0;
   }
 
@@ -28,11 +31,11 @@ export class AttributesHash {
     const entry = this.#entry;
     const end = (wire.length(outerEnd) + wire.pos) | 0;
     entry.read(wire, wire.pos, end);
-    member.reset(HashKind.Attributes);
+    member.copy(empty);
     member.addBytes(wire, entry.keyPos, entry.keyEnd - entry.keyPos);
     const rank = this.#rankOf(member.a);
     member.addBytes(wire, entry.valuePos, entry.valueEnd - entry.valuePos);
-    member.addWord(rank);
+    if (rank > 0) member.addWord(rank);
     this.#set.addMember(member);
     wire.pos = end;
   }

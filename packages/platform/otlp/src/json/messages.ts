@@ -1,5 +1,5 @@
 /**
- * Descriptions of OTLP's messages, for the JSON codec and for paths in errors. Names are those of OTLP's JSON
+ * Descriptions of OTLP's messages, for the JSON codec, rows, and paths in errors. Names are those of OTLP's JSON
  * (https://opentelemetry.io/docs/specs/otlp/#json-protobuf-encoding); numbers and types are those of
  * proto/opentelemetry.
  */
@@ -24,6 +24,8 @@ export interface FieldSpec {
   readonly name: string;
   readonly type: ScalarType | MessageSpec;
   readonly repeated: boolean;
+  /** Whether its default value differs from its absence. */
+  readonly hasPresence?: boolean;
   /** The numbers of an enum's names. */
   readonly names?: Readonly<Record<string, number>>;
 }
@@ -34,10 +36,11 @@ export interface MessageSpec {
   readonly byNumber: Map<number, FieldSpec>;
 }
 
-type Options = Partial<Pick<FieldSpec, 'repeated' | 'names'>>;
+type Options = Partial<Pick<FieldSpec, 'repeated' | 'hasPresence' | 'names'>>;
 type Row = readonly [number: number, name: string, type: ScalarType | MessageSpec, options?: Options];
 
 const many: Options = { repeated: true };
+const optional: Options = { hasPresence: true };
 
 function message(name: string, ...rows: Row[]): MessageSpec {
   const spec: MessageSpec = { name, byName: new Map(), byNumber: new Map() };
@@ -155,10 +158,10 @@ const logRecord = message(
 const exemplar = message(
   'Exemplar',
   [2, 'timeUnixNano', 'fixed64'],
-  [3, 'asDouble', 'double'],
+  [3, 'asDouble', 'double', optional],
   [4, 'spanId', 'id'],
   [5, 'traceId', 'id'],
-  [6, 'asInt', 'sfixed64'],
+  [6, 'asInt', 'sfixed64', optional],
   [7, 'filteredAttributes', keyValue, many],
 );
 const times: Row[] = [
@@ -168,9 +171,9 @@ const times: Row[] = [
 const numberDataPoint = message(
   'NumberDataPoint',
   ...times,
-  [4, 'asDouble', 'double'],
+  [4, 'asDouble', 'double', optional],
   [5, 'exemplars', exemplar, many],
-  [6, 'asInt', 'sfixed64'],
+  [6, 'asInt', 'sfixed64', optional],
   [7, 'attributes', keyValue, many],
   [8, 'flags', 'uint32'],
 );
@@ -178,14 +181,14 @@ const histogramDataPoint = message(
   'HistogramDataPoint',
   ...times,
   [4, 'count', 'fixed64'],
-  [5, 'sum', 'double'],
+  [5, 'sum', 'double', optional],
   [6, 'bucketCounts', 'fixed64', many],
   [7, 'explicitBounds', 'double', many],
   [8, 'exemplars', exemplar, many],
   [9, 'attributes', keyValue, many],
   [10, 'flags', 'uint32'],
-  [11, 'min', 'double'],
-  [12, 'max', 'double'],
+  [11, 'min', 'double', optional],
+  [12, 'max', 'double', optional],
 );
 const buckets = message('Buckets', [1, 'offset', 'sint32'], [2, 'bucketCounts', 'uint64', many]);
 const exponentialHistogramDataPoint = message(
@@ -193,15 +196,15 @@ const exponentialHistogramDataPoint = message(
   [1, 'attributes', keyValue, many],
   ...times,
   [4, 'count', 'fixed64'],
-  [5, 'sum', 'double'],
+  [5, 'sum', 'double', optional],
   [6, 'scale', 'sint32'],
   [7, 'zeroCount', 'fixed64'],
   [8, 'positive', buckets],
   [9, 'negative', buckets],
   [10, 'flags', 'uint32'],
   [11, 'exemplars', exemplar, many],
-  [12, 'min', 'double'],
-  [13, 'max', 'double'],
+  [12, 'min', 'double', optional],
+  [13, 'max', 'double', optional],
   [14, 'zeroThreshold', 'double'],
 );
 const summaryDataPoint = message(
@@ -251,4 +254,7 @@ export const requests = {
   metrics: request('Metrics', 'metrics', metric),
 } as const;
 
-export { anyValue, entityRef };
+/** The messages that the signals' tables are made of. */
+export const messages = { resource, scope, span, logRecord, metric } as const;
+
+export { anyValue, entityRef, keyValue };
