@@ -17,7 +17,7 @@ const plainBytesMax = 256 << 10;
 /** The header and the trailer of gzip. */
 const gzipBytesMin = 18;
 
-let stream: (zlib.Gunzip & StreamInside) | undefined;
+let stream: (zlib.Gunzip & Partial<zlib.ZlibReset> & StreamInside) | undefined;
 
 /**
  * Decompresses a gzip message into the size that its trailer states. Returns undefined if it is large, damaged or has
@@ -30,7 +30,7 @@ export function gunzipSmall(body: Buffer, bytesMax: number): Buffer | undefined 
   // An error destroys the stream.
   if (!stream || stream.destroyed) stream = zlib.createGunzip().on('error', () => {});
   const { _handle: handle, _writeState: left } = stream;
-  if (!handle?.writeSync || !left) return undefined;
+  if (!handle?.writeSync || !left || !stream.reset) return undefined;
   // While there is room left, zlib succeeds only at the end of the message, after it has compared the checksum.
   const output = Buffer.allocUnsafe(size + 1);
   left.fill(0);
