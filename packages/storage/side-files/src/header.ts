@@ -23,12 +23,16 @@ export function withHeader({ magic, version }: SideFileFormat, content: Uint8Arr
   return new Uint8Array(file.buffer);
 }
 
+/** The version that a file's header states, or 0 if it is too short. */
+export const versionOf = (bytes: Uint8Array): number =>
+  bytes.length < contentAt ? 0 : new DataView(bytes.buffer, bytes.byteOffset).getUint32(versionAt, true);
+
 /** Returns a view of a file's content. Throws ParquetError if the file is damaged or has another version. */
 export function withoutHeader({ title, magic, version }: SideFileFormat, bytes: Uint8Array): Uint8Array {
   const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   if (file.length < contentAt || file.toString('latin1', 0, versionAt) !== magic)
     throw new ParquetError(`a ${title} is damaged: it doesn't begin with its header`);
-  const stored = file.readUInt32LE(versionAt);
+  const stored = versionOf(file);
   if (stored !== version) throw new ParquetError(`a ${title} is damaged, or has the unknown version ${stored}`);
   const content = bytes.subarray(contentAt);
   if (file.readUInt32LE(checksumAt) !== crc32(content))

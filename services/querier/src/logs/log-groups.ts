@@ -3,6 +3,7 @@ import { type LogGroup, logGroup } from '@signaldb/log-engine';
 import { logSummaries, type SummaryInfo, summarizedLinesMin } from '@signaldb/log-engine/log-summary';
 import { openSummary } from '@signaldb/side-files/summary';
 import { wordIndexKind } from '@signaldb/side-files/word-index';
+import { isSortedFile } from '@signaldb/tables';
 import { localPathOf } from '../files/fetch-file.ts';
 import { fileId } from '../files/table-file.ts';
 import { bytesOfRows, type GroupOpener, type ScanContext } from '../row-groups/scan-tables.ts';
@@ -29,11 +30,13 @@ export const logOpener = ({ rowGroups, sideFiles }: ScanContext, tenant: string)
     };
     const maySummarize = file.source.kind === 'object' && file.rows >= summarizedLinesMin;
     const isRemote = file.source.kind === 'object' && localPathOf(file.source) === undefined;
+    const isByStream = file.source.kind === 'object' && isSortedFile(file.source.uri);
     const all = groups.map((rows, i) =>
       logGroup(`${key} ${i}`, rows, {
         times: file.times,
         bytes: bytesOfRows(file, rows.rows),
         isRemote,
+        isByStream,
         summary: maySummarize && !(rows instanceof RemainingRows) ? () => currentSummaryOf(i) : undefined,
         // Rows may have differed only in a column that was dropped.
         ignoresMark: mayHaveChanged,

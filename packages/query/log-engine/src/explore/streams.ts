@@ -7,12 +7,28 @@ import { codesIn } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { scanUnsummarized } from './summarized.ts';
 
-/** Yields the rows of a query that no summary covers. `visit` gets the streams of the others, some of them repeatedly. */
-const scanStreams = (query: LogQuery, options: ScanOptions, run: Run, visit: (stream: LabelSet) => void) =>
-  scanUnsummarized(query, { ...options, keepsDuplicates: true, listsStreams: true }, run, ({ stream }) => {
-    visit(stream);
-    return () => {};
-  });
+/**
+ * Yields the rows of a query that no summary covers. `visit` gets the streams of the others, some of them repeatedly.
+ * @param name the only label that `visit` needs
+ */
+function scanStreams(
+  query: LogQuery,
+  options: ScanOptions,
+  run: Run,
+  visit: (stream: LabelSet) => void,
+  name?: string,
+) {
+  const readsStreamLabel = (own: string) => name === undefined || own === name;
+  return scanUnsummarized(
+    query,
+    { ...options, readsStreamLabel, keepsDuplicates: true, isList: true },
+    run,
+    ({ stream }) => {
+      visit(stream);
+      return () => {};
+    },
+  );
+}
 
 async function forEachStream(query: LogQuery, options: ScanOptions, run: Run, visit: (stream: LabelSet) => void) {
   for await (const { slice, rows } of scanStreams(query, options, run, visit)) {
@@ -58,7 +74,7 @@ export async function listLabelValues(query: LogQuery, name: string, options: Sc
   const run = new Run(options);
   const found = new Set<string>();
   const visit = (stream: LabelSet) => stream.has(name) && addNew(found, stream.get(name)!, run);
-  for await (const { slice, rows } of scanStreams(query, options, run, visit)) {
+  for await (const { slice, rows } of scanStreams(query, options, run, visit, name)) {
     const column = await readStreamLabel(slice, name, run.signal);
     if (!column) continue;
     for (const code of codesIn(column.codes, column.count, rows)) if (code !== 0) addNew(found, column.text(code), run);

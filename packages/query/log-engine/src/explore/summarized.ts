@@ -6,14 +6,16 @@ import { planOf } from '../select/plan.ts';
 import type { Run } from '../select/run.ts';
 import { addSummaries, type SummaryQuery } from '../summary/add-summaries.ts';
 
-interface Options extends ScanOptions, Partial<Pick<SummaryQuery, 'names' | 'listsStreams'>> {
+interface Options extends ScanOptions, Partial<Pick<SummaryQuery, 'names' | 'readsStreamLabel'>> {
+  /** Whether only the labels of the lines matter, and not their number. */
+  readonly isList?: boolean;
   /** The buckets are the numbers of these steps in Unix time. Without them, there is the bucket 0. */
   readonly stepMs?: number | undefined;
 }
 
 /** As `scanLogs`, but the lines of groups with a suitable summary go to `open` instead. */
 export async function* scanUnsummarized(query: LogQuery, options: Options, run: Run, open: SummaryQuery['open']) {
-  const { startNs, endNs, names = [], stepMs, keepsDuplicates, listsStreams } = options;
+  const { startNs, endNs, names = [], stepMs, keepsDuplicates, readsStreamLabel, isList } = options;
   const range = { min: startNs, max: endNs - 1n };
   const stepOf = (ns: bigint) => (stepMs === undefined ? 0 : Number(ns / 1_000_000n / BigInt(stepMs)));
   const bucketOf = (times: BoundedRange) => {
@@ -22,10 +24,11 @@ export async function* scanUnsummarized(query: LogQuery, options: Options, run: 
   };
   const plan = planOf(query.matchers, query.stages);
   const duplicates = keepsDuplicates ? undefined : new Duplicates(plan, run);
+  const listedTimes = isList ? range : undefined;
   const all = run.groups.filter(({ times }) => overlaps(times, range));
   const groups =
     plan.stages.length > 0
       ? all
-      : await addSummaries(all, { plan, names, listsStreams, duplicates, bucketOf, open }, run);
+      : await addSummaries(all, { plan, names, readsStreamLabel, listedTimes, duplicates, bucketOf, open }, run);
   yield* scanLogs(query, { ...options, groups }, run);
 }

@@ -34,7 +34,12 @@ export async function countLogs(query: LogQuery, options: ScanOptions) {
     addNew(streams, streamKey(stream), run);
     return addLines;
   };
-  for await (const { group, slice, rows } of scanUnsummarized(query, options, run, open)) {
+  for await (const { group, slice, rows } of scanUnsummarized(
+    query,
+    { ...options, readsStreamLabel: () => true },
+    run,
+    open,
+  )) {
     const { codes, labels } = await readStreams(slice, run.signal);
     for (const code of codesIn(codes, labels.length, rows)) addNew(streams, streamKey(labels[code]!), run);
     const lengths = await readLengths(slice, run);
@@ -122,7 +127,8 @@ export async function measureVolume(query: LogQuery, options: VolumeOptions): Pr
       for (const totals of all) if (totals.add(step, bytes)) run.addListItem(0);
     };
   };
-  for await (const { slice, rows } of scanUnsummarized(query, { ...options, names: names ?? [], stepMs }, run, open)) {
+  const labels = names ? { names } : { readsStreamLabel: () => true };
+  for await (const { slice, rows } of scanUnsummarized(query, { ...options, ...labels, stepMs }, run, open)) {
     const { columns, seriesOf } = await groupRows(slice, names, options);
     const { numbers } = combinationsOf(columns, rows);
     const lengths = await readLengths(slice, run);

@@ -10,16 +10,19 @@ import { countBelow } from '@signaldb/columns';
 import { hashBytes, PairIndex } from '@signaldb/hash';
 import { textOf } from '@signaldb/query-kit';
 import type { TimeRange } from '@signaldb/query-kit/time';
+import { Cache } from '@signaldb/runtime/cache';
 import { cached, readLines, readRowLabels, readStreams, streamKey } from '../labels/index.ts';
 import { compareOrders, hashOfString, type LineOrder, readOrders } from './line-order.ts';
 import type { LogGroup } from './log-group.ts';
 import type { LogSummary } from './log-summary.ts';
 import type { Plan } from './plan.ts';
-import { narrowed, type Part, type Rows } from './rows.ts';
+import { firstRows, narrowed, type Part, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
-import { matchingParts } from './select-rows.ts';
-import { boundsOfStreams, haveOverlap, readSummarizedStreams, type StreamBounds } from './summarized-streams.ts';
+import { matchingParts, partsIn } from './select-rows.ts';
+import { sharedStreams } from './shared-streams.ts';
+import { rowsOfStreams, type Selection, type StreamTimes, selectStreams, streamsWithin } from './summarized-streams.ts';
 import { joinKeys, type Outline, readKeys } from './time-keys.ts';
+import { rowsWithin } from './times.ts';
 
 /** Rows that may have an equal row, with the class of each. */
 interface Candidates extends Part {
@@ -27,6 +30,15 @@ interface Candidates extends Part {
   readonly classes: Int32Array;
 }
 
+/** A group that is searched. With a summary, only some times of some of its streams have to be. */
+interface Side {
+  readonly group: LogGroup;
+  readonly selection: Selection | undefined;
+  readonly streams: readonly StreamTimes[] | undefined;
+}
+
+/** Groups are visited in the order of time, and each needs the streams of its neighbours. */
+const selectionsMax = 256;
 const noRows: Rows = new Uint32Array(0);
 /** The memory of an entry of the cache, besides its arrays. */
 const entryBytes = 400;
@@ -40,6 +52,7 @@ export class Duplicates {
   /** Stands for the selected rows in the keys of the cache. */
   readonly #selection: string;
   readonly #reading = new Map<LogGroup, ReturnType<typeof readKeys>>();
+  readonly #selections = new Cache<Promise<Selection | undefined>, LogGroup>({ entriesMax: selectionsMax });
   readonly #found = new Map<LogGroup, Promise<Rows>>();
 
   constructor(plan: Plan, run: Run) {
@@ -74,48 +87,73 @@ export class Duplicates {
 
   async #cachedOf(group: LogGroup): Promise<Rows> {
     const around = this.#run.overlapping(group).filter((other) => other !== group);
-    const bounds = around.length > 0 ? await this.#streamBoundsOf(group) : undefined;
-    const others: LogGroup[] = [];
-    for (const other of around) if (await this.#mayShare(group, bounds, other)) others.push(other);
+    const selection = around.length > 0 ? await this.#selectionOf(group) : undefined;
+    // Opening the summary of another file could make maintenance build summaries that no count needs.
+    const ofOthers = await Promise.all(
+      around.map((other) => (selection || other.isByStream ? this.#selectionOf(other) : undefined)),
+    );
+    const pairs: [own: Side, other: Side][] = [];
+    for (const [i, other] of around.entries()) {
+      const [own, side] = sidesOf({ group, selection }, { group: other, selection: ofOthers[i] });
+      if (own.streams?.length === 0 || side.streams?.length === 0) continue;
+      if (!(own.streams && side.streams) && !(await this.#mayShare(own, side))) continue;
+      pairs.push([own, side]);
+    }
+    const others = pairs.map(([, other]) => other);
     const isDistinct = group.hasDistinctRows || isSummaryDistinct(await group.summary?.());
     if (others.length === 0 && isDistinct) return noRows;
     // The order of groups decides between lines that arrived together.
-    const all = [group, ...others].sort((a, b) => this.#run.numberOf(a) - this.#run.numberOf(b));
+    const all = [group, ...others.map((side) => side.group)];
+    all.sort((a, b) => this.#run.numberOf(a) - this.#run.numberOf(b));
     const context = digestOf(all.map(({ key, rows }) => `${key} ${rows.rows}`).join());
     return cached(group.rows, `duplicates ${this.#selection} ${context}`, async () => {
-      const value = await this.#find(group, others, isDistinct);
+      // Each neighbour shares other streams and times with the group, and mostly only the seconds at one of its ends.
+      const searches = selection && isDistinct ? pairs : [[{ group, selection, streams: undefined }, ...others]];
+      const found: Rows[] = [];
+      for (const sides of searches) found.push(await this.#find(sides, isDistinct));
+      const value = Uint32Array.from(new Set(found.flatMap((rows) => [...rows]))).sort();
       return { value, bytes: entryBytes + value.byteLength };
     });
   }
 
-  /** Whether two groups may have equal lines. Their summaries can rule that out without any column. */
-  async #mayShare(a: LogGroup, ofA: StreamBounds | undefined, b: LogGroup): Promise<boolean> {
-    const ofB = ofA && (await this.#streamBoundsOf(b));
-    if (ofB && !haveOverlap(ofA, ofB)) return false;
-    const [wider, narrower] = spanOf(a) > spanOf(b) ? [a, b] : [b, a];
-    if (!(await this.mayHaveRowsIn(wider, narrower.times))) return false;
-    const outline = await this.#outlineOf(narrower);
-    return (await this.#outlineOf(wider)).blocks.some((block) => outline.meets(block));
+  /** Whether two groups may have equal lines, by the outlines of those that have no summary. */
+  async #mayShare(a: Side, b: Side): Promise<boolean> {
+    const [wider, narrower] = spanOf(a.group) > spanOf(b.group) ? [a, b] : [b, a];
+    if (wider.streams) return true;
+    if (!(await this.mayHaveRowsIn(wider.group, narrower.group.times))) return false;
+    if (narrower.streams) return true;
+    const outline = await this.#outlineOf(narrower.group);
+    return (await this.#outlineOf(wider.group)).blocks.some((block) => outline.meets(block));
   }
 
-  /** Of the streams that may be selected. Undefined without a summary, which maintenance may add later. */
-  async #streamBoundsOf(group: LogGroup): Promise<StreamBounds | undefined> {
-    const key = `stream bounds ${this.#selection}`;
-    const known = group.rows.known<StreamBounds>(key);
-    if (known) return known.value;
-    const summary = await group.summary?.();
-    const streams = summary && (await readSummarizedStreams(summary, this.#plan));
-    if (!streams) return undefined;
-    return group.rows.derived(key, () => {
-      const value = boundsOfStreams(summary, streams);
-      return { value, bytes: entryBytes + value.byteLength };
+  #selectionOf(group: LogGroup): Promise<Selection | undefined> {
+    return this.#selections.memo(group, async () => {
+      const summary = await group.summary?.();
+      return summary && selectStreams(summary, this.#plan.conditions);
     });
   }
 
-  async #find(group: LogGroup, others: readonly LogGroup[], isDistinct: boolean): Promise<Rows> {
-    const all = [group, ...others];
-    const [own, ...outlines] = await Promise.all(all.map((each) => this.#outlineOf(each)));
-    const keys = await Promise.all(all.map((each) => this.#keysOf(each)));
+  /** If much of a group is searched, the keys of all selected rows are read, because its neighbours need them too. */
+  async #keysOf({ group, selection, streams }: Side): ReturnType<typeof readKeys> {
+    const ranges = streams && (await rowsOfStreams(selection!, streams))?.ranges;
+    const { rows } = group.rows;
+    if (!ranges || ranges.reduce((sum, { from, to }) => sum + to - from, 0) > rows / 2) return this.#readKeys(group);
+    const minUs = streams.reduce((least, times) => Math.min(least, times.minUs), Infinity);
+    const maxUs = streams.reduce((greatest, times) => Math.max(greatest, times.maxUs), 0);
+    const range = { min: BigInt(minUs) * 1000n, max: BigInt(maxUs) * 1000n + 999n };
+    const parts: Part[] = [];
+    for (const part of partsIn({ slice: group.rows, first: 0, rows: firstRows(rows) }, ranges))
+      parts.push(...narrowed({ ...part, rows: rowsWithin(await this.#run.timesOf(part.slice), part.rows, range) }));
+    return readKeys(group, parts, this.#run);
+  }
+
+  /** The duplicates of the first group. */
+  async #find(sides: readonly Side[], isDistinct: boolean): Promise<Rows> {
+    const all = sides.map(({ group }) => group);
+    const group = all[0]!;
+    const read = await Promise.all(sides.map((side) => this.#keysOf(side)));
+    const [own, ...outlines] = read.map(({ outline }) => outline);
+    const keys = read.map((each) => each.keys);
     const blocks = own!.blocks.filter((block) => !isDistinct || outlines.some((outline) => outline.meets(block)));
     const found = joinKeys(
       { keys: keys[0]!, blocks },
@@ -140,10 +178,6 @@ export class Duplicates {
     });
   }
 
-  async #keysOf(group: LogGroup): Promise<Int32Array> {
-    return (await this.#readKeys(group)).keys;
-  }
-
   /** The searches of neighbouring groups run concurrently, and share this. */
   #readKeys(group: LogGroup): ReturnType<typeof readKeys> {
     const read = async () => {
@@ -157,6 +191,21 @@ export class Duplicates {
       );
     return this.#reading.get(group)!;
   }
+}
+
+/** Adds the streams and times in which each of two groups may have lines of the other one. */
+function sidesOf(a: Omit<Side, 'streams'>, b: Omit<Side, 'streams'>): [Side, Side] {
+  const [ofA, ofB] =
+    a.selection && b.selection
+      ? sharedStreams(a.selection, b.selection)
+      : [
+          a.selection && streamsWithin(a.selection, b.group.times),
+          b.selection && streamsWithin(b.selection, a.group.times),
+        ];
+  return [
+    { group: a.group, selection: a.selection, streams: ofA },
+    { group: b.group, selection: b.selection, streams: ofB },
+  ];
 }
 
 const isSummaryDistinct = (summary: LogSummary | undefined): boolean =>

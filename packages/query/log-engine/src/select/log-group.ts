@@ -20,9 +20,11 @@ export interface LogGroup {
   readonly rowsWith?: ((needs: Needs) => Promise<readonly RowRange[] | undefined>) | undefined;
   /** Opens the summary of exactly these rows. Undefined if there is none. */
   readonly summary?: (() => Promise<LogSummary | undefined>) | undefined;
+  /** Whether its file is sorted by stream. Its summary then finds the rows of a selector faster than its columns do. */
+  readonly isByStream?: boolean | undefined;
 }
 
-interface LogGroupOptions extends Pick<LogGroup, 'isRemote' | 'rowsWith' | 'summary'> {
+interface LogGroupOptions extends Pick<LogGroup, 'isRemote' | 'rowsWith' | 'summary' | 'isByStream'> {
   readonly bytes?: number;
   /** Bounds to use if the rows themselves have none. */
   readonly times?: TimeRange;
@@ -32,7 +34,7 @@ interface LogGroupOptions extends Pick<LogGroup, 'isRemote' | 'rowsWith' | 'summ
 
 /** Creates a group of rows. `key` is its unique and permanent name. */
 export function logGroup(key: string, rows: RowGroup, options: LogGroupOptions = {}): LogGroup {
-  const { bytes = 0, times, isRemote, rowsWith, summary, ignoresMark } = options;
+  const { bytes = 0, times, isRemote, rowsWith, summary, isByStream, ignoresMark } = options;
   return {
     key,
     rows,
@@ -40,6 +42,7 @@ export function logGroup(key: string, rows: RowGroup, options: LogGroupOptions =
     isRemote,
     rowsWith,
     summary,
+    isByStream,
     hasDistinctRows: !ignoresMark && rows.hasDistinctRows,
     times: rows.range('time') ?? { min: times?.min ?? earliest, max: times?.max ?? latest },
   };

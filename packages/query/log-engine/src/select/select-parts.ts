@@ -22,7 +22,7 @@ type OpenPart = Part & { readonly pages?: readonly TextPage[] | undefined };
 /** The parts of a group whose labels match. */
 async function openGroup(group: LogGroup, options: SelectOptions, run: Run): Promise<OpenPart[]> {
   const { plan, range, readAhead, duplicates } = options;
-  let parts = await matchingParts(group, await planForGroup(plan, group, run), run);
+  let parts = await matchingParts(group, await planForGroup(plan, group, run), run, range());
   if (parts) run.stats.groupsRead++;
   else run.stats.groupsSkipped++;
   if (!parts?.length) return [];

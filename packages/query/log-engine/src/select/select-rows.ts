@@ -1,7 +1,8 @@
 // Selects rows by the side file and by conditions on stored labels, which are evaluated once for each distinct value.
-import { type Codes, countBelow, pathOf, type RowGroup } from '@signaldb/columns';
+import { type Codes, countBelow, pathOf, type RowGroup, type RowRange } from '@signaldb/columns';
 import { joinNeeds, type Matcher } from '@signaldb/logql';
 import { and, isEmpty, type Mask, markEqual, not, or, textOf } from '@signaldb/query-kit';
+import { type BoundedRange, isWithin } from '@signaldb/query-kit/time';
 import { cached, distinctLabel, readLabel } from '../labels/index.ts';
 import { hasZero } from '../labels/label-column.ts';
 import { scopes, sourcesOf } from '../labels/sources.ts';
@@ -9,6 +10,7 @@ import type { LogGroup } from './log-group.ts';
 import type { Condition, Plan } from './plan.ts';
 import { firstRows, narrowed, type Part, sliceOf } from './rows.ts';
 import type { Run } from './run.ts';
+import { rowsOfStreams, selectStreams, streamsWithin } from './summarized-streams.ts';
 
 /** Up to this number, all values of a column are decoded and tested, even if some repeat. */
 const fewValues = 256;
@@ -81,8 +83,39 @@ export const hasOnlyTraceColumn = (rows: RowGroup, signal: AbortSignal | undefin
     bytes: 200,
   }));
 
-/** The parts of a group with the rows that meet a plan's conditions. Undefined if the side file excludes the group. */
-export async function matchingParts(group: LogGroup, plan: Plan, { signal }: Run): Promise<Part[] | undefined> {
+/** The rows that the summary leaves, if it excludes any, and the conditions that these rows still have to be tested for. */
+async function selectBySummary(group: LogGroup, conditions: readonly Condition[], range: BoundedRange) {
+  const isCut = !isWithin(group.times, range);
+  const summary = group.isByStream && (isCut || conditions.length > 0) ? await group.summary?.() : undefined;
+  const selection = summary && (await selectStreams(summary, conditions));
+  if (!selection) return { conditions };
+  if (!isCut && selection.streams.length === selection.table.count) return { conditions: selection.rest };
+  const found = await rowsOfStreams(selection, streamsWithin(selection, range));
+  return { ranges: found?.ranges, conditions: found?.isExact ? selection.rest : conditions };
+}
+
+/** Narrows a part that has all rows of its slice to some ranges of its group. */
+export function partsIn(part: Part, ranges: readonly RowRange[]): Part[] {
+  const pieces = ranges.map(({ from, to }) =>
+    part.rows.subarray(Math.max(0, from - part.first), Math.max(0, to - part.first)),
+  );
+  const rows = new Uint32Array(pieces.reduce((sum, { length }) => sum + length, 0));
+  for (let i = 0, at = 0; i < pieces.length; at += pieces[i++]!.length) rows.set(pieces[i]!, at);
+  return narrowed({ ...part, rows });
+}
+
+/**
+ * The parts of a group with the rows that meet a plan's conditions. Undefined if the side file excludes the group.
+ * @param range rows of other times may be left out
+ */
+export async function matchingParts(
+  group: LogGroup,
+  plan: Plan,
+  { signal }: Run,
+  range = group.times,
+): Promise<Part[] | undefined> {
+  const { ranges: ofStreams, conditions } = await selectBySummary(group, plan.conditions, range);
+  if (ofStreams?.length === 0) return [];
   const asksForTrace = plan.traceNeeds && group.rowsWith && (await hasOnlyTraceColumn(group.rows, signal));
   const needs = joinNeeds('and', [plan.textNeeds, asksForTrace ? plan.traceNeeds : undefined]);
   const whole = [{ from: 0, to: group.rows.rows }];
@@ -92,8 +125,9 @@ export async function matchingParts(group: LogGroup, plan: Plan, { signal }: Run
   let parts = (isMost ? whole : ranges).map(
     (range): Part => ({ slice: sliceOf(group.rows, range), first: range.from, rows: firstRows(range.to - range.from) }),
   );
+  if (ofStreams) parts = parts.flatMap((part) => partsIn(part, ofStreams));
   // Each condition reads its label only where the earlier ones have left rows. A level may have to be found in the lines.
-  for (const condition of plan.conditions)
+  for (const condition of conditions)
     parts = (await Promise.all(parts.map((part) => meeting(part, condition, signal)))).flat();
   return parts;
 }

@@ -1,81 +1,160 @@
-// The streams of a summary that a selector may match. A summary has the labels of each stream as JSON. A query for one of
-// a cluster's pods searches these bytes for its name, and parses only the streams that have it.
-import { crc32 } from 'node:zlib';
+// Evaluates a selector on the streams of a summary, and finds their rows. It reads no column of the row group.
+import type { RowRange } from '@signaldb/columns';
+import { type Matcher, namesInFilter } from '@signaldb/logql';
 import { compilePattern } from '@signaldb/query-kit/patterns';
+import type { BoundedRange } from '@signaldb/query-kit/time';
 import type { Part } from '@signaldb/side-files/summary';
-import { type LogSummary, summarizedMetadata } from './log-summary.ts';
-import type { Condition, Plan } from './plan.ts';
+import { type LogSummary, summarizedMetadata, unitsNs } from './log-summary.ts';
+import type { Condition } from './plan.ts';
+import { firstRows } from './rows.ts';
+import { readStreamTable, type StreamTable } from './stream-table.ts';
 
-/** The value of a label has to contain one of the texts. */
-interface Need {
-  readonly name: string;
-  readonly texts: readonly string[];
+export interface Selection {
+  readonly summary: LogSummary;
+  readonly table: StreamTable;
+  /** The numbers of the streams that meet the conditions on stream labels, in ascending order. */
+  readonly streams: Uint32Array;
+  /** The other conditions. They read names that structured metadata may have. */
+  readonly rest: readonly Condition[];
 }
 
-/** With more alternatives, the searches would take longer than parsing. */
-const textsMax = 8;
-const needsOfPlans = new WeakMap<Plan, readonly Need[]>();
-
-function needsOf(condition: Condition): Need[] {
-  if (condition.type !== 'matcher') return [];
-  const { name, operator, value, values } = condition.matcher;
-  const texts = values ? [...values] : operator === '=~' ? compilePattern(value).contains : undefined;
-  // JSON may escape other characters.
-  return texts && texts.length <= textsMax && texts.every((text) => /^[ !#-[\]-~]+$/.test(text))
-    ? [{ name, texts }]
-    : [];
-}
-
-export interface SummarizedStreams {
-  /** The part `groups`. */
-  readonly part: Part;
-  /** By the number of a stream, its labels as JSON. It lacks streams that can't match, and is empty if none can. */
-  readonly streams: ReadonlyMap<number, string>;
-}
+/** A query needs the selection of a group several times. */
+const selections = new WeakMap<readonly Condition[], WeakMap<StreamTable, Selection>>();
 
 /** Undefined if the summary is damaged or gone. */
-export async function readSummarizedStreams(summary: LogSummary, plan: Plan): Promise<SummarizedStreams | undefined> {
-  const part = await summary.read('groups');
-  if (!part) return undefined;
-  if (!needsOfPlans.has(plan)) needsOfPlans.set(plan, plan.conditions.flatMap(needsOf));
-  const needs = needsOfPlans
-    .get(plan)!
-    .filter(({ name }) => !summarizedMetadata.includes(name) && !summary.info.otherNames.includes(name));
-  const mayMatch = (json: string | Buffer) => needs.every(({ texts }) => texts.some((text) => json.includes(text)));
-  const streams = new Map<number, string>();
-  if (!mayMatch(part.json('streams'))) return { part, streams };
-  const [strings, codes] = [part.strings('streams'), part.numbers('streams')];
-  for (let i = 0; i < codes.length; i++) if (mayMatch(strings[codes[i]!]!)) streams.set(i, strings[codes[i]!]!);
-  return { part, streams };
+export async function selectStreams(summary: LogSummary, all: readonly Condition[]): Promise<Selection | undefined> {
+  const table = await readStreamTable(summary);
+  if (!table) return undefined;
+  if (!selections.has(all)) selections.set(all, new WeakMap());
+  const known = selections.get(all)!;
+  if (!known.has(table)) {
+    const isMetadata = (name: string) => summarizedMetadata.includes(name) || summary.info.otherNames.includes(name);
+    const rest = all.filter((condition) => namesInFilter(condition).some(isMetadata));
+    const conditions = all.filter((condition) => !rest.includes(condition));
+    let streams = firstRows(conditions.every((condition) => mayMeet(table, condition)) ? table.count : 0);
+    for (const condition of conditions) streams = meeting(table, streams, condition);
+    known.set(table, { summary, table, streams, rest });
+  }
+  return known.get(table);
 }
 
-/**
- * Three numbers for each hash of a stream, in ascending order: the hash, and the first and last time of its lines in
- * microseconds of Unix time, rounded down.
- */
-export type StreamBounds = Float64Array;
+/** With more alternatives, searching them would take longer than decoding the values. */
+const textsMax = 8;
+/** A matching value contains one of these texts. */
+const neededTexts = new WeakMap<Matcher, readonly string[] | undefined>();
 
-export function boundsOfStreams({ info }: LogSummary, { part, streams }: SummarizedStreams): StreamBounds {
-  const base = Number(BigInt(info.baseNs) / 1000n);
-  const byHash = new Map<number, [min: number, max: number]>();
-  for (const [i, json] of streams) {
-    const hash = crc32(json);
-    const [min, max] = byHash.get(hash) ?? [Infinity, -Infinity];
-    const [first, last] = [base + part.numbers('firsts')[i]!, base + part.numbers('lasts')[i]!];
-    byHash.set(hash, [Math.min(min, first), Math.max(max, last)]);
-  }
-  const bounds = new Float64Array(3 * byHash.size);
-  for (const [i, hash] of Uint32Array.from(byHash.keys()).sort().entries())
-    bounds.set([hash, ...byHash.get(hash)!], 3 * i);
-  return bounds;
+function mayMeet(table: StreamTable, condition: Condition): boolean {
+  if (condition.type !== 'matcher') return true;
+  const { matcher } = condition;
+  const { name, operator, value, values } = matcher;
+  if (!neededTexts.has(matcher))
+    neededTexts.set(matcher, values ? [...values] : operator === '=~' ? compilePattern(value).contains : undefined);
+  const texts = neededTexts.get(matcher);
+  return !texts || texts.length > textsMax || texts.some((text) => text === '' || table.mayContain(name, text));
 }
 
-/** Whether a stream may have lines with the same time in both. */
-export function haveOverlap(a: StreamBounds, b: StreamBounds): boolean {
-  for (let i = 0, j = 0; i < a.length && j < b.length; ) {
-    if (a[i] === b[j] && a[i + 1]! <= b[j + 2]! && a[i + 2]! >= b[j + 1]!) return true;
-    if (a[i]! < b[j]!) i += 3;
-    else j += 3;
+function meeting(table: StreamTable, streams: Uint32Array, condition: Condition): Uint32Array<ArrayBufferLike> {
+  if (streams.length === 0) return streams;
+  if (condition.type !== 'matcher') {
+    const left = meeting(table, streams, condition.left);
+    if (condition.type === 'and') return meeting(table, left, condition.right);
+    return Uint32Array.from(new Set([...left, ...meeting(table, streams, condition.right)])).sort();
   }
-  return false;
+  const { name, matches } = condition.matcher;
+  const label = table.label(name);
+  if (!label) return matches('') ? streams : firstRows(0);
+  const { codes, texts } = label;
+  const results = new Int8Array(texts.length).fill(-1);
+  const kept = new Uint32Array(streams.length);
+  let count = 0;
+  for (let i = 0; i < streams.length; i++) {
+    const code = codes[streams[i]!]!;
+    if (results[code]! < 0) results[code] = Number(matches(texts[code]!));
+    if (results[code] === 1) kept[count++] = streams[i]!;
+  }
+  return kept.subarray(0, count);
+}
+
+/** Some times of a stream's lines, in whole microseconds of Unix time. It includes both ends. */
+export interface StreamTimes {
+  readonly stream: number;
+  readonly minUs: number;
+  readonly maxUs: number;
+}
+
+/** The selected streams that may have lines in a range, with the times of those lines. */
+export function streamsWithin({ table: { part, baseUs }, streams }: Selection, range: BoundedRange): StreamTimes[] {
+  const found: StreamTimes[] = [];
+  if (streams.length === 0) return found;
+  const [fromUs, toUs] = [Number(range.min / 1000n), Number(range.max / 1000n)];
+  const [firsts, lasts] = [part.numbers('firsts'), part.numbers('lasts')];
+  for (let i = 0; i < streams.length; i++) {
+    const stream = streams[i]!;
+    const minUs = Math.max(fromUs, baseUs + firsts[stream]!);
+    const maxUs = Math.min(toUs, baseUs + lasts[stream]!);
+    if (minUs <= maxUs) found.push({ stream, minUs, maxUs });
+  }
+  return found;
+}
+
+export interface StreamRows {
+  /** In ascending order, without overlaps. They may have lines of other times. */
+  readonly ranges: readonly RowRange[];
+  /** Whether they have no lines of other streams. It is valid if no stream was asked for twice. */
+  readonly isExact: boolean;
+}
+
+/** A stream with fewer lines is read whole. It has about one page of each column. */
+const trimmedLinesMin = 8192;
+const minuteUs = Number(unitsNs.minutes / 1000n);
+
+/** The rows that have some lines. Undefined for a summary of version 1. */
+export async function rowsOfStreams(
+  { summary, table }: Selection,
+  wanted: readonly StreamTimes[],
+): Promise<StreamRows | undefined> {
+  const { part, baseUs } = table;
+  if (wanted.length === 0) return { ranges: [], isExact: true };
+  if (!part.has('lines')) return undefined;
+  const [starts, lines, gaps] = [part.numbers('firstRows'), part.numbers('lines'), part.numbers('otherRows')];
+  const isTrimmed = ({ stream, minUs, maxUs }: StreamTimes) =>
+    lines[stream]! >= trimmedLinesMin &&
+    part.numbers('isOrdered')[stream] === 1 &&
+    (minUs > baseUs + part.numbers('firsts')[stream]! || maxUs < baseUs + part.numbers('lasts')[stream]!);
+  const minutes = summary.has('minutes') && wanted.some(isTrimmed) ? await summary.read('minutes') : undefined;
+  const all: RowRange[] = [];
+  let ownRows = 0;
+  for (const times of wanted) {
+    const { stream, minUs, maxUs } = times;
+    let from = starts[stream]!;
+    let to = from + lines[stream]! + gaps[stream]!;
+    if (minutes && isTrimmed(times)) {
+      to = from + linesBefore(part, minutes, stream, Math.floor((maxUs - baseUs) / minuteUs) + 1);
+      from += linesBefore(part, minutes, stream, Math.floor((minUs - baseUs) / minuteUs));
+    }
+    ownRows += to - from - gaps[stream]!;
+    if (from < to) all.push({ from, to });
+  }
+  const ranges: { from: number; to: number }[] = [];
+  for (const { from, to } of all.sort((a, b) => a.from - b.from)) {
+    const last = ranges.at(-1);
+    if (last && from <= last.to) last.to = Math.max(last.to, to);
+    else ranges.push({ from, to });
+  }
+  return { ranges, isExact: ownRows === ranges.reduce((sum, { from, to }) => sum + to - from, 0) };
+}
+
+/** The number of a stream's lines before the start of a minute. */
+function linesBefore(groups: Part, cells: Part, stream: number, minute: number): number {
+  const streamNumbers = groups.numbers('streamNumbers');
+  const [lengths, distances, counts] = [cells.numbers('lengths'), cells.numbers('distances'), cells.numbers('counts')];
+  let lines = 0;
+  for (let group = 0, first = 0; group < lengths.length; first += lengths[group++]!) {
+    if (streamNumbers[group] !== stream) continue;
+    for (let cell = first, slot = 0; cell < first + lengths[group]!; cell++) {
+      slot += distances[cell]!;
+      if (slot < 2 * minute) lines += counts[cell]!;
+    }
+  }
+  return lines;
 }

@@ -3,7 +3,6 @@
 
 import { namesInFilter } from '@signaldb/logql';
 import type { BoundedRange } from '@signaldb/query-kit/time';
-import { Cache } from '@signaldb/runtime/cache';
 import type { Numbers, Part } from '@signaldb/side-files/summary';
 import type { LabelSet } from '../labels/index.ts';
 import type { Duplicates } from '../select/duplicates.ts';
@@ -12,9 +11,10 @@ import { type LogSummary, summarizedMetadata, type Unit, unitsNs } from '../sele
 import { openAhead } from '../select/open-ahead.ts';
 import type { Condition, Plan } from '../select/plan.ts';
 import type { Run } from '../select/run.ts';
-import { readSummarizedStreams, type SummarizedStreams } from '../select/summarized-streams.ts';
+import { type Selection, selectStreams } from '../select/summarized-streams.ts';
+import { LabelNumbers } from './label-numbers.ts';
 
-/** The labels of some lines. `levels` has the structured metadata by which summaries group. */
+/** The labels of some lines, as far as the query reads them. `levels` has the structured metadata by which summaries group. */
 export interface SummarizedLabels {
   readonly stream: LabelSet;
   readonly levels: LabelSet;
@@ -26,25 +26,28 @@ export type AddLines = (bucket: number, lines: number, bytes: number, group: Log
 export interface SummaryQuery {
   /** It must have no stage that reads lines. */
   readonly plan: Plan;
-  /** The labels that it reads, besides those of the plan's conditions and of streams. */
+  /** The labels that it reads, besides those of the plan's conditions. */
   readonly names: Iterable<string>;
+  /** The stream labels that it also reads. Structured metadata with such a name doesn't matter. */
+  readonly readsStreamLabel?: ((name: string) => boolean) | undefined;
   /** If false, the bytes of lines aren't decoded, and count as 0. */
   readonly needsBytes?: boolean;
-  /** If true, only `open` matters: it may be called for labels whose lines are never added. */
-  readonly listsStreams?: boolean | undefined;
+  /** If set, the query only lists the labels that have lines in this range. Their lines may never be added. */
+  readonly listedTimes?: BoundedRange | undefined;
   /** Without it, duplicates count too. */
   readonly duplicates: Duplicates | undefined;
   /** The number of the step or segment that has all of a range, or -1 if none has any of it. Otherwise undefined. */
   bucketOf(range: BoundedRange): number | undefined;
-  /** Called once for labels that meet the plan's conditions, before their first lines are added. */
+  /** Called for labels that meet the plan's conditions before their lines are added, and mostly once. */
   open(labels: SummarizedLabels): AddLines;
 }
 
 /** Summaries are fetched for this many row groups at a time. */
 const groupsAtOnce = 96;
 
-interface Fetched extends SummarizedStreams {
-  /** Undefined if only the streams are needed, and all of them have lines in the range. */
+interface Fetched {
+  readonly selection: Selection;
+  /** Undefined if the query needs only the totals of streams, which are all in the first of the buckets. */
   readonly cells: Part | undefined;
   /** For each slot of time, its bucket or -1. */
   readonly buckets: Int32Array;
@@ -54,7 +57,7 @@ interface Fetched extends SummarizedStreams {
 export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery, run: Run): Promise<LogGroup[]> {
   if (query.plan.lineFilters.length > 0) return [...all];
   const names = new Set([...query.names, ...query.plan.conditions.flatMap(namesInFilter)]);
-  const adder = new CellAdder(query, names, run);
+  const adder = new CellAdder(query, run);
   const rest: LogGroup[] = [];
   for (let from = 0; from < all.length; from += groupsAtOnce) {
     const groups = all.slice(from, from + groupsAtOnce);
@@ -84,17 +87,36 @@ async function fetchCells(
 ): Promise<Fetched | 'unselected' | undefined> {
   const summary = await group.summary?.();
   if (!summary || summary.info.otherNames.some((name) => names.has(name))) return undefined;
-  if (query.listsStreams && !readsLevels(names) && query.bucketOf(group.times) === 0) {
-    const streams = await readSummarizedStreams(summary, query.plan);
-    return streams && { ...streams, cells: undefined, buckets: new Int32Array() };
+  const whole = query.bucketOf(group.times);
+  const byUnit = coarsestUnit(group.times, summary, query);
+  const mayUseTotals = !readsLevels(names) && (whole !== undefined || query.listedTimes !== undefined);
+  const selection = (byUnit || mayUseTotals) && (await selectStreams(summary, query.plan.conditions));
+  if (!selection) return undefined;
+  if (selection.streams.length === 0 || whole === -1) return 'unselected';
+  if (mayUseTotals) {
+    const streams = whole === undefined ? streamsWithLines(selection, query.listedTimes!) : selection.streams;
+    if (streams && (query.listedTimes || selection.table.part.has('lines')))
+      return { selection: { ...selection, streams }, cells: undefined, buckets: Int32Array.of(whole ?? 0) };
   }
+  const cells = byUnit && (await summary.read(byUnit.unit));
+  return cells && { selection, cells, buckets: Int32Array.from(byUnit.buckets) };
+}
+
+/** The selected streams that have lines in a range. Undefined if their first and last times leave that open. */
+function streamsWithLines({ table: { part, baseUs }, streams }: Selection, range: BoundedRange) {
+  const [min, max] = [Number(range.min / 1000n) - baseUs, Number(range.max / 1000n) - baseUs];
+  const [firsts, lasts] = [part.numbers('firsts'), part.numbers('lasts')];
+  // The times are rounded down, so a line in the microsecond of an end may be on either side of it.
+  const isInside = (time: number) => time > min && time < max;
+  const near = streams.filter((stream) => firsts[stream]! <= max && lasts[stream]! >= min);
+  return near.every((stream) => isInside(firsts[stream]!) || isInside(lasts[stream]!)) ? near : undefined;
+}
+
+/** The longest unit whose cells can serve a query. */
+function coarsestUnit(times: BoundedRange, summary: LogSummary, query: SummaryQuery) {
   for (const unit of ['hours', 'minutes'] satisfies Unit[]) {
-    const buckets = summary.has(unit) && bucketsOf(group.times, summary, unitsNs[unit], query);
-    if (!buckets) continue;
-    const streams = await readSummarizedStreams(summary, query.plan);
-    if (streams?.streams.size === 0) return 'unselected';
-    const cells = streams && (await summary.read(unit));
-    return cells && { ...streams, cells, buckets: Int32Array.from(buckets) };
+    const buckets = summary.has(unit) && bucketsOf(times, summary, unitsNs[unit], query);
+    if (buckets) return { unit, buckets };
   }
   return undefined;
 }
@@ -127,8 +149,8 @@ function meets(labels: SummarizedLabels, condition: Condition): boolean {
 export const labelOf = ({ stream, levels }: SummarizedLabels, name: string): string =>
   stream.get(name) ?? levels.get(name) ?? '';
 
-/** Remembered streams are forgotten beyond this number. */
-const streamsMax = 20_000;
+/** The sets of labels are forgotten beyond this number. */
+const numbersMax = 200_000;
 
 /** The cells of a row group. The slot of a cell is the sum of its distance and those before it in its stream and level. */
 interface Cells {
@@ -171,60 +193,100 @@ function addCells(
   return total;
 }
 
-/** A stream, and by the JSON of each of its levels how lines are added. Undefined for labels that aren't selected. */
-interface KnownStream {
-  readonly stream: LabelSet;
-  readonly adders: Map<string, AddLines | undefined>;
-}
-
 class CellAdder {
   readonly #query: SummaryQuery;
   readonly #run: Run;
-  readonly #readsLevels: boolean;
-  /** By the JSON of the stream. */
-  readonly #known = new Cache<KnownStream>({ entriesMax: streamsMax });
+  #numbers = new LabelNumbers();
+  /** By the number of some labels, how their lines are added. False if they aren't selected. */
+  #adders = new Map<number, AddLines | false>();
 
-  /** @param names the labels that the query reads, besides those of streams */
-  constructor(query: SummaryQuery, names: ReadonlySet<string>, run: Run) {
+  constructor(query: SummaryQuery, run: Run) {
     this.#query = query;
     this.#run = run;
-    this.#readsLevels = readsLevels(names);
   }
 
-  add(group: LogGroup, { part, streams, cells, buckets }: Fetched): void {
-    this.#run.stats.groupsRead++;
-    if (!cells) {
-      for (const json of streams.values()) this.#adderOf(this.#streamOf(json), '[]');
-      return;
+  add(group: LogGroup, { selection, cells, buckets }: Fetched): void {
+    if (this.#numbers.size > numbersMax) {
+      this.#numbers = new LabelNumbers();
+      this.#adders = new Map();
     }
-    const [levels, levelCodes] = [part.strings('levels'), part.numbers('levels')];
-    const streamNumbers = part.numbers('streamNumbers');
-    const [lengths, distances] = [cells.numbers('lengths'), cells.numbers('distances')];
+    const { table, streams, rest } = selection;
+    const wanted = new Set([...this.#query.names, ...rest.flatMap(namesInFilter)]);
+    const names = table.names.filter((name) => this.#query.readsStreamLabel?.(name) || wanted.has(name));
+    const numbers = this.#numbers.ofStreams(table, streams, names);
+    const open = (number: number, stream: number, levels: string) => {
+      const add = this.#open(selection, names, stream, levels);
+      this.#adders.set(number, add);
+      return add;
+    };
+    const numbered = { group, selection, buckets, numbers, open };
+    this.#run.stats.groupsRead++;
+    this.#run.stats.lines += cells ? this.#addCells(numbered, cells, readsLevels(wanted)) : this.#addTotals(numbered);
+  }
+
+  #open({ table, rest }: Selection, names: readonly string[], number: number, levels: string): AddLines | false {
+    const stream = new Map<string, string>();
+    for (const name of names) {
+      const { codes, texts } = table.label(name)!;
+      if (codes[number] !== 0) stream.set(name, texts[codes[number]!]!);
+    }
+    const labels: SummarizedLabels = { stream, levels: levels ? new Map(JSON.parse(levels)) : noLabels };
+    return rest.every((condition) => meets(labels, condition)) && this.#query.open(labels);
+  }
+
+  #addTotals({ group, selection: { table, streams }, buckets, numbers, open }: Numbered): number {
+    const lines = this.#query.listedTimes ? undefined : table.part.numbers('lines');
+    const sizes = lines && this.#query.needsBytes !== false ? table.part.numbers('bytes') : undefined;
+    let total = 0;
+    for (let i = 0; i < streams.length; i++) {
+      const stream = streams[i]!;
+      const add = this.#adders.get(numbers[stream]!) ?? open(numbers[stream]!, stream, '');
+      if (!add || !lines) continue;
+      add(buckets[0]!, lines[stream]!, sizes ? sizes[stream]! : 0, group);
+      total += lines[stream]!;
+    }
+    return total;
+  }
+
+  #addCells({ group, selection: { table, streams }, buckets, ...numbered }: Numbered, cells: Part, byLevel: boolean) {
+    const [streamNumbers, lengths] = [table.part.numbers('streamNumbers'), cells.numbers('lengths')];
+    const isSelected = new Uint8Array(table.count);
+    for (let i = 0; i < streams.length; i++) isSelected[streams[i]!] = 1;
+    const chosen = new Uint32Array(lengths.length);
+    const numbers = new Uint32Array(lengths.length);
+    const starts = new Uint32Array(lengths.length);
+    let count = 0;
+    for (let i = 0, from = 0; i < lengths.length; from += lengths[i++]!) {
+      if (isSelected[streamNumbers[i]!] === 0) continue;
+      chosen[count++] = i;
+      numbers[i] = numbered.numbers[streamNumbers[i]!]!;
+      starts[i] = from;
+    }
+    const levels = byLevel ? { codes: table.part.numbers('levels'), texts: table.part.strings('levels') } : undefined;
+    if (levels) this.#numbers.addLabel(numbers, chosen.subarray(0, count), '', levels);
+    const distances = cells.numbers('distances');
     const sizes = this.#query.needsBytes === false ? undefined : cells.numbers('bytes');
     const all = { group, buckets, distances, counts: cells.numbers('counts'), sizes };
-    const known: KnownStream[] = [];
     let total = 0;
-    for (let i = 0, from = 0; i < lengths.length; from += lengths[i++]!) {
-      const [number, to] = [streamNumbers[i]!, from + lengths[i]!];
-      const json = streams.get(number);
-      if (json === undefined || !hasBucket(buckets, distances, from, to)) continue;
-      known[number] ??= this.#streamOf(json);
-      const add = this.#adderOf(known[number], this.#readsLevels ? levels[levelCodes[i]!]! : '[]');
+    for (let at = 0; at < count; at++) {
+      const i = chosen[at]!;
+      const from = starts[i]!;
+      const to = from + lengths[i]!;
+      let add = this.#adders.get(numbers[i]!);
+      if (add === undefined && hasBucket(buckets, distances, from, to))
+        add = numbered.open(numbers[i]!, streamNumbers[i]!, levels ? levels.texts[levels.codes[i]!]! : '');
       if (add) total += addCells(all, from, to, add);
     }
-    this.#run.stats.lines += total;
+    return total;
   }
+}
 
-  #streamOf(json: string): KnownStream {
-    return this.#known.memo(json, () => ({ stream: new Map(JSON.parse(json)), adders: new Map() }));
-  }
+const noLabels: LabelSet = new Map();
 
-  #adderOf({ stream, adders }: KnownStream, levels: string): AddLines | undefined {
-    if (!adders.has(levels)) {
-      const labels: SummarizedLabels = { stream, levels: new Map(JSON.parse(levels)) };
-      const isSelected = this.#query.plan.conditions.every((condition) => meets(labels, condition));
-      adders.set(levels, isSelected ? this.#query.open(labels) : undefined);
-    }
-    return adders.get(levels);
-  }
+/** The selected streams of a row group, with the numbers of their labels. */
+interface Numbered extends Omit<Fetched, 'cells'> {
+  readonly group: LogGroup;
+  readonly numbers: Uint32Array;
+  /** Call it for a number that has no adder yet. `levels` is JSON, or empty if the query doesn't read them. */
+  open(number: number, stream: number, levels: string): AddLines | false;
 }

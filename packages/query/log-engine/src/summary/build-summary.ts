@@ -1,4 +1,5 @@
 // Builds the summary of a file of logs, with a block for each row group. docs/formats/summaries.md describes it.
+import { crc32 } from 'node:zlib';
 import { openRowGroups, type RowGroup } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
 import { Cache } from '@signaldb/runtime/cache';
@@ -12,6 +13,7 @@ import { columnsSignature, type SummaryInfo, summarizedMetadata, type Unit, unit
 import { planOf } from '../select/plan.ts';
 import { firstRows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
+import { codesMax, labelPrefix } from '../select/stream-table.ts';
 import { highOf, lowOf, type Times } from '../select/times.ts';
 
 /** With fewer rows for each group or cell, reading the summary would save little. */
@@ -32,7 +34,7 @@ export async function buildLogSummary(file: ByteReader): Promise<Uint8Array> {
     if (block) blocks.push({ firstRowGroup, rowGroups: 1, ...block });
     cache.shrink(cache.bytes);
   }
-  return writeSummary(blocks);
+  return writeSummary(blocks, 2);
 }
 
 async function summarize(rows: RowGroup): Promise<Pick<BlockInput<SummaryInfo>, 'info' | 'parts'> | undefined> {
@@ -45,7 +47,9 @@ async function summarize(rows: RowGroup): Promise<Pick<BlockInput<SummaryInfo>, 
   const baseNs = min - (min % unitsNs.hours);
   const offsets = offsetsOf(await run.timesOf(rows), rows.rows, baseNs);
   const lengths = await readLengths(rows, run);
-  const parts: Record<string, PartInput> = { groups: { ...groups.part, ...boundsOf(groups.streams, offsets) } };
+  const parts: Record<string, PartInput> = {
+    groups: { ...groups.part, ...measuresOf(groups.streams, offsets, lengths) },
+  };
   for (const unit of ['hours', 'minutes'] satisfies Unit[]) {
     if ((2n * (max - baseNs)) / unitsNs[unit] >= slotsMax) continue;
     const found = numberCells(groups.ofRows, groups.part.levels.length, slotsOf(offsets, Number(unitsNs[unit])));
@@ -77,11 +81,14 @@ async function groupsOf(rows: RowGroup) {
     if (groupOf[numbers[row]!]! < 0) groupOf[numbers[row]!] = examples.push(row) - 1;
     ofRows[row] = groupOf[numbers[row]!]!;
   }
-  if (examples.length * rowsPerGroupMin > rows.rows) return undefined;
+  const names = [...new Set(streams.labels.flatMap((stream) => [...stream.keys()]))].sort();
+  if (examples.length * rowsPerGroupMin > rows.rows || names.length * streams.labels.length > codesMax)
+    return undefined;
   const levelsOf = (row: number) =>
     levels.flatMap(({ name, codes, text }) => (codes[row] ? [[name, text(codes[row])]] : []));
   const part = {
-    streams: streams.labels.map(streamKey),
+    ...Object.fromEntries(names.map((name) => [labelPrefix + name, streams.labels.map((stream) => stream.get(name))])),
+    hashes: Uint32Array.from(streams.labels, (stream) => crc32(streamKey(stream))),
     streamNumbers: Uint32Array.from(examples, (row) => streams.codes[row]!),
     levels: examples.map((row) => JSON.stringify(levelsOf(row))),
   };
@@ -110,13 +117,25 @@ function slotsOf(offsets: Float64Array, unitNs: number): Uint32Array {
   return slots;
 }
 
-/** For each stream, its first and its last microsecond since the base. */
-function boundsOf({ codes, labels }: Awaited<ReturnType<typeof readStreams>>, offsets: Float64Array) {
-  const [firsts, lasts] = [new Float64Array(labels.length).fill(Infinity), new Float64Array(labels.length)];
+/** For each stream: its first and its last microsecond since the base, its totals, and where its rows are. */
+function measuresOf(
+  { codes, labels }: Awaited<ReturnType<typeof readStreams>>,
+  offsets: Float64Array,
+  lengths: Uint32Array,
+) {
+  const create = () => new Float64Array(labels.length);
+  const [firsts, lasts, lines, bytes] = [create().fill(Infinity), create(), create(), create()];
+  const [firstRows, otherRows, isOrdered] = [create(), create(), create().fill(1)];
   for (let row = 0; row < offsets.length; row++) {
-    const [stream, offset] = [codes[row]!, Math.floor(offsets[row]! / 1000)];
+    const stream = codes[row]!;
+    const offset = Math.floor(offsets[row]! / 1000);
+    if (lines[stream] === 0) firstRows[stream] = row;
+    otherRows[stream] = row - firstRows[stream]! - lines[stream]!;
+    if (otherRows[stream]! > 0 || offset < lasts[stream]!) isOrdered[stream] = 0;
     if (offset < firsts[stream]!) firsts[stream] = offset;
     if (offset > lasts[stream]!) lasts[stream] = offset;
+    lines[stream]!++;
+    bytes[stream]! += lengths[row]!;
   }
-  return { firsts, lasts };
+  return { firsts, lasts, lines, bytes, firstRows, otherRows, isOrdered };
 }

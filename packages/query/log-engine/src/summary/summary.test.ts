@@ -53,6 +53,7 @@ const metric =
     });
 const all = parseLogQuery('{app=~".+"}');
 const times = { startNs: at(0), endNs: at(9000) };
+const between = (from: number, to: number) => ({ startNs: at(from), endNs: at(to) });
 const volume = { ...times, aggregateBy: 'series', limit: 10 } as const;
 const search =
   (filter: string): Query =>
@@ -67,9 +68,9 @@ const levels = 'sum by (level, detected_level) (count_over_time({app=~".+"} | dr
 test.each<[string, string, Query]>([
   ['levels', '2 3', metric(levels, 120)],
   ['hours', '2 3', metric('sum by (pod) (bytes_over_time({app=~".+"} [1h]))', 3600, 3600)],
-  ['conditions', '3', metric('sum(rate({app="a"} | pod="a1" or detected_level="error" [5m] offset 1m))', 60)],
+  ['conditions', '', metric('sum(rate({app="a"} | pod="a1" or detected_level="error" [5m] offset 1m))', 60)],
   ['some pods', '', metric('sum by (pod) (count_over_time({pod=~"a1|b1.*"} [1m]))', 60)],
-  ['formats', '3', metric('sum by (x) (count_over_time({app="a"} | label_format x="{{.pod}}{{.level}}" [1m]))', 60)],
+  ['formats', '', metric('sum by (x) (count_over_time({app="a"} | label_format x="{{.pod}}{{.level}}" [1m]))', 60)],
   ['an instant', '0', metric('sum(count_over_time({app="a"} [1h]))', 0, 6630)],
   ['steps within minutes', '0 1 2 3', metric(levels, 90)],
   ['other metadata', '0 1 2 3', metric('sum by (user) (count_over_time({app=~".+"} [1m]))', 60)],
@@ -84,7 +85,11 @@ test.each<[string, string, Query]>([
   ['volume of labels', '2 3', (groups) => measureVolume(all, { groups, ...volume, aggregateBy: 'labels' })],
   ['streams', '', (groups) => listStreams([all], { groups, ...times, startNs: at(3240) })],
   ['labels', '', (groups) => listLabels(all, { groups, ...times, countsValues: true })],
-  ['values', '0', (groups) => listLabelValues(all, 'pod', { groups, ...times, startNs: at(3199) })],
+  ['values', '', (groups) => listLabelValues(all, 'pod', { groups, ...times, startNs: at(3199) })],
+  ['values between two lines', '0', (groups) => listLabelValues(all, 'pod', { groups, ...between(3111, 3112) })],
+  ['values from the last line', '0', (groups) => listLabelValues(all, 'pod', { groups, ...between(3198, 3299) })],
+  ['values of metadata', '', (groups) => listLabelValues(all, 'user', { groups, ...times })],
+  ['totals', '2 3', metric('sum by (pod) (bytes_over_time({app=~".+", pod!="a2"} [3h]))', 0, 9001)],
 ])('%s', async (_, expected, query) => {
   const read = new Set<number>();
   const watched = stored.map((group, i) => {
@@ -117,9 +122,17 @@ test('reads a summary that version 0.3 has stored', async () => {
   const bytes = readFileSync(new URL('../testing/version-1.summaries', import.meta.url));
   const place = { cache: new Cache({ bytesMax: 1 << 20 }), key: '' };
   const summaryOf = logSummaries(() => openSummary(async (start, end) => bytes.subarray(start, end), place));
-  const query = metric('sum by (pod, level) (bytes_over_time({app=~".+"} [2m]))', 120);
+  const query: Query = (groups) =>
+    Promise.all([
+      metric('sum by (pod, level) (bytes_over_time({app=~".+"} [2m]))', 120)(groups),
+      metric('sum by (pod) (count_over_time({pod=~"a.+"} [2h]))', 0, 7200)(groups),
+      listStreams([all], { groups, ...times, startNs: at(3250) }),
+    ]);
   const [group] = (await storeLines(files[0]!, 'file')) as [LogGroup];
   const expected = await query([stored[0]!]);
+  const newest = (groups: LogGroup[]) =>
+    searchLogs(parseLogQuery('{pod="a1"}'), { groups, ...times, limit: 3, direction: 'backward' });
+  expect(await newest([{ ...group, isByStream: true, summary: () => summaryOf(0) }])).toEqual(await newest([group]));
   group.rows.read = group.rows.readRows = () => Promise.reject(new Error('a column is read'));
   expect(await query([{ ...group, summary: () => summaryOf(0) }])).toEqual(expected);
 });

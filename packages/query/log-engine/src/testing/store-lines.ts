@@ -44,7 +44,7 @@ export async function storeRequests(
   if (form === 'summarized') {
     const bytes = await buildLogSummary(bytesReader(file!.bytes));
     const summaryOf = logSummaries(() => openSummary(async (start, end) => bytes.subarray(start, end), place));
-    return groups.map((rows, i) => ({ ...named(rows), summary: () => summaryOf(i) }));
+    return groups.map((rows, i) => ({ ...named(rows), isByStream: true, summary: () => summaryOf(i) }));
   }
   const fifths = ({ rows }: RowGroup) => Uint32Array.from({ length: Math.ceil(rows / 5) }, (_, i) => 5 * i);
   return groups.map((rows) => named(form === 'file' ? rows : new RemainingRows(rows, fifths(rows), 'deleted')));

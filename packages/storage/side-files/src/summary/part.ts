@@ -112,6 +112,11 @@ export class Part {
     charge(bytes.length + head.buffer.byteLength + 400 * this.#stored.size);
   }
 
+  /** The names of its arrays, in the order in which they were written. */
+  get names(): string[] {
+    return [...this.#stored.keys()];
+  }
+
   has(name: string): boolean {
     return this.#stored.has(name);
   }

@@ -5,11 +5,14 @@
 import { crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { ParquetError } from '@signaldb/parquet/thread';
 import type { Cache } from '@signaldb/runtime/cache';
-import { withHeader, withoutHeader } from '../header.ts';
+import { versionOf, withHeader, withoutHeader } from '../header.ts';
 import type { SideFilePart } from '../kind.ts';
 import { encodePart, Part, type PartInput } from './part.ts';
 
-const format = { title: 'summary', magic: 'SDBC', version: 1 };
+/** The versions differ only in the parts of logs. */
+type Version = 1 | 2;
+const formatOf = (version: Version) => ({ title: 'summary', magic: 'SDBC', version });
+const isOfVersion2 = (bytes: Uint8Array): boolean => versionOf(bytes) === 2;
 /** The length of the header and the directory follows the 12 bytes of the header. */
 const lengthAt = 12;
 const directoryAt = 16;
@@ -47,7 +50,7 @@ export interface Summary<Info> {
 }
 
 /** Returns the file. It owns its buffer. */
-export function writeSummary<Info>(blocks: readonly BlockInput<Info>[]): Uint8Array {
+export function writeSummary<Info>(blocks: readonly BlockInput<Info>[], version: Version = 1): Uint8Array {
   const directory = blocks.map((block) => ({ ...block, parts: {} as Record<string, readonly number[]> }));
   const contents: Uint8Array[] = [];
   let at = 0;
@@ -63,14 +66,14 @@ export function writeSummary<Info>(blocks: readonly BlockInput<Info>[]): Uint8Ar
   }
   const head = Buffer.concat([Buffer.alloc(4), zstdCompressSync(JSON.stringify(directory))]);
   head.writeUInt32LE(lengthAt + head.length);
-  return new Uint8Array(Buffer.concat([withHeader(format, head), ...contents]));
+  return new Uint8Array(Buffer.concat([withHeader(formatOf(version), head), ...contents]));
 }
 
 const headLengthOf = (bytes: Uint8Array): number =>
   bytes.length < directoryAt ? 0 : new DataView(bytes.buffer, bytes.byteOffset).getUint32(lengthAt, true);
 
 function directoryOf(bytes: Uint8Array): Buffer {
-  const head = withoutHeader(format, bytes.subarray(0, headLengthOf(bytes)));
+  const head = withoutHeader(formatOf(isOfVersion2(bytes) ? 2 : 1), bytes.subarray(0, headLengthOf(bytes)));
   return zstdDecompressSync(head.subarray(directoryAt - lengthAt));
 }
 
@@ -125,5 +128,6 @@ export function mergeSummaries(files: readonly SideFilePart[]): Uint8Array {
         return { ...block, firstRowGroup: firstRowGroup + block.firstRowGroup, parts: Object.fromEntries(parts) };
       });
     }),
+    files.some(({ bytes }) => isOfVersion2(bytes)) ? 2 : 1,
   );
 }

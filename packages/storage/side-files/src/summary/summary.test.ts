@@ -69,6 +69,13 @@ describe('a summary', () => {
     return found;
   }
 
+  it('has the newer version if a file that is merged has it', async () => {
+    const newer = writeSummary([], 2);
+    const merge = (...all: Uint8Array[]) => mergeSummaries(all.map((bytes) => ({ bytes, firstRowGroup: 0 })));
+    expect([merge(file, file)[4], merge(file, newer)[4]]).toEqual([1, 2]);
+    expect(await readAll(merge(file, newer), () => {})).toEqual(await readAll(file, () => {}));
+  });
+
   it('is merged, and read with one request for the directory and one for each name', async () => {
     let reads = 0;
     const merged = mergeSummaries([0, 5].map((firstRowGroup) => ({ bytes: file, firstRowGroup })));

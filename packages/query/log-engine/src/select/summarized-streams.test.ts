@@ -1,0 +1,89 @@
+// Queries over files that are sorted by stream have the results of a scan, and read few rows.
+import { beforeAll, expect, test } from '@jest/globals';
+import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
+import type { Stream } from '@signaldb/loki-streams/testing/push-request';
+import { countLogs, listLabelValues, listStreams } from '../explore/index.ts';
+import { evaluateMetric } from '../metric/evaluate-metric.ts';
+import { searchLogs } from '../search/search-logs.ts';
+import { storeLines } from '../testing/store-lines.ts';
+import type { LogGroup } from './log-group.ts';
+import { planOf } from './plan.ts';
+import { Run } from './run.ts';
+import { matchingParts } from './select-rows.ts';
+
+const at = (seconds: number) => 1_767_225_600_000_000_000n + BigInt(Math.round(seconds * 1000)) * 1_000_000n;
+
+function stream(labels: Record<string, string>, from: number, to: number, step: number, user = 'u'): Stream {
+  const length = Math.round((to - from) / step);
+  return { labels, entries: Array.from({ length }, (_, i) => [at(from + i * step), 'line', { user }] as const) };
+}
+
+const loud = { app: 'loud', pod: 'loud-1' };
+/** The two streams of `web` are interleaved. The second file repeats 25 lines of the first. */
+const files = [
+  [
+    stream(loud, 0, 360, 0.04),
+    stream({ app: 'web', pod: 'web' }, 0, 360, 4),
+    stream({ app: 'web', pod: 'web-2', zone: 'a' }, 1, 361, 4),
+    stream({ app: 'cron', pod: 'cron', user: 'root' }, 100, 300, 100),
+  ],
+  [stream(loud, 359, 460, 1 / 25), stream({ app: 'web', pod: 'web' }, 356, 460, 4, 'other')],
+];
+const groups: LogGroup[] = [];
+
+beforeAll(async () => {
+  for (const streams of files) groups.push(...(await storeLines(streams, 'summarized')));
+});
+
+const selectors = [
+  '{pod="web"}',
+  '{app="web"}',
+  '{app=~"loud|cron", pod!="cron"}',
+  '{pod=~"(?i)WEB.*", zone=""}',
+  '{app=~".+", zone!~"a|b", absent=~"x|"}',
+  '{app="web", absent="x"}',
+  '{app=~".+"} | zone="a" or pod="cron" and app="cron"',
+  '{app=~".+"} | user=~"root|other"',
+];
+
+test.each(selectors)('%s', async (selector) => {
+  const query = parseLogQuery(selector);
+  const metric = parseQuery(`sum by (pod, zone) (count_over_time(${selector} [2m]))`) as MetricQuery;
+  for (const [from, to] of [
+    [0, 480],
+    [120, 180.001],
+    [101, 199],
+    [359.5, 360],
+  ] as const) {
+    const ask = (groups: LogGroup[], options = { groups, startNs: at(from), endNs: at(to) }) =>
+      Promise.all([
+        searchLogs(query, { ...options, limit: 5, direction: 'backward' }),
+        searchLogs(query, { ...options, limit: 5, direction: 'forward' }),
+        countLogs(query, options),
+        listStreams([query], options),
+        listLabelValues(query, 'pod', options),
+        evaluateMetric(metric, { ...options, stepNs: 60_000_000_000n }),
+      ]);
+    expect(await ask(groups)).toEqual(await ask(groups.map((group) => ({ ...group, summary: undefined }))));
+  }
+});
+
+test('lines that differ only in their metadata both count, and repeated ones count once', async () => {
+  const count = async (selector: string) =>
+    (await countLogs(parseLogQuery(selector), { groups, startNs: at(0), endNs: at(480) })).entries;
+  expect([await count('{pod="web"}'), await count('{app="loud"}')]).toEqual([90 + 26, 460 * 25]);
+});
+
+test('finds the rows of streams, and the minutes of a loud one, without a column', async () => {
+  const [group] = groups as [LogGroup];
+  const fail = () => Promise.reject(new Error('a column is read'));
+  const rows = Object.create(group.rows, { read: { value: fail }, readRows: { value: fail } });
+  const count = async (selector: string, range = group.times) => {
+    const plan = planOf(parseLogQuery(selector).matchers, []);
+    const parts = await matchingParts({ ...group, rows }, plan, new Run({ groups }), range);
+    return parts!.reduce((sum, part) => sum + part.rows.length, 0);
+  };
+  expect(await count('{app="web"}')).toBe(180);
+  expect(await count('{app="loud"}', { min: at(70), max: at(130) })).toBe(120 * 25);
+  expect(await count('{app="cron"}', { min: at(201), max: at(300) })).toBe(0);
+});
