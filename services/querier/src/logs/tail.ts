@@ -37,6 +37,7 @@ function listedFile(file: TableFile): ListedFile {
     id: fileId(file.source),
     rows: file.rows,
     times: file.times,
+    isAppended: file.isAppended,
     partition: file.source.kind === 'object' ? partition : undefined,
   };
 }

@@ -169,6 +169,9 @@ function coldFiles({ metadata, signal }: LoadedTable, files: readonly PlannedFil
   const durationField = idOf('duration_ns');
   const hasTraceFilter = signal?.sideFiles.traceFilter !== undefined;
   const deletedRows = deletedRowsOf(metadata, columnsOf(metadata, signal));
+  const appends = new Set<PlannedFile['snapshotId']>(
+    metadata.snapshots.filter(({ summary }) => summary?.operation === 'append').map((one) => one['snapshot-id']),
+  );
   return files.map((planned) => {
     const { file, deletes: all } = planned;
     const deletes = all.filter((deletion) => deletion['record-count'] > 0);
@@ -181,6 +184,7 @@ function coldFiles({ metadata, signal }: LoadedTable, files: readonly PlannedFil
       hasTraceFilter,
       hasKeys: hasKeys(metadata, signal),
       projection: new FileProjection(metadata, file),
+      isAppended: appends.has(planned.snapshotId),
       ...(longestNs !== undefined && { longestNs }),
       ...(deletes.length > 0 && { deletes: deletes.map(deletedRows) }),
     };

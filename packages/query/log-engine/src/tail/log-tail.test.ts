@@ -56,6 +56,14 @@ test('each line comes once while it moves from a batch to a compacted file, also
   expect(await next([])).toBe('');
 });
 
+test('compacted files are not read if a commit falls between the same two listings', async () => {
+  const { next, opened } = startTail();
+  await next([await fileOf('a1 a2', 'h'), await fileOf('a3', 'h'), await fileOf('b7')]);
+  const [sorted, appended] = [await fileOf('a1 a2 a3', 'h'), { ...(await fileOf('b7 c8', 'h')), isAppended: true }];
+  expect(await next([sorted, appended])).toBe('c8');
+  expect(opened).toEqual([appended]);
+});
+
 test('lines with the same time come in the order of arrival, and not again if a committed file has them', async () => {
   const { next } = startTail();
   const old = await fileOf('a1 a2', 'h');

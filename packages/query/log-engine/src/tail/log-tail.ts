@@ -26,6 +26,8 @@ export interface TailFile {
   readonly rows: number;
   /** Only for a committed file: the partition of its first row. */
   readonly partition?: string | undefined;
+  /** Whether it is known that a committed file replaces no other committed file. */
+  readonly isAppended?: boolean | undefined;
   /** Bounds of its rows' times. An end that isn't known is undefined. */
   readonly times: TimeRange;
 }
@@ -82,12 +84,13 @@ export class LogTail<File extends TailFile> {
     const ids = new Set(listing.map(({ id }) => id));
     const gone = [...(known?.values() ?? [])].filter(({ file }) => !ids.has(file.id));
     const added = listing.filter(({ id, partition }) => (known ? !known.has(id) : partition === undefined));
+    // A commit beside a compaction must not make the tail read the compacted files, which have millions of lines.
     const changes = changesOf(
-      added,
+      added.filter(({ isAppended }) => !isAppended),
       gone.map(({ file }) => file),
     ).filter((change) => change.added.length > 0 && rowsOf(change.added) !== rowsOf(change.gone));
     const changed = new Set(changes.flatMap((change) => change.added));
-    const wanted = added.filter((file) => file.partition === undefined || changed.has(file));
+    const wanted = added.filter((file) => file.partition === undefined || file.isAppended || changed.has(file));
     const replaced = changes.flatMap((change) => change.gone);
 
     const kept = [this.#gone, ...gone.flatMap(({ prints }) => prints ?? [])];
