@@ -230,7 +230,7 @@ it(
     writeFileSync(file, `${text(2)}    four: 5m`);
     await until(
       async () => cluster.process('signaldb').output,
-      (output) => output.includes('own.yml:7: unknown field'),
+      (output) => output.includes('own.yml:7: groups[0].rules[0].four: unknown key'),
     );
     expect(await client.groups('?rule_group[]=own')).toMatchObject([{ file, rules: [{ query: '1' }] }]);
     expect(await client.call('DELETE', `/api/rules/${encodeURIComponent(file)}`)).toMatchObject({ status: 400 });
@@ -407,7 +407,14 @@ it.each<[string, string, string, string | object | undefined, number, RegExp]>([
   ['reader', 'DELETE', '/api/rules/tests', undefined, 403, /read/],
   ['nobody', 'GET', mimir, undefined, 401, /./],
   ['owner', 'POST', `${mimir}/x`, '', 400, /body is empty/],
-  ['owner', 'POST', `${mimir}/x`, 'name: x\nrules:\n- alert: A\n  expr: up ==', 400, /^line 4: invalid PromQL/],
+  [
+    'owner',
+    'POST',
+    `${mimir}/x`,
+    'name: x\nrules:\n- alert: A\n  expr: up ==',
+    400,
+    /^line 4: rules.0..expr: invalid PromQL/,
+  ],
   ['owner', 'POST', `${mimir}/x`, '#'.repeat(2 ** 20 + 1), 400, /more than 1048576 bytes/],
   [
     'owner',

@@ -1,3 +1,4 @@
+export { duration, unknown } from '@signaldb/runtime/typed-yaml';
 export { StepError } from './run/graph.ts';
 export { StepMonitor } from './run/monitor.ts';
 export { isSameSchema, jsonRows, noRows, sliceRows, stringRows, withoutBadRows } from './run/rows.ts';
@@ -5,5 +6,4 @@ export { checkPipeline, newRunState, type RunState, runPipeline, type SavedProgr
 export { nameOfFile, readPipeline } from './spec/read-pipeline.ts';
 export type * from './spec/spec.ts';
 export * from './spec/step.ts';
-export { duration, PipelineFileError, problemText, TypedYaml, unknown } from './spec/typed-yaml.ts';
 export { deadLettersType, deliveryOf, permissionsOf, problemAt, stepsBelow } from './spec/wiring.ts';

@@ -16,7 +16,6 @@ export {
   type RuleGroup,
 } from './files/rule-group.ts';
 export { expandPaths, type FoundFile, findFiles, isEmptyFile, readRuleFile, textOfFile } from './files/rule-paths.ts';
-export { RuleFileError } from './files/yaml-fields.ts';
 export { alertsJson, groupJson, labelsOf, ruleJson } from './report/api-json.ts';
 export { traceLink } from './report/links.ts';
 export {

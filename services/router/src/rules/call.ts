@@ -1,8 +1,9 @@
 import type { ControlPlane, JoinedService } from '@signaldb/cluster';
 import type { GrpcError } from '@signaldb/grpc';
 import { describeStatement, type RuleGroupRecord } from '@signaldb/protocol';
-import { type GroupDefinition, RuleFileError, readRuleGroup } from '@signaldb/rules';
+import { type GroupDefinition, readRuleGroup } from '@signaldb/rules';
 import { decodeText, InputError } from '@signaldb/runtime';
+import { YamlFileError } from '@signaldb/runtime/typed-yaml';
 import type { FastifyRequest } from 'fastify';
 import { reject } from '../http/params.ts';
 import { singleTenant } from '../http/request.ts';
@@ -32,7 +33,7 @@ export function readBody<T>(request: FastifyRequest, read: (text: string) => T):
     return read(decodeText((request.body as Buffer | undefined) ?? Buffer.alloc(0)));
   } catch (error) {
     if (error instanceof InputError) reject(`line ${error.line}: ${error.message}`);
-    if (error instanceof RuleFileError) reject(error.message);
+    if (error instanceof YamlFileError) reject(error.message);
     throw error;
   }
 }

@@ -5,10 +5,8 @@ import {
   type Batch,
   checkPipeline,
   jsonRows,
-  PipelineFileError,
   type PipelineSpec,
   problemAt,
-  problemText,
   readPipeline,
   StepError,
   sliceRows,
@@ -22,6 +20,7 @@ import type {
   PipelineRequest,
 } from '@signaldb/protocol';
 import { orAborted, orAfter } from '@signaldb/runtime/async';
+import { problemText, YamlFileError } from '@signaldb/runtime/typed-yaml';
 import { stepTypes } from '../steps/step-types.ts';
 import { changePipeline, newPipelineId, type Place, recordOf, specOf, withFile } from './changes.ts';
 import { doubleCountProblems, type Start } from './double-counts.ts';
@@ -112,7 +111,7 @@ async function checkAndApply(
   try {
     spec = readPipeline(yaml, stepTypes, request.name || 'unnamed');
   } catch (error) {
-    if (error instanceof PipelineFileError) return { problems: error.problems };
+    if (error instanceof YamlFileError) return { problems: error.problems };
     throw error;
   }
   const { name } = spec;

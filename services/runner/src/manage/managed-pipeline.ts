@@ -1,7 +1,6 @@
 import { createArrowMeter, type ExportedArrowMeter } from '@signaldb/cluster';
 import {
   newRunState,
-  PipelineFileError,
   type PipelineSpec,
   type RunState,
   readPipeline,
@@ -13,6 +12,7 @@ import {
 import type { PipelineChange, PipelineRecord } from '@signaldb/protocol';
 import type { Logger, Metrics } from '@signaldb/runtime';
 import { backoffMs, pause } from '@signaldb/runtime/async';
+import { YamlFileError } from '@signaldb/runtime/typed-yaml';
 import type { RunnerHost } from '../host.ts';
 import { stepTypes } from '../steps/step-types.ts';
 import { type Place, recordOf } from './changes.ts';
@@ -137,7 +137,7 @@ export class ManagedPipeline {
         ...(await rollupProblems(host, record, spec)),
         ...(await doubleCountProblems(host, { ...record, spec, baseDir, progress, mayReadFiles: true, signal })),
       ];
-      if (problems.length > 0) throw new PipelineFileError(problems);
+      if (problems.length > 0) throw new YamlFileError(problems);
       if (record.runId !== this.runId) this.#beginRun(record, spec);
       await runPipeline({
         ...{ spec, types: stepTypes, host, tenant, pipelineId, epoch, signal, stepBytesMax, replayThrough },
@@ -151,7 +151,7 @@ export class ManagedPipeline {
       await this.#change(epoch, { state: 'completed' });
       this.#logger.info('a pipeline has completed');
     } catch (error) {
-      const isPermanent = error instanceof PipelineFileError || (error instanceof StepError && error.isPermanent);
+      const isPermanent = error instanceof YamlFileError || (error instanceof StepError && error.isPermanent);
       if (!isPermanent) throw error;
       await this.#change(epoch, { state: 'failed', error: error.message.slice(0, 4000) });
       this.#options.onFailure(this.key);

@@ -2,17 +2,10 @@
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { defaultTenant, isTenant } from '@signaldb/access';
-import {
-  nameOfFile,
-  PipelineFileError,
-  type PipelineSpec,
-  permissionsOf,
-  problemAt,
-  problemText,
-  readPipeline,
-} from '@signaldb/pipeline';
+import { nameOfFile, type PipelineSpec, permissionsOf, problemAt, readPipeline } from '@signaldb/pipeline';
 import type { PipelineProblem, PipelineRecord } from '@signaldb/protocol';
 import { InputError, readTextFile, StartupError } from '@signaldb/runtime';
+import { problemText, YamlFileError } from '@signaldb/runtime/typed-yaml';
 import type { RunnerConfig } from '../config.ts';
 import { stepTypes } from '../steps/step-types.ts';
 
@@ -40,7 +33,7 @@ export function readOwnPipelines({ files }: Pick<RunnerConfig, 'files'>): OwnPip
       found.push({ tenant, name, yaml, baseDir: dirname(file) });
     } catch (error) {
       if (error instanceof InputError) throw new StartupError('CONFIG_INVALID', error.in(file));
-      if (error instanceof PipelineFileError)
+      if (error instanceof YamlFileError)
         throw new StartupError('CONFIG_INVALID', problemText(error.problems[0]!, file));
       throw error;
     }

@@ -3,7 +3,8 @@ import { resolve, sep } from 'node:path';
 import { defaultTenant, isTenant } from '@signaldb/access';
 import type { RuleGroupRecord, RuleStore } from '@signaldb/protocol';
 import type { FileGroup, FoundFile } from '@signaldb/rules';
-import { callerDir, InputError } from '@signaldb/runtime';
+import { callerDir } from '@signaldb/runtime';
+import { YamlFileError } from '@signaldb/runtime/typed-yaml';
 import { isBeyondLimits } from '../sources/rejection.ts';
 import { watchFiles } from '../sources/watch-files.ts';
 import { removeGroups } from './rule-objects.ts';
@@ -23,16 +24,14 @@ function namespaceOf(file: string, { definition, namespace = '' }: FileGroup, al
 
 async function storeFile(store: RuleStore, found: FoundFile, stored: readonly RuleGroupRecord[]): Promise<void> {
   const { path: file, tenant: fallback = defaultTenant } = found;
-  const { entryOf, isEmptyFile, readRuleFile, RuleFileError } = await loadRules();
+  const { entryOf, isEmptyFile, readRuleFile } = await loadRules();
   const groups = readRuleFile(file);
   if (groups.length === 0 && stored.length > 0 && isEmptyFile(file))
-    throw new RuleFileError([
-      new InputError('the file is empty; to remove its rules, delete it or write "groups: []"'),
-    ]);
+    throw YamlFileError.of('the file is empty; to remove its rules, delete it or write "groups: []"');
   const invalid = groups.find(({ tenant = fallback }) => !isTenant(tenant));
   if (invalid) {
     const remedy = invalid.tenant === undefined ? '; rename its directory, or set "tenant:" in the file' : '';
-    throw new RuleFileError([new InputError(`the tenant of this group is not a valid name${remedy}`, invalid.line)]);
+    throw YamlFileError.of(`the tenant of this group is not a valid name${remedy}`, invalid.line);
   }
   const wanted = Map.groupBy(groups, ({ tenant = fallback }) => tenant);
   for (const tenant of new Set([...wanted.keys(), ...stored.map((group) => group.tenant)])) {
@@ -71,7 +70,7 @@ async function storeFiles(store: RuleStore, found: readonly FoundFile[]) {
         stored.filter((group) => isFrom(file, group)),
       );
     } catch (error) {
-      if (error instanceof (await loadRules()).RuleFileError) problems.push(error.in(file));
+      if (error instanceof YamlFileError) problems.push(error.in(file));
       else if (isBeyondLimits(error)) problems.push(`${file}: ${error.details}`);
       else throw error;
     }

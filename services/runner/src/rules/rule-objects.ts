@@ -1,5 +1,6 @@
 // Keeps the groups of Kubernetes' PrometheusRule objects in the control plane's state.
 import type { RuleGroupRecord, RuleGroupsChange, RuleStore } from '@signaldb/protocol';
+import { problemText, YamlFileError } from '@signaldb/runtime/typed-yaml';
 import type { KubernetesObject } from '../sources/kubernetes-api.ts';
 import { isBeyondLimits } from '../sources/rejection.ts';
 import { keyOf, type ObjectWatch, tenantOf, watchObjects } from '../sources/watch-objects.ts';
@@ -17,17 +18,14 @@ async function readObject(
   object: KubernetesObject,
   tenant: string,
 ): Promise<Omit<RuleGroupsChange, 'remove'> | string> {
-  const { entryOf, readRules, RuleFileError } = await import('@signaldb/rules');
+  const { entryOf, readRules } = await import('@signaldb/rules');
   const text = JSON.stringify({ kind: 'PrometheusRule', spec: object.spec }, null, 1);
   try {
     return { tenant, put: readRules(text).map(({ definition }) => entryOf(source, keyOf(object), definition)) };
   } catch (error) {
-    if (!(error instanceof RuleFileError)) throw error;
-    // The author has never seen these lines, so their content says more than their number.
-    const lines = text.split('\n');
-    return error.problems
-      .map(({ message, line = 1 }) => `${message} (${lines[line - 1]?.trim().slice(0, 200)})`)
-      .join('\n');
+    if (!(error instanceof YamlFileError)) throw error;
+    // The author has never seen the lines of this text.
+    return error.problems.map((problem) => problemText({ ...problem, line: undefined })).join('\n');
   }
 }
 

@@ -1,8 +1,9 @@
 import { resolve } from 'node:path';
-import { nameOfFile, PipelineFileError, type PipelineSpec, problemText, readPipeline } from '@signaldb/pipeline';
+import { nameOfFile, type PipelineSpec, readPipeline } from '@signaldb/pipeline';
 import type { PipelineProblem } from '@signaldb/protocol';
 import { stepTypes } from '@signaldb/runner';
 import { callerDir, InputError, readTextFile } from '@signaldb/runtime';
+import { problemText, YamlFileError } from '@signaldb/runtime/typed-yaml';
 
 /** Prints each problem on a line of its own, and ends the command. */
 export function reject(file: string, problems: readonly PipelineProblem[]): never {
@@ -22,7 +23,7 @@ export function readFileWith<T>(file: string, read: (text: string) => T): { path
     const text = readTextFile(path);
     return { path, text, content: read(text) };
   } catch (error) {
-    if (error instanceof PipelineFileError) reject(file, error.problems);
+    if (error instanceof YamlFileError) reject(file, error.problems);
     throw error instanceof InputError ? new Error(error.in(file)) : error;
   }
 }

@@ -7,11 +7,12 @@ import { defaultTenant } from '@signaldb/access';
 import { connectFlight } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
 import { counted, print } from '@signaldb/operations';
-import { deadLettersType, type PipelineSpec, TypedYaml, unknown } from '@signaldb/pipeline';
+import { deadLettersType, type PipelineSpec, unknown } from '@signaldb/pipeline';
 import type { JsonRows } from '@signaldb/protocol';
 import { runOnSamples } from '@signaldb/runner';
-import { defineCommand, defineConfig, loadConfig, z } from '@signaldb/runtime';
+import { defineCommand, defineConfig, loadConfig, operatorYamlLimits, z } from '@signaldb/runtime';
 import { disposable } from '@signaldb/runtime/async';
+import { TypedYaml, YamlFileError } from '@signaldb/runtime/typed-yaml';
 import { signaldbConfig } from '../config.ts';
 import { withLocalServer } from './local-server.ts';
 import { readFileWith, readPipelineFile } from './pipeline-file.ts';
@@ -26,7 +27,8 @@ const testFile = z.strictObject({
 });
 
 function readTest(text: string, { steps }: PipelineSpec): z.output<typeof testFile> {
-  const yaml = new TypedYaml(text, { hasRows: true });
+  const yaml = TypedYaml.parse(text, { limits: operatorYamlLimits, hasNulls: true });
+  if (!yaml) throw YamlFileError.of('the file is empty. Add "input" and "expect"');
   const test = yaml.read([], testFile);
   const ids = {
     input: steps.filter(({ role }) => role === 'source').map(({ id }) => id),

@@ -3,6 +3,7 @@ import { dirname, relative, resolve } from 'node:path';
 import { counted, print } from '@signaldb/operations';
 import type { FileGroup } from '@signaldb/rules';
 import { callerDir, defineCommand, defineConfig, z } from '@signaldb/runtime';
+import { YamlFileError } from '@signaldb/runtime/typed-yaml';
 
 /** The parsers of all languages are loaded only when a command needs them. */
 export const loadRules = () => import('@signaldb/rules');
@@ -22,7 +23,7 @@ export async function forEachFile(
   use: (file: string, shown: string, tenant: string | undefined) => Promise<boolean | undefined>,
   wanted: 'rules' | 'tests' = 'rules',
 ): Promise<void> {
-  const { findFiles, RuleFileError } = await loadRules();
+  const { findFiles } = await loadRules();
   const files = findFiles(parameters.map((path) => resolve(callerDir(), path))).filter((file) => {
     const reason = file.skipReason(wanted);
     if (reason) print(`${shortPath(file.path)} is skipped: ${reason}`);
@@ -32,7 +33,7 @@ export async function forEachFile(
   let failed = 0;
   for (const { path: file, tenant } of files) {
     const isGood = await use(file, shortPath(file), tenant).catch((error) => {
-      if (!(error instanceof RuleFileError)) throw error;
+      if (!(error instanceof YamlFileError)) throw error;
       print(error.in(shortPath(file)));
       return false;
     });
@@ -64,7 +65,7 @@ const check = defineCommand({
 });
 
 async function testFile(file: string, shown: string, wanted: RegExp): Promise<boolean> {
-  const { expandPaths, readRuleFile, readTestFile, RuleFileError, runTestCase, textOfFile } = await loadRules();
+  const { expandPaths, readRuleFile, readTestFile, runTestCase, textOfFile } = await loadRules();
   const tests = readTestFile(textOfFile(file));
   if (!tests?.cases.length) {
     print(`${shown} has no tests`);
@@ -78,7 +79,7 @@ async function testFile(file: string, shown: string, wanted: RegExp): Promise<bo
       try {
         groups.push(...readRuleFile(ruleFile));
       } catch (error) {
-        if (!(error instanceof RuleFileError)) throw error;
+        if (!(error instanceof YamlFileError)) throw error;
         print(error.in(shortPath(ruleFile)));
         return false;
       }

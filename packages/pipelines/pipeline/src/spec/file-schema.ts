@@ -1,7 +1,8 @@
 // The keys of a pipeline's file, as flowctl's users know them.
+
+import { duration } from '@signaldb/runtime/typed-yaml';
 import { evolutionModes } from '@signaldb/schema';
 import { z } from 'zod';
-import { duration } from './typed-yaml.ts';
 
 const text = z.string().min(1);
 const texts = z.array(text).default([]);

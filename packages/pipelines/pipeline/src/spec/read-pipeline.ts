@@ -1,9 +1,12 @@
 import { basename, dirname, parse } from 'node:path';
+import { TypedYaml, unknown, YamlFileError } from '@signaldb/runtime/typed-yaml';
 import { pipelineFile, sharedConfig, snakeCase, stepEntry, validName } from './file-schema.ts';
 import type { PipelineSpec, StepRole, StepSpec } from './spec.ts';
 import type { StepType } from './step.ts';
-import { TypedYaml, unknown } from './typed-yaml.ts';
 import { deadLettersType, pathOf, wire } from './wiring.ts';
+
+/** Any account can have a file checked, in the thread that serves all others. 150 steps take about 10,000 tokens. */
+const limits = { tokens: 30_000, values: 30_000 };
 
 const roles = ['source', 'processor', 'sink'] as const;
 
@@ -16,10 +19,11 @@ export function nameOfFile(path: string): string {
 /**
  * Reads a pipeline's file, and checks everything that can be checked without a server. If `types` has a sink of dead
  * letters and the file has none, one is added.
- * @throws PipelineFileError
+ * @throws YamlFileError
  */
 export function readPipeline<Host>(text: string, types: readonly StepType<Host>[], defaultName = ''): PipelineSpec {
-  const yaml = new TypedYaml(text);
+  const yaml = TypedYaml.parse(text, { limits });
+  if (!yaml) throw YamlFileError.of('the file is empty. "signaldb init" writes an example');
   const file = yaml.read([], pipelineFile);
   yaml.throwProblems();
   const { metadata, spec } = file!;
@@ -34,7 +38,7 @@ export function readPipeline<Host>(text: string, types: readonly StepType<Host>[
   yaml.throwProblems();
   const letters = types.find(({ name }) => name === deadLettersType);
   if (letters && !wired.some(({ type }) => type === deadLettersType)) {
-    const implied = new TypedYaml(`spec: {sinks: [{id: ${deadLettersType}, type: ${deadLettersType}}]}`);
+    const implied = TypedYaml.parse(`spec: {sinks: [{id: ${deadLettersType}, type: ${deadLettersType}}]}`, {})!;
     wired.push({ ...readStep(implied, { role: 'sink', index: 0 }, types)!, line: 0 });
   }
   const { description = metadata.description, driver } = spec;

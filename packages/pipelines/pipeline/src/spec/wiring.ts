@@ -1,8 +1,8 @@
 // The graph of a pipeline: its checks, its order, and what follows from it.
 import type { PipelineProblem } from '@signaldb/protocol';
+import { type Path, type TypedYaml, unknown } from '@signaldb/runtime/typed-yaml';
 import type { PipelineSpec, StepSpec } from './spec.ts';
 import type { Delivery, Permission, StepType } from './step.ts';
-import { type Path, type TypedYaml, unknown } from './typed-yaml.ts';
 
 /** The type of the sink that gets the rows which other steps reject. */
 export const deadLettersType = 'dead_letters';

@@ -86,16 +86,19 @@ test.each([
 });
 
 test.each([
-  [fileWith('- alert: A', '  expr: up', '  four: 5m'), /^line 6: unknown field "four". Did you mean "for"\?$/],
-  [fileWith('- alert: A', '  expr: up', '  for: 5'), /^line 6: "for" must be a duration/],
-  [fileWith('- alert: A'), /^line 4: "expr" is missing/],
+  [
+    fileWith('- alert: A', '  expr: up', '  four: 5m'),
+    /^line 6: groups.0..rules.0..four: unknown key "four". Did you mean "for"\?$/,
+  ],
+  [fileWith('- alert: A', '  expr: up', '  for: 5'), /^line 6: \S+for: write a duration .* not "5"/],
+  [fileWith('- alert: A'), /^line 4: \S+expr: this is missing/],
   [fileWith('- expr: up'), /^line 4: .*either "alert" or "record"/],
   [fileWith('- {alert: A, record: b, expr: up}'), /either "alert" or "record"/],
   [fileWith('- {record: "a{b}", expr: up}'), /without braces/],
   [fileWith('- {record: a, expr: up, annotations: {a: b}}'), /only an alerting rule can have "annotations"/],
   [fileWith('- {record: a, expr: up, labels: {__name__: b}}'), /__name__/],
   [fileWith('- {record: a, expr: up, range: 5m}'), /only a TraceQL rule/],
-  [fileWith('- {record: a, expr: up, language: sql}'), /invalid SQL .* begins with SELECT/],
+  [fileWith('- {record: a, expr: up, language: sql}'), /invalid SQL: .* begins with SELECT/],
   [fileWith('- alert: A', '  expr: { status = error }'), /line 5: /],
   [
     fileWith('- alert: A', '  expr: up', '  annotations:', '    a: "{{ $lables.a }}"'),
@@ -106,17 +109,19 @@ test.each([
   [withQueries('up[5m]'), /not a range vector/],
   [
     withQueries('rate(up)', '{app="x"} |= "a"'),
-    /^line 4: invalid PromQL.*\nline 5: invalid LogQL.*needs a metric query/,
+    /^line 4: \S+expr: invalid PromQL.*\nline 5: \S+expr: invalid LogQL.*needs a metric query/,
   ],
   [withQueries('{ span.a = 1 }'), /invalid TraceQL.*metrics function/],
   [`${fileWith()}\n  interval: 10ms`, /^line 4: .*at least 1s/],
   [`${fileWith()}\n  limit: -1`, /whole number/],
-  [`${fileWith()}\n- name: shop`, /^line 4: another group is named "shop"/],
+  [`${fileWith()}\n- name: shop`, /^line 4: groups.1..name: another group is named "shop"/],
   [`${fileWith()}\n---\ngroups:\n\t- a`, /^line 6: not valid YAML/],
-  [`${fileWith()}\n---\ngroup: []`, /^line 5: unknown field "group"/],
+  [`${fileWith()}\n---\ngroup: []`, /^line 5: group: unknown key "group"/],
   ['kind: ConfigMap', /expected a PrometheusRule/],
   ['- name: shop', /^line 1: the file must be a mapping/],
-  ['groups: {name: shop}', /must be a list/],
+  ['groups: {name: shop}', /^line 1: groups: write a list/],
+  ['kind: PrometheusRule', /^line 1: spec: this is missing/],
+  [fileWith('- {alert: A, expr: up, labels: {a: [b]}}'), /labels.a: write a text.* single quotes/],
 ])('rejects %j', (text, message) => {
   expect(() => readRules(text)).toThrow(message);
 });
@@ -156,11 +161,13 @@ test.each(['{ status = error }', '{ span.http.status_code >= 500 } // note', '{ 
   'says that the search %s needs a metrics function',
   (expr) => {
     const text = JSON.stringify({ groups: [{ name: 'g', rules: [{ alert: 'A', expr }] }] });
-    expect(() => readRules(text)).toThrow(/invalid TraceQL .* metrics function; add one/);
+    expect(() => readRules(text)).toThrow(/invalid TraceQL: .* metrics function; add one/);
   },
 );
 
 test('parses no query of a group with too many rules', () => {
   const group = { name: 'g', rules: Array(2).fill({ alert: 'A', expr: '(' }) };
-  expect(() => readRuleGroup(JSON.stringify(group), { rulesMax: 1 })).toThrow(/^line 1: the group has 2 rules[^\n]*$/);
+  expect(() => readRuleGroup(JSON.stringify(group), { rulesMax: 1 })).toThrow(
+    /^line 1: rules: the group has 2 rules[^\n]*$/,
+  );
 });

@@ -1,5 +1,18 @@
 // Reads and checks rule files: those of Prometheus, Loki and mimirtool, and PrometheusRule objects.
+
+import { z } from '@signaldb/runtime';
+import type { TypedYaml } from '@signaldb/runtime/typed-yaml';
 import { templateProblem } from '../templates/alert-template.ts';
+import {
+  duration,
+  optional,
+  readDocuments,
+  requiredText,
+  shown,
+  stringMap,
+  text,
+  type YamlLimits,
+} from './documents.ts';
 import { languageNames, languagesOf, likelyLanguage, queryProblem } from './languages.ts';
 import {
   durationMs,
@@ -10,7 +23,6 @@ import {
   type WrittenGroup,
   type WrittenRule,
 } from './rule-group.ts';
-import { type Fields, readDocuments, shown, type YamlLimits } from './yaml-fields.ts';
 
 /** A group in a file. */
 export interface FileGroup {
@@ -32,139 +44,143 @@ export interface ReadOptions {
   readonly rulesMax?: number;
 }
 
-const groupKeys = ['name', 'interval', 'query_offset', 'limit', 'language', 'labels', 'rules'];
-/** Mimir's name of `query_offset`, and Thanos' choice to go on without some data, which a rule here never does. */
-const foreignGroupKeys = ['evaluation_delay', 'partial_response_strategy'];
-const alertKeys = ['for', 'keep_firing_for', 'annotations'];
-const ruleKeys = ['record', 'alert', 'expr', 'language', 'range', 'labels', ...alertKeys];
-
 const intervalMsMin = 1000;
 const nameCharsMax = 1000;
 const exprCharsMax = 64 << 10;
 
+const name = requiredText.max(nameCharsMax, `write at most ${nameCharsMax} characters`);
+/** Generated files have both `alert` and `record`, one of them empty. */
+const ruleName = text.transform((value) => value || undefined).pipe(name.optional());
+const language = optional(z.enum(languages));
+const someStrings = stringMap.transform((map) => (Object.keys(map).length > 0 ? map : undefined));
+
+/** The order of the keys here is that in a stored definition. */
+const ruleFields = z.strictObject({
+  record: ruleName,
+  alert: ruleName,
+  expr: requiredText.max(exprCharsMax, `write at most ${exprCharsMax} characters`),
+  language,
+  range: duration.refine((range) => durationMs(range) !== 0, 'write more than 0s'),
+  for: duration,
+  keep_firing_for: duration,
+  labels: someStrings,
+  annotations: someStrings,
+});
+
+const groupFields = z.strictObject({
+  name,
+  interval: duration.refine(
+    (interval) => (durationMs(interval) || intervalMsMin) >= intervalMsMin,
+    'write at least 1s',
+  ),
+  query_offset: duration,
+  /** Mimir's name of `query_offset`. */
+  evaluation_delay: duration,
+  limit: optional(
+    z.string().regex(/^\d{1,15}$/, { error: ({ input }) => `write a whole number, not ${shown(String(input))}` }),
+  ).transform((limit) => Number(limit) || undefined),
+  language,
+  labels: someStrings,
+});
+
+const objectFields = z.object({
+  metadata: optional(
+    z.object({ namespace: text, name: text, annotations: optional(z.object({ 'signaldb/tenant': text })) }),
+  ),
+  spec: z.unknown().refine(Boolean, 'this is missing. Add it, with "groups"'),
+});
+
 interface ReadRule {
-  readonly fields: Fields;
+  readonly yaml: TypedYaml;
   readonly written: WrittenRule;
   readonly candidates: readonly Language[];
 }
 
-interface ReadGroup extends Pick<FileGroup, 'namespace' | 'tenant'> {
-  readonly fields: Fields;
+type Owner = Partial<Pick<FileGroup, 'namespace' | 'tenant'>>;
+
+interface ReadGroup extends Owner {
+  readonly yaml: TypedYaml;
   readonly written: WrittenGroup;
   readonly rules: readonly ReadRule[];
 }
 
-function readLabels(owner: Fields, key: 'labels' | 'annotations', hasTemplates: boolean): StringMap | undefined {
-  const fields = owner.mapping(key);
-  const entries = fields?.keys.map((name) => {
-    const value = fields.string(name) ?? '';
-    if (name === '') fields.report(name, `a name in "${key}" is empty`);
-    if (name === '__name__' && key === 'labels') fields.report(name, 'a rule cannot set the label __name__');
+function checkLabels(yaml: TypedYaml, key: string, labels: StringMap | undefined, hasTemplates: boolean): void {
+  for (const [name, value] of Object.entries(labels ?? {})) {
+    if (name === '') yaml.report([key], 'a name is empty');
+    if (name === '__name__' && key === 'labels') yaml.report([key, name], 'a rule cannot set the label __name__');
     const problem = hasTemplates && templateProblem(value);
-    if (problem) fields.report(name, `invalid template in ${shown(name)}: ${problem}`);
-    return [name, value];
-  });
-  return entries?.length ? Object.fromEntries(entries) : undefined;
+    if (problem) yaml.report([key, name], `invalid template: ${problem}`);
+  }
 }
 
-function readName(fields: Fields, key: string): string {
-  const name = fields.required(key);
-  if (name.length > nameCharsMax) fields.report(key, `"${key}" has more than ${nameCharsMax} characters`);
-  return name;
-}
-
-function candidatesOf(fields: Fields, expr: string, stated: Language | undefined, preferred?: Language): Language[] {
-  if (expr.trim() === '') return [];
-  if (expr.length > exprCharsMax) return fields.report('expr', `"expr" has more than ${exprCharsMax} characters`) ?? [];
+function candidatesOf(yaml: TypedYaml, expr: string, stated: Language | undefined, preferred?: Language): Language[] {
   const found = stated ? [stated].filter((one) => !queryProblem(expr, one)) : languagesOf(expr);
   if (found.length > 0) return found;
   const likely = likelyLanguage(expr);
   const language = stated ?? (likely === 'promql' ? (preferred ?? likely) : likely);
-  return fields.report('expr', `invalid ${languageNames[language]} in "expr": ${queryProblem(expr, language)}`) ?? [];
+  yaml.report(['expr'], `invalid ${languageNames[language]}: ${queryProblem(expr, language)}`);
+  return [];
 }
 
-function readRule(fields: Fields, groupLanguage: Language | undefined, { preferred }: ReadOptions): ReadRule {
-  fields.allow(ruleKeys);
-  // Generated files have both fields, one of them empty.
-  const [isAlert, isRecord] = ['alert', 'record'].map((key) => Boolean(fields.string(key))) as [boolean, boolean];
-  if (isAlert === isRecord) fields.report(undefined, 'a rule needs either "alert" or "record"');
-  const written: WrittenRule = {
-    record: isRecord ? readName(fields, 'record') : undefined,
-    alert: isAlert ? readName(fields, 'alert') : undefined,
-    expr: fields.required('expr'),
-    language: fields.choice('language', languages),
-    range: fields.duration('range'),
-    for: fields.duration('for'),
-    keep_firing_for: fields.duration('keep_firing_for'),
-    labels: readLabels(fields, 'labels', isAlert),
-    annotations: readLabels(fields, 'annotations', isAlert),
-  };
-  if (isRecord && !isAlert) {
-    if (/[{}]/.test(written.record!))
-      fields.report('record', '"record" is a metric name without braces. Put labels into "labels"');
-    const used = [durationMs(written.for), durationMs(written.keep_firing_for), written.annotations];
-    for (const key of alertKeys.filter((_, i) => used[i]))
-      fields.report(key, `only an alerting rule can have "${key}"`);
+function readRule(yaml: TypedYaml, groupLanguage: Language | undefined, { preferred }: ReadOptions): ReadRule[] {
+  const written = yaml.read([], ruleFields);
+  if (!written) return [];
+  const { alert, record } = written;
+  if (!alert === !record) yaml.report([], 'a rule needs either "alert" or "record"');
+  for (const key of ['labels', 'annotations'] as const) checkLabels(yaml, key, written[key], Boolean(alert));
+  if (record && !alert) {
+    if (/[{}]/.test(record)) yaml.report(['record'], 'write a metric name without braces. Put labels into "labels"');
+    const timed = (['for', 'keep_firing_for'] as const).filter((key) => durationMs(written[key]));
+    for (const key of written.annotations ? [...timed, 'annotations'] : timed)
+      yaml.report([key], `only an alerting rule can have "${key}"`);
   }
-  const candidates = candidatesOf(fields, written.expr, written.language ?? groupLanguage, preferred);
+  const candidates = candidatesOf(yaml, written.expr, written.language ?? groupLanguage, preferred);
   if (written.range !== undefined && candidates.some((language) => language !== 'traceql'))
-    fields.report('range', 'only a TraceQL rule can have "range". Other queries state their own range');
-  if (durationMs(written.range) === 0) fields.report('range', '"range" must be longer than 0s');
-  return { fields, written, candidates };
+    yaml.report(['range'], 'only a TraceQL rule can have "range". Other queries state their own range');
+  return [{ yaml, written, candidates }];
 }
 
-function readGroup(fields: Fields, owner: Pick<FileGroup, 'namespace' | 'tenant'>, options: ReadOptions): ReadGroup {
-  fields.allow([...groupKeys, ...foreignGroupKeys]);
-  const [interval, limit] = [fields.duration('interval'), fields.string('limit')];
-  if ((durationMs(interval) || intervalMsMin) < intervalMsMin)
-    fields.report('interval', '"interval" must be at least 1s');
-  if (limit !== undefined && !/^\d{1,15}$/.test(limit))
-    fields.report('limit', `"limit" must be a whole number, not ${shown(limit)}`);
-  const language = fields.choice('language', languages);
-  const [items, { rulesMax = Infinity }] = [fields.mappings('rules'), options];
-  if (items.length > rulesMax) fields.report('rules', `the group has ${items.length} rules; send at most ${rulesMax}`);
-  const rules = items.length > rulesMax ? [] : items.map((rule) => readRule(rule, language, options));
-  const written: WrittenGroup = {
-    name: readName(fields, 'name'),
-    interval,
-    query_offset: fields.duration('query_offset'),
-    evaluation_delay: fields.duration('evaluation_delay'),
-    limit: Number(limit) || undefined,
-    language,
-    labels: readLabels(
-      fields,
-      'labels',
-      rules.some((rule) => rule.written.alert),
-    ),
-    rules: rules.map((rule) => rule.written),
-  };
-  return { ...owner, fields, written, rules };
+function readGroup(yaml: TypedYaml, owner: Owner | undefined, options: ReadOptions): ReadGroup[] {
+  // The last key is Thanos' choice to go on without some data, which a rule here never does.
+  const fields = yaml.read([], groupFields, ['rules', 'partial_response_strategy']);
+  const items = yaml.items(['rules']);
+  const { rulesMax = Infinity } = options;
+  if (items.length > rulesMax) yaml.report(['rules'], `the group has ${items.length} rules; send at most ${rulesMax}`);
+  const rules = items.length > rulesMax ? [] : items.flatMap((rule) => readRule(rule, fields?.language, options));
+  if (!fields) return [];
+  const hasAlerts = rules.some(({ written }) => written.alert);
+  checkLabels(yaml, 'labels', fields.labels, hasAlerts);
+  return [{ ...owner, yaml, written: { ...fields, rules: rules.map(({ written }) => written) }, rules }];
 }
 
-function groupsOfDocument(document: Fields, options: ReadOptions): ReadGroup[] {
-  const kind = document.string('kind');
+function groupsOfDocument(document: TypedYaml, options: ReadOptions): ReadGroup[] {
+  const head = document.read([], z.object({ kind: text }), ['groups', 'items', 'spec']);
+  if (!head) return [];
+  const { kind } = head;
   if (kind === 'List' || kind === 'PrometheusRuleList')
-    return document.mappings('items').flatMap((item) => groupsOfDocument(item, options));
+    return document.items(['items']).flatMap((item) => groupsOfDocument(item, options));
   if (kind === undefined) {
-    document.allow(['groups', 'namespace', 'tenant']);
-    const owner = { namespace: document.string('namespace'), tenant: document.string('tenant') };
-    return document.mappings('groups').map((group) => readGroup(group, owner, options));
+    const owner = document.read([], z.strictObject({ namespace: text, tenant: text }), ['groups']);
+    return document.items(['groups']).flatMap((group) => readGroup(group, owner, options));
   }
-  if (kind !== 'PrometheusRule') return document.report('kind', `expected a PrometheusRule, not ${shown(kind)}`) ?? [];
-  const metadata = document.mapping('metadata');
+  if (kind !== 'PrometheusRule') {
+    document.report(['kind'], `expected a PrometheusRule, not ${shown(kind)}`);
+    return [];
+  }
+  const { metadata } = document.read([], objectFields) ?? {};
   const owner = {
-    namespace: [metadata?.string('namespace'), metadata?.string('name')].filter(Boolean).join('/') || undefined,
-    tenant: metadata?.mapping('annotations')?.string('signaldb/tenant'),
+    namespace: [metadata?.namespace, metadata?.name].filter(Boolean).join('/') || undefined,
+    tenant: metadata?.annotations?.['signaldb/tenant'],
   };
-  const spec = document.mapping('spec') ?? document.report(undefined, 'the PrometheusRule has no "spec"');
-  return (spec?.allow(['groups']).mappings('groups') ?? []).map((group) => readGroup(group, owner, options));
+  document.read(['spec'], z.strictObject({}), ['groups']);
+  return document.items(['spec', 'groups']).flatMap((group) => readGroup(group, owner, options));
 }
 
 function finish(groups: readonly ReadGroup[], options: ReadOptions): FileGroup[] {
   const names = new Set<string>();
-  for (const { fields, tenant, namespace, written } of groups) {
+  for (const { yaml, tenant, namespace, written } of groups) {
     const key = JSON.stringify([tenant, namespace, written.name]);
-    if (names.has(key)) fields.report('name', `another group is named ${shown(written.name)}. Rename one`);
+    if (names.has(key)) yaml.report(['name'], `another group is named ${shown(written.name)}. Rename one`);
     names.add(key);
   }
   const rules = groups.flatMap((group) => group.rules);
@@ -174,22 +190,22 @@ function finish(groups: readonly ReadGroup[], options: ReadOptions): FileGroup[]
   const isPrometheusFile = () => isOnly('promql', 'logql') && !isOnly('logql', 'promql');
   const hasDoubts = rules.some(({ candidates }) => candidates.length > 1);
   const guess = options.preferred ?? (hasDoubts && isPrometheusFile() ? 'promql' : 'logql');
-  return groups.map(({ fields, written, rules, namespace, tenant }) => ({
+  return groups.map(({ yaml, written, rules, namespace, tenant }) => ({
     definition: {
       version: 1,
       written,
       languages: rules.map(({ candidates }) => (candidates.length === 1 ? candidates[0]! : guess)),
     },
-    line: fields.lineOf(),
+    line: yaml.lineOf([]),
     namespace,
     tenant,
     guesses: rules
       .filter(({ candidates }) => candidates.length > 1)
-      .map((rule) => ({ line: rule.fields.lineOf('expr'), language: guess })),
+      .map((rule) => ({ line: rule.yaml.lineOf(['expr']), language: guess })),
   }));
 }
 
-/** Reads the groups of a file. @throws RuleFileError */
+/** Reads the groups of a file. @throws YamlFileError */
 export function readRules(text: string, options: ReadOptions = {}): FileGroup[] {
   return readDocuments(text, options.limits ?? {}, (documents) =>
     finish(
@@ -199,12 +215,12 @@ export function readRules(text: string, options: ReadOptions = {}): FileGroup[] 
   );
 }
 
-/** Reads a single group, as the ruler APIs get it. Undefined if the text is empty. @throws RuleFileError */
+/** Reads a single group, as the ruler APIs get it. Undefined if the text is empty. @throws YamlFileError */
 export function readRuleGroup(text: string, options: ReadOptions = {}): GroupDefinition | undefined {
   return readDocuments(text, options.limits ?? {}, ([document, second]) => {
-    second?.report(undefined, 'a second document begins here. Send one group at a time');
-    if (document?.has('groups')) return document.report('groups', 'send one group, without the line "groups:"');
-    const owner = { namespace: undefined, tenant: undefined };
-    return document && finish([readGroup(document, owner, options)], options)[0]!.definition;
+    second?.report([], 'a second document begins here. Send one group at a time');
+    if (document?.items(['groups']).length)
+      return void document.report(['groups'], 'send one group, without the line "groups:"');
+    return document && finish(readGroup(document, {}, options), options)[0]?.definition;
   });
 }

@@ -2,8 +2,9 @@
 import { globSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { InputError, operatorYamlLimits, readTextFile } from '@signaldb/runtime';
+import { type TypedYaml, YamlFileError } from '@signaldb/runtime/typed-yaml';
+import { anyMapping, readDocuments } from './documents.ts';
 import { type FileGroup, readRules } from './read-rules.ts';
-import { RuleFileError, readDocuments } from './yaml-fields.ts';
 
 type Content = 'rules' | 'tests';
 
@@ -29,9 +30,10 @@ const asideName = /^(?:archived?|old|backups?|examples?|disabled)$/i;
 /** The keys at the top of a file. In an invalid file, those at the start of a line count. */
 function topKeysOf(text: string): string[] {
   try {
-    return readDocuments(text, operatorYamlLimits, (documents) => documents.flatMap(({ keys }) => keys));
+    const keysOf = (document: TypedYaml) => Object.keys(document.read([], anyMapping) ?? {});
+    return readDocuments(text, operatorYamlLimits, (documents) => documents.flatMap(keysOf));
   } catch (error) {
-    if (!(error instanceof RuleFileError)) throw error;
+    if (!(error instanceof YamlFileError)) throw error;
     return text.match(/^\w+(?=:)/gm) ?? [];
   }
 }
@@ -132,18 +134,18 @@ export function findFiles(paths: readonly string[]): FoundFile[] {
 export const expandPaths = (paths: readonly string[]): string[] =>
   findFiles(paths).flatMap((file) => (file.skipReason('rules') ? [] : [file.path]));
 
-/** Reads a file in any encoding that editors save. @throws RuleFileError */
+/** Reads a file in any encoding that editors save. @throws YamlFileError */
 export function textOfFile(file: string): string {
   try {
     return readTextFile(file);
   } catch (error) {
-    throw error instanceof InputError ? new RuleFileError([error]) : error;
+    throw error instanceof InputError ? YamlFileError.of(error.message, error.line) : error;
   }
 }
 
-/** Whether a file has nothing but comments, as while a program writes it. @throws RuleFileError */
+/** Whether a file has nothing but comments, as while a program writes it. @throws YamlFileError */
 export const isEmptyFile = (file: string): boolean =>
   readDocuments(textOfFile(file), operatorYamlLimits, ({ length }) => length === 0);
 
-/** Reads a rule file from disk. @throws RuleFileError */
+/** Reads a rule file from disk. @throws YamlFileError */
 export const readRuleFile = (file: string): FileGroup[] => readRules(textOfFile(file), { limits: operatorYamlLimits });

@@ -62,9 +62,9 @@ test('evaluates groups in the stated order, and reports a rule that fails', asyn
 });
 
 test.each([
-  ['tests:\n- input_series:\n  - {series: a, values: 1 x}', /^line 3: invalid series/],
+  ['tests:\n- input_series:\n  - {series: a, values: 1 x}', /^line 3: tests.0..input_series.0.: invalid series/],
   ['tests:\n- input_series:\n  - {series: a, values: 1x99999999999}', /repeated more than/],
-  ['tests:\n- alert_rule_test:\n  - eval_time: 1m', /^line 3: "alertname" is missing/],
+  ['tests:\n- alert_rule_test:\n  - eval_time: 1m', /^line 3: \S+alertname: this is missing/],
   ['test: []', /Did you mean "tests"/],
 ])('rejects %j', (text, message) => {
   expect(() => readTestFile(text)).toThrow(message);

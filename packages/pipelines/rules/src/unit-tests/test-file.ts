@@ -1,9 +1,10 @@
 // Reads promtool's unit-test files: https://prometheus.io/docs/prometheus/latest/configuration/unit_testing_rules/
 import { type Labels, labelsFrom } from '@signaldb/promql';
 import { parseSeries, type WrittenSeries } from '@signaldb/promql/notation';
-import { operatorYamlLimits } from '@signaldb/runtime';
+import { operatorYamlLimits, z } from '@signaldb/runtime';
+import type { TypedYaml } from '@signaldb/runtime/typed-yaml';
+import { duration, optional, readDocuments, requiredText, shown, stringMap, text } from '../files/documents.ts';
 import { durationMs, type StringMap } from '../files/rule-group.ts';
-import { type Fields, readDocuments, shown } from '../files/yaml-fields.ts';
 import type { Sample } from '../templates/alert-template.ts';
 
 /** Times count from the start of the test. */
@@ -47,86 +48,101 @@ export interface TestFile {
 /** The limit of a repetition such as `1x100`. */
 const repeatsMax = 10_000_000;
 
-function seriesOf(fields: Fields, key: string, metric: string, values: string): WrittenSeries {
+function seriesOf(metric: string, values: string, context: z.RefinementCtx): WrittenSeries {
   try {
     if (Array.from(values.matchAll(/x(\d+)/g)).some(([, count]) => Number(count) > repeatsMax))
       throw new Error(`a value is repeated more than ${repeatsMax} times`);
     return parseSeries(`${metric.trim() || '{}'} ${values}`);
   } catch (error) {
-    fields.report(key, `invalid series ${shown(`${metric} ${values}`.trim())}: ${(error as Error).message}`);
+    context.addIssue(`invalid series ${shown(`${metric} ${values}`.trim())}: ${(error as Error).message}`);
     return { labels: [], samples: [] };
   }
 }
 
-const labelsIn = (fields: Fields, key: string): Labels => labelsFrom(Object.entries(fields.stringMap(key) ?? {}));
-const timeIn = (fields: Fields, key: string): number => durationMs(fields.duration(key)) ?? 0;
+const ms = duration.transform((written) => durationMs(written) ?? 0);
+const listOf = <T>(item: z.ZodType<T>) => optional(z.array(item)).transform((items = []) => items);
 
-function readAlertCheck(fields: Fields): AlertCheck {
-  const alertName = fields.allow(['eval_time', 'alertname', 'exp_alerts']).required('alertname');
-  const expected = fields.mappings('exp_alerts').map((alert) => {
-    alert.allow(['exp_labels', 'exp_annotations']);
-    const labels = labelsFrom(Object.entries({ ...alert.stringMap('exp_labels'), alertname: alertName }));
-    return { labels, annotations: alert.stringMap('exp_annotations') ?? {} };
+const alertCheck = z
+  .strictObject({
+    eval_time: ms,
+    alertname: requiredText,
+    exp_alerts: listOf(z.strictObject({ exp_labels: stringMap, exp_annotations: stringMap })),
+  })
+  .transform(({ eval_time: atMs, alertname, exp_alerts: alerts }) => {
+    const expected = alerts.map(({ exp_labels: labels, exp_annotations: annotations }) => ({
+      labels: labelsFrom(Object.entries({ ...labels, alertname })),
+      annotations,
+    }));
+    return { atMs, alertName: alertname, expected };
   });
-  return { line: fields.lineOf(), atMs: timeIn(fields, 'eval_time'), alertName, expected };
-}
 
-function readQueryCheck(fields: Fields): QueryCheck {
-  const expr = fields.allow(['eval_time', 'expr', 'exp_samples']).required('expr');
-  const expected = fields.mappings('exp_samples').map((sample): Sample => {
-    sample.allow(['labels', 'value', 'histogram']);
-    // YAML writes the special floats as .inf and .nan.
-    const value = sample.string('histogram') || (sample.string('value') ?? '0').replace(/\.(?=inf|nan)/i, '');
-    const { labels, samples } = seriesOf(sample, 'labels', sample.string('labels') ?? '', value);
-    return { labels, value: samples[0] as Sample['value'] };
-  });
-  return { line: fields.lineOf(), atMs: timeIn(fields, 'eval_time'), expr, expected };
-}
+const sample = z.strictObject({ labels: text, value: text, histogram: text }).transform((fields, context): Sample => {
+  // YAML writes the special floats as .inf and .nan.
+  const value = fields.histogram || (fields.value ?? '0').replace(/\.(?=inf|nan)/i, '');
+  const { labels, samples } = seriesOf(fields.labels ?? '', value, context);
+  return { labels, value: samples[0] as Sample['value'] };
+});
 
-function readStart(fields: Fields): number {
-  const text = fields.string('start_timestamp') ?? '0';
-  const startMs = Number.isFinite(Number(text)) ? Math.round(Number(text) * 1000) : Date.parse(text);
-  if (!Number.isNaN(startMs)) return startMs;
-  return fields.report('start_timestamp', `${shown(text)} is neither a Unix time nor an RFC 3339 time`) ?? 0;
-}
+const queryCheck = z
+  .strictObject({ eval_time: ms, expr: requiredText, exp_samples: listOf(sample) })
+  .transform(({ eval_time: atMs, expr, exp_samples: expected }) => ({ atMs, expr, expected }));
 
-function readCase(fields: Fields, index: number, intervalMs: number): TestCase {
-  fields.allow([
-    ...['name', 'interval', 'start_timestamp', 'input_series', 'external_labels', 'external_url'],
-    ...['alert_rule_test', 'promql_expr_test'],
-  ]);
+const inputSeries = z
+  .strictObject({ series: requiredText, values: text })
+  .transform(({ series, values = '' }, context) => seriesOf(series, values, context));
+
+const caseFields = z.strictObject({
+  name: text,
+  interval: ms,
+  start_timestamp: text
+    .transform((time = '0') => (Number.isFinite(Number(time)) ? Math.round(Number(time) * 1000) : Date.parse(time)))
+    .refine(Number.isFinite, 'write a Unix time or an RFC 3339 time'),
+  input_series: listOf(inputSeries),
+  external_labels: stringMap,
+  external_url: text,
+});
+
+const fileFields = z.strictObject({
+  rule_files: listOf(z.string()),
+  evaluation_interval: ms,
+  group_eval_order: listOf(z.string()).refine(
+    (names) => new Set(names).size === names.length,
+    'a group is listed twice',
+  ),
+  fuzzy_compare: optional(z.enum(['true', 'false'])),
+});
+
+function readCase(yaml: TypedYaml, index: number, intervalMs: number): TestCase | [] {
+  const fields = yaml.read([], caseFields, ['alert_rule_test', 'promql_expr_test']);
+  const checksOf = <T>(key: string, check: z.ZodType<T>) =>
+    yaml.items([key]).map((item) => ({ ...item.read([], check)!, line: item.lineOf([]) }));
+  if (!fields) return [];
   return {
-    name: fields.string('name') ?? `test ${index + 1}`,
-    line: fields.lineOf(),
-    startMs: readStart(fields),
-    stepMs: timeIn(fields, 'interval') || intervalMs,
-    input: fields
-      .mappings('input_series')
-      .map((one) =>
-        seriesOf(one.allow(['series', 'values']), 'series', one.required('series'), one.string('values') ?? ''),
-      ),
-    externalLabels: labelsIn(fields, 'external_labels'),
-    externalUrl: fields.string('external_url') ?? '',
-    alertChecks: fields.mappings('alert_rule_test').map(readAlertCheck),
-    queryChecks: fields.mappings('promql_expr_test').map(readQueryCheck),
+    name: fields.name ?? `test ${index + 1}`,
+    line: yaml.lineOf([]),
+    startMs: fields.start_timestamp,
+    stepMs: fields.interval || intervalMs,
+    input: fields.input_series,
+    externalLabels: labelsFrom(Object.entries(fields.external_labels)),
+    externalUrl: fields.external_url ?? '',
+    alertChecks: checksOf('alert_rule_test', alertCheck),
+    queryChecks: checksOf('promql_expr_test', queryCheck),
   };
 }
 
-/** Undefined if the file is empty. @throws RuleFileError */
+/** Undefined if the file is empty. @throws YamlFileError */
 export function readTestFile(text: string): TestFile | undefined {
-  return readDocuments(text, operatorYamlLimits, ([fields, second]) => {
-    second?.report(undefined, 'a second document begins here. Put it into a file of its own');
-    if (!fields) return undefined;
-    fields.allow(['rule_files', 'evaluation_interval', 'group_eval_order', 'fuzzy_compare', 'tests']);
-    const intervalMs = timeIn(fields, 'evaluation_interval') || 60_000;
-    const groupOrder = fields.strings('group_eval_order');
-    if (new Set(groupOrder).size < groupOrder.length) fields.report('group_eval_order', 'a group is listed twice');
+  return readDocuments(text, operatorYamlLimits, ([yaml, second]) => {
+    second?.report([], 'a second document begins here. Put it into a file of its own');
+    const fields = yaml?.read([], fileFields, ['tests']);
+    if (!yaml || !fields) return undefined;
+    const intervalMs = fields.evaluation_interval || 60_000;
     return {
-      ruleFiles: fields.strings('rule_files'),
+      ruleFiles: fields.rule_files,
       intervalMs,
-      groupOrder,
-      isFuzzy: fields.choice('fuzzy_compare', ['true', 'false']) === 'true',
-      cases: fields.mappings('tests').map((test, i) => readCase(test, i, intervalMs)),
+      groupOrder: fields.group_eval_order,
+      isFuzzy: fields.fuzzy_compare === 'true',
+      cases: yaml.items(['tests']).flatMap((test, i) => readCase(test, i, intervalMs)),
     };
   });
 }

@@ -1,31 +1,47 @@
 // Reads YAML into the types that a schema asks for, with errors that name the line, the field and the remedy.
-import type { PipelineProblem } from '@signaldb/protocol';
-import { InputError, nearest, operatorYamlLimits, parseAmount, parseYaml, type YamlNode } from '@signaldb/runtime';
 import { z } from 'zod';
+import { nearest } from '../config/nearest.ts';
+import { InputError } from './input-error.ts';
+import { parseAmount } from './units.ts';
+import { parseYaml, type YamlNode, type YamlOptions } from './yaml-tree.ts';
 
 type YamlEntry = Extract<YamlNode, { kind: 'map' }>['entries'][number];
-
-/** Any account can have a file checked, in the thread that serves all others. 150 steps take about 10,000 tokens. */
-const pipelineLimits = { tokens: 30_000, values: 30_000 };
 
 const entriesByKey = new WeakMap<YamlNode, Map<PropertyKey, YamlEntry>>();
 
 export type Path = readonly PropertyKey[];
 
-/** The faults of a pipeline's file, in the order of their lines. */
-export class PipelineFileError extends Error {
-  override readonly name = 'PipelineFileError';
-  readonly problems: readonly PipelineProblem[];
+export interface FileProblem {
+  readonly line: number | undefined;
+  /** A path such as `spec.sinks[0].type`. Empty for the whole file. */
+  readonly field: string;
+  readonly message: string;
+}
 
-  constructor(problems: readonly PipelineProblem[]) {
+/** The faults of a file, in the order of their lines. Nothing of the file may be used. */
+export class YamlFileError extends Error {
+  override readonly name = 'YamlFileError';
+  readonly problems: readonly FileProblem[];
+
+  constructor(problems: readonly FileProblem[]) {
     const sorted = problems.toSorted((a, b) => (a.line ?? 0) - (b.line ?? 0));
     super(sorted.map((problem) => problemText(problem)).join('\n'));
     this.problems = sorted;
   }
+
+  /** One problem that concerns no single field. */
+  static of(message: string, line?: number): YamlFileError {
+    return new YamlFileError([{ line, field: '', message }]);
+  }
+
+  /** A line `file:3: field: cause` for each problem. */
+  in(file: string): string {
+    return this.problems.map((problem) => problemText(problem, file)).join('\n');
+  }
 }
 
 /** `file:12: spec.sinks[0].type: cause and remedy`. */
-export function problemText({ line, field, message }: PipelineProblem, file?: string): string {
+export function problemText({ line, field, message }: FileProblem, file?: string): string {
   const place = file === undefined ? line && `line ${line}` : [file, line].filter(Boolean).join(':');
   return [place, field, message].filter(Boolean).join(': ');
 }
@@ -45,40 +61,62 @@ const kinds: Readonly<Record<string, string>> = {
   boolean: 'true or false',
   array: 'a list, with "- " before each entry',
   object: '"key: value" lines, indented below it',
+  map: '"key: value" lines, indented below it',
   record: '"key: value" lines, indented below it',
 };
 
 /** Reading ends after these, because the advice for each one takes a search among the known names. */
 const problemsMax = 25;
 
-/** A YAML file, and the problems that were found in it so far. */
+/** With `isForeign`, every value is the string that was typed. */
+export interface TypedYamlOptions extends YamlOptions {
+  /** Whether empty values are null instead of absent. */
+  readonly hasNulls?: boolean;
+  /** For a later document of a file: the lines before it, and the list that has the problems of all documents. */
+  readonly linesBefore?: number;
+  readonly problems?: FileProblem[];
+}
+
+/** A YAML document or a part of it, and the problems that were found in the document so far. Paths begin at this part. */
 export class TypedYaml {
-  readonly problems: PipelineProblem[] = [];
-  readonly warnings: PipelineProblem[] = [];
+  readonly problems: FileProblem[];
+  readonly warnings: FileProblem[] = [];
   readonly #root: YamlNode;
+  readonly #options: TypedYamlOptions;
+  readonly #base: Path;
 
-  readonly #empty: null | undefined;
-
-  /**
-   * @param hasRows whether it is a local file with sample rows. It may be large then, and empty values are null instead of absent
-   * @throws PipelineFileError if the text isn't YAML
-   */
-  constructor(text: string, { hasRows = false } = {}) {
-    this.#empty = hasRows ? null : undefined;
+  /** Undefined if the text has no content. @throws YamlFileError if it isn't YAML */
+  static parse(text: string, options: TypedYamlOptions): TypedYaml | undefined {
     try {
-      const root = parseYaml(text, { limits: hasRows ? operatorYamlLimits : pipelineLimits });
-      if (!root) throw new InputError('the file is empty. "signaldb init" writes an example');
-      this.#root = root;
+      const root = parseYaml(text, options);
+      return root && new TypedYaml(root, options, []);
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
-      throw new PipelineFileError([{ line: error.line, field: '', message: error.message }]);
+      const { linesBefore } = options;
+      throw YamlFileError.of(error.message, linesBefore === undefined ? error.line : linesBefore + (error.line ?? 1));
     }
+  }
+
+  private constructor(root: YamlNode, options: TypedYamlOptions, base: Path) {
+    this.problems = options.problems ?? [];
+    this.#root = root;
+    this.#options = { ...options, problems: this.problems };
+    this.#base = base;
+  }
+
+  /** The entries of a list. An absent list has none. */
+  items(path: Path): TypedYaml[] {
+    const { node } = this.#find(path);
+    if (node?.kind === 'list')
+      return node.items.map((_, i) => new TypedYaml(this.#root, this.#options, [...this.#base, ...path, i]));
+    if (node && (node.kind === 'map' || node.text !== null)) this.report(path, `write ${kinds.array}`);
+    return [];
   }
 
   /** The value at a path, without the keys in `except`. Undefined if it has problems. */
   read<T>(path: Path, schema: z.ZodType<T>, except: readonly string[] = []): T | undefined {
     const { node } = this.#find(path);
-    const holder = { value: (node && plainOf(node, this.#empty, except)) ?? {} };
+    const holder = { value: (node && plainOf(node, this.#options, except)) ?? {} };
     for (let attempt = 1; ; attempt++) {
       const result = schema.safeParse(holder.value, { error: messageOf });
       if (result.success) return result.data;
@@ -101,12 +139,14 @@ export class TypedYaml {
 
   /** The line of a field, or of the nearest one above it that the file has. */
   lineOf(path: Path): number {
-    return this.#find(path).line;
+    return (this.#options.linesBefore ?? 0) + this.#find(path).line;
   }
 
-  /** @throws PipelineFileError if there are many problems by now */
+  /** @throws YamlFileError if there are many problems by now */
   report(path: Path, message: string, { isWarning = false } = {}): void {
-    const field = path.map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`)).join('');
+    const field = [...this.#base, ...path]
+      .map((part) => (typeof part === 'number' ? `[${part}]` : `.${String(part)}`))
+      .join('');
     (isWarning ? this.warnings : this.problems).push({
       line: this.lineOf(path),
       field: field.replace(/^\./, ''),
@@ -115,15 +155,15 @@ export class TypedYaml {
     if (this.problems.length >= problemsMax) this.throwProblems();
   }
 
-  /** @throws PipelineFileError */
+  /** @throws YamlFileError */
   throwProblems(): void {
-    if (this.problems.length > 0) throw new PipelineFileError(this.problems);
+    if (this.problems.length > 0) throw new YamlFileError(this.problems);
   }
 
   #find(path: Path): { readonly node: YamlNode | undefined; readonly line: number } {
     let node: YamlNode | undefined = this.#root;
     let { line } = node;
-    for (const part of path) {
+    for (const part of [...this.#base, ...path]) {
       const parent: YamlNode | undefined = node;
       if (parent?.kind === 'map' && !entriesByKey.has(parent))
         entriesByKey.set(parent, new Map(parent.entries.map((one) => [one.key, one])));
@@ -167,17 +207,20 @@ export function unknown(what: string, name: string, known: readonly string[]): s
 }
 
 /** A number stays a text unless it can be written again as it was typed. */
-function plainOf(node: YamlNode, empty: null | undefined, except: readonly string[] = []): unknown {
-  if (node.kind === 'list') return node.items.map((item) => plainOf(item, empty));
+function plainOf(node: YamlNode, options: TypedYamlOptions, except: readonly string[] = []): unknown {
+  if (node.kind === 'list') return node.items.map((item) => plainOf(item, options));
   if (node.kind === 'map') {
-    const entries = node.entries.map(({ key, value }) => [key, plainOf(value, empty)] as const);
-    return Object.fromEntries(entries.filter(([key, value]) => value !== undefined && !except.includes(key)));
+    const entries = node.entries.map(({ key, value }) => [
+      key,
+      except.includes(key) ? undefined : plainOf(value, options),
+    ]);
+    return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
   }
-  const { text } = node;
+  const { text, block = text } = node;
+  if (text === null) return options.hasNulls ? null : undefined;
+  if (options.isForeign) return block;
   if (text === 'true' || text === 'false') return text === 'true';
-  return text !== null && Number.isFinite(Number(text)) && String(Number(text)) === text
-    ? Number(text)
-    : (text ?? empty);
+  return Number.isFinite(Number(text)) && String(Number(text)) === text ? Number(text) : text;
 }
 
 /** `messageOf` leaves the known keys in the message of an issue about unknown ones. */
@@ -187,7 +230,8 @@ function messageOf(issue: z.core.$ZodRawIssue): string | undefined {
   if (issue.code === 'unrecognized_keys') return Object.keys((issue.inst as z.ZodObject).shape).join(' ');
   if (issue.code === 'invalid_type') {
     const wanted = kinds[issue.expected] ?? issue.expected;
-    return issue.input === undefined ? `this is missing. Add it, with ${wanted}` : `write ${wanted}`;
+    if (issue.input == null) return `this is missing. Add it, with ${wanted}`;
+    return `write ${wanted}${issue.expected === 'string' ? '. Put a value that begins with { or [ in single quotes' : ''}`;
   }
   if (issue.code === 'invalid_value') {
     const values = issue.values.map(String);
