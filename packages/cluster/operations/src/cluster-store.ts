@@ -3,7 +3,9 @@ import type { ObjectStore } from '@signaldb/object-store';
 import { keyInStore } from '@signaldb/object-store';
 
 const advice = 'Give the command the same --config, --store-url or --data-dir as the server.';
-const placeOf = (store: ObjectStore): string => store.uri('x').slice(0, -2);
+
+/** The URI of a store, without a slash at the end. */
+export const rootOf = (store: ObjectStore): string => store.uri('x').slice(0, -2);
 
 /**
  * Checks that a command has opened the object store of the cluster. In another one, tables would seem damaged or empty.
@@ -17,11 +19,11 @@ export async function checkClusterStore(store: ObjectStore, catalog?: Catalog): 
     if (keyInStore(store, location) !== undefined) return;
     const root = location.slice(0, location.lastIndexOf(`/${namespace}/`));
     throw new Error(
-      `Wrong object store: the server keeps its tables in ${root}, but this command opened ${placeOf(store)}. ${advice}`,
+      `Wrong object store: the server keeps its tables in ${root}, but this command opened ${rootOf(store)}. ${advice}`,
     );
   }
   if ((await readStoreRecord(store)) === undefined)
-    throw new Error(`Wrong object store: no SignalDB has used ${placeOf(store)}. ${advice}`);
+    throw new Error(`Wrong object store: no SignalDB has used ${rootOf(store)}. ${advice}`);
 }
 
 /** The metadata file of the first table that can be read. */

@@ -4,7 +4,7 @@ import { showStatus } from './status/status-command.ts';
 
 export * from './client-config.ts';
 export { clusterCommandConfig, clusterTime, flag, withCluster } from './cluster-connection.ts';
-export { checkClusterStore } from './cluster-store.ts';
+export { checkClusterStore, rootOf } from './cluster-store.ts';
 export { ownClusterKey, readOwnClusterKey } from './own-cluster-key.ts';
 export { diagnose, serverUrl } from './server-address.ts';
 export { servicesStatus } from './status/cluster-status.ts';

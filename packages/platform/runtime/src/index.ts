@@ -30,6 +30,7 @@ export { createReadiness, type Readiness } from './monitoring/readiness.ts';
 export { isLoopback } from './open-listeners.ts';
 export { replaceFile, replaceFileSync, syncPath } from './replace-file.ts';
 export { runService, type ServiceContext } from './run-service.ts';
+export { runsOf } from './runs-of.ts';
 export { createShutdown, type Shutdown } from './shutdown.ts';
 export { StartupError, toStartupError } from './startup-error.ts';
 export { loadTlsMaterial, readAuthorities, type TlsMaterial } from './tls/tls.ts';

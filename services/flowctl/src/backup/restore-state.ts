@@ -16,6 +16,7 @@ import {
   storeRecordKey,
 } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { rootOf } from '@signaldb/operations';
 import { programVersion, StartupError } from '@signaldb/runtime';
 import { finishRestore, replaceState } from '../journal/replace-state.ts';
 import { isOfNode, restoredFileIn } from '../journal/state-files.ts';
@@ -66,7 +67,7 @@ export async function restoreState(options: RestoreOptions): Promise<void> {
     );
   }
   const known = newestCatalog(salvaged, record, store);
-  print(`Looking for tables in ${store.uri('x').slice(0, -2)} …`);
+  print(`Looking for tables in ${rootOf(store)} …`);
   const plan = planTables(known.namespaces, known.atMs, await findStoredTables(store));
   printPlan(plan, state, store, print);
   if (!record && plan.tables.length === 0)

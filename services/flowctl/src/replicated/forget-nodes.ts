@@ -1,5 +1,6 @@
 import type { RaftServer, RaftTransport } from '@signaldb/raft';
 import type { Logger } from '@signaldb/runtime';
+import { everyTick } from '@signaldb/runtime/async';
 import type { Outcome } from '../state/command.ts';
 import { type Nodes, nameOfId } from './nodes.ts';
 
@@ -38,9 +39,7 @@ export function forgetNodes(options: ForgetNodesOptions): { close(): void } {
       logger.warn({ node: id }, 'removed a node that will not return');
     }
   };
-  const timer = setInterval(
-    () => check().catch((error) => logger.warn({ err: error }, 'could not remove a node')),
-    Math.max(100, forgetAfterMs / 10),
-  ).unref();
-  return { close: () => clearInterval(timer) };
+  return everyTick(Math.max(100, forgetAfterMs / 10), () =>
+    check().catch((error) => logger.warn({ err: error }, 'could not remove a node')),
+  );
 }

@@ -1,29 +1,20 @@
 import { randomUUID } from 'node:crypto';
-import { findFormerRoot, readStoreRecord, serializeStoreRecord, storeRecordKey } from '@signaldb/iceberg';
+import { findFormerRoot, readStoreRecord, storeRecordKey } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import { type Logger, programVersion, StartupError } from '@signaldb/runtime';
-import { type Machine, proposeOrThrow } from '../state/machine.ts';
+import { rootOf } from '@signaldb/operations';
+import { StartupError } from '@signaldb/runtime';
+import { nextRecord } from './keep-record.ts';
 import { pointersOf, type TablePointer } from './pointers.ts';
-import { recordedNamespaces } from './recorded-names.ts';
-
-export interface CheckStoreOptions {
-  readonly machine: Machine;
-  readonly store: ObjectStore;
-  readonly logger: Logger;
-  /** The command that rebuilds the state from the object store, for error messages. */
-  readonly restoreCommand: string;
-  /** Milliseconds since 1970. */
-  readonly now: () => number;
-}
+import type { StoreOptions } from './store-options.ts';
 
 /**
  * Checks that the control plane's state and the object store belong together. The first start claims the store.
  * @throws StartupError if the state is missing or older than the store, or if the store belongs to another cluster;
  * ObjectStoreError
  */
-export async function checkStore(options: CheckStoreOptions): Promise<void> {
+export async function checkStore(options: StoreOptions): Promise<void> {
   const { machine, store, restoreCommand } = options;
-  const place = store.uri('x').slice(0, -2);
+  const place = rootOf(store);
   const mismatch = (what: string, advice: string) => new StartupError('STORE_MISMATCH', `${what} ${advice}`);
   const restore = `Restore the control plane's directory from a backup, or rebuild it from the object store with: ${restoreCommand}`;
 
@@ -66,13 +57,10 @@ export async function checkStore(options: CheckStoreOptions): Promise<void> {
  * The state records the owner of the store first. If the start is interrupted after that, the next one repeats the
  * rest.
  */
-async function claim({ machine, store, logger, now }: CheckStoreOptions): Promise<void> {
+async function claim(options: StoreOptions): Promise<void> {
+  const { machine, store, logger } = options;
   const clusterId = machine.state.clusterId || randomUUID();
-  const generation = machine.state.storeGeneration + 1;
-  await proposeOrThrow(machine, { type: 'bind-store', clusterId, generation });
-  const namespaces = recordedNamespaces(machine.state.namespaces, store);
-  const record = { clusterId, generation, writtenBy: programVersion, writtenAtMs: now(), namespaces };
-  if (await store.putIfAbsent(storeRecordKey, serializeStoreRecord(record))) {
+  if (await store.putIfAbsent(storeRecordKey, await nextRecord(options, clusterId))) {
     logger.info({ clusterId, object: store.uri(storeRecordKey) }, 'object store claimed for this cluster');
     return;
   }
@@ -80,7 +68,7 @@ async function claim({ machine, store, logger, now }: CheckStoreOptions): Promis
   if (other?.clusterId === clusterId) return;
   throw new StartupError(
     'STORE_MISMATCH',
-    `Another cluster (${other?.clusterId}) has just begun to use the object store ${store.uri('x').slice(0, -2)}. Two clusters can't share a store: set another store.url.`,
+    `Another cluster (${other?.clusterId}) has just begun to use the object store ${rootOf(store)}. Two clusters can't share a store: set another store.url.`,
   );
 }
 

@@ -1,26 +1,16 @@
 import { readStoreRecord, serializeStoreRecord, storeRecordKey } from '@signaldb/iceberg';
-import type { ObjectStore } from '@signaldb/object-store';
-import { type Logger, programVersion } from '@signaldb/runtime';
+import { programVersion } from '@signaldb/runtime';
 import { orAfter, pause } from '@signaldb/runtime/async';
-import { type Machine, proposeOrThrow } from '../state/machine.ts';
+import { proposeOrThrow } from '../state/machine.ts';
 import { isRecordChanged, recordedNamespaces } from './recorded-names.ts';
-
-export interface KeepRecordOptions {
-  readonly machine: Machine;
-  readonly store: ObjectStore;
-  readonly logger: Logger;
-  /** Milliseconds since 1970. */
-  readonly now: () => number;
-  /** Called if another control plane writes the record too, so that this one has to end. */
-  readonly fail: (error: unknown) => void;
-}
+import type { StoreOptions } from './store-options.ts';
 
 const retryMs = 5000;
 /** How long a control plane that closes tries to write the last change. */
 const closeMsMax = 2000;
 
 /** Writes the store's record now, and whenever a table or namespace is created, renamed or dropped. */
-export function keepStoreRecord(options: KeepRecordOptions): { close(): Promise<void> } {
+export function keepStoreRecord(options: StoreOptions): { close(): Promise<void> } {
   const { machine, logger, fail } = options;
   const closing = new AbortController();
   let isDue = true;
@@ -68,7 +58,8 @@ class OtherControlPlaneError extends Error {
   override readonly name = 'OtherControlPlaneError';
 }
 
-async function writeRecord({ machine, store, now }: KeepRecordOptions): Promise<void> {
+async function writeRecord(options: StoreOptions): Promise<void> {
+  const { machine, store } = options;
   const found = await readStoreRecord(store);
   const { clusterId, storeGeneration } = machine.state; // After the record, as in `checkStore`.
   if (found && (found.clusterId !== clusterId || found.generation > storeGeneration)) {
@@ -76,9 +67,13 @@ async function writeRecord({ machine, store, now }: KeepRecordOptions): Promise<
       `Another control plane (cluster ${found.clusterId}) writes to the object store ${store.uri(storeRecordKey)}. Only one may run for each store.`,
     );
   }
-  const generation = storeGeneration + 1;
+  await store.put(storeRecordKey, await nextRecord(options, clusterId));
+}
+
+/** Begins the next generation in the state, and returns the record that has to follow it into the store. */
+export async function nextRecord({ machine, store, now }: StoreOptions, clusterId: string): Promise<Uint8Array> {
+  const generation = machine.state.storeGeneration + 1;
   await proposeOrThrow(machine, { type: 'bind-store', clusterId, generation });
   const namespaces = recordedNamespaces(machine.state.namespaces, store);
-  const record = { clusterId, generation, writtenBy: programVersion, writtenAtMs: now(), namespaces };
-  await store.put(storeRecordKey, serializeStoreRecord(record));
+  return serializeStoreRecord({ clusterId, generation, writtenBy: programVersion, writtenAtMs: now(), namespaces });
 }

@@ -1,15 +1,9 @@
 import { createRelocation, findFormerRoot, isViewFile, relocateTable, relocateView } from '@signaldb/iceberg';
-import type { ObjectStore } from '@signaldb/object-store';
-import type { Logger } from '@signaldb/runtime';
-import { type Machine, proposeOrThrow } from '../state/machine.ts';
+import { rootOf } from '@signaldb/operations';
+import { proposeOrThrow } from '../state/machine.ts';
 import { isIn, pointersOf, type TablePointer } from './pointers.ts';
 import { relocateDeletes } from './relocate-deletes.ts';
-
-export interface MoveTablesOptions {
-  readonly machine: Machine;
-  readonly store: ObjectStore;
-  readonly logger: Logger;
-}
+import type { StoreOptions } from './store-options.ts';
 
 const progressEveryMs = 5000;
 
@@ -19,18 +13,18 @@ const progressEveryMs = 5000;
  * table stays as it is.
  * @throws ObjectStoreError if the store can't be used now
  */
-export async function moveTables({ machine, store, logger }: MoveTablesOptions): Promise<void> {
+export async function moveTables(options: StoreOptions): Promise<void> {
+  const { machine, store, logger } = options;
   const pointers = pointersOf(machine.state.namespaces).filter(({ location }) => !isIn(store, location));
   if (pointers.length === 0) return;
-  const place = store.uri('x').slice(0, -2);
   logger.info(
-    { tables: pointers.length, store: place },
+    { tables: pointers.length, store: rootOf(store) },
     'the object store was moved; rewriting table metadata for its new place',
   );
   let moved = 0;
   let lastProgressMs = performance.now();
   for (const [i, pointer] of pointers.entries()) {
-    if (await moveTable(machine, store, logger, pointer)) moved++;
+    if (await moveTable(options, pointer)) moved++;
     if (performance.now() - lastProgressMs < progressEveryMs) continue;
     lastProgressMs = performance.now();
     logger.info({ done: i + 1, of: pointers.length }, 'rewriting table metadata');
@@ -39,12 +33,7 @@ export async function moveTables({ machine, store, logger }: MoveTablesOptions):
 }
 
 /** @returns whether the table is at its new place */
-async function moveTable(
-  machine: Machine,
-  store: ObjectStore,
-  logger: Logger,
-  pointer: TablePointer,
-): Promise<boolean> {
+async function moveTable({ machine, store, logger }: StoreOptions, pointer: TablePointer): Promise<boolean> {
   const { namespace, table, location } = pointer;
   const former = await findFormerRoot(store, namespace, location);
   if (former === undefined) {

@@ -1,22 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
-import type { Logger } from '@signaldb/runtime';
+import { ObjectStoreError } from '@signaldb/object-store';
 import type { DurableMachine } from '../state/machine.ts';
 import { checkStore } from './check-store.ts';
 import { keepStoreRecord } from './keep-record.ts';
 import { moveTables } from './move-tables.ts';
 import { isIn, pointersOf } from './pointers.ts';
 import { refuseStalePointers } from './stale-pointers.ts';
-
-export interface StoreBindingOptions {
-  readonly machine: DurableMachine;
-  readonly store: ObjectStore;
-  readonly logger: Logger;
-  readonly restoreCommand: string;
-  readonly now: () => number;
-  /** Called if it turns out later that state and store don't belong together, so that the process has to end. */
-  readonly fail: (error: unknown) => void;
-}
+import type { StoreOptions } from './store-options.ts';
 
 export interface StoreBinding {
   close(): Promise<void>;
@@ -30,15 +20,14 @@ const retryMs = 2000;
  * checks it later. Others wait, since an empty catalog may be wrong.
  * @throws StartupError if they don't belong together; ObjectStoreError if the store refuses access
  */
-export async function openStoreBinding(options: StoreBindingOptions): Promise<StoreBinding> {
+export async function openStoreBinding(options: StoreOptions<DurableMachine>): Promise<StoreBinding> {
   const { machine, store, logger, fail } = options;
   const closing = new AbortController();
   let record: { close(): Promise<void> } | undefined;
   const check = async () => {
     await checkStore(options);
     await moveTables(options);
-    const { announcedFiles: announced, lastWrittenAtMs } = machine;
-    await refuseStalePointers({ ...options, namespaces: machine.state.namespaces, announced, lastWrittenAtMs });
+    await refuseStalePointers(options);
     if (!closing.signal.aborted) record = keepStoreRecord(options);
   };
   const checkWhenReachable = async () => {

@@ -1,26 +1,11 @@
 import { folderOfFile, metadataText, parseTableMetadata } from '@signaldb/iceberg';
 import { ifPresent, type ObjectStore, ObjectStoreError } from '@signaldb/object-store';
-import { type Logger, StartupError } from '@signaldb/runtime';
-import type { FlowState } from '../state/state.ts';
+import { StartupError } from '@signaldb/runtime';
+import type { DurableMachine } from '../state/machine.ts';
 import { isIn, pointersOf, type TablePointer } from './pointers.ts';
+import type { StoreOptions } from './store-options.ts';
 
-export interface StalePointersOptions {
-  readonly namespaces: FlowState['namespaces'];
-  readonly store: ObjectStore;
-  readonly logger: Logger;
-  /**
-   * The names of metadata files that this control plane was about to write. An interrupted commit leaves such a file
-   * behind.
-   */
-  readonly announced: ReadonlySet<string>;
-  /**
-   * When the control plane last wrote to its journal, in milliseconds since 1970. 0 if the state was just rebuilt from
-   * the store.
-   */
-  readonly lastWrittenAtMs: number;
-  /** The command that updates the pointers, for error messages. */
-  readonly restoreCommand: string;
-}
+type Options = StoreOptions<DurableMachine>;
 
 const tablesAtOnce = 16;
 
@@ -29,9 +14,10 @@ const tablesAtOnce = 16;
  * from an old backup. Needs one or two requests for each table, however large the store is.
  * @throws StartupError, ObjectStoreError
  */
-export async function refuseStalePointers(options: StalePointersOptions): Promise<void> {
-  if (options.lastWrittenAtMs === 0) return;
-  const left = pointersOf(options.namespaces).values();
+export async function refuseStalePointers(options: Options): Promise<void> {
+  // The state was just rebuilt from the store.
+  if (options.machine.lastWrittenAtMs === 0) return;
+  const left = pointersOf(options.machine.state.namespaces).values();
   const stale: TablePointer[] = [];
   const worker = async () => {
     for (const pointer of left) if (await isStale(pointer, options)) stale.push(pointer);
@@ -45,7 +31,7 @@ export async function refuseStalePointers(options: StalePointersOptions): Promis
   );
 }
 
-async function isStale({ namespace, table, location }: TablePointer, options: StalePointersOptions): Promise<boolean> {
+async function isStale({ namespace, table, location }: TablePointer, options: Options): Promise<boolean> {
   const { store, logger } = options;
   const version = versionOf(location);
   if (version === undefined || !isIn(store, location)) return false;
@@ -62,12 +48,12 @@ async function isStale({ namespace, table, location }: TablePointer, options: St
   return false;
 }
 
-/** Whether a metadata file with this prefix is newer than the state. */
-async function hasCommitted(prefix: string, version: number, options: StalePointersOptions): Promise<boolean> {
-  const { store, announced, lastWrittenAtMs } = options;
+/** Whether a metadata file with this prefix is newer than the state. An interrupted commit leaves an announced one behind. */
+async function hasCommitted(prefix: string, version: number, options: Options): Promise<boolean> {
+  const { store, machine } = options;
   for await (const { key } of store.list(prefix)) {
-    if ((versionOf(key) ?? 0) <= version || announced.has(key.slice(key.lastIndexOf('/') + 1))) continue;
-    if ((await committedAtMs(store, key)) > lastWrittenAtMs) return true;
+    if ((versionOf(key) ?? 0) <= version || machine.announcedFiles.has(key.slice(key.lastIndexOf('/') + 1))) continue;
+    if ((await committedAtMs(store, key)) > machine.lastWrittenAtMs) return true;
   }
   return false;
 }

@@ -11,7 +11,7 @@ import {
   type TableMetadata,
 } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import { clusterTime } from '@signaldb/operations';
+import { clusterTime, rootOf } from '@signaldb/operations';
 import { relocateDeletes } from '../store/relocate-deletes.ts';
 import { type BackupTable, type BackupTenant, readIndex, writeIndex } from './backup-index.ts';
 import { rowsAreCommitted } from './committed-rows.ts';
@@ -112,7 +112,6 @@ async function loadViews(catalog: Catalog, tenant: string): Promise<[BackupTenan
 const isoTime = (ms: number): string => new Date(ms).toISOString();
 
 /** The address of a store's folder, without a slash at the end. */
-const rootOf = (store: ObjectStore): string => store.uri('x').slice(0, -2);
 
 async function expectFree(store: ObjectStore, backup: ObjectStore): Promise<void> {
   const [own, other] = [`${rootOf(store)}/`, `${rootOf(backup)}/`];

@@ -45,34 +45,27 @@ export function tableBackupCommands(warehouseOf: (dataDir: string) => string): r
     description: 'copies tables with their rows to another store or directory, while everybody goes on writing',
     config: defineConfig({ ...settings, ...backupSettings }),
     run: ({ config }) =>
-      withStores(config, warehouseOf, (stores) =>
-        withCluster(config, async (plane, catalog) => {
-          await checkClusterStore(stores.store, catalog);
-          await backupTables({ ...config, ...stores, plane, catalog, waitMsMax: config.waitMs });
-        }),
-      ),
+      withStores(config, warehouseOf, (stores) => backupTables({ ...config, ...stores, waitMsMax: config.waitMs })),
   });
   const restore = defineCommand({
     name: 'tables restore',
     description: 'adds tables of a backup to the catalog, with their rows',
     config: defineConfig({ ...settings, ...restoreSettings }),
-    run: ({ config }) =>
-      withStores(config, warehouseOf, (stores) =>
-        withCluster(config, async (_plane, catalog) => {
-          await checkClusterStore(stores.store, catalog);
-          await restoreTables({ ...config, ...stores, catalog });
-        }),
-      ),
+    run: ({ config }) => withStores(config, warehouseOf, (stores) => restoreTables({ ...config, ...stores })),
   });
   return [backup, restore];
 }
 
-type Stores = Pick<Parameters<typeof restoreTables>[0], 'store' | 'backup' | 'signal' | 'print'>;
+type Stores = Pick<Parameters<typeof backupTables>[0], 'plane' | 'catalog' | 'store' | 'backup' | 'signal' | 'print'>;
 
 async function withStores(
-  config: { readonly dataDir: string; readonly store: StoreConfig; readonly backup: StoreConfig },
+  config: Parameters<typeof withCluster>[0] & {
+    readonly dataDir: string;
+    readonly store: StoreConfig;
+    readonly backup: StoreConfig;
+  },
   warehouseOf: (dataDir: string) => string,
-  use: (stores: Stores) => Promise<void>,
+  use: (stores: Stores) => Promise<unknown>,
 ): Promise<void> {
   if (config.backup.url === undefined)
     throw new Error('say where the backup is: --backup-url, such as /srv/backup/monday or s3://bucket/monday');
@@ -81,5 +74,8 @@ async function withStores(
   );
   await using backup = disposable(openConfiguredStore({ config: config.backup, defaultDir: config.backup.url }).store);
   using stop = onInterruption('Interrupted. Not everything was copied; the same command goes on with it.');
-  await use({ store, backup, signal: stop.signal, print });
+  await withCluster(config, async (plane, catalog) => {
+    await checkClusterStore(store, catalog);
+    await use({ plane, catalog, store, backup, signal: stop.signal, print });
+  });
 }

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtempDisposable, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createManifestReader, currentSnapshot, type DataFile, type TableMetadata } from '@signaldb/iceberg';
@@ -32,11 +32,11 @@ export async function copyTableFiles(metadata: TableMetadata, options: CopyOptio
   const total = { files: 0, bytes: 0 };
   const snapshot = currentSnapshot(metadata);
   if (!snapshot) return total;
-  const folder = await mkdtemp(join(tmpdir(), 'signaldb-copy-'));
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'signaldb-copy-'));
   let count = 0;
   const copy = async ({ key, isRewritten, isOptional }: CopiedFile): Promise<void> => {
     signal.throwIfAborted();
-    const path = join(folder, String(++count));
+    const path = join(folder.path, String(++count));
     try {
       total.bytes += await copyFile(options, key, { path, isRewritten });
       total.files++;
@@ -46,23 +46,19 @@ export async function copyTableFiles(metadata: TableMetadata, options: CopyOptio
       await rm(path, { force: true });
     }
   };
-  try {
-    const reader = createManifestReader({ store: from, cacheBytesMax: 0 });
-    const manifests = await reader.list(snapshot, metadata);
-    await inParallel([snapshot['manifest-list'], ...manifests.map((manifest) => manifest['manifest-path'])], (uri) =>
-      copy({ key: from.keyOf(uri), isRewritten: true, isOptional: false }),
+  const reader = createManifestReader({ store: from, cacheBytesMax: 0 });
+  const manifests = await reader.list(snapshot, metadata);
+  await inParallel([snapshot['manifest-list'], ...manifests.map((manifest) => manifest['manifest-path'])], (uri) =>
+    copy({ key: from.keyOf(uri), isRewritten: true, isOptional: false }),
+  );
+  for (const manifest of manifests) {
+    const entries = (await reader.entries(manifest, metadata)).filter(({ status }) => status !== 'deleted');
+    await inParallel(
+      entries.flatMap(({ file }) => filesOf(from.keyOf(file['file-path']), namesFiles(file))),
+      copy,
     );
-    for (const manifest of manifests) {
-      const entries = (await reader.entries(manifest, metadata)).filter(({ status }) => status !== 'deleted');
-      await inParallel(
-        entries.flatMap(({ file }) => filesOf(from.keyOf(file['file-path']), namesFiles(file))),
-        copy,
-      );
-    }
-    return total;
-  } finally {
-    await rm(folder, { recursive: true, force: true });
   }
+  return total;
 }
 
 interface CopiedFile {

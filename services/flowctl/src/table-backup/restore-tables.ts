@@ -1,5 +1,6 @@
 import { type Catalog, currentVersion, isCatalogError, readStoreRecord, viewSchema } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
+import { rootOf } from '@signaldb/operations';
 import { type BackupIndex, type BackupTenant, readIndex } from './backup-index.ts';
 import { concernsAll, type MissingTable, type TableSelection } from './pinned-tables.ts';
 import { planRestore, type RestorePlan } from './plan-restore.ts';
@@ -35,7 +36,7 @@ interface TenantRestore extends RestorePlan {
 export async function restoreTables(options: RestoreTablesOptions): Promise<void> {
   const { store, backup, into, print } = options;
   const index = await readIndex(backup);
-  if (!index) throw new Error(`there is no complete backup of tables in ${backup.uri('x').slice(0, -2)}`);
+  if (!index) throw new Error(`there is no complete backup of tables in ${rootOf(backup)}`);
   const tenants = selected(index, options);
   if (into !== undefined && tenants.length > 1)
     throw new Error('several tenants can’t be restored into one: choose one of them with --tenant');

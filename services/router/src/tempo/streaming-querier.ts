@@ -19,13 +19,20 @@ import {
   TraceSearchMetadata,
 } from '@signaldb/proto/tempopb/tempo';
 import { nsPerMs, nsPerSecond } from '@signaldb/query-kit/time';
+import { runsOf } from '@signaldb/runtime';
 import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 import { type MetricsQuery, queryInstant, queryRange } from './metrics.ts';
 import { checkRange, checkTagRange, type SpanTimes } from './params.ts';
-import { portionsOf } from './portions.ts';
 import { type Message, searchMetrics, type TempoResult } from './responses.ts';
 import { type SearchQuery, search } from './search.ts';
 import { type TagQuery, tagNames, tagNamesByScope, typedTagValues, unscopedTagValues } from './tags.ts';
+
+/** Clients such as Grafana refuse messages of more than 4 MiB. */
+const portionBytesMax = 2 ** 21;
+
+/** Divides the items of an answer between messages. Without any item, there is one empty portion. */
+const portionsOf = <T>(items: readonly T[], bytesOf: (item: T) => number): Iterable<T[]> =>
+  items.length > 0 ? runsOf(items, bytesOf, portionBytesMax) : [[]];
 
 /** Serves Tempo's gRPC service. Callers are authenticated by their headers before their request is read. */
 export function addStreamingQuerier(

@@ -1,4 +1,6 @@
 // Imports from Loki.
+
+import { runsOf } from '@signaldb/runtime';
 import { type LogEntry, type LogPage, LogPager } from './log-pages.ts';
 import { type Server, ServerError } from './server.ts';
 import {
@@ -7,7 +9,6 @@ import {
   labelsText,
   type Missing,
   requestBytes,
-  runsOf,
   type Source,
   toNs,
   type Window,

@@ -1,4 +1,6 @@
 // Imports from Prometheus, from other servers with its query API and remote read, and from VictoriaMetrics.
+
+import { runsOf } from '@signaldb/runtime';
 import { around, findOverlaps, handovers, isRecordedAt, type Overlap, recordedNames } from './recorded-series.ts';
 import { type LabelMatcher, nameOf, type ReadSeries, readSeries, writeRequests } from './remote-read.ts';
 import {
@@ -17,7 +19,6 @@ import {
   labelsText,
   type Missing,
   type Notice,
-  runsOf,
   type Source,
   type Window,
 } from './source.ts';

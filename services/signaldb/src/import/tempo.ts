@@ -1,4 +1,6 @@
 // Imports from Tempo. It has no export, so a search lists the traces of a window, and each is then read by its id.
+
+import { runsOf } from '@signaldb/runtime';
 import { Turns } from '@signaldb/runtime/async';
 import { type Server, ServerError } from './server.ts';
 import {
@@ -6,7 +8,6 @@ import {
   type BlindSpots,
   labelsText,
   type Missing,
-  runsOf,
   type Source,
   type Unreadable,
   type Window,

@@ -1,7 +1,8 @@
 // Tempo's message `Trace` has the same encoding as OTLP's export request, so spans are passed on byte for byte.
 import { WireReader, WireWriter } from '@signaldb/otlp';
+import { runsOf } from '@signaldb/runtime';
 import { fieldsOf, readInteger, valuesOf, withField } from './protobuf.ts';
-import { requestBytes, runsOf } from './source.ts';
+import { requestBytes } from './source.ts';
 
 export interface Span {
   /** In hexadecimal digits. */

@@ -1,67 +1,12 @@
 import type { ControlPlane } from '@signaldb/cluster';
 import { type Catalog, summarizeTables, type TableSummary } from '@signaldb/iceberg';
 import { emptyClusterState, versionMetadata } from '@signaldb/protocol';
-import { type LogSummary, summariseLogs } from '../log-summary.ts';
+import { summariseLogs } from '../log-summary.ts';
 import { componentsOf } from './components.ts';
-import { type AdviceName, type AlertName, adviceOf, alertsOf, type DataFlow, type Finding } from './findings.ts';
-
-export interface ServiceSummary {
-  readonly serviceId: string;
-  readonly role: string;
-  /** `null` for a component that isn't a SignalDB service. */
-  readonly version: string | null;
-  readonly healthy: boolean;
-  /** ISO 8601. */
-  readonly lastHeartbeat: string;
-  readonly location: string;
-}
-
-export interface WaitingLog extends LogSummary {
-  /** Size of the write-ahead log if it has uncommitted rows; `null` if its acceptor doesn't report it. */
-  readonly waitingBytes: number | null;
-  readonly oldestAgeSeconds: number | null;
-}
-
-export interface RefusalCount {
-  readonly acceptorId: string;
-  readonly reason: string;
-  /** Counted since the acceptor started. */
-  readonly requests: number;
-}
-
-export interface LostRecordCount {
-  /** The acceptor that was lost with its disk. */
-  readonly acceptorId: string;
-  /** The greatest possible number of records that it had acknowledged and that neither a copy nor a writer had. */
-  readonly records: number;
-}
-
-/** The memory of a process and its SQL processes. */
-export interface ProcessMemory {
-  /** The id of its service, or `all` for the single process. */
-  readonly serviceId: string;
-  readonly budgetBytes: number;
-  readonly usedBytes: number;
-  /** `other` is what no part counts. It has no limit, and includes the parts whose `usedBytes` is `null`. */
-  readonly parts: readonly {
-    readonly part: string;
-    readonly usedBytes: number | null;
-    readonly limitBytes: number | null;
-  }[];
-}
+import { adviceOf, alertsOf, type DataFlow } from './findings.ts';
 
 /** What the control plane knows about the cluster. */
-export interface ServicesStatus extends DataFlow {
-  readonly services: readonly ServiceSummary[];
-  readonly writeAheadLogs: readonly WaitingLog[];
-  readonly refusedWrites: readonly RefusalCount[];
-  /** Of acceptors whose write-ahead logs were recovered by one that still runs. */
-  readonly lostRecords: readonly LostRecordCount[];
-  /** As of the last heartbeats. */
-  readonly memory: readonly ProcessMemory[];
-  readonly alerts: readonly Finding<AlertName>[];
-  readonly advice: readonly Finding<AdviceName>[];
-}
+export type ServicesStatus = Awaited<ReturnType<typeof servicesStatus>>;
 
 /** The output of `signaldb status`. */
 export interface ClusterStatus extends ServicesStatus {
@@ -81,19 +26,20 @@ export async function clusterStatus(plane: ControlPlane, catalog: Catalog): Prom
 }
 
 /** Collects the status from the control plane alone. */
-export async function servicesStatus(plane: ControlPlane): Promise<ServicesStatus> {
+export async function servicesStatus(plane: ControlPlane) {
   const [state, statuses, { connections }] = await Promise.all([
     plane.currentState(emptyClusterState),
     plane.listServices(),
     plane.listSchemas(),
   ]);
-  const flow = { components: componentsOf(state.services, statuses), connections };
+  const flow: DataFlow = { components: componentsOf(state.services, statuses), connections };
   const heartbeats = new Map(statuses.map((status) => [status.serviceId, status]));
   const figure = (serviceId: string, name: string) => heartbeats.get(serviceId)?.metrics[name] ?? null;
   return {
     services: state.services.map(({ serviceId, role, metadata, healthy, location }) => ({
       serviceId,
       role,
+      /** `null` for a component that isn't a SignalDB service. */
       version: metadata[versionMetadata] ?? null,
       healthy,
       lastHeartbeat: new Date(heartbeats.get(serviceId)?.lastHeartbeatMs ?? 0).toISOString(),
@@ -103,15 +49,22 @@ export async function servicesStatus(plane: ControlPlane): Promise<ServicesStatu
       .filter((log) => log.state !== 'drained')
       .map((log) => ({
         ...log,
+        /** Size of the write-ahead log if it has uncommitted rows; `null` if its acceptor doesn't report it. */
         waitingBytes: figure(log.acceptorId, 'wal_waiting_bytes'),
         oldestAgeSeconds: figure(log.acceptorId, 'wal_oldest_age_seconds'),
       })),
+    /** Counted since each acceptor started. */
     refusedWrites: statuses.flatMap(({ serviceId: acceptorId, metrics }) =>
       figuresOf(metrics, 'refused.').map(([reason, requests]) => ({ acceptorId, reason, requests })),
     ),
+    /**
+     * Of acceptors that were lost with their disks, and whose write-ahead logs were recovered by one that still runs: the
+     * greatest possible number of records that each had acknowledged and that neither a copy nor a writer had.
+     */
     lostRecords: statuses.flatMap(({ metrics }) =>
       figuresOf(metrics, 'lost_records.').map(([acceptorId, records]) => ({ acceptorId, records })),
     ),
+    /** As of the last heartbeats. */
     memory: statuses.flatMap(({ serviceId, metrics }) => memoryOf(serviceId, metrics) ?? []),
     ...flow,
     alerts: alertsOf(flow),
@@ -119,7 +72,8 @@ export async function servicesStatus(plane: ControlPlane): Promise<ServicesStatu
   };
 }
 
-function memoryOf(serviceId: string, metrics: Readonly<Record<string, number>>): ProcessMemory | undefined {
+/** The memory of a process and its SQL processes. */
+function memoryOf(serviceId: string, metrics: Readonly<Record<string, number>>) {
   const { memory_budget: budgetBytes, memory_services: services } = metrics;
   if (budgetBytes === undefined) return undefined;
   const used = new Map(figuresOf(metrics, 'memory_used.'));
@@ -128,6 +82,7 @@ function memoryOf(serviceId: string, metrics: Readonly<Record<string, number>>):
     serviceId: services === 1 ? serviceId : 'all',
     budgetBytes,
     usedBytes: [...used.values()].reduce((sum, bytes) => sum + bytes, 0),
+    /** `other` is what no part counts. It has no limit, and includes the parts whose `usedBytes` is `null`. */
     parts: [...[...limits.keys()].sort(), 'other'].map((part) => ({
       part,
       usedBytes: used.get(part) ?? null,

@@ -1,7 +1,7 @@
 // Runs the rounds that spec/step.ts describes. docs/design/pipelines.md says why they deliver exactly once.
 
 import { WakeUp } from '@signaldb/runtime';
-import { orAborted, orAfter, pause } from '@signaldb/runtime/async';
+import { disposable, orAborted, orAfter, pause } from '@signaldb/runtime/async';
 import type { Checkpoint, Position, Source, SourceType } from '../spec/step.ts';
 import { typeOf } from '../spec/wiring.ts';
 import { Graph, type GraphOptions, type Node } from './graph.ts';
@@ -66,19 +66,9 @@ export async function runPipeline<Host>(options: RunOptions<Host>): Promise<void
 export async function checkPipeline<Host>(
   options: Omit<GraphOptions<Host>, 'monitors' | 'pipelineId' | 'epoch' | 'stepBytesMax'>,
 ): Promise<void> {
-  const graph = new Graph({
-    ...options,
-    monitors: new Map(),
-    pipelineId: '',
-    epoch: 0,
-    stepBytesMax: () => 0,
-    isCheck: true,
-  });
-  try {
-    await graph.open();
-  } finally {
-    await graph.close();
-  }
+  const check = { monitors: new Map(), pipelineId: '', epoch: 0, stepBytesMax: () => 0, isCheck: true };
+  await using graph = disposable(new Graph({ ...options, ...check }));
+  await graph.open();
 }
 
 const keyOf = ({ step }: Node): string => `${step.id}/${step.type}`;
