@@ -87,7 +87,7 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
     ]);
     return { series, isCut, steps, inspected: listed.filter(({ times }) => overlaps(times, startsOfSteps(steps))) };
   } finally {
-    await Promise.all(tenants.map((tenant) => tenant.release()));
+    await Promise.all(tenants.map((tenant) => tenant[Symbol.asyncDispose]()));
   }
 }
 

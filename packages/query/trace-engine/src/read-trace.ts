@@ -1,6 +1,7 @@
 import {
   bytesInBatch,
   type Column,
+  columnOf,
   gatherColumn,
   type RowGroup,
   type RowRange,
@@ -203,10 +204,6 @@ function emptyColumn({ columns, rows }: Part, path: string, model: Column): Colu
   const all = [...lists];
   while (all.length < model.lists.length) all.push(new Uint32Array((all.at(-1)?.at(-1) ?? rows) + 1));
   const length = all.at(-1)?.at(-1) ?? rows;
-  return { ...shapeOf(model), length, lists: all, isIdentity: false, codes: new Uint32Array(length) };
+  const { values, listDepths } = model;
+  return { ...columnOf(values, new Uint32Array(length)), lists: all, ...(listDepths && { listDepths }) };
 }
-
-const shapeOf = ({ values, listDepths }: Column): Pick<Column, 'values' | 'listDepths'> => ({
-  values,
-  ...(listDepths && { listDepths }),
-});

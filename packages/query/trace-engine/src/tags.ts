@@ -13,6 +13,7 @@ import { groupsOfFiles, type SpanFile } from './run/span-file.ts';
 import { readSpans, type SpanGroup } from './run/span-group.ts';
 import { partNames } from './run/summary-format.ts';
 import type { ListedSpans } from './run/tenant-spans.ts';
+import { TenantSpans } from './run/tenant-spans.ts';
 import { groupsRunningIn, keepRunningIn } from './run/times.ts';
 import { findBlocks, visitBlocks } from './summary/find-blocks.ts';
 import { needsOf, setsFor, spansOfGroups, timesOf } from './summary/read-summary.ts';
@@ -104,27 +105,23 @@ const codesIn = (column: Column, mask: Mask): Uint32Array =>
 
 /** The spans that meet the condition and are running within the range of times, group by group. */
 async function* matchingSpans(
-  { condition, groups, times, traceLimit, signal, places: known }: TaggedSpans,
+  { condition, groups, times, traceLimit, signal, places }: TaggedSpans,
   { paths, wantsWholeTraces }: Pick<PipelineRunOptions, 'paths' | 'wantsWholeTraces'>,
 ): AsyncGenerator<Found> {
   const at = { line: 1, column: 1 };
   const conditionPaths = ['trace_id', 'start_time', ...pathsOfExpression(condition)];
-  const placesOfAll = known.onDemand(groups);
+  await using tenant = new TenantSpans({ groups, places });
   const run = new PipelineRun({
     pipeline: { spansets: { node: 'filter', ...(condition && { filter: condition }), at }, stages: [] },
     wantsWholeTraces,
     paths: (group) => [...conditionPaths, ...(isWithin(group.times, times) ? [] : ['duration_ns']), ...paths(group)],
-    places: placesOfAll,
+    places: tenant.places,
     limit: traceLimit,
     signal,
   });
-  try {
-    for await (const { spans, mask: selected } of run.findIn(groupsRunningIn(groups, times))) {
-      const mask = keepRunningIn(spans, times, selected);
-      if (!isEmpty(mask)) yield { spans, mask };
-    }
-  } finally {
-    await placesOfAll.release();
+  for await (const { spans, mask: selected } of run.findIn(groupsRunningIn(groups, times))) {
+    const mask = keepRunningIn(spans, times, selected);
+    if (!isEmpty(mask)) yield { spans, mask };
   }
 }
 

@@ -6,7 +6,7 @@ export { intrinsicTypes, kindCodes, statusCodes, unscopedIntrinsics } from './in
 export { oppositeRelations } from './operators.ts';
 export { readQuoted } from './parse/lexer.ts';
 export { parse } from './parse/parse.ts';
-export { fieldsOf, fieldsOfPipeline, isField, isOfSpanAlone, planOf } from './plan.ts';
+export { fieldsOf, fieldsOfPipeline, isField, isOfSpanAlone, joined, planOf } from './plan.ts';
 export { parseUnfinished } from './tolerant.ts';
 export { aggregate, bucketBound, bucketNumberOf, compensated, numbersOf, roundingErrorOf } from './values/aggregate.ts';
 export { compileExpression, type ReadField } from './values/evaluate.ts';

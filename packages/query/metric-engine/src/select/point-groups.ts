@@ -10,6 +10,7 @@ import { bytesOfSummary, type GroupIndex, type GroupSummary } from '../series-in
 import type { SeriesIndexFile, StoredIndex } from '../series-index/index-file.ts';
 import { metricNamesOf } from '../series-index/metric-names.ts';
 import type { HeadRequest } from './head-request.ts';
+import type { LabelRules } from './stream-labels.ts';
 
 /** Rows of a table of metrics. */
 export interface PointGroup {
@@ -62,7 +63,7 @@ export interface MetricStore {
    */
   readonly plainSeries?: (
     selection: Selection,
-    rules: Pick<HeadRequest, 'resourceLabels' | 'hasScopeLabel' | 'replicaLabels'>,
+    rules: LabelRules,
   ) => Promise<AsyncIterable<StoredSeries[]> | undefined>;
   /** The resource attributes that are labels of OTLP's series, by the names of the labels. Default: all. */
   readonly resourceLabels?: ReadonlySet<string> | undefined;

@@ -40,8 +40,8 @@ export class TenantSpans {
     return this.#inUse;
   };
 
-  /** Call it at the end of the query. */
-  async release(): Promise<void> {
+  /** Dispose of it at the end of the query. */
+  async [Symbol.asyncDispose](): Promise<void> {
     (await this.#inUse?.catch(() => undefined))?.release();
   }
 }

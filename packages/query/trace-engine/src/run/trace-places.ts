@@ -158,13 +158,6 @@ export class TracePlaces {
     return wasPending;
   }
 
-  /** Returns a function that calls `use` when it is first needed. Call its `release` at the end of the query. */
-  onDemand(groups: readonly SpanGroup[]): (() => Promise<PlacesInUse>) & { release(): Promise<void> } {
-    let inUse: Promise<PlacesInUse> | undefined;
-    const release = async () => (await inUse?.catch(() => undefined))?.release();
-    return Object.assign(() => (inUse ??= this.use(groups)), { release });
-  }
-
   /** Forgets everything that no query uses at the moment. */
   clear(): void {
     this.#last = new Set();

@@ -4,6 +4,7 @@ import type { SearchQuery } from '@signaldb/traceql';
 import { pathsOfSearch } from '../run/paths.ts';
 import { type Found, type Next, PipelineRun, type SpansOfTenant, type Visits } from '../run/pipeline-run.ts';
 import type { SpanGroup } from '../run/span-group.ts';
+import { TenantSpans } from '../run/tenant-spans.ts';
 import { keepStartsIn } from '../run/times.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
 import type { PlacesInUse } from '../run/trace-places.ts';
@@ -50,49 +51,46 @@ export interface SearchResult {
 /** Finds traces. The result doesn't depend on how the spans are divided into groups. */
 export async function searchTraces(options: SearchOptions): Promise<SearchResult> {
   const { query, groups, places, traceLimit, signal, inStage = (_stage, work) => work() } = options;
-  const placesOfAll = places.onDemand(groups);
-  try {
-    const paths = pathsOfSearch(query);
-    const run = new PipelineRun({
-      ...query,
-      paths: () => paths,
-      wantsWholeTraces: query.order.by === 'duration',
-      places: placesOfAll,
-      limit: traceLimit,
-      signal,
-    });
-    const ranking = new Ranking(options);
-    const inspected = new Set<SpanGroup>();
-    await inStage('find', async () => {
-      const begin = (group: SpanGroup): Next => {
-        if (ranking.isComplete(group)) return 'stop';
-        inspected.add(group);
-        return 'read';
-      };
-      const visits: Visits = {
-        begin,
-        isNeeded: (group) => !ranking.isComplete(group),
-        ruleOut: (later, condition) => ruleOut(ofLargeFiles(later), condition, signal),
-      };
-      for await (const found of run.findIn(ranking.order(groups), visits)) {
-        const countsOwn = query.wantsTotal && found.group !== undefined;
-        ranking.add(found, countsOwn ? await (await placesOfAll()).sharedIn(found.group) : undefined);
-      }
-      if (ranking.isFull || options.part?.min !== undefined) return;
-      const border = await borderGroups(groups, options.times, placesOfAll, signal);
-      for (const group of border) inspected.add(group);
-      for await (const found of wholeTracesRun(options, placesOfAll).findIn(border)) ranking.addOutside(found);
-    });
-    const traces = await inStage('describe', () => describeTraces({ ...options, ids: ranking.top.ids, placesOfAll }));
-    return {
-      traces,
-      ranks: ranking.top.ranks,
-      inspected: [...inspected],
-      ...(query.wantsTotal && { total: ranking.total }),
+  await using tenant = new TenantSpans({ groups, places });
+  const placesOfAll = tenant.places;
+  const paths = pathsOfSearch(query);
+  const run = new PipelineRun({
+    ...query,
+    paths: () => paths,
+    wantsWholeTraces: query.order.by === 'duration',
+    places: placesOfAll,
+    limit: traceLimit,
+    signal,
+  });
+  const ranking = new Ranking(options);
+  const inspected = new Set<SpanGroup>();
+  await inStage('find', async () => {
+    const begin = (group: SpanGroup): Next => {
+      if (ranking.isComplete(group)) return 'stop';
+      inspected.add(group);
+      return 'read';
     };
-  } finally {
-    await placesOfAll.release();
-  }
+    const visits: Visits = {
+      begin,
+      isNeeded: (group) => !ranking.isComplete(group),
+      ruleOut: (later, condition) => ruleOut(ofLargeFiles(later), condition, signal),
+    };
+    for await (const found of run.findIn(ranking.order(groups), visits)) {
+      const countsOwn = query.wantsTotal && found.group !== undefined;
+      ranking.add(found, countsOwn ? await (await placesOfAll()).sharedIn(found.group) : undefined);
+    }
+    if (ranking.isFull || options.part?.min !== undefined) return;
+    const border = await borderGroups(groups, options.times, placesOfAll, signal);
+    for (const group of border) inspected.add(group);
+    for await (const found of wholeTracesRun(options, placesOfAll).findIn(border)) ranking.addOutside(found);
+  });
+  const traces = await inStage('describe', () => describeTraces({ ...options, ids: ranking.top.ids, placesOfAll }));
+  return {
+    traces,
+    ranks: ranking.top.ranks,
+    inspected: [...inspected],
+    ...(query.wantsTotal && { total: ranking.total }),
+  };
 }
 
 /** Selects spans together with the rest of their traces, whose first start and last end are then known. */

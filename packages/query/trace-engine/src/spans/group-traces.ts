@@ -1,4 +1,5 @@
 import type { Column } from '@signaldb/columns';
+import { columnOf } from '@signaldb/columns';
 import { HashIndex } from '@signaldb/hash';
 import { isSameText, type RowLists, rowsByKey, type TextValues, textOf } from '@signaldb/query-kit';
 import { traceFingerprint } from '@signaldb/side-files/trace-index';
@@ -67,14 +68,15 @@ export function tracesOfIds(ids: readonly string[]): GroupTraces {
     starts[i + 1] = at;
     ends[i + 1] = at += id.length;
   });
-  const column: Column = {
-    length: ids.length,
-    lists: [],
-    values: { kind: 'text', count: ids.length, bytes: Buffer.alloc(length, ids.join('')), starts, ends },
-    isIdentity: true,
-    codes: Uint32Array.from(ids, (_, i) => i + 1),
+  const values: TextValues = {
+    kind: 'text',
+    count: ids.length,
+    bytes: Buffer.alloc(length, ids.join('')),
+    starts,
+    ends,
   };
-  return groupTraces(column, ids.length);
+  const codes = Uint32Array.from(ids, (_, i) => i + 1);
+  return groupTraces(columnOf(values, codes), ids.length);
 }
 
 /** The size of a group's traces in a cache, in bytes. */

@@ -41,8 +41,8 @@ export function linkSpans(
   const parentNodeOf = new Int32Array(rows).fill(none);
   if (parentIds !== undefined) {
     const numbers = nodes.numbersOf(traces, parentIds);
-    const isNamed = hasValue(parentIds);
-    for (let row = 0; row < rows; row++) if (isNamed(row)) parentNodeOf[row] = numbers[row]!;
+    const codes = parentIds.isIdentity ? undefined : parentIds.codes;
+    for (let row = 0; row < rows; row++) if (codes?.[row] !== 0) parentNodeOf[row] = numbers[row]!;
   }
   const count = hasRepeatedIds ? separateServers({ nodes: nodes.count, nodeOf, parentNodeOf }, kindOf) : nodes.count;
   // Rows without a parent are assigned to an additional last node.
@@ -110,13 +110,6 @@ export function parentsOf({ nodeOf, parentNodeOf, spansOf }: SpanLinks, row: num
   const parent = parentNodeOf[row]!;
   if (parent === none || parent === nodeOf[row]) return new Uint32Array(0);
   return spansOf.rows.subarray(spansOf.starts[parent], spansOf.starts[parent + 1]);
-}
-
-/** Returns a function that tells whether a row has a value. */
-function hasValue(column: Column): (row: number) => boolean {
-  if (column.isIdentity) return () => true;
-  const { codes } = column;
-  return (row) => codes[row] !== 0;
 }
 
 /** Numbers the ids within each trace. */

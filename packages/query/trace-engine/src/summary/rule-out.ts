@@ -1,6 +1,6 @@
 // Lets a search skip row groups: if no group of a block meets a condition, none of its spans does.
 import { isEmpty, TimeSlice } from '@signaldb/query-kit';
-import type { FieldExpression } from '@signaldb/traceql';
+import { type FieldExpression, joined } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import { partNames, type SpanSummary } from '../run/summary-format.ts';
@@ -39,28 +39,14 @@ export async function ruleOut(
       const operands = conjuncts
         .filter(({ needs }) => setsFor(summary, block, needs).includes(set))
         .map(({ conjunct }) => conjunct);
-      if (
-        isEmpty(
-          selectSpans(
-            spansOfGroups(block, set, part),
-            operands.length === 0 ? undefined : { node: 'logical', operator: '&&', operands, at: condition.at },
-          ),
-        )
-      )
-        empty.push(block);
+      if (isEmpty(selectSpans(spansOfGroups(block, set, part), joined('&&', operands)))) empty.push(block);
     }
     return own.filter((group) => isIn(empty, group));
   };
-  const found = await Promise.all(groups.map(async (group) => ({ group, summary: await group.summary?.() })));
-  const files = [...Map.groupBy(found, ({ summary }) => summary?.blocks).values()].filter(([first]) => first!.summary);
-  return (
-    await Promise.all(
-      files.map((own) =>
-        inFile(
-          own[0]!.summary!,
-          own.map(({ group }) => group),
-        ),
-      ),
-    )
-  ).flat();
+  const summaries = new Map(await Promise.all(groups.map(async (group) => [group, await group.summary?.()] as const)));
+  const found = [...Map.groupBy(groups, (group) => summaries.get(group)?.blocks).values()].map((own) => {
+    const summary = summaries.get(own[0]!);
+    return summary ? inFile(summary, own) : [];
+  });
+  return (await Promise.all(found)).flat();
 }
