@@ -44,11 +44,13 @@ import { type WarmUpOptions, warmUp } from './warm-up.ts';
 export interface EngineDeps {
   readonly config: QuerierSettings;
   readonly memory: MemoryBudget;
+  /** The querier's own folder, for copies of files and for intermediate results of queries. */
   readonly dataDir: string;
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly catalog: Catalog;
   readonly store: ObjectStore;
+  /** Only in the single process. */
   readonly localHead?: LocalHead | undefined;
 }
 

@@ -1,8 +1,6 @@
 import type { Access } from '@signaldb/access';
 import { prepareService, type ServiceDeps, serveFlight, signalEvents } from '@signaldb/cluster';
-import type { Catalog } from '@signaldb/iceberg';
 import { createStoredCatalog } from '@signaldb/iceberg-catalog';
-import type { ObjectStore } from '@signaldb/object-store';
 import { createShutdown, MemoryBudget, toStartupError } from '@signaldb/runtime';
 import { Peers } from './barrier/peers.ts';
 import type { QuerierSettings } from './config.ts';
@@ -11,14 +9,7 @@ import { measuredService } from './serve/measured-service.ts';
 import { sealedActions, sealedService } from './serve/sealed-service.ts';
 import { createReachableCatalog } from './tables/reachable-catalog.ts';
 
-export interface QuerierDeps extends ServiceDeps {
-  readonly config: QuerierSettings;
-  /** The querier's own folder, for copies of files and for intermediate results of queries. */
-  readonly dataDir: string;
-  readonly catalog: Catalog;
-  readonly store: ObjectStore;
-  /** Only in the single process. */
-  readonly localHead?: EngineDeps['localHead'];
+export interface QuerierDeps extends ServiceDeps, Omit<EngineDeps, keyof ServiceDeps> {
   /** Has the cluster key with which tickets are verified. */
   readonly access: Access;
 }

@@ -5,25 +5,18 @@ import { addressOf, cell, cString, pointerList } from './ffi/memory.ts';
 /**
  * A value for a `?`, `$1` or `$name` of a statement. A whole number becomes BIGINT, any other number DOUBLE. A bigint
  * becomes BIGINT, UBIGINT or HUGEINT, whichever is the first that can hold it. Where the statement needs an INTEGER, both
- * become one. A Date becomes TIMESTAMP WITH TIME ZONE, and an array becomes a list, for `= ANY(?)`.
+ * become one. An array becomes a list, for `= ANY(?)`.
  */
-export type Parameter =
-  | null
-  | boolean
-  | number
-  | bigint
-  | string
-  | Uint8Array
-  | Date
-  | TypedParameter
-  | readonly Parameter[];
+export type Parameter = null | boolean | number | bigint | string | Uint8Array | TypedParameter | readonly Parameter[];
+
+const timeTypes = ['date', 'time', 'timestamp', 'timestamp_tz', 'timestamp_ns'] as const;
 
 /**
  * A time in the unit of its Arrow type: days since 1970 for `date`, µs since midnight for `time`, µs or ns since 1970
  * for timestamps.
  */
 export interface TimeParameter {
-  readonly type: 'date' | 'time' | 'timestamp' | 'timestamp_tz' | 'timestamp_ns';
+  readonly type: (typeof timeTypes)[number];
   readonly value: bigint;
 }
 
@@ -106,11 +99,6 @@ function createValue(parameter: Parameter, name: string): Pointer {
   }
   if (parameter instanceof Uint8Array) return lib.create_blob(parameter, parameter.length);
   if (Array.isArray(parameter)) return createList(parameter as readonly Parameter[], name);
-  if (parameter instanceof Date) {
-    const time = parameter.getTime();
-    if (Number.isNaN(time)) throw new DuckDbError('Parameter', `parameter ${name} is an invalid date`);
-    return lib.create_timestamp_tz(BigInt(time) * 1000n);
-  }
   return createTyped(parameter as TypedParameter, name);
 }
 
@@ -214,22 +202,11 @@ function createTime(parameter: TimeParameter, name: string): Pointer {
   if (typeof value !== 'bigint' || value < int64Min || value > int64Max) {
     throw new DuckDbError('Parameter', `parameter ${name} has a type that can't be bound`);
   }
-  switch (type) {
-    case 'date':
-      if (BigInt.asIntN(32, value) !== value)
-        throw new DuckDbError('Parameter', `parameter ${name} is not a valid date`);
-      return lib.create_date(Number(value));
-    case 'time':
-      return lib.create_time(value);
-    case 'timestamp':
-      return lib.create_timestamp(value);
-    case 'timestamp_tz':
-      return lib.create_timestamp_tz(value);
-    case 'timestamp_ns':
-      return lib.create_timestamp_ns(value);
-    default:
-      throw new DuckDbError('Parameter', `parameter ${name} has the unknown type ${String(type)}`);
-  }
+  if (!timeTypes.includes(type))
+    throw new DuckDbError('Parameter', `parameter ${name} has the unknown type ${String(type)}`);
+  if (type !== 'date') return lib[`create_${type}`](value);
+  if (BigInt.asIntN(32, value) !== value) throw new DuckDbError('Parameter', `parameter ${name} is not a valid date`);
+  return lib.create_date(Number(value));
 }
 
 /** DuckDB's ids (`duckdb_type`) of the types that a list may contain. */

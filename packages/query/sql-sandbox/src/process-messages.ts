@@ -1,10 +1,4 @@
-import {
-  type DatabaseSettings,
-  DuckDbError,
-  type Parameter,
-  type SqlPosition,
-  type StatementType,
-} from '@signaldb/duckdb';
+import { type DatabaseSettings, DuckDbError, type Parameter, type StatementType } from '@signaldb/duckdb';
 
 /** A statement that runs once for each row of parameters. */
 export interface StatementRun {
@@ -52,16 +46,11 @@ export type ToProcess =
   | { readonly type: 'cancel'; readonly id: number; readonly graceMs: number };
 
 /** The parts of a DuckDB error. */
-export interface ErrorParts {
-  readonly kind: string;
-  readonly message: string;
-  readonly position?: SqlPosition;
-  readonly details: Readonly<Record<string, string>>;
-}
+export type ErrorParts = Pick<DuckDbError, 'kind' | 'message' | 'position' | 'details'>;
 
 /** Schemas are serialized as in Flight. */
 export interface DescriptionParts {
-  readonly statementType: string;
+  readonly statementType: StatementType;
   readonly schema: Uint8Array;
   readonly parameters: Uint8Array;
 }

@@ -82,8 +82,8 @@ describe('a query whose client reads nothing', () => {
       reasons.push(`${name}: ${reason.message}`);
       leave();
     };
-    queries.unread.add('b', end('b'));
-    queries.unread.add('a', end('a'));
+    queries.unread('b', end('b'));
+    queries.unread('a', end('a'));
     await settled();
     expect(reasons).toEqual([]);
     await queries.enter('a');
@@ -95,7 +95,7 @@ describe('a query whose client reads nothing', () => {
     for (const unreadMsMax of [0, 60_000]) {
       const queries = line({ runningMax: 1, unreadMsMax, waitMs: 10 });
       await queries.enter('a');
-      const readsAgain = queries.unread.add('a', () => ended.push('a'));
+      const readsAgain = queries.unread('a', () => ended.push('a'));
       if (unreadMsMax === 0) readsAgain();
       await expect(queries.enter('a')).rejects.toMatchObject({ code: Status.RESOURCE_EXHAUSTED });
     }

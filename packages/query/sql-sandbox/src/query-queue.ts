@@ -1,7 +1,6 @@
 import { addAbortListener } from 'node:events';
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
 import { busyHeader } from '@signaldb/protocol';
-import { UnreadQueries } from './unread-queries.ts';
 
 export interface QueryQueueOptions {
   /** The number of running queries of all tenants. */
@@ -11,6 +10,12 @@ export interface QueryQueueOptions {
   readonly waitMs: number;
   /** How long a client may read nothing before its query can be ended in favour of a waiting one. Default: for ever. */
   readonly unreadMsMax?: number;
+}
+
+interface Unread {
+  readonly tenant: string;
+  readonly sinceMs: number;
+  readonly end: (reason: GrpcError) => void;
 }
 
 interface Waiting {
@@ -30,12 +35,11 @@ export class QueryQueue {
   readonly #options: QueryQueueOptions;
   readonly #running = new Map<string, number>();
   readonly #waiting = new Set<Waiting>();
-  /** The running queries whose clients don't read. */
-  readonly unread: UnreadQueries;
+  /** The running queries whose clients don't read, the longest first. */
+  readonly #unread = new Set<Unread>();
 
   constructor(options: QueryQueueOptions) {
     this.#options = options;
-    this.unread = new UnreadQueries(options.unreadMsMax ?? Number.POSITIVE_INFINITY);
   }
 
   /** The number of running queries. */
@@ -98,8 +102,25 @@ export class QueryQueue {
     await promise;
   }
 
+  /**
+   * Reports that a query's client isn't reading. The query keeps its place until another one needs it.
+   * @param end ends the query with an error and releases its place
+   * @returns a function to call when the client reads again
+   */
+  unread(tenant: string, end: Unread['end']): () => void {
+    const entry = { tenant, sinceMs: performance.now(), end };
+    this.#unread.add(entry);
+    return () => this.#unread.delete(entry);
+  }
+
+  /** Ends the query that has been unread for the longest time, among those whose place the tenant could take. */
   #makeRoom(tenant: string): void {
-    this.unread.endOne(this.#hasItsShare(tenant) ? tenant : undefined);
+    const { unreadMsMax = Number.POSITIVE_INFINITY } = this.#options;
+    const entry = [...this.#unread].find((unread) => unread.tenant === tenant || !this.#hasItsShare(tenant));
+    if (entry === undefined || performance.now() - entry.sinceMs < unreadMsMax) return;
+    this.#unread.delete(entry);
+    const message = `the query was ended because others were waiting and the client had read no rows for ${unreadMsMax / 1000} s (setting querier.sqlUnreadMsMax); read rows as they arrive, or select fewer`;
+    entry.end(new GrpcError(Status.RESOURCE_EXHAUSTED, message));
   }
 
   /** Admits the queries that have waited longest, as far as there are places for their tenants. */

@@ -1,5 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import type { DatabaseSettings, Parameter, SyntaxTree } from '@signaldb/duckdb';
+import type { DatabaseSettings, Parameter, StatementDescription, SyntaxTree } from '@signaldb/duckdb';
 import { decodeSchemaBytes, FlightDataDecoder, IpcError } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { orAborted } from '@signaldb/runtime/async';
@@ -18,13 +18,6 @@ export interface SandboxResult {
   readonly inspected: readonly unknown[];
   /** The batches, which can be read once. Leaving early stops the query. */
   readonly batches: AsyncIterable<RecordBatch>;
-}
-
-/** The description of a statement that wasn't run. */
-export interface SandboxDescription {
-  readonly statementType: string;
-  readonly schema: Schema;
-  readonly parameters: Schema;
 }
 
 export interface SandboxOptions {
@@ -144,7 +137,7 @@ export class Sandbox {
   }
 
   /** Creates views, and describes statements that may use them. @throws DuckDbError */
-  async describe(views: readonly string[], statements: readonly string[]): Promise<SandboxDescription[]> {
+  async describe(views: readonly string[], statements: readonly string[]): Promise<StatementDescription[]> {
     const message = await this.#call((id) => ({ type: 'describe', id, views, statements }));
     if (message.type !== 'described') throw unexpected(message);
     return message.descriptions.map(({ statementType, schema, parameters }) => ({

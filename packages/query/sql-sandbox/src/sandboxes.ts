@@ -93,12 +93,9 @@ export class Sandboxes {
     return this.#lent(tenant, await this.#queries.enter(tenant, signal));
   }
 
-  /**
-   * Reports that a query's client doesn't read, so that the query can be ended in favour of others: see
-   * `UnreadQueries`.
-   */
+  /** See {@link QueryQueue.unread}. */
   unread(tenant: string, end: (reason: GrpcError) => void): () => void {
-    return this.#queries.unread.add(tenant, end);
+    return this.#queries.unread(tenant, end);
   }
 
   /** Returns the tenant's sandbox for a call that reads no rows. Such calls don't wait for queries. */

@@ -14,9 +14,7 @@ it('makes writable copies of read-only files', async () => {
   const get = (): never => {
     throw new Error('the file is on this machine');
   };
-  expect(
-    await fetchFile({ store, clients: { get } }, { kind: 'object', uri: store.uri('original') }, copy, false),
-  ).toBe(4);
+  expect(await fetchFile({ store, clients: { get } }, { kind: 'object', uri: store.uri('original') }, copy)).toBe(4);
   expect(statSync(copy).mode & 0o777).toBe(0o644);
   await store.close();
   rmSync(dir, { recursive: true });

@@ -1,5 +1,5 @@
 import { constants, createWriteStream, readFileSync } from 'node:fs';
-import { chmod, copyFile, link, stat } from 'node:fs/promises';
+import { chmod, copyFile, stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { fileURLToPath } from 'node:url';
@@ -21,21 +21,11 @@ export interface FileOrigins {
   readonly clients: Pick<FlightClients, 'get'>;
 }
 
-/**
- * Puts a file at a local path, where it appears only when it is complete. Returns its size in bytes. With `mayLink`, a
- * file on the same machine is linked instead of copied. It then stays when its owner deletes it, but whoever can write
- * to the link can change the original.
- */
-export async function fetchFile(
-  origins: FileOrigins,
-  source: StoredSource,
-  to: string,
-  mayLink: boolean,
-): Promise<number> {
+/** Puts a copy of a file at a local path, where it appears only when it is complete. Returns its size in bytes. */
+export async function fetchFile(origins: FileOrigins, source: StoredSource, to: string): Promise<number> {
   if (source.kind === 'object' && source.vector) return fetchPositions(origins.store, source.uri, source.vector, to);
   const local = localPathOf(source);
-  if (local !== undefined && ((mayLink && (await linked(local, to))) || (await copied(local, to))))
-    return (await stat(to)).size;
+  if (local !== undefined && (await copied(local, to))) return (await stat(to)).size;
   if (source.kind === 'object') {
     await origins.store.download(origins.store.keyOf(source.uri), to);
   } else {
@@ -81,16 +71,6 @@ export function localPathOf(source: StoredSource): string | undefined {
 
 function encodedFileUrl(uri: string): string {
   return `file://${uri.slice('file://'.length).split('/').map(encodeURIComponent).join('/')}`;
-}
-
-/** Links a file. Returns false if it is on another file system, or if this one doesn't support links. */
-async function linked(from: string, to: string): Promise<boolean> {
-  try {
-    await link(from, to);
-    return true;
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EEXIST';
-  }
 }
 
 /**

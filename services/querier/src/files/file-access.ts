@@ -7,7 +7,7 @@ import type { SideFileKind } from '@signaldb/side-files';
 import pMap from 'p-map';
 import { type Caches, forgetFiles } from './caches.ts';
 import { type FileInfo, readFileInfo } from './file-info.ts';
-import type { FileReader, LocalFiles, PinnedFile } from './local-files.ts';
+import type { LocalFiles, PinnedFile } from './local-files.ts';
 import type { KeptRows, TakenColumn } from './row-marks.ts';
 import { SideFiles, type SideFilesOptions } from './side-files.ts';
 import { fileId, type StoredSource, storedSource, type TableFile } from './table-file.ts';
@@ -23,6 +23,9 @@ export interface LocalFile {
   /** Other rows may be left out. Rows are numbered from the start of the file. */
   readonly wanted?: readonly RowRange[] | undefined;
 }
+
+/** Who reads a file: our own queries, or users' SQL. */
+export type FileReader = 'engine' | 'sandbox';
 
 export interface FileAccessOptions extends SideFilesOptions {
   readonly localFiles: LocalFiles;
@@ -134,13 +137,13 @@ export class OpenFiles {
 
   /** The file stays pinned until `close`, also if the query was aborted while it was fetched. */
   async #pin(file: TableFile): Promise<PinnedFile> {
-    const { tenant, reader, signal } = this.#user;
+    const { tenant, signal } = this.#user;
     signal?.throwIfAborted();
     this.#assertOpen();
     const id = fileId(file.source);
     let pin = this.#pins.get(id);
     if (pin === undefined) {
-      pin = this.#localFiles.pin(tenant, storedSource(file), file.bytes, { reader, hasMarks: file.hasKeys });
+      pin = this.#localFiles.pin(tenant, storedSource(file), file.bytes, file.hasKeys);
       this.#pins.set(id, pin);
     }
     return orAborted(pin, signal);

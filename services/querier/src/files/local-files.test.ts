@@ -110,12 +110,12 @@ describe('LocalFiles', () => {
     expect(open(50).count).toBe(0);
   });
 
-  it('links what lies on the same machine for our own queries, so that it outlives its owner’s deletion', async () => {
+  it('copies what lies on the same machine, so that it outlives its owner’s deletion', async () => {
     const path = join(dir, '1.parquet');
     writeFileSync(path, 'hot rows');
     const source: StoredSource = { kind: 'hot', name: '1.parquet', path, location: 'grpc://elsewhere' };
-    const pinned = await open().pin('t', source, 8, { reader: 'engine' });
-    expect(statSync(path).nlink).toBe(2);
+    const pinned = await open().pin('t', source, 8);
+    expect(statSync(path).nlink).toBe(1);
     rmSync(path);
     expect(readFileSync(pinned.path, 'utf8')).toBe('hot rows');
   });
@@ -130,10 +130,7 @@ describe('LocalFiles', () => {
       { kind: 'object', uri: local.uri('t/a.parquet') },
       { kind: 'hot', name: '1.parquet', path: hot, location: 'grpc://elsewhere' },
     ];
-    for (const source of sources) {
-      await files.pin('t', source, 6, { reader: 'engine' });
-      await files.pin('t', source, 6, { reader: 'sandbox' });
-    }
+    for (const source of sources) await files.pin('t', source, 6);
     const inFolder = readdirSync(files.folderOf('t')).map((name) => join(files.folderOf('t'), name));
     expect(inFolder).toHaveLength(2);
     await copiesAreOnDisk(files.folderOf('t'));

@@ -4,7 +4,8 @@ import { chmod, mkdir, open, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { ObjectStoreError } from '@signaldb/object-store';
-import { type FileOrigins, fetchFile, localPathOf } from './fetch-file.ts';
+import { retry } from '@signaldb/runtime/async';
+import { type FileOrigins, fetchFile } from './fetch-file.ts';
 import { addMarkColumns, RowMarks } from './row-marks.ts';
 import { fileId, type StoredSource } from './table-file.ts';
 
@@ -34,33 +35,11 @@ interface Entry {
 }
 
 /**
- * Who reads a file: our own queries, or users' SQL. If users' SQL got around all checks, its process could write to the
- * tenant's folder.
- */
-export type FileReader = 'engine' | 'sandbox';
-
-export interface PinOptions {
-  /** Default: `sandbox`. */
-  readonly reader?: FileReader;
-  /** Whether a copy gets columns for `RowMarks`. Copies from before may lack them. */
-  readonly hasMarks?: boolean | undefined;
-}
-
-interface FetchOptions {
-  readonly mayLink: boolean;
-  readonly hasMarks: boolean;
-}
-
-/** This folder is among the folders of tenants. No tenant can have this name. */
-const linksFolder = '@links';
-
-/**
  * Local copies of immutable files, in one folder for each tenant. The least recently used ones are deleted first, but
  * not while a query uses them. Copies from the object store are still used after a restart, copies of hot files aren't.
  * A power failure can empty a copy that wasn't on disk yet. So a copy becomes read-only once it is on disk, and the
- * next process uses only such copies. If a stored file is on the same machine, it is linked instead of copied. The
- * links are in folders that only our own queries read. The folders of tenants contain only copies, so whatever is
- * written there can't change a stored file.
+ * next process uses only such copies. A stored file on the same machine is copied too: if users' SQL got around all
+ * checks, it could write to the tenant's folder, and change the original through a link.
  */
 export class LocalFiles {
   readonly #dir: string;
@@ -80,7 +59,6 @@ export class LocalFiles {
     this.#origins = origins;
     this.#bytesMax = bytesMax;
     mkdirSync(dir, { recursive: true });
-    rmSync(join(dir, linksFolder), { recursive: true, force: true });
     this.#recover();
   }
 
@@ -101,21 +79,15 @@ export class LocalFiles {
   /**
    * Makes a file available locally and keeps it until it is released. Queries share a download, so it continues if one
    * of them is cancelled.
+   * @param hasMarks whether a copy gets columns for `RowMarks`. Copies from before may lack them
    * @throws ObjectStoreError or the writer's GrpcError if the file isn't available; RESOURCE_EXHAUSTED if files in use
    * leave no room
    */
-  async pin(
-    tenant: string,
-    source: StoredSource,
-    bytes: number,
-    { reader = 'sandbox', hasMarks = false }: PinOptions = {},
-  ): Promise<PinnedFile> {
-    const mayLink = reader === 'engine' && localPathOf(source) !== undefined;
-    const folder = mayLink ? join(this.#dir, linksFolder, tenant) : this.folderOf(tenant);
-    const path = join(folder, localName(source));
+  async pin(tenant: string, source: StoredSource, bytes: number, hasMarks = false): Promise<PinnedFile> {
+    const path = join(this.folderOf(tenant), localName(source));
     let entry = this.#entries.get(path);
     if (entry === undefined) {
-      entry = this.#fetch(path, source, bytes, { mayLink, hasMarks: hasMarks && reader === 'sandbox' });
+      entry = this.#fetch(path, source, bytes, hasMarks);
     } else {
       this.hits++;
       this.#entries.delete(path);
@@ -157,15 +129,15 @@ export class LocalFiles {
     };
   }
 
-  #fetch(path: string, source: StoredSource, bytes: number, { mayLink, hasMarks }: FetchOptions): Entry {
+  #fetch(path: string, source: StoredSource, bytes: number, hasMarks: boolean): Entry {
     this.fetches++;
     this.#makeRoom(bytes);
     const ready = Promise.all([this.#deleting.get(path), mkdir(join(path, '..'), { recursive: true })])
-      .then(() => this.#fetchWithSpace(source, path, { mayLink, hasMarks }))
+      .then(() => this.#fetchWithSpace(source, path, hasMarks))
       .then((size) => {
         this.#bytes += size - entry.bytes;
         entry.bytes = size;
-        if (source.kind === 'object' && !mayLink) this.#syncing = this.#syncing.then(() => keepForNextProcess(path));
+        if (source.kind === 'object') this.#syncing = this.#syncing.then(() => keepForNextProcess(path));
       })
       .catch((error: unknown) => {
         if (this.#entries.get(path) === entry) this.#entries.delete(path);
@@ -180,15 +152,16 @@ export class LocalFiles {
   }
 
   /** If the disk is full although the cache isn't, this deletes copies that no query uses, and tries again. */
-  async #fetchWithSpace(source: StoredSource, path: string, options: FetchOptions): Promise<number> {
+  async #fetchWithSpace(source: StoredSource, path: string, hasMarks: boolean): Promise<number> {
+    const fetch = async (attempt: number) => {
+      if (attempt > 1) await this.#dropUnused();
+      const size = await fetchFile(this.#origins, source, path);
+      if (!hasMarks) return size;
+      await addMarkColumns(path);
+      return (await stat(path)).size;
+    };
     try {
-      return await this.#fetchOnce(source, path, options);
-    } catch (error) {
-      if (!isDiskFull(error)) throw error;
-    }
-    await this.#dropUnused();
-    try {
-      return await this.#fetchOnce(source, path, options);
+      return await retry(fetch, { when: (error, attempt) => attempt === 1 && isDiskFull(error) });
     } catch (error) {
       if (!isDiskFull(error)) throw error;
       throw new GrpcError(
@@ -198,13 +171,6 @@ export class LocalFiles {
         { cause: error },
       );
     }
-  }
-
-  async #fetchOnce(source: StoredSource, path: string, { mayLink, hasMarks }: FetchOptions): Promise<number> {
-    const size = await fetchFile(this.#origins, source, path, mayLink);
-    if (!hasMarks) return size;
-    await addMarkColumns(path);
-    return (await stat(path)).size;
   }
 
   async #dropUnused(matches: (entry: Entry) => boolean = () => true): Promise<void> {

@@ -1,18 +1,13 @@
 import type { RowRange } from '@signaldb/columns';
 import { nodesOf } from '@signaldb/duckdb/syntax';
-import { allTime, intersection } from '@signaldb/query-kit/time';
-import type { TableColumn } from '../columns/table-columns.ts';
-import { localDeletes } from '../files/local-deletes.ts';
+import { intersection } from '@signaldb/query-kit/time';
 import type { TableFile } from '../files/table-file.ts';
-import type { Outcome } from '../query/outcome.ts';
-import type { RowMarks, TableRows } from '../tables/current-rows.ts';
-import { allColumns } from '../tables/read-sql.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { filesOfTraces } from '../traces/span-files.ts';
 import { withAbsentAttributes } from './absent-attributes.ts';
 import { filesOfLogs } from './bounds/log-files.ts';
-import { allRows, isTraceId, type RowBounds } from './bounds/row-bounds.ts';
+import { isTraceId, type RowBounds } from './bounds/row-bounds.ts';
 import { createFunctions } from './builtins/builtins.ts';
 import { createClock } from './builtins/clock.ts';
 import { createPlaceFunctions } from './builtins/current-place.ts';
@@ -64,30 +59,6 @@ export function shownNames(statement: CheckedStatement, views: readonly TableVie
   return [...new Set([...ofTables, ...own].map(({ name }) => name))];
 }
 
-/** Marks the current rows of a table, if possible. */
-export type MarkRows = (rows: TableRows, columns: readonly TableColumn[]) => Promise<RowMarks | undefined>;
-
-/** Tables with the rows that a statement can use. Other files aren't fetched. */
-export function rowViews(
-  open: OpenTables,
-  bounds: ReadonlyMap<string, RowBounds>,
-  outcome: Outcome,
-  markRows: MarkRows,
-): Promise<TableView[]> {
-  return Promise.all(
-    [...open.tables.values()].map(async (table) => {
-      const { files, times, ranges } = await wantedFiles(open, table, bounds.get(table.name) ?? allRows);
-      outcome.addFiles(files);
-      const local = (await open.files.local(files)).map((one) => ({ ...one, wanted: ranges?.get(one.file) }));
-      const newer = await open.files.local(table.uncommitted);
-      const columns = allColumns(table.columns, [...newer, ...local]);
-      const rows = { keys: table.keys, deletes: await localDeletes(open.files, files) };
-      const marks = await markRows({ files: local, ...rows }, columns);
-      return { name: table.name, uuid: table.uuid, columns, files: local, times, rows: { ...rows, marks } };
-    }),
-  );
-}
-
 interface WantedFiles extends Pick<TableSnapshot, 'files'>, Pick<TableView, 'times'> {
   /** For some of the files, the rows that are needed. */
   readonly ranges?: ReadonlyMap<TableFile, readonly RowRange[]>;
@@ -103,14 +74,4 @@ export async function wantedFiles(
   if (!traceIds?.every(isTraceId) || !files.some((file) => file.hasTraceFilter)) return { files, times };
   const found = await filesOfTraces(open.files, files, traceIds);
   return { files: found.files, times: intersection(times, found.times) };
-}
-
-/** Tables with their columns only. For this, only files that are newer than the schema have to be examined. */
-export function columnViews(open: OpenTables): Promise<TableView[]> {
-  return Promise.all(
-    [...open.tables.values()].map(async ({ name, uuid, columns, uncommitted }) => {
-      const all = allColumns(columns, await open.files.local(uncommitted));
-      return { name, uuid, columns: all, files: [], times: allTime };
-    }),
-  );
 }

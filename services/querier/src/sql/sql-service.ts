@@ -20,6 +20,7 @@ import { canBeShared, planOf, shareView, sizeOf } from './split/share-plan.ts';
 import { isUnfiltered, splitTableOf } from './split/split-table.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { hasParameters } from './statement/checked-view.ts';
+import { usedColumns } from './statement/find-used-columns.ts';
 import type { QueryPlace } from './statement-reader.ts';
 import { StatementReader } from './statement-reader.ts';
 import type { RowQuery, Started, StatementTablesOptions } from './statement-tables.ts';
@@ -89,7 +90,7 @@ export class SqlService {
   /** Runs a query on some of the files of its table. */
   async *share(ticket: TicketOf<'share'>, outcome: Outcome, signal: AbortSignal): AsyncGenerator<FlightMessage> {
     yield* this.#streamed(ticket, outcome, signal, async ({ sandbox, statement, params, signal: stop }) => {
-      const open = this.#options.reader.openFiles({ tenant: ticket.tenant, reader: 'sandbox', signal: stop });
+      const open = this.#options.reader.openFiles(ticket.tenant, stop);
       try {
         const view = await shareView(open.files, ticket);
         outcome.addFiles(ticket.files);
@@ -174,7 +175,8 @@ export class SqlService {
       if (files.length < 2 || files.length > splitFilesMax || (rows < splitRowsMin && bytes < splitBytesMin))
         return undefined;
       const stored = allColumns(snapshot.columns, await open.files.local(snapshot.uncommitted));
-      const columns = await this.#tables.columnsFor(open, statement, { name: table, columns: stored, files });
+      const needs = { open, used: usedColumns(statement) };
+      const columns = await this.#tables.views.withNumbers({ name: table, columns: stored }, needs, async () => files);
       const view = { name: table, columns, files: [], times: allTime };
       const session = sessionSql(statement, [view], { tenant, tables: [] });
       const [described] = await sandbox.describe(session, [statement.sql]);

@@ -4,7 +4,7 @@ import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { QuerierConfig } from '../config.ts';
 import { isClockFunction } from './builtins/clock.ts';
 import { timestampAgo } from './builtins/scalar-functions.ts';
-import { invalidAt } from './errors/sql-errors.ts';
+import { invalidAt, invalidAtByte } from './errors/sql-errors.ts';
 import type { TableList } from './metadata/table-list.ts';
 import type { Announcement } from './schemas/announcement.ts';
 import { checkStatement } from './statement/check-statement.ts';
@@ -37,7 +37,7 @@ function checkClockCalls({ sql, references }: CheckedStatement): void {
   for (const { name, offset, node } of references.functions) {
     const isQualified = [node.catalog, node.schema].some((part) => String(part).toLowerCase() === 'system');
     if (isQualified && isClockFunction(name))
-      throw invalidAt(sql, offset, `write ${name} without "system", so that it uses the time of the rule`);
+      throw invalidAtByte(sql, offset, `write ${name} without "system", so that it uses the time of the rule`);
   }
 }
 
@@ -116,11 +116,10 @@ export class StatementReader {
     if (Buffer.byteLength(sql) > sqlTextBytesMax) {
       const end = Buffer.from(sql).subarray(0, sqlTextBytesMax).toString().length;
       const message = `the SQL text is longer than ${sqlTextBytesMax} bytes (setting querier.sqlTextBytesMax)`;
-      throw invalidAt(sql, Buffer.byteLength(sql.slice(0, end)), message);
+      throw invalidAt(sql, end, message);
     }
     // For DuckDB's C interface, a text ends at its first NUL. Whatever follows would not be checked.
     const nul = sql.indexOf('\0');
-    if (nul >= 0)
-      throw invalidAt(sql, Buffer.byteLength(sql.slice(0, nul)), 'a statement can’t contain the character NUL');
+    if (nul >= 0) throw invalidAt(sql, nul, 'a statement can’t contain the character NUL');
   }
 }

@@ -3,7 +3,6 @@ import { allTime } from '@signaldb/query-kit/time';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { OwnDatabase } from '../duckdb/own-database.ts';
 import { rowsOf } from '../duckdb/rows.ts';
-import type { TableFile } from '../files/table-file.ts';
 import { Outcome } from '../query/outcome.ts';
 import { KeyIndexes } from '../tables/key-indexes.ts';
 import { restarting } from '../tables/restarts.ts';
@@ -17,7 +16,7 @@ import type { ListedTable, TableList } from './metadata/table-list.ts';
 import { type Announcement, announcedTable } from './schemas/announcement.ts';
 import type { OverflowNumbers } from './schemas/overflow-numbers.ts';
 import { allUsed } from './schemas/used-columns.ts';
-import { rowViews, sessionSql, shownNames } from './session.ts';
+import { sessionSql, shownNames } from './session.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { usedColumns } from './statement/find-used-columns.ts';
 import type { TableView } from './table-view.ts';
@@ -58,27 +57,21 @@ export interface DescribedTables {
 /** Opens the tables that a statement reads, and makes the SQL by which a session sees them. */
 export class StatementTables {
   readonly #options: StatementTablesOptions;
-  readonly #views: TableViews;
-  readonly #marker: RowMarker;
+  readonly views: TableViews;
   #facts: Promise<FunctionFacts> | undefined;
 
   constructor(options: StatementTablesOptions) {
     this.#options = options;
-    this.#views = new TableViews(options.numbers);
     const third = options.keyBytesMax / 3;
-    this.#marker = new RowMarker(new KeyIndexes(2 * third), third);
+    this.views = new TableViews(options.numbers, new RowMarker(new KeyIndexes(2 * third), third));
   }
 
   functionFacts(): Promise<FunctionFacts> {
-    this.#facts ??= this.#readFacts().catch((error: unknown) => {
+    this.#facts ??= this.#options.duck.rows(functionFactsSql, {}).then((batches) => factsOf(rowsOf(batches)));
+    this.#facts.catch(() => {
       this.#facts = undefined; // The next statement tries again.
-      throw error;
     });
     return this.#facts;
-  }
-
-  async #readFacts(): Promise<FunctionFacts> {
-    return factsOf(rowsOf(await this.#options.duck.rows(functionFactsSql, {})));
   }
 
   /** Which rows of each table the statement can use, by the conditions in it. */
@@ -99,10 +92,7 @@ export class StatementTables {
     bounds: ReadonlyMap<string, RowBounds>,
   ): Promise<OpenTables> {
     const timesOf = new Map([...bounds].map(([table, { times }]) => [table, times]));
-    return this.#options.reader.open(
-      { tenant, tables, times: allTime, timesOf, reader: 'sandbox', part, signal },
-      outcome,
-    );
+    return this.#options.reader.open({ tenant, tables, times: allTime, timesOf, part, signal }, outcome);
   }
 
   /** Calls `run` with the rows that a query can use. If a file was replaced after it was listed, it does so again. */
@@ -111,25 +101,13 @@ export class StatementTables {
     return restarting(['fileGone'], async () => {
       const open = await this.open(query, bounds);
       try {
-        const stored = await rowViews(open, bounds, query.outcome, (rows, columns) =>
-          this.#marker.mark(open.files, rows, columns, query),
-        );
-        const views = await this.#views.forRows(stored, { ...query, open, used: usedColumns(query.statement) });
+        const views = await this.views.forRows(bounds, { ...query, open, used: usedColumns(query.statement) });
         return { result: await run(views), [Symbol.dispose]: open.close };
       } catch (error) {
         open.close();
         throw error;
       }
     });
-  }
-
-  /** The columns of a table for a statement that reads some of its files, which needn't be on this machine. */
-  columnsFor(
-    open: OpenTables,
-    statement: CheckedStatement,
-    table: Pick<TableView, 'name' | 'columns'> & { readonly files: readonly TableFile[] },
-  ): Promise<readonly TableColumn[]> {
-    return this.#views.withNumbers(table, { open, used: usedColumns(statement) }, async () => table.files);
   }
 
   /**
@@ -165,9 +143,9 @@ export class StatementTables {
     request: Omit<ViewsRequest, 'open'>,
     boundsOf?: BoundsOf,
   ): Promise<TableView[]> {
-    const wanted = { tenant, tables, times: allTime, reader: 'sandbox', signal: request.signal } as const;
+    const wanted = { tenant, tables, times: allTime, signal: request.signal };
     return this.#options.reader.use([wanted], new Outcome(), ([open]) =>
-      this.#views.described({ ...request, open: open! }, boundsOf),
+      this.views.described({ ...request, open: open! }, boundsOf),
     );
   }
 

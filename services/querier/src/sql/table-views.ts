@@ -1,7 +1,11 @@
-import { overlaps } from '@signaldb/query-kit/time';
+import { allTime, overlaps } from '@signaldb/query-kit/time';
 import { signalTableOf } from '@signaldb/tables';
 import type { TableColumn } from '../columns/table-columns.ts';
+import { localDeletes } from '../files/local-deletes.ts';
 import type { TableFile } from '../files/table-file.ts';
+import type { Outcome } from '../query/outcome.ts';
+import { allColumns } from '../tables/read-sql.ts';
+import type { MarkingQuery, RowMarker } from '../tables/row-marker.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { allRows, type RowBounds } from './bounds/row-bounds.ts';
@@ -9,7 +13,7 @@ import { type AnnouncedTable, type Announcement, asAnnounced } from './schemas/a
 import { isNumberAttribute, widened, withOverflow, withType } from './schemas/mixed-numbers.ts';
 import type { NumbersRequest, OverflowNumbers } from './schemas/overflow-numbers.ts';
 import type { UsedColumns } from './schemas/used-columns.ts';
-import { columnViews, wantedFiles } from './session.ts';
+import { wantedFiles } from './session.ts';
 import type { TableView } from './table-view.ts';
 
 /** What a statement needs of its tables. */
@@ -31,12 +35,14 @@ export type BoundsOf = () => Promise<ReadonlyMap<string, RowBounds>>;
 /** The types of attributes follow from this many of the newest files, and from those that are read. */
 const newestMax = { files: 64, bytes: 256 << 20 };
 
-/** Decides which columns SQL shows for tables, and in which types. */
+/** Decides which rows and columns SQL shows for tables, and in which types. */
 export class TableViews {
   readonly #numbers: OverflowNumbers;
+  readonly #marker: RowMarker;
 
-  constructor(numbers: OverflowNumbers) {
+  constructor(numbers: OverflowNumbers, marker: RowMarker) {
     this.#numbers = numbers;
+    this.#marker = marker;
   }
 
   /**
@@ -55,20 +61,41 @@ export class TableViews {
       const files = all.filter(({ times }) => overlaps(times, own.times));
       return [...new Set([...newest, ...(await wantedFiles(open, { ...table, files }, own)).files])];
     };
-    const views = await columnViews(open);
     const lenient = { ...request, skipsDamaged: true };
     return Promise.all(
-      views.map(async (view) => ({ ...view, columns: await this.withNumbers(view, lenient, filesOf) })),
+      [...open.tables.values()].map(async ({ name, uuid, columns, uncommitted }) => {
+        // Only files that are newer than the schema have to be examined.
+        const all = allColumns(columns, await open.files.local(uncommitted));
+        return {
+          name,
+          uuid,
+          columns: await this.withNumbers({ name, columns: all }, lenient, filesOf),
+          files: [],
+          times: allTime,
+        };
+      }),
     );
   }
 
-  /** Tables with rows, with all numbers of their files and with the announced columns. */
-  forRows(views: readonly TableView[], request: RowsRequest): Promise<TableView[]> {
+  /** The tables with the rows that a statement can use, all their numbers, and the announced columns. Other files aren't fetched. */
+  forRows(
+    bounds: ReadonlyMap<string, RowBounds>,
+    request: RowsRequest & MarkingQuery & { readonly outcome: Outcome },
+  ): Promise<TableView[]> {
+    const { open, outcome } = request;
     return Promise.all(
-      views.map(async (view) => {
-        const announced = announcedIn(request, view.name);
-        const columns = await this.withNumbers(view, request, async () => view.files.map(({ file }) => file));
-        return { ...view, columns, ...(announced && asAnnounced({ ...view, columns }, announced)) };
+      [...open.tables.values()].map(async (table) => {
+        const { name, uuid, keys } = table;
+        const { files, times, ranges } = await wantedFiles(open, table, bounds.get(name) ?? allRows);
+        outcome.addFiles(files);
+        const local = (await open.files.local(files)).map((one) => ({ ...one, wanted: ranges?.get(one.file) }));
+        const stored = allColumns(table.columns, [...(await open.files.local(table.uncommitted)), ...local]);
+        const deletes = await localDeletes(open.files, files);
+        const marks = await this.#marker.mark(open.files, { files: local, keys, deletes }, stored, request);
+        const columns = await this.withNumbers({ name, columns: stored }, request, async () => files);
+        const view = { name, uuid, columns, files: local, times, rows: { keys, deletes, marks } };
+        const announced = announcedIn(request, name);
+        return { ...view, ...(announced && asAnnounced(view, announced)) };
       }),
     );
   }

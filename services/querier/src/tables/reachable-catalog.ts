@@ -38,7 +38,11 @@ export function createReachableCatalog(options: ReachableCatalogOptions): Catalo
   const { catalog, stored, logger, now = () => performance.now(), answerMsMax = 4000 } = options;
   let awayUntilMs: number | undefined;
 
-  async function read<T>(ask: () => Promise<T>, find: () => Promise<T>): Promise<T> {
+  async function read<T>(
+    call: (from: Pick<Catalog, 'loadTable' | 'listTables' | 'loadView' | 'listViews'>) => Promise<T>,
+  ): Promise<T> {
+    const ask = () => call(catalog);
+    const find = () => call(stored);
     if (awayUntilMs !== undefined && now() < awayUntilMs) return find().catch(orAsk(ask));
     const beginMs = now();
     const answer = ask();
@@ -82,25 +86,9 @@ export function createReachableCatalog(options: ReachableCatalogOptions): Catalo
 
   return {
     ...catalog,
-    loadTable: (tenant, name) =>
-      read(
-        () => catalog.loadTable(tenant, name),
-        () => stored.loadTable(tenant, name),
-      ),
-    listTables: (tenant) =>
-      read(
-        () => catalog.listTables(tenant),
-        () => stored.listTables(tenant),
-      ),
-    loadView: (tenant, name) =>
-      read(
-        () => catalog.loadView(tenant, name),
-        () => stored.loadView(tenant, name),
-      ),
-    listViews: (tenant) =>
-      read(
-        () => catalog.listViews(tenant),
-        () => stored.listViews(tenant),
-      ),
+    loadTable: (tenant, name) => read((from) => from.loadTable(tenant, name)),
+    listTables: (tenant) => read((from) => from.listTables(tenant)),
+    loadView: (tenant, name) => read((from) => from.loadView(tenant, name)),
+    listViews: (tenant) => read((from) => from.listViews(tenant)),
   };
 }

@@ -8,7 +8,6 @@ import pMap from 'p-map';
 import type { TailRequest } from '../barrier/ask-logs.ts';
 import type { SharedBarrier } from '../barrier/shared-barrier.ts';
 import type { FileAccess, OpenFiles } from '../files/file-access.ts';
-import type { FileReader } from '../files/local-files.ts';
 import { Outcome } from '../query/outcome.ts';
 import { ListedFiles, type ListedFilesOptions } from './listed-files.ts';
 import { listedRowsOf, TailMovedError } from './listed-rows.ts';
@@ -24,8 +23,6 @@ export interface ReadRequest {
   readonly times: TimeRange;
   /** Narrower ranges for single tables. */
   readonly timesOf?: ReadonlyMap<string, TimeRange>;
-  /** Who reads the files. Default: SignalDB's own queries. */
-  readonly reader?: FileReader;
   /**
    * Whether rows of the signals' tables are read in the writers' memory. They are then listed as sources of the kind
    * `batch`, for `readBatches`. Otherwise the writers first cut files of them, and the query waits for that.
@@ -38,8 +35,6 @@ export interface ReadRequest {
   /** When it aborts, no further file is fetched. */
   readonly signal?: AbortSignal | undefined;
 }
-
-export type FilesRequest = Pick<ReadRequest, 'tenant' | 'reader' | 'signal'>;
 
 /** Tables as of one moment, and the files that the query uses. Close this when the query has ended. */
 export interface OpenTables {
@@ -193,9 +188,9 @@ export class TableReader {
     return this.#listed.purge(tenant, name);
   }
 
-  /** Gives access to files that are already known. Close it when the query has ended. */
-  openFiles({ tenant, reader = 'engine', signal }: FilesRequest): Pick<OpenTables, 'files' | 'close'> {
-    const files = this.#options.access.open(tenant, reader, signal);
+  /** Gives users' SQL access to files that are already known. Close it when the query has ended. */
+  openFiles(tenant: string, signal?: AbortSignal): Pick<OpenTables, 'files' | 'close'> {
+    const files = this.#options.access.open(tenant, 'sandbox', signal);
     return { files, close: () => files.close() };
   }
 
@@ -222,7 +217,7 @@ export class TableReader {
       tables.set(snapshot.name, snapshot);
       for (const reason of [...snapshot.reasons, ...snapshot.setAside]) outcome.addReason(reason);
     }
-    const { files } = this.openFiles(request);
+    const { files } = this.openFiles(request.tenant, request.signal);
     const close = (): void => {
       files.close();
       for (const [name, snapshot] of tables) void this.#listed.note(tenant, name, snapshot.files);

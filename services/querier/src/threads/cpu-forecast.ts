@@ -1,11 +1,7 @@
+import { threadCpuMs } from '@signaldb/query-kit/patterns';
 import { orAfter } from '@signaldb/runtime/async';
 
 const checkMs = 10;
-
-function threadCpuMs(): number {
-  const { user, system } = process.threadCpuUsage();
-  return (user + system) / 1000;
-}
 
 /**
  * The CPU time that a query still needs: what is left of its engine's estimate, or as much again as it has overrun it.

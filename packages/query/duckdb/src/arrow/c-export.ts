@@ -1,4 +1,4 @@
-import { type Data, DataType, Field, Null, type RecordBatch, type Schema } from 'apache-arrow';
+import { type Data, DataType, Field, Null, type RecordBatch, type Schema, Struct } from 'apache-arrow';
 import { DuckDbError } from '../error.ts';
 import { library } from '../ffi/library.ts';
 import { addressOf, cString, pointerList } from '../ffi/memory.ts';
@@ -20,8 +20,8 @@ export class CExport {
    */
   rowSchema(schema: Schema): number {
     const fields = schema.fields.map((field, i) => new Field(`c${i}`, field.type, true));
-    const row = this.#schema('row', '+s', false, [...fields, new Field('nothing', new Null(), true)]);
-    return this.#schemaOf('', '+s', false, [row]);
+    const row = new Field('row', new Struct([...fields, new Field('nothing', new Null(), true)]), false);
+    return this.#field(new Field('', new Struct([row]), false));
   }
 
   /**
@@ -34,25 +34,16 @@ export class CExport {
     return this.#arrayOf(batch.numRows, 0, [0], [this.#arrayOf(batch.numRows, 0, [0], [...columns, nothing])]);
   }
 
-  #schema(name: string, format: string, nullable: boolean, children: readonly Field[], dictionary?: DataType): number {
-    const values = dictionary === undefined ? 0 : this.#field(new Field('', dictionary, true));
-    const addresses = children.map((child) => this.#field(child));
-    return this.#schemaOf(name, format, nullable, addresses, values);
-  }
-
   #field({ name, type, nullable }: Field): number {
-    if (DataType.isDictionary(type)) return this.#schema(name, formatOf(type.indices), nullable, [], type.dictionary);
-    return this.#schema(name, formatOf(type), nullable, type.children ?? []);
-  }
-
-  #schemaOf(name: string, format: string, nullable: boolean, children: readonly number[], dictionary = 0): number {
+    const isDictionary = DataType.isDictionary(type);
+    const children = isDictionary ? [] : (type.children ?? []).map((child: Field) => this.#field(child));
     return this.#struct(schemaLayout.bytes, {
-      [schemaLayout.format]: this.#keep(cString(format)),
+      [schemaLayout.format]: this.#keep(cString(formatOf(isDictionary ? type.indices : type))),
       [schemaLayout.name]: this.#keep(cString(name)),
       [schemaLayout.flags]: nullable ? nullableFlag : 0,
       [schemaLayout.childCount]: children.length,
       [schemaLayout.children]: this.#keep(pointerList(children)),
-      [schemaLayout.dictionary]: dictionary,
+      [schemaLayout.dictionary]: isDictionary ? this.#field(new Field('', type.dictionary, true)) : 0,
       [schemaLayout.release]: Number(library().noOperation),
     });
   }

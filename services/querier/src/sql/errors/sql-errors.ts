@@ -1,7 +1,8 @@
 import { DuckDbError, positionAt } from '@signaldb/duckdb';
-import { statementStarts, type TreeNode } from '@signaldb/duckdb/syntax';
+import { statementStarts } from '@signaldb/duckdb/syntax';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { QuerierConfig } from '../../config.ts';
+import type { CheckedStatement } from '../statement/checked-statement.ts';
 import { plainMessage } from './error-message.ts';
 import { guessPlace } from './error-position.ts';
 
@@ -9,26 +10,20 @@ import { guessPlace } from './error-position.ts';
 export interface StatementAtHand {
   readonly sql: string;
   /** Absent until the statement is checked. */
-  statement?: {
-    readonly views: readonly unknown[];
-    readonly storedViews: readonly unknown[];
-    readonly usesBuiltins: boolean;
-    readonly tree: TreeNode;
-  };
+  statement?: CheckedStatement;
   /** The columns of the tables that it reads. Absent until these are open. */
   columns?: readonly string[];
 }
 
-/** Creates an error with a position, which is given as an offset in bytes of UTF-8. */
-export function invalidAt(
-  sql: string,
-  byteOffset: number,
-  message: string,
-  status: number = Status.INVALID_ARGUMENT,
-): GrpcError {
-  const { line, column } = positionAt(sql, Buffer.from(sql).subarray(0, byteOffset).toString().length);
+/** Creates an error with a position, which is given as an index in `sql`. */
+export function invalidAt(sql: string, index: number, message: string, status: number = Status.INVALID_ARGUMENT) {
+  const { line, column } = positionAt(sql, index);
   return new GrpcError(status, `line ${line}, column ${column}: ${message}`);
 }
+
+/** The same for an offset in bytes of UTF-8, as DuckDB's syntax trees have it. */
+export const invalidAtByte = (sql: string, offset: number, message: string, status?: number): GrpcError =>
+  invalidAt(sql, Buffer.from(sql).subarray(0, offset).toString().length, message, status);
 
 const faults = new Set(['IO', 'Closed', 'Busy', 'Unknown', 'Interrupted']);
 /** Kinds of errors that occur while rows are computed. Their position may be one in the text of a built-in function. */
@@ -55,12 +50,12 @@ export function sqlError(error: unknown, config: QuerierConfig, at: StatementAtH
   if (faults.has(error.kind)) return error;
   if (error.kind !== 'INTERNAL') return textError(error, at);
   const message = `this statement triggers an error in DuckDB; write it in another way (${firstLine(error.message)})`;
-  return invalidAt(at.sql, placeOf(error, at), message);
+  return invalidAtByte(at.sql, placeOf(error, at), message);
 }
 
 /** The same for errors that certainly come from the text. */
 export const textError = (error: DuckDbError, at: StatementAtHand): GrpcError =>
-  invalidAt(at.sql, placeOf(error, at), plainMessage(error.message, error.details, { columns: at.columns ?? [] }));
+  invalidAtByte(at.sql, placeOf(error, at), plainMessage(error.message, error.details, { columns: at.columns ?? [] }));
 
 function placeOf(error: DuckDbError, { sql, statement }: StatementAtHand): number {
   const { position, kind, message } = error;

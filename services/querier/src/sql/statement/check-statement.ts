@@ -23,7 +23,7 @@ import { builtinViewOf, scalarFunctionOf, tableFunctionOf } from '../builtins/bu
 import { catalogName } from '../builtins/catalog-name.ts';
 import { builtinViews } from '../builtins/views.ts';
 import { nearestName } from '../errors/nearest-name.ts';
-import { invalidAt } from '../errors/sql-errors.ts';
+import { invalidAt, invalidAtByte } from '../errors/sql-errors.ts';
 import { schemaViewNames, schemaViewOf, sessionNameOf } from '../metadata/information-schema.ts';
 import type { CheckedStatement, CheckedView, StatementRules, TableMeaning } from './checked-statement.ts';
 import { checkView } from './checked-view.ts';
@@ -68,7 +68,7 @@ async function withEdits(
   const tree = await parseSelect(sql, rules);
   const { edits, ...checked } = await checkReferences(sql, tree, referencesOf(tree), rules);
   const [edit] = edits;
-  if (edit !== undefined) throw invalidAt(sql, edit.offset, unreadableName);
+  if (edit !== undefined) throw invalidAtByte(sql, edit.offset, unreadableName);
   return checked;
 }
 
@@ -86,7 +86,7 @@ async function checkReferences(
   const names = { tables: known, views: stored, withNames: references.withNames, ofWith: namesOfWith(tree) };
   const meanings = new Map<TreeNode, TableMeaning>();
   for (const table of references.tables) {
-    if (isNode(table.node.at_clause)) throw invalidAt(sql, table.offset, noTimeTravel);
+    if (isNode(table.node.at_clause)) throw invalidAtByte(sql, table.offset, noTimeTravel);
     const meaning = meaningOf(table, names, rules.tenant, sql);
     if (meaning !== undefined) meanings.set(table.node, meaning);
   }
@@ -199,13 +199,13 @@ async function parseSelect(sql: string, rules: StatementRules, isExplained = fal
     if (!/Only SELECT/.test(error.message)) throw new DuckDbError('Parser', error.message);
     const [start = 0] = statementStarts(sql);
     const message = isExplained ? 'EXPLAIN supports only queries (SELECT)' : otherStatement(sql.slice(start));
-    throw invalidAt(sql, Buffer.byteLength(sql.slice(0, start)), message);
+    throw invalidAt(sql, start, message);
   }
   const [statement, second] = tree.statements;
   if (statement === undefined) throw invalidAt(sql, 0, 'the text contains no statement');
   if (second !== undefined) {
-    const offset = Buffer.byteLength(sql.slice(0, statementStarts(sql)[1] ?? 0));
-    throw invalidAt(sql, offset, `one statement at a time, not ${tree.statements.length}; run them separately`);
+    const index = statementStarts(sql)[1] ?? 0;
+    throw invalidAt(sql, index, `one statement at a time, not ${tree.statements.length}; run them separately`);
   }
   return (statement as { readonly node: TreeNode }).node;
 }
@@ -218,10 +218,10 @@ function checkCalls(sql: string, { tables, tableFunctions, functions }: Referenc
     if (isTableFunctionAllowed(name)) continue;
     const nearest = nearestName(name, builtinTableFunctionNames);
     const advice = nearest === undefined ? insteadOf(name) : `did you mean ${nearest}?`;
-    throw invalidAt(sql, offset, `the table function ${name} is not available; ${advice}`);
+    throw invalidAtByte(sql, offset, `the table function ${name} is not available; ${advice}`);
   }
   for (const { name, offset } of functions) {
-    if (isFunctionRefused(name)) throw invalidAt(sql, offset, `the function ${name} is not available`);
+    if (isFunctionRefused(name)) throw invalidAtByte(sql, offset, `the function ${name} is not available`);
   }
 }
 
@@ -264,7 +264,7 @@ function meaningOf(
   const isCatalogOurs = catalog === '' || catalog.toLowerCase() === catalogName;
   if (schema.toLowerCase() === 'information_schema' && isCatalogOurs) {
     if (schemaViewNames.includes(name.toLowerCase())) return { kind: 'schema', view: name.toLowerCase() };
-    throw invalidAt(
+    throw invalidAtByte(
       sql,
       offset,
       `there is no table ${[catalog, schema, name].filter((part) => part !== '').join('.')}${adviceOn(name, schemaViewNames, `information_schema has ${schemaViewNames.join(', ')}`)}`,
@@ -292,7 +292,7 @@ function meaningOf(
     [...known.tables, ...builtinViews.map((view) => view.name), ...known.withNames].filter((other) => other !== name),
     'SHOW TABLES lists all tables',
   );
-  throw invalidAt(sql, offset, `there is no table ${full}${advice}`, Status.NOT_FOUND);
+  throw invalidAtByte(sql, offset, `there is no table ${full}${advice}`, Status.NOT_FOUND);
 }
 
 function adviceOn(name: string, known: readonly string[], otherwise: string): string {
@@ -316,7 +316,7 @@ function qualifierEdits(
   const text = new ByteText(sql);
   const length = (offset: number, parts: number, withDot: boolean): number => {
     const found = text.nameLength(offset, parts, withDot);
-    if (found === undefined) throw invalidAt(sql, offset, unreadableName);
+    if (found === undefined) throw invalidAtByte(sql, offset, unreadableName);
     return found;
   };
   return [...tableEdits(length, references, meanings), ...columnEdits(length, references)];

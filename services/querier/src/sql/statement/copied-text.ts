@@ -17,8 +17,7 @@ export function bareText(sql: string, tokens: readonly Token[]): CopiedText {
   const start = tokens[0]?.start ?? sql.length;
   let text = '';
   for (const token of tokens) {
-    if (token.kind === 'escaped')
-      throw invalidAt(sql, Buffer.byteLength(sql.slice(0, token.start)), "write this text in plain quotes: '…'");
+    if (token.kind === 'escaped') throw invalidAt(sql, token.start, "write this text in plain quotes: '…'");
     text += blankText(sql.slice(start + text.length, token.start)) + token.text;
   }
   return { text, start };

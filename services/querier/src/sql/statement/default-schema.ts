@@ -16,13 +16,8 @@ export function withoutDefaultSchema(sql: string, tenant: string): string {
   let schema: Token | undefined;
   for (const token of tokensOf(sql)) {
     if (schema && token.text === '.') {
-      if (tenant !== 'default')
-        throw invalidAt(
-          sql,
-          Buffer.byteLength(sql.slice(0, schema.start)),
-          `there is no schema default; yours is ${tenant}, and you can leave it out`,
-          Status.NOT_FOUND,
-        );
+      const message = `there is no schema default; yours is ${tenant}, and you can leave it out`;
+      if (tenant !== 'default') throw invalidAt(sql, schema.start, message, Status.NOT_FOUND);
       plain +=
         sql.slice(plain.length, schema.start) + ' '.repeat(schema.text.length) + sql.slice(schema.end, token.start);
       plain += ' ';

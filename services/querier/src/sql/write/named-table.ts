@@ -26,7 +26,7 @@ export async function findNamed(
 ): Promise<string | undefined> {
   const { sql, table, kind } = statement;
   const at = (message: string, status: number = Status.INVALID_ARGUMENT) =>
-    invalidAt(sql, Buffer.byteLength(sql.slice(0, table.start)), message, status);
+    invalidAt(sql, table.start, message, status);
   const { catalog, schema, name } = table;
   if (catalog !== '' && catalog.toLowerCase() !== catalogName)
     throw at(`there is no catalog ${catalog}; the only one is ${catalogName}`, Status.NOT_FOUND);

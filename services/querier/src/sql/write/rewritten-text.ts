@@ -59,7 +59,7 @@ export class RewrittenText {
     if (this.#pieces.length > Math.max(piecesMax, 4 * this.#tokens.length))
       throw invalidAt(
         this.#original,
-        Buffer.byteLength(this.#original.slice(0, start)),
+        start,
         'the statement is too complex, because each WHEN repeats the conditions of those before it; use fewer of them',
       );
     this.#pieces.push({ at: this.#text.length, start });

@@ -80,7 +80,7 @@ export class StatementCursor {
 
   protected refused(message: string, at = this.at): Error {
     const offset = this.tokens[at]?.start ?? this.sql.length;
-    return invalidAt(this.sql, Buffer.byteLength(this.sql.slice(0, offset)), message);
+    return invalidAt(this.sql, offset, message);
   }
 }
 
