@@ -111,10 +111,14 @@ export async function firstAndRefreshed(dashboard: Dashboard, refreshes: number)
     const columns = own[0]!.map((_, column) => own.map((values) => values[column]!));
     return row(`**geometric mean of ${signal}**`, columns.map(geometricMean));
   });
+  const slow = times.filter(([own, , peer]) => own! > 2 * peer! + 20).length;
   return [
     ['ms', 'SignalDB: first time', 'refresh', 'peer: first time', 'refresh'],
     ...panels.map(({ name }, i) => row(name, times[i]!)),
     ...means,
+    ...(times.some(([, , peer]) => peer! >= 0)
+      ? [["over twice the peer's time plus 20 ms", `${slow}`, '', '', '']]
+      : []),
   ];
 }
 
