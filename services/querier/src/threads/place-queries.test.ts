@@ -1,5 +1,6 @@
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
+import { encodePromqlResult } from '@signaldb/protocol';
 import type { AnsweredTicket, Answers, QueryRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
 import { type PlacementOptions, QueryPlacement } from './place-queries.ts';
@@ -101,4 +102,34 @@ it.each([
   const ticket: AnsweredTicket = { kind: 'promql', tenant: 'a', q: 'up', startMs: 0, endMs: 0 };
   await placement.answer(ticket, { outcome: new Outcome(), signal: new AbortController().signal });
   expect(places).toEqual(expected);
+});
+
+it('moves a query that waits after its estimate to warm threads before it continues', async () => {
+  const events: string[] = [];
+  async function log_metrics({ q }: { q: string }, { signal, onPlanned }: QueryRun) {
+    await onPlanned!(q.includes('first') ? 5000 : 600);
+    signal.throwIfAborted();
+    events.push('main');
+    return [];
+  }
+  const pool: PlacementOptions['pool'] = {
+    size: 2,
+    isReady: () => true,
+    leastBusy: () => 0,
+    start: async () => {},
+    async answer(index) {
+      events.push(`thread ${index}`);
+      return { batches: encodePromqlResult({ type: 'matrix', series: [], warnings: [], infos: [] }), outcome };
+    },
+  };
+  const outcome = new Outcome().summary;
+  const answers = { log_metrics } as unknown as Answers;
+  const divide = () => setTimeout(20, [500_000_000_000n]);
+  const placement = new QueryPlacement({ answers, pool, divide, afterMs: undefined, onFallback() {} });
+  const steps = { start: 0n, end: 1_000_000_000_000n, stepNs: 1_000_000_000n, seriesMax: 10, isPartialAllowed: false };
+  for (const app of ['first', 'second']) {
+    const ticket: AnsweredTicket = { kind: 'log_metrics', tenant: 'a', q: `rate({app="${app}"}[1s])`, ...steps };
+    await placement.answer(ticket, { outcome: new Outcome(), signal: new AbortController().signal });
+  }
+  expect(events).toEqual(['thread 1', 'thread 0', 'thread 1', 'thread 0']);
 });

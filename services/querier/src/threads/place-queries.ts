@@ -3,6 +3,7 @@
 // reasons.
 
 import { addAbortListener } from 'node:events';
+import { setImmediate } from 'node:timers/promises';
 import { Cache } from '@signaldb/runtime/cache';
 import type { OnFallback } from '@signaldb/runtime/fallbacks';
 import { type Answer, splitOf } from '@signaldb/split';
@@ -73,9 +74,16 @@ export class QueryPlacement {
     const cancel = new AbortController();
     using _ = addAbortListener(run.signal, () => cancel.abort(run.signal.reason));
     const forecast = new CpuForecast();
-    const onPlanned = afterMs === undefined ? forecast.announce.bind(forecast) : undefined;
+    const isLong = Promise.withResolvers<undefined>();
+    const announce = (cpuMs: number, undividedMs?: number): Promise<void> | undefined => {
+      forecast.announce(cpuMs, undividedMs);
+      if (forecast.remainingMs <= moveCostMs.warm) return undefined;
+      isLong.resolve(undefined);
+      return plan().then(() => setImmediate());
+    };
+    const onPlanned = afterMs === undefined ? announce : undefined;
     const work = answerTicket(answers, ticket, { ...run, signal: cancel.signal, onPlanned });
-    const early = await forecast.untilAbove(afterMs ?? moveCostMs.warm, work);
+    const early = await Promise.race([forecast.untilAbove(afterMs ?? moveCostMs.warm, work), isLong.promise]);
     if (early) return early;
 
     const { threads } = await plan();

@@ -14,10 +14,12 @@ export class Run {
   readonly signal: AbortSignal | undefined;
   readonly stats: Stats;
   readonly memoryBytesMax: number;
-  readonly onPlanned: RunOptions['onPlanned'];
   /** The result of the template function `now`. */
   readonly nowNs = BigInt(Date.now()) * 1_000_000n;
   readonly #slice: TimeSlice;
+  readonly #onPlanned: ((cpuMs: number) => unknown) | undefined;
+  /** The caller's decision whether the query continues here. */
+  #decided: Promise<unknown> | undefined;
   #numbers: Map<LogGroup, number> | undefined;
   /** The bounds of each group's times, rounded. */
   #bounds: { readonly mins: Float64Array; readonly maxes: Float64Array } | undefined;
@@ -30,7 +32,7 @@ export class Run {
     this.signal = signal;
     this.stats = stats;
     this.memoryBytesMax = memoryBytesMax;
-    this.onPlanned = onPlanned;
+    this.#onPlanned = onPlanned;
     this.#slice = new TimeSlice(signal);
   }
 
@@ -46,7 +48,9 @@ export class Run {
     this.#bounds ??= { mins: bounds('min'), maxes: bounds('max') };
     const { mins, maxes } = this.#bounds;
     const [min, max] = [Number(times.min), Number(times.max)];
-    return this.groups.filter((_, i) => mins[i]! <= max && maxes[i]! >= min);
+    const found: LogGroup[] = [];
+    for (let i = 0; i < mins.length; i++) if (mins[i]! <= max && maxes[i]! >= min) found.push(this.groups[i]!);
+    return found;
   }
 
   /** The memory for the page of lines that is being scanned, of at least this size. */
@@ -61,10 +65,17 @@ export class Run {
     return this.#times.times;
   }
 
+  /** Tells the caller how much CPU time the query still needs. The next pause waits if the caller returns a promise. */
+  announce(cpuMs: number): void {
+    this.#decided = Promise.resolve(this.#onPlanned?.(cpuMs));
+  }
+
   /** Lets other tasks run if the query has worked for long. Rejects if the query was cancelled. */
   pause(): Promise<void> {
     this.signal?.throwIfAborted();
-    return this.#slice.pause();
+    const decided = this.#decided;
+    this.#decided = undefined;
+    return decided ? decided.then(() => this.pause()) : this.#slice.pause();
   }
 
   /** Calls `work` for all numbers below `count`, in chunks of at most `chunkMax`, with pauses between them. */
