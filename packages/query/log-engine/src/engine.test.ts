@@ -140,6 +140,15 @@ test('a long scan estimates its CPU time by the share of selected lines, and by 
   expect(estimates).toEqual(estimates.toSorted((a, b) => a - b));
 });
 
+test('the lines of a result come from each of their pages', async () => {
+  const [group] = await storeLines([linesOf('a', 1000, 9000)], 'file');
+  const stats = new Stats();
+  const options = { groups: [group!], ...range, limit: 8500, direction: 'backward', stats } as const;
+  const entries = await searchLogs(parseLogQuery('{app="a"}'), options);
+  expect(entries.map(({ line }) => line)).toEqual(Array.from({ length: 8500 }, (_, i) => `level=info n=${9999 - i}`));
+  expect(stats.bytes).toBe(8500 * 'level=info n=1000'.length);
+});
+
 test('statistics count the bytes of all pages', async () => {
   const [group] = await storeLines([linesOf('a', 1000, 9000)], 'file');
   const totals = await countLogs(parseLogQuery('{app="a"}'), { groups: [group!], ...range });

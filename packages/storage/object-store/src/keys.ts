@@ -24,7 +24,11 @@ export const isValidKey = (key: string): boolean => whatIsWrong(key) === undefin
  */
 export const staysInStore = (name: string): boolean => name !== '' && !/(^|[/\\])\.\.?($|[/\\])/.test(name);
 
+/** Each read checks its key, and nearly all keys are like this. */
+const plainKey = /^[\w=-][\w=.-]{0,254}(?:\/[\w=-][\w=.-]{0,254})*$/;
+
 function whatIsWrong(key: string): string | undefined {
+  if (key.length <= keyBytesMax && plainKey.test(key)) return undefined;
   if (key.length === 0) return 'empty';
   if (Buffer.byteLength(key) > keyBytesMax) return `longer than ${keyBytesMax} bytes`;
   if (hasControlCharacter(key) || key.includes('\\')) return 'has a control character or a backslash';

@@ -7,6 +7,8 @@ import { cached } from './cached.ts';
 export interface Lines {
   readonly codes: Codes;
   readonly values: TextValues;
+  /** Whether it is known that each row has the next code, and each value follows the previous one in the bytes. */
+  readonly isInOrder?: boolean;
 }
 
 /** The lines of the rows. A body that isn't a string is converted. */

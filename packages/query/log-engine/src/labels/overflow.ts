@@ -29,9 +29,12 @@ export const overflowPaths = (scope: Scope): [string, string] => [
   pathOf(`${scope}_overflow`, 'value'),
 ];
 
+/** Each label of each group is looked for in these, so the strings are made once. */
+const pathsByScope = { log: overflowPaths('log'), scope: overflowPaths('scope'), resource: overflowPaths('resource') };
+
 /** Undefined if no row has an attribute in the scope's overflow column. */
 export async function readOverflow(rows: RowGroup, scope: Scope, signal?: AbortSignal): Promise<Overflow | undefined> {
-  const paths = overflowPaths(scope);
+  const paths = pathsByScope[scope];
   if (!paths.every((path) => rows.leaves.get(path) === 'text')) return undefined;
   return cached(rows, `labels in ${scope}_overflow`, async () => {
     const columns = await rows.read(paths, signal);

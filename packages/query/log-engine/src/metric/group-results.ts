@@ -93,9 +93,10 @@ export class GroupResults {
 
   #add({ times }: LogGroup, kept: readonly Kept[]): void {
     const { sampler, segments, total } = this.#options;
+    const first = segments.firstIn(times);
     for (const { labels, cells } of kept) {
       const series = sampler.seriesOf(labels);
-      if (series !== noSeries) total.addTaken(series, cells, segments.firstIn(times));
+      if (series !== noSeries) total.addTaken(series, cells, first);
     }
   }
 

@@ -21,6 +21,7 @@ export class FirstRows {
   readonly #hits: Hit[] = [];
   readonly #limit: number;
   readonly #sign: number;
+  #isSorted = true;
 
   constructor(limit: number, direction: 'backward' | 'forward') {
     this.#limit = limit;
@@ -29,14 +30,21 @@ export class FirstRows {
 
   /** Returns whether the cutoff has changed. */
   add(hit: Hit): boolean {
+    this.#isSorted = false;
     const isFull = this.#hits.push(hit) >= this.#limit * (this.cutoffNs === undefined ? 1 : 2);
     if (isFull) this.sorted();
     return isFull;
   }
 
+  /** Makes the cutoff as tight as the rows allow. */
+  updateCutoff(): void {
+    if (!this.#isSorted && this.#hits.length >= this.#limit) this.sorted();
+  }
+
   /** The rows so far, in the order of the direction. It also updates the cutoff. */
   sorted(): readonly Hit[] {
     this.#hits.sort((a, b) => this.#sign * compareOrders(a.order, b.order)).splice(this.#limit);
+    this.#isSorted = true;
     this.cutoffNs = this.#hits[this.#limit - 1]?.timeNs;
     return this.#hits;
   }

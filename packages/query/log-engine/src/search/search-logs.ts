@@ -8,6 +8,7 @@ import type { BoundedRange } from '@signaldb/query-kit/time';
 import { type Lines, readRowLabels } from '../labels/index.ts';
 import { Duplicates } from '../select/duplicates.ts';
 import { orderColumnsOf, readOrders } from '../select/line-order.ts';
+import { type Portion, portionsOf, readLinePages } from '../select/line-pages.ts';
 import type { LogGroup, RunOptions } from '../select/log-group.ts';
 import { openAhead } from '../select/open-ahead.ts';
 import { type Plan, planOf } from '../select/plan.ts';
@@ -101,7 +102,7 @@ async function findFirstRows(
           [high, low] = [highOf(bound()), lowOf(bound())];
       }
     });
-    found.sorted();
+    found.updateCutoff();
   }
   return found.sorted();
 }
@@ -145,13 +146,28 @@ function inPages(all: readonly Hit[]): HitPages[] {
   });
 }
 
+/** Returns a function that gives the lines of the rows, in their order. Their pages don't enter the cache. */
+async function openLines(part: HitPages, run: Run): Promise<(row: number) => string> {
+  const pages = await readLinePages(part.hits[0]!.group.rows, part.first, part.rows, run.signal);
+  const portions = pages ? portionsOf(part, pages, run).reverse() : [];
+  let lines = pages ? undefined : await readLinesOf(part, run);
+  return (row) => {
+    let portion: Portion | undefined;
+    while (portions.length > 0 && portions.at(-1)!.rows[0]! <= row) portion = portions.pop();
+    lines = portion?.decode() ?? lines!;
+    const code = lines.codes[row]!;
+    if (pages) run.stats.bytes += lines.values.ends[code]! - lines.values.starts[code]!;
+    return textOf(lines.values, code);
+  };
+}
+
 /** Reads all labels of the rows, and runs the whole pipeline. @throws QueryError if they exceed the query's memory */
 export async function readEntries(query: LogQuery, hits: readonly Hit[], run: Run): Promise<LogEntry[]> {
   const entryOf = compileEntries(query.stages, run.nowNs);
   const entries = new Map<Hit, LogEntry | undefined>();
   const open = (part: HitPages) =>
     Promise.all([
-      part.hits.every(({ line }) => line !== undefined) ? undefined : readLinesOf(part, run),
+      part.hits.every(({ line }) => line !== undefined) ? undefined : openLines(part, run),
       readRowLabels(part.slice, run.signal),
     ]);
   const costOf = ({ slice, hits }: HitPages) => {
@@ -159,12 +175,12 @@ export async function readEntries(query: LogQuery, hits: readonly Hit[], run: Ru
     return { isRemote, bytes: (decodedPerStoredByte * bytes * slice.rows) / rows.rows };
   };
   let bytes = 0;
-  for await (const [part, [lines, labelsOf]] of openAhead(inPages(hits), { open, costOf }))
+  for await (const [part, [lineOf, labelsOf]] of openAhead(inPages(hits), { open, costOf }))
     await run.inChunks(part.rows.length, 64, (from, to) => {
       for (let i = from; i < to; i++) {
         const hit = part.hits[i]!;
         const row = part.rows[i]!;
-        const line = hit.line ?? textOf(lines!.values, lines!.codes[row]!);
+        const line = hit.line ?? lineOf!(row);
         const entry = entryOf({ timeNs: hit.timeNs, line, ...labelsOf(row) });
         bytes += entry ? bytesOfEntry(entry) : 0;
         run.checkMemory(bytes, 'ask for fewer lines');

@@ -17,16 +17,16 @@ const alternativesMax = 16;
 const needles = new WeakMap<Needs, Needle | undefined>();
 
 /** The least and the greatest code of the rows, if one search can cover their values. */
-function spanOf({ codes, values: { starts, ends } }: Lines, rows: Rows): [number, number] | undefined {
-  let [first, last] = [Infinity, 0];
-  for (let i = 0; i < rows.length; i++) {
+function spanOf({ codes, values: { starts, ends }, isInOrder }: Lines, rows: Rows): [number, number] | undefined {
+  let [first, last] = isInOrder ? [codes[rows[0]!]!, codes[rows.at(-1)!]!] : [Infinity, 0];
+  for (let i = 0; !isInOrder && i < rows.length; i++) {
     const code = codes[rows[i]!]!;
     if (code < first && code > 0) first = code;
     if (code > last) last = code;
   }
   if (last === 0 || rows.length < (last - first) * denseShare || ends[last]! - starts[first]! > spanBytesMax)
     return undefined;
-  for (let code = first; code < last; code++) if (ends[code]! > starts[code + 1]!) return undefined;
+  for (let code = first; !isInOrder && code < last; code++) if (ends[code]! > starts[code + 1]!) return undefined;
   return [first, last];
 }
 
@@ -53,7 +53,8 @@ function markContaining(lines: Lines, rows: Rows, { length, within }: Needle): U
     if (isInside) hits[code] = 1;
     found = search((isInside ? ends[code]! : starts[code]!) - base);
   }
-  for (let i = 0; i < marks.length; i++) marks[i] = hits[codes[rows[i]!]!]!;
+  if (lines.isInOrder && rows.length === last - first + 1) marks.set(hits.subarray(first));
+  else for (let i = 0; i < marks.length; i++) marks[i] = hits[codes[rows[i]!]!]!;
   return marks;
 }
 

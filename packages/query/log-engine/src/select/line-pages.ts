@@ -26,7 +26,7 @@ export function portionsOf({ slice, first, rows }: Part, pages: readonly TextPag
       const column = page.decode((size) => run.pageMemory(size));
       const own = column.isIdentity ? firstRows(column.length + 1).subarray(1) : column.codes;
       codes.set(own.subarray(first + from - page.from, first + to - page.from), from);
-      return { codes, values: column.values as TextValues };
+      return { codes, values: column.values as TextValues, isInOrder: column.isIdentity };
     };
     return { rows: rows.subarray(countBelow(rows, from), countBelow(rows, to)), decode };
   });

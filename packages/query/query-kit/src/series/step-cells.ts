@@ -38,6 +38,7 @@ export class StepCells {
 
   /** Returns the number of a cell, and creates the cell if necessary. */
   cellOf(series: number, step: number): number {
+    if (this.#options.steps === 1) return series < this.count ? series : this.#addSeries(series);
     const root = series * this.#rootsPerSeries + (step >> (pageBits + directoryBits));
     const directory = (root < this.#roots.length && this.#roots[root]) || this.#addDirectory(root);
     const entry = directory - 1 + ((step >> pageBits) & (directoryPages - 1));
@@ -53,7 +54,8 @@ export class StepCells {
   /** Visits the cells of a series whose count isn't 0, in the order of their steps. */
   forEach(series: number, visit: (step: number, cell: number) => void): void {
     const { steps, width } = this.#options;
-    for (let root = 0; root < this.#rootsPerSeries; root++) {
+    if (steps === 1 && series < this.count && this.numbers[series * width] !== 0) visit(0, series);
+    for (let root = 0; steps > 1 && root < this.#rootsPerSeries; root++) {
       const directory = this.#roots[series * this.#rootsPerSeries + root] ?? absent;
       if (directory === absent) continue;
       let first = root * directoryPages * pageSteps;
@@ -64,6 +66,13 @@ export class StepCells {
           if (this.numbers[(page - 1 + i) * width] !== 0) visit(first + i, page - 1 + i);
       }
     }
+  }
+
+  /** An instant query needs no table: its cells have the numbers of their series. That saves two cache misses a sample. */
+  #addSeries(series: number): number {
+    this.count = series + 1;
+    this.numbers = this.#withRoom(this.numbers, this.count * this.#options.width, Float64Array);
+    return series;
   }
 
   #addDirectory(root: number): number {
