@@ -37,8 +37,11 @@ export function connectFlight(location: string, options: ConnectOptions = {}): F
 function connect(location: string, options: ConnectOptions): FlightClient {
   const parsed = parseLocation(location);
   if (parsed.transport === 'grpc') {
+    // By name, because the options may be inherited.
+    const { keepAliveMs, connectTimeoutMs, collectGarbage, lookup, onSocket } = options;
     const tls = parsed.tls ? (options.tls ?? {}) : undefined;
-    return grpcClient(location, new Http2Link({ ...options, target: parsed.target, tls }), options);
+    const settings = { target: parsed.target, tls, keepAliveMs, connectTimeoutMs, collectGarbage, lookup, onSocket };
+    return grpcClient(location, new Http2Link(settings), options);
   }
   if (!(options.inproc instanceof LocalNetwork)) {
     throw new TypeError(`location "${location}" needs the option inproc, with the network that serves it`);

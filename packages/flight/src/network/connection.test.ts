@@ -61,6 +61,17 @@ it('is found by name', async () => {
   await server.close({ graceMs: 0 });
 });
 
+it('takes options that are inherited', async () => {
+  const { server, port } = await serve();
+  const hosts: string[] = [];
+  const defaults = { onSocket: (_: Socket, host: string) => hosts.push(host) };
+  const client = connectFlight(`grpc://127.0.0.1:${port}`, Object.create(defaults));
+  await client.getSchema({ path: [] });
+  expect(hosts).toEqual(['127.0.0.1']);
+  await client.close();
+  await server.close({ graceMs: 0 });
+});
+
 it('says why no address of a name can be reached', async () => {
   const { lookup } = dns;
   const addresses = [

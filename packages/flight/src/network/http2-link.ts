@@ -33,7 +33,9 @@ export interface LinkOptions {
   readonly collectGarbage?: () => void;
 }
 
-interface LinkSettings extends Omit<LinkOptions, 'tls'> {
+type GivenOptions = { readonly [Name in keyof LinkOptions]?: LinkOptions[Name] | undefined };
+
+interface LinkSettings extends GivenOptions {
   /** `host:port` or `unix:/path`. */
   readonly target: string;
   /** Set if the connection uses TLS. */

@@ -12,6 +12,9 @@ export const acceptedEncodings = 'identity,deflate,gzip,zstd';
 export type Encoding = 'gzip' | 'deflate';
 export type RequestEncoding = Encoding | 'zstd';
 
+// Messages up to this size are inflated synchronously, because the thread pool would cost more. With deflate's best
+// ratio of about 1000, this blocks the event loop for a few milliseconds.
+const syncBytesMax = 4 << 10;
 const concurrentMax = 4;
 // zlib returns its output in pieces, each of which takes a turn of the event loop. With this assumed ratio, one piece
 // usually suffices.
@@ -85,6 +88,7 @@ export class Decompressor {
     const small = encoding === 'gzip' && gunzipSmall(body, maxOutputLength);
     if (small) return small;
     try {
+      if (encoding === 'deflate' && body.length <= syncBytesMax) return zlib.inflateSync(body, { maxOutputLength });
       await this.#enter(sender);
       try {
         const chunkSize = Math.min(Math.max(body.length * usualRatio, chunkBytesMin), chunkBytesMax);
