@@ -36,9 +36,6 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
-      avsc:
-        specifier: 5.7.9
-        version: 5.7.9
       fastify:
         specifier: 5.12.8
         version: 5.12.8
@@ -1030,9 +1027,6 @@ importers:
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0
-      avsc:
-        specifier: 5.7.9
-        version: 5.7.9
       p-map:
         specifier: 7.1.1
         version: 7.1.1
@@ -1086,6 +1080,9 @@ importers:
       '@signaldb/hash':
         specifier: workspace:*
         version: link:../../platform/hash
+      '@signaldb/iceberg':
+        specifier: workspace:*
+        version: link:../iceberg
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../platform/runtime
@@ -3558,10 +3555,6 @@ packages:
   atomic-sleep@1.0.0:
     resolution: {integrity: sha512-kNOjDqAh7px0XWNI+4QbzoiR/nTkHAWNud2uvnJquD1/x5a7EQZMJT0AczqK0Qn67oY/TTQ1LbUKajZpp3I9tQ==}
     engines: {node: '>=8.0.0'}
-
-  avsc@5.7.9:
-    resolution: {integrity: sha512-yOA4wFeI7ET3v32Di/sUybQ+ttP20JHSW3mxLuNGeO0uD6PPcvLrIQXSvy/rhJOWU5JrYh7U4OHplWMmtAtjMg==}
-    engines: {node: '>=0.11'}
 
   avvio@9.3.1:
     resolution: {integrity: sha512-QyTKW61/qlba+cUQBm/sT9X8lri4UdomqSDwCnrnj1IvLVDRRiXRkz4CgBRWB+/cmfC7SK5WQc8T1vSdGvaUcQ==}
@@ -6960,8 +6953,6 @@ snapshots:
   asynckit@0.4.0: {}
 
   atomic-sleep@1.0.0: {}
-
-  avsc@5.7.9: {}
 
   avvio@9.3.1:
     dependencies:

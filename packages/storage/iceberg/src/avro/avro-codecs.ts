@@ -16,7 +16,7 @@ const inflateAsync = promisify(inflateRaw);
 const zstdAsync = promisify(zstdDecompress);
 
 /** Compresses a block with the codec `deflate`. */
-export const deflate = async (plain: Buffer): Promise<Buffer> =>
+export const deflate = async (plain: Uint8Array): Promise<Buffer> =>
   plain.length < asyncBytesMin ? deflateRawSync(plain) : deflateAsync(plain);
 
 /** A function that decompresses blocks, and throws if one has more than `bytesMax` bytes then. Throws AvroError. */

@@ -1,11 +1,10 @@
-import { Buffer } from 'node:buffer';
 import { AvroError } from '../avro/avro-error.ts';
-import { type AvroLimits, avroType, readAvroFile, writeAvroFile } from '../avro/avro-file.ts';
+import { type AvroLimits, readAvroFile, writeAvroFile } from '../avro/avro-file.ts';
 import type { Long } from '../json.ts';
 import type { ManifestEntry } from '../metadata/data-file.ts';
 import type { PartitionColumn } from '../metadata/partition-spec.ts';
 import { compareValues, serializeValue, type Value } from '../schema/single-value.ts';
-import { manifestFileSchema } from './manifest-schema.ts';
+import { manifestFileRecord, manifestFileSchema, summaryRecord } from './manifest-schema.ts';
 
 /** A summary of one partition field over all files of a manifest. */
 export interface PartitionSummary {
@@ -43,13 +42,6 @@ export const hasLiveFiles = (manifest: ManifestFile): boolean =>
 /** Used in a manifest list that isn't committed yet: the manifest gets the sequence number of the commit. */
 const unassignedSequenceNumber = -1;
 
-const formats = new Map(
-  [2, 3].map((version) => {
-    const schema = manifestFileSchema(version);
-    return [version, { schema, type: avroType(schema) }];
-  }),
-);
-
 /** Encodes a snapshot's manifest list. Manifests without a sequence number get that of the snapshot. */
 export async function writeManifestList(options: {
   readonly snapshotId: Long;
@@ -60,11 +52,10 @@ export async function writeManifestList(options: {
   readonly version?: number;
   /** Additional entries for the file's header. */
   readonly metadata?: Readonly<Record<string, string>> | undefined;
-  readonly sync?: Uint8Array;
 }): Promise<Uint8Array> {
   const { version = 2 } = options;
   return writeAvroFile({
-    ...formats.get(version)!,
+    schema: manifestFileSchema(version),
     metadata: {
       ...options.metadata,
       'snapshot-id': String(options.snapshotId),
@@ -73,106 +64,35 @@ export async function writeManifestList(options: {
       'format-version': String(version),
     },
     records: options.manifests.map((manifest) => toAvro(manifest, options.sequenceNumber)),
-    ...(options.sync ? { sync: options.sync } : {}),
   });
 }
 
 /** Reads the manifests of a snapshot. Throws AvroError. */
 export async function readManifestList(bytes: Uint8Array, limits?: AvroLimits): Promise<ManifestFile[]> {
   const { records } = await readAvroFile(bytes, limits);
-  return records.map((record) => {
-    if (typeof (record as AvroManifestFile | null)?.manifest_path === 'string')
-      return fromAvro(record as AvroManifestFile);
-    throw new AvroError('an Avro file, but not a manifest list');
-  });
+  return records.map(fromAvro);
 }
 
-interface AvroManifestFile {
-  readonly manifest_path: string;
-  readonly manifest_length: number;
-  readonly partition_spec_id: number;
-  readonly content?: number;
-  readonly sequence_number?: number;
-  readonly min_sequence_number?: number;
-  readonly added_snapshot_id: Long;
-  readonly added_files_count: number;
-  readonly existing_files_count: number;
-  readonly deleted_files_count: number;
-  readonly added_rows_count: number;
-  readonly existing_rows_count: number;
-  readonly deleted_rows_count: number;
-  readonly partitions?:
-    | readonly {
-        readonly contains_null: boolean;
-        readonly contains_nan?: boolean | null;
-        readonly lower_bound?: Uint8Array | null;
-        readonly upper_bound?: Uint8Array | null;
-      }[]
-    | null;
-  readonly key_metadata?: Uint8Array | null;
-  readonly first_row_id?: Long | null;
-}
-
-function toAvro(manifest: ManifestFile, assigned: number): AvroManifestFile {
+function toAvro(manifest: ManifestFile, assigned: number): object {
   const sequence = (value: number) => (value === unassignedSequenceNumber ? assigned : value);
   return {
-    manifest_path: manifest['manifest-path'],
-    manifest_length: manifest['manifest-length'],
-    partition_spec_id: manifest['partition-spec-id'],
+    ...manifestFileRecord.toAvro(manifest),
     content: manifest.content === 'deletes' ? 1 : 0,
     sequence_number: sequence(manifest['sequence-number']),
     min_sequence_number: sequence(manifest['min-sequence-number']),
-    added_snapshot_id: manifest['added-snapshot-id'],
-    added_files_count: manifest['added-files-count'],
-    existing_files_count: manifest['existing-files-count'],
-    deleted_files_count: manifest['deleted-files-count'],
-    added_rows_count: manifest['added-rows-count'],
-    existing_rows_count: manifest['existing-rows-count'],
-    deleted_rows_count: manifest['deleted-rows-count'],
-    partitions:
-      manifest.partitions?.map((summary) => ({
-        contains_null: summary['contains-null'],
-        contains_nan: summary['contains-nan'] ?? null,
-        lower_bound: buffer(summary['lower-bound']),
-        upper_bound: buffer(summary['upper-bound']),
-      })) ?? null,
-    key_metadata: buffer(manifest['key-metadata']),
-    first_row_id: manifest['first-row-id'] ?? null,
+    partitions: manifest.partitions?.map(summaryRecord.toAvro),
   };
 }
 
-function fromAvro(manifest: AvroManifestFile): ManifestFile {
-  return {
-    'manifest-path': manifest.manifest_path,
-    'manifest-length': manifest.manifest_length,
-    'partition-spec-id': manifest.partition_spec_id,
-    content: manifest.content === 1 ? 'deletes' : 'data',
-    'sequence-number': manifest.sequence_number ?? 0,
-    'min-sequence-number': manifest.min_sequence_number ?? 0,
-    'added-snapshot-id': manifest.added_snapshot_id,
-    'added-files-count': manifest.added_files_count,
-    'existing-files-count': manifest.existing_files_count,
-    'deleted-files-count': manifest.deleted_files_count,
-    'added-rows-count': manifest.added_rows_count,
-    'existing-rows-count': manifest.existing_rows_count,
-    'deleted-rows-count': manifest.deleted_rows_count,
-    ...(manifest.partitions
-      ? {
-          partitions: manifest.partitions.map((summary) => ({
-            'contains-null': summary.contains_null,
-            ...(typeof summary.contains_nan === 'boolean' ? { 'contains-nan': summary.contains_nan } : {}),
-            ...(summary.lower_bound ? { 'lower-bound': summary.lower_bound } : {}),
-            ...(summary.upper_bound ? { 'upper-bound': summary.upper_bound } : {}),
-          })),
-        }
-      : {}),
-    ...(manifest.key_metadata ? { 'key-metadata': manifest.key_metadata } : {}),
-    ...(manifest.first_row_id == null ? {} : { 'first-row-id': manifest.first_row_id }),
-  };
+function fromAvro(record: unknown): ManifestFile {
+  const manifest = manifestFileRecord.fromAvro(record ?? {});
+  if (typeof manifest['manifest-path'] !== 'string') throw new AvroError('an Avro file, but not a manifest list');
+  manifest.content = manifest.content === 1 ? 'deletes' : 'data';
+  manifest['sequence-number'] ??= 0;
+  manifest['min-sequence-number'] ??= 0;
+  manifest.partitions &&= (manifest.partitions as object[]).map(summaryRecord.fromAvro);
+  return manifest as unknown as ManifestFile;
 }
-
-const buffer = (bytes: Uint8Array | undefined) =>
-  bytes ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength) : null;
 
 /** The entry of a manifest list for a manifest with these rows. */
 export function describeManifest(options: {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 import { AvroError } from '../avro/avro-error.ts';
-import { avroType, readAvroFile, writeAvroFile } from '../avro/avro-file.ts';
+import { readAvroFile, writeAvroFile } from '../avro/avro-file.ts';
 import type { DataFile, ManifestEntry } from '../metadata/data-file.ts';
 import { partitionColumns } from '../metadata/partition-spec.ts';
 import { currentSchema, defaultSpec } from '../metadata/table-metadata.ts';
@@ -146,15 +146,10 @@ function randomEntry(seed: number): ManifestEntry {
 }
 
 describe('manifests', () => {
-  it.each(['deflate', 'null'] as const)('are given back, with codec %s', async (codec) => {
+  it('are given back', async () => {
     const entries = Array.from({ length: 250 }, (_, i) => randomEntry(i));
-    const bytes = await writeManifest({ schema, spec, entries, codec });
+    const bytes = await writeManifest({ schema, spec, entries });
     expect(await readManifest(bytes, spec, schema)).toEqual(entries);
-  });
-
-  it('are equal bytes for equal contents', async () => {
-    const write = () => writeManifest({ schema, spec, entries: [randomEntry(1)], sync: Buffer.alloc(16, 7) });
-    expect(await write()).toEqual(await write());
   });
 
   it('reject files whose partition is not one of the spec', async () => {
@@ -182,11 +177,9 @@ describe('manifests', () => {
 });
 
 describe('Avro files', () => {
-  const type = avroType({ type: 'record', name: 'r', fields: [{ name: 'n', type: 'long' }] });
   const write = (records: unknown[]) =>
     writeAvroFile({
       schema: { type: 'record', name: 'r', fields: [{ name: 'n', type: 'long' }] },
-      type,
       metadata: {},
       records,
     });

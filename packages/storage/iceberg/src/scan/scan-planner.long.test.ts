@@ -1,8 +1,8 @@
 import { constants, deflateRawSync } from 'node:zlib';
 import { describe, expect, it } from '@jest/globals';
+import { ByteSink } from '@signaldb/codecs';
 import { createRestCatalogRoutes } from '@signaldb/iceberg-catalog';
 import { Field, Int64, Schema, TimestampMicrosecond, Utf8 } from 'apache-arrow';
-import { encodeLong } from '../avro/avro-file.ts';
 import { newTableRequest } from '../catalog/new-table.ts';
 import { appendFiles } from '../commit/append-files.ts';
 import { overwriteFiles } from '../commit/replace-files.ts';
@@ -34,6 +34,12 @@ async function plannedFiles(planner: ScanPlanner, { catalog }: TestCatalog, requ
       ),
     )
     .sort();
+}
+
+function encodeLong(value: number): Uint8Array {
+  const sink = new ByteSink();
+  sink.zigzag(value);
+  return sink.written;
 }
 
 /** An Avro file with a single text, which compresses well. */

@@ -1,10 +1,9 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { ObjectStore } from '@signaldb/object-store';
 import pMap from 'p-map';
-import { readAvroFile } from '../avro/avro-file.ts';
+import { readAvroFile, writeAvroFile } from '../avro/avro-file.ts';
 import { deletedPathId } from '../manifests/delete-files.ts';
-import { type AvroFields, editAvroFields } from '../manifests/edit-avro-fields.ts';
 import { readManifestList } from '../manifests/manifest-list.ts';
-import type { Bounds } from '../metadata/data-file.ts';
 import { metadataBytes, metadataText } from '../metadata/metadata-text.ts';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
 import { parseTableMetadata, serializeTableMetadata } from '../metadata/table-metadata-json.ts';
@@ -66,42 +65,39 @@ export async function relocateTable(options: RelocateTableOptions): Promise<void
 
   const lengths = new Map<string, number>();
   await eachOnce([...manifests.keys()], async (key) => {
-    const before = await store.get(key);
-    const paths = manifests.get(key)!.isDelete ? [...pathFields, ...deleteFields] : pathFields;
-    const after = await editAvroFields(before, paths, (fields) => {
-      const named = mapValues(fields, (value) => (typeof value === 'string' ? relocate(value) : value));
-      const file = moved.get(String(named['data_file.file_path']));
-      if (!file) return named;
-      return {
-        ...named,
-        'data_file.file_size_in_bytes': file.bytes,
-        ...withBound(named, 'data_file.lower_bounds', file.first),
-        ...withBound(named, 'data_file.upper_bounds', file.last),
-      };
+    const length = await editRecords(store, key, ({ data_file: file }: EntryRecord) => {
+      file.file_path = relocate(file.file_path);
+      file.referenced_data_file &&= relocate(file.referenced_data_file);
+      const deletion = moved.get(file.file_path);
+      if (!deletion) return;
+      file.file_size_in_bytes = deletion.bytes;
+      // Readers take a file whose bounds are equal for one that concerns a single data file, so a bound has to be the whole URI.
+      if (file.lower_bounds?.has(deletedPathId)) file.lower_bounds.set(deletedPathId, Buffer.from(deletion.first));
+      if (file.upper_bounds?.has(deletedPathId)) file.upper_bounds.set(deletedPathId, Buffer.from(deletion.last));
     });
-    if (after) await store.put(key, after);
-    lengths.set(key, (after ?? before).length);
+    lengths.set(key, length);
   });
-  await eachOnce(lists, async (key) => {
-    const after = await editAvroFields(await store.get(key), ['manifest_path', 'manifest_length'], (fields) => {
-      const path = relocate(String(fields.manifest_path));
-      return { manifest_path: path, manifest_length: lengths.get(store.keyOf(path))! };
-    });
-    if (after) await store.put(key, after);
-  });
+  await eachOnce(lists, (key) =>
+    editRecords(store, key, (manifest: { manifest_path: string; manifest_length: number }) => {
+      manifest.manifest_path = relocate(manifest.manifest_path);
+      manifest.manifest_length = lengths.get(store.keyOf(manifest.manifest_path))!;
+    }),
+  );
   await store.put(metadataKey, metadataBytes(metadataKey, serializeTableMetadata(relocated(metadata, relocate))));
 }
 
-const pathFields = ['data_file.file_path', 'data_file.referenced_data_file'];
-const deleteFields = ['data_file.file_size_in_bytes', 'data_file.lower_bounds', 'data_file.upper_bounds'];
-
 /**
- * A delete file's bound of the URIs that it names, if it has one. Readers take a file whose bounds are equal for one that
- * concerns a single data file, so a bound has to be the whole URI.
+ * Changes the records of an Avro file in place. Its schema and metadata stay, and with them the fields that SignalDB doesn't
+ * know. The file is replaced only if a record has changed. Returns its size.
  */
-function withBound(fields: AvroFields, name: string, uri: string): AvroFields {
-  const bounds = fields[name] as Bounds | undefined;
-  return bounds?.has(deletedPathId) ? { [name]: new Map([...bounds, [deletedPathId, Buffer.from(uri)]]) } : {};
+async function editRecords<T>(store: ObjectStore, key: string, edit: (record: T) => void): Promise<number> {
+  const before = await store.get(key);
+  const { schema, metadata, records } = await readAvroFile(before);
+  for (const record of records) edit(record as T);
+  if (isDeepStrictEqual(records, (await readAvroFile(before)).records)) return before.length;
+  const after = await writeAvroFile({ schema, metadata: Object.fromEntries(metadata), records });
+  await store.put(key, after);
+  return after.length;
 }
 
 /** Updates the location in a view's metadata after its store was moved. Throws ObjectStoreError, CatalogError. */
@@ -122,7 +118,7 @@ function relocated(metadata: TableMetadata, relocate: (uri: string) => string): 
   return {
     ...metadata,
     location: relocate(metadata.location),
-    properties: mapValues(metadata.properties, relocate),
+    properties: Object.fromEntries(Object.entries(metadata.properties).map(([key, value]) => [key, relocate(value)])),
     snapshots: metadata.snapshots.map((snapshot) => ({
       ...snapshot,
       'manifest-list': relocate(snapshot['manifest-list']),
@@ -139,7 +135,7 @@ function relocated(metadata: TableMetadata, relocate: (uri: string) => string): 
 /** The URIs of the position delete files in a manifest. Throws NotRelocatableError if one of them can't be rewritten. */
 async function positionDeletes({ store, relocateDeletes }: RelocateTableOptions, key: string): Promise<string[]> {
   const { records } = await readAvroFile(await store.get(key));
-  return (records as DeleteRecord[]).flatMap(({ status, data_file: file }) => {
+  return (records as EntryRecord[]).flatMap(({ status, data_file: file }) => {
     // Deletion vectors name no files: the manifest does.
     if (file.content !== 1 || status === deletedStatus || file.file_format.toUpperCase() === 'PUFFIN') return [];
     if (relocateDeletes && file.file_format.toUpperCase() === 'PARQUET') return [file.file_path];
@@ -149,22 +145,23 @@ async function positionDeletes({ store, relocateDeletes }: RelocateTableOptions,
   });
 }
 
-interface DeleteRecord {
+/** The used fields of a manifest's row. */
+interface EntryRecord {
   readonly status: number;
   readonly data_file: {
     readonly content: number;
-    readonly file_path: string;
     readonly file_format: string;
+    file_path: string;
+    file_size_in_bytes: number;
+    referenced_data_file?: string | null | undefined;
+    readonly lower_bounds?: Map<number, Uint8Array> | null;
+    readonly upper_bounds?: Map<number, Uint8Array> | null;
   };
 }
 
 /** https://iceberg.apache.org/spec/#manifest-entry-fields */
 const deletedStatus = 2;
 
-function mapValues<T>(values: Readonly<Record<string, T>>, change: (value: T) => T): Record<string, T> {
-  return Object.fromEntries(Object.entries(values).map(([key, value]) => [key, change(value)]));
-}
-
-async function eachOnce<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
+async function eachOnce<T>(items: readonly T[], work: (item: T) => Promise<unknown>): Promise<void> {
   await pMap(new Set(items), work, { concurrency: filesAtOnce });
 }
