@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import { continuePurges, createCatalog, createRestCatalogRoutes } from '@signaldb/iceberg-catalog';
 import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
-import { CatalogError, catalogErrorStatus } from '../catalog-error.ts';
+import { catalogErrorStatus } from '../catalog-error.ts';
 import type { TableUpdate } from '../metadata/metadata-updates.ts';
 import type { IcebergSchema } from '../schema/schema.ts';
 import { createTestCatalog, type TestCatalog, tracesSchema } from '../testing/fixtures.ts';
@@ -571,29 +571,6 @@ describe.each([
     const other = { ...next, requirements: [{ ...next.requirements[0]!, 'snapshot-id': id - 1n }] };
     await expect(catalog.commitTable('default', 't', other)).rejects.toMatchObject(failsWith('CommitFailedException'));
   });
-});
-
-it('commits over REST to a catalog of the version before the requirement of partition specs', async () => {
-  const { catalog } = await createTestCatalog();
-  await catalog.createTable('default', request);
-  const older: Catalog = {
-    ...catalog,
-    commitTable: async (namespace, table, commit) => {
-      const unknown = commit.requirements.find(({ type }) => type === 'assert-partition-specs');
-      if (unknown) throw new CatalogError('BadRequestException', `Unknown requirement type: ${unknown.type}`);
-      return catalog.commitTable(namespace, table, commit);
-    },
-  };
-  const commit = (defaultSpec: number) =>
-    overRest(older).commitTable('default', 't', {
-      requirements: [
-        { type: 'assert-default-spec-id', 'default-spec-id': defaultSpec },
-        { type: 'assert-partition-specs', 'spec-ids': [0] },
-      ],
-      updates: [{ action: 'set-properties', updates: { a: 'b' } }],
-    });
-  await expect(commit(1)).rejects.toMatchObject(failsWith('CommitFailedException'));
-  expect((await commit(0)).metadata.properties.a).toBe('b');
 });
 
 describe('a purge that was interrupted', () => {

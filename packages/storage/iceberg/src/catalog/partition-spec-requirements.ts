@@ -1,4 +1,3 @@
-import { isCatalogError } from '../catalog-error.ts';
 import type { NewDataFile } from '../metadata/data-file.ts';
 import type { TableMetadata } from '../metadata/table-metadata.ts';
 import type { CommitRequest } from './catalog.ts';
@@ -28,16 +27,3 @@ export function requireSpecs<T extends CommitRequest>(request: T, specIds: Reado
   if (ids.length === 0 || requirements.some(({ type }) => type === 'assert-create')) return request;
   return { ...request, requirements: [...requirements, { type: 'assert-partition-specs', 'spec-ids': ids }] };
 }
-
-/**
- * Whether a catalog refused a commit because it doesn't know the requirement. During a rolling upgrade, the control plane
- * may be one version older than a writer.
- */
-export const isSpecRequirementUnknown = (error: unknown): boolean =>
-  isCatalogError(error) && error.message.includes('Unknown requirement type: assert-partition-specs');
-
-/** The request as writers of that version send it. */
-export const withoutSpecRequirement = (request: CommitRequest): CommitRequest => ({
-  ...request,
-  requirements: request.requirements.filter(({ type }) => type !== 'assert-partition-specs'),
-});

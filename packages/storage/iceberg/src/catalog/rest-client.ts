@@ -3,9 +3,8 @@ import { Cache } from '@signaldb/runtime/cache';
 import { CatalogError, isCatalogError } from '../catalog-error.ts';
 import { stringifyJson } from '../json.ts';
 import type { Properties } from '../metadata/table-metadata.ts';
-import type { Catalog, CommitRequest, LoadTableResult, LoadViewResult } from './catalog.ts';
+import type { Catalog, LoadTableResult, LoadViewResult } from './catalog.ts';
 import { jointLoads, type TableVersions } from './joint-loads.ts';
-import { isSpecRequirementUnknown, withoutSpecRequirement } from './partition-spec-requirements.ts';
 import { errorOfAnswer, parseBody, parseLoadTableResult } from './rest-json.ts';
 
 export interface RestCatalogClientOptions {
@@ -88,15 +87,10 @@ export function createRestCatalogClient(options: RestCatalogClientOptions): Cata
       json('POST', `${namespacePath(namespace)}/register-view`, { name, 'metadata-location': location }),
     loadTable: options.joinsLoads ? jointLoads({ loadTable, known, versions }) : loadTable,
     createTable: (namespace, request) => table('POST', `${namespacePath(namespace)}/tables`, request),
-    async commitTable(namespace, name, request) {
-      const id = identifier({ namespace, name });
-      const commit = (body: CommitRequest) => table('POST', tablePath(namespace, name), { identifier: id, ...body });
-      return commit(request)
-        .catch((error) =>
-          isSpecRequirementUnknown(error) ? commit(withoutSpecRequirement(request)) : Promise.reject(error),
-        )
-        .catch(failCommit);
-    },
+    commitTable: (namespace, name, request) =>
+      table('POST', tablePath(namespace, name), { identifier: identifier({ namespace, name }), ...request }).catch(
+        failCommit,
+      ),
     dropTable: async (namespace, name, drop) =>
       void (await call('DELETE', `${tablePath(namespace, name)}?purgeRequested=${drop?.purge ?? false}`)),
     tableExists: (namespace, name) => exists(call('HEAD', tablePath(namespace, name))),
