@@ -110,12 +110,17 @@ describe('some rows of a row group', () => {
 
   it('are found in a file that was put together', async () => {
     const fields = [
-      { id: 1, name: 'id', type: 'string' },
-      { id: 2, name: 'service', type: 'string' },
-      { id: 3, name: 'time', type: 'long' },
-      { id: 4, name: 'sparse', type: 'double' },
-      { id: 5, name: 'tags', type: { type: 'list' as const, 'element-id': 6, element: 'string' } },
-      { id: 7, name: 'new', type: 'long' },
+      { id: 1, name: 'id', required: false, type: 'string' },
+      { id: 2, name: 'service', required: false, type: 'string' },
+      { id: 3, name: 'time', required: false, type: 'long' },
+      { id: 4, name: 'sparse', required: false, type: 'double' },
+      {
+        id: 5,
+        name: 'tags',
+        required: false,
+        type: { type: 'list' as const, 'element-id': 6, 'element-required': false, element: 'string' },
+      },
+      { id: 7, name: 'new', required: false, type: 'long' },
     ] as const;
     const part = await readConcatPart(bytesReader(file));
     const { pages: _, ...withoutPages } = part;

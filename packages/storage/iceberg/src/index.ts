@@ -63,7 +63,7 @@ export {
   renameColumns,
 } from './metadata/change-columns.ts';
 export { withRenamesCounted } from './metadata/column-history.ts';
-export type { DataFile, NewDataFile, NewDeleteFile } from './metadata/data-file.ts';
+export type { DataFile, FileMetrics, NewDataFile, NewDeleteFile } from './metadata/data-file.ts';
 export { droppedColumns, FileProjection, fileStampOf, hasDefault, isOwnDataFile } from './metadata/file-projection.ts';
 export {
   copiedMarks,
@@ -125,7 +125,7 @@ export {
 } from './scan/plan-files.ts';
 export type { ColumnRange } from './scan/pruning.ts';
 export { createScanPlanner, type ScanPlanner, type ScanRequest } from './scan/scan-planner.ts';
-export { initialValue, projectNested, type SqlWords } from './schema/column-projection.ts';
+export { initialValue, projectNested, type SqlWords, type StoredField } from './schema/column-projection.ts';
 export { duckDbTypeOf } from './schema/duckdb-type.ts';
 export {
   childFields,

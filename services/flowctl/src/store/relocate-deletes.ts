@@ -6,8 +6,8 @@ import { Field, Int64, makeData, type RecordBatch, Schema, Utf8, vectorFromArray
 
 const schema = new Schema([new Field('file_path', new Utf8(), false), new Field('pos', new Int64(), false)]);
 const columns = columnsOfIceberg([
-  { id: deletedPathId, name: 'file_path', type: 'string' },
-  { id: deletedPositionId, name: 'pos', type: 'long' },
+  { id: deletedPathId, name: 'file_path', required: true, type: 'string' },
+  { id: deletedPositionId, name: 'pos', required: true, type: 'long' },
 ]);
 
 /** A file of position deletes that names data files by new URIs. Throws ParquetError if the file is damaged. */

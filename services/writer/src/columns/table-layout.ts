@@ -53,7 +53,7 @@ export class TableLayout {
     shared: NonNullable<EncoderInput['shared']>,
   ): Promise<EncodedRows> {
     const { timeColumn = 'time' } = this.#options;
-    const files = await encoder.encode([points], { timeColumn, shared, rowGroupRows: [points.numRows] });
+    const files = await encoder.encode([points], { timeColumn, shared, rowGroupRowsMax: points.numRows });
     return {
       parts: files.map((encoded) => ({ encoded, specId: this.#specId, partition: [hour] })),
       schemas: [points, ...shared.batches].map(({ schema }) => schema),

@@ -10,7 +10,7 @@ export interface StoredField {
   readonly children: readonly StoredField[];
   /** Absent for structs and primitive values. */
   readonly kind?: 'list' | 'map' | undefined;
-  /** Whether it is a struct for which DuckDB returns the value of its only field. */
+  /** Whether it is a repeated struct with one field, as old writers store lists of them. DuckDB returns the field alone. */
   readonly isUnwrapped?: boolean;
 }
 

@@ -52,7 +52,7 @@ const repetitions = new ScratchInts();
 export function placePages(bytes: Uint8Array): PlacedPage[] {
   const pages: PlacedPage[] = [];
   for (let at = 0; at < bytes.length; ) {
-    const { value: header, end } = readThrift<PageHeader>(pageHeaderType, bytes, at);
+    const { value: header, end } = readThrift(pageHeaderType, bytes, at);
     const size = header.compressed_page_size;
     if (!(size >= 0 && end + size <= bytes.length)) throw new ParquetError('a page reaches beyond its column chunk');
     at = end + size;

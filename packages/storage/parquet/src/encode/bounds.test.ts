@@ -175,7 +175,7 @@ describe('bounds take in every value', () => {
       Number.isNaN(value)
         ? upper === undefined
         : !(lower && compare(value as never, lower) < 0) && !(upper && compare(value as never, upper) > 0);
-    const fields = [{ id: 7, name: 'c', type: iceberg }];
+    const fields = [{ id: 7, name: 'c', required: false, type: iceberg }];
     const missed: unknown[] = [];
     for (let round = 0; round < 100; round++) {
       const values = Array.from({ length: 1 + Math.floor(random() * 6) }, () =>
@@ -239,7 +239,7 @@ describe('files of version 0.1.0, which lost byte-order marks in bounds', () => 
 
   it('give no upper bound to manifests, nor to the files that they are put into', async () => {
     const { bytes, footer } = await old();
-    const fields = [{ id: 7, name: 'c', type: 'string' }];
+    const fields = [{ id: 7, name: 'c', required: false, type: 'string' }];
     const withIds = { ...footer, schema: footer.schema.map((e) => (e.name === 'c' ? { ...e, field_id: 7 } : e)) };
     expect(dataFileMetrics(withIds)['upper-bounds'].get(7)).toBeUndefined();
     const reader = { size: bytes.length, read: async (start: number, end: number) => bytes.subarray(start, end) };
@@ -262,7 +262,7 @@ it.each(['parquet-cpp-arrow version 26.0.1', 'signaldb version 0.1.0', undefined
       schema: written.schema.map((e, i) => (i === 0 ? e : { ...e, field_id: 7 })),
     };
     const source = { size: bytes.length, read: async (start: number, end: number) => bytes.subarray(start, end) };
-    const columns = columnsOfIceberg([{ id: 7, name: 'c', type: 'double' }]);
+    const columns = columnsOfIceberg([{ id: 7, name: 'c', required: false, type: 'double' }]);
     for (const file of [footer, concatFiles([{ reader: source, footer }], columns).footer]) {
       const metrics = dataFileMetrics(file);
       expect(metrics['lower-bounds'].get(7)).toEqual(new Uint8Array(Float64Array.of(-0).buffer));

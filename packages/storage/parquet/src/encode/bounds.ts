@@ -16,7 +16,7 @@ export function statisticsOf(leaf: LeafType, column: PackedColumn, rows: Int32Ar
   const bounds = rows.length === 0 ? undefined : boundsOf(leaf, column, rows);
   if (!bounds) return { null_count: nullCount };
   const [min, max] = bounds;
-  const isText = leaf.converted === ConvertedType.UTF8;
+  const isText = leaf.converted_type === ConvertedType.UTF8;
   const upper = max && max.length > boundBytesMax ? truncatedUpper(max, boundBytesMax, isText) : max;
   return {
     null_count: nullCount,
@@ -118,8 +118,8 @@ function byteBounds(column: PackedColumn, rows: Int32Array): Bounds {
 
 /** Decimals are compared as signed numbers, other fixed-size values as unsigned bytes. */
 function fixedBounds(bytes: Uint8Array, leaf: LeafType, rows: Int32Array): Bounds {
-  const size = leaf.typeLength!;
-  const flip = leaf.logical?.DECIMAL ? 0x80 : 0;
+  const size = leaf.type_length!;
+  const flip = leaf.logicalType?.DECIMAL ? 0x80 : 0;
   const compare = (a: number, b: number) => {
     for (let i = 0; i < size; i++) {
       const difference = (bytes[a * size + i]! ^ (i === 0 ? flip : 0)) - (bytes[b * size + i]! ^ (i === 0 ? flip : 0));

@@ -13,6 +13,7 @@ import {
   pageHeaderType,
 } from '../format/format.ts';
 import { bitWidthOf, encodeHybrid, hybridBytesMax, putRun } from '../format/hybrid.ts';
+import type { LooseChunk } from '../format/place-chunks.ts';
 import { writeThrift } from '../format/thrift.ts';
 import { statisticsOf } from './bounds.ts';
 import { compressZstd, type MatchSearch } from './compress.ts';
@@ -29,11 +30,8 @@ const compressBytesMin = 100;
 const dictionaryBytesMax = 4 << 20;
 
 /** An encoded column chunk: bytes that are written one after another, and metadata with offsets from its first byte. */
-export interface EncodedChunk {
+export interface EncodedChunk extends LooseChunk {
   readonly parts: readonly Uint8Array[];
-  readonly metaData: ColumnMetaData;
-  /** The positions of the data pages if there are several, also relative to the first byte. */
-  readonly pages?: readonly PageLocation[];
 }
 
 /** A page before its compression. */
@@ -94,7 +92,7 @@ type PutValues = (from: number, to: number, pos: number) => number;
 /** The greatest size of the values in the encoding PLAIN. */
 function plainBytes(leaf: LeafColumn, { column, positions }: LeafValues): number {
   const { offsets } = column;
-  let bytes = positions.length * (leaf.node.leaf!.typeLength ?? 8);
+  let bytes = positions.length * (leaf.node.leaf!.type_length ?? 8);
   if (offsets) for (const position of positions) bytes += offsets[position + 1]! - offsets[position]!;
   return bytes;
 }

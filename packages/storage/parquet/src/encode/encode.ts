@@ -1,19 +1,19 @@
 // Encodes packed rows as Parquet files: sorts them, splits them by partition and into row groups, and encodes the
 // columns.
 
-import { type ColumnNode, leafColumns, schemaElements } from '../format/column-tree.ts';
-import { createdBy } from '../format/doubtful-bounds.ts';
-import { fileHeader, ParquetError, writeFooter } from '../format/footer.ts';
+import { transferable } from '@signaldb/runtime/threads';
+import { type ColumnNode, leafColumns } from '../format/column-tree.ts';
+import { fileHeader, ParquetError } from '../format/footer.ts';
 import { distinctRowsKey, distinctRowsVersion } from '../format/format.ts';
 import { isLess } from '../format/longs.ts';
-import { type IndexedRowGroup, movedPages, writeOffsetIndexes } from '../format/offset-index.ts';
+import { placeChunks } from '../format/place-chunks.ts';
 import { type Compression, type EncodedChunk, encodeChunk, nullChunk, type VariedColumn } from './column-chunk.ts';
 
 import { buildDictionary, type Dictionary, releaseDictionary } from './dictionary.ts';
 import { distinctRowsTest, type RowIdentity } from './distinct-rows.ts';
 import type { PackedColumn, PackedRows } from './pack.ts';
 import { bordersOf } from './page-parts.ts';
-import { createShredder, isAllNull, leafCount } from './shred.ts';
+import { createShredder, isAllNull } from './shred.ts';
 import { columnNamed, orderRows, type RowOrder } from './sort.ts';
 
 export interface EncodeOptions {
@@ -30,8 +30,6 @@ export interface EncodeOptions {
   readonly timeColumn?: string;
   /** The greatest number of rows in a row group. Default 131072. */
   readonly rowGroupRowsMax?: number;
-  /** The exact number of rows in each row group, for a single file. Empty row groups are left out. */
-  readonly rowGroupRows?: readonly number[];
   readonly zstdLevel?: number;
   /** Columns with random content, such as ids, which can't be compressed well. They get the fastest compression. */
   readonly randomColumns?: readonly string[];
@@ -93,12 +91,6 @@ const zstdLevelDefault = 3;
 const rowGroupRowsDefault = 131_072;
 const variedProbationValues = 2048;
 
-interface FilePlan {
-  readonly hour?: number;
-  readonly partition?: number;
-  readonly rowGroups: readonly Int32Array[];
-}
-
 /** Encodes rows on the calling thread. Returns no file if there are no rows. */
 export function encodePacked(
   packed: PackedRows,
@@ -108,23 +100,21 @@ export function encodePacked(
   if (packed.rows === 0) return [];
   const order = options.order ?? [];
   const { rows, groups, ranks, dictionaries = new Map() } = orderRows(packed, order);
-  const plans = split(packed, rows, options).map(
-    ({ rows: fileRows, ...key }): FilePlan => ({ ...key, rowGroups: cutRowGroups(fileRows, options) }),
-  );
+  const plans = split(packed, rows, options).map((plan) => ({ ...plan, rowGroups: cutRowGroups(plan.rows, options) }));
   const { zstdLevel = zstdLevelDefault, randomColumns = [], variedColumns } = options;
   const compression = { zstdLevel, randomColumns, variedColumns };
-  const chunks = encodeColumns(packed, plans, compression, dictionaries, ranks);
-  if (options.rowIdentity) markDistinctRows(packed, plans, chunks, options.rowIdentity);
+  const allGroups = plans.flatMap(({ rowGroups }) => rowGroups);
+  const chunks = encodeColumns(packed, allGroups, compression, dictionaries, ranks);
+  if (options.rowIdentity) markDistinctRows(packed, allGroups, chunks, options.rowIdentity);
   const files = plans.map(
-    (plan, i): EncodedFile => ({
-      ...assembleFile(packed.columns, plan.rowGroups, chunks[i]!),
-      ...(plan.hour !== undefined && { hour: plan.hour }),
-      ...(plan.partition !== undefined && { partition: plan.partition }),
-      ...(options.timeColumn !== undefined && timeRange(packed, options.timeColumn, plan.rowGroups)),
-      ...(options.sourceRows && { sourceRows: joinedRows(plan.rowGroups) }),
+    ({ rows: own, rowGroups, ...key }): EncodedFile => ({
+      ...assembleFile(packed.columns, rowGroups, chunks.splice(0, rowGroups.length)),
+      ...key,
+      ...(options.timeColumn !== undefined && timeRange(packed, options.timeColumn, own)),
+      ...(options.sourceRows && { sourceRows: own.slice() }),
       ...(options.sideFiles &&
         groups &&
-        buildSideFiles && { sideFiles: buildSideFiles({ packed, groups, rowGroups: plan.rowGroups }) }),
+        buildSideFiles && { sideFiles: buildSideFiles({ packed, groups, rowGroups }) }),
     }),
   );
   for (const dictionary of dictionaries.values()) releaseDictionary(dictionary);
@@ -133,31 +123,18 @@ export function encodePacked(
 
 function markDistinctRows(
   packed: PackedRows,
-  plans: readonly FilePlan[],
-  chunks: EncodedChunk[][][],
+  rowGroups: readonly Int32Array[],
+  chunks: EncodedChunk[][],
   identity: RowIdentity,
 ): void {
   const areDistinct = distinctRowsTest(packed, identity);
   const leaf = leafColumns(packed.columns).findIndex(({ path }) => path[0] === identity.time);
-  for (const [f, plan] of plans.entries())
-    for (const [g, rows] of plan.rowGroups.entries()) {
-      if (!areDistinct(rows)) continue;
-      const chunk = chunks[f]![g]![leaf]!;
-      chunks[f]![g]![leaf] = {
-        ...chunk,
-        metaData: { ...chunk.metaData, key_value_metadata: [{ key: distinctRowsKey, value: distinctRowsVersion }] },
-      };
-    }
-}
-
-function joinedRows(rowGroups: readonly Int32Array[]): Int32Array {
-  const rows = new Int32Array(rowGroups.reduce((sum, group) => sum + group.length, 0));
-  let at = 0;
-  for (const group of rowGroups) {
-    rows.set(group, at);
-    at += group.length;
+  const mark = [{ key: distinctRowsKey, value: distinctRowsVersion }];
+  for (const [g, rows] of rowGroups.entries()) {
+    if (!areDistinct(rows)) continue;
+    const chunk = chunks[g]![leaf]!;
+    chunks[g]![leaf] = { ...chunk, metaData: { ...chunk.metaData, key_value_metadata: mark } };
   }
-  return rows;
 }
 
 /** The rows of each file, in order. */
@@ -203,52 +180,32 @@ function divide(rows: Int32Array, keys: Int32Array): [key: number, rows: Int32Ar
 }
 
 /** Divides rows into row groups. */
-export function cutRowGroups(
-  rows: Int32Array,
-  { rowGroupRows, rowGroupRowsMax = rowGroupRowsDefault }: EncodeOptions,
-): Int32Array[] {
-  if (rowGroupRows) {
-    let end = 0;
-    return rowGroupRows
-      .filter((size) => size > 0)
-      .map((size) => {
-        end += size;
-        return rows.subarray(end - size, end);
-      });
-  }
+export function cutRowGroups(rows: Int32Array, { rowGroupRowsMax = rowGroupRowsDefault }: EncodeOptions): Int32Array[] {
   const groups = Math.ceil(rows.length / rowGroupRowsMax);
   const size = Math.ceil(rows.length / groups);
   return Array.from({ length: groups }, (_, i) => rows.subarray(i * size, (i + 1) * size));
 }
 
 /**
- * Encodes all chunks: `[file][row group][leaf]`. The dictionary of a column is built once for all of them. `known`
+ * Encodes all chunks: `[row group][leaf]`. The dictionary of a column is built once for all of them. `known`
  * contains existing ones.
  */
 function encodeColumns(
   packed: PackedRows,
-  plans: readonly FilePlan[],
+  rowGroups: readonly Int32Array[],
   compression: Compression,
   known: ReadonlyMap<PackedColumn, Dictionary>,
   ranks: Int32Array | undefined,
-): EncodedChunk[][][] {
-  const chunks: EncodedChunk[][][] = plans.map((plan) => plan.rowGroups.map(() => []));
+): EncodedChunk[][] {
+  const chunks: EncodedChunk[][] = rowGroups.map(() => []);
   const { firstColumn = Infinity, rowOf } = packed.shared ?? {};
-  const ownShredders = plans.map((plan) => plan.rowGroups.map(createShredder));
-  const sharedShredders =
-    rowOf && plans.map((plan) => plan.rowGroups.map((rows) => createShredder(rows.map((row) => rowOf[row]!))));
-  const leaves = leafColumns(packed.columns);
-  let next = 0;
+  const ownShredders = rowGroups.map(createShredder);
+  const sharedShredders = rowOf && rowGroups.map((rows) => createShredder(rows.map((row) => rowOf[row]!)));
   packed.columns.forEach((node, c) => {
     const column = packed.data[c]!;
-    const own = leaves.slice(next, next + leafCount(node));
-    next += own.length;
+    const own = leafColumns([node]);
     if (isAllNull(column)) {
-      plans.forEach((plan, f) => {
-        plan.rowGroups.forEach((rows, g) => {
-          chunks[f]![g]!.push(...own.map((leaf) => nullChunk(leaf, rows.length)));
-        });
-      });
+      for (const [g, rows] of rowGroups.entries()) chunks[g]!.push(...own.map((leaf) => nullChunk(leaf, rows.length)));
       return;
     }
     const isShared = c >= firstColumn;
@@ -262,14 +219,11 @@ function encodeColumns(
         known.get(data) ??
         (isRandom ? undefined : buildDictionary(data, own[i]!.node.leaf!.physical, isShared, probation)),
     );
-    plans.forEach((plan, f) => {
-      plan.rowGroups.forEach((rows, g) => {
-        const borders = keys && bordersOf(rows, keys);
-        shredders[f]![g]!(node, column).forEach((values, i) => {
-          chunks[f]![g]!.push(encodeChunk(own[i]!, values, rows.length, dictionaries[i], compression, borders));
-        });
-      });
-    });
+    for (const [g, rows] of rowGroups.entries()) {
+      const borders = keys && bordersOf(rows, keys);
+      for (const [i, values] of shredders[g]!(node, column).entries())
+        chunks[g]!.push(encodeChunk(own[i]!, values, rows.length, dictionaries[i], compression, borders));
+    }
     for (const [i, dictionary] of dictionaries.entries())
       if (dictionary && !known.has(buffers[i]!)) releaseDictionary(dictionary);
   });
@@ -287,77 +241,25 @@ export function assembleFile(
   rowsByGroup: readonly Int32Array[],
   chunks: readonly (readonly EncodedChunk[])[],
 ): Pick<EncodedFile, 'bytes' | 'rows' | 'rowGroups'> {
-  const parts: Uint8Array[] = [fileHeader];
-  let offset = fileHeader.length;
-  const rowGroups = chunks.map((columns, g): IndexedRowGroup => {
-    const start = offset;
-    const metaData = columns.map(({ parts: own, metaData: m, pages }) => {
-      const at = offset;
-      for (const part of own) {
-        parts.push(part);
-        offset += part.length;
-      }
-      const moved = {
-        ...m,
-        data_page_offset: at + m.data_page_offset,
-        ...(m.dictionary_page_offset !== undefined && { dictionary_page_offset: at }),
-      };
-      return { file_offset: 0, meta_data: moved, ...(pages && { pages: movedPages(pages, at) }) };
-    });
-    return {
-      columns: metaData,
-      total_byte_size: columns.reduce((sum, c) => sum + c.metaData.total_uncompressed_size, 0),
-      num_rows: rowsByGroup[g]!.length,
-      file_offset: start,
-      total_compressed_size: offset - start,
-      ...(g <= 32_767 && { ordinal: g }),
-    };
-  });
-  const rows = rowsByGroup.reduce((sum, group) => sum + group.length, 0);
-  const indexes = writeOffsetIndexes(rowGroups, offset);
-  parts.push(
-    ...indexes.parts,
-    writeFooter({
-      version: 2,
-      schema: schemaElements(nodes),
-      num_rows: rows,
-      row_groups: indexes.rowGroups,
-      created_by: createdBy,
-      column_orders: leafColumns(nodes).map(() => ({ TYPE_ORDER: {} })),
-    }),
-  );
-  return { bytes: joined(parts), rows, rowGroups: rowGroups.length };
+  const rowGroups = chunks.map((own, g) => ({ rows: rowsByGroup[g]!.length, chunks: own }));
+  const { footer, tail } = placeChunks(nodes, rowGroups);
+  // The result owns its buffer, so that a message to another thread copies nothing else.
+  const { buffer } = transferable([fileHeader, ...chunks.flat().flatMap(({ parts }) => parts), ...tail]);
+  return { bytes: new Uint8Array(buffer), rows: footer.num_rows, rowGroups: rowGroups.length };
 }
 
-/** Joins arrays into one that owns its buffer, so that a message to another thread copies nothing else. */
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let pos = 0;
-  for (const part of parts) {
-    bytes.set(part, pos);
-    pos += part.length;
-  }
-  return bytes;
-}
-
-function timeRange(
-  packed: PackedRows,
-  name: string,
-  groups: readonly Int32Array[],
-): { minTime?: bigint; maxTime?: bigint } {
+function timeRange(packed: PackedRows, name: string, rows: Int32Array): { minTime?: bigint; maxTime?: bigint } {
   const { column } = columnNamed(packed, name);
   const pairs = column.values as Int32Array;
   if (pairs.length !== column.length * 2) throw new ParquetError(`column ${name} does not contain 64-bit times`);
   const times = new BigInt64Array(pairs.buffer, pairs.byteOffset, column.length);
   let min = -1;
   let max = -1;
-  for (const rows of groups) {
-    for (const row of rows) {
-      if (column.validity && ((column.validity[row >> 3]! >> (row & 7)) & 1) === 0) continue;
-      if (min < 0) min = max = row;
-      else if (isLess(pairs, row, min)) min = row;
-      else if (isLess(pairs, max, row)) max = row;
-    }
+  for (const row of rows) {
+    if (column.validity && ((column.validity[row >> 3]! >> (row & 7)) & 1) === 0) continue;
+    if (min < 0) min = max = row;
+    else if (isLess(pairs, row, min)) min = row;
+    else if (isLess(pairs, max, row)) max = row;
   }
   return min < 0 ? {} : { minTime: times[min]!, maxTime: times[max]! };
 }

@@ -283,7 +283,7 @@ function gatherViews(data: Data, start: number, length: number): ByteSource {
 }
 
 function packFixed(node: ColumnNode, segments: readonly Segment[], length: number, memory: Allocator): PackedValues {
-  const { physical, typeLength = 0 } = node.leaf!;
+  const { physical, type_length: typeLength = 0 } = node.leaf!;
   const out = memoryFor(physical, typeLength, length, memory);
   let row = 0;
   for (const { data, start, length: n } of segments) {

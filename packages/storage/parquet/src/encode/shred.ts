@@ -178,7 +178,3 @@ function withoutGaps(positions: Int32Array): Int32Array {
 
 /** A chunk with only nulls has one level per row, whatever the depth of the leaf. */
 export const isAllNull = (column: PackedColumn): boolean => column.length > 0 && column.nullCount === column.length;
-
-/** The number of leaves below a node. */
-export const leafCount = (node: ColumnNode): number =>
-  node.kind === 'leaf' ? 1 : node.children.reduce((sum, child) => sum + leafCount(child), 0);

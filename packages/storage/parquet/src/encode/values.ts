@@ -35,7 +35,7 @@ export function putPlain(
     case PhysicalType.BOOLEAN:
       return putBooleans(column, positions, scratch, pos);
     case PhysicalType.FIXED_LEN_BYTE_ARRAY:
-      return putFixed(column.values as Uint8Array, leaf.typeLength!, positions, scratch, pos);
+      return putFixed(column.values as Uint8Array, leaf.type_length!, positions, scratch, pos);
     case PhysicalType.INT64:
     case PhysicalType.DOUBLE:
       return putWords(column, 2, positions, scratch, pos);

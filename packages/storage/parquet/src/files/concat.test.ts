@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import type { NestedField } from '@signaldb/iceberg';
 import { type DataType, Field, Float32, Int32, Int64, List, type RecordBatch, Struct, Utf8 } from 'apache-arrow';
 import {
   bytesReader,
@@ -6,7 +7,6 @@ import {
   columnsOfIceberg,
   concatFiles,
   dataFileMetrics,
-  type IcebergFieldJson,
   readFooter,
 } from '../index.ts';
 import { batchOf, encode } from '../testing/batches.ts';
@@ -23,7 +23,7 @@ const fileOf = (batch: RecordBatch, rowGroupRowsMax = 1000) => encode([batch], {
 
 async function concat(
   files: readonly Uint8Array[],
-  fields: readonly IcebergFieldJson[],
+  fields: readonly NestedField[],
 ): Promise<{ bytes: Uint8Array; plan: ConcatenatedFile }> {
   const plan = concatFiles(await Promise.all(files.map(partOf)), columnsOfIceberg(fields));
   const chunks: Uint8Array[] = [];
@@ -33,24 +33,26 @@ async function concat(
 
 const element = (type: DataType) => new Field('element', type, true);
 const events = new List(element(new Struct([new Field('name', new Utf8(), true), new Field('n', new Int64(), true)])));
-const eventsField: IcebergFieldJson = {
+const eventsField: NestedField = {
   id: 3,
   name: 'events',
+  required: false,
   type: {
     type: 'list',
     'element-id': 4,
+    'element-required': false,
     element: {
       type: 'struct',
       fields: [
-        { id: 5, name: 'name', type: 'string' },
-        { id: 6, name: 'n', type: 'long' },
+        { id: 5, name: 'name', required: false, type: 'string' },
+        { id: 6, name: 'n', required: false, type: 'long' },
       ],
     },
   },
 };
-const fields: IcebergFieldJson[] = [
-  { id: 1, name: 'a', type: 'string' },
-  { id: 2, name: 'span.n', type: 'long' },
+const fields: NestedField[] = [
+  { id: 1, name: 'a', required: false, type: 'string' },
+  { id: 2, name: 'span.n', required: false, type: 'long' },
   eventsField,
 ];
 
@@ -114,13 +116,13 @@ describe('row groups of several files in one', () => {
   it('keep a type that the table widened since', async () => {
     const { bytes, plan } = await concat(
       [fileOf(batchOf({ 'span.n': [new Int32(), [-5, 7]] }))],
-      [{ id: 2, name: 'span.n', type: 'long' }],
+      [{ id: 2, name: 'span.n', required: false, type: 'long' }],
     );
     expect(await reader.query(bytes)).toEqual([[-5], [7]]);
     expect([...dataFileMetrics(plan.footer)['lower-bounds'].values()]).toEqual([Uint8Array.of(0xfb, 0xff, 0xff, 0xff)]);
   });
 
-  it.each<[string, RecordBatch[], IcebergFieldJson[], string]>([
+  it.each<[string, RecordBatch[], NestedField[], string]>([
     [
       'a column that the table lacks',
       [batchOf({ b: [new Utf8(), ['x']] })],
@@ -136,19 +138,19 @@ describe('row groups of several files in one', () => {
     [
       'a narrowed type',
       [batchOf({ 'span.n': [new Int64(), [1n]] })],
-      [{ id: 2, name: 'span.n', type: 'int' }],
+      [{ id: 2, name: 'span.n', required: false, type: 'int' }],
       'stored with another type',
     ],
     [
       'int as double',
       [batchOf({ 'span.n': [new Int32(), [1]] })],
-      [{ id: 2, name: 'span.n', type: 'double' }],
+      [{ id: 2, name: 'span.n', required: false, type: 'double' }],
       'stored with another type',
     ],
     [
       'two types of a widened column',
       [batchOf({ f: [new Int32(), [1]] }), batchOf({ f: [new Int64(), [1n]] })],
-      [{ id: 2, name: 'f', type: 'long' }],
+      [{ id: 2, name: 'f', required: false, type: 'long' }],
       'column f has two types',
     ],
     [
@@ -225,9 +227,9 @@ describe('metrics for a manifest', () => {
   });
 
   it('have no upper bound of a float that may be NaN, and none of nothing but nulls', async () => {
-    const table: IcebergFieldJson[] = [
-      { id: 1, name: 'f', type: 'float' },
-      { id: 2, name: 'a', type: 'string' },
+    const table: NestedField[] = [
+      { id: 1, name: 'f', required: false, type: 'float' },
+      { id: 2, name: 'a', required: false, type: 'string' },
     ];
     const { plan } = await concat(
       [fileOf(batchOf({ f: [new Float32(), [Number.NaN, 1.5, 0]], a: [new Utf8(), [null, null, null]] }))],

@@ -1,17 +1,18 @@
 // Joins the row groups of several files into one. Their bytes are copied unchanged, and only the footer is new.
 import { nullChunk } from '../encode/column-chunk.ts';
 import { type ColumnNode, type LeafColumn, leafColumns, schemaElements } from '../format/column-tree.ts';
-import { createdBy, isUpperBoundDoubtful, mayHideNaN, withoutUpperBound } from '../format/doubtful-bounds.ts';
-import { type ByteReader, fileHeader, ParquetError, readFooter, writeFooter } from '../format/footer.ts';
+import { isUpperBoundDoubtful, mayHideNaN, withoutUpperBound } from '../format/doubtful-bounds.ts';
+import { type ByteReader, fileHeader, ParquetError, readFooter } from '../format/footer.ts';
 import {
-  type ColumnChunk,
+  type ColumnMetaData,
   type FileMetaData,
   type PageLocation,
   PhysicalType,
   Repetition,
   type SchemaElement,
 } from '../format/format.ts';
-import { type IndexedRowGroup, movedPages, readOffsetIndexes, writeOffsetIndexes } from '../format/offset-index.ts';
+import { readOffsetIndexes } from '../format/offset-index.ts';
+import { type LooseChunk, placeChunks } from '../format/place-chunks.ts';
 
 export interface ConcatPart {
   readonly reader: ByteReader;
@@ -43,6 +44,8 @@ type Piece =
 
 interface PartLeaf {
   readonly index: number;
+  readonly key: string;
+  /** The repetition types on its path. They must be equal to join chunks. */
   readonly shape: string;
   readonly element: SchemaElement;
 }
@@ -60,165 +63,107 @@ export function concatFiles(
   columns: readonly ColumnNode[],
   rename = (same: readonly ColumnNode[]) => same,
 ): ConcatenatedFile {
-  const known = parts.map(({ footer }) => leavesOf(footer));
+  const known = parts.map(({ footer }) => byPath(footer.schema));
   const stored = asStored(columns, known);
   const leaves = leafColumns(stored);
   checkNothingLost(known, leaves, columns);
   const renamed = rename(stored);
   const newLeaves = leafColumns(renamed);
-  let offset = fileHeader.length;
   const pieces: Piece[] = [{ made: [fileHeader] }];
-  const rowGroups: IndexedRowGroup[] = [];
+  const rowGroups: { rows: number; chunks: LooseChunk[] }[] = [];
   const firstRowGroups: number[] = [];
   parts.forEach(({ footer, pages }, part) => {
     firstRowGroups.push(rowGroups.length);
     const places = leaves.map((leaf) => known[part]!.get(keyOf(leaf.path)));
-    footer.row_groups.forEach((group, ordinal) => {
-      const start = offset;
-      const chunks = newLeaves.map((leaf, i) => {
+    footer.row_groups.forEach(({ columns: own, num_rows: rows }, ordinal) => {
+      const chunks = newLeaves.map((leaf, i): LooseChunk => {
         const place = places[i];
-        if (!place) return addMade(leaf, group.num_rows);
-        const chunk = group.columns[place.index]!;
-        const own = pages?.[ordinal]?.[place.index];
-        const moved = offset - chunkStart(chunk.meta_data);
-        return { ...addCopied(part, place.element, chunk, leaf), ...(own && { pages: movedPages(own, moved) }) };
+        if (!place) {
+          const made = nullChunk(leaf, rows);
+          pieces.push({ made: made.parts });
+          return made;
+        }
+        const { meta_data: before } = own[place.index]!;
+        const start = chunkStart(before);
+        pieces.push({ part, start, end: start + before.total_compressed_size });
+        const metaData = { ...copied(before, place.element, footer.created_by), path_in_schema: leaf.path };
+        return { metaData, start, pages: pages?.[ordinal]?.[place.index] };
       });
-      rowGroups.push({
-        columns: chunks,
-        total_byte_size: chunks.reduce((sum, c) => sum + c.meta_data.total_uncompressed_size, 0),
-        num_rows: group.num_rows,
-        file_offset: start,
-        total_compressed_size: offset - start,
-        ...(rowGroups.length <= 32_767 && { ordinal: rowGroups.length }),
-      });
+      rowGroups.push({ rows, chunks });
     });
   });
-
-  function addMade(leaf: LeafColumn, rows: number): ColumnChunk {
-    const { parts: made, metaData } = nullChunk(leaf, rows);
-    pieces.push({ made });
-    const at = offset;
-    offset += metaData.total_compressed_size;
-    return { file_offset: 0, meta_data: { ...metaData, data_page_offset: at + metaData.data_page_offset } };
-  }
-
-  function addCopied(
-    part: number,
-    element: SchemaElement,
-    { meta_data: m }: ColumnChunk,
-    leaf: LeafColumn,
-  ): ColumnChunk {
-    const start = chunkStart(m);
-    const moved = offset - start;
-    pieces.push({ part, start, end: start + m.total_compressed_size });
-    offset += m.total_compressed_size;
-    // Bloom filters and similar structures are outside the chunk and aren't copied, so offsets to them are removed.
-    const { bloom_filter_offset: _a, bloom_filter_length: _b, index_page_offset: _c, statistics, ...kept } = m;
-    const writer = parts[part]!.footer.created_by;
-    const isDoubtful = mayHideNaN(writer, element) || isUpperBoundDoubtful(writer, element, statistics);
-    return {
-      file_offset: 0,
-      meta_data: {
-        ...kept,
-        path_in_schema: leaf.path,
-        ...(statistics && { statistics: isDoubtful ? withoutUpperBound(statistics) : statistics }),
-        data_page_offset: m.data_page_offset + moved,
-        ...(hasDictionary(m) && { dictionary_page_offset: m.dictionary_page_offset! + moved }),
-      },
-    };
-  }
-
-  const indexes = writeOffsetIndexes(rowGroups, offset);
-  pieces.push({ made: indexes.parts });
-  const footer: FileMetaData = {
-    version: 2,
-    schema: schemaElements(renamed),
-    num_rows: rowGroups.reduce((sum, group) => sum + group.num_rows, 0),
-    row_groups: indexes.rowGroups,
-    created_by: createdBy,
-    column_orders: leaves.map(() => ({ TYPE_ORDER: {} })),
-  };
-  const tail = writeFooter(footer);
-  pieces.push({ made: [tail] });
-  const size = indexes.parts.reduce((sum, { length }) => sum + length, offset + tail.length);
-  return { footer, size, firstRowGroups, bytes: () => read(parts, merged(pieces)) };
+  const { footer, tail, size } = placeChunks(renamed, rowGroups);
+  return { footer, size, firstRowGroups, bytes: () => read(parts, merged([...pieces, { made: tail }])) };
 }
 
-const hasDictionary = (m: ColumnChunk['meta_data']): boolean =>
+/** What is true of a chunk in another file, except for its position. */
+function copied(m: ColumnMetaData, element: SchemaElement, writer: string | undefined): ColumnMetaData {
+  // Bloom filters and similar structures are outside the chunk and aren't copied, so offsets to them are removed.
+  const { bloom_filter_offset: _a, bloom_filter_length: _b, index_page_offset: _c, ...inside } = m;
+  const { dictionary_page_offset: dictionary, statistics, ...kept } = inside;
+  const isDoubtful = mayHideNaN(writer, element) || isUpperBoundDoubtful(writer, element, statistics);
+  return {
+    ...kept,
+    ...(statistics && { statistics: isDoubtful ? withoutUpperBound(statistics) : statistics }),
+    ...(hasDictionary(m) && { dictionary_page_offset: dictionary! }),
+  };
+}
+
+const hasDictionary = (m: ColumnMetaData): boolean =>
   m.dictionary_page_offset !== undefined && m.dictionary_page_offset > 0;
 
 /** The position of a chunk's first page. */
-export const chunkStart = (m: ColumnChunk['meta_data']): number =>
+export const chunkStart = (m: ColumnMetaData): number =>
   hasDictionary(m) ? Math.min(m.dictionary_page_offset!, m.data_page_offset) : m.data_page_offset;
 
 const keyOf = (path: readonly string[]): string => path.join('\u0000');
 
-/**
- * The leaves of a file by path, with the positions of their chunks and the properties that must be equal to join
- * chunks.
- */
-function leavesOf(footer: FileMetaData): Map<string, PartLeaf> {
-  const leaves = new Map<string, PartLeaf>();
+/** The leaves of a schema, in the order of a row group's chunks. Throws ParquetError. */
+export function leavesOf(schema: readonly SchemaElement[]): PartLeaf[] {
+  const leaves: PartLeaf[] = [];
   let next = 1;
   const visit = (path: readonly string[], shape: string) => {
-    const element = footer.schema[next++];
+    const element = schema[next++];
     if (!element) throw new ParquetError('the schema of a part is incomplete');
     const own = [...path, element.name];
     const ownShape = `${shape}${element.repetition_type ?? Repetition.REQUIRED}`;
     if (element.num_children) for (let i = 0; i < element.num_children; i++) visit(own, ownShape);
-    else leaves.set(keyOf(own), { index: leaves.size, shape: ownShape, element });
+    else leaves.push({ index: leaves.length, key: keyOf(own), shape: ownShape, element });
   };
-  for (let i = 0; i < (footer.schema[0]!.num_children ?? 0); i++) visit([], '');
+  for (let i = 0; i < (schema[0]!.num_children ?? 0); i++) visit([], '');
   return leaves;
 }
 
+const byPath = (schema: readonly SchemaElement[]) => new Map(leavesOf(schema).map((leaf) => [leaf.key, leaf]));
+
 /** The columns with the types that the parts actually have. */
 function asStored(columns: readonly ColumnNode[], parts: readonly ReadonlyMap<string, PartLeaf>[]): ColumnNode[] {
-  const shapes = new Map(leafShapes(columns));
-  const retype = (node: ColumnNode, path: readonly string[], repeated: readonly string[]): ColumnNode => {
+  const wanted = byPath(schemaElements(columns));
+  const retype = (node: ColumnNode, path: readonly string[]): ColumnNode => {
     if (node.kind !== 'leaf') {
       const names = { struct: [], list: ['list'], map: ['key_value'], leaf: [] }[node.kind];
-      return {
-        ...node,
-        children: node.children.map((child) => retype(child, [...path, ...names, child.name], repeated)),
-      };
+      return { ...node, children: node.children.map((child) => retype(child, [...path, ...names, child.name])) };
     }
     const key = keyOf(path);
     const found = parts.flatMap((part) => part.get(key) ?? []);
     for (const { element, shape } of found) {
-      if (shape !== shapes.get(key))
+      if (shape !== wanted.get(key)?.shape)
         throw new ParquetError(`column ${path.join('.')} is nested or required in another way in one of the files`);
       if (element.type !== found[0]!.element.type || element.type_length !== found[0]!.element.type_length)
         throw new ParquetError(`column ${path.join('.')} has two types`);
     }
     const stored = found[0]?.element;
-    if (!stored || (stored.type === node.leaf!.physical && stored.type_length === node.leaf!.typeLength)) return node;
+    if (!stored || (stored.type === node.leaf!.physical && stored.type_length === node.leaf!.type_length)) return node;
     const widened =
       (stored.type === PhysicalType.INT32 && node.leaf!.physical === PhysicalType.INT64) ||
       (stored.type === PhysicalType.FLOAT && node.leaf!.physical === PhysicalType.DOUBLE);
-    const isDecimal = node.leaf!.logical?.DECIMAL !== undefined && stored.scale === node.leaf!.scale;
-    if (!isDecimal && (!widened || node.leaf!.logical))
+    const isDecimal = node.leaf!.logicalType?.DECIMAL !== undefined && stored.scale === node.leaf!.scale;
+    if (!isDecimal && (!widened || node.leaf!.logicalType))
       throw new ParquetError(`column ${path.join('.')} is stored with another type than the table has`);
-    const { type: physical, type_length, converted_type, logicalType, scale, precision } = stored;
-    return {
-      ...node,
-      leaf: {
-        physical: physical!,
-        ...(type_length !== undefined && { typeLength: type_length }),
-        ...(converted_type !== undefined && { converted: converted_type }),
-        ...(logicalType !== undefined && { logical: logicalType }),
-        ...(scale !== undefined && { scale }),
-        ...(precision !== undefined && { precision }),
-      },
-    };
+    const { type, name: _a, field_id: _b, repetition_type: _c, num_children: _d, ...details } = stored;
+    return { ...node, leaf: { physical: type!, ...details } };
   };
-  return columns.map((node) => retype(node, [node.name], []));
-}
-
-/** The nesting of the leaves in a file with these columns. */
-function leafShapes(columns: readonly ColumnNode[]): [string, string][] {
-  const schema = schemaElements(columns);
-  return [...leavesOf({ version: 2, num_rows: 0, row_groups: [], schema })].map(([key, { shape }]) => [key, shape]);
+  return columns.map((node) => retype(node, [node.name]));
 }
 
 function checkNothingLost(

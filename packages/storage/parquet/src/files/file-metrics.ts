@@ -1,38 +1,24 @@
 // Converts a file's footer to the metrics in an Iceberg manifest
 // (https://iceberg.apache.org/spec/#manifest-entry-fields).
 
+import type { FileMetrics } from '@signaldb/iceberg';
 import { isUpperBoundDoubtful, mayHideNaN } from '../format/doubtful-bounds.ts';
 import {
   ConvertedType,
   type FileMetaData,
   PhysicalType,
+  Repetition,
   type SchemaElement,
   type Statistics,
 } from '../format/format.ts';
 import { bytesOfCharacters, truncatedLower, truncatedUpper } from '../format/truncate-bounds.ts';
-import { chunkStart } from './concat.ts';
+import { chunkStart, leavesOf } from './concat.ts';
 
-/**
- * Names are those of the REST specification. Maps are by field id, and bounds are in Iceberg's single-value
- * serialization.
- */
-export interface DataFileMetrics {
-  readonly 'record-count': number;
-  readonly 'column-sizes': ReadonlyMap<number, number>;
-  readonly 'value-counts': ReadonlyMap<number, number>;
-  readonly 'null-value-counts': ReadonlyMap<number, number>;
-  readonly 'lower-bounds': ReadonlyMap<number, Uint8Array>;
-  readonly 'upper-bounds': ReadonlyMap<number, Uint8Array>;
-  readonly 'split-offsets': readonly number[];
-}
+/** A footer doesn't count NaNs. */
+export type DataFileMetrics = Required<Omit<FileMetrics, 'nan-value-counts'>>;
 
 /** The length in Iceberg's default metrics mode `truncate(16)`: characters of text, bytes of binary values. */
 const boundLengthMax = 16;
-
-interface Leaf {
-  readonly element: SchemaElement;
-  readonly isRepeated: boolean;
-}
 
 /**
  * Metrics of the columns that have a field id. There are no bounds inside lists and maps, and for columns without
@@ -44,7 +30,7 @@ export function dataFileMetrics(footer: FileMetaData): DataFileMetrics {
   const nulls = new Map<number, number>();
   const lower = new Map<number, Uint8Array>();
   const upper = new Map<number, Uint8Array>();
-  leavesOf(footer).forEach(({ element, isRepeated }, i) => {
+  leavesOf(footer.schema).forEach(({ element, shape }, i) => {
     const id = element.field_id;
     if (id === undefined) return;
     const chunks = footer.row_groups.map((group) => group.columns[i]!.meta_data);
@@ -52,7 +38,7 @@ export function dataFileMetrics(footer: FileMetaData): DataFileMetrics {
     values.set(id, sum(chunks.map((c) => c.num_values)));
     const counts = chunks.map((c) => c.statistics?.null_count);
     if (counts.every((n) => n !== undefined)) nulls.set(id, sum(counts));
-    if (isRepeated) return;
+    if (shape.includes(String(Repetition.REPEATED))) return;
     const statistics = chunks.filter((c) => c.statistics?.null_count !== c.num_values).map((c) => c.statistics);
     const low = least(element, statistics, (s) => s.min_value, -1);
     const writer = footer.created_by;
@@ -74,19 +60,6 @@ export function dataFileMetrics(footer: FileMetaData): DataFileMetrics {
 }
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0);
-
-function leavesOf(footer: FileMetaData): Leaf[] {
-  const leaves: Leaf[] = [];
-  let next = 1;
-  const visit = (isRepeated: boolean) => {
-    const element = footer.schema[next++]!;
-    const repeated = isRepeated || element.repetition_type === 2;
-    if (element.num_children) for (let i = 0; i < element.num_children; i++) visit(repeated);
-    else leaves.push({ element, isRepeated: repeated });
-  };
-  for (let i = 0; i < (footer.schema[0]!.num_children ?? 0); i++) visit(false);
-  return leaves;
-}
 
 /** The smallest (sign −1) or largest (1) of the row groups' bounds, or undefined if one of them is unknown. */
 function least(

@@ -29,20 +29,22 @@ it('joins files whose fields within a column have exchanged their names, or were
   const fields = {
     type: 'struct' as const,
     fields: [
-      { id: 3, name: 'y', type: 'int' },
-      { id: 4, name: 'x', type: 'int' },
+      { id: 3, name: 'y', required: false, type: 'int' },
+      { id: 4, name: 'x', required: false, type: 'int' },
     ],
   };
   const file = concatFiles(
     [before, await rowsOf(['x', 'y'], { x: 20, y: 10 })],
     columnsOfIceberg([
-      { id: 1, name: 's', type: fields },
+      { id: 1, name: 's', required: false, type: fields },
       {
         id: 2,
         name: 'l',
+        required: false,
         type: {
           type: 'list',
           'element-id': 5,
+          'element-required': false,
           element: { ...fields, fields: fields.fields.map((field) => ({ ...field, id: field.id + 3 })) },
         },
       },
@@ -74,8 +76,8 @@ it('joins files whose columns were renamed and dropped since, nested ones too', 
   const file = concatFiles(
     parts,
     columnsOfIceberg([
-      { id: 1, name: 'b', type: 'long' },
-      { id: 3, name: 'a', type: 'string' },
+      { id: 1, name: 'b', required: false, type: 'long' },
+      { id: 3, name: 'a', required: false, type: 'string' },
     ]),
   );
   const chunks: Uint8Array[] = [];

@@ -1,16 +1,11 @@
 // The columns of a file as a tree. It connects Arrow's and Iceberg's schemas with Parquet's flat list of schema
 // elements.
-import { ConvertedType, type LogicalType, PhysicalType, Repetition, type SchemaElement } from './format.ts';
+import { ConvertedType, PhysicalType, Repetition, type SchemaElement } from './format.ts';
 
 /** The storage type of a leaf. */
-export interface LeafType {
+export interface LeafType
+  extends Pick<SchemaElement, 'type_length' | 'converted_type' | 'logicalType' | 'scale' | 'precision'> {
   readonly physical: number;
-  /** The length of a FIXED_LEN_BYTE_ARRAY in bytes. */
-  readonly typeLength?: number;
-  readonly converted?: number;
-  readonly logical?: LogicalType;
-  readonly scale?: number;
-  readonly precision?: number;
 }
 
 /**
@@ -43,27 +38,27 @@ export const leafTypes = {
   int64: { physical: PhysicalType.INT64 },
   float: { physical: PhysicalType.FLOAT },
   double: { physical: PhysicalType.DOUBLE },
-  string: { physical: PhysicalType.BYTE_ARRAY, converted: ConvertedType.UTF8, logical: { STRING: {} } },
+  string: { physical: PhysicalType.BYTE_ARRAY, converted_type: ConvertedType.UTF8, logicalType: { STRING: {} } },
   binary: { physical: PhysicalType.BYTE_ARRAY },
-  date: { physical: PhysicalType.INT32, converted: ConvertedType.DATE, logical: { DATE: {} } },
+  date: { physical: PhysicalType.INT32, converted_type: ConvertedType.DATE, logicalType: { DATE: {} } },
   time: {
     physical: PhysicalType.INT64,
-    converted: ConvertedType.TIME_MICROS,
-    logical: { TIME: { isAdjustedToUTC: false, unit: { MICROS: {} } } },
+    converted_type: ConvertedType.TIME_MICROS,
+    logicalType: { TIME: { isAdjustedToUTC: false, unit: { MICROS: {} } } },
   },
-  uuid: { physical: PhysicalType.FIXED_LEN_BYTE_ARRAY, typeLength: 16, logical: { UUID: {} } },
+  uuid: { physical: PhysicalType.FIXED_LEN_BYTE_ARRAY, type_length: 16, logicalType: { UUID: {} } },
 } satisfies Record<string, LeafType>;
 
 /** A timestamp in microseconds, or optionally in nanoseconds, for which there is no converted type. */
 export const timestampLeaf = (isAdjustedToUTC: boolean, unit: 'MICROS' | 'NANOS' = 'MICROS'): LeafType => ({
   physical: PhysicalType.INT64,
-  ...(unit === 'MICROS' && { converted: ConvertedType.TIMESTAMP_MICROS }),
-  logical: { TIMESTAMP: { isAdjustedToUTC, unit: { [unit]: {} } } },
+  ...(unit === 'MICROS' && { converted_type: ConvertedType.TIMESTAMP_MICROS }),
+  logicalType: { TIMESTAMP: { isAdjustedToUTC, unit: { [unit]: {} } } },
 });
 
 export const fixedLeaf = (typeLength: number): LeafType => ({
   physical: PhysicalType.FIXED_LEN_BYTE_ARRAY,
-  typeLength,
+  type_length: typeLength,
 });
 
 /**
@@ -71,12 +66,17 @@ export const fixedLeaf = (typeLength: number): LeafType => ({
  * and otherwise the smallest number of bytes.
  */
 export function decimalLeaf(precision: number, scale: number): LeafType {
-  const common = { converted: ConvertedType.DECIMAL, logical: { DECIMAL: { precision, scale } }, precision, scale };
+  const common = {
+    converted_type: ConvertedType.DECIMAL,
+    logicalType: { DECIMAL: { precision, scale } },
+    precision,
+    scale,
+  };
   if (precision <= 9) return { physical: PhysicalType.INT32, ...common };
   if (precision <= 18) return { physical: PhysicalType.INT64, ...common };
   return {
     physical: PhysicalType.FIXED_LEN_BYTE_ARRAY,
-    typeLength: Math.ceil((precision * Math.log2(10) + 1) / 8),
+    type_length: Math.ceil((precision * Math.log2(10) + 1) / 8),
     ...common,
   };
 }
@@ -91,16 +91,8 @@ export function schemaElements(columns: readonly ColumnNode[]): SchemaElement[] 
       ...(node.fieldId !== undefined && { field_id: node.fieldId }),
     };
     if (node.kind === 'leaf') {
-      const { physical, typeLength, converted, logical, scale, precision } = node.leaf!;
-      elements.push({
-        ...common,
-        type: physical,
-        ...(typeLength !== undefined && { type_length: typeLength }),
-        ...(converted !== undefined && { converted_type: converted }),
-        ...(logical !== undefined && { logicalType: logical }),
-        ...(scale !== undefined && { scale }),
-        ...(precision !== undefined && { precision }),
-      });
+      const { physical, ...details } = node.leaf!;
+      elements.push({ ...common, type: physical, ...details });
     } else if (node.kind === 'struct') {
       elements.push({ ...common, num_children: node.children.length });
       for (const child of node.children) visit(child, child.name);

@@ -1,17 +1,10 @@
+import type { StoredField } from '@signaldb/iceberg';
 import { ParquetError } from './footer.ts';
 import { ConvertedType, Repetition, type SchemaElement } from './format.ts';
 
 /** A column of a file, or a part of one. */
-export interface FileField {
-  readonly name: string;
-  /** Iceberg's field id, if the file has one. */
-  readonly id: number | undefined;
-  /** The fields of a struct, the element of a list, or the key and the value of a map. */
+export interface FileField extends StoredField {
   readonly children: readonly FileField[];
-  /** Absent for structs and primitive values. */
-  readonly kind?: 'list' | 'map' | undefined;
-  /** Whether it is a repeated struct with one field, as old writers store lists of them. DuckDB returns the field alone. */
-  readonly isUnwrapped?: boolean;
   /** Its entry in the footer. */
   readonly element: SchemaElement;
 }

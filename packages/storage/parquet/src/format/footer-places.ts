@@ -1,7 +1,7 @@
 // Reads the metadata of single row groups. A footer with hundreds of them takes longer to parse than a selective query.
-import { type ByteReader, ParquetError, readFooterBytes } from './footer.ts';
+import { type ByteReader, orBrokenFooter, ParquetError, readFooterBytes } from './footer.ts';
 import { type RowGroup, type SchemaElement, scannedRowGroupType, schemaElementType } from './format.ts';
-import { listPositions, readThrift, ThriftError, type ThriftStruct } from './thrift.ts';
+import { listPositions, readThrift, type ThriftStruct } from './thrift.ts';
 
 /** Positions within a file. */
 export interface FooterPlaces {
@@ -14,14 +14,6 @@ export interface FooterPlaces {
 
 const [schemaField, rowGroupsField] = [2, 4];
 
-function orBrokenFooter<T>(parse: () => T): T {
-  try {
-    return parse();
-  } catch (error) {
-    throw error instanceof ThriftError ? new ParquetError(`broken footer: ${error.message}`) : error;
-  }
-}
-
 /** Throws ParquetError. */
 export async function readFooterPlaces(file: ByteReader): Promise<FooterPlaces> {
   const { bytes, start } = await readFooterBytes(file);
@@ -30,12 +22,12 @@ export async function readFooterPlaces(file: ByteReader): Promise<FooterPlaces> 
   return { fileBytes: file.size, schema: [schema[0]!, schema.at(-1)!], groups: placesOf(rowGroupsField) };
 }
 
-async function readStructs<T>(file: ByteReader, type: ThriftStruct, start: number, end: number): Promise<T[]> {
+async function readStructs<T>(file: ByteReader, type: ThriftStruct<T>, start: number, end: number): Promise<T[]> {
   if (!(start >= 0 && start < end && end <= file.size)) throw new ParquetError('metadata reach beyond the file');
   const bytes = await file.read(start, end);
   const structs: T[] = [];
   for (let at = 0; at < bytes.length; ) {
-    const read = orBrokenFooter(() => readThrift<T>(type, bytes, at));
+    const read = orBrokenFooter(() => readThrift(type, bytes, at));
     structs.push(read.value);
     at = read.end;
   }
@@ -48,4 +40,4 @@ export const readSchemaAt = (file: ByteReader, { schema }: FooterPlaces): Promis
 
 /** Reads the fields of a row group that `scannedFooterType` has. Throws ParquetError. */
 export const readRowGroupAt = async (file: ByteReader, { groups }: FooterPlaces, ordinal: number): Promise<RowGroup> =>
-  (await readStructs<RowGroup>(file, scannedRowGroupType, groups[ordinal]!, groups[ordinal + 1]!))[0]!;
+  (await readStructs(file, scannedRowGroupType, groups[ordinal]!, groups[ordinal + 1]!))[0]!;

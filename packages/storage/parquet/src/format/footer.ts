@@ -1,5 +1,5 @@
 import { type FileMetaData, fileMetaDataType } from './format.ts';
-import { readThrift, ThriftError, type ThriftStruct, writeThrift } from './thrift.ts';
+import { readThrift, ThriftError, writeThrift } from './thrift.ts';
 
 /** A source of a file's bytes. `read(start, end)` returns exactly this range or throws. */
 export interface ByteReader {
@@ -29,7 +29,11 @@ export function bytesReader(bytes: Uint8Array): ByteReader {
  */
 export async function readFooter(source: Uint8Array | ByteReader, type = fileMetaDataType): Promise<FileMetaData> {
   const reader = source instanceof Uint8Array ? bytesReader(source) : source;
-  return parseFooter((await readFooterBytes(reader)).bytes, type);
+  const { bytes } = await readFooterBytes(reader);
+  const footer = orBrokenFooter(() => readThrift(type, bytes).value);
+  if (!Array.isArray(footer.schema) || !Array.isArray(footer.row_groups) || footer.schema.length === 0)
+    throw new ParquetError('the footer lacks its schema or row groups');
+  return footer;
 }
 
 /** The encoded metadata of a file, and their position. Throws ParquetError. */
@@ -55,15 +59,12 @@ function footerLength(tail: Uint8Array): number {
   return view.getUint32(0, true);
 }
 
-function parseFooter(bytes: Uint8Array, type: ThriftStruct): FileMetaData {
+/** Runs a parser of a footer's bytes. Throws ParquetError instead of ThriftError. */
+export function orBrokenFooter<T>(parse: () => T): T {
   try {
-    const footer = readThrift<FileMetaData>(type, bytes).value;
-    if (!Array.isArray(footer.schema) || !Array.isArray(footer.row_groups) || footer.schema.length === 0)
-      throw new ParquetError('the footer lacks its schema or row groups');
-    return footer;
+    return parse();
   } catch (error) {
-    if (error instanceof ThriftError) throw new ParquetError(`broken footer: ${error.message}`);
-    throw error;
+    throw error instanceof ThriftError ? new ParquetError(`broken footer: ${error.message}`) : error;
   }
 }
 

@@ -2,36 +2,8 @@
 // (https://github.com/apache/parquet-format/blob/master/PageIndex.md). They are between the last row group and the
 // footer.
 import { type ByteReader, ParquetError } from './footer.ts';
-import { type ColumnChunk, type OffsetIndex, offsetIndexType, type PageLocation, type RowGroup } from './format.ts';
-import { readThrift, ThriftError, writeThrift } from './thrift.ts';
-
-/** A row group whose chunks include the positions of their pages, if they have several. */
-export interface IndexedRowGroup extends Omit<RowGroup, 'columns'> {
-  readonly columns: readonly (ColumnChunk & { readonly pages?: readonly PageLocation[] })[];
-}
-
-/** The same pages, moved by `distance` bytes. */
-export const movedPages = (pages: readonly PageLocation[], distance: number): PageLocation[] =>
-  pages.map((page) => ({ ...page, offset: page.offset + distance }));
-
-/** Encodes the offset indexes, which have to be written at `offset`. Also returns the row groups for the footer. */
-export function writeOffsetIndexes(
-  rowGroups: readonly IndexedRowGroup[],
-  offset: number,
-): { parts: Uint8Array[]; rowGroups: RowGroup[] } {
-  const parts: Uint8Array[] = [];
-  const indexed = rowGroups.map((group) => ({
-    ...group,
-    columns: group.columns.map(({ pages, ...chunk }): ColumnChunk => {
-      if (!pages) return chunk;
-      const bytes = writeThrift(offsetIndexType, { page_locations: pages } satisfies OffsetIndex);
-      parts.push(bytes);
-      offset += bytes.length;
-      return { ...chunk, offset_index_offset: offset - bytes.length, offset_index_length: bytes.length };
-    }),
-  }));
-  return { parts, rowGroups: indexed };
-}
+import { type ColumnChunk, offsetIndexType, type PageLocation, type RowGroup } from './format.ts';
+import { readThrift, ThriftError } from './thrift.ts';
 
 /** The position of a chunk's offset index, or undefined if it has none. */
 export function offsetIndexRange(chunk: ColumnChunk): { readonly start: number; readonly end: number } | undefined {
@@ -45,7 +17,7 @@ export function offsetIndexRange(chunk: ColumnChunk): { readonly start: number; 
 export function parseOffsetIndex(bytes: Uint8Array): readonly PageLocation[] {
   let pages: readonly PageLocation[] | undefined;
   try {
-    pages = readThrift<Partial<OffsetIndex>>(offsetIndexType, bytes).value.page_locations;
+    pages = readThrift(offsetIndexType, bytes).value.page_locations;
   } catch (error) {
     if (!(error instanceof ThriftError)) throw error;
   }

@@ -1,6 +1,6 @@
 // Thrift's compact protocol (https://github.com/apache/thrift/blob/master/doc/specs/thrift-compact-protocol.md), as far
 // as Parquet's metadata need it. Tables describe the structs, and one pair of functions reads and writes all of them.
-import { ByteCursor, writeVarint } from '@signaldb/codecs';
+import { ByteCursor, ByteSink } from '@signaldb/codecs';
 
 /**
  * The type of a field. Integers become JavaScript numbers, because Parquet's sizes, offsets and counts are safe
@@ -10,9 +10,32 @@ export type ThriftType = 'bool' | 'i8' | 'i16' | 'i32' | 'i64' | 'binary' | 'str
 export interface ThriftList {
   readonly list: ThriftType;
 }
+type Fields = Readonly<Record<number, readonly [name: string, type: ThriftType]>>;
+
 /** A struct or union, with its fields by id. Unknown fields are skipped when reading. */
-export interface ThriftStruct {
-  readonly fields: Readonly<Record<number, readonly [name: string, type: ThriftType]>>;
+export interface ThriftStruct<Value = unknown> {
+  readonly fields: Fields;
+  /** Never set. It carries the type of the struct's values. */
+  readonly value?: Value;
+}
+
+/** The JavaScript type of a Thrift type's values. */
+export type ValueOf<T> = T extends ThriftList
+  ? readonly ValueOf<T['list']>[]
+  : T extends ThriftStruct<infer Value>
+    ? Value
+    : T extends keyof Scalars
+      ? Scalars[T]
+      : number;
+type Scalars = { bool: boolean; binary: Uint8Array; string: string };
+type Members<Field extends Fields[number]> = {
+  readonly [F in Field as Exclude<F[0], `${string}?`>]: ValueOf<F[1]>;
+} & { readonly [F in Field as F[0] extends `${infer Name}?` ? Name : never]?: ValueOf<F[1]> };
+
+/** Describes a struct or union. The names of optional fields end with `?`. */
+export function struct<const F extends Fields>(fields: F): ThriftStruct<Members<F[keyof F & number]>> {
+  const entries = Object.entries(fields).map(([id, [name, type]]) => [id, [name.replace('?', ''), type]]);
+  return { fields: Object.fromEntries(entries) };
 }
 
 /** The bytes aren't a valid struct: they are incomplete, nested too deeply, or contain sizes beyond the input. */
@@ -39,7 +62,7 @@ const depthMax = 32;
 const damaged = (problem: string) => new ThriftError(`metadata is damaged: ${problem}`);
 
 /** Reads a struct from `bytes` at `start`. `end` is the position after it. Throws ThriftError. */
-export function readThrift<T>(type: ThriftStruct, bytes: Uint8Array, start = 0): { value: T; end: number } {
+export function readThrift<T>(type: ThriftStruct<T>, bytes: Uint8Array, start = 0): { value: T; end: number } {
   const cursor = new ByteCursor(bytes, damaged, start);
   return { value: readStruct(type, cursor, 0) as T, end: cursor.at };
 }
@@ -140,42 +163,16 @@ function skip(wireType: number, c: ByteCursor, depth: number): void {
   } else throw new ThriftError(`unknown wire type ${wireType}`);
 }
 
-interface Sink {
-  bytes: Uint8Array;
-  pos: number;
-}
-
 /** Encodes a struct. Undefined fields are left out. The result is a new array. */
-export function writeThrift(type: ThriftStruct, value: object, sizeHint = 256): Uint8Array {
-  const sink = { bytes: new Uint8Array(sizeHint), pos: 0 };
+export function writeThrift<T>(type: ThriftStruct<T>, value: NoInfer<T>, sizeHint = 256): Uint8Array {
+  const sink = new ByteSink(sizeHint);
   writeStruct(type, value as Record<string, unknown>, sink);
-  return sink.bytes.subarray(0, sink.pos);
+  return sink.written;
 }
 
-function reserve(s: Sink, more: number): void {
-  if (s.pos + more <= s.bytes.length) return;
-  const bytes = new Uint8Array(Math.max(s.bytes.length * 2, s.pos + more));
-  bytes.set(s.bytes.subarray(0, s.pos));
-  s.bytes = bytes;
-}
-
-function writeByte(s: Sink, byte: number): void {
-  reserve(s, 1);
-  s.bytes[s.pos++] = byte;
-}
-
-function writeUnsigned(s: Sink, n: number): void {
-  reserve(s, 10);
-  s.pos = writeVarint(s.bytes, s.pos, n);
-}
-
-const writeZigzag = (s: Sink, n: number) => writeUnsigned(s, n >= 0 ? n * 2 : -n * 2 - 1);
-
-function writeBinary(s: Sink, bytes: Uint8Array): void {
-  writeUnsigned(s, bytes.length);
-  reserve(s, bytes.length);
-  s.bytes.set(bytes, s.pos);
-  s.pos += bytes.length;
+function writeBinary(s: ByteSink, bytes: Uint8Array): void {
+  s.varint(bytes.length);
+  s.raw(bytes);
 }
 
 function wireTypeOf(type: ThriftType): number {
@@ -186,7 +183,7 @@ function wireTypeOf(type: ThriftType): number {
 
 const encoder = new TextEncoder();
 
-function writeValue(type: ThriftType, value: unknown, s: Sink): void {
+function writeValue(type: ThriftType, value: unknown, s: ByteSink): void {
   if (typeof type === 'object') {
     if (!('list' in type)) {
       writeStruct(type, value as Record<string, unknown>, s);
@@ -194,17 +191,16 @@ function writeValue(type: ThriftType, value: unknown, s: Sink): void {
     }
     const values = value as unknown[];
     const element = wireTypeOf(type.list);
-    writeByte(s, (Math.min(values.length, 15) << 4) | element);
-    if (values.length >= 15) writeUnsigned(s, values.length);
-    for (const v of values)
-      type.list === 'bool' ? writeByte(s, v ? wire.true : wire.false) : writeValue(type.list, v, s);
-  } else if (type === 'i8') writeByte(s, (value as number) & 0xff);
+    s.byte((Math.min(values.length, 15) << 4) | element);
+    if (values.length >= 15) s.varint(values.length);
+    for (const v of values) type.list === 'bool' ? s.byte(v ? wire.true : wire.false) : writeValue(type.list, v, s);
+  } else if (type === 'i8') s.byte((value as number) & 0xff);
   else if (type === 'binary') writeBinary(s, value as Uint8Array);
   else if (type === 'string') writeBinary(s, encoder.encode(value as string));
-  else writeZigzag(s, value as number);
+  else s.zigzag(value as number);
 }
 
-function writeStruct(type: ThriftStruct, value: Record<string, unknown>, s: Sink): void {
+function writeStruct(type: ThriftStruct, value: Record<string, unknown>, s: ByteSink): void {
   let last = 0;
   for (const key in type.fields) {
     const id = Number(key); // integer keys are in ascending order
@@ -212,13 +208,13 @@ function writeStruct(type: ThriftStruct, value: Record<string, unknown>, s: Sink
     const v = value[name];
     if (v === undefined) continue;
     const wireType = fieldType === 'bool' && !v ? wire.false : wireTypeOf(fieldType);
-    if (id - last <= 15) writeByte(s, ((id - last) << 4) | wireType);
+    if (id - last <= 15) s.byte(((id - last) << 4) | wireType);
     else {
-      writeByte(s, wireType);
-      writeZigzag(s, id);
+      s.byte(wireType);
+      s.zigzag(id);
     }
     if (fieldType !== 'bool') writeValue(fieldType, v, s);
     last = id;
   }
-  writeByte(s, 0);
+  s.byte(0);
 }
