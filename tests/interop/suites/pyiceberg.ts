@@ -67,7 +67,7 @@ const checks: Record<string, (setup: Setup) => Promise<void>> = {
     const begin = BigInt(Date.UTC(2026, 2, 2)) * 1000n;
     const later = await planFiles({ metadata, store, where: [{ column: 'time', min: begin }] });
     assert.equal(rowsOf(later.files), seen.hours);
-    assert.ok(later.counts.filesSkipped > 0 || later.counts.manifestsSkipped > 0);
+    assert.ok(later.files.length < all.files.length);
     const first = await planFiles({ metadata, store, where: [{ column: 'id', min: 0n, max: 99n }] });
     assert.equal(rowsOf(first.files), 90);
   },

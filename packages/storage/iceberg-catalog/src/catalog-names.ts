@@ -99,10 +99,7 @@ export class CatalogNames {
   /** Moves pointers, all or none. Returns false if one of them isn't as expected. Throws CommitStateUnknownException. */
   async swap(changes: readonly PointerChange[]): Promise<boolean> {
     try {
-      const [only, ...others] = changes;
-      if (!only) return true;
-      if (others.length > 0) return await this.#deps.pointers.compareAndSwapAll(changes);
-      return await this.#deps.pointers.compareAndSwap(only.namespace, only.table, only.expected, only.next);
+      return changes.length === 0 || (await this.#deps.pointers.compareAndSwap(changes));
     } catch (cause) {
       const message = `Whether the pointer moved isn't known: ${messageOf(cause)}`;
       throw new CatalogError('CommitStateUnknownException', message, { cause });

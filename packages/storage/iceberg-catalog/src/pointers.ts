@@ -25,8 +25,6 @@ export interface PointerStore {
   get(namespace: string, table: string): Promise<string | null>;
   /** The locations of the metadata of all tables and views, by their names. Empty if the namespace doesn't exist. */
   entries(namespace: string): Promise<ReadonlyMap<string, string>>;
-  /** Returns false without changing anything if the pointer isn't `expected` or the namespace doesn't exist. */
-  compareAndSwap(namespace: string, table: string, expected: string | null, next: string | null): Promise<boolean>;
-  /** The same for several pointers, atomically. */
-  compareAndSwapAll(changes: readonly PointerChange[]): Promise<boolean>;
+  /** Moves all pointers or none. Returns false if one of them isn't `expected`, or if its namespace doesn't exist. */
+  compareAndSwap(changes: readonly PointerChange[]): Promise<boolean>;
 }

@@ -12,8 +12,6 @@ export function createPointerStore(machine: Machine): PointerStore {
       throw new CatalogError('ServiceUnavailableException', cause.details, { cause });
     });
   const namespace = async (name: string) => (await read()).namespaces.get(name);
-  const swapAll: PointerStore['compareAndSwapAll'] = (changes) =>
-    proposeOrThrow(machine, { type: 'swap-pointers', changes });
   return {
     listNamespaces: async () => [...(await read()).namespaces.keys()].sort(),
     namespaceProperties: async (name) => {
@@ -27,7 +25,6 @@ export function createPointerStore(machine: Machine): PointerStore {
     dropNamespace: (name) => proposeOrThrow(machine, { type: 'drop-namespace', namespace: name }),
     get: async (name, table) => (await namespace(name))?.tables.get(table) ?? null,
     entries: async (name) => (await namespace(name))?.tables ?? new Map(),
-    compareAndSwap: (name, table, expected, next) => swapAll([{ namespace: name, table, expected, next }]),
-    compareAndSwapAll: swapAll,
+    compareAndSwap: (changes) => proposeOrThrow(machine, { type: 'swap-pointers', changes }),
   };
 }

@@ -40,7 +40,6 @@ export function createMemoryPointers(): PointerStore {
     },
     get: async (namespace, table) => namespaces.get(namespace)?.tables.get(table) ?? null,
     entries: async (namespace) => new Map(namespaces.get(namespace)?.tables),
-    compareAndSwap: async (namespace, table, expected, next) => swapAll([{ namespace, table, expected, next }]),
-    compareAndSwapAll: async (changes) => swapAll(changes),
+    compareAndSwap: async (changes) => swapAll(changes),
   };
 }

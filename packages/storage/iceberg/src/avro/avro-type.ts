@@ -94,26 +94,29 @@ export function avroType(schema: unknown, names: Names = new Map()): AvroType {
   if (type === 'map') return map(string, avroType(values, names));
   if (type !== 'record' && type !== 'fixed' && type !== 'enum') return avroType(type, names);
   // It is registered before its content is compiled.
-  const named = {} as AvroType;
-  names.set(plainName(name), named);
-  return Object.assign(named, { record, fixed, enum: enumeration }[type](schema as SchemaObject, names));
+  names.set(plainName(name), {
+    read: (cursor) => named.read(cursor),
+    write: (sink, value) => named.write(sink, value),
+  });
+  const named = { record, fixed, enum: enumeration }[type](schema as SchemaObject, names);
+  return named;
 }
 
 const plainName = (name: unknown) => String(name).replace(/^.*\./, '');
 
 function record(schema: SchemaObject, names: Names): AvroType {
   if (!Array.isArray(schema.fields)) throw new AvroError(`record ${schema.name} has no fields`);
-  const fields = schema.fields.map((field) => ({ name: String(field.name), type: avroType(field.type, names) }));
+  const fields = schema.fields.map((field) => ({ name: String(field.name), ...avroType(field.type, names) }));
   const isAmbiguous = new Set(fields.map(({ name }) => name)).size < fields.length;
   return {
     read(cursor) {
       const value: Record<string, unknown> = {};
-      for (const { name, type } of fields) value[name] = type.read(cursor);
+      for (const { name, read } of fields) value[name] = read(cursor);
       return value;
     },
     write(sink, value: Record<string, unknown>) {
       if (isAmbiguous) throw new AvroError(`record ${schema.name} has two fields of one name`);
-      for (const { name, type } of fields) type.write(sink, value[name]);
+      for (const { name, write } of fields) write(sink, value[name]);
     },
   };
 }
@@ -162,17 +165,17 @@ function array(schema: SchemaObject, names: Names): AvroType {
 }
 
 /** A map has the same bytes as a list of pairs. */
-const map = (keys: AvroType, values: AvroType): AvroType => ({
+const map = ({ read: readKey, write: writeKey }: AvroType, { read, write }: AvroType): AvroType => ({
   read(cursor) {
     const entries = new Map<unknown, unknown>();
-    forEachItem(cursor, () => entries.set(keys.read(cursor), values.read(cursor)));
+    forEachItem(cursor, () => entries.set(readKey(cursor), read(cursor)));
     return entries;
   },
   write(sink, entries: ReadonlyMap<unknown, unknown>) {
     if (entries.size > 0) sink.zigzag(entries.size);
     for (const [key, value] of entries) {
-      keys.write(sink, key);
-      values.write(sink, value);
+      writeKey(sink, key);
+      write(sink, value);
     }
     sink.byte(0);
   },

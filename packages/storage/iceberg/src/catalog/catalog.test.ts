@@ -289,13 +289,13 @@ describe.each([
   it('commits to many tables although one of them has just changed, if all requirements are still met', async () => {
     const { catalog, pointers, store } = await setUp();
     for (const name of ['a', 'b']) await catalog.createTable('default', { ...request, name });
-    const { compareAndSwapAll: swapAll } = pointers;
+    const { compareAndSwap: swapAll } = pointers;
     const set = (updates: Record<string, string>) => ({
       requirements: [],
       updates: [{ action: 'set-properties' as const, updates }],
     });
-    pointers.compareAndSwapAll = async (changes) => {
-      pointers.compareAndSwapAll = swapAll;
+    pointers.compareAndSwap = async (changes) => {
+      pointers.compareAndSwap = swapAll;
       await catalog.commitTable('default', 'b', set({ other: 'x' }));
       return swapAll(changes);
     };

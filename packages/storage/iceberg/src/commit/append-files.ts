@@ -9,7 +9,7 @@ import { SchemaError } from '../schema/schema-error.ts';
 import { type CommitAttempt, commitWithRetry } from './commit-loop.ts';
 import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
 import { mergeManifests } from './merge-manifests.ts';
-import { addedEntry, addToMain, type CommitTarget, snapshotRequirements, writeSnapshot } from './new-snapshot.ts';
+import { addToMain, type CommitTarget, snapshotRequirements, writeAdded, writeSnapshot } from './new-snapshot.ts';
 import { summarizeCommit } from './snapshot-summary.ts';
 import { createSnapshotWriter, type SnapshotWriter } from './snapshot-writer.ts';
 
@@ -132,10 +132,11 @@ class Append {
   private async writeSnapshot(base: TableMetadata, written: string[]): Promise<Snapshot> {
     const { marks = {}, files, listMetadata, deletes, now } = this.options;
     const parent = currentSnapshot(base);
-    this.added ??= await this.writeAdded(base);
+    const commit = { base, reader: this.reader, writer: this.writer, written };
+    // They aren't discarded with this attempt.
+    this.added ??= await writeAdded({ ...commit, written: [] }, this.files!, 'data');
     const before = parent ? (await this.reader.list(parent, base)).filter(hasLiveFiles) : [];
     const rows = deletes && (await deletes(base));
-    const commit = { base, reader: this.reader, writer: this.writer, written };
     const { manifests: deleted, removed } = await writeDeleteManifests(commit, before, rows);
     const data = before.filter(({ content }) => content === 'data');
     const kept = [...(await mergeManifests(commit, data)), ...deleted];
@@ -147,16 +148,6 @@ class Append {
       extra: { ...this.options.summary, ...markProperties(marks) },
     });
     return writeSnapshot(commit, { manifests: [...kept, ...this.added], summary, metadata: listMetadata }, now);
-  }
-
-  private async writeAdded(base: TableMetadata): Promise<ManifestFile[]> {
-    const bySpec = Map.groupBy(this.files!, (file) => file['spec-id']!);
-    const manifests: ManifestFile[] = [];
-    for (const [specId, files] of bySpec) {
-      const entries = files.map((file) => addedEntry(file, specId, this.snapshotId));
-      manifests.push(await this.writer.manifest(base, specId, entries));
-    }
-    return manifests;
   }
 }
 

@@ -7,7 +7,14 @@ import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/t
 import { mayListFile } from '../scan/pruning.ts';
 import { type CommitAttempt, type CommitLoopResult, commitWithRetry } from './commit-loop.ts';
 import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
-import { addedEntry, addToMain, type CommitTarget, snapshotRequirements, writeSnapshot } from './new-snapshot.ts';
+import {
+  addToMain,
+  type CommitTarget,
+  snapshotRequirements,
+  writeAdded,
+  writeEntries,
+  writeSnapshot,
+} from './new-snapshot.ts';
 import { summarizeCommit } from './snapshot-summary.ts';
 import { createSnapshotWriter } from './snapshot-writer.ts';
 
@@ -64,22 +71,11 @@ export async function changeFiles(
     const commit = { base, reader, writer, written };
     const deleted = await writeDeleteManifests(commit, before, deletes);
     const manifests: ManifestFile[] = [...found.untouched.filter(hasLiveFiles), ...deleted.manifests];
-    const write = async (specId: number, entries: readonly ManifestEntry[]) => {
-      const manifest = await writer.manifest(base, specId, entries);
-      written.push(manifest['manifest-path']);
-      manifests.push(manifest);
-    };
-    for (const { specId, entries } of found.manifests)
-      await write(
-        specId,
-        entries.map((entry) => marked(entry, found.files, writer.snapshotId)),
-      );
-    for (const [specId, files] of Map.groupBy(add, (file) => file['spec-id'] ?? base['default-spec-id'])) {
-      await write(
-        specId,
-        files.map((file) => addedEntry(file, specId, writer.snapshotId, isNew ? null : found.sequenceNumber)),
-      );
+    for (const { specId, entries } of found.manifests) {
+      const changed = entries.map((entry) => marked(entry, found.files, writer.snapshotId));
+      manifests.push(await writeEntries(commit, specId, changed, 'data'));
     }
+    manifests.push(...(await writeAdded(commit, add, 'data', isNew ? null : found.sequenceNumber)));
     const summary = summarizeCommit({
       operation,
       parent,

@@ -1,8 +1,8 @@
 import { deletedEntry, existingEntry } from '../manifests/copied-entries.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
-import type { DataFile, ManifestEntry, NewDeleteFile } from '../metadata/data-file.ts';
-import { type CommitFiles, mergeManifests } from './merge-manifests.ts';
-import { addedEntry } from './new-snapshot.ts';
+import type { DataFile, NewDeleteFile } from '../metadata/data-file.ts';
+import { mergeManifests } from './merge-manifests.ts';
+import { type CommitFiles, writeAdded, writeEntries } from './new-snapshot.ts';
 
 /** Rows that a commit deletes by their positions. */
 export interface RowDeletes {
@@ -34,11 +34,6 @@ export async function writeDeleteManifests(
   const manifests: ManifestFile[] = [];
   const untouched: ManifestFile[] = [];
   const removed: DataFile[] = [];
-  const write = async (specId: number, entries: readonly ManifestEntry[]) => {
-    const manifest = await writer.manifest(base, specId, entries, 'deletes');
-    written.push(manifest['manifest-path']);
-    manifests.push(manifest);
-  };
   written.push(...add.map((file) => file['file-path']));
   for (const manifest of before) {
     if (manifest.content !== 'deletes' || !hasLiveFiles(manifest)) continue;
@@ -47,15 +42,13 @@ export async function writeDeleteManifests(
     const gone = new Set(live.filter((entry) => remove.has(entry.file['file-path'])));
     removed.push(...[...gone].map(({ file }) => file));
     if (gone.size === 0) untouched.push(manifest);
-    else
-      await write(
-        manifest['partition-spec-id'],
-        live.map((entry) => (gone.has(entry) ? deletedEntry(entry, writer.snapshotId) : existingEntry(entry))),
+    else {
+      const changed = live.map((entry) =>
+        gone.has(entry) ? deletedEntry(entry, writer.snapshotId) : existingEntry(entry),
       );
+      manifests.push(await writeEntries(commit, manifest['partition-spec-id'], changed, 'deletes'));
+    }
   }
-  for (const [specId, files] of Map.groupBy(add, (file) => file['spec-id'] ?? base['default-spec-id'])) {
-    const entries = files.map((file) => addedEntry(file, specId, writer.snapshotId, null, 'position-deletes'));
-    await write(specId, entries);
-  }
+  manifests.push(...(await writeAdded(commit, add, 'position-deletes')));
   return { manifests: [...(await mergeManifests(commit, untouched)), ...manifests], removed };
 }

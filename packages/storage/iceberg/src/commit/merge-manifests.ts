@@ -1,8 +1,7 @@
 import { existingEntry } from '../manifests/copied-entries.ts';
-import type { ManifestReader } from '../manifests/manifest-cache.ts';
-import type { ManifestFile } from '../manifests/manifest-list.ts';
-import type { Properties, TableMetadata } from '../metadata/table-metadata.ts';
-import type { SnapshotWriter } from './snapshot-writer.ts';
+import { type ManifestFile, packManifests } from '../manifests/manifest-list.ts';
+import type { Properties } from '../metadata/table-metadata.ts';
+import { type CommitFiles, writeEntries } from './new-snapshot.ts';
 
 interface MergePolicy {
   /** If there are fewer small manifests, they aren't merged. */
@@ -24,19 +23,9 @@ function mergePolicyOf(properties: Properties): MergePolicy & { readonly enabled
 const positiveNumber = (text: string | undefined, otherwise: number): number =>
   Number(text) > 0 ? Number(text) : otherwise;
 
-/** A commit that is being prepared. Everything that is written for it is noted in `written`. */
-export interface CommitFiles {
-  readonly base: TableMetadata;
-  readonly reader: ManifestReader;
-  readonly writer: SnapshotWriter;
-  readonly written: string[];
-}
-
 /** Merges small manifests if there are many. Returns all manifests that the snapshot needs. */
-export async function mergeManifests(
-  { base, reader, writer, written }: CommitFiles,
-  manifests: readonly ManifestFile[],
-): Promise<ManifestFile[]> {
+export async function mergeManifests(commit: CommitFiles, manifests: readonly ManifestFile[]): Promise<ManifestFile[]> {
+  const { base, reader } = commit;
   const policy = mergePolicyOf(base.properties);
   const groups = policy.enabled ? planManifestMerge(manifests, policy) : [];
   const gone = new Set(groups.flat());
@@ -45,10 +34,7 @@ export async function mergeManifests(
     const [{ 'partition-spec-id': specId, content }] = group as [ManifestFile];
     const entries = (await Promise.all(group.map((manifest) => reader.entries(manifest, base)))).flat();
     const live = entries.filter((entry) => entry.status !== 'deleted').map(existingEntry);
-    if (live.length === 0) continue;
-    const manifest = await writer.manifest(base, specId, live, content);
-    written.push(manifest['manifest-path']);
-    merged.push(manifest);
+    if (live.length > 0) merged.push(await writeEntries(commit, specId, live, content));
   }
   return [...merged, ...manifests.filter((manifest) => !gone.has(manifest))];
 }
@@ -63,7 +49,8 @@ function planManifestMerge(manifests: readonly ManifestFile[], policy: MergePoli
   const groups: ManifestFile[][] = [];
   for (const alike of byKind(manifests)) {
     for (const tier of bySize(alike, policy.targetBytes)) {
-      if (tier.length >= policy.countMin) groups.push(...pack(tier, policy.targetBytes));
+      if (tier.length >= policy.countMin)
+        groups.push(...packManifests(tier, (manifest) => manifest['manifest-length'], policy.targetBytes));
     }
   }
   return groups.filter((group) => group.length > 1);
@@ -83,19 +70,4 @@ function bySize(manifests: readonly ManifestFile[], targetBytes: number): Manife
 /** A manifest lists either data files or delete files, of one spec. */
 function byKind(manifests: readonly ManifestFile[]): ManifestFile[][] {
   return [...Map.groupBy(manifests, (manifest) => `${manifest.content} ${manifest['partition-spec-id']}`).values()];
-}
-
-/** Merges neighbours, so that manifests stay ordered by time. */
-function pack(manifests: readonly ManifestFile[], targetBytes: number): ManifestFile[][] {
-  const bins: ManifestFile[][] = [];
-  let room = 0;
-  for (const manifest of manifests) {
-    room -= manifest['manifest-length'];
-    if (bins.length === 0 || room < 0) {
-      bins.push([]);
-      room = targetBytes - manifest['manifest-length'];
-    }
-    bins.at(-1)!.push(manifest);
-  }
-  return bins;
 }

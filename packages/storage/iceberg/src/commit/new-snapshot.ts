@@ -9,7 +9,7 @@ import type { DataFile, ManifestEntry, NewDataFile } from '../metadata/data-file
 import { mainBranch, type Snapshot } from '../metadata/snapshot.ts';
 import { currentSnapshot, type TableMetadata } from '../metadata/table-metadata.ts';
 import type { RetryOptions } from './commit-loop.ts';
-import type { CommitFiles } from './merge-manifests.ts';
+import type { SnapshotWriter } from './snapshot-writer.ts';
 
 /** The table that a commit changes. */
 export interface CommitTarget {
@@ -26,20 +26,48 @@ export interface CommitTarget {
   readonly now?: () => number;
 }
 
-/** The entry of a new file. With the sequence number null, it inherits that of the commit. */
-export const addedEntry = (
-  file: NewDataFile,
+/** A commit that is being prepared. Everything that is written for it is noted in `written`. */
+export interface CommitFiles {
+  readonly base: TableMetadata;
+  readonly reader: ManifestReader;
+  readonly writer: SnapshotWriter;
+  readonly written: string[];
+}
+
+/** Writes a manifest of a commit. */
+export async function writeEntries(
+  { base, writer, written }: CommitFiles,
   specId: number,
-  snapshotId: number,
+  entries: readonly ManifestEntry[],
+  content: ManifestFile['content'],
+): Promise<ManifestFile> {
+  const manifest = await writer.manifest(base, specId, entries, content);
+  written.push(manifest['manifest-path']);
+  return manifest;
+}
+
+/** Writes a manifest for each spec of some new files. With the sequence number null, they inherit that of the commit. */
+export async function writeAdded(
+  commit: CommitFiles,
+  added: readonly NewDataFile[],
+  content: DataFile['content'],
   sequenceNumber: number | null = null,
-  content: DataFile['content'] = 'data',
-): ManifestEntry => ({
-  status: 'added',
-  'snapshot-id': snapshotId,
-  'sequence-number': sequenceNumber,
-  'file-sequence-number': null,
-  file: { 'file-format': 'PARQUET', ...file, content, 'spec-id': specId },
-});
+): Promise<ManifestFile[]> {
+  const manifests: ManifestFile[] = [];
+  for (const [specId, files] of Map.groupBy(added, (file) => file['spec-id'] ?? commit.base['default-spec-id'])) {
+    const entries = files.map(
+      (file): ManifestEntry => ({
+        status: 'added',
+        'snapshot-id': commit.writer.snapshotId,
+        'sequence-number': sequenceNumber,
+        'file-sequence-number': null,
+        file: { 'file-format': 'PARQUET', ...file, content, 'spec-id': specId },
+      }),
+    );
+    manifests.push(await writeEntries(commit, specId, entries, content === 'data' ? 'data' : 'deletes'));
+  }
+  return manifests;
+}
 
 interface SnapshotContent {
   readonly manifests: readonly ManifestFile[];

@@ -39,6 +39,25 @@ export interface ManifestFile {
 export const hasLiveFiles = (manifest: ManifestFile): boolean =>
   manifest['added-files-count'] !== 0 || manifest['existing-files-count'] !== 0;
 
+/** Groups neighbours, so that manifests stay ordered by time. Only a group of one can be larger than `sizeMax`. */
+export function packManifests(
+  manifests: readonly ManifestFile[],
+  sizeOf: (manifest: ManifestFile) => number,
+  sizeMax: number,
+): ManifestFile[][] {
+  const groups: ManifestFile[][] = [];
+  let room = 0;
+  for (const manifest of manifests) {
+    room -= sizeOf(manifest);
+    if (groups.length === 0 || room < 0) {
+      groups.push([]);
+      room = sizeMax - sizeOf(manifest);
+    }
+    groups.at(-1)!.push(manifest);
+  }
+  return groups;
+}
+
 /** Used in a manifest list that isn't committed yet: the manifest gets the sequence number of the commit. */
 const unassignedSequenceNumber = -1;
 

@@ -126,7 +126,6 @@ describe('planFiles', () => {
     const reader = createManifestReader(test);
     const plan = await planFiles({ metadata, ...test, reader, where: hours(2, 3) });
     expect(plan.files).toHaveLength(2);
-    expect(plan.counts).toEqual({ manifests: 6, manifestsSkipped: 4, filesSkipped: 0 });
     expect(reader.fetches).toBe(3);
     await planFiles({ metadata, ...test, reader, where: hours(2, 4) });
     expect(reader.fetches).toBe(4);

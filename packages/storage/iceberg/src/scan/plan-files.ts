@@ -50,11 +50,6 @@ export interface FilePlan {
   readonly files: readonly PlannedFile[];
   /** Why reading these files wouldn't return the table's rows. Empty if it does. Callers must check it. */
   readonly unsupported: readonly string[];
-  readonly counts: {
-    readonly manifests: number;
-    readonly manifestsSkipped: number;
-    readonly filesSkipped: number;
-  };
 }
 
 /**
@@ -64,18 +59,13 @@ export interface FilePlan {
 export async function planFiles(options: PlanFilesOptions): Promise<FilePlan> {
   const { metadata, supports = {} } = options;
   const snapshot = snapshotOf(options);
-  if (!snapshot) {
-    return { snapshot, files: [], unsupported: [], counts: { manifests: 0, manifestsSkipped: 0, filesSkipped: 0 } };
-  }
   const reader = options.reader ?? createManifestReader({ store: options.store, cacheBytesMax: 0 });
   const ranges = bindRanges(metadata, options.where ?? []);
-  const manifests = await reader.list(snapshot, metadata);
+  const manifests = snapshot ? await reader.list(snapshot, metadata) : [];
   const wanted = manifests.filter((manifest) => hasLiveFiles(manifest) && mayMatchManifest(manifest, metadata, ranges));
-  const entries = await readAll(reader, wanted, metadata);
-  const live = entries.filter((entry) => entry.status !== 'deleted');
-  const data = live.filter((entry) => entry.file.content === 'data');
-  const deletes = indexDeletes(live.filter((entry) => entry.file.content !== 'data'));
-  const matching = data.filter((entry) => mayMatchEntry(entry.file, metadata, ranges));
+  const live = await readLive(reader, wanted, metadata);
+  const deletes = indexDeletes(live.deletes);
+  const matching = live.data.filter((entry) => mayMatchEntry(entry.file, metadata, ranges));
   const files = matching.map((entry) => ({
     file: entry.file,
     sequenceNumber: entry.sequenceNumber,
@@ -83,16 +73,7 @@ export async function planFiles(options: PlanFilesOptions): Promise<FilePlan> {
     snapshotId: entry.snapshotId,
     deletes: deletesFor(entry, deletes),
   }));
-  return {
-    snapshot,
-    files,
-    unsupported: [...new Set(files.flatMap((planned) => reasonsAgainst(planned, supports)))],
-    counts: {
-      manifests: manifests.length,
-      manifestsSkipped: manifests.length - wanted.length,
-      filesSkipped: data.length - matching.length,
-    },
-  };
+  return { snapshot, files, unsupported: [...new Set(files.flatMap((planned) => reasonsAgainst(planned, supports)))] };
 }
 
 /** All files of the current snapshot. */
@@ -105,12 +86,7 @@ export interface LiveFiles {
 export async function listFiles(metadata: TableMetadata, reader: ManifestReader): Promise<LiveFiles> {
   const snapshot = currentSnapshot(metadata);
   const manifests = snapshot ? await reader.list(snapshot, metadata) : [];
-  const entries = await readAll(reader, manifests.filter(hasLiveFiles), metadata);
-  const live = entries.filter((entry) => entry.status !== 'deleted');
-  return {
-    data: live.filter(({ file }) => file.content === 'data'),
-    deletes: live.filter(({ file }) => file.content !== 'data'),
-  };
+  return readLive(reader, manifests.filter(hasLiveFiles), metadata);
 }
 
 /** The same for callers who ask about delete files alone: of a table that has none, nothing is listed. */
@@ -130,13 +106,17 @@ function snapshotOf({ metadata, snapshotId }: PlanFilesOptions): Snapshot | unde
 
 const readsAtOnce = 16;
 
-async function readAll(
+async function readLive(
   reader: ManifestReader,
   manifests: readonly ManifestFile[],
   metadata: TableMetadata,
-): Promise<ResolvedEntry[]> {
+): Promise<LiveFiles> {
   const entries = await pMap(manifests, (manifest) => reader.entries(manifest, metadata), { concurrency: readsAtOnce });
-  return entries.flat();
+  const live = entries.flat().filter((entry) => entry.status !== 'deleted');
+  return {
+    data: live.filter(({ file }) => file.content === 'data'),
+    deletes: live.filter(({ file }) => file.content !== 'data'),
+  };
 }
 
 function reasonsAgainst(planned: PlannedFile, supports: NonNullable<PlanFilesOptions['supports']>): string[] {

@@ -7,7 +7,7 @@ import { badRequest, CatalogError } from '../catalog-error.ts';
 import { type Long, parseJson, stringifyJson } from '../json.ts';
 import { type DeleteFile, deletesFor, indexDeletes } from '../manifests/delete-files.ts';
 import { createManifestReader, type ManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
-import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
+import { hasLiveFiles, type ManifestFile, packManifests } from '../manifests/manifest-list.ts';
 import type { DataFile } from '../metadata/data-file.ts';
 import type { Snapshot } from '../metadata/snapshot.ts';
 import {
@@ -202,20 +202,8 @@ const filesIn = (manifests: readonly ManifestFile[]): number =>
   manifests.reduce((sum, manifest) => sum + manifest['added-files-count'] + manifest['existing-files-count'], 0);
 
 /** Manifests that are read for one answer. */
-function inGroups(manifests: readonly ManifestFile[]): ManifestFile[][] {
-  const groups: ManifestFile[][] = [];
-  let files = Number.POSITIVE_INFINITY;
-  for (const manifest of manifests) {
-    const count = filesIn([manifest]);
-    if (files + count > filesAtOnce) {
-      groups.push([]);
-      files = 0;
-    }
-    groups.at(-1)!.push(manifest);
-    files += count;
-  }
-  return groups;
-}
+const inGroups = (manifests: readonly ManifestFile[]): ManifestFile[][] =>
+  packManifests(manifests, (manifest) => filesIn([manifest]), filesAtOnce);
 
 async function filesOf(
   reader: ManifestReader,

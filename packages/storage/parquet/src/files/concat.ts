@@ -86,7 +86,7 @@ export function concatFiles(
         const { meta_data: before } = own[place.index]!;
         const start = chunkStart(before);
         pieces.push({ part, start, end: start + before.total_compressed_size });
-        const metaData = { ...copied(before, place.element, footer.created_by), path_in_schema: leaf.path };
+        const metaData = copied(before, place.element, footer.created_by, leaf);
         return { metaData, start, pages: pages?.[ordinal]?.[place.index] };
       });
       rowGroups.push({ rows, chunks });
@@ -97,14 +97,26 @@ export function concatFiles(
 }
 
 /** What is true of a chunk in another file, except for its position. */
-function copied(m: ColumnMetaData, element: SchemaElement, writer: string | undefined): ColumnMetaData {
+function copied(
+  m: ColumnMetaData,
+  element: SchemaElement,
+  writer: string | undefined,
+  { path }: LeafColumn,
+): ColumnMetaData {
   // Bloom filters and similar structures are outside the chunk and aren't copied, so offsets to them are removed.
-  const { bloom_filter_offset: _a, bloom_filter_length: _b, index_page_offset: _c, ...inside } = m;
-  const { dictionary_page_offset: dictionary, statistics, ...kept } = inside;
+  const {
+    bloom_filter_offset: _a,
+    bloom_filter_length: _b,
+    index_page_offset: _c,
+    dictionary_page_offset: dictionary,
+    ...kept
+  } = m;
+  const { statistics } = m;
   const isDoubtful = mayHideNaN(writer, element) || isUpperBoundDoubtful(writer, element, statistics);
   return {
     ...kept,
-    ...(statistics && { statistics: isDoubtful ? withoutUpperBound(statistics) : statistics }),
+    path_in_schema: path,
+    ...(statistics && isDoubtful && { statistics: withoutUpperBound(statistics) }),
     ...(hasDictionary(m) && { dictionary_page_offset: dictionary! }),
   };
 }
