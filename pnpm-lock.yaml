@@ -1133,6 +1133,9 @@ importers:
       '@signaldb/otlp':
         specifier: workspace:*
         version: link:../../platform/otlp
+      '@signaldb/parquet':
+        specifier: workspace:*
+        version: link:../parquet
       apache-arrow:
         specifier: 21.2.0
         version: 21.2.0

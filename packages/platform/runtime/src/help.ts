@@ -1,5 +1,5 @@
 import type { ConfigSchema } from './config/define.ts';
-import { describeFlags, flagLines } from './config/describe.ts';
+import { columns, describeFlags, flagLines } from './config/describe.ts';
 import { configLeaves } from './config/leaves.ts';
 
 /** What the help says about a command. */
@@ -89,11 +89,6 @@ export function commandList(program: string, commands: readonly CommandHelp[]): 
 
 export function usageOf(program: string, { name, parameters }: CommandHelp): string {
   return [program, name, ...parameters].join(' ');
-}
-
-function columns(rows: readonly (readonly [string, string])[]): string {
-  const width = Math.max(...rows.map(([left]) => left.length));
-  return rows.map(([left, right]) => `  ${left.padEnd(width)}  ${right}`).join('\n');
 }
 
 const paragraphs = (...parts: (string | false)[]): string => `${parts.filter(Boolean).join('\n\n')}\n`;

@@ -1,20 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:fs';
-import {
-  access,
-  copyFile,
-  type FileHandle,
-  link,
-  mkdir,
-  open,
-  readdir,
-  rename,
-  rm,
-  rmdir,
-  stat,
-  unlink,
-} from 'node:fs/promises';
+import { access, copyFile, link, mkdir, open, readdir, rename, rm, rmdir, stat, unlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { syncPath } from '@signaldb/runtime';
 import { retry, succeeds } from '@signaldb/runtime/async';
 import { BlockingReads } from './blocking-reads.ts';
 import { checkKey, checkPrefix } from './keys.ts';
@@ -27,7 +15,7 @@ import {
   type ObjectStore,
   ObjectStoreError,
 } from './object-store.ts';
-import { SharedFiles } from './shared-files.ts';
+import { readPart, SharedFiles } from './shared-files.ts';
 import { writeThenRename } from './write-then-rename.ts';
 
 export interface LocalStoreOptions {
@@ -106,14 +94,14 @@ export function createLocalStore(options: LocalStoreOptions): ObjectStore {
   async function makeFolder(path: string): Promise<void> {
     const first = await mkdir(path, { recursive: true });
     if (first === undefined || !fsync) return;
-    for (let folder = path; folder.length >= first.length; folder = dirname(folder)) await syncFolder(dirname(folder));
+    for (let folder = path; folder.length >= first.length; folder = dirname(folder)) await syncPath(dirname(folder));
   }
 
   async function place(path: string, move: () => Promise<void>): Promise<void> {
     // The folder may be empty, so that somebody deletes it before the move.
     const when = (error: unknown) => (error as NodeJS.ErrnoException).code === 'ENOENT';
     await retry(() => makeFolder(dirname(path)).then(move), { when, attemptsMax: placeAttemptsMax });
-    if (fsync) await syncFolder(dirname(path));
+    if (fsync) await syncPath(dirname(path));
   }
 
   /** Deletes folders that are empty. A table has one for each hour, so there would be ever more of them. */
@@ -273,21 +261,4 @@ async function copyWhole(from: string, to: string, fsync: boolean): Promise<void
   if (!fsync) return;
   await using file = await open(to, 'r+');
   await file.datasync();
-}
-
-async function syncFolder(path: string): Promise<void> {
-  await using folder = await open(path, 'r');
-  await folder.sync();
-}
-
-async function readPart(file: FileHandle, offset: number, length: number): Promise<Uint8Array> {
-  // Not filled with zeros first, because all of it is overwritten.
-  const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer, 0, length);
-  let filled = 0;
-  while (filled < length) {
-    const { bytesRead } = await file.read(bytes, filled, length - filled, offset + filled);
-    if (bytesRead === 0) throw new ObjectStoreError('FAILED', 'an object became shorter while it was read');
-    filled += bytesRead;
-  }
-  return bytes;
 }

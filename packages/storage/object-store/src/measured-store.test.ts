@@ -6,7 +6,6 @@ import { createMetrics } from '@signaldb/runtime';
 import { createLocalStore } from './local-store.ts';
 import { measureStore } from './measured-store.ts';
 import type { ObjectStore } from './object-store.ts';
-import { createStoreMetrics } from './store-metrics.ts';
 import { createFaultyStore } from './testing/faulty-store.ts';
 
 let dir: string;
@@ -24,7 +23,7 @@ async function keys(store: ObjectStore): Promise<string[]> {
 it('shows requests, errors and durations by operation', async () => {
   const metrics = createMetrics();
   const faulty = createFaultyStore(createLocalStore({ dir }));
-  const store = measureStore(faulty, createStoreMetrics(metrics).ended);
+  const store = measureStore(faulty, metrics);
   await store.put('a', Buffer.from('a'));
   await store.get('a');
   await expect(store.get('nothing')).rejects.toMatchObject({ code: 'NOT_FOUND' });

@@ -2,6 +2,7 @@ import { open } from 'node:fs/promises';
 import type { Client } from 'minio';
 import { checksumHeader } from './s3-client.ts';
 import { refusalOf } from './s3-errors.ts';
+import { readPart } from './shared-files.ts';
 
 export interface MultipartUpload {
   readonly client: Client;
@@ -35,7 +36,7 @@ export async function uploadInParts(upload: MultipartUpload): Promise<void> {
     {
       await using file = await open(path);
       for (let offset = 0; offset < size; offset += partBytes) {
-        const bytes = await readExactly(file, offset, Math.min(partBytes, size - offset));
+        const bytes = Buffer.from((await readPart(file, offset, Math.min(partBytes, size - offset))).buffer);
         const part = etags.length + 1;
         etags.push({ part, etag: await call(() => putPart(upload, uploadId, part, bytes)) });
       }
@@ -68,14 +69,4 @@ async function putPart(
   const request = { method: 'PUT', bucketName: bucket, objectName: name, query, headers: await checksumHeader(bytes) };
   const response = await client.makeRequestAsyncOmit(request, bytes as never);
   return (response.headers.etag ?? '').replaceAll('"', '');
-}
-
-async function readExactly(file: Awaited<ReturnType<typeof open>>, offset: number, length: number): Promise<Buffer> {
-  const bytes = Buffer.allocUnsafe(length);
-  for (let done = 0; done < length; ) {
-    const { bytesRead } = await file.read(bytes, done, length - done, offset + done);
-    if (bytesRead === 0) throw new Error(`the file became shorter while it was uploaded: ${offset + done} bytes`);
-    done += bytesRead;
-  }
-  return bytes;
 }

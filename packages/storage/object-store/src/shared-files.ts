@@ -1,4 +1,5 @@
 import { type FileHandle, open } from 'node:fs/promises';
+import { ObjectStoreError } from './object-store.ts';
 
 interface OpenFile {
   readonly file: FileHandle;
@@ -73,4 +74,16 @@ async function openFile(path: string): Promise<OpenFile> {
     await file.close();
     throw error;
   }
+}
+
+/** Reads exactly this part of a file, into memory of its own. Throws ObjectStoreError FAILED if the file ends earlier. */
+export async function readPart(file: FileHandle, offset: number, length: number): Promise<Uint8Array> {
+  // Not filled with zeros first, because all of it is overwritten.
+  const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer, 0, length);
+  for (let filled = 0; filled < length; ) {
+    const { bytesRead } = await file.read(bytes, filled, length - filled, offset + filled);
+    if (bytesRead === 0) throw new ObjectStoreError('FAILED', 'an object became shorter while it was read');
+    filled += bytesRead;
+  }
+  return bytes;
 }

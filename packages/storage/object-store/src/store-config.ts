@@ -1,9 +1,8 @@
 import { resolve } from 'node:path';
 import { callerDir, defineConfig, type Logger, type Metrics, type ServiceContext, secret, z } from '@signaldb/runtime';
-import { measureStore } from './measured-store.ts';
+import { countRetries, measureStore } from './measured-store.ts';
 import type { ObjectStore } from './object-store.ts';
 import { isStoreUrl, openStore, storeUrlForms } from './open-store.ts';
-import { createStoreMetrics } from './store-metrics.ts';
 
 /** The settings of the object store. */
 export const storeConfig = defineConfig({
@@ -46,13 +45,12 @@ export interface ConfiguredStoreOptions {
 export function openConfiguredStore(options: ConfiguredStoreOptions): { url: string; store: ObjectStore } {
   const { config, defaultDir, logger, metrics } = options;
   const { url = defaultDir, ...settings } = config;
-  const storeMetrics = metrics && createStoreMetrics(metrics);
   const store = openStore(url, {
     ...settings,
-    ...(storeMetrics && { retry: { onRetry: storeMetrics.retried } }),
+    ...(metrics && { retry: { onRetry: countRetries(metrics) } }),
     ...(logger && { warn: (reason) => logger.warn({ reason }, 'credentials of the object store') }),
   });
-  return { url, store: storeMetrics ? measureStore(store, storeMetrics.ended) : store };
+  return { url, store: metrics ? measureStore(store, metrics) : store };
 }
 
 /** The folder of the tables if no object store is configured. Services on one machine share it. */

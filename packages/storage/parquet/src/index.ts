@@ -1,7 +1,9 @@
-export { showsAllLabels } from './encode/distinct-rows.ts';
+export type { VariedColumn } from './encode/column-chunk.ts';
+export { type RowIdentity, showsAllLabels } from './encode/distinct-rows.ts';
 export type { EncodedFile, EncodeOptions, SideFiles } from './encode/encode.ts';
 export { createEncoder, type Encoder, type EncoderInput, type SideFileBuilder } from './encode/encoder.ts';
 export { columnsOfIceberg, fileNameOf, withFileNames } from './encode/iceberg-columns.ts';
+export type { RowOrder } from './encode/sort.ts';
 export { addBitColumns, bitColumnValues, isBitColumn } from './files/bit-columns.ts';
 export { type ConcatenatedFile, type ConcatPart, concatFiles, readConcatPart } from './files/concat.ts';
 export { openDiskFile, readFileFooter } from './files/disk-file.ts';

@@ -1,15 +1,6 @@
+import type { RowIdentity, RowOrder, VariedColumn } from '@signaldb/parquet';
 import { Schema } from 'apache-arrow';
 import { type ColumnDefinition, hour, overflow } from './column-definitions.ts';
-
-/**
- * The sort order of a file's rows. A list sorts by these columns, ascending. With `groupBy`, rows with the same value
- * of that column are put together and sorted by `time`. The groups are sorted by the second of their first row, and then
- * by that value. `seriesBy` sorts by all columns whose names begin with these texts, and then by `time`.
- */
-export type RowOrder =
-  | readonly string[]
-  | { readonly groupBy: string; readonly time: string }
-  | { readonly seriesBy: readonly string[]; readonly time: string };
 
 /** A table, as defined in a signal's file. */
 export interface TableDefinition {
@@ -28,28 +19,14 @@ export interface TableDefinition {
   readonly order: RowOrder;
   /** The columns that identify a row. This isn't enforced: a row that is sent twice is stored twice. */
   readonly primaryKey?: readonly string[];
-  /** The writer marks row groups in which no two rows are equal in these columns. See `RowIdentity` of the encoder. */
-  readonly rowIdentity?: {
-    readonly time: string;
-    readonly content: string;
-    readonly labels: readonly string[];
-    readonly ignored?: readonly string[];
-    readonly overflows?: readonly string[];
-  };
+  /** The writer marks row groups in which no two rows are equal in these columns. */
+  readonly rowIdentity?: RowIdentity;
   /** Columns that are stored as nullable, but always have a value. Clients are told that they are not null. */
   readonly alwaysSet?: readonly string[];
   /** Columns with random content, which can't be compressed well. They get the fastest compression. */
   readonly randomColumns?: readonly string[];
   /** Columns in which most values differ, each with the parameters of zstd's level 1 and the size of pages that suit it. */
-  readonly variedColumns?: ReadonlyMap<
-    string,
-    {
-      readonly minMatch: number;
-      readonly hashLog: number;
-      readonly pageRows?: number;
-      readonly hasPagesByKey?: boolean;
-    }
-  >;
+  readonly variedColumns?: ReadonlyMap<string, VariedColumn>;
   /**
    * The files that are stored with each data file. Each has a name and a suffix that is added to the data file's name.
    */

@@ -1,6 +1,6 @@
 // How tables are stored, with the files of @signaldb/parquet and the tables of @signaldb/iceberg.
 import { hourColumn } from './column-definitions.ts';
-import type { RowOrder, SignalTable } from './signal-table.ts';
+import type { SignalTable } from './signal-table.ts';
 import { signalTables } from './signals.ts';
 import { tableProperties } from './table-properties.ts';
 
@@ -34,7 +34,7 @@ export const newTableOf = ({ name, baseSchema, order, comment, columnComments }:
   columnComments,
 });
 
-function sortTermsOf(order: RowOrder): readonly string[] {
+function sortTermsOf(order: SignalTable['order']): readonly string[] {
   if ('groupBy' in order) return [`truncate[1000000000](${order.time})`, order.groupBy, order.time];
   // The columns of attributes, which follow these, don't exist yet.
   return 'seriesBy' in order ? order.seriesBy.slice(0, 2) : order;

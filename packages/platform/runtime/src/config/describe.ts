@@ -1,6 +1,6 @@
 import { amountText } from '../input/units.ts';
 import type { ConfigSchema } from './define.ts';
-import { type ConfigLeaf, configLeaves, configSections, sectionDescription } from './leaves.ts';
+import { type ConfigLeaf, configLeaves, configSections } from './leaves.ts';
 
 export interface DescribeConfigOptions {
   /** Sections (dotted) to leave out, because they are described elsewhere. */
@@ -11,12 +11,11 @@ export interface DescribeConfigOptions {
 export function describeConfig(schema: ConfigSchema, { except = [] }: DescribeConfigOptions = {}): string {
   const leaves = configLeaves(schema);
   const parts: string[] = [];
-  for (const section of [[], ...configSections(schema)]) {
+  for (const { path: section, description } of [{ path: [], description: '' }, ...configSections(schema)]) {
     const key = section.join('.');
     const own = leaves.filter(({ path }) => path.length === section.length + 1 && path.slice(0, -1).join('.') === key);
     if (own.length === 0 || except.some((name) => key === name || key.startsWith(`${name}.`))) continue;
     if (section.length > 0) parts.push(`### \`${key}\``);
-    const description = section.length > 0 ? sectionDescription(schema, section) : '';
     if (description) parts.push(description);
     parts.push(table(own));
   }
@@ -53,9 +52,13 @@ export function flagLines(
     const value = plainDefault(leaf);
     return [leaf.flag, ['none', '', 'false'].includes(value) ? text : `${text} [${value}]`];
   };
-  const rows = [...before, ...leaves.map(rowOf), ...after];
-  const width = Math.max(...rows.map(([flag]) => flag.length));
-  return rows.map(([flag, text]) => `  ${flag.padEnd(width)}  ${text}`).join('\n');
+  return columns([...before, ...leaves.map(rowOf), ...after]);
+}
+
+/** Indented lines with two aligned columns. */
+export function columns(rows: readonly (readonly [string, string])[]): string {
+  const width = Math.max(...rows.map(([left]) => left.length));
+  return rows.map(([left, right]) => `  ${left.padEnd(width)}  ${right}`).join('\n');
 }
 
 function meaning(leaf: ConfigLeaf): string {

@@ -39,16 +39,10 @@ export function configLeaves(schema: ConfigSchema): ConfigLeaf[] {
   return fieldsOf(schema).flatMap(({ path, type }) => (shapeOf(type) ? [] : [toLeaf(path, type)]));
 }
 
-/** The paths of a schema's sections, outer before inner. */
-export function configSections(schema: ConfigSchema): string[][] {
-  return fieldsOf(schema).flatMap(({ path, type }) => (shapeOf(type) ? [path] : []));
-}
-
-/** A section's own description, if it has one. */
-export function sectionDescription(schema: ConfigSchema, path: readonly string[]): string {
-  let type: z.core.$ZodType = schema;
-  for (const name of path) type = shapeOf(type)![name]!;
-  return metaOf(chainOf(type)).description ?? '';
+/** A schema's sections, outer before inner. */
+export function configSections(schema: ConfigSchema): { path: string[]; description: string | undefined }[] {
+  const sections = fieldsOf(schema).filter(({ type }) => shapeOf(type));
+  return sections.map(({ path, type }) => ({ path, description: metaOf(chainOf(type)).description }));
 }
 
 /** All sections and settings within a type, each section before its content. */

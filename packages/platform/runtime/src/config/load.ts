@@ -74,7 +74,7 @@ function validate<S extends ConfigSchema>(
   cwd: string,
 ): z.output<S> {
   const raw: Record<string, unknown> = {};
-  for (const section of configSections(schema)) put(raw, section, {});
+  for (const { path } of configSections(schema)) put(raw, path, {});
   for (const leaf of leaves) {
     const setting = settings.findLast(({ path }) => path === leaf.path);
     if (setting === undefined || setting.value === null) continue;

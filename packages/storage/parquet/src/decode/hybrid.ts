@@ -46,61 +46,39 @@ export function decodeHybrid(page: PageBytes, end: number, width: number, out: I
 }
 
 /**
- * Decodes `count` values of one bit, and writes the positions of those that are 1 to `out`, which needs room for
+ * Decodes `count` values of one bit, and writes the positions of those that equal `bit` to `out`, which needs room for
  * `count + 8`. Returns their number. Throws ParquetError if there are too few values before `end`.
  */
-export function decodeOnes(page: PageBytes, end: number, count: number, out: Int32Array): number {
+export function decodePositions(page: PageBytes, end: number, count: number, bit: 0 | 1, out: Int32Array): number {
   const { bytes, view } = page;
-  let ones = 0;
+  let found = 0;
   for (let i = 0; i < count; ) {
     const header = page.varint(end);
     const length = lengthOf(header);
     if ((header & 1) === 0) {
       const value = bytes[page.skip(1, end)]! & 1;
       const next = Math.min(count, i + length);
-      if (value === 1) for (; i < next; i++) out[ones++] = i;
+      if (value === bit) for (; i < next; i++) out[found++] = i;
       i = next;
       continue;
     }
     const size = Math.min(length, (count - i + 7) >> 3);
-    ones = listOnes(view, page.skip(size, end), size, i, out, ones);
+    found = listBits(view, page.skip(size, end), size, bit, i, out, found);
     i += 8 * size;
   }
   // The last byte may have bits beyond the end.
-  while (ones > 0 && out[ones - 1]! >= count) ones--;
-  return ones;
+  while (found > 0 && out[found - 1]! >= count) found--;
+  return found;
 }
 
-/** Takes time for each word and each bit that is 1. Returns the new number of positions in `out`. */
-function listOnes(view: DataView, at: number, size: number, first: number, out: Int32Array, ones: number): number {
+/** Takes time for each word and each bit that is found. Returns the new number of positions in `out`. */
+function listBits(view: DataView, at: number, size: number, bit: number, first: number, out: Int32Array, n: number) {
   for (let done = 0; done < size; done += 4, first += 32) {
-    let bits = view.getInt32(at + done, true);
+    let bits = view.getInt32(at + done, true) ^ (bit - 1); // Zeros become ones if they are wanted.
     if (size - done < 4) bits &= maskOf(8 * (size - done));
-    for (; bits !== 0; bits &= (bits - 1) | 0) out[ones++] = first + 31 - Math.clz32(bits & (-bits | 0));
+    for (; bits !== 0; bits &= (bits - 1) | 0) out[n++] = first + 31 - Math.clz32(bits & (-bits | 0));
   }
-  return ones;
-}
-
-/** Like `decodeOnes`, for the values that are 0. It is faster if those are few, as are the starts of lists. */
-export function decodeZeros(page: PageBytes, end: number, count: number, out: Int32Array): number {
-  const { bytes } = page;
-  let zeros = 0;
-  for (let i = 0; i < count; ) {
-    const header = page.varint(end);
-    const length = lengthOf(header);
-    if ((header & 1) === 0) {
-      const value = bytes[page.skip(1, end)]! & 1;
-      const next = Math.min(count, i + length);
-      if (value === 0) for (; i < next; i++) out[zeros++] = i;
-      i = next;
-      continue;
-    }
-    const size = Math.min(length, (count - i + 7) >> 3);
-    for (let at = page.skip(size, end), last = at + size; at < last; at++, i += 8)
-      for (let bits = bytes[at]! ^ 0xff; bits !== 0; bits &= bits - 1) out[zeros++] = i + 31 - Math.clz32(bits & -bits);
-  }
-  while (zeros > 0 && out[zeros - 1]! >= count) zeros--;
-  return zeros;
+  return n;
 }
 
 /** How often `value` is repeated by the run at the page's position; 0 if another run is there. */

@@ -4,7 +4,7 @@ import { Codec, Encoding, type PageHeader, PageType, pageHeaderType } from '../f
 import { bitWidthOf } from '../format/hybrid.ts';
 import { readThrift } from '../format/thrift.ts';
 import { decompress } from './decompress.ts';
-import { decodeHybrid, decodeOnes, decodeZeros, repeatsOf } from './hybrid.ts';
+import { decodeHybrid, decodePositions, repeatsOf } from './hybrid.ts';
 import { PageBytes } from './page-bytes.ts';
 import { ScratchInts } from './scratch.ts';
 
@@ -148,7 +148,7 @@ function repetitionsAt(bytes: PageBytes, start: number, end: number, leaf: LeafL
   if (!leaf.wantsRowStarts) return levelsAt(bytes, start, end, leaf.maxRepetition, repetitions.take(count));
   bytes.at = start;
   const room = repetitions.take(count + 8);
-  const rowStarts = room.subarray(0, decodeZeros(bytes, end, count, room));
+  const rowStarts = room.subarray(0, decodePositions(bytes, end, count, 0, room));
   bytes.at = end;
   return rowStarts;
 }
@@ -166,7 +166,7 @@ function definitionsAt(
   if (hasNulls && !wantsValueRows) return levelsAt(bytes, start, end, max, definitions.take(count));
   bytes.at = start;
   const room = hasNulls ? definitions.take(count + 8) : undefined;
-  const rows = room?.subarray(0, decodeOnes(bytes, end, count, room));
+  const rows = room?.subarray(0, decodePositions(bytes, end, count, 1, room));
   bytes.at = end;
   return rows;
 }

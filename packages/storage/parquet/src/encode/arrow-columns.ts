@@ -1,3 +1,4 @@
+import { fieldIdOf, isUuidField } from '@signaldb/iceberg/arrow';
 import { type DataType, type Field, Precision, type Schema, TimeUnit, Type } from 'apache-arrow';
 import {
   type ColumnNode,
@@ -35,8 +36,8 @@ export interface TypeParameters {
 export const typeParameters = (type: DataType): TypeParameters => type as unknown as TypeParameters;
 
 function nodeOf(field: Field, name: string): ColumnNode {
-  const id = field.metadata.get('PARQUET:field_id');
-  return id === undefined ? plainNode(field, name) : { ...plainNode(field, name), fieldId: Number(id) };
+  const id = fieldIdOf(field);
+  return id === undefined ? plainNode(field, name) : { ...plainNode(field, name), fieldId: id };
 }
 
 function plainNode(field: Field, name: string): ColumnNode {
@@ -57,15 +58,9 @@ function plainNode(field: Field, name: string): ColumnNode {
     case Type.Dictionary:
       return { name, kind: 'leaf', children: [], leaf: leafOf(type.dictionary, name) };
     default:
-      return { name, kind: 'leaf', children: [], leaf: isUuid(field) ? leafTypes.uuid : leafOf(field.type, name) };
+      return { name, kind: 'leaf', children: [], leaf: isUuidField(field) ? leafTypes.uuid : leafOf(field.type, name) };
   }
 }
-
-/** Arrow's canonical extension type for UUIDs. */
-const isUuid = ({ type, metadata }: Field): boolean =>
-  type.typeId === Type.FixedSizeBinary &&
-  typeParameters(type).byteWidth === 16 &&
-  metadata.get('ARROW:extension:name') === 'arrow.uuid';
 
 function leafOf(arrowType: DataType, name: string): LeafType {
   const type = typeParameters(arrowType);

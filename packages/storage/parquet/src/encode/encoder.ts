@@ -49,8 +49,6 @@ export interface Encoder {
    * other error means that the thread has crashed; the next call starts a new one.
    */
   encode(batches: readonly RecordBatch[], options?: EncodeOptions & EncoderInput): Promise<EncodedFile[]>;
-  /** The number of unfinished calls. */
-  readonly pending: number;
   /** Waits for running calls. May be called twice. */
   close(): Promise<void>;
 }
@@ -86,9 +84,6 @@ export function createEncoder({ workers = 1, idleMsMax = 75_000, sideFiles }: En
   const threads = Array.from({ length: workers }, () => new EncodeThread(sideFiles?.worker ?? plainWorker, idleMsMax));
   let closed = false;
   return {
-    get pending() {
-      return threads.reduce((sum, thread) => sum + thread.pending, 0);
-    },
     async encode(batches, { schema, shared, ...options } = {}) {
       if (closed) throw new Error('the encoder is closed');
       const inputs = [{ batches, schema: schema ?? unionSchema(batches) }];

@@ -1,13 +1,11 @@
 import { requests } from '@signaldb/otlp';
+import type { VariedColumn } from '@signaldb/parquet';
 import { Bool } from 'apache-arrow';
 import { int32, int64, ns, optional, originColumns, overflow, required, text } from '../column-definitions.ts';
 import type { Signal } from '../signal.ts';
 import { defineTable } from '../signal-table.ts';
 
-const shortValues: { minMatch: number; hashLog: number; pageRows?: number; hasPagesByKey?: boolean } = {
-  minMatch: 4,
-  hashLog: 6,
-};
+const shortValues: VariedColumn = { minMatch: 4, hashLog: 6 };
 
 const records = defineTable({
   name: 'logs',
