@@ -98,8 +98,10 @@ export class CatalogNames {
 
   /** Moves pointers, all or none. Returns false if one of them isn't as expected. Throws CommitStateUnknownException. */
   async swap(changes: readonly PointerChange[]): Promise<boolean> {
+    // The store may record all that it gets, and a prepared commit also has the table's metadata.
+    const moves = changes.map(({ namespace, table, expected, next }) => ({ namespace, table, expected, next }));
     try {
-      return changes.length === 0 || (await this.#deps.pointers.compareAndSwap(changes));
+      return moves.length === 0 || (await this.#deps.pointers.compareAndSwap(moves));
     } catch (cause) {
       const message = `Whether the pointer moved isn't known: ${messageOf(cause)}`;
       throw new CatalogError('CommitStateUnknownException', message, { cause });

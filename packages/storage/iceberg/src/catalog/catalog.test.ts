@@ -622,6 +622,21 @@ describe('a purge that was interrupted', () => {
   });
 });
 
+it.each([[['a']], [['a', 'b']]])('gives the pointer store nothing but the pointers of %j', async (names) => {
+  const { catalog, pointers } = await createTestCatalog();
+  for (const name of names) await catalog.createTable('default', { ...request, name });
+  const fields: string[][] = [];
+  pointers.compareAndSwap = async (changes) => {
+    fields.push(...changes.map(Object.keys));
+    return true;
+  };
+  const updates = [{ action: 'set-properties' as const, updates: { a: 'b' } }];
+  await catalog.commitTransaction(
+    names.map((name) => ({ identifier: { namespace: 'default', name }, requirements: [], updates })),
+  );
+  expect(fields).toEqual(names.map(() => ['namespace', 'table', 'expected', 'next']));
+});
+
 describe('a pointer store that fails', () => {
   it('leaves the outcome open, and the file in place', async () => {
     const { catalog, pointers, store } = await createTestCatalog();
