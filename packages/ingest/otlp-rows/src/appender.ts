@@ -65,47 +65,15 @@ export interface SealedBatch {
   readonly definitions?: RecordBatch | undefined;
 }
 
-/** Collects OTLP requests of one signal into large Arrow batches. */
-export interface SignalAppender {
-  /**
-   * Adds the rows of a request. `commit` or `rollback` has to follow. Throws OtlpDecodeError if the request is invalid,
-   * in which case no rows are added. The body isn't kept.
-   */
-  append(body: Uint8Array, encoding: RequestEncoding, series?: SeriesSource): AppendResult;
-  /**
-   * Does the same in parts that take less than a millisecond. Between them, the appender may only be asked for its size.
-   * If the generator is ended early (with `return`), no rows are added.
-   */
-  appendInParts(body: Uint8Array, encoding: RequestEncoding, series?: SeriesSource): Generator<void, AppendResult>;
-  /**
-   * Assigns the rows of the last append to this LSN.
-   * @param arrivalMs when the request arrived, in whole milliseconds since 1970. Log records get it as `received_time`, and as their time if they have none
-   */
-  commit(lsn: number, arrivalMs?: number): void;
-  /**
-   * Removes the rows of the last append.
-   * @param options.isAccepted for a session that only checks requests: the request's series stay live
-   */
-  rollback(options?: { readonly isAccepted?: boolean }): void;
-  /** The number of rows that aren't sealed yet. */
-  readonly rows: number;
-  /** The size of these rows in bytes. */
-  readonly bytes: number;
-  /**
-   * Returns all rows, as one batch for each table that has any, and starts again. The batches' buffers belong to the
-   * caller.
-   */
-  seal(): SealedBatch[];
-}
-
 const REQUEST_BYTES_MAX = 2 ** 30;
 const ATTRIBUTE_COLUMNS_MAX = 200;
 
 export function createSignalAppender(options: SignalAppenderOptions): SignalAppender {
-  return new Appender(options);
+  return new SignalAppender(options);
 }
 
-class Appender implements SignalAppender {
+/** Collects OTLP requests of one signal into large Arrow batches. */
+export class SignalAppender {
   readonly #service: Signal['service'];
   readonly #decoder: SignalDecoder;
   #remoteWrite: RemoteWriteDecoder | undefined;
@@ -131,6 +99,10 @@ class Appender implements SignalAppender {
     this.#runs = this.#decoder.tables.map(() => []);
   }
 
+  /**
+   * Adds the rows of a request. `commit` or `rollback` has to follow. Throws OtlpDecodeError if the request is invalid,
+   * in which case no rows are added. The body isn't kept.
+   */
   append(body: Uint8Array, encoding: RequestEncoding, series?: SeriesSource): AppendResult {
     const parts = this.appendInParts(body, encoding, series);
     for (;;) {
@@ -139,6 +111,10 @@ class Appender implements SignalAppender {
     }
   }
 
+  /**
+   * Does the same in parts that take less than a millisecond. Between them, the appender may only be asked for its size.
+   * If the generator is ended early (with `return`), no rows are added.
+   */
   *appendInParts(body: Uint8Array, encoding: RequestEncoding, series?: SeriesSource): Generator<void, AppendResult> {
     this.#assertSettled();
     const bytes = encoding === 'json' ? toProtobuf(this.#service.request, body) : body;
@@ -198,6 +174,10 @@ class Appender implements SignalAppender {
     };
   }
 
+  /**
+   * Assigns the rows of the last append to this LSN.
+   * @param arrivalMs when the request arrived, in whole milliseconds since 1970. Log records get it as `received_time`, and as their time if they have none
+   */
   commit(lsn: number, arrivalMs?: number): void {
     if (this.#excess().length > 0) throw new Error('an append with series beyond the limit must be rolled back');
     this.#takePending();
@@ -209,6 +189,10 @@ class Appender implements SignalAppender {
     });
   }
 
+  /**
+   * Removes the rows of the last append.
+   * @param isAccepted for a session that only checks requests: the request's series stay live
+   */
   rollback({ isAccepted = false } = {}): void {
     const before = this.#takePending();
     for (const table of this.#pointTables ?? []) {
@@ -232,14 +216,20 @@ class Appender implements SignalAppender {
     if (this.#pending) throw new Error('the last append was neither committed nor rolled back');
   }
 
+  /** The number of rows that aren't sealed yet. */
   get rows(): number {
     return this.#counted.reduce((rows, table) => rows + table.rows, 0);
   }
 
+  /** The size of these rows in bytes. */
   get bytes(): number {
     return [...this.#decoder.tables, ...(this.#pointTables ?? [])].reduce((bytes, table) => bytes + table.bytes, 0);
   }
 
+  /**
+   * Returns all rows, as one batch for each table that has any, and starts again. The batches' buffers belong to the
+   * caller.
+   */
   seal(): SealedBatch[] {
     this.#assertSettled();
     const sealed: SealedBatch[] = [];

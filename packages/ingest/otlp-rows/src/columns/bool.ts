@@ -1,10 +1,10 @@
 import { Bool, type Data, makeData } from 'apache-arrow';
 import { bitAt, clearBits, resizedBitmap, setBits } from './bitmap.ts';
 import { type Column, handedOver } from './column.ts';
-import { FixedWidthColumn } from './fixed-width.ts';
+import { NullableColumn } from './nullable.ts';
 
 /** A Bool column with one bit per value. */
-export class BoolColumn extends FixedWidthColumn implements Column {
+export class BoolColumn extends NullableColumn implements Column {
   readonly type = new Bool();
   #values: Uint8Array<ArrayBuffer> = new Uint8Array(0);
 
@@ -47,6 +47,6 @@ export class BoolColumn extends FixedWidthColumn implements Column {
   take(rows: number): Data<Bool> {
     if (rows > this.capacity) this.grow(rows);
     const data = handedOver(this.#values, (rows + 7) >> 3);
-    return makeData({ type: this.type, ...this.finish(rows), data });
+    return makeData({ type: this.type, ...this.takeValidity(rows), data });
   }
 }

@@ -48,10 +48,3 @@ export function nextCapacity(capacity: number, used: number): number {
   const wanted = Math.ceil(used * 1.125);
   return used * 1.5 < capacity ? Math.max(wanted, Math.floor(capacity * 0.7)) : Math.max(wanted, capacity);
 }
-
-/** Sets the offsets of the rows (rows, row] to the start of row `rows`, so that they are empty. */
-export function padOffsets(offsets: Int32Array, rows: number, row: number): void {
-  const end = offsets[rows]!;
-  if (row - rows > 64) offsets.fill(end, rows + 1, row + 1);
-  else for (let i = rows + 1; i <= row; i++) offsets[i] = end;
-}

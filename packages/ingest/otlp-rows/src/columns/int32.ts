@@ -1,10 +1,10 @@
 import { type Data, Int32, makeData } from 'apache-arrow';
 import { bitAt, setBits } from './bitmap.ts';
 import { type Column, handedOver, resized } from './column.ts';
-import { FixedWidthColumn } from './fixed-width.ts';
+import { NullableColumn } from './nullable.ts';
 
 /** An Int32 column. */
-export class Int32Column extends FixedWidthColumn implements Column {
+export class Int32Column extends NullableColumn implements Column {
   readonly type = new Int32();
   #values = new Int32Array(0);
 
@@ -50,6 +50,6 @@ export class Int32Column extends FixedWidthColumn implements Column {
   take(rows: number): Data<Int32> {
     if (rows > this.capacity) this.grow(rows);
     const data = handedOver(this.#values, rows);
-    return makeData({ type: this.type, ...this.finish(rows), data });
+    return makeData({ type: this.type, ...this.takeValidity(rows), data });
   }
 }

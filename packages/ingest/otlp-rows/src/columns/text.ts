@@ -1,7 +1,8 @@
 import { validUtf8, WireError, type WireReader, wellFormedUtf8 } from '@signaldb/otlp';
 import { type Data, makeData, Utf8 } from 'apache-arrow';
-import { bitAt, clearBits, resizedBitmap, setBits, takeValidity } from './bitmap.ts';
-import { type Column, grown, handedOver, nextCapacity, padOffsets, resized } from './column.ts';
+import { bitAt, setBits } from './bitmap.ts';
+import { type Column, grown, handedOver, nextCapacity } from './column.ts';
+import { OffsetsColumn } from './nullable.ts';
 
 const BYTES_MAX = 0x7fff_ffff; // Offsets have 32 bits.
 const BYTES_MIN = 1024;
@@ -15,26 +16,16 @@ const HEX = new Uint16Array(256).map((_, byte) => {
 });
 
 /** A Utf8 column whose values are written as bytes. In received bytes, U+FFFD replaces what isn't valid UTF-8. */
-export class TextColumn implements Column {
+export class TextColumn extends OffsetsColumn implements Column {
   readonly type = new Utf8();
-  rows = 0;
   /** The number of written bytes. Between `begin` and `finish`, it includes bytes that belong to no row yet. */
   end = 0;
-  data: Uint8Array<ArrayBuffer>;
-  #view: DataView<ArrayBuffer>;
+  data: Uint8Array<ArrayBuffer> = new Uint8Array(0);
+  #view = new DataView(this.data.buffer);
   /** The greatest allowed value of `end`. */
   #size = -1;
-  #capacity = 0;
-  // The number of rows and bytes in the previous batch.
-  #rowsExpected = 0;
+  /** The number of bytes in the previous batch. */
   #bytesExpected = 0;
-  #offsets = new Int32Array(1);
-  #valid: Uint8Array<ArrayBuffer> = new Uint8Array(0);
-
-  constructor() {
-    this.data = new Uint8Array(0);
-    this.#view = new DataView(this.data.buffer);
-  }
 
   get byteLength(): number {
     return this.end + this.rows * 4 + (this.rows >> 3);
@@ -78,15 +69,15 @@ export class TextColumn implements Column {
 
   /** Sets the rows before `row` to null if they have no value, and makes room for `bytes` more bytes. */
   begin(row: number, bytes: number): void {
-    if (row >= this.#capacity) this.#growRows(row + 1);
-    if (this.rows < row) this.#pad(row);
+    if (row >= this.capacity) this.grow(row + 1);
+    if (this.rows < row) this.pad(row);
     if (this.end > this.#size - bytes) this.#growData(bytes);
   }
 
   /** Ends the value of `row`, which consists of everything that was written since `begin`. */
   finish(row: number): void {
-    this.#offsets[(row + 1) | 0] = this.end;
-    this.#valid[row >> 3]! |= 1 << (row & 7);
+    this.offsets[(row + 1) | 0] = this.end;
+    this.valid[row >> 3]! |= 1 << (row & 7);
     this.rows = (row + 1) | 0;
   }
 
@@ -111,21 +102,6 @@ export class TextColumn implements Column {
     this.end += bytes.length;
   }
 
-  #pad(row: number): void {
-    padOffsets(this.#offsets, this.rows, row);
-    this.rows = row;
-  }
-
-  #growRows(rows: number): void {
-    this.#resizeRows(grown(Math.max(this.#capacity, this.#rowsExpected), rows));
-  }
-
-  #resizeRows(capacity: number): void {
-    this.#capacity = capacity;
-    this.#offsets = resized(this.#offsets, capacity + 1);
-    this.#valid = resizedBitmap(this.#valid, capacity);
-  }
-
   #growData(bytes: number): void {
     const needed = this.end + bytes + SLACK;
     if (needed > BYTES_MAX) throw new WireError('a column would take more than 2 GiB', -1, 'TOO_LARGE');
@@ -142,30 +118,30 @@ export class TextColumn implements Column {
     this.#size = data.length - SLACK;
   }
 
-  truncate(rows: number): void {
-    if (rows < this.rows) {
-      clearBits(this.#valid, rows, this.rows);
-      this.rows = rows;
-    }
-    this.end = this.#offsets[this.rows]!; // This also removes an unfinished value.
+  /** The next value overwrites them. */
+  protected clearValues(): void {}
+
+  override truncate(rows: number): void {
+    super.truncate(rows);
+    this.end = this.offsets[this.rows]!; // This also removes an unfinished value.
   }
 
   rowBytes(row: number): number {
-    return row < this.rows ? this.#offsets[row + 1]! - this.#offsets[row]! : 0;
+    return row < this.rows ? this.offsets[row + 1]! - this.offsets[row]! : 0;
   }
 
   repeat(from: number, to: number): void {
     const times = (to - from - 1) | 0;
     if (times <= 0) return;
-    const start = this.#offsets[from]!;
+    const start = this.offsets[from]!;
     const length = (this.end - start) | 0;
     this.begin((to - 1) | 0, 0);
     this.reserve(length * times);
     const total = Math.imul(length, times + 1); // This fits in 31 bits, because there is room for the bytes.
     this.#repeatBytes(start, length, total);
-    const offsets = this.#offsets;
+    const offsets = this.offsets;
     for (let row = (from + 1) | 0; row < to; row = (row + 1) | 0) offsets[(row + 1) | 0] = (offsets[row]! + length) | 0;
-    setBits(this.#valid, from + 1, to);
+    setBits(this.valid, from + 1, to);
     this.end = (start + total) | 0;
     this.rows = to;
   }
@@ -190,9 +166,9 @@ export class TextColumn implements Column {
 
   copy(from: number, count: number, at: number): void {
     for (let i = 0; i < count; i++) {
-      if (!bitAt(this.#valid, from + i)) continue;
-      const start = this.#offsets[from + i]!;
-      const length = this.#offsets[from + i + 1]! - start;
+      if (!bitAt(this.valid, from + i)) continue;
+      const start = this.offsets[from + i]!;
+      const length = this.offsets[from + i + 1]! - start;
       this.begin(at + i, length);
       this.data.copyWithin(this.end, start, start + length);
       this.end += length;
@@ -201,19 +177,11 @@ export class TextColumn implements Column {
   }
 
   take(rows: number): Data<Utf8> {
-    if (rows > this.#capacity) this.#growRows(rows);
-    if (this.rows < rows) this.#pad(rows);
-    const validity = takeValidity(this.#valid, rows);
     const data = handedOver(this.data, this.end);
-    const valueOffsets = handedOver(this.#offsets, rows + 1);
     this.#bytesExpected = nextCapacity(this.data.length, this.end);
-    this.#rowsExpected = nextCapacity(this.#capacity, rows);
     this.#setData(new Uint8Array(0));
-    this.#resizeRows(0);
-    this.#offsets[0] = 0;
-    this.rows = 0;
     this.end = 0;
-    return makeData({ type: this.type, length: rows, ...validity, valueOffsets, data });
+    return makeData({ type: this.type, ...this.takeOffsets(rows), data });
   }
 }
 

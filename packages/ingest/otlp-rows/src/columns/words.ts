@@ -1,12 +1,12 @@
 import { type Data, type DataType, makeData } from 'apache-arrow';
 import { bitAt, setBits } from './bitmap.ts';
 import { type Column, handedOver, resized } from './column.ts';
-import { FixedWidthColumn } from './fixed-width.ts';
+import { NullableColumn } from './nullable.ts';
 
 /**
  * A column of 64-bit values (Int64, Float64, Timestamp). They are written as two 32-bit halves, which avoids bigints.
  */
-export class WordsColumn extends FixedWidthColumn implements Column {
+export class WordsColumn extends NullableColumn implements Column {
   readonly type: DataType;
   #words = new Int32Array(0);
 
@@ -72,6 +72,6 @@ export class WordsColumn extends FixedWidthColumn implements Column {
     const words = handedOver(this.#words, rows * 2);
     const Values = this.type.ArrayType === Float64Array ? Float64Array : BigInt64Array;
     const data = new Values(words.buffer, words.byteOffset, rows);
-    return makeData({ type: this.type, ...this.finish(rows), data } as Parameters<typeof makeData>[0]) as Data;
+    return makeData({ type: this.type, ...this.takeValidity(rows), data } as Parameters<typeof makeData>[0]) as Data;
   }
 }

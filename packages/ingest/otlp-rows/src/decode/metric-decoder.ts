@@ -50,7 +50,7 @@ export class MetricDecoder extends SignalDecoder {
   override item(envelope: Envelope, start: number, end: number): void {
     const { wire } = envelope;
     const header = this.#header;
-    header.nameLength = header.descriptionLength = header.unitLength = 0;
+    header.name.length = header.description.length = header.unit.length = 0;
     if (header.metadata.length > 0) header.metadata.length = 0;
     header.bytes = 0;
     header.end = end;
@@ -69,8 +69,11 @@ export class MetricDecoder extends SignalDecoder {
       const length = wire.length(end);
       if (field <= 3 || field === 12) header.bytes += length;
       if (field === 12) header.metadata.push(lengthPos);
-      else if (field <= 3) setText(header, field, wire.pos, length);
-      else {
+      else if (field <= 3) {
+        const text = field === 1 ? header.name : field === 2 ? header.description : header.unit;
+        text.pos = wire.pos;
+        text.length = length;
+      } else {
         data = field;
         dataPos = wire.pos;
         dataEnd = wire.pos + length;
@@ -117,18 +120,5 @@ export class MetricDecoder extends SignalDecoder {
         else header.monotonic = (wire.lo | wire.hi) !== 0;
       } else wire.skip(tag, end, tag === 0x0a ? 0 : known);
     }
-  }
-}
-
-function setText(header: MetricHeader, field: number, pos: number, length: number): void {
-  if (field === 1) {
-    header.namePos = pos;
-    header.nameLength = length;
-  } else if (field === 2) {
-    header.descriptionPos = pos;
-    header.descriptionLength = length;
-  } else {
-    header.unitPos = pos;
-    header.unitLength = length;
   }
 }

@@ -11,12 +11,9 @@ import type { TableBuilder } from './table-builder.ts';
 
 /** The values that all points of a metric share. Texts are given by their position in the request. */
 export class MetricHeader {
-  namePos = 0;
-  nameLength = 0;
-  descriptionPos = 0;
-  descriptionLength = 0;
-  unitPos = 0;
-  unitLength = 0;
+  readonly name = { pos: 0, length: 0 };
+  readonly description = { pos: 0, length: 0 };
+  readonly unit = { pos: 0, length: 0 };
   /** The positions of the KeyValue fields in the metadata, beginning with their lengths. */
   readonly metadata: number[] = [];
   /** The total size of these values. */
@@ -114,12 +111,10 @@ export class PointDecoder {
     if (this.#columns.unit.rows > firstRow) this.#columns.unit.repeat(firstRow, rows);
   }
 
-  #addTexts(wire: WireReader, row: number, header: MetricHeader): void {
-    this.#columns.name.append(row, wire, header.namePos, header.nameLength);
-    if (header.descriptionLength > 0) {
-      this.#columns.description.append(row, wire, header.descriptionPos, header.descriptionLength);
-    }
-    if (header.unitLength > 0) this.#columns.unit.append(row, wire, header.unitPos, header.unitLength);
+  #addTexts(wire: WireReader, row: number, { name, description, unit }: MetricHeader): void {
+    this.#columns.name.append(row, wire, name.pos, name.length);
+    if (description.length > 0) this.#columns.description.append(row, wire, description.pos, description.length);
+    if (unit.length > 0) this.#columns.unit.append(row, wire, unit.pos, unit.length);
   }
 
   #addMetadata(wire: WireReader, row: number, header: MetricHeader): void {

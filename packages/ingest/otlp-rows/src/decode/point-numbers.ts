@@ -76,9 +76,9 @@ export class MetricHash {
   #hashHeader({ wire }: Envelope, header: MetricHeader): void {
     const hash = this.#metric;
     hash.copy(this.#scope);
-    hash.addBytes(wire, header.namePos, header.nameLength);
-    hash.addBytes(wire, header.descriptionPos, header.descriptionLength);
-    hash.addBytes(wire, header.unitPos, header.unitLength);
+    hash.addBytes(wire, header.name.pos, header.name.length);
+    hash.addBytes(wire, header.description.pos, header.description.length);
+    hash.addBytes(wire, header.unit.pos, header.unit.length);
     hash.addWord(header.temporality);
     hash.addWord(2 * header.metadata.length + Number(header.monotonic));
     for (const pos of header.metadata) {

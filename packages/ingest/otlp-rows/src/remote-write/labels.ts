@@ -1,5 +1,6 @@
 import { withCapacity } from '@signaldb/hash';
 import { validUtf8, type WireReader } from '@signaldb/otlp';
+import { KeyValueCursor } from '../attributes/any-value-json.ts';
 import { HashKind, SeriesHash } from '../numbering/series-hash.ts';
 
 /** The labels of one series or exemplar are read without a pause. */
@@ -7,7 +8,8 @@ const labelsMax = 10_000;
 const labelBytesMax = 1 << 20;
 /** So many short labels stay below half of both limits. */
 const shortPlacesMax = 4096;
-const LABEL_FIELDS = 0b110;
+/** A `Label` has the same fields as OTLP's KeyValue. */
+const label = new KeyValueCursor();
 const shownBytesMax = 100;
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
@@ -113,24 +115,9 @@ export class Labels {
   /** Reads a `Label` of version 1.0. `wire` is at its length. */
   readLabel(wire: WireReader, outerEnd: number): void {
     const end = (wire.length(outerEnd) + wire.pos) | 0;
-    let namePos = 0;
-    let nameLength = 0;
-    let valuePos = 0;
-    let valueLength = 0;
-    while (wire.pos < end) {
-      const tag = wire.tag(end);
-      if (tag === 0x0a) {
-        nameLength = wire.length(end);
-        namePos = wire.pos;
-        wire.pos = (namePos + nameLength) | 0;
-      } else if (tag === 0x12) {
-        valueLength = wire.length(end);
-        valuePos = wire.pos;
-        wire.pos = (valuePos + valueLength) | 0;
-      } else wire.skip(tag, end, LABEL_FIELDS);
-    }
-    this.#add(namePos, nameLength);
-    this.#add(valuePos, valueLength);
+    label.read(wire, wire.pos, end);
+    this.#add(label.keyPos, label.keyEnd - label.keyPos);
+    this.#add(label.valuePos, label.valueEnd - label.valuePos);
   }
 
   /** Reads `labels_refs` of version 2.0, packed or not. `wire` is after the tag. */

@@ -1,8 +1,10 @@
 // Finds the series and the log streams of a request without decoding it to rows.
+
 import { hashBytes } from '@signaldb/hash';
 import { decimalOf, doubleOf, type WireReader } from '@signaldb/otlp';
 import { ValueKind } from '../attributes/kinds.ts';
 import { ValueCursor } from '../attributes/value-cursor.ts';
+import { metricTypes } from '../metric-types.ts';
 import { Labels, Symbols } from '../remote-write/labels.ts';
 import { readInteger } from '../remote-write/numbers.ts';
 
@@ -163,13 +165,9 @@ function eachResource(wire: WireReader, visit: (group: Range, attributes: readon
 }
 
 /** By the tag of a metric's data: the tag of the attributes of its points. */
-const attributeTags = new Map([
-  [0x2a, 0x3a],
-  [0x3a, 0x3a],
-  [0x4a, 0x4a],
-  [0x52, 0x0a],
-  [0x5a, 0x3a],
-]);
+const attributeTags = new Map(
+  metricTypes.map(({ field, point }) => [(field << 3) | 2, (point.byName.get('attributes')!.number << 3) | 2]),
+);
 
 /** Visits each data point of OTLP. Its series is the metric's name with the attributes of point and resource. */
 export const metricsWalk: SeriesWalk = (wire, visit) => {
