@@ -17,7 +17,6 @@ import {
   type BrokenPart,
   gapBetween,
   keepRecordAside,
-  type LogIdentity,
   type Recovered,
   type RecoveryReport,
   recoverSegments,
@@ -93,31 +92,10 @@ export async function openLog(options: LogOptions): Promise<Log> {
         `${dir} has a record of the unknown kind ${unknown.kind} (LSN ${unknown.lsn}), which a newer version has written. Start that version again`,
       );
     }
-    const nextLsn = Math.max(recovered?.nextLsn ?? 1, trimmer.trimmedLsn + 1);
-    return startLog({
-      identity,
-      keys,
-      now,
-      nextLsn,
-      trimmer,
-      recover,
-      segments: recovered?.segments ?? [],
-      recovery: recovered ? reportOf(recovered, trimmer.trimmedLsn) : emptyReport,
-    });
-  }
+    const segments = recovered?.segments ?? [];
+    let nextLsn = Math.max(recovered?.nextLsn ?? 1, trimmer.trimmedLsn + 1);
+    let recovery = recovered ? reportOf(recovered, trimmer.trimmedLsn) : emptyReport;
 
-  async function startLog(o: {
-    identity: LogIdentity;
-    keys: ReturnType<typeof createKeyIndex>;
-    now: () => number;
-    nextLsn: number;
-    trimmer: Awaited<ReturnType<typeof createTrimmer>>;
-    recover: () => Promise<Recovered | undefined>;
-    segments: Segment[];
-    recovery: RecoveryReport;
-  }): Promise<Log> {
-    const { identity, keys, now, trimmer, segments } = o;
-    let { nextLsn, recovery } = o;
     let durableLsn = endOf(segments) ?? nextLsn - 1;
     let failure: WalError | undefined;
     let lastTimeMs = 0;
@@ -276,7 +254,7 @@ export async function openLog(options: LogOptions): Promise<Log> {
     async function recoverAgain(trimmedLsn: number): Promise<void> {
       if (commits.waitingBytes > 0) throw new WalError('INVALID_RECORD', 'the log is in use');
       await file.close();
-      const recovered = (await o.recover())!;
+      const recovered = (await recover())!;
       segments.splice(0, segments.length, ...recovered.segments);
       // The folder may have been restored from an older copy. Records that were committed since aren't needed, and copies may lack them.
       await trimmer.trim(segments, trimmedLsn);

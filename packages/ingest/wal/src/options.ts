@@ -52,37 +52,25 @@ export interface LogOptions extends LogEvents {
   readonly now?: () => number;
 }
 
-export type LogLimits = Required<
-  Pick<
-    LogOptions,
-    | 'segmentBytesMax'
-    | 'bytesMax'
-    | 'queueBytesMax'
-    | 'writeBytesMax'
-    | 'deferMsMax'
-    | 'recordBytesMax'
-    | 'retainMs'
-    | 'idempotencyKeysMax'
-    | 'idempotencyKeyAgeMsMax'
-  >
->;
-
 const MiB = 2 ** 20;
 
-export function limitsOf(options: LogOptions): LogLimits {
-  const limits: LogLimits = {
-    segmentBytesMax: options.segmentBytesMax ?? 64 * MiB,
-    bytesMax: options.bytesMax ?? 10 * 1024 * MiB,
-    queueBytesMax: options.queueBytesMax ?? 64 * MiB,
-    writeBytesMax: options.writeBytesMax ?? 8 * MiB,
-    deferMsMax: options.deferMsMax ?? 5,
-    recordBytesMax: options.recordBytesMax ?? 256 * MiB,
-    retainMs: options.retainMs ?? 0,
-    idempotencyKeysMax: options.idempotencyKeysMax ?? 200_000,
-    idempotencyKeyAgeMsMax: options.idempotencyKeyAgeMsMax ?? 24 * 3600 * 1000,
-  };
-  for (const [name, value] of Object.entries(limits)) {
-    if (!(value >= 0)) throw new WalError('INVALID_OPTIONS', `${name} is ${value}`);
+const defaultLimits = {
+  segmentBytesMax: 64 * MiB,
+  bytesMax: 10 * 1024 * MiB,
+  queueBytesMax: 64 * MiB,
+  writeBytesMax: 8 * MiB,
+  deferMsMax: 5,
+  recordBytesMax: 256 * MiB,
+  retainMs: 0,
+  idempotencyKeysMax: 200_000,
+  idempotencyKeyAgeMsMax: 24 * 3600 * 1000,
+};
+
+export function limitsOf(options: LogOptions): typeof defaultLimits {
+  const limits = { ...defaultLimits };
+  for (const name of Object.keys(limits) as (keyof typeof limits)[]) {
+    limits[name] = options[name] ?? limits[name];
+    if (!(limits[name] >= 0)) throw new WalError('INVALID_OPTIONS', `${name} is ${limits[name]}`);
   }
   if (limits.bytesMax < 2 * limits.segmentBytesMax) {
     throw new WalError(

@@ -90,7 +90,9 @@ async function* readSegment(
       lastLsn = missing.to;
       const reason = 'it was damaged after the log was opened';
       if (onBroken)
-        onBroken(await copyAside(io, dir, segment.path, file, { offset, bytes: part.bytes }, reason, missing));
+        onBroken(
+          await copyAside({ io, dir, path: segment.path, file }, { offset, bytes: part.bytes }, reason, missing),
+        );
     }
   }
 }

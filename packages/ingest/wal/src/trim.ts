@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import type { LogIo } from './disk/log-io.ts';
+import { type LogIo, withFile } from './disk/log-io.ts';
 import { readTextAround } from './disk/read-around.ts';
 import type { Segment } from './disk/segments.ts';
 import { unlessFull } from './errors.ts';
@@ -73,20 +73,11 @@ export async function createTrimmer(options: TrimmerOptions): Promise<Trimmer> {
     const keepKeys = () => keys.keep(segment.header.firstLsn, segment.lastLsn);
     const areKept = await unlessFull(keepKeys());
     if (!(await unlessFull(io.remove(segment.path)))) {
-      await empty(segment.path);
+      // ZFS can free the blocks of a file when it can't delete its name yet.
+      await withFile(io.open(segment.path, 'write'), (file) => file.truncate(0));
       await io.remove(segment.path);
     }
     if (!areKept) await keepKeys();
-  }
-
-  /** ZFS can free the blocks of a file when it can't delete its name yet. */
-  async function empty(path: string): Promise<void> {
-    const file = await io.open(path, 'write');
-    try {
-      await file.truncate(0);
-    } finally {
-      await file.close();
-    }
   }
 
   function writeMark({ sync }: { readonly sync: boolean }): Promise<void> {

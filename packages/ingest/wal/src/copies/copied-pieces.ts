@@ -1,6 +1,8 @@
 import type { LogFile } from '../disk/log-io.ts';
-import { createWindow, type Window } from '../disk/scan.ts';
+import { createWindow, search, type Window } from '../disk/scan.ts';
 import { decodePiece, type PackedPiece, packedBytesOf, pieceHeaderBytes, pieceMagic } from './packed-piece.ts';
+
+const header = { magic: pieceMagic, headerBytes: pieceHeaderBytes };
 
 /** A piece in a file of a copy. */
 export interface StoredPiece {
@@ -18,7 +20,7 @@ export async function* readPieces(file: LogFile, firstLsn: number): AsyncGenerat
     const found =
       (await pieceAt(view, firstLsn, at)) ??
       (await endOfDamaged(view, at)) ??
-      (await findPiece(view, firstLsn, at + 1));
+      (await search(view, at + 1, header, (offset) => pieceAt(view, firstLsn, offset)));
     if (!found) return;
     if (found.piece) yield found;
     at = found.next;
@@ -58,19 +60,4 @@ async function endOfDamaged(
   const head = buffer.subarray(at, at + Math.min(bytes, pieceHeaderBytes));
   const isPiece = head.length === pieceHeaderBytes && packedBytesOf(head) !== undefined;
   return isPiece || head.every((byte) => byte === 0) ? { next } : undefined;
-}
-
-async function findPiece(view: Window, firstLsn: number, from: number): Promise<StoredPiece | undefined> {
-  for (let offset = from; ; ) {
-    const { buffer, at, bytes } = await view(offset, pieceHeaderBytes);
-    if (bytes < pieceHeaderBytes) return undefined;
-    const found = buffer.subarray(at, at + bytes).indexOf(pieceMagic);
-    if (found < 0) {
-      offset += bytes - pieceMagic.length + 1;
-      continue;
-    }
-    const piece = await pieceAt(view, firstLsn, offset + found);
-    if (piece) return piece;
-    offset += found + 1;
-  }
 }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { createLogIo, type LogFile, type LogIo } from '../disk/log-io.ts';
+import { createLogIo, type LogFile, type LogIo, withFile } from '../disk/log-io.ts';
 import { writeAgain } from '../disk/write-again.ts';
 import { orIoError, WalError } from '../errors.ts';
 import { encodeTrimMark } from '../format/trim-mark.ts';
@@ -58,6 +58,7 @@ const fileBytes = 16 * 2 ** 20;
 export async function openLogCopy(options: LogCopyOptions): Promise<LogCopy> {
   const { dir, fsync = true, io = createLogIo() } = options;
   const pathOf = (firstLsn: number) => join(dir, copyName(firstLsn));
+  const sizeOf = (name: string) => withFile(io.open(join(dir, name), 'read'), (opened) => opened.size());
   await orIoError(`create the directory ${dir}`, () => io.makeFolder(dir));
   const segments: CopiedSegment[] = [];
   let file: LogFile | undefined;
@@ -103,8 +104,7 @@ export async function openLogCopy(options: LogCopyOptions): Promise<LogCopy> {
       }
       file = opened;
       hasRest = true;
-      for (const earlier of names)
-        segments.push({ firstLsn: lsnOfCopy(earlier), bytes: await sizeOf(io, join(dir, earlier)) });
+      for (const earlier of names) segments.push({ firstLsn: lsnOfCopy(earlier), bytes: await sizeOf(earlier) });
       segments.push({ firstLsn, bytes: end });
       synced = { bytes: end, offset };
     }
@@ -251,14 +251,5 @@ export async function openLogCopy(options: LogCopyOptions): Promise<LogCopy> {
   /** Notes which records are no longer needed, so that a log that is made from this copy needn't read them. */
   async function writeMark(): Promise<void> {
     if (trimmedLsn > 0) await io.replaceText(join(dir, 'trimmed'), encodeTrimMark(trimmedLsn), false);
-  }
-}
-
-async function sizeOf(io: LogIo, path: string): Promise<number> {
-  const file = await io.open(path, 'read');
-  try {
-    return await file.size();
-  } finally {
-    await file.close();
   }
 }

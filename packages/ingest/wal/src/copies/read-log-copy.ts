@@ -1,5 +1,5 @@
 import { basename, join } from 'node:path';
-import { createLogIo, type LogFile, type LogIo } from '../disk/log-io.ts';
+import { createLogIo, type LogFile, type LogIo, withFile } from '../disk/log-io.ts';
 import { readTextAround } from '../disk/read-around.ts';
 import { createSegment } from '../disk/segments.ts';
 import { orIoError } from '../errors.ts';
@@ -121,19 +121,16 @@ export async function checkCopy(io: LogIo, dir: string, knownTrimmedLsn: number)
 
 /** @param before what was found in the files before this one */
 async function checkSegment(io: LogIo, path: string, before: CheckedCopy): Promise<CheckedCopy> {
-  const file = await io.open(path, 'read');
   let { lastLsn, isWhole } = before;
   let offset = 0;
-  try {
+  await withFile(io.open(path, 'read'), async (file) => {
     for await (const { piece } of readPieces(file, lsnOfCopy(basename(path)))) {
       const header = await headerIn(piece, path);
       if (piece.offset > offset || (header && header.previousLsn > before.lastLsn)) isWhole = false;
       offset = piece.offset + piece.length;
       lastLsn = Math.max(lastLsn, piece.throughLsn);
     }
-  } finally {
-    await file.close();
-  }
+  });
   return { lastLsn, isWhole: isWhole && offset > 0 };
 }
 
@@ -143,14 +140,9 @@ async function trimmedLsnOf(io: LogIo, dir: string): Promise<number> {
   const [first] = await copyNames(io, dir);
   if (first === undefined) return markedLsn;
   const path = join(dir, first);
-  const file = await io.open(path, 'read');
-  try {
-    const { value } = await readPieces(file, lsnOfCopy(first)).next();
-    const header = value && (await headerIn(value.piece, path));
-    return Math.max(markedLsn, header?.previousLsn ?? 0);
-  } finally {
-    await file.close();
-  }
+  const { value } = await withFile(io.open(path, 'read'), (file) => readPieces(file, lsnOfCopy(first)).next());
+  const header = value && (await headerIn(value.piece, path));
+  return Math.max(markedLsn, header?.previousLsn ?? 0);
 }
 
 /** The header of a segment, if a piece has it. */

@@ -39,6 +39,16 @@ export interface LogIo {
   replaceText(path: string, text: string, sync: boolean): Promise<void>;
 }
 
+/** Uses a file and closes it. */
+export async function withFile<T>(opening: Promise<LogFile> | LogFile, use: (file: LogFile) => Promise<T>): Promise<T> {
+  const file = await opening;
+  try {
+    return await use(file);
+  } finally {
+    await file.close();
+  }
+}
+
 const modes = { read: 'r', write: 'r+', create: 'wx+' } as const;
 
 /** Creates the implementation on top of `node:fs`. */

@@ -1,6 +1,6 @@
 import { decodeHeader, isIntact, type RecordHeader, recordHeaderBytes, recordMagic } from '../format/record.ts';
 import { segmentHeaderBytes } from '../format/segment.ts';
-import type { LogFile, LogIo } from './log-io.ts';
+import { type LogFile, type LogIo, withFile } from './log-io.ts';
 import { readAround } from './read-around.ts';
 import type { Segment } from './segments.ts';
 
@@ -45,7 +45,10 @@ export async function* scanSegment(file: LogFile, options: ScanOptions): AsyncGe
       offset += found.header.bytes;
       continue;
     }
-    const next = await findRecord(view, offset + 1, to, salt, lastLsn);
+    const next = await search(view, offset + 1, { magic: recordMagic, headerBytes: recordHeaderBytes }, async (at) => {
+      const record = await recordAt(view, at, to, salt, lastLsn, 0);
+      return record && { offset: at, header: record.header };
+    });
     if (next === undefined) break;
     const { lsn, gap } = next.header;
     yield { type: 'broken', offset, bytes: next.offset - offset, throughLsn: lsn - gap - 1 };
@@ -59,12 +62,8 @@ export async function hasRecordAt(io: LogIo, { path, header, bytes }: Segment, o
   const file = await io.open(path, 'read').catch(() => undefined);
   if (!file) return false;
   const from = Math.max(offset, segmentHeaderBytes);
-  try {
-    const found = await scanSegment(file, { salt: header.salt, from, to: bytes }).next();
-    return found.value?.type === 'record' && found.value.offset === from;
-  } finally {
-    await file.close();
-  }
+  const found = await withFile(file, () => scanSegment(file, { salt: header.salt, from, to: bytes }).next());
+  return found.value?.type === 'record' && found.value.offset === from;
 }
 
 /**
@@ -101,24 +100,23 @@ async function recordAt(view: Window, offset: number, to: number, salt: number, 
   return { header, buffer, at };
 }
 
-/** Finds the next complete record. */
-async function findRecord(
+/** Finds the next offset with the magic bytes of a header at which `read` returns something. */
+export async function search<T>(
   view: Window,
   from: number,
-  to: number,
-  salt: number,
-  lastLsn: number,
-): Promise<{ readonly offset: number; readonly header: RecordHeader } | undefined> {
+  { magic, headerBytes }: { readonly magic: Buffer; readonly headerBytes: number },
+  read: (offset: number) => Promise<T | undefined>,
+): Promise<T | undefined> {
   for (let offset = from; ; ) {
-    const { buffer, at, bytes } = await view(offset, recordHeaderBytes);
-    if (bytes < recordHeaderBytes) return undefined;
-    const found = buffer.subarray(at, at + bytes).indexOf(recordMagic);
+    const { buffer, at, bytes } = await view(offset, headerBytes);
+    if (bytes < headerBytes) return undefined;
+    const found = buffer.subarray(at, at + bytes).indexOf(magic);
     if (found < 0) {
-      offset += bytes - (recordMagic.length - 1);
+      offset += bytes - (magic.length - 1);
       continue;
     }
-    const record = await recordAt(view, offset + found, to, salt, lastLsn, 0);
-    if (record) return { offset: offset + found, header: record.header };
+    const value = await read(offset + found);
+    if (value) return value;
     offset += found + 1;
   }
 }

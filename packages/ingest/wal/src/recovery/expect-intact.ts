@@ -1,5 +1,5 @@
 import { basename, join } from 'node:path';
-import type { LogFile, LogIo } from '../disk/log-io.ts';
+import { type LogFile, type LogIo, withFile } from '../disk/log-io.ts';
 import { isReadable, readAround } from '../disk/read-around.ts';
 import { scanSegment } from '../disk/scan.ts';
 import { isWrittenWhole } from '../disk/written-whole.ts';
@@ -36,13 +36,8 @@ export async function expectIntact(
   let lastLsn: number | undefined;
   for (const [i, name] of names.entries()) {
     const path = join(dir, name);
-    const file = await io.open(path, 'write');
-    try {
-      const isLast = i === names.length - 1;
-      lastLsn = await checkSegment({ file, path, isLast, identity, acknowledgedLsn, isNotedLater, lastLsn });
-    } finally {
-      await file.close();
-    }
+    const segment = { path, isLast: i === names.length - 1, identity, acknowledgedLsn, isNotedLater, lastLsn };
+    lastLsn = await withFile(io.open(path, 'write'), (file) => checkSegment({ ...segment, file }));
   }
   if (acknowledgedLsn !== undefined && (lastLsn ?? 0) < acknowledgedLsn) {
     const from = (lastLsn ?? 0) + 1;
@@ -63,17 +58,14 @@ async function readNoted(
   let lsn = 0;
   const path = names.length > 0 ? join(dir, names.at(-1)!) : undefined;
   if (path === undefined) return lsn;
-  const file = await io.open(path, 'read');
-  try {
+  await withFile(io.open(path, 'read'), async (file) => {
     const header = await readSegmentHeader(file, path);
-    if (header === undefined) return lsn;
+    if (header === undefined) return;
     const segment = { salt: header.salt, from: segmentHeaderBytes, to: await file.size() };
     for await (const found of scanSegment(file, segment)) {
       if (found.type === 'record') lsn = Math.max(lsn, noted(decodeRecord(found.buffer, found.at, found.header)));
     }
-  } finally {
-    await file.close();
-  }
+  });
   return lsn;
 }
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createLogIo, type LogFile, type LogIo } from '../disk/log-io.ts';
+import { createLogIo, type LogFile, type LogIo, withFile } from '../disk/log-io.ts';
 import { readAround, readTextAround } from '../disk/read-around.ts';
 import { type Scanned, scanSegment } from '../disk/scan.ts';
 import { mayBeAcknowledged } from '../disk/unfinished-write.ts';
@@ -117,12 +117,10 @@ class Inspection {
       throw error;
     });
     if (!file) return;
-    try {
+    await withFile(file, async () => {
       const header = await this.#readHeader(file, name, path, isLast);
       if (header) await this.#readRecords(file, name, header, isLast);
-    } finally {
-      await file.close();
-    }
+    });
   }
 
   async #readHeader(file: LogFile, name: string, path: string, isLast: boolean): Promise<SegmentHeader | undefined> {

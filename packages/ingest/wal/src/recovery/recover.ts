@@ -1,5 +1,5 @@
 import { basename, join } from 'node:path';
-import type { LogFile, LogIo } from '../disk/log-io.ts';
+import { type LogFile, type LogIo, withFile } from '../disk/log-io.ts';
 import { isReadable, readAround } from '../disk/read-around.ts';
 import { scanSegment } from '../disk/scan.ts';
 import { newSegment, noteRecord, type Segment } from '../disk/segments.ts';
@@ -66,7 +66,7 @@ export interface RecoverOptions {
  * have written them without an fsync. Those of the last write are written again, because its fsync may have failed.
  */
 export async function recoverSegments(options: RecoverOptions): Promise<Recovered | undefined> {
-  const { io, dir, identity, fsync, writeBytesMax, isChecked, seen } = options;
+  const { io, dir, fsync, writeBytesMax } = options;
   const names = (await io.list(dir)).filter((name) => lsnOfName(name) !== undefined).sort();
   const report = { segments: 0, records: 0, tornBytes: 0, broken: [] as BrokenPart[], missing: [] as Gap[] };
   const segments: Segment[] = [];
@@ -75,21 +75,9 @@ export async function recoverSegments(options: RecoverOptions): Promise<Recovere
   for (const [i, name] of names.entries()) {
     const path = join(dir, name);
     const isLast = i === names.length - 1;
-    await orIoError(`read ${path}`, async () => {
-      const file = await io.open(path, 'write');
-      try {
-        const found = await recoverSegment({
-          io,
-          dir,
-          path,
-          file,
-          isLast,
-          before: segments.at(-1),
-          identity,
-          isChecked,
-          seen,
-          report,
-        });
+    await orIoError(`read ${path}`, () =>
+      withFile(io.open(path, 'write'), async (file) => {
+        const found = await recoverSegment({ ...options, path, file, isLast, before: segments.at(-1), report });
         if (found === undefined) {
           // The process ended while it was creating the file. If it had records, the next segment shows that they are missing.
           if (!(await unlessFull(io.remove(path)))) unusedLsn = lsnOfName(name)!;
@@ -103,10 +91,8 @@ export async function recoverSegments(options: RecoverOptions): Promise<Recovere
         if (fsync) await file.sync();
         segments.push(found.segment);
         lost = found.lost;
-      } finally {
-        await file.close();
-      }
-    });
+      }),
+    );
   }
   if (segments.length === 0) return undefined;
   if (fsync) await io.syncFolder(dir);
@@ -121,16 +107,11 @@ export interface LogIdentity {
   readonly salt: number;
 }
 
-interface SegmentToRecover {
-  readonly io: LogIo;
-  readonly dir: string;
+interface SegmentToRecover extends RecoverOptions {
   readonly path: string;
   readonly file: LogFile;
   readonly isLast: boolean;
   readonly before: Segment | undefined;
-  readonly identity: LogIdentity | undefined;
-  readonly isChecked: boolean;
-  readonly seen: (record: LogRecord) => void;
   readonly report: { records: number; tornBytes: number; broken: BrokenPart[]; missing: Gap[] };
 }
 
@@ -160,7 +141,7 @@ async function recoverSegment(o: SegmentToRecover): Promise<RecoveredSegment | u
       const { lsn, gap, bytes } = found.header;
       const missing = gapBetween(lastLsn, lsn - gap);
       if (broken) {
-        report.broken.push(await keepAside(o, broken, 'the checksum or the length is wrong', missing));
+        report.broken.push(await copyAside(o, broken, 'the checksum or the length is wrong', missing));
       } else if (missing) {
         report.missing.push(missing);
       }
@@ -185,7 +166,7 @@ async function finish(o: SegmentToRecover, segment: Segment, offset: number, tor
   const part = { offset, bytes: torn };
   if (torn === 0) return lsns;
   if (!isLast) {
-    report.broken.push(await keepAside(o, part, 'unreadable bytes, although more segments follow'));
+    report.broken.push(await copyAside(o, part, 'unreadable bytes, although more segments follow'));
   } else if (await isReadable(file, offset, torn)) {
     report.tornBytes += torn;
     if ((await keepTorn(o, segment, part)) || o.isChecked) segment.isUncut = !(await unlessFull(cutOff(file, offset)));
@@ -194,7 +175,7 @@ async function finish(o: SegmentToRecover, segment: Segment, offset: number, tor
     // They aren't cut off, because they may be readable later, or with other tools.
     const records = (await isOneRecord(file, segment, part)) ? 1 : lsns;
     const missing = { from: segment.lastLsn + 1, to: segment.lastLsn + lsns, records };
-    report.broken.push(await keepAside(o, part, 'the disk can’t read the last records', missing));
+    report.broken.push(await copyAside(o, part, 'the disk can’t read the last records', missing));
     segment.sealedAtLsn = segment.lastLsn + lsns;
   }
   return lsns;
@@ -232,7 +213,7 @@ async function keepTorn(
   const reason = isDamaged
     ? 'the last record is damaged and may have been acknowledged'
     : 'a write that was not finished';
-  const kept = await keepAside(o, part, reason, missing);
+  const kept = await copyAside(o, part, reason, missing);
   if (isDamaged) o.report.broken.push(kept);
   return !isDamaged || kept.keptIn !== undefined;
 }
@@ -258,7 +239,7 @@ async function readHeader(o: SegmentToRecover): Promise<SegmentHeader | undefine
       `${o.path} has no readable header: it is not a segment of a write-ahead log, or it is damaged`,
     );
   }
-  o.report.broken.push(await keepAside(o, { offset: 0, bytes: read }, 'the header is damaged'));
+  o.report.broken.push(await copyAside(o, { offset: 0, bytes: read }, 'the header is damaged'));
   const firstLsn = lsnOfName(basename(o.path))!;
   return { logId, salt, firstLsn, previousLsn: o.before?.lastLsn ?? firstLsn - 1 };
 }
@@ -293,22 +274,9 @@ function noteMissing(broken: BrokenPart[], missing: Gap[], before: Segment, next
   else missing.push(gap);
 }
 
-/** Copies broken bytes to the folder `aside`. */
-async function keepAside(
-  o: SegmentToRecover,
-  part: { offset: number; bytes: number },
-  reason: string,
-  missing?: Gap,
-): Promise<BrokenPart> {
-  return copyAside(o.io, o.dir, o.path, o.file, part, reason, missing);
-}
-
 /** Copies a part of a segment's file to the folder `aside`. The name of the copy contains its origin. */
 export async function copyAside(
-  io: LogIo,
-  dir: string,
-  path: string,
-  file: LogFile,
+  { io, dir, path, file }: Pick<SegmentToRecover, 'io' | 'dir' | 'path' | 'file'>,
   part: { readonly offset: number; readonly bytes: number },
   reason: string,
   missing?: Gap,
@@ -320,8 +288,7 @@ export async function copyAside(
   const copyPart = async () => {
     await io.makeFolder(folder);
     if ((await io.list(folder)).includes(name)) return;
-    const copy = await io.open(keptIn, 'create');
-    try {
+    await withFile(io.open(keptIn, 'create'), async (copy) => {
       const piece = Buffer.alloc(Math.min(part.bytes, 1 << 20));
       for (let done = 0; done < part.bytes; ) {
         const rest = piece.subarray(0, Math.min(piece.length, part.bytes - done));
@@ -331,9 +298,7 @@ export async function copyAside(
         done += read;
       }
       await copy.sync();
-    } finally {
-      await copy.close();
-    }
+    });
     await io.syncFolder(folder);
   };
   if (await unlessFull(copyPart())) return { ...broken, keptIn };
@@ -347,13 +312,10 @@ export async function keepRecordAside(io: LogIo, dir: string, { lsn, kind, paylo
   await io.makeFolder(folder);
   const path = join(folder, `${String(lsn).padStart(16, '0')}-kind-${kind}.payload`);
   await io.remove(path);
-  const file = await io.open(path, 'create');
-  try {
+  await withFile(io.open(path, 'create'), async (file) => {
     await file.write([payload], 0);
     await file.sync();
-  } finally {
-    await file.close();
-  }
+  });
   await io.syncFolder(folder);
   return path;
 }
