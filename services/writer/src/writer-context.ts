@@ -4,7 +4,9 @@ import type { Encoder } from '@signaldb/parquet';
 import type { Logger, MemoryGuard, Probe } from '@signaldb/runtime';
 import type { SetAsideFiles } from '@signaldb/tables/set-aside';
 import type { WriterConfig } from './config.ts';
+import type { Deletions } from './files/deletions.ts';
 import type { HotFiles } from './files/hot-files.ts';
+import type { SortDatabase } from './files/sort-database.ts';
 import type { Heads } from './head/heads.ts';
 import type { KeyIndexes } from './keys/key-indexes.ts';
 import type { WriterMetrics } from './metrics.ts';
@@ -84,4 +86,6 @@ export type FilesContext = Pick<WriterContext, 'config' | 'store' | 'metrics' | 
 export type MaintenanceContext = FilesContext &
   Pick<WriterContext, 'catalog' | 'reader' | 'encoder' | 'keys' | 'setAsideFiles' | 'hasSeveralLogs' | 'now'> & {
     readonly jobs: FileJobs;
+    readonly database: SortDatabase;
+    readonly deletions: Deletions;
   };

@@ -13,3 +13,21 @@ it('wakes all who wait, once for each change', async () => {
   await later;
   expect(seen).toEqual(['a', 'b', 'c']);
 });
+
+it('waits until a condition holds or a signal aborts', async () => {
+  const changed = new WakeUp();
+  const stop = new AbortController();
+  const ended: string[] = [];
+  let count = 0;
+  const reached = changed.until(() => count === 2, stop.signal).then(() => ended.push(`at ${count}`));
+  const never = changed.until(() => false, stop.signal).then(() => ended.push('aborted'));
+  count++;
+  changed.wake();
+  await new Promise(setImmediate);
+  count++;
+  changed.wake();
+  await reached;
+  stop.abort();
+  await never;
+  expect(ended).toEqual(['at 2', 'aborted']);
+});

@@ -13,6 +13,14 @@ export class WakeUp {
     return this.#next.promise;
   }
 
+  /** Waits until a condition holds after a `wake`, or until the signal aborts. */
+  async until(isDone: () => boolean, signal: AbortSignal): Promise<void> {
+    const stop = () => this.wake();
+    signal.addEventListener('abort', stop, { once: true });
+    while (!isDone() && !signal.aborted) await this.next;
+    signal.removeEventListener('abort', stop);
+  }
+
   wake(): void {
     const { resolve } = this.#next;
     this.#next = Promise.withResolvers();

@@ -1,8 +1,10 @@
 // The writer's part of the read barrier: uncommitted rows of WALs, up to the LSNs that were acknowledged before the
 // query began.
+
 import type { CallContext } from '@signaldb/flight';
 import { type HotFilesAnswer, type HotFilesRequest, headVersion } from '@signaldb/protocol';
 import type { Probe } from '@signaldb/runtime';
+import { aborted } from '@signaldb/runtime/async';
 import type { HotFile } from '../files/hot-files.ts';
 import { BoundedWait } from '../pacing/bounded-wait.ts';
 import type { LogRegistry } from '../receive/log-registry.ts';
@@ -162,9 +164,7 @@ async function awaitReadable(
   missing: Map<string, string>,
   moved: Set<string>,
 ): Promise<void> {
-  const late = Promise.withResolvers<void>();
-  until.signal.addEventListener('abort', () => late.resolve(), { once: true });
-  await Promise.race([Promise.all(tables.map((table) => reading.makeReadable(table, range))), late.promise]);
+  await Promise.race([Promise.all(tables.map((table) => reading.makeReadable(table, range))), aborted(until.signal)]);
   if (!until.signal.aborted) return;
   for (const table of tables) {
     for (const part of table.parts) {

@@ -1,60 +1,47 @@
 import { fieldIdOf } from '@signaldb/iceberg';
-import { type Field, type RecordBatch, Schema } from 'apache-arrow';
+import { type Field, Schema } from 'apache-arrow';
 
 /** Batches in which columns with the same name have the same type, and all of their columns. */
-export interface SchemaGroup {
+export interface SchemaGroup<T> {
   readonly schema: Schema;
-  readonly batches: readonly RecordBatch[];
+  readonly batches: readonly T[];
 }
 
 /**
  * Returns as few groups as possible: usually one. There are more if a column has several types, for which the table may
- * become wider.
+ * become wider. None has a column twice, under its former and its new name.
  */
-export function groupByTypes(batches: readonly RecordBatch[]): SchemaGroup[] {
-  const groups: { fields: Map<string, Field>; batches: RecordBatch[] }[] = [];
+export function groupByTypes<T extends { readonly schema: Schema }>(batches: readonly T[]): SchemaGroup<T>[] {
+  const groups: { byName: Map<string, Field>; ids: Set<number | undefined>; batches: T[] }[] = [];
   for (const batch of batches) {
     const { fields } = batch.schema;
-    let group = groups.find((known) => fields.every((field) => fits(field, known.fields.get(field.name))));
+    let group = groups.find(({ byName, ids }) =>
+      fields.every((field) => {
+        const known = byName.get(field.name);
+        return known ? fits(field, known) : !ids.has(fieldIdOf(field));
+      }),
+    );
     if (!group) {
-      group = { fields: new Map(), batches: [] };
+      group = { byName: new Map(), ids: new Set(), batches: [] };
       groups.push(group);
     }
-    for (const field of fields) if (!group.fields.has(field.name)) group.fields.set(field.name, field);
+    for (const field of fields) {
+      if (group.byName.has(field.name)) continue;
+      group.byName.set(field.name, field);
+      const id = fieldIdOf(field);
+      if (id !== undefined) group.ids.add(id);
+    }
     group.batches.push(batch);
   }
-  return groups.map((group) => ({ schema: new Schema([...group.fields.values()]), batches: group.batches }));
+  return groups.map((group) => ({ schema: new Schema([...group.byName.values()]), batches: group.batches }));
 }
 
-/**
- * Returns as few schemas as possible that together have all fields of the given ones. None has a column twice, under
- * its former and its new name.
- */
-export function unionFields(schemas: readonly Schema[]): Schema[] {
-  const unions: { readonly byName: Map<string, Field>; readonly names: Map<number | undefined, string> }[] = [];
-  for (const { fields } of schemas) {
-    let union = unions.find(({ byName, names }) =>
-      fields.every(
-        (field) => fits(field, byName.get(field.name)) && (names.get(fieldIdOf(field)) ?? field.name) === field.name,
-      ),
-    );
-    if (!union) {
-      union = { byName: new Map(), names: new Map() };
-      unions.push(union);
-    }
-    for (const field of fields) {
-      if (union.byName.has(field.name)) continue;
-      union.byName.set(field.name, field);
-      const id = fieldIdOf(field);
-      if (id !== undefined) union.names.set(id, field.name);
-    }
-  }
-  return unions.map(({ byName }) => new Schema([...byName.values()]));
-}
+/** Returns as few schemas as possible that together have all fields of the given ones. */
+export const unionFields = (schemas: readonly Schema[]): Schema[] =>
+  groupByTypes(schemas.map((schema) => ({ schema }))).map(({ schema }) => schema);
 
 /** If the table was changed in between, columns with the same name may be different ones. Their field ids show this. */
-const fits = (field: Field, known: Field | undefined): boolean =>
-  known === undefined ||
+const fits = (field: Field, known: Field): boolean =>
   known === field ||
   (known.nullable === field.nullable &&
     String(known.type) === String(field.type) &&

@@ -18,7 +18,7 @@ import {
   type SideFiles,
   withFileNames,
 } from '@signaldb/parquet';
-import { sideFileOf, versionFields } from '@signaldb/tables';
+import { sideFileOf, sortedFileName, versionFields } from '@signaldb/tables';
 import { withCurrentColumns } from '../columns/current-columns.ts';
 import { partitionPath } from '../columns/partition-path.ts';
 import { ScratchFiles } from '../files/scratch-files.ts';
@@ -37,27 +37,66 @@ export interface ColdFile {
 /** Called after each failed upload. Returns whether to stop trying. */
 export type IsFinal = (error: unknown) => boolean | Promise<boolean>;
 
-/**
- * Uploads sources as files of the table, which must have their columns. If it is stopped, it rejects and leaves no
- * files behind.
- * @param isFinal default: a failed upload isn't repeated
- */
-export async function storeSources(
+export interface StoreOptions {
+  /** Default: a failed upload isn't repeated. */
+  readonly isFinal?: IsFinal;
+  /** Uploads further side files, given the joined file on this machine's disk and its key. Returns their keys. */
+  readonly addSideFiles?: (path: string, key: string) => Promise<string[]>;
+}
+
+/** The sources of a file of a run are open at the same time. */
+const runSourcesMax = 64;
+
+/** Returns the files that `store` adds to its list. If it fails, they are deleted, unless the writer is stopping. */
+export async function allOrNone(
   context: FilesContext,
-  metadata: TableMetadata,
-  sources: readonly Source[],
-  isFinal: IsFinal = () => true,
-  options: Pick<StoreFileOptions, 'addSideFiles'> = {},
+  store: (cold: ColdFile[]) => Promise<void>,
 ): Promise<ColdFile[]> {
   const cold: ColdFile[] = [];
   try {
-    for (const group of groupSources(sources, context.config.coldFileBytesMax))
-      cold.push(...(await storeGroup(context, metadata, group, isFinal, options)));
+    await store(cold);
     return cold;
   } catch (error) {
     if (!context.stopping.aborted) await discardColdFiles(context, cold);
     throw error;
   }
+}
+
+/** Uploads sources as files of the table, which must have their columns. If it rejects, it leaves no files behind. */
+export function storeSources(
+  context: FilesContext,
+  metadata: TableMetadata,
+  sources: readonly Source[],
+  options: StoreOptions = {},
+): Promise<ColdFile[]> {
+  return allOrNone(context, async (cold) => {
+    for (const group of groupSources(sources, context.config.coldFileBytesMax)) {
+      try {
+        cold.push(await storeFile(context, metadata, group, options));
+      } catch (error) {
+        if (!(error instanceof ParquetError) || group.length === 1) throw error;
+        // Their columns don't match, so each of them becomes a file.
+        for (const source of group) cold.push(await storeFile(context, metadata, [source], options));
+      }
+    }
+  });
+}
+
+/** The same for sorted sources of one partition, which become one run. Throws ParquetError if their columns don't match. */
+export function storeRun(
+  context: FilesContext,
+  metadata: TableMetadata,
+  sources: readonly Source[],
+  options: StoreOptions & { readonly fileBytesMax: number },
+): Promise<ColdFile[]> {
+  const uuid = randomUUID();
+  return allOrNone(context, async (cold) => {
+    for (const group of groupSources(sources, Math.min(context.config.coldFileBytesMax, options.fileBytesMax)))
+      for (let first = 0; first < group.length; first += runSourcesMax) {
+        const some = group.slice(first, first + runSourcesMax);
+        cold.push(await storeFile(context, metadata, some, options, sortedFileName(uuid, cold.length)));
+      }
+  });
 }
 
 /** Deletes files that no snapshot will list. A file that can't be deleted does no harm except for its size. */
@@ -72,43 +111,30 @@ export async function discardColdFiles(
     .catch((error) => logger.warn({ err: error, keys }, 'files that are not needed could not be deleted'));
 }
 
-/** Joins all sources to one file. If their columns don't match, each of them becomes a file. */
-async function storeGroup(
-  context: FilesContext,
-  metadata: TableMetadata,
-  group: readonly Source[],
-  isFinal: IsFinal,
-  options: StoreFileOptions,
-): Promise<ColdFile[]> {
-  try {
-    return [await storeFile(context, metadata, group, isFinal, options)];
-  } catch (error) {
-    if (!(error instanceof ParquetError) || group.length === 1) throw error;
-    const cold: ColdFile[] = [];
-    for (const source of group) cold.push(await storeFile(context, metadata, [source], isFinal, options));
-    return cold;
-  }
-}
-
-interface StoreFileOptions {
-  /** The file's name in its folder. Default: a new UUID. */
-  readonly name?: string;
-  /** Uploads further side files, given the joined file on this machine's disk and its key. Returns their keys. */
-  readonly addSideFiles?: (path: string, key: string) => Promise<string[]>;
-}
-
 /** Joins sources of one partition to one file, and uploads it. Throws ParquetError if their columns don't match. */
-export async function storeFile(
+async function storeFile(
   context: FilesContext,
   metadata: TableMetadata,
   sources: readonly Source[],
-  isFinal: IsFinal,
-  { name = `${randomUUID()}.parquet`, addSideFiles }: StoreFileOptions = {},
+  { isFinal = () => true, addSideFiles }: StoreOptions,
+  name = `${randomUUID()}.parquet`,
 ): Promise<ColdFile> {
   await using scratch = new ScratchFiles(context);
   await using opened = new AsyncDisposableStack();
   const path = scratch.newPath();
   const keys: string[] = [];
+  const upload = async (key: string, body: Uint8Array | { path: string }) => {
+    const { store, logger, stopping: signal, metrics } = context;
+    const onFailure = () => metrics.failed('upload');
+    await keepTrying(() => store.put(key, body, { signal }), {
+      what: 'uploading a file',
+      logger,
+      signal,
+      isFinal,
+      onFailure,
+    });
+    keys.push(key);
+  };
   try {
     const parts: ConcatPart[] = [];
     for (const source of sources) {
@@ -121,9 +147,9 @@ export async function storeFile(
     if (!spec) throw new SchemaError('INCOMPATIBLE_CHANGE', `the table has no partition spec ${specId} any more`);
     const key = newKey(context, partitionPath(spec, partition), metadata, name);
     await writeFile(path, file.bytes());
-    await upload(context, key, { path }, isFinal);
-    keys.push(key);
-    keys.push(...(await storeSideFiles(context, key, sources, file.firstRowGroups, isFinal)));
+    await upload(key, { path });
+    for (const [sideFile, bytes] of Object.entries(await joinedSideFiles(sources, file.firstRowGroups)))
+      await upload(sideFileOf(key, sideFile), bytes);
     if (addSideFiles) keys.push(...(await addSideFiles(path, key)));
     return {
       keys,
@@ -164,40 +190,11 @@ function newKey({ store }: FilesContext, partitionFolder: string, { location }: 
   return `${folder.join('/')}/${name}`;
 }
 
-function upload(
-  context: FilesContext,
-  key: string,
-  body: Uint8Array | { path: string },
-  isFinal: IsFinal,
-): Promise<void> {
-  const { store, logger, stopping, metrics } = context;
-  return keepTrying(() => store.put(key, body, { signal: stopping }), {
-    what: 'uploading a file',
-    logger,
-    signal: stopping,
-    isFinal,
-    onFailure: () => metrics.failed('upload'),
-  });
-}
-
-/** Joins the side files of the sources and uploads them. Returns their keys. */
-async function storeSideFiles(
-  context: FilesContext,
-  key: string,
-  sources: readonly Source[],
-  firstRowGroups: readonly number[],
-  isFinal: IsFinal,
-): Promise<string[]> {
+async function joinedSideFiles(sources: readonly Source[], firstRowGroups: readonly number[]): Promise<SideFiles> {
   const parts = [];
   for (const [i, source] of sources.entries())
     parts.push({ sideFiles: await sideFilesOf(source), firstRowGroup: firstRowGroups[i]! });
-  const keys: string[] = [];
-  for (const [sideFile, bytes] of Object.entries(await mergeSideFiles(parts))) {
-    const sideKey = sideFileOf(key, sideFile);
-    await upload(context, sideKey, bytes, isFinal);
-    keys.push(sideKey);
-  }
-  return keys;
+  return mergeSideFiles(parts);
 }
 
 async function sideFilesOf({ path, encoded, sideFiles }: Source): Promise<SideFiles> {

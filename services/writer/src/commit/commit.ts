@@ -14,7 +14,7 @@ import type { LoggedRun } from '../table/committed-writes.ts';
 import { commitRetry, isMissing, TableGoneError } from '../table/table-state.ts';
 import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
-import { type ColdFile, discardColdFiles, type IsFinal, storeSources } from './cold-files.ts';
+import { allOrNone, type ColdFile, discardColdFiles, type IsFinal, storeSources } from './cold-files.ts';
 import { storeGenerations } from './generations.ts';
 import { type Source, sourcesOf } from './sources.ts';
 import { sourcesWithout } from './without-repeats.ts';
@@ -216,19 +216,16 @@ async function store(commit: Commit): Promise<ColdFile[]> {
   }, options);
 }
 
-async function storeCuts(commit: Commit, cuts: readonly Cut[], isFinal: IsFinal): Promise<ColdFile[]> {
+function storeCuts(commit: Commit, cuts: readonly Cut[], isFinal: IsFinal): Promise<ColdFile[]> {
   const { context, table, repeated, leftOut } = commit;
   const { metadata } = table.state;
   const { inHead = [], others = [] } = Object.groupBy(cuts, ({ points }) => (points ? 'inHead' : 'others'));
   leftOut.clear();
   for (const { runs } of inHead) for (const run of runs) if (repeated.has(run)) leftOut.add(run);
-  const cold = await storeGenerations(context, table.state, inHead, { repeated, isFinal });
-  try {
-    return [...cold, ...(await storeSources(context, metadata, await sourcesOnce(commit, others), isFinal))];
-  } catch (error) {
-    if (!context.stopping.aborted) await discardColdFiles(context, cold);
-    throw error;
-  }
+  return allOrNone(context, async (cold) => {
+    cold.push(...(await storeGenerations(context, table.state, inHead, { repeated, isFinal })));
+    cold.push(...(await storeSources(context, metadata, await sourcesOnce(commit, others), { isFinal })));
+  });
 }
 
 async function appendOrDiscard(commit: Commit, cold: readonly ColdFile[]): Promise<boolean> {

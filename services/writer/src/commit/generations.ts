@@ -1,19 +1,16 @@
 // The part of a commit that has generations of metrics. They become one sorted run for each hour.
-import { randomUUID } from 'node:crypto';
+
 import { FileProjection, type TableMetadata } from '@signaldb/iceberg';
 import type { OpenGeneration } from '@signaldb/metric-engine/head';
 import { ParquetError } from '@signaldb/parquet';
-import { sortedFileName } from '@signaldb/tables';
+
 import { encodePoints } from '../head/encode-points.ts';
 import type { Cut } from '../rows/cut.ts';
 import { type Run, rowsByPlace } from '../rows/runs.ts';
 import type { TableState } from '../table/table-state.ts';
 import type { WriterContext } from '../writer-context.ts';
-import { type ColdFile, discardColdFiles, type IsFinal, storeFile, storeSources } from './cold-files.ts';
-import { encodedSource, groupSources, hotSource, type Source } from './sources.ts';
-
-/** The sources of a file are open at the same time. */
-const sourcesMax = 64;
+import { allOrNone, type ColdFile, type IsFinal, storeRun, storeSources } from './cold-files.ts';
+import { encodedSource, hotSource, type Source } from './sources.ts';
 
 /**
  * Uploads the points of cuts that are still in memory, without those of the repeated runs, and keeps them in the head.
@@ -28,15 +25,16 @@ export async function storeGenerations(
   if (cuts.length === 0) return [];
   const { head, generation: first } = cuts[0]!.points!;
   const store = async (generation: OpenGeneration, sources: readonly Source[]) => {
-    if (!layout.isByHour) return storeSources(context, metadata, sources, isFinal);
-    const runs = await storeRuns(context, metadata, sources, isFinal);
-    for (const [hour, files] of runs) {
+    // The table may have had another partition spec when the sources were encoded.
+    const isByHour = layout.isByHour && sources.every(({ specId }) => specId === metadata['default-spec-id']);
+    const cold = isByHour && (await storeRuns(context, metadata, sources, isFinal));
+    if (!cold) return storeSources(context, metadata, sources, { isFinal });
+    for (const [hour, files] of Map.groupBy(cold, ({ dataFile }) => Number(dataFile.partition[0]))) {
       const uris = files.map(({ dataFile }) => dataFile['file-path']);
-      if (hour === undefined) continue;
       const { revision } = new FileProjection(metadata, files[0]!.dataFile);
       await context.heads.keep(head, generation, hour, { files: uris, revision });
     }
-    return [...runs.values()].flat();
+    return cold;
   };
   const isRepeated = (run: Run) => repeated.has(run);
   if (cuts.length === 1 && !cuts[0]!.runs.some(isRepeated)) return store(first, cuts[0]!.files.map(hotSource));
@@ -57,34 +55,17 @@ export async function storeGenerations(
   }
 }
 
-/** Returns the files by their hours. Files that are no sorted run have no hour. */
-async function storeRuns(
+/** Stores one run for each hour. Returns undefined if the columns of the sources don't fit into one file. */
+function storeRuns(
   context: WriterContext,
   metadata: TableMetadata,
   sources: readonly Source[],
   isFinal: IsFinal,
-): Promise<Map<number | undefined, ColdFile[]>> {
-  const { coldFileBytesMax, compactFileBytesMax } = context.config;
+): Promise<ColdFile[] | undefined> {
   // Compaction finds sorted files again only if they are small.
-  const bytesMax = Math.min(coldFileBytesMax, compactFileBytesMax * 0.75);
-  const runs = new Map<number | undefined, ColdFile[]>();
-  try {
-    // The table may have had another partition spec when the sources were encoded.
-    if (sources.some(({ specId }) => specId !== metadata['default-spec-id'])) throw new ParquetError('not by hour');
-    for (const [hour, own] of Map.groupBy(sources, ({ partition }) => Number(partition[0]))) {
-      const uuid = randomUUID();
-      const files = runs.set(hour, []).get(hour)!;
-      for (const group of groupSources(own, bytesMax))
-        for (let first = 0; first < group.length; first += sourcesMax) {
-          const options = { name: sortedFileName(uuid, files.length) };
-          files.push(await storeFile(context, metadata, group.slice(first, first + sourcesMax), isFinal, options));
-        }
-    }
-    return runs;
-  } catch (error) {
-    if (!context.stopping.aborted) await discardColdFiles(context, [...runs.values()].flat());
-    if (!(error instanceof ParquetError)) throw error;
-    // The columns of the sources don't fit into one file.
-    return new Map([[undefined, await storeSources(context, metadata, sources, isFinal)]]);
-  }
+  const options = { fileBytesMax: context.config.compactFileBytesMax * 0.75, isFinal };
+  return allOrNone(context, async (cold) => {
+    for (const own of Map.groupBy(sources, ({ partition }) => Number(partition[0])).values())
+      cold.push(...(await storeRun(context, metadata, own, options)));
+  }).catch((error) => (error instanceof ParquetError ? undefined : Promise.reject(error)));
 }

@@ -1,13 +1,15 @@
 // Maintenance that an operator starts, without a writer.
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MaintainedTable } from '../table/maintained-table.ts';
+import type { MaintenanceContext } from '../writer-context.ts';
 import { allTables } from './all-tables.ts';
-import { compactTable, findFilesToCompact, newCompactionNotes } from './compaction/compaction.ts';
+import { CompactionNotes, compactTable, findFilesToCompact } from './compaction/compaction.ts';
 import { type ExpiredRows, expireRows } from './expire-rows.ts';
 import { findOrphans } from './orphans.ts';
 import { findExpired, removeExpired } from './retention.ts';
 import { countExpiring, expireOldSnapshots } from './snapshots.ts';
-import { type StoredData, type Tools, withTools } from './tools.ts';
+import { type StoredData, withTools } from './tools.ts';
 
 export const maintenanceSteps = ['retention', 'compaction', 'snapshots', 'orphans'] as const;
 export type MaintenanceStep = (typeof maintenanceSteps)[number];
@@ -42,29 +44,30 @@ export interface StepResult {
  * more are deleted at the end, after the time for which queries may still read them. Returns the number of tables.
  */
 export async function maintainTables(options: MaintainOptions): Promise<number> {
-  return withTools(options, (tools) => runSteps(options, tools));
+  return withTools(options, (context) => runSteps(options, context));
 }
 
-async function runSteps(options: MaintainOptions, { context, deletions, database }: Tools): Promise<number> {
+async function runSteps(options: MaintainOptions, context: MaintenanceContext): Promise<number> {
   const { config, store, steps, isDryRun, report, signal } = options;
   const suspects: { readonly table: MaintainedTable; readonly keys: ReadonlySet<string> }[] = [];
   const work: Readonly<Record<MaintenanceStep, (table: MaintainedTable) => Promise<StepCount>>> = {
     async retention(table) {
       const expired = await findExpired(context, table, context.now());
       if (!isDryRun && expired.files.length > 0) await removeExpired(context, table, expired);
-      const byCondition = await expireRows(context, table, { database, isDryRun, removed: expired.files });
+      const byCondition = await expireRows(context, table, { isDryRun, removed: expired.files });
       const isRelevant = byCondition.rows > 0 || byCondition.problems.length > 0;
       return { count: expired.files.length, bytes: expired.bytes, ...(isRelevant && { byCondition }) };
     },
     async compaction(table) {
       const small = await findFilesToCompact(context, table);
-      const notes = { ...newCompactionNotes(), isByHand: true };
-      while (!isDryRun && (await compactTable(context, table, database, notes))) signal.throwIfAborted();
+      const notes = new CompactionNotes();
+      notes.isByHand = true;
+      while (!isDryRun && (await compactTable(context, table, notes))) signal.throwIfAborted();
       return { count: small.length, bytes: small.reduce((sum, file) => sum + file['file-size-in-bytes'], 0) };
     },
     async snapshots(table) {
       const count = countExpiring(table.state.metadata, context.config, context.now());
-      if (!isDryRun && count > 0) await expireOldSnapshots(context, table, deletions);
+      if (!isDryRun && count > 0) await expireOldSnapshots(context, table);
       return { count };
     },
     async orphans(table) {
@@ -92,7 +95,7 @@ async function runSteps(options: MaintainOptions, { context, deletions, database
   }
   if (!isDryRun && steps.includes('orphans'))
     await store.deleteAbandonedUploads(new Date(context.now() - config.orphanAgeMsMin), { signal });
-  await deletions.finish(signal);
+  await context.deletions.finish(signal);
   // A file is deleted only if a second search finds it too, because a clock may have been changed before the first one.
   if (suspects.length > 0) await sleep(config.deleteGraceMs, undefined, { signal });
   for (const { table, keys } of suspects) {

@@ -1,7 +1,6 @@
 // Removes rows by a condition from all files of a table, for personal data that has to go.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Connection } from '@signaldb/duckdb';
 import {
   currentSchema,
   expireSnapshots,
@@ -71,11 +70,12 @@ const waitReportMs = 60_000;
  */
 export async function eraseFromTable(options: EraseOptions): Promise<ErasureResult> {
   const { catalog, tenant, table: name, signal, onProgress } = options;
-  return withTools(options, async ({ context, database, deletions }) => {
+  return withTools(options, async (context) => {
+    const { deletions } = context;
     const table = maintainedTable(context, tenant, name, await catalog.loadTable(tenant, name));
     expectErasable(table);
-    await using connection = database().connect();
-    const erased = await eraseAll(context, table, { ...options, connection });
+
+    const erased = await eraseAll(context, table, options);
     const erasedMs = context.now();
     const last = { olderThanMs: Number.MAX_SAFE_INTEGER, countMax: 1 };
     // The table is loaded again: with outdated metadata, there may seem to be nothing to expire.
@@ -93,7 +93,7 @@ export async function eraseFromTable(options: EraseOptions): Promise<ErasureResu
     await deletions.finish(signal).finally(() => clearInterval(timer));
     const left = [
       ...(await setAsideRows(context, table)),
-      ...(await unlistedRows(context, table, { ...options, connection }, erasedMs)),
+      ...(await unlistedRows(context, table, options.where, erasedMs)),
     ];
     return { ...erased, ...(left.length > 0 && { left }) };
   });
@@ -118,7 +118,7 @@ const clockSlackMs = 60_000;
 async function unlistedRows(
   context: MaintenanceContext,
   table: MaintainedTable,
-  { connection, where }: Erasure,
+  where: string,
   erasedMs: number,
 ): Promise<string[]> {
   const { store, config } = context;
@@ -131,7 +131,7 @@ async function unlistedRows(
     try {
       await store.download(key, path, { signal: context.stopping });
       const file = await openDataFile(path, table.state.metadata);
-      if ((await countIn(context, table, connection, file, conditionOnFiles(where, table))) === 0) continue;
+      if ((await countIn(context, table, file, conditionOnFiles(where, table))) === 0) continue;
     } catch (error) {
       context.stopping.throwIfAborted();
       // Unless it was deleted meanwhile, a file that can't be read may have such rows too.
@@ -166,12 +166,12 @@ function expectErasable({ tenant, name, state: { metadata } }: MaintainedTable):
   );
 }
 
-interface Erasure extends Pick<EraseOptions, 'where' | 'countRows' | 'stuckMsMax' | 'onProgress'> {
-  readonly connection: Connection;
-}
-
 /** Erases rows until no query finds any. */
-async function eraseAll(context: MaintenanceContext, table: MaintainedTable, erasure: Erasure): Promise<ErasedRows> {
+async function eraseAll(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  erasure: EraseOptions,
+): Promise<ErasedRows> {
   const { countRows, onProgress, stuckMsMax = 120_000 } = erasure;
   // A query doesn't find rows that were replaced since, but these may still be on their way into a file.
   const commitsMs = hasUniqueKeys(table.state.metadata) ? commitsAwaited * context.config.commitIntervalMs : 0;
@@ -201,7 +201,7 @@ async function eraseAll(context: MaintenanceContext, table: MaintainedTable, era
 async function eraseRows(
   context: MaintenanceContext,
   table: MaintainedTable,
-  { connection, where: given, onProgress }: Erasure,
+  { where: given, onProgress }: EraseOptions,
   rowsBefore: number,
 ): Promise<ErasedRows> {
   const { store, reader, stopping } = context;
@@ -216,11 +216,11 @@ async function eraseRows(
     stopping.throwIfAborted();
     onProgress?.({ step: 'files', checked, files: plan.files.length, rows: rowsBefore + erased.rows });
     const where = conditionOnFiles(given, table);
-    const rows = await countRowsOf(context, table, connection, { planned, where });
+    const rows = await countRowsOf(context, table, planned, where);
     if (rows === 0) continue;
     try {
       if (hasUniqueKeys(table.state.metadata)) await rewriteKeyedFiles(context, table, [planned.file], where);
-      else await rewriteFiles(context, table, connection, [planned], where);
+      else await rewriteFiles(context, table, [planned], where);
     } catch (error) {
       if (error instanceof FilesChangedError) continue; // It was compacted, for example.
       if (!(error instanceof NotRewritableError)) throw error;
@@ -241,23 +241,24 @@ async function eraseRows(
 export async function countRowsOf(
   context: MaintenanceContext,
   table: MaintainedTable,
-  connection: Connection,
-  { planned, where }: { readonly planned: PlannedFile; readonly where: string },
+  planned: PlannedFile,
+  where: string,
 ): Promise<number> {
   await using scratch = new ScratchFiles(context);
   const path = await scratch.copyOf(planned.file);
-  return await countIn(context, table, connection, await openDataFile(path, table.state.metadata, planned.file), where);
+  return await countIn(context, table, await openDataFile(path, table.state.metadata, planned.file), where);
 }
 
 async function countIn(
   context: MaintenanceContext,
   { state }: MaintainedTable,
-  connection: Connection,
+
   file: FileToRead,
   where: string,
 ): Promise<number> {
   const schema = currentSchema(state.metadata);
   const found = rowsWhere(rowsOfFiles([file], schema), where, file, schema);
+  await using connection = context.database.connect();
   const counted = await connection.query(`SELECT count(*) FROM (${found})`, { signal: context.stopping });
   const [count = 0] = (await counted.batches()).flatMap((batch) => [...batch].map((row) => Number(row.toArray()[0])));
   return count;

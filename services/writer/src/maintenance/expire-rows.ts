@@ -1,6 +1,6 @@
 // Retention by condition: rewrites the files in which some rows are too old and others aren't.
 import { hash, randomUUID } from 'node:crypto';
-import { type Database, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
+import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import {
   changeTable,
   currentSchema,
@@ -75,7 +75,6 @@ export function sqlOf(
 }
 
 export interface ExpireRowsOptions {
-  readonly database: () => Database;
   /** The files that earlier calls have checked, since the progress was last stored. */
   readonly checked?: Set<string>;
   /** The call checks no further file after this time. */
@@ -99,7 +98,7 @@ export interface ExpiredRows {
 export async function expireRows(
   context: MaintenanceContext,
   table: MaintainedTable,
-  { database, checked = new Set(), msMax = Infinity, isDryRun = false, removed = [] }: ExpireRowsOptions,
+  { checked = new Set(), msMax = Infinity, isDryRun = false, removed = [] }: ExpireRowsOptions,
 ): Promise<ExpiredRows> {
   const { tenant, name, state } = table;
   const { metadata, signal } = state;
@@ -119,10 +118,10 @@ export async function expireRows(
     if (checked.has(key) || gone.has(planned.file['file-path'])) continue;
     result.hasMore ||= performance.now() > endMs;
     if (result.hasMore) break;
-    await using connection = database().connect();
+
     try {
-      const rows = await countRowsOf(context, table, connection, { planned, where: stage.where });
-      if (rows > 0 && !isDryRun) await rewriteFiles(context, table, connection, [planned], stage.where);
+      const rows = await countRowsOf(context, table, planned, stage.where);
+      if (rows > 0 && !isDryRun) await rewriteFiles(context, table, [planned], stage.where);
       result.rows += rows;
       result.files += Math.sign(rows);
     } catch (error) {

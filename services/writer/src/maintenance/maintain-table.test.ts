@@ -4,7 +4,7 @@ import { createLogger } from '@signaldb/runtime';
 import { type WriterConfig, writerConfig } from '../config.ts';
 import { maintainedTable } from '../table/maintained-table.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
-import { firstVisit, maintainTable } from './maintain-table.ts';
+import { maintainTable, Visits } from './maintain-table.ts';
 import { withTools } from './tools.ts';
 
 const dayMs = 86_400_000;
@@ -41,12 +41,11 @@ async function visit(count: number, config: Partial<WriterConfig> = {}): Promise
     signal: new AbortController().signal,
     now: () => nowMs,
   };
-  return withTools(data, async ({ context, ...tools }) => {
+  return withTools(data, async (context) => {
     const table = maintainedTable(context, 'default', 'own', await catalog.loadTable('default', 'own'));
-    const visits = firstVisit(performance.now(), 0);
+    const visits = new Visits(0);
     const errors: unknown[] = [];
-    for (let i = 0; i < count; i++)
-      errors.push(await maintainTable(context, table, visits, tools).catch((error) => error));
+    for (let i = 0; i < count; i++) errors.push(await maintainTable(context, table, visits).catch((error) => error));
     return errors;
   });
 }

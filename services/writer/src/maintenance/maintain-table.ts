@@ -1,9 +1,7 @@
-import type { Database } from '@signaldb/duckdb';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import { forgetRestored } from '../table/restored-rows.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
-import { type CompactionNotes, compactTable, newCompactionNotes } from './compaction/compaction.ts';
-import type { Deletions } from './deletions.ts';
+import { CompactionNotes, compactTable } from './compaction/compaction.ts';
 import { expireRows } from './expire-rows.ts';
 import { MissingManifestsError } from './missing-manifests.ts';
 import { findOrphans } from './orphans.ts';
@@ -11,23 +9,31 @@ import { findExpired, removeExpired, type StoredTimes } from './retention.ts';
 import { countExpiring, expireOldSnapshots } from './snapshots.ts';
 
 /** What is remembered about a table between two visits. */
-export interface Visits {
-  readonly compaction: CompactionNotes;
+export class Visits {
+  readonly compaction = new CompactionNotes();
   /** The table's metadata file after the last visit that found nothing more to do. */
   done: string | undefined;
   /** Whether the last visit stopped at `groupsMax`, so that there may be more files to compact. */
-  isBehind: boolean;
+  isBehind = false;
   /** When the last search for old rows and snapshots was, by `performance.now()`. */
-  lookedMs: number;
+  lookedMs = Number.NEGATIVE_INFINITY;
   /** When the next search of the table's folder is, by `performance.now()`. */
   searchAtMs: number;
   /** The keys of files that the last search found unused. If the next search finds them too, they are deleted. */
-  unused: ReadonlySet<string>;
-  readonly stored: StoredTimes;
+  unused: ReadonlySet<string> = new Set();
+  readonly stored: StoredTimes = new Map();
   /** The files that were checked for rows whose condition has a shorter retention. */
-  readonly checked: Set<string>;
+  readonly checked = new Set<string>();
   /** When each warning for the operator was last logged, by `performance.now()`. */
-  readonly warned: Map<string, number>;
+  readonly warned = new Map<string, number>();
+  /** The failures of a table that has a problem of its own, and when its maintenance is tried again. */
+  failures = 0;
+  retryAtMs = 0;
+
+  constructor(orphanIntervalMs: number) {
+    // The searches of different tables are spread over time, also after a restart.
+    this.searchAtMs = performance.now() + Math.random() * orphanIntervalMs;
+  }
 }
 
 /** How often a table without new commits is visited, because its rows and snapshots get older. */
@@ -37,19 +43,6 @@ const warningIntervalMs = 3_600_000;
 const groupsMax = 8;
 /** The same for the time in which files are rewritten for rules with conditions. */
 const expiringMsMax = 20_000;
-
-export const firstVisit = (nowMs: number, orphanIntervalMs: number): Visits => ({
-  compaction: newCompactionNotes(),
-  done: undefined,
-  isBehind: false,
-  lookedMs: Number.NEGATIVE_INFINITY,
-  // The searches of different tables are spread over time, also after a restart.
-  searchAtMs: nowMs + Math.random() * orphanIntervalMs,
-  unused: new Set(),
-  stored: new Map(),
-  checked: new Set(),
-  warned: new Map(),
-});
 
 /** Whether there may be anything to do in a visit. */
 export const isDue = ({ state }: MaintainedTable, visits: Visits): boolean =>
@@ -62,16 +55,15 @@ export async function maintainTable(
   context: MaintenanceContext,
   table: MaintainedTable,
   visits: Visits,
-  { deletions, database }: { readonly deletions: Deletions; readonly database: () => Database },
 ): Promise<void> {
   const { config, now } = context;
   visits.lookedMs = performance.now();
   // Even if the limits can't be applied to the table, its small files have to be compacted.
-  const retention = await settled(removeOldRows(context, table, visits, database));
+  const retention = await settled(removeOldRows(context, table, visits));
   // Even if files can't be compacted, old snapshots have to expire.
   let groups = 0;
   const compactSome = async () => {
-    while (groups < groupsMax && (await compactTable(context, table, database, visits.compaction))) groups++;
+    while (groups < groupsMax && (await compactTable(context, table, visits.compaction))) groups++;
   };
   const compaction = await settled(compactSome());
   visits.isBehind = groups === groupsMax;
@@ -80,7 +72,7 @@ export async function maintainTable(
     warnRarely(context, table, visits, 'old data files of a damaged table cannot be deleted', error);
   };
   if (countExpiring(table.state.metadata, config, now()) > 0)
-    await expireOldSnapshots(context, table, deletions).catch(warnOfDamage);
+    await expireOldSnapshots(context, table).catch(warnOfDamage);
   await forgetRestored(context, table);
   if (config.orphanIntervalMs > 0 && performance.now() >= visits.searchAtMs)
     await deleteOrphans(context, table, visits).catch(warnOfDamage);
@@ -113,15 +105,10 @@ const settled = async <T>(promise: Promise<T>): Promise<PromiseSettledResult<T>>
   (await Promise.allSettled([promise]))[0];
 
 /** Returns whether there were any. */
-async function removeOldRows(
-  context: MaintenanceContext,
-  table: MaintainedTable,
-  visits: Visits,
-  database: () => Database,
-): Promise<boolean> {
+async function removeOldRows(context: MaintenanceContext, table: MaintainedTable, visits: Visits): Promise<boolean> {
   const expired = await findExpired(context, table, context.now(), visits.stored);
   if (expired.files.length > 0) await removeExpired(context, table, expired);
-  const rows = await expireRows(context, table, { database, checked: visits.checked, msMax: expiringMsMax });
+  const rows = await expireRows(context, table, { checked: visits.checked, msMax: expiringMsMax });
   if (rows.problems.length > 0) {
     const error = new RangeError(rows.problems.join('; '));
     warnRarely(context, table, visits, 'a retention rule with a condition cannot be applied, so rows are kept', error);

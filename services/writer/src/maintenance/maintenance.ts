@@ -1,8 +1,9 @@
 // Maintains the tables that this writer is responsible for, in the background: removes old rows, combines small files,
 // expires old snapshots, and deletes files that aren't needed any more.
 
-import { type Database, openDatabase } from '@signaldb/duckdb';
 import { backoffMs, everyTick } from '@signaldb/runtime/async';
+import { Deletions } from '../files/deletions.ts';
+import { SortDatabase } from '../files/sort-database.ts';
 import { isTransient } from '../pacing/retry-budget.ts';
 import { FileJobs } from '../side-files/file-jobs.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
@@ -10,10 +11,8 @@ import type { TableSet } from '../table/table-set.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { allTables } from './all-tables.ts';
 import { Bursts } from './bursts.ts';
-import { compactionMemory } from './compaction/compaction.ts';
-import { Deletions } from './deletions.ts';
 import { DormantTenants } from './dormant-tenants.ts';
-import { firstVisit, isDue, maintainTable, type Visits } from './maintain-table.ts';
+import { isDue, maintainTable, Visits } from './maintain-table.ts';
 import { type FailedTries, restoreSetAside } from './restore-set-aside.ts';
 
 export interface Maintenance {
@@ -33,12 +32,6 @@ export interface MaintenanceOptions {
 const failureBackoff = { firstMs: 60_000, maxMs: 3_600_000 };
 const burstCheckMs = 1000;
 
-/** The failures of a table that has a problem of its own, and when its maintenance is tried again. */
-interface Failures {
-  readonly count: number;
-  readonly retryAt: number;
-}
-
 interface VisitOptions {
   readonly isForced: boolean;
   readonly isGone?: () => Promise<boolean>;
@@ -52,14 +45,16 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   const stop = new AbortController();
   const stopping = AbortSignal.any([context.stopping, stop.signal]);
   const jobs = new FileJobs({ hasThread: config.encoderThreads > 0 });
-  const own = { ...context, stopping, jobs };
+  const database = new SortDatabase();
+  const deletions = new Deletions(context.store, config.deleteGraceMs);
+  const own = { ...context, stopping, jobs, database, deletions };
   /** By the UUIDs of the tables. */
   const visits = new Map<string, Visits>();
-  const failing = new Map<string, Failures>();
+
   const failed: FailedTries = new Map();
   /** The UUIDs of signals' tables that were dropped. They stay open here until rows arrive again. */
   const dropped = new Set<string>();
-  const deletions = new Deletions(context.store, config.deleteGraceMs);
+
   const bursts = new Bursts(tables);
   const dormant = new DormantTenants();
   let allVisitedMs = Number.NEGATIVE_INFINITY;
@@ -67,21 +62,6 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   /** Whether a table has more to compact than its visit took. The next round then doesn't wait for the interval. */
   let isBehind = false;
   let running: Promise<void> | undefined;
-  let database: Database | undefined;
-  const tools = {
-    deletions,
-    database: () => {
-      database ??= openDatabase(compactionMemory);
-      return database;
-    },
-  };
-
-  /** DuckDB keeps the memory of its largest sort until it is closed. The next use opens it again. */
-  async function closeDatabase(): Promise<void> {
-    const open = database;
-    database = undefined;
-    await open?.close();
-  }
 
   /**
    * User tables may be dropped. If nothing was written to one for a round, this asks the catalog whether it still
@@ -176,7 +156,6 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
       }
       for (const [tenant, uuids] of visited) if (!awake.has(tenant)) dormant.add(tenant, uuids);
       for (const uuid of visits.keys()) if (!known.has(uuid)) visits.delete(uuid);
-      for (const uuid of failing.keys()) if (!known.has(uuid)) failing.delete(uuid);
     } catch (error) {
       if (!stopping.aborted) logger.warn({ err: error }, 'the tables cannot be listed for maintenance');
     }
@@ -185,10 +164,10 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   async function visit(table: MaintainedTable, options: VisitOptions): Promise<void> {
     const { isForced, isGone, isStale = false, hasBurstEnded = false } = options;
     const uuid = table.state.metadata['table-uuid'];
-    const known = visits.get(uuid) ?? firstVisit(performance.now(), config.orphanIntervalMs);
+    const known = visits.get(uuid) ?? new Visits(config.orphanIntervalMs);
     visits.set(uuid, known);
     known.isBehind = false;
-    const isPaused = (failing.get(uuid)?.retryAt ?? 0) > performance.now();
+    const isPaused = known.retryAtMs > performance.now();
     if (isPaused && !isStale) return;
     try {
       if (isStale && !(await table.catalogTurn.run(() => table.state.catchUp()))) {
@@ -196,18 +175,19 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
         return;
       }
       if (isPaused || (!isForced && !isDue(table, known))) return;
-      if (context.guard.isShort) await Promise.all([closeDatabase(), jobs.close()]);
+      if (context.guard.isShort) await Promise.all([database.close(), jobs.close()]);
       await context.guard.room(stopping);
       known.compaction.isByHand = isForced;
       known.compaction.hasBurstEnded = hasBurstEnded;
-      await maintainTable(own, table, known, tools);
+      await maintainTable(own, table, known);
       isBehind ||= known.isBehind && config.maintenanceIntervalMs > 0;
-      failing.delete(uuid);
+      known.failures = 0;
     } catch (error) {
       known.done = undefined;
       if (stopping.aborted || isPaused || (await isGone?.())) return;
       metrics.failed('maintenance');
-      const retryMs = isTransient(error) ? 0 : pauseAfter(uuid);
+      const retryMs = isTransient(error) ? 0 : Math.round(backoffMs(known.failures++, failureBackoff));
+      known.retryAtMs = performance.now() + retryMs;
       logger.warn(
         { err: error, tenant: table.tenant, table: table.name, retryMs },
         'maintenance of a table failed and will be tried again',
@@ -215,17 +195,9 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
     }
   }
 
-  /** Counts a failure. Returns how long the table is skipped. */
-  function pauseAfter(uuid: string): number {
-    const count = (failing.get(uuid)?.count ?? 0) + 1;
-    const retryMs = Math.round(backoffMs(count - 1, failureBackoff));
-    failing.set(uuid, { count, retryAt: performance.now() + retryMs });
-    return retryMs;
-  }
-
   const run = (isWhole: boolean) => {
     running ??= round(isWhole)
-      .finally(() => Promise.all([closeDatabase(), jobs.closeIfIdle()]))
+      .finally(() => Promise.all([database.close(), jobs.closeIfIdle()]))
       .finally(() => {
         running = undefined;
       });

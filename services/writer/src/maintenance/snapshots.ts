@@ -12,7 +12,6 @@ import type { WriterConfig } from '../config.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import { commitTo } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
-import type { Deletions } from './deletions.ts';
 import { expectManifests } from './missing-manifests.ts';
 
 /** The greatest number of snapshots that a table keeps, even if its own properties ask for more. */
@@ -59,12 +58,8 @@ export const countExpiring = (metadata: TableMetadata, config: WriterConfig, now
  * Removes old snapshots. The files that only they need are deleted later. Throws MissingManifestsError if data files have
  * to stay.
  */
-export async function expireOldSnapshots(
-  context: MaintenanceContext,
-  table: MaintainedTable,
-  deletions: Deletions,
-): Promise<void> {
-  const { config, logger, now } = context;
+export async function expireOldSnapshots(context: MaintenanceContext, table: MaintainedTable): Promise<void> {
+  const { config, logger, now, deletions } = context;
   const { tenant, name, state } = table;
   const limitsOf = (metadata: TableMetadata): SnapshotLimits => snapshotLimits(metadata, config, now());
   const { filesToDelete, missing, expired } = await commitTo(context, table, (target) =>

@@ -1,8 +1,8 @@
 // What maintenance by command needs in addition to the catalog and the store. A writer already has it.
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Database, openDatabase } from '@signaldb/duckdb';
 import { type Catalog, createManifestReader } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { createEncoder } from '@signaldb/parquet';
@@ -10,12 +10,12 @@ import { createMetrics, type Logger } from '@signaldb/runtime';
 import { signalSideFiles } from '@signaldb/side-files';
 import { SetAsideFiles } from '@signaldb/tables/set-aside';
 import { type WriterSettings, withMemory } from '../config.ts';
+import { Deletions } from '../files/deletions.ts';
+import { SortDatabase } from '../files/sort-database.ts';
 import { KeyIndexes } from '../keys/key-indexes.ts';
 import { createWriterMetrics } from '../metrics.ts';
 import { FileJobs } from '../side-files/file-jobs.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
-import { compactionMemory } from './compaction/compaction.ts';
-import { Deletions } from './deletions.ts';
 
 /** The catalog and the store that maintenance by command works on. */
 export interface StoredData {
@@ -28,14 +28,8 @@ export interface StoredData {
   readonly now: () => number;
 }
 
-export interface Tools {
-  readonly context: MaintenanceContext;
-  readonly deletions: Deletions;
-  readonly database: () => Database;
-}
-
 /** Opens what maintenance needs in addition to the catalog and the store, and closes it afterwards. */
-export async function withTools<T>(data: StoredData, use: (tools: Tools) => Promise<T>): Promise<T> {
+export async function withTools<T>(data: StoredData, use: (context: MaintenanceContext) => Promise<T>): Promise<T> {
   const { catalog, store, logger, signal, now } = data;
   const config = withMemory(data.config);
   const folder = await mkdtemp(join(tmpdir(), 'signaldb-maintain-'));
@@ -60,6 +54,8 @@ export async function withTools<T>(data: StoredData, use: (tools: Tools) => Prom
     hotFiles,
     keys,
     jobs: new FileJobs({ hasThread: config.encoderThreads > 0 }),
+    database: new SortDatabase(),
+    deletions: new Deletions(store, config.deleteGraceMs),
     setAsideFiles: new SetAsideFiles(store),
     hasSeveralLogs: () => true, // It isn't known here.
     metrics: createWriterMetrics(createMetrics()),
@@ -67,15 +63,11 @@ export async function withTools<T>(data: StoredData, use: (tools: Tools) => Prom
     stopping: signal,
     now,
   };
-  let opened: Database | undefined;
-  const database = () => {
-    opened ??= openDatabase(compactionMemory);
-    return opened;
-  };
+
   try {
-    return await use({ context, database, deletions: new Deletions(store, config.deleteGraceMs) });
+    return await use(context);
   } finally {
-    await opened?.close();
+    await context.database.close();
     await context.jobs.close();
     await keys.close();
     await encoder.close();

@@ -1,5 +1,5 @@
 import type { Logger } from '@signaldb/runtime';
-import { createBackoff } from '@signaldb/runtime/async';
+import { createBackoff, retry } from '@signaldb/runtime/async';
 
 export interface RetryOptions {
   readonly what: string;
@@ -17,19 +17,15 @@ export interface RetryOptions {
  * Repeats an action until it succeeds. The object store and the catalog may be unavailable for a long time, and
  * received rows aren't given up.
  */
-export async function keepTrying<T>(action: () => Promise<T>, options: RetryOptions): Promise<T> {
+export function keepTrying<T>(action: () => Promise<T>, options: RetryOptions): Promise<T> {
   const backoff = createBackoff({ firstMs: 100, maxMs: 5000 });
   const { signal, pause = (wait) => wait() } = options;
-  for (;;) {
-    signal.throwIfAborted();
-    try {
-      return await action();
-    } catch (error) {
-      signal.throwIfAborted();
-      options.onFailure?.();
-      if (await options.isFinal?.(error)) throw error;
-      options.logger.warn({ err: error }, `${options.what} failed, trying again`);
-      await pause(() => backoff.wait(signal));
-    }
-  }
+  const when = async (error: unknown) => {
+    options.onFailure?.();
+    if (await options.isFinal?.(error)) return false;
+    options.logger.warn({ err: error }, `${options.what} failed, trying again`);
+    await pause(() => backoff.wait(signal));
+    return true;
+  };
+  return retry(action, { when, signal });
 }

@@ -18,14 +18,9 @@ export class LogRegistry {
    * registry closes before.
    */
   async waitFor(logId: string, epoch: number, signal: AbortSignal): Promise<LogStream | undefined> {
-    const stop = () => this.#opened.wake();
-    signal.addEventListener('abort', stop, { once: true });
-    for (;;) {
-      const stream = this.#streams.get(logId);
-      if (stream && stream.epoch >= epoch) return stream;
-      if (signal.aborted || this.#closed) return undefined;
-      await this.#opened.next;
-    }
+    const isThere = () => (this.#streams.get(logId)?.epoch ?? -1) >= epoch;
+    await this.#opened.until(() => isThere() || this.#closed, signal);
+    return isThere() ? this.#streams.get(logId) : undefined;
   }
 
   get(logId: string): LogStream | undefined {

@@ -119,10 +119,7 @@ export class LogStream {
 
   /** Resolves when every received row is committed, or the stream has ended. */
   async whenIdle(signal: AbortSignal): Promise<void> {
-    const stop = () => this.#changed.wake();
-    signal.addEventListener('abort', stop, { once: true });
-    while (!this.isIdle && this.isLive && !signal.aborted) await this.#changed.next;
-    signal.removeEventListener('abort', stop);
+    await this.#changed.until(() => this.isIdle || !this.isLive, signal);
     signal.throwIfAborted();
   }
 
@@ -197,10 +194,7 @@ export class LogStream {
    * whether that is so.
    */
   async waitFor(lsn: number, signal: AbortSignal): Promise<boolean> {
-    const stop = () => this.#changed.wake();
-    signal.addEventListener('abort', stop, { once: true });
-    while (this.#received < lsn && this.isLive && !this.isInputOver && !signal.aborted) await this.#changed.next;
-    signal.removeEventListener('abort', stop);
+    await this.#changed.until(() => this.#received >= lsn || !this.isLive || this.isInputOver, signal);
     return this.#received >= lsn && this.isLive;
   }
 }

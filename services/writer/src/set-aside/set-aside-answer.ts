@@ -1,5 +1,7 @@
 // What a writer tells queries about rows that were set aside.
+
 import type { HotFilesAnswer } from '@signaldb/protocol';
+import { aborted } from '@signaldb/runtime/async';
 import type { BoundedWait } from '../pacing/bounded-wait.ts';
 import type { LogStream } from '../rows/log-stream.ts';
 import type { WriterContext } from '../writer-context.ts';
@@ -13,9 +15,7 @@ export async function awaitSetAside(
   until: BoundedWait,
   missing: Map<string, string>,
 ): Promise<void> {
-  const late = Promise.withResolvers<void>();
-  until.signal.addEventListener('abort', () => late.resolve(), { once: true });
-  await Promise.race([Promise.allSettled(logs.map((log) => log.setAsideListed)), late.promise]);
+  await Promise.race([Promise.allSettled(logs.map((log) => log.setAsideListed)), aborted(until.signal)]);
   for (const log of logs) {
     if (log.earlierSetAside === undefined)
       missing.set(log.logId, `it is not known yet whether rows of it were set aside${until.because}`);

@@ -21,6 +21,7 @@ import {
   withSideFiles,
 } from '@signaldb/tables';
 import { isOfMergedHours } from '../../columns/partitioning.ts';
+import type { StoreOptions } from '../../commit/cold-files.ts';
 import { type FileToRead, openDataFile, storedColumns } from '../../files/foreign-files.ts';
 import { ScratchFiles } from '../../files/scratch-files.ts';
 import { isTransient } from '../../pacing/retry-budget.ts';
@@ -156,22 +157,23 @@ async function addIfMissing(
 
 const isFound = async (request: Promise<unknown>) => (await ifPresent(request.then(() => true))) ?? false;
 
-/** Builds and uploads side files for a new data file, which is at `path` on this machine's disk. Returns their keys. */
-export async function storeBuiltSideFiles(
+/** Builds and uploads side files for each new data file. */
+export function builtSideFiles(
   context: MaintenanceContext,
   table: MaintainedTable,
   names: readonly string[],
-  { path, key }: { readonly path: string; readonly key: string },
-): Promise<string[]> {
-  const file = await openDataFile(path, table.state.metadata);
-  const keys: string[] = [];
-  for (const name of names.filter((one) => isBuiltFromFile(one, Number(file.footer.num_rows)))) {
-    const bytes = await buildSideFile(context, table, { name, ...file });
-    if (!bytes) continue;
-    await context.store.put(sideFileOf(key, name), bytes, { signal: context.stopping });
-    keys.push(sideFileOf(key, name));
-  }
-  return keys;
+): NonNullable<StoreOptions['addSideFiles']> {
+  return async (path, key) => {
+    const file = await openDataFile(path, table.state.metadata);
+    const keys: string[] = [];
+    for (const name of names.filter((one) => isBuiltFromFile(one, Number(file.footer.num_rows)))) {
+      const bytes = await buildSideFile(context, table, { name, ...file });
+      if (!bytes) continue;
+      await context.store.put(sideFileOf(key, name), bytes, { signal: context.stopping });
+      keys.push(sideFileOf(key, name));
+    }
+    return keys;
+  };
 }
 
 /** Builds a side file of a data file on this machine's disk. Returns undefined if that is impossible for this file. */

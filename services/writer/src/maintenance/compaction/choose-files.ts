@@ -5,7 +5,7 @@ import { isOfFormerSpec, partitionKey } from '../../columns/partitioning.ts';
 import { endOfRows } from '../../files/row-times.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
-import { atOnce, sizeClass } from './small-files.ts';
+import { atOnce, firstWithin, sizeClass } from './small-files.ts';
 
 /** How many rows are sorted together. They have to fit into memory. */
 export const sortedRowsMax = 120_000;
@@ -45,14 +45,7 @@ export function chooseSmallFiles(
     .filter((group) => group.length >= filesMin(group))
     .reduce<DataFile[]>((best, group) => (group.length > best.length ? group : best), []);
   if (chosen.length === 0) return undefined;
-  const taken: DataFile[] = [];
-  let rows = 0;
-  for (const file of chosen.slice(0, filesMax)) {
-    rows += file['record-count'];
-    if (rows > sortedRowsMax && taken.length >= filesMin(chosen)) break;
-    taken.push(file);
-  }
-  return taken;
+  return firstWithin(chosen.slice(0, filesMax), sortedRowsMax, (file) => file['record-count'], filesMin(chosen));
 }
 
 /**

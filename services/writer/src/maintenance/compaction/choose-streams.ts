@@ -1,5 +1,6 @@
 // Chooses the files of logs that are sorted by stream. A commit's file has a few lines of each of a cluster's containers, so
 // a query for one of them would read a page of every file. A sort puts the lines of several minutes side by side.
+
 import { columnByName, currentSchema, type DataFile, type TableMetadata, totalRows } from '@signaldb/iceberg';
 import { isSortedFile, timeColumnOf } from '@signaldb/tables';
 import { partitionKey } from '../../columns/partitioning.ts';
@@ -7,6 +8,7 @@ import { endOfRows } from '../../files/row-times.ts';
 import { sortedRowsMax } from './choose-files.ts';
 import { retentionShareMax } from './choose-hours.ts';
 import type { FileRun } from './choose-runs.ts';
+import { firstWithin } from './small-files.ts';
 
 /** A query reads one place in each run, and each file that waits for the next one. */
 const runRows = 1_500_000;
@@ -58,11 +60,6 @@ export function chooseStreamSorts(
 function firstRun(files: readonly DataFile[], metadata: TableMetadata): DataFile[] {
   const column = timeColumnOf(metadata, true);
   const endOf = (file: DataFile) => (column && endOfRows(file, metadata, column)) ?? 0;
-  let rows = 0;
-  return files
-    .toSorted((a, b) => endOf(a) - endOf(b))
-    .filter((file, i) => {
-      rows += file['record-count'];
-      return i === 0 || rows <= 2 * runRows;
-    });
+  const oldestFirst = files.toSorted((a, b) => endOf(a) - endOf(b));
+  return firstWithin(oldestFirst, 2 * runRows, (file) => file['record-count']);
 }

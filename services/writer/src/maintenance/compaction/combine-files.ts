@@ -1,6 +1,5 @@
 // Combines files of a partition. Their rows are sorted together, or, if the row groups are large enough, copied as they are.
 
-import type { Database } from '@signaldb/duckdb';
 import { currentSchema, type DataFile, isOwnDataFile, type TableMetadata, totalRows } from '@signaldb/iceberg';
 import { ifPresent } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
@@ -37,7 +36,7 @@ export interface LocalFile extends FileToRead {
 export async function combineFiles(
   context: MaintenanceContext,
   table: MaintainedTable,
-  database: () => Database,
+
   { group, isMisnamed }: { readonly group: readonly DataFile[]; readonly isMisnamed: boolean },
   local: LocalFile[],
 ): Promise<void> {
@@ -50,7 +49,7 @@ export async function combineFiles(
   const isSorted = canBeSorted(group, metadata) && !hasRenamedColumns(metadata);
   if (!isSorted && local.some(({ isOwn }) => !isOwn))
     throw new ParquetError('files of another engine can only be rewritten row by row, and these are too large');
-  const sources = isSorted ? await sortTogether(context, version, database(), local) : local.map(localSource);
+  const sources = isSorted ? await sortTogether(context, version, local) : local.map(localSource);
   const cold = await storeSources(context, metadata, sources);
   // After a renaming, files are rewritten for their names alone.
   if (!isSorted && !isMisnamed && cold.length >= group.length) {
@@ -110,10 +109,10 @@ export const localSource = ({ path, file, sideFiles }: LocalFile): Source => ({
 async function sortTogether(
   context: MaintenanceContext,
   { metadata, layout }: TableVersion,
-  database: Database,
+
   local: readonly LocalFile[],
 ): Promise<Source[]> {
-  await using connection = database.connect();
+  await using connection = context.database.connect();
   const sql = rowsOfFiles(local, currentSchema(metadata));
   const result = await connection.query(sql, { signal: context.stopping });
   const types = arrowFieldsOf(currentSchema(metadata));

@@ -2,7 +2,6 @@
 // column names are rewritten, finished hours are merged, and missing side files are added.
 
 import { dirname } from 'node:path';
-import type { Database } from '@signaldb/duckdb';
 import {
   currentSnapshot,
   type DataFile,
@@ -36,53 +35,31 @@ import { findMerges, mergeHours, retentionOf } from './merge-hours.ts';
 import { findFilesWithDeletes, findRenamedFiles, findSmallFiles, type SmallFiles } from './small-files.ts';
 import { FormerEncodingError, seriesOrderOf, sortSeries, streamOrderOf } from './sort-series.ts';
 
-/**
- * The settings of the database that reads the rows of files to sort them together. It reads each file once, so a cache
- * would only fill its memory.
- */
-export const compactionMemory = { memoryLimit: '256MB', threads: 1, settings: { enable_external_file_cache: false } };
-
 /** What is remembered about a table between two compactions. */
-export interface CompactionNotes {
+export class CompactionNotes {
   /** The paths of data files that can't be compacted. They stay as they are. */
-  readonly excluded: Set<string>;
+  readonly excluded = new Set<string>();
   /** The paths of files of metrics or logs that can't be sorted. They are compacted like those of other tables. */
-  readonly unsortable: Set<string>;
+  readonly unsortable = new Set<string>();
   /** The paths of files that can't be merged with those of other hours. */
-  readonly unmergeable: Set<string>;
-  readonly hours: HourStates;
-  readonly merges: WaitingMerges;
-  readonly checked: CheckedFiles;
+  readonly unmergeable = new Set<string>();
+  readonly hours = new HourStates();
+  readonly merges = new WaitingMerges();
+  readonly checked: CheckedFiles = { manifests: new Map(), files: new Set(), unwanted: [] };
   /** Whether an operator has asked for the compaction. It then doesn't wait for further rows of metrics. */
-  isByHand: boolean;
+  isByHand = false;
   /** Whether the table has just received many rows and then no more, as at the end of an import. */
-  hasBurstEnded: boolean;
+  hasBurstEnded = false;
   /** Whether that has ever happened. */
-  wasImported: boolean;
+  wasImported = false;
   /** The table's name mapping. With another one, these files are tried again. */
   mapping: string | undefined;
-  readonly smallFiles: SmallFiles;
+  readonly smallFiles: SmallFiles = new Map();
   /** For a primary-key table that had nothing to compact: its metadata file, whether it was idle, and the day. */
   keysDone: string | undefined;
   /** Whether there will be more to compact later, even without a further commit. */
-  awaitsIdle: boolean;
+  awaitsIdle = false;
 }
-
-export const newCompactionNotes = (): CompactionNotes => ({
-  excluded: new Set(),
-  unsortable: new Set(),
-  unmergeable: new Set(),
-  hours: new HourStates(),
-  merges: new WaitingMerges(),
-  checked: { manifests: new Map(), files: new Set(), unwanted: [] },
-  mapping: undefined,
-  smallFiles: new Map(),
-  keysDone: undefined,
-  awaitsIdle: false,
-  isByHand: false,
-  hasBurstEnded: false,
-  wasImported: false,
-});
 
 /**
  * Compacts one group of files. Returns false if there is none. If it fails because of the files, this is noted, and the
@@ -91,7 +68,6 @@ export const newCompactionNotes = (): CompactionNotes => ({
 export async function compactTable(
   context: MaintenanceContext,
   table: MaintainedTable,
-  database: () => Database,
   notes: CompactionNotes,
 ): Promise<boolean> {
   const { metadata } = table.state;
@@ -137,10 +113,10 @@ export async function compactTable(
   const { isByHand, wasImported } = notes;
   const sideFiles = { postponed: shortLivedFiles(sortable, policy.stateOf), isByHand, wasImported };
   return (
-    (await rewriteSome(context, table, database, withDeletes, excluded)) ||
-    (await sortSome(context, table, database, sortable, policy, unsortable)) ||
+    (await rewriteSome(context, table, withDeletes, excluded)) ||
+    (await sortSome(context, table, sortable, policy, unsortable)) ||
     (streams.due !== undefined && (await sortStreams(context, table, streams.due, unsortable))) ||
-    (await combineSome(context, table, database, { small: combinable, renamed }, excluded)) ||
+    (await combineSome(context, table, { small: combinable, renamed }, excluded)) ||
     (await mergeSome(context, table, small, notes)) ||
     (await addSideFiles(context, table, notes.checked, sideFiles))
   );
@@ -199,7 +175,6 @@ function runPolicy(
 async function sortSome(
   context: MaintenanceContext,
   table: MaintainedTable,
-  database: () => Database,
   files: readonly DataFile[],
   policy: RunPolicy,
   unsortable: ExcludedFiles,
@@ -217,7 +192,7 @@ async function sortSome(
     await sortSeries(context, table, runs).catch(async (error) => {
       if (!(error instanceof FormerEncodingError)) throw error;
       suspect([error.file]);
-      if (!(await rewriteSome(context, table, database, [{ file: error.file, deletes: [] }], unsortable))) throw error;
+      if (!(await rewriteSome(context, table, [{ file: error.file, deletes: [] }], unsortable))) throw error;
     });
     return true;
   });
@@ -300,7 +275,6 @@ async function compactKeyed(
 async function rewriteSome(
   context: MaintenanceContext,
   table: MaintainedTable,
-  database: () => Database,
   planned: readonly FileWithDeletes[],
   excluded: ExcludedFiles,
 ): Promise<boolean> {
@@ -308,8 +282,7 @@ async function rewriteSome(
     const group = besideFirst(planned.filter(({ file }) => !excluded.has(file)));
     if (group.length === 0) return false;
     suspect(group.map(({ file }) => file));
-    await using connection = database().connect();
-    await rewriteFiles(context, table, connection, group);
+    await rewriteFiles(context, table, group);
     return true;
   });
 }
@@ -318,7 +291,6 @@ async function rewriteSome(
 async function combineSome(
   context: MaintenanceContext,
   table: MaintainedTable,
-  database: () => Database,
   { small, renamed }: { readonly small: readonly DataFile[]; readonly renamed: readonly PlannedFile[] },
   excluded: ExcludedFiles,
 ): Promise<boolean> {
@@ -331,14 +303,12 @@ async function combineSome(
     const group = misnamed ?? chooseSmallFiles(context, table, possible);
     if (!group) return false;
     const local: LocalFile[] = [];
-    await combineFiles(context, table, database, { group, isMisnamed: misnamed !== undefined }, local).catch(
-      (error) => {
-        // Files of other engines are the likely cause.
-        const foreign = local.filter(({ isOwn }) => !isOwn).map(({ file }) => file);
-        suspect(foreign.length > 0 ? foreign : group);
-        throw error;
-      },
-    );
+    await combineFiles(context, table, { group, isMisnamed: misnamed !== undefined }, local).catch((error) => {
+      // Files of other engines are the likely cause.
+      const foreign = local.filter(({ isOwn }) => !isOwn).map(({ file }) => file);
+      suspect(foreign.length > 0 ? foreign : group);
+      throw error;
+    });
     return true;
   });
 }

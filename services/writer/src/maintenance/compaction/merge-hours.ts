@@ -23,7 +23,7 @@ import { isBuiltFromFile } from '../../side-files/kinds.ts';
 import { commitTo, type MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { commitReplacement } from '../rewrite/commit-replacement.ts';
-import { storeBuiltSideFiles } from './add-side-files.ts';
+import { builtSideFiles } from './add-side-files.ts';
 import { chooseMerges, filesOf, type Hours, hourMs, hoursPerDay, type Merge, type Retention } from './choose-hours.ts';
 import { download, localSource } from './combine-files.ts';
 import { seriesOrderOf, sortSeries } from './sort-series.ts';
@@ -138,8 +138,8 @@ async function concatenate(
     const sideFiles = local.sideFiles.filter((name) => !rebuilt.includes(name));
     sources.push({ ...localSource(local), ...target, sideFiles });
   }
-  const addSideFiles = (path: string, key: string) => storeBuiltSideFiles(context, table, rebuilt, { path, key });
-  const cold = await storeSources(context, metadata, sources, () => true, { addSideFiles });
+  const addSideFiles = builtSideFiles(context, table, rebuilt);
+  const cold = await storeSources(context, metadata, sources, { addSideFiles });
   const rows = totalRows(cold.map(({ dataFile }) => dataFile));
   if (cold.length >= remove.length || rows !== totalRows(remove)) {
     await discardColdFiles(context, cold);

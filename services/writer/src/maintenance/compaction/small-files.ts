@@ -62,11 +62,15 @@ const filesMax = 64;
 const bytesMax = 512 << 20;
 
 /** The first files, as many as are rewritten at a time. */
-export function atOnce<T>(files: readonly T[], fileOf: (one: T) => DataFile): T[] {
-  let bytes = 0;
-  return files.slice(0, filesMax).filter((one, i) => {
-    bytes += fileOf(one)['file-size-in-bytes'];
-    return i === 0 || bytes <= bytesMax;
+export const atOnce = <T>(files: readonly T[], fileOf: (one: T) => DataFile): T[] =>
+  firstWithin(files.slice(0, filesMax), bytesMax, (one) => fileOf(one)['file-size-in-bytes']);
+
+/** The first items whose sizes add up to at most a limit, but at least `countMin` of them. */
+export function firstWithin<T>(items: readonly T[], sizeMax: number, sizeOf: (item: T) => number, countMin = 1): T[] {
+  let size = 0;
+  return items.filter((item, i) => {
+    size += sizeOf(item);
+    return i < countMin || size <= sizeMax;
   });
 }
 

@@ -1,6 +1,5 @@
 // Replaces files of metrics or logs with files that have the same rows, sorted by series or stream, and by time.
 
-import { randomUUID } from 'node:crypto';
 import { mkdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
@@ -14,14 +13,14 @@ import {
 import { streamOrder } from '@signaldb/loki-streams';
 import { isNotFound } from '@signaldb/object-store';
 import { type ColumnNode, columnsOfIceberg, hasOtherEncodings, ParquetError, whyNotSortable } from '@signaldb/parquet';
-import { sortedFileName, versionFields } from '@signaldb/tables';
-import { type ColdFile, discardColdFiles, storeFile } from '../../commit/cold-files.ts';
-import { groupSources, type Source } from '../../commit/sources.ts';
+import { versionFields } from '@signaldb/tables';
+import { allOrNone, storeRun } from '../../commit/cold-files.ts';
+import type { Source } from '../../commit/sources.ts';
 import { expectRewritable, isOwnFile, NotRewritableError, openDataFile } from '../../files/foreign-files.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { commitReplacement } from '../rewrite/commit-replacement.ts';
-import { storeBuiltSideFiles } from './add-side-files.ts';
+import { builtSideFiles } from './add-side-files.ts';
 import type { FileRun } from './choose-runs.ts';
 
 /** The order of a table's rows, if compaction sorts them by series. */
@@ -49,8 +48,6 @@ export class FormerEncodingError extends Error {
 
 type Partition = Pick<Source, 'specId' | 'partition'>;
 
-/** How many of the sort's own files become one file of the table. They are open at the same time. */
-const partsMax = 64;
 /** A query opens the series index of each file, but erasing a row rewrites its whole file. */
 const sortedFileBytesMax = 64 << 20;
 
@@ -77,9 +74,8 @@ export async function sortSeries(
     return bound ? Number(deserializeValue('long', bound)) : 0;
   };
   const folder = context.hotFiles.scratchPath();
-  const cold: ColdFile[] = [];
   await mkdir(folder);
-  try {
+  const cold = await allOrNone(context, async (stored) => {
     const pathOf = (file: DataFile) => join(folder, `old-${remove.indexOf(file)}`);
     for (const file of remove) await download(context, metadata, columns, file, pathOf(file));
     // In the order of time, the samples of most series need no sorting.
@@ -95,15 +91,11 @@ export async function sortSeries(
         context.jobs.run('regroup', { ...job, bytesMax: job.bytesMax / 2, files: unsorted, compression }, signal));
     const { 'spec-id': specId, partition } = remove[0]!;
     const sources = await sourcesOf(paths, target ?? { specId, partition });
-    await storeRun(context, table, metadata, sources, cold);
-    const [before, after] = [remove, cold.map(({ dataFile }) => dataFile)].map(totalRows);
+    const addSideFiles = builtSideFiles(context, table, Object.keys(table.state.signal!.sideFiles));
+    stored.push(...(await storeRun(context, metadata, sources, { fileBytesMax: sortedFileBytesMax, addSideFiles })));
+    const [before, after] = [remove, stored.map(({ dataFile }) => dataFile)].map(totalRows);
     if (before !== after) throw new ParquetError(`files that list ${before} rows have ${after}`);
-  } catch (error) {
-    if (!signal.aborted) await discardColdFiles(context, cold);
-    throw error;
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  }).finally(() => rm(folder, { recursive: true, force: true }));
   // Equality deletes of the old partitions wouldn't apply to another one. With `applied`, the commit fails if there are any.
   await commitReplacement(context, table, cold, { remove, ...(target && { applied: new Set<string>() }) });
   const about = { tenant: table.tenant, table: table.name, files: remove.length, into: cold.length };
@@ -132,26 +124,3 @@ async function download(
 
 const sourcesOf = (paths: readonly string[], { specId, partition }: Partition): Promise<Source[]> =>
   Promise.all(paths.map(async (path) => ({ path, specId, partition, sideFiles: [], bytes: (await stat(path)).size })));
-
-/** Uploads sources as the files of one run, with their side files. Adds them to `cold`. */
-async function storeRun(
-  context: MaintenanceContext,
-  table: MaintainedTable,
-  metadata: TableMetadata,
-  sources: readonly Source[],
-  cold: ColdFile[],
-): Promise<void> {
-  const { config } = context;
-  const uuid = randomUUID();
-  const bytesMax = Math.min(config.coldFileBytesMax, sortedFileBytesMax);
-  const addSideFiles = (path: string, key: string) =>
-    storeBuiltSideFiles(context, table, Object.keys(table.state.signal!.sideFiles), { path, key });
-  for (const group of groupSources(sources, bytesMax)) {
-    for (let first = 0; first < group.length; first += partsMax) {
-      const name = sortedFileName(uuid, cold.length);
-      cold.push(
-        await storeFile(context, metadata, group.slice(first, first + partsMax), () => true, { name, addSideFiles }),
-      );
-    }
-  }
-}

@@ -1,6 +1,6 @@
 // Rewrites files without the rows that delete files name, and without those to erase.
 
-import { type Connection, quoteLiteral } from '@signaldb/duckdb';
+import { quoteLiteral } from '@signaldb/duckdb';
 import { currentSchema, type PlannedFile, type TableMetadata } from '@signaldb/iceberg';
 import { ParquetError, readFileFooter } from '@signaldb/parquet';
 import { noNewRowsSummary } from '@signaldb/protocol';
@@ -33,13 +33,14 @@ export type FileWithDeletes = Pick<PlannedFile, 'file' | 'deletes'>;
 export async function rewriteFiles(
   context: MaintenanceContext,
   table: MaintainedTable,
-  connection: Connection,
+
   files: readonly FileWithDeletes[],
   erased?: string,
 ): Promise<void> {
   const { stopping: signal } = context;
   const { version } = table.state;
   const schema = currentSchema(version.metadata);
+  await using connection = context.database.connect();
   await using scratch = new ScratchFiles(context);
   const sources: Source[] = [];
   for (const planned of files) {

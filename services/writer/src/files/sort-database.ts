@@ -1,0 +1,23 @@
+import { type Connection, type Database, openDatabase } from '@signaldb/duckdb';
+
+/** The database that reads the rows of files to sort or filter them. It is opened when it is needed. */
+export class SortDatabase {
+  #database: Database | undefined;
+
+  connect(): Connection {
+    // It reads each file once, so a cache would only fill its memory.
+    this.#database ??= openDatabase({
+      memoryLimit: '256MB',
+      threads: 1,
+      settings: { enable_external_file_cache: false },
+    });
+    return this.#database.connect();
+  }
+
+  /** DuckDB keeps the memory of its largest sort until it is closed. The next use opens it again. */
+  async close(): Promise<void> {
+    const open = this.#database;
+    this.#database = undefined;
+    await open?.close();
+  }
+}
