@@ -19,7 +19,6 @@ import { type AcceptorConfig, type AcceptorSettings, withMemory } from './config
 import { openLogCopies } from './copies/log-copies.ts';
 import { createWasDropped } from './dropped-tables.ts';
 import { createAcceptorFlight } from './flight/flight-service.ts';
-import { withRights } from './flight/service-rights.ts';
 import { createWriteStream } from './flight/writes.ts';
 import { forwardLog, openCoverage } from './forward/forward-log.ts';
 import { createLiveBuffer } from './forward/live-buffer.ts';
@@ -163,19 +162,17 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       'trimmer',
       startLogTrimmer({ sender, log, admitted: admission.admitted, copies, logger }),
     );
-    const flight = withRights(
-      createAcceptorFlight({
-        write,
-        intake,
-        tables,
-        catalog,
-        barrier,
-        trim: trimmer.trim,
-        copies: copies?.kept,
-        tenants,
-        limitActions: tenantLimits?.actions ?? [],
-      }),
-    );
+    const flight = createAcceptorFlight({
+      write,
+      intake,
+      tables,
+      catalog,
+      barrier,
+      trim: trimmer.trim,
+      copies: copies?.kept,
+      tenants,
+      limitActions: tenantLimits?.actions ?? [],
+    });
     const requests = createRequestMetrics('acceptor', deps.metrics, logger);
     const listeners = await openListeners({
       config,

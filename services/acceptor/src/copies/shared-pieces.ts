@@ -1,5 +1,6 @@
 import { copyPieceBytesMax } from '@signaldb/protocol';
 import { Turns } from '@signaldb/runtime/async';
+import { Cache } from '@signaldb/runtime/cache';
 import { type Log, type LogPosition, type PackedPiece, packPiece } from '@signaldb/wal';
 
 /**
@@ -17,7 +18,7 @@ const piecesKept = 4;
 
 export function createSharedPieces(log: Pick<Log, 'pieces'>): SharedPieces {
   const reader = log.pieces(copyPieceBytesMax);
-  const recent = new Map<string, Promise<PackedPiece | undefined>>();
+  const recent = new Cache<Promise<PackedPiece | undefined>>({ entriesMax: piecesKept });
   /** The reader answers one request at a time. */
   const turns = new Turns();
   return {
@@ -30,10 +31,7 @@ export function createSharedPieces(log: Pick<Log, 'pieces'>): SharedPieces {
       recent.set(key, packed);
       const forget = () => recent.delete(key);
       packed.then((piece) => piece ?? forget(), forget); // There may be more next time.
-      for (const oldest of recent.keys()) {
-        if (recent.size <= piecesKept) break;
-        recent.delete(oldest);
-      }
+
       return packed;
     },
     close: () => turns.run(() => reader.close()),

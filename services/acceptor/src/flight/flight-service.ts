@@ -1,4 +1,4 @@
-import { accountOf } from '@signaldb/access';
+import { accountOf, checkWrite } from '@signaldb/access';
 import type { FlightService } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { Catalog } from '@signaldb/iceberg';
@@ -69,10 +69,12 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
   const admitTenant = (tenant: string) => tenants.admit(tenant).catch((error) => Promise.reject(toGrpcError(error, 0)));
   return {
     async *doPut(messages, context) {
+      checkWrite(accountOf(context));
       const writeAck = writeAckFor(context.metadata);
       for await (const ack of write(messages, context)) yield writeAck.encode(ack);
     },
     async *doExchange(messages, context) {
+      checkWrite(accountOf(context));
       if (copies && context.metadata.get(logCopyHeader) !== undefined) {
         if (!accountOf(context).internal)
           throw new GrpcError(

@@ -6,6 +6,7 @@ import {
   type SeriesSession,
   type SignalAppender,
 } from '@signaldb/otlp-rows';
+import { Cache } from '@signaldb/runtime/cache';
 import type { SignalName } from '@signaldb/tables';
 import type { LogRecord } from '@signaldb/wal';
 import type { RecordBatch } from 'apache-arrow';
@@ -66,9 +67,10 @@ export interface Gatherer {
 
 export interface GathererOptions {
   readonly attributeColumnsMax: number;
-  /** How many appenders are kept for tenants that send nothing at the moment. Default: 64. */
-  readonly idleAppendersMax?: number;
 }
+
+/** How many appenders are kept for tenants that send nothing at the moment. */
+const idleAppendersMax = 64;
 
 interface Slot {
   readonly tenant: string;
@@ -88,8 +90,8 @@ const replayedRequestBytesMax = 2 ** 31;
 
 /** @param session if present, metrics become points and definitions. All cuts must then reach one stream, in order */
 export function createGatherer(options: GathererOptions, session?: SeriesSession): Gatherer {
-  const { attributeColumnsMax, idleAppendersMax = 64 } = options;
-  const idle = new Map<string, Slot>(); // kept because they know their tenants' columns
+  const { attributeColumnsMax } = options;
+  const idle = new Cache<Slot>({ entriesMax: idleAppendersMax }); // kept because they know their tenants' columns
   const active = new Map<string, Slot>();
   let batches: TableBatch[] = [];
   let batchRows = 0;
@@ -173,10 +175,7 @@ export function createGatherer(options: GathererOptions, session?: SeriesSession
       }
       keysByLsn = new Map();
       accepted.clear();
-      for (const name of idle.keys()) {
-        if (idle.size <= idleAppendersMax) break;
-        idle.delete(name);
-      }
+
       return taken;
     },
   };

@@ -11,10 +11,10 @@ import {
   userColumns,
 } from '@signaldb/iceberg';
 import type { TableChanges } from '@signaldb/protocol';
-import { SchemaError, schemaFromJson } from '@signaldb/schema';
+
 import { DataType, Field, Schema } from 'apache-arrow';
 import { invalid, orInvalid } from './table-errors.ts';
-import { checkNames } from './user-tables.ts';
+import { parseColumns } from './user-tables.ts';
 
 /** The columns in the form in which they are stored. */
 interface WantedColumns {
@@ -30,7 +30,7 @@ export function wantedColumns({
 }: Pick<TableChanges, 'schemaJson' | 'schemaIpc'>): WantedColumns {
   const json = schemaJson ?? (schemaIpc === undefined ? undefined : { schema_ipc: schemaIpc });
   if (json === undefined) return { fields: [], sqlTypes: {} };
-  const added = parse(json);
+  const added = parseColumns(json, 'schema_json');
   const { schema, sqlTypes } = orInvalid(() => storeColumns(added));
   const byName: Record<string, string> = {};
   for (const [id, type] of Object.entries(sqlTypes)) {
@@ -40,18 +40,6 @@ export function wantedColumns({
     byName[field.name] = type;
   }
   return { fields: userColumns(schema, {}).stored.fields, sqlTypes: byName };
-}
-
-function parse(json: unknown): Schema {
-  try {
-    const schema = schemaFromJson(json);
-    if (schema.fields.length === 0) throw invalid('schema_json has no columns');
-    checkNames(schema);
-    return schema;
-  } catch (error) {
-    if (error instanceof SchemaError) throw invalid(`schema_json: ${error.message}`);
-    throw error;
-  }
 }
 
 /**

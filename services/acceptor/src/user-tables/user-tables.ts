@@ -234,13 +234,17 @@ export function checkKeyedNames(columns: readonly { readonly name: string }[]): 
 /** The columns of a primary key can't be null. */
 function arrowSchema({ schemaJson: json, schemaIpc: ipc }: CreateTableRequest, keys: readonly string[]): Schema {
   if (json === undefined && ipc === undefined) throw invalid('schema_json is missing');
+  const { fields } = parseColumns(json ?? { schema_ipc: ipc }, 'the schema');
+  return new Schema(fields.map((f) => (keys.includes(f.name) ? new Field(f.name, f.type, false, f.metadata) : f)));
+}
+
+/** Reads the columns of a request. @throws GrpcError INVALID_ARGUMENT */
+export function parseColumns(json: unknown, subject: string): Schema {
   try {
-    const schema = schemaFromJson(json ?? { schema_ipc: ipc });
-    if (schema.fields.length === 0) throw invalid('the schema has no columns');
+    const schema = schemaFromJson(json);
+    if (schema.fields.length === 0) throw invalid(`${subject} has no columns`);
     checkNames(schema);
-    return new Schema(
-      schema.fields.map((f) => (keys.includes(f.name) ? new Field(f.name, f.type, false, f.metadata) : f)),
-    );
+    return schema;
   } catch (error) {
     if (error instanceof SchemaError) throw invalid(`schema_json: ${error.message}`);
     throw error;
