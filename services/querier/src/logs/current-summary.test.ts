@@ -27,6 +27,8 @@ async function rowsWith(attributes: Record<string, object>): Promise<RowGroup> {
 
 const summaryWith = (columns?: number): LogSummary => ({
   info: { baseNs: '0', otherNames: [], isDistinct: true, ...(columns !== undefined && { columns }) },
+  file: {},
+  rowGroup: 0,
   has: () => false,
   read: async () => undefined,
 });

@@ -11,6 +11,8 @@ export interface SummaryInfo {
   readonly otherNames: readonly string[];
   /** Whether no row repeats another row of the row group. */
   readonly isDistinct: boolean;
+  /** The numbers of row groups before and after this one, none of which has a row of this one. */
+  readonly distinctFrom?: readonly [before: number, after: number];
   /** See `columnsSignature`. Summaries of earlier releases lack it, and their `isDistinct` may be wrong. */
   readonly columns?: number;
 }
@@ -39,9 +41,18 @@ export type Unit = keyof typeof unitsNs;
 
 export interface LogSummary {
   readonly info: SummaryInfo;
+  /** Its place: an object that stands for its file, and the number of its row group. */
+  readonly file: object;
+  readonly rowGroup: number;
   has(part: Unit): boolean;
   /** Undefined if the part is damaged or gone. */
   read(part: Unit | 'groups'): Promise<Part | undefined>;
+}
+
+/** Whether it is known that two row groups have no row in common. */
+export function areDistinct(a: LogSummary, b: LogSummary): boolean {
+  const [before, after] = a.info.distinctFrom ?? [0, 0];
+  return a.file === b.file && b.rowGroup >= a.rowGroup - before && b.rowGroup <= a.rowGroup + after;
 }
 
 /**
@@ -72,8 +83,8 @@ export function logSummaries(
     opened ??= open();
     const summary = await opened;
     const block = summary?.blocks.find(({ firstRowGroup }) => firstRowGroup === rowGroup);
-    return (
-      block && { info: block.info, has: (part) => part in block.parts, read: (part) => read(summary!, block, part) }
-    );
+    if (!summary || !block) return undefined;
+    const has = (part: Unit) => part in block.parts;
+    return { info: block.info, file: summary, rowGroup, has, read: (part) => read(summary, block, part) };
   };
 }

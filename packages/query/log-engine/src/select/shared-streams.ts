@@ -1,6 +1,7 @@
 // Where two summarized row groups may have equal lines: a hash join of their streams. Different streams may have the same
 // hash, which only makes more rows candidates.
 import { HashIndex } from '@signaldb/hash';
+import { areDistinct } from './log-summary.ts';
 import type { StreamTable } from './stream-table.ts';
 import type { Selection, StreamTimes } from './summarized-streams.ts';
 
@@ -17,14 +18,15 @@ function indexOf(selection: Selection): HashIndex {
   return indexes.get(selection)!;
 }
 
-/** The times at which a stream has lines in both groups, by its number in `a` and by that in `b`. */
+/** The times at which a stream may have the same line in both groups, by its number in `a` and by that in `b`. */
 export function sharedStreams(a: Selection, b: Selection): [ofA: StreamTimes[], ofB: StreamTimes[]] {
   if (a.streams.length > b.streams.length) {
     const [ofB, ofA] = sharedStreams(b, a);
     return [ofA, ofB];
   }
   const [ofA, ofB]: [StreamTimes[], StreamTimes[]] = [[], []];
-  if (a.streams.length === 0 || !mayShareServices(a.table, b.table)) return [ofA, ofB];
+  if (a.streams.length === 0 || areDistinct(a.summary, b.summary) || !mayShareServices(a.table, b.table))
+    return [ofA, ofB];
   const [index, hashes] = [indexOf(b), a.table.hashes()];
   const [firstsOfA, lastsOfA] = [a.table.part.numbers('firsts'), a.table.part.numbers('lasts')];
   const [firstsOfB, lastsOfB] = [b.table.part.numbers('firsts'), b.table.part.numbers('lasts')];

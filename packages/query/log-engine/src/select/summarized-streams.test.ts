@@ -1,11 +1,11 @@
 // Queries over files that are sorted by stream have the results of a scan, and read few rows.
-import { beforeAll, expect, test } from '@jest/globals';
+import { beforeAll, expect, jest, test } from '@jest/globals';
 import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
 import type { Stream } from '@signaldb/loki-streams/testing/push-request';
 import { countLogs, listLabelValues, listStreams } from '../explore/index.ts';
 import { evaluateMetric } from '../metric/evaluate-metric.ts';
 import { searchLogs } from '../search/search-logs.ts';
-import { storeLines } from '../testing/store-lines.ts';
+import { storeLines, storeRequests } from '../testing/store-lines.ts';
 import type { LogGroup } from './log-group.ts';
 import { planOf } from './plan.ts';
 import { Run } from './run.ts';
@@ -72,6 +72,22 @@ test('lines that differ only in their metadata both count, and repeated ones cou
   const count = async (selector: string) =>
     (await countLogs(parseLogQuery(selector), { groups, startNs: at(0), endNs: at(480) })).entries;
   expect([await count('{pod="web"}'), await count('{app="loud"}')]).toEqual([90 + 26, 460 * 25]);
+});
+
+test.each([
+  ['other', 300, false],
+  ['u', 299, true],
+])('two row groups of a file are compared only if they repeat a line (user %s)', async (user, lines, isRead) => {
+  const both = await storeRequests(
+    [[stream(loud, 0, 299, 1)], [stream(loud, 149, 150, 1, user)]],
+    'summarized',
+    [1, 2],
+    150,
+  );
+  const reads = both.flatMap(({ rows }) => [jest.spyOn(rows, 'read'), jest.spyOn(rows, 'readRows')]);
+  const options = { groups: both, startNs: at(0), endNs: at(480) };
+  expect((await countLogs(parseLogQuery('{app="loud"}'), options)).entries).toBe(lines);
+  expect(reads.some(({ mock }) => mock.calls.length > 0)).toBe(isRead);
 });
 
 test('finds the rows of streams, and the minutes of a loud one, without a column', async () => {

@@ -3,13 +3,27 @@ import { crc32 } from 'node:zlib';
 import { openRowGroups, type RowGroup } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
 import { Cache } from '@signaldb/runtime/cache';
-import { type BlockInput, numberCells, type PartInput, sumByCell, writeSummary } from '@signaldb/side-files/summary';
+import {
+  type BlockInput,
+  encodePart,
+  numberCells,
+  openSummary,
+  sumByCell,
+  writeSummary,
+} from '@signaldb/side-files/summary';
 import { combinationsOf, readMetadata, readNames, readStreams, streamKey } from '../labels/index.ts';
 import { distinct } from '../labels/label-column.ts';
 import { Duplicates } from '../select/duplicates.ts';
 import { readLengths } from '../select/line-pages.ts';
 import { logGroup } from '../select/log-group.ts';
-import { columnsSignature, type SummaryInfo, summarizedMetadata, type Unit, unitsNs } from '../select/log-summary.ts';
+import {
+  columnsSignature,
+  logSummaries,
+  type SummaryInfo,
+  summarizedMetadata,
+  type Unit,
+  unitsNs,
+} from '../select/log-summary.ts';
 import { planOf } from '../select/plan.ts';
 import { firstRows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
@@ -22,19 +36,36 @@ const rowsPerCellMin = 3;
 /** Times within a row group are exact as numbers up to about 100 days. */
 const spanNsMax = 32n * 24n * unitsNs.hours;
 const slotsMax = 4096;
-/** For the columns of one row group. */
+/** For the columns of one row group, or of two that are compared. */
 const cacheBytesMax = 32 << 20;
 
 /** Throws ParquetError. */
 export async function buildLogSummary(file: ByteReader): Promise<Uint8Array> {
   const cache = new Cache({ bytesMax: cacheBytesMax });
+  const all = await openRowGroups(file, { cache, key: '' });
   const blocks: BlockInput<SummaryInfo>[] = [];
-  for (const [firstRowGroup, rows] of (await openRowGroups(file, { cache, key: '' })).entries()) {
+  for (const [firstRowGroup, rows] of all.entries()) {
     const block = await summarize(rows);
     if (block) blocks.push({ firstRowGroup, rowGroups: 1, ...block });
     cache.shrink(cache.bytes);
   }
-  return writeSummary(blocks, 2);
+  const bytes = writeSummary(blocks, 2);
+  if (blocks.length < 2 || (await hasDuplicates(all, bytes, cache))) return bytes;
+  const marked = blocks.map((block) => {
+    const distinctFrom = [block.firstRowGroup, all.length - 1 - block.firstRowGroup] as const;
+    return { ...block, info: { ...block.info, distinctFrom } };
+  });
+  return writeSummary(marked, 2);
+}
+
+/** A sort divides a loud stream among row groups whose times may overlap. Each query would have to compare their rows. */
+async function hasDuplicates(all: readonly RowGroup[], bytes: Uint8Array, cache: Cache): Promise<boolean> {
+  const read = async (start: number, end: number) => bytes.subarray(start, end);
+  const summaryOf = logSummaries(() => openSummary(read, { cache, key: 'summary' }));
+  const groups = all.map((rows, i) => logGroup(String(i), rows, { ignoresMark: true, summary: () => summaryOf(i) }));
+  const duplicates = new Duplicates(planOf([], []), new Run({ groups }));
+  for (const group of groups) if ((await duplicates.of(group)).length > 0) return true;
+  return false;
 }
 
 async function summarize(rows: RowGroup): Promise<Pick<BlockInput<SummaryInfo>, 'info' | 'parts'> | undefined> {
@@ -47,14 +78,14 @@ async function summarize(rows: RowGroup): Promise<Pick<BlockInput<SummaryInfo>, 
   const baseNs = min - (min % unitsNs.hours);
   const offsets = offsetsOf(await run.timesOf(rows), rows.rows, baseNs);
   const lengths = await readLengths(rows, run);
-  const parts: Record<string, PartInput> = {
-    groups: { ...groups.part, ...measuresOf(groups.streams, offsets, lengths) },
+  const parts: Record<string, Uint8Array> = {
+    groups: encodePart({ ...groups.part, ...measuresOf(groups.streams, offsets, lengths) }),
   };
   for (const unit of ['hours', 'minutes'] satisfies Unit[]) {
     if ((2n * (max - baseNs)) / unitsNs[unit] >= slotsMax) continue;
     const found = numberCells(groups.ofRows, groups.part.levels.length, slotsOf(offsets, Number(unitsNs[unit])));
     if (found && found.cells.counts.length * rowsPerCellMin <= rows.rows)
-      parts[unit] = { ...found.cells, bytes: sumByCell(found, lengths) };
+      parts[unit] = encodePart({ ...found.cells, bytes: sumByCell(found, lengths) });
   }
   const info = {
     baseNs: String(baseNs),

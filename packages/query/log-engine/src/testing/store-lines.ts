@@ -29,6 +29,7 @@ export async function storeRequests(
   requests: readonly (readonly Stream[])[],
   form: Form,
   lsns: readonly number[] = [...requests.keys()],
+  rowGroupRowsMax?: number,
 ): Promise<LogGroup[]> {
   const appender = createSignalAppender({ signal: 'logs' });
   for (const [i, streams] of requests.entries()) {
@@ -38,7 +39,10 @@ export async function storeRequests(
   const batches = appender.seal().map(({ batch }) => batch);
   const named = (rows: RowGroup) => logGroup(`group ${++stored}`, rows);
   if (form === 'batch') return batches.map((batch) => named(rowGroupOfBatch(batch)));
-  const [file] = encode(batches, encodeOptionsOf(signalTableOf('logs')!));
+  const [file] = encode(batches, {
+    ...encodeOptionsOf(signalTableOf('logs')!),
+    ...(rowGroupRowsMax && { rowGroupRowsMax }),
+  });
   const place = { cache: new Cache({ bytesMax: 64 << 20 }), key: 'file' };
   const groups = await openRowGroups(bytesReader(file!.bytes), place);
   if (form === 'summarized') {
