@@ -28,7 +28,7 @@ export async function main(args: string[]): Promise<void> {
       'victoria-logs': { type: 'string' },
       // Only these are stored, if the directory lacks them, and measured.
       signals: text(allSignals.join()),
-      refreshes: text('5'),
+      refreshes: text('3'),
       // What to do: the last part needs `taskset`.
       parts: text('maintain,hour,day,all,sparse,store,cores'),
       // Only the panels whose names match this regular expression.
