@@ -37,8 +37,8 @@ const rowsPerClassMin = 4;
 /** Finding a row of each class takes too long for more than this many. */
 const countedMax = 512;
 
-/** The numbers that `addByClass` keeps for a class: its series, its value, and whether each row has its own. */
-export const classResultWidth = 3;
+/** The result of a class that `addByClass` keeps is its series plus this, times two, plus 1 if its rows have own values. */
+const seriesShift = 1 - noSeries;
 
 /** Runs the pipeline once for each class of rows. Long runs are counted, unless each row has a value of its own. */
 export function addByClass(sampled: SampledRows, classes: RowClasses, known: ClassResults): AddRun {
@@ -52,18 +52,18 @@ export function addByClass(sampled: SampledRows, classes: RowClasses, known: Cla
   function sampleAt(position: number): void {
     const number = numbers[position]!;
     const id = idAt(position);
-    const at = known.find(id);
-    if (at > 0) {
-      seriesOf[number] = known.numbers[at]!;
-      values[number] = known.numbers[at + 1]!;
-      hasOwnValues[number] = known.numbers[at + 2]!;
+    const result = known.resultOf(id);
+    if (result !== 0) {
+      seriesOf[number] = (result >> 1) - seriesShift;
+      values[number] = known.sampleOf(id);
+      hasOwnValues[number] = result & 1;
       return;
     }
     load(rows[position]!);
     seriesOf[number] = sampler.sample();
     values[number] = sampler.value;
     hasOwnValues[number] = Number(ofRows !== undefined && !Number.isNaN(ofRows[position]) && sampler.isValueOfLine);
-    known.keep(id, [seriesOf[number]!, values[number]!, hasOwnValues[number]!]);
+    known.keep(id, 2 * (seriesOf[number]! + seriesShift) + hasOwnValues[number]!, sampler.value);
   }
 
   const addEach: AddRun = (segment, from, to) => {

@@ -73,3 +73,11 @@ test.each([
   await run(query, 'a b c d', stepsFrom(start, step), results);
   expect((await run(query, 'a b c d', stepsFrom(start + 10, step), results)).lines).toBe(lines);
 });
+
+test('a longer window reuses the groups that both have whole, whatever its function divides by', async () => {
+  const results = new PartialResults(new Cache({ bytesMax: 1 << 24 }));
+  const rate = (seconds: number) => `sum(rate({app="shop"} [${seconds}s]))`;
+  await run(rate(70), 'a b c d', stepsFrom(80, 0), results);
+  const { result, lines } = await run(rate(75), 'a b c d', stepsFrom(80, 0), results);
+  expect([result.series[0]!.values[0], lines]).toEqual([1, 19]);
+});

@@ -30,7 +30,7 @@ import type { Rows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { needsLines, type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
 import { type AddLines, addSummaries, type SummarizedLabels } from '../summary/add-summaries.ts';
-import { addByClass, addEachLine, classResultWidth } from './add-samples.ts';
+import { addByClass, addEachLine } from './add-samples.ts';
 import type { Collector } from './collector.ts';
 import { GroupResults } from './group-results.ts';
 import { LineSampler, noSeries } from './line-sampler.ts';
@@ -66,7 +66,7 @@ class RangeEvaluation {
   readonly #collector: Collector;
   readonly #select: SelectOptions;
   readonly #sampling: Sampling;
-  readonly #classResults = new ClassResults(classResultWidth);
+  readonly #classResults = new ClassResults();
   readonly #groupResults: GroupResults | undefined;
 
   /** It keeps one series more than `seriesMax`, so that the caller notices the excess. */
@@ -108,7 +108,8 @@ class RangeEvaluation {
         const segments = this.#segments.firstSteps.length;
         return collectorOf(range, { segments, reserve: reserveForGroup }) as PartialAggregates;
       };
-      const query = `${formatQuery(range)} ${range.isGroupedEarly ?? ''}`;
+      // The window matters only by its cuts. That of a divided instant query has another length with each refresh.
+      const query = `${formatQuery({ ...range, rangeNs: 1_000_000_000n, offsetNs: 0n })} ${range.isGroupedEarly ?? ''}`;
       this.#groupResults = new GroupResults(
         { results, query, segments: this.#segments, sampler: this.#sampler, total, create },
         run,

@@ -14,7 +14,7 @@ export class RowFilter {
   readonly chunkMax: number;
   readonly #pipeline: RowPipeline | undefined;
   readonly #passes: () => boolean;
-  readonly #known = new ClassResults(1);
+  readonly #known = new ClassResults();
 
   constructor(all: readonly Stage[], run: Run) {
     const stages = all.slice(0, all.findLastIndex(({ type }) => type === 'line-filter' || type === 'label-filter') + 1);
@@ -57,9 +57,8 @@ export class RowFilter {
       if (number === undefined) return passes(position);
       if (results[number] === untested) {
         const id = classes!.idAt(position - (block << blockBits));
-        const at = this.#known.find(id);
-        results[number] = at > 0 ? this.#known.numbers[at]! : passes(position) ? kept : dropped;
-        if (at === 0) this.#known.keep(id, [results[number]]);
+        results[number] = this.#known.resultOf(id) || (passes(position) ? kept : dropped);
+        this.#known.keep(id, results[number]);
       }
       return results[number] === kept;
     };

@@ -1,28 +1,30 @@
 import { withCapacity } from '@signaldb/hash';
 import { noId } from '@signaldb/logql';
 
-/** What the pipeline has given for the classes of lines that have an id: some numbers for each. */
+/**
+ * What the pipeline has given for the classes of lines that have an id: an integer other than 0, and a value. With many
+ * classes each look-up is a cache miss, so the usual value 1 is only a bit in the array of the integers.
+ */
 export class ClassResults {
-  /** The numbers of a class begin at its offset. `keep` may replace this array. */
-  numbers = new Float64Array(0);
-  /** A mark that the class is known, and its numbers. */
-  readonly #stride: number;
+  #results = new Int32Array(0);
+  #values = new Float64Array(0);
 
-  constructor(width: number) {
-    this.#stride = 1 + width;
+  /** 0 if the pipeline hasn't run for the class. */
+  resultOf(id: number): number {
+    return id !== noId && id < this.#results.length ? this.#results[id]! >> 1 : 0;
   }
 
-  /** The offset of a class, or 0 if the pipeline hasn't run for it. */
-  find(id: number): number {
-    const at = id * this.#stride;
-    return id !== noId && at < this.numbers.length && this.numbers[at] === 1 ? at + 1 : 0;
+  /** The value of a class that has a result. */
+  sampleOf(id: number): number {
+    return (this.#results[id]! & 1) === 1 ? 1 : this.#values[id]!;
   }
 
-  keep(id: number, numbers: readonly number[]): void {
+  keep(id: number, result: number, value = 1): void {
     if (id === noId) return;
-    const at = id * this.#stride;
-    this.numbers = withCapacity(this.numbers, at + this.#stride);
-    this.numbers[at] = 1;
-    for (let i = 0; i < numbers.length; i++) this.numbers[at + 1 + i] = numbers[i]!;
+    this.#results = withCapacity(this.#results, id + 1);
+    this.#results[id] = (result << 1) | Number(value === 1);
+    if (value === 1) return;
+    this.#values = withCapacity(this.#values, id + 1);
+    this.#values[id] = value;
   }
 }
