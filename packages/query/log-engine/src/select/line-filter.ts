@@ -1,9 +1,10 @@
 // Line filters on bytes. A text is searched in all lines of a column at once, and only the lines that have it are decoded.
+import type { RowGroup } from '@signaldb/columns';
 import { type LineFilter, type Needle, type Needs, needleOf } from '@signaldb/logql';
 import { or, textOf } from '@signaldb/query-kit';
 import { type Lines, readLabel } from '../labels/index.ts';
 import type { ImpliedFilter } from './implied-filters.ts';
-import { type Part, type Rows, rowsMarked } from './rows.ts';
+import { type Rows, rowsMarked } from './rows.ts';
 import type { Run } from './run.ts';
 
 /** With fewer rows than this share of the values between them, each line is searched by itself. */
@@ -78,15 +79,16 @@ function markCandidates(lines: Lines, rows: Rows, needs: Needs | undefined): Uin
   return all.every((marks) => marks !== undefined) ? all.reduce(or) : undefined;
 }
 
-/** The rows of a part that may pass the label filter behind an implied filter. */
-export async function filterImplied(lines: Lines, { slice, rows }: Part, { names, needs }: ImpliedFilter, run: Run) {
-  const marks = markCandidates(lines, rows, needs);
-  if (!marks) return rows;
-  for (const name of names) {
-    const codes = (await readLabel(slice, name, run.signal))?.codes;
-    if (codes) for (let i = 0; i < rows.length; i++) if (codes[rows[i]!] !== 0) marks[i] = 1;
-  }
-  return rowsMarked(rows, marks);
+/** Returns a function that keeps those of a slice's rows that may pass the label filter behind an implied filter. */
+export async function openImplied(slice: RowGroup, { names, needs }: ImpliedFilter, run: Run) {
+  const stored = await Promise.all(names.map((name) => readLabel(slice, name, run.signal)));
+  return (lines: Lines, rows: Rows): Rows => {
+    const marks = markCandidates(lines, rows, needs);
+    if (!marks) return rows;
+    for (const label of stored)
+      if (label) for (let i = 0; i < rows.length; i++) if (label.codes[rows[i]!] !== 0) marks[i] = 1;
+    return rowsMarked(rows, marks);
+  };
 }
 
 /** The rows whose lines pass a filter. `matched` has a 1 for each of the rows that has passed a test of its labels. */

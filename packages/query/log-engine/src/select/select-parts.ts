@@ -6,7 +6,7 @@ import { type BoundedRange, isWithin, overlaps } from '@signaldb/query-kit/time'
 import { type Lines, readLines } from '../labels/index.ts';
 import type { Duplicates } from './duplicates.ts';
 import { markByLabels, planForGroup } from './label-tests.ts';
-import { filterImplied, filterLines } from './line-filter.ts';
+import { filterLines, openImplied } from './line-filter.ts';
 import { type Portion, portionsOf, readLinePages } from './line-pages.ts';
 import type { LogGroup } from './log-group.ts';
 import { openAhead } from './open-ahead.ts';
@@ -109,6 +109,7 @@ async function* narrow(
   const portions = pages ? portionsOf(part, pages, run) : [{ rows: part.rows, decode: undefined }];
   const inOrder =
     options.narrowsRange && portions.length > fewPages ? await byTime(portions as Portion[], part, run) : portions;
+  let implied: Awaited<ReturnType<typeof openImplied>>[] | undefined;
   for (let { rows, decode } of direction === 'backward' ? inOrder.reverse() : inOrder) {
     if (!isWithin(group.times, range())) rows = rowsWithin(await run.timesOf(part.slice), rows, range());
     run.stats.lines += rows.length;
@@ -118,8 +119,10 @@ async function* narrow(
     for (const filter of plan.lineFilters)
       if (rows.length > 0)
         rows = await filterLines(lines!, rows, filter, run, await markByLabels(group, part.first, rows, filter, run));
-    for (const filter of plan.implied)
-      if (rows.length > 0 && lines) rows = await filterImplied(lines, { ...part, rows }, filter, run);
+    if (rows.length > 0 && lines) {
+      implied ??= await Promise.all(plan.implied.map((filter) => openImplied(part.slice, filter, run)));
+      for (const keep of implied) if (rows.length > 0) rows = keep(lines, rows);
+    }
     if (rows.length > 0 && duplicates) rows = await duplicates.removeFrom(rows, group, part.first);
     if (rows.length > 0) yield { ...part, group, rows, lines };
     await run.pause();
