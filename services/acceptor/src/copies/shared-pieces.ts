@@ -24,7 +24,8 @@ export function createSharedPieces(log: Pick<Log, 'pieces'>): SharedPieces {
   return {
     next(after) {
       const key = after ? `${after.segmentLsn}/${after.offset}` : '';
-      const known = recent.get(key);
+      // A use must not prolong an entry: the first piece is another one after the WAL was trimmed.
+      const known = recent.peek(key);
       if (known) return known;
       const reading = turns.run(() => reader.next(after));
       const packed = reading.then((piece) => piece && packPiece(piece));

@@ -111,8 +111,6 @@ async function loadViews(catalog: Catalog, tenant: string): Promise<[BackupTenan
 
 const isoTime = (ms: number): string => new Date(ms).toISOString();
 
-/** The address of a store's folder, without a slash at the end. */
-
 async function expectFree(store: ObjectStore, backup: ObjectStore): Promise<void> {
   const [own, other] = [`${rootOf(store)}/`, `${rootOf(backup)}/`];
   if (own.startsWith(other) || other.startsWith(own))

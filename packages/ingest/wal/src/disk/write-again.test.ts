@@ -82,4 +82,5 @@ it('a copy does so too, before it says that it has the records', async () => {
   const after = await openLogCopy({ dir, io }); // the process was killed
   expect([after.syncedLsn, [...unsafe]]).toEqual([2, []]);
   await after.close();
+  await before.close();
 });

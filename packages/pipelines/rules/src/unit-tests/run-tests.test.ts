@@ -69,3 +69,7 @@ test.each([
 ])('rejects %j', (text, message) => {
   expect(() => readTestFile(text)).toThrow(message);
 });
+
+test('skips an entry of rule_files that is commented out', () => {
+  expect(readTestFile('rule_files:\n  - # old.yml\n  - >\n    new.yml\ntests: []\n')?.ruleFiles).toEqual(['new.yml']);
+});

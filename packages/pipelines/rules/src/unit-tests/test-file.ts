@@ -102,13 +102,13 @@ const caseFields = z.strictObject({
   external_url: text,
 });
 
+/** An entry that is commented out is empty. */
+const names = listOf(text).transform((items) => items.flatMap((item) => item?.replace(/\n+$/, '') || []));
+
 const fileFields = z.strictObject({
-  rule_files: listOf(z.string()),
+  rule_files: names,
   evaluation_interval: ms,
-  group_eval_order: listOf(z.string()).refine(
-    (names) => new Set(names).size === names.length,
-    'a group is listed twice',
-  ),
+  group_eval_order: names.refine((groups) => new Set(groups).size === groups.length, 'a group is listed twice'),
   fuzzy_compare: optional(z.enum(['true', 'false'])),
 });
 

@@ -57,7 +57,7 @@ export function evolveSchema(current: IcebergSchema, wanted: Schema, lastColumnI
     if (isStruct(own) && isStruct(target)) return { ...own, fields: evolveFields(own.fields, other.children, path) };
     if (isList(own) && isList(target)) {
       const element = evolveType(own.element, other.children[0]!.type, `${path}.element`);
-      return { ...own, element, 'element-required': own['element-required'] && target['element-required'] };
+      return { ...own, element, ...(own['element-required'] && { 'element-required': target['element-required'] }) };
     }
     if (isMap(own) && isMap(target)) return own;
     const wide = typeof own === 'string' && typeof target === 'string' ? widen(own, target) : undefined;

@@ -107,6 +107,9 @@ function fromAvro(record: unknown): ManifestFile {
   const manifest = manifestFileRecord.fromAvro(record ?? {});
   if (typeof manifest['manifest-path'] !== 'string') throw new AvroError('an Avro file, but not a manifest list');
   manifest.content = manifest.content === 1 ? 'deletes' : 'data';
+  // Older versions of Iceberg's Java library give these fields other names.
+  for (const status of ['added', 'existing', 'deleted'])
+    manifest[`${status}-files-count`] ??= (record as Record<string, unknown>)[`${status}_data_files_count`];
   manifest['sequence-number'] ??= 0;
   manifest['min-sequence-number'] ??= 0;
   manifest.partitions &&= (manifest.partitions as object[]).map(summaryRecord.fromAvro);

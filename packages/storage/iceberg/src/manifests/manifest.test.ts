@@ -36,6 +36,19 @@ const columns = partitionColumns(spec, schema);
 const hexMap = (map: ReadonlyMap<number, Uint8Array> | undefined) =>
   Object.fromEntries(Array.from(map ?? [], ([id, bytes]) => [id, Buffer.from(bytes).toString('hex')]));
 
+it('reads the counts of files under the names that older Java libraries give them', async () => {
+  const list = golden('manifest-list.avro');
+  const { metadata, records } = await readAvroFile(list);
+  const older = (text: string) => text.replace('_files_count', '_data_files_count');
+  const bytes = await writeAvroFile({
+    schema: JSON.parse(String(Buffer.from(metadata['avro.schema']!)), (_, v) => (typeof v === 'string' ? older(v) : v)),
+    metadata: {},
+    records: records.map((record) => Object.fromEntries(Object.entries(record!).map(([k, v]) => [older(k), v]))),
+  });
+  expect(Buffer.from(bytes).includes('added_data_files_count')).toBe(true);
+  expect(await readManifestList(bytes)).toEqual(await readManifestList(list));
+});
+
 describe('what PyIceberg wrote', () => {
   it('is read: the manifest list', async () => {
     const manifests = await readManifestList(golden('manifest-list.avro'));
