@@ -3,7 +3,6 @@ import { type ConfigSchema, defineConfig } from './config/define.ts';
 import { splitArguments } from './config/flag-source.ts';
 import { configLeaves } from './config/leaves.ts';
 import { loadConfig } from './config/load.ts';
-import { nearest } from './config/nearest.ts';
 import {
   type CommandHelp,
   commandHelp,
@@ -13,6 +12,7 @@ import {
   settingsHelp,
   usageOf,
 } from './help.ts';
+import { nearest } from './input/nearest.ts';
 import { StartupError, toStartupError } from './startup-error.ts';
 import { programVersion } from './version.ts';
 

@@ -11,11 +11,17 @@ export class Inbox {
   readonly over = this.#over.promise;
   /** Whether the last message has arrived. */
   isOver = false;
+  readonly #isRead: boolean;
+
+  /** @param isRead false if only the end of the call matters. No message is kept then */
+  constructor({ isRead = true } = {}) {
+    this.#isRead = isRead;
+  }
 
   put(message: FromProcess): void {
     if (message.type === 'end' || message.type === 'error') this.isOver = true;
     if (this.isOver) this.#over.resolve();
-    this.#messages.push(message);
+    if (this.#isRead) this.#messages.push(message);
     this.#wake();
   }
 

@@ -255,7 +255,7 @@ export class Sandbox {
   #cancel(id: number, lane: number): void {
     const timer = setTimeout(() => this.kill(), stuckFactor * this.#cancelGraceMs).unref();
     this.#cancelling++;
-    const rest = new Inbox();
+    const rest = new Inbox({ isRead: false });
     this.#calls.set(id, rest);
     void rest.over.then(() => {
       this.#cancelling--;

@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
 import { InputError } from '../input/input-error.ts';
+import { nearest } from '../input/nearest.ts';
 import { readBytes, readTextFile } from '../input/text-file.ts';
 import { typedPath, unwrap } from '../input/typed-path.ts';
 import { parseAmount } from '../input/units.ts';
 import { StartupError } from '../startup-error.ts';
 import type { ConfigLeaf } from './leaves.ts';
-import { nearest } from './nearest.ts';
 
 /** A value from one of the sources, with its origin in the operator's terms. */
 export interface Setting {

@@ -1,7 +1,7 @@
 // Reads YAML into the types that a schema asks for, with errors that name the line, the field and the remedy.
 import { z } from 'zod';
-import { nearest } from '../config/nearest.ts';
 import { InputError } from './input-error.ts';
+import { nearest } from './nearest.ts';
 import { parseAmount } from './units.ts';
 import { parseYaml, type YamlNode, type YamlOptions } from './yaml-tree.ts';
 

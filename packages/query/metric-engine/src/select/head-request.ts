@@ -1,8 +1,13 @@
 // What a query asks of the heads: the recent points that writers keep in memory.
 
 import type { Matcher } from '@signaldb/promql';
-import type { Times } from './point-groups.ts';
 import type { LabelRules } from './stream-labels.ts';
+
+/** Unix times in milliseconds. Both ends are included, and may be infinite. */
+export interface Times {
+  readonly startMs: number;
+  readonly endMs: number;
+}
 
 /** The series of one selector that have points within some times. */
 export interface HeadRequest extends Times, LabelRules {

@@ -9,7 +9,7 @@ import { buildIndex, sourcePaths } from '../series-index/build-index.ts';
 import { bytesOfSummary, type GroupIndex, type GroupSummary } from '../series-index/group-index.ts';
 import type { SeriesIndexFile, StoredIndex } from '../series-index/index-file.ts';
 import { metricNamesOf } from '../series-index/metric-names.ts';
-import type { HeadRequest } from './head-request.ts';
+import type { HeadRequest, Times } from './head-request.ts';
 import type { LabelRules } from './stream-labels.ts';
 
 /** Rows of a table of metrics. */
@@ -31,11 +31,7 @@ export const pointGroupOf = (table: string, rows: RowGroup, stored?: StoredIndex
   stored,
 });
 
-/** Unix times in milliseconds. Both ends are included, and may be infinite. */
-export interface Times {
-  readonly startMs: number;
-  readonly endMs: number;
-}
+export type { Times };
 
 /** What the heads have for a `HeadRequest`. */
 export interface HeadAnswer {
@@ -49,7 +45,7 @@ export interface HeadAnswer {
 export type GroupChoice = (file: SeriesIndexFile) => Promise<readonly number[]>;
 
 /** The metrics of one tenant at one moment, as one query reads them. */
-export interface MetricStore {
+export interface MetricStore extends LabelRules {
   /**
    * All groups that may have rows of these times. Queries are fastest if older groups come first.
    * @param choose the groups that it doesn't choose may be left out
@@ -65,12 +61,6 @@ export interface MetricStore {
     selection: Selection,
     rules: LabelRules,
   ) => Promise<AsyncIterable<StoredSeries[]> | undefined>;
-  /** The resource attributes that are labels of OTLP's series, by the names of the labels. Default: all. */
-  readonly resourceLabels?: ReadonlySet<string> | undefined;
-  /** Whether the name of the instrumentation scope is a label of OTLP's series. */
-  readonly hasScopeLabel?: boolean | undefined;
-  /** Series that differ only in these labels are copies from replicas of one server, and are merged. */
-  readonly replicaLabels?: readonly string[] | undefined;
   /** Whether a counter gets a sample with the value 0 at its start time. */
   readonly usesStartTimes?: boolean | undefined;
   /** The number of samples that may be in memory at one time. */

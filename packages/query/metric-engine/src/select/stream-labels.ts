@@ -2,10 +2,16 @@
 import type { Matcher } from '@signaldb/promql';
 import { type GroupIndex, noLabel } from '../series-index/group-index.ts';
 import { scopeLabel } from '../series-index/label-sets.ts';
-import type { MetricStore } from './point-groups.ts';
 
 /** The settings that decide which labels a series has. */
-export type LabelRules = Pick<MetricStore, 'resourceLabels' | 'hasScopeLabel' | 'replicaLabels'>;
+export interface LabelRules {
+  /** The resource attributes that are labels of OTLP's series, by the names of the labels. Default: all. */
+  readonly resourceLabels?: ReadonlySet<string> | undefined;
+  /** Whether the name of the instrumentation scope is a label of OTLP's series. */
+  readonly hasScopeLabel?: boolean | undefined;
+  /** Series that differ only in these labels are copies from replicas of one server, and are merged. */
+  readonly replicaLabels?: readonly string[] | undefined;
+}
 
 /** Whether a resource's label is a label of its series. */
 export function isPromoted({ resourceLabels, hasScopeLabel = false }: LabelRules, name: string): boolean {
@@ -14,7 +20,7 @@ export function isPromoted({ resourceLabels, hasScopeLabel = false }: LabelRules
 }
 
 /** A matcher that requires a replica label, such as `prometheus_replica!=""`, selects each replica's own series. */
-export const withRequiredReplicas = (store: MetricStore, matchers: readonly Matcher[]): MetricStore => ({
+export const withRequiredReplicas = <Store extends LabelRules>(store: Store, matchers: readonly Matcher[]): Store => ({
   ...store,
   replicaLabels: store.replicaLabels?.filter(
     (label) => !matchers.some(({ name, matches }) => name === label && !matches('')),

@@ -87,7 +87,10 @@ function keyedRows(
   if (main && main.exceptions === undefined)
     return { column: main.column, scalars: main.scalars, keyAt: keyReader(main) };
   const { codes, codeMax, valueAt } = codesOfRows(spans, field, mask);
-  const sentValueAt = (code: number) => (isUnsent(field, valueAt(code)) ? undefined : valueAt(code));
+  const sentValueAt = (code: number) => {
+    const value = valueAt(code);
+    return isUnsent(field, value) ? undefined : value;
+  };
   return { column: codes && { codes, values: { count: codeMax } }, keyAt: keyReader({ valueAt: sentValueAt }) };
 }
 

@@ -2,7 +2,7 @@ import { withCapacity } from '@signaldb/hash';
 import { Turns } from '@signaldb/runtime/async';
 import type { Exemplar, SparseSeries, TimeSteps } from '@signaldb/traceql';
 import type { TenantSpans } from '../run/tenant-spans.ts';
-import { startReader, textReader } from '../spans/column-readers.ts';
+import { spanReader } from '../spans/column-readers.ts';
 import { Spans } from '../spans/spans.ts';
 
 /** Element i of each array describes one span. */
@@ -113,15 +113,6 @@ function nextBetter(
     if (slot >= best.length || !(sign * values[i]! <= best[slot]!)) break;
   }
   return i;
-}
-
-export function spanReader(spans: Spans): (row: number) => Omit<Exemplar, 'value'> {
-  const [traceIdOf, spanIdOf, startOf] = [
-    textReader(spans, 'trace_id'),
-    textReader(spans, 'span_id'),
-    startReader(spans),
-  ];
-  return (row) => ({ traceId: traceIdOf(row) ?? '', spanId: spanIdOf(row) ?? '', startNs: startOf(row) });
 }
 
 /** An exemplar whose ids haven't been read has the place of its span. */

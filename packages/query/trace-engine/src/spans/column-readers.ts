@@ -1,4 +1,5 @@
 import { textOf } from '@signaldb/query-kit';
+import type { Exemplar } from '@signaldb/traceql';
 import type { Spans } from './spans.ts';
 
 /** Reads a text column; undefined stands for null. */
@@ -22,4 +23,14 @@ export function longReader(spans: Spans, path: string): (row: number) => bigint 
 export function startReader(spans: Spans): (row: number) => bigint {
   const read = longReader(spans, 'start_time');
   return (row) => read(row) ?? 0n;
+}
+
+/** Reads what identifies a span as an exemplar. */
+export function spanReader(spans: Spans): (row: number) => Omit<Exemplar, 'value'> {
+  const [traceIdOf, spanIdOf, startOf] = [
+    textReader(spans, 'trace_id'),
+    textReader(spans, 'span_id'),
+    startReader(spans),
+  ];
+  return (row) => ({ traceId: traceIdOf(row) ?? '', spanId: spanIdOf(row) ?? '', startNs: startOf(row) });
 }

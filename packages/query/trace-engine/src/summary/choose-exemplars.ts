@@ -4,9 +4,9 @@ import type { RowGroup } from '@signaldb/columns';
 import { mix } from '@signaldb/hash';
 import { nsPerSecond } from '@signaldb/query-kit/time';
 import type { PartInput } from '@signaldb/side-files/summary';
-import { spanReader } from '../metrics/exemplars.ts';
 import { readSpans, spanGroup } from '../run/span-group.ts';
 import { type SetName, setNames } from '../run/summary-format.ts';
+import { spanReader } from '../spans/column-readers.ts';
 import type { Grouping } from './grouping.ts';
 
 /** An exemplar takes about 36 bytes. */

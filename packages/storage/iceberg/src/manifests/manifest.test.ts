@@ -38,10 +38,10 @@ const hexMap = (map: ReadonlyMap<number, Uint8Array> | undefined) =>
 
 it('reads the counts of files under the names that older Java libraries give them', async () => {
   const list = golden('manifest-list.avro');
-  const { metadata, records } = await readAvroFile(list);
+  const { schema: own, records } = await readAvroFile(list);
   const older = (text: string) => text.replace('_files_count', '_data_files_count');
   const bytes = await writeAvroFile({
-    schema: JSON.parse(String(Buffer.from(metadata['avro.schema']!)), (_, v) => (typeof v === 'string' ? older(v) : v)),
+    schema: JSON.parse(JSON.stringify(own), (_, v) => (typeof v === 'string' ? older(v) : v)),
     metadata: {},
     records: records.map((record) => Object.fromEntries(Object.entries(record!).map(([k, v]) => [older(k), v]))),
   });

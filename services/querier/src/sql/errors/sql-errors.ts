@@ -1,8 +1,7 @@
 import { DuckDbError, positionAt } from '@signaldb/duckdb';
-import { statementStarts } from '@signaldb/duckdb/syntax';
+import { statementStarts, type TreeNode } from '@signaldb/duckdb/syntax';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { QuerierConfig } from '../../config.ts';
-import type { CheckedStatement } from '../statement/checked-statement.ts';
 import { plainMessage } from './error-message.ts';
 import { guessPlace } from './error-position.ts';
 
@@ -10,7 +9,12 @@ import { guessPlace } from './error-position.ts';
 export interface StatementAtHand {
   readonly sql: string;
   /** Absent until the statement is checked. */
-  statement?: CheckedStatement;
+  statement?: {
+    readonly tree: TreeNode;
+    readonly views: readonly unknown[];
+    readonly storedViews: readonly unknown[];
+    readonly usesBuiltins: boolean;
+  };
   /** The columns of the tables that it reads. Absent until these are open. */
   columns?: readonly string[];
 }
