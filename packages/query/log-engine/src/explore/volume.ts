@@ -14,7 +14,7 @@ import type { ScanOptions } from '../search/search-logs.ts';
 import { readLengths } from '../select/line-pages.ts';
 import { codesIn } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
-import { type AddLines, labelOf, type SummarizedLabels } from '../summary/add-summaries.ts';
+import { type AddLines, labelOf, type SummarizedLabels } from '../summary/adders.ts';
 import { addNew } from './streams.ts';
 import { scanUnsummarized } from './summarized.ts';
 import { stepsOf, Totals } from './totals.ts';

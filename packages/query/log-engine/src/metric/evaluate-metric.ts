@@ -29,7 +29,8 @@ import { RowPipeline } from '../select/row-pipeline.ts';
 import type { Rows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { needsLines, type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
-import { type AddLines, addSummaries, type SummarizedLabels } from '../summary/add-summaries.ts';
+import { addSummaries } from '../summary/add-summaries.ts';
+import type { AddLines, SummarizedLabels } from '../summary/adders.ts';
 import { addByClass, addEachLine } from './add-samples.ts';
 import type { Collector } from './collector.ts';
 import { GroupResults } from './group-results.ts';
@@ -160,8 +161,9 @@ class RangeEvaluation {
       };
     };
     const { plan, duplicates } = this.#select;
-    const bucketOf = this.#segments.ofRange.bind(this.#segments);
-    return addSummaries(groups, { plan, names, duplicates, bucketOf, open, needsBytes: value === 'bytes' }, this.#run);
+    const segments = this.#segments;
+    const query = { plan, names, duplicates, segments, open, needsBytes: value === 'bytes' };
+    return addSummaries(groups, { ...query, bucketOf: (times) => segments.ofRange(times) }, this.#run);
   }
 
   async #addPart(part: Selected): Promise<void> {

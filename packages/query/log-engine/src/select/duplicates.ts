@@ -19,7 +19,7 @@ import type { Plan } from './plan.ts';
 import { firstRows, narrowed, type Part, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
 import { matchingParts, partsIn } from './select-rows.ts';
-import { sharedStreams } from './shared-streams.ts';
+import { mayShareStreams, sharedStreams } from './shared-streams.ts';
 import { rowsOfStreams, type Selection, type StreamTimes, selectStreams, streamsWithin } from './summarized-streams.ts';
 import { joinKeys, type Outline, readKeys } from './time-keys.ts';
 import { rowsWithin } from './times.ts';
@@ -94,7 +94,9 @@ export class Duplicates {
     );
     const pairs: [own: Side, other: Side][] = [];
     for (const [i, other] of around.entries()) {
-      const [own, side] = sidesOf({ group, selection }, { group: other, selection: ofOthers[i] });
+      const ofOther = ofOthers[i];
+      if (selection && ofOther && !mayShareStreams(selection, ofOther)) continue;
+      const [own, side] = sidesOf({ group, selection }, { group: other, selection: ofOther });
       if (own.streams?.length === 0 || side.streams?.length === 0) continue;
       if (!(own.streams && side.streams) && !(await this.#mayShare(own, side))) continue;
       pairs.push([own, side]);
@@ -195,13 +197,10 @@ export class Duplicates {
 
 /** Adds the streams and times in which each of two groups may have lines of the other one. */
 function sidesOf(a: Omit<Side, 'streams'>, b: Omit<Side, 'streams'>): [Side, Side] {
-  const [ofA, ofB] =
-    a.selection && b.selection
-      ? sharedStreams(a.selection, b.selection)
-      : [
-          a.selection && streamsWithin(a.selection, b.group.times),
-          b.selection && streamsWithin(b.selection, a.group.times),
-        ];
+  let ofA = a.selection && streamsWithin(a.selection, b.group.times);
+  let ofB = b.selection && streamsWithin(b.selection, a.group.times);
+  if (ofA && ofB)
+    [ofA, ofB] = sharedStreams({ table: a.selection!.table, times: ofA }, { table: b.selection!.table, times: ofB });
   return [
     { group: a.group, selection: a.selection, streams: ofA },
     { group: b.group, selection: b.selection, streams: ofB },

@@ -44,9 +44,9 @@ export interface LogSummary {
   /** Its place: an object that stands for its file, and the number of its row group. */
   readonly file: object;
   readonly rowGroup: number;
-  has(part: Unit): boolean;
+  has(part: Unit | 'rows'): boolean;
   /** Undefined if the part is damaged or gone. */
-  read(part: Unit | 'groups'): Promise<Part | undefined>;
+  read(part: Unit | 'groups' | 'rows'): Promise<Part | undefined>;
 }
 
 /** Whether it is known that two row groups have no row in common. */
@@ -84,7 +84,7 @@ export function logSummaries(
     const summary = await opened;
     const block = summary?.blocks.find(({ firstRowGroup }) => firstRowGroup === rowGroup);
     if (!summary || !block) return undefined;
-    const has = (part: Unit) => part in block.parts;
+    const has = (part: string) => part in block.parts;
     return { info: block.info, file: summary, rowGroup, has, read: (part) => read(summary, block, part) };
   };
 }

@@ -17,7 +17,7 @@ export class Run {
   /** The result of the template function `now`. */
   readonly nowNs = BigInt(Date.now()) * 1_000_000n;
   readonly #slice: TimeSlice;
-  readonly #onPlanned: ((cpuMs: number) => unknown) | undefined;
+  readonly #onPlanned: ((cpuMs: number, undividedMs?: number) => unknown) | undefined;
   /** The caller's decision whether the query continues here. */
   #decided: Promise<unknown> | undefined;
   #numbers: Map<LogGroup, number> | undefined;
@@ -66,8 +66,8 @@ export class Run {
   }
 
   /** Tells the caller how much CPU time the query still needs. The next pause waits if the caller returns a promise. */
-  announce(cpuMs: number): void {
-    this.#decided = Promise.resolve(this.#onPlanned?.(cpuMs));
+  announce(cpuMs: number, undividedMs?: number): void {
+    this.#decided = Promise.resolve(this.#onPlanned?.(cpuMs, undividedMs));
   }
 
   /** Lets other tasks run if the query has worked for long. Rejects if the query was cancelled. */

@@ -5,42 +5,34 @@ import { areDistinct } from './log-summary.ts';
 import type { StreamTable } from './stream-table.ts';
 import type { Selection, StreamTimes } from './summarized-streams.ts';
 
-/** The number of an entry is its position in `streams`. */
-const indexes = new WeakMap<Selection, HashIndex>();
+/** False if the summaries show at a glance that two groups have no line in common. */
+export const mayShareStreams = (a: Selection, b: Selection): boolean =>
+  a.streams.length > 0 &&
+  b.streams.length > 0 &&
+  !areDistinct(a.summary, b.summary) &&
+  mayShareServices(a.table, b.table);
 
-function indexOf(selection: Selection): HashIndex {
-  if (!indexes.has(selection)) {
-    const { table, streams } = selection;
-    const [index, hashes] = [new HashIndex(streams.length), table.hashes()];
-    for (let i = 0; i < streams.length; i++) index.add(hashes[streams[i]!]!);
-    indexes.set(selection, index);
-  }
-  return indexes.get(selection)!;
+interface Streams {
+  readonly table: StreamTable;
+  readonly times: readonly StreamTimes[];
 }
 
-/** The times at which a stream may have the same line in both groups, by its number in `a` and by that in `b`. */
-export function sharedStreams(a: Selection, b: Selection): [ofA: StreamTimes[], ofB: StreamTimes[]] {
-  if (a.streams.length > b.streams.length) {
-    const [ofB, ofA] = sharedStreams(b, a);
-    return [ofA, ofB];
-  }
+/** The times at which a stream has lines in both groups, by its number in `a` and by that in `b`. */
+export function sharedStreams(a: Streams, b: Streams): [ofA: StreamTimes[], ofB: StreamTimes[]] {
   const [ofA, ofB]: [StreamTimes[], StreamTimes[]] = [[], []];
-  if (a.streams.length === 0 || areDistinct(a.summary, b.summary) || !mayShareServices(a.table, b.table))
-    return [ofA, ofB];
-  const [index, hashes] = [indexOf(b), a.table.hashes()];
-  const [firstsOfA, lastsOfA] = [a.table.part.numbers('firsts'), a.table.part.numbers('lasts')];
-  const [firstsOfB, lastsOfB] = [b.table.part.numbers('firsts'), b.table.part.numbers('lasts')];
-  for (let i = 0; i < a.streams.length; i++) {
-    const stream = a.streams[i]!;
-    for (let entry = index.find(hashes[stream]!); entry >= 0; entry = index.findNext(entry)) {
-      const other = b.streams[entry]!;
-      const minUs = Math.max(a.table.baseUs + firstsOfA[stream]!, b.table.baseUs + firstsOfB[other]!);
-      const maxUs = Math.min(a.table.baseUs + lastsOfA[stream]!, b.table.baseUs + lastsOfB[other]!);
+  if (a.times.length === 0 || b.times.length === 0) return [ofA, ofB];
+  const [hashesOfA, hashesOfB] = [a.table.hashes(), b.table.hashes()];
+  const index = new HashIndex(b.times.length);
+  for (const { stream } of b.times) index.add(hashesOfB[stream]!);
+  for (const own of a.times)
+    for (let entry = index.find(hashesOfA[own.stream]!); entry >= 0; entry = index.findNext(entry)) {
+      const other = b.times[entry]!;
+      const minUs = Math.max(own.minUs, other.minUs);
+      const maxUs = Math.min(own.maxUs, other.maxUs);
       if (minUs > maxUs) continue;
-      ofA.push({ stream, minUs, maxUs });
-      ofB.push({ stream: other, minUs, maxUs });
+      ofA.push({ stream: own.stream, minUs, maxUs });
+      ofB.push({ stream: other.stream, minUs, maxUs });
     }
-  }
   return [ofA, ofB];
 }
 

@@ -13,13 +13,21 @@ import { matchingParts } from './select-rows.ts';
 
 const at = (seconds: number) => 1_767_225_600_000_000_000n + BigInt(Math.round(seconds * 1000)) * 1_000_000n;
 
+const levelAt = (seconds: number) => ['info', 'warn', 'error'][Math.floor(seconds + 0.001) % 3]!;
+
 function stream(labels: Record<string, string>, from: number, to: number, step: number, user = 'u'): Stream {
   const length = Math.round((to - from) / step);
-  return { labels, entries: Array.from({ length }, (_, i) => [at(from + i * step), 'line', { user }] as const) };
+  return {
+    labels,
+    entries: Array.from(
+      { length },
+      (_, i) => [at(from + i * step), 'line', { user, level: levelAt(from + i * step) }] as const,
+    ),
+  };
 }
 
 const loud = { app: 'loud', pod: 'loud-1' };
-/** The two streams of `web` are interleaved. The second file repeats 25 lines of the first. */
+/** The two streams of `web` are interleaved. The second file repeats 25 lines of the first. The third is sorted by stream. */
 const files = [
   [
     stream(loud, 0, 360, 0.04),
@@ -28,6 +36,11 @@ const files = [
     stream({ app: 'cron', pod: 'cron', user: 'root' }, 100, 300, 100),
   ],
   [stream(loud, 359, 460, 1 / 25), stream({ app: 'web', pod: 'web' }, 356, 460, 4, 'other')],
+  [
+    stream({ app: 'big', pod: 'big' }, 0, 360, 0.04),
+    stream({ app: 'cron', pod: 'c' }, 7, 407, 10),
+    stream({ app: 'db', pod: 'web-3' }, 0, 400, 0.1),
+  ],
 ];
 const groups: LogGroup[] = [];
 
@@ -49,6 +62,7 @@ const selectors = [
 test.each(selectors)('%s', async (selector) => {
   const query = parseLogQuery(selector);
   const metric = parseQuery(`sum by (pod, zone) (count_over_time(${selector} [2m]))`) as MetricQuery;
+  const byLevel = parseQuery(`sum by (level) (count_over_time(${selector} | level!="warn" [7s]))`) as MetricQuery;
   for (const [from, to] of [
     [0, 480],
     [120, 180.001],
@@ -62,6 +76,7 @@ test.each(selectors)('%s', async (selector) => {
         countLogs(query, options),
         listStreams([query], options),
         listLabelValues(query, 'pod', options),
+        evaluateMetric(byLevel, { ...options, stepNs: 15_000_000_000n }),
         evaluateMetric(metric, { ...options, stepNs: 60_000_000_000n }),
       ]);
     expect(await ask(groups)).toEqual(await ask(groups.map((group) => ({ ...group, summary: undefined }))));
@@ -88,6 +103,21 @@ test.each([
   const options = { groups: both, startNs: at(0), endNs: at(480) };
   expect((await countLogs(parseLogQuery('{app="loud"}'), options)).entries).toBe(lines);
   expect(reads.some(({ mock }) => mock.calls.length > 0)).toBe(isRead);
+});
+
+test('steps within minutes read only the times of a sorted group', async () => {
+  const rows = groups[2]!.rows;
+  const reads = [jest.spyOn(rows, 'read'), jest.spyOn(rows, 'readRows')];
+  const query = parseQuery('sum by (pod, detected_level) (count_over_time({app!="cron", pod=~".+"} [1s]))');
+  const range = { startNs: at(62), endNs: at(62), stepNs: 0n };
+  const { series } = await evaluateMetric(query as MetricQuery, { groups: [groups[2]!], ...range });
+  expect(series.map(({ labels, values }) => `${labels[1]} ${labels[3]} ${values}`).sort()).toEqual([
+    'error big 1',
+    'error web-3 1',
+    'warn big 24',
+    'warn web-3 9',
+  ]);
+  expect(new Set(reads.flatMap(({ mock }) => mock.calls.flatMap(([paths]) => paths)))).toEqual(new Set(['time']));
 });
 
 test('finds the rows of streams, and the minutes of a loud one, without a column', async () => {

@@ -1,35 +1,24 @@
 // Takes lines and bytes from the summaries of row groups. A group is left to a scan if its summary lacks a label that the
-// query uses, if a step or an end of the range cuts one of its minutes, or if it has duplicates.
+// query uses, if it can't be divided among the query's buckets, or if it has duplicates.
 
 import { namesInFilter } from '@signaldb/logql';
 import type { BoundedRange } from '@signaldb/query-kit/time';
-import type { Numbers, Part } from '@signaldb/side-files/summary';
-import type { LabelSet } from '../labels/index.ts';
+import type { Segments } from '../metric/segments.ts';
 import type { Duplicates } from '../select/duplicates.ts';
 import type { LogGroup } from '../select/log-group.ts';
 import { type LogSummary, summarizedMetadata, type Unit, unitsNs } from '../select/log-summary.ts';
 import { openAhead } from '../select/open-ahead.ts';
-import type { Condition, Plan } from '../select/plan.ts';
+import type { Plan } from '../select/plan.ts';
+import { firstRows } from '../select/rows.ts';
 import type { Run } from '../select/run.ts';
-import { type Selection, selectStreams } from '../select/summarized-streams.ts';
-import { LabelNumbers } from './label-numbers.ts';
+import { partsIn } from '../select/select-rows.ts';
+import { rowsOfStreams, type Selection, selectStreams, streamsWithin } from '../select/summarized-streams.ts';
+import { addCells, addRows, addTotals, levelsOf, type SelectedGroup } from './add-lines.ts';
+import { type AdderOf, Adders, type LabelQuery } from './adders.ts';
 
-/** The labels of some lines, as far as the query reads them. `levels` has the structured metadata by which summaries group. */
-export interface SummarizedLabels {
-  readonly stream: LabelSet;
-  readonly levels: LabelSet;
-}
-
-/** Adds lines of a row group that are in one bucket. */
-export type AddLines = (bucket: number, lines: number, bytes: number, group: LogGroup) => void;
-
-export interface SummaryQuery {
+export interface SummaryQuery extends LabelQuery {
   /** It must have no stage that reads lines. */
   readonly plan: Plan;
-  /** The labels that it reads, besides those of the plan's conditions. */
-  readonly names: Iterable<string>;
-  /** The stream labels that it also reads. Structured metadata with such a name doesn't matter. */
-  readonly readsStreamLabel?: ((name: string) => boolean) | undefined;
   /** If false, the bytes of lines aren't decoded, and count as 0. */
   readonly needsBytes?: boolean;
   /** If set, the query only lists the labels that have lines in this range. Their lines may never be added. */
@@ -38,38 +27,50 @@ export interface SummaryQuery {
   readonly duplicates: Duplicates | undefined;
   /** The number of the step or segment that has all of a range, or -1 if none has any of it. Otherwise undefined. */
   bucketOf(range: BoundedRange): number | undefined;
-  /** Called for labels that meet the plan's conditions before their lines are added, and mostly once. */
-  open(labels: SummarizedLabels): AddLines;
+  /** The buckets of a metric query. */
+  readonly segments?: Pick<Segments, 'range' | 'forEachRun'>;
 }
 
 /** Summaries are fetched for this many row groups at a time. */
 const groupsAtOnce = 96;
+/** The sets of labels are forgotten beyond this number. */
+const setsMax = 200_000;
+/** A thread would fetch and decode the summaries again. Up to these limits, the time for them is no reason to move. */
+const [groupMs, undividedMsMax] = [4, 2000];
+
+/** Adds the lines of a group, and returns their number. */
+type Add = (adderOf: AdderOf) => number;
 
 interface Fetched {
   readonly selection: Selection;
-  /** Undefined if the query needs only the totals of streams, which are all in the first of the buckets. */
-  readonly cells: Part | undefined;
-  /** For each slot of time, its bucket or -1. */
-  readonly buckets: Int32Array;
+  /** Reads the columns that it needs, if any. */
+  open(): Add | Promise<Add>;
 }
 
 /** Adds what the summaries of some groups have. Returns the groups that have to be scanned. */
 export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery, run: Run): Promise<LogGroup[]> {
   if (query.plan.lineFilters.length > 0) return [...all];
   const names = new Set([...query.names, ...query.plan.conditions.flatMap(namesInFilter)]);
-  const adder = new CellAdder(query, run);
+  let adders = new Adders(query);
   const rest: LogGroup[] = [];
   for (let from = 0; from < all.length; from += groupsAtOnce) {
     const groups = all.slice(from, from + groupsAtOnce);
-    const cells = new Map(
-      await Promise.all(groups.map(async (own) => [own, await fetchCells(own, names, query)] as const)),
+    const fetched = new Map(
+      await Promise.all(groups.map(async (own) => [own, await fetchSummary(own, names, query, run)] as const)),
     );
-    const open = async (group: LogGroup) => cells.get(group) && query.duplicates?.of(group);
-    const selected = groups.filter((group) => cells.get(group) !== 'unselected');
-    for await (const [group, duplicates] of openAhead(selected, { open, costOf: (group) => group })) {
-      const fetched = cells.get(group) as Fetched | undefined;
-      if (!fetched || duplicates?.length) rest.push(group);
-      else adder.add(group, fetched);
+    const served = [...fetched.values()].filter(Boolean).length;
+    if (served > 0 && from * groupMs < undividedMsMax) run.announce(0, served * groupMs);
+    const open = async (group: LogGroup) => {
+      const own = fetched.get(group);
+      return own && !(await query.duplicates?.of(group))?.length ? own.open() : undefined;
+    };
+    const selected = groups.filter((group) => fetched.get(group)?.selection.streams.length !== 0);
+    for await (const [group, add] of openAhead(selected, { open, costOf: (group) => group })) {
+      if (adders.size > setsMax) adders = new Adders(query);
+      if (add) {
+        run.stats.groupsRead++;
+        run.stats.lines += add(adders.of(fetched.get(group)!.selection));
+      } else rest.push(group);
       await run.pause();
     }
   }
@@ -80,26 +81,59 @@ export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery
 const readsLevels = (names: ReadonlySet<string>): boolean =>
   [...names].some((name) => summarizedMetadata.some((own) => name.startsWith(own)));
 
-async function fetchCells(
+/** Chooses the cheapest way to add a group's lines. Undefined if the group has to be scanned. */
+async function fetchSummary(
   group: LogGroup,
   names: ReadonlySet<string>,
   query: SummaryQuery,
-): Promise<Fetched | 'unselected' | undefined> {
+  run: Run,
+): Promise<Fetched | undefined> {
+  const { listedTimes, needsBytes = true, segments } = query;
   const summary = await group.summary?.();
   if (!summary || summary.info.otherNames.some((name) => names.has(name))) return undefined;
+  const needsLevels = readsLevels(names);
   const whole = query.bucketOf(group.times);
   const byUnit = coarsestUnit(group.times, summary, query);
-  const mayUseTotals = !readsLevels(names) && (whole !== undefined || query.listedTimes !== undefined);
-  const selection = (byUnit || mayUseTotals) && (await selectStreams(summary, query.plan.conditions));
+  const mayUseTotals = !needsLevels && (whole !== undefined || listedTimes !== undefined);
+  const mayUseRows = segments !== undefined && !needsBytes && group.isByStream && summary.has('rows');
+  const selection = (byUnit || mayUseTotals || mayUseRows) && (await selectStreams(summary, query.plan.conditions));
   if (!selection) return undefined;
-  if (selection.streams.length === 0 || whole === -1) return 'unselected';
-  if (mayUseTotals) {
-    const streams = whole === undefined ? streamsWithLines(selection, query.listedTimes!) : selection.streams;
-    if (streams && (query.listedTimes || selection.table.part.has('lines')))
-      return { selection: { ...selection, streams }, cells: undefined, buckets: Int32Array.of(whole ?? 0) };
+  if (selection.streams.length === 0 || whole === -1) return listOf(selection, firstRows(0));
+  const selected = { ...selection, group, needsBytes, needsLevels };
+  if (mayUseTotals && listedTimes) {
+    const streams = whole === undefined ? streamsWithLines(selection, listedTimes) : selection.streams;
+    if (streams) return listOf(selection, streams);
+  } else if (mayUseTotals && selection.table.part.has('lines'))
+    return { selection, open: () => (adderOf) => addTotals(selected, whole!, adderOf) };
+  if (!byUnit) return mayUseRows ? fetchRows(selected, segments, run) : undefined;
+  const cells = await summary.read(byUnit.unit);
+  const buckets = Int32Array.from(byUnit.buckets);
+  return cells && { selection, open: () => (adderOf) => addCells(selected, cells, buckets, adderOf) };
+}
+
+/** Shows the labels of some streams to the query, and adds no lines. */
+function listOf(selection: Selection, streams: Uint32Array): Fetched {
+  const add: Add = (adderOf) => {
+    for (let i = 0; i < streams.length; i++) adderOf(streams[i]!);
+    return 0;
+  };
+  return { selection: { ...selection, streams }, open: () => add };
+}
+
+/** The summary has the stream and the levels of each row, so only the column `time` is read. */
+async function fetchRows(selected: SelectedGroup, segments: NonNullable<SummaryQuery['segments']>, run: Run) {
+  const { group, summary, needsLevels } = selected;
+  const part = needsLevels ? await summary.read('rows') : undefined;
+  if (needsLevels && !part) return undefined;
+  async function open(): Promise<Add> {
+    const { ranges } = (await rowsOfStreams(selected, streamsWithin(selected, segments.range)))!;
+    const parts = partsIn({ slice: group.rows, first: 0, rows: firstRows(group.rows.rows) }, ranges);
+    const slices = await Promise.all(
+      parts.map(async ({ slice, first }) => ({ first, rows: slice.rows, times: await run.timesOf(slice) })),
+    );
+    return (adderOf) => addRows(selected, { slices, segments, levels: part && levelsOf(part) }, adderOf);
   }
-  const cells = byUnit && (await summary.read(byUnit.unit));
-  return cells && { selection, cells, buckets: Int32Array.from(byUnit.buckets) };
+  return { selection: selected, open };
 }
 
 /** The selected streams that have lines in a range. Undefined if their first and last times leave that open. */
@@ -138,155 +172,4 @@ function bucketsOf(
   for (let start = BigInt(info.baseNs); start <= times.max; start += unitNs)
     if (!add(start, start) || !add(start + 1n, start + unitNs - 1n)) return undefined;
   return buckets;
-}
-
-function meets(labels: SummarizedLabels, condition: Condition): boolean {
-  if (condition.type === 'matcher') return condition.matcher.matches(labelOf(labels, condition.matcher.name));
-  return [condition.left, condition.right][condition.type === 'and' ? 'every' : 'some']((part) => meets(labels, part));
-}
-
-/** The value of a label, or the empty string. */
-export const labelOf = ({ stream, levels }: SummarizedLabels, name: string): string =>
-  stream.get(name) ?? levels.get(name) ?? '';
-
-/** The sets of labels are forgotten beyond this number. */
-const numbersMax = 200_000;
-
-/** The cells of a row group. The slot of a cell is the sum of its distance and those before it in its stream and level. */
-interface Cells {
-  readonly group: LogGroup;
-  readonly buckets: Int32Array;
-  readonly distances: Numbers;
-  readonly counts: Numbers;
-  readonly sizes: Numbers | undefined;
-}
-
-function hasBucket(buckets: Int32Array, distances: Numbers, from: number, to: number): boolean {
-  for (let cell = from, slot = 0; cell < to; cell++) {
-    slot += distances[cell]!;
-    if (buckets[slot]! >= 0) return true;
-  }
-  return false;
-}
-
-/** Adds the cells of one stream and level, with one call for consecutive cells of a bucket. Returns their lines. */
-function addCells(
-  { group, buckets, distances, counts, sizes }: Cells,
-  from: number,
-  to: number,
-  add: AddLines,
-): number {
-  let total = 0;
-  for (let cell = from, slot = distances[from]!; cell < to; ) {
-    const bucket = buckets[slot]!;
-    let lines = 0;
-    let bytes = 0;
-    do {
-      lines += counts[cell]!;
-      if (sizes) bytes += sizes[cell]!;
-      if (++cell < to) slot += distances[cell]!;
-    } while (cell < to && buckets[slot] === bucket);
-    if (bucket < 0) continue;
-    add(bucket, lines, bytes, group);
-    total += lines;
-  }
-  return total;
-}
-
-class CellAdder {
-  readonly #query: SummaryQuery;
-  readonly #run: Run;
-  #numbers = new LabelNumbers();
-  /** By the number of some labels, how their lines are added. False if they aren't selected. */
-  #adders = new Map<number, AddLines | false>();
-
-  constructor(query: SummaryQuery, run: Run) {
-    this.#query = query;
-    this.#run = run;
-  }
-
-  add(group: LogGroup, { selection, cells, buckets }: Fetched): void {
-    if (this.#numbers.size > numbersMax) {
-      this.#numbers = new LabelNumbers();
-      this.#adders = new Map();
-    }
-    const { table, streams, rest } = selection;
-    const wanted = new Set([...this.#query.names, ...rest.flatMap(namesInFilter)]);
-    const names = table.names.filter((name) => this.#query.readsStreamLabel?.(name) || wanted.has(name));
-    const numbers = this.#numbers.ofStreams(table, streams, names);
-    const open = (number: number, stream: number, levels: string) => {
-      const add = this.#open(selection, names, stream, levels);
-      this.#adders.set(number, add);
-      return add;
-    };
-    const numbered = { group, selection, buckets, numbers, open };
-    this.#run.stats.groupsRead++;
-    this.#run.stats.lines += cells ? this.#addCells(numbered, cells, readsLevels(wanted)) : this.#addTotals(numbered);
-  }
-
-  #open({ table, rest }: Selection, names: readonly string[], number: number, levels: string): AddLines | false {
-    const stream = new Map<string, string>();
-    for (const name of names) {
-      const { codes, texts } = table.label(name)!;
-      if (codes[number] !== 0) stream.set(name, texts[codes[number]!]!);
-    }
-    const labels: SummarizedLabels = { stream, levels: levels ? new Map(JSON.parse(levels)) : noLabels };
-    return rest.every((condition) => meets(labels, condition)) && this.#query.open(labels);
-  }
-
-  #addTotals({ group, selection: { table, streams }, buckets, numbers, open }: Numbered): number {
-    const lines = this.#query.listedTimes ? undefined : table.part.numbers('lines');
-    const sizes = lines && this.#query.needsBytes !== false ? table.part.numbers('bytes') : undefined;
-    let total = 0;
-    for (let i = 0; i < streams.length; i++) {
-      const stream = streams[i]!;
-      const add = this.#adders.get(numbers[stream]!) ?? open(numbers[stream]!, stream, '');
-      if (!add || !lines) continue;
-      add(buckets[0]!, lines[stream]!, sizes ? sizes[stream]! : 0, group);
-      total += lines[stream]!;
-    }
-    return total;
-  }
-
-  #addCells({ group, selection: { table, streams }, buckets, ...numbered }: Numbered, cells: Part, byLevel: boolean) {
-    const [streamNumbers, lengths] = [table.part.numbers('streamNumbers'), cells.numbers('lengths')];
-    const isSelected = new Uint8Array(table.count);
-    for (let i = 0; i < streams.length; i++) isSelected[streams[i]!] = 1;
-    const chosen = new Uint32Array(lengths.length);
-    const numbers = new Uint32Array(lengths.length);
-    const starts = new Uint32Array(lengths.length);
-    let count = 0;
-    for (let i = 0, from = 0; i < lengths.length; from += lengths[i++]!) {
-      if (isSelected[streamNumbers[i]!] === 0) continue;
-      chosen[count++] = i;
-      numbers[i] = numbered.numbers[streamNumbers[i]!]!;
-      starts[i] = from;
-    }
-    const levels = byLevel ? { codes: table.part.numbers('levels'), texts: table.part.strings('levels') } : undefined;
-    if (levels) this.#numbers.addLabel(numbers, chosen.subarray(0, count), '', levels);
-    const distances = cells.numbers('distances');
-    const sizes = this.#query.needsBytes === false ? undefined : cells.numbers('bytes');
-    const all = { group, buckets, distances, counts: cells.numbers('counts'), sizes };
-    let total = 0;
-    for (let at = 0; at < count; at++) {
-      const i = chosen[at]!;
-      const from = starts[i]!;
-      const to = from + lengths[i]!;
-      let add = this.#adders.get(numbers[i]!);
-      if (add === undefined && hasBucket(buckets, distances, from, to))
-        add = numbered.open(numbers[i]!, streamNumbers[i]!, levels ? levels.texts[levels.codes[i]!]! : '');
-      if (add) total += addCells(all, from, to, add);
-    }
-    return total;
-  }
-}
-
-const noLabels: LabelSet = new Map();
-
-/** The selected streams of a row group, with the numbers of their labels. */
-interface Numbered extends Omit<Fetched, 'cells'> {
-  readonly group: LogGroup;
-  readonly numbers: Uint32Array;
-  /** Call it for a number that has no adder yet. `levels` is JSON, or empty if the query doesn't read them. */
-  open(number: number, stream: number, levels: string): AddLines | false;
 }

@@ -78,9 +78,10 @@ async function summarize(rows: RowGroup): Promise<Pick<BlockInput<SummaryInfo>, 
   const baseNs = min - (min % unitsNs.hours);
   const offsets = offsetsOf(await run.timesOf(rows), rows.rows, baseNs);
   const lengths = await readLengths(rows, run);
-  const parts: Record<string, Uint8Array> = {
-    groups: encodePart({ ...groups.part, ...measuresOf(groups.streams, offsets, lengths) }),
-  };
+  const measures = measuresOf(groups.streams, offsets, lengths);
+  const parts: Record<string, Uint8Array> = { groups: encodePart({ ...groups.part, ...measures }) };
+  if (measures.otherRows.every((count) => count === 0))
+    parts.rows = encodePart({ levels: Array.from(groups.ofRows, (number) => groups.part.levels[number]) });
   for (const unit of ['hours', 'minutes'] satisfies Unit[]) {
     if ((2n * (max - baseNs)) / unitsNs[unit] >= slotsMax) continue;
     const found = numberCells(groups.ofRows, groups.part.levels.length, slotsOf(offsets, Number(unitsNs[unit])));
