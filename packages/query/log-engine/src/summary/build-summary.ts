@@ -31,7 +31,6 @@ import { codesMax, labelPrefix } from '../select/stream-table.ts';
 import { highOf, lowOf, type Times } from '../select/times.ts';
 
 /** With fewer rows for each group or cell, reading the summary would save little. */
-const rowsPerGroupMin = 8;
 const rowsPerCellMin = 3;
 /** Times within a row group are exact as numbers up to about 100 days. */
 const spanNsMax = 32n * 24n * unitsNs.hours;
@@ -114,8 +113,7 @@ async function groupsOf(rows: RowGroup) {
     ofRows[row] = groupOf[numbers[row]!]!;
   }
   const names = [...new Set(streams.labels.flatMap((stream) => [...stream.keys()]))].sort();
-  if (examples.length * rowsPerGroupMin > rows.rows || names.length * streams.labels.length > codesMax)
-    return undefined;
+  if (examples.length * rowsPerCellMin > rows.rows || names.length * streams.labels.length > codesMax) return undefined;
   const levelsOf = (row: number) =>
     levels.flatMap(({ name, codes, text }) => (codes[row] ? [[name, text(codes[row])]] : []));
   const part = {
