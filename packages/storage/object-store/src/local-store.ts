@@ -3,6 +3,7 @@ import { constants } from 'node:fs';
 import { access, copyFile, link, mkdir, open, readdir, rename, rm, rmdir, stat, unlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { syncPath } from '@signaldb/runtime';
+import { isMainThread } from 'node:worker_threads';
 import { retry, succeeds } from '@signaldb/runtime/async';
 import { BlockingReads } from './blocking-reads.ts';
 import { checkKey, checkPrefix } from './keys.ts';
@@ -49,7 +50,8 @@ export function createLocalStore(options: LocalStoreOptions): ObjectStore {
    */
   let isOpen = false;
   const sharedFiles = new SharedFiles({ idleMs: openMsMax });
-  const blockingReads = new BlockingReads();
+  // A volume that hangs must not stop the main thread, which acknowledges writes and answers probes.
+  const blockingReads = isMainThread ? undefined : new BlockingReads();
 
   /** Creates the store's folder on first use. @throws ObjectStoreError UNAVAILABLE if it has disappeared since */
   async function openFolder(): Promise<void> {
@@ -161,7 +163,7 @@ export function createLocalStore(options: LocalStoreOptions): ObjectStore {
     get: (key, o?: GetOptions) => {
       const path = pathOf(key);
       return guarded('get', key, o, async () => {
-        const part = o?.range && blockingReads.read(path, o.range.offset, o.range.length);
+        const part = o?.range && blockingReads?.read(path, o.range.offset, o.range.length);
         if (part) return part;
         // Only objects that never change are read in parts. A whole object may just have been replaced.
         const files = o?.range ? sharedFiles : new SharedFiles();

@@ -14,6 +14,7 @@ test.each([
   ['logfmt | drop b | a="one" and n > 5', ['one or \\u']],
   ['logfmt | a="one" or n > 5', []],
   ['json | a=~"one|"', []],
+  [`json | ${Array.from({ length: 17 }, (_, i) => `a${i}="one"`).join(' or ')}`, []],
   ['json | a!="one" | a=~"one.*" | a="é"', []],
   ['json | __error__="JSONParserErr" | a_extracted="one"', []],
   ['json | label_format a="one" | a="one"', []],

@@ -36,17 +36,23 @@ function needsOfMatcher({ name, values }: Matcher, before: readonly Stage[]): Ne
   return joinNeeds('or', [...values].map(needsOfValue));
 }
 
+/** Searching for more strings takes longer than parsing the lines. */
+const textsMax = 16;
+const textsOf = (needs: Needs): number => ('of' in needs ? needs.of.reduce((sum, one) => sum + textsOf(one), 0) : 1);
+const withFewTexts = (names: readonly string[], needs: Needs): ImpliedFilter[] =>
+  textsOf(needs) > textsMax ? [] : [{ names, needs }];
+
 /** Each of the filters has to pass. */
 function impliedBy(filter: LabelFilter, before: readonly Stage[]): ImpliedFilter[] {
   if (filter.type === 'matcher') {
     const needs = needsOfMatcher(filter.matcher, before);
-    return needs ? [{ names: [filter.matcher.name], needs }] : [];
+    return needs ? withFewTexts([filter.matcher.name], needs) : [];
   }
   if (filter.type !== 'and' && filter.type !== 'or') return [];
   const [left, right] = [impliedBy(filter.left, before), impliedBy(filter.right, before)];
   if (filter.type === 'and') return [...left, ...right];
   const [a, b] = [left[0], right[0]];
-  return a && b ? [{ names: [...a.names, ...b.names], needs: { type: 'or', of: [a.needs, b.needs] } }] : [];
+  return a && b ? withFewTexts([...new Set([...a.names, ...b.names])], { type: 'or', of: [a.needs, b.needs] }) : [];
 }
 
 /** Each filter takes a search through the lines. */

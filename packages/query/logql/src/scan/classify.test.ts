@@ -95,3 +95,12 @@ test.each(['logfmt', 'regexp `a=(?P<a>\\d+) n=(?P<n>1)`'])('a class keeps its id
   expect(found.slice(3000)).toEqual(found.slice(0, 3000));
   expect(new Map(found).size).toBe(3000);
 });
+
+test.each([
+  [3, true],
+  [4, false],
+])('a pipeline with %i parsers is classified: %s', (parsers, isClassified) => {
+  const sampling = samplingOf(parseQuery(`rate({a="b"}${' | json'.repeat(parsers)} | c="d" [1m])`) as RangeAggregation);
+  const usage = { ...sampling, wanted: new Set(['c']), labels: [], unwrap: undefined };
+  expect(compileClassifier(usage) !== undefined).toBe(isClassified);
+});

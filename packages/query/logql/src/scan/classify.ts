@@ -32,11 +32,14 @@ export type Classify = (lines: StoredLines, rows: Uint32Array) => LineClasses | 
 const judgedLinesMin = 512;
 const skippedCalls = 15;
 
+/** Each parser has its own tables of ids. */
+const parsersMax = 3;
+
 /** Undefined if the pipeline has to run on each line. */
 export function compileClassifier(usage: Usage): Classify | undefined {
   const { stages, wanted, unwrap } = usage;
   const parsers = knownParsers(stages);
-  if (!wanted || parsers.length === 0) return undefined;
+  if (!wanted || parsers.length === 0 || parsers.length > parsersMax) return undefined;
   // Of several parsers, any may give a number, so it is part of their signatures.
   const wished = parsers.length === 1 ? measuresOf(usage) : [];
   const signers = parsers.map((parser) =>

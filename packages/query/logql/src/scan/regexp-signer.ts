@@ -1,7 +1,7 @@
 // The signature of a line for `regexp` is the text of the groups that a query uses. The bytes of many lines are decoded at
 // once, because a substring takes a fraction of the time of decoding a line.
 import { detached } from '@signaldb/query-kit';
-import type { NativePattern, Regexp } from '@signaldb/query-kit/patterns';
+import { boundedMatches, type NativePattern, type Regexp } from '@signaldb/query-kit/patterns';
 import { nameOf } from '../pipeline/line.ts';
 import { idsMax, noId, signatureBytesMax } from './signature-table.ts';
 import type { Signed, Signer, StoredLines } from './signer.ts';
@@ -23,12 +23,14 @@ function isAscii(view: DataView, start: number, end: number): boolean {
 export class RegexpSigner implements Signer {
   readonly measures = [];
   readonly #native: NativePattern;
+  readonly #match: (text: string) => RegExpExecArray | null;
   readonly #groups: readonly number[];
   readonly #ids = new Map<string, number>();
   #signatureBytes = 0;
 
   private constructor(native: NativePattern, groups: readonly number[]) {
     this.#native = native;
+    this.#match = boundedMatches((text) => native.regexp.exec(text));
     this.#groups = groups;
   }
 
@@ -69,7 +71,7 @@ export class RegexpSigner implements Signer {
   }
 
   #idOf(text: string): number {
-    const found = this.#native.regexp.exec(text);
+    const found = this.#match(text);
     const groups = this.#groups;
     let signature = found ? (found[groups[0] ?? -1] ?? '') : noMatch;
     for (let i = 1; found && i < groups.length; i++) signature += separator + (found[groups[i]!] ?? '');

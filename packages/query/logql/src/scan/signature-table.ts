@@ -1,6 +1,6 @@
 /** In place of the id of a signature or class that holds for one line only, or for which a table has no room. */
 export const noId = -1;
-/** The entries of a table of ids. With this many, a query's tables take up to about 30 MB. */
+/** The entries of a table of ids. With this many, a parser's tables take up to about 30 MB. */
 export const idsMax = 1 << 18;
 /** The size of the signatures in a table. */
 export const signatureBytesMax = 8 << 20;
