@@ -12,6 +12,7 @@ import { countLogs, listStreams, measureVolume } from '../explore/index.ts';
 import { withTenantLabel } from '../labels/index.ts';
 import { evaluateMetric } from '../metric/evaluate-metric.ts';
 import { searchLogs } from '../search/search-logs.ts';
+import { buildLogSummary } from '../summary/build-summary.ts';
 import { storeRequests } from '../testing/store-lines.ts';
 import { type LogGroup, logGroup } from './log-group.ts';
 import { logSummaries } from './log-summary.ts';
@@ -105,6 +106,33 @@ test('a line counts once although version 0.3 has marked its file and its summar
   expect((await summaryOf(0))!.info.isDistinct).toBe(true);
   const group = logGroup('old', rows!, { summary: () => summaryOf(0) });
   expect(await metric([group], 'sum(count_over_time({app="shop"} [2m]))')).toEqual(['20']);
+});
+
+test('a line counts once if its files have summaries of different versions', async () => {
+  const stored = (suffix: string) => readFileSync(new URL(`../testing/resent-0.3.${suffix}`, import.meta.url));
+  const summaries = [stored('summaries'), await buildLogSummary(bytesReader(stored('parquet')))];
+  const groups = summaries.map(async (bytes, i) => {
+    const place = { cache: new Cache({ bytesMax: 1 << 20 }), key: `file ${i}` };
+    const [rows] = await openRowGroups(bytesReader(stored('parquet')), place);
+    const summaryOf = logSummaries(() => openSummary(async (from, to) => bytes.subarray(from, to), place));
+    return logGroup(place.key, rows!, { summary: () => summaryOf(0) });
+  });
+  expect(await metric(await Promise.all(groups), 'sum(count_over_time({app="shop"} [2m]))')).toEqual(['20']);
+});
+
+test('a filter for the time of observation finds a resent line with and without summaries', async () => {
+  const streamOf = (pod: string, observed: string): Stream => ({
+    labels: { app: 'shop', pod },
+    entries: [[epochNs + second, 'a', { observed_timestamp: observed }]],
+  });
+  for (const form of ['file', 'summarized'] as const) {
+    const groups = [
+      ...(await storeRequests([[...'pqrs'].map((pod) => streamOf(pod, pod === 's' ? '2' : '1'))], form, [0])),
+      ...(await storeRequests([[streamOf('p', '2')]], form, [1])),
+    ];
+    const counts = await metric(groups, 'sum(count_over_time({app="shop"} | observed_timestamp="2" [2m]))');
+    expect([form, counts]).toEqual([form, ['2']]);
+  }
 });
 
 test('a line counts again when the group with its original is gone', async () => {
