@@ -28,6 +28,7 @@ import { planOf } from '../select/plan.ts';
 import { RowPipeline } from '../select/row-pipeline.ts';
 import type { Rows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
+import { outside, Segments, WindowCursor } from '../select/segments.ts';
 import { needsLines, type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
 import { addSummaries } from '../summary/add-summaries.ts';
 import type { AddLines, SummarizedLabels } from '../summary/adders.ts';
@@ -38,7 +39,6 @@ import { LineSampler, noSeries } from './line-sampler.ts';
 import { PartialAggregates } from './partial-aggregates.ts';
 import { collectorOf } from './range-functions.ts';
 import { scanEstimator } from './scan-estimate.ts';
-import { outside, Segments, WindowCursor } from './segments.ts';
 
 export interface MetricOptions extends RunOptions, Omit<EvaluateOptions, 'samplesMax' | 'pause'> {
   /** Keeps the results of row groups for later queries. */

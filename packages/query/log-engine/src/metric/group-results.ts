@@ -5,10 +5,10 @@ import type { Labels } from '@signaldb/promql/vector';
 import type { PartialResults } from '@signaldb/query-kit/partial-results';
 import type { LogGroup } from '../select/log-group.ts';
 import type { Run } from '../select/run.ts';
+import type { Segments } from '../select/segments.ts';
 import type { LineSampler } from './line-sampler.ts';
 import { noSeries } from './line-sampler.ts';
 import type { PartialAggregates } from './partial-aggregates.ts';
-import type { Segments } from './segments.ts';
 
 /** The result of one series in one group. */
 interface Kept {

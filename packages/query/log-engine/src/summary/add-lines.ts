@@ -1,9 +1,9 @@
 // The three ways to add the lines of a summarized row group: by the totals of its streams, by its cells, and by the times
 // of its rows. Each returns the number of lines that it has added.
 import type { Numbers, Part } from '@signaldb/side-files/summary';
-import type { Segments } from '../metric/segments.ts';
 import type { LogGroup } from '../select/log-group.ts';
 import { firstRows } from '../select/rows.ts';
+import type { Segments } from '../select/segments.ts';
 import type { Selection } from '../select/summarized-streams.ts';
 import type { Times } from '../select/times.ts';
 import type { AdderOf } from './adders.ts';

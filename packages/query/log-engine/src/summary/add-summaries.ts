@@ -3,7 +3,6 @@
 
 import { namesInFilter } from '@signaldb/logql';
 import type { BoundedRange } from '@signaldb/query-kit/time';
-import type { Segments } from '../metric/segments.ts';
 import type { Duplicates } from '../select/duplicates.ts';
 import type { LogGroup } from '../select/log-group.ts';
 import { type LogSummary, summarizedMetadata, type Unit, unitsNs } from '../select/log-summary.ts';
@@ -11,6 +10,7 @@ import { openAhead } from '../select/open-ahead.ts';
 import type { Plan } from '../select/plan.ts';
 import { firstRows } from '../select/rows.ts';
 import type { Run } from '../select/run.ts';
+import type { Segments } from '../select/segments.ts';
 import { partsIn } from '../select/select-rows.ts';
 import { rowsOfStreams, type Selection, selectStreams, streamsWithin } from '../select/summarized-streams.ts';
 import { addCells, addRows, addTotals, levelsOf, type SelectedGroup } from './add-lines.ts';

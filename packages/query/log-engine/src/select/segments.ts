@@ -2,8 +2,8 @@
 // added once, to its segment, and each window is a run of segments.
 import type { RangeAggregation } from '@signaldb/logql';
 import { type BoundedRange, earliest, latest } from '@signaldb/query-kit/time';
-import type { Rows } from '../select/rows.ts';
-import { highOf, lowOf, type Times } from '../select/times.ts';
+import type { Rows } from './rows.ts';
+import { highOf, lowOf, type Times } from './times.ts';
 
 /** The segments from `from` up to, but not including, `to`. */
 export interface Window {
