@@ -1,11 +1,11 @@
-// The cases in which Prometheus 3.14 contradicts itself, so that its answer is no reference. Each has a proof: two queries
+// The cases in which Prometheus 3.16 contradicts itself, so that its answer is no reference. Each has a proof: two queries
 // that mean the same, and get different answers from Prometheus. A proof fails when Prometheus has fixed its fault.
-import { ok, strictEqual } from 'node:assert/strict';
+import { deepStrictEqual, strictEqual } from 'node:assert/strict';
 import type { SentHistogram, SentSeries } from '@signaldb/otlp-rows/testing/remote-write';
 import { type Expression, parseQuery } from '@signaldb/promql';
 import type { ApiAnswer, PrometheusClient } from '../../system/prometheus-client.ts';
 import { differenceOf } from './compare-answers.ts';
-import { floats, histograms } from './random-queries.ts';
+import { histograms } from './random-queries.ts';
 import { askQuery, type QueryTimes } from './results.ts';
 
 /** A query with two different answers. */
@@ -76,30 +76,11 @@ const faults: readonly Fault[] = [
     ],
   },
   {
-    // The subquery is wrapped in a `StepInvariantExpr`, which the call doesn't recognize as a range.
-    name: 'predict_linear of a subquery with @',
-    isMet: ({ node }) => isCall(node, 'predict_linear') && node.args[0]!.kind === 'subquery' && hasAt(node.args[0]!),
-    proofs: [[`predict_linear(seconds[2m:15s] ${at(0)}, 60)`, 'predict_linear(seconds[2m:15s], 60)']],
-  },
-  {
     // `rangeEvalTimestampFunctionOverVectorSelector` drops the offset, so the lookback begins at the wrong time.
     name: 'timestamp of a selector with @ and offset',
     isMet: ({ node, inner: [first] }) =>
       isCall(node, 'timestamp') && first!.node.kind === 'selector' && hasAt(first!.node) && !!first!.node.offsetMs,
     proofs: [[`timestamp(seconds ${at(400)} offset 4m)`, `timestamp(seconds ${at(160)})`]],
-  },
-  {
-    // `mergeSeriesWithSameLabelset` compares floats only with floats, and returns a series with two samples at one time.
-    name: 'a float and a histogram that get the same labels',
-    isMet: (part, { ours }) =>
-      (part.node.kind === 'negation' || isCall(part.node, 'label_replace', 'label_join')) &&
-      /same labelset/.test(ours.error ?? '') &&
-      selects(part, floats) &&
-      selects(part, histograms),
-    proofs: [
-      ['-{__name__=~"seconds|steady"}', '{__name__=~"seconds|steady"} * -1'],
-      ['label_replace({__name__=~"seconds|steady"}, "__name__", "", "", "")', '{__name__=~"seconds|steady"} * 1'],
-    ],
   },
   {
     // A chunk gives its histograms the buckets of later ones, and `FloatHistogram.Equals` compares these empty buckets too.
@@ -114,15 +95,6 @@ const faults: readonly Fault[] = [
     isMet: ({ node }) => isCall(node, 'histogram_quantile', 'histogram_fraction'),
     avoided: (query) => query.replace(/\)$/, ' * 1)'),
     proofs: [['histogram_fraction(0, 1, widening)', 'histogram_fraction(0, 1, widening * 1)']],
-  },
-  {
-    // `detectReset` looks only at the first of the buckets that have disappeared. A counter's total would fall too.
-    name: 'a reset of a gauge histogram behind an empty bucket',
-    isMet: (part, { ours, theirs }) =>
-      isCall(part.node, 'rate', 'increase', 'irate', 'resets') &&
-      selects(part, ['waiting']) &&
-      ours.code === theirs.code,
-    proofs: [['resets(moving[30s])', 'resets((moving * 1)[30s:15s])']],
   },
   {
     // `PostingsForMatchers` sorts the matchers in place, but only if the storage has samples of that time.
@@ -217,10 +189,6 @@ function proofSeries(): SentSeries[] {
       ...{ count: seconds <= 0 ? 2 : 3, zeroThreshold: 0.25, zeroCount: 1 },
       ...(seconds > 0 && { negative: { indexes: [0], counts: [1] } }),
     })),
-    series('moving', (seconds) => ({
-      ...(seconds < 0 ? histogram(0, 1) : { schema: -1, count: 1, sum: 1, negative: { indexes: [0], counts: [1] } }),
-      hint: 'gauge',
-    })),
     // It is reset 15 seconds after each full minute.
     series('falling', (seconds) => histogram(1 + ((seconds + 165) % 60))),
   ];
@@ -229,14 +197,13 @@ function proofSeries(): SentSeries[] {
 /** Checks that Prometheus has each fault, and that SignalDB gives both queries of a proof the same, right answer. */
 export async function proveFaults(ours: PrometheusClient, theirs: PrometheusClient): Promise<void> {
   await Promise.all([ours.write(proofSeries()), theirs.write(proofSeries())]);
+  const fixed: string[] = [];
   for (const { name, proofs } of faults)
     for (const [wrong, right] of proofs) {
       const expected = await askQuery(theirs, right, proofMs);
-      ok(
-        differenceOf(await askQuery(theirs, wrong, proofMs), expected),
-        `Prometheus no longer has the fault "${name}"`,
-      );
+      if (!differenceOf(await askQuery(theirs, wrong, proofMs), expected)) fixed.push(`${name}: ${wrong}`);
       for (const query of [wrong, right])
         strictEqual(differenceOf(await askQuery(ours, query, proofMs), expected), undefined, `${name}: ${query}`);
     }
+  deepStrictEqual(fixed, [], `Prometheus doesn't have these faults; remove them:\n${fixed.join('\n')}`);
 }

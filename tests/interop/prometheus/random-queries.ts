@@ -2,7 +2,7 @@
 // a last digit into another answer, such as `==`, `floor` or `resets`, only gets operands that both compute exactly.
 import type { Random } from './random-series.ts';
 
-export const floats = ['requests_total', 'errors_total', 'temperature', 'queue.length', 'special', 'mixed'];
+const floats = ['requests_total', 'errors_total', 'temperature', 'queue.length', 'special', 'mixed'];
 export const histograms = ['latency', 'sizes', 'waiting', 'mixed'];
 const matchers = [
   'job="api"',
