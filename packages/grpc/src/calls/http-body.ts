@@ -70,6 +70,8 @@ function receive(request: IncomingMessage, held: Held, limit: BodyLimit, ended: 
     const gone = (cause?: unknown) =>
       stop(new GrpcError(Status.CANCELLED, 'The client closed the connection', undefined, { cause }));
     ended.catch(stop);
+    // Its events are over.
+    if (request.destroyed || request.aborted || request.readableEnded) return gone();
     request.on('data', take);
     const closed = () => gone();
     request.once('end', () => {
