@@ -146,10 +146,10 @@ function encodeRequest(lines: readonly Line[]): Uint8Array {
 }
 
 /** The ExportLogsServiceRequests of all nodes for the lines of one second. */
-export function* requestsOf(lines: readonly Line[]): Generator<Uint8Array> {
-  for (const ofNode of Map.groupBy(lines, ({ container }) => container.node).values()) {
+export function* requestsOf(lines: readonly Line[]): Generator<{ node: string; body: Uint8Array }> {
+  for (const [node, ofNode] of Map.groupBy(lines, ({ container }) => container.node)) {
     const byFile = [...Map.groupBy(ofNode, ({ container }) => container).values()].flat();
     for (let from = 0; from < byFile.length; from += linesPerRequest)
-      yield encodeRequest(byFile.slice(from, from + linesPerRequest));
+      yield { node, body: encodeRequest(byFile.slice(from, from + linesPerRequest)) };
   }
 }

@@ -22,11 +22,11 @@ async function deliver(url: string, body: Buffer, agent: Agent): Promise<void> {
   }
 }
 
-function* scheduled(seconds: Iterable<Line[]>): Generator<{ body: Uint8Array; dueMs: number }> {
+function* scheduled(seconds: Iterable<Line[]>): Generator<{ node: string; body: Uint8Array; dueMs: number }> {
   for (const lines of seconds) {
-    const bodies = [...requestsOf(lines)];
+    const requests = [...requestsOf(lines)];
     const endMs = Number(lines.at(-1)!.timeNs / 1_000_000n);
-    yield* bodies.map((body, i) => ({ body, dueMs: endMs + (1000 * i) / bodies.length }));
+    yield* requests.map((one, i) => ({ ...one, dueMs: endMs + (1000 * i) / requests.length }));
   }
 }
 
@@ -35,17 +35,22 @@ function* scheduled(seconds: Iterable<Line[]>): Generator<{ body: Uint8Array; du
  * @param isRealTime whether the requests of a second are spread over the next one. Otherwise none waits
  */
 export async function sendLines(urls: readonly string[], seconds: Iterable<Line[]>, isRealTime: boolean) {
-  const agent = new Agent({ keepAlive: true });
+  // Each node's Collector has its own connections.
+  const agents = new Map<string, Agent>();
   const queue = scheduled(seconds);
   let requests = 0;
   const sendEach = async () => {
-    for (const { body, dueMs } of queue) {
+    for (const { node, body, dueMs } of queue) {
+      const agent = agents.get(node) ?? new Agent({ keepAlive: true });
+      agents.set(node, agent);
       const bytes = gzipSync(body, { level: 1 });
       if (isRealTime) await pause(Math.max(0, dueMs - Date.now()));
       await Promise.all(urls.map((url) => deliver(url, bytes, agent)));
       requests++;
     }
   };
-  await Promise.all(Array.from({ length: requestsAtOnce }, sendEach)).finally(() => agent.destroy());
+  await Promise.all(Array.from({ length: requestsAtOnce }, sendEach)).finally(() => {
+    for (const agent of agents.values()) agent.destroy();
+  });
   return requests;
 }

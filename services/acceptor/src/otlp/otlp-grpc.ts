@@ -5,6 +5,7 @@ import { signalNames, signals } from '@signaldb/tables';
 import type { Intake } from '../intake.ts';
 import { Refusal, type RefusalReason, toGrpcError } from '../refusal.ts';
 import { senderTenant } from '../tenant.ts';
+import { Bursts } from './bursts.ts';
 
 export interface OtlpGrpcOptions {
   readonly intake: Intake;
@@ -22,6 +23,7 @@ export function addOtlpServices(
   { intake, access, retryAfterMs, onRefused }: OtlpGrpcOptions,
 ): void {
   const tenants = new WeakMap<ServerCall, string>();
+  const bursts = new Bursts();
   const refused = (error: unknown) => {
     if (error instanceof Refusal) onRefused(error.reason);
     return toGrpcError(error, retryAfterMs);
@@ -51,7 +53,8 @@ export function addOtlpServices(
       export: async (body: Buffer, call: ServerCall) => {
         try {
           const tenant = tenants.get(call)!;
-          const { rejected } = await intake.otlp({ tenant, protocol: 'grpc', signal, encoding: 'protobuf', body });
+          const write = () => intake.otlp({ tenant, protocol: 'grpc', signal, encoding: 'protobuf', body });
+          const { rejected } = await bursts.serve(call.peer, write);
           return encodeExportResponse(service, 'protobuf', rejected);
         } catch (error) {
           throw refused(error);

@@ -19,6 +19,7 @@ import { type SignalName, signals } from '@signaldb/tables';
 import type { Intake } from '../intake.ts';
 import { Refusal, type RefusalReason, toRefusal } from '../refusal.ts';
 import { senderTenant, tenantHeader } from '../tenant.ts';
+import { Bursts } from './bursts.ts';
 import { type BodyLimits, bodyEncodingOf, createBodyReader } from './http-body.ts';
 import { HttpError } from './http-error.ts';
 import type { PushRoute } from './push-route.ts';
@@ -45,6 +46,7 @@ const readyPaths = ['/ready', healthPath];
 export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingMessage, res: ServerResponse) => void {
   const { intake, access, isReady, retryAfterMs, corsOrigins, onError, onRefused, onAnswered } = options;
   const bodies = createBodyReader(options);
+  const bursts = new Bursts();
   const pushRoutes = new Map(options.pushRoutes.map((route) => [route.path, route]));
   const paths = [...signalsByPath.keys(), ...pushRoutes.keys()];
 
@@ -127,7 +129,9 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
         seconds: (performance.now() - startedAt) / 1000,
       });
     });
-    handle(request, response).catch((error) => {
+    const { remoteAddress, remotePort } = request.socket;
+    const served = bursts.serve(`${remoteAddress} ${remotePort}`, () => handle(request, response));
+    served.catch((error) => {
       onError(error);
       response.destroy();
     });

@@ -1,0 +1,62 @@
+import { expect, it } from '@jest/globals';
+import { Bursts } from './bursts.ts';
+
+function setUp() {
+  const clock = { ms: 0 };
+  const bursts = new Bursts(() => clock.ms);
+  /** Sends a request on each connection at once. Returns how many were served without a wait. */
+  const send = async (peers) => {
+    const served = [];
+    const calls = peers.map((peer) => bursts.serve(peer, async () => served.push(peer)));
+    const atOnce = served.length;
+    await Promise.all(calls);
+    expect(served.toSorted()).toEqual(peers.toSorted());
+    return atOnce;
+  };
+  /** The same, once a second. */
+  const sendEachSecond = async (peers, seconds) => {
+    const atOnce = [];
+    for (let i = 0; i < seconds; i++) {
+      clock.ms += 1000;
+      atOnce.push(await send(peers));
+    }
+    return atOnce;
+  };
+  return { clock, bursts, send, sendEachSecond };
+}
+
+const collectors = (count) => Array.from({ length: count }, (_, i) => `10.0.0.${i} 4000`);
+
+it('serves many occasional senders in bursts, until they have become few', async () => {
+  const { clock, sendEachSecond } = setUp();
+  expect(await sendEachSecond(collectors(100), 4)).toEqual([100, 100, 0, 0]);
+  expect(await sendEachSecond(collectors(10), 3)).toEqual([0, 10, 10]);
+  await sendEachSecond(collectors(100), 2);
+  clock.ms += 5000;
+  expect(await sendEachSecond(collectors(100), 1)).toEqual([100]);
+});
+
+it('never delays a new connection, or one that sends right after its last response', async () => {
+  const { clock, send, sendEachSecond } = setUp();
+  await sendEachSecond(collectors(100), 3);
+  for (let i = 0; i < 300; i++) {
+    clock.ms += 2;
+    expect(await send(['10.0.1.1 4000'])).toBe(1);
+  }
+  expect(await send(collectors(1))).toBe(0);
+});
+
+it('fails only the request whose work fails', async () => {
+  const { clock, bursts, sendEachSecond } = setUp();
+  await sendEachSecond(collectors(100), 3);
+  clock.ms += 1000;
+  const [one, other] = collectors(2);
+  const results = await Promise.allSettled([
+    bursts.serve(one, () => Promise.reject('invalid')),
+    bursts.serve(other, async () => 'stored'),
+  ]);
+  expect(results).toEqual([
+    { status: 'rejected', reason: 'invalid' },
+    { status: 'fulfilled', value: 'stored' },
+  ]);
+});
