@@ -19,7 +19,6 @@ import { type SignalName, signals } from '@signaldb/tables';
 import type { Intake } from '../intake.ts';
 import { Refusal, type RefusalReason, toRefusal } from '../refusal.ts';
 import { senderTenant, tenantHeader } from '../tenant.ts';
-import { Bursts } from './bursts.ts';
 import { type BodyLimits, bodyEncodingOf, createBodyReader } from './http-body.ts';
 import { HttpError } from './http-error.ts';
 import type { PushRoute } from './push-route.ts';
@@ -46,7 +45,6 @@ const readyPaths = ['/ready', healthPath];
 export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingMessage, res: ServerResponse) => void {
   const { intake, access, isReady, retryAfterMs, corsOrigins, onError, onRefused, onAnswered } = options;
   const bodies = createBodyReader(options);
-  const bursts = new Bursts();
   const pushRoutes = new Map(options.pushRoutes.map((route) => [route.path, route]));
   const paths = [...signalsByPath.keys(), ...pushRoutes.keys()];
 
@@ -129,9 +127,7 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
         seconds: (performance.now() - startedAt) / 1000,
       });
     });
-    const { remoteAddress, remotePort } = request.socket;
-    const served = bursts.serve(`${remoteAddress} ${remotePort}`, () => handle(request, response));
-    served.catch((error) => {
+    handle(request, response).catch((error) => {
       onError(error);
       response.destroy();
     });

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { createLogIo, type LogFile, type LogIo, withFile } from '../disk/log-io.ts';
+import { createLogIo, type LogFile, type LogIo, orClosed, withFile } from '../disk/log-io.ts';
 import { writeAgain } from '../disk/write-again.ts';
 import { orIoError, WalError } from '../errors.ts';
 import { encodeTrimMark } from '../format/trim-mark.ts';
@@ -84,30 +84,34 @@ export async function openLogCopy(options: LogCopyOptions): Promise<LogCopy> {
     const names = await copyNames(io, dir);
     while (names.length > 0 && !file) {
       const name = names.pop()!;
-      const firstLsn = lsnOfCopy(name);
       const opened = await io.open(join(dir, name), 'write');
-      let end = 0;
-      for await (const { piece, at, next } of readPieces(opened, firstLsn)) {
-        if (at > end) break; // a damaged piece is before this one
-        end = next;
-        offset = piece.offset + piece.length;
-        appendedLsn = syncedLsn = Math.max(appendedLsn, piece.throughLsn);
-      }
-      if (end === 0) {
-        await opened.close();
-        unused.push(join(dir, name));
-        continue;
-      }
-      if (fsync) {
-        await writeAgain(opened, 0, end); // the fsync of an earlier run may have failed
-        await opened.sync();
-      }
-      file = opened;
-      hasRest = true;
-      for (const earlier of names) segments.push({ firstLsn: lsnOfCopy(earlier), bytes: await sizeOf(earlier) });
-      segments.push({ firstLsn, bytes: end });
-      synced = { bytes: end, offset };
+      await orClosed(opened, () => resume(opened, name, names));
     }
+  }
+
+  /** Continues after the last usable piece of a file, or closes it if it has none. */
+  async function resume(opened: LogFile, name: string, earlierNames: readonly string[]): Promise<void> {
+    const firstLsn = lsnOfCopy(name);
+    let end = 0;
+    for await (const { piece, at, next } of readPieces(opened, firstLsn)) {
+      if (at > end) break; // a damaged piece is before this one
+      end = next;
+      offset = piece.offset + piece.length;
+      appendedLsn = syncedLsn = Math.max(appendedLsn, piece.throughLsn);
+    }
+    if (end === 0) {
+      unused.push(join(dir, name));
+      return opened.close();
+    }
+    if (fsync) {
+      await writeAgain(opened, 0, end); // the fsync of an earlier run may have failed
+      await opened.sync();
+    }
+    file = opened;
+    hasRest = true;
+    for (const earlier of earlierNames) segments.push({ firstLsn: lsnOfCopy(earlier), bytes: await sizeOf(earlier) });
+    segments.push({ firstLsn, bytes: end });
+    synced = { bytes: end, offset };
   }
 
   /** Runs one fsync at a time. If two ran at the same time, only one of them would report a failure. */
@@ -153,8 +157,10 @@ export async function openLogCopy(options: LogCopyOptions): Promise<LogCopy> {
     for (const path of [...unused, pathOf(segmentLsn)]) await io.remove(path);
     unused = [];
     const created = await io.open(pathOf(segmentLsn), 'create');
-    await created.truncate(fileBytes);
-    if (fsync) await io.syncFolder(dir);
+    await orClosed(created, async () => {
+      await created.truncate(fileBytes);
+      if (fsync) await io.syncFolder(dir);
+    });
     segments.push({ firstLsn: segmentLsn, bytes: 0 });
     offset = 0;
     synced = { bytes: 0, offset: 0 };
@@ -241,7 +247,7 @@ export async function openLogCopy(options: LogCopyOptions): Promise<LogCopy> {
     },
     close() {
       closing ??= orIoError(`close ${dir}`, async () => {
-        await endSegment();
+        if (file) await orClosed(file, endSegment);
         await writeMark();
       });
       return closing;

@@ -49,6 +49,16 @@ export async function withFile<T>(opening: Promise<LogFile> | LogFile, use: (fil
   }
 }
 
+/** Closes a file if `prepare` fails. Otherwise it stays open. */
+export async function orClosed<T>(file: LogFile, prepare: () => Promise<T>): Promise<T> {
+  try {
+    return await prepare();
+  } catch (error) {
+    await file.close().catch(() => {});
+    throw error;
+  }
+}
+
 const modes = { read: 'r', write: 'r+', create: 'wx+' } as const;
 
 /** Creates the implementation on top of `node:fs`. */
