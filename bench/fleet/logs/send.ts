@@ -4,7 +4,7 @@ import { protobufHeaders } from '../../post.ts';
 import { pause } from '../../system.ts';
 import { type Line, requestsOf } from './lines.ts';
 
-/** The Collectors of 200 nodes don't wait for each other. */
+/** The Collectors of 200 nodes send independently. */
 const requestsAtOnce = 64;
 const headers = { ...protobufHeaders, 'content-encoding': 'gzip' };
 

@@ -5,9 +5,9 @@ function setUp() {
   const clock = { ms: 0 };
   const bursts = new Bursts(() => clock.ms);
   /** Sends a request on each connection at once. Returns how many were served without a wait. */
-  const send = async (peers) => {
+  const send = async (peers, bytes = 5000) => {
     const served = [];
-    const calls = peers.map((peer) => bursts.serve(peer, async () => served.push(peer)));
+    const calls = peers.map((peer) => bursts.serve(peer, bytes, async () => served.push(peer)));
     const atOnce = served.length;
     await Promise.all(calls);
     expect(served.toSorted()).toEqual(peers.toSorted());
@@ -36,14 +36,15 @@ it('serves many occasional senders in bursts, until they have become few', async
   expect(await sendEachSecond(collectors(100), 1)).toEqual([100]);
 });
 
-it('never delays a new connection, or one that sends right after its last response', async () => {
+it('never delays a large request, a new connection, or one that sends right after its last response', async () => {
   const { clock, send, sendEachSecond } = setUp();
   await sendEachSecond(collectors(100), 3);
   for (let i = 0; i < 300; i++) {
     clock.ms += 2;
     expect(await send(['10.0.1.1 4000'])).toBe(1);
   }
-  expect(await send(collectors(1))).toBe(0);
+  expect(await send(['10.0.0.1 4000'], 1 << 20)).toBe(1);
+  expect(await send(['10.0.0.2 4000'])).toBe(0);
 });
 
 it('fails only the request whose work fails', async () => {
@@ -52,8 +53,8 @@ it('fails only the request whose work fails', async () => {
   clock.ms += 1000;
   const [one, other] = collectors(2);
   const results = await Promise.allSettled([
-    bursts.serve(one, () => Promise.reject('invalid')),
-    bursts.serve(other, async () => 'stored'),
+    bursts.serve(one, 10, () => Promise.reject('invalid')),
+    bursts.serve(other, 10, async () => 'stored'),
   ]);
   expect(results).toEqual([
     { status: 'rejected', reason: 'invalid' },

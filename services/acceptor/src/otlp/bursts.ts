@@ -4,8 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Cache } from '@signaldb/runtime/cache';
 
 const waitMs = 40;
-/** Only a connection that was idle for this long waits. So a client that has a backlog is never slowed down. */
-const idleMsMin = 150;
+/** A connection that was answered more recently doesn't wait. So no client spends over a fifth of its time waiting. */
+const idleMsMin = 4 * waitMs;
+/** A larger request gains nothing. */
+const bytesMax = 64 << 10;
 /** With fewer requests a second from idle connections, too few would share a burst. */
 const requestsMin = 50;
 const connectionsMax = 10_000;
@@ -24,10 +26,10 @@ export class Bursts {
   }
 
   /** Serves a request of a connection, at once or with the next burst. */
-  async serve<T>(peer: string, work: () => Promise<T>): Promise<T> {
+  async serve<T>(peer: string, bytes: number, work: () => Promise<T>): Promise<T> {
     const nowMs = this.#now();
     const isIdle = nowMs - (this.#answeredMs.get(peer) ?? nowMs) >= idleMsMin;
-    if (isIdle && this.#count(nowMs) >= requestsMin) {
+    if (isIdle && bytes <= bytesMax && this.#count(nowMs) >= requestsMin) {
       this.#next ??= sleep(waitMs).then(() => (this.#next = undefined));
       await this.#next;
     }

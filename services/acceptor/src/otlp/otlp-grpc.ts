@@ -54,7 +54,7 @@ export function addOtlpServices(
         try {
           const tenant = tenants.get(call)!;
           const write = () => intake.otlp({ tenant, protocol: 'grpc', signal, encoding: 'protobuf', body });
-          const { rejected } = await bursts.serve(call.peer, write);
+          const { rejected } = await bursts.serve(call.peer, body.length, write);
           return encodeExportResponse(service, 'protobuf', rejected);
         } catch (error) {
           throw refused(error);

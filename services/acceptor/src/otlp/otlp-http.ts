@@ -19,6 +19,7 @@ import { type SignalName, signals } from '@signaldb/tables';
 import type { Intake } from '../intake.ts';
 import { Refusal, type RefusalReason, toRefusal } from '../refusal.ts';
 import { senderTenant, tenantHeader } from '../tenant.ts';
+import { Bursts } from './bursts.ts';
 import { type BodyLimits, bodyEncodingOf, createBodyReader } from './http-body.ts';
 import { HttpError } from './http-error.ts';
 import type { PushRoute } from './push-route.ts';
@@ -45,6 +46,7 @@ const readyPaths = ['/ready', healthPath];
 export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingMessage, res: ServerResponse) => void {
   const { intake, access, isReady, retryAfterMs, corsOrigins, onError, onRefused, onAnswered } = options;
   const bodies = createBodyReader(options);
+  const bursts = new Bursts();
   const pushRoutes = new Map(options.pushRoutes.map((route) => [route.path, route]));
   const paths = [...signalsByPath.keys(), ...pushRoutes.keys()];
 
@@ -66,8 +68,10 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
       const signal = signalOf(request, paths);
       if (encoding === undefined) throw unsupportedType(request.headers['content-type']);
       const tenant = await tenantOfRequest(access, response);
+      const peer = `${request.socket.remoteAddress} ${request.socket.remotePort}`;
       const answer = await bodies.read(request, { tenant, encoding: bodyEncodingOf(request.headers) }, async (body) => {
-        const { rejected } = await intake.otlp({ tenant, protocol: 'http', signal, encoding, body });
+        const write = () => intake.otlp({ tenant, protocol: 'http', signal, encoding, body });
+        const { rejected } = await bursts.serve(peer, body.length, write);
         return encodeExportResponse(signals[signal].service, encoding, rejected);
       });
       send(response, 200, { ...cors, 'content-type': otlpContentType(encoding) }, answer);
