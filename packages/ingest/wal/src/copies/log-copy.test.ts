@@ -5,7 +5,7 @@ import { payload, temporaryLogs } from '../testing/test-log.ts';
 import { openLogCopy } from './log-copy.ts';
 import { packPiece } from './packed-piece.ts';
 
-let logs;
+let logs: Awaited<ReturnType<typeof temporaryLogs>>;
 beforeEach(async () => {
   logs = await temporaryLogs();
 });

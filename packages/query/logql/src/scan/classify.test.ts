@@ -1,5 +1,6 @@
 // Lines of one class must have the same result when the pipeline runs on each of them.
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
+import { SlowPatternError } from '@signaldb/query-kit/patterns';
 import type { RangeAggregation } from '../ast.ts';
 import { compileSampler, samplingOf, seriesLabels } from '../metric/sampler.ts';
 import { parseQuery } from '../parse/parse.ts';
@@ -103,4 +104,26 @@ test.each([
   const sampling = samplingOf(parseQuery(`rate({a="b"}${' | json'.repeat(parsers)} | c="d" [1m])`) as RangeAggregation);
   const usage = { ...sampling, wanted: new Set(['c']), labels: [], unwrap: undefined };
   expect(compileClassifier(usage) !== undefined).toBe(isClassified);
+});
+
+test('a slow expression ends the query while its lines are classified', () => {
+  const range = parseQuery('sum_over_time({app="a"} | regexp `n=(?P<n>\\d+)` | unwrap n [1m])') as RangeAggregation;
+  const classify = compileClassifier({
+    ...samplingOf(range),
+    wanted: new Set(['n']),
+    labels: [],
+    unwrap: range.unwrap,
+  })!;
+  const rows = Uint32Array.of(0);
+  const values = { bytes: Buffer.from('n=1'), starts: Uint32Array.of(0), ends: Uint32Array.of(3) };
+  let nowMs = 0;
+  const clocks = [
+    jest.spyOn(performance, 'now').mockImplementation(() => (nowMs += 2000)),
+    jest.spyOn(process, 'threadCpuUsage').mockImplementation(() => ({ user: 1000 * performance.now(), system: 0 })),
+  ];
+  try {
+    expect(() => classify({ codes: rows, values }, rows)).toThrow(SlowPatternError);
+  } finally {
+    for (const clock of clocks) clock.mockRestore();
+  }
 });
