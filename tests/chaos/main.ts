@@ -11,6 +11,8 @@ import { type ChaosOptions, parseOptions, usage } from './options.ts';
 import { type RoundOptions, runRound } from './round.ts';
 
 const options = readArguments(usage, parseOptions);
+// The services have process groups of their own, so only the handlers of `exit` end them.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(1));
 
 const { faults, minutes, seed, spansPerSecond } = options;
 const impossible = (options.kinds ?? faultKinds).flatMap((kind) => {
