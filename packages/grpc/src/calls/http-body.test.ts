@@ -1,13 +1,14 @@
 import { once } from 'node:events';
-import { createServer, request } from 'node:http';
-import { connect, createServer as createHttp2Server } from 'node:http2';
+import { createServer, request, type Server } from 'node:http';
+import { connect, createServer as createHttp2Server, type Http2Server } from 'node:http2';
+import type { AddressInfo } from 'node:net';
 import { expect, it } from '@jest/globals';
 import { Status } from '../wire/status.ts';
 import { readBody } from './http-body.ts';
 import { RequestMemory } from './request-memory.ts';
 
 /** Each sends the beginning of a body, and returns a function that disconnects. */
-const protocols = [
+const protocols: [string, () => Server | Http2Server, (url: string) => () => void][] = [
   [
     'HTTP/1.1',
     createServer,
@@ -32,7 +33,7 @@ const protocols = [
 it.each(protocols)('ends if a client of %s has left before its body is read', async (_, serverOf, send) => {
   const server = serverOf().listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const leave = send(`http://127.0.0.1:${server.address().port}`);
+  const leave = send(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
   const [received] = await once(server, 'request');
   leave();
   await new Promise((resolve) => received.on('error', () => {}).on('close', resolve));

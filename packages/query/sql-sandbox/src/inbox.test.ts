@@ -1,9 +1,10 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { Inbox } from './inbox.ts';
+import type { FromProcess } from './process-messages.ts';
 
-const messages = [
-  { type: 'batch', id: 1 },
+const messages: FromProcess[] = [
+  { type: 'batch', id: 1, slot: 0, lengths: [8] },
   { type: 'end', id: 1 },
 ];
 

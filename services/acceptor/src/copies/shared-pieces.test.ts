@@ -12,14 +12,14 @@ it('packs a piece once for all holders, and forgets a trimmed first piece even i
   const pieces = cleanUp.adopt(createSharedPieces(log), (shared) => shared.close());
   const append = () => log.append({ kind: 1, tenant: 'a', payload: Buffer.from('row') }).durable;
   await append();
-  let last = await pieces.next(undefined);
+  let last = (await pieces.next(undefined))!;
   expect(await pieces.next(undefined)).toBe(last);
   await log.trim(1);
   await log.endSegment(1);
   for (let i = 0; i < 5; i++) {
     await append();
-    last = await pieces.next({ segmentLsn: last.segmentLsn, offset: last.offset + last.length });
+    last = (await pieces.next({ segmentLsn: last.segmentLsn, offset: last.offset + last.length }))!;
     await pieces.next(undefined);
   }
-  expect((await pieces.next(undefined)).segmentLsn).toBe(2);
+  expect((await pieces.next(undefined))?.segmentLsn).toBe(2);
 });

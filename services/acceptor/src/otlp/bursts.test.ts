@@ -5,8 +5,8 @@ function setUp() {
   const clock = { ms: 0 };
   const bursts = new Bursts(() => clock.ms);
   /** Sends a request on each connection at once. Returns how many were served without a wait. */
-  const send = async (peers, bytes = 5000) => {
-    const served = [];
+  const send = async (peers: string[], bytes = 5000) => {
+    const served: string[] = [];
     const calls = peers.map((peer) => bursts.serve(peer, bytes, async () => served.push(peer)));
     const atOnce = served.length;
     await Promise.all(calls);
@@ -14,7 +14,7 @@ function setUp() {
     return atOnce;
   };
   /** The same, once a second. */
-  const sendEachSecond = async (peers, seconds) => {
+  const sendEachSecond = async (peers: string[], seconds: number) => {
     const atOnce = [];
     for (let i = 0; i < seconds; i++) {
       clock.ms += 1000;
@@ -25,7 +25,7 @@ function setUp() {
   return { clock, bursts, send, sendEachSecond };
 }
 
-const collectors = (count) => Array.from({ length: count }, (_, i) => `10.0.0.${i} 4000`);
+const collectors = (count: number) => Array.from({ length: count }, (_, i) => `10.0.0.${i} 4000`);
 
 it('serves many occasional senders in bursts, until they have become few', async () => {
   const { clock, sendEachSecond } = setUp();
@@ -53,8 +53,8 @@ it('fails only the request whose work fails', async () => {
   clock.ms += 1000;
   const [one, other] = collectors(2);
   const results = await Promise.allSettled([
-    bursts.serve(one, 10, () => Promise.reject('invalid')),
-    bursts.serve(other, 10, async () => 'stored'),
+    bursts.serve(one!, 10, () => Promise.reject('invalid')),
+    bursts.serve(other!, 10, async () => 'stored'),
   ]);
   expect(results).toEqual([
     { status: 'rejected', reason: 'invalid' },
