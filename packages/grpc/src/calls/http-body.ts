@@ -70,7 +70,7 @@ function receive(request: IncomingMessage, held: Held, limit: BodyLimit, ended: 
     const gone = (cause?: unknown) =>
       stop(new GrpcError(Status.CANCELLED, 'The client closed the connection', undefined, { cause }));
     ended.catch(stop);
-    // Its events are over.
+    // If the client has left already, the listeners below would never be called.
     if (request.destroyed || request.aborted || request.readableEnded) return gone();
     request.on('data', take);
     const closed = () => gone();

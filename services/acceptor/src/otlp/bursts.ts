@@ -6,7 +6,7 @@ import { Cache } from '@signaldb/runtime/cache';
 const waitMs = 40;
 /** A connection that was answered more recently doesn't wait. So no client spends over a fifth of its time waiting. */
 const idleMsMin = 4 * waitMs;
-/** A larger request gains nothing. */
+/** A larger request doesn't wait, because its rows cost far more than its fsync. */
 const bytesMax = 64 << 10;
 /** With fewer requests a second from idle connections, too few would share a burst. */
 const requestsMin = 50;
@@ -14,7 +14,7 @@ const connectionsMax = 10_000;
 
 export class Bursts {
   readonly #now: () => number;
-  /** By the peer's address and port. */
+  /** When each connection was last answered, by its address and port. */
   readonly #answeredMs = new Cache<number>({ entriesMax: connectionsMax });
   #second = 0;
   #requests = 0;
