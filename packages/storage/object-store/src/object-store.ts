@@ -24,6 +24,23 @@ export interface CallOptions {
 
 export interface GetOptions extends CallOptions {
   readonly range?: ByteRange | undefined;
+  /**
+   * Allows a `RangeReader` to cache the bytes. It tells apart the contents that the key has had, and is empty for a key
+   * that is never used for other data.
+   */
+  readonly version?: string | undefined;
+  /** A `RangeReader` may fetch this many unwanted bytes to join the range with the one before it. Default: 0. */
+  readonly gapBytesMax?: number | undefined;
+  /** A remote store calls this when the response begins, and whenever more of it arrives. */
+  readonly onProgress?: ((object: ObjectIdentity) => void) | undefined;
+}
+
+/** What a response says about the whole object. */
+export interface ObjectIdentity {
+  /** Infinity if the store doesn't say it. */
+  readonly size: number;
+  /** Changes with the content. Empty if the store has none. */
+  readonly etag: string;
 }
 
 export interface ListOptions extends CallOptions {

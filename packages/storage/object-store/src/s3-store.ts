@@ -52,7 +52,7 @@ export interface S3StoreOptions {
    * large files, these limits apply to each part.
    */
   readonly retry?: Partial<RetryPolicy> | undefined;
-  /** Default 32. */
+  /** Default 160, which is more than a `RangeReader` uses. */
   readonly connectionsMax?: number | undefined;
   /** Larger files are uploaded in parts, each of which is held in memory. At least 5 MiB, default 64 MiB. */
   readonly partBytesMax?: number | undefined;
@@ -82,7 +82,7 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
   const { region = 'us-east-1', pathStyle = true } = options;
   const transport = createS3Transport({
     secure: endpoint.protocol === 'https:',
-    connectionsMax: options.connectionsMax ?? 32,
+    connectionsMax: options.connectionsMax ?? 160,
     silenceMsMax: options.silenceMsMax ?? 10_000,
   });
   const { client, renewCredentials } = createS3Client({
@@ -207,7 +207,7 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
       }
       return call('get', name, o, async (attempt) => {
         const response = await request(name, range);
-        const bytes = await readBody(response);
+        const bytes = await readBody(response, o?.onProgress);
         if (!range || attempt.answer?.status === 206) return bytes;
         return bytes.subarray(range.offset, range.offset + range.length); // The server ignored the range.
       });
@@ -319,13 +319,19 @@ function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
-async function readBody(response: IncomingMessage): Promise<Uint8Array> {
-  const announced = response.headers['content-length'];
+async function readBody(response: IncomingMessage, onProgress: GetOptions['onProgress']): Promise<Uint8Array> {
+  const { 'content-length': announced, 'content-range': range, etag = '' } = response.headers;
+  const size = Number(response.statusCode === 206 ? range?.split('/')[1] : announced);
+  const object = { size: Number.isNaN(size) ? Infinity : size, etag };
+  onProgress?.(object);
   if (announced === undefined) return new Uint8Array(await arrayBuffer(response));
   // Each chunk is copied when it arrives, so that it doesn't survive until a full garbage collection.
   const bytes = Buffer.allocUnsafeSlow(Number(announced));
   let received = 0;
-  for await (const chunk of response) received += (chunk as Buffer).copy(bytes, received);
+  for await (const chunk of response) {
+    received += (chunk as Buffer).copy(bytes, received);
+    onProgress?.(object);
+  }
   checkLength(response, received);
   return new Uint8Array(bytes.buffer, 0, received);
 }
