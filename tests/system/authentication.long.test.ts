@@ -17,6 +17,7 @@ import { until } from './until.ts';
 
 const secrets = {
   collector: 'collector-token-of-this-test',
+  sender: 'sender-token-of-this-test',
   reader: 'reader-token-of-this-test',
   other: 'other-token-of-this-test',
   admin: 'admin-token-of-this-test',
@@ -29,6 +30,7 @@ const auth = {
     { name: 'collector', token: secrets.collector, tenants: ['acme'], write: true },
     { name: 'admin', token: secrets.admin, tenants: '*', write: true },
     { name: 'leaving', token: secrets.leaving, tenants: ['acme'], write: true },
+    { name: 'sender', token: secrets.sender, tenants: '*', role: 'sender' },
     { name: 'reader', token: secrets.reader, tenants: ['acme'] },
     { name: 'other', token: secrets.other, tenants: ['other'], write: true },
   ],
@@ -117,6 +119,52 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
       code: Status.PERMISSION_DENIED,
     });
     for (const client of [nobody, wrong, reader]) await client.close();
+  });
+
+  it('lets a sender send signals, and rejects its other requests on every port', async () => {
+    const { otlpHttp, routerHttp, flowctlHttp, flowctlGrpc, routerFlight, acceptorFlight } = cluster.ports;
+    const headers = {
+      authorization: bearer(secrets.sender),
+      'content-type': 'application/json',
+      'x-scope-orgid': 'acme',
+    };
+    const call = async (port: number, method: string, path: string, body?: object): Promise<string> => {
+      const response = await fetch(`http://127.0.0.1:${port}${path}`, {
+        method,
+        headers,
+        body: body ? JSON.stringify(body) : null,
+      });
+      return `${response.status} ${path} ${await response.text()}`;
+    };
+    const sender = user(secrets.sender);
+    await sender.sendTracesGrpc(shopTrace().request);
+    await sender.close();
+    for (const port of [otlpHttp, routerHttp]) {
+      const streams = [{ stream: { app: 'sent' }, values: [[`${Date.now()}000000`, `to ${port}`]] }];
+      expect(await call(port, 'POST', '/loki/api/v1/push', { streams })).toMatch(/^204/);
+      expect(await call(port, 'POST', '/v1/metrics', {})).toMatch(/^200/);
+    }
+    const reads = ['/api/search', '/api/usage', '/loki/api/v1/labels', '/prometheus/api/v1/rules'];
+    const responses = await Promise.all([
+      ...reads.map((path) => call(routerHttp, 'GET', path)),
+      ...['/api/session', '/api/dashboards/db', '/mcp'].map((path) => call(routerHttp, 'POST', path, {})),
+      call(routerHttp, 'POST', '/api/sql', { sql: "ALTER TABLE logs SET TBLPROPERTIES ('signaldb.retention' = '1s')" }),
+      call(flowctlHttp, 'GET', '/v1/config'),
+      call(flowctlHttp, 'DELETE', '/v1/namespaces/acme/tables/logs?purgeRequested=true'),
+    ]);
+    for (const response of responses) expect(response).toMatch(/^403 .*can only send/);
+    for (const port of [routerFlight, acceptorFlight]) {
+      const listed = connect(port).listActions(asToken(secrets.sender))[Symbol.asyncIterator]().next();
+      await expect(listed).rejects.toMatchObject({ code: Status.PERMISSION_DENIED });
+    }
+    const status = runSignaldb(
+      'status',
+      `--token=${secrets.sender}`,
+      `--flowctl-grpc-port=${flowctlGrpc}`,
+      `--flowctl-http-port=${flowctlHttp}`,
+      `--data-dir=${dir}/none`,
+    );
+    await expect(status).rejects.toMatchObject({ stderr: expect.stringContaining('can only send') });
   });
 
   it('keeps strangers from the services’ own ports', async () => {

@@ -25,7 +25,7 @@ export async function senderTenant(
   call: OpenCall,
 ): Promise<string> {
   try {
-    const account = await access.admit(headers, certificate, call);
+    const account = await access.admit(headers, certificate, call, 'send');
     checkWrite(account);
     return tenantOf(account, tenant);
   } catch (error) {

@@ -26,6 +26,7 @@ describe('greeting', () => {
 
   it('says how to open it to the network, unless it is open', () => {
     expect(greeting(facts)).toContain('--listen-host 0.0.0.0');
+    expect(greeting({ ...facts, hasUsers: true })).not.toContain('--auth-file');
     expect(greeting({ ...facts, isOpenToNetwork: true })).not.toContain('--listen-host');
   });
 

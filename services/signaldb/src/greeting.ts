@@ -24,6 +24,10 @@ Only this machine can connect. For others, turn on authentication with --auth-fi
 in who can reach this machine with --listen-host 0.0.0.0.
 `;
 
+const howToOpenWithUsers = `
+Only this machine can connect. For others, set --listen-host 0.0.0.0.
+`;
+
 const wantsCredentials = `
 Every client needs credentials from the authentication file (docs/run/authentication.md).
 `;
@@ -50,6 +54,7 @@ export function greeting(facts: GreetingFacts, nowMs = Date.now(), traceId = ran
   const http = facts.hasTls ? 'https' : 'http';
   const grpc = facts.hasTls ? 'grpc+tls' : 'grpc';
   const curl = facts.hasUsers ? 'curl -u USER:PASSWORD' : 'curl';
+  const opening = facts.hasUsers ? howToOpenWithUsers : howToOpen;
   return `
 SignalDB ${facts.version} is ready. Data in ${facts.dataDir}, tables in ${facts.storeUrl}.
 
@@ -62,7 +67,7 @@ SignalDB ${facts.version} is ready. Data in ${facts.dataDir}, tables in ${facts.
   Iceberg REST catalog    ${http}://localhost:${facts.catalogPort}
   Control plane           ${grpc}://localhost:${facts.controlPlanePort}
   Metrics and health      http://localhost:${facts.opsPort}/metrics, /healthz, /readyz
-${facts.hasUsers ? wantsCredentials : ''}${facts.isOpenToNetwork ? '' : howToOpen}
+${facts.hasUsers ? wantsCredentials : ''}${facts.isOpenToNetwork ? '' : opening}
 Send a first trace, then read it:
 
   ${curl} -H 'content-type: application/json' ${http}://localhost:${facts.otlpHttpPort}/v1/traces -d '${JSON.stringify(body)}'

@@ -52,6 +52,12 @@ it.each([
 });
 
 it.each([
+  ['write: [shop]', /:4: users.0.write must be true or false, and applies to all tenants/],
+  ['write: { shop: true }', /:4: users.0.write must be true or false/],
+  ['role: admin', /:4: users.0.role must be reader or sender/],
+  ['role:', /users.0.role must be reader or sender/],
+  ['role: [sender]', /:4: users.0.role must be reader or sender/],
+  ['role: sender\n    write: true', /:4: users.0.role and "write: true" exclude each other/],
   ['tenants: *', /:4: .*alias.*single quotes/],
   ['tenants: [shop-*]', /:4: users.0.tenants has "shop-\*", which is not a valid tenant name/],
   ['tenant: shop', /:4: unknown key "users.0.tenant". Did you mean "tenants"/],

@@ -1,11 +1,12 @@
 import { createHash } from 'node:crypto';
 import { InputError, operatorYamlLimits, parseYaml, readTextFile, StartupError } from '@signaldb/runtime';
-import { Fields, tenantsIn } from './fields.ts';
+import { Fields, roleIn, tenantsIn } from './fields.ts';
 import { type OidcSettings, oidcSettingsOf } from './oidc-settings.ts';
 import { isPasswordHash } from './password-hash.ts';
+import { type Permissions, permissionsOfRoles } from './roles.ts';
 
 /** The name and rights that every entry of the file has. */
-export type Rights = { readonly name: string; readonly tenants: readonly string[] | '*'; readonly write: boolean };
+export type Rights = { readonly name: string } & Permissions;
 
 export interface UserEntry extends Rights {
   /** Either this or `password` is set. */
@@ -46,7 +47,7 @@ export function parseAccessFile(text: string, path: string): AccessFile {
     ) => {
       const entries = new Map<string, T>();
       for (const [index, node] of (file?.list(name) ?? []).entries()) {
-        const fields = new Fields(node, `${name}.${index}`, ['name', 'tenants', 'write', ...secrets]);
+        const fields = new Fields(node, `${name}.${index}`, ['name', 'tenants', 'write', 'role', ...secrets]);
         const [key, entry] = read(fields);
         const other = entries.get(key)?.name;
         if (other === entry.name) throw new InputError(`${name}: "${other}" is defined twice`, node.line);
@@ -88,7 +89,7 @@ function explained<T>(path: string, read: () => T): T {
 function rightsOf(fields: Fields): Rights {
   const name = fields.text('name');
   if (!name || name.length > 200) throw fields.problem('name', 'must have 1 to 200 characters');
-  return { name, write: fields.boolean('write'), tenants: tenantsIn(fields) };
+  return { name, ...permissionsOfRoles([{ role: roleIn(fields), tenants: tenantsIn(fields) }]) };
 }
 
 function userOf(fields: Fields): UserEntry {

@@ -21,6 +21,7 @@ import { Accounts } from './accounts.ts';
 import { follow, type OpenCall } from './grant.ts';
 import { OidcAccounts } from './oidc-accounts.ts';
 import type { SignIn } from './oidc-sign-in.ts';
+import type { Purpose } from './roles.ts';
 
 export interface AccessOptions {
   readonly config: AuthConfig;
@@ -50,8 +51,9 @@ export interface Access {
    * @throws GrpcError UNAUTHENTICATED that says which header to send. For a token of the OpenID provider, also
    * PERMISSION_DENIED if no mapping matches it, and UNAVAILABLE if it can't be checked yet
    * @param call is ended if the account loses a right that the call uses
+   * @param purpose unless it is `send`, an account with the role `sender` gets PERMISSION_DENIED
    */
-  admit(headers: Metadata, certificate?: X509Certificate, call?: OpenCall): Promise<Account>;
+  admit(headers: Metadata, certificate?: X509Certificate, call?: OpenCall, purpose?: Purpose): Promise<Account>;
   /** Issues a token to a caller who signed in with a password. Every service of the cluster accepts it. */
   issue(account: Account): Promise<IssuedToken>;
   /**
@@ -136,17 +138,17 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
     clusterKey,
     flight: (service) => withAuthentication(service, authenticator),
     internalFlight: (service) => withAuthentication(service, internalAuthenticator(clusterKey)),
-    async admit(headers, certificate, call) {
+    async admit(headers, certificate, call, purpose) {
       const credentials = credentialsOf(headers, apiKeyHeader);
       if (credentials?.kind === 'unreadable')
         throw unauthenticated(`the header "authorization" is invalid: ${credentials.problem}`);
-      const account = await known(credentials, certificate);
-      if (account) return follow(account, call);
+      const account = follow(await known(credentials, certificate), call, purpose);
+      if (account) return account;
       throw unauthenticated(credentials ? refusals[credentials.kind] : 'the request has no credentials');
     },
     issue,
     async renew(token) {
-      const account = await bearer(token);
+      const account = follow(await bearer(token), undefined);
       if (!account) throw unauthenticated(refusals.bearer);
       // A user of the file may have the same name as one of the provider, and other permissions.
       if (account.expiresMs !== undefined) return { token, expires: new Date(account.expiresMs) };
@@ -207,12 +209,13 @@ function unauthenticated(problem: string): GrpcError {
 }
 
 /** Authenticates the request of an HTTP response. @throws GrpcError as `Access.admit` does */
-export async function admitRequest(access: Access, response: ServerResponse): Promise<Account> {
+export async function admitRequest(access: Access, response: ServerResponse, purpose?: Purpose): Promise<Account> {
   const { req: request } = response;
   const account = await access.admit(
     credentialHeaders(request.headers),
     certificateOf(request.socket),
     openRequest(response),
+    purpose,
   );
   trustClient(request);
   return account;

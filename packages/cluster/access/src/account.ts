@@ -7,6 +7,8 @@ export interface Account {
   readonly write: boolean;
   /** Set if `write` is false, but the caller may change the data of these tenants. */
   readonly writeTenants?: readonly string[] | undefined;
+  /** The tenants to which the role `sender` lets the caller send signals. It gives no other permission on them. */
+  readonly sendTenants?: readonly string[] | '*' | undefined;
   /** When the caller's credentials expire, as Unix time. Set for those of an OpenID provider. */
   readonly expiresMs?: number;
   /** Set if the caller is another service of the cluster. */

@@ -1,4 +1,5 @@
 import { InputError, nearest, parseBoolean, parseList, type YamlNode } from '@signaldb/runtime';
+import { namedRoles, type Role } from './roles.ts';
 import { isTenant } from './tenant.ts';
 
 /** A mapping in the file. Each value is the text that was typed, so the password `007` isn't the number 7. */
@@ -31,7 +32,8 @@ export class Fields {
 
   /** False if the key is missing. */
   boolean(key: string): boolean {
-    const value = parseBoolean(this.text(key) ?? 'false');
+    const isScalar = (this.#values.get(key)?.kind ?? 'scalar') === 'scalar';
+    const value = isScalar ? parseBoolean(this.text(key) ?? 'false') : undefined;
     if (value === undefined) throw this.problem(key, 'must be true or false');
     return value;
   }
@@ -80,4 +82,18 @@ export function tenantsIn(fields: Fields): readonly string[] | '*' {
     'tenants',
     `has ${JSON.stringify(invalid)}, which is not a valid tenant name: a name has 1 to 64 of the characters A-Z a-z 0-9 _ . - and doesn't begin with a dot. "*" stands alone, for all tenants`,
   );
+}
+
+/** Reads the keys `role` and `write`. */
+export function roleIn(fields: Fields): Role {
+  if (fields.node('write')?.kind === 'list')
+    throw fields.problem('write', 'must be true or false, and applies to all tenants of this entry');
+  const write = fields.boolean('write');
+  const node = fields.node('role');
+  if (!node) return write ? 'writer' : 'reader';
+  const role = namedRoles.find((name) => node.kind === 'scalar' && node.text === name);
+  if (!role)
+    throw fields.problem('role', `must be ${namedRoles.join(' or ')}. For all permissions, set "write: true" instead`);
+  if (write) throw fields.problem('role', 'and "write: true" exclude each other: remove one of them');
+  return role;
 }

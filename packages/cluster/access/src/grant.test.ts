@@ -27,6 +27,7 @@ const writes = (account: Account) => {
 };
 
 it.each([
+  ['can only send', reads, { write: false, role: 'sender' }],
   ['was removed', reads, { name: 'bob' }],
   ['its secret was changed', reads, { password: 'other' }],
   ['has lost the tenant "a"', reads, { tenants: ['b'] }],

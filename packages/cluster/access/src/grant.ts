@@ -1,5 +1,6 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Account, mayName, mayWrite } from './account.ts';
+import { forPurpose, type Permissions, type Purpose } from './roles.ts';
 
 /**
  * The account that one call was admitted with, and the rights that the call has used. An open call ends when the
@@ -29,9 +30,14 @@ export function grant(find: () => Entry | undefined): Account | undefined {
   return account;
 }
 
-type Entry = Pick<Account, 'name' | 'tenants' | 'write' | 'writeTenants' | 'expiresMs'>;
+type Entry = Pick<Account, 'name' | 'expiresMs'> & Permissions;
 
-const permissionsOf = ({ tenants, write, writeTenants }: Entry) => ({ tenants, write, writeTenants });
+const permissionsOf = ({ tenants, write, writeTenants, sendTenants }: Entry): Permissions => ({
+  tenants,
+  write,
+  writeTenants,
+  sendTenants,
+});
 
 /** A call that writes can use only the tenants that its account may change. */
 const forWriting = (entry: Entry): Entry =>
@@ -67,10 +73,22 @@ export interface OpenCall {
   readonly recheck?: ((check: () => void) => void) | undefined;
 }
 
-/** Makes an open call follow the authentication file. */
-export function follow<A extends Account | undefined>(account: A, call: OpenCall | undefined): A {
-  const granted = account && grants.get(account);
-  if (granted) call?.recheck?.(() => renew(account, granted));
+/**
+ * The account with which a call proceeds. It follows the authentication file while the call is open.
+ * @throws GrpcError PERMISSION_DENIED if the account's role excludes the purpose
+ */
+export function follow(
+  found: Account | undefined,
+  call: OpenCall | undefined,
+  purpose: Purpose = 'other',
+): Account | undefined {
+  const current = found && grants.get(found)?.current;
+  if (!current) return found;
+  const account = grant(() => {
+    const now = current();
+    return now && forPurpose(now, purpose);
+  });
+  if (account) call?.recheck?.(() => renew(account, grants.get(account)!));
   return account;
 }
 

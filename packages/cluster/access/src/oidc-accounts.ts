@@ -9,6 +9,7 @@ import { invalidToken, Provider, quoted } from './oidc-provider.ts';
 import { Renewals } from './oidc-renewals.ts';
 import type { OidcSettings } from './oidc-settings.ts';
 import { SignIn, type Tokens } from './oidc-sign-in.ts';
+import { forPurpose } from './roles.ts';
 
 /** What the provider has confirmed about a caller. */
 type Identity = {
@@ -72,7 +73,7 @@ export class OidcAccounts {
     const issue = async (claims: Claims, providerExpiresMs: number) => {
       const expiresMs = Math.min(providerExpiresMs, clusterKey.now() + sessionMsMax);
       const identity = { name: nameOf(claims), issuer, clientId, claims, expiresMs };
-      this.#accountOf(identity);
+      forPurpose(this.#accountOf(identity), 'other');
       const { token } = await this.#sessionTokens().issue({ ...identity, claims: decidingClaims(claims, mappings) });
       return { token, expires: new Date(expiresMs) };
     };

@@ -1,23 +1,18 @@
 // From the claims of a token to tenants and permissions.
 
-import type { Account } from './account.ts';
 import type { Mapping } from './oidc-settings.ts';
+import { isEmpty, type Permissions, permissionsOfRoles } from './roles.ts';
 import { isTenant } from './tenant.ts';
 
 export type Claims = Readonly<Record<string, unknown>>;
 
 /** The permissions of all mappings that match. Undefined if they give no tenant. */
-export function permissionsFor(
-  claims: Claims,
-  mappings: readonly Mapping[],
-): Pick<Account, 'tenants' | 'write' | 'writeTenants'> | undefined {
-  const matching = mappings.filter((mapping) => matches(claims, mapping));
-  const tenants = tenantsOfAll(claims, matching);
-  if (tenants !== '*' && tenants.length === 0) return undefined;
-  const writing = matching.filter(({ write }) => write);
-  const writable = tenantsOfAll(claims, writing);
-  if (writable === '*' || (tenants !== '*' && writable.length === tenants.length)) return { tenants, write: true };
-  return { tenants, write: false, ...(writable.length > 0 && { writeTenants: writable }) };
+export function permissionsFor(claims: Claims, mappings: readonly Mapping[]): Permissions | undefined {
+  const bindings = mappings
+    .filter((mapping) => matches(claims, mapping))
+    .map((mapping) => ({ role: mapping.role, tenants: mappedTenants(claims, mapping) }))
+    .filter(({ tenants }) => !isEmpty(tenants));
+  return bindings.length > 0 ? permissionsOfRoles(bindings) : undefined;
 }
 
 /** The values that decide the permissions, by path. They stay small also for a user with hundreds of groups. */
@@ -105,14 +100,9 @@ const deniesAddress = (claims: Claims): boolean =>
 const matches = (claims: Claims, mapping: Mapping): boolean =>
   mapping.claims.every(([path, wanted]) => valuesOf(claims, path).some((value) => wanted.includes(value)));
 
-function tenantsOfAll(claims: Claims, mappings: readonly Mapping[]): readonly string[] | '*' {
-  const all = new Set<string>();
-  for (const { tenants, tenantsClaim } of mappings) {
-    if (tenants === '*') return '*';
-    const claimed = tenantsClaim ? valuesOf(claims, tenantsClaim).filter(isTenant) : [];
-    for (const tenant of [...tenants, ...claimed]) all.add(tenant);
-  }
-  return [...all];
+function mappedTenants(claims: Claims, { tenants, tenantsClaim }: Mapping): readonly string[] | '*' {
+  if (tenants === '*' || !tenantsClaim) return tenants;
+  return [...tenants, ...valuesOf(claims, tenantsClaim).filter(isTenant)];
 }
 
 function valuesOf(claims: Claims, path: string): string[] {

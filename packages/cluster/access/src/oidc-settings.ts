@@ -1,8 +1,9 @@
 // The section `oidc` of the authentication file: docs/run/oidc.md.
 
 import { InputError, type YamlNode } from '@signaldb/runtime';
-import { Fields, tenantsIn } from './fields.ts';
+import { Fields, roleIn, tenantsIn } from './fields.ts';
 import { standardIssuer } from './oidc-google.ts';
+import type { Role } from './roles.ts';
 
 /** Gives permissions to the tokens whose claims match. */
 export interface Mapping {
@@ -11,7 +12,7 @@ export interface Mapping {
   readonly tenants: readonly string[] | '*';
   /** The path of a claim whose values are further tenants. */
   readonly tenantsClaim: string | undefined;
-  readonly write: boolean;
+  readonly role: Role;
 }
 
 export interface OidcSettings {
@@ -70,7 +71,7 @@ function issuerOf(fields: Fields): string {
 }
 
 function mappingOf(node: YamlNode, place: string): Mapping {
-  const fields = new Fields(node, place, ['claims', 'tenants', 'tenantsClaim', 'write']);
+  const fields = new Fields(node, place, ['claims', 'tenants', 'tenantsClaim', 'write', 'role']);
   const tenantsClaim = fields.text('tenantsClaim') || undefined;
   const conditions = fields.node('claims');
   // A mapping without conditions would accept every user of a public provider.
@@ -81,7 +82,7 @@ function mappingOf(node: YamlNode, place: string): Mapping {
     claims: entries.map(({ key, value }) => [key, valuesOf(value, `${place}.claims.${key}`)]),
     tenants: tenantsClaim && !fields.node('tenants') ? [] : tenantsIn(fields),
     tenantsClaim,
-    write: fields.boolean('write'),
+    role: roleIn(fields),
   };
 }
 

@@ -55,7 +55,7 @@ function readOnlyError(account: Account, tenant: string | undefined): GrpcError 
   const entry = account.expiresMs === undefined ? 'it' : 'one of its mappings in the section "oidc"';
   return new GrpcError(
     Status.PERMISSION_DENIED,
-    `the account "${account.name}" can only read${tenant ? ` the tenant "${tenant}"` : ''}; set "write: true" for ${entry} in the authentication file`,
+    `the account "${account.name}" can only read${tenant ? ` the tenant "${tenant}"` : ''}; set "write: true" for ${entry} in the authentication file, or "role: sender" if it only sends signals`,
   );
 }
 

@@ -61,7 +61,7 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
   const imports = new KeyedTurns();
 
   async function forward(request: IncomingMessage, response: ServerResponse, path: string, signal: AbortSignal) {
-    const account = await admitRequest(access, response);
+    const account = await admitRequest(access, response, 'send');
     checkWrite(account);
     const tenant = tenantOf(account, one(request.headers, tenantHeader));
     const pass = () => passOn(request, tenant, path, signal);
