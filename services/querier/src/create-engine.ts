@@ -19,8 +19,9 @@ import { LocalFiles } from './files/local-files.ts';
 import { SideFiles } from './files/side-files.ts';
 import { askForSideFiles } from './files/wanted-side-files.ts';
 import type { LocalHead } from './metrics/read-heads.ts';
-import { countSqlProcessEnds, createQuerierMetrics } from './metrics.ts';
+import { countSqlProcessEnds, createQuerierMetrics, watchRanges } from './metrics.ts';
 import { preload } from './preload.ts';
+import { RangeReader } from './ranges/range-reader.ts';
 import { deletedRows } from './row-groups/deleted-rows.ts';
 import { uncounted } from './serve/execution.ts';
 import type { QuerierService } from './serve/flight-service.ts';
@@ -72,20 +73,33 @@ export interface Engine {
 }
 
 /**
- * Creates the parts that answer queries. The data folder has two subfolders: `cache` outlives a restart, `spill`
- * doesn't.
+ * Creates the parts that answer queries. In the data folder, `ranges` caches a remote store, `cache` has the files
+ * that SQL reads, and `spill` its intermediate results.
  */
 export function createEngine(
-  { config: settings, memory, dataDir, logger, metrics, catalog, store, localHead }: EngineDeps,
+  { config: settings, memory, dataDir, logger, metrics, catalog, store: warehouse, localHead }: EngineDeps,
   peers: Pick<Peers, 'currentState' | 'get'>,
 ): Engine {
   const config = withMemory(settings, memory);
   const { guard } = memory;
   const caches = createCaches(memory);
-  const origins = { store, clients: peers };
-  const localFiles = new LocalFiles({ dir: join(dataDir, 'cache'), origins, bytesMax: config.cacheBytesMax });
-  const wantSideFile = askForSideFiles(catalog, (err) => logger.debug({ err }, 'side files cannot be requested'));
   const onFallback = reportFallbacks({ logger, metrics });
+  // A directory needs no cache. A remote store's ranges share the disk with SQL's files.
+  const isRemote = localFolders(warehouse).length === 0;
+  const diskBytesMax = Math.floor(config.cacheBytesMax / (isRemote ? 2 : 1));
+  const ranges = isRemote
+    ? new RangeReader({
+        store: warehouse,
+        dir: join(dataDir, 'ranges'),
+        bytesMax: diskBytesMax,
+        onDiskError: ({ message }) => onFallback('range_cache_failed', message),
+      })
+    : undefined;
+  watchRanges(metrics, ranges);
+  const store = ranges?.store ?? warehouse;
+  const origins = { store, clients: peers };
+  const localFiles = new LocalFiles({ dir: join(dataDir, 'cache'), origins, bytesMax: diskBytesMax });
+  const wantSideFile = askForSideFiles(catalog, (err) => logger.debug({ err }, 'side files cannot be requested'));
   const access = new FileAccess({ onWanted: wantSideFile, onFallback, origins, localFiles, caches });
   const spillDir = join(dataDir, 'spill');
   rmSync(spillDir, { recursive: true, force: true });
@@ -112,6 +126,7 @@ export function createEngine(
     onTable: (name, columns) => arrow.columns(name, columns),
     onFilesGone(isGone, ids) {
       access.forget(isGone);
+      ranges?.forget(isGone);
       threads.pool.forget(ids);
     },
   });
@@ -176,6 +191,7 @@ export function createEngine(
     async purge({ tenant, table }) {
       await reader.purge(tenant, table);
       await localFiles.purge(tenant);
+      await ranges?.purge();
     },
     sql,
     sqlTenants: () => sandboxes.tenants,
@@ -222,6 +238,7 @@ export function createEngine(
       await threads.pool.close();
       await sql.close();
       await duck.close();
+      await ranges?.settled();
     },
   };
 }

@@ -2,6 +2,7 @@ import type { Metrics } from '@signaldb/runtime';
 import type { SandboxEndReason, Sandboxes } from '@signaldb/sql-sandbox';
 import type { Caches } from './files/caches.ts';
 import type { LocalFiles } from './files/local-files.ts';
+import type { RangeReader } from './ranges/range-reader.ts';
 
 /** How a query ended. */
 export type QueryEnd = 'complete' | 'partial' | 'refused' | 'failed';
@@ -27,6 +28,30 @@ export function watchQueryThreads(metrics: Metrics, count: () => number): (reaso
   });
   for (const reason of ['overrun', 'memory', 'crashed']) ended.inc({ reason }, 0);
   return (reason) => ended.inc({ reason });
+}
+
+/** Reports the reads from a remote store. With a local directory, all values are 0. */
+export function watchRanges(metrics: Metrics, ranges: RangeReader | undefined): void {
+  metrics.gauge({
+    name: 'signaldb_querier_range_cache_bytes',
+    help: 'Disk space that cached byte ranges of a remote object store count for',
+    collect: (gauge) => gauge.set(ranges?.counts.cachedBytes ?? 0),
+  });
+  metrics.counter({
+    name: 'signaldb_querier_range_read_bytes_total',
+    help: 'Bytes that queries read from a remote object store or from its cache',
+    total: () => ranges?.counts.readBytes ?? 0,
+  });
+  metrics.counter({
+    name: 'signaldb_querier_range_fetched_bytes_total',
+    help: 'Bytes that were fetched for these reads',
+    total: () => ranges?.counts.fetchedBytes ?? 0,
+  });
+  metrics.counter({
+    name: 'signaldb_querier_hedged_reads_total',
+    help: 'Requests that repeated a stalled read',
+    total: () => ranges?.counts.repeats ?? 0,
+  });
 }
 
 /** The querier's own metrics. */

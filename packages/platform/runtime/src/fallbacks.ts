@@ -4,6 +4,8 @@ import type { Metrics } from './monitoring/metrics.ts';
 
 const messages = {
   side_file_damaged: 'a side file is damaged or of another version; queries read its data file, which takes longer',
+  range_cache_failed:
+    'the disk cache is damaged or its disk is full; queries read the object store, which takes longer',
   division_failed: 'a long query could not be divided; it runs as a whole, which takes longer',
   bundle_failed: 'the code of query threads could not be bundled; they load the sources, which takes longer',
 };

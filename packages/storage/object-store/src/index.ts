@@ -2,10 +2,12 @@ export { checkKey } from './keys.ts';
 export { localFolders } from './local-folders.ts';
 export { createLocalStore } from './local-store.ts';
 export {
+  type GetOptions,
   ifPresent,
   isNotFound,
   keyInStore,
   type ObjectBody,
+  type ObjectIdentity,
   type ObjectStat,
   type ObjectStore,
   ObjectStoreError,

@@ -25,7 +25,7 @@ export interface CallOptions {
 export interface GetOptions extends CallOptions {
   readonly range?: ByteRange | undefined;
   /**
-   * Allows a `RangeReader` to cache the bytes. It tells apart the contents that the key has had, and is empty for a key
+   * Allows the querier's `RangeReader` to cache the bytes. It tells apart the contents that the key has had, and is empty for a key
    * that is never used for other data.
    */
   readonly version?: string | undefined;

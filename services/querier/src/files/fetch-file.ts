@@ -50,7 +50,8 @@ export async function readWhole(origins: FileOrigins, source: StoredSource): Pro
 }
 
 async function wholeOf(origins: FileOrigins, source: StoredSource): Promise<Uint8Array> {
-  if (source.kind === 'object') return origins.store.get(origins.store.keyOf(source.uri));
+  if (source.kind === 'object')
+    return origins.store.get(origins.store.keyOf(source.uri), { version: source.stamp ?? '' });
   try {
     return readFileSync(source.path); // It is still in memory: see `localReader` in row-groups/file-reader.ts.
   } catch {

@@ -37,6 +37,8 @@ interface Entry {
 /** Compaction may add a side file later, so its absence is remembered only this long. */
 const missingMsMax = 60_000;
 const entryBytes = 512;
+/** Parts of a side file that are this close are fetched together. */
+const gapBytesMax = 64 << 10;
 
 /** Fetches side files, and keeps the most recently used ones in memory. */
 export class SideFiles {
@@ -82,7 +84,7 @@ export class SideFiles {
       const uri = sideFileOf(source.uri, name);
       let isGone = false;
       const read: ReadRange = (start, end) =>
-        readRange(origins, uri, start, end).catch((error) => {
+        readRange(origins, { ...source, uri }, start, end).catch((error) => {
           isGone = isFileGone(error);
           if (isGone || (error instanceof ObjectStoreError && error.code === 'INVALID_RANGE')) return new Uint8Array(0);
           throw error;
@@ -106,7 +108,9 @@ export class SideFiles {
   /** Whether the side files of another engine's file were built from its present content. */
   #isStamped(source: StoredSource & { readonly kind: 'object' }): Promise<true | undefined> {
     return this.#cached(this.#options.caches.sideFiles, stampFileOf(fileId(source)), async () => {
-      const bytes = await readWhole(this.#options.origins, { kind: 'object', uri: stampFileOf(source.uri) });
+      // Without a version, because maintenance overwrites it.
+      const { store } = this.#options.origins;
+      const bytes = await store.get(store.keyOf(stampFileOf(source.uri)));
       return { opened: Buffer.from(bytes).toString() === stampText(source.stamp!) || undefined, bytes: 0 };
     });
   }
@@ -130,8 +134,17 @@ function asMissing(error: unknown): Entry {
 const unlessDamaged = <T>(open: () => Promise<T>, onDamaged: OnDamaged): Promise<T | undefined> =>
   open().catch((error) => (error instanceof ParquetError ? void onDamaged(error) : Promise.reject(error)));
 
-async function readRange({ store }: FileOrigins, uri: string, start: number, end: number): Promise<Uint8Array> {
-  const bytes = await store.get(store.keyOf(uri), { range: { offset: start, length: end - start } });
+async function readRange(
+  { store }: FileOrigins,
+  { uri, stamp }: StoredSource & { readonly kind: 'object' },
+  start: number,
+  end: number,
+): Promise<Uint8Array> {
+  const bytes = await store.get(store.keyOf(uri), {
+    range: { offset: start, length: end - start },
+    version: stamp ?? '',
+    gapBytesMax,
+  });
   noteBytesRead(bytes.length);
   return bytes;
 }

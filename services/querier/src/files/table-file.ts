@@ -86,6 +86,6 @@ export function fileId(source: FileSource): string {
 
 /** The source of a side file. */
 export function sideFileSource(source: StoredSource, sideFile: string): StoredSource {
-  if (source.kind === 'object') return { kind: 'object', uri: sideFileOf(source.uri, sideFile) };
+  if (source.kind === 'object') return { kind: 'object', uri: sideFileOf(source.uri, sideFile), stamp: source.stamp };
   return { ...source, name: sideFileOf(source.name, sideFile), path: sideFileOf(source.path, sideFile) };
 }

@@ -8,8 +8,8 @@ import { type FileOrigins, localPathOf, readWhole } from '../files/fetch-file.ts
 import type { StoredSource, TableFile } from '../files/table-file.ts';
 import { noteBytesRead } from '../query/query-stages.ts';
 
-/** If fewer bytes than this lie between two parts of an object, one request fetches both. */
-const gapBytesMax = 256 << 10;
+/** If fewer bytes than this lie between two parts of a remote object, one request fetches both. */
+const gapBytesMax = 128 << 10;
 
 /** `bytesInMemory` is set if the whole file had to be fetched. */
 export async function fileReader(
@@ -29,13 +29,17 @@ export async function fileReader(
   const { store } = origins;
   const read = (start: number, end: number) => {
     noteBytesRead(end - start);
-    return store.get(store.keyOf(source.uri), { range: { offset: start, length: end - start } });
+    const range = { offset: start, length: end - start };
+    return store.get(store.keyOf(source.uri), { range, version: source.stamp ?? '', gapBytesMax });
   };
   return coalescingReader({ size: file.bytes, read }, gapOf(source));
 }
 
-/** The greatest distance between two ranges of a file that are read together. */
-export const gapOf = (source: StoredSource): number => (localPathOf(source) === undefined ? gapBytesMax : 64 << 10);
+/**
+ * The greatest distance between two ranges of a file that are read together. Gaps in remote files are left to
+ * `RangeReader`, which knows what is cached.
+ */
+export const gapOf = (source: StoredSource): number => (localPathOf(source) === undefined ? 0 : 64 << 10);
 
 async function canRead({ read }: ByteReader): Promise<boolean> {
   try {

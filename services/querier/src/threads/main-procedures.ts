@@ -27,8 +27,8 @@ export function mainProcedures({ reader, origins, deletedRows, wantSideFile, onF
       return { buffers: files.map((file) => encodeBatch(batches.get(file)!)) };
     },
     deletedRows: ({ tenant, file, metadata }) => deletedRows(tenant, decodeFile(file, metadata)),
-    async getObject({ uri, range }) {
-      const bytes = await store.get(store.keyOf(uri), { range });
+    async getObject({ uri, ...options }) {
+      const bytes = await store.get(store.keyOf(uri), options);
       return { buffers: [bytes.length === bytes.buffer.byteLength ? bytes : transferable([bytes])] };
     },
     async askWriter({ location, type, body, ...options }) {

@@ -2,6 +2,7 @@
 
 import { decodeIpcStream, encodeIpcStream } from '@signaldb/flight/codec';
 import { FileProjection, type NewDataFile, type TableMetadata } from '@signaldb/iceberg';
+import type { GetOptions } from '@signaldb/object-store';
 import type { QueryOutcome } from '@signaldb/protocol';
 import type { MemoryPart } from '@signaldb/runtime';
 import type { CacheUsage } from '@signaldb/runtime/cache';
@@ -54,7 +55,7 @@ export interface MainProcedures {
   deletedRows(request: { tenant: string; file: SentFile; metadata: TableMetadata | undefined }): Promise<Uint32Array>;
   wantSideFile(request: WantedSideFile): void;
   fallback(report: Parameters<OnFallback>): void;
-  getObject(request: { uri: string; range: { offset: number; length: number } | undefined }): Promise<Buffers>;
+  getObject(request: { uri: string } & Pick<GetOptions, 'range' | 'version' | 'gapBytesMax'>): Promise<Buffers>;
   askWriter(request: { location: string; type: string; body: Uint8Array; timeoutMs?: number }): Promise<Buffers>;
 }
 

@@ -45,7 +45,8 @@ export function remoteLister(main: Main): TableLister {
 export function remoteOrigins(main: Main, storeDir: string | undefined): FileOrigins {
   const remoteStore: Pick<ObjectStore, 'keyOf' | 'get'> = {
     keyOf: (uri) => uri,
-    get: async (uri, options) => (await main.call('getObject', { uri, range: options?.range })).buffers[0]!,
+    get: async (uri, { range, version, gapBytesMax } = {}) =>
+      (await main.call('getObject', { uri, range, version, gapBytesMax })).buffers[0]!,
   };
   const writerAt = (location: string): Pick<ReturnType<FileOrigins['clients']['get']>, 'doAction'> => ({
     async *doAction(action, options) {

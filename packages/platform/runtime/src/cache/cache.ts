@@ -1,7 +1,7 @@
 import { orAborted } from '../async/abort.ts';
 import { type CacheCounts, countsOf } from './cache-usage.ts';
 
-export interface CacheOptions {
+export interface CacheOptions<V = unknown> {
   /** The label of its metrics. Caches of one name are added up. A cache of one query or job needs none. */
   readonly name?: string | undefined;
   readonly bytesMax?: number;
@@ -13,6 +13,8 @@ export interface CacheOptions {
    * scan of slightly more than fits would find nothing when it runs again.
    */
   readonly random?: () => number;
+  /** Called for a value that was evicted, deleted or replaced. */
+  onRemoved?(value: V): void;
 }
 
 /** Tells the cache that a value now takes more memory, or less if `bytes` is negative. */
@@ -37,7 +39,7 @@ interface Entry<V, K> {
  */
 export class Cache<V = unknown, K = string> {
   readonly bytesMax: number;
-  readonly #options: CacheOptions;
+  readonly #options: CacheOptions<V>;
   readonly #counts: CacheCounts;
   readonly #entries = new Map<K, Entry<V, K>>();
   readonly #array: Entry<V, K>[] = [];
@@ -47,7 +49,7 @@ export class Cache<V = unknown, K = string> {
   #bytes = 0;
   #uses = 0;
 
-  constructor(options: CacheOptions) {
+  constructor(options: CacheOptions<V>) {
     this.#options = options;
     this.bytesMax = options.bytesMax ?? Infinity;
     this.#counts = countsOf(options.name, this);
@@ -212,6 +214,7 @@ export class Cache<V = unknown, K = string> {
     this.#entries.delete(entry.key);
     this.#bytes -= entry.bytes;
     this.#unlink(entry);
+    this.#options.onRemoved?.(entry.value);
     const last = this.#array.pop()!;
     if (last === entry) return;
     this.#array[entry.index] = last;
