@@ -1,54 +1,124 @@
-// `npm run bench remote-store [-- --latency 20]`: measures queries with empty caches, from an S3 server whose answers take
-// this many milliseconds longer. It counts their requests and bytes.
+// `npm run bench remote-store`: measures cold queries over a small week, in a directory and in an S3 server with latency.
+// The first run stores the data in `--dir`. A result that differs between the two stores fails the run.
 import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { parseArgs } from 'node:util';
-import { queryPath, timeOf } from './console/ask.ts';
-import { type StoredData, startIn, storedIn } from './console/data.ts';
+import { homedir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { isDeepStrictEqual, parseArgs } from 'node:util';
+import { firstTraceId, startIn } from './console/data.ts';
 import { rare } from './logs/lines.ts';
-import { podName } from './metrics/scrapes.ts';
+import { uncompressed } from './post.ts';
+import { untilIdle } from './process-usage.ts';
 import { figure, hardware, printTable } from './report.ts';
-import { startSlowStore } from './slow-store.ts';
+import { type SlowStore, startSlowStore } from './slow-store.ts';
+import { emptyDiskCache } from './system.ts';
+import { requestsOf, secondsOf, type Week } from './week/requests.ts';
+import { copyData, maintain, storedWeek } from './week/stored.ts';
 
-const all = '{service_name=~".+"}';
-const questionsOf = (data: StoredData): [name: string, path: string][] => [
-  ['trace by id', `/api/v2/traces/${data.traceId}`],
-  ['search: errors of a service', queryPath(data, 'search', '{ resource.service.name = "payment" && status = error }')],
-  ['search: no match', queryPath(data, 'search', '{ span.app.user.id = "nobody" }')],
-  ['spans: rate by service', queryPath(data, 'spanMetrics', '{} | rate() by (resource.service.name)')],
-  ['logs: the newest lines', queryPath(data, 'logql', all)],
-  ['logs: a rare word', queryPath(data, 'logql', `${all} |= "${rare.word}"`)],
-  ['logs: count by level', queryPath(data, 'logql', `sum by (detected_level) (count_over_time(${all} [30s]))`)],
-  ['metrics: one series', queryPath(data, 'promql', `pool1_usage{k8s_pod_name="${podName(7)}",state="idle"}`)],
-  ['metrics: rate by service', queryPath(data, 'promql', 'sum by (job) (rate(http_server_requests_total[5m]))')],
-];
+type Question = readonly [name: string, path: string, posted?: string];
+
+function questionsOf(week: Week): Question[] {
+  const start = week.end - secondsOf.traces;
+  const pathOf = (path: string, name: string) => (query: string) =>
+    `${path}?${new URLSearchParams({ [name]: query, start: `${start}`, end: `${week.end}`, step: '1800' })}`;
+  const search = pathOf('/api/search', 'q');
+  const spanMetrics = pathOf('/api/metrics/query_range', 'q');
+  const logql = pathOf('/loki/api/v1/query_range', 'query');
+  const all = '{service_name=~".+"}';
+  const [request] = requestsOf(week, 'traces', start, secondsOf.traces);
+  return [
+    ['a trace by its id', `/api/v2/traces/${firstTraceId(request!)}`],
+    ["a service's failed traces", search('{ resource.service.name = "payment" && status = error }')],
+    ['a search that finds nothing', search('{ span.app.user.id = "nobody" }')],
+    ['the rate of slow root spans', spanMetrics('{ nestedSetParent < 0 && duration > 300ms } | rate()')],
+    ['the newest lines', logql(all)],
+    ['a rare word', logql(`${all} |= "${rare.word}"`)],
+    ['an IP address', logql(`${all} |= "10.1.2.3 "`)],
+    ['log volume by level', logql(`sum by (detected_level) (count_over_time(${all} [30m]))`)],
+    ['SQL over one small column', '/api/sql', 'SELECT severity_number, count(*) FROM logs GROUP BY 1 ORDER BY 1'],
+  ];
+}
 
 export async function main(args: string[]): Promise<void> {
   const text = (value: string) => ({ type: 'string', default: value }) as const;
-  const options = { spans: text('1000000'), lines: text('2000000'), series: text('50000'), latency: text('20') };
-  const { values } = parseArgs({ args, options });
-  const dir = await mkdtemp(join(tmpdir(), 'signaldb-bench-remote-store-'));
-  const proxy = await startSlowStore(dir, Number(values.latency));
-  const { env } = proxy;
-  try {
-    const sizes = { spans: Number(values.spans), lines: Number(values.lines), series: Number(values.series) };
-    const data = await storedIn(join(dir, 'signaldb'), sizes, async () => {}, env);
-    const rows = [['query', 'cold, ms', 'requests', 'MB', 'repeated, ms', 'requests']];
-    for (const [name, path] of questionsOf(data)) {
-      const system = await startIn(join(dir, 'signaldb'), env);
-      const measure = async () => {
-        proxy.take();
-        return { ms: figure(await timeOf(system.tempoUrl + path)), ...proxy.take() };
-      };
-      const [first, again] = [await measure(), await measure()];
-      rows.push([name, first.ms, `${first.requests}`, figure(first.bytes / 1e6), again.ms, `${again.requests}`]);
-      await system.stop();
+  const { values } = parseArgs({
+    args,
+    options: {
+      dir: text(join(homedir(), '.cache', 'signaldb', 'remote-store')),
+      spans: text('2000000'),
+      lines: text('2000000'),
+      latency: text('30'),
+      // Only the queries whose names match this regular expression.
+      only: text(''),
+    },
+  });
+  const dir = resolve(process.env.INIT_CWD ?? '.', values.dir);
+  const sizes = { spans: Number(values.spans), lines: Number(values.lines), series: 0 };
+  const week = await storedWeek(dir, sizes, ['traces', 'logs'], async () => {});
+  await maintain(dir, ['traces', 'logs']);
+  await using cleanUp = new AsyncDisposableStack();
+  const copy = cleanUp.adopt(await mkdtemp(join(dir, 'copy-')), (path) => rm(path, { recursive: true }));
+  const store = cleanUp.use(await startSlowStore(copy, Number(values.latency)));
+  await copyData(dir, copy, store.folder);
+  // The first start after a move writes the tables' metadata anew.
+  await (await startIn(copy, store.env)).stop();
+  const rows = [
+    [
+      'query',
+      'directory, ms',
+      'S3, ms',
+      'requests',
+      'in sequence',
+      'MB',
+      'MB twice',
+      'MB after a restart',
+      '1 % stalls, ms',
+    ],
+  ];
+  for (const question of questionsOf(week).filter(([name]) => new RegExp(values.only).test(name))) {
+    const local = await afterStart(dir, question, {});
+    const cold = await afterStart(copy, question, { store });
+    const again = await afterStart(copy, question, { store, keepsCache: true });
+    const stalled = await afterStart(copy, question, { store, stalledShare: 0.01 });
+    if (![cold, again, stalled].every(({ result }) => isDeepStrictEqual(result, local.result))) {
+      console.log(`${question[0]}: the results differ`);
+      process.exitCode = 1;
     }
-    console.log(`\n${values.latency} ms of latency, each query after a restart; ${hardware()}.`);
-    printTable(rows);
+    const { requests, depth, bytes, repeatedBytes } = cold.traffic!;
+    const megabytes = [bytes, repeatedBytes, again.traffic!.bytes].map((count) => figure(count / 1e6));
+    rows.push([question[0], local.ms, cold.ms, `${requests}`, `${depth}`, ...megabytes, stalled.ms]);
+  }
+  console.log(`\n${values.latency} ms of latency, each query after a start; ${hardware()}.`);
+  printTable(rows);
+}
+
+interface Run {
+  readonly store?: SlowStore;
+  readonly keepsCache?: boolean;
+  readonly stalledShare?: number;
+}
+
+/** Statistics and exemplars depend on how a query was divided. */
+const withoutStatistics = (key: string, value: unknown): unknown =>
+  ['stats', 'metrics', 'exemplars'].includes(key) ? undefined : value;
+
+async function afterStart(dir: string, [name, path, posted]: Question, { store, keepsCache, stalledShare = 0 }: Run) {
+  if (!keepsCache) await emptyDiskCache(join(dir, 'data'));
+  const system = await startIn(dir, { ...store?.env, SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '0' });
+  try {
+    await untilIdle(system);
+    store?.take();
+    if (store) store.stalledShare = stalledShare;
+    const beganMs = performance.now();
+    const response = await fetch(system.tempoUrl + path, {
+      headers: uncompressed,
+      ...(posted && { method: 'POST', body: posted }),
+    });
+    const body = await response.text();
+    const ms = figure(performance.now() - beganMs);
+    if (!response.ok) throw new Error(`${name}: status ${response.status}: ${body}`);
+    return { ms, result: JSON.parse(body, withoutStatistics) as unknown, traffic: store?.take() };
   } finally {
-    await proxy[Symbol.asyncDispose]();
-    await rm(dir, { recursive: true, force: true });
+    if (store) store.stalledShare = 0;
+    await system.stop();
   }
 }

@@ -171,3 +171,7 @@ export async function folderBytes(dir: string): Promise<number> {
   }
   return bytes;
 }
+
+/** Deletes what the querier of a stopped process has cached in its data directory. */
+export const emptyDiskCache = (dataDir: string): Promise<void> =>
+  rm(join(dataDir, 'querier'), { recursive: true, force: true });

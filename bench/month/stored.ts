@@ -1,0 +1,63 @@
+// A directory that keeps the month between runs: MinIO's objects, SignalDB's data directory, and a description.
+import { existsSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { untilIdle } from '../process-usage.ts';
+import { waitFor } from '../subjects/wait-for.ts';
+import { committed, type System, startSystem } from '../system.ts';
+import { commitEachRequest, keepFiles, sendDay, sendDense } from './requests.ts';
+import { gridsOf, hour, type Month } from './rows.ts';
+
+export type Env = Readonly<Record<string, string>>;
+
+/** The tenant `day` has only the tiny files of the last day. */
+export const lastDayOf = (month: Month): Month => ({ ...month, days: 1, dense: { traces: 0, logs: 0 } });
+
+/** Runs the single process with 2 GiB on the directory's data. */
+export async function withSystem<T>(dir: string, env: Env, use: (system: System) => Promise<T>): Promise<T> {
+  const system = await startSystem({
+    dir: join(dir, 'data'),
+    env: { SIGNALDB_MEMORY_BYTES_MAX: '2GiB', ...keepFiles, ...env },
+  });
+  try {
+    return await use(system);
+  } finally {
+    await system.end();
+  }
+}
+
+/** Describes the directory's data, after storing it if there is none. */
+export async function storedMonth(dir: string, store: Env, sizes: Omit<Month, 'end'>): Promise<Month> {
+  const description = join(dir, 'month.json');
+  if (existsSync(description)) return JSON.parse(await readFile(description, 'utf8'));
+  if (existsSync(join(dir, 'data'))) throw new Error(`${dir} has no complete month: delete it, or name another --dir`);
+  const month = { ...sizes, end: Math.floor(Date.now() / 1000 / hour) * hour };
+  await withSystem(dir, { ...store, ...commitEachRequest }, async (system) => {
+    await sendDay({ ...system, tenant: 'day' }, lastDayOf(month), 0);
+    for (let daysAgo = month.days - 1; daysAgo >= 0; daysAgo--) {
+      console.error(`storing day ${month.days - daysAgo} of ${month.days} …`);
+      await sendDay({ ...system, tenant: 'default' }, month, daysAgo);
+    }
+  });
+  await withSystem(dir, store, async (system) => {
+    for (const signal of ['traces', 'logs'] as const) {
+      console.error(`storing ${signal} at the full rate …`);
+      await sendDense({ ...system, tenant: 'default' }, month, signal);
+      const [tiny, dense] = gridsOf(month, signal);
+      await waitFor(
+        'the commits',
+        async () => (await committed(system, signal)).rows >= tiny.count + dense.count,
+        1000,
+      );
+    }
+  });
+  await writeFile(description, JSON.stringify(month));
+  return month;
+}
+
+/** Lets maintenance sort the metrics and add the indexes. */
+export function maintain(dir: string, store: Env): Promise<void> {
+  console.error('maintaining …');
+  const soon = { SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '2000', SIGNALDB_WRITER_ALL_TABLES_INTERVAL_MS: '2000' };
+  return withSystem(dir, { ...store, ...soon }, (system) => untilIdle(system, 10_000));
+}
