@@ -32,15 +32,18 @@ export class TestHead {
       this.tables.set(table, { series: new SeriesTable(signalTableOf(table)!), generations: [] });
     const { series, generations } = this.tables.get(table)!;
     const open = new OpenGeneration(series);
-    for (const batch of batches) {
-      const { schema, data, numRows } = batch;
-      const ids = makeData({ type: new Int32(), length: numRows, data: await series.define(batch) });
-      open.append(batchOf([...schema.fields, new Field(seriesColumn, new Int32())], [...data.children, ids], numRows));
-    }
+    for (const batch of batches) await this.append(open, batch);
     const hours = new Set(Array.from({ length: open.rows }, (_, row) => hourOf(open.timeMsAt(row))));
     if (isPacked) for (const hour of hours) generations.push(finish(PackedGeneration.of(open, hour)));
     else generations.push(open.upTo(open.rows));
     return open;
+  }
+
+  /** Appends rows to a generation. After `add`, queries don't see them. */
+  async append(open: OpenGeneration, batch: RecordBatch): Promise<void> {
+    const { schema, data, numRows } = batch;
+    const ids = makeData({ type: new Int32(), length: numRows, data: await open.series.define(batch) });
+    open.append(batchOf([...schema.fields, new Field(seriesColumn, new Int32())], [...data.children, ids], numRows));
   }
 
   readonly ask: NonNullable<MetricStore['head']> = async (request) =>
