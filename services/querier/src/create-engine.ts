@@ -121,7 +121,7 @@ export function createEngine(
     store,
     access,
     peers,
-    manifestBytesMax: Math.min(64 << 20, memory.bytesMax / 64),
+    manifestBytesMax: Math.min(128 << 20, memory.bytesMax / 32),
     onBarrier: counted.barrier,
     onTable: (name, columns) => arrow.columns(name, columns),
     onFilesGone(isGone, ids) {

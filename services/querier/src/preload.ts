@@ -8,6 +8,7 @@ import type { TableFile } from './files/table-file.ts';
 import { type AnsweredTicket, type Answers, answerTicket, type QueryRun } from './query/answers.ts';
 import { Outcome } from './query/outcome.ts';
 import { scanTables } from './row-groups/scan-tables.ts';
+import { type TimeWindow, timeWindows } from './tables/lazy-files.ts';
 import { querySamples, queryWaitMsMax, tenantsMax, type WarmUpDeps } from './warm-up.ts';
 
 export interface PreloadDeps extends Omit<WarmUpDeps, 'answered'> {
@@ -90,21 +91,20 @@ export async function preload(deps: PreloadDeps, abort: AbortSignal): Promise<Se
   async function openNewest(tenant: string, signal: SignalName): Promise<TableFile[]> {
     const tables = signals[signal].tables.map(({ name }) => name);
     const now = BigInt(Date.now()) * nsPerMs;
+    const times = { min: now - activeNs, max: now + activeNs };
     let newest: TableFile[] = [];
     await attempt((run) =>
-      scanTables(engines.scan, [{ tenant, tables, times: { min: now - activeNs } }], run, async ([listed]) => {
-        newest = [...listed!.tables.values()]
-          .flatMap(({ files }) => files)
+      scanTables(engines.scan, [{ tenant, tables, times, isLazy: true }], run, async ([listed]) => {
+        const options = { direction: 'backward', filesFirst: filesMax, filesMax } as const;
+        const first: TimeWindow = (await timeWindows([...listed!.tables.values()], times, options).next()).value;
+        newest = first.files
+          .flat()
           .filter(({ source, times }) => source.kind === 'object' && times.min !== undefined && times.max !== undefined)
           .sort((a, b) => Number(b.times.max! - a.times.max!))
           .slice(0, filesMax);
         // A series index leads to the parts of a footer that a query needs.
-        const wanted = new Set(signal === 'metrics' ? [] : newest);
-        await listed!.open({
-          isWanted: (file) => wanted.has(file),
-          ofBatch: () => [],
-          ofFile: (_, open) => open().then(() => []),
-        });
+        if (signal !== 'metrics')
+          await listed!.open({ ofBatch: () => [], ofFile: (_, open) => open().then(() => []) }, newest);
       }),
     );
     return newest;

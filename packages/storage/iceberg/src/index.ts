@@ -52,6 +52,7 @@ export { deletedPathId, deletedPositionId, deletesNeededBy, unneededDeletes } fr
 export { isDeletionVector, readDeletionVector } from './manifests/deletion-vector.ts';
 export { readManifest } from './manifests/manifest.ts';
 export { createManifestReader, type ManifestReader, type ResolvedEntry } from './manifests/manifest-cache.ts';
+export { hoursOfManifest } from './manifests/manifest-hours.ts';
 export { readManifestList, writeManifestList } from './manifests/manifest-list.ts';
 export { urisOf } from './manifests/namespace-files.ts';
 export {
@@ -121,7 +122,9 @@ export {
   listFiles,
   type PlanFilesOptions,
   type PlannedFile,
+  type PlannedManifest,
   planFiles,
+  planManifests,
 } from './scan/plan-files.ts';
 export type { ColumnRange } from './scan/pruning.ts';
 export { createScanPlanner, type ScanPlanner, type ScanRequest } from './scan/scan-planner.ts';

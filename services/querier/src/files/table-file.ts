@@ -61,6 +61,8 @@ export interface TableFile {
   readonly projection?: FileProjection;
   /** If present, PromQL reads the rows from this generation in a writer's memory. */
   readonly generation?: { readonly name: string; readonly location: string } | undefined;
+  /** The sequence number of the commit that added it. */
+  readonly sequenceNumber?: number;
   /** Whether a commit that only added rows has written it. False if its snapshot has expired. */
   readonly isAppended?: boolean;
   /** The delete files that apply to this file. */

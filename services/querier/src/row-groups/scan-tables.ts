@@ -57,7 +57,7 @@ const opensAtOnce = 32;
  */
 export function scanTables<T>(
   { reader, rowGroups }: ScanContext,
-  requests: readonly Pick<ReadRequest, 'tenant' | 'tables' | 'times' | 'view'>[],
+  requests: readonly Pick<ReadRequest, 'tenant' | 'tables' | 'times' | 'view' | 'isLazy'>[],
   { outcome, signal }: QueryRun,
   work: (tenants: readonly TenantTables[]) => Promise<T>,
 ): Promise<T> {

@@ -4,7 +4,8 @@ import type { Catalog } from '@signaldb/iceberg';
 import { allTime } from '@signaldb/query-kit/time';
 import { Cache } from '@signaldb/runtime/cache';
 import type { Tail, TailRequest } from '../barrier/ask-logs.ts';
-import { type SnapshotOptions, type TableSnapshot, takeSnapshot } from './table-snapshot.ts';
+import type { SnapshotOptions } from './committed-files.ts';
+import { type TableSnapshot, takeSnapshot } from './table-snapshot.ts';
 
 interface ViewOptions extends SnapshotOptions {
   readonly barrier: { tail(request: TailRequest): Promise<Tail> };
@@ -31,15 +32,15 @@ class ReadView {
     this.#tail = options.barrier.tail({ tenant, tables, batches, times: allTime });
   }
 
-  snapshots({ tenant, tables, times }: TailRequest): Snapshots {
-    const key = `${times.min} ${times.max}`;
+  snapshots({ tenant, tables, times, isLazy }: ViewRequest): Snapshots {
+    const key = `${times.min} ${times.max} ${isLazy}`;
     const take = (tail: Tail) =>
-      Promise.all(tables.map((name) => takeSnapshot(this.#options, { tenant, name, times }, tail)));
+      Promise.all(tables.map((name) => takeSnapshot(this.#options, { tenant, name, times, isLazy }, tail)));
     return this.#byTimes.get(key) ?? this.#byTimes.set(key, this.#tail.then(take)).get(key)!;
   }
 }
 
-type ViewRequest = TailRequest & { readonly view?: string | undefined };
+type ViewRequest = TailRequest & { readonly view?: string | undefined; readonly isLazy?: boolean | undefined };
 
 const keyOf = ({ tenant, view, tables, batches }: ViewRequest): string => `${tenant} ${view} ${batches} ${tables}`;
 const isComplete = (table: TableSnapshot | undefined): boolean => !table?.reasons.length && !table?.setAside.length;

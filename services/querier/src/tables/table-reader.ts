@@ -1,5 +1,6 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { isCatalogError, loadTable, MarkError } from '@signaldb/iceberg';
+import { ObjectStoreError } from '@signaldb/object-store';
 import type { TablePart } from '@signaldb/protocol';
 import { allTime, nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import { retry } from '@signaldb/runtime/async';
@@ -8,13 +9,16 @@ import pMap from 'p-map';
 import type { TailRequest } from '../barrier/ask-logs.ts';
 import type { SharedBarrier } from '../barrier/shared-barrier.ts';
 import type { FileAccess, OpenFiles } from '../files/file-access.ts';
+import type { TableFile } from '../files/table-file.ts';
 import { Outcome } from '../query/outcome.ts';
+import type { SnapshotOptions } from './committed-files.ts';
+import { readOnce } from './lazy-files.ts';
 import { ListedFiles, type ListedFilesOptions } from './listed-files.ts';
 import { listedRowsOf, TailMovedError } from './listed-rows.ts';
 import { ReadViews } from './read-views.ts';
 import { restarting, storeError, unreadable } from './restarts.ts';
 import { type TableOverview, tableOverview } from './table-overview.ts';
-import { type SnapshotOptions, type TableSnapshot, takePart, takeSnapshot } from './table-snapshot.ts';
+import { type TableSnapshot, takePart, takeSnapshot } from './table-snapshot.ts';
 
 /** The tables that a query reads, and the times of the rows that it needs. */
 export interface ReadRequest {
@@ -28,6 +32,8 @@ export interface ReadRequest {
    * `batch`, for `readBatches`. Otherwise the writers first cut files of them, and the query waits for that.
    */
   readonly batches?: boolean;
+  /** Whether manifests are read only when the query asks for their files. See `lazy-files.ts`. */
+  readonly isLazy?: boolean | undefined;
   /** One of the tables is read only in part, without its uncommitted rows. */
   readonly part?: TablePart | undefined;
   /** Requests with the same view may get the rows of the first one's moment. Only without `part` and `timesOf`. */
@@ -195,11 +201,11 @@ export class TableReader {
   }
 
   #snapshots(request: ReadRequest & TailRequest): Promise<(TableSnapshot | undefined)[]> {
-    const { tenant, tables: names, times, timesOf, part } = request;
+    const { tenant, tables: names, times, timesOf, part, isLazy } = request;
     let tail: ReturnType<SharedBarrier['tail']> | undefined;
     return Promise.all(
       names.map(async (name) => {
-        const table = { tenant, name, times: timesOf?.get(name) ?? times };
+        const table = { tenant, name, times: timesOf?.get(name) ?? times, isLazy };
         if (name === part?.table) return takePart(this.#options, table, part);
         tail ??= this.#options.barrier.tail(request);
         return takeSnapshot(this.#options, table, await tail);
@@ -214,7 +220,14 @@ export class TableReader {
     const tables = new Map<string, TableSnapshot>();
     for (const snapshot of taken) {
       if (snapshot === undefined) continue;
-      tables.set(snapshot.name, snapshot);
+      const noted = (files: readonly TableFile[]) => {
+        void this.#listed.note(tenant, snapshot.name, files);
+        return files;
+      };
+      const manifests = snapshot.manifests.map((manifest) =>
+        readOnce(manifest, () => manifest.files().then(noted, rejectLateRead)),
+      );
+      tables.set(snapshot.name, manifests.length > 0 ? { ...snapshot, manifests } : snapshot);
       for (const reason of [...snapshot.reasons, ...snapshot.setAside]) outcome.addReason(reason);
     }
     const { files } = this.openFiles(request.tenant, request.signal);
@@ -225,6 +238,10 @@ export class TableReader {
     return { tables, files, close };
   }
 }
+
+/** If a manifest has vanished while a query ran, the query starts again as it does for a data file. */
+const rejectLateRead = (error: unknown): Promise<never> =>
+  Promise.reject(error instanceof TailMovedError ? new ObjectStoreError('NOT_FOUND', error.message) : readError(error));
 
 /** Converts errors of the catalog and the object store for callers. */
 export function readError(error: unknown): unknown {

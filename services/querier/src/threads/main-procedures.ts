@@ -1,3 +1,5 @@
+import { ObjectStoreError } from '@signaldb/object-store';
+import { Cache } from '@signaldb/runtime/cache';
 import type { OnFallback } from '@signaldb/runtime/fallbacks';
 import { transferable } from '@signaldb/runtime/threads';
 import type { AnswersDeps } from '../create-answers.ts';
@@ -9,18 +11,36 @@ import { decodeFile, encodeBatch, encodeFile, type MainProcedures, type SentTabl
 export type MainDeps = Pick<AnswersDeps, 'reader' | 'origins' | 'deletedRows'> &
   Pick<MainProcedures, 'wantSideFile'> & { readonly onFallback: OnFallback };
 
+/** A thread that crashes doesn't release its tables. */
+const lazyTablesLimits = { entriesMax: 4096, ageMsMax: 3_600_000 };
+
 /** What the main thread does for query threads. */
 export function mainProcedures({ reader, origins, deletedRows, wantSideFile, onFallback }: MainDeps): MainProcedures {
   const { store, clients } = origins;
+  const lazyTables = new Cache<TableSnapshot['manifests'], number>(lazyTablesLimits);
+  let lastId = 0;
+  function send(table: TableSnapshot, known: readonly number[]): SentTable {
+    const id = ++lastId;
+    if (table.manifests.length > 0) lazyTables.set(id, table.manifests);
+    return { ...encodeTable(table, known), id };
+  }
   return {
     wantSideFile,
     fallback: (report) => onFallback(...report),
     list({ requests, known }) {
       const outcome = new Outcome();
       return reader.use(requests, outcome, async (listed) => ({
-        tables: listed.map(({ tables }) => [...tables.values()].map((table) => encodeTable(table, known))),
+        tables: listed.map(({ tables }) => [...tables.values()].map((table) => send(table, known))),
         reasons: outcome.reasons,
       }));
+    },
+    async manifestFiles({ id, index }) {
+      const manifest = lazyTables.get(id)?.[index];
+      if (!manifest) throw new ObjectStoreError('NOT_FOUND', 'the listing of the table has expired');
+      return (await manifest.files()).map(encodeFile);
+    },
+    release(ids) {
+      for (const id of ids) lazyTables.delete(id);
     },
     async batches({ files, ...options }) {
       const batches = await readBatches(clients, files, options);
@@ -44,10 +64,14 @@ export function mainProcedures({ reader, origins, deletedRows, wantSideFile, onF
 const versions = new WeakMap<object, number>();
 let lastVersion = 0;
 
-function encodeTable({ columns, metadata, files, ...table }: TableSnapshot, known: readonly number[]): SentTable {
+function encodeTable(
+  { columns, metadata, files, ...table }: TableSnapshot,
+  known: readonly number[],
+): Omit<SentTable, 'id'> {
   const version = versions.get(metadata ?? columns) ?? ++lastVersion;
   versions.set(metadata ?? columns, version);
   const withoutHistory = metadata && { ...metadata, snapshots: [], 'snapshot-log': [], 'metadata-log': [] };
   const definition = known.includes(version) ? undefined : { columns, metadata: withoutHistory };
-  return { ...table, files: files.map(encodeFile), version, definition };
+  const manifests = table.manifests.map(({ files: _, ...manifest }) => manifest);
+  return { ...table, manifests, files: files.map(encodeFile), version, definition };
 }

@@ -14,6 +14,7 @@ import type { ReadBatchesOptions } from '../files/read-batches.ts';
 import type { TableFile } from '../files/table-file.ts';
 import type { WantedSideFile } from '../files/wanted-side-files.ts';
 import type { AnsweredTicket } from '../query/answers.ts';
+import type { TableManifest } from '../tables/lazy-files.ts';
 import type { ReadRequest } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 
@@ -50,6 +51,10 @@ export interface ThreadProcedures {
 export interface MainProcedures {
   /** @param request.known the versions of table definitions that the thread has */
   list(request: { readonly requests: readonly ReadRequest[]; readonly known: readonly number[] }): Promise<Listing>;
+  /** The files of a manifest, by the `id` of its table and its position there. */
+  manifestFiles(request: { readonly id: number; readonly index: number }): Promise<readonly SentFile[]>;
+  /** The query with these tables has ended. */
+  release(ids: readonly number[]): void;
   /** Each buffer is the batch of one file. */
   batches(request: { readonly files: readonly TableFile[] } & Omit<ReadBatchesOptions, 'signal'>): Promise<Buffers>;
   deletedRows(request: { tenant: string; file: SentFile; metadata: TableMetadata | undefined }): Promise<Uint32Array>;
@@ -69,7 +74,10 @@ export interface Listing {
 /** The large part of a snapshot that changes only with a commit. */
 export type TableDefinition = Pick<TableSnapshot, 'columns' | 'metadata'>;
 
-export interface SentTable extends Omit<TableSnapshot, keyof TableDefinition | 'files'> {
+export interface SentTable extends Omit<TableSnapshot, keyof TableDefinition | 'files' | 'manifests'> {
+  /** Differs for each query. */
+  readonly id: number;
+  readonly manifests: readonly Omit<TableManifest, 'files'>[];
   readonly files: readonly SentFile[];
   readonly version: number;
   /** Absent if the thread has this version. */

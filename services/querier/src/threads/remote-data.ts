@@ -6,9 +6,10 @@ import type { FileOrigins } from '../files/fetch-file.ts';
 import { fileId, type TableFile } from '../files/table-file.ts';
 import type { RowGroups } from '../row-groups/row-groups.ts';
 import type { TableLister } from '../row-groups/scan-tables.ts';
+import { readOnce } from '../tables/lazy-files.ts';
 import { restarting, storeError } from '../tables/restarts.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
-import { decodeBatch, decodeFile, type MainProcedures, type TableDefinition } from './messages.ts';
+import { decodeBatch, decodeFile, type MainProcedures, type SentFile, type TableDefinition } from './messages.ts';
 
 type Main = Pick<Channel<MainProcedures>, 'call'>;
 
@@ -22,21 +23,27 @@ export function remoteLister(main: Main): TableLister {
         outcome.restart();
         // Other queries may evict definitions during the call.
         const known = new Map(definitions.values());
-        const requests = all.map(({ tenant, tables, times, timesOf, batches = false }) => {
-          return { tenant, tables, times, batches, ...(timesOf && { timesOf }) };
+        const requests = all.map(({ tenant, tables, times, timesOf, isLazy, batches = false }) => {
+          return { tenant, tables, times, isLazy, batches, ...(timesOf && { timesOf }) };
         });
         const listing = await main.call('list', { requests, known: [...known.keys()] });
         for (const reason of listing.reasons) outcome.addReason(reason);
         const listed = listing.tables.map((sent) => {
           const tables = new Map<string, TableSnapshot>();
-          for (const { version, definition = known.get(version)!, files, ...table } of sent) {
+          for (const { id, version, definition = known.get(version)!, files, ...table } of sent) {
             definitions.set(version, [version, definition]);
-            const decoded = files.map((file) => decodeFile(file, definition.metadata));
-            tables.set(table.name, { ...table, ...definition, files: decoded });
+            const decode = (some: readonly SentFile[]) => some.map((file) => decodeFile(file, definition.metadata));
+            const manifests = table.manifests.map((manifest, index) =>
+              readOnce(manifest, () => main.call('manifestFiles', { id, index }).then(decode)),
+            );
+            tables.set(table.name, { ...table, ...definition, manifests, files: decode(files) });
           }
           return { tables };
         });
-        return work(listed);
+        const lazyIds = listing.tables.flat().flatMap(({ id, manifests }) => (manifests.length > 0 ? id : []));
+        return work(listed).finally(() => {
+          if (lazyIds.length > 0) main.call('release', lazyIds).catch(() => {});
+        });
       }).catch((error) => Promise.reject(storeError(error))),
   };
 }

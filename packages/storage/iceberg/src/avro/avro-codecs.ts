@@ -9,6 +9,8 @@ import { AvroError } from './avro-error.ts';
 
 /** Smaller blocks are compressed synchronously, because another thread would cost more than it saves. */
 const asyncBytesMin = 32 * 1024;
+/** Each chunk takes a turn of the event loop. */
+const inflatedChunkBytes = 256 * 1024;
 const checksumBytes = 4;
 
 const deflateAsync = promisify(deflateRaw);
@@ -26,7 +28,10 @@ export function decompressor(codec: string, bytesMax: number): (block: Buffer) =
     case 'null':
       return (block) => block;
     case 'deflate':
-      return (block) => (block.length < asyncBytesMin / 8 ? inflateRawSync : inflateAsync)(block, limits);
+      return (block) =>
+        block.length < asyncBytesMin / 8
+          ? inflateRawSync(block, limits)
+          : inflateAsync(block, { ...limits, chunkSize: inflatedChunkBytes });
     case 'zstandard':
       return (block) => zstdAsync(block, limits);
     case 'snappy':

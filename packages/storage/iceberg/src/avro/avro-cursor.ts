@@ -27,7 +27,20 @@ export class AvroCursor extends ByteCursor<Buffer> {
     return size;
   }
 
+  /**
+   * Reads the number of items in the next block of an array or map, which is 0 at the end. A negative count is followed
+   * by the block's size in bytes.
+   */
+  blockCount(): number {
+    const signed = this.size();
+    if (signed < 0) this.size();
+    const count = Math.abs(signed);
+    // Every value in a manifest takes at least one byte.
+    if (count > this.remaining) throw new AvroError(`${count} items in ${this.remaining} bytes`);
+    return count;
+  }
+
   text(): string {
-    return this.take(this.size()).toString('utf8');
+    return this.bytes.toString('utf8', this.skip(this.size()), this.at);
   }
 }

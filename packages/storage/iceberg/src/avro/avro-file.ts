@@ -5,6 +5,7 @@ import { decompressor, deflate } from './avro-codecs.ts';
 import { AvroCursor } from './avro-cursor.ts';
 import { AvroError } from './avro-error.ts';
 import { type AvroType, avroType } from './avro-type.ts';
+import { SlimMaps } from './slim-maps.ts';
 
 /** An Avro schema as JSON. Additional attributes such as `field-id` are written to the file unchanged. */
 export type AvroSchema =
@@ -64,17 +65,22 @@ export interface AvroLimits {
   readonly plainBytesMax?: number;
 }
 
+export interface AvroOptions extends AvroLimits {
+  /** If present, maps whose keys are ints keep only these. */
+  readonly mapKeys?: readonly number[] | undefined;
+}
+
 /** Reads a complete object container file. Throws AvroError. */
-export async function readAvroFile(bytes: Uint8Array, limits: AvroLimits = {}): Promise<AvroFile> {
+export async function readAvroFile(bytes: Uint8Array, options: AvroOptions = {}): Promise<AvroFile> {
   try {
-    return await read(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength), limits);
+    return await read(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength), options);
   } catch (error) {
     if (error instanceof AvroError) throw error;
     throw new AvroError(`broken Avro file: ${error instanceof Error ? error.message : error}`);
   }
 }
 
-async function read(bytes: Buffer, { plainBytesMax = Infinity }: AvroLimits): Promise<AvroFile> {
+async function read(bytes: Buffer, { plainBytesMax = Infinity, mapKeys }: AvroOptions): Promise<AvroFile> {
   if (!bytes.subarray(0, magic.length).equals(magic))
     throw new AvroError('not an Avro file: the magic number is missing');
   const cursor = new AvroCursor(bytes, magic.length);
@@ -82,7 +88,7 @@ async function read(bytes: Buffer, { plainBytesMax = Infinity }: AvroLimits): Pr
   const schema = JSON.parse(text(metadata.get('avro.schema')) || 'null');
   const decompress = decompressor(text(metadata.get('avro.codec')) || 'null', Math.min(blockBytesMax, plainBytesMax));
   const sync = cursor.take(syncLength);
-  const type = avroType(schema);
+  const type = avroType(schema, { names: new Map(), slim: mapKeys && new SlimMaps(mapKeys) });
   const records: unknown[] = [];
   for (let plainBytes = 0; cursor.remaining > 0; ) {
     const count = cursor.size();

@@ -4,6 +4,7 @@
 import type { ByteSink } from '@signaldb/codecs';
 import type { AvroCursor } from './avro-cursor.ts';
 import { AvroError } from './avro-error.ts';
+import type { SlimMaps } from './slim-maps.ts';
 
 /**
  * Reads and writes the values of a schema. Longs are {@link Long}, and logical types are as they are stored. The only
@@ -77,40 +78,46 @@ const primitives: Readonly<Record<string, AvroType>> = {
   string,
 };
 
-/** Named types. A type may be referred to after its definition, and inside it. */
-type Names = Map<string, AvroType>;
+interface Scope {
+  /** Named types. A type may be referred to after its definition, and inside it. */
+  readonly names: Map<string, AvroType>;
+  /** If present, it reads the maps whose keys are ints. */
+  readonly slim?: SlimMaps | undefined;
+}
 
 /** Throws AvroError if the schema is invalid. */
-export function avroType(schema: unknown, names: Names = new Map()): AvroType {
+export function avroType(schema: unknown, scope: Scope = { names: new Map() }): AvroType {
   if (typeof schema === 'string') {
-    const known = Object.hasOwn(primitives, schema) ? primitives[schema] : names.get(plainName(schema));
+    const known = Object.hasOwn(primitives, schema) ? primitives[schema] : scope.names.get(plainName(schema));
     if (known) return known;
     throw new AvroError(`unknown type ${schema}`);
   }
-  if (Array.isArray(schema)) return union(schema.map((branch) => avroType(branch, names)));
+  if (Array.isArray(schema)) return union(schema.map((branch) => avroType(branch, scope)));
   if (schema === null || typeof schema !== 'object') throw new AvroError('an invalid schema');
   const { type, name, values } = schema as SchemaObject;
-  if (type === 'array') return array(schema as SchemaObject, names);
-  if (type === 'map') return map(string, avroType(values, names));
-  if (type !== 'record' && type !== 'fixed' && type !== 'enum') return avroType(type, names);
+  if (type === 'array') return array(schema as SchemaObject, scope);
+  if (type === 'map') return map(string, avroType(values, scope));
+  if (type !== 'record' && type !== 'fixed' && type !== 'enum') return avroType(type, scope);
   // It is registered before its content is compiled.
-  names.set(plainName(name), {
+  scope.names.set(plainName(name), {
     read: (cursor) => named.read(cursor),
     write: (sink, value) => named.write(sink, value),
   });
-  const named = { record, fixed, enum: enumeration }[type](schema as SchemaObject, names);
+  const named = { record, fixed, enum: enumeration }[type](schema as SchemaObject, scope);
   return named;
 }
 
 const plainName = (name: unknown) => String(name).replace(/^.*\./, '');
 
-function record(schema: SchemaObject, names: Names): AvroType {
+function record(schema: SchemaObject, scope: Scope): AvroType {
   if (!Array.isArray(schema.fields)) throw new AvroError(`record ${schema.name} has no fields`);
-  const fields = schema.fields.map((field) => ({ name: String(field.name), ...avroType(field.type, names) }));
+  const fields = schema.fields.map((field) => ({ name: String(field.name), ...avroType(field.type, scope) }));
   const isAmbiguous = new Set(fields.map(({ name }) => name)).size < fields.length;
+  // V8 would turn an object into a slow dictionary if it got many members one by one.
+  const blank = Object.fromEntries(fields.map(({ name }) => [name, null]));
   return {
     read(cursor) {
-      const value: Record<string, unknown> = {};
+      const value: Record<string, unknown> = { ...blank };
       for (const { name, read } of fields) value[name] = read(cursor);
       return value;
     },
@@ -143,13 +150,16 @@ function union(branches: readonly AvroType[]): AvroType {
 /** All engines derive the name of a pair's record from the field ids. */
 const pairName = /^k\d+_v\d+$/;
 
-function array(schema: SchemaObject, names: Names): AvroType {
+function array(schema: SchemaObject, scope: Scope): AvroType {
   const { name, fields } = (schema.items ?? {}) as { name?: unknown; fields?: SchemaObject[] };
   if (schema.logicalType === 'map' || pairName.test(plainName(name))) {
     if (fields?.[0]?.name !== 'key' || fields[1]?.name !== 'value') throw new AvroError('a map without key and value');
-    return map(avroType(fields[0].type, names), avroType(fields[1].type, names));
+    const [key, value] = [avroType(fields[0].type, scope), avroType(fields[1].type, scope)];
+    const { slim } = scope;
+    if (!slim || key !== primitives.int || (value !== bytes && value !== primitives.long)) return map(key, value);
+    return { ...map(key, value), read: (cursor) => slim.read(cursor, value === bytes) };
   }
-  const item = avroType(schema.items, names);
+  const item = avroType(schema.items, scope);
   return {
     read(cursor) {
       const items: unknown[] = [];
@@ -181,20 +191,8 @@ const map = ({ read: readKey, write: writeKey }: AvroType, { read, write }: Avro
   },
 });
 
-/**
- * Reads an array or map. It consists of blocks with their counts; a negative count is followed by the block's size in
- * bytes.
- */
 function forEachItem(cursor: AvroCursor, read: () => void): void {
-  for (let count = cursor.size(); count !== 0; count = cursor.size()) {
-    if (count < 0) {
-      cursor.size();
-      count = -count;
-    }
-    // Every value in a manifest takes at least one byte.
-    if (count > cursor.remaining) throw new AvroError(`${count} items in ${cursor.remaining} bytes`);
-    for (let i = 0; i < count; i++) read();
-  }
+  for (let count = cursor.blockCount(); count > 0; count = cursor.blockCount()) for (let i = 0; i < count; i++) read();
 }
 
 function fixed(schema: SchemaObject): AvroType {

@@ -132,7 +132,7 @@ class Append {
   private async writeSnapshot(base: TableMetadata, written: string[]): Promise<Snapshot> {
     const { marks = {}, files, listMetadata, deletes, now } = this.options;
     const parent = currentSnapshot(base);
-    const commit = { base, reader: this.reader, writer: this.writer, written };
+    const commit = { base, reader: this.reader, writer: this.writer, written, now };
     // They aren't discarded with this attempt.
     this.added ??= await writeAdded({ ...commit, written: [] }, this.files!, 'data');
     const before = parent ? (await this.reader.list(parent, base)).filter(hasLiveFiles) : [];

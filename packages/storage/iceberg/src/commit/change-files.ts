@@ -1,3 +1,4 @@
+import pMap from 'p-map';
 import { deletedEntry, existingEntry } from '../manifests/copied-entries.ts';
 import { createManifestReader, type ManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
@@ -7,9 +8,11 @@ import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/t
 import { mayListFile } from '../scan/pruning.ts';
 import { type CommitAttempt, type CommitLoopResult, commitWithRetry } from './commit-loop.ts';
 import { type RowDeletes, writeDeleteManifests } from './delete-manifests.ts';
+import { mergeManifests } from './merge-manifests.ts';
 import {
   addToMain,
   type CommitTarget,
+  manifestsAtOnce,
   snapshotRequirements,
   writeAdded,
   writeEntries,
@@ -68,13 +71,15 @@ export async function changeFiles(
     if (!change) return undefined;
     const { found, add, operation, deletes, isNew = false } = change;
     const written: string[] = [];
-    const commit = { base, reader, writer, written };
+    const commit = { base, reader, writer, written, now };
     const deleted = await writeDeleteManifests(commit, before, deletes);
-    const manifests: ManifestFile[] = [...found.untouched.filter(hasLiveFiles), ...deleted.manifests];
-    for (const { specId, entries } of found.manifests) {
+    // After an import, compaction may commit many times with no append in between.
+    const untouched = await mergeManifests(commit, found.untouched.filter(hasLiveFiles));
+    const rewrite = ({ specId, entries }: FoundFiles['manifests'][number]) => {
       const changed = entries.map((entry) => marked(entry, found.files, writer.snapshotId));
-      manifests.push(await writeEntries(commit, specId, changed, 'data'));
-    }
+      return writeEntries(commit, specId, changed, 'data');
+    };
+    const manifests = [...untouched, ...deleted.manifests, ...(await pMap(found.manifests, rewrite, manifestsAtOnce))];
     manifests.push(...(await writeAdded(commit, add, 'data', isNew ? null : found.sequenceNumber)));
     const summary = summarizeCommit({
       operation,

@@ -194,7 +194,7 @@ describe('expireSnapshots', () => {
   });
 
   it('reads each manifest of the remaining snapshots once, however often files are replaced', async () => {
-    const test = await createTestTable();
+    const test = await createTestTable({ 'commit.manifest-merge.enabled': 'false' });
     for (let hour = 0; hour < 20; hour++) await append(test, dataFile(`h${hour}`, 10, hour));
     const read: string[] = [];
     const get: typeof test.store.get = (key, options) => {

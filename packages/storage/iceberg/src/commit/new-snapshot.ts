@@ -1,13 +1,16 @@
 // What all commits that add a snapshot to the main branch share.
 
 import type { ObjectStore } from '@signaldb/object-store';
+import pMap from 'p-map';
 import type { Catalog, CommitRequest, LoadTableResult } from '../catalog/catalog.ts';
 import { specRequirements } from '../catalog/partition-spec-requirements.ts';
 import type { ManifestReader } from '../manifests/manifest-cache.ts';
+import { timeFieldOf } from '../manifests/manifest-hours.ts';
 import type { ManifestFile } from '../manifests/manifest-list.ts';
 import type { DataFile, ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
 import { mainBranch, type Snapshot } from '../metadata/snapshot.ts';
-import { currentSnapshot, type TableMetadata } from '../metadata/table-metadata.ts';
+import { currentSnapshot, specById, type TableMetadata } from '../metadata/table-metadata.ts';
+import { clusterEntries, partitionOf, timelineOf } from './cluster-manifests.ts';
 import type { RetryOptions } from './commit-loop.ts';
 import type { SnapshotWriter } from './snapshot-writer.ts';
 
@@ -32,6 +35,7 @@ export interface CommitFiles {
   readonly reader: ManifestReader;
   readonly writer: SnapshotWriter;
   readonly written: string[];
+  readonly now?: (() => number) | undefined;
 }
 
 /** Writes a manifest of a commit. */
@@ -46,7 +50,10 @@ export async function writeEntries(
   return manifest;
 }
 
-/** Writes a manifest for each spec of some new files. With the sequence number null, they inherit that of the commit. */
+/** How many manifests a commit reads or writes at a time. */
+export const manifestsAtOnce = { concurrency: 16 };
+
+/** Writes the manifests of some new files. With the sequence number null, they inherit that of the commit. */
 export async function writeAdded(
   commit: CommitFiles,
   added: readonly NewDataFile[],
@@ -64,9 +71,18 @@ export async function writeAdded(
         file: { 'file-format': 'PARQUET', ...file, content, 'spec-id': specId },
       }),
     );
-    manifests.push(await writeEntries(commit, specId, entries, content === 'data' ? 'data' : 'deletes'));
+    const write = (some: readonly ManifestEntry[]) =>
+      writeEntries(commit, specId, some, content === 'data' ? 'data' : 'deletes');
+    manifests.push(...(await pMap(byTime(commit, specId, entries), write, manifestsAtOnce)));
   }
   return manifests;
+}
+
+function byTime({ base, now = Date.now }: CommitFiles, specId: number, entries: ManifestEntry[]): ManifestEntry[][] {
+  const field = timeFieldOf(specById(base, specId));
+  if (!field) return [entries];
+  const ranges = entries.map((entry) => [partitionOf(entry, field), partitionOf(entry, field)] as const);
+  return clusterEntries(entries, timelineOf(field, ranges, now()));
 }
 
 interface SnapshotContent {

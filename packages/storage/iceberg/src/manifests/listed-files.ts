@@ -33,7 +33,7 @@ export async function listedFiles(
 }
 
 async function readHashes(reader: ManifestReader, manifest: ManifestFile, metadata: TableMetadata) {
-  const entries = await reader.entries(manifest, metadata);
+  const entries = await reader.entries(manifest, metadata, []);
   const live = entries.filter(({ status }) => status !== 'deleted');
   return Float64Array.from(live, ({ file }) => pathHash(file['file-path']));
 }

@@ -28,8 +28,16 @@ export interface ResolvedEntry {
 export interface ManifestReader {
   /** The manifests of a snapshot. */
   list(snapshot: Pick<Snapshot, 'manifest-list'>, metadata: TableMetadata): Promise<readonly ManifestFile[]>;
-  /** The files of a manifest. Entries for removed files outside the namespace are left out, since nothing uses them. */
-  entries(manifest: ManifestFile, metadata: TableMetadata): Promise<readonly ResolvedEntry[]>;
+  /**
+   * The files of a manifest. Entries for removed files outside the namespace are left out, since nothing uses them.
+   * @param metricsOf makes the entries of data files slim: they have the sizes, counts and bounds of only these field ids.
+   * Such entries must not be copied to another manifest
+   */
+  entries(
+    manifest: ManifestFile,
+    metadata: TableMetadata,
+    metricsOf?: readonly number[],
+  ): Promise<readonly ResolvedEntry[]>;
   /** The number of files that were fetched from the store. */
   readonly fetches: number;
 }
@@ -46,22 +54,21 @@ export interface ManifestLimits extends Required<AvroLimits> {
   readonly fileBytesMax: number;
 }
 
-/** Decoded manifests take about this many times their compressed size. */
-const expansion = 12;
+/** The memory of an entry without its metrics, and of one column's metrics in a whole and in a slim entry. */
+const [entryBytes, columnBytes, slimColumnBytes] = [900, 340, 40];
+
+function bytesOfEntries(entries: readonly ResolvedEntry[], metricsOf: readonly number[] | undefined): number {
+  if (metricsOf) return (entries.length + 1) * (entryBytes + slimColumnBytes * metricsOf.length);
+  return entries.reduce(
+    (sum, { file }) => sum + entryBytes + columnBytes * (file['value-counts']?.size ?? 0),
+    entryBytes,
+  );
+}
 
 export function createManifestReader(options: ManifestReaderOptions): ManifestReader {
   const { store, cacheBytesMax = 64 * 1024 * 1024, limits } = options;
   const cache = new Cache({ name: cacheBytesMax > 0 ? 'manifests' : undefined, bytesMax: cacheBytesMax });
   let fetches = 0;
-
-  const load = async <T>(path: string, decode: (bytes: Uint8Array) => Promise<T>, key = path): Promise<T> =>
-    (
-      await cache.load(
-        key,
-        () => fetch(path, decode),
-        ({ bytes }) => bytes,
-      )
-    ).value;
 
   const fetch = async <T>(path: string, decode: (bytes: Uint8Array) => Promise<T>) => {
     fetches++;
@@ -69,24 +76,26 @@ export function createManifestReader(options: ManifestReaderOptions): ManifestRe
       const { size } = await store.stat(store.keyOf(path));
       if (size > limits.fileBytesMax) throw unreadable(path, `it has ${size} bytes, of at most ${limits.fileBytesMax}`);
     }
-    const bytes = await store.get(store.keyOf(path));
-    const value = await decode(bytes).catch((error) => {
+    const bytes = await store.get(store.keyOf(path), { version: '' });
+    return decode(bytes).catch((error) => {
       throw limits && error instanceof AvroError ? unreadable(path, error.message) : error;
     });
-    return { value, bytes: bytes.length * expansion };
   };
 
   return {
     async list({ 'manifest-list': path }, metadata) {
       checkSameNamespace(store, metadata.location, path);
-      return load(path, (bytes) => readManifestList(bytes, limits));
+      const read = () => fetch(path, (bytes) => readManifestList(bytes, limits));
+      return cache.load(path, read, ({ length }) => (length + 1) * entryBytes);
     },
-    async entries(manifest, metadata) {
+    async entries(manifest, metadata, metricsOf) {
+      // The bounds of a delete file say to which data files it applies.
+      const mapKeys = manifest.content === 'data' ? metricsOf : undefined;
       const path = manifest['manifest-path'];
       checkSameNamespace(store, metadata.location, path);
       const decode = async (bytes: Uint8Array) => {
         const spec = specById(metadata, manifest['partition-spec-id']);
-        const read = await readManifest(bytes, spec, schemaFor(metadata, spec), limits);
+        const read = await readManifest(bytes, spec, schemaFor(metadata, spec), { ...limits, mapKeys });
         const entries = inheritRowIds(read, manifest);
         const isOwn = ({ file }: ManifestEntry) => isSameNamespace(store, path, file['file-path']);
         const known = entries.filter((entry) => entry.status !== 'deleted' || isOwn(entry));
@@ -94,8 +103,12 @@ export function createManifestReader(options: ManifestReaderOptions): ManifestRe
         return known.map((entry) => resolve(entry, manifest));
       };
       // Rows get numbers when a table is upgraded to format version 3.
-      const { 'first-row-id': first } = manifest;
-      return load(path, decode, first === undefined ? path : `${path}#${first}`);
+      const key = `${path} ${manifest['first-row-id']} ${mapKeys}`;
+      return cache.load(
+        key,
+        () => fetch(path, decode),
+        (entries) => bytesOfEntries(entries, mapKeys),
+      );
     },
     get fetches() {
       return fetches;

@@ -1,5 +1,5 @@
 import { AvroError } from '../avro/avro-error.ts';
-import { type AvroLimits, readAvroFile, writeAvroFile } from '../avro/avro-file.ts';
+import { type AvroOptions, readAvroFile, writeAvroFile } from '../avro/avro-file.ts';
 import { type Long, stringifyJson } from '../json.ts';
 import type { DataFile, EntryStatus, FileContent, ManifestEntry } from '../metadata/data-file.ts';
 import { type PartitionColumn, type PartitionSpec, partitionColumns } from '../metadata/partition-spec.ts';
@@ -49,9 +49,9 @@ export async function readManifest(
   bytes: Uint8Array,
   spec: PartitionSpec,
   schema: IcebergSchema,
-  limits?: AvroLimits,
+  options?: AvroOptions,
 ): Promise<ManifestEntry[]> {
-  const file = await readAvroFile(bytes, limits);
+  const file = await readAvroFile(bytes, options);
   try {
     const order = partitionOrder(file.schema, partitionColumns(spec, schema));
     return file.records.map((record) => entryFromAvro(record as AvroEntry, spec['spec-id'], order));

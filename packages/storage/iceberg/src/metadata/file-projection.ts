@@ -54,7 +54,7 @@ export class FileProjection {
       'record-count': file['record-count'],
       'spec-id': file['spec-id'] ?? this.#metadata['default-spec-id'],
       partition: file.partition,
-      ...(nulls && { 'null-value-counts': nulls }),
+      ...(nulls && { 'null-value-counts': new Map(nulls) }),
     };
   }
 

@@ -2,7 +2,7 @@ import type { ObjectStore } from '@signaldb/object-store';
 import pMap from 'p-map';
 import { CatalogError } from '../catalog-error.ts';
 import type { Long } from '../json.ts';
-import { type DeleteFile, deletesFor, indexDeletes } from '../manifests/delete-files.ts';
+import { type DeleteFile, type DeleteIndex, deletesFor, indexDeletes } from '../manifests/delete-files.ts';
 import { isDeletionVector, isLargeVector } from '../manifests/deletion-vector.ts';
 import { createManifestReader, type ManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
 import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
@@ -20,6 +20,14 @@ export interface PlanFilesOptions {
   readonly snapshotId?: Long | undefined;
   /** Conditions that all requested rows meet. Files that can't have such rows are left out. */
   readonly where?: readonly ColumnRange[] | undefined;
+  /**
+   * Makes the entries slim: they have the sizes, counts and bounds of only these field ids, and of the columns in `where`.
+   * A slim entry takes about 1 kB, and a whole one 340 bytes more for each column.
+   */
+  readonly metricsOf?: readonly number[] | undefined;
+  /** Further conditions on the manifests of data files, and on these files. They apply manifest by manifest. */
+  readonly keepsManifest?: ((manifest: ManifestFile) => boolean) | undefined;
+  readonly keepsFile?: ((planned: PlannedFile) => boolean) | undefined;
   /**
    * The kinds of delete files that the caller applies. If others are needed, the plan states that the files can't be
    * read correctly.
@@ -57,23 +65,62 @@ export interface FilePlan {
  * exist.
  */
 export async function planFiles(options: PlanFilesOptions): Promise<FilePlan> {
-  const { metadata, supports = {} } = options;
+  const plans = await pMap(await planManifests(options), ({ plan }) => plan(), {
+    concurrency: options.metricsOf ? slimReadsAtOnce : readsAtOnce,
+  });
+  return {
+    snapshot: snapshotOf(options),
+    files: plans.flatMap(({ files }) => files),
+    unsupported: [...new Set(plans.flatMap(({ unsupported }) => unsupported))],
+  };
+}
+
+/** A manifest of data files that hasn't been read yet. */
+export interface PlannedManifest {
+  readonly manifest: ManifestFile;
+  /** Whether delete files may apply to its files. */
+  readonly hasDeletes: boolean;
+  /** Its part of the result of `planFiles`. */
+  plan(): Promise<FilePlan>;
+}
+
+/** Like `planFiles`, but reads only the manifest list. */
+export async function planManifests(options: PlanFilesOptions): Promise<PlannedManifest[]> {
+  const { metadata, supports = {}, keepsManifest = () => true, keepsFile = () => true } = options;
   const snapshot = snapshotOf(options);
   const reader = options.reader ?? createManifestReader({ store: options.store, cacheBytesMax: 0 });
   const ranges = bindRanges(metadata, options.where ?? []);
   const manifests = snapshot ? await reader.list(snapshot, metadata) : [];
   const wanted = manifests.filter((manifest) => hasLiveFiles(manifest) && mayMatchManifest(manifest, metadata, ranges));
-  const live = await readLive(reader, wanted, metadata);
-  const deletes = indexDeletes(live.deletes);
-  const matching = live.data.filter((entry) => mayMatchEntry(entry.file, metadata, ranges));
-  const files = matching.map((entry) => ({
-    file: entry.file,
-    sequenceNumber: entry.sequenceNumber,
-    fileSequenceNumber: entry.fileSequenceNumber,
-    snapshotId: entry.snapshotId,
-    deletes: deletesFor(entry, deletes),
-  }));
-  return { snapshot, files, unsupported: [...new Set(files.flatMap((planned) => reasonsAgainst(planned, supports)))] };
+  const { data = [], deletes = [] } = Object.groupBy(wanted, ({ content }) => content);
+  const metricsOf = options.metricsOf && [...new Set([...options.metricsOf, ...ranges.map(({ id }) => id)])];
+  let indexing: Promise<DeleteIndex> | undefined;
+
+  async function plan(manifest: ManifestFile): Promise<FilePlan> {
+    indexing ??= readLive(reader, deletes, metadata).then((live) => indexDeletes(live.deletes));
+    const [entries, index] = await Promise.all([reader.entries(manifest, metadata, metricsOf), indexing]);
+    const files = entries
+      .filter(
+        ({ status, file }) => status !== 'deleted' && file.content === 'data' && mayMatchEntry(file, metadata, ranges),
+      )
+      .map((entry) => ({
+        file: entry.file,
+        sequenceNumber: entry.sequenceNumber,
+        fileSequenceNumber: entry.fileSequenceNumber,
+        snapshotId: entry.snapshotId,
+        deletes: deletesFor(entry, index),
+      }))
+      .filter(keepsFile);
+    return {
+      snapshot,
+      files,
+      unsupported: [...new Set(files.flatMap((planned) => reasonsAgainst(planned, supports)))],
+    };
+  }
+
+  return data
+    .filter(keepsManifest)
+    .map((manifest) => ({ manifest, hasDeletes: deletes.length > 0, plan: () => plan(manifest) }));
 }
 
 /** All files of the current snapshot. */
@@ -83,10 +130,14 @@ export interface LiveFiles {
 }
 
 /** Lists all files of the current snapshot, without saying which delete files apply to which data files. */
-export async function listFiles(metadata: TableMetadata, reader: ManifestReader): Promise<LiveFiles> {
+export async function listFiles(
+  metadata: TableMetadata,
+  reader: ManifestReader,
+  metricsOf?: PlanFilesOptions['metricsOf'],
+): Promise<LiveFiles> {
   const snapshot = currentSnapshot(metadata);
   const manifests = snapshot ? await reader.list(snapshot, metadata) : [];
-  return readLive(reader, manifests.filter(hasLiveFiles), metadata);
+  return readLive(reader, manifests.filter(hasLiveFiles), metadata, metricsOf);
 }
 
 /** The same for callers who ask about delete files alone: of a table that has none, nothing is listed. */
@@ -94,7 +145,7 @@ export async function listFilesWithDeletes(metadata: TableMetadata, reader: Mani
   const snapshot = currentSnapshot(metadata);
   const manifests = snapshot ? await reader.list(snapshot, metadata) : [];
   const hasDeletes = manifests.some((manifest) => manifest.content === 'deletes' && hasLiveFiles(manifest));
-  return hasDeletes ? listFiles(metadata, reader) : { data: [], deletes: [] };
+  return hasDeletes ? listFiles(metadata, reader, []) : { data: [], deletes: [] };
 }
 
 function snapshotOf({ metadata, snapshotId }: PlanFilesOptions): Snapshot | undefined {
@@ -104,14 +155,17 @@ function snapshotOf({ metadata, snapshotId }: PlanFilesOptions): Snapshot | unde
   return found;
 }
 
-const readsAtOnce = 16;
+const [readsAtOnce, slimReadsAtOnce] = [8, 48];
 
 async function readLive(
   reader: ManifestReader,
   manifests: readonly ManifestFile[],
   metadata: TableMetadata,
+  metricsOf?: readonly number[],
 ): Promise<LiveFiles> {
-  const entries = await pMap(manifests, (manifest) => reader.entries(manifest, metadata), { concurrency: readsAtOnce });
+  const entries = await pMap(manifests, (manifest) => reader.entries(manifest, metadata, metricsOf), {
+    concurrency: slimReadsAtOnce,
+  });
   const live = entries.flat().filter((entry) => entry.status !== 'deleted');
   return {
     data: live.filter(({ file }) => file.content === 'data'),

@@ -14,6 +14,7 @@ import { compareValues, type Value } from '../schema/single-value.ts';
 import { valueFromJson, valueToJson } from '../schema/single-value-json.ts';
 import { applyTransform } from '../schema/transforms.ts';
 import { createTestCatalog, createTestTable, dataFile, type TestCatalog } from '../testing/fixtures.ts';
+import { commitOneManifest } from '../testing/one-manifest.ts';
 import { createRandom } from '../testing/random.ts';
 import { mayMatchFilter, parseFilter } from './scan-filter.ts';
 import { createScanPlanner, type ScanPlanner, type ScanRequest } from './scan-planner.ts';
@@ -198,7 +199,7 @@ describe('scan planning', () => {
   it('rejects a long filter for a manifest with very many files', async () => {
     const test = await createTestTable();
     const files = Array.from({ length: 2500 }, (_, i) => dataFile(`f${i}`, 1));
-    const { metadata } = await appendFiles({ ...test, ...table, files });
+    const { metadata } = await commitOneManifest(test, files);
     const planner = createScanPlanner(test.store);
     const filterOf = (length: number) => condition('not-eq', 'trace_id', 'x'.repeat(length));
     expect((await planner.plan(metadata, { filter: filterOf(10_000) }))['file-scan-tasks']).toHaveLength(2500);

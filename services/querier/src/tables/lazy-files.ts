@@ -1,0 +1,121 @@
+// Walks through the files of a table by time, and reads a manifest only when the walk reaches its hours. All functions
+// also take tables that were listed whole. docs/design/read-path.md#planning has the reasons.
+import { allTime, type BoundedRange, earliest, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
+import pMap from 'p-map';
+import type { TableFile } from '../files/table-file.ts';
+
+/** Some committed files of a table, as the manifest list describes them. */
+export interface TableManifest {
+  readonly path: string;
+  /** Whole hours or days. Open if they aren't known, as for the partition of 1970. */
+  readonly times: TimeRange;
+  /** These two include files outside the requested times. */
+  readonly fileCount: number;
+  readonly rows: number;
+  /** No file in it was added by a later commit. */
+  readonly sequenceNumber: number;
+  /** Its files within the requested times. A query gets the same objects from each call. */
+  files(): Promise<readonly TableFile[]>;
+}
+
+/** The files of a table that are known, and the manifests with the others. */
+export interface LazyFiles {
+  readonly files: readonly TableFile[];
+  readonly manifests: readonly TableManifest[];
+}
+
+type Direction = 'backward' | 'forward';
+
+const readsAtOnce = 48;
+/** A walk reads manifests ahead with as many files as it has passed, and at least this many. */
+const filesAheadMin = 256;
+
+/** A manifest that keeps its files. */
+export function readOnce(manifest: Omit<TableManifest, 'files'>, read: TableManifest['files']): TableManifest {
+  let files: ReturnType<typeof read> | undefined;
+  return { ...manifest, files: () => (files ??= read()) };
+}
+
+/** The files that may have rows of some times. */
+export async function filesIn({ files, manifests }: LazyFiles, times: TimeRange): Promise<TableFile[]> {
+  const wanted = manifests.filter((manifest) => overlaps(manifest.times, times));
+  const listed = await pMap(wanted, (manifest) => manifest.files(), { concurrency: readsAtOnce });
+  return [files, ...listed].flatMap((some) => some.filter((file) => overlaps(file.times, times)));
+}
+
+/** Where a walk reaches a range. It reaches lower positions first. */
+const positionOf = ({ min = earliest, max = latest }: TimeRange, direction: Direction): bigint =>
+  direction === 'backward' ? -max : min;
+
+/** Yields the same files by descending `times.max`, or for the direction `forward` by ascending `times.min`. */
+export async function* filesByTime(table: LazyFiles, direction: Direction, times = allTime): AsyncGenerator<TableFile> {
+  const placed = <T extends { readonly times: TimeRange }>(items: readonly T[]) =>
+    items
+      .filter((item) => overlaps(item.times, times))
+      .map((item) => ({ item, at: positionOf(item.times, direction) }));
+  const nextIsLast = (a: { at: bigint }, b: { at: bigint }): number => (a.at < b.at ? 1 : a.at > b.at ? -1 : 0);
+  const manifests = placed(table.manifests).sort(nextIsLast);
+  let files = placed(table.files).sort(nextIsLast);
+  for (let passed = 0; files.length > 0 || manifests.length > 0; ) {
+    const [file, manifest] = [files.at(-1), manifests.at(-1)];
+    if (file && (!manifest || file.at < manifest.at)) {
+      passed++;
+      yield files.pop()!.item;
+      continue;
+    }
+    let filesAhead = 0;
+    for (const { item, at } of manifests.slice(-readsAtOnce).reverse()) {
+      if (at !== manifest!.at && filesAhead >= Math.max(filesAheadMin, passed)) break;
+      filesAhead += item.fileCount;
+      // The walk gets a failure when it reaches the manifest.
+      item.files().catch(() => {});
+    }
+    files = files.concat(placed(await manifests.pop()!.item.files())).sort(nextIsLast);
+  }
+}
+
+export interface WindowOptions {
+  readonly direction: Direction;
+  /** How many files begin in the first window. Each later one has four times as many, up to `filesMax`. */
+  readonly filesFirst: number;
+  readonly filesMax: number;
+  /** How many files one counts for. Default 1. */
+  readonly weightOf?: (file: TableFile) => number;
+}
+
+/** A part of a range. */
+export interface TimeWindow {
+  readonly times: BoundedRange;
+  /** For each table, all files that overlap the times. So a file may be in several windows. */
+  readonly files: readonly (readonly TableFile[])[];
+}
+
+/**
+ * Divides a range into adjacent windows. A window ends, if possible, where no file continues: it takes up to twice its
+ * number of files for that.
+ */
+export async function* timeWindows(
+  tables: readonly LazyFiles[],
+  range: BoundedRange,
+  { direction, filesFirst, filesMax, weightOf = () => 1 }: WindowOptions,
+): AsyncGenerator<TimeWindow> {
+  const isBackward = direction === 'backward';
+  const all = { files: tables.flatMap(({ files }) => files), manifests: tables.flatMap(({ manifests }) => manifests) };
+  const endOf = (times: TimeRange): bigint => -positionOf(times, isBackward ? 'forward' : 'backward');
+  async function windowOf(from: bigint, to: bigint): Promise<TimeWindow> {
+    const times = isBackward ? { min: -to, max: -from } : { min: from, max: to };
+    return { times, files: await Promise.all(tables.map((table) => filesIn(table, times))) };
+  }
+  let start = positionOf(range, direction);
+  let [count, wanted, reach] = [0, filesFirst, start];
+  for await (const file of filesByTime(all, direction, range)) {
+    const at = positionOf(file.times, direction);
+    if (at > start && count >= (at > reach ? wanted : 2 * wanted)) {
+      yield await windowOf(start, at - 1n);
+      [start, count, wanted] = [at, 0, Math.min(filesMax, 4 * wanted)];
+    }
+    count += weightOf(file);
+    if (endOf(file.times) > reach) reach = endOf(file.times);
+  }
+  if (range.min <= range.max) yield await windowOf(start, endOf(range));
+}
