@@ -591,6 +591,9 @@ importers:
       '@signaldb/hash':
         specifier: workspace:*
         version: link:../../platform/hash
+      '@signaldb/loki-streams':
+        specifier: workspace:*
+        version: link:../loki-streams
       '@signaldb/otlp':
         specifier: workspace:*
         version: link:../../platform/otlp

@@ -1,4 +1,23 @@
-export { levelLabel, levelNames, levelOfSeverity, levelOfText, levelSpellings, levels, severityOf } from './level.ts';
-export { levelOfLine } from './line-level.ts';
-export { labelName, pushScope, streamAttributes, streamOrder, unknownService } from './names.ts';
+export {
+  type Level,
+  levelLabel,
+  levelNames,
+  levelOfSeverity,
+  levelOfText,
+  levelSpellings,
+  levels,
+  severityOf,
+} from './level.ts';
+export { type IdDigits, LineIds } from './line-ids.ts';
+export { levelOfLine, levelOfValue, statedLevelOfLine } from './line-level.ts';
+export {
+  derivedBits,
+  derivedColumn,
+  labelName,
+  pushScope,
+  streamAttributes,
+  streamOrder,
+  unknownService,
+} from './names.ts';
 export { pushToOtlp } from './push/push-to-otlp.ts';
+export { Words } from './words.ts';

@@ -1,4 +1,4 @@
-// Finds the level in the bytes of a line. It runs for every pushed line, so it creates strings only in rare cases.
+// Finds the level in the bytes of a line. It runs for every received line, so it creates strings only in rare cases.
 
 import { type Level, levelNames, levelOfText, levelSpellings } from './level.ts';
 import { Words } from './words.ts';
@@ -36,12 +36,14 @@ const colouredWords = new Words<Level>([...plainWords, ...Object.entries(abbrevi
  * line, otherwise the first word that is a level.
  */
 export function levelOfLine(bytes: Uint8Array, start: number, end: number): Level {
+  return statedLevelOfLine(bytes, start, end) ?? firstLevelWord(bytes, skipSpace(bytes, start, end), end) ?? 'unknown';
+}
+
+/** As `levelOfLine`, but without a guess from the line's words. */
+export function statedLevelOfLine(bytes: Uint8Array, start: number, end: number): Level | undefined {
   const first = skipSpace(bytes, start, end);
-  const named =
-    bytes[first] === openBrace
-      ? levelOfJson(bytes, first, end)
-      : (levelOfKlog(bytes, first, end) ?? levelOfLogfmt(bytes, first, end));
-  return named ?? firstLevelWord(bytes, first, end) ?? 'unknown';
+  if (bytes[first] === openBrace) return levelOfJson(bytes, first, end);
+  return levelOfKlog(bytes, first, end) ?? levelOfLogfmt(bytes, first, end);
 }
 
 function skipSpace(bytes: Uint8Array, start: number, end: number): number {
@@ -64,7 +66,7 @@ const excerpt = (bytes: Uint8Array, start: number, end: number): string =>
   String.fromCharCode(...bytes.subarray(start, Math.min(end, start + 40)));
 
 /** The level that the value of a key names. A coloured value has ESC, which JSON writes as `\u001b`. */
-function levelOfValue(bytes: Uint8Array, start: number, end: number): Level | undefined {
+export function levelOfValue(bytes: Uint8Array, start: number, end: number): Level | undefined {
   if (bytes[start] !== esc && bytes[start] !== backslash) return values.find(bytes, start, end);
   return levelOfText(excerpt(bytes, start, end).replace(/\\u001b|\\x1b/gi, '\x1b'));
 }

@@ -35,3 +35,13 @@ export function labelName(key: string): string {
   const name = /^\w*$/.test(key) ? key : key.replace(/[^a-zA-Z0-9]+/g, '_');
   return /^\d/.test(name) ? `key_${name}` : name;
 }
+
+/** The column of `logs` that says which fields weren't sent, but taken from the record's body or attributes. */
+export const derivedColumn = 'derived_fields';
+
+/** The bits of that column, by the names of these fields. */
+export const derivedBits: ReadonlyMap<string, number> = new Map([
+  ['severity_number', 1],
+  ['trace_id', 2],
+  ['span_id', 4],
+]);

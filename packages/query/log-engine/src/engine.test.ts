@@ -65,6 +65,25 @@ async function search(query: string, options: Partial<SearchOptions> = {}): Prom
 const metric = (query: string, options: Partial<MetricOptions> = {}) =>
   evaluateMetric(parseQuery(query) as MetricQuery, { groups: [older!, newer!], ...instant, ...options });
 
+test.each(['batch', 'file', 'summarized'] as const)(
+  'a trace id in a line is found, and adds no series: %s',
+  async (form) => {
+    const [id, other] = ['ab'.repeat(16), 'cd'.repeat(16)];
+    const entries = [
+      [epochNs + 1n * ms, `{"trace_id":"${id}"}`],
+      [epochNs + 2n * ms, `{"trace_id":"${other}"}`],
+      [epochNs + 3n * ms, `{"trace_id":"${other}"}`, { trace_id: id }],
+      [epochNs + 4n * ms, '{}'],
+    ] as const;
+    const groups = await storeLines([{ labels: { app: 'a' }, entries }], form);
+    expect(await search(`{app="a"} | trace_id="${id}"`, { groups })).toEqual([3, 1]);
+    expect(await search(`{app="a"} | trace_id!="${id}"`, { groups })).toEqual([4, 2]);
+    expect(await search('{app="a"} | trace_id=~"cd.*"', { groups })).toEqual([2]);
+    expect(await search('{app="a"} | json | trace_id_extracted!=""', { groups })).toEqual([3]);
+    expect(await metric('count_over_time({app="a"}[1m])', { groups })).toHaveProperty('series.length', 2);
+  },
+);
+
 test('a search stops at its limit, without opening older groups', async () => {
   const stats = new Stats();
   expect(await search('{app="a"}', { stats })).toEqual([10_009, 10_008, 10_007]);

@@ -73,7 +73,7 @@ const namedId = /(trace|span)[_.]?id$/i;
 export function idsOf(labels: Readonly<Record<string, string>>, line: string): { traceId: string; spanId: string } {
   const named = Object.entries(labels).filter(([name]) => namedId.test(name) && !name.includes('parent'));
   const text = `${named.map((pair) => pair.join('=')).join(' ')} ${line.slice(0, indentedCharsMax)}`.replace(
-    /parent_?span/gi,
+    /parent[_.-]?(?:span|trace)/gi,
     '',
   );
   const header = traceparent.exec(text);

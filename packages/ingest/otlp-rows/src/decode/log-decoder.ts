@@ -1,3 +1,4 @@
+import { derivedBits, derivedColumn, severityOf } from '@signaldb/loki-streams';
 import type { WireReader } from '@signaldb/otlp';
 import { writeAnyValue } from '../attributes/any-value-json.ts';
 import { ValueKind } from '../attributes/kinds.ts';
@@ -7,10 +8,15 @@ import type { Int32Column } from '../columns/int32.ts';
 import type { TextColumn } from '../columns/text.ts';
 import type { WordsColumn } from '../columns/words.ts';
 import type { Envelope } from './envelope.ts';
-import { appendOptionalId } from './ids.ts';
+import { appendIdDigits, appendOptionalId } from './ids.ts';
 import { SignalDecoder } from './signal-decoder.ts';
+import { StatedFields } from './stated-fields.ts';
 
 const LOG_RECORD_FIELDS = 0b1_1111_1110_1110; // 1 to 12, except 4
+
+const severityBit = derivedBits.get('severity_number')!;
+const traceBit = derivedBits.get('trace_id')!;
+const spanBit = derivedBits.get('span_id')!;
 
 const wordsOf = (ns: bigint): [lo: number, hi: number] => [Number(BigInt.asIntN(32, ns)), Number(ns >> 32n)];
 
@@ -30,6 +36,9 @@ export class LogDecoder extends SignalDecoder {
   readonly #eventName = this.#table.column('event_name') as TextColumn;
   readonly #flags = this.#table.column('flags') as WordsColumn;
   readonly #droppedAttributes = this.#table.column('dropped_attributes_count') as WordsColumn;
+  readonly #derived = this.#table.column(derivedColumn) as Int32Column;
+  readonly #stated = new StatedFields();
+  /** The body of the current record. */
   readonly #value = new ValueCursor();
   /** The rows of the current request that have neither a time nor an observed time. */
   #timeless: number[] = [];
@@ -51,6 +60,8 @@ export class LogDecoder extends SignalDecoder {
     let severityLength = 0;
     let bodyPos = -1;
     let bodyEnd = 0;
+    let attributesPos = end;
+    let attributesEnd = 0;
     let dropped = 0;
     let flags = 0;
     let traceIdPos = 0;
@@ -61,6 +72,7 @@ export class LogDecoder extends SignalDecoder {
     let eventLength = 0;
     wire.pos = start;
     while (wire.pos < end) {
+      const fieldPos = wire.pos;
       const tag = wire.tag(end);
       switch (tag) {
         case 0x09: // time_unix_nano
@@ -87,7 +99,8 @@ export class LogDecoder extends SignalDecoder {
           const length = wire.length(end);
           const pos = wire.pos;
           table.attributes.add(wire, row, pos, (pos + length) | 0);
-          wire.pos = (pos + length) | 0;
+          wire.pos = attributesEnd = (pos + length) | 0;
+          attributesPos = Math.min(attributesPos, fieldPos);
           break;
         }
         case 0x38: // dropped_attributes_count
@@ -131,11 +144,20 @@ export class LogDecoder extends SignalDecoder {
     }
     table.hour.append(row, timeLo, timeHi);
     this.#time.append(row, timeLo, timeHi);
-    appendOptionalId(this.#traceId, row, wire.bytes, traceIdPos, traceIdLength, 16);
-    appendOptionalId(this.#spanId, row, wire.bytes, spanIdPos, spanIdLength, 8);
-    this.#severityNumber.append(row, severity);
+    const hasTrace = appendOptionalId(this.#traceId, row, wire.bytes, traceIdPos, traceIdLength, 16);
+    const hasSpan = appendOptionalId(this.#spanId, row, wire.bytes, spanIdPos, spanIdLength, 8);
     if (severityLength > 0) this.#severityText.append(row, wire, severityPos, severityLength);
     if (bodyPos >= 0) this.#addBody(wire, row, bodyPos, bodyEnd);
+    if (severity === 0 || !hasTrace) {
+      const stated = this.#stated;
+      stated.begin(envelope, { level: severity === 0, ids: !hasTrace });
+      stated.addSeverityText(wire, severityPos, severityPos + severityLength);
+      stated.addAttributes(wire, attributesPos, attributesEnd);
+      if (bodyPos >= 0) stated.addBody(wire, this.#value);
+      severity ||= severityOf(stated.level);
+      this.#addStated(wire, row, hasSpan);
+    }
+    this.#severityNumber.append(row, severity);
     if (eventLength > 0) this.#eventName.append(row, wire, eventPos, eventLength);
     this.#flags.append(row, flags, 0);
     if (dropped !== 0) this.#droppedAttributes.append(row, dropped, 0);
@@ -162,6 +184,17 @@ export class LogDecoder extends SignalDecoder {
       this.#observedTime.set(row, lo, hi);
       time++;
     }
+  }
+
+  /** Writes the ids that were found, and which fields weren't sent. A span's id means nothing without its trace. */
+  #addStated({ bytes }: WireReader, row: number, hasSpan: boolean): void {
+    const { level, ids } = this.#stated;
+    let derived = level === 'unknown' ? 0 : severityBit;
+    if (appendIdDigits(this.#traceId, row, bytes, ids.trace, 16)) {
+      derived |= traceBit;
+      if (!hasSpan && appendIdDigits(this.#spanId, row, bytes, ids.span, 8)) derived |= spanBit;
+    }
+    if (derived !== 0) this.#derived.append(row, derived);
   }
 
   /** Text is stored unchanged. Any other value is stored in another column, as OTLP's JSON. */

@@ -1,4 +1,5 @@
 // Converts spans and log records back to OTLP.
+import { derivedBits, derivedColumn } from '@signaldb/loki-streams';
 import { anyValue, type JsonObject, type MessageSpec, messages, requests, toJson, writeJson } from '@signaldb/otlp';
 import type { RecordBatch } from 'apache-arrow';
 import { attributesField } from './attributes.ts';
@@ -32,6 +33,9 @@ export function encodeLogs(batches: readonly RecordBatch[], as: 'json-otlp'): Js
 export function encodeLogs(batches: readonly RecordBatch[], as: 'protobuf' | 'json-otlp'): Uint8Array | JsonObject {
   const bytes = encodeItems(batches, messages.logRecord, (batch) => ({
     timeUnixNano: () => time(batch),
+    severityNumber: () => unlessDerived(batch, 'severity_number', 'severityNumber'),
+    traceId: () => unlessDerived(batch, 'trace_id', 'traceId'),
+    spanId: () => unlessDerived(batch, 'span_id', 'spanId'),
     body: (field) => body(batch, field),
     attributes: (field) => attributesField(batch, 'log', field),
   }));
@@ -75,6 +79,16 @@ function time(batch: RecordBatch): FieldWriter {
   if (!times) return () => {};
   const write = scalarField(times, messages.logRecord.byName.get('timeUnixNano')!);
   return isObserved ? unless((row) => !isObserved.isNull(row) && isObserved.bool(row), write) : write;
+}
+
+/** A field of the record, if it was sent. */
+function unlessDerived(batch: RecordBatch, column: string, field: string): FieldWriter {
+  const cells = cellsOf(batch, column);
+  const derived = cellsOf(batch, derivedColumn);
+  if (!cells) return () => {};
+  const write = scalarField(cells, messages.logRecord.byName.get(field)!);
+  const bit = derivedBits.get(column)!;
+  return derived ? unless((row) => !derived.isNull(row) && (derived.number(row) & bit) !== 0, write) : write;
 }
 
 const decoder = new TextDecoder();

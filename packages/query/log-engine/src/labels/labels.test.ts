@@ -186,3 +186,12 @@ test('the level of pushed rows is found without reading their lines', async () =
   expect(Array.from(codes, text)).toEqual(['info', 'unknown']);
   expect(paths.sort()).toEqual(['scope_name', 'severity_number']);
 });
+
+test('a line keeps its level and its metadata if its fields are derived', async () => {
+  const logRecords = [record({ body: { stringValue: `level=critical trace_id=${traceId}` } })];
+  const appender = createSignalAppender({ signal: 'logs' });
+  appender.append(Buffer.from(JSON.stringify({ resourceLogs: [{ scopeLogs: [{ logRecords }] }] })), 'json');
+  appender.commit(1);
+  const labelsOf = await readRowLabels(rowGroupOfBatch(appender.seal()[0]!.batch));
+  expect([...labelsOf(0).metadata]).toEqual([['detected_level', 'critical']]);
+});

@@ -2,7 +2,15 @@
 // source of a level. Pushed rows always have one: the acceptor stores their level in `severity_number`.
 
 import type { RowGroup } from '@signaldb/columns';
-import { levelLabel, levelNames, levelOfLine, levelOfSeverity, levelOfText, levels } from '@signaldb/loki-streams';
+import {
+  levelLabel,
+  levelNames,
+  levelOfLine,
+  levelOfSeverity,
+  levelOfText,
+  levels,
+  severityOf,
+} from '@signaldb/loki-streams';
 import { cached } from './cached.ts';
 import {
   bytesOfTexts,
@@ -15,7 +23,7 @@ import {
 } from './label-column.ts';
 import { readLines } from './lines.ts';
 import { readOverflow } from './overflow.ts';
-import { isPushedRow, readPushed, scopes, sourcesOf } from './sources.ts';
+import { isPushedRow, readDerivedRows, readPushed, scopes, sourcesOf } from './sources.ts';
 import { readSentMetadata, readStreamLabel } from './stored-labels.ts';
 
 /** The level of every row. Equal levels have equal codes. */
@@ -92,11 +100,14 @@ async function addSeverities({ codes, numbers }: FoundLevels, rows: RowGroup, si
   );
   const { words } = column.values;
   const severities = column.codes;
+  // A derived severity has the meaning of a pushed one, which differs only for this level.
+  const hasCritical = pushed !== true && words.includes(severityOf('critical'));
+  const isDerived = hasCritical ? await readDerivedRows(rows, 'severity_number', signal) : undefined;
   for (let row = 0; row < codes.length; row++) {
     if (codes[row] !== 0) continue;
     const code = severities[row]!;
     const severity = code === 0 ? 0 : Math.min(words[2 * code]! >>> 0, severityMax + 1);
-    codes[row] = (isPushedRow(pushed, row) ? ofPush : ofOtlp)![severity]!;
+    codes[row] = (isPushedRow(pushed, row) || isDerived?.(row) ? ofPush : ofOtlp)![severity]!;
   }
 }
 

@@ -2,7 +2,7 @@
 
 import type { RowGroup } from '@signaldb/columns';
 import { PairIndex } from '@signaldb/hash';
-import { levelLabel, unknownService } from '@signaldb/loki-streams';
+import { derivedColumn, levelLabel, unknownService } from '@signaldb/loki-streams';
 import { cached } from './cached.ts';
 import { combinationsOf } from './combinations.ts';
 import { bytesOfTexts, distinct, type LabelColumn, type LabelSet, streamKey } from './label-column.ts';
@@ -151,6 +151,7 @@ function renameClashes(metadata: Map<string, string>, stream: LabelSet): void {
 /** Fetches the columns of all labels together, which takes fewer requests. */
 async function withLabelColumns(group: RowGroup, signal?: AbortSignal): Promise<RowGroup> {
   const paths = sourcesOf(group).map(({ path }) => path);
+  if (group.leaves.has(derivedColumn)) paths.push(derivedColumn);
   const fetched = await group.read(paths, signal);
   return {
     rows: group.rows,

@@ -1,7 +1,7 @@
 // Which stored columns give which labels. docs/formats/loki-streams.md states the rules.
 
 import type { RowGroup } from '@signaldb/columns';
-import { labelName, pushScope, streamAttributes } from '@signaldb/loki-streams';
+import { derivedBits, derivedColumn, labelName, pushScope, streamAttributes } from '@signaldb/loki-streams';
 import { cached } from './cached.ts';
 import { distinct, hasZero, type LabelColumn, where } from './label-column.ts';
 import type { Scope } from './overflow.ts';
@@ -109,7 +109,37 @@ export async function readSource(
   return where(column, (row) => codes[row] !== 2);
 }
 
+/** Derived fields are no labels: each trace id would make a series, and rename the field that a parser finds. */
 async function readStored(rows: RowGroup, { path, scope }: Source, signal?: AbortSignal) {
-  const column = (await rows.read([path], signal)).get(path);
-  return column && labelOfColumn(column, scope === 'field');
+  const [columns, isDerived] = await Promise.all([rows.read([path], signal), readDerivedRows(rows, path, signal)]);
+  const column = columns.get(path);
+  const label = column && labelOfColumn(column, scope === 'field');
+  return label && isDerived ? where(label, (row) => !isDerived(row)) : label;
+}
+
+/** Whether a row's field was taken from its body or attributes. Undefined if that is so in no row. */
+export async function readDerivedRows(
+  rows: RowGroup,
+  path: string,
+  signal?: AbortSignal,
+): Promise<((row: number) => boolean) | undefined> {
+  const bit = derivedBits.get(path);
+  if (bit === undefined || !rows.leaves.has(derivedColumn)) return undefined;
+  const column = (await rows.read([derivedColumn], signal)).get(derivedColumn);
+  if (column?.values.kind !== 'long') return undefined;
+  const { words, count } = column.values;
+  const hasBit = (code: number): boolean => code !== 0 && (words[2 * code]! & bit) !== 0;
+  for (let code = 1; code <= count; code++) if (hasBit(code)) return (row) => hasBit(column.codes[row]!);
+  return undefined;
+}
+
+/** The whole column `trace_id` or `span_id`, if it has derived ids. */
+export async function readWithDerivedIds(
+  rows: RowGroup,
+  name: string,
+  signal?: AbortSignal,
+): Promise<LabelColumn | undefined> {
+  if (!name.endsWith('_id') || !(await readDerivedRows(rows, name, signal))) return undefined;
+  const column = (await rows.read([name], signal)).get(name);
+  return column && labelOfColumn(column, true);
 }

@@ -163,7 +163,10 @@ async function openLines(part: HitPages, run: Run): Promise<(row: number) => str
 
 /** Reads all labels of the rows, and runs the whole pipeline. @throws QueryError if they exceed the query's memory */
 export async function readEntries(query: LogQuery, hits: readonly Hit[], run: Run): Promise<LogEntry[]> {
-  const entryOf = compileEntries(query.stages, run.nowNs);
+  // The rows have met the plan's conditions, perhaps by a derived id, which isn't among their labels.
+  const met = new Set<unknown>(planOf(query.matchers, query.stages).conditions);
+  const stages = query.stages.filter((stage) => stage.type !== 'label-filter' || !met.has(stage.filter));
+  const entryOf = compileEntries(stages, run.nowNs);
   const entries = new Map<Hit, LogEntry | undefined>();
   const open = (part: HitPages) =>
     Promise.all([

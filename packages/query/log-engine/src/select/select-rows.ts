@@ -4,8 +4,8 @@ import { joinNeeds, type Matcher } from '@signaldb/logql';
 import { and, isEmpty, type Mask, markEqual, not, or, textOf } from '@signaldb/query-kit';
 import { type BoundedRange, isWithin } from '@signaldb/query-kit/time';
 import { cached, distinctLabel, readLabel } from '../labels/index.ts';
-import { hasZero } from '../labels/label-column.ts';
-import { scopes, sourcesOf } from '../labels/sources.ts';
+import { hasZero, type LabelColumn } from '../labels/label-column.ts';
+import { readWithDerivedIds, scopes, sourcesOf } from '../labels/sources.ts';
 import type { LogGroup } from './log-group.ts';
 import type { Condition, Plan } from './plan.ts';
 import { firstRows, narrowed, type Part, sliceOf } from './rows.ts';
@@ -19,13 +19,32 @@ const searchedValuesMax = 8;
 
 /** The rows that match. A boolean stands for all rows or none. */
 async function matchLabel(rows: RowGroup, matcher: Matcher, signal?: AbortSignal): Promise<Mask | boolean> {
-  const { name, operator, matches } = matcher;
-  let column = await readLabel(rows, name, signal);
-  if (!column) return matches('');
+  const { name, matches } = matcher;
+  const [label, ids] = await Promise.all([readLabel(rows, name, signal), readWithDerivedIds(rows, name, signal)]);
+  const ofLabel = label
+    ? await matchColumn(label, matcher, async () => (await distinctLabel(rows, name, signal))!)
+    : matches('');
+  if (!ids) return ofLabel;
+  // A row without the label is tested by the id that was derived from its line.
+  const ofIds = await matchColumn(ids, matcher, async () => ids);
+  const mask = new Uint8Array(rows.rows);
+  for (let row = 0; row < mask.length; row++) {
+    const result = label?.codes[row] ? ofLabel : ofIds;
+    mask[row] = typeof result === 'boolean' ? Number(result) : result[row]!;
+  }
+  return isEmpty(mask) ? false : mask;
+}
+
+async function matchColumn(
+  label: LabelColumn,
+  matcher: Matcher,
+  readDistinct: () => Promise<LabelColumn>,
+): Promise<Mask | boolean> {
+  const { operator, matches } = matcher;
+  let column = label;
   const values = operator === '!=' ? [matcher.value] : [...(matcher.values ?? [''])];
   const stored = values.length <= searchedValuesMax && !values.includes('') ? column.values : undefined;
-  if (!stored && column.count > Math.max(fewValues, rows.rows / 16))
-    column = (await distinctLabel(rows, name, signal))!;
+  if (!stored && column.count > Math.max(fewValues, column.codes.length / 16)) column = await readDistinct();
   const { count } = column;
   const hits = new Uint8Array(Math.max(count, stored?.count ?? 0) + 1);
   if (stored) for (const value of values) markEqual(stored, value, hits);

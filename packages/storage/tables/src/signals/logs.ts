@@ -33,6 +33,11 @@ const records = defineTable({
     ...originColumns,
     optional('dropped_attributes_count', int64, 'Attributes that the sender dropped; null if there are none'),
     optional('received_time', int64, `When SignalDB received its request, exact to a millisecond: ${ns}`),
+    optional(
+      'derived_fields',
+      int32,
+      'The fields that were taken from the body or attributes, as a sum: 1 severity_number, 2 trace_id, 4 span_id',
+    ),
     overflow('log', 'Attributes'),
   ],
   attributes: { log: 'log record' },

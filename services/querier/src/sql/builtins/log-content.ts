@@ -22,8 +22,12 @@ const byWord = Object.entries(severityNames).map(
   ([severity, others]) => `WHEN ${severityWord} IN (${list([severity, ...others])}) THEN '${severity}'`,
 );
 
-/** The severity by its number or, if there is none, by its text. Comparisons with it ignore case. */
+/**
+ * The severity by its number or, if there is none, by its text. Comparisons with it ignore case.
+ * The acceptor gives the text `critical` the number 18, which alone would mean an error.
+ */
 export const severity = `(CASE
+  WHEN severity_number = 18 AND ${severityWord} = 'critical' THEN 'fatal'
   WHEN severity_number BETWEEN 1 AND 24 THEN [${list(Object.keys(severityNames))}][(severity_number + 3) // 4]
   ${byWord.join(' ')} ELSE severity_text END) COLLATE NOCASE`;
 

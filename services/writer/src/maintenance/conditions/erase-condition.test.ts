@@ -9,6 +9,9 @@ const columns: ColumnKinds = new Map([
   ['service_name', 'string'],
   ['scope_name', 'string'],
   ['severity_number', 'number'],
+  ['severity_text', 'string'],
+  ['body_value', 'string'],
+  ['derived_fields', 'number'],
   ['log_overflow', undefined],
   ['resource_overflow', undefined],
   ['log.id', 'number'],
@@ -35,6 +38,7 @@ beforeAll(async () => {
   connection = database.connect();
   const overflow = 'STRUCT(key VARCHAR, value VARCHAR)[]';
   await run(`CREATE TABLE people (body VARCHAR, service_name VARCHAR, scope_name VARCHAR, severity_number INTEGER,
+    severity_text VARCHAR, body_value VARCHAR, derived_fields INTEGER,
     "log.id" BIGINT, "log.mail" VARCHAR, "resource.level" VARCHAR, "log.detected_level" VARCHAR,
     "log.severity_number" VARCHAR, log_overflow ${overflow}, resource_overflow ${overflow})`);
   await run('CREATE TABLE lines AS FROM people');
@@ -120,6 +124,10 @@ it('finds the other rows that have the key and value in a map or an event', asyn
   expect(eraseCondition('span.user.id != 42', ofSpans).similar).toEqual([]);
 });
 
+const unspecified = { scope_name: 'app', severity_number: '0' };
+const derived = { scope_name: 'app', severity_number: '5', derived_fields: '3' };
+const debugMap = JSON.stringify({ kvlistValue: { values: [{ key: 'level', value: { stringValue: 'DEBUG' } }] } });
+
 it.each<[string, boolean, Record<string, string>?]>([
   ['Stack trace: NullPointerException', false],
   ['[DEBUG] a word', false],
@@ -140,6 +148,21 @@ it.each<[string, boolean, Record<string, string>?]>([
   ['I0102 15:04:05.123456 klog', true],
   ['a label', true, { 'resource.level': 'DBG' }],
   ['imported', true, { 'log.detected_level': 'debug', 'log.severity_number': '6' }],
+  ['{"level":"error"}', false, unspecified],
+  ['{"a":{"level":50}}', false, unspecified],
+  ['level=error msg=a\n\tat frame', false, unspecified],
+  ['E0102 15:04:05.123456 klog', false, unspecified],
+  ['10:00 [ERROR] a word', false, unspecified],
+  ['\x1b[31mFTL\x1b[0m in colour', false, unspecified],
+  ['only a text', false, { ...unspecified, severity_text: 'SEVERE' }],
+  ['only a map', false, { ...unspecified, body_value: debugMap }],
+  ['GET /debug/vars trace_id=1', true, unspecified],
+  ['level=debug msg=derived', true, derived],
+  ['derived from a text', true, { ...derived, severity_text: 'Debug' }],
+  ['derived from a map', true, { ...derived, body_value: debugMap }],
+  ['derived from level=debug', false, derived],
+  ['a contradiction', false, { scope_name: 'app', severity_number: '9', 'resource.level': 'error' }],
+  ['an agreement', true, { scope_name: 'app', severity_number: '10', severity_text: 'INFO' }],
   ['trace by OTLP', true, { scope_name: 'app' }],
 ])('the level of %s is stated: %s', async (body, isStated, more = {}) => {
   const label = more['log.detected_level'] ?? more['resource.level'];

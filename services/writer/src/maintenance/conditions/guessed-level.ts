@@ -1,8 +1,18 @@
-// A line from Loki's push API is stored with a level even if its sender stated none: the acceptor, or the Loki that it
-// was imported from, has then guessed it from the line's words. Nothing marks a guess, so a level counts as stated only
-// if the row itself confirms it. This holds for the rows of every release.
+// The acceptor stores a level for records that were sent without one. For a pushed line, it may have guessed it from the
+// line's words, and so may the Loki that the line was imported from. So such a level counts only if the row itself
+// confirms it. Likewise, severity 0 counts only if nothing in the row suggests a level: LogQL guesses one for records of
+// OTLP when it reads them, and releases up to 0.4 stored even stated ones as 0.
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
-import { levelLabel, levelNames, levelSpellings, levels, pushScope, severityOf } from '@signaldb/loki-streams';
+import {
+  derivedBits,
+  derivedColumn,
+  levelLabel,
+  levelNames,
+  levelSpellings,
+  levels,
+  pushScope,
+  severityOf,
+} from '@signaldb/loki-streams';
 
 /** The columns of `logs` that may have a guessed level. */
 export const levelColumns: readonly string[] = ['severity_number', `log.${levelLabel}`];
@@ -41,28 +51,67 @@ const jsonPaths = list([...lineKeys.map((name) => `$."${name}"`), '$.log.level']
 const wordsOfLine = `CASE WHEN json_valid(body) THEN [lower(word) FOR word IN json_extract_string(body, ${jsonPaths})]
   ELSE [lower(regexp_extract(body, ${quoteLiteral(logfmtLine)}, 1)), regexp_extract(body, ${quoteLiteral(klogHeader)}, 1)] END`;
 
+/** The values of a level's keys in a body that is a map. */
+const wordsOfMap = `[lower(member.value.stringValue)
+  FOR member IN from_json(try(json_extract(body_value, '$.kvlistValue.values')), '[{"key":"VARCHAR","value":{"stringValue":"VARCHAR"}}]')
+  IF list_contains(${list(lineKeys)}, member.key)]`;
+
+/** Matches at least the lines in which LogQL finds a level: by a word, by an abbreviation in colour, or by a key. */
+const mayHaveLevel = [
+  String.raw`(?i)(?:^|[\s\[({"=])(?:trace|debug|info|warn|warning|error|err|critical|fatal)(?:$|[\s\[\](){}:,!"=\x1b])`,
+  String.raw`\x1b\[[\d;]*[a-z](?:tra?c|debu|dbg|inf|wa?rn|err|critical|fata|ftl)`,
+  `(?:${key})["=]`,
+].join('|');
+
+/** The words for levels other than that of a sent severity. Libraries map `critical` to error or to fatal. */
+const wordsOfOtherLevels = `CASE (severity_number + 3) // 4 ${levels
+  .filter((level) => level !== 'unknown' && level !== 'critical')
+  .map((level, index) => {
+    const own = level === 'error' || level === 'fatal' ? [level, 'critical'] : [level];
+    const others = levelSpellings.filter(([word, of]) => !own.includes(of) && !/\d/.test(word));
+    return `WHEN ${index + 1} THEN ${list(others.map(([word]) => word))}`;
+  })
+  .join(' ')} END`;
+
 /**
- * SQL that is true for the rows of `logs` whose level is a guess, and false for all others.
+ * SQL that is true for the rows of `logs` whose stored level is a guess or contradicts the row, and false for all others.
  * @param hasColumn whether the table has a column of exactly this name
  */
 export function guessedLevelSql(hasColumn: (name: string) => boolean): string {
-  const labels = ['resource', 'log'].flatMap((scope) => {
-    const columns = levelNames.map((name) => `${scope}.${name}`).filter(hasColumn);
-    return [
-      ...columns.map((column) => `[lower(${quoteIdentifier(column)}::VARCHAR)]`),
-      `[lower(json_extract_string(entry.value, 'stringValue')) FOR entry IN ${scope}_overflow IF list_contains(${list(levelNames)}, entry.key)]`,
-    ];
-  });
-  const wordsOfLabels = `list_concat(${labels.join(', ')})`;
-  // 0 says that the sender has stated no level. That is wrong if it has stated an unknown one, such as `crit`.
-  const hasWord = `len([word FOR word IN list_concat(${wordsOfLabels}, ${wordsOfLine}) IF word != '']) > 0`;
+  const wordsOfLabels = labelWordsSql(levelNames, hasColumn);
+  const wordsOfBody = hasColumn('body_value') ? `list_concat(${wordsOfLine}, ${wordsOfMap})` : wordsOfLine;
+  const hasAny = (words: string): string => `len([word FOR word IN ${words} IF word NOT IN ('', 'unknown')]) > 0`;
+  const isPushed = `scope_name IS NOT DISTINCT FROM ${quoteLiteral(pushScope)}`;
+  const isDerived = hasColumn(derivedColumn)
+    ? `coalesce(${derivedColumn}, 0) & ${derivedBits.get('severity_number')} != 0`
+    : 'FALSE';
+  const line = hasColumn('body_value') ? 'coalesce(body, body_value)' : 'body';
+  const shownWords = labelWordsSql([levelLabel, ...levelNames], hasColumn);
+  const suggestsLevel = `${hasAny(`list_concat(${shownWords}, ${wordsOfBody})`)}
+    OR (NOT (${isPushed}) AND regexp_matches(${line}, ${quoteLiteral(mayHaveLevel)}))`;
   const stated = [
     `list_has_any(${wordsOfLevel}, ${wordsOfLabels})`,
     ...(hasColumn('log.severity_number')
       ? [`(TRY_CAST("log.severity_number"::VARCHAR AS SMALLINT)::INTEGER + 3) // 4 = (severity_number + 3) // 4`]
       : []),
-    `list_has_any(${wordsOfLevel}, ${wordsOfLine})`,
+    `list_has_any(${wordsOfLevel}, ${wordsOfBody})`,
   ];
-  return `(CASE WHEN scope_name IS DISTINCT FROM ${quoteLiteral(pushScope)} THEN FALSE WHEN severity_number = 0 THEN ${hasWord}
+  return `(CASE WHEN severity_number = 0 THEN (${suggestsLevel}) IS TRUE
+    WHEN NOT (${isPushed} OR ${isDerived}) THEN list_has_any(${wordsOfOtherLevels}, ${shownWords}) IS TRUE
     ${stated.map((test) => `WHEN ${test} THEN FALSE`).join(' ')} ELSE TRUE END)`;
+}
+
+/** A list of a row's `severity_text` and of its attributes with these names, in lower case. */
+function labelWordsSql(names: readonly string[], hasColumn: (name: string) => boolean): string {
+  const scopes = ['resource', 'scope', 'log'];
+  const columns = ['severity_text', ...scopes.flatMap((scope) => names.map((name) => `${scope}.${name}`))];
+  const value = `coalesce(json_extract_string(entry.value, 'stringValue'), entry.value)`;
+  const lists = [
+    ...columns.filter(hasColumn).map((column) => `[lower(${quoteIdentifier(column)}::VARCHAR)]`),
+    ...scopes
+      .map((scope) => `${scope}_overflow`)
+      .filter(hasColumn)
+      .map((overflow) => `[lower(${value}) FOR entry IN ${overflow} IF list_contains(${list(names)}, entry.key)]`),
+  ];
+  return `list_concat([], ${lists.join(', ')})`;
 }
