@@ -10,7 +10,7 @@ export { fromBudget, type WithMemory } from './config/memory.ts';
 export { parseBoolean, parseList } from './config/source.ts';
 export { stopDelay } from './config/stop-delay.ts';
 export { openDataDir, openDataFolder } from './data-folder.ts';
-export { diskProblem, freeDiskBytes } from './disk-space.ts';
+export { type DiskPressure, type DiskSpace, diskProblem, diskSpace, freeDiskBytes } from './disk-space.ts';
 export { editDistance } from './edit-distance.ts';
 export { InputError } from './input/input-error.ts';
 export { nearest } from './input/nearest.ts';
