@@ -15,3 +15,12 @@ it('reads compressed metadata, up to the limit for their text', async () => {
     'is unreadable',
   );
 });
+
+it('keeps the metadata of many tables, so that looking at them needs no store', async () => {
+  const { catalog, store } = await createTestTable();
+  const { metadata } = await catalog.loadTable('default', 'traces');
+  const files = createMetadataFiles(store);
+  const locations = await Promise.all(Array.from({ length: 200 }, () => files.write(metadata, undefined)));
+  await store.delete(locations.map((location) => store.keyOf(location)));
+  for (const location of locations) expect(await files.read(location)).toBe(metadata);
+});

@@ -64,7 +64,7 @@ export function createFilesOf<T extends { readonly location: string }>(
   store: ObjectStore,
   { metadataBytesMax = fileBytesMax, beforeWrite }: MetadataFilesOptions,
 ): MetadataFiles<T> {
-  const cache = new Cache<T>({ name: 'table-metadata', entriesMax: 64, bytesMax: 64 << 20 });
+  const cache = new Cache<T>({ name: 'table-metadata', bytesMax: 64 << 20 });
   const load = async (location: string): Promise<T> => {
     // Another call may have read it while this one waited.
     const known = cache.get(location);

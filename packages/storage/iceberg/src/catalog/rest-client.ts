@@ -14,7 +14,7 @@ export interface RestCatalogClientOptions {
   readonly fetch?: typeof fetch;
   /** The time limit of one call. Default 20 s. */
   readonly timeoutMs?: number;
-  /** The number of tables whose last metadata are kept, so that only changed tables are sent again. Default 64. */
+  /** The number of tables whose last metadata are kept, so that only changed tables are sent again. Default: as many as 32 MiB of responses hold. */
   readonly tablesKeptMax?: number;
   /** Whether tables that are loaded at the same moment share one request. Only SignalDB's catalog supports that. */
   readonly joinsLoads?: boolean;
@@ -40,7 +40,11 @@ export function createRestCatalogClient(options: RestCatalogClientOptions): Cata
   const table = async (...args: Parameters<typeof call>): Promise<LoadTableResult> =>
     parseLoadTableResult((await call(...args)).text);
   // Metadata never change, so the same object can be returned again.
-  const kept = new Cache<KeptTable>({ name: 'catalog-responses', entriesMax: options.tablesKeptMax ?? 64 });
+  const kept = new Cache<KeptTable>({
+    name: 'catalog-responses',
+    entriesMax: options.tablesKeptMax ?? Infinity,
+    bytesMax: 32 << 20,
+  });
   const known = (namespace: string, name: string) => kept.get(tablePath(namespace, name));
   async function loadTable(namespace: string, name: string): Promise<LoadTableResult> {
     const path = tablePath(namespace, name);
@@ -48,7 +52,7 @@ export function createRestCatalogClient(options: RestCatalogClientOptions): Cata
     const answer = await call('GET', path, undefined, last?.etag);
     if (answer.status === 304 && last) return last.table;
     const loaded = parseLoadTableResult(answer.text);
-    if (answer.etag) kept.set(path, { etag: answer.etag, table: loaded });
+    if (answer.etag) kept.set(path, { etag: answer.etag, table: loaded }, answer.text.length);
     return loaded;
   }
   async function versions(namespace: string, names: readonly string[]): Promise<TableVersions | undefined> {
