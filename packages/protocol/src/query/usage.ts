@@ -27,7 +27,7 @@ type CardinalityList =
   | 'memoryInBytesByLabelName'
   | 'seriesCountByLabelValuePair';
 
-/** `isCut`: there are more series than a query may hold, and only these were counted. */
+/** `isCut`: there are more series than a query may hold, and only a sample was counted. */
 type Cardinality = { readonly series: number; readonly labelPairs: number; readonly isCut: boolean } & Readonly<
   Record<CardinalityList, readonly NamedCount[]>
 >;

@@ -1,9 +1,12 @@
 // Counts which metrics and labels make the series, from the indexes.
-import type { Labels } from '@signaldb/promql';
+import { PairIndex } from '@signaldb/hash';
 import { type Listing, visitListed } from './lists.ts';
-import { FoundSeries } from './select/found-series.ts';
+import { streamHashOf } from './select/found-series.ts';
 import { type MetricStore, withHead } from './select/point-groups.ts';
+import type { SelectedMetric } from './select/selected-metric.ts';
 import { Selector } from './select/selector.ts';
+import { type LabelRules, labelsOf } from './select/stream-labels.ts';
+import type { GroupIndex } from './series-index/group-index.ts';
 
 type Count = { readonly name: string; readonly value: number };
 
@@ -11,7 +14,7 @@ type Count = { readonly name: string; readonly value: number };
 export interface Cardinality {
   readonly series: number;
   readonly labelPairs: number;
-  /** Whether counting has stopped at `seriesMax`. */
+  /** Whether the counts of series are estimated from a sample. Those of values are then lower bounds. */
   readonly isCut: boolean;
   readonly seriesCountByMetricName: readonly Count[];
   readonly seriesCountByJob: readonly Count[];
@@ -34,6 +37,79 @@ function greatest(counts: Iterable<readonly [string, number]>, limit: number): C
   return kept.sort(byValue).slice(0, limit);
 }
 
+/** A counted series is a few hashes, so this many fit into the memory of one that a query selects. */
+const countedPerSelected = 8;
+/** Each label has counts for this many values, even if other labels have used up the memory for them. */
+const valuesKeptMin = 256;
+
+interface LabelCounts {
+  /** The number of series, for the first values. */
+  readonly series: Map<string, number>;
+  otherValues: number;
+  bytes: number;
+}
+
+/** Counts one of each `weight` streams, chosen by their hashes. */
+class Census {
+  readonly labels = new Map<string, LabelCounts>();
+  readonly series = new PairIndex();
+  readonly weight: number;
+  readonly #streams = new PairIndex();
+  readonly #otherValues = new PairIndex();
+  readonly #rules: LabelRules;
+  readonly #seriesMax: number;
+  #valuesKept = 0;
+
+  /** @param weight a power of 2 */
+  constructor(rules: LabelRules, seriesMax: number, weight: number) {
+    this.#rules = rules;
+    this.#seriesMax = seriesMax;
+    this.weight = weight;
+  }
+
+  get isFull(): boolean {
+    return Math.max(this.series.size, this.#otherValues.size) > countedPerSelected * this.#seriesMax;
+  }
+
+  add(index: GroupIndex, stream: number, selected: SelectedMetric): void {
+    const high = streamHashOf(index, stream, selected, 1);
+    if ((high >>> 0) * this.weight >= 2 ** 32) return;
+    if (!addTo(this.#streams, streamHashOf(index, stream, selected, 0), high)) return;
+    const labels = labelsOf(this.#rules, index, stream, selected.boundLabel);
+    const { labelHashes, data } = index;
+    const sumOf = (half: number) => labels.reduce((sum, label) => (sum + labelHashes[2 * label + half]!) | 0, 0);
+    const [ofLow, ofHigh] = [sumOf(0), sumOf(1)];
+    for (const { name, bound, hash } of selected.outputs) {
+      if (!addTo(this.series, ofLow + hash[0]!, ofHigh + hash[1]!)) continue;
+      this.#count('__name__', name);
+      if (bound !== '') this.#count(selected.boundLabel!, bound);
+      for (const label of labels) this.#count(index.nameOf(label), data.values[label]!, labelHashes, 2 * label);
+    }
+  }
+
+  /** With its hash, a value may be counted without being kept. */
+  #count(name: string, value: string, hashes?: ArrayLike<number>, at = 0): void {
+    if (!this.labels.has(name)) this.labels.set(name, { series: new Map(), otherValues: 0, bytes: 0 });
+    const counts = this.labels.get(name)!;
+    // As in Prometheus: name and value, each after its length, once for each series.
+    counts.bytes += this.weight * (Buffer.byteLength(name) + Buffer.byteLength(value) + 2);
+    const known = counts.series.get(value);
+    const hasRoom = this.#valuesKept < this.#seriesMax || counts.series.size < valuesKeptMin || name === 'job';
+    if (known === undefined && hashes && !hasRoom) {
+      if (addTo(this.#otherValues, hashes[at]!, hashes[at + 1]!)) counts.otherValues++;
+      return;
+    }
+    if (known === undefined) this.#valuesKept++;
+    counts.series.set(value, (known ?? 0) + this.weight);
+  }
+}
+
+/** Returns whether the hash is new. */
+function addTo(hashes: PairIndex, low: number, high: number): boolean {
+  const { size } = hashes;
+  return hashes.numberOf(low | 0, high | 0) === size;
+}
+
 /** Counts the series that have samples within the listing's times. Replicas count apart, as they are stored. */
 export async function countSeries(
   tenant: MetricStore,
@@ -41,45 +117,41 @@ export async function countSeries(
   limit: number,
 ): Promise<Cardinality> {
   const store = withHead({ ...tenant, replicaLabels: [] }, { ...listing, matchers: [], wanted: 'series' });
-  const [found, selector] = [new FoundSeries(store), new Selector(store, [])];
-  /** The number of series, by the name and the value of a label. */
-  const byLabel = new Map<string, Map<string, number>>();
-  const count = (labels: Labels) => {
-    for (let at = 0; at < labels.length; at += 2) {
-      const values = byLabel.get(labels[at]!) ?? new Map<string, number>();
-      byLabel.set(labels[at]!, values.set(labels[at + 1]!, (values.get(labels[at + 1]!) ?? 0) + 1));
-    }
-  };
-  const hasRoom = () => found.size <= listing.seriesMax;
-  await visitListed(store, listing, hasRoom, (index, hasPoints) =>
-    selector.visitStreams(index, listing, (stream, selected) => {
-      if (!hasRoom() || hasPoints?.(stream) === false) return;
-      const before = found.size;
-      found.add(index, stream, selected);
-      for (let series = before; series < found.size; series++) count(found.labelsOf(series));
-    }),
-  );
-
-  function* pairs() {
-    for (const [name, values] of byLabel)
-      for (const [value, series] of values) yield [`${name}=${value}`, series] as const;
+  const selector = new Selector(store, []);
+  for (let weight = 1; ; weight *= 8) {
+    const census = new Census(store, listing.seriesMax, weight);
+    await visitListed(
+      store,
+      listing,
+      () => !census.isFull,
+      (index, hasPoints) =>
+        selector.visitStreams(index, listing, (stream, selected) => {
+          if (!census.isFull && hasPoints?.(stream) !== false) census.add(index, stream, selected);
+        }),
+    );
+    if (!census.isFull) return cardinalityOf(census, limit);
   }
-  const perLabel = (measure: (values: Map<string, number>, name: string) => number) =>
+}
+
+function cardinalityOf({ labels, series, weight }: Census, limit: number): Cardinality {
+  function* pairs() {
+    for (const [name, counts] of labels)
+      for (const [value, count] of counts.series) yield [`${name}=${value}`, count] as const;
+  }
+  const perLabel = (measure: (counts: LabelCounts) => number) =>
     greatest(
-      Array.from(byLabel, ([name, values]) => [name, measure(values, name)] as const),
+      Array.from(labels, ([name, counts]) => [name, measure(counts)] as const),
       limit,
     );
-  // As in Prometheus: name and value, each after its length, once for each series.
-  const bytesOf = (values: Map<string, number>, name: string) =>
-    [...values].reduce((sum, [value, series]) => sum + series * (Buffer.byteLength(name + value) + 2), 0);
+  const valuesOf = (counts: LabelCounts) => counts.series.size + counts.otherValues;
   return {
-    series: found.size,
-    labelPairs: [...byLabel.values()].reduce((sum, { size }) => sum + size, 0),
-    isCut: !hasRoom(),
-    seriesCountByMetricName: greatest(byLabel.get('__name__') ?? [], limit),
-    seriesCountByJob: greatest(byLabel.get('job') ?? [], limit),
-    labelValueCountByLabelName: perLabel(({ size }) => size),
-    memoryInBytesByLabelName: perLabel(bytesOf),
+    series: weight * series.size,
+    labelPairs: [...labels.values()].reduce((sum, counts) => sum + valuesOf(counts), 0),
+    isCut: weight > 1,
+    seriesCountByMetricName: greatest(labels.get('__name__')?.series ?? [], limit),
+    seriesCountByJob: greatest(labels.get('job')?.series ?? [], limit),
+    labelValueCountByLabelName: perLabel(valuesOf),
+    memoryInBytesByLabelName: perLabel(({ bytes }) => bytes),
     seriesCountByLabelValuePair: greatest(pairs(), limit),
   };
 }

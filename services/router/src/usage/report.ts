@@ -100,4 +100,4 @@ export async function usageReport(call: QueryCall, options: ReportOptions): Prom
 }
 
 export const cutWarning =
-  'there are more series than querier.promqlSeriesMax, and only that many were counted; raise the setting for exact counts';
+  'there are far more series than querier.promqlSeriesMax, so the counts are estimated from a sample; raise the setting for exact counts';

@@ -29,6 +29,14 @@ function hashOfLabels({ labelHashes }: GroupIndex, labels: readonly number[]): [
   return [sumOf(0), sumOf(1)];
 }
 
+/** One half of the hash of a stream. It also computes the `labelHashes` of the stream's labels. */
+export function streamHashOf(index: GroupIndex, stream: number, { hash }: SelectedMetric, half: 0 | 1): number {
+  const { setHashes } = index;
+  const resource = index.hashSet(index.data.resources[stream]!);
+  const point = index.hashSet(index.data.attributes[stream]!);
+  return (Math.imul(setHashes[resource + half]!, resourceFactor) + setHashes[point + half]! + hash[half]!) | 0;
+}
+
 /** The distinct streams and series that selectors have found. Both are numbered from 0. */
 export class FoundSeries {
   /** The metric of each stream. */
@@ -77,12 +85,8 @@ export class FoundSeries {
 
   /** Adds a stream of a row group, unless it is known. Returns its number. */
   add(index: GroupIndex, stream: number, selected: SelectedMetric): number {
-    const { setHashes } = index;
-    const resource = index.hashSet(index.data.resources[stream]!);
-    const point = index.hashSet(index.data.attributes[stream]!);
-    const low = Math.imul(setHashes[resource]!, resourceFactor) + setHashes[point]! + selected.hash[0]!;
-    const high = Math.imul(setHashes[resource + 1]!, resourceFactor) + setHashes[point + 1]! + selected.hash[1]!;
-    const number = this.#streamNumbers.numberOf(low | 0, high | 0);
+    const low = streamHashOf(index, stream, selected, 0);
+    const number = this.#streamNumbers.numberOf(low, streamHashOf(index, stream, selected, 1));
     const startKey = index.data.startKeys[stream] ?? severalStarts;
     if (number === this.metrics.length) {
       this.#addStream(index, stream, selected);
