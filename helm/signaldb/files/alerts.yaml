@@ -94,6 +94,11 @@
   for: 15m
   labels: { severity: warning, check: throughput_degradation }
   annotations: { summary: "Less than half of the usual rows pass through {{ $labels.service }} {{ $labels.pipeline }} {{ $labels.step }}" }
+- alert: SignalDBCardinalityLimit
+  expr: sum by (namespace, tenant, limit, metric, label) (signaldb_acceptor_cardinality_rejected) > 0
+  for: 1m
+  labels: { severity: warning, check: cardinality_limit }
+  annotations: { summary: "The limit {{ $labels.limit }} rejects data of the tenant {{ $labels.tenant }}: the label {{ $labels.label }}{{ with $labels.metric }} of {{ . }}{{ end }} has the most values" }
 - alert: SignalDBRulesFail
   expr: sum by (namespace, tenant) (rate(signaldb_rule_evaluation_failures_total[10m])) > 0
   for: 15m

@@ -192,6 +192,7 @@ export {
   logStreamMessage,
   logStreamOpened,
   type SeriesHeader,
+  type SeriesMemory,
 } from './write/log-stream.ts';
 export {
   type AlterTableRequest,

@@ -25,7 +25,8 @@ import { createLiveBuffer } from './forward/live-buffer.ts';
 import { watchOverdueWaits } from './forward/overdue-waits.ts';
 import { createProgress } from './forward/progress.ts';
 import { createIntake } from './intake.ts';
-import { openSeriesLimit } from './limits/series-limit.ts';
+import { Rejections } from './limits/rejections.ts';
+import { openSeriesLimit, type SeriesLimit } from './limits/series-limit.ts';
 import { TenantCount } from './limits/tenant-count.ts';
 import { openTenantLimits } from './limits/tenant-limits.ts';
 import { openListeners } from './listeners.ts';
@@ -107,8 +108,19 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     const admission = createAdmission({ log, controlPlane, membership, logger });
     const cluster = { membership, clients, admission };
     const limits = batchLimits(config);
-    const seriesMemory = deps.config.seriesMax === undefined ? memory : undefined;
-    const seriesLimit = opened.add('series', openSeriesLimit(config.seriesMax, seriesMemory, deps.metrics, logger));
+    const rejections = new Rejections(deps.metrics);
+    const seriesLimit: SeriesLimit = opened.add(
+      'series',
+      openSeriesLimit({
+        seriesMax: config.seriesMax,
+        followsMemory: deps.config.seriesMax === undefined,
+        catalog: deps.catalog,
+        rejections,
+        onReplaced: () => live.flush(),
+        metrics: deps.metrics,
+        logger,
+      }),
+    );
     const live = createLiveBuffer(limits, log, metrics.arrow, seriesLimit.registry);
     rowBytes = () => live.waitingBytes;
     const progress = createProgress(log.trimmedLsn);
@@ -119,10 +131,15 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     const coverage = inproc ? undefined : opened.add('coverage', openCoverage(forwarded, cluster, copiedLsn));
     if (copies) wal.useCopies(copies);
     copies?.onCopied(() => coverage?.copied());
-    const sender = forwardLog(forwarded, cluster, { coverage, limits, metrics });
+    const sender = forwardLog(forwarded, cluster, {
+      coverage,
+      limits,
+      metrics,
+      onSeriesMemory: seriesLimit.takeMemory,
+    });
     opened.add('waits', watchOverdueWaits(progress, sender));
     const { limitsFile: file, repeatMsMax } = config;
-    const limitOptions = { ...cluster, dataDir, repeatMsMax, logger, metrics: deps.metrics };
+    const limitOptions = { ...cluster, dataDir, repeatMsMax, rejections, logger, metrics: deps.metrics };
     const tenantLimits = file ? opened.add('limits', await openTenantLimits({ ...limitOptions, file })) : undefined;
     const tenants = new TenantCount(deps.catalog, config.tenantsMax);
     const intake = createIntake({
@@ -202,6 +219,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
         log,
         progress,
         refusals,
+        rejections,
         copies,
         lostRecords: wal.lostRecords,
         acknowledgedLsn: () => intake.acknowledgedLsn,

@@ -2,6 +2,7 @@ import type { Log } from '@signaldb/wal';
 import type { CopyGroup } from './copies/copy-group.ts';
 import { acknowledgedLsnFigure, committedLsnFigure, type LostRecords } from './copies/lost-records.ts';
 import type { Progress } from './forward/progress.ts';
+import type { Rejections } from './limits/rejections.ts';
 import type { RefusalRecord } from './refusal-record.ts';
 import { acceptorIdOf } from './wal/acceptor-log.ts';
 
@@ -9,6 +10,7 @@ export interface ReportedLoadOptions {
   readonly log: Log;
   readonly progress: Progress;
   readonly refusals: Pick<RefusalRecord, 'counts'>;
+  readonly rejections: Pick<Rejections, 'figures'>;
   readonly copies:
     | { readonly group: Pick<CopyGroup, 'holders'>; readonly lostRecords: LostRecords['counts'] }
     | undefined;
@@ -51,7 +53,7 @@ export function reportedLoad(options: ReportedLoadOptions): () => Record<string,
       durable_lsn: log.durableLsn,
       wal_waiting_bytes: committedLsn >= log.durableLsn ? 0 : log.bytes,
       wal_oldest_age_seconds: ageSeconds,
-      ...Object.fromEntries([...refused, ...lacking, ...lost]),
+      ...Object.fromEntries([...refused, ...options.rejections.figures(), ...lacking, ...lost]),
     };
   };
 }

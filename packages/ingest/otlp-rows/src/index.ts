@@ -10,8 +10,8 @@ export { planColumns } from './conform/plan-columns.ts';
 export type { SeriesSource } from './decode/point-table.ts';
 export { encodeLogs, encodeTraces } from './encode/items.ts';
 export { encodeMetrics } from './encode/metrics.ts';
-
+export { FairShares } from './numbering/fair-shares.ts';
 export { SeriesRegistry, type SeriesSession } from './numbering/series-registry.ts';
 export { type RemoteWriteEncoding, remoteWritePayload } from './remote-write/payload.ts';
-export { type RequestSeries, readSeries, readStreams, withoutExcess } from './series/request-series.ts';
+export { labelsOfExcess, type RequestSeries, readSeries, readStreams, withoutExcess } from './series/request-series.ts';
 export type { LabelPairs } from './series/series-walk.ts';

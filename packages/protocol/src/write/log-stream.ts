@@ -63,7 +63,11 @@ export const logStreamMessage = requestMessage(
        */
       series: fields({ tenant: tenantName, tableName: text.max(255), numbering: count }),
       /** Everything up to this LSN has been sent. */
-      through: fields({ throughLsn: count }),
+      through: fields({
+        throughLsn: count,
+        /** Of the numberings up to `last`, only the `current` ones will be used again. */
+        numberings: fields({ current: z.array(count), last: count }).optional(),
+      }),
     },
     // Acceptors of older versions don't send the kind.
     (json) => json.kind ?? ('through_lsn' in json ? 'through' : 'table_name' in json ? 'batch' : 'opening'),
@@ -107,6 +111,13 @@ export const logStreamAck = answerMessage(
     tableName: z.string().optional(),
     tableUuid: z.string().optional(),
     firstLsn: count.optional(),
+    /**
+     * Sent when it changes: whether series take more than their part of the writer's memory, and which tenants should get
+     * no new ones.
+     */
+    seriesMemory: fields({ isShort: z.boolean(), fullTenants: z.array(z.string()) }).optional(),
   }),
 );
 export type LogStreamAck = Content<typeof logStreamAck>;
+/** What a writer tells its acceptors about its memory for series. */
+export type SeriesMemory = NonNullable<LogStreamAck['seriesMemory']>;

@@ -2,7 +2,7 @@ import type { TableBatch } from './gatherer.ts';
 import type { Cut } from './live-buffer.ts';
 
 /** Divides a cut after an LSN. Both parts share the memory of the rows. */
-export function divideCut({ batches, throughLsn }: Cut, lsn: number): [before: Cut, after: Cut] {
+export function divideCut({ batches, throughLsn, numberings }: Cut, lsn: number): [before: Cut, after: Cut] {
   const [before, after]: [TableBatch[], TableBatch[]] = [[], []];
   for (const whole of batches) {
     const behind = whole.runs.findIndex(([own]) => own > lsn);
@@ -15,7 +15,7 @@ export function divideCut({ batches, throughLsn }: Cut, lsn: number): [before: C
   }
   return [
     { batches: before, throughLsn: lsn },
-    { batches: after, throughLsn },
+    { batches: after, throughLsn, numberings },
   ];
 }
 

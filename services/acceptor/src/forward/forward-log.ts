@@ -1,4 +1,5 @@
 import type { ArrowMeter, ControlPlane, JoinedService } from '@signaldb/cluster';
+import type { SeriesMemory } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
 import type { Log, LogRecord } from '@signaldb/wal';
 import type { Admission } from '../admission.ts';
@@ -60,7 +61,12 @@ export function openCoverage(
 export function forwardLog(
   o: ForwardedLog,
   { membership, clients, admission }: ClusterSide,
-  parts: { readonly coverage: Coverage | undefined; readonly limits: BatchLimits; readonly metrics: AcceptorMetrics },
+  parts: {
+    readonly coverage: Coverage | undefined;
+    readonly limits: BatchLimits;
+    readonly metrics: AcceptorMetrics;
+    readonly onSeriesMemory: (memory: SeriesMemory) => void;
+  },
 ): Forwarder {
   const { log, live, progress, config, controlPlane, logger } = o;
   const { coverage, limits, metrics } = parts;
@@ -91,6 +97,7 @@ export function forwardLog(
     rebalanceDelayMs: config.rebalanceDelayMs,
     cutsAfter: (lsn, signal, isNumbered) =>
       countingWaits(cutsAfter(source, lsn, signal, isNumbered), metrics.arrow, signal),
+    onSeriesMemory: parts.onSeriesMemory,
     onBreak: () => metrics.streamBreaks.inc(),
     onSent({ batches }) {
       metrics.sentBatches.inc(batches.length);

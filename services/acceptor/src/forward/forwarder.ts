@@ -2,6 +2,7 @@ import { addAbortListener } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ControlPlane, type FlightClients, type Membership, ping, rendezvous } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
+import type { SeriesMemory } from '@signaldb/protocol';
 import {
   callAction,
   commitMetrics,
@@ -43,6 +44,7 @@ export interface ForwarderOptions {
   /** Called when a writer takes the WAL, with the last LSN that each table covers, as far as the writer knows. */
   readonly onMarks?: (marks: Readonly<Record<string, number>>) => void;
   readonly onSent?: (cut: Cut) => void;
+  readonly onSeriesMemory?: (memory: SeriesMemory) => void;
   readonly onBreak?: () => void;
 }
 
@@ -195,10 +197,11 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
           sendingLsn = cut.throughLsn;
         },
         onSent: (cut) => o.onSent?.(cut),
-        onAck: (ack) => onAck(ack, sendingLsn),
+        onAck: (ack) => (ack.seriesMemory ? o.onSeriesMemory?.(ack.seriesMemory) : onAck(ack, sendingLsn)),
       });
     } finally {
       move.close();
+      o.onSeriesMemory?.({ isShort: false, fullTenants: [] });
     }
   }
 

@@ -11,6 +11,8 @@ export interface Cut {
   readonly throughLsn: number;
   /** Whether `flush` was called since the previous cut, because a reader waits for the rows. */
   readonly isAwaited?: boolean;
+  /** Present if numberings were replaced. Later cuts use only these, and newer ones. */
+  readonly numberings?: SeriesRegistry['numberings'] | undefined;
 }
 
 export interface BatchLimits {
@@ -77,6 +79,7 @@ export function createLiveBuffer(
   let isDue = false;
   let isAwaited = false;
   let cutLsn = 0;
+  let toldReplacements = 0;
   /** The size of the OTLP requests whose rows the gatherer has. */
   let requestBytes = 0;
   let timer: NodeJS.Timeout | undefined;
@@ -112,12 +115,14 @@ export function createLiveBuffer(
     timer = undefined;
     isDue = false;
     const throughLsn = log.nextLsn - 1;
-    if (throughLsn === cutLsn) return;
+    const numberings = series.replacements === toldReplacements ? undefined : series.numberings;
+    if (throughLsn === cutLsn && !numberings) return;
+    toldReplacements = series.replacements;
     cutLsn = throughLsn;
     interrupt();
     const bytes = gatherer!.bytes;
     const beganMs = performance.now();
-    const made: Cut = { batches: gatherer!.cut(), throughLsn, isAwaited };
+    const made: Cut = { batches: gatherer!.cut(), throughLsn, isAwaited, numberings };
     if (arrow) measure(arrow, made.batches, { durationMs: performance.now() - beganMs, requestBytes });
     requestBytes = 0;
     isAwaited = false;
@@ -194,6 +199,7 @@ export function createLiveBuffer(
       gatherer = createGatherer(limits, replayed && series.openSession('accept', replayed));
       checker = createChecker(); // What the decoder has learned about columns isn't needed any more.
       cutLsn = log.nextLsn - 1;
+      toldReplacements = 0;
       return log.nextLsn;
     },
     close,

@@ -139,12 +139,12 @@ function* messagesOf(
     const header = { tenant, tableName, tableUuid, firstLsn, lastLsn, runs, acceptedMs, repeatKeys, isAwaited };
     yield { batch, appMetadata: bytesOf({ kind: 'batch', ...header, numbering }) };
   }
-  yield throughLsn(cut.throughLsn);
+  yield throughLsn(cut.throughLsn, cut.numberings);
 }
 
 /** Everything up to this LSN has been sent. */
-function throughLsn(lsn: number): FlightMessage {
-  return { appMetadata: logStreamMessage.encode({ kind: 'through', throughLsn: lsn }) };
+function throughLsn(lsn: number, numberings?: Cut['numberings']): FlightMessage {
+  return { appMetadata: logStreamMessage.encode({ kind: 'through', throughLsn: lsn, numberings }) };
 }
 
 /** Reads the writer's first answer, which repeats which WAL the writer took, and under which epoch. */

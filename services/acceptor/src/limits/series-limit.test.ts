@@ -1,6 +1,5 @@
 import { afterEach, expect, it } from '@jest/globals';
 import { type SentSeries, sendRemoteWrite } from '@signaldb/otlp-rows/testing/remote-write';
-import { MemoryBudget } from '@signaldb/runtime';
 import { until } from '@signaldb/runtime/testing/until';
 import { createHarness, type Harness } from '../testing/harness.ts';
 import { createStandInWriter } from '../testing/stand-in-writer.ts';
@@ -39,23 +38,23 @@ it('rejects new series beyond the limit, with and without a writer, and stores t
   expect(String(await acceptor.metrics.text())).toMatch(/live_series 3\n.*excess_samples_total 2\n/s);
 });
 
-it('rejects new series while long labels fill the memory of the writer in its process', async () => {
-  const memory = new MemoryBudget({ services: ['acceptor', 'writer'], bytesMax: 2 ** 30 });
-  let share = 0;
-  memory.track('writer.series', { bytes: () => share * memory.part('writer.series') });
-  harness = await createHarness('sockets', memory);
-  const acceptor = await harness.start();
-  const send = async (...names: string[]) => {
-    const sent = names.map((name): SentSeries => ({ labels: { __name__: name }, samples: [[Date.now(), 1]] }));
+it('names the cause in a metric, which it accepts beyond the limit', async () => {
+  harness = await createHarness('sockets');
+  const acceptor = await harness.start({ seriesMax: 3 });
+  const send = async (name: string, count: number) => {
+    const sent = Array.from(
+      { length: count },
+      (_, i): SentSeries => ({ labels: { __name__: name, job: 'a', user: `${i}` }, samples: [[Date.now(), 1]] }),
+    );
     return (await sendRemoteWrite(`http://127.0.0.1:${acceptor.otlpHttpPort}`, sent)).text();
   };
-  expect(await send('known')).toBe('');
-  share = 2;
-  let added = 0;
-  await until(async () => (await send(`new_${added++}`)) !== '', 'a rejection');
-  expect(await send('known', 'other')).toMatch(/labels of \d+ live series fill.*1 were rejected and 1 were stored/);
-  share = 1;
-  await until(async () => (await send('other')) === '', 'room');
+  expect(await send('logins', 10)).toContain('The label with the most values is "user"');
+  const name = 'signaldb_acceptor_cardinality_rejected';
+  expect(String(await acceptor.metrics.text())).toContain(
+    `${name}{tenant="default",limit="seriesMax",metric="logins",label="user"} 7`,
+  );
+  expect(await send(name, 2)).toBe('');
+  expect(await send(name, 1000)).toContain('were rejected');
 });
 
 it('sends complete rows to a writer that does not ask for points', async () => {

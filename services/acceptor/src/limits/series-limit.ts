@@ -1,9 +1,13 @@
-// Rejects the samples of new series beyond what the writers can hold: docs/design/write-path.md.
+// Rejects the samples of new series beyond what the writers can hold: docs/design/series-limit.md.
 import { hash } from 'node:crypto';
-import { SeriesRegistry, withoutExcess } from '@signaldb/otlp-rows';
-import type { Logger, MemoryBudget, Metrics } from '@signaldb/runtime';
+import type { Catalog } from '@signaldb/iceberg';
+import { labelsOfExcess, SeriesRegistry, withoutExcess } from '@signaldb/otlp-rows';
+import type { SeriesMemory } from '@signaldb/protocol';
+import type { Logger, Metrics } from '@signaldb/runtime';
 import { everyTick } from '@signaldb/runtime/async';
+import { type Rejections, rejectionsMetric } from './rejections.ts';
 import type { LimitedRequest, Remainder } from './tenant-limits.ts';
+import { LabelSample, spread } from './worst-label.ts';
 
 export interface SeriesLimit {
   readonly registry: SeriesRegistry;
@@ -12,21 +16,31 @@ export interface SeriesLimit {
    * @param earlier what was decoded in place of the request, if a limit has cut it before
    */
   cut(request: LimitedRequest, excess: readonly number[], earlier: Remainder | undefined): Remainder;
+  /** Takes the writer's latest report. */
+  takeMemory(memory: SeriesMemory): void;
   close(): void;
 }
 
-const sweepIntervalMs = 60_000;
-/** The writer frees stopped series only when they exceed their part of the memory, so that alone is no shortage. */
-const fullShare = 1.5;
+export interface SeriesLimitOptions {
+  readonly seriesMax: number;
+  /** Whether the real size of series in the writer limits them too, since labels may be long. */
+  readonly followsMemory: boolean;
+  readonly catalog: Pick<Catalog, 'listNamespaces'>;
+  readonly rejections: Rejections;
+  /** Called when the writer should learn that numberings were replaced. */
+  readonly onReplaced: () => void;
+  readonly metrics: Metrics;
+  readonly logger: Logger;
+}
 
-/** @param memory if it has the writer's series, their real size limits them too, since labels may be long */
-export function openSeriesLimit(
-  seriesMax: number,
-  memory: MemoryBudget | undefined,
-  metrics: Metrics,
-  logger: Logger,
-): SeriesLimit {
-  const registry = new SeriesRegistry({ seriesMax });
+const sweepIntervalMs = 60_000;
+/** How often room is made while it is short. */
+const reliefIntervalMs = 3000;
+
+/** Starts to count live series, and to forget those that have stopped. */
+export function openSeriesLimit(options: SeriesLimitOptions): SeriesLimit {
+  const { seriesMax, rejections, metrics, logger } = options;
+  const registry = new SeriesRegistry({ seriesMax, exemptMetric: rejectionsMetric });
   const gauge = (name: string, help: string, value: () => number) =>
     metrics.gauge({ name: `signaldb_acceptor_${name}`, help, collect: (g) => g.set(value()) });
   gauge('live_series', 'Series of metrics with a sample in the last 10 minutes', () => registry.live);
@@ -35,39 +49,77 @@ export function openSeriesLimit(
     name: 'signaldb_acceptor_excess_samples_total',
     help: 'Samples of new series that were rejected at the limit of live series',
   });
-  /** The tenants whose rejection was logged since the last sweep. Many senders don't show it. */
-  const logged = new Set<string>();
+  /** By tenant, the series that were rejected since the last sweep. */
+  const samples = new Map<string, LabelSample>();
   const timer = setInterval(() => {
     registry.sweep();
-    logged.clear();
+    samples.clear();
   }, sweepIntervalMs).unref();
-  const measure = (budget: MemoryBudget) => {
-    registry.isFull = budget.used('writer.series') > fullShare * budget.part('writer.series');
-  };
-  const measuring = memory?.services.includes('writer') ? everyTick(1000, () => measure(memory)) : undefined;
+  const forgetDeleted = deletedTenantsForgetter(registry, options);
+  let isShort = false;
+  let { replacements } = registry;
+  const relief = everyTick(reliefIntervalMs, () => {
+    if (isShort) registry.releaseBackfills();
+    if (isShort || registry.live >= seriesMax) void forgetDeleted();
+    if (replacements !== registry.replacements) options.onReplaced();
+    replacements = registry.replacements;
+  });
 
   return {
     registry,
+    takeMemory(memory) {
+      isShort = memory.isShort;
+      if (options.followsMemory) registry.fullTenants = new Set(memory.fullTenants);
+    },
     cut({ tenant, payload, encoding }, excess, earlier) {
-      const cause = registry.isFull
-        ? `the labels of ${registry.live} live series fill their part of the memory`
+      const sample = samples.get(tenant) ?? new LabelSample();
+      sample.add(labelsOfExcess(earlier?.payload ?? payload, encoding, spread(excess)));
+      const tenantSeries = registry.liveOf(tenant);
+      const cause = registry.isFull(tenant)
+        ? `the labels of ${tenantSeries} live series fill their part of the memory`
         : `the acceptor has reached its limit of ${seriesMax} live series (acceptor.seriesMax)`;
-      const reason =
+      const general =
         `${cause}, so samples of new series are rejected. ` +
         'Send fewer series, or ask the operator to raise memory.bytesMax, from which the limit follows. A series stops counting 10 minutes after its last sample';
-      if (!logged.has(tenant))
-        logger.warn({ tenant, tenantSeries: registry.liveOf(tenant), reason }, 'samples of new series are rejected');
-      logged.add(tenant);
+      if (!samples.has(tenant))
+        logger.warn({ tenant, tenantSeries, ...sample.cause(), reason: general }, 'samples of new series are rejected');
+      samples.set(tenant, sample);
+      const reason = `${general}. ${sample.describe('series')}`;
       return {
         payload: withoutExcess(earlier?.payload ?? payload, encoding, excess),
         digest: hash('sha256', `${earlier?.digest}/${excess.join()}`, 'base64url').slice(0, 16),
         reason: earlier ? `${earlier.reason}; ${reason}` : reason,
-        countRejected: (rows) => rejected.inc(rows),
+        countRejected(rows) {
+          rejected.inc(rows);
+          rejections.add(tenant, 'seriesMax', rows, sample);
+        },
       };
     },
     close() {
       clearInterval(timer);
-      measuring?.close();
+      relief.close();
     },
+  };
+}
+
+/** Returns a function that forgets the series of the tenants that have left the catalog since its last call. */
+function deletedTenantsForgetter(
+  registry: SeriesRegistry,
+  { catalog, logger }: SeriesLimitOptions,
+): () => Promise<void> {
+  let listed = new Set<string>();
+  let isListing = false;
+  return async () => {
+    if (isListing) return;
+    isListing = true;
+    try {
+      const before = listed;
+      listed = new Set(await catalog.listNamespaces());
+      for (const tenant of before) if (!listed.has(tenant)) registry.forget(tenant);
+    } catch (err) {
+      logger.debug({ err }, 'the tenants cannot be listed');
+    } finally {
+      isListing = false;
+    }
   };
 }

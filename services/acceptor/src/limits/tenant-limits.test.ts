@@ -5,6 +5,7 @@ import { afterAll, expect, it } from '@jest/globals';
 import { remoteWritePayload } from '@signaldb/otlp-rows';
 import { remoteWriteProtobuf } from '@signaldb/otlp-rows/testing/remote-write';
 import { createLogger, createMetrics } from '@signaldb/runtime';
+import { Rejections } from './rejections.ts';
 import { openTenantLimits } from './tenant-limits.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'signaldb-limits-'));
@@ -16,7 +17,15 @@ it('logs the first rejection of each tenant and limit, without the values of lab
   const warnings: unknown[] = [];
   const logger = Object.assign(createLogger({ level: 'silent' }), { warn: (fields: unknown) => warnings.push(fields) });
   const alone = { membership: { serviceId: 'a', services: () => [] }, clients: undefined as never };
-  const limits = await openTenantLimits({ file, dataDir, repeatMsMax: 1, metrics: createMetrics(), logger, ...alone });
+  const limits = await openTenantLimits({
+    rejections: new Rejections(createMetrics()),
+    file,
+    dataDir,
+    repeatMsMax: 1,
+    metrics: createMetrics(),
+    logger,
+    ...alone,
+  });
   try {
     limits.takeBytes('shop', 1000);
     for (const attempt of ['1', '2']) {

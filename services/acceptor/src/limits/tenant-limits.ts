@@ -17,14 +17,16 @@ import { activeMinutes } from './active-set.ts';
 import { limitMetrics } from './limit-metrics.ts';
 import { type LimitsOf, readLimitsFile } from './limits-file.ts';
 import { Peers, type PeersOptions } from './peers.ts';
+import type { Rejections } from './rejections.ts';
 import { type Cardinality, chunkSeriesMax, toBase64, Usage } from './usage.ts';
 import { openUsageFile } from './usage-file.ts';
-import { sampleSize } from './worst-label.ts';
+import { sampleSize, spread } from './worst-label.ts';
 
 export interface TenantLimitsOptions extends Omit<PeersOptions, 'usage'> {
   readonly file: string;
   readonly dataDir: string;
   readonly repeatMsMax: number;
+  readonly rejections: Rejections;
   readonly metrics: Metrics;
 }
 
@@ -192,7 +194,10 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
         payload: series.without(rejected),
         digest: hash('sha256', Int32Array.from(rejected), 'base64url').slice(0, 16),
         reason: `${reached}. ${cardinality.newLabels.describe(noun)}. Send fewer values of it, or ask the operator to raise the limit`,
-        countRejected: (rows) => metrics.rejected.inc({ tenant, limit }, rows),
+        countRejected(rows) {
+          metrics.rejected.inc({ tenant, limit }, rows);
+          options.rejections.add(tenant, limit, rows, cardinality.newLabels);
+        },
       };
     },
 
@@ -211,11 +216,4 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
       await saved.close();
     },
   };
-}
-
-/** Takes a sample of entries. Its places are irregular, because the series of a request often follow a pattern. */
-function spread(entries: readonly number[]): readonly number[] {
-  if (entries.length <= sampleSize) return entries;
-  const goldenRatio = (Math.sqrt(5) - 1) / 2;
-  return Array.from({ length: sampleSize }, (_, i) => entries[Math.floor(((i * goldenRatio) % 1) * entries.length)]!);
 }

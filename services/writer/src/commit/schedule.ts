@@ -169,7 +169,7 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
       if (table.isIdle) continue;
       isCalm &&= !table.isAwaited && intervalMsOf(table) > config.commitIntervalMs;
       if (table.hasSeries) {
-        const isShort = heads.isShort && now - (begunMs.get(table) ?? 0) >= cutMsMax;
+        const isShort = heads.pressure.isHeavy(table.tenant) && now - (begunMs.get(table) ?? 0) >= cutMsMax;
         tickSeries(table, now, isEarly || arePointsLarge || isShort);
       } else tickRows(table, now, isEarly);
     }

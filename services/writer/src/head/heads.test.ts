@@ -7,8 +7,8 @@ import { Heads } from './heads.ts';
 
 const timeMs = Date.now();
 
-async function commit(heads: Heads, first: number, count: number): Promise<void> {
-  const head = heads.of('shop', signalTableOf('metrics_gauge')!);
+async function commit(heads: Heads, first: number, count: number, tenant = 'shop'): Promise<void> {
+  const head = heads.of(tenant, signalTableOf('metrics_gauge')!);
   const points = Array.from({ length: count }, (_, i) => ({ timeMs, asInt: 1, attributes: { id: `${first + i}` } }));
   const { batch } = batchesOf([otlpRequest({}, otlpMetric('gauge', 'g', points))])[0]!;
   const open = heads.open(head, 0);
@@ -47,4 +47,28 @@ it('keeps a generation for the queries that have listed it, and only for its ten
   heads.shrink(1e9);
   expect(heads.tablesOf('shop', used!)).toHaveLength(1);
   expect(() => heads.tablesOf('shop', unused!)).toThrow('there is no generation');
+});
+
+it('reports the tenant that fills the memory, and frees its generations alone', async () => {
+  const heads = new Heads({ seriesBytesMax: 300_000, uncommittedBytesMax: 1e9, committedBytesMax: 1e9 });
+  const reports: unknown[] = [];
+  using _ = heads.pressure.watch((state) => reports.push(state));
+  await commit(heads, 0, 10);
+  await commit(heads, 0, 2000, 'flood');
+  for (const laterMs of [3000, 6000]) await heads.sweep(performance.now() + laterMs);
+  expect(reports).toEqual([
+    { isShort: true, fullTenants: ['flood'] },
+    { isShort: false, fullTenants: [] },
+  ]);
+  expect([heads.series, heads.committedOf('shop', 'metrics_gauge').length]).toEqual([10, 1]);
+});
+
+it('frees the series of a flood that has ended, although memory is not short', async () => {
+  const heads = new Heads({ seriesBytesMax: 2e6, uncommittedBytesMax: 1e9, committedBytesMax: 1e9 });
+  await commit(heads, 0, 10);
+  await commit(heads, 0, 2000, 'flood');
+  await heads.sweep(performance.now() + 120_000);
+  expect(heads.series).toBe(2010);
+  await heads.sweep(performance.now() + 360_000);
+  expect(heads.series).toBe(10);
 });

@@ -5,6 +5,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { type Generation, type HeadTable, type OpenGeneration, PackedGeneration } from '@signaldb/metric-engine/head';
 import type { SignalTable } from '@signaldb/tables';
 import { ByteBudget } from '../pacing/byte-budget.ts';
+import { SeriesPressure } from './series-pressure.ts';
 import { TableHead } from './table-head.ts';
 import { inTurns } from './turns.ts';
 import { UncommittedPoints } from './uncommitted-points.ts';
@@ -42,11 +43,15 @@ const graceMs = 10_000;
 const sweepIntervalMs = 60_000;
 /** While the series take more than their memory. */
 const shortSweepIntervalMs = 2000;
+const measureIntervalMs = 400;
+/** Rules mostly read generations of this age. */
+const recentMs = 5 * 60_000;
 
 /** The heads of all tables. */
 export class Heads {
   /** Memory for uncommitted points. */
   readonly uncommitted: ByteBudget;
+  readonly pressure: SeriesPressure;
   readonly #limits: HeadLimits;
   readonly #bootId = randomBytes(4).toString('hex');
   readonly #heads = new Map<string, TableHead>();
@@ -58,11 +63,13 @@ export class Heads {
   /** They are only kept for queries that have listed them. */
   readonly #retired = new Set<Points>();
   #sweptMs = performance.now();
-  #isShort = false;
+  #sweptAllMs = performance.now();
+  #measuredMs = 0;
   #last = 0;
 
   constructor(limits: HeadLimits) {
     this.#limits = limits;
+    this.pressure = new SeriesPressure(limits.seriesBytesMax);
     this.uncommitted = new ByteBudget(limits.uncommittedBytesMax);
   }
 
@@ -79,9 +86,10 @@ export class Heads {
     return [...this.#committed, ...this.#retired].reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
-  /** Whether the series take more than their memory. Committing points frees those that have ended. */
-  get isShort(): boolean {
-    return this.#isShort;
+  /** Forgets the numberings that a stream won't use again. */
+  keepNumberings(stream: AbortSignal, { current, last }: { current: readonly number[]; last: number }): void {
+    const kept = new Set(current);
+    for (const head of this.#heads.values()) head.keepNumbering(stream, (id) => id > last || kept.has(id));
   }
 
   of(tenant: string, table: SignalTable): TableHead {
@@ -176,23 +184,44 @@ export class Heads {
   }
 
   /** Frees what is no longer needed. Call it often. */
-  async sweep(): Promise<void> {
-    const now = performance.now();
+  async sweep(now = performance.now()): Promise<void> {
+    const { pressure } = this;
     for (const points of this.#retired) if (now - points.usedMs >= graceMs) this.#delete(points);
+    if (now - this.#measuredMs >= measureIntervalMs) {
+      this.#measuredMs = now;
+      pressure.measure(this.#heads.values());
+    }
     if (now - this.#sweptMs < shortSweepIntervalMs) return;
-    this.#isShort = this.seriesBytes > this.#limits.seriesBytesMax;
-    if (!this.#isShort && now - this.#sweptMs < sweepIntervalMs) return;
+    const isAllDue = now - this.#sweptAllMs >= sweepIntervalMs;
+    if (!isAllDue && !pressure.state.isShort) return;
     this.#sweptMs = Number.POSITIVE_INFINITY;
     try {
-      // The oldest generations have the most series that have ended.
-      const oldestMs = this.#isShort ? this.#committed[0]?.madeMs : undefined;
-      this.#evict(({ madeMs }) => madeMs <= (oldestMs ?? now - committedMsMax));
-      for (const [key, head] of this.#heads) {
-        await head.sweep();
-        if (head.isUnused && performance.now() - head.usedMs > sweepIntervalMs) this.#heads.delete(key);
-      }
+      await (isAllDue ? this.#sweepAll(now) : this.#sweepHeavy());
     } finally {
       this.#sweptMs = performance.now();
+    }
+  }
+
+  async #sweepHeavy(): Promise<void> {
+    for (const head of this.#heads.values()) {
+      if (!this.pressure.isHeavy(head.tenant)) continue;
+      // The oldest generations have the most series that have ended.
+      const [oldest] = this.#committedOf.get(head) ?? [];
+      if (oldest) this.#evict((points) => points === oldest);
+      await head.sweep();
+    }
+  }
+
+  async #sweepAll(now: number): Promise<void> {
+    this.#sweptAllMs = now;
+    this.pressure.observe(now);
+    for (const [key, head] of this.#heads) {
+      const isAfterFlood = head.bytes > this.#limits.seriesBytesMax / 8 && head.hasMostlyEnded(now);
+      const sinceMs = now - (isAfterFlood ? recentMs : committedMsMax);
+      const isOld = (points: CommittedPoints) => points.head === head && points.madeMs <= sinceMs;
+      if (this.#committedOf.get(head)?.some(isOld)) this.#evict(isOld);
+      await head.sweep(this.pressure.state.fullTenants.includes(head.tenant));
+      if (head.isUnused && now - head.usedMs > sweepIntervalMs) this.#heads.delete(key);
     }
   }
 

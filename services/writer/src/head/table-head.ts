@@ -16,6 +16,8 @@ interface Numbering {
 
 /** An acceptor defines a number again if it hasn't used it for 20 minutes. */
 const numberingIdleMsMax = 30 * 60_000;
+/** A new numbering has the live series after this time. */
+const renumberingMs = 60_000;
 /** The table of series is copied when this share of it is unused. */
 const unusedShareMin = 1 / 4;
 
@@ -38,6 +40,7 @@ export class TableHead {
   readonly #pointColumns: readonly string[];
   /** By the signal that aborts when their stream ends. */
   readonly #numberings = new Map<AbortSignal, Numbering>();
+  #renumberedMs = 0;
   #isSweeping = false;
 
   constructor(tenant: string, table: SignalTable) {
@@ -59,11 +62,28 @@ export class TableHead {
     return [...this.#numberings.values()].reduce((sum, { ids }) => sum + ids.byteLength, this.series.bytes);
   }
 
+  /** Whether most series are only kept for generations, because no stream will send further points of them. */
+  hasMostlyEnded(nowMs: number): boolean {
+    let numbered = 0;
+    for (const { ids } of this.#numberings.values()) for (let i = 0; i < ids.length; i++) if (ids[i] !== 0) numbered++;
+    return nowMs - this.#renumberedMs > renumberingMs && numbered < this.series.size / 3;
+  }
+
+  /** Forgets the numbering of a stream, unless it is still used. */
+  keepNumbering(stream: AbortSignal, isUsed: (id: number) => boolean): void {
+    const numbering = this.#numberings.get(stream);
+    if (!numbering || isUsed(numbering.id)) return;
+    this.#numberings.delete(stream);
+    this.#renumberedMs = performance.now();
+  }
+
   /** Learns the series behind the numbers that a stream will use. */
   async define(stream: AbortSignal, numberingId: number, definitions: RecordBatch): Promise<void> {
     const numbers = numbersOf(definitions);
-    if (this.#numberings.get(stream)?.id !== numberingId)
+    if (this.#numberings.get(stream)?.id !== numberingId) {
       this.#numberings.set(stream, { id: numberingId, ids: new Int32Array(0), usedMs: 0 });
+      this.#renumberedMs = performance.now();
+    }
     const numbering = this.#numberings.get(stream)!;
     numbering.usedMs = performance.now();
     const ids = await this.series.define(definitions);

@@ -53,6 +53,7 @@ export async function* serveWriteStream(
   try {
     const marks = streams.tables.marksOf(log.logId);
     yield { appMetadata: logStreamOpened.encode({ logId: log.logId, epoch: log.epoch, marks, series: true }) };
+    using _ = streams.context.heads.pressure.watch((state) => log.reportMemory(state));
     for await (const acknowledgement of log.acknowledgements()) yield { appMetadata: ackBytes(acknowledgement) };
   } finally {
     log.endInput();
@@ -63,8 +64,8 @@ export async function* serveWriteStream(
   }
 }
 
-function ackBytes({ level, lsn, refused, table: single }: Acknowledgement): Uint8Array {
-  const ack = { lsn, durabilityLevel: level, timestampUs: Date.now() * 1000 };
+function ackBytes({ level, lsn, refused, table: single, seriesMemory }: Acknowledgement): Uint8Array {
+  const ack = { lsn, durabilityLevel: level, timestampUs: Date.now() * 1000, seriesMemory };
   if (single) {
     const { table: tableName, ...about } = single;
     return logStreamAck.encode({ ...ack, ...about, tableName, error: '' });
@@ -132,8 +133,10 @@ async function receive(
     const beganMs = performance.now();
     const message = logStreamMessage.parse(appMetadata);
     if (batch) metrics.arrow.deserialized(performance.now() - beganMs + (decodingMsOf(batch) ?? 0));
-    if (message.kind === 'through') log.receivedThrough(message.throughLsn);
-    else if (message.kind === 'series' && batch)
+    if (message.kind === 'through') {
+      if (message.numberings) heads.keepNumberings(log.ended, message.numberings);
+      log.receivedThrough(message.throughLsn);
+    } else if (message.kind === 'series' && batch)
       await headOf(heads, message)!.define(log.ended, message.numbering, batch);
     else if (message.kind === 'batch' && batch) {
       const rows = await rowsOf(heads, log, message, batch);

@@ -1,4 +1,10 @@
-import { type LogStreamLevel, type LogStreamOpening, type LsnRange, logStreamLevels } from '@signaldb/protocol';
+import {
+  type LogStreamLevel,
+  type LogStreamOpening,
+  type LsnRange,
+  logStreamLevels,
+  type SeriesMemory,
+} from '@signaldb/protocol';
 import { WakeUp } from '@signaldb/runtime';
 import type { SetAsideFile } from '@signaldb/tables/set-aside';
 
@@ -34,6 +40,7 @@ export interface Acknowledgement {
   readonly table?: AcknowledgedTable;
   /** These rows won't reach the level. This is sent before an acknowledgement that covers their LSNs. */
   readonly refused?: RefusedRows;
+  readonly seriesMemory?: SeriesMemory;
 }
 
 /**
@@ -141,6 +148,12 @@ export class LogStream {
    */
   acknowledgeTable(table: AcknowledgedTable, level: LogStreamLevel, lsn: number): void {
     this.#ofTables.push({ table, level, lsn });
+    this.#changed.wake();
+  }
+
+  /** Tells the acceptor about the memory for series. To one of an older version, that acknowledges nothing. */
+  reportMemory(seriesMemory: SeriesMemory): void {
+    this.#ofTables.push({ level: 'object_storage', lsn: 0, seriesMemory });
     this.#changed.wake();
   }
 

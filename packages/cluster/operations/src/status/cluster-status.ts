@@ -3,7 +3,7 @@ import { type Catalog, summarizeTables, type TableSummary } from '@signaldb/iceb
 import { emptyClusterState, versionMetadata } from '@signaldb/protocol';
 import { summariseLogs } from '../log-summary.ts';
 import { componentsOf } from './components.ts';
-import { adviceOf, alertsOf, type DataFlow } from './findings.ts';
+import { adviceOf, alertsOf, cardinalityAlert, type DataFlow } from './findings.ts';
 
 /** What the control plane knows about the cluster. */
 export type ServicesStatus = Awaited<ReturnType<typeof servicesStatus>>;
@@ -67,7 +67,14 @@ export async function servicesStatus(plane: ControlPlane) {
     /** As of the last heartbeats. */
     memory: statuses.flatMap(({ serviceId, metrics }) => memoryOf(serviceId, metrics) ?? []),
     ...flow,
-    alerts: alertsOf(flow),
+    alerts: [
+      ...alertsOf(flow),
+      ...statuses
+        .filter(({ healthy }) => healthy)
+        .flatMap(({ serviceId, metrics }) =>
+          figuresOf(metrics, 'cardinality.').map(([cause, rows]) => cardinalityAlert(serviceId, cause, rows)),
+        ),
+    ],
     advice: adviceOf(flow),
   };
 }

@@ -7,7 +7,8 @@ export type AlertName =
   | 'schema_compatibility_failures'
   | 'arrow_processing_errors'
   | 'memory_usage_threshold_exceeded'
-  | 'throughput_degradation';
+  | 'throughput_degradation'
+  | 'cardinality_limit';
 
 export type AdviceName = 'small_batches' | 'slow_sink';
 
@@ -36,7 +37,7 @@ type Rules<Name extends string> = Readonly<Record<Name, (component: ComponentSum
 
 const percent = (share: number): string => `${Math.round(share * 100)} %`;
 
-const alertRules: Rules<AlertName> = {
+const alertRules: Rules<Exclude<AlertName, 'cardinality_limit'>> = {
   schema_compatibility_failures({ figures }) {
     const count = figures.recent_compatibility_failures ?? figures.arrow_compatibility_check_failures ?? 0;
     return count > 0 && `Schemas rejected as incompatible: ${count}. The sender's error names the columns.`;
@@ -103,6 +104,15 @@ export function alertsOf(flow: DataFlow): Finding<AlertName>[] {
       message: problem,
     }));
   return [...unreadable, ...findings(alertRules, flow)];
+}
+
+/** The alert for a figure `cardinality.<cause>` of an acceptor, whose cause is encoded like the query of a URL. */
+export function cardinalityAlert(acceptorId: string, cause: string, rows: number): Finding<AlertName> {
+  const { tenant, limit, metric, label } = Object.fromEntries(new URLSearchParams(cause));
+  const what = limit === 'logStreams' ? 'lines of new log streams' : 'samples of new series';
+  const ofMetric = metric ? ` of the metric "${metric}"` : '';
+  const message = `The limit ${limit} has rejected ${rows} ${what} of the tenant "${tenant}". The label "${label}"${ofMetric} has the most values.`;
+  return { name: 'cardinality_limit', component: acceptorId, message };
 }
 
 /** What would make the data flow faster. */

@@ -116,7 +116,9 @@ export class PointNumbers {
       throw error;
     }
     this.#table.find(hash);
-    if (this.#table.add(hash, this.#points.sampleMs, position)) this.#definitions.add(envelope, header, start, end);
+    const metric = () => envelope.wire.bytes.subarray(header.name.pos, header.name.pos + header.name.length);
+    if (this.#table.add(hash, this.#points.sampleMs, position, metric))
+      this.#definitions.add(envelope, header, start, end);
     else {
       envelope.spend(header.bytes + this.#definitions.table.rowPlacesBytes);
       this.#metric.knownPoints++;

@@ -246,6 +246,47 @@ describe.each(['protobuf', 1, 2] as const)('series of %s', (form) => {
     expect(send('fghi').defined).toBe('fgh');
   });
 
+  const many = (count: number, first = 0) =>
+    String.fromCharCode(...Array.from({ length: count }, (_, i) => 0x4e00 + first + i));
+
+  it('of floods leave room for a larger tenant, and for a new one', () => {
+    const { send, pass } = open(100);
+    send(many(60), { tenant: 'large' });
+    pass(1);
+    expect(send(many(200)).defined).toHaveLength(40);
+    expect(send(many(200), { tenant: 'second flood' }).defined).toHaveLength(5);
+    expect(send(many(68), { tenant: 'large' }).defined).toHaveLength(8);
+    expect(send('ab', { tenant: 'new' }).defined).toBe('ab');
+    pass(1);
+    expect(send(many(200, 200)).defined).toBe('');
+  });
+
+  it('that fill the memory stop their tenant, and are given up when they end, however few they are', () => {
+    const { registry, send, pass } = open();
+    const { numbering } = send(many(21));
+    registry.fullTenants = new Set(['t']);
+    pass(6);
+    expect(send(`${many(20)}a`)).toMatchObject({ defined: '', numbers: { length: 20 } });
+    expect(send('a', { tenant: 'other' }).defined).toBe('a');
+    pass(6);
+    expect(registry.numberings.current).not.toContain(numbering);
+    registry.fullTenants = new Set();
+    expect(send(`${many(20)}a`).defined).toBe(many(20));
+    pass(1);
+    expect(send('a').defined).toBe('a');
+  });
+
+  it('of a backfill yield their memory to the live ones of the same tenant', () => {
+    const { registry, send } = open();
+    send('a');
+    const { numbering } = send(many(50), { ageMs: 60 * minuteMs });
+    registry.fullTenants = new Set(['t']);
+    expect(send('b').defined).toBe('b');
+    registry.releaseBackfills();
+    expect(registry.numberings.current).not.toContain(numbering);
+    expect(send('abc')).toMatchObject({ defined: 'abc', numbers: [0, 1, 2] });
+  });
+
   it('of a backfill are never rejected, and make room by themselves', () => {
     const { send } = open(3);
     send('abc');

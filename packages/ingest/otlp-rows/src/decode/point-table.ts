@@ -62,6 +62,7 @@ export class PointTable {
   begin(source: SeriesSource): void {
     const { registry } = source.session;
     this.#source = source;
+    if (this.points.rows === 0) this.#numbering = undefined;
     this.#second = registry.second;
     this.#currentSinceMs = registry.nowMs() - 1000 * liveSeconds;
     this.#firstPoint = this.points.rows;
@@ -87,12 +88,14 @@ export class PointTable {
    * Numbers the next point. Returns whether its series needs a definition.
    * @param sampleMs the point's time, or -Infinity if it has no value. Only current samples count towards the limit
    * @param position of the field that has to be removed from the request to reject the point
+   * @param metric returns the name of the point's metric
    */
-  add(hash: SeriesHash, sampleMs: number, position: number): boolean {
+  add(hash: SeriesHash, sampleMs: number, position: number, metric: () => Uint8Array): boolean {
     const numbering = this.#numbering!;
     const isCurrent = sampleMs >= this.#currentSinceMs;
     let number = this.#number;
-    if (number < 0 || (isCurrent && numbering.liveAt(number) === 0)) number = this.#admit(hash, isCurrent, position);
+    if (number < 0 || (isCurrent && numbering.liveAt(number) === 0))
+      number = this.#admit(hash, sampleMs, position, metric);
     else if (isCurrent) numbering.setLiveAt(number, this.#second);
     this.#numbers.append(this.#numbers.rows, number);
     if (number >= 0) {
@@ -113,14 +116,16 @@ export class PointTable {
   }
 
   /** Returns the number of a series that is new or becomes live, or -1 if there is no room for it. */
-  #admit(hash: SeriesHash, isCurrent: boolean, position: number): number {
+  #admit(hash: SeriesHash, sampleMs: number, position: number, metric: () => Uint8Array): number {
+    const isCurrent = sampleMs >= this.#currentSinceMs;
     const { registry, purpose } = this.#source.session;
     const numbering = this.#numbering!;
-    if (isCurrent && purpose !== 'replay' && !registry.hasRoom(this.#tenant)) {
+    if (isCurrent && purpose !== 'replay' && !registry.hasRoom(this.#tenant) && !registry.takeExemption(metric())) {
       if (this.excess.at(-1) !== position) this.excess.push(position);
       return -1;
     }
     if (this.#number < 0 && !numbering.isReplaced) registry.countSeries();
+    if (this.#number < 0 && sampleMs > -Infinity) registry.countAge(this.#tenant, isCurrent);
     const number = this.#number < 0 ? numbering.add(hash) : this.#number;
     if (!isCurrent) return number;
     numbering.setLiveAt(number, this.#second);

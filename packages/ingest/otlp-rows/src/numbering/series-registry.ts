@@ -1,17 +1,22 @@
+import { FairShares } from './fair-shares.ts';
 import { Numbering } from './numbering.ts';
 
 /** A series is live for this long after a current sample. A sample is current if it is at most this old. */
 export const liveSeconds = 600;
 /** A numbering is replaced when it has this many times the series that it has to keep. */
 const slack = 4 / 3;
-/** At the limit, tenants that have less than half of it may together exceed it by this share. */
-const reserveShare = 0.1;
+/** With the room that tenants keep at the limit, they have at most this many times the limit. */
+const ceiling = 1.3;
+/** The series of the `exemptMetric` that may become live between two sweeps. */
+const exemptSeriesMax = 256;
 /** Times are counted from before the start, so that they are above 0 even if the clock is set back. */
 const originSeconds = 2 ** 29;
 
 export interface SeriesRegistryOptions {
   /** The limit of live series of all tenants. Default: none. */
   readonly seriesMax?: number;
+  /** The name of a metric of which a few series are accepted beyond the limit, because it reports the limit. */
+  readonly exemptMetric?: string;
   /** Unix time in milliseconds. */
   readonly nowMs?: () => number;
 }
@@ -31,17 +36,25 @@ export interface SeriesSession {
 
 /** The series of one tenant. */
 export interface TenantSeries {
+  readonly name: string;
   /** By table. */
   readonly numberings: Map<string, Numbering>;
   live: number;
+  /** By how many its recent new series with old samples outnumber those with current ones. Above 0, it backfills. */
+  backfilled: number;
+  /** Set for one sweep while the writer learns its series again, and so reports too little memory for them. */
+  staysFull: boolean;
 }
 
-/** The numbers of all tenants' series, and the limit of live series. See docs/design/write-path.md. */
+/** The numbers of all tenants' series, and the limit of live series. See docs/design/series-limit.md. */
 export class SeriesRegistry {
   readonly seriesMax: number;
   readonly nowMs: () => number;
-  /** While it is set, no series becomes live, whatever their number is. */
-  isFull = false;
+  /** The tenants whose series take more than their share of the writer's memory, whatever their number is. */
+  fullTenants: ReadonlySet<string> = new Set();
+  readonly #shares: FairShares;
+  readonly #exemptName: Buffer | undefined;
+  #exempted = 0;
   readonly #startMs: number;
   readonly #tenants = new Map<string, TenantSeries>();
   #live = 0;
@@ -50,10 +63,12 @@ export class SeriesRegistry {
   #lastId = 0;
   #lastEpoch = 0;
 
-  constructor({ seriesMax = Number.POSITIVE_INFINITY, nowMs = Date.now }: SeriesRegistryOptions = {}) {
+  constructor({ seriesMax = Number.POSITIVE_INFINITY, exemptMetric, nowMs = Date.now }: SeriesRegistryOptions = {}) {
     this.seriesMax = seriesMax;
     this.nowMs = nowMs;
     this.#startMs = nowMs();
+    this.#exemptName = exemptMetric === undefined ? undefined : Buffer.from(exemptMetric);
+    this.#shares = new FairShares(seriesMax, () => new Map(this.tenants.map((name) => [name, this.liveOf(name)])));
   }
 
   /** The number of live series. */
@@ -64,6 +79,17 @@ export class SeriesRegistry {
   /** How many numberings were replaced so far. */
   get replacements(): number {
     return this.#replacements;
+  }
+
+  /** The names of the tenants that have series. */
+  get tenants(): string[] {
+    return [...this.#tenants.keys()];
+  }
+
+  /** The ids of the current numberings, and the last id so far. */
+  get numberings(): { current: number[]; last: number } {
+    const all = [...this.#tenants.values()].flatMap(({ numberings }) => [...numberings.values()]);
+    return { current: all.map(({ id }) => id), last: this.#lastId };
   }
 
   get bytes(): number {
@@ -89,19 +115,37 @@ export class SeriesRegistry {
   /** The current numbering of a table, and the series of its tenant. */
   numberingOf(name: string, table: string): { numbering: Numbering; tenant: TenantSeries } {
     // Old samples aren't limited, so a backfill with much churn makes room by itself.
-    if (this.#size > slack * Math.max(this.seriesMax, this.#live)) this.#sweep(Number.POSITIVE_INFINITY);
-    const tenant = this.#tenants.get(name) ?? { numberings: new Map(), live: 0 };
+    if (this.#size > slack * Math.max(this.seriesMax, this.#live))
+      for (const each of this.#tenants.values()) this.#renumber(each, { usedSince: Infinity });
+    const tenant = this.#tenants.get(name) ?? { name, numberings: new Map(), live: 0, backfilled: 0, staysFull: false };
     const numbering = tenant.numberings.get(table) ?? new Numbering(++this.#lastId);
     this.#tenants.set(name, tenant);
     tenant.numberings.set(table, numbering);
     return { numbering, tenant };
   }
 
+  /** Whether a tenant's live series fill its share of the writer's memory. Those of a backfill yield it by themselves. */
+  isFull(name: string): boolean {
+    const tenant = this.#tenants.get(name);
+    return tenant?.backfilled === 0 && tenant.live > 0 && (tenant.staysFull || this.fullTenants.has(name));
+  }
+
   /** Whether one more series of a tenant may become live. */
-  hasRoom(tenant: TenantSeries): boolean {
-    if (this.isFull) return false;
-    const max = this.seriesMax;
-    return this.#live < max || (tenant.live < max / 2 && this.#live < max * (1 + reserveShare));
+  hasRoom({ name, live }: TenantSeries): boolean {
+    if (this.isFull(name)) return false;
+    if (this.#live < this.seriesMax) return true;
+    return live < this.#shares.quotaOf(name, this.#tenants.size) && this.#live < ceiling * this.seriesMax;
+  }
+
+  /** Takes room beyond the limit for a series of a metric, if that is exempt. Returns whether it has. */
+  takeExemption(metric: Uint8Array): boolean {
+    if (!this.#exemptName?.equals(metric)) return false;
+    return this.#exempted++ < exemptSeriesMax && this.#live < ceiling * this.seriesMax + exemptSeriesMax;
+  }
+
+  /** Counts a new series of a tenant by the age of its first sample. */
+  countAge(tenant: TenantSeries, isCurrent: boolean): void {
+    tenant.backfilled = Math.max(0, Math.min(tenant.backfilled + (isCurrent ? -1 : 1), this.seriesMax / 32));
   }
 
   /** Counts a series that was added to a current numbering. */
@@ -117,25 +161,47 @@ export class SeriesRegistry {
 
   /** Forgets series that have stopped. Call it about once a minute. */
   sweep(): void {
-    this.#sweep(this.second - liveSeconds);
+    for (const tenant of this.#tenants.values()) {
+      // A few series with long labels may be what fills the memory.
+      const isThorough = this.fullTenants.has(tenant.name);
+      const usedSince = isThorough && tenant.backfilled > 0 ? Infinity : this.second - liveSeconds;
+      tenant.staysFull = this.#renumber(tenant, { usedSince, isThorough }) && isThorough && tenant.backfilled === 0;
+      tenant.backfilled = Math.floor(tenant.backfilled / 4);
+      if (tenant.numberings.size === 0 && tenant.backfilled === 0) this.#tenants.delete(tenant.name);
+    }
+    this.#exempted = 0;
+    this.#shares.observe(this.nowMs());
   }
 
-  #sweep(usedSince: number): void {
-    const liveSince = this.second - liveSeconds;
-    this.#live = this.#size = 0;
-    for (const [name, tenant] of this.#tenants) {
-      tenant.live = 0;
-      for (const [table, numbering] of tenant.numberings) {
-        const { live, kept } = numbering.expire(liveSince, usedSince);
-        this.countLive(tenant, live);
-        numbering.isReplaced = numbering.size >= slack * kept;
-        if (numbering.isReplaced) this.#replacements++;
-        this.#size += numbering.isReplaced ? kept : numbering.size;
-        if (kept === 0) tenant.numberings.delete(table);
-        else if (numbering.isReplaced)
-          tenant.numberings.set(table, numbering.renumbered(++this.#lastId, usedSince, kept));
-      }
-      if (tenant.numberings.size === 0) this.#tenants.delete(name);
+  /** Forgets the series of backfills, so that the writer can free them. */
+  releaseBackfills(): void {
+    for (const tenant of this.#tenants.values())
+      if (tenant.backfilled > 0) this.#renumber(tenant, { usedSince: Infinity });
+  }
+
+  /** Forgets all series of a tenant. */
+  forget(name: string): void {
+    const tenant = this.#tenants.get(name);
+    if (tenant) this.#renumber(tenant, { usedSince: Infinity, liveSince: Infinity });
+  }
+
+  /** Replaces a tenant's numberings that have many unused series, or if `isThorough` any. Returns whether it has. */
+  #renumber(
+    tenant: TenantSeries,
+    { usedSince = 0, liveSince = this.second - liveSeconds, isThorough = false },
+  ): boolean {
+    const before = this.#replacements;
+    this.countLive(tenant, -tenant.live);
+    for (const [table, numbering] of tenant.numberings) {
+      const { live, kept } = numbering.expire(liveSince, usedSince);
+      this.countLive(tenant, live);
+      numbering.isReplaced = numbering.size >= slack * kept || (isThorough && numbering.size > kept);
+      if (!numbering.isReplaced) continue;
+      this.#replacements++;
+      this.#size -= numbering.size - kept;
+      if (kept === 0) tenant.numberings.delete(table);
+      else tenant.numberings.set(table, numbering.renumbered(++this.#lastId, usedSince, kept));
     }
+    return this.#replacements > before;
   }
 }

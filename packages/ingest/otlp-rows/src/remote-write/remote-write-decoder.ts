@@ -265,8 +265,13 @@ class RequestWalk {
 
   /** Numbers a valid item. Returns whether it needs a complete row. */
   #needsRow(table: PointTable | undefined, hash: SeriesHash, sampleMs: number): boolean {
-    return table === undefined || table.add(hash, sampleMs, this.#fieldStart);
+    return table === undefined || table.add(hash, sampleMs, this.#fieldStart, this.#metricName);
   }
+
+  readonly #metricName = (): Uint8Array => {
+    const { namePos, nameLength } = this.#series;
+    return this.#wire.bytes.subarray(namePos, namePos + nameLength);
+  };
 
   /** Counts an item as rejected if it, its time or its series is invalid. */
   #rejects(item: string, timeMs: number, ownFault: string | undefined): boolean {

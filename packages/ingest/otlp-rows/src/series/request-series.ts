@@ -45,10 +45,26 @@ const opened = (payload: Uint8Array, encoding: 'protobuf' | RemoteWriteEncoding)
         }
       };
 
+const walkOf = (encoding: 'protobuf' | RemoteWriteEncoding): SeriesWalk =>
+  encoding === 'protobuf' ? metricsWalk : remoteWriteWalk(encoding === 'remote-write-1' ? 1 : 2);
+
+function labelsAt(open: Open, walk: SeriesWalk, positions: readonly number[]): LabelPairs[] {
+  const wanted = new Set(positions);
+  const labels: LabelPairs[] = [];
+  open((wire) => walk(wire, (field) => wanted.has(field.start) && labels.push(field.labels())));
+  return labels;
+}
+
+/** The labels of some fields that `AppendResult.excess` names, with long strings shortened. */
+export const labelsOfExcess = (
+  payload: Uint8Array,
+  encoding: 'protobuf' | RemoteWriteEncoding,
+  excess: readonly number[],
+): LabelPairs[] => labelsAt(opened(payload, encoding), walkOf(encoding), excess);
+
 /** Reads the series of a request with metrics. @throws OtlpDecodeError */
 export function readSeries(payload: Uint8Array, encoding: 'protobuf' | RemoteWriteEncoding): RequestSeries {
-  const walk = encoding === 'protobuf' ? metricsWalk : remoteWriteWalk(encoding === 'remote-write-1' ? 1 : 2);
-  return read(opened(payload, encoding), walk);
+  return read(opened(payload, encoding), walkOf(encoding));
 }
 
 /** A payload without the fields that `AppendResult.excess` names. */
@@ -83,12 +99,12 @@ function read(open: Open, walk: SeriesWalk): RequestSeries {
   return {
     hashes: Int32Array.from(hashes),
     newestMs,
-    labelsOf(entries) {
-      const wanted = new Set(entries.map((entry) => starts[entry]));
-      const labels: LabelPairs[] = [];
-      open((wire) => walk(wire, (field) => wanted.has(field.start) && labels.push(field.labels())));
-      return labels;
-    },
+    labelsOf: (entries) =>
+      labelsAt(
+        open,
+        walk,
+        entries.map((entry) => starts[entry]!),
+      ),
     without(entries) {
       const removed = entries.map((entry) => starts[entry]!);
       return open((wire, toPayload) => toPayload(withoutFields(wire, removed)));
