@@ -1,5 +1,6 @@
 // The simulated senders, and what queries find of their data.
 import type { RuleQuery, Sample, WrittenSample } from '../../packages/pipelines/rules/src/index.ts';
+import { gaugeRules, scrapesAt } from './gauges.ts';
 import { isDuring, minute, type Scenario, type Span, second, stopsIngestion } from './scenario.ts';
 
 const batchMs = 30 * second;
@@ -24,8 +25,10 @@ function silencesOf({ faults }: Scenario): Span[] {
 export class SimulatedData {
   readonly #scenario: Scenario;
   readonly #silences: readonly Span[];
-  /** The samples of the recorded metric, by host. */
-  readonly #recorded = new Map<string, { timeMs: number; isStale: boolean; write: number }[]>();
+  /** The time of the first query of each group of gauges.ts. */
+  readonly firstMs = new Map<string, number>();
+  /** By metric and host, in the order of their times. */
+  readonly recorded = new Map<string, { timeMs: number; value: WrittenSample['value']; write: number }[]>();
   #writes = 0;
   /** What the first query of each view has seen. */
   readonly #views = new Map<string, { readonly nowMs: number; readonly writes: number }>();
@@ -38,13 +41,11 @@ export class SimulatedData {
   write(samples: readonly WrittenSample[], timeMs: number): void {
     const write = ++this.#writes;
     for (const { labels, value } of samples) {
-      if (labels[1] !== recordedMetric) continue;
-      const series = this.#recorded.get(labels[3]!) ?? [];
-      series.push({ timeMs, isStale: value === 'stale', write });
-      this.#recorded.set(
-        labels[3]!,
-        series.sort((a, b) => a.timeMs - b.timeMs),
-      );
+      if (!labels[1]!.startsWith('host:')) continue;
+      const key = `${labels[1]} ${labels[3]}`;
+      const series = this.recorded.get(key) ?? [];
+      series.splice(series.findLastIndex((sample) => sample.timeMs <= timeMs) + 1, 0, { timeMs, value, write });
+      this.recorded.set(key, series);
     }
   }
 
@@ -52,21 +53,42 @@ export class SimulatedData {
     const seen = this.#views.get(view ?? '') ?? { nowMs: askedMs, writes: this.#writes };
     if (view) this.#views.set(view, seen);
     const { nowMs, writes } = seen;
-    if (expr.includes(recordedMetric))
-      return [...this.#recorded].flatMap(([host, series]) => {
-        const last = series.findLast((sample) => sample.timeMs <= timeMs && sample.write <= writes);
-        const isFound = last && !last.isStale && timeMs - last.timeMs < lookbackMs;
-        return isFound ? [{ labels: ['host', host], value: last.timeMs / 1000 }] : [];
+    const { rules, conditions, spikes, dropsHeartbeats, faults } = this.#scenario;
+    const sentMs = this.#silences.find((silence) => isDuring(silence, nowMs))?.fromMs ?? nowMs;
+    const lastOf = (metric: string, host: string) => {
+      const last = this.recorded
+        .get(`${metric} ${host}`)
+        ?.findLast((one) => one.timeMs <= timeMs && one.write <= writes);
+      return last && last.value !== 'stale' && timeMs - last.timeMs < lookbackMs ? last : undefined;
+    };
+    const byHost = (evaluate: (host: string) => number | undefined) =>
+      Object.keys(spikes).flatMap((host) => {
+        const value = evaluate(host);
+        return value === undefined ? [] : [{ labels: ['host', host], value }];
       });
-    const { rules, conditions } = this.#scenario;
+    const gauge = gaugeRules.find((one) => one.expr === expr);
+    if (gauge) {
+      if (!this.firstMs.has(gauge.group)) this.firstMs.set(gauge.group, timeMs);
+      return byHost((host) =>
+        gauge.evaluate({
+          scrape: scrapesAt(this.#scenario, host, timeMs, sentMs),
+          recorded: (metric) => lastOf(metric, host)?.value as number | undefined,
+        }),
+      );
+    }
+    // `timestamp` of a recorded metric, or the query of `Busy`.
+    const metric = /host:[\w:]+/.exec(expr)?.[0];
+    if (metric) return byHost((host) => lastOf(metric, host) && lastOf(metric, host)!.timeMs / 1000);
     const rule = rules.find((one) => (expr === recordingExpr ? one.kind === 'recorded' : one.expr === expr));
     if (!rule) return [];
-    const sentMs = this.#silences.find((silence) => isDuring(silence, nowMs))?.fromMs ?? nowMs;
     const seenUntilMs = Math.min(timeMs, rule.kind === 'log' ? sentMs - (sentMs % batchMs) : sentMs);
     const seenFromMs = timeMs - rule.rangeMs;
+    const isHole =
+      dropsHeartbeats &&
+      faults.some((fault) => stopsIngestion(fault) && fault.fromMs <= seenFromMs && timeMs < fault.toMs);
     const matches = conditions.filter(({ alert, problem }) => {
       if (alert !== rule.alert) return false;
-      if (rule.kind === 'absent') return Math.min(seenUntilMs, problem?.fromMs ?? Infinity) <= seenFromMs;
+      if (rule.kind === 'absent') return isHole || Math.min(seenUntilMs, problem?.fromMs ?? Infinity) <= seenFromMs;
       return problem && Math.min(problem.toMs, seenUntilMs) > seenFromMs && problem.fromMs <= seenUntilMs;
     });
     return matches.map(({ host }) => ({ labels: ['host', host], value: 1 }));

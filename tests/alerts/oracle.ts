@@ -1,9 +1,13 @@
 // Judges what the receivers got by the scenario alone. It uses no code of the product.
+import type { SimulatedData } from './data.ts';
+import { type GaugeRule, gaugeRules, rejectedMetric } from './gauges.ts';
+import { type Page, prometheusOn } from './prometheus.ts';
 import {
   type AlertRule,
   type Condition,
   endMs,
   type Fault,
+  isDuring,
   limit,
   minute,
   type Scenario,
@@ -19,6 +23,7 @@ export interface Delivery {
   readonly host: string | undefined;
   readonly atMs: number;
   readonly isFiring: boolean;
+  readonly startsAtMs: number;
   /** When Alertmanager ends the alert by itself. */
   readonly endsAtMs: number;
 }
@@ -30,6 +35,7 @@ export interface Observations {
   readonly healthySlowRules: string[];
   /** How many deleted groups the control plane still has. */
   deletedGroups: number;
+  readonly data: Pick<SimulatedData, 'firstMs' | 'recorded'>;
 }
 
 /** The manual's figures: the default offset of rules on logs, the grace period, and the longest wait for senders. */
@@ -48,12 +54,16 @@ interface Case {
   readonly got: readonly Delivery[];
 }
 
+/** What the deadlines of a case depend on. */
+type Timing = Pick<Case, 'scenario' | 'receiver'> & { readonly rule: Omit<AlertRule, 'expr' | 'forMs'> };
+
 const clockText = (timeMs: number): string => `${((timeMs - startMs) / second).toFixed(1)} s`;
 
 /** The times in which faults may delay a case. Slow neighbours and other alerts' failures aren't among them. */
-function excusesOf({ scenario, rule, receiver }: Case): Span[] {
+function excusesOf({ scenario, rule, receiver }: Timing): Span[] {
   const { faults, conditions, recordingIntervalMs } = scenario;
   const excuses = faults.flatMap((fault): Span[] => {
+    if (fault.kind === 'series-limit') return [];
     if (fault.kind === 'receiver-down' && fault.receiver !== receiver) return [];
     const isInput = rule.kind === 'recorded' && 'group' in fault && fault.group === 'record';
     if ('group' in fault && fault.group !== rule.group && !isInput) return [];
@@ -79,7 +89,7 @@ function excusesOf({ scenario, rule, receiver }: Case): Span[] {
 }
 
 /** When a receiver has to know of a change in the data at `changeMs`. */
-function deadlineOf(one: Case, changeMs: number, forMs: number): number {
+function deadlineOf(one: Timing, changeMs: number, forMs: number): number {
   const { rule, scenario } = one;
   const offsetMs = rule.kind === 'log' ? logOffsetMs : 0;
   const recordingMs = rule.kind === 'recorded' ? scenario.recordingIntervalMs : 0;
@@ -131,6 +141,7 @@ function secondPage({ got, receiver, scenario }: Case): string | undefined {
     scenario.faults.some(
       ({ kind, fromMs, toMs }) =>
         kind !== 'receiver-down' &&
+        kind !== 'series-limit' &&
         [fromMs, fromMs + 6 * second, toMs].some((timeMs) => Math.abs(timeMs - atMs) < second),
     );
   const again = got.find(({ isFiring }, i) => {
@@ -171,6 +182,64 @@ function lostResolution(one: Case): string | undefined {
   return deadlineMs < endMs && end?.isFiring ? `no resolution by ${clockText(deadlineMs)}` : undefined;
 }
 
+/** Compares what one receiver got about one alert with Prometheus' pages. */
+function differenceFrom(pages: readonly Page[], rule: GaugeRule, one: Omit<Case, 'rule' | 'condition'>) {
+  const { got, scenario } = one;
+  const timing: Timing = {
+    ...one,
+    rule: { alert: rule.alert!, group: rule.group, kind: 'metric', rangeMs: 0, intervalMs: 0 },
+  };
+  const isInOutage = (timeMs: number) =>
+    scenario.faults.some(
+      (fault) =>
+        (stopsIngestion(fault) || fault.kind === 'runner-kill') &&
+        isDuring({ fromMs: fault.fromMs - slackMs, toMs: fault.toMs + catchUpMs + minute }, timeMs),
+    );
+  const mayWait = (page: Page) => rule.matchesHole && isInOutage(page.fromMs);
+  for (const { isFiring, startsAtMs, endsAtMs, atMs } of got) {
+    const isTrue = pages.some((page) => (mayWait(page) ? isDuring(page, startsAtMs) : page.fromMs === startsAtMs));
+    if (!isTrue) return `false page at ${clockText(atMs)}, since ${clockText(startsAtMs)}`;
+    if (!isFiring && pages.some((page) => isDuring(page, endsAtMs))) return `false resolution at ${clockText(atMs)}`;
+  }
+  for (const [i, page] of pages.entries()) {
+    // Pages that are delivered late may merge with the previous or the next one.
+    const dueMs = deadlineOf(timing, page.fromMs, 0) + (mayWait(page) ? minute : 0);
+    const isPaged = got.some(
+      ({ isFiring, atMs }, j) => isFiring && atMs <= dueMs && (got[j + 1]?.atMs ?? Infinity) > page.fromMs,
+    );
+    const mayBeHole = mayWait(page) && page.toMs < dueMs;
+    if (!isPaged && !mayBeHole && dueMs < endMs) return `lost page of ${clockText(page.fromMs)}`;
+    const overMs = deadlineOf(timing, Math.max(page.toMs, dueMs) + minute, 0);
+    const isOver = overMs + (rule.forMs ?? 0) < (pages[i + 1]?.fromMs ?? endMs);
+    if (isOver && got.findLast(({ atMs }) => atMs <= overMs)?.isFiring) return `no resolution by ${clockText(overMs)}`;
+  }
+  return undefined;
+}
+
+/** Pages are those of Prometheus, perhaps later, and no others. Each recorded sample is Prometheus' too, once. */
+function* differencesFromPrometheus(scenario: Scenario, { deliveries, data }: Observations): Generator<string> {
+  for (const host of Object.keys(scenario.spikes)) {
+    const { pages, samples } = prometheusOn(scenario, host, data.firstMs);
+    for (const rule of gaugeRules.filter(({ alert }) => alert)) {
+      for (const receiver of ['webhook', 'alertmanager'] as const) {
+        const got = deliveries.filter(
+          (one) => one.receiver === receiver && one.alert === rule.alert && one.host === host,
+        );
+        const own = pages.filter((page) => page.rule === rule);
+        const difference = differenceFrom(own, rule, { scenario, receiver, got });
+        if (difference) yield `${difference}: ${rule.alert} of ${host}, ${receiver}`;
+      }
+    }
+    const wrong = samples.find(({ metric, timeMs, value }) => {
+      const stored = data.recorded.get(`${metric} ${host}`)?.filter((sample) => sample.timeMs === timeMs);
+      return (
+        metric !== rejectedMetric && timeMs < endMs - slackMs && (stored?.length !== 1 || stored[0]!.value !== value)
+      );
+    });
+    if (wrong) yield `wrong sample at ${clockText(wrong.timeMs)}: ${wrong.metric} of ${host}`;
+  }
+}
+
 /** The ways in which a history breaks the promise. */
 export function violationsOf(scenario: Scenario, seen: Observations): string[] {
   const violations = [...seen.errors, ...seen.healthySlowRules.map((name) => `${name} misses evaluations silently`)];
@@ -189,7 +258,7 @@ export function violationsOf(scenario: Scenario, seen: Observations): string[] {
       }
     }
   }
-  return violations;
+  return [...violations, ...differencesFromPrometheus(scenario, seen)];
 }
 
 /** A scenario and its deliveries, for a person who looks for the cause of a violation. */

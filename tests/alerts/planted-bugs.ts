@@ -36,16 +36,34 @@ export const plantedBugs: Readonly<Record<string, PlantedBug & { readonly violat
     violation: /false resolution/,
   },
   'absence-during-outage': {
-    file: `${evaluate}/alerts.ts`,
-    from: 'step.isIncomplete && step.matchesMissingData',
-    to: 'false',
+    file: `${evaluate}/evaluation.ts`,
+    from: 'mayBeHole ?',
+    to: 'false ?',
     violation: /false page/,
   },
-  'incomplete-recording': {
-    file: `${evaluate}/neighbours.ts`,
-    from: "=== 'complete' || isCycle(other)",
-    to: '|| true',
-    violation: /false resolution/,
+  'evaluation-before-its-data': {
+    file: `${evaluate}/evaluation.ts`,
+    from: 'this.#waitedMs(active) < waitMsMax',
+    to: 'false',
+    violation: /wrong sample/,
+  },
+  'reader-overtakes-recording': {
+    file: `${evaluate}/evaluation.ts`,
+    from: '(input.dueMs ?? Infinity) <= this.#timeMs',
+    to: 'false',
+    violation: /wrong sample/,
+  },
+  'spikes-add-up': {
+    file: `${evaluate}/alerts.ts`,
+    from: "isIncomplete && stateOf(alert) === 'firing'",
+    to: 'isIncomplete',
+    violation: /false page/,
+  },
+  'rejection-is-an-outage': {
+    file: `${evaluate}/evaluation.ts`,
+    from: 'hasFailed = !(error instanceof RejectedSamplesError)',
+    to: 'hasFailed = true',
+    violation: /lost page/,
   },
   'limit-ends-alerts': {
     file: `${evaluate}/evaluation.ts`,

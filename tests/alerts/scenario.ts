@@ -32,7 +32,7 @@ export interface AlertRule {
 
 export type Fault = Span &
   (
-    | { readonly kind: 'kill' | 'restart' | 'runner-kill' | 'acceptors-down' | 'queriers-down' }
+    | { readonly kind: 'kill' | 'restart' | 'runner-kill' | 'acceptors-down' | 'queriers-down' | 'series-limit' }
     | { readonly kind: 'receiver-down'; readonly receiver: 'webhook' | 'alertmanager' }
     /** The group is missing for the span. It returns with another name, in another file, or as it was. */
     | { readonly kind: 'rename' | 'move' | 'empty-file'; readonly group: string }
@@ -52,6 +52,10 @@ export interface Scenario {
   /** Webhooks fail or hang for each message about the alert `Poison`. */
   readonly poison: 'fails' | 'hangs' | undefined;
   readonly faults: readonly Fault[];
+  /** When the gauge `load` of each host is high. */
+  readonly spikes: Readonly<Record<string, readonly Span[]>>;
+  /** Whether the sender of `heartbeat` drops what it can't deliver. */
+  readonly dropsHeartbeats: boolean;
 }
 
 /** The group `limited` allows this many alerts, and has one host more. */
@@ -81,6 +85,15 @@ function faultOf(random: Random, groups: readonly string[], runners: number): Fa
   if (kind === 'rename' || kind === 'move' || kind === 'empty-file')
     return { kind, ...lasting([0, kind === 'empty-file' || random.chance(0.5) ? 35 : 0]), group: random.pick(groups) };
   return { kind: kind === 'runner-kill' && runners === 1 ? 'kill' : kind, ...lasting([10, 100]) };
+}
+
+/** Spikes and pauses of up to `secondsMax` alternate. */
+function spikesOf(random: Random, secondsMax: number): Span[] {
+  const spikes: Span[] = [];
+  const lengthMs = () => random.between(5, secondsMax) * second;
+  for (let fromMs = startMs; fromMs < startMs + 13 * minute; fromMs = spikes.at(-1)!.toMs + lengthMs())
+    spikes.push({ fromMs, toMs: fromMs + lengthMs() });
+  return spikes;
 }
 
 const stopsRunners = ({ kind }: Fault): boolean => ['kill', 'restart', 'runner-kill'].includes(kind);
@@ -141,7 +154,10 @@ export function scenarioOf(seed: number): Scenario {
   }
   faults.sort((a, b) => a.fromMs - b.fromMs);
   const recordingIntervalMs = random.pick([30 * second, 3 * minute]);
-  return { seed, runners, rules, conditions, recordingIntervalMs, slowRules, poison, faults };
+  if (random.chance(0.3)) faults.push({ kind: 'series-limit', ...spanOf(random, [1, 6], [100, 400]) });
+  const spikes = { h0: spikesOf(random, 40), h1: spikesOf(random, 180) };
+  const dropsHeartbeats = random.chance(0.5);
+  return { seed, runners, rules, conditions, recordingIntervalMs, slowRules, poison, faults, spikes, dropsHeartbeats };
 }
 
 export const isDuring = ({ fromMs, toMs }: Span, timeMs: number): boolean => fromMs <= timeMs && timeMs < toMs;

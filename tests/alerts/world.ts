@@ -2,7 +2,12 @@
 // rules. Only the clock, the queriers, the acceptors and the receivers are simulated.
 import { setMaxListeners } from 'node:events';
 import { createRandom, type Random } from '../../bench/shop/random.ts';
-import { type RuleStorage, readRuleGroup } from '../../packages/pipelines/rules/src/index.ts';
+import {
+  RejectedSamplesError,
+  type RuleStorage,
+  readRuleGroup,
+  UnavailableError,
+} from '../../packages/pipelines/rules/src/index.ts';
 import type { RuleStore } from '../../packages/protocol/src/index.ts';
 import { createRuleStore } from '../../services/flowctl/src/rules/rule-store.ts';
 import { reduce } from '../../services/flowctl/src/state/reduce.ts';
@@ -15,6 +20,7 @@ import { RuleSupervisor } from '../../services/runner/src/rules/supervisor.ts';
 import { type StorageFactory, TenantRules } from '../../services/runner/src/rules/tenant-rules.ts';
 import { Timeline } from '../raft/world/timeline.ts';
 import { recordedMetric, recordingExpr, SimulatedData } from './data.ts';
+import { gaugeIntervalsMs, gaugeRules, rejectedMetric } from './gauges.ts';
 import type { Delivery, Observations } from './oracle.ts';
 import { endMs, type Fault, isDuring, limit, type Scenario, second, startMs, stopsIngestion } from './scenario.ts';
 
@@ -32,6 +38,7 @@ interface Runner {
 interface PostedAlert {
   readonly labels: Record<string, string>;
   readonly status?: string;
+  readonly startsAt: string;
   readonly endsAt: string;
 }
 
@@ -51,6 +58,11 @@ function groupsOf({ rules, slowRules, recordingIntervalMs }: Scenario): Map<stri
     });
   }
   for (const { hasOwnGroup, rule } of slow) if (hasOwnGroup) groups.set(rule.record, { rules: [rule] });
+  for (const [name, some] of Map.groupBy(gaugeRules, ({ group }) => group))
+    groups.set(name, {
+      interval: `${gaugeIntervalsMs[name]}ms`,
+      rules: some.map(({ record, alert, expr, forMs }) => ({ record, alert, expr, for: forMs && `${forMs}ms` })),
+    });
   return groups.set('record', {
     interval: `${recordingIntervalMs}ms`,
     rules: [{ record: recordedMetric, expr: recordingExpr }],
@@ -58,7 +70,7 @@ function groupsOf({ rules, slowRules, recordingIntervalMs }: Scenario): Map<stri
 }
 
 class World {
-  readonly seen: Observations = { deliveries: [], errors: [], healthySlowRules: [], deletedGroups: 0 };
+  readonly seen: Observations;
   readonly #scenario: Scenario;
   readonly #timeline = new Timeline();
   readonly #random: Random;
@@ -77,6 +89,7 @@ class World {
     this.#scenario = scenario;
     this.#random = createRandom(scenario.seed + 1);
     this.#data = new SimulatedData(scenario);
+    this.seen = { deliveries: [], errors: [], healthySlowRules: [], deletedGroups: 0, data: this.#data };
     this.#groups = groupsOf(scenario);
     this.#timeline.now = startMs;
     let state = initialState;
@@ -220,7 +233,7 @@ class World {
     return {
       query: (query) =>
         scheduler.run(query.expr, signal, async (attempt) => {
-          if (this.#has(({ kind }) => kind === 'queriers-down')) throw new Error('no querier is available');
+          if (this.#has(({ kind }) => kind === 'queriers-down')) throw new UnavailableError('no querier is available');
           const samples = this.#data.query(query, clock.now());
           const slow = query.language === 'sql' ? this.#scenario.slowRules[Number(query.expr.slice(7))] : undefined;
           await work(slow?.durationMs ?? this.#random.between(2, 100), attempt);
@@ -229,7 +242,10 @@ class World {
       write: async (samples, timeMs) => {
         await work(this.#random.between(2, 30), signal);
         if (this.#has(stopsIngestion)) throw new Error('no acceptor is available');
-        this.#data.write(samples, timeMs);
+        const isFull = this.#has(({ kind }) => kind === 'series-limit');
+        const accepted = samples.filter(({ labels }) => !isFull || labels[1] !== rejectedMetric);
+        this.#data.write(accepted, timeMs);
+        if (accepted.length < samples.length) throw new RejectedSamplesError('too many live series');
       },
     };
   }
@@ -243,7 +259,7 @@ class World {
       if (this.#has((fault) => fault.kind === 'receiver-down' && fault.receiver === kind))
         throw new Error('no connection');
       const atMs = this.#timeline.now;
-      for (const { labels, status, endsAt } of alerts) {
+      for (const { labels, status, startsAt, endsAt } of alerts) {
         const endsAtMs = Date.parse(endsAt);
         const isFiring = status ? status === 'firing' : endsAtMs > atMs;
         this.seen.deliveries.push({
@@ -252,6 +268,7 @@ class World {
           host: labels.host,
           atMs,
           isFiring,
+          startsAtMs: Date.parse(startsAt),
           endsAtMs,
         });
       }

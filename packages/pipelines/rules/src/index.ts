@@ -2,9 +2,15 @@ export { type Alert, stateOf } from './evaluate/alerts.ts';
 export { aliveEveryMs, GroupEvaluator, type Outage } from './evaluate/group-evaluator.ts';
 export { type Neighbours, neighboursIn } from './evaluate/neighbours.ts';
 export { previewAlerts } from './evaluate/preview.ts';
-export { allRulesOf, backlogOf, decodeState, encodeState, type GroupState } from './evaluate/rule-state.ts';
+export { allRulesOf, decodeState, encodeState, type GroupState } from './evaluate/rule-state.ts';
 export { sampleAt, samplesOf } from './evaluate/samples.ts';
-export { RejectedSamplesError, type RuleQuery, type RuleStorage, type WrittenSample } from './evaluate/storage.ts';
+export {
+  RejectedSamplesError,
+  type RuleQuery,
+  type RuleStorage,
+  UnavailableError,
+  type WrittenSample,
+} from './evaluate/storage.ts';
 export { languageNames, sqlAt } from './files/languages.ts';
 export { type FileGroup, readRuleGroup, readRules } from './files/read-rules.ts';
 export {

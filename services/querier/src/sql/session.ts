@@ -24,7 +24,7 @@ export function sessionSql(
   tables: readonly TableView[],
   information: { readonly tenant: string; readonly tables: readonly ListedTable[] },
 ): string[] {
-  const views = statement.ruleTimeMs === undefined ? tables : withAbsentAttributes(statement, tables);
+  const views = statement.ruleTimeMs === undefined ? tables : viewsOfRule(statement, tables);
   const texts = [statement, ...statement.storedViews.map(({ query }) => query)].map(({ sql }) => sql);
   const byName = new Map<string, TableView>(views.map((view) => [view.name, view]));
   return [
@@ -39,6 +39,12 @@ export function sessionSql(
     ...statement.schemaViews.map((view) => createSchemaView(view, information.tenant, information.tables)),
     ...statement.storedViews.map(createCheckedView),
   ];
+}
+
+function viewsOfRule(statement: CheckedStatement, tables: readonly TableView[]): TableView[] {
+  const { rowsUntilMs } = statement;
+  const until = { min: undefined, max: rowsUntilMs === undefined ? undefined : BigInt(rowsUntilMs) * 1_000_000n };
+  return withAbsentAttributes(statement, tables).map((view) => ({ ...view, times: intersection(view.times, until) }));
 }
 
 /** Whether a statement only describes tables and queries, so that it needs no rows. */

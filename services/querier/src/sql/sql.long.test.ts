@@ -353,6 +353,11 @@ describe('the query of a rule', () => {
     expect(await values(sql, rule)).toEqual([value]);
   });
 
+  it.each(['traces', 'spans'])('finds no later rows of %s if it is late', async (table) => {
+    const countUntil = (rowsUntilMs: number) => values(`SELECT count(*) FROM ${table}`, { ...rule, rowsUntilMs });
+    expect([await countUntil(rule.ruleTimeMs), await countUntil(rule.ruleTimeMs - 360_000)]).toEqual([[20n], [0n]]);
+  });
+
   it('leaves the clock and the columns of other queries alone', async () => {
     await values('SELECT now(), "span.new" FROM traces', rule);
     expect(await values("SELECT now() = TIMESTAMPTZ '2026-01-01 00:05:00Z'")).toEqual([false]);

@@ -23,7 +23,7 @@ export interface StatementReaderOptions {
   readonly sessions: Pick<StatementTables, 'describedSql'>;
 }
 
-export interface QueryPlace extends Pick<CheckedStatement, 'ruleTimeMs'> {
+export interface QueryPlace extends Pick<CheckedStatement, 'ruleTimeMs' | 'rowsUntilMs'> {
   /** The view that the statement is the query of. It can't read itself. */
   readonly view?: string | undefined;
   /** Its views have the queries that they had then. */
@@ -62,7 +62,7 @@ export class StatementReader {
     sandbox: Sandbox,
     tenant: string,
     sql: string,
-    { view, announcement, inputs = [], ruleTimeMs }: QueryPlace = {},
+    { view, announcement, inputs = [], ruleTimeMs, rowsUntilMs }: QueryPlace = {},
   ): Promise<CheckedStatement> {
     this.#checkText(sql);
     const { tables, views, config } = this.#options;
@@ -86,7 +86,7 @@ export class StatementReader {
       parse: (text) => sandbox.parse(text),
       ...(view !== undefined && { within: [view] }),
     });
-    return { ...checked, tables: checked.tables.filter(isOwn), ruleTimeMs };
+    return { ...checked, tables: checked.tables.filter(isOwn), ruleTimeMs, rowsUntilMs };
   }
 
   /** The first of several texts for a query that DuckDB can plan. */

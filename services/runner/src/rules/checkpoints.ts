@@ -2,15 +2,7 @@
 import { hash } from 'node:crypto';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { type RuleGroupRecord, type RuleStore, ruleLimits } from '@signaldb/protocol';
-import {
-  type Alert,
-  aliveEveryMs,
-  allRulesOf,
-  backlogOf,
-  encodeState,
-  type GroupEvaluator,
-  stateOf,
-} from '@signaldb/rules';
+import { type Alert, aliveEveryMs, allRulesOf, encodeState, type GroupEvaluator, stateOf } from '@signaldb/rules';
 import type { Logger } from '@signaldb/runtime';
 import { Turns } from '@signaldb/runtime/async';
 
@@ -63,7 +55,7 @@ export class Checkpoints {
       ];
     // Other groups learn from the checkpoint which rules there were, and which recorded series are incomplete.
     const rules = allRulesOf(state).map(([id, rule]) => [
-      [id, rule.queryHash, rule.output, rule.removedAtMs, backlogOf(rule)],
+      [id, rule.queryHash, rule.output, rule.removedAtMs, rule.dueMs],
       Array.from(rule.alerts, ([key, alert]) => [key, factsOf(alert)]),
     ]);
     return hash('sha256', JSON.stringify([rules, state.ingestion]));

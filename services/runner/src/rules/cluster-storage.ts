@@ -20,6 +20,7 @@ import {
   type RuleQuery,
   type RuleStorage,
   type Sample,
+  UnavailableError,
   type WrittenSample,
 } from '@signaldb/rules';
 import { createBackoff } from '@signaldb/runtime/async';
@@ -109,7 +110,8 @@ export class ClusterStorage implements RuleStorage {
       } catch (error) {
         if (!(error instanceof GrpcError)) throw error;
         if (isTemporary(error, role) && untried().length > 0) continue;
-        if (!isTemporary(error, role) || Date.now() >= retryUntilMs) throw new Error(error.details, { cause: error });
+        if (!isTemporary(error, role)) throw new Error(error.details, { cause: error });
+        if (Date.now() >= retryUntilMs) throw new UnavailableError(error.details, { cause: error });
       }
       failed.clear();
       await backoff.wait(signal);

@@ -24,12 +24,14 @@ it('evaluates at the interval of the group, and notifies once', async () => {
   expect(cluster.records.get('shop')!.checkpoint).not.toBe('');
 });
 
-it('skips the evaluations that were due while the process stood still, and counts them', async () => {
+it('makes up the evaluations that were due while the process stood still, and counts them', async () => {
   const { cluster } = await running();
   cluster.nowMs += 60_000;
   await cluster.pass(0);
-  expect(gapsOf(cluster.timesOf('down'))).toEqual([10_000, 10_000, 60_000]);
+  expect(gapsOf(cluster.timesOf('down'))).toEqual([10_000, 10_000]);
   expect(cluster.missedEvaluations).toBe(5);
+  await cluster.pass(120_000);
+  expect(gapsOf(cluster.timesOf('down'))).toEqual(Array(20).fill(10_000));
 });
 
 it('evaluates a changed definition, and keeps the alerts of the rules that stay', async () => {

@@ -38,19 +38,18 @@ export interface TenantShare {
 /** A group that this runner has claimed. */
 export interface Claim {
   readonly record: RuleGroupRecord;
-  readonly isNew: boolean;
   /** The last time in which no runner ran. */
   readonly outage: Outage | undefined;
 }
 
-/** How often notifications are tried again, and removed rules expire. */
+/** How often notifications and postponed evaluations are tried again, and removed rules expire. */
 const upkeepEveryMs = 5000;
 /** A timer that is this late means that the process stood still. */
 const stallMsMin = 10_000;
 /** Rules wait at most this long for the rules before them, unless they read their results. */
 const inOrderMsMax = 1000;
-/** After a failover, an evaluation of this age is made up. An older one is too if it was due during an outage. */
-const makeUpMsMax = 300_000;
+/** An outage that has ended longer ago doesn't concern a group that starts. */
+const outageAgeMsMax = 300_000;
 /** The state of a group has to fit into one message to the router. */
 const stateCharsMax = 3 << 20;
 const retryMsMax = 30_000;
@@ -82,7 +81,7 @@ export class GroupRun {
   #lastMs: number;
 
   /** `closing` aborts when the runner stops. */
-  constructor({ record, isNew, outage }: Claim, share: TenantShare, rules: RulesHost, closing: AbortSignal) {
+  constructor({ record, outage }: Claim, share: TenantShare, rules: RulesHost, closing: AbortSignal) {
     const { config, receivers, onSent, host, clock } = rules;
     const { tenant, namespace, name } = record;
     const { now } = clock;
@@ -103,11 +102,11 @@ export class GroupRun {
     this.#checkpoints = new Checkpoints(evaluator, { store, record, webhookIds, logger, now, onFenced });
 
     const nowMs = now();
-    const isRecent = outage !== undefined && nowMs - outage.untilMs < makeUpMsMax;
+    const isRecent = outage !== undefined && nowMs - outage.untilMs < outageAgeMsMax;
     const aliveAtMs = record.aliveAtMs || nowMs;
-    const restart = { nowMs, aliveAtMs, isNew, outage: isRecent ? outage : undefined, neighbours: share.neighbours };
-    const hasArrivals = evaluator.restore(decodeState(record.checkpoint), { ...restart, ingestion: share.lastGap() });
-    this.#lastMs = !isNew || hasArrivals ? this.#makeUpFrom(restart.outage?.sinceMs) : nowMs;
+    const restart = { nowMs, aliveAtMs, outage: isRecent ? outage : undefined, neighbours: share.neighbours };
+    evaluator.restore(decodeState(record.checkpoint), { ...restart, ingestion: share.lastGap() });
+    this.#lastMs = nowMs;
 
     const onReceipts = () => void this.#checkpoints?.save();
     const isFiring = ({ rule, key }: DueAlert) =>
@@ -171,23 +170,21 @@ export class GroupRun {
     this.#share.onChange();
   }
 
-  /** The value of `#lastMs` that repeats the last evaluation. Rules that have had it skip it. */
-  #makeUpFrom(outageSinceMs = Infinity): number {
-    const nowMs = this.#rules.clock.now();
-    return Math.max(nowMs - this.evaluator.group.intervalMs, Math.min(nowMs - makeUpMsMax, outageSinceMs));
-  }
-
   async #run(): Promise<void> {
     const { clock, host } = this.#rules;
     let upkeepAtMs = clock.now();
     while (!this.#isStopping) {
       const changed = this.#changed.next;
-      if (this.#next) await this.#applyUpdate();
+      if (this.#next) {
+        await this.#applyUpdate();
+        upkeepAtMs = clock.now();
+      }
       const nowMs = clock.now();
       this.evaluator.noteAcceptors(host.membership.services('acceptor').length > 0, nowMs);
       const dueMs = this.isFenced ? Infinity : this.#evaluateIfDue(nowMs);
       if (nowMs >= upkeepAtMs || upkeepAtMs > nowMs + upkeepEveryMs) {
         upkeepAtMs = nowMs + upkeepEveryMs;
+        this.#catchUp();
         void this.#keepUp();
       }
       const wakeAtMs = Math.min(dueMs, upkeepAtMs);
@@ -201,17 +198,15 @@ export class GroupRun {
 
   async #applyUpdate(): Promise<void> {
     const { evaluator } = this;
-    const wasEvaluating = this.#evaluations.size > 0;
     this.#evaluating.abort();
     await Promise.all(this.#evaluations);
     if (this.#isStopping) return;
     this.#evaluating = abortable();
     const nowMs = this.#rules.clock.now();
     const { intervalMs } = evaluator.group;
-    const hasArrivals = evaluator.update(this.#next!, nowMs, this.#share.neighbours);
+    evaluator.update(this.#next!, nowMs, this.#share.neighbours);
     this.#next = undefined;
-    if (hasArrivals || wasEvaluating) this.#lastMs = this.#makeUpFrom();
-    else if (intervalMs !== evaluator.group.intervalMs) this.#lastMs = nowMs;
+    if (intervalMs !== evaluator.group.intervalMs) this.#lastMs = nowMs;
     this.#share.onChange();
     void this.#publish();
   }
@@ -228,11 +223,21 @@ export class GroupRun {
     const missed = skipped + Number(evaluator.rules.some(({ running }) => running));
     if (missed > 0) this.#rules.metrics.missed.inc({ tenant: this.record.tenant }, missed);
     this.#lastMs = dueMs + skipped * intervalMs;
-    const evaluation = this.#evaluate(this.#lastMs)
+    this.#start(this.#lastMs);
+    return this.#lastMs + intervalMs;
+  }
+
+  #catchUp(): void {
+    const { evaluator } = this;
+    const latestMs = evaluator.nextTimeMs(this.#lastMs) - evaluator.group.intervalMs;
+    if (!this.isFenced && !this.#isStopping && evaluator.hasBacklog(latestMs)) this.#start(latestMs);
+  }
+
+  #start(timeMs: number): void {
+    const evaluation = this.#evaluate(timeMs)
       .catch((err: unknown) => this.#logger.error({ err }, 'the evaluation of a rule group has failed'))
       .finally(() => this.#evaluations.delete(evaluation));
     this.#evaluations.add(evaluation);
-    return this.#lastMs + intervalMs;
   }
 
   async #evaluate(timeMs: number): Promise<void> {
@@ -241,6 +246,7 @@ export class GroupRun {
     const { signal } = this.#evaluating;
     const { intervalMs } = evaluator.group;
     const beganMs = clock.now();
+    const isRepeated = timeMs === evaluator.schedule.latestMs;
     const errorsBefore = evaluator.rules.map(({ error }) => error);
     const storage = this.#share.storage({ retryUntilMs: beganMs + Math.min(intervalMs, retryMsMax), signal });
     const overdue = Promise.withResolvers<void>();
@@ -255,7 +261,7 @@ export class GroupRun {
     });
     cancelTimer();
     if (signal.aborted) return;
-    metrics.evaluated(this.record.tenant, evaluator, clock.now() - beganMs);
+    if (!isRepeated) metrics.evaluated(this.record.tenant, evaluator, clock.now() - beganMs);
     const failed = evaluator.rules.filter(({ error }, i) => error && !errorsBefore[i]);
     if (failed[0])
       this.#logger.warn(

@@ -8,7 +8,7 @@ const nsOf = (ms: number): bigint => BigInt(ms) * 1_000_000n;
 
 /** With `steps`, a PromQL or LogQL query runs at regular times up to its `timeMs`. */
 export function ticketOf(
-  { language, expr: q, timeMs, rangeMs, isRepeated, view }: RuleQuery,
+  { language, expr: q, timeMs, rangeMs, isRepeated, view, rowsUntilMs }: RuleQuery,
   { tenant, limit }: { readonly tenant: string; readonly limit: number },
   steps?: { readonly startMs: number; readonly stepMs: number },
 ): Ticket {
@@ -25,7 +25,7 @@ export function ticketOf(
       return { kind: 'metrics', tenant, q, start: nsOf(Math.max(0, timeMs - rangeMs)), end, limit, exemplars: 1 };
     case 'sql':
       // Queriers of the previous release ignore `ruleTimeMs`, so the text has the time too.
-      return { kind: 'sql', tenant, sql: sqlAt(q, timeMs), ruleTimeMs: timeMs };
+      return { kind: 'sql', tenant, sql: sqlAt(q, timeMs), ruleTimeMs: timeMs, rowsUntilMs };
   }
 }
 

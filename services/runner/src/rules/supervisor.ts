@@ -116,7 +116,7 @@ export class RuleSupervisor {
       if (this.#isStopping) return;
       try {
         if (run) run.update(record);
-        else this.#start(id, rules, record, listed.epoch === 0);
+        else this.#start(id, rules, record);
       } catch (err) {
         this.#unreadable.set(id, record.version);
         logger.error({ err, tenant, group: record.name }, 'cannot evaluate a rule group');
@@ -124,8 +124,8 @@ export class RuleSupervisor {
     }
   }
 
-  #start(id: string, rules: TenantRules, record: RuleGroupRecord, isNew: boolean): void {
-    const run = rules.start({ record, isNew, outage: this.#outage }, this.#closing, () => this.#changed.wake());
+  #start(id: string, rules: TenantRules, record: RuleGroupRecord): void {
+    const run = rules.start({ record, outage: this.#outage }, this.#closing, () => this.#changed.wake());
     this.runs.set(id, run);
     void run.ended.then(() => {
       if (this.runs.get(id) === run) this.runs.delete(id);

@@ -30,6 +30,9 @@ interface StoredGroup {
   state?: GroupState | undefined;
 }
 
+/** Rules with a backlog may be waiting for those of another runner. */
+const waitingEveryMs = 2000;
+
 export class TenantRules {
   readonly runs = new Set<GroupRun>();
   readonly #tenant: string;
@@ -104,7 +107,10 @@ export class TenantRules {
   track(isDivided: boolean): void {
     if (!isDivided && this.#stored.size <= this.runs.size) return;
     const everyMs = Math.min(aliveEveryMs, ...Array.from(this.runs, ({ evaluator }) => evaluator.group.intervalMs));
-    if (Math.abs(this.#rules.clock.now() - this.#refreshedAtMs) >= everyMs) void this.#refresh();
+    const nowMs = this.#rules.clock.now();
+    const isWaiting = [...this.runs].some(({ evaluator }) => evaluator.hasBacklog(nowMs));
+    if (Math.abs(nowMs - this.#refreshedAtMs) >= (isWaiting ? Math.min(everyMs, waitingEveryMs) : everyMs))
+      void this.#refresh();
   }
 
   #refresh(): Promise<boolean> {

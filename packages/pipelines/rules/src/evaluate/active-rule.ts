@@ -9,8 +9,12 @@ export interface ActiveRule extends RuleState, Producer {
   evaluator: RuleEvaluator;
   /** Whether an earlier evaluator may have written series that `written` lacks. */
   hasUnknownSeries?: boolean;
-  /** The time of the evaluation that is running, and how many later ones it has made the rule miss. */
-  running?: { readonly timeMs: number; missed: number } | undefined;
+  /** The time of the evaluation that is running, when it began, and how many later ones the rule has missed since. */
+  running?: { readonly timeMs: number; readonly beganMs: number; missed: number } | undefined;
+  /** How many evaluations in a row have taken longer than the interval. */
+  slowRuns?: number;
+  /** Since when the rule has been waiting for data. */
+  waitingSinceMs?: number | undefined;
   /** Since when the rule has missed evaluations because it is slow. */
   lateSinceMs?: number | undefined;
 }

@@ -9,8 +9,6 @@ export interface Match {
   readonly labels: Labels;
   readonly annotations: StringMap;
   readonly value: number;
-  /** Whether it is from an earlier evaluation that was made up. */
-  readonly isReplayed?: boolean;
 }
 
 /** The last notification about an alert that a receiver has accepted. */
@@ -26,6 +24,7 @@ export interface Alert {
   readonly labels: Labels;
   readonly annotations: StringMap;
   readonly value: number;
+  /** Whether it has fired in an evaluation that was made up. */
   readonly isReplayed?: boolean;
   readonly activeAtMs: number;
   readonly firedAtMs?: number | undefined;
@@ -55,8 +54,6 @@ export const resolvedKeptMs = 15 * 60_000;
 /** A resolved alert waits this long for a receiver, unless its rule has too many alerts. */
 const undeliveredKeptMs = 24 * 3_600_000;
 const undeliveredMax = 20_000;
-/** An alert for missing data waits for complete data only this long, so that a lasting failure can't suppress it. */
-const absenceWaitMsMax = 15 * 60_000;
 
 /** Whether one of the receivers hasn't been told that the alert has fired, or that it has ended. */
 export const isUndelivered = ({ receipts, unsent }: Alert, receiverIds: readonly string[]): boolean =>
@@ -70,22 +67,27 @@ export const awaitsDelivery = (alert: Alert, receiverIds: readonly string[], now
 export interface Step extends Pick<Rule, 'forMs' | 'keepFiringForMs'> {
   readonly timeMs: number;
   readonly matches: ReadonlyMap<string, Match>;
-  /** Whether the query may have lacked data because of a failure. */
+  /** Whether a failure may have lost some of the query's data. */
   readonly isIncomplete?: boolean;
-  /** Whether missing data can cause a match, as with `absent`. */
-  readonly matchesMissingData?: boolean;
+  /** Whether the evaluation is made up after its time. */
+  readonly isReplayed?: boolean;
   readonly receiverIds?: readonly string[];
 }
 
 function afterMatch(known: Alert | undefined, match: Match, step: Step): Alert {
-  const { timeMs, forMs, receiverIds = [] } = step;
+  const { timeMs, forMs, isReplayed, receiverIds = [] } = step;
   const alert: Alert =
     known && stateOf(known) !== 'resolved'
       ? { ...known, ...match, keepFiringSinceMs: undefined }
       : { ...match, activeAtMs: timeMs, receipts: known?.receipts ?? {}, previous: known };
-  const waitMs = step.isIncomplete && step.matchesMissingData ? Math.max(forMs, absenceWaitMsMax) : forMs;
-  if (stateOf(alert) === 'firing' || timeMs - alert.activeAtMs < waitMs) return alert;
-  return { ...alert, firedAtMs: timeMs, unsent: [...receiverIds], previous: undefined };
+  if (stateOf(alert) === 'firing' || timeMs - alert.activeAtMs < forMs) return alert;
+  return {
+    ...alert,
+    firedAtMs: timeMs,
+    unsent: [...receiverIds],
+    previous: undefined,
+    ...(isReplayed && { isReplayed }),
+  };
 }
 
 /** What remains of an alert that ends at once. */
@@ -95,13 +97,13 @@ export function ended(alert: Alert, timeMs: number): Alert | undefined {
 }
 
 function afterMiss(alert: Alert, { timeMs, keepFiringForMs, isIncomplete }: Step): Alert | undefined {
-  if (isIncomplete) return alert;
+  if (isIncomplete && stateOf(alert) === 'firing') return alert;
   if (stateOf(alert) !== 'firing' || keepFiringForMs === 0) return ended(alert, timeMs);
   const kept = { ...alert, keepFiringSinceMs: alert.keepFiringSinceMs ?? timeMs };
   return timeMs - kept.keepFiringSinceMs < keepFiringForMs ? kept : ended(kept, timeMs);
 }
 
-/** The alerts of a rule after one evaluation. Only an evaluation of complete data ends an alert. */
+/** The alerts of a rule after one evaluation. Only an evaluation of complete data resolves an alert. */
 export function nextAlerts(alerts: Alerts, step: Step): Alerts {
   const { timeMs, matches, receiverIds = [] } = step;
   const next = new Map<string, Alert>();

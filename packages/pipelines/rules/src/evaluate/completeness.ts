@@ -9,6 +9,9 @@
 /** The last gap in a source's data, in Unix milliseconds. Undefined if there never was one. */
 export type Completeness = { readonly sinceMs: number; readonly untilMs?: number } | undefined;
 
+/** The data of one evaluation. `awaited`: more is on its way. `incomplete`: no more will come, but some may be lost. */
+export type DataState = 'complete' | 'awaited' | 'incomplete';
+
 /** Senders wait at most this long between two attempts. It is the longest backoff of Alloy and Promtail. */
 const catchUpMsMax = 300_000;
 const firstRetryMs = 5000;
@@ -18,6 +21,10 @@ export function phaseAt(state: Completeness, timeMs: number): 'complete' | 'inte
   if (state.untilMs === undefined) return 'interrupted';
   return timeMs < state.untilMs ? 'recovering' : 'complete';
 }
+
+/** Whether a time lies in the gap. */
+export const isInGap = (state: Completeness, timeMs: number): boolean =>
+  phaseAt(state, timeMs) !== 'complete' && timeMs >= state!.sinceMs;
 
 /** The source has failed. A failure during a recovery continues the same gap, because senders keep their backoff. */
 export function interrupt(state: Completeness, timeMs: number): NonNullable<Completeness> {

@@ -1,16 +1,28 @@
 // One evaluation of a group. Its rules run in order and share their writes. Once it is overdue, the remaining rules run
 // at the same time, and each waits only for the earlier rules whose metrics it names.
+// A rule whose data is still on its way isn't evaluated. It gets the same time again later.
 
 import { matchesMissingData } from '../files/missing-data.ts';
 import type { ActiveRule } from './active-rule.ts';
-import { type Match, nextAlerts, resolvedKeptMs, type Step } from './alerts.ts';
-import { type Completeness, confirm, expectBy, interrupt, phaseAt, recover } from './completeness.ts';
-import { hasCompleteInputs, type Neighbours } from './neighbours.ts';
+import { nextAlerts } from './alerts.ts';
+import { advance, missedText, type Schedule } from './backlog.ts';
+import {
+  type Completeness,
+  confirm,
+  type DataState,
+  expectBy,
+  interrupt,
+  isInGap,
+  phaseAt,
+  recover,
+} from './completeness.ts';
+import { chainOf, hasInput, maySelectSeries, type Neighbour, type Neighbours } from './neighbours.ts';
 import { leftSeries, type ScheduledGroup } from './own-series.ts';
 import { type SeriesMap, type Site, seriesOfAlerts } from './rule-evaluator.ts';
-import { RejectedSamplesError, type RuleStorage, type WrittenSample } from './storage.ts';
+import type { RuleState } from './rule-state.ts';
+import { RejectedSamplesError, type RuleStorage, UnavailableError, type WrittenSample } from './storage.ts';
 import { Views } from './views.ts';
-import { type Results, WriteBatch } from './write-batch.ts';
+import { labelsOf, WriteBatch } from './write-batch.ts';
 
 export interface GroupOptions extends Site {
   /** The file or namespace that has the group. */
@@ -41,25 +53,36 @@ export interface Bounds {
 export interface EvaluatedGroup {
   readonly group: ScheduledGroup;
   readonly options: GroupOptions;
+  readonly schedule: Schedule;
   ingestion: Completeness;
+  /** Why the last write has failed. */
+  writeError: string | undefined;
+}
+
+/** What a rule writes, and how its state changes afterwards. */
+interface Outcome {
+  readonly series: SeriesMap;
+  onWritten(hasFailed: boolean): void;
 }
 
 /** PromQL finds a sample for this long. */
 export const lookbackMs = 300_000;
-/** After a gap, a rule makes up at most this many evaluations in each interval. */
-const replaysMax = 20;
+/** A rule reports a wait for data that outlasts any sender's backoff. */
+const quietWaitMsMax = 6 * 60_000;
+/** After this time it goes on without the data, so that a lasting failure can't suppress alerts. */
+const waitMsMax = 15 * 60_000;
 const errorCharsMax = 1000;
 
 export class Evaluation {
   readonly batch = new WriteBatch((samples) => this.#write(samples));
-  /** Undefined before the first write. */
-  hasWriteFailed: boolean | undefined;
   readonly #owner: EvaluatedGroup;
   readonly #timeMs: number;
   /** The time of the queries and of the written samples. */
   readonly #sampleTimeMs: number;
   readonly #storage: RuleStorage;
-  readonly #bounds: Bounds & Required<Pick<Bounds, 'neighbours'>>;
+  readonly #bounds: Bounds & Required<Pick<Bounds, 'neighbours' | 'now'>>;
+  /** The rules that haven't ended. */
+  #open = new Set<RuleState>();
   #seriesRoom: number;
   #isOverdue = false;
   /** Only while the rules run in order. */
@@ -69,7 +92,7 @@ export class Evaluation {
     owner: EvaluatedGroup,
     timeMs: number,
     storage: RuleStorage,
-    bounds: Bounds & Required<Pick<Bounds, 'neighbours'>>,
+    bounds: Bounds & Required<Pick<Bounds, 'neighbours' | 'now'>>,
   ) {
     this.#owner = owner;
     this.#timeMs = timeMs;
@@ -79,10 +102,11 @@ export class Evaluation {
     this.#seriesRoom = bounds.seriesRoom ?? Infinity;
   }
 
-  /** Evaluates the rules that aren't still running, or evaluated already. The last results wait in `batch`. */
-  async run(rules: readonly ActiveRule[]): Promise<void> {
-    const due = rules.filter((active) => this.#begin(active));
-    this.#views = new Views(due, (active) => this.#hasCompleteData(active));
+  /** Evaluates rules that aren't running. The last results wait in `batch`. */
+  async run(due: readonly ActiveRule[], beganMs: number): Promise<void> {
+    for (const active of due) active.running = { timeMs: this.#timeMs, beganMs, missed: 0 };
+    this.#open = new Set(due);
+    this.#views = new Views(due, (active) => this.#dataOf(active));
     const overdue = this.#bounds.overdue?.then(() => {
       this.#views = undefined;
       this.#isOverdue = true;
@@ -100,27 +124,6 @@ export class Evaluation {
     await Promise.all(all);
   }
 
-  #begin(active: ActiveRule): boolean {
-    const { running, evaluatedAtMs = -Infinity } = active;
-    // If the clock was set back by much, waiting for it would leave the rule unevaluated.
-    const isDone = evaluatedAtMs >= this.#timeMs && evaluatedAtMs < this.#timeMs + 2 * this.#owner.group.intervalMs;
-    if (!running) {
-      if (!isDone) active.running = { timeMs: this.#timeMs, missed: 0 };
-      return !isDone;
-    }
-    running.missed++;
-    if (!active.error || active.lateSinceMs !== undefined) {
-      active.lateSinceMs ??= this.#timeMs;
-      active.error = missedText(running.missed);
-    }
-    this.#interruptOutput(active);
-    return false;
-  }
-
-  #interruptOutput(active: ActiveRule): void {
-    if (active.evaluator.rule.type === 'recording') active.output = interrupt(active.output, this.#sampleTimeMs);
-  }
-
   async #publish(): Promise<void> {
     await this.batch.flush();
     this.#bounds.onResults?.();
@@ -133,65 +136,124 @@ export class Evaluation {
     try {
       this.#bounds.signal?.throwIfAborted();
       const results = await (evaluator.rule.type === 'recording' ? this.#record(active) : this.#alert(active));
+      if (!results) return this.#postpone(active);
       active.durationMs = performance.now() - beganMs;
       this.#seriesRoom -= results.series.size;
       const onWritten = (error?: Error) => {
-        if (!this.#bounds.signal?.aborted) results.onWritten(error);
-        this.#end(active, error && `cannot write the results: ${error.message}`);
+        const hasFailed = error !== undefined && !(error instanceof RejectedSamplesError);
+        if (!this.#bounds.signal?.aborted) results.onWritten(hasFailed);
+        if (hasFailed && this.#dataOf(active) === 'awaited') this.#postpone(active);
+        else this.#finish(active, error && `cannot write the results: ${error.message}`);
       };
       if (results.series.size + active.written.size > 0) this.#views?.noteResults(active);
       await this.batch.add(active, { series: results.series, metrics: evaluator.outputs, onWritten });
     } catch (error) {
       active.durationMs = performance.now() - beganMs;
-      this.#end(active, (error as Error).message);
+      if (error instanceof UnavailableError || this.#bounds.signal?.aborted) this.#postpone(active, error as Error);
+      else {
+        if (evaluator.rule.type === 'recording' && active.written.size > 0)
+          active.output = interrupt(active.output, this.#sampleTimeMs);
+        this.#finish(active, (error as Error).message);
+      }
     }
     if (this.#isOverdue) await this.#publish();
+  }
+
+  /** The rule has to make this evaluation again. */
+  #postpone(active: ActiveRule, failure?: Error): void {
+    const { ingestion, writeError = 'no acceptor is available' } = this.#owner;
+    const nowMs = this.#bounds.now();
+    active.dueMs = this.#timeMs;
+    if (!failure) active.waitingSinceMs ??= nowMs;
+    let error = failure?.message;
+    if (phaseAt(ingestion, nowMs) === 'interrupted') error ??= `cannot write the results: ${writeError}`;
+    else if (this.#waitedMs(active) > quietWaitMsMax)
+      error ??= 'the rule is waiting for its data; check the acceptors and the recording rules that it reads';
+    this.#end(active, error);
+  }
+
+  #finish(active: ActiveRule, error: string | undefined): void {
+    if (this.#bounds.signal?.aborted) active.dueMs = this.#timeMs;
+    else {
+      if (!this.#isAwaited(active)) active.waitingSinceMs = undefined;
+      active.evaluatedAtMs = this.#timeMs;
+      advance(active, this.#owner.schedule, this.#bounds.now());
+    }
+    this.#end(active, error);
   }
 
   #end(active: ActiveRule, error: string | undefined): void {
     const { missed } = active.running!;
     active.running = undefined;
+    this.#open.delete(active);
     if (this.#bounds.signal?.aborted) return;
-    active.evaluatedAtMs = this.#timeMs;
     if (error !== undefined || missed === 0) active.lateSinceMs = undefined;
-    else active.lateSinceMs ??= this.#timeMs;
+    else active.lateSinceMs ??= this.#bounds.now();
     active.error = error?.slice(0, errorCharsMax) ?? (missed > 0 ? missedText(missed) : undefined);
-    if (error !== undefined) this.#interruptOutput(active);
   }
 
   /** If SignalDB can't take the results of rules, it can't take the data of senders either. */
   async #write(samples: readonly WrittenSample[]): Promise<void> {
     const owner = this.#owner;
-    const { now = () => this.#timeMs, signal } = this.#bounds;
+    const { now, signal } = this.#bounds;
     let hasFailed = false;
     try {
       await this.#storage.write(samples, this.#sampleTimeMs);
     } catch (error) {
       hasFailed = !(error instanceof RejectedSamplesError);
+      owner.writeError = (error as Error).message;
       throw error;
     } finally {
-      this.hasWriteFailed ||= hasFailed;
+      if (!hasFailed) owner.writeError = undefined;
       if (!signal?.aborted)
         owner.ingestion = hasFailed ? interrupt(owner.ingestion, this.#timeMs) : recover(owner.ingestion, now());
     }
   }
 
-  #hasCompleteData({ evaluator }: ActiveRule): boolean {
-    return (
-      phaseAt(this.#owner.ingestion, this.#timeMs) === 'complete' &&
-      hasCompleteInputs(evaluator, this.#sampleTimeMs, this.#bounds.neighbours)
+  get #isReplayed(): boolean {
+    return this.#timeMs < this.#owner.schedule.latestMs;
+  }
+
+  #waitedMs({ waitingSinceMs }: ActiveRule): number {
+    return waitingSinceMs === undefined ? 0 : this.#bounds.now() - waitingSinceMs;
+  }
+
+  /** Whether senders or recording rules have yet to deliver data of this time. */
+  #isAwaited({ evaluator }: ActiveRule): boolean {
+    const { ingestion } = this.#owner;
+    const { now, neighbours } = this.#bounds;
+    if (isInGap(ingestion, this.#timeMs) && isInGap(ingestion, now())) return evaluator.readsData;
+    // A rule reads the previous result of a later rule in its group.
+    return hasInput(
+      evaluator,
+      neighbours,
+      (input) => (input.dueMs ?? Infinity) <= this.#timeMs && !this.#open.has(input),
     );
   }
 
-  /** The data has to be complete both before and after the query, because other groups write meanwhile. */
-  async #query(active: ActiveRule, timeMs = this.#timeMs) {
+  #dataOf(active: ActiveRule): DataState {
+    if (this.#isAwaited(active)) return this.#waitedMs(active) < waitMsMax ? 'awaited' : 'incomplete';
+    const { evaluator } = active;
+    const hasGap = (input: Neighbour['state']) =>
+      isInGap(input.output, this.#sampleTimeMs) && maySelectSeries(evaluator.rule, input);
+    const mayBeLost =
+      isInGap(this.#owner.ingestion, this.#timeMs) || hasInput(evaluator, this.#bounds.neighbours, hasGap);
+    return mayBeLost && evaluator.readsData ? 'incomplete' : 'complete';
+  }
+
+  /** Undefined if the data is awaited. That is checked before and after the query, because others write meanwhile. */
+  async #query(active: ActiveRule) {
     const { rule } = active.evaluator;
-    const { limit, queryOffsetMs } = this.#owner.group;
-    const wasComplete = this.#hasCompleteData(active);
+    const { limit } = this.#owner.group;
+    const before = this.#dataOf(active);
+    if (before === 'awaited') return undefined;
     const { language, expr, rangeMs } = rule;
     const view = language === 'promql' ? this.#views?.viewOf(active, this.batch.metrics) : undefined;
-    const query = { language, expr, rangeMs, timeMs: timeMs - queryOffsetMs, isRepeated: true, view };
+    const rowsUntilMs = this.#isReplayed || active.dueMs !== undefined ? this.#timeMs : undefined;
+    const query = { language, expr, rangeMs, timeMs: this.#sampleTimeMs, isRepeated: true, view, rowsUntilMs };
     const samples = await this.#storage.query(query);
+    const after = this.#dataOf(active);
+    if (after === 'awaited') return undefined;
     const { length } = samples;
     if (length > Math.max(0, this.#seriesRoom))
       throw new Error(`with these ${length} series, the tenant's rules exceed rules.seriesMax; aggregate the query`);
@@ -200,109 +262,67 @@ export class Evaluation {
       throw new Error(`${length} alerts exceed the limit of ${alertsMax} (rules.alertsMax); aggregate the query`);
     if (limit > 0 && length > limit)
       throw new Error(`exceeded limit of ${limit} with ${length} ${rule.type === 'alerting' ? 'alerts' : 'series'}`);
-    return { samples, isComplete: wasComplete && this.#hasCompleteData(active) };
+    return { samples, isComplete: before === 'complete' && after === 'complete' };
   }
 
-  async #record(active: ActiveRule): Promise<Required<Omit<Results, 'metrics'>>> {
-    const { samples, isComplete } = await this.#query(active);
-    const series = active.evaluator.record(samples);
+  async #record(active: ActiveRule): Promise<Outcome | undefined> {
+    if (this.#dataOf(active) === 'awaited') return undefined;
+    const left = active.hasUnknownSeries ? await this.#adoptSeries(active) : undefined;
+    const result = await this.#query(active);
+    if (!result) return undefined;
+    const series = active.evaluator.record(result.samples);
     const timeMs = this.#sampleTimeMs;
-    if (!isComplete) active.output = expectBy(active.output, timeMs, timeMs + lookbackMs);
-    const onWritten = (error?: Error) => {
-      if (!error && isComplete) active.output = confirm(active.output, timeMs);
+    if (!result.isComplete) active.output = expectBy(active.output, timeMs, timeMs + lookbackMs);
+    // If an earlier evaluator has written this evaluation, a second write would duplicate its rows.
+    const isWritten =
+      left?.size === series.size && [...series.keys()].every((key) => left.get(key)?.evaluatedAtMs === this.#timeMs);
+    active.hasUnknownSeries &&= isWritten && this.#isReplayed;
+    if (isWritten) active.written = new Map();
+    const onWritten = (hasFailed: boolean) => {
+      if (isWritten) active.written = labelsOf(series);
+      if (!hasFailed && result.isComplete) active.output = confirm(active.output, timeMs);
     };
-    if (active.hasUnknownSeries && (await this.#adoptSeries(active, series))) {
-      // An earlier evaluator has written this evaluation, and a second write would duplicate its rows.
-      const { written } = active;
-      active.written = new Map();
-      const keepSeries = () => {
-        active.written = written;
-        onWritten();
-      };
-      return { series: new Map(), onWritten: keepSeries };
-    }
-    return { series, onWritten };
+    return { series: isWritten ? new Map() : series, onWritten };
   }
 
-  /** Learns which series an earlier evaluator has left, so that they can end. Returns whether all are up to date. */
-  async #adoptSeries(active: ActiveRule, series: SeriesMap): Promise<boolean> {
-    active.hasUnknownSeries = false;
-    // If this fails, the earlier series end by their age.
+  /** Learns which series an earlier evaluator has left, so that they can end. If that fails, they end by their age. */
+  async #adoptSeries(active: ActiveRule) {
     const left = await leftSeries(this.#owner.group, active.evaluator.rule, this.#timeMs, this.#storage).catch(
-      () => {},
+      (error) => {
+        if (error instanceof UnavailableError) throw error;
+        return undefined;
+      },
     );
-    if (!left) return false;
-    for (const [key, { labels }] of left) active.written.set(key, labels);
-    return (
-      left.size === series.size && [...series.keys()].every((key) => left.get(key)?.evaluatedAtMs === this.#timeMs)
-    );
+    for (const [key, { labels }] of left ?? []) active.written.set(key, labels);
+    return left;
   }
 
-  async #match(active: ActiveRule, timeMs: number) {
-    const { evaluator } = active;
-    const storage = this.#storage;
-    const { samples, isComplete } = await this.#query(active, timeMs);
-    const language = evaluator.rule.language === 'logql' ? 'logql' : 'promql';
-    const query = (expr: string) => storage.query({ language, expr, rangeMs: 0, timeMs });
-    const matches = await evaluator.match(samples, { ...this.#owner.options, timeMs, query }, storage.pause);
-    return { matches, isComplete };
-  }
-
-  async #alert(active: ActiveRule): Promise<Required<Omit<Results, 'metrics'>>> {
+  async #alert(active: ActiveRule): Promise<Outcome | undefined> {
+    const result = await this.#query(active);
+    if (!result) return undefined;
     const { rule } = active.evaluator;
-    const { now = () => this.#timeMs } = this.#bounds;
-    const beganMs = now();
-    const { matches, isComplete } = await this.#match(active, this.#timeMs);
-    const isAbsence = matchesMissingData(rule);
-    const { intervalMs } = this.#owner.group;
-    const hasBacklog = rule.forMs === 0 && !isAbsence && this.#timeMs - (active.watermarkMs ?? Infinity) > intervalMs;
-    // Making up evaluations would make a slow rule slower, so that waits for a faster evaluation.
-    const isPostponed = hasBacklog && now() - beganMs > intervalMs / 4;
-    const watermarkMs =
-      hasBacklog && isComplete && !isPostponed ? await this.#replay(active, matches, beganMs) : this.#timeMs;
-    const step: Step = {
-      ...rule,
-      timeMs: this.#timeMs,
-      matches,
-      isIncomplete: !isComplete,
-      matchesMissingData: isAbsence,
-      receiverIds: this.#owner.options.receiverIds ?? [],
+    const { options } = this.#owner;
+    const timeMs = this.#timeMs;
+    const language = rule.language === 'logql' ? 'logql' : 'promql';
+    const query = (expr: string) => this.#storage.query({ language, expr, rangeMs: 0, timeMs });
+    const matches = await active.evaluator.match(result.samples, { ...options, timeMs, query }, this.#storage.pause);
+    const isReplayed = this.#isReplayed;
+    const step = { ...rule, timeMs, matches, isReplayed, receiverIds: options.receiverIds ?? [] };
+    const alertsIf = (isIncomplete: boolean) => {
+      const mayBeHole =
+        isIncomplete && matches.size > 0 && matchesMissingData(...chainOf(rule, this.#bounds.neighbours));
+      const forMs = mayBeHole ? Math.max(rule.forMs, isReplayed ? Infinity : waitMsMax) : rule.forMs;
+      return nextAlerts(active.alerts, { ...step, forMs, isIncomplete });
     };
-    const next = nextAlerts(active.alerts, step);
-    const onWritten = (error?: Error) => {
-      // A failed write shows that the query may have lacked data.
-      const isConfirmed = isComplete && (!error || error instanceof RejectedSamplesError);
-      active.alerts = isConfirmed === isComplete ? next : nextAlerts(active.alerts, { ...step, isIncomplete: true });
-      if (isConfirmed && !isPostponed) active.watermarkMs = watermarkMs;
+    const next = alertsIf(!result.isComplete);
+    const onWritten = (hasFailed: boolean) => {
+      if (!hasFailed || this.#dataOf(active) !== 'awaited') active.alerts = next;
+      // The evaluation will be repeated. The last data before a failure may show its cause, so that doesn't wait.
+      else if (rule.forMs === 0) active.alerts = alertsIf(true);
     };
     return { series: seriesOfAlerts(next), onWritten };
   }
-
-  /** Adds the matches of the first evaluations after the watermark that no alert has reported. Returns the new watermark. */
-  async #replay(active: ActiveRule, matches: Map<string, Match>, beganMs: number): Promise<number> {
-    const { now = () => beganMs } = this.#bounds;
-    const { group, options } = this.#owner;
-    const { intervalMs } = group;
-    // Older alerts are forgotten, so their matches would be reported twice.
-    const gapMs = Math.min(this.#timeMs - active.watermarkMs!, resolvedKeptMs);
-    let timeMs = this.#timeMs - (Math.ceil(gapMs / intervalMs) - 1) * intervalMs;
-    for (let count = 0; timeMs < this.#timeMs; count++, timeMs += intervalMs) {
-      const hasRoom = count < replaysMax && now() - beganMs <= 0.7 * intervalMs && matches.size < options.alertsMax;
-      // The present result matters more than an earlier one that fails.
-      const earlier = hasRoom && (await this.#match(active, timeMs).catch(() => {}));
-      if (!earlier) return timeMs - intervalMs;
-      for (const [key, match] of earlier.matches) {
-        const known = active.alerts.get(key);
-        const isReported = matches.has(key) || (known && (known.resolvedAtMs ?? Infinity) >= timeMs);
-        if (!isReported) matches.set(key, { ...match, isReplayed: true });
-      }
-    }
-    return this.#timeMs;
-  }
 }
-
-const missedText = (count: number): string =>
-  `missed ${count} ${count === 1 ? 'evaluation' : 'evaluations'}, because the rule or one that it reads takes longer than the interval; make the query cheaper or raise the interval`;
 
 /** Those of the metrics that a rule's query names or selects by a pattern. */
 function namedMetrics({ evaluator }: ActiveRule, metrics: ReadonlyMap<string, unknown>): readonly string[] {

@@ -9,6 +9,7 @@ import { GroupEvaluator } from './group-evaluator.ts';
 import { neighboursIn } from './neighbours.ts';
 import { previewAlerts } from './preview.ts';
 import { decodeState, encodeState } from './rule-state.ts';
+import { UnavailableError } from './storage.ts';
 
 const high = { alert: 'High', expr: 'load > 0' };
 const neighboursOf = (...groups: GroupEvaluator[]) =>
@@ -242,6 +243,43 @@ describe('a failure of SignalDB resolves no alert', () => {
   });
 });
 
+describe('while writes fail', () => {
+  test.each([
+    ['the last data still fires an alert', high, 'ff'],
+    ['a rule without data goes on', { alert: 'A', expr: 'vector(1)', for: '1m' }, 'pf'],
+    ['other rules wait for 15 minutes', { ...high, for: '1m' }, `${'-'.repeat(15)}ff`],
+  ])('%s', async (_, rule, states) => {
+    const world = simulate([rule], ['load 1x30']);
+    world.failing = /write/;
+    expect(await world.run(states.length)).toBe(states);
+    expect([...world.evaluator.rules[1]!.alerts.values()].map(stateOf)).toEqual(['firing']);
+  });
+});
+
+test('a rejected series holds back no alert', async () => {
+  const rules = [
+    { record: 'total', expr: 'sum(load)' },
+    { alert: 'None', expr: 'total < 1' },
+  ];
+  const world = simulate(rules, ['load 1 0 1']);
+  world.failing = /some samples/;
+  expect(await world.run(3, 1)).toBe('-fr');
+});
+
+test.each([
+  ['has never worked', '1x9', 'all', 'p-pfr'],
+  ['has other series', '_ 1x9', 'all{cluster="a"}', 'p-pfr'],
+  ['has series that the alert reads', '_ 1x9', 'all', 'p-pff'],
+])('beside a failing recording rule of the same name that %s', async (_, twin, selector, states) => {
+  const rules = [
+    { record: 'all', expr: 'load{cluster="a"}' },
+    { record: 'all', expr: 'load{cluster="b"} * on () group_left info' },
+    { alert: 'High', expr: `${selector} > 0`, for: '1m' },
+  ];
+  const input = ['load{cluster="a"} 1 0 1 1 0', 'load{cluster="b"} 0x9', 'info{pod="x"} 1x9', `info{pod="y"} ${twin}`];
+  expect(await simulate(rules, input).run(5, 2)).toBe(states);
+});
+
 describe('another evaluator', () => {
   function failOver(world: ReturnType<typeof simulate>, skippedMinutes: number): void {
     const [state, aliveAtMs] = [decodeState(encodeState(world.evaluator.state).text), world.nowMs];
@@ -253,14 +291,16 @@ describe('another evaluator', () => {
 
   test.each([
     ['counts a failover for a pending alert', { for: '4m' }, '1x9', 1, 'pf'],
-    ['does not count an outage', { for: '4m' }, '1x30', 10, 'pppf'],
-    ['starts a pending alert over after hours', { for: '4m' }, '1x300', 200, 'ppppf'],
+    ['counts an outage in which the condition has held', { for: '15m' }, '1x30', 10, 'pppppf'],
+    ['does not count the evaluations that it drops', { for: '25m' }, '1x60', 30, 'ppppppppf'],
+    ['lets no spikes add up', { for: '3m' }, '0 1 0 1 0 1 0 1 0', 2, 'pppp-'],
+    ['starts a pending alert over after hours', { for: '22m' }, '1x300', 200, '-----ppf'],
     ['keeps a firing alert after hours', { for: '1m' }, '1x300', 200, 'f'],
     ['resolves an alert that has ended during a failover', {}, '1 1 0', 0, 'r'],
     ['waits for the senders after an outage', {}, '1 1', 10, 'fffffr'],
-    ['raises no alert for data that is late', { expr: 'absent(load)' }, '1 1 _x7 1x9', 6, 'ppppp-'],
-    ['raises an alert for data that stays absent', { expr: 'absent(load)' }, '1 1', 6, 'pppppf'],
-    ['makes up the evaluations of an outage', {}, '0 0 1 0x9', 2, '---fr'],
+    ['raises no alert for data that a sender has dropped', { expr: 'absent(load)' }, '1 1 _x7 1x9', 6, '------'],
+    ['raises an alert for data that stays absent', { expr: 'absent(load)' }, '1 1', 6, '-----f'],
+    ['makes up the evaluations of an outage', {}, '0 0 1 0x9', 2, '---rr'],
     ['continues keep_firing_for', { keep_firing_for: '2m' }, '1 0x9', 0, 'fr'],
   ])('%s', async (_, fields, values, skipped, states) => {
     const world = simulate([{ ...high, ...fields }], [`load ${values}`]);
@@ -280,6 +320,21 @@ describe('another evaluator', () => {
     world.evaluator.expire(world.nowMs);
     expect([statesOf(world.evaluator), await world.read('ALERTS')]).toEqual([['resolved'], []]);
   });
+
+  test.each(['job:orders:rate2m', 'orders_per_minute'])(
+    'raises no alert for a hole in the input of %s',
+    async (name) => {
+      const rules = [
+        { record: name, expr: 'sum(increase(orders[2m])) or 0 * sum(shops)' },
+        { alert: 'Few', expr: `${name} < 1`, for: '1m' },
+      ];
+      const world = simulate(rules, ['orders 1 2 _x4 7+1x20', 'shops 1x30']);
+      await world.run(2);
+      failOver(world, 4);
+      expect(await world.run(7, 1)).toBe('-------');
+      expect(await world.read(`count_over_time(${name}[1h])`)).toEqual(['13']);
+    },
+  );
 
   test('does not write an evaluation twice', async () => {
     const world = simulate([{ record: 'a', expr: 'load' }], ['load 1']);
@@ -387,7 +442,7 @@ test('every missed evaluation is made up, also after a failure, and Alertmanager
   const asked = new Set<number>();
   let failures = 1;
   const query = async ({ timeMs }: { timeMs: number }) => {
-    if (timeMs === 30_000 && failures-- > 0) throw new Error('no querier');
+    if (timeMs === 30_000 && failures-- > 0) throw new UnavailableError('no querier');
     asked.add(timeMs);
     return timeMs === 37_000 ? [{ labels: [], value: 1 }] : [];
   };
@@ -468,6 +523,7 @@ describe('a checkpoint', () => {
 
   test('of release 0.3 continues its alerts, and repeats no page', async () => {
     const world = simulate([high], ['load{host="a"} 1x9']);
+    world.nowMs += minute;
     world.evaluator.restore(decodeState(checkpointOfRelease3), { aliveAtMs: world.nowMs, nowMs: world.nowMs });
     expect(await world.run(1)).toBe('f');
     const { evaluator, alerts } = world.evaluator.rules[0]!;

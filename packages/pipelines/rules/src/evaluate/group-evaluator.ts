@@ -2,10 +2,11 @@
 import type { RuleGroup } from '../files/rule-group.ts';
 import { type ActiveRule, activeRuleOf, queryHashOf, takeStates } from './active-rule.ts';
 import { type Alert, isUndelivered, nextAlerts, stateOf } from './alerts.ts';
-import { type Completeness, expectBy, interrupt, recover } from './completeness.ts';
+import { dueRules, noteMissed, type Schedule } from './backlog.ts';
+import { type Completeness, expectBy, interrupt, phaseAt, recover } from './completeness.ts';
 import { type Bounds, type EvaluatedGroup, Evaluation, type GroupOptions, lookbackMs } from './evaluation.ts';
 import { failureMatches, failureRuleId, failureRuleOf, ruleOfHistory } from './failure-alert.ts';
-import { type Neighbours, nameOf, neighboursIn } from './neighbours.ts';
+import { type Neighbour, type Neighbours, nameOf, neighboursIn } from './neighbours.ts';
 import { nextTimeMs, ownSeries, type ScheduledGroup, scheduled } from './own-series.ts';
 import { expire, inherit, type RemovedRule } from './removed-rules.ts';
 import { RuleEvaluator, seriesOfAlerts } from './rule-evaluator.ts';
@@ -24,8 +25,6 @@ export interface Restart {
   readonly nowMs: number;
   /** When the group's last evaluator was last known to run. */
   readonly aliveAtMs: number;
-  /** Whether the group has never run. */
-  readonly isNew?: boolean;
   readonly outage?: Outage | undefined;
   /** The latest gap in ingestion that other groups have stored. */
   readonly ingestion?: Completeness;
@@ -34,13 +33,13 @@ export interface Restart {
 
 /** A running evaluator reports at least this often that it is alive, while it has alerts. */
 export const aliveEveryMs = 15_000;
-/** A longer interruption doesn't count for pending alerts. After one beyond the second limit, they start over. */
+/** Another runner takes a group over within this time. */
 const failoverMsMax = 60_000;
-const outageMsMax = 3_600_000;
 /** A rule that is only slow raises `SignalDBRuleFailing` after this time. */
 const lateMsMax = 60_000;
 
 const noNeighbours: Neighbours = () => [];
+const seriesCountOf = (rules: readonly Producer[]): number => rules.reduce((sum, { written }) => sum + written.size, 0);
 
 /** Evaluations may overlap each other, but not `update` or `restore`. */
 export class GroupEvaluator implements EvaluatedGroup {
@@ -48,6 +47,7 @@ export class GroupEvaluator implements EvaluatedGroup {
   /** The rules in their order, followed by the alert about their failures. */
   rules: readonly ActiveRule[] = [];
   ingestion: Completeness;
+  writeError: string | undefined;
   readonly options: GroupOptions;
   readonly #removed = new Map<string, RemovedRule>();
   /** The series of removed rules, which end at the next evaluation. */
@@ -55,6 +55,7 @@ export class GroupEvaluator implements EvaluatedGroup {
   /** The metrics of a group that has lost all rules. They end later, so that a renamed group can continue them. */
   #abandoned: { readonly metrics: readonly string[]; readonly atMs: number } | undefined;
   #hasAcceptors = true;
+  #latestMs = -Infinity;
   #last: Pick<GroupState, 'evaluatedAtMs' | 'durationMs'> = {};
 
   constructor(group: RuleGroup, options: GroupOptions) {
@@ -76,7 +77,16 @@ export class GroupEvaluator implements EvaluatedGroup {
 
   /** The number of series that the group writes. */
   get seriesCount(): number {
-    return this.rules.reduce((sum, { written }) => sum + written.size, 0);
+    return seriesCountOf(this.rules);
+  }
+
+  get schedule(): Schedule {
+    return { latestMs: this.#latestMs, intervalMs: this.group.intervalMs };
+  }
+
+  /** Whether a rule has evaluations up to this time to make up, and isn't doing so. */
+  hasBacklog(timeMs: number): boolean {
+    return this.rules.some(({ dueMs = Infinity, running }) => dueMs <= timeMs && !running);
   }
 
   /** The first time of an evaluation after `timeMs`. */
@@ -86,25 +96,25 @@ export class GroupEvaluator implements EvaluatedGroup {
 
   /**
    * Replaces the rules. A rule with the same name and labels keeps its alerts, also if it returns or comes from another
-   * group. Returns whether one has done so, and may have missed an evaluation.
+   * group.
    */
-  update(group: RuleGroup, nowMs: number, neighbours = noNeighbours): boolean {
+  update(group: RuleGroup, nowMs: number, neighbours = noNeighbours): void {
     const before = new Map(this.rules.map((active) => [active.evaluator.rule.id, active]));
-    let hasArrivals = false;
+    const isRescheduled = group.intervalMs !== this.group?.intervalMs;
+    this.group = scheduled(group, this.options.namespace);
     const rules = [...group.rules, failureRuleOf(group)];
     const staying = takeStates(rules, before);
     this.rules = rules.map((rule, i) => {
       const known = staying[i] ?? this.#removed.get(rule.id)?.active;
       const active = known ?? activeRuleOf(rule);
-      if (active.evaluator.rule.expr !== rule.expr) active.watermarkMs = undefined;
       if (known) Object.assign(active, { evaluator: new RuleEvaluator(rule), queryHash: queryHashOf(rule) });
+      if (staying[i] && isRescheduled) this.#resume(active, nowMs);
       if (staying[i]) return active;
       active.removedAtMs = undefined;
       const hasReturned = this.#removed.delete(rule.id);
-      if (this.#inherit(active, neighbours) || hasReturned) hasArrivals = true;
+      if (this.#inherit(active, neighbours) || hasReturned) this.#resume(active, this.#handedOverMs(nowMs));
       return active;
     });
-    this.group = scheduled(group, this.options.namespace);
     if (group.rules.length > 0) this.#abandoned = undefined;
     else if (before.size > 0) {
       const metrics = new Set([...before.values()].flatMap(({ evaluator }) => evaluator.outputs));
@@ -112,7 +122,22 @@ export class GroupEvaluator implements EvaluatedGroup {
     }
     for (const [id, active] of before) this.#remove(id, active, nowMs);
     if (!this.#abandoned) this.#endRemovedSeries();
-    return hasArrivals;
+  }
+
+  /** The evaluations after this time may be lost if a rule changes its runner or its group now. */
+  #handedOverMs(nowMs: number): number {
+    const isRecent = phaseAt(this.ingestion, nowMs - failoverMsMax) !== 'complete';
+    const stoppedMs = Math.min(nowMs - failoverMsMax, isRecent ? this.ingestion!.sinceMs : nowMs);
+    return stoppedMs - Math.min(this.group.intervalMs, lookbackMs);
+  }
+
+  /** Continues a rule's backlog, or begins one after `afterMs`. */
+  #resume(active: ActiveRule, afterMs: number): void {
+    const { dueMs, evaluatedAtMs = -Infinity, evaluator } = active;
+    if (evaluator.rule.id === failureRuleId) return;
+    active.dueMs = this.nextTimeMs(
+      Math.max(evaluatedAtMs, dueMs === undefined ? afterMs : dueMs - this.group.intervalMs),
+    );
   }
 
   #inherit(active: ActiveRule, neighbours: Neighbours): boolean {
@@ -136,60 +161,40 @@ export class GroupEvaluator implements EvaluatedGroup {
     }
   }
 
-  /** Continues from the state of an earlier evaluator. Returns whether a rule has come from another group. */
-  restore(
-    state: GroupState,
-    { nowMs, aliveAtMs, isNew, outage, ingestion, neighbours = noNeighbours }: Restart,
-  ): boolean {
+  /** Continues from the state of an earlier evaluator. */
+  restore(state: GroupState, { nowMs, aliveAtMs, outage, ingestion, neighbours = noNeighbours }: Restart): void {
+    const isLater = (ingestion?.untilMs ?? 0) > (state.ingestion ? (state.ingestion.untilMs ?? Infinity) : 0);
+    this.ingestion = isLater ? ingestion : state.ingestion;
+    if (outage) this.noteOutage(outage);
+    const handedOverMs = this.#handedOverMs(nowMs);
     const stored = new Map([...(state.removed ?? []), ...state.rules]);
-    let hasArrivals = false;
     const earlier = takeStates(
       this.rules.map(({ evaluator }) => evaluator.rule),
       stored,
     );
     for (const [i, active] of this.rules.entries()) {
       const { type } = active.evaluator.rule;
-      const { alerts = new Map(), evaluatedAtMs, durationMs, error, output, watermarkMs } = earlier[i] ?? {};
-      Object.assign(active, { alerts, evaluatedAtMs, durationMs, error, output, watermarkMs });
+      const { alerts = new Map(), evaluatedAtMs, durationMs, error, output, dueMs } = earlier[i] ?? {};
+      Object.assign(active, { alerts, evaluatedAtMs, durationMs, error, output, dueMs });
       const isArriving = !earlier[i] || earlier[i].removedAtMs !== undefined;
-      if (isArriving && this.#inherit(active, neighbours)) hasArrivals = true;
+      // A checkpoint is saved when alerts change. So repeating the evaluations after it changes nothing twice.
+      if (!isArriving)
+        this.#resume(active, Math.max(handedOverMs, aliveAtMs - (evaluatedAtMs ? this.group.intervalMs : 0)));
+      else if (this.#inherit(active, neighbours) || earlier[i]) this.#resume(active, handedOverMs);
       active.hasUnknownSeries = type === 'recording';
       active.written = labelsOf(seriesOfAlerts(active.alerts));
-      this.#discountOutage(active, nowMs - aliveAtMs);
     }
     for (const [id, rule] of stored) {
       // The rule was removed while nobody evaluated the group. Its definition is unknown.
       const written = labelsOf(seriesOfAlerts(rule.alerts));
       const output = rule.output && expectBy(rule.output, nowMs, nowMs + (this.options.removalGraceMs ?? 0));
       const active = { ...activeRuleOf(ruleOfHistory(nameOf(rule))), queryHash: undefined, ...rule, written, output };
-      this.#discountOutage(active, nowMs - aliveAtMs);
       this.#remove(id, active, nowMs);
     }
     this.#endRemovedSeries();
-    const isLater = (ingestion?.untilMs ?? 0) > (state.ingestion ? (state.ingestion.untilMs ?? Infinity) : 0);
-    this.ingestion = isLater ? ingestion : state.ingestion;
-    if (outage) this.noteOutage(outage);
-    // A rule that was up to date has missed the evaluations since the failure.
-    const watermarkMs = (outage?.sinceMs ?? nowMs - failoverMsMax) - this.group.intervalMs;
-    const alerting = this.rules.slice(0, -1).filter(({ evaluator }) => evaluator.rule.type === 'alerting');
-    if (!isNew || hasArrivals) for (const active of alerting) active.watermarkMs ??= watermarkMs;
-    return hasArrivals;
   }
 
-  /** The time of a failover counts for pending alerts. A longer time doesn't, because nobody has seen their condition. */
-  #discountOutage(active: ActiveRule, gapMs: number): void {
-    const downMs = gapMs - aliveEveryMs - this.group.intervalMs;
-    if (downMs <= failoverMsMax) return;
-    const alerts = new Map<string, Alert>();
-    for (const [key, alert] of active.alerts) {
-      const shifted = downMs > outageMsMax ? alert.previous : { ...alert, activeAtMs: alert.activeAtMs + gapMs };
-      const kept = stateOf(alert) === 'pending' ? shifted : alert;
-      if (kept) alerts.set(key, kept);
-    }
-    active.alerts = alerts;
-  }
-
-  /** Data counts as incomplete until senders have had time to deliver what they have queued during the outage. */
+  /** Rules wait until senders have had time to deliver what they have queued during the outage. */
   noteOutage({ sinceMs, untilMs }: Outage): void {
     const known = this.ingestion;
     const noted = recover(interrupt(known, sinceMs), untilMs);
@@ -204,34 +209,54 @@ export class GroupEvaluator implements EvaluatedGroup {
     this.#hasAcceptors = hasAcceptors;
   }
 
-  /** Evaluates all rules at one time. It doesn't reject: a rule that fails gets an `error`, and keeps its alerts. */
+  /**
+   * Makes the evaluations up to a time, as far as their data has arrived. A later call continues, also with the same
+   * time. It doesn't reject: a rule that fails gets an `error`, and keeps its alerts.
+   */
   async evaluate(timeMs: number, storage: RuleStorage, bounds: Bounds = {}): Promise<void> {
     const beganMs = performance.now();
-    const { signal, now = () => timeMs } = bounds;
+    const { signal, now = () => this.#latestMs, seriesRoom = Infinity } = bounds;
     const neighbours = bounds.neighbours ?? neighboursIn([{ rules: this.group.rules, state: this.state }]);
-    const evaluation = new Evaluation(this, timeMs, storage, { ...bounds, neighbours });
-    const { batch } = evaluation;
-    const ending = this.#ending.splice(0);
-    await evaluation.run(this.rules.slice(0, -1));
+    const rules = this.rules.slice(0, -1);
+    const isNew = timeMs !== this.#latestMs;
+    this.#latestMs = timeMs;
+    if (isNew) for (const active of rules) noteMissed(active, this.schedule);
+    const ending = isNew ? this.#ending.splice(0) : [];
+    let isOnTime = isNew;
+    let present: Evaluation | undefined;
+    for (const { dueMs, due } of dueRules(rules, () => this.schedule)) {
+      const taken = seriesCountOf(rules) - seriesCountOf(due);
+      const evaluation = new Evaluation(this, dueMs, storage, {
+        ...bounds,
+        neighbours,
+        now,
+        seriesRoom: seriesRoom - taken,
+      });
+      await evaluation.run(due, isOnTime ? timeMs : now());
+      isOnTime = false;
+      await evaluation.batch.flush();
+      if (signal?.aborted) return;
+      if (dueMs === timeMs) present = evaluation;
+    }
+    const { batch } = present ?? new Evaluation(this, timeMs, storage, { ...bounds, neighbours, now });
     for (const producer of ending) await batch.add(producer, { series: new Map() });
-    await batch.flush();
-    if (signal?.aborted) return;
-    if (!this.#isOvertaken(timeMs)) {
+    const isInterrupted = phaseAt(this.ingestion, timeMs) === 'interrupted';
+    if ((isNew || isInterrupted) && !this.#isOvertaken(timeMs)) {
       const own = this.#reportFailures(timeMs);
       this.#last = { evaluatedAtMs: timeMs, durationMs: performance.now() - beganMs };
-      // If all queries fail, only this write shows whether senders can deliver.
-      if (!evaluation.hasWriteFailed) await batch.add(own, { series: seriesOfAlerts(own.alerts) });
-      await batch.flush();
+      // While rules wait or fail, only this write shows whether senders can deliver.
+      const series = seriesOfAlerts(own.alerts);
+      await batch.add(own, { series });
+      if (series.size === 0 && this.#hasAcceptors) this.ingestion = recover(this.ingestion, now());
     }
-    // A group that has nothing to write can't see the end of a failure.
-    if (evaluation.hasWriteFailed === undefined && this.#hasAcceptors) this.ingestion = recover(this.ingestion, now());
-    await this.#endAbandonedSeries(timeMs, storage).catch(() => {});
+    await batch.flush();
+    await this.#endAbandonedSeries(timeMs, storage, neighbours).catch(() => {});
   }
 
   /** Whether a later evaluation has ended before this one. */
   #isOvertaken(timeMs: number): boolean {
     const { evaluatedAtMs = -Infinity } = this.#last;
-    return evaluatedAtMs > timeMs && evaluatedAtMs < timeMs + outageMsMax;
+    return evaluatedAtMs > timeMs && evaluatedAtMs <= this.#latestMs;
   }
 
   #reportFailures(timeMs: number): ActiveRule {
@@ -247,10 +272,12 @@ export class GroupEvaluator implements EvaluatedGroup {
   }
 
   /** Ends the series that no other group has continued within two intervals. If that fails, they end by their age. */
-  async #endAbandonedSeries(timeMs: number, storage: RuleStorage): Promise<void> {
+  async #endAbandonedSeries(timeMs: number, storage: RuleStorage, neighbours: Neighbours): Promise<void> {
     const { group } = this;
     if (!this.#abandoned || timeMs < this.#abandoned.atMs + 2 * group.intervalMs) return;
     const { metrics, atMs } = this.#abandoned;
+    const isBehind = ({ rule, state }: Neighbour) => rule && state.dueMs !== undefined;
+    if (metrics.some((metric) => neighbours(metric).some(isBehind))) return;
     this.#abandoned = undefined;
     for (const metric of metrics) {
       const series = (await ownSeries(group, metric, timeMs, storage)).filter((one) => one.evaluatedAtMs <= atMs);

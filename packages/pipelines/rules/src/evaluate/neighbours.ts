@@ -1,15 +1,16 @@
 // What a rule knows about the other rules of its tenant, wherever they run.
 import { labelValue, type Matcher, parseSelector, selectorsIn } from '@signaldb/promql';
 import type { Rule } from '../files/rule-group.ts';
-import { phaseAt } from './completeness.ts';
 import { RuleEvaluator } from './rule-evaluator.ts';
 import { allRulesOf, type GroupState, type RuleState } from './rule-state.ts';
+import type { Producer } from './write-batch.ts';
 
 export interface Neighbour {
   readonly id: string;
   /** Undefined if it was removed from its group. */
   readonly rule: Rule | undefined;
-  readonly state: RuleState;
+  /** Its series are known only on its own runner. */
+  readonly state: RuleState & Partial<Producer>;
 }
 
 /** Finds the rules that have this name of a metric or an alert. */
@@ -33,44 +34,56 @@ export function neighboursIn(
 const knownInputs = new WeakMap<Rule, readonly string[]>();
 
 function inputsOf(rule: Rule | undefined): readonly string[] {
-  if (rule?.type !== 'recording') return [];
+  if (!rule) return [];
   if (!knownInputs.has(rule)) knownInputs.set(rule, new RuleEvaluator(rule).inputs);
   return knownInputs.get(rule)!;
 }
 
-/** Whether a recording rule reads a metric, directly or through other recording rules. */
-function dependsOn(rule: Rule | undefined, metric: string, neighbours: Neighbours): boolean {
-  // The loop also visits the metrics that it adds, each once.
-  const metrics = new Set(inputsOf(rule));
-  for (const one of metrics)
-    for (const other of neighbours(one)) for (const input of inputsOf(other.rule)) metrics.add(input);
-  return metrics.has(metric);
+/** A rule, and the recording rules that it reads, directly or through others. */
+export function chainOf(rule: Rule, neighbours: Neighbours): Rule[] {
+  // The loop also visits the rules that it adds, each once.
+  const chain = new Set([rule]);
+  for (const reader of chain)
+    for (const { rule: other } of inputsOf(reader).flatMap((metric) => neighbours(metric)))
+      if (other?.type === 'recording' && maySelect(reader, other)) chain.add(other);
+  return [...chain];
 }
 
-/**
- * Whether the recorded series that a rule reads are complete at a time. A recording rule passes a gap in its inputs on
- * to its own readers, except around a cycle, where the gap would never end.
- */
-export function hasCompleteInputs({ rule, inputs }: RuleEvaluator, timeMs: number, neighbours: Neighbours): boolean {
-  const isCycle = (other: Neighbour) => rule.type === 'recording' && dependsOn(other.rule, rule.name, neighbours);
-  return inputs.every((metric) =>
-    neighbours(metric).every(
-      (other) => phaseAt(other.state.output, timeMs) === 'complete' || isCycle(other) || !maySelect(rule, other.rule),
-    ),
-  );
+/** Whether a rule reads a recording rule with some property. A cycle doesn't count, because it would wait for itself. */
+export function hasInput(
+  { rule, inputs }: RuleEvaluator,
+  neighbours: Neighbours,
+  test: (state: Neighbour['state']) => boolean,
+): boolean {
+  const isCycle = (other: Rule) =>
+    rule.type === 'recording' && chainOf(other, neighbours).some((one) => inputsOf(one).includes(rule.name));
+  const isRead = (other: Rule | undefined) =>
+    !other || (other.type === 'recording' && maySelect(rule, other) && !isCycle(other));
+  return inputs.some((metric) => neighbours(metric).some((other) => test(other.state) && isRead(other.rule)));
 }
 
 const knownSelectors = new WeakMap<Rule, readonly (readonly Matcher[])[]>();
 
-/** False if the fixed labels of a recording rule contradict each selector of the reader, as those of another SLO do. */
-function maySelect(reader: Rule, recording: Rule | undefined): boolean {
-  if (!recording) return true;
-  if (!knownSelectors.has(reader))
+function selectorsOf(rule: Rule): readonly (readonly Matcher[])[] {
+  if (!knownSelectors.has(rule))
     knownSelectors.set(
-      reader,
-      selectorsIn(reader.expr).map((text) => parseSelector(text)),
+      rule,
+      selectorsIn(rule.expr).map((text) => parseSelector(text)),
     );
+  return knownSelectors.get(rule)!;
+}
+
+/** False if the fixed labels of a recording rule contradict each selector of the reader, as those of another SLO do. */
+function maySelect(reader: Rule, recording: Rule): boolean {
   const fixed = new Map(Object.entries({ ...recording.labels, __name__: recording.name }));
   const allows = (matcher: Matcher) => !fixed.has(matcher.name) || matcher.matches(fixed.get(matcher.name)!);
-  return knownSelectors.get(reader)!.some((matchers) => matchers.every(allows));
+  return selectorsOf(reader).some((matchers) => matchers.every(allows));
+}
+
+/** False if a recording rule's last series are known, and the reader selects none, as with those of another cluster. */
+export function maySelectSeries(reader: Rule, { written }: Partial<Producer>): boolean {
+  if (!written?.size) return true;
+  return selectorsOf(reader).some((matchers) =>
+    [...written.values()].some((labels) => matchers.every((matcher) => matcher.matches(labelValue(labels, matcher.name)))),
+  );
 }

@@ -34,7 +34,7 @@ export function inherit(active: ActiveRule, neighbours: Neighbours): boolean {
   const last = predecessors.at(-1);
   if (!last) return false;
   active.evaluatedAtMs = last.state.evaluatedAtMs;
-  active.watermarkMs = last.state.watermarkMs;
+  active.dueMs = last.state.dueMs;
   // A predecessor that still runs delivers its own alerts, so the two can't share receipts.
   active.alerts = last.rule
     ? structuredClone(last.state.alerts)

@@ -40,6 +40,8 @@ export class RuleEvaluator {
   readonly outputs: readonly string[];
   /** The metrics that its query names. */
   readonly inputs: readonly string[];
+  /** False for a query such as `vector(1)`. */
+  readonly readsData: boolean;
   readonly #labels: readonly (readonly [string, AlertTemplate])[];
   readonly #annotations: readonly (readonly [string, AlertTemplate])[];
   /** Undefined if the rule may read any metric. */
@@ -61,6 +63,7 @@ export class RuleEvaluator {
     );
     const selectors = rule.language === 'promql' ? nameMatchersOf(rule.expr) : [];
     this.inputs = selectors.flat().flatMap(({ operator, value }) => (operator === '=' ? [value] : []));
+    this.readsData = rule.language !== 'promql' || selectors.length > 0;
     if (rule.language !== 'sql' && !mayQuery) this.#selectors = selectors;
   }
 

@@ -16,8 +16,8 @@ export interface RuleState {
   error?: string | undefined;
   /** Whether the series of a recording rule are complete. */
   output?: Completeness;
-  /** Up to this time, an alerting rule was evaluated on complete data. Later evaluations are made up. */
-  watermarkMs?: number | undefined;
+  /** The time of the first evaluation that is still to be made. Undefined while the rule keeps up. */
+  dueMs?: number | undefined;
   /** When the rule was removed from its group. */
   removedAtMs?: number | undefined;
 }
@@ -32,10 +32,6 @@ export interface GroupState {
   readonly evaluatedAtMs?: number | undefined;
   readonly durationMs?: number | undefined;
 }
-
-/** The watermark, unless it is that of the last evaluation. So it changes only with a failure or a recovery. */
-export const backlogOf = ({ watermarkMs, evaluatedAtMs }: RuleState): number | undefined =>
-  watermarkMs === evaluatedAtMs ? undefined : watermarkMs;
 
 /** JSON has no NaN and no infinity, so the value is a string. */
 type AlertJson = Omit<Alert, 'value' | 'previous'> & {
@@ -65,20 +61,9 @@ function encode(state: GroupState, shorten: (alerts: Alert[]) => Alert[]): strin
   const { ingestion, evaluatedAtMs, durationMs } = state;
   const rulesToJson = (rules: GroupState['removed'] = new Map()): RuleJson[] =>
     Array.from(rules, ([id, rule]) => {
-      const { name, queryHash, evaluatedAtMs, durationMs, error, output, removedAtMs } = rule;
+      const { name, queryHash, evaluatedAtMs, durationMs, error, output, removedAtMs, dueMs } = rule;
       const alerts = shorten([...rule.alerts.values()]).map(alertToJson);
-      return {
-        id,
-        name,
-        queryHash,
-        evaluatedAtMs,
-        durationMs,
-        error,
-        output,
-        removedAtMs,
-        watermarkMs: backlogOf(rule),
-        alerts,
-      };
+      return { id, name, queryHash, evaluatedAtMs, durationMs, error, output, removedAtMs, dueMs, alerts };
     });
   const rules = { rules: rulesToJson(state.rules), removed: rulesToJson(state.removed) };
   const json: StateJson = { version: 1, evaluatedAtMs, durationMs, ingestion, ...rules };

@@ -1,6 +1,7 @@
 // Decides which rules of an evaluation may read the data of the same moment, and so share a read barrier.
 import { randomUUID } from 'node:crypto';
 import type { ActiveRule } from './active-rule.ts';
+import type { DataState } from './completeness.ts';
 
 /** The completeness of this many rules is checked when a view begins. */
 const rulesPerViewMax = 64;
@@ -8,16 +9,16 @@ const rulesPerViewMax = 64;
 /** The views of one evaluation, whose rules run in order. */
 export class Views {
   readonly #rules: readonly ActiveRule[];
-  readonly #hasCompleteData: (active: ActiveRule) => boolean;
+  readonly #dataOf: (active: ActiveRule) => DataState;
   #id = '';
-  /** The rules that may use the view, and whether their data was complete when it began. */
-  #members = new Map<ActiveRule, boolean>();
+  /** The rules that may use the view, and the state of their data when it began. */
+  #members = new Map<ActiveRule, DataState>();
   /** The metrics whose newest samples the view may lack. */
   #unseen = new Set<string>();
 
-  constructor(rules: readonly ActiveRule[], hasCompleteData: (active: ActiveRule) => boolean) {
+  constructor(rules: readonly ActiveRule[], dataOf: (active: ActiveRule) => DataState) {
     this.#rules = rules;
-    this.#hasCompleteData = hasCompleteData;
+    this.#dataOf = dataOf;
   }
 
   /**
@@ -26,12 +27,11 @@ export class Views {
    * @param unwritten the metrics whose results aren't written yet
    */
   viewOf(active: ActiveRule, unwritten: readonly string[]): string {
-    const isUsable =
-      this.#members.get(active) === this.#hasCompleteData(active) && !active.evaluator.readsAnyOf(this.#unseen);
+    const isUsable = this.#members.get(active) === this.#dataOf(active) && !active.evaluator.readsAnyOf(this.#unseen);
     if (isUsable) return this.#id;
     const first = this.#rules.indexOf(active);
     const next = this.#rules.slice(first, first + rulesPerViewMax);
-    this.#members = new Map(next.map((rule) => [rule, this.#hasCompleteData(rule)]));
+    this.#members = new Map(next.map((rule) => [rule, this.#dataOf(rule)]));
     this.#unseen = new Set(unwritten);
     this.#id = randomUUID();
     return this.#id;

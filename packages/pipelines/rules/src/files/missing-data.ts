@@ -1,5 +1,5 @@
-// Finds the queries for which missing data looks like a problem. After an outage their alerts wait for complete data,
-// and their missed evaluations aren't made up, because some senders lose what they couldn't deliver.
+// Finds the queries for which missing data looks like a problem. Some senders drop what they can't deliver, so the hole
+// that an outage leaves in their data mustn't fire these alerts.
 
 const absence = /\b(?:absent\w*|unless|timestamp)\b|\btime\s*\(|\bor\s+(?:on\s*\(\s*\)\s*)?vector\b/i;
 /** Functions whose result shrinks with their input. The minimum and the last value don't. */
@@ -24,10 +24,21 @@ function sqlMatchesMissingData(sql: string): boolean {
 export const codeOf = (expr: string): string =>
   expr.replace(/"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|#.*/g, '""').replace(/\{[^{}]*\}/g, '{}');
 
-/** Whether a query can return more alerts if some of its data is missing, as `absent(up)` and `rate(x[1m]) < 1` do. */
-export function matchesMissingData({ language, expr }: { readonly language: string; readonly expr: string }): boolean {
-  if (language === 'sql') return sqlMatchesMissingData(expr);
-  // LogQL's pipeline, between the selector and the range, has operators that compare no results.
-  const code = language === 'logql' ? codeOf(expr).replace(/\{\}[^[{]*\[/g, '[') : codeOf(expr);
-  return absence.test(code) || (aggregate.test(code) && shortfall.test(code));
+/** The names of metrics and labels: all words but functions, aggregations and the operators that matter here. */
+const names = /(?<![\w:.])(?!(?:or|unless)(?![\w:.]))[a-z_:][\w:.]*(?![\w:.]|\s*\(|\s+(?:by|without)\b)/gi;
+
+/**
+ * Whether a query can return more alerts if some of its data is missing, as `absent(up)` and `rate(x[1m]) < 1` do.
+ * @param chain the query, and those of the recording rules that it reads
+ */
+export function matchesMissingData(...chain: { readonly language: string; readonly expr: string }[]): boolean {
+  if (chain.some(({ language, expr }) => language === 'sql' && sqlMatchesMissingData(expr))) return true;
+  const codes = chain.map(({ language, expr }) => {
+    // Recorded SQL counts as an aggregate.
+    if (language === 'sql') return 'count()';
+    // LogQL's pipeline, between the selector and the range, has operators that compare no results.
+    return (language === 'logql' ? codeOf(expr).replace(/\{\}[^[{]*\[/g, '[') : codeOf(expr)).replace(names, 'x');
+  });
+  const has = (pattern: RegExp) => codes.some((code) => pattern.test(code));
+  return has(absence) || (has(aggregate) && has(shortfall));
 }

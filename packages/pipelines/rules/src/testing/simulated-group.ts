@@ -2,7 +2,7 @@ import { parseSeries } from '@signaldb/promql/notation';
 import { stateOf } from '../evaluate/alerts.ts';
 import type { Bounds } from '../evaluate/evaluation.ts';
 import { GroupEvaluator } from '../evaluate/group-evaluator.ts';
-import { RejectedSamplesError, type RuleStorage } from '../evaluate/storage.ts';
+import { RejectedSamplesError, type RuleStorage, UnavailableError } from '../evaluate/storage.ts';
 import { readRuleGroup } from '../files/read-rules.ts';
 import { groupOf } from '../files/rule-group.ts';
 import { MemoryStorage } from '../unit-tests/memory-storage.ts';
@@ -27,7 +27,8 @@ export function simulate(rules: readonly object[], input: readonly string[], mor
   const startMs = create().nextTimeMs(1e12);
   for (const { labels, samples } of input.map(parseSeries)) memory.load(labels, samples, startMs, minute);
   const storage: RuleStorage = {
-    query: (query) => (world.failing?.test(query.expr) ? Promise.reject(new Error('no querier')) : memory.query(query)),
+    query: (query) =>
+      world.failing?.test(query.expr) ? Promise.reject(new UnavailableError('no querier')) : memory.query(query),
     async write(samples, timeMs) {
       if (world.failing?.test('write')) throw new Error('no acceptor');
       world.writes++;

@@ -48,8 +48,16 @@ export const shareTicket = variants({ share });
 
 /** The tickets of SQL, by their kinds. */
 export const sqlTickets = {
-  /** The rows of a query. `ruleTimeMs` is set for that of a rule: it is the Unix time that the clock shows in SQL. */
-  sql: fields({ ...statement, announcement, ruleTimeMs: z.number().optional() }),
+  /**
+   * The rows of a query. `ruleTimeMs` is set for that of a rule: it is the Unix time that the clock shows in SQL.
+   * With `rowsUntilMs`, the tables of signals end at that time.
+   */
+  sql: fields({
+    ...statement,
+    announcement,
+    ruleTimeMs: z.number().optional(),
+    rowsUntilMs: z.number().int().optional(),
+  }),
   /** The rows that a query finds in some files of its table. */
   share,
   /** The rows that a statement would write, after a message that says where: see `write-plan.ts`. It may have several rows of parameters. */

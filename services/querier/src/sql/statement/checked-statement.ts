@@ -31,6 +31,8 @@ export interface CheckedStatement {
   readonly meanings: ReadonlyMap<TreeNode, TableMeaning>;
   /** Set for the query of a rule, which runs at this Unix time and may name attributes that haven't occurred yet. */
   readonly ruleTimeMs?: number | undefined;
+  /** The Unix time at which the tables of signals end, for a rule that is evaluated late. */
+  readonly rowsUntilMs?: number | undefined;
 }
 
 export type TableMeaning =
