@@ -59,6 +59,7 @@ writer.hotFileGraceMs: { unit: milliseconds, default: 60000, isInteger: true, mi
 writer.attributeColumnsMax: { default: 200, isInteger: true, minimum: 0, maximum: 5000 }
 writer.maintenanceIntervalMs: { unit: milliseconds, default: 60000, isInteger: true, minimum: 0 }
 writer.allTablesIntervalMs: { unit: milliseconds, default: 300000, isInteger: true, minimum: 0 }
+writer.retentionBytesMax: { unit: bytes, default: 0, isInteger: true, minimum: 0 }
 writer.snapshotAgeMsMax: { unit: milliseconds, default: 3600000, isInteger: true, minimum: 0 }
 writer.snapshotsHeldMax: { default: 5000, isInteger: true, minimum: 0 }
 writer.snapshotsMax: { default: 100, isInteger: true, minimum: 1 }

@@ -35,6 +35,7 @@ import { createRefusalRecord } from './refusal-record.ts';
 import { reportedLoad } from './reported-load.ts';
 import { createUserTables } from './user-tables/user-tables.ts';
 import { acceptorIdOf, openAcceptorLog } from './wal/acceptor-log.ts';
+import { openDiskReserve } from './wal/disk-reserve.ts';
 import { mendLog, missingRecords } from './wal/mend-log.ts';
 import { startLogTrimmer } from './wal/trim-log.ts';
 
@@ -142,7 +143,10 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     const limitOptions = { ...cluster, dataDir, repeatMsMax, rejections, logger, metrics: deps.metrics };
     const tenantLimits = file ? opened.add('limits', await openTenantLimits({ ...limitOptions, file })) : undefined;
     const tenants = new TenantCount(deps.catalog, config.tenantsMax);
+    const reserveOptions = { dataDir, log, sender, admitted: admission.admitted, hasWriter: Boolean(inproc), logger };
+    const reserve = opened.add('reserve', await openDiskReserve(reserveOptions));
     const intake = createIntake({
+      reserve,
       tenants,
       limits: tenantLimits,
       seriesLimit,
@@ -263,7 +267,11 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     });
     opening.catch(() => {});
 
-    readiness.add('acceptor.log', () => refusals.logProblem());
+    // In a cluster, other acceptors may have room. The single process has to stay reachable for queries.
+    readiness.add(
+      'acceptor.log',
+      async () => (await refusals.logProblem()) ?? (inproc ? undefined : reserve.problem()),
+    );
     // Once admitted, an acceptor accepts writes even while the control plane is away.
     let awaitsWriter = !inproc;
     void Promise.race([sender.opened, pause(firstWriterMsMax, undefined, { ref: false })]).then(() => {

@@ -17,6 +17,7 @@ import type { LimitedRequest, Remainder, TenantLimits } from './limits/tenant-li
 import type { AcceptorMetrics } from './metrics.ts';
 import { Refusal, toRefusal } from './refusal.ts';
 import { TurnBudget } from './turn-budget.ts';
+import type { DiskReserve } from './wal/disk-reserve.ts';
 import {
   arrowKind,
   encodeArrowPayload,
@@ -49,6 +50,7 @@ export interface IntakeOptions {
   readonly limits?: Pick<TenantLimits, 'checkRate' | 'takeBytes' | 'admitSeries'> | undefined;
   /** Absent if the live buffer's series have no limit. */
   readonly seriesLimit?: Pick<SeriesLimit, 'cut'>;
+  readonly reserve?: Pick<DiskReserve, 'take'>;
   readonly metrics: AcceptorMetrics;
 }
 
@@ -188,6 +190,7 @@ export function createIntake(options: IntakeOptions): Intake {
     if (isClosed) throw new Refusal('closing', 'the acceptor is stopping');
     if (!isOpen)
       throw new Refusal('starting', 'the acceptor is starting, and is not registered with the control plane yet');
+    options.reserve?.take([record.payload].flat().reduce((sum, { length }) => sum + length, 0));
     const rows = coverage && written();
     if (rows) coverage.check(rows.tables);
     const appended = log.append(record);

@@ -20,6 +20,7 @@ import {
   watchTls,
 } from '@signaldb/runtime';
 import { createWriter, type Writer } from '@signaldb/writer';
+import { keepBallast } from './ballast.ts';
 import type { SignaldbConfig } from './config.ts';
 import { withTextsForClients } from './with-texts-for-clients.ts';
 
@@ -59,6 +60,7 @@ export async function createSignaldb({ config, ...common }: SignaldbDeps): Promi
   const opened = createShutdown({ logger: common.logger });
   try {
     const folder = opened.add('data directory', openDataFolder({ dir: config.dataDir, formatVersion }));
+    opened.add('ballast', await keepBallast(folder.dir, common.logger));
     const { tls } = opened.add('certificates', watchTls({ ...common, files: config.tls }));
     const { auth } = config;
     const clusterKey = new ClusterKey(auth.clusterKey ?? (auth.file ? ownClusterKey(folder.dir) : undefined));

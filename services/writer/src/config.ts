@@ -137,6 +137,14 @@ export const writerConfig = defineConfig({
     .describe(
       'How long data is kept, as rules for tenants and tables: */logs=14d, acme/*=90d, acme/traces=1y+500GB, */logs=3d where severity_number BETWEEN 1 AND 8. Without a rule, data never expires. See docs/run/retention.md',
     ),
+  retentionBytesMax: z
+    .number()
+    .int()
+    .min(0)
+    .default(0)
+    .describe(
+      'Size of the traces, logs and metrics of all tenants together. Beyond it, the largest tables lose their oldest rows. 0 sets no limit. See docs/run/retention.md',
+    ),
   snapshotAgeMsMax: milliseconds().default(3_600_000).describe('Snapshots expire at this age'),
   snapshotsHeldMax: z
     .number()
@@ -205,6 +213,8 @@ export type WriterConfig = WithMemory<
   readonly trickleMs: number;
   /** How many bytes of rows maintenance encodes at a time. */
   readonly rewriteBytesMax: number;
+  /** How many bytes of small files are combined at a time. Set while the disk of a local store is short of space. */
+  readonly combineBytesMax?: number;
 };
 
 /** With less, DuckDB can't join the keys of a large commit. Only primary-key tables use it. */

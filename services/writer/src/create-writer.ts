@@ -175,7 +175,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     const maintained = { ...context, now: deps.now ?? (() => deletionTime(membership?.clock.now() ?? 0)) };
     const maintenance = opened.add(
       'maintenance',
-      startMaintenance({ context: maintained, tables, isOwn: isMaintained }),
+      startMaintenance({ context: maintained, tables, dataDir, isOwn: isMaintained }),
     );
     const schedule = opened.add('schedule', startSchedule(context, tables, fail));
     let lostLogs: LostLogs | undefined;

@@ -120,6 +120,8 @@ export interface Log {
    * or `skipTo`.
    */
   endSegment(throughLsn: number): Promise<void>;
+  /** Deletes the trimmed segments that are kept only for `retainMs`. */
+  dropRetained(): void;
   /** Finds the first record with the same key. It may still be waiting for the disk. */
   findWrite(record: Pick<Append, 'kind' | 'tenant' | 'idempotencyKey'>): KnownWrite | undefined;
   /** Waits until all appended records are on disk, then releases the folder. May be called twice. */

@@ -362,6 +362,9 @@ export async function openLog(options: LogOptions): Promise<Log> {
       trim: async (throughLsn) => {
         if (!closing) await trimmer.trim(segments, Math.min(throughLsn, durableLsn));
       },
+      dropRetained() {
+        if (!closing) trimmer.makeRoom(segments, Number.POSITIVE_INFINITY);
+      },
       endSegment: async (throughLsn) => {
         if (!closing) await commits.endSegment(throughLsn);
         if (!closing) await trimmer.trim(segments, 0);

@@ -31,6 +31,11 @@ export class Deletions {
     return this.#count;
   }
 
+  /** The files that wait. */
+  get uris(): string[] {
+    return this.#batches.flatMap(({ uris }) => uris);
+  }
+
   add(uris: readonly string[], listedAgain?: ListedAgain): void {
     if (uris.length === 0 || this.#count >= waitingMax) return;
     this.#batches.push({ uris, listedAgain, dueMs: performance.now() + this.#graceMs });
@@ -41,10 +46,12 @@ export class Deletions {
    * Deletes the files that have waited long enough. Returns their number. Throws ObjectStoreError. The remaining files
    * stay in the list, and a file that couldn't be deleted waits again, so that it doesn't prevent the deletion of
    * others.
+   * @param graceMsMax shortens the wait
    */
-  async run(signal: AbortSignal): Promise<number> {
+  async run(signal: AbortSignal, graceMsMax = Infinity): Promise<number> {
+    const earlyMs = Math.max(0, this.#graceMs - graceMsMax);
     let deleted = 0;
-    for (let next = this.#batches[0]; next && next.dueMs <= performance.now(); next = this.#batches[0]) {
+    for (let next = this.#batches[0]; next && next.dueMs - earlyMs <= performance.now(); next = this.#batches[0]) {
       signal.throwIfAborted();
       this.#batches.shift();
       try {

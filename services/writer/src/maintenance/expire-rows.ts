@@ -9,18 +9,18 @@ import {
   type IcebergSchema,
   type PlannedFile,
   planFiles,
+  planManifests,
   type TableMetadata,
 } from '@signaldb/iceberg';
 import { type SignalTable, timeColumnOf } from '@signaldb/tables';
 import { NotRewritableError } from '../files/foreign-files.ts';
-import { until } from '../files/row-times.ts';
 import { attributePrefixOf, icebergKinds, type Predicate } from '../retention-condition.ts';
 import { agesOf, parseRetentionRules, type RowAges } from '../retention-rules.ts';
 import { commitTo, type MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { guessedLevelSql, levelColumns } from './conditions/guessed-level.ts';
 import { countRowsOf } from './erase.ts';
-import { FileTimes } from './retention.ts';
+import { FileTimes } from './file-times.ts';
 import { rewriteFiles } from './rewrite/rewrite-files.ts';
 
 /** Says which files were checked, so that a restart doesn't read all old files again: docs/formats/tables.md. */
@@ -110,13 +110,12 @@ export async function expireRows(
   if (stages.length === 0) return result;
   const [nowMs, endMs] = [context.now(), performance.now() + msMax];
   const digest = hash('sha256', JSON.stringify(stages), 'base64url').slice(0, 16);
-  const due = await dueFiles(context, metadata, stages, { nowMs, digest });
   const gone = new Set(removed.map((file) => file['file-path']));
+  const checkedBefore = checked.size;
   let isComplete = true;
-  for (const { planned, stage } of due) {
-    const key = `${digest}/${stage.ageMs}/${planned.file['file-path']}`;
-    if (checked.has(key) || gone.has(planned.file['file-path'])) continue;
-    result.hasMore ||= performance.now() > endMs;
+  for await (const { planned, stage, key } of dueFiles(context, metadata, stages, { nowMs, digest, checked })) {
+    if (gone.has(planned.file['file-path'])) continue;
+    result.hasMore ||= checked.size > checkedBefore && performance.now() > endMs;
     if (result.hasMore) break;
 
     try {
@@ -138,34 +137,60 @@ export async function expireRows(
     const { files, rows } = result;
     context.logger.info({ tenant, table: name, files, rows }, 'removed rows beyond the retention of their condition');
   }
-  if (due.length > 0 && isComplete && !result.hasMore && !isDryRun) {
+  if (checked.size > 0 && isComplete && !result.hasMore && !isDryRun) {
     await storeProgress(context, table, metadata, [digest, nowMs, metadata['last-sequence-number']].join(':'));
     checked.clear();
   }
   return { ...result, problems: [...problems] };
 }
 
-/** The files that have reached a stage at which they weren't checked yet. */
-async function dueFiles(
+interface DueFile {
+  readonly planned: PlannedFile;
+  readonly stage: Stage;
+  /** Its entry in the set of checked files. */
+  readonly key: string;
+}
+
+/** The files that have reached a stage at which they weren't checked yet, manifest by manifest. */
+async function* dueFiles(
   { store, reader }: MaintenanceContext,
   metadata: TableMetadata,
   stages: readonly Stage[],
-  { nowMs, digest }: { readonly nowMs: number; readonly digest: string },
-): Promise<{ readonly planned: PlannedFile; readonly stage: Stage }[]> {
+  {
+    nowMs,
+    digest,
+    checked,
+  }: { readonly nowMs: number; readonly digest: string; readonly checked: ReadonlySet<string> },
+): AsyncGenerator<DueFile> {
   const column = timeColumnOf(metadata, true);
-  if (!column) return [];
+  if (!column) return;
   const [checkedDigest, checkedMs, checkedSequence] = (metadata.properties[progressProperty] ?? '').split(':');
-  const where = [until(column, nowMs - stages[0]!.ageMs)];
-  const supports = { positionDeletes: true, equalityDeletes: true };
-  const { files, unsupported } = await planFiles({ metadata, store, reader, where, supports });
-  if (unsupported.length > 0) throw new RangeError(`rows can't expire by a condition: ${unsupported.join(', ')}`);
-  const dated = await new FileTimes(store, metadata, column, nowMs, new Map()).of(files);
-  return dated.flatMap(({ endMs, sequence }, i) => {
-    const stageAt = (timeMs: number) => stages.findLast(({ ageMs }) => endMs <= timeMs - ageMs);
-    const stage = stageAt(nowMs);
-    const wasThere = checkedDigest === digest && sequence <= Number(checkedSequence);
-    return !stage || (wasThere && stageAt(Number(checkedMs)) === stage) ? [] : [{ planned: files[i]!, stage }];
-  });
+  /** When the files of a commit were last checked. */
+  const checkedMsOf = (sequence: number): number =>
+    checkedDigest === digest && sequence <= Number(checkedSequence) ? Number(checkedMs) : -Infinity;
+  const times = new FileTimes(store, metadata, column, nowMs, new Map());
+  const options = { metadata, store, reader, supports: { positionDeletes: true, equalityDeletes: true } };
+  const manifests = await times.ofManifests(await planManifests({ ...options, metricsOf: [column.id] }));
+  for (const { manifest, plan, firstEndMs, lastEndMs } of manifests) {
+    const sinceMs = checkedMsOf(manifest['sequence-number']);
+    if (!stages.some(({ ageMs }) => firstEndMs + ageMs <= nowMs && lastEndMs + ageMs > sinceMs)) continue;
+    const due = new Map<string, Omit<DueFile, 'planned'>>();
+    for (const { file, endMs, sequence } of await times.of((await plan()).files)) {
+      const stage = stages.findLast(({ ageMs }) => endMs + ageMs <= nowMs);
+      if (!stage || endMs + stage.ageMs <= checkedMsOf(sequence)) continue;
+      const key = `${digest}/${stage.ageMs}/${file['file-path']}`;
+      if (!checked.has(key)) due.set(file['file-path'], { stage, key });
+    }
+    if (due.size === 0) continue;
+    // A rewrite needs the whole entries.
+    const { files, unsupported } = await planFiles({
+      ...options,
+      keepsManifest: (other) => other['manifest-path'] === manifest['manifest-path'],
+      keepsFile: ({ file }) => due.has(file['file-path']),
+    });
+    if (unsupported.length > 0) throw new RangeError(`rows can't expire by a condition: ${unsupported.join(', ')}`);
+    for (const planned of files) yield { planned, ...due.get(planned.file['file-path'])! };
+  }
 }
 
 function storeProgress(context: MaintenanceContext, table: MaintainedTable, of: TableMetadata, progress: string) {

@@ -3,9 +3,10 @@ import { forgetRestored } from '../table/restored-rows.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { CompactionNotes, compactTable } from './compaction/compaction.ts';
 import { expireRows } from './expire-rows.ts';
+import type { StoredTimes } from './file-times.ts';
 import { MissingManifestsError } from './missing-manifests.ts';
 import { findOrphans } from './orphans.ts';
-import { findExpired, removeExpired, type StoredTimes } from './retention.ts';
+import { findExpired, removeExpired } from './retention.ts';
 import { countExpiring, expireOldSnapshots } from './snapshots.ts';
 
 /** What is remembered about a table between two visits. */

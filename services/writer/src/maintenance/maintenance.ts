@@ -1,6 +1,7 @@
 // Maintains the tables that this writer is responsible for, in the background: removes old rows, combines small files,
 // expires old snapshots, and deletes files that aren't needed any more.
 
+import { join } from 'node:path';
 import { backoffMs, everyTick } from '@signaldb/runtime/async';
 import { Deletions } from '../files/deletions.ts';
 import { SortDatabase } from '../files/sort-database.ts';
@@ -14,6 +15,10 @@ import { Bursts } from './bursts.ts';
 import { DormantTenants } from './dormant-tenants.ts';
 import { isDue, maintainTable, Visits } from './maintain-table.ts';
 import { type FailedTries, restoreSetAside } from './restore-set-aside.ts';
+import { SavedDeletions } from './saved-deletions.ts';
+import { countExpiring } from './snapshots.ts';
+import { StoreSpace } from './store-space.ts';
+import { TableSizes } from './table-sizes.ts';
 
 export interface Maintenance {
   /** Maintains all tables now. If a round is running, another one follows it, because that one may have missed something. */
@@ -24,6 +29,7 @@ export interface Maintenance {
 export interface MaintenanceOptions {
   readonly context: WriterContext;
   readonly tables: TableSet;
+  readonly dataDir: string;
   /** Whether this writer is responsible for a table. Exactly one writer is responsible for each table. */
   readonly isOwn: (tenant: string, table: string) => boolean;
 }
@@ -40,7 +46,7 @@ interface VisitOptions {
   readonly hasBurstEnded?: boolean;
 }
 
-export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions): Maintenance {
+export function startMaintenance({ context, tables, dataDir, isOwn }: MaintenanceOptions): Maintenance {
   const { config, logger, metrics } = context;
   const stop = new AbortController();
   const stopping = AbortSignal.any([context.stopping, stop.signal]);
@@ -48,6 +54,9 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   const database = new SortDatabase();
   const deletions = new Deletions(context.store, config.deleteGraceMs);
   const own = { ...context, stopping, jobs, database, deletions };
+  const space = new StoreSpace(context);
+  const sizes = new TableSizes(own);
+  const saved = space.dir === undefined ? undefined : new SavedDeletions(own, join(dataDir, 'deletions.json'));
   /** By the UUIDs of the tables. */
   const visits = new Map<string, Visits>();
 
@@ -58,6 +67,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   const bursts = new Bursts(tables);
   const dormant = new DormantTenants();
   let allVisitedMs = Number.NEGATIVE_INFINITY;
+  let roundEndedMs = Number.NEGATIVE_INFINITY;
   let uploadsCleanedMs = Number.NEGATIVE_INFINITY;
   /** Whether a table has more to compact than its visit took. The next round then doesn't wait for the interval. */
   let isBehind = false;
@@ -80,10 +90,13 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
     bursts.forget();
     isBehind = false;
     await forgetDropped();
-    const isAllTurn = isWhole || performance.now() - allVisitedMs >= config.allTablesIntervalMs;
+    const allTablesMs = Math.min(config.allTablesIntervalMs, space.pace.allTablesMs);
+    const isAllTurn = isWhole || performance.now() - allVisitedMs >= allTablesMs;
     if (isAllTurn) dropped.clear();
     const isThere = ({ state }: MaintainedTable) => !dropped.has(state.metadata['table-uuid']);
     const open = [...tables.all()].filter((table) => table.state.isConfirmed && !table.drops.isGone && isThere(table));
+    if (isAllTurn) await sizes.survey();
+    else sizes.update(open);
     for (const table of open) {
       if (stopping.aborted) return;
       const isGone = () => table.drops.checkGone();
@@ -98,7 +111,7 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
     await restoreSetAside(own, { tables, isOwn, failed }).catch((error) => {
       if (!stopping.aborted) logger.warn({ err: error }, 'rows that were set aside cannot be listed');
     });
-    await deletions.run(stopping).catch((error) => {
+    await deletions.run(stopping, space.pace.graceMs).catch((error) => {
       if (!stopping.aborted) logger.warn({ err: error }, 'files could not be deleted, left for the next round');
     });
     if (!isWhole) tables.closeIdle(config.maintenanceIntervalMs, isSettled);
@@ -127,8 +140,8 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
     allVisitedMs = performance.now();
     const known = new Set(open.map((table) => table.state.metadata['table-uuid']));
     const names = new Set(open.map(({ tenant, name }) => `${tenant}/${name}`));
-    const awake = new Set(open.map(({ tenant }) => tenant));
-    if (isForced) dormant.clear();
+    const awake = new Set([...open.map(({ tenant }) => tenant), ...sizes.largeTenants]);
+    if (isForced || space.isShort) dormant.clear();
     const leftOut = dormant.beginTurn(awake);
     for (const uuid of [...leftOut.values()].flat()) known.add(uuid);
     const visited = new Map<string, string[]>();
@@ -167,19 +180,25 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
     const known = visits.get(uuid) ?? new Visits(config.orphanIntervalMs);
     visits.set(uuid, known);
     known.isBehind = false;
-    const isPaused = known.retryAtMs > performance.now();
+    // A compaction that has failed for lack of space must not delay the retention that would free some.
+    const isPaused =
+      Math.min(known.retryAtMs, Math.max(0, known.lookedMs) + space.pace.allTablesMs) > performance.now();
     if (isPaused && !isStale) return;
     try {
       if (isStale && !(await table.catalogTurn.run(() => table.state.catchUp()))) {
         dropped.add(uuid);
         return;
       }
-      if (isPaused || (!isForced && !isDue(table, known))) return;
+      await saved?.resume(table);
+      const current = { ...space.config, retentionBytesMax: sizes.share };
+      const canFree =
+        sizes.isTooLarge(table) || (space.isShort && countExpiring(table.state.metadata, current, context.now()) > 0);
+      if (isPaused || (!isForced && !canFree && !isDue(table, known))) return;
       if (context.guard.isShort) await Promise.all([database.close(), jobs.close()]);
       await context.guard.room(stopping);
       known.compaction.isByHand = isForced;
       known.compaction.hasBurstEnded = hasBurstEnded;
-      await maintainTable(own, table, known);
+      await maintainTable({ ...own, config: current }, table, known);
       isBehind ||= known.isBehind && config.maintenanceIntervalMs > 0;
       known.failures = 0;
     } catch (error) {
@@ -197,9 +216,10 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
 
   const run = (isWhole: boolean) => {
     running ??= round(isWhole)
-      .finally(() => Promise.all([database.close(), jobs.closeIfIdle()]))
+      .finally(() => Promise.all([database.close(), jobs.closeIfIdle(), saved?.save()]))
       .finally(() => {
         running = undefined;
+        roundEndedMs = performance.now();
       });
     return running;
   };
@@ -211,7 +231,14 @@ export function startMaintenance({ context, tables, isOwn }: MaintenanceOptions)
   };
   const isTimed = config.maintenanceIntervalMs > 0;
   const rounds = isTimed ? setInterval(() => void run(false), config.maintenanceIntervalMs).unref() : undefined;
-  const checks = isTimed ? everyTick(burstCheckMs, () => void ((bursts.check() || isBehind) && run(false))) : undefined;
+  const check = async (): Promise<void> => {
+    await space.measure();
+    if (stopping.aborted) return;
+    if (space.isShort) void context.hotFiles.purge(space.pace.graceMs);
+    const isEarly = space.isShort && performance.now() - roundEndedMs >= space.pace.roundMs;
+    if (bursts.check() || isBehind || isEarly) await run(false);
+  };
+  const checks = isTimed ? everyTick(burstCheckMs, () => void check()) : undefined;
   return {
     run() {
       next ??= runAnew();

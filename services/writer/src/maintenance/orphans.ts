@@ -50,7 +50,7 @@ const isTableFile = (name: string): boolean =>
   /^(data|metadata)\/.*\.(parquet|avro|orc|puffin|stats|metadata\.json)(\.[a-z-]+)?$/.test(name);
 
 /** The keys of all files that a table refers to. */
-async function* filesOf({ store, reader }: OrphanContext, table: MaintainedTable): AsyncIterable<string> {
+export async function* filesOf({ store, reader }: OrphanContext, table: MaintainedTable): AsyncIterable<string> {
   const { state } = table;
   const { metadata } = state;
   for (const uri of metadataFiles(state.base['metadata-location'], metadata)) yield* keysOf(uri);

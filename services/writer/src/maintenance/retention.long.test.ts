@@ -1,11 +1,19 @@
-import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { recordBatchOf } from '@signaldb/flight';
 import { appendFiles, arrowToIcebergSchema, type NewDataFile, planFiles, serializeValue } from '@signaldb/iceberg';
 import { createEncoder } from '@signaldb/parquet';
+import { createLogger } from '@signaldb/runtime';
 import { sortedFileName } from '@signaldb/tables';
 import { Field, Int64, type RecordBatch, Schema, TimestampMicrosecond, vectorFromArray } from 'apache-arrow';
+import { writerConfig } from '../config.ts';
+import { maintainedTable } from '../table/maintained-table.ts';
 import { openStream, type ScriptedStream, spansOf, timeOfSpans } from '../testing/acceptor.ts';
 import { type Harness, openHarness, type StartedWriter } from '../testing/harness.ts';
+import { expireRows } from './expire-rows.ts';
+import { findExpired, storedBytes } from './retention.ts';
+import { withTools } from './tools.ts';
 
 let harness: Harness;
 let shiftMs = 0;
@@ -122,6 +130,54 @@ it('does not follow a change of this machine’s clock', async () => {
     Date.now = clock;
     await other.close();
   }
+});
+
+it('takes a limit for all tables from the largest ones', async () => {
+  const started = await harness.start(still);
+  await commitHours(started, [-5, -4, -3, -2, -1, 0]);
+  await commitHours(started, [-8, -7, -6, -5], 'second');
+  await commitHours(started, [-99], 'small');
+  const fileBytes = storedBytes((await harness.catalog.loadTable('small', 'traces')).metadata)!;
+  await (await harness.start({ ...still, retentionBytesMax: 6 * fileBytes })).writer.maintain();
+  expect([await hoursOf(), await hoursOf('second'), await hoursOf('small')]).toEqual([[-1, 0], [-6, -5], [-99]]);
+});
+
+it('deletes expired files after a restart, but none that the table lists', async () => {
+  const config = { ...still, retention: '*=2d', snapshotsMin: 1, snapshotsMax: 1 };
+  const first = await harness.start(config, { name: 'restarted' });
+  await commitHours(first, [-72, 0]);
+  const { metadata } = await harness.catalog.loadTable('default', 'traces');
+  const { files } = await planFiles({ metadata, store: harness.store });
+  const [old, kept] = files.map(({ file }) => file).sort((a, b) => Number(a.partition[0]) - Number(b.partition[0]));
+  await first.writer.maintain();
+  await first.writer.close();
+  const path = join(harness.dir, 'restarted', 'deletions.json');
+  const { uris } = JSON.parse(readFileSync(path, 'utf8'));
+  writeFileSync(path, JSON.stringify({ version: 1, uris: [...uris, kept!['file-path']] }));
+  const stat = (file: typeof old) => harness.store.stat(harness.store.keyOf(file!['file-path']));
+  await expect(stat(old)).resolves.toBeDefined();
+  await (await harness.start({ ...config, deleteGraceMs: 0 }, { name: 'restarted' })).writer.maintain();
+  await expect(stat(old)).rejects.toMatchObject({ code: 'NOT_FOUND' });
+  await expect(stat(kept)).resolves.toBeDefined();
+});
+
+it('reads only the manifests that may have something to remove', async () => {
+  await commitHours(await harness.start(still), [-300, -250, -200, -150, -100, 0]);
+  const { catalog, store } = harness;
+  const loaded = await catalog.loadTable('default', 'traces');
+  const retention = `*=${storedBytes(loaded.metadata)! - 1}B, */traces=1d where name = 'none'`;
+  const config = writerConfig.parse({ retention, encoderThreads: 0 });
+  const logger = createLogger({ level: 'silent' });
+  await withTools({ config, catalog, store, logger, now, signal: new AbortController().signal }, async (context) => {
+    const table = maintainedTable(context, 'default', 'traces', loaded);
+    await expireRows(context, table, {});
+    const reads = jest.spyOn(context.reader, 'entries');
+    await expireRows(context, table, {});
+    expect(reads).toHaveBeenCalledTimes(0);
+    const { files } = await findExpired(context, table, now());
+    expect(files.map(({ partition }) => Number(partition[0]) - hourNow())).toEqual([-300]);
+    expect(reads).toHaveBeenCalledTimes(1);
+  });
 });
 
 it('removes the oldest rows of a table that is too large', async () => {

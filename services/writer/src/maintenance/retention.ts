@@ -4,35 +4,30 @@ import type { TableMetadata } from '@signaldb/iceberg';
 import {
   currentSnapshot,
   type DataFile,
-  type PlannedFile,
   planFiles,
+  planManifests,
   removeFiles,
   totalBytes,
   totalRows,
 } from '@signaldb/iceberg';
-import type { ObjectStore } from '@signaldb/object-store';
-import { ifPresent } from '@signaldb/object-store';
-import { type RetentionLimits, retentionProperty, sortedRunOf, type TimeColumn, timeColumnOf } from '@signaldb/tables';
-import pMap from 'p-map';
-import { endOfRows, since, until } from '../files/row-times.ts';
+import { retentionProperty, sortedRunOf, timeColumnOf } from '@signaldb/tables';
+import { since, until } from '../files/row-times.ts';
 import { limitsOf, parseRetentionRules } from '../retention-rules.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import { commitTo } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
+import { type DatedFile, FileTimes, futureMs, type StoredTimes } from './file-times.ts';
 
 /** The greatest number of files that one commit removes. The next round removes the others. */
 const filesMax = 10_000;
-/** Rows are from the future if their time is later than now by more than the difference that clocks may have. */
-const futureMs = 86_400_000;
+/** The files of a sorted run have rows of one day at most. */
+const runMsMax = 86_400_000;
 
 export interface ExpiredFiles {
   readonly files: readonly DataFile[];
   readonly rows: number;
   readonly bytes: number;
 }
-
-/** When data files were stored, in milliseconds since 1970, by their URIs. */
-export type StoredTimes = Map<string, number>;
 
 type RetentionContext = Pick<MaintenanceContext, 'config' | 'store' | 'reader'>;
 
@@ -55,8 +50,9 @@ export async function findExpired(
   const limits = limitsOf(rules, { tenant, name, isSignal }, metadata.properties[retentionProperty]);
   const column = timeColumnOf(metadata, isSignal);
   const times = new FileTimes(store, metadata, column, nowMs, stored);
+  const metricsOf = column ? [column.id] : [];
   const old = limits.ageMsMax === undefined ? [] : await findOld(limits.ageMsMax);
-  const files = [...old, ...(await findExcess(limits, old))].slice(0, filesMax);
+  const files = [...old, ...(await findExcess(old))].slice(0, filesMax);
   times.forgetOthers();
   return { files, rows: totalRows(files), bytes: totalBytes(files) };
 
@@ -68,106 +64,56 @@ export async function findExpired(
     const oldestMs = nowMs - ageMsMax;
     // Rows without a time match no condition, so if there may be such rows, all files are examined.
     const conditions = column.isRequired ? [[until(column, oldestMs)], [since(column, nowMs + futureMs)]] : [[]];
-    const plans = await Promise.all(conditions.map((where) => planFiles({ metadata, store, reader, where })));
+    const plans = await Promise.all(
+      conditions.map((where) => planFiles({ metadata, store, reader, where, metricsOf })),
+    );
     const dated = await times.of(plans.flatMap((plan) => plan.files));
     return dated.filter(({ endMs }) => endMs <= oldestMs).map(({ file }) => file);
   }
 
-  async function findExcess({ bytesMax }: RetentionLimits, gone: readonly DataFile[]): Promise<DataFile[]> {
-    if (bytesMax === undefined) return [];
-    const known = Number(currentSnapshot(metadata)?.summary['total-files-size'] ?? Number.POSITIVE_INFINITY);
-    if (known <= bytesMax) return [];
+  /** Reads the manifests from the oldest on, until no further one can have an older file than those found. */
+  async function findExcess(gone: readonly DataFile[]): Promise<DataFile[]> {
+    const bytesMax = Math.min(limits.bytesMax ?? Infinity, (isSignal && config.retentionBytesMax) || Infinity);
+    if ((storedBytes(metadata) ?? Infinity) <= bytesMax) return [];
+    const manifests = await times.ofManifests(await planManifests({ metadata, store, reader, metricsOf }));
+    const excess = manifests.reduce((sum, { bytes }) => sum + bytes, 0) - totalBytes(gone) - bytesMax;
+    if (excess <= 0) return [];
     const paths = new Set(gone.map((file) => file['file-path']));
-    const plan = await planFiles({ metadata, store, reader });
-    const left = plan.files.filter(({ file }) => !paths.has(file['file-path']));
-    let excess = left.reduce((sum, { file }) => sum + file['file-size-in-bytes'], 0) - bytesMax;
-    const removed: DataFile[] = [];
-    if (excess <= 0) return removed;
-    const newestFirst = (await times.of(left)).sort((a, b) => a.endMs - b.endMs || a.sequence - b.sequence).reverse();
-    // Each file of a sorted run has other series. Removing only some would give wrong sums for the run's time.
-    const runs = Map.groupBy(newestFirst, ({ file }) => sortedRunOf(file['file-path'])?.uuid ?? file);
-    for (const run of [...runs.values()].reverse()) {
-      if (excess <= 0) break;
-      for (const { file } of run) {
-        removed.push(file);
-        excess -= file['file-size-in-bytes'];
-      }
+    let read: DatedFile[] = [];
+    let oldest = oldestFiles(read, excess);
+    for (const { plan, firstEndMs } of manifests.sort((a, b) => a.firstEndMs - b.firstEndMs)) {
+      if (firstEndMs > oldest.untilMs) break;
+      read = read.concat(await times.of((await plan()).files.filter(({ file }) => !paths.has(file['file-path']))));
+      oldest = oldestFiles(read, excess);
     }
-    return removed;
+    return oldest.files;
   }
 }
 
-interface DatedFile {
-  readonly file: DataFile;
-  readonly endMs: number;
-  readonly sequence: number;
+/** The size of a table's current files, if its snapshot states it. */
+export function storedBytes(metadata: TableMetadata): number | undefined {
+  const bytes = Number(currentSnapshot(metadata)?.summary['total-files-size']);
+  return bytes >= 0 ? bytes : undefined;
 }
 
-/**
- * The time of a file's newest rows. If it can't be right, because it is in the future or before OpenTelemetry existed,
- * the time at which the file was stored is used. So senders with a wrong clock neither fill the store permanently nor
- * lose the rows that they have just sent.
- */
-export class FileTimes {
-  readonly #store: ObjectStore;
-  readonly #metadata: TableMetadata;
-  readonly #column: TimeColumn | undefined;
-  readonly #nowMs: number;
-  readonly #stored: StoredTimes;
-  readonly #used = new Set<string>();
-
-  constructor(
-    store: ObjectStore,
-    metadata: TableMetadata,
-    column: TimeColumn | undefined,
-    nowMs: number,
-    stored: StoredTimes,
-  ) {
-    this.#store = store;
-    this.#metadata = metadata;
-    this.#column = column;
-    this.#nowMs = nowMs;
-    this.#stored = stored;
+/** The oldest files that have `bytes` together. Further files could change them only if they end by `untilMs`. */
+function oldestFiles(dated: DatedFile[], bytes: number): { readonly files: DataFile[]; readonly untilMs: number } {
+  const newestFirst = dated.sort((a, b) => a.endMs - b.endMs || a.sequence - b.sequence).toReversed();
+  // Each file of a sorted run has other series. Removing only some would give wrong sums for the run's time.
+  const runs = Map.groupBy(newestFirst, ({ file }) => sortedRunOf(file['file-path'])?.uuid ?? file);
+  const files: DataFile[] = [];
+  let missing = bytes;
+  let untilMs = -Infinity;
+  for (const [key, run] of [...runs].reverse()) {
+    for (const { file } of run) {
+      files.push(file);
+      missing -= file['file-size-in-bytes'];
+    }
+    untilMs = Math.max(untilMs, run[0]!.endMs + (typeof key === 'string' ? runMsMax : 0));
+    if (missing <= 0) return { files, untilMs };
   }
-
-  /** Removes entries of files that weren't needed this time. */
-  forgetOthers(): void {
-    for (const path of this.#stored.keys()) if (!this.#used.has(path)) this.#stored.delete(path);
-  }
-
-  of(planned: readonly PlannedFile[]): Promise<DatedFile[]> {
-    const dated = async ({ file, fileSequenceNumber: sequence }: PlannedFile) => ({
-      file,
-      endMs: await this.#endOf(file),
-      sequence,
-    });
-    return pMap(planned, dated, { concurrency: statsAtOnce });
-  }
-
-  async #endOf(file: DataFile): Promise<number> {
-    // Without a time column, the oldest commits are considered to have the oldest rows.
-    if (!this.#column) return 0;
-    const endMs = endOfRows(file, this.#metadata, this.#column);
-    if (endMs !== undefined && endMs > unknownUntilMs && endMs <= this.#nowMs + futureMs) return endMs;
-    return this.#storedAt(file['file-path']);
-  }
-
-  async #storedAt(path: string): Promise<number> {
-    this.#used.add(path);
-    const known = this.#stored.get(path);
-    if (known !== undefined) return known;
-    const found = await ifPresent(this.#store.stat(this.#store.keyOf(path)));
-    // The table is damaged. This is no reason to keep the rows of its other files permanently.
-    if (!found) return this.#nowMs;
-    this.#stored.set(path, found.modified.getTime());
-    return found.modified.getTime();
-  }
+  return { files, untilMs: Infinity };
 }
-
-const statsAtOnce = 16;
-
-/** The signals' tables store rows without a usable time in the first hour of 1970. */
-const unknownUntilMs = 3_600_000;
 
 /** Removes expired files from the table. The files are deleted when the snapshots that list them have expired. */
 export async function removeExpired(

@@ -5,7 +5,9 @@ import { isOfFormerSpec, partitionKey } from '../../columns/partitioning.ts';
 import { endOfRows } from '../../files/row-times.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
+import { retentionShareMax } from './choose-hours.ts';
 import { atOnce, firstWithin, sizeClass } from './small-files.ts';
+import { retentionOf } from './table-retention.ts';
 
 /** How many rows are sorted together. They have to fit into memory. */
 export const sortedRowsMax = 120_000;
@@ -20,10 +22,13 @@ const settledMs = 3_600_000;
  */
 export function chooseSmallFiles(
   { config, now }: Pick<MaintenanceContext, 'config' | 'now'>,
-  { state }: MaintainedTable,
+  table: MaintainedTable,
   files: readonly DataFile[],
 ): DataFile[] | undefined {
+  const { state } = table;
   const { metadata } = state;
+  const tableBytesMax = (state.signal && retentionOf(config, table)?.bytesMax) ?? Infinity;
+  const bytesMax = Math.min(config.combineBytesMax ?? Infinity, tableBytesMax * retentionShareMax);
   const column = timeColumnOf(metadata, state.signal !== undefined);
   const settledBeforeMs = now() - settledMs;
   const isSettled = (file: DataFile) =>
@@ -37,7 +42,7 @@ export function chooseSmallFiles(
   const repartitionedRowsMax = hasRenamedColumns(metadata) ? 0 : sortedRowsMax;
   const possible = files.filter(
     (file) =>
-      file['file-size-in-bytes'] < config.compactFileBytesMax &&
+      file['file-size-in-bytes'] < Math.min(config.compactFileBytesMax, bytesMax / 2) &&
       (!isOfFormerSpec(file, metadata) || file['record-count'] <= repartitionedRowsMax),
   );
   const groups = Map.groupBy(possible, (file) => `${partitionKey(file)} ${sizeClass(file)}`);
@@ -45,7 +50,8 @@ export function chooseSmallFiles(
     .filter((group) => group.length >= filesMin(group))
     .reduce<DataFile[]>((best, group) => (group.length > best.length ? group : best), []);
   if (chosen.length === 0) return undefined;
-  return firstWithin(chosen.slice(0, filesMax), sortedRowsMax, (file) => file['record-count'], filesMin(chosen));
+  const fitting = firstWithin(chosen.slice(0, filesMax), bytesMax, (file) => file['file-size-in-bytes']);
+  return firstWithin(fitting, sortedRowsMax, (file) => file['record-count'], filesMin(chosen));
 }
 
 /**

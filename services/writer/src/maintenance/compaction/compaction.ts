@@ -31,9 +31,10 @@ import { chooseStreamSorts } from './choose-streams.ts';
 import { combineFiles, type LocalFile } from './combine-files.ts';
 import { compactKeys } from './compact-keys.ts';
 import { HourStates } from './hour-states.ts';
-import { findMerges, mergeHours, retentionOf } from './merge-hours.ts';
+import { findMerges, mergeHours } from './merge-hours.ts';
 import { findFilesWithDeletes, findRenamedFiles, findSmallFiles, type SmallFiles } from './small-files.ts';
 import { FormerEncodingError, seriesOrderOf, sortSeries, streamOrderOf } from './sort-series.ts';
+import { retentionOf } from './table-retention.ts';
 
 /** What is remembered about a table between two compactions. */
 export class CompactionNotes {
@@ -99,12 +100,7 @@ export async function compactTable(
   const policy = runPolicy(context, table, [...sortable, ...lines], notes);
   const isQuiet = notes.hasBurstEnded || isIdleTable(context, metadata);
   const isFinished = (file: DataFile) => isQuiet || policy.stateOf(file) === 'finished';
-  const streams = chooseStreamSorts(
-    lines,
-    metadata,
-    isFinished,
-    retentionOf(context.config.retention, table)?.bytesMax,
-  );
+  const streams = chooseStreamSorts(lines, metadata, isFinished, retentionOf(context.config, table)?.bytesMax);
   const combinable = small.filter(
     (file) => !isSortable(file) && isCombinable(table, file) && !streams.waiting.includes(file),
   );
@@ -361,7 +357,7 @@ export async function findFilesToCompact(
 ): Promise<DataFile[]> {
   const files = takesRows(table.state.metadata) ? await findSmallFiles(context, table, new Map()) : [];
   const found = new Set<DataFile>();
-  const bytesMax = retentionOf(context.config.retention, table)?.bytesMax;
+  const bytesMax = retentionOf(context.config, table)?.bytesMax;
   const isSortable = sortableTest(table);
   for (;;) {
     const { sortable = [], other = [] } = Object.groupBy(

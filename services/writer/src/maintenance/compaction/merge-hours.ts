@@ -12,21 +12,21 @@ import {
   totalRows,
 } from '@signaldb/iceberg';
 import { ParquetError } from '@signaldb/parquet';
-import { isSortedFile, retentionProperty } from '@signaldb/tables';
+import { isSortedFile } from '@signaldb/tables';
 import { daySpecOf, isOfFormerSpec, isOfMergedHours, partitioningOf } from '../../columns/partitioning.ts';
 import { discardColdFiles, storeSources } from '../../commit/cold-files.ts';
 import type { Source } from '../../commit/sources.ts';
 import { expectRewritable, NotRewritableError } from '../../files/foreign-files.ts';
 import { ScratchFiles } from '../../files/scratch-files.ts';
-import { agesOf, limitsOf, parseRetentionRules } from '../../retention-rules.ts';
 import { isBuiltFromFile } from '../../side-files/kinds.ts';
 import { commitTo, type MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { commitReplacement } from '../rewrite/commit-replacement.ts';
 import { builtSideFiles } from './add-side-files.ts';
-import { chooseMerges, filesOf, type Hours, hourMs, hoursPerDay, type Merge, type Retention } from './choose-hours.ts';
+import { chooseMerges, filesOf, type Hours, hourMs, hoursPerDay, type Merge } from './choose-hours.ts';
 import { download, localSource } from './combine-files.ts';
 import { seriesOrderOf, sortSeries } from './sort-series.ts';
+import { retentionOf } from './table-retention.ts';
 
 /**
  * What a row of metrics counts for in a day. Sorted samples take far less, but a query for one hour decodes all merged
@@ -51,7 +51,7 @@ export function findMerges(
   // An equality delete of an hour's partition wouldn't apply to a day's files.
   if (Number(currentSnapshot(metadata)?.summary['total-equality-deletes'] ?? 0) > 0) return [];
   const hasSeries = 'seriesBy' in signal.order;
-  const retention = retentionOf(config.retention, table);
+  const retention = retentionOf(config, table);
   if (!retention || (hasSeries && !seriesOrderOf(table))) return [];
   const files = small.filter(
     (file) =>
@@ -63,19 +63,6 @@ export function findMerges(
     : { rowsMax: Infinity };
   const hoursOf = (file: DataFile) => hoursOfFile(file, metadata);
   return chooseMerges(files, { nowMs: now(), bytesMax, ...limits, retention, hoursOf });
-}
-
-/** Undefined if the table's property is invalid, which retention reports. */
-export function retentionOf(setting: string, { tenant, name, state }: MaintainedTable): Retention | undefined {
-  try {
-    const property = state.metadata.properties[retentionProperty];
-    const [rules, table] = [parseRetentionRules(setting), { tenant, name, isSignal: true }];
-    const { defaultMs, rules: conditional } = agesOf(rules, table);
-    return { ...limitsOf(rules, table, property), agesOfRowsMs: [defaultMs, ...conditional.map(({ ageMs }) => ageMs)] };
-  } catch (error) {
-    if (error instanceof RangeError) return undefined;
-    throw error;
-  }
 }
 
 function hoursOfFile(file: DataFile, metadata: TableMetadata): Hours {
