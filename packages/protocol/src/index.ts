@@ -148,6 +148,7 @@ export {
   type SpanSetJson,
   searchRows,
   tagRows,
+  tagValueBytesMax,
   tagValueRows,
 } from './query/traces/trace-answers.ts';
 export { cardinalityRows, columnBytesRows, type NamedCount, type UsageList, type UsageReport } from './query/usage.ts';

@@ -74,7 +74,7 @@ export const querierConfig = defineConfig({
   sqlWaitMs: milliseconds(15_000).describe('How long an SQL query waits for others to end'),
   cacheBytesMax: bytes(20_480 * MiB).describe('Disk space for copies of files from the object store'),
   traceFilterBytesMax: fromBudget().describe(
-    'Memory for trace-id filters, and as much again for notes on where traces are. All tenants share it. Default: two parts of memory.bytesMax, each up to 128MiB',
+    'Memory for trace-id filters, and as much again for their parts and fingerprints. All tenants share it. Default: two parts of memory.bytesMax, each up to 128MiB',
   ),
   barrierTimeoutMs: milliseconds(2000).describe(
     'How long an acceptor may take to say up to where it has acknowledged rows',
@@ -96,7 +96,7 @@ export const querierConfig = defineConfig({
     'Memory for the spans that a search or metrics query examines together because their traces are in several files. Larger traces are treated like those with more spans than traceSpansMax. It also limits the memory of a LogQL query. Default: a part of memory.bytesMax, up to 512MiB',
   ),
   traceLookAroundMs: milliseconds(3_600_000).describe(
-    'How far beyond a query’s times the rest of a trace is looked for. Searches of a tenant with at most 300 files of spans look into all of them, unless these have more traces than the setting traceFilterBytesMax allows',
+    'How far from a span, or beyond a query’s times, the rest of a trace is looked for',
   ),
   promqlSamplesMax: fromBudget().describe(
     'Number of samples that one PromQL query may have in memory at one time. Default: one for each 10 bytes of a part of memory.bytesMax, up to 50,000,000',

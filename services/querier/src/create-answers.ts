@@ -9,7 +9,7 @@ import type { LocalHead } from './metrics/read-heads.ts';
 import type { Answers, Tail } from './query/answers.ts';
 import { RowGroups, type RowGroupsOptions } from './row-groups/row-groups.ts';
 import type { ScanContext } from './row-groups/scan-tables.ts';
-import { SpanGroups } from './traces/span-groups.ts';
+import { traceContext } from './traces/context.ts';
 import { traceAnswers } from './traces/trace-answers.ts';
 import { columnBytesAnswers } from './usage/column-bytes.ts';
 
@@ -31,17 +31,15 @@ export interface Engines {
 }
 
 export function createAnswers(deps: AnswersDeps): Engines {
-  const { config, memory, origins, reader, sideFiles } = deps;
+  const { config, origins, reader, sideFiles } = deps;
   const rowGroups = new RowGroups(deps);
   const scan = { reader, rowGroups, sideFiles };
-  const spans = new SpanGroups({ rowGroups, sideFiles, placesBytesMax: memory.part('querier.trace-places') });
-  memory.track('querier.trace-places', spans.placesMemory);
   const logs = { ...scan, queryBytesMax: config.traceMemoryBytesMax };
   return {
     answers: {
       ...columnBytesAnswers(scan),
       ...logAnswers(logs),
-      ...traceAnswers({ ...scan, config, spans }),
+      ...traceAnswers(traceContext(scan, config, deps.caches.tracePlaces)),
       ...metricAnswers({ ...scan, config, origins, localHead: deps.localHead }),
     },
     tail: logTail(logs),

@@ -74,6 +74,7 @@ const actions: Readonly<Record<MaintenanceStep, readonly [would: string, did: st
   retention: ['would remove', 'removed', 'data files beyond the retention'],
   compaction: ['would compact', 'compacted', 'small files'],
   snapshots: ['would expire', 'expired', 'snapshots'],
+  'trace-index': ['would add', 'added', 'files to the trace index'],
   orphans: ['would delete', 'will delete', 'files that the table does not refer to'],
 };
 

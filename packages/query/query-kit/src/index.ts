@@ -1,3 +1,4 @@
+export { firstBytes } from './first-bytes.ts';
 export {
   allRows,
   and,

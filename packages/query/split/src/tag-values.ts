@@ -1,4 +1,5 @@
-import { type TicketOf, tagValueRows } from '@signaldb/protocol';
+import { type TicketOf, tagValueBytesMax, tagValueRows } from '@signaldb/protocol';
+import { firstBytes } from '@signaldb/query-kit';
 import { compareText } from '@signaldb/traceql';
 import { joinOutcomes } from './answer.ts';
 import type { Split } from './split.ts';
@@ -22,8 +23,9 @@ export function splitTagValues(ticket: TicketOf<'tag_values'>): Split {
       const rows = parts.flat();
       rows.sort((a, b) => compareText(a.value, b.value) || compareText(a.type, b.type));
       const distinct = rows.filter(({ type, value }, i) => value !== rows[i - 1]?.value || type !== rows[i - 1]?.type);
+      const first = distinct.slice(0, Math.min(limit, ...ownLimits));
       return {
-        batches: [tagValueRows.encode(distinct.slice(0, Math.min(limit, ...ownLimits)))],
+        batches: [tagValueRows.encode(firstBytes(first, ({ value }) => value, tagValueBytesMax))],
         outcome: joinOutcomes(results.map(({ outcome }) => outcome)),
       };
     },

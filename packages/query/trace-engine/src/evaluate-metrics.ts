@@ -17,7 +17,8 @@ import { evaluateFunction, scanOfAll } from './metrics/evaluate-function.ts';
 import type { FunctionOptions } from './metrics/fill-aggregation.ts';
 import { withStoppedSeries } from './metrics/lookback.ts';
 import { spanNodes } from './run/paths.ts';
-import { type ListedSpans, TenantSpans } from './run/tenant-spans.ts';
+import type { Inspected } from './run/span-group.ts';
+import { type SpansOfTenant, TenantSpans } from './run/tenant-spans.ts';
 
 /** Operators such as `topk()` may work on this many times as many series as the result can have. */
 const operandFactor = 10;
@@ -27,12 +28,14 @@ const operandStepsMax = 2 ** 25;
 export interface MetricsOptions {
   readonly query: MetricsQuery;
   /** Their spans are aggregated together. Traces with the same id in different tenants remain different traces. */
-  readonly tenants: readonly ListedSpans[];
+  readonly tenants: readonly SpansOfTenant[];
   readonly range: MetricsRange;
   /** Of more series, or of series with more than `samplesMax` samples, the first ones in the order of their labels are returned. */
   readonly seriesMax: number;
   /** The greatest number of exemplars per series. The query may ask for fewer. */
   readonly exemplarsMax: number;
+  /** Whether the tenants have spans besides those in `tenants`. */
+  readonly hasOtherSpans?: boolean;
   readonly cache?: FunctionOptions['cache'];
   readonly signal?: AbortSignal | undefined;
   readonly onPlanned?: FunctionOptions['onPlanned'];
@@ -44,10 +47,10 @@ export interface MetricsResult {
   readonly isCut: boolean;
   readonly steps: TimeSteps;
   /** The groups and files that may have spans of the time range. Those with summaries or cached results aren't read. */
-  readonly inspected: readonly { readonly rows: { readonly rows: number }; readonly bytes: number }[];
+  readonly inspected: readonly Inspected[];
 }
 
-/** Evaluates a metrics query. @throws QueryError, TooManyTracesError */
+/** Evaluates a metrics query. @throws QueryError */
 export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsResult> {
   const { query, signal } = options;
   const steps = timeSteps(options.range);
@@ -68,27 +71,20 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
     signal,
     onPlanned: options.onPlanned,
   };
-  try {
-    const hasSpans = tenants.some(({ groups, files }) => groups.length + files.length > 0);
-    const found = new Map<Metrics | Compare, readonly SparseSeries[]>();
-    for (const node of spanNodes(query.series))
-      found.set(node, await seriesOf(node, functionOptions, hasSpans, query.lookbackNs));
-    const series = firstSeries(
-      evaluateSeries(query.series, (node) => found.get(node)!, onCut),
-      onCut,
-      {
-        ...((hasOperators || query.lookbackNs !== undefined) && { seriesMax: options.seriesMax }),
-        samplesIn: ({ extent }) => extent.to - extent.from,
-      },
-    );
-    const listed = tenants.flatMap(({ groups, files }) => [
-      ...groups,
-      ...files.map((file) => ({ ...file, rows: file })),
-    ]);
-    return { series, isCut, steps, inspected: listed.filter(({ times }) => overlaps(times, startsOfSteps(steps))) };
-  } finally {
-    await Promise.all(tenants.map((tenant) => tenant[Symbol.asyncDispose]()));
-  }
+  const hasSpans = options.hasOtherSpans || tenants.some(({ groups, files }) => groups.length + files.length > 0);
+  const found = new Map<Metrics | Compare, readonly SparseSeries[]>();
+  for (const node of spanNodes(query.series))
+    found.set(node, await seriesOf(node, functionOptions, hasSpans, query.lookbackNs));
+  const series = firstSeries(
+    evaluateSeries(query.series, (node) => found.get(node)!, onCut),
+    onCut,
+    {
+      ...((hasOperators || query.lookbackNs !== undefined) && { seriesMax: options.seriesMax }),
+      samplesIn: ({ extent }) => extent.to - extent.from,
+    },
+  );
+  const listed = tenants.flatMap(({ groups, files }) => [...groups, ...files.map((file) => ({ ...file, rows: file }))]);
+  return { series, isCut, steps, inspected: listed.filter(({ times }) => overlaps(times, startsOfSteps(steps))) };
 }
 
 async function seriesOf(
@@ -97,7 +93,7 @@ async function seriesOf(
   hasSpans: boolean,
   lookbackNs: bigint | undefined,
 ): Promise<readonly SparseSeries[]> {
-  if (node.node === 'compare') return evaluateCompare(node, { ...options, tenants: await scanOfAll(options) });
+  if (node.node === 'compare') return evaluateCompare(node, { ...options, tenants: scanOfAll(options) });
   const series = await evaluateFunction(node, options);
   if (node.field !== undefined) return series;
   if (node.by.length > 0) return lookbackNs ? withStoppedSeries(series, node, lookbackNs, options) : series;

@@ -1,5 +1,5 @@
 import type { Values } from '@signaldb/columns';
-import { type TextValues, viewOf } from '@signaldb/query-kit';
+import { firstBytes, type TextValues, viewOf } from '@signaldb/query-kit';
 import { compareText } from '@signaldb/traceql';
 
 interface TypedText {
@@ -20,14 +20,19 @@ const compareUnits = (a: TypedText, b: TypedText): number =>
 /** Collects the first different values, ordered as texts. Millions of spans may each have a value of their own. */
 export class FirstValues<V extends TypedText> {
   readonly #limit: number;
+  readonly #bytesMax: number;
   readonly #list: V[] = [];
   /** The same by their text. */
   readonly #values = new Map<string, V[]>();
   #compare = compareUnits;
   #last: V | undefined;
+  /** The length of all texts in the list. */
+  #length = 0;
 
-  constructor(limit: number) {
+  /** The result ends with the value with which the texts reach `bytesMax` in UTF-8. */
+  constructor(limit: number, bytesMax = Number.POSITIVE_INFINITY) {
     this.#limit = limit;
+    this.#bytesMax = bytesMax;
   }
 
   /** Values after this one aren't among the first. Undefined while there are few. */
@@ -48,15 +53,18 @@ export class FirstValues<V extends TypedText> {
     if (this.#last !== undefined && this.#compare(value, this.#last) > 0) return;
     if (known) known.push(value);
     else this.#values.set(text, [value]);
-    if (this.#list.push(value) < 2 * this.#limit + spareMin) return;
-    for (const later of this.#list.sort(this.#compare).splice(this.#limit))
+    this.#length += text.length;
+    if (this.#list.push(value) < 2 * this.#limit + spareMin && this.#length < 2 * this.#bytesMax) return;
+    for (const later of this.#list.splice(this.sorted().length)) {
+      this.#length -= later.text.length;
       if (later.text !== this.#list.at(-1)?.text) this.#values.delete(later.text);
+    }
     this.#last = this.#list.at(-1);
   }
 
-  /** At most as many values as the limit says. */
+  /** At most as many values as the limits say. */
   sorted(): readonly V[] {
-    return this.#list.sort(this.#compare).slice(0, this.#limit);
+    return firstBytes(this.#list.sort(this.#compare).slice(0, this.#limit), ({ text }) => text, this.#bytesMax);
   }
 }
 

@@ -1,15 +1,13 @@
 export { evaluateMetrics } from './evaluate-metrics.ts';
 export { readTrace } from './read-trace.ts';
 export { columnsOfMetrics, columnsOfSearch, spanNodes } from './run/paths.ts';
-export type { SpansOfTenant } from './run/pipeline-run.ts';
-export { PlacesOfTenants } from './run/places-of-tenants.ts';
 export type { SpanFile } from './run/span-file.ts';
 export { type SpanGroup, spanGroup } from './run/span-group.ts';
 export type { SpanSummary } from './run/summary-format.ts';
 export { type BlockInfo, summarizedRowsMin } from './run/summary-format.ts';
-export type { ListedSpans } from './run/tenant-spans.ts';
+export type { SpanListing, SpansOfTenant } from './run/tenant-spans.ts';
+export { extentOfFile } from './run/times.ts';
 export { TraceLimit } from './run/trace-limit.ts';
-export { TooManyTracesError, type TracePlaces } from './run/trace-places.ts';
 export { anyValueOf, scalarValueOf } from './search/any-value.ts';
 export type { FoundSpanset, FoundTrace } from './search/describe-traces.ts';
 export { searchTraces } from './search/search-traces.ts';

@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
-import { TracePlaces } from './run/trace-places.ts';
 import { evaluateDense } from './testing/dense-metrics.ts';
 import { epochNs, plainSpan } from './testing/plain-span.ts';
 import { storeTraces } from './testing/store-traces.ts';
@@ -16,7 +15,7 @@ const groups = storeTraces([{ traceId: 'a'.repeat(32), spans }], { groups: 2, ra
 async function valuesOf(q: string, own = groups): Promise<string[]> {
   const { series } = await evaluateDense({
     query: parseMetricsQuery(q),
-    tenants: [{ groups: own, places: new TracePlaces() }],
+    tenants: [{ groups: own }],
     range: { startNs: endNs - 5n * minuteNs, endNs },
     seriesMax: 10,
     exemplarsMax: 1,

@@ -2,7 +2,6 @@ import { expect, it } from '@jest/globals';
 import { parseMetricsQuery, samplesMax } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
 import { evaluateMetrics } from './evaluate-metrics.ts';
-import { TracePlaces } from './run/trace-places.ts';
 import { epochNs, plainSpan } from './testing/plain-span.ts';
 import { storeTraces } from './testing/store-traces.ts';
 
@@ -19,7 +18,7 @@ const groups = storeTraces([{ traceId: 'a'.repeat(32), spans }], { groups: 2, ra
 const range = { startNs: epochNs, endNs: epochNs + BigInt(steps - 1) * stepNs, stepNs };
 
 function evaluate(q: string) {
-  const tenants = [{ groups, places: new TracePlaces() }];
+  const tenants = [{ groups }];
   return evaluateMetrics({ query: parseMetricsQuery(q), tenants, range, seriesMax: pods, exemplarsMax: 1 });
 }
 

@@ -3,7 +3,6 @@ import { expect, it } from '@jest/globals';
 import { parseMetricsQuery, parseSearch } from '@signaldb/traceql';
 import { type PlainTrace, pickOne, RandomQueries, randomTrace, seededRandom } from '@signaldb/traceql/reference';
 import type { SpanGroup } from './run/span-group.ts';
-import { TracePlaces } from './run/trace-places.ts';
 import { searchTraces } from './search/search-traces.ts';
 import { evaluateDense } from './testing/dense-metrics.ts';
 import { storeFiles, storeTraces } from './testing/store-traces.ts';
@@ -53,31 +52,28 @@ it('gives the same results for spans in memory, committed, compacted and summari
       committed: await storeFiles(traces, { groups: 5, random }),
       compacted: await storeFiles(traces.toReversed(), { groups: 1, random, rowGroupRowsMax: 4000 }),
       summarized,
-    }).map(([state, groups]) => ({ state, groups, places: new TracePlaces() }));
-    const expectSame = async (
-      text: string,
-      evaluate: (groups: SpanGroup[], places: TracePlaces) => Promise<unknown>,
-    ) => {
+    }).map(([state, groups]) => ({ state, groups }));
+    const expectSame = async (text: string, evaluate: (groups: SpanGroup[]) => Promise<unknown>) => {
       // The first state is evaluated again at the end, from its cached selections.
-      const expected = await evaluate(states[0]!.groups, states[0]!.places);
-      for (const { state, groups, places } of states.toReversed())
-        expect([seed, text, state, await evaluate(groups, places)]).toEqual([seed, text, state, expected]);
+      const expected = await evaluate(states[0]!.groups);
+      for (const { state, groups } of states.toReversed())
+        expect([seed, text, state, await evaluate(groups)]).toEqual([seed, text, state, expected]);
     };
     for (let i = 0; i < 60; i++) {
       const metrics = i % 2 === 0 ? queries.metrics() : sensitiveQuery();
       const stepNs = pick(undefined, 7n * second, 15n * second, 120n * second, 60n * second);
       const range = { startNs, endNs: startNs + pick(45n, 120n) * second, ...(stepNs && { stepNs }) };
       const options = { query: parseMetricsQuery(metrics), range, seriesMax: pick(3, 1000), exemplarsMax: 0 };
-      await expectSame(metrics, (groups, places) => {
+      await expectSame(metrics, (groups) => {
         const spans =
           groups === summarized ? { groups: [], files: groups.map((group) => fileOf([group])) } : { groups };
-        return evaluateDense({ ...options, tenants: [{ ...spans, places }] });
+        return evaluateDense({ ...options, tenants: [{ ...spans }] });
       });
       const search = i % 10 === 0 ? `{} | ${pick('sum', 'avg')}(span.ratio) > 0.3` : queries.search();
       const query = { ...parseSearch(search), wantsTotal: pick(true, false) };
       const times = pick({}, { min: startNs + 30n * second, max: startNs + 50n * second });
-      await expectSame(search, async (groups, places) => {
-        const { traces: found, total } = await searchTraces({ query, groups, places, times, limit: 10, spansMax: 3 });
+      await expectSame(search, async (groups) => {
+        const { traces: found, total } = await searchTraces({ query, groups, times, limit: 10, spansMax: 3 });
         return { found, total };
       });
     }

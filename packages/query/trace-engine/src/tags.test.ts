@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { parseUnfinished } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
-import { TracePlaces } from './run/trace-places.ts';
 import { type AttributePlace, attributeNames } from './tags.ts';
 import { epochNs, plainSpan, spanIdOf } from './testing/plain-span.ts';
 import { storeTraces } from './testing/store-traces.ts';
@@ -28,7 +27,6 @@ async function namesOf(q: string, times: { min?: bigint; max?: bigint } = {}) {
   const { names } = await attributeNames(wanted, {
     condition: parseUnfinished(q),
     groups: storeTraces(traces, { groups: 2, random: seededRandom(1) }),
-    places: new TracePlaces(),
     times,
   });
   return wanted.map((place) => [...names.get(place)!].sort().join(' '));

@@ -7,13 +7,12 @@ import { type Field, type FieldExpression, formatExpression, isOfSpanAlone } fro
 import { selectSpans } from './filter/select-spans.ts';
 import { FirstValues } from './first-values.ts';
 import { pathsOfExpression, pathsOfField } from './run/paths.ts';
-import { type Found, PipelineRun, type PipelineRunOptions, type SpansOfTenant } from './run/pipeline-run.ts';
+import { type Found, PipelineRun, type PipelineRunOptions } from './run/pipeline-run.ts';
 import { groupsAhead } from './run/read-ahead.ts';
 import { groupsOfFiles, type SpanFile } from './run/span-file.ts';
-import { readSpans, type SpanGroup } from './run/span-group.ts';
+import { type Inspected, inspectedOf, readSpans, type SpanGroup } from './run/span-group.ts';
 import { partNames } from './run/summary-format.ts';
-import type { ListedSpans } from './run/tenant-spans.ts';
-import { TenantSpans } from './run/tenant-spans.ts';
+import { type SpansOfTenant, TenantSpans } from './run/tenant-spans.ts';
 import { groupsRunningIn, keepRunningIn } from './run/times.ts';
 import { findBlocks, visitBlocks } from './summary/find-blocks.ts';
 import { needsOf, setsFor, spansOfGroups, timesOf } from './summary/read-summary.ts';
@@ -39,45 +38,70 @@ interface TaggedSpans extends SpansOfTenant {
   readonly onPlanned?: ((cpuMs: number) => void) | undefined;
 }
 
+/** Without a condition, names are read from about this many of the newest files. */
+const namedFilesMax = 256;
+
 type NameSets = ReadonlyMap<AttributePlace, Set<string>>;
 
 /**
  * The names of the attributes that spans have, by their places. Without a condition, the columns’ metadata and
- * dictionaries tell them, so a few names may belong to other spans of the same row group.
+ * dictionaries tell them, so a few names may belong to other spans of the same row group. If there are very many files, the
+ * older ones aren't read, and `tableColumns` stand for their attributes.
  */
 export async function attributeNames(
   wanted: readonly AttributePlace[],
-  options: TaggedSpans,
-): Promise<{ readonly names: NameSets; readonly inspected: readonly SpanGroup[] }> {
-  const { condition, groups, times, signal } = options;
+  options: TaggedSpans & { readonly tableColumns?: readonly string[] },
+): Promise<{ readonly names: NameSets; readonly inspected: readonly Inspected[] }> {
+  const { condition, times, tableColumns, signal } = options;
+  const tenant = new TenantSpans(options);
   const names = new Map(wanted.map((place) => [place, new Set<string>()]));
-  const inspected = groupsRunningIn(groups, times);
-  if (condition !== undefined) await addNamesOfMatching(names, options);
-  else await Promise.all(inspected.map(({ rows }) => addNamesOfAll(names, rows, signal)));
+  const inspected: Inspected[] = [];
+  let filesRead = -tenant.groups.length;
+  for await (const files of tenant.windows(times, { direction: 'backward', withLongSpans: true })) {
+    if (condition === undefined && tableColumns && filesRead >= namedFilesMax) {
+      for (const [place, found] of names) for (const name of ownColumns(place, tableColumns).keys()) found.add(name);
+      break;
+    }
+    filesRead += files.length;
+    const groups = groupsRunningIn(await groupsOfFiles(files), times);
+    for (const group of groups) inspected.push(inspectedOf(group));
+    if (condition !== undefined) await addNamesOfMatching(names, tenant, { ...options, groups });
+    else await addNamesOfGroups(names, groups, signal);
+  }
   return { names, inspected };
 }
 
-async function addNamesOfAll(names: NameSets, rows: RowGroup, signal: AbortSignal | undefined): Promise<void> {
-  const lists = await rows.read(
-    [...names.keys()].map((place) => places[place].keys),
-    signal,
-  );
+async function addNamesOfGroups(
+  names: NameSets,
+  groups: readonly SpanGroup[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const paths = [...names.keys()].map((place) => places[place].keys);
+  const slice = new TimeSlice(signal);
+  for await (const [{ rows }] of groupsAhead(groups, { pathsOf: () => paths, signal })) {
+    addNamesOfAll(names, rows, await rows.read(paths, signal));
+    await slice.pause();
+  }
+}
+
+function addNamesOfAll(names: NameSets, rows: RowGroup, lists: ReadonlyMap<string, Column>): void {
   for (const [place, found] of names) {
-    for (const name of ownColumns(place, rows).keys()) found.add(name);
+    for (const name of ownColumns(place, rows.leaves.keys()).keys()) found.add(name);
     const values = lists.get(places[place].keys)?.values;
     if (values?.kind === 'text') for (let value = 1; value <= values.count; value++) found.add(textOf(values, value));
   }
 }
 
-async function addNamesOfMatching(names: NameSets, options: TaggedSpans): Promise<void> {
+async function addNamesOfMatching(names: NameSets, tenant: TenantSpans, options: TaggedSpans): Promise<void> {
   /** Columns of attributes that no span has had so far. */
   const unseen = new Map<string, { readonly found: Set<string>; readonly name: string }>();
   const paths = ({ rows }: SpanGroup): readonly string[] => {
     for (const [place, found] of names)
-      for (const [name, path] of ownColumns(place, rows)) if (!found.has(name)) unseen.set(path, { found, name });
+      for (const [name, path] of ownColumns(place, rows.leaves.keys()))
+        if (!found.has(name)) unseen.set(path, { found, name });
     return [...unseen.keys(), ...[...names.keys()].map((place) => places[place].keys)];
   };
-  for await (const { spans, mask } of matchingSpans(options, { paths, wantsWholeTraces: false })) {
+  for await (const { spans, mask } of matchingSpans(tenant, options, { paths, wantsWholeTraces: false })) {
     for (const [path, { found, name }] of unseen) {
       if (!spans.columns(path).some((column) => codesIn(column, mask).length > 0)) continue;
       found.add(name);
@@ -90,12 +114,14 @@ async function addNamesOfMatching(names: NameSets, options: TaggedSpans): Promis
 }
 
 /** The column of each attribute that has its own, by the attribute's name. */
-function ownColumns(place: AttributePlace, { leaves }: RowGroup): ReadonlyMap<string, string> {
+function ownColumns(place: AttributePlace, paths: Iterable<string>): ReadonlyMap<string, string> {
   const { prefix } = places[place];
   const columns = new Map<string, string>();
-  if (prefix !== undefined)
-    for (const path of leaves.keys()) if (path.startsWith(prefix)) columns.set(path.slice(prefix.length), path);
-  if (place === 'resource' && leaves.has('service_name')) columns.set('service.name', 'service_name');
+  if (prefix === undefined) return columns;
+  for (const path of paths) {
+    if (path.startsWith(prefix)) columns.set(path.slice(prefix.length), path);
+    else if (place === 'resource' && path === 'service_name') columns.set('service.name', path);
+  }
   return columns;
 }
 
@@ -105,43 +131,50 @@ const codesIn = (column: Column, mask: Mask): Uint32Array =>
 
 /** The spans that meet the condition and are running within the range of times, group by group. */
 async function* matchingSpans(
-  { condition, groups, times, traceLimit, signal, places }: TaggedSpans,
+  tenant: TenantSpans,
+  { condition, groups, times, traceLimit, signal }: TaggedSpans,
   { paths, wantsWholeTraces }: Pick<PipelineRunOptions, 'paths' | 'wantsWholeTraces'>,
 ): AsyncGenerator<Found> {
   const at = { line: 1, column: 1 };
   const conditionPaths = ['trace_id', 'start_time', ...pathsOfExpression(condition)];
-  await using tenant = new TenantSpans({ groups, places });
   const run = new PipelineRun({
     pipeline: { spansets: { node: 'filter', ...(condition && { filter: condition }), at }, stages: [] },
     wantsWholeTraces,
     paths: (group) => [...conditionPaths, ...(isWithin(group.times, times) ? [] : ['duration_ns']), ...paths(group)],
-    places: tenant.places,
+    tenant,
     limit: traceLimit,
     signal,
   });
-  for await (const { spans, mask: selected } of run.findIn(groupsRunningIn(groups, times))) {
+  for await (const { spans, mask: selected } of run.findIn(groups)) {
     const mask = keepRunningIn(spans, times, selected);
     if (!isEmpty(mask)) yield { spans, mask };
   }
 }
 
-/** The first `limit` values of a field, ordered as texts. The elements of arrays count as separate values. */
+/**
+ * The first `limit` values of a field, ordered as texts. The elements of arrays count as separate values. The list ends
+ * early when it reaches `bytesMax`.
+ */
 export async function fieldValues(
   field: Field,
-  { limit, files = [], ...listed }: TaggedSpans & ListedSpans & { readonly limit: number },
-): Promise<{ readonly values: readonly FieldValue[]; readonly inspected: readonly SpanGroup[] }> {
-  const found = new FirstValues<FieldValue>(limit);
-  const scanned = await addSummarizedValues(field, files, listed, found);
-  const options = { ...listed, groups: [...listed.groups, ...scanned] };
+  options: TaggedSpans & { readonly limit: number; readonly bytesMax?: number },
+): Promise<{ readonly values: readonly FieldValue[]; readonly inspected: readonly Inspected[] }> {
+  const { condition, times } = options;
+  const tenant = new TenantSpans(options);
+  const found = new FirstValues<FieldValue>(options.limit, options.bytesMax);
   const paths = pathsOfField(field);
   const needs = { paths: () => paths, wantsWholeTraces: !isOfSpanAlone(field) };
-  const inspected = groupsRunningIn(options.groups, options.times);
-  const takesAll = options.condition === undefined && isOfSpanAlone(field);
-  const whole = new Set(takesAll ? inspected.filter((group) => isWithin(group.times, options.times)) : []);
-  await addValuesOfGroups(found, [...whole], field, options);
-  const others = whole.size > 0 ? inspected.filter((group) => !whole.has(group)) : options.groups;
-  for await (const { spans, mask } of matchingSpans({ ...options, groups: others }, needs))
-    addValues(found, spans, field, mask);
+  const takesAll = (group: SpanGroup) =>
+    condition === undefined && isOfSpanAlone(field) && isWithin(group.times, times);
+  const inspected: Inspected[] = [];
+  for await (const files of tenant.windows(times, { withLongSpans: true })) {
+    const groups = groupsRunningIn(await addSummarizedValues(field, files, options, found), times);
+    for (const group of groups) inspected.push(inspectedOf(group));
+    await addValuesOfGroups(found, groups.filter(takesAll), field, options);
+    const others = groups.filter((group) => !takesAll(group));
+    for await (const { spans, mask } of matchingSpans(tenant, { ...options, groups: others }, needs))
+      addValues(found, spans, field, mask);
+  }
   return { values: found.sorted(), inspected };
 }
 
@@ -194,7 +227,7 @@ async function addValuesOfGroups(
     const spans = await readSpans(group, paths, signal);
     const hadFew = found.last === undefined;
     const value: FieldValue[] = [];
-    addValues(found, spans, field, allRows(spans.rows), (one) => hadFew && value.push(one));
+    addValues(found, spans, field, allRows(spans.rows), (one) => !found.last && value.push(one));
     const bytes = value.reduce((sum, { text }) => sum + 64 + 2 * text.length, 256);
     // Without a last value, none was left out.
     if (found.last === undefined && value.length <= keptValuesMax) spans.derived(key, () => ({ value, bytes }));

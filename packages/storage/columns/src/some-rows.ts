@@ -5,6 +5,7 @@ import type { RowRange } from './remaining-rows.ts';
 
 /** Ranges with up to this many rows between them are joined, because each is read on its own. */
 const gapRowsMax = 64;
+const usualPageRows = 4096;
 
 /** Rows of a group that include some ranges, with new numbers. Only their pages are read. */
 export class SomeRows implements RowGroup {
@@ -37,8 +38,15 @@ export class SomeRows implements RowGroup {
     const known = this.known<Columns>(key);
     if (known) return known.value;
     const parts: Columns[] = [];
-    // One after the other, so that they find the dictionaries and pages of the earlier ones.
-    for (const { from, to } of this.#ranges) parts.push(await this.#all.readRows(paths, from, to, signal));
+    // Ranges that are close are read one after the other, so that they find the pages of the earlier ones.
+    const lanes = Map.groupBy(this.#ranges.entries(), ([, { from }]) => Math.floor(from / usualPageRows));
+    const [first = [], ...others] = lanes.values();
+    const readLane = async (lane: typeof first): Promise<void> => {
+      for (const [i, { from, to }] of lane) parts[i] = await this.#all.readRows(paths, from, to, signal);
+    };
+    // The first one fetches the dictionaries.
+    await readLane(first);
+    await Promise.all(others.map(readLane));
     return this.derived(key, () => {
       const rows = this.#ranges.map(({ from, to }) => new Uint32Array(to - from).map((_, row) => row));
       const join = (path: string) => gatherColumn(parts.map((own, i) => ({ column: own.get(path), rows: rows[i]! })))!;

@@ -14,3 +14,6 @@ export interface SideFilePart {
   /** The number of the data file's first row group in the joined file. */
   readonly firstRowGroup: number;
 }
+
+/** Reads the bytes from `start` to `end`. Returns fewer at the end of the file, and none if the file is missing. */
+export type ReadRange = (start: number, end: number) => Promise<Uint8Array>;

@@ -42,5 +42,7 @@ export {
   tableProperties,
   userTableProperty,
   wantedProperty,
+  wantedSinceMs,
+  wantedSinceProperty,
 } from './table-properties.ts';
 export { type TimeColumn, timeColumnOf } from './time-column.ts';

@@ -29,3 +29,12 @@ export const acceptedAfterProperty = 'signaldb.accepted-after-ms';
 
 /** Is `true` on a signal's table once a query has missed this kind of side file. Maintenance then builds it. */
 export const wantedProperty = (sideFile: string): string => `signaldb.wanted.${sideFile}`;
+
+/** Beside `wantedProperty`: the earliest time for which a query has missed it, in Unix milliseconds. */
+export const wantedSinceProperty = (sideFile: string): string => `${wantedProperty(sideFile)}.since-ms`;
+
+/** Files with rows of this time or later should have a kind of side file. It may be infinite. */
+export function wantedSinceMs(properties: Readonly<Record<string, string>>, sideFile: string): number {
+  if (properties[wantedProperty(sideFile)] !== 'true') return Number.POSITIVE_INFINITY;
+  return Number(properties[wantedSinceProperty(sideFile)]) || Number.NEGATIVE_INFINITY;
+}

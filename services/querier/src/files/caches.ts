@@ -12,8 +12,8 @@ export type Caches = Readonly<ReturnType<typeof createCaches>>;
 /** Without `track`, the caches appear neither in the budget nor in the metrics. */
 export function createCaches(memory: Pick<CacheBudget, 'part'> & Partial<CacheBudget>) {
   function cacheIn(part: MemoryPart, share: number, name: string): Cache {
-    // Only this part is large enough to matter when memory is short, and only scans overflow it.
-    const isOfScans = part === 'querier.columns';
+    // Only these parts are large enough to matter when memory is short, and only scans overflow them.
+    const isOfScans = part === 'querier.columns' || part === 'querier.trace-places';
     const cache = new Cache({
       name: memory.track && name,
       bytesMax: share * memory.part(part),
@@ -29,6 +29,7 @@ export function createCaches(memory: Pick<CacheBudget, 'part'> & Partial<CacheBu
     footers: cacheIn('querier.footers', 1, 'footers'),
     /** Apart from the other side files, because every query of traces needs them. */
     traceFilters: cacheIn('querier.trace-filters', 1, 'trace-filters'),
+    tracePlaces: cacheIn('querier.trace-places', 1, 'trace-places'),
     sideFiles: cacheIn('querier.side-files', 1, 'side-files'),
   };
 }

@@ -3,11 +3,12 @@
 
 import { ObjectStoreError } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
+import { nsPerMs } from '@signaldb/query-kit/time';
 import type { Cache } from '@signaldb/runtime/cache';
 import type { OnFallback } from '@signaldb/runtime/fallbacks';
-import type { SideFileKind } from '@signaldb/side-files';
+import type { ReadRange, SideFileKind } from '@signaldb/side-files';
 import { traceFilterKind } from '@signaldb/side-files/trace-index';
-import { sideFileOf, stampFileOf, stampText, wantedProperty } from '@signaldb/tables';
+import { sideFileOf, stampFileOf, stampText, wantedProperty, wantedSinceMs } from '@signaldb/tables';
 import { noteBytesRead } from '../query/query-stages.ts';
 import type { Caches } from './caches.ts';
 import { type FileOrigins, isFileGone, readWhole } from './fetch-file.ts';
@@ -22,9 +23,6 @@ export interface SideFilesOptions {
   readonly onFallback?: OnFallback;
   readonly now?: () => number;
 }
-
-/** Reads the bytes from `start` to `end`. Returns fewer at the end of the file, and none if the file is missing. */
-type ReadRange = (start: number, end: number) => Promise<Uint8Array>;
 
 type OnDamaged = (error: unknown) => void;
 
@@ -79,26 +77,54 @@ export class SideFiles {
   ): Promise<T | undefined> {
     if (source.kind !== 'object') return undefined;
     if (source.stamp !== undefined && !(await this.#isStamped(source))) return undefined;
-    const { origins, caches } = this.#options;
-    return this.#cached(caches.sideFiles, `${key} ${name}`, async () => {
-      const uri = sideFileOf(source.uri, name);
-      let isGone = false;
-      const read: ReadRange = (start, end) =>
-        readRange(origins, { ...source, uri }, start, end).catch((error) => {
-          isGone = isFileGone(error);
-          if (isGone || (error instanceof ObjectStoreError && error.code === 'INVALID_RANGE')) return new Uint8Array(0);
-          throw error;
-        });
-      const onDamaged = (error: unknown) => void (isGone || this.#noteDamage(uri, error));
-      const opened = await unlessDamaged(() => open(read, onDamaged), onDamaged);
+    return this.#cached(this.#options.caches.sideFiles, `${key} ${name}`, async () => {
+      const opened = await this.#openInParts({ ...source, uri: sideFileOf(source.uri, name) }, open);
       return { opened, bytes: opened?.bytes ?? 0 };
     });
   }
 
+  /**
+   * Like `get`, for a part of an object of a table's trace index.
+   * @param part identifies the result of `open` within the object
+   */
+  getOfIndex<T>(
+    uri: string,
+    part: string,
+    open: (read: ReadRange) => Promise<T>,
+    bytesOf: (opened: T) => number,
+  ): Promise<T | undefined> {
+    return this.#cached(this.#options.caches.traceFilters, `${uri} ${part}`, async () => {
+      const opened = await this.#openInParts({ kind: 'object', uri }, open);
+      return { opened, bytes: opened === undefined ? 0 : bytesOf(opened) };
+    });
+  }
+
+  #openInParts<T>(
+    source: StoredSource & { readonly kind: 'object' },
+    open: (read: ReadRange, onDamaged: OnDamaged) => Promise<T>,
+  ): Promise<T | undefined> {
+    let isGone = false;
+    const read: ReadRange = (start, end) =>
+      readRange(this.#options.origins, source, start, end).catch((error) => {
+        isGone = isFileGone(error);
+        if (isGone || (error instanceof ObjectStoreError && error.code === 'INVALID_RANGE')) return new Uint8Array(0);
+        throw error;
+      });
+    const onDamaged = (error: unknown) => void (isGone || this.#noteDamage(source.uri, error));
+    return unlessDamaged(() => open(read, onDamaged), onDamaged);
+  }
+
   /** Call this if a committed file lacks a side file that maintenance builds only on demand. */
-  noteMissing({ projection }: Pick<TableFile, 'projection'>, wanted: WantedSideFile): void {
-    if (projection && !(wantedProperty(wanted.name) in projection.metadata.properties))
-      this.#options.onWanted?.(wanted);
+  noteMissing(
+    { projection, times }: Pick<TableFile, 'projection' | 'times'>,
+    wanted: Omit<WantedSideFile, 'sinceMs'>,
+  ): void {
+    if (projection === undefined) return;
+    const { properties } = projection.metadata;
+    const isTurnedOff = (properties[wantedProperty(wanted.name)] ?? 'true') !== 'true';
+    const sinceMs = Number((times.max ?? 0n) / nsPerMs);
+    if (!isTurnedOff && sinceMs < wantedSinceMs(properties, wanted.name))
+      this.#options.onWanted?.({ ...wanted, sinceMs });
   }
 
   #noteDamage(name: string, error: unknown): void {

@@ -1,31 +1,46 @@
 import type { Catalog } from '@signaldb/iceberg';
 import { Cache } from '@signaldb/runtime/cache';
-import { signalTables, wantedProperty } from '@signaldb/tables';
+import { signalTables, wantedProperty, wantedSinceProperty } from '@signaldb/tables';
 
 /** A kind of side file that a tenant's query would have used. */
 export interface WantedSideFile {
   readonly tenant: string;
   readonly name: string;
+  /** The time of the file's last row, in Unix milliseconds. */
+  readonly sinceMs: number;
 }
 
+const hourMs = 3_600_000;
 const retryMs = 60_000;
 const tenantsMax = 10_000;
 
 /**
- * Returns a function that sets the table property with which maintenance builds a kind of side file. Queries don't wait
+ * Returns a function that sets the table properties with which maintenance builds a kind of side file. Queries don't wait
  * for it. After a failure, a later query tries again.
  */
 export function askForSideFiles(
   catalog: Pick<Catalog, 'commitTable'>,
   onError: (error: unknown) => void,
 ): (wanted: WantedSideFile) => void {
-  const asked = new Cache<true>({ entriesMax: tenantsMax, ageMsMax: retryMs });
-  return ({ tenant, name }) => {
-    const key = `${tenant}/${name}`;
-    if (asked.has(key)) return;
-    asked.set(key, true);
+  const asked = new Cache<{ sinceMs: number; commits: Promise<void> }>({ entriesMax: tenantsMax, ageMsMax: retryMs });
+  return ({ tenant, name, sinceMs: exactMs }) => {
+    const sinceMs = Math.floor(exactMs / hourMs) * hourMs;
+    const earliest = asked.memo(`${tenant}/${name}`, () => ({
+      sinceMs: Number.POSITIVE_INFINITY,
+      commits: Promise.resolve(),
+    }));
+    if (earliest.sinceMs <= sinceMs) return;
+    earliest.sinceMs = sinceMs;
     const table = signalTables.find(({ sideFiles }) => name in sideFiles)!;
-    const update = { action: 'set-properties', updates: { [wantedProperty(name)]: 'true' } } as const;
-    catalog.commitTable(tenant, table.name, { requirements: [], updates: [update] }).catch(onError);
+    const updates = { [wantedProperty(name)]: 'true', [wantedSinceProperty(name)]: String(sinceMs) };
+    const commit = async (): Promise<void> => {
+      // A query misses many files. Of the requests that have waited, only the last one is sent.
+      if (earliest.sinceMs !== sinceMs) return;
+      await catalog.commitTable(tenant, table.name, {
+        requirements: [],
+        updates: [{ action: 'set-properties', updates }],
+      });
+    };
+    earliest.commits = earliest.commits.then(commit).catch(onError);
   };
 }

@@ -78,7 +78,6 @@ export function createThreads(deps: ThreadsDeps): { readonly pool: ThreadPool; r
 function sharesOf(memory: MemoryBudget, threads: number): BytesByPart {
   const shares: Partial<Record<MemoryPart, number>> = {
     'querier.columns': threadsShare / threads,
-    'querier.trace-places': 1,
     'querier.queries': 1,
   };
   return Object.fromEntries(

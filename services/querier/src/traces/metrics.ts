@@ -23,7 +23,7 @@ export async function queryMetrics(
   const range = { startNs, endNs, ...(stepNs !== undefined && { stepNs }) };
   // The first and the last step reach beyond the range.
   const times = widen({ min: startNs - (query.lookbackNs ?? 0n), max: endNs }, 2n * (stepNs ?? 0n));
-  const options = { times, columns: columnsOfMetrics(query), opensOnDemand: true };
+  const options = { times, columns: columnsOfMetrics(query), isMetrics: true };
   const names = tenantsOf(ticket);
   return useSpansOf(context, names, options, run, async (tenants) => {
     const { series, isCut, steps, inspected } = await run.outcome.stages.run('measure', () =>
@@ -33,6 +33,7 @@ export async function queryMetrics(
             ? { ...query, series: { ...query.series, share: ticket.share } }
             : query,
         tenants,
+        hasOtherSpans: tenants.some(({ table }) => table.files.length + table.manifests.length > 0),
         range,
         seriesMax: ticket.limit,
         exemplarsMax: ticket.exemplars,

@@ -16,7 +16,7 @@ export async function searchTraces(
   const query = searchOf(ticket);
   const times = { min: ticket.start, max: ticket.end };
   const part = ticket.part && { min: ticket.part.start, max: ticket.part.end };
-  const wanted = { ticket, times, columns: columnsOfSearch(query), withLongSpans: true };
+  const wanted = { ticket, times, columns: columnsOfSearch(query) };
   return useSpans(context, wanted, run, async (inUse) => {
     const [limit, spansMax] = [Math.min(ticket.limit, context.config.searchLimitMax), ticket.spss];
     const { signal, outcome } = run;

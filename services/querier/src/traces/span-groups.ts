@@ -1,7 +1,6 @@
 import { RemainingRows, type RowRange, rowGroupOfBatch } from '@signaldb/columns';
-import type { MemoryConsumer } from '@signaldb/runtime';
-import { type TraceFilter, type TraceMatch, traceFilterKind } from '@signaldb/side-files/trace-index';
-import { PlacesOfTenants, type SpanFile, type SpanGroup, spanGroup, type TracePlaces } from '@signaldb/trace-engine';
+import { traceFingerprint } from '@signaldb/side-files/trace-index';
+import { type SpanFile, type SpanGroup, spanGroup } from '@signaldb/trace-engine';
 import type { RecordBatch } from 'apache-arrow';
 import { fileId, type TableFile } from '../files/table-file.ts';
 import { noteRowsRead } from '../query/query-stages.ts';
@@ -14,175 +13,147 @@ import {
   type TenantTables,
 } from '../row-groups/scan-tables.ts';
 import { summaryOf } from './span-summary.ts';
+import { type FilterMatch, TraceFilters, type TraceFiltersOptions } from './trace-filters.ts';
 
-export interface SpanGroupsOptions extends Omit<ScanContext, 'reader'> {
-  /** Memory for notes on which traces are in which files, for all tenants, in bytes. */
-  readonly placesBytesMax: number;
+type SpanGroupsOptions = Omit<ScanContext, 'reader'> & TraceFiltersOptions;
+
+/** A file for the trace engine, with what the table says of it. */
+export interface ListedSpanFile extends SpanFile {
+  readonly listed: TableFile;
 }
 
-/** Opening this many files takes some hundred milliseconds, once. */
-const manyFiles = 300;
-
-export interface OpenSpansOptions {
-  /** The top-level columns that the query reads. All if absent. */
-  readonly columns?: readonly string[] | undefined;
-  /** Only files and batches that may have spans of this trace. 32 hexadecimal digits in lower case. */
-  readonly traceId?: string | undefined;
-  /** Whether committed files are returned unopened, for queries that summaries or cached results may serve. */
-  readonly opensOnDemand?: boolean | undefined;
-}
-
-type FingerprintsIn = ReturnType<TraceFilter['fingerprints']>;
+/** Looking up more traces one by one takes longer than reading all fingerprints. */
+const lookUpsMax = 128;
 
 /** Gives the rows of `traces` as row groups for the trace engine. */
 export class SpanGroups {
   readonly #options: SpanGroupsOptions;
+  readonly #filters: TraceFilters;
   /** The row groups of each open file, for queries of all traces. */
   readonly #spans = new WeakMap<StoredRows, readonly SpanGroup[]>();
-  readonly #places: PlacesOfTenants;
-  /** What is being calculated, by file. */
-  readonly #fingerprints = new Map<string, Promise<FingerprintsIn | undefined>>();
-  readonly #tenantsWithManyFiles = new Set<string>();
 
   constructor(options: SpanGroupsOptions) {
     this.#options = options;
-    this.#places = new PlacesOfTenants({ bytesMax: options.placesBytesMax });
+    this.#filters = new TraceFilters(options);
   }
 
-  /** The memory of the notes on where traces are. */
-  get placesMemory(): MemoryConsumer {
-    return { bytes: () => this.#places.bytes, shrink: () => this.#places.clear() };
-  }
-
-  /** Whether a tenant has so many files that a query shouldn't open all of them. */
-  hasManyFiles(tenant: string): boolean {
-    return this.#tenantsWithManyFiles.has(tenant);
-  }
-
-  /** What is known about the files in which a tenant's traces are. */
-  places(tenant: string): TracePlaces {
-    return this.#places.of(tenant);
+  /** Opens files and batches. @param columns the top-level columns that are fetched from the writers' memory. Default: all */
+  async open(tables: TenantTables, files: readonly TableFile[], columns?: readonly string[]): Promise<SpanGroup[]> {
+    const opener: GroupOpener<SpanGroup> = {
+      batchRows: { columns },
+      ofBatch: (file, batch) => [this.#ofBatch(file, batch)],
+      ofFile: async (file, open) => this.#ofFile(file, await open(), this.#summaryOf(tables, file)),
+    };
+    return noted(allGroups(await tables.open(opener, files)));
   }
 
   /**
-   * Opens files and batches of `traces`: all of these, or those that may have spans of one trace. For one trace, only its
-   * spans are fetched from the writers' memory. Otherwise, the named top-level columns are fetched from there, or all columns
-   * if there are no names.
+   * Opens the groups that may have spans of one trace. Only these spans are fetched from the writers' memory.
+   * @param traceId 32 hexadecimal digits in lower case
    */
-  async open(
-    tables: TenantTables,
-    files: readonly TableFile[],
-    { columns, traceId, opensOnDemand = false }: OpenSpansOptions,
-  ): Promise<{ readonly groups: SpanGroup[]; readonly files: SpanFile[] }> {
-    const { tenant } = tables;
-    if (files.length > manyFiles) this.#tenantsWithManyFiles.add(tenant);
-    const summary = (file: TableFile) => summaryOf(this.#options, tenant, file, tables.tables.get('traces')!.columns);
+  async openTrace(tables: TenantTables, files: readonly TableFile[], traceId: string): Promise<SpanGroup[]> {
+    const fingerprint = traceFingerprint(Buffer.from(traceId), 0, traceId.length);
     const opener: GroupOpener<SpanGroup> = {
-      batchRows: traceId === undefined ? { columns } : { traceId },
-      ofBatch: (file, batch) => this.#ofBatch(file, batch, traceId),
-      ofFile: (file, openRows) => this.#ofFile(file, openRows, traceId, () => summary(file)),
+      batchRows: { traceId },
+      // The few rows of one trace aren't worth a place in the cache.
+      ofBatch: (file, batch) => [spanGroup(`${fileId(file.source)} ${traceId}`, rowGroupOfBatch(batch), file)],
+      ofFile: async (file, open) => {
+        const [found] = (await this.#filters.matches(file, [fingerprint])) ?? [];
+        if (found?.length === 0) return [];
+        const rows = await open();
+        return rows.groups.flatMap((_, i) => {
+          const ranges = found && rangesIn(i, found);
+          return ranges?.length === 0 ? [] : this.#spanGroup(file, rows, i, ranges && hullOf(ranges));
+        });
+      },
     };
-    const open = async (some: readonly TableFile[]) => allGroups(await tables.open(opener, some));
-    const { later = [], now = [] } = Object.groupBy(files, ({ source }) =>
-      opensOnDemand && source.kind === 'object' ? 'later' : 'now',
-    );
-    const spanFile = (file: TableFile): SpanFile => {
-      let groups: Promise<SpanGroup[]> | undefined;
-      return {
-        ...sourceOf(file),
-        rows: file.rows,
-        bytes: file.bytes,
-        summary: () => summary(file),
-        groups: () => (groups ??= open([file])),
-      };
-    };
-    return { groups: await open(now), files: later.map(spanFile) };
+    return noted(allGroups(await tables.open(opener, files)));
   }
 
-  #ofBatch(file: TableFile, batch: RecordBatch, traceId: string | undefined): SpanGroup[] {
-    const id = fileId(file.source);
-    // The few rows of one trace aren't worth a place in the cache.
-    if (traceId !== undefined)
-      return batch.numRows > 0 ? [spanGroup(`${id} ${traceId}`, rowGroupOfBatch(batch), file)] : [];
-    const onRead = () => noteRowsRead({ key: id });
-    onRead();
-    return [
-      spanGroup(id, this.#options.rowGroups.ofBatch(file, batch), { times: file.times, bytes: file.bytes, onRead }),
-    ];
+  /** A committed file, which is opened when the engine needs its rows. */
+  unopened(tables: TenantTables, file: TableFile): ListedSpanFile {
+    const { key, times } = sourceOf(file);
+    return {
+      key,
+      times,
+      listed: file,
+      rows: file.rows,
+      bytes: file.bytes,
+      longestNs: file.longestNs,
+      summary: this.#summaryOf(tables, file),
+      groups: () => this.open(tables, [file]),
+      fingerprints: async () => {
+        const groups = await this.#filters.fingerprints(file);
+        return groups && new Map(groups.map((fingerprints, i) => [groupKey(key, i), fingerprints]));
+      },
+      groupsWith: async (fingerprints) => {
+        const found = fingerprints.length > lookUpsMax ? undefined : await this.#filters.matches(file, fingerprints);
+        return found?.map((matches) => matches.flatMap(({ rowGroups }) => rowGroups.map((i) => groupKey(key, i))));
+      },
+    };
   }
 
-  async #ofFile(
-    file: TableFile,
-    open: () => Promise<StoredRows>,
-    traceId: string | undefined,
-    summary: SpanGroup['summary'],
-  ): Promise<SpanGroup[]> {
-    const found = traceId === undefined ? undefined : (await this.#filterOf(file))?.lookup(traceId);
-    if (found?.length === 0) return [];
-    const rows = await open();
+  /** The result outlives the query, so it doesn't refer to the listing. */
+  #summaryOf({ tenant, tables }: TenantTables, file: TableFile): SpanFile['summary'] {
+    const { columns } = tables.get('traces')!;
+    return () => summaryOf(this.#options, tenant, file, columns);
+  }
+
+  #ofBatch(file: TableFile, batch: RecordBatch): SpanGroup {
+    const key = fileId(file.source);
+    const onRead = () => noteRowsRead({ key });
+    return spanGroup(key, this.#options.rowGroups.ofBatch(file, batch), {
+      times: file.times,
+      bytes: file.bytes,
+      onRead,
+    });
+  }
+
+  #ofFile(file: TableFile, rows: StoredRows, summary: SpanGroup['summary']): readonly SpanGroup[] {
     const spans = this.#spans.get(rows) ?? rows.groups.map((_, i) => ({ ...this.#spanGroup(file, rows, i), summary }));
     this.#spans.set(rows, spans);
-    const opened = spans.flatMap((group, i) => {
-      const matches = found?.filter(({ rowGroups }) => rowGroups.includes(i));
-      if (matches?.length === 0 || group.rows.rows === 0) return [];
-      return matches ? this.#spanGroup(file, rows, i, rowsOfMatches(matches)) : group;
-    });
-    for (const { onRead } of opened) onRead?.();
-    return opened;
+    return spans;
   }
 
   /** @param matching the rows of one trace, numbered as in the file */
-  #spanGroup(file: TableFile, { key, groups }: StoredRows, i: number, matching?: RowRange): SpanGroup {
-    const rows = groups[i]!;
-    return spanGroup(`${key} ${i}`, rows, {
+  #spanGroup(file: TableFile, stored: StoredRows, i: number, matching?: RowRange): SpanGroup {
+    const [rows, key] = [stored.groups[i]!, groupKey(stored.key, i)];
+    const read = { file: stored.key, key };
+    return spanGroup(key, rows, {
       ordinal: i,
       times: file.times,
       bytes: bytesOfRows(file, rows.rows),
-      fingerprints: async () => (await this.#fingerprintsOf(file))?.(i),
+      fingerprints: async () => (await this.#filters.fingerprints(file))?.[i],
       traceRows: matching && rows instanceof RemainingRows ? rows.rangeOf(matching) : matching,
-      onRead: () => noteRowsRead({ file: key, key: `${key} ${i}` }),
+      onRead: () => noteRowsRead(read),
       // Side files count deleted rows too.
       ...(!(rows instanceof RemainingRows) && {
-        rowsOfTraces: async (fingerprints: readonly number[]) =>
-          rowsOfTraces(await this.#filterOf(file), i, fingerprints),
+        rowsOfTraces: async (fingerprints: readonly number[]) => {
+          const found = await this.#filters.matches(file, fingerprints);
+          return found && rangesIn(i, found.flat());
+        },
       }),
     });
   }
-
-  /** The fingerprints by row group. Queries ask for all row groups at once, which then share one pass over the filter. */
-  #fingerprintsOf(file: TableFile): Promise<FingerprintsIn | undefined> {
-    const id = fileId(file.source);
-    const running =
-      this.#fingerprints.get(id) ??
-      this.#filterOf(file)
-        .then((filter) => filter?.fingerprints())
-        .finally(() => this.#fingerprints.delete(id));
-    this.#fingerprints.set(id, running);
-    return running;
-  }
-
-  async #filterOf(file: TableFile): Promise<TraceFilter | undefined> {
-    return file.hasTraceFilter ? this.#options.sideFiles.get(file, traceFilterKind) : undefined;
-  }
 }
 
-/**
- * The range from the first to the last match. Undefined if a match doesn't say its rows. Several traces may have the
- * same fingerprint.
- */
-function rowsOfMatches(matches: readonly TraceMatch[]): RowRange | undefined {
-  const ranges = matches.flatMap(({ rows }) => rows ?? []);
-  if (ranges.length < matches.length) return undefined;
-  return { from: Math.min(...ranges.map(({ from }) => from)), to: Math.max(...ranges.map(({ to }) => to)) };
+const groupKey = (fileKey: string, ordinal: number): string => `${fileKey} ${ordinal}`;
+
+/** The groups that have rows. They count for the running stage of the query. */
+function noted(groups: readonly SpanGroup[]): SpanGroup[] {
+  const withRows = groups.filter(({ rows }) => rows.rows > 0);
+  for (const { onRead } of withRows) onRead?.();
+  return withRows;
 }
 
-/** The rows that traces have in a row group. Undefined if the file has no trace filter, or one without rows (version 1). */
-function rowsOfTraces(
-  filter: TraceFilter | undefined,
-  rowGroup: number,
-  fingerprints: readonly number[],
-): RowRange[] | undefined {
-  const matches = filter && fingerprints.flatMap((fingerprint) => filter.withFingerprint(fingerprint));
-  const ranges = matches?.filter(({ rowGroups }) => rowGroups.includes(rowGroup)).map(({ rows }) => rows);
-  return ranges?.every((range) => range !== undefined) ? ranges : undefined;
+/** The rows that matches have in a row group. Undefined if one of them doesn't say its rows. */
+function rangesIn(rowGroup: number, matches: readonly FilterMatch[]): RowRange[] | undefined {
+  const ranges = matches.filter(({ rowGroups }) => rowGroups.includes(rowGroup)).map(({ rows }) => rows);
+  return ranges.every((range) => range !== undefined) ? ranges : undefined;
 }
+
+/** Several traces may have the same fingerprint. */
+const hullOf = (ranges: readonly RowRange[]): RowRange => ({
+  from: Math.min(...ranges.map(({ from }) => from)),
+  to: Math.max(...ranges.map(({ to }) => to)),
+});

@@ -26,12 +26,11 @@ it('tells what each stage of a search read, and that columns in the cache cost n
   const first = await stagesOf(search);
   expect(first).toMatchObject([
     { stage: 'list', files: 2 },
-    { stage: 'open', files: 2, rowGroups: 2, recentBatches: 0 },
+    { stage: 'open', files: 0, rowGroups: 0, recentBatches: 0 },
     { stage: 'find', files: 2, rowGroups: 2 },
     { stage: 'describe', files: 1, rowGroups: 1 },
   ]);
-  const [, opened, found] = first;
-  expect([opened!.bytesRead > 0, found!.bytesRead > 0]).toEqual([true, true]);
+  expect(first[2]!.bytesRead).toBeGreaterThan(0);
   expect((await stagesOf(search)).map(({ bytesRead }) => bytesRead)).toEqual([0, 0, 0, 0]);
 });
 

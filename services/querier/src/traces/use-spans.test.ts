@@ -9,7 +9,7 @@ let world: TestWorld;
 let querier: TestQuerier;
 beforeAll(async () => {
   world = await TestWorld.open();
-  // Room for the traces of one file.
+  // No filter fits.
   querier = new TestQuerier(world, { traceFilterBytesMax: 500 });
   await world.write('traces', tracesOf(['a', 'b', 'c', 'd'].map((trace) => ({ trace, id: trace }))));
   await world.write('traces', tracesOf([{ trace: 'e', id: 'e', at: 3n * hourNs }]));
@@ -19,13 +19,13 @@ afterAll(async () => {
   await world.close();
 });
 
-it('answers queries of a short time, however many traces the tenant has', async () => {
+it('answers searches, however many traces the tenant has', async () => {
   const times = { start: epochNs + 2n * hourNs + 1n, end: epochNs + 4n * hourNs };
   for (let i = 0; i < 2; i++) {
     const { rows } = await querier.get({ kind: 'search', q: '{}', ...times });
     expect(rows.map((row) => row.trace_id)).toEqual([traceIdOf('e')]);
   }
-  await expect(querier.get({ kind: 'search', q: '{}' })).rejects.toThrow('querier.traceFilterBytesMax');
+  expect((await querier.get({ kind: 'search', q: '{} | count() > 0' })).rows).toHaveLength(5);
 });
 
 it('applies the querier’s own limits, whatever the ticket asks for', async () => {
@@ -36,6 +36,19 @@ it('applies the querier’s own limits, whatever the ticket asks for', async () 
   } finally {
     await limited.close();
   }
+});
+
+it('ends a list of long values at its limit in bytes', async () => {
+  const prompts = Array.from({ length: 30 }, (_, i) => `${99 - i} `.padEnd(300_000, 'x'));
+  await world.write(
+    'traces',
+    tracesOf(prompts.map((prompt, i) => ({ trace: 'a', id: `1${i}`, attributes: { prompt } }))),
+    'chat',
+  );
+  const { rows } = await querier.get({ kind: 'tag_values', tag: 'span.prompt', tenant: 'chat' });
+  expect(rows.map(({ value }) => Number.parseInt(value as string, 10))).toEqual(
+    Array.from({ length: 14 }, (_, i) => 70 + i),
+  );
 });
 
 it('finds a long trace in the times at which it was running, in files that are listed by their start', async () => {

@@ -1,26 +1,24 @@
 import type { QueryStage } from '@signaldb/protocol';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
-import { allTime, nsPerMs, type TimeRange, widen } from '@signaldb/query-kit/time';
-import { type ListedSpans, TooManyTracesError, TraceLimit } from '@signaldb/trace-engine';
+import { allTime } from '@signaldb/query-kit/time';
+import { type SpansOfTenant, TraceLimit } from '@signaldb/trace-engine';
 import type { QuerierConfig } from '../config.ts';
 import type { TableFile } from '../files/table-file.ts';
 import type { QueryRun } from '../query/answers.ts';
 import { scanTables } from '../row-groups/scan-tables.ts';
+import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import type { QueryContext } from './context.ts';
-import { longSpanTimes, withoutEndedFiles } from './long-spans.ts';
-import type { OpenSpansOptions } from './span-groups.ts';
+import { type ListOptions, listSpans } from './list-spans.ts';
 
 /** The spans that a query can use. */
-export interface SpansInUse extends ListedSpans {
+export interface SpansInUse extends SpansOfTenant {
+  readonly table: TableSnapshot;
   /** For the spans of a trace that are examined together. If a trace exceeds it, the outcome says so. */
   readonly traceLimit: TraceLimit;
 }
 
-export interface UseSpansOptions extends OpenSpansOptions {
+export interface UseSpansOptions extends ListOptions {
   readonly ticket: { readonly tenant: string };
-  readonly times: TimeRange;
-  /** Whether spans are needed that started long before the times and were still running. */
-  readonly withLongSpans?: boolean;
 }
 
 /** Opens a tenant's spans for `work` and closes them afterwards. This includes rows in the writers' memory. */
@@ -35,23 +33,28 @@ export const useSpans = <T>(
 export async function useSpansOf<T>(
   context: QueryContext,
   tenants: readonly string[],
-  options: Omit<UseSpansOptions, 'ticket'>,
+  options: ListOptions,
   run: QueryRun,
   work: (inUse: readonly SpansInUse[]) => Promise<T>,
 ): Promise<T> {
-  const { config, spans } = context;
+  const { config } = context;
   const { outcome } = run;
-  const plans = tenants.map((tenant) => planOf(context, tenant, options));
+  const requests = tenants.map((tenant) => ({ tenant, tables: ['traces'], times: allTime, isLazy: true }));
   let began = performance.now();
   try {
-    return await scanTables(context, plans, run, async (listed) => {
-      const files = listed.map(({ tables }, i) => plans[i]!.narrow(tables.get('traces')!.files));
-      outcome.stages.add(listStage(files.flat(), performance.now() - began));
+    return await scanTables(context, requests, run, async (tables) => {
       try {
-        const opening = () => Promise.all(listed.map((tables, i) => spans.open(tables, files[i]!, options)));
+        const listed = await Promise.all(tables.map((own) => listSpans(context, own, options)));
+        outcome.stages.add(
+          listStage(
+            listed.flatMap(({ files }) => files),
+            performance.now() - began,
+          ),
+        );
+        const opening = () => Promise.all(listed.map(({ open }) => open()));
         const inUse = (await outcome.stages.run('open', opening)).map((opened, i) => ({
           ...opened,
-          places: plans[i]!.places,
+          table: tables[i]!.tables.get('traces')!,
           traceLimit: new TraceLimit({ spansMax: config.traceSpansMax, bytesMax: config.traceMemoryBytesMax }),
         }));
         const result = await work(inUse);
@@ -64,32 +67,8 @@ export async function useSpansOf<T>(
       }
     });
   } catch (error) {
-    const canNarrow = plans.some(({ isNarrowest, places }) => !isNarrowest && places.wasTooSmall);
-    if (canNarrow && error instanceof TooManyTracesError) return useSpansOf(context, tenants, options, run, work);
-    throw toGrpcError(error, { traceFilterBytesMax: 'querier.traceFilterBytesMax' });
+    throw toGrpcError(error);
   }
-}
-
-/** Which of a tenant's files a query lists, and which of these it opens. */
-function planOf(
-  { config, spans }: QueryContext,
-  tenant: string,
-  { times, traceId, withLongSpans = false }: Omit<UseSpansOptions, 'ticket'>,
-) {
-  const places = spans.places(tenant);
-  // The other spans of a found trace are looked up in all files, unless there are very many files or traces. A request
-  // for one trace with a range of times gets only spans of this range.
-  const isLimited = traceId !== undefined || spans.hasManyFiles(tenant) || places.wasTooSmall;
-  const around = isLimited ? widen(times, BigInt(config.traceLookAroundMs) * nsPerMs) : allTime;
-  const looksBack = withLongSpans && !places.wasTooSmall;
-  return {
-    tenant,
-    tables: ['traces'],
-    times: looksBack ? longSpanTimes(around) : around,
-    narrow: (files: readonly TableFile[]) => (looksBack ? withoutEndedFiles(files, around, times) : files),
-    places,
-    isNarrowest: isLimited && !looksBack,
-  };
 }
 
 function tooLarge(
@@ -102,7 +81,8 @@ function tooLarge(
     : `the spans of the trace ${traceId} take more than ${traceMemoryBytesMax} bytes, the limit for queries that need whole traces; use fewer attributes, or raise the setting querier.traceMemoryBytesMax`;
 }
 
-function listStage(files: readonly TableFile[], ms: number): QueryStage {
+/** The stage in which a query has listed these files. */
+export function listStage(files: readonly TableFile[], ms: number): QueryStage {
   const recentBatches = files.filter(({ source }) => source.kind === 'batch').length;
   return { stage: 'list', ms, files: files.length - recentBatches, rowGroups: 0, recentBatches, bytesRead: 0 };
 }

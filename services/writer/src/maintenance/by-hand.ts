@@ -10,8 +10,9 @@ import { findOrphans } from './orphans.ts';
 import { findExpired, removeExpired } from './retention.ts';
 import { countExpiring, expireOldSnapshots } from './snapshots.ts';
 import { type StoredData, withTools } from './tools.ts';
+import { indexAllFiles } from './trace-index/update-index.ts';
 
-export const maintenanceSteps = ['retention', 'compaction', 'snapshots', 'orphans'] as const;
+export const maintenanceSteps = ['retention', 'compaction', 'trace-index', 'snapshots', 'orphans'] as const;
 export type MaintenanceStep = (typeof maintenanceSteps)[number];
 
 export interface MaintainOptions extends StoredData {
@@ -65,6 +66,7 @@ async function runSteps(options: MaintainOptions, context: MaintenanceContext): 
       while (!isDryRun && (await compactTable(context, table, notes))) signal.throwIfAborted();
       return { count: small.length, bytes: small.reduce((sum, file) => sum + file['file-size-in-bytes'], 0) };
     },
+    'trace-index': async (table) => ({ count: await indexAllFiles(context, table, isDryRun) }),
     async snapshots(table) {
       const count = countExpiring(table.state.metadata, context.config, context.now());
       if (!isDryRun && count > 0) await expireOldSnapshots(context, table);

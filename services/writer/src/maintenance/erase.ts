@@ -23,6 +23,7 @@ import { rewriteFiles } from './rewrite/rewrite-files.ts';
 import { rewriteKeyedFiles } from './rewrite/rewrite-keyed-files.ts';
 import { onShownValues } from './shown-values.ts';
 import { type StoredData, withTools } from './tools.ts';
+import { purgeTraceIndex } from './trace-index/update-index.ts';
 
 export interface ErasedRows {
   readonly rows: number;
@@ -91,6 +92,7 @@ export async function eraseFromTable(options: EraseOptions): Promise<ErasureResu
     if (deletions.count > 0) report();
     const timer = setInterval(report, waitReportMs);
     await deletions.finish(signal).finally(() => clearInterval(timer));
+    await purgeTraceIndex(context, table);
     const left = [
       ...(await setAsideRows(context, table)),
       ...(await unlistedRows(context, table, options.where, erasedMs)),

@@ -8,13 +8,15 @@ import { MissingManifestsError } from './missing-manifests.ts';
 import { findOrphans } from './orphans.ts';
 import { findExpired, removeExpired } from './retention.ts';
 import { countExpiring, expireOldSnapshots } from './snapshots.ts';
+import { TraceIndexNotes, updateTraceIndex } from './trace-index/update-index.ts';
 
 /** What is remembered about a table between two visits. */
 export class Visits {
   readonly compaction = new CompactionNotes();
+  readonly traceIndex = new TraceIndexNotes();
   /** The table's metadata file after the last visit that found nothing more to do. */
   done: string | undefined;
-  /** Whether the last visit stopped at `groupsMax`, so that there may be more files to compact. */
+  /** Whether the last visit stopped at a limit, so that there may be more files to compact or to index. */
   isBehind = false;
   /** When the last search for old rows and snapshots was, by `performance.now()`. */
   lookedMs = Number.NEGATIVE_INFINITY;
@@ -67,7 +69,8 @@ export async function maintainTable(
     while (groups < groupsMax && (await compactTable(context, table, visits.compaction))) groups++;
   };
   const compaction = await settled(compactSome());
-  visits.isBehind = groups === groupsMax;
+  const indexing = await settled(updateTraceIndex(context, table, visits.traceIndex, visits.compaction.isByHand));
+  visits.isBehind = groups === groupsMax || (indexing.status === 'fulfilled' && indexing.value);
   const warnOfDamage = (error: unknown) => {
     if (!(error instanceof MissingManifestsError)) throw error;
     warnRarely(context, table, visits, 'old data files of a damaged table cannot be deleted', error);
@@ -78,11 +81,12 @@ export async function maintainTable(
   if (config.orphanIntervalMs > 0 && performance.now() >= visits.searchAtMs)
     await deleteOrphans(context, table, visits).catch(warnOfDamage);
   if (compaction.status === 'rejected') throw compaction.reason;
+  if (indexing.status === 'rejected') throw indexing.reason;
   if (retention.status === 'rejected') {
     if (!(retention.reason instanceof RangeError)) throw retention.reason;
     warnRarely(context, table, visits, 'the retention of a table cannot be applied', retention.reason);
   }
-  const isCompact = groups === 0 && !visits.compaction.awaitsIdle;
+  const isCompact = groups === 0 && !visits.isBehind && !visits.compaction.awaitsIdle;
   const isDone = isCompact && (retention.status === 'rejected' || !retention.value);
   visits.done = isDone ? table.state.base['metadata-location'] : undefined;
 }

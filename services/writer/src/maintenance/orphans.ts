@@ -6,6 +6,7 @@ import { withSideFiles } from '@signaldb/tables';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { expectManifests } from './missing-manifests.ts';
+import { StoredIndex } from './trace-index/stored-index.ts';
 
 /** How many files are compared with the table's files at a time, because all of them are in memory. */
 const candidatesMax = 100_000;
@@ -32,6 +33,7 @@ export async function findOrphans(context: OrphanContext, table: MaintainedTable
     const { metadata } = table.state;
     if (`${store.keyOf(metadata.location)}/` !== folder || !mayDeleteFiles(metadata)) candidates.clear();
     for await (const key of filesOf(context, table)) candidates.delete(key);
+    for (const key of await new StoredIndex(context, metadata).usedKeys()) candidates.delete(key);
     orphans.push(...candidates.values());
     candidates.clear();
   };
@@ -45,9 +47,10 @@ export async function findOrphans(context: OrphanContext, table: MaintainedTable
   return orphans.length === 0 || (await isSharedFolder(context, table, folder)) ? [] : orphans;
 }
 
-/** Whether a file has a type that Iceberg tables use. Other files may not belong to the table. */
+/** Whether a file has a type that Iceberg tables use, or belongs to a trace index. Other files may not belong to the table. */
 const isTableFile = (name: string): boolean =>
-  /^(data|metadata)\/.*\.(parquet|avro|orc|puffin|stats|metadata\.json)(\.[a-z-]+)?$/.test(name);
+  /^(data|metadata)\/.*\.(parquet|avro|orc|puffin|stats|metadata\.json)(\.[a-z-]+)?$/.test(name) ||
+  /^trace-index\/[0-9a-f-]{36}$/.test(name);
 
 /** The keys of all files that a table refers to. */
 export async function* filesOf({ store, reader }: OrphanContext, table: MaintainedTable): AsyncIterable<string> {

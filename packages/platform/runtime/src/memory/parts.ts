@@ -26,7 +26,7 @@ const rules = {
   'querier.footers': { weight: 2, bytesMax: 640 * MiB },
   'querier.trace-filters': { weight: 3, bytesMax: 128 * MiB },
   'querier.side-files': { weight: 3, unaskedBytesMax: 128 * MiB },
-  // Not only a cache: a query fails if the traces of its time range don't fit.
+  // The fingerprints of two hours at 1,000 traces a second take 30 MB.
   'querier.trace-places': { weight: 10, bytesMax: 128 * MiB },
   'querier.keys': { weight: 1, bytesMax: 192 * MiB },
   'querier.queries': { weight: 7, bytesMax: 512 * MiB },

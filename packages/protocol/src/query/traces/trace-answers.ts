@@ -68,5 +68,8 @@ export const metricsRows = answerRows({
 /** The answer to `tags`: a row for each name. */
 export const tagRows = answerRows({ scope: textColumn, name: textColumn });
 
+/** A list of a tag's values ends with the value with which it reaches this size. */
+export const tagValueBytesMax = 4_000_000;
+
 /** The answer to `tag_values`: a row for each value, with its type in TraceQL. */
 export const tagValueRows = answerRows({ type: textColumn, value: textColumn });

@@ -6,14 +6,22 @@ import type { ListSpan } from './scan.ts';
 const anyCharacter = 0xffff;
 const lineFeed = 10;
 
+/** `foldCase` for one letter. */
+export function foldLetter(letter: string): string {
+  // The dotless i is the one letter that differs from the lower case of its upper case.
+  const forms = letter === 'ı' ? [] : [letter.toUpperCase().toLowerCase(), letter.toLowerCase()];
+  return forms.find((form) => form.length === letter.length) ?? letter;
+}
+
+/** The lower-case letters that `foldLetter` changes, such as the final sigma. A test compares all characters. */
+const variants = /[\u0345\u00b5\u017f\u03c2\u03d0\u03d1\u03d5\u03d6\u03f0\u03f1\u03f5\u1c80-\u1c88\u1e9b\u1fbe]/g;
+
 /** Maps the letters that RE2 treats as equal to one of them. Offsets stay the same. */
 export function foldCase(text: string): string {
-  if (!/[^ -~\t\r\n]/.test(text)) return text.toLowerCase();
-  return text.replace(/\p{Changes_When_Casemapped}/gu, (letter) => {
-    // The dotless i is the one letter that differs from the lower case of its upper case.
-    const forms = letter === 'ı' ? [] : [letter.toUpperCase().toLowerCase(), letter.toLowerCase()];
-    return forms.find((form) => form.length === letter.length) ?? letter;
-  });
+  const lower = text.toLowerCase();
+  // The dotted capital I is the one letter whose lower case is longer.
+  if (lower.length !== text.length) return text.split('İ').map(foldCase).join('İ');
+  return lower.replace(variants, foldLetter);
 }
 
 const pairAt = (text: string, at: number): number => ((text.charCodeAt(at) & 63) << 6) | (text.charCodeAt(at + 1) & 63);

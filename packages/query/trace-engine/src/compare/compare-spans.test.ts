@@ -9,7 +9,6 @@ import {
   seededRandom,
 } from '@signaldb/traceql/reference';
 import { readSpans } from '../run/span-group.ts';
-import { TracePlaces } from '../run/trace-places.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
@@ -24,10 +23,9 @@ async function compared(attributes: readonly Attributes[]) {
     spans: attributes.map((own, i) => plainSpan(i + 1, { attributes: own, status: i % 2 === 0 ? 2 : 0 })),
   };
   const groups = storeTraces([trace], { groups: 1, random: seededRandom(1) });
-  const places = new TracePlaces();
   const { series } = await evaluateDense({
     query,
-    tenants: [{ groups, places }],
+    tenants: [{ groups }],
     range,
     seriesMax: 10,
     exemplarsMax: 0,

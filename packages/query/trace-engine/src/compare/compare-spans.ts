@@ -52,12 +52,15 @@ export interface CompareOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** @param options `onCut` is called if attributes are left out. @throws QueryError, TooManyTracesError */
+/** @param options `onCut` is called if attributes are left out. @throws QueryError */
 export async function evaluateCompare(
   node: Compare,
   options: CollectOptions & { readonly steps: TimeSteps; readonly onCut: () => void },
 ): Promise<SparseSeries[]> {
-  const comparer = new SpanComparer(node, { ...options, valueBytesMax: options.tenants[0]?.traceLimit?.sideBytesMax });
+  const comparer = new SpanComparer(node, {
+    ...options,
+    valueBytesMax: options.tenants[0]?.tenant.traceLimit?.sideBytesMax,
+  });
   for (const pass of comparer.passes) await collect(node, pass, options);
   if (comparer.restartUncertain()) for (const pass of comparer.passes) await collect(node, pass, options);
   return comparer.finish(options.onCut);

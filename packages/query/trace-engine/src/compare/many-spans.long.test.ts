@@ -28,7 +28,6 @@ import {
   vectorFromArray,
 } from 'apache-arrow';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
-import { TracePlaces } from '../run/trace-places.ts';
 import { fieldValues } from '../tags.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 
@@ -119,7 +118,7 @@ function watched(rows: RowGroup, ordinal: number): RowGroup {
 async function compare(text: string, own: readonly SpanGroup[], stepNs = 5n * second, fromSecond = 0n) {
   read.length = 0;
   const range = { startNs: startNs + fromSecond * second, endNs: startNs + 40n * second, stepNs };
-  const tenants = [{ groups: own, places: new TracePlaces() }];
+  const tenants = [{ groups: own }];
   const query = parseMetricsQuery(text);
   const { series } = await evaluateDense({ query, tenants, range, seriesMax: 1e5, exemplarsMax: 0 });
   return series.map(({ labels, samples }) => `${keyOfLabels(labels)} ${samples}`);
@@ -177,7 +176,7 @@ it('reads only the rows of shared traces from other groups', async () => {
 it.each(['unique', 'mixed', 'late'] as const)(
   'finds the first values of %s, and the first groups by it',
   async (name) => {
-    const tenant = { groups, places: new TracePlaces() };
+    const tenant = { groups };
     const query = parseMetricsQuery(`{} | count_over_time() by (span.${name})`);
     const [field] = (query.series as Metrics).by;
     const { values } = await fieldValues(field!, { ...tenant, condition: undefined, times, limit: 30 });

@@ -2,7 +2,6 @@ import { afterEach, describe, expect, it, jest } from '@jest/globals';
 import { boundedMatches, compilePattern, SlowPatternError } from '@signaldb/query-kit/patterns';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
-import { TracePlaces } from '../run/trace-places.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
@@ -67,7 +66,7 @@ describe('the limit of time', () => {
       jest.spyOn(process, 'threadCpuUsage').mockImplementation(() => ({ user: performance.now() * 1000, system: 0 }));
       const answer = evaluateDense({
         query: parseMetricsQuery(q),
-        tenants: [{ groups, places: new TracePlaces() }],
+        tenants: [{ groups }],
         range: { startNs: epochNs, endNs: epochNs + 1000n },
         seriesMax: 10,
         exemplarsMax: 0,

@@ -2,7 +2,6 @@ import { expect, test } from '@jest/globals';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
 import { evaluateMetrics } from '../evaluate-metrics.ts';
-import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 
@@ -20,7 +19,7 @@ test.each([
   const evaluate = (filter: string) =>
     evaluateMetrics({
       query: parseMetricsQuery(`{ ${filter} } | count_over_time()`),
-      tenants: [{ groups, places: new TracePlaces() }],
+      tenants: [{ groups }],
       range: { startNs: epochNs - 1n, endNs: epochNs + 10n ** 12n },
       seriesMax: 10,
       exemplarsMax: 0,

@@ -2,7 +2,6 @@ import { describe, expect, it } from '@jest/globals';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { type PlainSpan, seededRandom, showSeries } from '@signaldb/traceql/reference';
 import type { MetricsOptions } from '../evaluate-metrics.ts';
-import { TracePlaces } from '../run/trace-places.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { epochNs, plainSpan, spanIdOf } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
@@ -15,7 +14,6 @@ function evaluate(spans: readonly PlainSpan[], q: string, options: Partial<Metri
     tenants: [
       {
         groups: storeTraces([{ traceId: 'a'.repeat(32), spans }], { groups: 1, random: seededRandom(1) }),
-        places: new TracePlaces(),
       },
     ],
     range: { startNs: epochNs - 1n, endNs: epochNs + 1_000_000n },

@@ -3,8 +3,7 @@ import type { BoundedRange } from '@signaldb/query-kit/time';
 import type { Compare, Metrics, TimeSteps } from '@signaldb/traceql';
 import { type Found, PipelineRun, type Visits } from '../run/pipeline-run.ts';
 import type { SpanGroup } from '../run/span-group.ts';
-import type { TraceLimit } from '../run/trace-limit.ts';
-import type { PlacesInUse } from '../run/trace-places.ts';
+import type { TenantSpans } from '../run/tenant-spans.ts';
 import type { Spans } from '../spans/spans.ts';
 
 /** Receives matching spans, one row group at a time. */
@@ -19,12 +18,9 @@ export interface Collector {
 }
 
 export interface CollectedTenant {
-  /** The row groups whose spans are collected. */
-  readonly inspected: readonly SpanGroup[];
-  readonly places: () => Promise<PlacesInUse>;
-  readonly traceLimit?: TraceLimit | undefined;
-  /** The row groups are added to it, by their keys. */
-  readonly collected?: Map<string, SpanGroup>;
+  readonly tenant: TenantSpans;
+  /** Yields the row groups whose spans are collected, some at a time. */
+  readonly windows: () => AsyncIterable<readonly SpanGroup[]> | Iterable<readonly SpanGroup[]>;
 }
 
 export interface CollectOptions {
@@ -52,9 +48,8 @@ export async function collect(
   { tenants, signal, onPlanned }: CollectOptions,
 ): Promise<void> {
   const { paths, needsWholeTraces: wantsWholeTraces } = collector;
-  for (const { inspected, places, traceLimit: limit, collected } of tenants) {
-    for (const group of inspected) collected?.set(group.key, group);
-    const run = new PipelineRun({ pipeline, paths, wantsWholeTraces, places, limit, signal });
+  for (const { tenant, windows } of tenants) {
+    const run = new PipelineRun({ pipeline, paths, wantsWholeTraces, tenant, limit: tenant.traceLimit, signal });
     const cached = (group: SpanGroup) => (run.selection ? collector.cached?.(group, run.selection) : undefined);
     const visits: Visits = {
       isNeeded: (group) => cached(group) === undefined,
@@ -64,9 +59,11 @@ export async function collect(
         return addCached ? 'skip' : 'read';
       },
     };
-    const scanned = inspected.filter((group) => cached(group) === undefined);
-    if (scanned[0]) onPlanned?.(cpuMsOf(scanned, paths(scanned[0]), run.selection === undefined));
-    for await (const found of run.findIn(inspected, visits)) await collector.add(found.spans, found.mask, found);
+    for await (const inspected of windows()) {
+      const scanned = inspected.filter((group) => cached(group) === undefined);
+      if (scanned[0]) onPlanned?.(cpuMsOf(scanned, paths(scanned[0]), run.selection === undefined));
+      for await (const found of run.findIn(inspected, visits)) await collector.add(found.spans, found.mask, found);
+    }
   }
 }
 

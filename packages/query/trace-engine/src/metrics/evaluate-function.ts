@@ -68,7 +68,7 @@ async function aggregate(metrics: Metrics, options: FunctionOptions): Promise<It
   if (all) return all.results(isExact);
 
   const needs = needsOfScan(metrics, exemplarsMax);
-  const scan = { tenants: await scanOfAll(options), signal };
+  const scan = { tenants: scanOfAll(options), signal };
   const first = new FirstGroups(metrics, steps, seriesMax + 1);
   // It also gets groups that are among the first only for a while. Their samples are incomplete, but they come last.
   let likely: Aggregation | undefined = new Aggregation(metrics, {
@@ -106,7 +106,7 @@ async function aggregate(metrics: Metrics, options: FunctionOptions): Promise<It
 
 /** Each tenant with all its row groups that may have spans within the steps. */
 export const scanOfAll = ({ tenants, steps }: Pick<FunctionOptions, 'tenants' | 'steps'>) =>
-  Promise.all(tenants.map(async (one) => ({ ...one, inspected: await one.groupsIn(startsOfSteps(steps)) })));
+  tenants.map((tenant) => ({ tenant, windows: () => tenant.groupsIn(startsOfSteps(steps)) }));
 
 /**
  * A sketch gives a quantile's bucket, not its value. The result must not depend on which files have summaries, so a query

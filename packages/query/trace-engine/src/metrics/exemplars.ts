@@ -121,7 +121,7 @@ type Candidate = Exemplar & { readonly place?: { readonly source: string; readon
 const idPaths = ['trace_id', 'span_id', 'start_time'];
 /** With more than one exemplar for this many rows, most pages are needed, so whole columns are read. */
 const rowsPerExemplarMin = 4096;
-const groupsAtOnce = 8;
+const groupsAtOnce = 64;
 
 /** Reads the ids of the exemplars that remain. Ids are a third of a file, so a scan doesn't read them. */
 export async function withIds(
@@ -132,7 +132,7 @@ export async function withIds(
   const unread = series.flatMap(({ exemplars }): readonly Candidate[] => exemplars).filter(({ place }) => place);
   const read = new Map<Exemplar, Exemplar>();
   const readGroup = async (source: string, own: readonly Candidate[]): Promise<void> => {
-    const { rows } = tenants.find(({ collected }) => collected.has(source))!.collected.get(source)!;
+    const { rows } = (await Promise.all(tenants.map((tenant) => tenant.groupOf(source)))).find(Boolean)!;
     const whole = own.length * rowsPerExemplarMin > rows.rows ? await rows.read(idPaths, signal) : undefined;
     // One after the other, so that they find the dictionary and the pages of the earlier ones.
     for (const candidate of own) {

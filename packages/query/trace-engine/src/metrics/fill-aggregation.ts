@@ -1,6 +1,7 @@
 // Adds the spans of some steps to an aggregation: from summaries where these fit, and from row groups elsewhere.
 import type { PartialResults } from '@signaldb/query-kit/partial-results';
-import { overlaps } from '@signaldb/query-kit/time';
+import { earliest, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
+import type { Part } from '@signaldb/side-files/summary';
 import { isOfSpanAlone, type Metrics, type TimeSteps } from '@signaldb/traceql';
 import { pathsOfMetrics } from '../run/paths.ts';
 import type { SpanGroup } from '../run/span-group.ts';
@@ -51,12 +52,11 @@ export async function fill(
   const needs = needsOfMetrics(metrics);
   const use = needs && { metrics, needs, steps, hasExemplars: exemplarsMax > 0, isExact };
   const useOf = use && ((summary: SpanSummary, block: SpanBlock) => useOfBlock(summary, block, use));
-  const found = await Promise.all(tenants.map(({ files }) => findBlocks(files, times, useOf)));
   const scan = (tenant: TenantSpans, inspected: readonly SpanGroup[], adding: Pick<Collector, 'add' | 'cached'>) =>
     collect(
       metrics,
       { ...needsOfScan(metrics, exemplarsMax), ...adding },
-      { tenants: [{ ...tenant, inspected }], signal, onPlanned },
+      { tenants: [{ tenant, windows: () => [inspected] }], signal, onPlanned },
     );
   const inAllSteps = cachingCollector(metrics, aggregation, limits, cache?.results);
   const scanBlocks = (tenant: TenantSpans, blocks: ReadonlyMap<SpanGroup, UsedBlock>, areScanned: boolean) =>
@@ -66,27 +66,26 @@ export async function fill(
         aggregation.addSpans(spans, inIntervals(spans, selected, blocks.get(group)!, areScanned), group);
       },
     });
-  for (const [i, tenant] of tenants.entries()) {
-    const { scanned, summarized } = found[i]!;
-    await scan(tenant, [...tenant.groups.filter((group) => overlaps(group.times, times)), ...scanned], inAllSteps);
-    await scanBlocks(tenant, await groupsToScan(summarized), true);
-  }
-
-  // Summaries come last, so that a step is complete with its last block.
-  const blocksLeft = new Uint32Array(steps.count);
-  for (const { block } of found.flatMap(({ summarized }) => summarized.flatMap(({ blocks }) => blocks)))
-    for (let { from, to } = stepsBetween(steps, timesOf(block)); from < to; from++) blocksLeft[from]!++;
-  for (const [i, tenant] of tenants.entries()) {
-    const damaged = await visitBlocks(
-      found[i]!.summarized,
-      (own, parts) => {
-        const spans = selectInBlock(own, parts, metrics);
-        aggregation.addSummarized(spans, (step) => blocksLeft[step] === 1);
-        for (let { from, to } = stepsBetween(steps, timesOf(own.block)); from < to; from++)
-          if (--blocksLeft[from]! === 0) aggregation.closeStep(from);
-      },
-      signal,
-    );
-    await scanBlocks(tenant, damaged, false);
+  // For each step, the files and blocks that are still to come. A step is complete with its last block.
+  const partsLeft = new Uint32Array(steps.count);
+  const count = ({ min = earliest, max = latest }: TimeRange, change: 1 | -1): void => {
+    for (let { from, to } = stepsBetween(steps, { min, max }); from < to; from++) partsLeft[from]! += change;
+  };
+  for (const part of tenants.flatMap(({ groups, files }) => [...groups, ...files]))
+    if (overlaps(part.times, times)) count(part.times, 1);
+  const addBlock = (own: UsedBlock, parts: ReadonlyMap<string, Part>): void => {
+    aggregation.addSummarized(selectInBlock(own, parts, metrics), (step) => partsLeft[step] === 1);
+    for (let { from, to } = stepsBetween(steps, timesOf(own.block)); from < to; from++)
+      if (--partsLeft[from]! === 0) aggregation.closeStep(from);
+  };
+  for (const tenant of tenants) {
+    for await (const files of tenant.windows(times)) {
+      const { scanned, summarized } = await findBlocks(files, times, useOf);
+      await scan(tenant, scanned, inAllSteps);
+      await scanBlocks(tenant, await groupsToScan(summarized), true);
+      for (const file of files) count(file.times, -1);
+      for (const { block } of summarized.flatMap(({ blocks }) => blocks)) count(timesOf(block), 1);
+      await scanBlocks(tenant, await visitBlocks(summarized, addBlock, signal), false);
+    }
   }
 }

@@ -3,7 +3,6 @@ import { PartialResults } from '@signaldb/query-kit/partial-results';
 import { Cache } from '@signaldb/runtime/cache';
 import { type MetricsRange, parseMetricsQuery, timeSteps } from '@signaldb/traceql';
 import { evaluateMetrics as referenceMetrics, seededRandom } from '@signaldb/traceql/reference';
-import { TracePlaces } from '../run/trace-places.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { epochNs, plainSpan, spanIdOf } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
@@ -22,7 +21,7 @@ const traces = Array.from({ length: 400 }, (_, trace) => ({
     }),
   ),
 }));
-const tenants = [{ groups: storeTraces(traces, { groups: 1, random }), places: new TracePlaces() }];
+const tenants = [{ groups: storeTraces(traces, { groups: 1, random }) }];
 const cache = { results: new PartialResults(new Cache({ bytesMax: 1 << 26 })), scope: '' };
 const read = jest.spyOn(tenants[0]!.groups[0]!.rows, 'read');
 
@@ -86,14 +85,13 @@ it.each([
     ...one,
     key: `${q} ${i}`,
   }));
-  const { places } = tenants[0]!;
   for (const [i, present] of ['01', '012', '012', '12', '123', '3'].entries()) {
     const range = {
       startNs: epochNs + BigInt(i) * minuteNs,
       endNs: epochNs + BigInt(i + 3) * minuteNs,
       stepNs: minuteNs,
     };
-    const own = [{ groups: [...present].map((digit) => groups[Number(digit)]!), places }];
+    const own = [{ groups: [...present].map((digit) => groups[Number(digit)]!) }];
     const options = { query: parseMetricsQuery(q), tenants: own, range, seriesMax, exemplarsMax: 0 };
     expect(await evaluateDense({ ...options, cache })).toEqual(await evaluateDense(options));
   }
@@ -128,7 +126,7 @@ it('takes no memory for every step of every series if there are many of both', a
     },
   });
   try {
-    const one = { groups, places: new TracePlaces() };
+    const one = { groups };
     const { series } = await evaluateDense({ query, tenants: [one], range, seriesMax: 5000, exemplarsMax: 0 });
     expect(series.length).toBeGreaterThan(40);
   } finally {

@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
-import { TracePlaces } from '../run/trace-places.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
@@ -18,7 +17,7 @@ it('finds quantiles of arrays with more than a million numbers in a row group', 
   const groups = storeTraces(parts, { groups: 1, random });
   const range = { startNs: epochNs, endNs: epochNs + minuteNs, stepNs: minuteNs };
   const query = parseMetricsQuery('{} | quantile_over_time(span.numbers, .5)');
-  const one = { groups, places: new TracePlaces() };
+  const one = { groups };
   const { series } = await evaluateDense({ query, tenants: [one], range, seriesMax: 10, exemplarsMax: 0 });
   expect(series.flatMap(({ samples }) => samples.filter((sample) => sample !== undefined))).toEqual([49]);
 });

@@ -8,7 +8,6 @@ import {
   seededRandom,
 } from '@signaldb/traceql/reference';
 import { TraceLimit } from '../run/trace-limit.ts';
-import { TracePlaces } from '../run/trace-places.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 
@@ -30,7 +29,6 @@ it('agrees with the reference interpreter on random queries over random traces',
     const bytes = 2 ** 30;
     const tenants = parts.map((own) => ({
       groups: storeTraces(own, { groups: 1 + random(5), random }).map((group) => ({ ...group, bytes })),
-      places: new TracePlaces(),
       // No trace exceeds it, so it must not change the answer.
       traceLimit: new TraceLimit({ bytesMax: 1e6 }),
     }));

@@ -2,7 +2,6 @@
 import { expect, it } from '@jest/globals';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
-import { TracePlaces } from '../run/trace-places.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { epochNs, plainSpan, spanIdOf } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
@@ -20,7 +19,7 @@ const traces = Array.from({ length: 100 }, (_, i) => {
     ],
   };
 });
-const tenants = [{ groups: storeTraces(traces, { groups: 5, random: seededRandom(1) }), places: new TracePlaces() }];
+const tenants = [{ groups: storeTraces(traces, { groups: 5, random: seededRandom(1) }) }];
 
 it.each<[issue: number, query: string, stepSeconds: bigint | undefined, totals: [unknown[], number][]]>([
   [7857, '{} | sum_over_time(span.ratio)', undefined, [[[], 10]]],

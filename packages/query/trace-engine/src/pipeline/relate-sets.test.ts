@@ -2,7 +2,6 @@ import { expect, it } from '@jest/globals';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { parseSearch } from '@signaldb/traceql';
 import { evaluateSearch, type PlainTrace, seededRandom } from '@signaldb/traceql/reference';
-import { TracePlaces } from '../run/trace-places.ts';
 import { searchTraces } from '../search/search-traces.ts';
 import { plainSpan, spanIdOf } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
@@ -20,9 +19,8 @@ const chain = (length: number, values: number): PlainTrace => ({
 /** Stores a trace, and gives a function that tells how many of its spans a query finds. */
 function store(trace: PlainTrace): (q: string) => Promise<number> {
   const groups = storeTraces([trace], { groups: 1, random: seededRandom(1) });
-  const places = new TracePlaces();
   return async (q) => {
-    const { traces } = await searchTraces({ query: parseSearch(q), groups, places, times: {}, limit: 1, spansMax: 1 });
+    const { traces } = await searchTraces({ query: parseSearch(q), groups, times: {}, limit: 1, spansMax: 1 });
     return traces.flatMap(({ spansets }) => spansets).reduce((sum, spanset) => sum + spanset.matched, 0);
   };
 }

@@ -11,7 +11,6 @@ import { evaluateDense } from '../testing/dense-metrics.ts';
 import { spanIdOf } from '../testing/plain-span.ts';
 import { type SpanGroup, spanGroup } from './span-group.ts';
 import { TraceLimit } from './trace-limit.ts';
-import { TracePlaces } from './trace-places.ts';
 
 const MiB = 2 ** 20;
 const fileCount = 30;
@@ -60,7 +59,7 @@ async function openFiles() {
     groups.push(spanGroup(`file ${i}`, rows!, { bytes: 64 * MiB }));
   }
   memory.before = heldBytes();
-  return { groups, places: new TracePlaces(), memory };
+  return { groups, memory };
 }
 
 it('describes traces in many row groups without keeping the columns of all groups', async () => {

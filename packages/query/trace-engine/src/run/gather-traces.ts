@@ -1,14 +1,15 @@
-import { TimeSlice } from '@signaldb/query-kit';
+import { withConstants } from '@signaldb/columns';
+import { type Mask, TimeSlice } from '@signaldb/query-kit';
 import type { GroupTraces } from '../spans/group-traces.ts';
 import type { Spans } from '../spans/spans.ts';
 import { CollectedTraces } from './collected-traces.ts';
 import { partWithTraces } from './rows-of-traces.ts';
 import { readSpans, type SpanGroup } from './span-group.ts';
 import type { TraceLimit } from './trace-limit.ts';
-import type { PlacesInUse } from './trace-places.ts';
+import type { TracePlaces } from './trace-places.ts';
 
 export interface GatherOptions {
-  readonly places: PlacesInUse;
+  readonly places: TracePlaces;
   /** The columns of a group that are needed. */
   readonly paths: (group: SpanGroup) => readonly string[];
   readonly limit: TraceLimit;
@@ -23,22 +24,28 @@ interface Place {
   readonly wanted: readonly number[];
 }
 
-/** The greatest number of groups that are read at the same time. */
-const groupsAtOnce = 16;
+/** The greatest number of groups that are read at the same time, and the least memory that each counts for. */
+const [groupsAtOnce, groupBytesMin] = [64, 512 << 10];
 /** For so few traces, reading their pages costs less than decoding columns that the query may not need otherwise. */
 const singleTracesMax = 8;
+/** A column that only the spans of groups have for which `isBeside` is true. No stored column has such a path. */
+const besidePath = '\0beside';
+const besideColumn = new Map([[besidePath, 1n]]);
+
+/** Removes the collected spans from a mask that come from groups for which `isBeside` is true. */
+export function withoutBeside(spans: Spans, mask: Mask): Mask {
+  for (const { codes } of spans.columns(besidePath))
+    for (let row = 0; row < mask.length; row++) if (codes[row] !== 0) mask[row] = 0;
+  return mask;
+}
 
 /**
  * Collects the spans of some traces from all groups. If the traces exceed the limit together, some follow in further
  * results. A trace that exceeds it on its own has only its first spans. Beside the spans of one result, only the columns
  * of a few groups are in memory at any time.
  */
-export async function* gatherTraces(
-  traces: GroupTraces,
-  numbers: readonly number[],
-  options: GatherOptions,
-): AsyncGenerator<Spans> {
-  for (let left = numbers; left.length > 0; ) {
+export async function* gatherTraces(traces: GroupTraces, options: GatherOptions): AsyncGenerator<Spans> {
+  for (let left = [...traces.fingerprints.keys()]; left.length > 0; ) {
     const { spans, count } = await gatherFirst(traces, left, options);
     left = left.slice(count);
     yield spans;
@@ -56,14 +63,19 @@ async function gatherFirst(
   for (const some of readTogether(placesOf(traces, numbers, places), limit.sideBytesMax)) {
     if (collected.releaseGroups()) await slice.pause();
     const needed = some
-      .map(({ group, wanted }) => ({ group, paths: paths(group), wanted: wanted.filter(collected.needs) }))
+      .map(({ group, wanted }) => ({
+        group,
+        paths: [...paths(group), besidePath],
+        wanted: wanted.filter(collected.needs),
+      }))
       .filter(({ wanted }) => wanted.length > 0);
     const read = await Promise.all(
       needed.map(async ({ group, paths: own, wanted }) => {
         const fingerprints = wanted.map((trace) => traces.fingerprints[trace]!);
         const wantsPart = wanted.length <= singleTracesMax || isBeside?.(group);
         const part = (wantsPart && (await partWithTraces(group, fingerprints))) || group;
-        return part.rows.rows > 0 ? readSpans(part, own, signal) : undefined;
+        const rows = isBeside?.(group) ? withConstants(part.rows, besideColumn) : part.rows;
+        return rows.rows > 0 ? readSpans({ ...part, rows }, own, signal) : undefined;
       }),
     );
     for (const [i, spans] of read.entries()) if (spans) collected.add(spans, needed[i]!.paths, needed[i]!.wanted);
@@ -75,16 +87,16 @@ async function gatherFirst(
 function* readTogether(places: readonly Place[], bytesAtOnce: number): Generator<readonly Place[]> {
   for (let from = 0, to = 0; from < places.length; from = to) {
     for (let bytes = 0; to < places.length && to - from < groupsAtOnce && bytes < bytesAtOnce; to++)
-      bytes += places[to]!.group.bytes;
+      bytes += Math.max(groupBytesMin, places[to]!.group.bytes);
     yield places.slice(from, to);
   }
 }
 
 /** The groups that may contain spans of the traces, the oldest first. */
-function placesOf(traces: GroupTraces, numbers: readonly number[], places: PlacesInUse): Place[] {
+function placesOf(traces: GroupTraces, numbers: readonly number[], places: TracePlaces): Place[] {
   const byGroup = new Map<SpanGroup, number[]>();
   for (const trace of numbers) {
-    for (const group of places.groupsOf(traces.fingerprints[trace]!)) {
+    for (const group of places.get(traces.fingerprints[trace]!) ?? []) {
       const wanted = byGroup.get(group);
       if (wanted === undefined) byGroup.set(group, [trace]);
       else wanted.push(trace);

@@ -83,7 +83,8 @@ export function pathsOfMetrics({ pipeline, field, by }: Metrics, hasExemplars = 
   ];
 }
 
-const topLevel = (paths: readonly string[]): readonly string[] => [
+/** The columns that contain some paths. */
+export const topLevel = (paths: readonly string[]): readonly string[] => [
   ...new Set(paths.map((path) => path.split('\0')[0]!)),
 ];
 

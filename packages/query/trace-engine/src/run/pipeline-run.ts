@@ -1,27 +1,19 @@
 import { allRows, isEmpty, type Mask, TimeSlice } from '@signaldb/query-kit';
+import { Turns } from '@signaldb/runtime/async';
 import { type FieldExpression, isOfSpanAlone, type Pipeline, planOf } from '@signaldb/traceql';
 import { mayMatch } from '../filter/may-match.ts';
 import { selectSpans } from '../filter/select-spans.ts';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
 import { spansetsOfTraces } from '../pipeline/spansets.ts';
-import type { GroupTraces } from '../spans/group-traces.ts';
 import type { Spans } from '../spans/spans.ts';
-import { gatherTraces } from './gather-traces.ts';
+import { gatherTraces, withoutBeside } from './gather-traces.ts';
 import { pathsOfExpression } from './paths.ts';
 import { groupsAhead } from './read-ahead.ts';
 import { keptSelection, keyOfQuery, selectsNothing } from './selections.ts';
 import { readSpans, type SpanGroup } from './span-group.ts';
+import type { TenantSpans } from './tenant-spans.ts';
 import { TraceLimit } from './trace-limit.ts';
-import type { PlacesInUse, TracePlaces } from './trace-places.ts';
-
-/** The spans of a tenant. */
-export interface SpansOfTenant {
-  /** All groups that may contain a part of a trace, including those outside the time range. */
-  readonly groups: readonly SpanGroup[];
-  readonly places: TracePlaces;
-  /** Limits the spans of a trace that is in several groups. Default: there is no limit. */
-  readonly traceLimit?: TraceLimit | undefined;
-}
+import { TraceWindow } from './trace-window.ts';
 
 /** Spans, and those of them that a pipeline has selected. */
 export interface Found {
@@ -32,10 +24,18 @@ export interface Found {
   readonly group?: SpanGroup;
   /** The same for the same selection in the same group. Absent if it isn't kept. */
   readonly selection?: string | undefined;
+  /** If the spans are those of a group: the fingerprints of its traces that other groups may have too. */
+  readonly shared?: () => Promise<Uint32Array>;
 }
 
 /** If a group shares more traces than this with others, its selected spans aren't kept. */
 const sharedMax = 1000;
+/** Divided traces wait until there are this many, so that the groups with their spans are read together. */
+const deferredMax = 4096;
+/** For each group that a scan has passed, it fetches this many more ahead, and lets this many more traces wait. */
+const [aheadPerGroup, deferredPerGroup] = [4, 16];
+/** A scan that can't end early begins as if it had passed this many groups. */
+const headStart = 8;
 
 /** What to do with a group. */
 export type Next = 'read' | 'skip' | 'stop';
@@ -55,8 +55,12 @@ export interface PipelineRunOptions {
   readonly paths: (group: SpanGroup) => readonly string[];
   /** Whether only complete traces are returned, even if the pipeline doesn't need them. */
   readonly wantsWholeTraces?: boolean | undefined;
-  /** Tells which groups contain which traces. Only called if needed. */
-  readonly places: () => Promise<PlacesInUse>;
+  readonly tenant: TenantSpans;
+  /**
+   * A search may end in its first group, so it starts slowly. It also gets the spans that a divided trace has in other
+   * groups than those that it names, perhaps several times. Other queries get each span of their groups once.
+   */
+  readonly isSearch?: boolean;
   /** Applies to traces in several groups. Default: there is none. */
   readonly limit?: TraceLimit | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -69,15 +73,17 @@ export interface PipelineRunOptions {
  */
 export class PipelineRun {
   readonly #options: PipelineRunOptions;
-  /** Traces from several groups that have been processed. */
-  readonly #done = new Set<string>();
-  #groups: ReadonlySet<SpanGroup> = new Set();
   readonly #looksAtSpans: boolean;
   readonly #slice: TimeSlice;
   /** A condition that selected spans meet, as far as it can be checked without the rest of their trace. */
   readonly #found: FieldExpression | undefined;
   readonly #foundKey: string | undefined;
   readonly #pipelineKey: string | undefined;
+  /** The columns of the condition. */
+  readonly #tested: readonly string[] | undefined;
+  /** The ids of spans are a third of a file. While no span matches, only the columns of the condition are fetched. */
+  #isMatching = true;
+  #passed: number;
 
   constructor(options: PipelineRunOptions) {
     this.#options = options;
@@ -87,6 +93,8 @@ export class PipelineRun {
     this.#found = isOfSpanAlone(plan.found) ? plan.found : undefined;
     this.#foundKey = keyOfQuery(this.#found);
     this.#pipelineKey = this.#looksAtSpans ? undefined : keyOfQuery(options.pipeline);
+    this.#tested = this.#found && pathsOfExpression(this.#found);
+    this.#passed = options.isSearch ? 0 : headStart;
   }
 
   /** If the selected spans of a group are always the same and yielded together: the name of this selection. */
@@ -96,72 +104,137 @@ export class PipelineRun {
 
   /** Selects spans of the groups, one group after the other. Traces in several groups are evaluated as a whole. */
   async *findIn(groups: readonly SpanGroup[], { begin, isNeeded, ruleOut }: Visits = {}): AsyncGenerator<Found> {
-    const { paths, signal } = this.#options;
-    this.#groups = new Set(groups);
+    const { tenant, signal } = this.#options;
     let ruledOut: ReadonlySet<SpanGroup> | undefined;
+    const ruleOutFrom = async (first: number): Promise<void> => {
+      if (ruleOut && this.#found) ruledOut ??= new Set(await ruleOut(groups.slice(first), this.#found));
+    };
     const selectsSome = (group: SpanGroup): boolean =>
       !ruledOut?.has(group) && !selectsNothing(group.rows, this.#foundKey) && mayMatch(group.rows, this.#found);
-    const willRead = (group: SpanGroup): boolean => selectsSome(group) && isNeeded?.(group) !== false;
-    // The ids of spans are a third of a file. While no span matches, only the columns of the condition are fetched.
-    const tested = this.#found && pathsOfExpression(this.#found);
-    let isMatching = true;
-    const pathsOf = (group: SpanGroup) => (!willRead(group) ? undefined : isMatching ? paths(group) : tested);
-    for await (const [group] of groupsAhead(groups, { pathsOf, bytesMax: this.#options.limit?.sideBytesMax, signal })) {
+    if (!this.#isMatching && groups.some(selectsSome)) await ruleOutFrom(0);
+    let window: TraceWindow | undefined;
+    for await (const group of this.#fetchAhead(groups, (one) => selectsSome(one) && isNeeded?.(one) !== false)) {
       const next = begin?.(group) ?? 'read';
-      if (next === 'stop') return;
+      if (next === 'stop') break;
       signal?.throwIfAborted();
       await this.#slice.pause();
-      if (next === 'skip' || !selectsSome(group)) continue;
-      let spans = await readSpans(group, isMatching ? paths(group) : tested!, signal);
-      const candidates = this.#found
-        ? keptSelection(spans, this.#foundKey, () => selectSpans(spans, this.#found))
-        : allRows(spans.rows);
-      const hasCandidates = !isEmpty(candidates);
-      if (hasCandidates && !isMatching) spans = await readSpans(group, paths(group), signal);
-      isMatching = hasCandidates || tested === undefined;
-      if (hasCandidates) yield* this.#findInGroup(group, spans, candidates);
-      else if (ruleOut && this.#found)
-        ruledOut ??= new Set(await ruleOut(groups.slice(groups.indexOf(group) + 1), this.#found));
+      if (next === 'skip') continue;
+      if (!selectsSome(group)) {
+        if (selectsNothing(group.rows, this.#foundKey)) this.#noteMatch(false);
+        continue;
+      }
+      const found = await this.#candidatesIn(group);
+      if (found === undefined) {
+        await ruleOutFrom(groups.indexOf(group) + 1);
+        continue;
+      }
+      if (!window?.has(group)) {
+        yield* this.#gather(window);
+        window = TraceWindow.from(group, groups, tenant, signal);
+      }
+      const own = this.#looksAtSpans ? found : await this.#inUndivided(window, group, found);
+      if (own) yield { ...own, group, shared: window.sharedIn.bind(window, group) };
+      if (window.deferredCount >= Math.min(deferredMax, deferredPerGroup * this.#passed)) yield* this.#gather(window);
+    }
+    yield* this.#gather(window);
+  }
+
+  /**
+   * Yields the groups while the next ones are fetched. If only the columns of the condition are, it is also tested ahead.
+   * So the scan doesn't wait for the other columns of each group with a rare match.
+   */
+  async *#fetchAhead(groups: readonly SpanGroup[], willRead: (group: SpanGroup) => boolean): AsyncGenerator<SpanGroup> {
+    const { paths, limit, signal } = this.#options;
+    const [turns, waiting] = [new Turns(), new Set(groups)];
+    const testAhead = async (group: SpanGroup): Promise<void> => {
+      await this.#slice.pause();
+      if (!waiting.has(group) || !willRead(group)) return;
+      const spans = await readSpans(group, this.#tested!, signal);
+      if (!isEmpty(this.#select(spans))) group.rows.read(paths(group), signal).catch(() => {});
+    };
+    const ahead = groupsAhead(groups, {
+      pathsOf: (group) => (!willRead(group) ? undefined : this.#isMatching ? paths(group) : this.#tested),
+      onFetched: (group, fetched) => fetched === this.#tested && this.#foundKey && turns.run(() => testAhead(group)),
+      groupsMax: () => aheadPerGroup * this.#passed,
+      bytesMax: limit?.sideBytesMax,
+      signal,
+    });
+    try {
+      for await (const [group] of ahead) {
+        waiting.delete(group);
+        yield group;
+      }
+    } finally {
+      waiting.clear();
     }
   }
 
-  async *#findInGroup(group: SpanGroup, spans: Spans, candidates: Mask): AsyncGenerator<Found> {
-    const { pipeline, places } = this.#options;
-    if (this.#looksAtSpans) {
-      yield { spans, group, mask: candidates, selection: this.#foundKey };
-      return;
-    }
+  /** The spans of a group that meet the condition. Undefined if there are none. */
+  async #candidatesIn(group: SpanGroup): Promise<Found | undefined> {
+    const { paths, signal } = this.#options;
+    const readsAll = this.#isMatching;
+    const spans = await readSpans(group, readsAll ? paths(group) : this.#tested!, signal);
+    const mask = this.#select(spans);
+    const hasMatch = !isEmpty(mask);
+    this.#noteMatch(hasMatch);
+    if (!hasMatch) return undefined;
+    return { spans: readsAll ? spans : await readSpans(group, paths(group), signal), mask, selection: this.#foundKey };
+  }
+
+  #select(spans: Spans): Mask {
+    return this.#found
+      ? keptSelection(spans, this.#foundKey, () => selectSpans(spans, this.#found))
+      : allRows(spans.rows);
+  }
+
+  #noteMatch(hasMatch: boolean): void {
+    this.#isMatching = hasMatch || this.#tested === undefined;
+    this.#passed++;
+  }
+
+  /** Runs the pipeline over the traces that have all their spans in a group. It defers the others that have candidates. */
+  async #inUndivided(
+    window: TraceWindow,
+    group: SpanGroup,
+    { spans, mask: candidates }: Found,
+  ): Promise<Found | undefined> {
     const { traces } = spans;
-    const fingerprints = await (await places()).sharedIn(group);
-    const shared = [...fingerprints].flatMap((fingerprint) => traces.withFingerprint(fingerprint));
+    const few = tracesIn(spans, candidates, await window.lookUpsLeft());
+    if (few) return void window.defer(traces, few);
+    const shared = [...(await window.sharedIn(group))].flatMap((fingerprint) => traces.withFingerprint(fingerprint));
     shared.sort((a, b) => a - b);
     const rowsOf = (trace: number) => traces.rows.subarray(traces.starts[trace], traces.starts[trace + 1]);
-    const numbers = shared.filter((trace) => rowsOf(trace).some((row) => candidates[row] === 1));
-    for await (const gathered of this.#gather(traces, this.#notDone(traces, numbers)))
-      yield { spans: gathered, mask: evaluatePipeline(gathered, pipeline).mask };
+    window.defer(
+      traces,
+      shared.filter((trace) => rowsOf(trace).some((row) => candidates[row] === 1)),
+    );
     const select = () => {
       const whole = allRows(spans.rows);
       for (const trace of shared) for (const row of rowsOf(trace)) whole[row] = 0;
-      return evaluatePipeline(spans, pipeline, spansetsOfTraces(spans, whole)).mask;
+      return evaluatePipeline(spans, this.#options.pipeline, spansetsOfTraces(spans, whole)).mask;
     };
     const key = this.#pipelineKey && shared.length <= sharedMax ? `${this.#pipelineKey} without ${shared}` : undefined;
     const mask = keptSelection(spans, key, select);
-    if (!isEmpty(mask)) yield { spans, group, mask, selection: key };
+    return isEmpty(mask) ? undefined : { spans, mask, selection: key };
   }
 
-  #notDone(traces: GroupTraces, numbers: readonly number[]): number[] {
-    return numbers.filter((trace) => {
-      const id = traces.id(trace);
-      if (this.#done.has(id)) return false;
-      this.#done.add(id);
-      return true;
-    });
+  /** Runs the pipeline over a window's deferred traces. */
+  async *#gather(window: TraceWindow | undefined): AsyncGenerator<Found> {
+    if (!window?.deferredCount) return;
+    const { pipeline, paths, limit = new TraceLimit(), isSearch, signal } = this.#options;
+    const { traces, places } = await window.takeDeferred();
+    const isBeside = (group: SpanGroup): boolean => !window.has(group);
+    for await (const spans of gatherTraces(traces, { places, paths, limit, isBeside, signal })) {
+      const { mask } = evaluatePipeline(spans, pipeline);
+      yield { spans, mask: isSearch ? mask : withoutBeside(spans, mask) };
+    }
   }
+}
 
-  async *#gather(traces: GroupTraces, numbers: readonly number[]): AsyncGenerator<Spans> {
-    const { paths, places, limit = new TraceLimit(), signal } = this.#options;
-    if (numbers.length === 0) return;
-    const isBeside = (group: SpanGroup): boolean => !this.#groups.has(group);
-    yield* gatherTraces(traces, numbers, { places: await places(), paths, limit, isBeside, signal });
-  }
+/** The traces with spans in a mask. Undefined if there are more than `countMax`. */
+function tracesIn({ traces }: Spans, mask: Mask, countMax: number): ReadonlySet<number> | undefined {
+  const found = new Set<number>();
+  for (let row = mask.indexOf(1); row >= 0; row = mask.indexOf(1, row + 1))
+    if (found.add(traces.ofRow[row]!).size > countMax) return undefined;
+  return found;
 }

@@ -10,7 +10,6 @@ import { randomTrace, resourceSpansOf, seededRandom } from '@signaldb/traceql/re
 import { searchTraces } from '../search/search-traces.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { type SpanGroup, spanGroup } from './span-group.ts';
-import { TracePlaces } from './trace-places.ts';
 
 const fileCount = 12;
 const files: Uint8Array[] = [];
@@ -63,35 +62,34 @@ async function openFiles(groupBytes = 1 << 20) {
     for (const rows of await openRowGroups(file, options))
       groups.push(spanGroup(`file ${i}`, rows, { bytes: groupBytes }));
   }
-  const places = new TracePlaces();
-  await places.use(groups);
+  await Promise.all(groups.map((group) => group.fingerprints()));
   requests.files.clear();
   requests.most = 0;
-  return { groups, places, requests };
+  return { groups, requests };
 }
 
 describe('row groups are read ahead', () => {
   it('in a query that needs all of them', async () => {
-    const { groups, places, requests } = await openFiles();
+    const { groups, requests } = await openFiles();
     const query = parseMetricsQuery('{} | rate() by(name)');
-    const ask = () => evaluateDense({ query, tenants: [{ groups, places }], range, seriesMax: 1e5, exemplarsMax: 0 });
+    const ask = () => evaluateDense({ query, tenants: [{ groups }], range, seriesMax: 1e5, exemplarsMax: 0 });
     const { series } = await ask();
     expect(series.length).toBeGreaterThan(1);
     expect([requests.files.size, requests.most]).toEqual([fileCount, expect.any(Number)]);
     expect(requests.most).toBeGreaterThan(3);
   });
 
-  it('but only a few if they are large', async () => {
-    const { groups, places, requests } = await openFiles(100 << 20);
+  it('but only a few if their columns are large', async () => {
+    const { groups, requests } = await openFiles(10 * 2 ** 30);
     const query = parseMetricsQuery('{} | rate() by(name)');
-    await evaluateDense({ query, tenants: [{ groups, places }], range, seriesMax: 1e5, exemplarsMax: 0 });
-    expect([requests.files.size, requests.most]).toEqual([fileCount, 3]);
+    await evaluateDense({ query, tenants: [{ groups }], range, seriesMax: 1e5, exemplarsMax: 0 });
+    expect([requests.files.size, requests.most]).toEqual([fileCount, 2]);
   });
 
   it('but not for a search that finds enough in the newest group', async () => {
-    const { groups, places, requests } = await openFiles();
+    const { groups, requests } = await openFiles();
     const { traces, inspected } = await searchTraces({
-      ...{ query: parseSearch('{}'), groups, places },
+      ...{ query: parseSearch('{}'), groups },
       ...{ times: {}, limit: 5, spansMax: 3 },
     });
     expect([traces.length, inspected.length, [...requests.files]]).toEqual([5, 1, [fileCount - 1]]);

@@ -1,7 +1,8 @@
 import type { Column, RowGroup, RowRange } from '@signaldb/columns';
 import { type BoundedRange, earliest, latest, type TimeRange } from '@signaldb/query-kit/time';
 import { groupTraces } from '../spans/group-traces.ts';
-import { Spans } from '../spans/spans.ts';
+import { Spans, sized } from '../spans/spans.ts';
+import { topLevel } from './paths.ts';
 import type { SpanSummary } from './summary-format.ts';
 
 /** A row group of a file of spans, or a batch of recent ones. */
@@ -13,7 +14,7 @@ export interface SpanGroup {
   readonly bytes: number;
   /** Bounds of the spans' start times; they may be wider. */
   readonly times: BoundedRange;
-  /** Fingerprints of the ids of all traces with spans in the group. There may be additional ones. */
+  /** Sorted fingerprints of the ids of all traces with spans in the group. There may be additional ones. */
   readonly fingerprints: () => Promise<Uint32Array>;
   /** If the group was opened for one trace: the rows that may belong to it. `to` is exclusive. */
   readonly traceRows?: RowRange | undefined;
@@ -26,6 +27,15 @@ export interface SpanGroup {
   /** Ranges that have all rows of the traces with these fingerprints. Undefined if they aren't known. */
   readonly rowsOfTraces?: ((fingerprints: readonly number[]) => Promise<readonly RowRange[] | undefined>) | undefined;
 }
+
+/** The size of a group or file that a query has inspected. */
+export interface Inspected {
+  readonly rows: { readonly rows: number };
+  readonly bytes: number;
+}
+
+/** The result doesn't keep the group's footer in memory. */
+export const inspectedOf = ({ rows, bytes }: SpanGroup): Inspected => ({ rows: { rows: rows.rows }, bytes });
 
 export interface SpanGroupOptions extends Omit<SpanGroup, 'key' | 'rows' | 'bytes' | 'times' | 'fingerprints'> {
   readonly bytes?: number;
@@ -45,12 +55,33 @@ export function spanGroup(key: string, rows: RowGroup, options: SpanGroupOptions
     bytes,
     times: rows.range('start_time') ?? { min: times.min ?? earliest, max: times.max ?? latest },
     async fingerprints() {
-      const known = await fingerprints?.();
+      const known = (await fingerprints?.()) ?? rows.known<Uint32Array>('fingerprints')?.value;
       if (known !== undefined) return known;
       const ids = (await rows.read(['trace_id'])).get('trace_id');
-      return ids === undefined ? new Uint32Array(0) : groupTraces(ids, rows.rows).fingerprints;
+      if (ids === undefined) return new Uint32Array(0);
+      return rows.derived('fingerprints', () => sized(groupTraces(ids, rows.rows).fingerprints.toSorted()));
     },
   };
+}
+
+/** Each column's share of a group's size. Finding them takes longer than a scan of cached columns. */
+const sharesOfColumns = ({ rows }: SpanGroup): ReadonlyMap<string, number> | undefined =>
+  rows.derived('shares of columns', () => {
+    const stored = [...(rows.storedBytes?.() ?? [])];
+    const total = stored.reduce((sum, [, bytes]) => sum + bytes, 0);
+    const large = stored.filter(([, bytes]) => bytes > smallShare * total);
+    const value = total > 0 ? new Map(large.map(([name, bytes]) => [name, bytes / total])) : undefined;
+    return { value, bytes: 512 + 64 * large.length };
+  });
+
+/** Smaller columns count as this share. */
+const smallShare = 0.005;
+
+/** The approximate stored size of some columns of a group. */
+export function bytesOfColumns(group: SpanGroup, paths: readonly string[]): number {
+  const shares = sharesOfColumns(group);
+  if (shares === undefined) return group.bytes;
+  return group.bytes * topLevel(paths).reduce((sum, name) => sum + (shares.get(name) ?? smallShare), 0);
 }
 
 /** Reads columns of a group's spans. */

@@ -1,47 +1,184 @@
-import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
-import type { SpansOfTenant } from './pipeline-run.ts';
-import { groupsOfFiles, type SpanFile } from './span-file.ts';
+import {
+  type BoundedRange,
+  earliest,
+  hull,
+  intersection,
+  latest,
+  overlaps,
+  type TimeRange,
+  widen,
+} from '@signaldb/query-kit/time';
+import type { Cache } from '@signaldb/runtime/cache';
+import { fileOfGroup, groupsOfFiles, type SpanFile } from './span-file.ts';
 import type { SpanGroup } from './span-group.ts';
+import { extentOfFile, joinRanges } from './times.ts';
 import type { TraceLimit } from './trace-limit.ts';
-import type { PlacesInUse, TracePlaces } from './trace-places.ts';
 
-/** The spans of a tenant, some of them in files that aren't open. */
-export interface ListedSpans extends SpansOfTenant {
-  /** They are in addition to `groups`. */
-  readonly files?: readonly SpanFile[] | undefined;
+type Direction = 'backward' | 'forward';
+
+/** Files that are listed only as far as a query gets. */
+export interface SpanListing {
+  /** The files with spans that may start within some times, by descending `times.max` or ascending `times.min`. */
+  byTime(direction: Direction, times: TimeRange): AsyncIterable<SpanFile> | Iterable<SpanFile>;
+  /** The files with spans that may be running within some times. */
+  runningIn(times: TimeRange): Promise<readonly SpanFile[]>;
 }
 
-/** Opens a tenant's files, and finds where its traces are, when a query first needs that. */
+/** The spans of a tenant, including those outside the query's times that may belong to its traces. */
+export interface SpansOfTenant {
+  /** Groups that are already open. */
+  readonly groups: readonly SpanGroup[];
+  /** They are in addition to `groups`. */
+  readonly files?: readonly SpanFile[] | undefined;
+  /** Takes the place of `files`. Metrics queries don't use it, because their cache has to know all files. */
+  readonly listing?: SpanListing | undefined;
+  /** How far from a span the rest of its trace is looked for. Default: in all groups and files. */
+  readonly lookAroundNs?: bigint | undefined;
+  /** Leaves out files that an index knows to have none of some traces. */
+  readonly withTraces?:
+    | ((files: readonly SpanFile[], ids: readonly string[]) => Promise<readonly SpanFile[]>)
+    | undefined;
+  /** Keeps which traces are divided between groups. */
+  readonly placesCache?: Cache | undefined;
+  /** Limits the spans of a trace that is in several groups. Default: there is no limit. */
+  readonly traceLimit?: TraceLimit | undefined;
+  /** Default: `defaultWindows`. */
+  readonly windowSizes?: typeof defaultWindows | undefined;
+}
+
+const defaultWindows = {
+  /** The files that a query has open at a time. */
+  filesMax: 128,
+  /** The rows for which it knows at a time which traces are divided. */
+  rowsMax: 4_000_000,
+};
+
+export interface WindowOptions {
+  /** Default: forward. */
+  readonly direction?: Direction;
+  /** Whether files are included whose spans started before the times, and may still be running. */
+  readonly withLongSpans?: boolean;
+  /** Whether neither a file nor the following ones are needed. With this, the first windows are small. */
+  readonly isComplete?: (next: SpanFile) => boolean;
+}
+
+const [firstWindowFiles, windowGrowth] = [3, 8];
+/** A long span may have children in any file of its hours. Only so many of these files are searched. */
+const [farFilesMax, farRowsMax] = [256, 32_000_000];
+/** Longer ranges come from wrong clocks, so only the times around their ends count. A merged file has up to a day. */
+const rangeNsMax = 25n * 3_600_000_000_000n;
+
+/** Lists and opens a tenant's files as a query moves through them. */
 export class TenantSpans {
+  readonly listed: SpansOfTenant;
   readonly groups: readonly SpanGroup[];
   readonly files: readonly SpanFile[];
   readonly traceLimit: TraceLimit | undefined;
-  /** The row groups that the query has scanned or taken from the cache, by their keys. */
-  readonly collected = new Map<string, SpanGroup>();
-  readonly #places: TracePlaces;
-  #inUse: Promise<PlacesInUse> | undefined;
+  readonly windowSizes: typeof defaultWindows;
+  readonly #open: readonly SpanFile[];
+  readonly #listing: SpanListing;
+  /** By the keys of their groups, those of `files` that were opened. */
+  readonly #filesOfGroups = new Map<string, SpanFile>();
 
-  constructor({ groups, files = [], places, traceLimit }: ListedSpans) {
-    this.groups = groups;
-    this.files = files;
-    this.traceLimit = traceLimit;
-    this.#places = places;
+  constructor(listed: SpansOfTenant) {
+    this.listed = listed;
+    this.groups = listed.groups;
+    this.files = (listed.files ?? []).map((file) => ({ ...file, groups: () => this.#openFile(file) }));
+    this.traceLimit = listed.traceLimit;
+    this.windowSizes = listed.windowSizes ?? defaultWindows;
+    this.#open = this.groups.map(fileOfGroup);
+    this.#listing = listed.listing ?? listingOf(this.files);
   }
 
-  /** The row groups that may have spans which start within some times. */
-  async groupsIn(times: TimeRange): Promise<SpanGroup[]> {
-    const opened = await groupsOfFiles(this.files.filter((file) => overlaps(file.times, times)));
-    return [...this.groups, ...opened].filter((group) => overlaps(group.times, times));
+  /** Yields the files with spans of some times, a limited number at a time. The first window has the open groups. */
+  async *windows(times: TimeRange, options: WindowOptions = {}): AsyncGenerator<readonly SpanFile[]> {
+    const { withLongSpans, isComplete } = options;
+    const { filesMax } = this.windowSizes;
+    let window = this.#open.filter((file) => overlaps(withLongSpans ? extentOfFile(file) : file.times, times));
+    let [count, wanted] = [0, isComplete ? firstWindowFiles : filesMax];
+    for await (const file of this.#filesByTime(times, options)) {
+      if (isComplete?.(file)) break;
+      window.push(file);
+      if (++count < Math.min(wanted, filesMax)) continue;
+      yield window;
+      [window, count, wanted] = [[], 0, windowGrowth * wanted];
+    }
+    if (window.length > 0) yield window;
   }
 
-  /** @throws TooManyTracesError */
-  readonly places = (): Promise<PlacesInUse> => {
-    this.#inUse ??= this.groupsIn({}).then((groups) => this.#places.use(groups));
-    return this.#inUse;
-  };
+  /** Yields the row groups that may have spans which start within some times, window by window. */
+  async *groupsIn(times: TimeRange, options?: WindowOptions): AsyncGenerator<SpanGroup[]> {
+    for await (const files of this.windows(times, options))
+      yield (await groupsOfFiles(files)).filter((group) => overlaps(group.times, times));
+  }
 
-  /** Dispose of it at the end of the query. */
-  async [Symbol.asyncDispose](): Promise<void> {
-    (await this.#inUse?.catch(() => undefined))?.release();
+  /** Opens a group again that the query has had, unless it came from `listing`. */
+  async groupOf(key: string): Promise<SpanGroup | undefined> {
+    const file = this.#open.find((open) => open.key === key) ?? this.#filesOfGroups.get(key);
+    return (await file?.groups())?.find((group) => group.key === key);
+  }
+
+  /** The files and open groups that may have the rest of the traces whose spans start within some ranges. */
+  async filesAround(
+    ranges: readonly BoundedRange[],
+    distanceNs = this.listed.lookAroundNs,
+  ): Promise<readonly SpanFile[]> {
+    if (this.listed.lookAroundNs === undefined) return this.#runningIn({});
+    const plausible = ranges.flatMap(({ min, max }) =>
+      max - min > rangeNsMax ? [min, max].map((end) => ({ min: end, max: end })) : { min, max },
+    );
+    const around = joinRanges(plausible, distanceNs!).map((times) => this.#around(times, distanceNs!));
+    return [...new Map((await Promise.all(around)).flat().map((file) => [file.key, file])).values()];
+  }
+
+  async #openFile(file: SpanFile): Promise<readonly SpanGroup[]> {
+    const groups = await file.groups();
+    for (const { key } of groups) this.#filesOfGroups.set(key, file);
+    return groups;
+  }
+
+  async #around(times: BoundedRange, distanceNs: bigint): Promise<readonly SpanFile[]> {
+    const nearTimes = widen(times, distanceNs);
+    const running = await this.#runningIn(nearTimes);
+    const near = running.filter((file) => overlaps(file.times, nearTimes));
+    const long = running.filter((file) => (file.longestNs ?? 0n) > distanceNs && overlaps(extentOfFile(file), times));
+    const reach = intersection(long.map(extentOfFile).reduce<TimeRange>(hull, times), widen(times, rangeNsMax));
+    const gapOf = ({ times: { min = earliest, max = latest } }: SpanFile) =>
+      Number(min > times.max ? min - times.max : times.min - max);
+    const farOf = (files: readonly SpanFile[]) =>
+      files.filter((file) => !overlaps(file.times, nearTimes)).sort((a, b) => gapOf(a) - gapOf(b));
+    const far = [...farOf(running), ...farOf(long.length > 0 ? await this.#runningIn(reach) : [])];
+    let rows = 0;
+    for (const file of new Map(far.slice(0, farFilesMax).map((one) => [one.key, one])).values()) {
+      if (rows < farRowsMax) near.push(file);
+      rows += file.rows;
+    }
+    return near;
+  }
+
+  async #runningIn(times: TimeRange): Promise<readonly SpanFile[]> {
+    return [...runningIn(this.#open, times), ...(await this.#listing.runningIn(times))];
+  }
+
+  async *#filesByTime(
+    times: TimeRange,
+    { direction = 'forward', withLongSpans }: WindowOptions,
+  ): AsyncGenerator<SpanFile> {
+    yield* this.#listing.byTime(direction, times);
+    if (!withLongSpans || times.min === undefined) return;
+    const atStart = await this.#listing.runningIn({ min: times.min, max: times.min });
+    yield* atStart.filter((file) => !overlaps(file.times, times));
   }
 }
+
+const runningIn = (files: readonly SpanFile[], times: TimeRange): SpanFile[] =>
+  files.filter((file) => overlaps(extentOfFile(file), times));
+
+const listingOf = (files: readonly SpanFile[]): SpanListing => ({
+  runningIn: async (times) => runningIn(files, times),
+  byTime(direction, times) {
+    const positionOf = ({ times: { min = earliest, max = latest } }: SpanFile) =>
+      direction === 'backward' ? -max : min;
+    return files.filter((file) => overlaps(file.times, times)).sort((a, b) => Number(positionOf(a) - positionOf(b)));
+  },
+});

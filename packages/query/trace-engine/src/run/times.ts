@@ -2,6 +2,7 @@ import { and, elementsWith, type Mask, markLongs } from '@signaldb/query-kit';
 import { type BoundedRange, earliest, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import { longReader, startReader } from '../spans/column-readers.ts';
 import type { Spans } from '../spans/spans.ts';
+import type { SpanFile } from './span-file.ts';
 import type { SpanGroup } from './span-group.ts';
 
 /** Removes spans from a mask that don't start in a range. */
@@ -18,6 +19,21 @@ export function keepStartsIn(spans: Spans, { min = earliest, max = latest }: Tim
 export function extentOf({ times, rows }: SpanGroup): BoundedRange {
   const longest = rows.range('duration_ns')?.max ?? 0n;
   return { min: times.min, max: times.max + (longest > 0n ? longest : 0n) };
+}
+
+/** The same for a file. */
+export const extentOfFile = ({ times, longestNs = 0n }: Pick<SpanFile, 'times' | 'longestNs'>): TimeRange =>
+  times.max === undefined || longestNs <= 0n ? times : { min: times.min, max: times.max + longestNs };
+
+/** Joins the ranges that have at most `gapNs` between them. */
+export function joinRanges(ranges: readonly BoundedRange[], gapNs: bigint): BoundedRange[] {
+  const joined: { min: bigint; max: bigint }[] = [];
+  for (const { min, max } of ranges.toSorted((a, b) => Number(a.min - b.min))) {
+    const last = joined.at(-1);
+    if (last === undefined || min > last.max + gapNs) joined.push({ min, max });
+    else if (max > last.max) last.max = max;
+  }
+  return joined;
 }
 
 /** The groups that may have spans that are running at some time of a range. */

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { RowGroup } from '@signaldb/columns';
 import { spanGroup } from '../run/span-group.ts';
-import { TracePlaces } from '../run/trace-places.ts';
+import { TenantSpans } from '../run/tenant-spans.ts';
 import { borderGroups } from './border-groups.ts';
 
 const minute = 60_000_000_000n;
@@ -23,6 +23,6 @@ it('a long span adds the groups of its own trace, and not all groups of its hour
     groupOf('within', 570n, 0n, [2, 3]),
   ];
   const times = { min: 540n * minute, max: 600n * minute };
-  const found = await borderGroups(groups, times, () => new TracePlaces().use(groups), undefined);
+  const found = await borderGroups(new TenantSpans({ groups }), times, undefined);
   expect(found.map(({ key }) => key).sort()).toEqual(['its child', 'just before', 'long span']);
 });

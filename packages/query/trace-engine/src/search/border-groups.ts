@@ -2,9 +2,11 @@
 
 import { TimeSlice } from '@signaldb/query-kit';
 import { hull, isWithin, overlaps, type TimeRange, widen } from '@signaldb/query-kit/time';
+import { findSharedTraces } from '../run/shared-traces.ts';
+import { groupsOfFiles } from '../run/span-file.ts';
 import type { SpanGroup } from '../run/span-group.ts';
+import type { TenantSpans } from '../run/tenant-spans.ts';
 import { extentOf, groupsRunningIn } from '../run/times.ts';
-import type { PlacesInUse } from '../run/trace-places.ts';
 
 /**
  * How long a trace may be without a running span. Any two large groups have a fingerprint in common by chance, so without
@@ -16,11 +18,13 @@ const smallRowsMax = 2048;
 
 /** The groups with spans that start outside of a range, but may belong to a trace that overlaps it. */
 export async function borderGroups(
-  groups: readonly SpanGroup[],
+  tenant: TenantSpans,
   times: TimeRange,
-  placesOfAll: () => Promise<PlacesInUse>,
   signal: AbortSignal | undefined,
 ): Promise<SpanGroup[]> {
+  const borders = [times.min, times.max].flatMap((time) => (time === undefined ? [] : { min: time, max: time }));
+  if (borders.length === 0) return [];
+  const groups = await groupsOfFiles(await tenant.filesAround(borders, pauseNsMax));
   const running = groupsRunningIn(groups, times);
   const reach = running.reduce<TimeRange>((range, group) => hull(range, extentOf(group)), times);
   const eligible = new Set([...groupsRunningIn(groups, withPause(reach)), ...groups.filter(isSmall)]);
@@ -30,10 +34,13 @@ export async function borderGroups(
     (near.has(a) && near.has(b)) || isSmall(a) || isSmall(b) || overlaps(extentOf(a), withPause(extentOf(b)));
   const found = new Set(running);
   if (eligible.size > found.size) {
-    const [places, slice] = [await placesOfAll(), new TimeSlice(signal)];
+    const shared = await findSharedTraces([...eligible], [], { cache: tenant.listed.placesCache, signal });
+    const byKey = new Map(groups.map((group) => [group.key, group]));
+    const slice = new TimeSlice(signal);
     for (const group of eligible) {
       if (isWithin(group.times, times)) continue;
-      for (const other of await places.neighboursOf(group, eligible)) {
+      const places = [...shared.sharedIn(group)].flatMap(shared.placesOf);
+      for (const other of new Set(places.map(({ key }) => byKey.get(key)!))) {
         if (!isPlausible(group, other)) continue;
         if (overlaps(hull(extentOf(group), extentOf(other)), times)) found.add(group).add(other);
       }

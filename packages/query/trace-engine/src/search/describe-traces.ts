@@ -1,10 +1,14 @@
 import { rowsIn } from '@signaldb/query-kit';
+import { type BoundedRange, earliest, isWithin, latest } from '@signaldb/query-kit/time';
+import { Turns } from '@signaldb/runtime/async';
 import { type Field, labelOf, type SearchQuery, type Value } from '@signaldb/traceql';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
 import { gatherTraces } from '../run/gather-traces.ts';
 import { pathsOfDescription } from '../run/paths.ts';
+import type { TenantSpans } from '../run/tenant-spans.ts';
+import { joinRanges } from '../run/times.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
-import type { PlacesInUse } from '../run/trace-places.ts';
+import { lookUpTraces, openPlaces, type TracePlaces } from '../run/trace-places.ts';
 import { longReader, startReader, textReader } from '../spans/column-readers.ts';
 import { tracesOfIds } from '../spans/group-traces.ts';
 import { none } from '../spans/span-links.ts';
@@ -55,23 +59,22 @@ export interface FoundTrace {
 
 export interface DescribeOptions {
   readonly query: SearchQuery;
-  readonly ids: readonly string[];
+  /** The traces, each with the start times of those of its spans that the search has seen. */
+  readonly hits: readonly { readonly id: string; readonly times: BoundedRange }[];
   readonly spansMax: number;
-  readonly placesOfAll: () => Promise<PlacesInUse>;
-  readonly traceLimit?: TraceLimit | undefined;
+  readonly tenant: TenantSpans;
   readonly signal?: AbortSignal | undefined;
 }
 
 /** Describes matching traces, based on all of their spans, in the order that the query specifies. */
 export async function describeTraces(options: DescribeOptions): Promise<FoundTrace[]> {
-  const { query, ids, placesOfAll, traceLimit, signal } = options;
-  if (ids.length === 0) return [];
-  const wanted = tracesOfIds(ids);
+  const { query, hits, tenant, signal } = options;
+  if (hits.length === 0) return [];
+  const wanted = tracesOfIds(hits.map(({ id }) => id));
   const paths = pathsOfDescription(query);
-  const numbers = ids.map((_, trace) => trace);
-  const limit = new TraceLimit(traceLimit);
+  const limit = new TraceLimit(tenant.traceLimit);
   const traces: FoundTrace[] = [];
-  const gathered = gatherTraces(wanted, numbers, { places: await placesOfAll(), paths: () => paths, limit, signal });
+  const gathered = gatherTraces(wanted, { places: await placesOfHits(options), paths: () => paths, limit, signal });
   for await (const spans of gathered) {
     const spansets = spansetsByTrace(spans, options);
     for (let trace = 0; trace < spans.traces.count; trace++) {
@@ -84,6 +87,30 @@ export async function describeTraces(options: DescribeOptions): Promise<FoundTra
   const isBefore = (a: FoundTrace, b: FoundTrace): boolean =>
     placeOf(a) === placeOf(b) ? a.traceId < b.traceId : placeOf(a) < placeOf(b) === ascending;
   return traces.sort((a, b) => (isBefore(a, b) ? -1 : 1));
+}
+
+/** So many groups of hits that are far apart in time are looked up at once. */
+const lookUpsAtOnce = 20;
+
+/** Looks each hit up in the files around its times. Hits that are close in time share a look-up. */
+async function placesOfHits({ hits, tenant, signal }: DescribeOptions): Promise<TracePlaces> {
+  const { lookAroundNs = latest - earliest } = tenant.listed;
+  const lookUp = async (range: BoundedRange) => {
+    const close = hits.filter(({ times }) => isWithin(times, range));
+    const files = await tenant.filesAround(close.map(({ times }) => times));
+    return lookUpTraces(
+      tenant,
+      files,
+      close.map(({ id }) => id),
+      signal,
+    );
+  };
+  const turns = new Turns({ atOnce: lookUpsAtOnce });
+  const ranges = joinRanges(
+    hits.map(({ times }) => times),
+    lookAroundNs,
+  );
+  return openPlaces((await Promise.all(ranges.map((range) => turns.run(() => lookUp(range))))).flat());
 }
 
 function summaryOf(spans: Spans, trace: number): Omit<FoundTrace, 'isCut' | 'spansets'> {

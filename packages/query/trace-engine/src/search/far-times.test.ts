@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { parseSearch } from '@signaldb/traceql';
 import { evaluateSearch, type PlainTrace, seededRandom } from '@signaldb/traceql/reference';
-import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 import { searchTraces } from './search-traces.ts';
@@ -38,8 +37,7 @@ it.each([
   const query = parseSearch(q);
   const groups = storeTraces(all, { groups: 3, random: seededRandom(1) });
   for (const limit of [5, 30, 75, 200]) {
-    const places = new TracePlaces();
-    const found = await searchTraces({ query, groups, places, times: {}, limit, spansMax: 1 });
+    const found = await searchTraces({ query, groups, times: {}, limit, spansMax: 1 });
     const expected = evaluateSearch(query, all, { limit });
     expect(found.traces.map(({ traceId }) => traceId)).toEqual(expected.map(({ traceId }) => traceId));
   }

@@ -2,7 +2,6 @@ import { expect, it } from '@jest/globals';
 import { parseSearch } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
 import { TraceLimit } from '../run/trace-limit.ts';
-import { TracePlaces } from '../run/trace-places.ts';
 import { plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 import { searchTraces } from './search-traces.ts';
@@ -17,7 +16,7 @@ const groups = storeTraces(traces, { groups: 3, random: seededRandom(1) });
 
 async function search(text: string) {
   const traceLimit = new TraceLimit({ spansMax });
-  const options = { query: parseSearch(text), groups, times: {}, limit: 20, spansMax, places: new TracePlaces() };
+  const options = { query: parseSearch(text), groups, times: {}, limit: 20, spansMax };
   const { traces: found } = await searchTraces({ ...options, traceLimit });
   const shown = found.map(({ traceId, isCut, services, spansets }) => ({
     ...{ traceId, isCut, spans: services['']!.spanCount },

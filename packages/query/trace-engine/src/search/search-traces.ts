@@ -1,13 +1,12 @@
 import { andNot, type Mask, rowsIn } from '@signaldb/query-kit';
-import { isWithin, overlaps, type TimeRange } from '@signaldb/query-kit/time';
+import { type BoundedRange, earliest, isWithin, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { SearchQuery } from '@signaldb/traceql';
 import { pathsOfSearch } from '../run/paths.ts';
-import { type Found, type Next, PipelineRun, type SpansOfTenant, type Visits } from '../run/pipeline-run.ts';
-import type { SpanGroup } from '../run/span-group.ts';
-import { TenantSpans } from '../run/tenant-spans.ts';
+import { type Found, type Next, PipelineRun, type Visits } from '../run/pipeline-run.ts';
+import { type Inspected, inspectedOf, type SpanGroup } from '../run/span-group.ts';
+import { type SpansOfTenant, TenantSpans } from '../run/tenant-spans.ts';
 import { keepStartsIn } from '../run/times.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
-import type { PlacesInUse } from '../run/trace-places.ts';
 import { startReader } from '../spans/column-readers.ts';
 import { startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';
@@ -45,29 +44,29 @@ export interface SearchResult {
   /** By the ids of the traces. They are those with the greatest ranks. */
   readonly ranks: ReadonlyMap<string, bigint>;
   /** The groups that were read. */
-  readonly inspected: readonly SpanGroup[];
+  readonly inspected: readonly Inspected[];
 }
 
 /** Finds traces. The result doesn't depend on how the spans are divided into groups. */
 export async function searchTraces(options: SearchOptions): Promise<SearchResult> {
-  const { query, groups, places, traceLimit, signal, inStage = (_stage, work) => work() } = options;
-  await using tenant = new TenantSpans({ groups, places });
-  const placesOfAll = tenant.places;
+  const { query, traceLimit, signal, inStage = (_stage, work) => work() } = options;
+  const tenant = new TenantSpans(options);
   const paths = pathsOfSearch(query);
   const run = new PipelineRun({
     ...query,
     paths: () => paths,
     wantsWholeTraces: query.order.by === 'duration',
-    places: placesOfAll,
+    tenant,
+    isSearch: true,
     limit: traceLimit,
     signal,
   });
   const ranking = new Ranking(options);
-  const inspected = new Set<SpanGroup>();
+  const inspected = new Map<string, Inspected>();
   await inStage('find', async () => {
     const begin = (group: SpanGroup): Next => {
       if (ranking.isComplete(group)) return 'stop';
-      inspected.add(group);
+      inspected.set(group.key, inspectedOf(group));
       return 'read';
     };
     const visits: Visits = {
@@ -75,31 +74,42 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
       isNeeded: (group) => !ranking.isComplete(group),
       ruleOut: (later, condition) => ruleOut(ofLargeFiles(later), condition, signal),
     };
-    for await (const found of run.findIn(ranking.order(groups), visits)) {
-      const countsOwn = query.wantsTotal && found.group !== undefined;
-      ranking.add(found, countsOwn ? await (await placesOfAll()).sharedIn(found.group) : undefined);
-    }
+    const direction = query.order.ascending ? 'forward' : 'backward';
+    for await (const groups of tenant.groupsIn(ranking.searched, {
+      direction,
+      isComplete: (file) => ranking.isComplete(file),
+    }))
+      for await (const found of run.findIn(ranking.order(groups), visits))
+        ranking.add(found, query.wantsTotal && found.shared ? new Set(await found.shared()) : undefined);
     if (ranking.isFull || options.part?.min !== undefined) return;
-    const border = await borderGroups(groups, options.times, placesOfAll, signal);
-    for (const group of border) inspected.add(group);
-    for await (const found of wholeTracesRun(options, placesOfAll).findIn(border)) ranking.addOutside(found);
+    const border = await borderGroups(tenant, options.times, signal);
+    for (const group of border) inspected.set(group.key, inspectedOf(group));
+    for await (const found of wholeTracesRun(options, tenant).findIn(border)) ranking.addOutside(found);
   });
-  const traces = await inStage('describe', () => describeTraces({ ...options, ids: ranking.top.ids, placesOfAll }));
+  const traces = await inStage('describe', () => describeTraces({ ...options, hits: ranking.top.hits, tenant }));
   return {
     traces,
     ranks: ranking.top.ranks,
-    inspected: [...inspected],
+    inspected: [...inspected.values()],
     ...(query.wantsTotal && { total: ranking.total }),
   };
 }
 
 /** Selects spans together with the rest of their traces, whose first start and last end are then known. */
-function wholeTracesRun({ query, traceLimit, signal }: SearchOptions, places: () => Promise<PlacesInUse>): PipelineRun {
+function wholeTracesRun({ query, traceLimit, signal }: SearchOptions, tenant: TenantSpans): PipelineRun {
   const paths = pathsOfSearch({ ...query, order: { ...query.order, by: 'duration' } });
   // A query that judges each span on its own doesn't fail because of a large trace.
   const isPerSpan = query.plan.isOfSpanAlone && query.order.by === 'time';
   const limit = isPerSpan ? new TraceLimit(traceLimit) : traceLimit;
-  return new PipelineRun({ ...query, paths: () => paths, wantsWholeTraces: true, places, limit, signal });
+  return new PipelineRun({
+    ...query,
+    paths: () => paths,
+    wantsWholeTraces: true,
+    tenant,
+    isSearch: true,
+    limit,
+    signal,
+  });
 }
 
 /** Subtracted from the rank of a span that starts after the range, so that it doesn't displace newer ones within it. */
@@ -114,28 +124,28 @@ class Ranking {
   /** The ids of the other matching traces, because several groups may have spans that match. */
   readonly #divided = new Set<string>();
   readonly #isAscending: boolean;
-  readonly #searched: TimeRange;
+  /** When the spans start that are searched first. */
+  readonly searched: TimeRange;
 
   constructor(options: SearchOptions) {
     this.#options = options;
     this.top = new TopTraces(options.limit);
     this.#isAscending = options.query.order.ascending;
     const { times, part } = options;
-    this.#searched = { min: part?.min ?? times.min, max: part?.max ?? times.max };
+    this.searched = { min: part?.min ?? times.min, max: part?.max ?? times.max };
   }
 
   get total(): number {
     return this.#undivided + this.#divided.size;
   }
 
-  /** The groups that may contain matching spans, the most relevant first. */
-  order(groups: readonly SpanGroup[]): readonly SpanGroup[] {
-    const wanted = groups.filter((group) => overlaps(group.times, this.#searched));
-    return wanted.sort((a, b) => (this.#bestRank(a) > this.#bestRank(b) ? -1 : 1));
+  /** Puts the most relevant groups first. */
+  order(groups: SpanGroup[]): readonly SpanGroup[] {
+    return groups.sort((a, b) => (this.#bestRank(a) > this.#bestRank(b) ? -1 : 1));
   }
 
-  /** Whether neither this group nor the following ones can change the result. */
-  isComplete(group: SpanGroup): boolean {
+  /** Whether neither this group or file nor the following ones can change the result. */
+  isComplete(group: { readonly times: TimeRange }): boolean {
     const { order, wantsTotal } = this.#options.query;
     const { least } = this.top;
     return order.by === 'time' && !wantsTotal && least !== undefined && this.#bestRank(group) < least;
@@ -158,10 +168,10 @@ class Ranking {
     for (const [trace, rows] of Map.groupBy(rowsIn(andNot(mask, inside)), (row) => traces.ofRow[row]!)) {
       const [start, duration] = [startOf(firstRows[trace]!), durationOf(trace)];
       if (!overlaps({ min: start, max: endOf(trace) }, times)) continue;
-      const id = traces.id(trace);
+      const [id, starts] = [traces.id(trace), startsOfTrace(spans, trace)];
       if (query.wantsTotal && !counted.has(trace)) this.#divided.add(id);
-      if (query.order.by === 'duration') this.top.offer(id, this.#isAscending ? -duration : duration);
-      else for (const row of rows) this.top.offer(id, this.#rankOfStart(startOf(row)));
+      if (query.order.by === 'duration') this.top.offer(id, this.#isAscending ? -duration : duration, starts);
+      else for (const row of rows) this.top.offer(id, this.#rankOfStart(startOf(row)), starts);
     }
   }
 
@@ -171,13 +181,13 @@ class Ranking {
     return start > max ? start - afterRangePenalty : start;
   }
 
-  #bestRank({ times }: SpanGroup): bigint {
-    return this.#isAscending ? -times.min : times.max;
+  #bestRank({ times: { min = earliest, max = latest } }: { readonly times: TimeRange }): bigint {
+    return this.#isAscending ? -min : max;
   }
 
   /** @param shared the fingerprints of traces that other groups may have, too. Only needed to count traces. Default: all */
   add({ spans, mask: found, group }: Found, shared?: ReadonlySet<number>): void {
-    const [times, { query }] = [this.#searched, this.#options];
+    const [times, { query }] = [this.searched, this.#options];
     const mask = group && isWithin(group.times, times) ? found : keepStartsIn(spans, times, found);
     const { traces } = spans;
     const ranks = query.order.by === 'time' ? this.#ranksByTime(spans, mask) : this.#ranksByDuration(spans, mask);
@@ -191,7 +201,7 @@ class Ranking {
       if (rounded < limit) continue;
       const rank = ranks.exact(trace);
       if (this.top.least !== undefined && rank < this.top.least) continue;
-      this.top.offer(traces.id(trace), rank);
+      this.top.offer(traces.id(trace), rank, startsOfTrace(spans, trace));
       limit = leastRounded();
     }
   }
@@ -229,6 +239,16 @@ class Ranking {
         rounded[ofRow[row]!] = Number(exact(ofRow[row]!));
     return { rounded, exact, round: Number };
   }
+}
+
+/** The first and the last start of a trace's spans. They may be rounded by a microsecond. */
+function startsOfTrace({ traces, starts, epoch }: Spans, trace: number): BoundedRange {
+  let [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  for (let i = traces.starts[trace]!; i < traces.starts[trace + 1]!; i++) {
+    min = Math.min(min, starts[traces.rows[i]!]!);
+    max = Math.max(max, starts[traces.rows[i]!]!);
+  }
+  return { min: epoch + BigInt(min), max: epoch + BigInt(max) };
 }
 
 /** The ranks of traces. Most of them are compared as numbers, which is faster. Rounding keeps the order. */

@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { kindCodes, parseSearch } from '@signaldb/traceql';
 import { evaluateSearch, seededRandom } from '@signaldb/traceql/reference';
-import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan, spanIdOf } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 import { searchTraces } from './search-traces.ts';
@@ -28,7 +27,7 @@ it.each([
 ])('%s takes a server span with the id of its client span for its child', async (q, names) => {
   const query = parseSearch(`${q} | select(name)`);
   const groups = storeTraces(traces, { groups: 2, random: seededRandom(1) });
-  const found = await searchTraces({ query, groups, times: {}, limit: 9, spansMax: 9, places: new TracePlaces() });
+  const found = await searchTraces({ query, groups, times: {}, limit: 9, spansMax: 9 });
   const answers = [...found.traces, ...evaluateSearch(query, traces)];
   const shown = answers.map(({ spansets }) => spansets[0]!.spans.map(({ name }) => name).join(' '));
   expect(shown).toEqual(Array(4).fill(names));

@@ -1,7 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { parseSearch } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
-import { TracePlaces } from '../run/trace-places.ts';
 import { epochNs, plainSpan } from '../testing/plain-span.ts';
 import { storeTraces } from '../testing/store-traces.ts';
 import { searchTraces } from './search-traces.ts';
@@ -34,7 +33,7 @@ it.each<[string, object[]]>([
   ['select(.one, .codes, .none)', [text('acme'), text('[200, 404, 500]')]],
   ['by(.tags)', [text('["x", "y"]'), text('["x", "y"]')]],
 ])('%s shows the matching value, and only scalars', async (q, values) => {
-  const options = { groups, times: {}, limit: 1, spansMax: 1, places: new TracePlaces() };
+  const options = { groups, times: {}, limit: 1, spansMax: 1 };
   const { traces } = await searchTraces({ query: parseSearch(q), ...options });
   const { spans, attributes } = traces[0]!.spansets[0]!;
   expect([...attributes, ...spans[0]!.attributes].map(({ value }) => value)).toEqual(values);

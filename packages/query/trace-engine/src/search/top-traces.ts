@@ -1,7 +1,11 @@
+import type { BoundedRange } from '@signaldb/query-kit/time';
+
 /** A trace with the values that determine its rank. */
 interface Ranked {
   readonly id: string;
   readonly rank: bigint;
+  /** When those of its spans start that were seen together with the one that gave the rank. */
+  readonly times: BoundedRange;
 }
 
 /**
@@ -24,24 +28,24 @@ export class TopTraces {
     return this.#ranked.length < this.#limit ? undefined : this.#ranked.at(-1)!.rank;
   }
 
-  get ids(): readonly string[] {
-    return this.#ranked.map(({ id }) => id);
+  get hits(): readonly Ranked[] {
+    return this.#ranked;
   }
 
   /** Adds a trace if its rank is high enough. If it is already there, the higher rank counts. */
-  offer(id: string, rank: bigint): void {
+  offer(id: string, rank: bigint, times: BoundedRange): void {
     const known = this.ranks.get(id);
     if (known !== undefined) {
       if (known >= rank) return;
       this.#ranked.splice(this.#placeOf({ id, rank: known }), 1);
     }
-    this.#ranked.splice(this.#placeOf({ id, rank }), 0, { id, rank });
+    this.#ranked.splice(this.#placeOf({ id, rank }), 0, { id, rank, times });
     this.ranks.set(id, rank);
     if (this.#ranked.length > this.#limit) this.ranks.delete(this.#ranked.pop()!.id);
   }
 
   /** The index at which a trace is, or has to be inserted. */
-  #placeOf({ id, rank }: Ranked): number {
+  #placeOf({ id, rank }: Omit<Ranked, 'times'>): number {
     let [from, to] = [0, this.#ranked.length];
     while (from < to) {
       const middle = (from + to) >> 1;

@@ -4,7 +4,6 @@ import { batchOf } from '@signaldb/parquet/testing/batches';
 import { parseSearch } from '@signaldb/traceql';
 import { Int64, Utf8 } from 'apache-arrow';
 import { spanGroup } from '../run/span-group.ts';
-import { TracePlaces } from '../run/trace-places.ts';
 import { collectGarbage } from '../testing/collect-garbage.ts';
 import { searchTraces } from './search-traces.ts';
 
@@ -28,7 +27,7 @@ it.each(['{}', '{} | count() > 0'])('%s counts all matching traces without keepi
   const query = { ...parseSearch(text), wantsTotal: true };
   const heapBytes: number[] = [];
   const { total } = await searchTraces({
-    ...{ query, groups, places: new TracePlaces(), times: {}, limit: 1, spansMax: 1 },
+    ...{ query, groups, times: {}, limit: 1, spansMax: 1 },
     inStage(_stage, work) {
       collectGarbage();
       heapBytes.push(process.memoryUsage().heapUsed);

@@ -2,7 +2,7 @@
 import { readAhead, TimeSlice } from '@signaldb/query-kit';
 import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { Part } from '@signaldb/side-files/summary';
-import { type SpanFile, summariesOf } from '../run/span-file.ts';
+import { forFiles, type SpanFile } from '../run/span-file.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import type { SpanSummary } from '../run/summary-format.ts';
 import { covers, type SpanBlock, timesOf } from './read-summary.ts';
@@ -29,7 +29,7 @@ export async function findBlocks<Use extends BlockUse>(
 ): Promise<{ readonly summarized: FoundBlocks<Use>[]; readonly scanned: SpanGroup[] }> {
   const files = all.filter((file) => overlaps(file.times, times));
   files.sort((a, b) => Number((a.times.min ?? 0n) - (b.times.min ?? 0n)));
-  const summaries = useOf ? await summariesOf(files) : [];
+  const summaries = useOf ? await forFiles(files, (file) => file.summary()) : [];
   const summarized: FoundBlocks<Use>[] = [];
   const scanned = files.map(async (file, i) => {
     const summary = summaries[i];

@@ -17,7 +17,6 @@ import { Bool, type DataType, Field, Int32, Int64, List, Struct, Table, Utf8, ve
 import { roundToBucket } from '../metrics/quantiles.ts';
 import type { SpanFile } from '../run/span-file.ts';
 import { spanGroup } from '../run/span-group.ts';
-import { TracePlaces } from '../run/trace-places.ts';
 import { fieldValues } from '../tags.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { fileOf, summarize, summaryIn } from '../testing/summarize.ts';
@@ -117,7 +116,7 @@ const rangeOf = (step?: number, from = 7, to = 2400): MetricsRange => ({
 
 async function measure(text: string, own: readonly SpanFile[], range: MetricsRange) {
   scanned.clear();
-  const tenants = [{ groups: [], files: own, places: new TracePlaces() }];
+  const tenants = [{ groups: [], files: own }];
   const query = parseMetricsQuery(text);
   return (await evaluateDense({ query, tenants, range, seriesMax: 1e5, exemplarsMax: 5 })).series;
 }
@@ -234,7 +233,7 @@ it.each([
 ])('finds the tag values for %s as a scan does, and scans only the files "%s"', async (text, read) => {
   const { pipeline, by } = parseMetricsQuery(text).series as Metrics;
   const times = { min: startNs + 100n * second };
-  const options = { condition: planOf(pipeline).found, times, limit: 50, groups: [], places: new TracePlaces() };
+  const options = { condition: planOf(pipeline).found, times, limit: 50, groups: [] };
   const { values: expected } = await fieldValues(by[0]!, { ...options, files: withoutSummaries() });
   scanned.clear();
   expect((await fieldValues(by[0]!, { ...options, files })).values).toEqual(expected);

@@ -8,7 +8,6 @@ import {
   seededRandom,
 } from '@signaldb/traceql/reference';
 import { TraceLimit } from '../run/trace-limit.ts';
-import { TracePlaces } from '../run/trace-places.ts';
 import { scalarValueOf } from '../search/any-value.ts';
 import type { FoundTrace } from '../search/describe-traces.ts';
 import { searchTraces } from '../search/search-traces.ts';
@@ -27,7 +26,6 @@ export async function compareRandomSearches({ rounds, searches }: { rounds: numb
     // As if they were large, so that traces are collected from one group after the other.
     const bytes = 2 ** 30;
     const groups = storeTraces(traces, { groups: 1 + random(5), random, deleted }).map((own) => ({ ...own, bytes }));
-    const places = new TracePlaces();
     const starts = traces
       .flatMap(({ spans }) => spans.map(({ startNs }) => startNs))
       .sort((a, b) => (a < b ? -1 : a > b ? 1 : 0));
@@ -48,7 +46,7 @@ export async function compareRandomSearches({ rounds, searches }: { rounds: numb
       const total = evaluateSearch(query, traces, { limit: traces.length, ...within }).length;
       // The second time, the selected spans are in the cache.
       for (const wantsTotal of [false, true]) {
-        const options = { query: { ...query, wantsTotal }, groups, times, limit, spansMax: 1000, places, traceLimit };
+        const options = { query: { ...query, wantsTotal }, groups, times, limit, spansMax: 1000, traceLimit };
         const result = await searchTraces(options);
         expect([seed, text, result.traces.map(shownResult)]).toEqual([seed, text, expected.map(shownReference)]);
         expect([seed, text, result.total]).toEqual([seed, text, wantsTotal ? total : undefined]);
@@ -61,7 +59,16 @@ export async function compareRandomSearches({ rounds, searches }: { rounds: numb
 
 const sorted = (values: readonly unknown[]): string[] => values.map((value) => JSON.stringify(value)).sort();
 
-function shownResult({ traceId, rootName, rootServiceName, startTime, durationNs, services, spansets }: FoundTrace) {
+/** A trace that the engine has found, in a form for comparisons. */
+export function shownResult({
+  traceId,
+  rootName,
+  rootServiceName,
+  startTime,
+  durationNs,
+  services,
+  spansets,
+}: FoundTrace) {
   return {
     traceId,
     rootName,
@@ -80,7 +87,16 @@ function shownResult({ traceId, rootName, rootServiceName, startTime, durationNs
   };
 }
 
-function shownReference({ traceId, rootName, rootService, startNs, durationNs, services, spansets }: ReferenceTrace) {
+/** The same for the reference interpreter. */
+export function shownReference({
+  traceId,
+  rootName,
+  rootService,
+  startNs,
+  durationNs,
+  services,
+  spansets,
+}: ReferenceTrace) {
   return {
     traceId,
     rootName,

@@ -1,4 +1,27 @@
 export {
+  encodeRoot,
+  type IndexRoot,
+  indexIdOf,
+  indexObjectOf,
+  parseRoot,
+  rootNameOf,
+  type Segment,
+  traceIndexProperty,
+} from './index-root.ts';
+export { openRangedFilter, type RangedTraceFilter } from './ranged-filter.ts';
+export {
+  entriesOfSegment,
+  entrySource,
+  findInSegment,
+  type IndexedFile,
+  readIndexedFiles,
+  type SegmentInput,
+  segmentFilesMax,
+  sizeOfSegment,
+  writeSegment,
+} from './segment.ts';
+export {
+  lowerBound,
   mergeTraceFilters,
   openTraceFilter,
   type TraceFilter,
@@ -6,3 +29,4 @@ export {
   traceFilterKind,
   traceFingerprint,
 } from './trace-filter.ts';
+export { hashesOfFile } from './trace-hashes.ts';

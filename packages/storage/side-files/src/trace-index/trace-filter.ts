@@ -39,13 +39,14 @@ export interface TraceFilter {
   lookup(traceIdHex: string): TraceMatch[];
   /** Like `lookup`, for the fingerprint of an id. */
   withFingerprint(fingerprint: number): TraceMatch[];
-  /** Returns a function for the fingerprints of the traces in a row group, see {@link traceFingerprint}. */
-  fingerprints(): (rowGroup: number) => Uint32Array;
+  /** The fingerprints of the traces in each row group, up to the last one that has any, see {@link traceFingerprint}. */
+  fingerprints(): readonly Uint32Array[];
 }
 
 const magic = 0x46544453; // SDTF
 const version = 2;
-const headerBytes = 32;
+/** The size of the part before the entries. */
+export const headerBytes = 32;
 /** By version. Version 1 has no rows. */
 const entryBytes: Readonly<Record<number, number>> = { 1: 10, 2: 18 };
 const ticksMax = 65_535;
@@ -110,19 +111,25 @@ function columnsOf(bytes: Uint8Array, n: number, from: number) {
   };
 }
 
-function open(bytes: Uint8Array) {
-  const whole = bytes.byteOffset % 4 === 0 ? bytes : bytes.slice();
+/** Throws ParquetError. */
+export function readHeader(whole: Uint8Array): { readonly n: number; readonly version: number } {
   if (whole.length < headerBytes) throw new ParquetError('not a trace-id filter: too short');
   const view = new DataView(whole.buffer, whole.byteOffset, whole.byteLength);
   if (view.getUint32(0, true) !== magic) throw new ParquetError('not a trace-id filter: wrong magic');
   const stored = view.getUint32(4, true);
-  const size = entryBytes[stored];
-  if (!size)
+  if (!entryBytes[stored])
     throw new ParquetError(
       `the trace-id filter has version ${stored}; this program supports versions up to ${version}`,
     );
-  const n = view.getUint32(8, true);
-  if (whole.length !== headerBytes + n * size) throw new ParquetError('the trace-id filter has the wrong length');
+  return { n: view.getUint32(8, true), version: stored };
+}
+
+function open(bytes: Uint8Array) {
+  const whole = bytes.byteOffset % 4 === 0 ? bytes : new Uint8Array(bytes);
+  const view = new DataView(whole.buffer, whole.byteOffset, whole.byteLength);
+  const { n, version: stored } = readHeader(whole);
+  if (whole.length !== headerBytes + n * entryBytes[stored]!)
+    throw new ParquetError('the trace-id filter has the wrong length');
   const base = view.getBigInt64(16, true);
   const tick = view.getBigUint64(24, true);
   const columns = columnsOf(whole, n, stored);
@@ -140,14 +147,8 @@ function open(bytes: Uint8Array) {
 export function openTraceFilter(bytes: Uint8Array): TraceFilter {
   const { n, fingerprints, rowGroups, minTime, maxTime, firstRow, rowCount } = open(bytes);
   const withFingerprint = (wanted: number): TraceMatch[] => {
-    let low = 0;
-    for (let high = n; low < high; ) {
-      const middle = (low + high) >>> 1;
-      if (fingerprints[middle]! < wanted) low = middle + 1;
-      else high = middle;
-    }
     const matches: TraceMatch[] = [];
-    for (let i = low; i < n && fingerprints[i] === wanted; i++)
+    for (let i = lowerBound(fingerprints, wanted); i < n && fingerprints[i] === wanted; i++)
       matches.push({
         rowGroups: [rowGroups[i]!],
         ...(rowCount(i) > 0 && { rows: { from: firstRow(i), to: firstRow(i) + rowCount(i) } }),
@@ -163,14 +164,28 @@ export function openTraceFilter(bytes: Uint8Array): TraceFilter {
       return withFingerprint(traceFingerprint(id, 0, id.length));
     },
     withFingerprint,
-    fingerprints() {
-      const counts: number[] = [];
-      for (let i = 0; i < n; i++) counts[rowGroups[i]!] = (counts[rowGroups[i]!] ?? 0) + 1;
-      const found = counts.map((count) => new Uint32Array(count));
-      for (let i = n - 1; i >= 0; i--) found[rowGroups[i]!]![--counts[rowGroups[i]!]!] = fingerprints[i]!;
-      return (rowGroup) => found[rowGroup] ?? new Uint32Array(0);
-    },
+    fingerprints: () => byRowGroup(fingerprints, rowGroups),
   };
+}
+
+/** The position of the first of some sorted numbers that isn't less than `wanted`. */
+export function lowerBound(sorted: ArrayLike<number>, wanted: number): number {
+  let low = 0;
+  for (let high = sorted.length; low < high; ) {
+    const middle = (low + high) >>> 1;
+    if (sorted[middle]! < wanted) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+/** Divides the entries' fingerprints by their row groups. */
+export function byRowGroup(fingerprints: ArrayLike<number>, rowGroups: ArrayLike<number>): readonly Uint32Array[] {
+  const counts: number[] = [];
+  for (let i = 0; i < rowGroups.length; i++) counts[rowGroups[i]!] = (counts[rowGroups[i]!] ?? 0) + 1;
+  const found = Array.from(counts, (count = 0) => new Uint32Array(count));
+  for (let i = rowGroups.length - 1; i >= 0; i--) found[rowGroups[i]!]![--counts[rowGroups[i]!]!] = fingerprints[i]!;
+  return found;
 }
 
 export const traceFilterKind: SideFileKind<TraceFilter> = { name: 'traceFilter', open: openTraceFilter };

@@ -142,8 +142,8 @@ describe('the trace-id filter', () => {
       [7, 2],
     ] as const;
     const entries = places.map(([fingerprint, rowGroup]) => ({ ...entry, fingerprint, rowGroup }));
-    const fingerprintsIn = openTraceFilter(writeTraceFilter(entries)).fingerprints();
-    expect([0, 1, 2, 3].map((rowGroup) => [...fingerprintsIn(rowGroup)])).toEqual([[9], [], [5, 7], []]);
+    const byGroup = openTraceFilter(writeTraceFilter(entries)).fingerprints();
+    expect(byGroup.map((fingerprints) => [...fingerprints])).toEqual([[9], [], [5, 7]]);
   });
 
   it('of several files becomes that of the file put together from them', async () => {

@@ -1,12 +1,12 @@
 import type { TicketOf } from '@signaldb/protocol';
-import { tagRows, tagValueRows } from '@signaldb/protocol';
+import { tagRows, tagValueBytesMax, tagValueRows } from '@signaldb/protocol';
 import type { AttributePlace } from '@signaldb/trace-engine';
 import { attributeNames, fieldValues } from '@signaldb/trace-engine';
 import { parseUnfinished } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../../query/answers.ts';
 import type { QueryContext } from '../context.ts';
-import { useSpans } from '../use-spans.ts';
+import { type SpansInUse, useSpans } from '../use-spans.ts';
 import { attributePlaces, fieldOfTag } from './tag.ts';
 
 /** Opens the spans that match the complete conditions of a ticket's query. */
@@ -14,19 +14,19 @@ function useTagged(
   context: QueryContext,
   ticket: TicketOf<'tags' | 'tag_values'>,
   run: QueryRun,
-  list: (spans: Parameters<typeof fieldValues>[1]) => Promise<RecordBatch>,
+  list: (spans: Parameters<typeof fieldValues>[1] & SpansInUse) => Promise<RecordBatch>,
 ): Promise<RecordBatch> {
   const condition = ticket.q === undefined ? undefined : parseUnfinished(ticket.q);
   const times = { min: ticket.start, max: ticket.end };
   const limit = Math.min(ticket.limit, context.config.tagsLimitMax);
-  const options = { ticket, times, withLongSpans: true, opensOnDemand: ticket.kind === 'tag_values' };
-  return useSpans(context, options, run, (spans) => list({ ...spans, ...run, condition, times, limit }));
+  return useSpans(context, { ticket, times }, run, (spans) => list({ ...spans, ...run, condition, times, limit }));
 }
 
 /** Finds the names of the attributes that spans have. Returns at most `limit` names for each scope. */
 export const tagNames = (context: QueryContext, ticket: TicketOf<'tags'>, run: QueryRun): Promise<RecordBatch> =>
   useTagged(context, ticket, run, async (spans) => {
-    const { names, inspected } = await attributeNames(wantedPlaces(ticket.scope), spans);
+    const tableColumns = spans.table.columns.map(({ name }) => name);
+    const { names, inspected } = await attributeNames(wantedPlaces(ticket.scope), { ...spans, tableColumns });
     run.outcome.addGroups(inspected);
     const first = (found: Set<string>) => [...found].sort().slice(0, spans.limit);
     return tagRows.encode([...names].flatMap(([scope, found]) => first(found).map((name) => ({ scope, name }))));
@@ -47,7 +47,7 @@ export async function tagValues(
   const field = fieldOfTag(ticket.tag);
   if (field === undefined) return tagValueRows.encode([]);
   return useTagged(context, ticket, run, async (spans) => {
-    const { values, inspected } = await fieldValues(field, spans);
+    const { values, inspected } = await fieldValues(field, { ...spans, bytesMax: tagValueBytesMax });
     run.outcome.addGroups(inspected);
     // The parts of a divided query are merged up to the same limit.
     run.outcome.isCut = spans.limit < ticket.limit && values.length === spans.limit;

@@ -5,6 +5,7 @@ import {
   currentSchema,
   currentSnapshot,
   type DataFile,
+  deserializeValue,
   fileStampOf,
   mayDeleteFiles,
   type TableMetadata,
@@ -17,9 +18,10 @@ import {
   sideFileOf,
   stampFileOf,
   stampText,
-  wantedProperty,
+  wantedSinceMs,
   withSideFiles,
 } from '@signaldb/tables';
+import pMap from 'p-map';
 import { isOfMergedHours } from '../../columns/partitioning.ts';
 import type { StoreOptions } from '../../commit/cold-files.ts';
 import { type FileToRead, openDataFile, storedColumns } from '../../files/foreign-files.ts';
@@ -34,8 +36,8 @@ export interface CheckedFiles {
   readonly manifests: Map<string, readonly string[]>;
   /** All of these files, and those of a manifest that was checked in part. */
   readonly files: Set<string>;
-  /** The kinds that were left out because no query has asked for them. */
-  unwanted: readonly string[];
+  /** By kind: files that end before this time were left out, because no query has asked for them. */
+  sinceMs: ReadonlyMap<string, number>;
 }
 
 export interface SideFileOptions {
@@ -46,16 +48,36 @@ export interface SideFileOptions {
   readonly wasImported: boolean;
 }
 
-/** Whether a table's new files get a kind of side file. */
-function isWanted(name: string, { properties }: TableMetadata, demand: Omit<SideFileOptions, 'postponed'>): boolean {
+/** In a table with so many rows, even a first query of the last hours would scan for too long. */
+const largeRowsMin = 20_000_000;
+const lastHoursMs = 6 * 3_600_000;
+
+/** The time from which a table's files get a kind of side file. It may be infinite. */
+function builtSinceMs(
+  name: string,
+  metadata: TableMetadata,
+  demand: Omit<SideFileOptions, 'postponed'>,
+  nowMs: number,
+): number {
   const { waitsFor } = kinds[name]!;
-  if (waitsFor === undefined || demand.isByHand || properties[wantedProperty(name)] === 'true') return true;
-  return waitsFor === 'query or import' && demand.wasImported;
+  if (waitsFor === undefined || demand.isByHand || (waitsFor === 'query or import' && demand.wasImported))
+    return Number.NEGATIVE_INFINITY;
+  const askedMs = wantedSinceMs(metadata.properties, name);
+  const isLarge = Number(currentSnapshot(metadata)?.summary['total-records']) >= largeRowsMin;
+  return isLarge ? Math.min(askedMs, (Math.floor(nowMs / lastHoursMs) - 1) * lastHoursMs) : askedMs;
+}
+
+/** The time of a file's last row. A file that doesn't state it counts as new. */
+function lastMsOf(file: DataFile, timeField: number | undefined): number {
+  const bound = timeField === undefined ? undefined : file['upper-bounds']?.get(timeField);
+  return bound ? Number((deserializeValue('long', bound) as bigint) / 1_000_000n) : Number.MAX_VALUE;
 }
 
 /** How much is done at a time, so that other work gets its turn. */
-const checksMax = 500;
+const checksMax = 2000;
 const buildsMax = 8;
+/** After a start, all files are checked. */
+const checksAtOnce = 32;
 
 /**
  * Adds some side files. Returns whether it has added any, or there are further files to check. Throws ObjectStoreError.
@@ -73,9 +95,15 @@ export async function addSideFiles(
   const snapshot = currentSnapshot(metadata);
   // Side files that nobody deletes would outlive their data.
   if (names.length === 0 || !snapshot || !mayDeleteFiles(metadata)) return false;
-  const unwanted = names.filter((name) => !isWanted(name, metadata, demand));
-  if (checked.unwanted.some((name) => !unwanted.includes(name))) keepOnly(checked, new Set());
-  checked.unwanted = unwanted;
+  const sinceMs = new Map(names.map((name) => [name, builtSinceMs(name, metadata, demand, context.now())]));
+  if ([...checked.sinceMs].some(([name, beforeMs]) => sinceMs.get(name)! < beforeMs)) keepOnly(checked, new Set());
+  checked.sinceMs = sinceMs;
+  const timeField = currentSchema(metadata).fields.find(({ name }) => name === signal!.timeColumn)?.id;
+  const wantedOf = (file: DataFile, stamp: string | undefined): string[] => {
+    const getsAll = stamp !== undefined || isOfMergedHours(file, metadata);
+    const possible = names.filter((name) => isBuiltFromFile(name, file['record-count']));
+    return possible.filter((name) => getsAll || lastMsOf(file, timeField) >= sinceMs.get(name)!);
+  };
   const needsThem = ({ 'file-path': uri, 'file-format': format, 'key-metadata': key }: DataFile) =>
     uri.startsWith(`${metadata.location}/data/`) &&
     format === 'PARQUET' &&
@@ -94,14 +122,17 @@ export async function addSideFiles(
       .filter(({ status, file }) => status !== 'deleted' && needsThem(file))
       .map((entry) => ({ file: entry.file, stamp: fileStampOf(entry) }))
       .map(({ file, stamp }) => ({ file, stamp, id: file['file-path'] + (stamp ?? '') }));
-    for (const { file, stamp, id } of files.filter((one) => !checked.files.has(one.id))) {
-      if (postponedPaths.has(file['file-path'])) continue;
-      if (checks++ >= checksMax || builds >= buildsMax) return true;
-      const leftOut = stamp !== undefined || isOfMergedHours(file, metadata) ? [] : unwanted;
-      const wanted = names.filter((one) => isBuiltFromFile(one, file['record-count']) && !leftOut.includes(one));
-      if (stamp !== undefined && wanted.length > 0) await renewStamp(context, file, stamp);
-      for (const name of wanted) if (await addIfMissing(context, table, file, name)) builds++;
-      checked.files.add(id);
+    const unchecked = files.filter(({ file, id }) => !checked.files.has(id) && !postponedPaths.has(file['file-path']));
+    while (unchecked.length > 0) {
+      if (checks >= checksMax) return true;
+      const some = unchecked.splice(0, checksAtOnce);
+      checks += some.length;
+      const missing = await pMap(some, ({ file, stamp }) => findMissing(context, file, stamp, wantedOf(file, stamp)));
+      for (const [i, { file, id }] of some.entries()) {
+        if (builds >= buildsMax) return true;
+        for (const name of missing[i]!) if (await addSideFile(context, table, file, name)) builds++;
+        checked.files.add(id);
+      }
     }
     const ids = files.map(({ id }) => id);
     if (ids.every((id) => checked.files.has(id))) checked.manifests.set(manifest['manifest-path'], ids);
@@ -130,8 +161,22 @@ async function renewStamp({ store, stopping: signal }: MaintenanceContext, file:
   await store.put(stampFileOf(key), Buffer.from(stampText(stamp)), { signal });
 }
 
+/** Those of some kinds of side files that a data file lacks. */
+async function findMissing(
+  context: MaintenanceContext,
+  file: DataFile,
+  stamp: string | undefined,
+  names: readonly string[],
+): Promise<string[]> {
+  const { store, stopping: signal } = context;
+  if (stamp !== undefined && names.length > 0) await renewStamp(context, file, stamp);
+  const key = store.keyOf(file['file-path']);
+  const found = await Promise.all(names.map((name) => isFound(store.stat(sideFileOf(key, name), { signal }))));
+  return names.filter((_, i) => !found[i]);
+}
+
 /** Returns whether it has added the side file. */
-async function addIfMissing(
+async function addSideFile(
   context: MaintenanceContext,
   table: MaintainedTable,
   file: DataFile,
@@ -140,7 +185,6 @@ async function addIfMissing(
   const { store, stopping: signal } = context;
   const key = store.keyOf(file['file-path']);
   const sideKey = sideFileOf(key, name);
-  if (await isFound(store.stat(sideKey, { signal }))) return false;
   await using scratch = new ScratchFiles(context);
   const path = scratch.newPath();
   if (!(await isFound(store.download(key, path, { signal })))) return false;

@@ -46,7 +46,7 @@ export class CompactionNotes {
   readonly unmergeable = new Set<string>();
   readonly hours = new HourStates();
   readonly merges = new WaitingMerges();
-  readonly checked: CheckedFiles = { manifests: new Map(), files: new Set(), unwanted: [] };
+  readonly checked: CheckedFiles = { manifests: new Map(), files: new Set(), sinceMs: new Map() };
   /** Whether an operator has asked for the compaction. It then doesn't wait for further rows of metrics. */
   isByHand = false;
   /** Whether the table has just received many rows and then no more, as at the end of an import. */

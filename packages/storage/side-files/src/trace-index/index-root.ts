@@ -1,0 +1,58 @@
+// The root of a table's trace index names its segments. It states only facts about immutable files and manifests, so an
+// outdated root makes a look-up slower, but never wrong. docs/formats/trace-index.md describes it.
+
+import { hash } from 'node:crypto';
+import { ParquetError } from '@signaldb/parquet/thread';
+import { withHeader, withoutHeader } from '../header.ts';
+import type { SegmentSize } from './segment.ts';
+
+/** A segment, as the root lists it. */
+export interface Segment extends SegmentSize {
+  /** A UUID. */
+  readonly name: string;
+  /** Bounds of the start times of its files' spans, in Unix time. */
+  readonly minMs: number;
+  readonly maxMs: number;
+  readonly builtMs: number;
+}
+
+export interface IndexRoot {
+  readonly segments: readonly Segment[];
+  /** By `indexIdOf`, the manifests whose data files are all in these segments, each with a bound of its spans' ends. */
+  readonly manifests: Readonly<Record<string, number>>;
+}
+
+/** The table property with the name of the root. */
+export const traceIndexProperty = 'signaldb.trace-index';
+
+const format = { title: 'trace index', magic: 'SDTR', version: 1 };
+const isName = (name: string): boolean => /^[0-9a-f-]{36}$/.test(name);
+
+/** The name of a table's root. Undefined if it has none, or if a client has set the property to something else. */
+export function rootNameOf(properties: Readonly<Record<string, string>>): string | undefined {
+  const name = properties[traceIndexProperty];
+  return name !== undefined && isName(name) ? name : undefined;
+}
+
+/** The key or URI of a root or segment, from that of its table's directory. */
+export const indexObjectOf = (table: string, name: string): string => `${table}/trace-index/${name}`;
+
+/** Identifies a manifest or a data file. @param stamp see `fileStampOf` */
+export const indexIdOf = (uri: string, stamp = ''): string => hash('sha256', `${uri}\n${stamp}`).slice(0, 16);
+
+/** The bytes of a root. */
+export const encodeRoot = (root: IndexRoot): Uint8Array => withHeader(format, Buffer.from(JSON.stringify(root)));
+
+/** Throws ParquetError if the root is damaged or has another version. */
+export function parseRoot(bytes: Uint8Array): IndexRoot {
+  const text = Buffer.from(withoutHeader(format, bytes)).toString();
+  const isValid = ({ name, files, entries, minMs, maxMs }: Segment): boolean =>
+    isName(name) && [files, entries, minMs, maxMs].every(Number.isSafeInteger) && files >= 0 && entries >= 0;
+  try {
+    const root: IndexRoot = JSON.parse(text);
+    if (root.segments.every(isValid) && Object.values(root.manifests).every(Number.isFinite)) return root;
+  } catch {
+    // It isn't JSON, or has another shape.
+  }
+  throw new ParquetError('a trace index is damaged: its root is invalid');
+}

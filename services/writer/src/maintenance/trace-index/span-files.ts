@@ -1,0 +1,78 @@
+// The data files of a table of spans, as far as its trace index needs them.
+
+import {
+  currentSchema,
+  currentSnapshot,
+  type DataFile,
+  deserializeValue,
+  FileProjection,
+  fileStampOf,
+  type ManifestReader,
+  type TableMetadata,
+} from '@signaldb/iceberg';
+import { earliest, latest, nsPerMs } from '@signaldb/query-kit/time';
+import { indexIdOf } from '@signaldb/side-files/trace-index';
+import pMap from 'p-map';
+
+export interface SpanFile {
+  readonly id: string;
+  readonly uri: string;
+  readonly rows: number;
+  readonly bytes: number;
+  /** Bounds of the spans' starts, and of their ends. */
+  readonly minMs: number;
+  readonly maxMs: number;
+  readonly endMs: number;
+  /** Whether SignalDB has written it. */
+  readonly isOwn: boolean;
+  /** Whether columns without field ids have the table's names. */
+  readonly isPlain: boolean;
+}
+
+/** Data files by the ids of their manifests. */
+export type SpanFiles = ReadonlyMap<string, readonly SpanFile[]>;
+
+const manifestsAtOnce = 8;
+
+/** The field id of a column. */
+export const fieldIdOf = (metadata: TableMetadata, column: string): number =>
+  currentSchema(metadata).fields.find(({ name }) => name === column)?.id ?? -1;
+
+/** The files of the current snapshot. Only the manifests that aren't in `known` are read. */
+export async function listSpanFiles(
+  reader: ManifestReader,
+  metadata: TableMetadata,
+  known: SpanFiles,
+): Promise<SpanFiles> {
+  const snapshot = currentSnapshot(metadata);
+  const manifests = (snapshot ? await reader.list(snapshot, metadata) : []).filter(({ content }) => content === 'data');
+  const [start, duration] = [fieldIdOf(metadata, 'start_time'), fieldIdOf(metadata, 'duration_ns')];
+  function describe(file: DataFile, stamp: string | undefined): SpanFile {
+    const maxMs = msOf(file['upper-bounds']?.get(start), latest) + 1;
+    return {
+      id: indexIdOf(file['file-path'], stamp),
+      uri: file['file-path'],
+      rows: file['record-count'],
+      bytes: file['file-size-in-bytes'],
+      minMs: msOf(file['lower-bounds']?.get(start), earliest),
+      maxMs,
+      endMs: maxMs + Math.max(0, msOf(file['upper-bounds']?.get(duration), 0n)) + 1,
+      isOwn: stamp === undefined,
+      isPlain: new FileProjection(metadata, file).isPlain,
+    };
+  }
+  async function filesOf(manifest: (typeof manifests)[number]): Promise<[string, readonly SpanFile[]]> {
+    const id = indexIdOf(manifest['manifest-path']);
+    if (known.has(id)) return [id, known.get(id)!];
+    const entries = await reader.entries(manifest, metadata, [start, duration]);
+    const live = entries.filter(({ status }) => status !== 'deleted');
+    return [id, live.map((entry) => describe(entry.file, fileStampOf(entry)))];
+  }
+  return new Map(await pMap(manifests, filesOf, { concurrency: manifestsAtOnce }));
+}
+
+/** A bound in nanoseconds, rounded down to milliseconds. */
+function msOf(bound: Uint8Array | undefined, otherwise: bigint): number {
+  const ns = bound ? (deserializeValue('long', bound) as bigint) : otherwise;
+  return Number(ns / nsPerMs) - (ns % nsPerMs < 0n ? 1 : 0);
+}
