@@ -7,9 +7,16 @@ import type { Listing } from './lists.ts';
 import { entriesAt, entryPaths, mapList, numberAt, textAt, timeMsAt } from './rows/cells.ts';
 import { mayHaveExemplars } from './rows/metric.ts';
 import { fetchRows, planReads } from './select/plan.ts';
-import { fetchAhead, type MetricStore, withHead } from './select/point-groups.ts';
+import {
+  fetchAhead,
+  type MetricStore,
+  type PointGroup,
+  smallAheadMax,
+  type Times,
+  withHead,
+} from './select/point-groups.ts';
 import type { SelectedMetric } from './select/selected-metric.ts';
-import { Selector } from './select/selector.ts';
+import { choiceOf, Selector } from './select/selector.ts';
 import { withRequiredReplicas } from './select/stream-labels.ts';
 import { labelsOfEntries } from './series-index/label-sets.ts';
 
@@ -47,18 +54,25 @@ function exemplarAt(columns: Columns, element: number, timeMs: number): Exemplar
   return { labels, value: numberAt(columns.get(field('value')), element) ?? 0, timeMs };
 }
 
+async function groupsWithExemplars(store: MetricStore, selector: Selector, times: Times): Promise<PointGroup[]> {
+  const found: PointGroup[] = [];
+  const groups = await store.groups(times, choiceOf([selector]));
+  await fetchAhead(
+    store,
+    groups,
+    (group) => group.open(),
+    (group, { leaves }) => {
+      if (leaves.has(field('time'))) found.push(group);
+    },
+    () => smallAheadMax,
+  );
+  return found;
+}
+
 /** The exemplars within the listing's times, for each series that has some. A repeated one counts once. @throws QueryError */
 export async function listExemplars(store: MetricStore, listing: Listing): Promise<SeriesExemplars[]> {
   const { startMs, endMs, seriesMax } = listing;
   const all = new Map<string, { labels: Labels; exemplars: Map<string, Exemplar> }>();
-  const withExemplars: MetricStore = {
-    ...store,
-    async groups(times) {
-      const groups = await store.groups(times);
-      const opened = await Promise.all(groups.map((group) => group.open()));
-      return groups.filter((_, i) => opened[i]!.leaves.has(field('time')));
-    },
-  };
   let count = 0;
   const add = (labels: Labels, exemplar: Exemplar) => {
     const key = JSON.stringify(labels);
@@ -74,10 +88,13 @@ export async function listExemplars(store: MetricStore, listing: Listing): Promi
     );
   };
   for (const matchers of listing.selectors) {
-    const shown = withRequiredReplicas(withExemplars, matchers);
+    const shown = withRequiredReplicas(store, matchers);
     const selector = new Selector(shown, matchers, mayHaveExemplars);
     const times = { startMs, endMs: endMs + pointDelayMsMax };
-    const withRecent = withHead(shown, { ...times, matchers, wanted: 'exemplars' });
+    const withRecent = withHead(
+      { ...shown, groups: () => groupsWithExemplars(store, selector, times) },
+      { ...times, matchers, wanted: 'exemplars' },
+    );
     const { found, reads } = await planReads(withRecent, selector, times, { seriesMax, keepsAllRows: true });
     await fetchAhead(
       store,

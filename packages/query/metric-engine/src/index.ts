@@ -13,7 +13,7 @@ export {
   pointGroupOf,
   type Times,
 } from './select/point-groups.ts';
-export { openSeriesIndex, type SeriesIndexFile } from './series-index/index-file.ts';
+export { readSeriesDirectory, type SeriesDirectory, type SeriesIndexFile } from './series-index/index-file.ts';
 export {
   exemplarsOfTenants,
   labelNamesOfTenants,

@@ -14,15 +14,17 @@ import {
   type MetricStore,
   overlaps,
   type PointGroup,
+  partsOf,
   type Times,
   visitIndexes,
 } from './select/point-groups.ts';
 import type { SelectedMetric } from './select/selected-metric.ts';
 import { choiceOf, Selector } from './select/selector.ts';
-import { groupsWithNewValues } from './select/stored-values.ts';
+import { groupsWithNewValues, type ValueList } from './select/stored-values.ts';
 import { LabelLookup, labelsOf, withRequiredReplicas } from './select/stream-labels.ts';
 import { possibleValues } from './series-index/column-values.ts';
 import { type FileLabels, type GroupIndex, type GroupSummary, noLabel } from './series-index/group-index.ts';
+import type { SeriesIndexFile } from './series-index/index-file.ts';
 import { labelKeyOf, mayHaveLabel } from './series-index/label-filter.ts';
 
 /** The series that a list is about. */
@@ -115,19 +117,23 @@ export async function listSeries(store: MetricStore, listing: Listing, limit = I
   const found = new FoundSeries(rulesOf(store, listing));
   const selectors = selectorsOf(store, listing);
   const recent = (await askHeads(store, listing, { wanted: 'series' })).flatMap(({ groups }) => groups);
-  await visitListed(
-    { ...store, groups: async (times) => [...recent, ...(await store.groups(times, choiceOf(selectors)))] },
-    listing,
-    (summary) => found.size <= limit && selectors.some((selector) => selector.mayMatch(summary)),
-    (index, hasPoints) => {
-      for (const selector of selectors)
-        selector.visitStreams(index, listing, (stream, selected) => {
-          if (found.size > limit || hasPoints?.(stream) === false) return;
-          found.add(index, stream, selected);
-          checkSize(found.size, listing, 'series');
-        });
-    },
-  );
+  const visit = (groups: MetricStore['groups']) =>
+    visitListed(
+      { ...store, groups },
+      listing,
+      (summary) => found.size <= limit && selectors.some((selector) => selector.mayMatch(summary)),
+      (index, hasPoints) => {
+        for (const selector of selectors)
+          selector.visitStreams(index, listing, (stream, selected) => {
+            if (found.size > limit || hasPoints?.(stream) === false) return;
+            found.add(index, stream, selected);
+            checkSize(found.size, listing, 'series');
+          });
+      },
+    );
+  await visit(async () => recent);
+  for (const { groups } of partsOf(store))
+    if (found.size <= limit) await visit((times) => groups(times, choiceOf(selectors)));
   return found.allLabels().sort(compareLabels);
 }
 
@@ -143,6 +149,8 @@ interface Collector {
   dependsOn(selected: SelectedMetric): boolean;
   /** Whether the streams of a group may have labels that the list lacks so far. */
   mayAdd?(summary: GroupSummary): boolean;
+  /** The same for a whole file. Default: true. */
+  fileMayAdd?(file: SeriesIndexFile): boolean;
   /** Returns the function that takes the streams of an index. Absent if only metrics matter. */
   ofStreams?(index: GroupIndex): ((stream: number, selected: SelectedMetric) => void) | undefined;
 }
@@ -152,7 +160,7 @@ async function collect(
   listing: Listing,
   entries: Set<string>,
   collector: Collector,
-): Promise<string[]> {
+): Promise<void> {
   const selectors = selectorsOf(store, listing);
   const seen = new Set<SelectedMetric>();
   const takeMetric = (selected: SelectedMetric) => {
@@ -173,7 +181,8 @@ async function collect(
   // If only metrics matter, a file's directory has them.
   const choose: GroupChoice = async (file) => {
     const isListed = file.isComplete && isWithin(file, listing) && selectors.every((one) => one.isByNameOnly);
-    if (collector.ofStreams || !isListed) return choiceOf(selectors)(file);
+    const needsStreams = collector.ofStreams && (collector.fileMayAdd?.(file) ?? true);
+    if (needsStreams || !isListed) return choiceOf(selectors)(file);
     for (const selector of selectors)
       for (const metric of file.metrics) {
         const selected = selector.selected(metric);
@@ -199,7 +208,6 @@ async function collect(
     },
     selectors.length === 1 ? selectors[0]!.names : undefined,
   );
-  return [...entries].sort();
 }
 
 /** The names of the series' labels, sorted. @throws QueryError */
@@ -211,7 +219,8 @@ export async function listLabelNames(store: MetricStore, listing: Listing): Prom
     if (outputs.some(({ bound }) => bound !== '')) entries.add(boundLabel!);
   };
   await entriesOfHeads(store, listing, { wanted: 'names' }, { entries, ofMetric });
-  const sorted = await collect(store, listing, entries, {
+  const collector: Collector = {
+    fileMayAdd: ({ labelNames }) => !labelNames?.every((name) => entries.has(name)),
     ofMetric,
     dependsOn: ({ boundLabel }) => !entries.has(boundLabel ?? '__name__'),
     mayAdd: ({ fileLabels, labelNames = fileLabels && [...fileLabels.keys()] }) =>
@@ -227,8 +236,9 @@ export async function listLabelNames(store: MetricStore, listing: Listing): Prom
           isSeen[resources[stream]!] = isSeen[attributes[stream]!] = 1;
       };
     },
-  });
-  return sorted.filter((name) => !replicaLabels?.includes(name));
+  };
+  for (const part of partsOf(store)) await collect(part, listing, entries, collector);
+  return [...entries].sort().filter((name) => !replicaLabels?.includes(name));
 }
 
 /** The values that a label has in the series, sorted. @throws QueryError */
@@ -252,7 +262,7 @@ export async function listLabelValues(store: MetricStore, listing: Listing, labe
   };
   const dependsOn = ({ boundLabel }: SelectedMetric) => label === '__name__' || label === boundLabel;
   // By file, the keys of the values that are missing. They only become fewer.
-  const missing = new Map<FileLabels, (readonly [value: string, key: number])[]>();
+  const missing = new WeakMap<FileLabels, (readonly [value: string, key: number])[]>();
   const mayAdd = (summary: GroupSummary) => {
     const { fileLabels, labelFilter, labelNames } = summary;
     if (labelNames) return labelNames.includes(label);
@@ -264,9 +274,21 @@ export async function listLabelValues(store: MetricStore, listing: Listing, labe
     return left.some(([, key]) => mayHaveLabel(labelFilter, key));
   };
   await entriesOfHeads(store, listing, { wanted: 'values', label }, { entries, ofMetric });
-  if (label === '__name__') return collect(store, listing, entries, { ofMetric, dependsOn });
+  for (const part of partsOf(store))
+    if (label === '__name__') await collect(part, listing, entries, { ofMetric, dependsOn });
+    else await collectValues(part, listing, { label, entries }, { ofMetric, dependsOn, mayAdd, ofStreams });
+  return [...entries].sort();
+}
+
+/** Like `collect`, but postings and columns decide which indexes are read. */
+async function collectValues(
+  store: MetricStore,
+  listing: Listing,
+  { label, entries }: Pick<ValueList, 'label' | 'entries'>,
+  collector: Collector,
+): Promise<void> {
   const collectFrom = (groups: readonly PointGroup[]) =>
-    collect({ ...store, groups: async () => groups }, listing, entries, { ofMetric, dependsOn, mayAdd, ofStreams });
+    collect({ ...store, groups: async () => groups }, listing, entries, collector);
   const selectors = selectorsOf(store, listing);
   // The labels of OTLP's series depend on settings, and on the other labels.
   const takesAll = (summary: GroupSummary) =>
@@ -276,13 +298,16 @@ export async function listLabelValues(store: MetricStore, listing: Listing, labe
   const list = { label, entries, choose, takesAll, overlaps: (summary: GroupSummary) => overlaps(summary, listing) };
   // One row group of each value usually shows that it is listed.
   const tried = new Set<string>();
-  const first = await store.groups(listing, (file) => groupsWithNewValues(file, list, tried));
+  // `choose` lends its names of metrics.
+  const withNewValues = (once?: Set<string>) =>
+    Object.assign((file: SeriesIndexFile) => groupsWithNewValues(file, list, once), choose);
+  const first = await store.groups(listing, withNewValues(tried));
   const { indexed = [], others = [] } = Object.groupBy(first, (group) => (knownSummary(group) ? 'indexed' : 'others'));
   checkSize(entries.size, listing, 'entries');
   await collectFrom(indexed);
   if ([...tried].some((value) => !entries.has(value))) {
     const visited = new Set(indexed.map(({ stored }) => stored));
-    const all = await store.groups(listing, (file) => groupsWithNewValues(file, list));
+    const all = await store.groups(listing, withNewValues());
     checkSize(entries.size, listing, 'entries');
     await collectFrom(all.filter(({ stored }) => stored && !visited.has(stored)));
   }

@@ -10,7 +10,7 @@ import { firstOutputSection, StreamSamples, samplePaths, timesSection } from './
 import { type Plan, planReads } from './select/plan.ts';
 import { type MetricStore, type Times, withHead } from './select/point-groups.ts';
 import { BatchReader } from './select/read-batches.ts';
-import { Selector } from './select/selector.ts';
+import { choiceOfOne, Selector } from './select/selector.ts';
 import { withRequiredReplicas } from './select/stream-labels.ts';
 import { severalStarts } from './series-index/group-index.ts';
 import { mergeSpans } from './series-index/spans.ts';
@@ -197,7 +197,7 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
     selector ??= new Selector(store, matchers);
     return selector;
   };
-  const groups = await store.groups(withContext, (file) => selectorOf().groupsIn(file));
+  const groups = await store.groups(withContext, choiceOfOne(selectorOf));
   const plain = groups.length === 0 && !store.usesStartTimes && (await store.plainSeries?.(selection, store));
   if (plain) return yield* plain;
   const plan = await planSelection({ ...store, groups: async () => groups }, selectorOf(), selection, withContext);

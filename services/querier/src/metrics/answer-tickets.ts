@@ -11,7 +11,7 @@ import {
   sourceOfTenants,
   type TenantStores,
 } from '@signaldb/metric-engine';
-import { type Expression, instantQuery, parseQuery, parseSelector, rangeQuery } from '@signaldb/promql';
+import { dependsOnRange, type Expression, instantQuery, parseQuery, parseSelector, rangeQuery } from '@signaldb/promql';
 import {
   cardinalityRows,
   encodePromqlResult,
@@ -30,6 +30,7 @@ import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
 import type { TenantTables } from '../row-groups/scan-tables.ts';
 import { cachedSteps, timesRead } from './cached-steps.ts';
+import { type EvaluateSteps, inFittingParts } from './churned-steps.ts';
 import { type MetricContext, queryError, useMetrics } from './use-metrics.ts';
 
 export type MetricKind = MetricTicket['kind'];
@@ -93,12 +94,12 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
       ...(lookbackMs !== undefined && { lookbackMs }),
     };
     if (stepMs === undefined) return instantQuery(q, endMs, options);
+    const whole: EvaluateSteps = (steps, onUsage) =>
+      rangeQuery(q, { ...steps, stepMs }, { ...options, ...(onUsage && { onUsage }) });
+    const ofSteps = dependsOnRange(expression) ? whole : inFittingParts(whole, { stepMs, seriesMax, samplesMax });
     // The cache knows the files of one tenant.
-    if (stores.size > 1) return rangeQuery(q, { startMs, endMs, stepMs }, options);
-    const query = { ...ticket, stepMs, expression, stepsMax };
-    return cachedSteps(context.rowGroups.results, listed, query, (steps, onUsage) =>
-      rangeQuery(q, { ...steps, stepMs }, { ...options, ...(onUsage && { onUsage }) }),
-    );
+    if (stores.size > 1) return ofSteps({ startMs, endMs });
+    return cachedSteps(context.rowGroups.results, listed, { ...ticket, stepMs, expression, stepsMax }, ofSteps);
   });
   const limited = 'series' in result ? { ...result, series: cut(result.series, ticket.limit, run) } : result;
   return run.isLocal ? referTo(limited) : encodePromqlResult(limited);

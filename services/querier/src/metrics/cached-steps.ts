@@ -15,6 +15,7 @@ import type { PartialResults, StepsPart } from '@signaldb/query-kit/partial-resu
 import { nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import { sourceOf } from '../row-groups/row-groups.ts';
 import type { TenantTables } from '../row-groups/scan-tables.ts';
+import type { EvaluateSteps } from './churned-steps.ts';
 
 interface RangeQuery extends Pick<TicketOf<'promql'>, 'tenant' | 'q' | 'lookbackMs'>, Times {
   readonly stepMs: number;
@@ -72,7 +73,7 @@ export async function cachedSteps(
   results: PartialResults,
   { tables }: TenantTables,
   query: RangeQuery,
-  evaluate: (steps: Times, onUsage?: (usage: Usage) => void) => Promise<QueryResult>,
+  evaluate: EvaluateSteps,
 ): Promise<QueryResult> {
   const { tenant, q, lookbackMs, startMs, endMs, stepMs } = query;
   const count = Math.floor((endMs - startMs) / stepMs) + 1;

@@ -53,8 +53,12 @@ async function queryOver(stored: Uint8Array, query: string, storedIndex = index)
   const sideFiles = new SideFiles({ origins, caches, onFallback: (reason) => fallbacks.add(reason) });
   const file = { source: { kind: 'object', uri: local.uri(key) }, bytes: stored.length } as TableFile;
   const open = () => rowGroups.ofFile('default', file, []);
-  const groups = await openPointFile({ rowGroups, sideFiles } as ScanContext, file, open, table);
-  const result = await ask(storeOf([], { groups: (_, choose) => groups(choose) }), query, 1000);
+  const context = { rowGroups, sideFiles } as ScanContext;
+  const result = await ask(
+    storeOf([], { groups: (_, choose) => openPointFile(context, file, open, table, choose) }),
+    query,
+    1000,
+  );
   return { result, bytesRead, fallbacks: [...fallbacks] };
 }
 

@@ -3,9 +3,10 @@
 import type { RowGroup } from '@signaldb/columns';
 import {
   type GroupChoice,
-  openSeriesIndex,
   type PointGroup,
   pointGroupOf,
+  readSeriesDirectory,
+  type SeriesDirectory,
   type SeriesIndexFile,
 } from '@signaldb/metric-engine';
 import { ParquetError } from '@signaldb/parquet';
@@ -16,42 +17,66 @@ import { type StoredRows, sourceOf } from '../row-groups/row-groups.ts';
 import type { ScanContext } from '../row-groups/scan-tables.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 
-/** Returns the groups of a file that have rows. It may leave out those that aren't chosen. */
-export type FileGroups = (choose?: GroupChoice) => Promise<PointGroup[]>;
-
 const placeIn = (cache: Cache, prefix: string): PointGroup['cache'] => ({
   derived: (key, make) => cache.memo(prefix + key, make, ({ bytes }) => bytes).value,
   known: (key) => cache.get(prefix + key),
 });
 
-/** Opens a file. Its footer is read when rows are, unless the series index has to be compared with it. */
-export async function openPointFile(
+async function indexOfFile(
   { rowGroups, sideFiles }: ScanContext,
+  file: TableFile,
+  table: string,
+  groups?: readonly RowGroup[],
+): Promise<SeriesDirectory | undefined> {
+  if (file.source.kind !== 'object' || !isSortedFile(file.source.uri)) return undefined;
+  const { key } = sourceOf(file);
+  const cache = placeIn(rowGroups.cache, `${key}\0\0`);
+  return sideFiles.getInParts(file, { name: 'seriesIndex', key }, (read, onDamaged) =>
+    readSeriesDirectory(read, table, { rowGroups: groups, cache, onDamaged }),
+  );
+}
+
+/**
+ * Returns the groups of a file that have rows. It may leave out those that aren't chosen. The footer is read when rows
+ * are, unless the series index has to be compared with it.
+ */
+export async function openPointFile(
+  context: ScanContext,
   file: TableFile,
   open: () => Promise<StoredRows>,
   { name: table, columns }: Pick<TableSnapshot, 'name' | 'columns'>,
-): Promise<FileGroups> {
+  choose?: GroupChoice,
+): Promise<PointGroup[]> {
   const { key } = sourceOf(file);
-  const cache = placeIn(rowGroups.cache, `${key}\0\0`);
-  const indexFor = (groups?: readonly RowGroup[]) =>
-    file.source.kind === 'object' && isSortedFile(file.source.uri)
-      ? sideFiles.getInParts(file, { name: 'seriesIndex', key }, (read, onDamaged) =>
-          openSeriesIndex(read, table, { rowGroups: groups, cache, onDamaged }),
-        )
-      : undefined;
   const isAsWritten = key === fileId(file.source);
-  const own = isAsWritten ? await indexFor() : undefined;
+  const directory = isAsWritten ? await indexOfFile(context, file, table) : undefined;
+  const names = directory && choose?.metricNames?.();
+  if (names && !directory.mayHave(names)) return [];
+  const own = directory?.open();
   if (!own?.isComplete) {
     const { groups, isAltered } = await open();
     // An index knows only the set of names, which stays the same if two columns exchange theirs.
-    const index = isAltered ? undefined : isAsWritten ? own : await indexFor(groups);
+    const index = isAltered ? undefined : isAsWritten ? own : (await indexOfFile(context, file, table, groups))?.open();
     const all = groups.map((rows, i) => pointGroupOf(table, rows, index?.group(i)));
-    return async (choose) => {
-      const chosen = choose && index?.isComplete ? await choose(index) : [...all.keys()];
-      return chosen.filter((i) => groups[i]!.rows > 0).map((i) => all[i]!);
-    };
+    const chosen = choose && index?.isComplete ? await choose(index) : [...all.keys()];
+    return chosen.filter((i) => groups[i]!.rows > 0).map((i) => all[i]!);
   }
-  const openGroup = async ({ footer, count }: SeriesIndexFile, ordinal: number) => {
+  const groupAt = indexedGroups(context.rowGroups, file, open, { name: table, columns }, own);
+  return (choose ? await choose(own) : own.groupsWith(() => true)).map((ordinal) =>
+    groupAt(ordinal, own.group(ordinal)),
+  );
+}
+
+/** A plan keeps the groups of thousands of files. So they refer neither to the index's directory nor to opened rows. */
+function indexedGroups(
+  rowGroups: ScanContext['rowGroups'],
+  file: TableFile,
+  open: () => Promise<StoredRows>,
+  { name: table, columns }: Pick<TableSnapshot, 'name' | 'columns'>,
+  { footer, count }: SeriesIndexFile,
+): (ordinal: number, stored: PointGroup['stored']) => PointGroup {
+  const { key } = sourceOf(file);
+  const openGroup = async (ordinal: number) => {
     if (footer?.fileBytes === file.bytes) return rowGroups.singleOfFile(file, columns, footer, ordinal);
     const { groups } = await open();
     if (groups.length === count) return groups[ordinal]!;
@@ -59,17 +84,10 @@ export async function openPointFile(
       `the series index of ${key} belongs to another file; delete it, and maintenance builds it again`,
     );
   };
-  const groupAt = (ordinal: number): PointGroup => {
-    let opening: Promise<RowGroup> | undefined;
-    return {
-      table,
-      stored: own.group(ordinal),
-      open() {
-        opening ??= openGroup(own, ordinal);
-        return opening;
-      },
-      cache: placeIn(rowGroups.cache, `${key}\0${ordinal}\0\0`),
-    };
-  };
-  return async (choose) => (choose ? await choose(own) : own.groupsWith(() => true)).map(groupAt);
+  return (ordinal, stored) => ({
+    table,
+    stored,
+    open: () => openGroup(ordinal),
+    cache: placeIn(rowGroups.cache, `${key}\0${ordinal}\0\0`),
+  });
 }

@@ -1,9 +1,11 @@
 // The files and batches of the tables of metrics, as row groups for the metric engine.
 import { type GroupChoice, type PointGroup, pointGroupOf } from '@signaldb/metric-engine';
 import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
+import pMap from 'p-map';
 import { fileId, type TableFile } from '../files/table-file.ts';
-import { allGroups, type GroupOpener, type ScanContext, type TenantTables } from '../row-groups/scan-tables.ts';
-import { type FileGroups, openPointFile } from './file-groups.ts';
+import type { ScanContext, TenantTables } from '../row-groups/scan-tables.ts';
+import type { TableSnapshot } from '../tables/table-snapshot.ts';
+import { openPointFile } from './file-groups.ts';
 
 /** Only writers of version 0.3 list metrics as batches. */
 const isBatch = ({ source, generation }: TableFile): boolean => source.kind === 'batch' && !generation;
@@ -25,31 +27,65 @@ async function groupsOfBatches({ rowGroups }: ScanContext, { tables, open }: Ten
     .map((file) => ({ file, group: known.get(file) ?? fetched.get(file)![0]! }));
 }
 
-/** Returns a function for the groups that may have rows of some times. Files are opened when a selector needs them. */
+/** Opening a file takes one or two small requests. */
+const opensAtOnce = 128;
+/** A list may hold all row groups of this many files. */
+const partFiles = 256;
+
+/** Returns the groups that may have rows of some times. */
+export type GroupsAt = (times: TimeRange, choose?: GroupChoice) => Promise<PointGroup[]>;
+
+interface StoredFile {
+  readonly table: TableSnapshot;
+  readonly file: TableFile;
+}
+
+/**
+ * The groups outside the heads: all together, and as `MetricStore.parts`. Files are opened when a selector needs them,
+ * and only the caches keep them open.
+ */
 export function pointGroups(
   context: ScanContext,
   listed: TenantTables,
-): (times: TimeRange, choose?: GroupChoice) => Promise<PointGroup[]> {
-  const opened = new Map<TableFile, Promise<FileGroups>>();
-  const openerFor = (choose?: GroupChoice): GroupOpener<PointGroup> => ({
-    ofBatch: () => [],
-    async ofFile(file, open, table) {
-      if (!opened.has(file)) opened.set(file, openPointFile(context, file, open, listed.tables.get(table)!));
-      return (await opened.get(file)!)(choose);
-    },
-  });
+  signal: AbortSignal,
+): { readonly all: GroupsAt; parts(): GroupsAt[] } {
+  const tables = [...listed.tables.values()];
+  const hasBatches = tables.some(({ files }) => files.some(isBatch));
+  const stored = tables.flatMap((table) =>
+    table.files
+      .filter(({ source, generation }) => source.kind !== 'batch' && !generation)
+      .map((file) => ({ table, file })),
+  );
   let batches: ReturnType<typeof groupsOfBatches> | undefined;
-  const outsideHeads = [...listed.tables.values()].flatMap(({ files }) => files.filter((file) => !file.generation));
-  return async (times, choose) => {
-    if (!outsideHeads.some((file) => isBatch(file) || overlaps(file.times, times))) return [];
-    // Writers keep a listed batch for a short time only, so the first selector fetches all of them.
-    batches ??= groupsOfBatches(context, listed);
-    const files = listed.open({
-      ...openerFor(choose),
-      isWanted: (file) => file.source.kind !== 'batch' && !file.generation && overlaps(file.times, times),
-    });
-    const [ofBatches, ofFiles] = await Promise.all([batches, files]);
-    const recent = ofBatches.filter(({ file }) => overlaps(file.times, times));
-    return [...allGroups(ofFiles), ...recent.map(({ group }) => group)];
-  };
+
+  async function groupsOf({ table, file }: StoredFile, choose?: GroupChoice): Promise<PointGroup[]> {
+    signal.throwIfAborted();
+    const open = () => context.rowGroups.ofFile(listed.tenant, file, table.columns);
+    return openPointFile(context, file, open, table, choose);
+  }
+
+  const among =
+    (files: readonly StoredFile[], withBatches: boolean): GroupsAt =>
+    async (times, choose) => {
+      const wanted = files.filter(({ file }) => overlaps(file.times, times));
+      if (wanted.length === 0 && !withBatches) return [];
+      // Writers keep a listed batch for a short time only, so the first selector fetches all of them.
+      if (withBatches) batches ??= groupsOfBatches(context, listed);
+      const [ofBatches, ofFiles] = await Promise.all([
+        withBatches ? batches! : [],
+        pMap(wanted, (one) => groupsOf(one, choose), { concurrency: opensAtOnce }),
+      ]);
+      const recent = ofBatches.filter(({ file }) => overlaps(file.times, times));
+      return [...ofFiles.flat(), ...recent.map(({ group }) => group)];
+    };
+
+  function parts(): GroupsAt[] {
+    const left = stored.toSorted((a, b) => Number((b.file.times.max ?? 0n) - (a.file.times.max ?? 0n)));
+    // The newest files have no series index yet. What the indexes list saves work on them, so they end their part.
+    const found = [among(left.splice(0, partFiles).reverse(), hasBatches)];
+    while (left.length > 0) found.push(among(left.splice(0, partFiles), false));
+    return found;
+  }
+
+  return { all: among(stored, hasBatches), parts };
 }

@@ -6,7 +6,7 @@ import type { QuerierConfig } from '../config.ts';
 import type { QueryRun } from '../query/answers.ts';
 import { type ScanContext, scanTables, type TenantTables, tenantsOf } from '../row-groups/scan-tables.ts';
 import type { ReadRequest } from '../tables/table-reader.ts';
-import { pointGroups } from './point-files.ts';
+import { type GroupsAt, pointGroups } from './point-files.ts';
 import { type HeadOrigins, headReader } from './read-heads.ts';
 
 /** The parts of the querier that serve queries of metrics. */
@@ -23,6 +23,11 @@ function rangeOf({ startMs, endMs }: Times): TimeRange {
     max: endMs > storedMsMax ? undefined : BigInt(Math.max(endMs, -storedMsMax) + 1) * nsPerMs - 1n,
   };
 }
+
+const inMs =
+  (groupsAt: GroupsAt): MetricStore['groups'] =>
+  (times, choose) =>
+    groupsAt(rangeOf(times), choose);
 
 /**
  * Opens the metrics of one or several tenants for `work`, with the rows in the writers' memory, and closes them
@@ -47,10 +52,9 @@ export function useMetrics<T>(
   return scanTables(context, requests, run, (listed) => {
     const slice = new TimeSlice(signal);
     const storeOf = (tables: TenantTables): MetricStore => {
-      const groupsAt = pointGroups(context, tables);
+      const { all, parts } = pointGroups(context, tables, signal);
       const head = headReader(context, tables, { slice, signal });
-      const groups: MetricStore['groups'] = (wanted, choose) => groupsAt(rangeOf(wanted), choose);
-      return { ...options, ...head, groups, slice, signal, onPlanned };
+      return { ...options, ...head, groups: inMs(all), parts: () => parts().map(inMs), slice, signal, onPlanned };
     };
     const stores = new Map(listed.map((tables) => [tables.tenant, storeOf(tables)]));
     return work(stores.get(tenants.tenant)!, listed[0]!, stores);

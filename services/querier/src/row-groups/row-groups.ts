@@ -18,7 +18,7 @@ import type { RecordBatch } from 'apache-arrow';
 import { projectFile } from '../columns/project-file.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { Caches } from '../files/caches.ts';
-import type { FileOrigins } from '../files/fetch-file.ts';
+import { type FileOrigins, localPathOf } from '../files/fetch-file.ts';
 import { type ReadBatchesOptions, readBatches } from '../files/read-batches.ts';
 import { fileId, storedSource, type TableFile } from '../files/table-file.ts';
 import { fileReader, gapOf } from './file-reader.ts';
@@ -42,6 +42,8 @@ export interface StoredRows {
   /** Whether a column has been renamed or dropped since the file was written. */
   readonly isAltered?: boolean;
 }
+
+const wholeFileBytesMax = 64 << 10;
 
 /** The memory that the footer of a row group takes at most. */
 const footerBytesOf = ({ leaves }: Pick<RowGroup, 'leaves'>): number => 1024 + 160 * leaves.size;
@@ -86,7 +88,13 @@ export class RowGroups {
   async singleOfFile(file: TableFile, columns: readonly TableColumn[], places: FooterPlaces, ordinal: number) {
     const { opened, constants } = await this.#options.caches.footers.load(
       `${idOf(file)} by row group`,
-      () => this.#open(file, columns, (reader, options) => openSingleRowGroups(reader, places, options)),
+      () =>
+        this.#open(file, columns, async (reader, options) => {
+          // This fills the cache of ranges. Schema, metadata, page index and pages would be four requests in sequence.
+          if (file.bytes <= wholeFileBytesMax && localPathOf(storedSource(file)) === undefined)
+            await reader.read(0, file.bytes);
+          return openSingleRowGroups(reader, places, options);
+        }),
       () => 4096 + 8 * places.groups.length,
     );
     return withConstants(await opened(ordinal), constants);

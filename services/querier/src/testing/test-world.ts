@@ -15,6 +15,7 @@ import {
 } from '@signaldb/iceberg';
 import { createCatalog } from '@signaldb/iceberg-catalog';
 import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
+import { buildSeriesIndex } from '@signaldb/metric-engine/index-file';
 import { createLocalStore, type ObjectStore } from '@signaldb/object-store';
 import { conformBatch, createSignalAppender, planColumns } from '@signaldb/otlp-rows';
 import {
@@ -38,6 +39,7 @@ import {
   sideFileOf,
   signalTableOf,
   signalTables,
+  sortedFileName,
 } from '@signaldb/tables';
 import { type RecordBatch, Schema } from 'apache-arrow';
 import { ScriptedCluster } from './scripted-cluster.ts';
@@ -66,6 +68,8 @@ export class TestWorld {
   nowMs = Date.now();
   /** Whether committed files have the table's names for their columns, as those of version 0.1 do. */
   hasFormerNames = false;
+  /** Whether committed files of metrics get a series index, as after compaction. */
+  hasSeriesIndexes = false;
   readonly #encoder = createEncoder({ workers: 0, sideFiles: signalSideFiles });
   #lsn = 0;
   #serial = 0;
@@ -226,7 +230,14 @@ export class TestWorld {
         );
         const chunks: Uint8Array[] = [];
         for await (const chunk of file.bytes()) chunks.push(chunk.slice());
-        const key = `${this.store.keyOf(base.metadata.location)}/data/${randomUUID()}.parquet`;
+        const isIndexed = this.hasSeriesIndexes && table.startsWith('metrics');
+        const name = isIndexed ? sortedFileName(randomUUID(), 0) : `${randomUUID()}.parquet`;
+        const key = `${this.store.keyOf(base.metadata.location)}/data/${name}`;
+        if (isIndexed)
+          await this.store.put(
+            sideFileOf(key, 'seriesIndex'),
+            await buildSeriesIndex(bytesReader(encoded.bytes), table, bytesReader(Buffer.concat(chunks))),
+          );
         await this.store.put(key, Buffer.concat(chunks));
         for (const [sideFile, bytes] of Object.entries(encoded.sideFiles ?? {}))
           await this.store.put(sideFileOf(key, sideFile), bytes);

@@ -5,7 +5,7 @@ import { nsPerMs } from '@signaldb/query-kit/time';
 import { signalTableOf, signalTables } from '@signaldb/tables';
 import type { TableFile } from '../files/table-file.ts';
 import type { Answers } from '../query/answers.ts';
-import { allGroups, type ScanContext, scanTables } from '../row-groups/scan-tables.ts';
+import { type ScanContext, scanTables } from '../row-groups/scan-tables.ts';
 
 interface Period {
   readonly min: bigint;
@@ -25,19 +25,24 @@ export const columnBytesAnswers = (context: ScanContext): Answers<'column_bytes'
     const times = { min: BigInt(startMs) * nsPerMs, max: BigInt(endMs) * nsPerMs - 1n };
     const tables = signalTables.map(({ name }) => name);
     return scanTables(context, [{ tenant, tables, times }], run, async ([listed]) => {
-      const opened = await listed!.open({
-        isWanted: ({ source }: TableFile) => source.kind !== 'batch',
-        ofBatch: () => [],
-        ofFile: async (_, open, table) => (await open()).groups.map((group): [string, RowGroup] => [table, group]),
-      });
       const sums = new Map<string, { table: string; column: string; bytes: number }>();
-      for (const [table, group] of allGroups(opened)) {
+      const add = (table: string, group: RowGroup) => {
         const share = shareIn(times, group, table);
         for (const [column, bytes] of group.storedBytes?.() ?? []) {
-          const sum = sums.get(`${table}/${column}`) ?? { table, column, bytes: 0 };
-          sums.set(`${table}/${column}`, { ...sum, bytes: sum.bytes + share * bytes });
+          const key = `${table}/${column}`;
+          const sum = sums.get(key) ?? sums.set(key, { table, column, bytes: 0 }).get(key)!;
+          sum.bytes += share * bytes;
         }
-      }
+      };
+      await listed!.open({
+        isWanted: ({ source }: TableFile) => source.kind !== 'batch',
+        ofBatch: () => [],
+        // It keeps no group, because the footers of a day may not fit into memory.
+        async ofFile(_, open, table) {
+          for (const group of (await open()).groups) add(table, group);
+          return [];
+        },
+      });
       return [columnBytesRows.encode([...sums.values()].map((sum) => ({ ...sum, bytes: Math.round(sum.bytes) })))];
     });
   },

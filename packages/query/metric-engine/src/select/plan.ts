@@ -61,7 +61,7 @@ const partialShareMax = 0.5;
  * Reads are in the order of their first times, so that few series have to be sorted. The groups of a sorted file keep
  * their order, because a series may continue from one into the next.
  */
-const rankOf = ({ stored }: PointGroup, { minTimeMs }: GroupSummary): number => stored?.file.minTimeMs ?? minTimeMs;
+const rankOf = ({ stored }: PointGroup, { minTimeMs }: GroupSummary): number => stored?.fileStartMs ?? minTimeMs;
 
 const mapRuns = (
   { streams, starts, lengths, timeLists }: Runs,

@@ -42,7 +42,11 @@ export interface HeadAnswer {
 }
 
 /** Returns the numbers of a file's row groups that a reader needs, in order. */
-export type GroupChoice = (file: SeriesIndexFile) => Promise<readonly number[]>;
+export interface GroupChoice {
+  (file: SeriesIndexFile): Promise<readonly number[]>;
+  /** If it returns names, nothing is chosen in a file that has no metric with one of them. */
+  readonly metricNames?: () => ReadonlySet<string> | undefined;
+}
 
 /** The metrics of one tenant at one moment, as one query reads them. */
 export interface MetricStore extends LabelRules {
@@ -51,6 +55,11 @@ export interface MetricStore extends LabelRules {
    * @param choose the groups that it doesn't choose may be left out
    */
   groups(times: Times, choose?: GroupChoice): Promise<readonly PointGroup[]>;
+  /**
+   * Divides the groups by their files, the newest first. A list takes one part after the other, so that its memory
+   * doesn't grow with its times, and what it has found saves reads. Default: one part.
+   */
+  readonly parts?: () => Iterable<MetricStore['groups']>;
   /** Asks for the points that writers have in memory, which are in none of the groups. */
   readonly head?: ((request: HeadRequest) => Promise<HeadAnswer>) | undefined;
   /**
@@ -76,6 +85,13 @@ const namesKey = 'metric names';
 const summaryKey = 'series summary';
 /** The number of groups that are fetched ahead, so that requests to the object store overlap. */
 export const aheadMax = 16;
+/** The same for small reads, such as a stored index or the pages of a few series. */
+export const smallAheadMax = 128;
+
+/** A store for each of `MetricStore.parts`. */
+export function* partsOf(store: MetricStore): Generator<MetricStore> {
+  for (const groups of store.parts?.() ?? [store.groups]) yield { ...store, groups };
+}
 
 /** A group whose index is known. */
 export function indexedGroup(table: string, index: GroupIndex, rows: RowGroup): PointGroup {
@@ -160,8 +176,9 @@ export async function fetchAhead<Item, Fetched>(
   items: Iterable<Item>,
   fetch: (item: Item) => Promise<Fetched>,
   use: (item: Item, fetched: Fetched) => void,
+  aheadOf: (item: Item) => number = () => aheadMax,
 ): Promise<void> {
-  for await (const [item, fetched] of readAhead(items, { open: fetch, aheadMax: () => aheadMax })) {
+  for await (const [item, fetched] of readAhead(items, { open: fetch, aheadMax: aheadOf })) {
     use(item, fetched);
     await slice.pause();
   }
@@ -189,6 +206,8 @@ export async function visitIndexes(
   function* needed() {
     for (const group of all) if (isNeeded(knownSummary(group))) yield group;
   }
+  // Without names, the first indexes often make the others unnecessary.
+  let storedAhead = names ? smallAheadMax : aheadMax;
   await fetchAhead(
     store,
     needed(),
@@ -196,6 +215,8 @@ export async function visitIndexes(
     (group, build) => {
       const index = build?.();
       if (index && isNeeded(index.summary)) visit(index, group);
+      storedAhead = Math.min(smallAheadMax, storedAhead + 1);
     },
+    ({ stored }) => (stored ? storedAhead : aheadMax),
   );
 }

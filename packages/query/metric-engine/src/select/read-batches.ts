@@ -4,11 +4,14 @@ import { type Batch, keptCopiersMax } from './batches.ts';
 import { PageCopier } from './copy-pages.ts';
 import { RunCopier, type StreamSamples } from './copy-samples.ts';
 import { type FetchedRows, fetchRows, type PlannedRead } from './plan.ts';
-import { aheadMax, type MetricStore, type Times } from './point-groups.ts';
+import { aheadMax, type MetricStore, smallAheadMax, type Times } from './point-groups.ts';
 
 /** Whether the runs of a read can be copied from their pages. */
 const isPaged = ({ group, isIndirect, isAscending }: PlannedRead): boolean =>
   group.stored !== undefined && !isIndirect && isAscending;
+
+/** Beyond `aheadMax` reads, further ones are fetched ahead while all have fewer rows than this. */
+const rowsAheadMax = 1 << 20;
 
 interface Memory {
   readonly numbers: Float64Array;
@@ -86,8 +89,12 @@ export class BatchReader {
 
   #fetchAhead(): void {
     this.#requested = Math.max(this.#requested, this.#visited++);
-    while (this.#requested < this.#visits.length && this.#fetching.size < aheadMax) {
+    let rows = 0;
+    for (const { fromRow, toRow } of this.#fetching.keys()) rows += toRow - fromRow;
+    const hasRoom = () => this.#fetching.size < (rows < rowsAheadMax ? smallAheadMax : aheadMax);
+    while (this.#requested < this.#visits.length && hasRoom()) {
       const read = this.#visits[this.#requested++]!;
+      rows += read.toRow - read.fromRow;
       // A failure is reported when it is this read's turn.
       if (!this.#kept.has(read) && !this.#fetching.has(read)) this.#fetch(read).catch(() => {});
     }

@@ -67,14 +67,14 @@ class StreamTest {
 /** For each row group, 1 if it has a value that matches. */
 function matchedGroups(postings: Postings, { matches, values: listed }: Matcher, groups: number): Uint8Array {
   const isMatched = new Uint8Array(groups);
-  const { values } = postings;
   const mark = (value: number) => {
     for (const group of postings.groupsOf(value)) isMatched[group] = 1;
   };
   if (listed?.size === 1) {
-    const value = values.indexOf([...listed][0]!);
+    const value = postings.positionOf([...listed][0]!);
     if (value >= 0) mark(value);
-  } else for (let value = 0; value < values.length; value++) if (matches(values[value]!)) mark(value);
+  } else
+    for (let value = 0, { values } = postings; value < values.length; value++) if (matches(values[value]!)) mark(value);
   return isMatched;
 }
 
@@ -201,10 +201,14 @@ export class Selector {
 }
 
 /** Chooses the row groups in which any of the selectors can match. */
-export const choiceOf =
-  (selectors: readonly Selector[]): GroupChoice =>
-  async (file) => {
-    if (selectors.length === 1) return selectors[0]!.groupsIn(file);
+export function choiceOf(selectors: readonly Selector[]): GroupChoice {
+  if (selectors.length === 1) return choiceOfOne(() => selectors[0]!);
+  return async (file) => {
     const chosen = await Promise.all(selectors.map((selector) => selector.groupsIn(file)));
     return [...new Set(chosen.flat())].sort((a, b) => a - b);
   };
+}
+
+/** The same for a selector that is created when a file needs it. */
+export const choiceOfOne = (selector: () => Selector): GroupChoice =>
+  Object.assign((file: SeriesIndexFile) => selector().groupsIn(file), { metricNames: () => selector().names });

@@ -20,10 +20,10 @@ const requests = ['a', 'b', 'c'].map((pod) => {
 async function listOf(label: string, selectors: string[], endMs: number) {
   const groups = await inFiles(requests, { order: ['name', 'time'], rowGroupRowsMax: 3, sideFile: (bytes) => bytes });
   let opened = 0;
-  const chosen: MetricStore['groups'] = async (_, choose) => {
-    const ordinals = await choose!(groups[0]!.stored!.file);
-    opened += ordinals.length;
-    return ordinals.map((ordinal) => groups[ordinal]!);
+  const chosen: MetricStore['groups'] = async (times, choose) => {
+    const some = await storeOf(groups).groups(times, choose);
+    opened += some.length;
+    return some;
   };
   const listing = { selectors: selectors.map((one) => parseSelector(one)), startMs: 0, endMs, seriesMax: 100 };
   const values = await listLabelValues(storeOf([], { groups: chosen }), listing, label);

@@ -3,7 +3,7 @@ import type { RowGroup } from '@signaldb/columns';
 import type { FooterPlaces } from '@signaldb/parquet/scan';
 import type { Metric } from '../rows/metric.ts';
 import { decompress, frameBytesMax } from './frames.ts';
-import { bytesOfSummary, type FileLabels, GroupIndex, type GroupSummary } from './group-index.ts';
+import { type FileLabels, GroupIndex, type GroupSummary } from './group-index.ts';
 import {
   type Directory,
   decodeSection,
@@ -23,11 +23,10 @@ export type ReadRange = (start: number, end: number) => Promise<Uint8Array>;
 /** The first read gets this much: the directory and the small postings of most files. It stays in memory. */
 const firstReadBytes = 64 << 10;
 
-/** The stored index of one row group. */
+/** The stored index of one row group. It doesn't refer to its file's directory, of which a plan would keep thousands. */
 export interface StoredIndex {
-  readonly file: SeriesIndexFile;
-  /** The number of the row group in its file. */
-  readonly ordinal: number;
+  /** The first time of the file's rows. */
+  readonly fileStartMs: number;
   readonly summary: GroupSummary;
   /** Returns nothing if the section is damaged. */
   load(): Promise<GroupIndex | undefined>;
@@ -60,8 +59,6 @@ interface IndexSource extends Pick<OpenIndexOptions, 'cache' | 'onDamaged'> {
 
 /** An opened side file. */
 export class SeriesIndexFile {
-  /** The memory that it takes. */
-  readonly bytes: number;
   /** The first and the last time of its rows. */
   readonly minTimeMs: number = Infinity;
   readonly maxTimeMs: number = -Infinity;
@@ -74,14 +71,12 @@ export class SeriesIndexFile {
   readonly #fileLabels: FileLabels | undefined;
   readonly #groups: (StoredIndex | undefined)[] = [];
 
-  constructor(directory: Directory, source: IndexSource, keptBytes: number) {
+  constructor(directory: Directory, source: IndexSource) {
     const { metrics, postings = [], labels, groups } = directory;
     this.#directory = directory;
     this.#source = source;
     this.#fileLabels = labels && new Map(labels);
     this.#groupsByMetric = metrics.map(() => []);
-    let bytes = keptBytes + bytesOfSummary({ metrics, minTimeMs: 0, maxTimeMs: 0 }) + 200 * postings.length;
-    for (const text of labels?.flat(2) ?? []) bytes += 32 + (text?.length ?? 0);
     let next = source.start;
     for (const [name, length] of postings) {
       this.#postingPlaces.set(name, [next, next + length]);
@@ -95,9 +90,7 @@ export class SeriesIndexFile {
       this.minTimeMs = Math.min(this.minTimeMs, group.minTimeMs);
       this.maxTimeMs = Math.max(this.maxTimeMs, group.maxTimeMs);
       for (const metric of group.metrics) this.#groupsByMetric[metric]!.push(i);
-      bytes += 800 + 24 * group.metrics.length + 48 * (group.names?.length ?? 0) + 2 * (group.labelFilter?.length ?? 0);
     }
-    this.bytes = bytes;
   }
 
   /** The number of row groups. */
@@ -108,6 +101,11 @@ export class SeriesIndexFile {
   /** The distinct metrics of all row groups. */
   get metrics(): readonly Metric[] {
     return this.#directory.metrics;
+  }
+
+  /** The names of all labels, except for bounds. Unknown before version 3. */
+  get labelNames(): string[] | undefined {
+    return this.#directory.postings && [...this.#postingPlaces.keys()];
   }
 
   /** Whether it describes all row groups as they are now. */
@@ -158,21 +156,58 @@ export class SeriesIndexFile {
       labelFilter: labelFilter ? new Uint8Array(Buffer.from(labelFilter, 'base64')) : undefined,
       fileLabels: this.#fileLabels,
     };
-    const start = this.#sectionStarts[ordinal]!;
-    const load = async () => {
-      const section = await this.#source.read(start, start + length);
-      return unlessDamaged(this.#source, () => new GroupIndex(summary, decodeSection(section)));
-    };
-    return { file: this, ordinal, summary, load };
+    const load = sectionLoader(this.#source, summary, this.#sectionStarts[ordinal]!, length);
+    return { fileStartMs: this.minTimeMs, summary, load };
   }
 }
 
+function sectionLoader(source: IndexSource, summary: GroupSummary, start: number, length: number): StoredIndex['load'] {
+  return async () => {
+    const section = await source.read(start, start + length);
+    return unlessDamaged(source, () => new GroupIndex(summary, decodeSection(section)));
+  };
+}
+
+/** A directory that is parsed when it is needed. That takes milliseconds, and most files lack a selector's metric. */
+export interface SeriesDirectory {
+  /** About the memory that it takes when it is parsed. */
+  readonly bytes: number;
+  /** False only if the file, as it was written, has no metric with one of these names. */
+  mayHave(names: ReadonlySet<string>): boolean;
+  /** Returns nothing if it is damaged, or belongs to another file. */
+  open(): SeriesIndexFile | undefined;
+}
+
+/** For more names, parsing is faster than searching. */
+const searchedNamesMax = 8;
+/** The objects of a directory take about this many times its JSON. */
+const parsedGrowth = 5;
+
+function lazyDirectory(
+  stored: Buffer,
+  keptBytes: number,
+  parse: (json: Buffer) => SeriesIndexFile | undefined,
+): SeriesDirectory {
+  let json: Buffer | undefined = stored;
+  let file: SeriesIndexFile | undefined;
+  return {
+    bytes: keptBytes + parsedGrowth * stored.length,
+    mayHave: (names) =>
+      !json || names.size > searchedNamesMax || [...names].some((name) => json!.includes(JSON.stringify(name))),
+    open() {
+      if (json) file = parse(json);
+      json = undefined;
+      return file;
+    },
+  };
+}
+
 /** Reads the directory of a side file. Returns nothing if the file is damaged or has an unknown version. */
-export async function openSeriesIndex(
+export async function readSeriesDirectory(
   readFile: ReadRange,
   table: string,
   { rowGroups, cache, onDamaged }: OpenIndexOptions = {},
-): Promise<SeriesIndexFile | undefined> {
+): Promise<SeriesDirectory | undefined> {
   // A copy, so that it doesn't keep a larger buffer in memory.
   const first = Buffer.from(new Uint8Array(await readFile(0, firstReadBytes)).buffer);
   if (first.length < headerBytes || !magic.equals(first.subarray(0, magic.length)))
@@ -184,8 +219,10 @@ export async function openSeriesIndex(
   const read: ReadRange = async (from, to) =>
     to <= first.length || first.length < firstReadBytes ? first.subarray(from, to) : readFile(from, to);
   const compressed = await read(headerBytes, start);
-  return unlessDamaged({ onDamaged }, () => {
-    const directory = JSON.parse(decompress(compressed).toString()) as Directory;
+  const decompressed = unlessDamaged({ onDamaged }, () => decompress(compressed));
+  if (!decompressed) return undefined;
+  const parse = (json: Buffer) => {
+    const directory = JSON.parse(json.toString()) as Directory;
     const { groups, metrics } = directory;
     if (rowGroups && groups.length !== rowGroups.length) return undefined;
     const isOutdated = (i: number) =>
@@ -194,6 +231,10 @@ export async function openSeriesIndex(
     const outdated = new Set(
       rowGroups || storedVersion === verbatimVersion ? [...groups.keys()].filter(isOutdated) : [],
     );
-    return new SeriesIndexFile(directory, { read, start, outdated, onDamaged, ...(cache && { cache }) }, first.length);
-  });
+    return new SeriesIndexFile(directory, { read, start, outdated, onDamaged, ...(cache && { cache }) });
+  };
+  const lazy = lazyDirectory(decompressed, first.length, (json) => unlessDamaged({ onDamaged }, () => parse(json)));
+  // Version 1 has other names for OTLP.
+  if (storedVersion === verbatimVersion) lazy.open();
+  return lazy;
 }

@@ -1,5 +1,6 @@
 // The values of one label in a file, each with the row groups that have it. With them, a selector reads only the
 // sections of groups that can match. docs/formats/series-index.md describes the stored form.
+import { countBelow } from '@signaldb/columns';
 import { rowsByKey } from '@signaldb/query-kit';
 import { compress, decompress, withLength } from './frames.ts';
 
@@ -9,23 +10,58 @@ const bytesOfValue = (value: string): number => 80 + value.length;
 /** Groups are numbered with 16 bits. */
 const groupsMax = 0xffff;
 
+const [quote, backslash] = [0x22, 0x5c];
+
+/** Where each string of a JSON array begins. */
+function startsOfStrings(json: Uint8Array): Uint32Array {
+  const starts: number[] = [];
+  for (let at = 0; at < json.length; at++) {
+    if (json[at] !== quote) continue;
+    starts.push(at++);
+    while (at < json.length && json[at] !== quote) at += json[at] === backslash ? 2 : 1;
+  }
+  return new Uint32Array(starts);
+}
+
 export class Postings {
-  readonly values: readonly string[];
   /** Value `i` is in the row groups from `groups[starts[i]]` to before `groups[starts[i + 1]]`. */
   readonly starts: Uint32Array;
   readonly groups: Uint16Array;
+  readonly #json: Buffer;
+  readonly #valueStarts: Uint32Array;
+  #values: readonly string[] | undefined;
 
-  /** @param numbers the number of groups of each value, and then these groups */
-  constructor(values: readonly string[], numbers: Uint16Array) {
-    this.values = values;
-    this.starts = new Uint32Array(values.length + 1);
-    for (let i = 0; i < values.length; i++) this.starts[i + 1] = this.starts[i]! + numbers[i]!;
-    this.groups = numbers.subarray(values.length);
+  /**
+   * @param json the array of the values, as `JSON.stringify` writes it
+   * @param numbers the number of groups of each value, and then these groups
+   */
+  constructor(json: Buffer, numbers: Uint16Array) {
+    this.#json = json;
+    this.#valueStarts = startsOfStrings(json);
+    const count = this.#valueStarts.length;
+    this.starts = new Uint32Array(count + 1);
+    for (let i = 0; i < count; i++) this.starts[i + 1] = this.starts[i]! + numbers[i]!;
+    this.groups = numbers.subarray(count);
     if (this.starts.at(-1) !== this.groups.length) throw new RangeError('postings have a wrong length');
   }
 
   get bytes(): number {
-    return this.values.reduce((sum, value) => sum + 40 + value.length, 512 + this.groups.byteLength);
+    return 512 + 44 * this.starts.length + 2 * this.#json.length + this.groups.byteLength;
+  }
+
+  get values(): readonly string[] {
+    this.#values ??= JSON.parse(this.#json.toString()) as string[];
+    return this.#values;
+  }
+
+  /** The position of a value in `values`, or -1. It creates no string for the others. */
+  positionOf(value: string): number {
+    const wanted = JSON.stringify(value);
+    for (let at = this.#json.indexOf(wanted); at >= 0; at = this.#json.indexOf(wanted, at + 1)) {
+      const position = countBelow(this.#valueStarts, at);
+      if (this.#valueStarts[position] === at) return position;
+    }
+    return -1;
   }
 
   /** The row groups that have a value, by its position in `values`. */
@@ -35,14 +71,14 @@ export class Postings {
 }
 
 /** Those of a label that a file lacks. */
-export const noPostings = new Postings([], new Uint16Array(0));
+export const noPostings = new Postings(Buffer.from('[]'), new Uint16Array(0));
 
 /** @throws Error if the bytes are damaged */
 export function decodePostings(compressed: Uint8Array): Postings {
   const bytes = decompress(compressed);
   const end = 4 + bytes.readUInt32LE(0);
   const numbers = new Uint16Array(new Uint8Array(bytes.subarray(end)).buffer);
-  return new Postings(JSON.parse(bytes.toString('utf8', 4, end)), numbers);
+  return new Postings(Buffer.from(new Uint8Array(bytes.subarray(4, end)).buffer), numbers);
 }
 
 export class PostingsBuilder {

@@ -7,7 +7,7 @@ import { instantQuery, type Labels } from '@signaldb/promql';
 import { TimeSlice } from '@signaldb/query-kit';
 import { Cache } from '@signaldb/runtime/cache';
 import { type MetricStore, type PointGroup, pointGroupOf } from '../select/point-groups.ts';
-import { buildSeriesIndex, openSeriesIndex } from '../series-index/index-file.ts';
+import { buildSeriesIndex, readSeriesDirectory, type SeriesIndexFile } from '../series-index/index-file.ts';
 import { seriesSourceOf } from '../series-source.ts';
 
 /** The rows of OTLP requests, by table. */
@@ -33,6 +33,10 @@ export interface FileOptions {
   readonly deleted?: Uint32Array;
 }
 
+/** Where the groups of `inFiles` are in their stored indexes, by their summaries. */
+const places = new WeakMap<object, { readonly file: SeriesIndexFile; readonly ordinal: number }>();
+const placeOf = ({ stored }: PointGroup) => stored && places.get(stored.summary);
+
 /** The requests as one Parquet file for each table. */
 export async function inFiles(
   requests: readonly object[],
@@ -48,17 +52,27 @@ export async function inFiles(
     const opened = whole.map((rows) => (deleted ? new RemainingRows(rows, deleted, 'deleted') : rows));
     const bytes = sideFile?.(await buildSeriesIndex(file, table));
     const index =
-      bytes && (await openSeriesIndex(async (start, end) => bytes.subarray(start, end), table, { rowGroups: opened }));
-    groups.push(...opened.map((rows, i) => pointGroupOf(table, rows, index?.group(i))));
+      bytes &&
+      (
+        await readSeriesDirectory(async (start, end) => bytes.subarray(start, end), table, { rowGroups: opened })
+      )?.open();
+    for (const [ordinal, rows] of opened.entries()) {
+      const group = pointGroupOf(table, rows, index?.group(ordinal));
+      if (group.stored) places.set(group.stored.summary, { file: index!, ordinal });
+      groups.push(group);
+    }
   }
   return groups;
 }
 
 export const storeOf = (groups: readonly PointGroup[], options: Partial<MetricStore> = {}): MetricStore => ({
   async groups(_, choose) {
-    const files = new Set(groups.flatMap(({ stored }) => stored?.file ?? []));
+    const files = new Set(groups.flatMap((group) => placeOf(group)?.file ?? []));
     const chosen = new Map(await Promise.all([...files].map(async (file) => [file, await choose?.(file)] as const)));
-    return groups.filter(({ stored }) => !stored || (chosen.get(stored.file)?.includes(stored.ordinal) ?? true));
+    return groups.filter((group) => {
+      const place = placeOf(group);
+      return !place || (chosen.get(place.file)?.includes(place.ordinal) ?? true);
+    });
   },
   samplesMax: 1_000_000,
   slice: new TimeSlice(undefined),
