@@ -39,7 +39,6 @@ import { QueryError } from '@signaldb/query-kit/errors';
 import { parseSelectors } from '@signaldb/query-kit/syntax';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
-import { sourceOf } from '../row-groups/row-groups.ts';
 import { tenantsOf } from '../row-groups/scan-tables.ts';
 import { entryBatches, inBatches, lengthOfPairs } from './answer-batches.ts';
 import type { LogContext, LogKind } from './context.ts';
@@ -55,19 +54,17 @@ export async function answerLogTicket(
   const { start: startNs, end: endNs } = ticket;
   const answer = prepare(ticket);
   const times = { min: startNs, max: endNs - 1n };
-  return useLogs(context, { ...ticket, times }, run, async ({ open }) =>
-    answer({ ...(await open(times)), startNs, endNs }),
-  );
+  return useLogs(context, { ...ticket, times }, run, ({ rows }) => answer({ ...rows, startNs, endNs }));
 }
 
 function answerSearch(context: LogContext, ticket: TicketOf<'log_search'>, run: QueryRun) {
   const query = parseLogQuery(ticket.q);
   const { start: startNs, end: endNs } = ticket;
   const { rowGroups, queryBytesMax: memoryBytesMax } = context;
-  return useLogs(context, { ...ticket, times: { min: startNs, max: endNs - 1n } }, run, async ({ files, open }) => {
-    const cache = { results: rowGroups.results, tenants: tenantsOf(ticket), sources: files.map(sourceOf) };
-    const entries = await cachedSearch(query, { ...ticket, ...cache, startNs, endNs, memoryBytesMax }, async (part) =>
-      searchLogs(query, { ...ticket, ...(await open({ min: part.startNs, max: part.endNs - 1n })), ...part }),
+  return useLogs(context, { ...ticket, times: { min: startNs, max: endNs - 1n } }, run, async ({ rows, sourcesIn }) => {
+    const cache = { results: rowGroups.results, tenants: tenantsOf(ticket), sourcesIn };
+    const entries = await cachedSearch(query, { ...ticket, ...cache, startNs, endNs, memoryBytesMax }, (part) =>
+      searchLogs(query, { ...ticket, ...rows, ...part }),
     );
     return entryBatches(entries);
   });
@@ -79,18 +76,17 @@ async function answerMetrics(context: LogContext, ticket: TicketOf<'log_metrics'
   const { start: startNs, end: endNs, stepNs, seriesMax, isPartialAllowed: partial } = ticket;
   const times = timesRead(query, { startNs, endNs });
   const { results } = context.rowGroups;
-  return useLogs(context, { ...ticket, times }, run, async ({ files, open }) => {
+  return useLogs(context, { ...ticket, times }, run, async ({ rows, sourcesIn }) => {
     const options = {
       results,
       tenants: tenantsOf(ticket),
-      sources: files.map(sourceOf),
+      sources: await sourcesIn(times ?? {}),
       startNs,
       endNs,
       stepNs,
       seriesMax,
     };
-    const evaluate = async (steps: Steps) =>
-      evaluateMetric(query, { ...(await open(timesRead(query, steps))), ...steps, results, seriesMax, partial });
+    const evaluate = (steps: Steps) => evaluateMetric(query, { ...rows, ...steps, results, seriesMax, partial });
     return metricBatches(await cachedSteps(query, options, evaluate));
   });
 }

@@ -2,17 +2,31 @@ import { RemainingRows } from '@signaldb/columns';
 import { type LogGroup, logGroup } from '@signaldb/log-engine';
 import { logSummaries, type SummaryInfo, summarizedLinesMin } from '@signaldb/log-engine/log-summary';
 import { openSummary } from '@signaldb/side-files/summary';
-import { wordIndexKind } from '@signaldb/side-files/word-index';
+import type { Needs } from '@signaldb/side-files/word-index';
 import { isSortedFile } from '@signaldb/tables';
 import { localPathOf } from '../files/fetch-file.ts';
+import { findWords } from '../files/find-words.ts';
 import { fileId } from '../files/table-file.ts';
 import { bytesOfRows, type GroupOpener, type ScanContext } from '../row-groups/scan-tables.ts';
 import { currentSummary } from './current-summary.ts';
 
-/** Opens the rows of `logs` for the log engine. */
-export const logOpener = ({ rowGroups, sideFiles }: ScanContext, tenant: string): GroupOpener<LogGroup> => ({
+/**
+ * Opens the rows of `logs` for the log engine.
+ * @param needed if a file's word index has no such line, not even its footer is read
+ */
+export const logOpener = (
+  { rowGroups, sideFiles }: ScanContext,
+  tenant: string,
+  needed?: Needs,
+): GroupOpener<LogGroup> => ({
   ofBatch: (file, batch) => [logGroup(fileId(file.source), rowGroups.ofBatch(file, batch), file)],
   async ofFile(file, open) {
+    const found = new Map<string, ReturnType<typeof findWords>>();
+    function find(needs: Needs): ReturnType<typeof findWords> {
+      const text = JSON.stringify(needs);
+      return found.get(text) ?? found.set(text, findWords(sideFiles, file, needs)).get(text)!;
+    }
+    if (needed && (await find(needed))?.every(({ ranges }) => ranges.length === 0)) return [];
     const { key, groups, isAltered } = await open();
     const summaryOf = logSummaries(async () => {
       const name = 'logSummary';
@@ -41,7 +55,7 @@ export const logOpener = ({ rowGroups, sideFiles }: ScanContext, tenant: string)
         // Rows may have differed only in a column that was dropped.
         ignoresMark: mayHaveChanged,
         async rowsWith(needs) {
-          const ranges = (await sideFiles.get(file, wordIndexKind))?.rowsOf(i, needs);
+          const ranges = (await find(needs))?.[i]?.ranges;
           return rows instanceof RemainingRows ? ranges?.map((range) => rows.rangeOf(range)) : ranges;
         },
       }),

@@ -5,16 +5,19 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { LogTail, searchLogs, type TailFile } from '@signaldb/log-engine';
 import { parseLogQuery } from '@signaldb/logql';
 import type { TicketOf } from '@signaldb/protocol';
-import { allTime, latest, overlaps } from '@signaldb/query-kit/time';
+import { allTime, latest, type TimeRange } from '@signaldb/query-kit/time';
 import type { RecordBatch } from 'apache-arrow';
 import { isFileGone } from '../files/fetch-file.ts';
 import { fileId, type TableFile } from '../files/table-file.ts';
 import type { TailRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
-import { allGroups, scanTables, type TenantTables } from '../row-groups/scan-tables.ts';
+import { scanTables, type TenantTables } from '../row-groups/scan-tables.ts';
+import { filesIn, type TableManifest } from '../tables/lazy-files.ts';
 import { entryBatches } from './answer-batches.ts';
 import type { LogContext } from './context.ts';
 import { logOpener } from './log-groups.ts';
+import { logWindows } from './log-windows.ts';
+import { manifestChanges } from './manifest-changes.ts';
 
 const pauseMsMin = 250;
 const pauseMsMax = 5000;
@@ -56,35 +59,55 @@ export async function* tailLogs(
   const isErased = (error: unknown) => isFileGone(error) && performance.now() - listedAt < failureMsMax;
   const tail = new LogTail<ListedFile>(query, { memoryBytesMax, isErased });
 
-  const request = { tenant, tables: ['logs'], times: allTime };
+  const request = { tenant, tables: ['logs'], times: allTime, isLazy: true };
   const opener = logOpener(context, ticket.tenant);
 
   /** Set-aside rows don't stop a tail: they count as new when they are put back. */
-  const withTable = <T>(work: (logs: TenantTables, files: readonly TableFile[], signal: AbortSignal) => Promise<T>) =>
+  const withTable = <T>(work: (logs: TenantTables, signal: AbortSignal) => Promise<T>) =>
     asQuery((signal) =>
       scanTables(context, [request], { outcome: new Outcome(), signal }, ([logs]) => {
-        const { files, reasons } = logs!.tables.get('logs')!;
+        const { reasons } = logs!.tables.get('logs')!;
         if (reasons.length > 0)
           throw new GrpcError(Status.UNAVAILABLE, `the tail would miss lines: ${reasons.join('; ')}`);
-        return work(logs!, files, signal);
+        return work(logs!, signal);
       }),
     );
 
-  const advance = (logs: TenantTables, files: readonly TableFile[], signal: AbortSignal) =>
-    tail.advance(files.map(listedFile), signal, async (listed) => {
-      const wanted = listed.map(({ file }) => file);
-      const opened = await logs.open(opener, wanted);
+  let former: readonly TableManifest[] | undefined;
+  async function advance(logs: TenantTables, signal: AbortSignal) {
+    const table = logs.tables.get('logs')!;
+    const { before, after, manifests } = await manifestChanges(former ?? table.manifests, table.manifests, isErased);
+    async function open(listed: readonly ListedFile[]) {
+      const opened = await logs.open(
+        opener,
+        listed.map(({ file }) => file),
+      );
       return new Map(listed.map((each) => [each, opened.get(each.file)!]));
-    });
+    }
+    async function near(test: (times: TimeRange) => Promise<boolean>): Promise<ListedFile[]> {
+      const passed: TableManifest[] = [];
+      for (const manifest of table.manifests) if (await test(manifest.times)) passed.push(manifest);
+      return (await filesIn({ files: [], manifests: passed }, allTime)).map(listedFile);
+    }
+    const listing = [...table.files, ...after].map(listedFile);
+    const found = await tail.advance(listing, signal, open, { before: before.map(listedFile), near });
+    former = manifests;
+    return found;
+  }
 
   // The first lines and the start of the tail come from one listing, so that no line falls between them.
-  const newest = await withTable(async (logs, files, signal) => {
-    const groups = allGroups(
-      await logs.open({ ...opener, isWanted: ({ times }) => overlaps(times, { min: startNs }) }),
-    );
+  const newest = await withTable(async (logs, signal) => {
+    const windows = logWindows(context, [logs]);
     const range = { startNs, endNs: latest };
-    const entries = await searchLogs(query, { ...range, groups, signal, memoryBytesMax, limit, direction: 'backward' });
-    await advance(logs, files, signal);
+    const entries = await searchLogs(query, {
+      ...range,
+      windows,
+      signal,
+      memoryBytesMax,
+      limit,
+      direction: 'backward',
+    });
+    await advance(logs, signal);
     return entries;
   });
   yield* entryBatches(newest.reverse());

@@ -1,10 +1,12 @@
-import { type LogGroup, type RunOptions, Stats, withTenantLabel } from '@signaldb/log-engine';
-import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
-import type { TableFile } from '../files/table-file.ts';
+import { type RunOptions, Stats } from '@signaldb/log-engine';
+import type { Source } from '@signaldb/query-kit/partial-results';
+import type { TimeRange } from '@signaldb/query-kit/time';
 import type { QueryRun } from '../query/answers.ts';
-import { allGroups, scanTables, tenantsOf } from '../row-groups/scan-tables.ts';
+import { sourceOf } from '../row-groups/row-groups.ts';
+import { scanTables, tenantsOf } from '../row-groups/scan-tables.ts';
+import { filesIn } from '../tables/lazy-files.ts';
 import type { LogContext } from './context.ts';
-import { logOpener } from './log-groups.ts';
+import { logWindows } from './log-windows.ts';
 
 export interface UseLogsOptions {
   readonly tenant: string;
@@ -15,9 +17,9 @@ export interface UseLogsOptions {
 
 /** The logs of some tenants as of one moment. This includes rows in the writers' memory. */
 export interface ListedLogs {
-  readonly files: readonly TableFile[];
-  /** Opens the files and batches that may have rows within some times. */
-  open(times: TimeRange | undefined): Promise<RunOptions>;
+  readonly rows: RunOptions;
+  /** Lists the files and batches that may have rows within some times. */
+  sourcesIn(times: TimeRange): Promise<Source[]>;
 }
 
 /** Lists the logs for `work`, which is called again if a file is gone when it is read. */
@@ -28,25 +30,15 @@ export function useLogs<T>(
   work: (logs: ListedLogs) => Promise<T>,
 ): Promise<T> {
   const { times } = options;
-  const requests = times ? tenantsOf(options).map((tenant) => ({ tenant, tables: ['logs'], times })) : [];
-  const labelled = (group: LogGroup, tenant: string): LogGroup =>
-    requests.length > 1
-      ? { ...group, key: `${group.key} with tenant`, rows: withTenantLabel(group.rows, tenant), summary: undefined }
-      : group;
+  const requests = times ? tenantsOf(options).map((tenant) => ({ tenant, tables: ['logs'], times, isLazy: true })) : [];
   return scanTables(context, requests, run, async (tenants) => {
     const { outcome, signal, onPlanned } = run;
     const stats = new Stats();
     const result = await work({
-      files: tenants.flatMap(({ tables }) => [...tables.values()].flatMap(({ files }) => files)),
-      async open(wanted = {}) {
-        const isWanted = (file: TableFile) => overlaps(file.times, wanted);
-        const opened = await Promise.all(
-          tenants.map(({ tenant, open }) => open({ ...logOpener(context, tenant), isWanted })),
-        );
-        const groups = opened.flatMap((files, i) =>
-          allGroups(files).map((group) => labelled(group, requests[i]!.tenant)),
-        );
-        return { groups, signal, stats, onPlanned, memoryBytesMax: context.queryBytesMax };
+      rows: { windows: logWindows(context, tenants), signal, stats, onPlanned, memoryBytesMax: context.queryBytesMax },
+      async sourcesIn(wanted) {
+        const files = await Promise.all(tenants.map(({ tables }) => filesIn(tables.get('logs')!, wanted)));
+        return files.flat().map(sourceOf);
       },
     });
     outcome.inspectedBytes = stats.bytes;

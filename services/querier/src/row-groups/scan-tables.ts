@@ -48,8 +48,8 @@ export interface TenantTables {
   open<Group>(opener: GroupOpener<Group>, files?: readonly TableFile[]): Promise<Map<TableFile, readonly Group[]>>;
 }
 
-/** For each query. An object store has as many connections, so more would only make other queries wait. */
-const opensAtOnce = 32;
+/** For each query. It leaves some of the store's connections to other queries. */
+const opensAtOnce = 96;
 
 /**
  * Lists the tables of each request for `work`. If a file or batch is gone when it is read, `work` is called again with

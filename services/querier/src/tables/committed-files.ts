@@ -175,9 +175,7 @@ function coldFiles(table: LoadedTable, files: readonly PlannedFile[]): TableFile
   const durationField = fieldIdOf(table, 'duration_ns');
   const hasTraceFilter = signal?.sideFiles.traceFilter !== undefined;
   const deletedRows = deletedRowsOf(table);
-  const appends = new Set<PlannedFile['snapshotId']>(
-    metadata.snapshots.filter(({ summary }) => summary?.operation === 'append').map((one) => one['snapshot-id']),
-  );
+  const appends = appendsOf(metadata);
   return files.map((planned) => {
     const { file, deletes: all } = planned;
     const deletes = all.filter((deletion) => deletion['record-count'] > 0);
@@ -196,6 +194,17 @@ function coldFiles(table: LoadedTable, files: readonly PlannedFile[]): TableFile
       ...(deletes.length > 0 && { deletes: deletes.map(deletedRows) }),
     };
   });
+}
+
+const knownAppends = new WeakMap<TableMetadata, ReadonlySet<PlannedFile['snapshotId']>>();
+
+/** The ids of the snapshots that only added rows. */
+function appendsOf(metadata: TableMetadata): ReadonlySet<PlannedFile['snapshotId']> {
+  if (!knownAppends.has(metadata)) {
+    const appends = metadata.snapshots.filter(({ summary }) => summary?.operation === 'append');
+    knownAppends.set(metadata, new Set(appends.map((one) => one['snapshot-id'])));
+  }
+  return knownAppends.get(metadata)!;
 }
 
 const deletesOfListings = new WeakMap<LoadedTable, Map<string, DeletedRows>>();

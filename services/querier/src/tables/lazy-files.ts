@@ -26,14 +26,20 @@ export interface LazyFiles {
 
 type Direction = 'backward' | 'forward';
 
+/** Only late rows and wrong clocks make a file or batch span more. No window waits for the end of such a one. */
+const dayNs = 86_400_000_000_000n;
 const readsAtOnce = 48;
 /** A walk reads manifests ahead with as many files as it has passed, and at least this many. */
 const filesAheadMin = 256;
 
-/** A manifest that keeps its files. */
+/** A manifest that keeps its files, but not a failure. */
 export function readOnce(manifest: Omit<TableManifest, 'files'>, read: TableManifest['files']): TableManifest {
   let files: ReturnType<typeof read> | undefined;
-  return { ...manifest, files: () => (files ??= read()) };
+  function forget(error: unknown): never {
+    files = undefined;
+    throw error;
+  }
+  return { ...manifest, files: () => (files ??= read().catch(forget)) };
 }
 
 /** The files that may have rows of some times. */
@@ -115,7 +121,8 @@ export async function* timeWindows(
       [start, count, wanted] = [at, 0, Math.min(filesMax, 4 * wanted)];
     }
     count += weightOf(file);
-    if (endOf(file.times) > reach) reach = endOf(file.times);
+    const end = endOf(file.times);
+    if (end > reach && end - at < dayNs) reach = end;
   }
   if (range.min <= range.max) yield await windowOf(start, endOf(range));
 }

@@ -1,6 +1,7 @@
 // The fields of lines, for Logs Drilldown. Structured metadata comes from the columns, so none is missed. The fields
 // within lines come from a sample, because all lines would have to be parsed whole.
 
+import type { RowGroup } from '@signaldb/columns';
 import {
   extractFields,
   type LogEntry,
@@ -108,13 +109,14 @@ async function sampleFields(query: LogQuery, valuesMax: number, options: FieldOp
 /** The fields of the lines that pass a query, sorted by name. */
 export async function detectFields(query: LogQuery, options: FieldOptions): Promise<DetectedField[]> {
   const fields = await sampleFields(query, cardinalityMax, options);
-  for await (const { slice, rows } of scanLogs(query, { ...options, keepsDuplicates: true })) {
-    for (const name of (await readNames(slice, options.signal)).metadata) {
-      const hasRoom = fields.byName.has(name) ? !fields.isFull(name) : fields.byName.size < options.limit;
-      if (hasRoom && keepsMetadata(query, name))
-        fields.addColumn(name, await readMetadata(slice, name, options.signal), rows);
-    }
-  }
+  const isWanted = (name: string): boolean =>
+    (fields.byName.has(name) ? !fields.isFull(name) : fields.byName.size < options.limit) && keepsMetadata(query, name);
+  const namesIn = async (slice: RowGroup) => [...(await readNames(slice, options.signal)).metadata];
+  const readAhead = async (slice: RowGroup) =>
+    Promise.all((await namesIn(slice)).filter(isWanted).map((name) => readMetadata(slice, name, options.signal)));
+  for await (const { slice, rows } of scanLogs(query, { ...options, readAhead, keepsDuplicates: true }))
+    for (const name of await namesIn(slice))
+      if (isWanted(name)) fields.addColumn(name, await readMetadata(slice, name, options.signal), rows);
   return [...fields.byName]
     .slice(0, options.limit)
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -140,7 +142,8 @@ export async function detectFieldValues(query: LogQuery, name: string, options: 
   const isParsed = (fields.byName.get(name)?.parsers.size ?? 0) > 0;
   let isStored = false;
   if (!isParsed && keepsMetadata(query, name)) {
-    for await (const { slice, rows } of scanLogs(query, { ...options, keepsDuplicates: true })) {
+    const readAhead = (slice: RowGroup) => readLabel(slice, name, options.signal);
+    for await (const { slice, rows } of scanLogs(query, { ...options, readAhead, keepsDuplicates: true })) {
       const column = await readLabel(slice, name, options.signal);
       isStored ||= column !== undefined;
       fields.addColumn(name, column, rows);

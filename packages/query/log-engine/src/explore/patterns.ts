@@ -1,3 +1,4 @@
+import type { RowGroup } from '@signaldb/columns';
 import { decolorized, type LogQuery } from '@signaldb/logql';
 import { levelLabel } from '@signaldb/loki-streams';
 import { distinctLabel, readLines } from '../labels/index.ts';
@@ -33,7 +34,9 @@ export async function detectPatterns(
     const plain = Buffer.from(decolorized(bytes.toString('utf8', start, end)));
     return plain.length > 0 ? miner.add(plain, 0, plain.length, level) : undefined;
   }
-  for await (const { slice, rows } of scanLogs(query, options, run)) {
+  const readAhead = (slice: RowGroup) =>
+    Promise.all([slice.read(['body', 'time'], run.signal), distinctLabel(slice, levelLabel, run.signal)]);
+  for await (const { slice, rows } of scanLogs(query, { ...options, readAhead }, run)) {
     const [{ codes, values }, levels, times] = await Promise.all([
       readLines(slice, run.signal),
       distinctLabel(slice, levelLabel, run.signal),

@@ -1,5 +1,6 @@
 // Exact lists of streams, labels and values. They come from summaries or from the columns of labels, so no line is read.
 
+import type { RowGroup } from '@signaldb/columns';
 import type { LogQuery } from '@signaldb/logql';
 import { type LabelSet, readStreamLabel, readStreams, streamKey } from '../labels/index.ts';
 import type { ScanOptions } from '../search/search-logs.ts';
@@ -19,9 +20,11 @@ function scanStreams(
   name?: string,
 ) {
   const readsStreamLabel = (own: string) => name === undefined || own === name;
+  const readAhead = (slice: RowGroup) =>
+    name === undefined ? readStreams(slice, run.signal) : readStreamLabel(slice, name, run.signal);
   return scanUnsummarized(
     query,
-    { ...options, readsStreamLabel, keepsDuplicates: true, isList: true },
+    { ...options, readsStreamLabel, readAhead, keepsDuplicates: true, isList: true },
     run,
     ({ stream }) => {
       visit(stream);

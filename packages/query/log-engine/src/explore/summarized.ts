@@ -1,8 +1,6 @@
 import type { LogQuery } from '@signaldb/logql';
 import { type BoundedRange, isWithin, overlaps } from '@signaldb/query-kit/time';
 import { type ScanOptions, scanLogs } from '../search/search-logs.ts';
-import { Duplicates } from '../select/duplicates.ts';
-import { planOf } from '../select/plan.ts';
 import type { Run } from '../select/run.ts';
 import { addSummaries, type SummaryQuery } from '../summary/add-summaries.ts';
 
@@ -15,20 +13,15 @@ interface Options extends ScanOptions, Partial<Pick<SummaryQuery, 'names' | 'rea
 
 /** As `scanLogs`, but the lines of groups with a suitable summary go to `open` instead. */
 export async function* scanUnsummarized(query: LogQuery, options: Options, run: Run, open: SummaryQuery['open']) {
-  const { startNs, endNs, names = [], stepMs, keepsDuplicates, readsStreamLabel, isList } = options;
+  const { startNs, endNs, names = [], stepMs, readsStreamLabel, isList } = options;
   const range = { min: startNs, max: endNs - 1n };
   const stepOf = (ns: bigint) => (stepMs === undefined ? 0 : Number(ns / 1_000_000n / BigInt(stepMs)));
   const bucketOf = (times: BoundedRange) => {
     if (!overlaps(times, range)) return -1;
     return isWithin(times, range) && stepOf(times.min) === stepOf(times.max) ? stepOf(times.min) : undefined;
   };
-  const plan = planOf(query.matchers, query.stages);
-  const duplicates = keepsDuplicates ? undefined : new Duplicates(plan, run);
-  const listedTimes = isList ? range : undefined;
-  const all = run.groups.filter(({ times }) => overlaps(times, range));
-  const groups =
-    plan.stages.length > 0
-      ? all
-      : await addSummaries(all, { plan, names, readsStreamLabel, listedTimes, duplicates, bucketOf, open }, run);
-  yield* scanLogs(query, { ...options, groups }, run);
+  const summarized = { names, readsStreamLabel, listedTimes: isList ? range : undefined, bucketOf, open };
+  yield* scanLogs(query, options, run, async (groups, plan, duplicates) =>
+    plan.stages.length > 0 ? groups : addSummaries(groups, { ...summarized, plan, duplicates }, run),
+  );
 }

@@ -34,9 +34,10 @@ export async function countLogs(query: LogQuery, options: ScanOptions) {
     addNew(streams, streamKey(stream), run);
     return addLines;
   };
+  const readAhead = (slice: RowGroup) => Promise.all([readStreams(slice, run.signal), readLengths(slice, run)]);
   for await (const { group, slice, rows } of scanUnsummarized(
     query,
-    { ...options, readsStreamLabel: () => true },
+    { ...options, readsStreamLabel: () => true, readAhead },
     run,
     open,
   )) {
@@ -128,7 +129,18 @@ export async function measureVolume(query: LogQuery, options: VolumeOptions): Pr
     };
   };
   const labels = names ? { names } : { readsStreamLabel: () => true };
-  for await (const { slice, rows } of scanUnsummarized(query, { ...options, ...labels, stepMs }, run, open)) {
+  const readAhead = (slice: RowGroup) =>
+    Promise.all([
+      groupRows(slice, names, options),
+      readLengths(slice, run),
+      stepMs && slice.read(['time'], run.signal),
+    ]);
+  for await (const { slice, rows } of scanUnsummarized(
+    query,
+    { ...options, ...labels, stepMs, readAhead },
+    run,
+    open,
+  )) {
     const { columns, seriesOf } = await groupRows(slice, names, options);
     const { numbers } = combinationsOf(columns, rows);
     const lengths = await readLengths(slice, run);

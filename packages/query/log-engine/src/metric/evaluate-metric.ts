@@ -18,7 +18,7 @@ import {
 } from '@signaldb/logql';
 import type { Vector } from '@signaldb/promql/vector';
 import type { PartialResults } from '@signaldb/query-kit/partial-results';
-import { overlaps } from '@signaldb/query-kit/time';
+import type { BoundedRange } from '@signaldb/query-kit/time';
 import type { Lines } from '../labels/index.ts';
 import { ClassResults } from '../select/class-results.ts';
 import { Duplicates } from '../select/duplicates.ts';
@@ -65,7 +65,7 @@ class RangeEvaluation {
   readonly #pipeline: RowPipeline;
   readonly #sampler: LineSampler;
   readonly #collector: Collector;
-  readonly #select: SelectOptions;
+  readonly #select: Omit<SelectOptions, 'range' | 'duplicates'>;
   readonly #sampling: Sampling;
   readonly #classResults = new ClassResults();
   readonly #groupResults: GroupResults | undefined;
@@ -118,10 +118,8 @@ class RangeEvaluation {
     }
     this.#select = {
       plan,
-      range: () => this.#segments.range,
       direction: 'forward',
       readsLines: this.#pipeline.readsLines || sampling.value === 'bytes',
-      duplicates: new Duplicates(plan, run),
       readAhead: async ({ times }, slice) => {
         const segment = this.#segments.ofRange(times);
         if (segment === outside) return;
@@ -132,14 +130,24 @@ class RangeEvaluation {
 
   /** Reads the lines until the end, or until there are more than `seriesMax` series. */
   async scan(seriesMax: number): Promise<void> {
-    const inRange = this.#run.groups.filter(({ times }) => overlaps(times, this.#segments.range));
-    const unsummarized = await this.#addSummaries(inRange);
-    const groups = (await this.#groupResults?.addKept(unsummarized)) ?? unsummarized;
     const isCut = () => this.#sampler.series.labels.length > seriesMax;
+    // The newest rows come first, because their files are the first to be replaced.
+    const request = { times: this.#segments.range, direction: 'backward', needs: this.#select.plan.textNeeds } as const;
+    for await (const window of this.#run.windows(request)) {
+      await this.#scanWindow(window, isCut);
+      if (isCut()) break;
+    }
+  }
+
+  async #scanWindow(window: BoundedRange, isCut: () => boolean): Promise<void> {
+    const select = { ...this.#select, range: () => window, duplicates: new Duplicates(this.#select.plan, this.#run) };
+    const { whole, cut } = this.#run.groupsIn(window, this.#segments.range);
+    const unsummarized = await this.#addSummaries(whole, select);
+    const groups = [...((await this.#groupResults?.addKept(unsummarized)) ?? unsummarized), ...cut];
     const { readsLines, hasClassifier } = this.#pipeline;
     const stages = hasClassifier ? 'classified' : readsLines ? 'staged' : undefined;
-    const afterGroup = scanEstimator(groups, { readsLines: needsLines(this.#select), stages }, this.#run);
-    for await (const part of selectParts({ ...this.#select, groups, afterGroup }, this.#run)) {
+    const afterGroup = scanEstimator(groups, { readsLines: needsLines(select), stages }, this.#run);
+    for await (const part of selectParts({ ...select, groups, afterGroup }, this.#run)) {
       await this.#addPart(part);
       if (isCut()) break;
     }
@@ -148,7 +156,7 @@ class RangeEvaluation {
   }
 
   /** Returns the groups that have to be scanned. */
-  async #addSummaries(groups: readonly LogGroup[]): Promise<readonly LogGroup[]> {
+  async #addSummaries(groups: readonly LogGroup[], { plan, duplicates }: SelectOptions): Promise<readonly LogGroup[]> {
     const { wanted: names, value } = this.#sampling;
     const { line, readsLines } = this.#pipeline;
     if (readsLines || !names || typeof value === 'object') return groups;
@@ -160,7 +168,6 @@ class RangeEvaluation {
         if (series !== noSeries) this.#collector.addEqual!(series, segment, value === 'one' ? lines : bytes, 1);
       };
     };
-    const { plan, duplicates } = this.#select;
     const segments = this.#segments;
     const query = { plan, names, duplicates, segments, open, needsBytes: value === 'bytes' };
     return addSummaries(groups, { ...query, bucketOf: (times) => segments.ofRange(times) }, this.#run);

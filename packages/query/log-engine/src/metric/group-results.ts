@@ -65,7 +65,10 @@ export class GroupResults {
     const { sampler, total, create } = this.#options;
     if (this.#current?.group !== group) {
       this.endGroup();
-      this.#current = { group, collector: sampler.series.labels.length < seriesMax ? create() : total };
+      this.#current = {
+        group,
+        collector: this.#missing.has(group) && sampler.series.labels.length < seriesMax ? create() : total,
+      };
     }
     return this.#current.collector;
   }
@@ -86,9 +89,10 @@ export class GroupResults {
     this.#missing.delete(group);
   }
 
-  /** Call it after a complete scan. The groups that had no samples are kept as such. */
+  /** Call it after the complete scan of a window. The groups that had no samples are kept as such. */
   endScan(): void {
     for (const group of this.#missing.keys()) this.#keep(group, []);
+    this.#missing.clear();
   }
 
   #add({ times }: LogGroup, kept: readonly Kept[]): void {

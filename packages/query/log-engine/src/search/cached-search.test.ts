@@ -3,6 +3,7 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { parseLogQuery } from '@signaldb/logql';
 import { PartialResults } from '@signaldb/query-kit/partial-results';
+import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import { Cache } from '@signaldb/runtime/cache';
 import { type LogGroup, Stats } from '../select/log-group.ts';
 import { storeLines } from '../testing/store-lines.ts';
@@ -32,7 +33,8 @@ async function run(text: string, names: string, start: number, more: Partial<Sea
   const stats = new Stats();
   const options = { startNs: at(start), endNs: at(start + 70), limit: 1000, direction: 'backward' as const, ...more };
   const search = (part: SearchPart) => searchLogs(query, { ...options, ...part, groups: own, stats });
-  const cached = results && { ...options, results, tenants: ['t'], sources: own };
+  const sourcesIn = async (range: TimeRange) => own.filter(({ times }) => overlaps(times, range));
+  const cached = results && { ...options, results, tenants: ['t'], sourcesIn };
   const entries = await (cached ? cachedSearch(query, cached, search) : search(options));
   return { lines: entries.map(({ line, stream }) => `${stream.get('pod')} ${line}`), read: stats.lines };
 }

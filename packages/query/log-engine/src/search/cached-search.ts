@@ -3,7 +3,7 @@
 // Dividing by time is exact, because only lines with equal times can be duplicates of each other.
 import { formatQuery, type LogEntry, type LogQuery, readsClock } from '@signaldb/logql';
 import type { PartialResults, Source } from '@signaldb/query-kit/partial-results';
-import { type BoundedRange, earliest, intersection, latest } from '@signaldb/query-kit/time';
+import { type BoundedRange, earliest, intersection, latest, type TimeRange } from '@signaldb/query-kit/time';
 import { Run } from '../select/run.ts';
 import { bytesOfEntry, type SearchOptions } from './search-logs.ts';
 
@@ -13,8 +13,8 @@ export type SearchPart = Pick<SearchOptions, 'startNs' | 'endNs' | 'limit'>;
 interface CachedSearchOptions extends SearchPart, Pick<SearchOptions, 'direction' | 'intervalNs' | 'memoryBytesMax'> {
   readonly results: PartialResults;
   readonly tenants: readonly string[];
-  /** All files and batches that the query may read. */
-  readonly sources: readonly Source[];
+  /** Lists the files and batches of some times. */
+  readonly sourcesIn: (times: TimeRange) => Promise<readonly Source[]>;
 }
 
 interface Kept {
@@ -35,11 +35,10 @@ export async function cachedSearch(
   const { results, tenants, startNs, endNs, limit, direction, intervalNs, memoryBytesMax } = options;
   if (intervalNs || limit <= 0 || endNs <= startNs || readsClock(query)) return search({ startNs, endNs, limit });
   const range = { min: startNs, max: endNs - 1n };
-  const sources = options.sources.map(({ key, times }) => ({ key, times }));
   // Panels with one query and different ranges must not displace each other's results.
   const key = JSON.stringify([tenants, formatQuery(query), direction, Math.round(Math.log2(Number(endNs - startNs)))]);
   const kept = results.find<Kept>('log search', key);
-  const valid = kept && unchangedTimes(kept, sources, range);
+  const valid = kept && unchangedTimes(kept, await options.sourcesIn(intersection(kept.covered, range)), range);
   const parts = valid ? [{ ...range, max: valid.min - 1n }, valid, { ...range, min: valid.max + 1n }] : [range];
 
   let entries: readonly LogEntry[] = [];
@@ -53,12 +52,14 @@ export async function cachedSearch(
     entries = entries.concat(found).slice(0, limit);
   }
   const bytes = entries.reduce((sum, entry) => sum + bytesOfEntry(entry), 0);
-  new Run({ groups: [], memoryBytesMax }).checkMemory(bytes, 'ask for fewer lines');
+  new Run({ memoryBytesMax }).checkMemory(bytes, 'ask for fewer lines');
 
   // The limit may have cut off further lines with the time of the last one.
   const lastNs = entries[limit - 1]?.timeNs;
   const reached = lastNs === undefined ? {} : direction === 'backward' ? { min: lastNs + 1n } : { max: lastNs - 1n };
-  const value: Kept = { covered: { ...range, ...reached }, entries, sources };
+  const covered = { ...range, ...reached };
+  const sources = (await options.sourcesIn(covered)).map(({ key, times }) => ({ key, times }));
+  const value: Kept = { covered, entries, sources };
   results.keep('log search', key, value, bytes + sourceBytes * sources.length);
   return entries;
 }

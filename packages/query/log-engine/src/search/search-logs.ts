@@ -4,7 +4,7 @@
 import type { RowGroup } from '@signaldb/columns';
 import { compileEntries, type LogEntry, type LogQuery } from '@signaldb/logql';
 import { textOf } from '@signaldb/query-kit';
-import type { BoundedRange } from '@signaldb/query-kit/time';
+import { type BoundedRange, intersection, type TimeRange } from '@signaldb/query-kit/time';
 import { type Lines, readRowLabels } from '../labels/index.ts';
 import { Duplicates } from '../select/duplicates.ts';
 import { orderColumnsOf, readOrders } from '../select/line-order.ts';
@@ -14,7 +14,7 @@ import { openAhead } from '../select/open-ahead.ts';
 import { type Plan, planOf } from '../select/plan.ts';
 import { narrowed, type Part, rowsMarked } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
-import { readLinesOf, selectParts } from '../select/select-parts.ts';
+import { readLinesOf, type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
 import { highOf, lowOf } from '../select/times.ts';
 import { FirstRows, type Hit } from './first-rows.ts';
 import { RowFilter } from './row-filter.ts';
@@ -25,6 +25,8 @@ export interface ScanOptions extends RunOptions {
   readonly endNs: bigint;
   /** For a scan whose result duplicates can't change. It saves the search for them. */
   readonly keepsDuplicates?: boolean;
+  /** Brings what the caller will read of a slice into the cache. It is called for remote rows. */
+  readonly readAhead?: (slice: RowGroup) => Promise<unknown>;
 }
 
 export interface SearchOptions extends ScanOptions {
@@ -34,7 +36,8 @@ export interface SearchOptions extends ScanOptions {
   readonly intervalNs?: bigint | undefined;
 }
 
-type Search = Pick<SearchOptions, 'limit' | 'direction'> & { readonly range: BoundedRange };
+type Search = Pick<SearchOptions, 'limit' | 'direction'> &
+  Pick<SelectOptions, 'isLong'> & { readonly range: BoundedRange };
 
 /** The memory of an entry or a label, besides its texts. */
 const objectBytes = 100;
@@ -42,6 +45,9 @@ const objectBytes = 100;
 const decodedPerStoredByte = 8;
 /** With an interval, this many rows are searched at a time. */
 const intervalBatch = 5000;
+
+/** A hit keeps the footer of its file in memory, so hits are turned into entries when they are in this many groups. */
+const hitGroupsMax = 256;
 
 /** Longer lines are read again for the answer, which counts their memory. */
 const keptLineBytesMax = 1024;
@@ -83,7 +89,7 @@ async function findFirstRows(
   const readAhead = async ({ isRemote }: LogGroup, slice: RowGroup) =>
     isRemote && Promise.all([slice.read(orderColumnsOf(slice), run.signal), filter.readAhead(slice)]);
   const select = { plan, range: remaining, direction, readsLines: filter.readsLines, duplicates, readAhead };
-  for await (const selected of selectParts({ ...select, narrowsRange: true }, run)) {
+  for await (const selected of selectParts({ ...select, narrowsRange: true, isLong: search.isLong }, run)) {
     const { group, slice, first, rows, lines } = selected;
     if (part?.slice !== slice) part = { slice, first, orderOf: await readOrders(group, selected, run) };
     const { codes, longs, words } = await run.timesOf(slice);
@@ -162,7 +168,7 @@ async function openLines(part: HitPages, run: Run): Promise<(row: number) => str
 }
 
 /** Reads all labels of the rows, and runs the whole pipeline. @throws QueryError if they exceed the query's memory */
-export async function readEntries(query: LogQuery, hits: readonly Hit[], run: Run): Promise<LogEntry[]> {
+export async function readEntries(query: LogQuery, hits: readonly Hit[], run: Run, usedBytes = 0): Promise<LogEntry[]> {
   // The rows have met the plan's conditions, perhaps by a derived id, which isn't among their labels.
   const met = new Set<unknown>(planOf(query.matchers, query.stages).conditions);
   const stages = query.stages.filter((stage) => stage.type !== 'label-filter' || !met.has(stage.filter));
@@ -177,7 +183,7 @@ export async function readEntries(query: LogQuery, hits: readonly Hit[], run: Ru
     const { isRemote, bytes, rows } = hits[0]!.group;
     return { isRemote, bytes: (decodedPerStoredByte * bytes * slice.rows) / rows.rows };
   };
-  let bytes = 0;
+  let bytes = usedBytes;
   for await (const [part, [lineOf, labelsOf]] of openAhead(inPages(hits), { open, costOf }))
     await run.inChunks(part.rows.length, 64, (from, to) => {
       for (let i = from; i < to; i++) {
@@ -200,28 +206,64 @@ export async function readEntries(query: LogQuery, hits: readonly Hit[], run: Ru
 export async function searchLogs(query: LogQuery, options: SearchOptions): Promise<LogEntry[]> {
   const { startNs, endNs, limit, direction, intervalNs = 0n } = options;
   const run = new Run(options);
-  const search = { range: { min: startNs, max: endNs - 1n }, limit, direction };
   if (limit <= 0) return [];
-  return readEntries(
-    query,
-    await (intervalNs > 0n ? findSpacedRows(query, search, intervalNs, run) : findRows(query, search, run)),
-    run,
-  );
+  const request = {
+    times: { min: startNs, max: endNs - 1n },
+    direction,
+    needs: planOf(query.matchers, query.stages).textNeeds,
+  };
+  let entries: LogEntry[] = [];
+  let hits: Hit[] = [];
+  async function readHits(): Promise<void> {
+    const usedBytes = entries.reduce((sum, entry) => sum + bytesOfEntry(entry), 0);
+    entries = entries.concat(await readEntries(query, hits, run, usedBytes));
+    hits = [];
+  }
+  let [missing, isLong] = [limit, false];
+  let rest: TimeRange = {};
+  for await (const window of run.windows({ ...request, mayEndEarly: true })) {
+    const search = { range: intersection(window, rest) as BoundedRange, limit: missing, direction, isLong };
+    const found = await (intervalNs > 0n
+      ? findSpacedRows(query, search, intervalNs, run)
+      : findRows(query, search, run));
+    hits = hits.concat(found);
+    missing -= found.length;
+    if (missing === 0) break;
+    isLong = missing > limit / 2;
+    const lastNs = found.at(-1)?.timeNs;
+    if (lastNs !== undefined)
+      rest = direction === 'backward' ? { max: lastNs - intervalNs } : { min: lastNs + intervalNs };
+    if (new Set(hits.map(({ group }) => group)).size >= hitGroupsMax) await readHits();
+  }
+  await readHits();
+  return entries;
 }
+
+/** Takes groups whose rows of the query's range are all in the current window. Returns those that have to be scanned. */
+type TakeGroups = (groups: LogGroup[], plan: Plan, duplicates: Duplicates | undefined) => Promise<LogGroup[]>;
 
 /** Yields the rows that pass a query, newest group first. A group or slice may come several times, with other rows. */
 export async function* scanLogs(
   query: LogQuery,
   options: ScanOptions,
   run = new Run(options),
+  take: TakeGroups = async (groups) => groups,
 ): AsyncGenerator<Part & { readonly group: LogGroup }> {
   const plan = planOf(query.matchers, query.stages);
   const filter = new RowFilter(plan.stages, run);
-  const range = () => ({ min: options.startNs, max: options.endNs - 1n });
-  const duplicates = options.keepsDuplicates ? undefined : new Duplicates(plan, run);
-  const { groups } = options;
-  const select = { groups, plan, range, direction: 'backward', readsLines: filter.readsLines, duplicates } as const;
-  for await (const part of selectParts(select, run)) {
+  const times = { min: options.startNs, max: options.endNs - 1n };
+  const readAhead = async ({ isRemote }: LogGroup, slice: RowGroup) =>
+    isRemote && Promise.all([options.readAhead?.(slice), filter.readAhead(slice)]);
+  const select = { plan, direction: 'backward', readsLines: filter.readsLines, readAhead } as const;
+  async function* allParts(): AsyncGenerator<Selected> {
+    for await (const window of run.windows({ times, direction: 'backward', needs: plan.textNeeds })) {
+      const duplicates = options.keepsDuplicates ? undefined : new Duplicates(plan, run);
+      const { whole, cut } = run.groupsIn(window, times);
+      const groups = [...(await take(whole, plan, duplicates)), ...cut];
+      yield* selectParts({ ...select, groups, range: () => window, duplicates }, run);
+    }
+  }
+  for await (const part of allParts()) {
     const passes = await filter.open(part);
     const marks = new Uint8Array(part.rows.length);
     await run.inChunks(marks.length, filter.chunkMax, (from, to) => {

@@ -43,7 +43,7 @@ export function readLengths(rows: RowGroup, run: Run): Promise<Uint32Array> {
     const pages = await readLinePages(rows, 0, firstRows(rows.rows), signal);
     if (!pages) add(0, await readLines(rows, signal));
     for (const page of pages ?? []) {
-      add(page.from, page.decode((size) => run.pageMemory(size)) as Lines);
+      add(page.from, page.decode((size) => run.pageMemory(size, 'lengths')) as Lines);
       await run.pause();
     }
     return { value: lengths, bytes: lengths.byteLength };

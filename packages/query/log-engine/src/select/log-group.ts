@@ -59,9 +59,33 @@ export class Stats {
   groupsSkipped = 0;
 }
 
+/**
+ * A part of a query's range, with all groups that overlap it. Their rows of other times belong to other windows. Dividing
+ * by time is exact, because only lines with equal times can be duplicates of each other.
+ */
+export interface LogWindow {
+  readonly times: BoundedRange;
+  readonly groups: readonly LogGroup[];
+}
+
+export interface WindowRequest {
+  readonly times: BoundedRange;
+  readonly direction: 'backward' | 'forward';
+  /** Groups without such lines may be left out. */
+  readonly needs: Needs | undefined;
+  /** Whether the query stops when it has enough lines. */
+  readonly mayEndEarly?: boolean;
+}
+
+/** Divides a range into adjacent windows, in the order of the direction. */
+export type LogWindows = (request: WindowRequest) => AsyncIterable<LogWindow>;
+
 /** What every query needs. */
 export interface RunOptions {
-  readonly groups: readonly LogGroup[];
+  /** The rows, if all are open. */
+  readonly groups?: readonly LogGroup[];
+  /** Replaces `groups`, and opens the rows when the query reaches them. */
+  readonly windows?: LogWindows | undefined;
   readonly signal?: AbortSignal | undefined;
   /** The memory for the query's lines or series, without the columns that it reads. Default 256 MiB. */
   readonly memoryBytesMax?: number | undefined;

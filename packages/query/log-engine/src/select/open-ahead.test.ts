@@ -7,7 +7,7 @@ const local = () => ({ bytes: 1 });
 
 test.each<[string, Partial<AheadOptions<number, number>>, number]>([
   ['a few local items', {}, 4],
-  ['many remote ones', { costOf: () => ({ isRemote: true, bytes: 1 }) }, 49],
+  ['many remote ones', { costOf: () => ({ isRemote: true, bytes: 1 }) }, 128],
   ['fewer large ones', { costOf: () => ({ isRemote: true, bytes: 10 << 20 }) }, 6],
   ['none at a slow start', { startsSlowly: true }, 1],
   ['beyond empty ones', { isEmpty: (item) => item % 10 !== 0 }, 31],

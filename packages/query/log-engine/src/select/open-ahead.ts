@@ -2,7 +2,7 @@ import { type ReadAheadOptions, readAhead } from '@signaldb/query-kit';
 import type { LogGroup } from './log-group.ts';
 
 /** What is read ahead survives in memory until the next full garbage collection, so local files get little of it. */
-const [aheadMin, remoteAheadMax] = [3, 48];
+const [aheadMin, remoteAheadMax] = [3, 127];
 const aheadBytesMax = 64 << 20;
 
 export interface AheadOptions<Item, Opened> extends Omit<ReadAheadOptions<Item, Opened>, 'aheadMax' | 'bytesOf'> {

@@ -1,8 +1,8 @@
 import type { RowGroup } from '@signaldb/columns';
 import { TimeSlice } from '@signaldb/query-kit';
 import { QueryError } from '@signaldb/query-kit/errors';
-import { type LogGroup, type RunOptions, Stats } from './log-group.ts';
-
+import { type BoundedRange, intersection, isWithin, overlaps } from '@signaldb/query-kit/time';
+import { type LogGroup, type RunOptions, Stats, type WindowRequest } from './log-group.ts';
 import { readTimes, type Times } from './times.ts';
 
 /** The number of rows between two looks at the clock is adapted, so that they take about this long. */
@@ -10,25 +10,36 @@ const chunkMs = 2;
 
 /** The limits and counters of one query. */
 export class Run {
-  readonly groups: readonly LogGroup[];
+  /** Those of the current window. */
+  groups: readonly LogGroup[] = [];
   readonly signal: AbortSignal | undefined;
   readonly stats: Stats;
   readonly memoryBytesMax: number;
   /** The result of the template function `now`. */
   readonly nowNs = BigInt(Date.now()) * 1_000_000n;
+  readonly #windows: RunOptions['windows'];
   readonly #slice: TimeSlice;
   readonly #onPlanned: ((cpuMs: number, undividedMs?: number) => unknown) | undefined;
   /** The caller's decision whether the query continues here. */
   #decided: Promise<unknown> | undefined;
-  #numbers: Map<LogGroup, number> | undefined;
+  /** Reads ahead may outlast their window, so its groups keep their numbers. */
+  readonly #numbers = new WeakMap<LogGroup, number>();
   /** The bounds of each group's times, rounded. */
   #bounds: { readonly mins: Float64Array; readonly maxes: Float64Array } | undefined;
   #listBytes = 0;
-  #page = Buffer.alloc(0);
+  readonly #pages = { scan: Buffer.alloc(0), lengths: Buffer.alloc(0) };
   #times: { readonly of: RowGroup; readonly times: Promise<Times> } | undefined;
 
-  constructor({ groups, signal, stats = new Stats(), memoryBytesMax = 256 << 20, onPlanned }: RunOptions) {
-    this.groups = groups;
+  constructor({
+    groups = [],
+    windows,
+    signal,
+    stats = new Stats(),
+    memoryBytesMax = 256 << 20,
+    onPlanned,
+  }: RunOptions) {
+    this.#enter(groups);
+    this.#windows = windows;
     this.signal = signal;
     this.stats = stats;
     this.memoryBytesMax = memoryBytesMax;
@@ -36,9 +47,32 @@ export class Run {
     this.#slice = new TimeSlice(signal);
   }
 
+  /** Yields the times of each window, and makes its groups the current ones. Only one such loop may run at a time. */
+  async *windows(request: WindowRequest): AsyncGenerator<BoundedRange> {
+    if (!this.#windows) return yield request.times;
+    for await (const { times, groups } of this.#windows(request)) {
+      this.#enter(groups);
+      yield times;
+    }
+  }
+
+  #enter(groups: readonly LogGroup[]): void {
+    this.groups = groups;
+    this.#bounds = undefined;
+    for (const [number, group] of groups.entries()) this.#numbers.set(group, number);
+  }
+
+  /** The groups with rows of a range in a window: those that have all these rows there, and the others. */
+  groupsIn(window: BoundedRange, range: BoundedRange): Record<'whole' | 'cut', LogGroup[]> {
+    const { whole = [], cut = [] } = Object.groupBy(
+      this.groups.filter(({ times }) => overlaps(times, window)),
+      ({ times }) => (isWithin(intersection(times, range) as BoundedRange, window) ? 'whole' : 'cut'),
+    );
+    return { whole, cut };
+  }
+
   /** The position of a group in `groups`. */
   numberOf(group: LogGroup): number {
-    this.#numbers ??= new Map(this.groups.map((each, number) => [each, number]));
     return this.#numbers.get(group)!;
   }
 
@@ -53,10 +87,10 @@ export class Run {
     return found;
   }
 
-  /** The memory for the page of lines that is being scanned, of at least this size. */
-  pageMemory(size: number): Buffer {
-    if (this.#page.length < size) this.#page = Buffer.allocUnsafeSlow(Math.ceil(size * 1.25));
-    return this.#page;
+  /** The memory for a page of lines, of at least this size. Lengths are read ahead while the scan uses its page. */
+  pageMemory(size: number, use: 'scan' | 'lengths' = 'scan'): Buffer {
+    if (this.#pages[use].length < size) this.#pages[use] = Buffer.allocUnsafeSlow(Math.ceil(size * 1.25));
+    return this.#pages[use];
   }
 
   /** The times of some rows. The last ones are kept, because a scan asks for them with each page of lines. */

@@ -55,6 +55,8 @@ export interface SelectOptions {
   readonly range: () => BoundedRange;
   /** Whether the caller narrows `range` when it has enough rows. */
   readonly narrowsRange?: boolean;
+  /** Whether such a caller is unlikely to have enough rows soon. */
+  readonly isLong?: boolean | undefined;
   readonly direction: 'backward' | 'forward';
   /** Whether the caller reads the lines of the parts. */
   readonly readsLines: boolean;
@@ -141,7 +143,8 @@ export async function* selectParts(options: SelectOptions, run: Run): AsyncGener
     .sort(({ times: a }, { times: b }) => Number(direction === 'backward' ? b.max - a.max : a.min - b.min));
   const open = (group: LogGroup) => openGroup(group, options, run);
   const isEmpty = (parts: OpenPart[]) => parts.length === 0;
-  const ahead = { open, isEmpty, isNeeded, costOf: (group: LogGroup) => group, startsSlowly: true };
+  const startsSlowly = (options.narrowsRange && !options.isLong) || !groups.some(({ isRemote }) => isRemote);
+  const ahead = { open, isEmpty, isNeeded, costOf: (group: LogGroup) => group, startsSlowly };
   for await (const [group, parts] of openAhead(groups, ahead)) {
     let passed = 0;
     for (const part of direction === 'backward' ? parts.reverse() : parts)

@@ -35,6 +35,14 @@ export interface TailFile {
 /** Opens files of the current listing, or committed files of the previous one. */
 export type OpenTailFiles<File> = (files: readonly File[]) => Promise<ReadonlyMap<File, readonly LogGroup[]>>;
 
+/** For a listing that leaves out committed files which haven't changed. */
+export interface UnlistedFiles<File> {
+  /** The committed files of the previous listing, without those that this one leaves out. */
+  readonly before: readonly File[];
+  /** All committed files whose times pass a test, and perhaps others. */
+  near(test: (times: TimeRange) => Promise<boolean>): Promise<readonly File[]>;
+}
+
 export interface TailOptions {
   /** For fingerprints, and for the lines that are read at one time. */
   readonly memoryBytesMax: number;
@@ -79,8 +87,17 @@ export class LogTail<File extends TailFile> {
   }
 
   /** Returns the matching rows that the previous listing lacked; none for the first one. If it fails, nothing has changed. */
-  async advance(listing: readonly File[], signal: AbortSignal, open: OpenTailFiles<File>): Promise<NewRows[]> {
-    const known = this.#known;
+  async advance(
+    listing: readonly File[],
+    signal: AbortSignal,
+    open: OpenTailFiles<File>,
+    unlisted?: UnlistedFiles<File>,
+  ): Promise<NewRows[]> {
+    let known = this.#known;
+    if (known && unlisted) {
+      known = new Map([...known].filter(([, { file }]) => file.partition === undefined));
+      for (const file of unlisted.before) known.set(file.id, { file });
+    }
     const ids = new Set(listing.map(({ id }) => id));
     const gone = [...(known?.values() ?? [])].filter(({ file }) => !ids.has(file.id));
     const added = listing.filter(({ id, partition }) => (known ? !known.has(id) : partition === undefined));
@@ -96,7 +113,10 @@ export class LogTail<File extends TailFile> {
     const kept = [this.#gone, ...gone.flatMap(({ prints }) => prints ?? [])];
     const opened = await open(wanted);
     const matches = await this.#match(opened, signal);
-    const others = listing.filter((file) => !opened.has(file));
+    const others: UnlistedFiles<File>['near'] = async (test) => [
+      ...listing.filter((file) => !opened.has(file)),
+      ...((await unlisted?.near(test)) ?? []).filter(({ id }) => !ids.has(id)),
+    ];
     await this.#removeDuplicates([...matches.values()].flat(), others, signal, open);
     const { prints: former, erased } = await this.#readReplaced(replaced, signal, open);
     const pool = new PrintPool([...kept, ...former]);
@@ -156,16 +176,24 @@ export class LogTail<File extends TailFile> {
     }
   }
 
-  /** Removes the rows that repeat an earlier line of the listing. `others` are its files that aren't open yet. */
-  async #removeDuplicates(matches: Match[], others: readonly File[], signal: AbortSignal, open: OpenTailFiles<File>) {
+  /** Removes the rows that repeat an earlier line of the listing. `others` finds its files that aren't open yet. */
+  async #removeDuplicates(
+    matches: Match[],
+    others: UnlistedFiles<File>['near'],
+    signal: AbortSignal,
+    open: OpenTailFiles<File>,
+  ) {
     const plan = planOf(this.#query.matchers, this.#query.stages);
     const own = [...new Set(matches.map(({ group }) => group))];
     const ofOwn = new Duplicates(plan, new Run({ groups: own, signal }));
-    const near = new Set<File>();
-    for (const group of own)
-      for (const file of others)
-        if (overlaps(file.times, group.times) && (await ofOwn.mayHaveRowsIn(group, file.times))) near.add(file);
-    const groups = [...[...(await open([...near])).values()].flat(), ...own];
+    async function isNear(times: TimeRange): Promise<boolean> {
+      for (const group of own)
+        if (overlaps(times, group.times) && (await ofOwn.mayHaveRowsIn(group, times))) return true;
+      return false;
+    }
+    const near: File[] = [];
+    for (const file of await others(isNear)) if (await isNear(file.times)) near.push(file);
+    const groups = [...[...(await open(near)).values()].flat(), ...own];
     const duplicates = new Duplicates(plan, new Run({ groups, signal }));
     for (const match of matches) {
       const repeated = new Set(await duplicates.of(match.group));

@@ -90,8 +90,16 @@ export function mayMatchBounds(file: DataFile, { id, type, min, max }: BoundRang
 
 type PartitionRange = Omit<BoundRange, 'id'> & { readonly index: number };
 
-/** Converts the ranges to ranges over a spec's partition fields. */
+/** A plan asks for the same with each file. Ranges are bound to one version of a table. */
+const converted = new WeakMap<readonly BoundRange[], Map<number, PartitionRange[]>>();
+
 function partitionRanges(metadata: TableMetadata, specId: number, ranges: readonly BoundRange[]): PartitionRange[] {
+  const bySpec = converted.get(ranges) ?? converted.set(ranges, new Map()).get(ranges)!;
+  return bySpec.get(specId) ?? bySpec.set(specId, convertRanges(metadata, specId, ranges)).get(specId)!;
+}
+
+/** Converts the ranges to ranges over a spec's partition fields. */
+function convertRanges(metadata: TableMetadata, specId: number, ranges: readonly BoundRange[]): PartitionRange[] {
   const spec = specById(metadata, specId);
   const columns = partitionColumnsOf(metadata, specId);
   return spec.fields.flatMap((field, index) => {

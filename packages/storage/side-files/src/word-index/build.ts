@@ -72,7 +72,12 @@ function indexBlock(visitColumn: BlockColumns): Block {
   if (traceBytes === undefined) traces.addAll();
   const lineBytes = (plainBytes ?? 0) + (structuredBytes ?? 0);
   const bytesMax = Math.max(filterBytesFree, Math.ceil(lineBytes * filterShareMax));
-  return { words: words.finish(bytesMax), ids: ids.finish(bytesMax), traces: traces.finish(Infinity) };
+  // A word has so many keys that a search would read most shards.
+  return {
+    words: words.finish(bytesMax),
+    ids: ids.finish(bytesMax, { mayShard: true }),
+    traces: traces.finish(Infinity, { mayShard: true }),
+  };
 }
 
 const nullCode = 0;

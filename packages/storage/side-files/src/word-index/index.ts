@@ -1,3 +1,4 @@
 export { buildWordIndex, buildWordIndexOfRows } from './build.ts';
 export { mergeWordIndexes } from './format.ts';
-export { type Needs, wordIndexKind } from './word-index.ts';
+export { openWordIndex } from './open-word-index.ts';
+export { type GroupMatches, type Needs, rowsOfFile, wordIndexKind } from './word-index.ts';

@@ -1,10 +1,19 @@
-import { expect, it } from '@jest/globals';
+import { hash } from 'node:crypto';
+import { beforeAll, describe, expect, it } from '@jest/globals';
 import { bytesReader, createEncoder, ParquetError } from '@signaldb/parquet';
 import { openDuckDbReader } from '@signaldb/parquet/testing/duckdb-reader';
 import type { FileRows } from '@signaldb/parquet/thread';
 import { Table, Utf8, vectorFromArray } from 'apache-arrow';
+import { withHeader } from '../header.ts';
 import { symbolOf } from './fold.ts';
-import { buildWordIndex, buildWordIndexOfRows, mergeWordIndexes, type Needs } from './index.ts';
+import {
+  buildWordIndex,
+  buildWordIndexOfRows,
+  mergeWordIndexes,
+  type Needs,
+  openWordIndex,
+  rowsOfFile,
+} from './index.ts';
 import { WordIndex } from './word-index.ts';
 
 type Texts = readonly (string | null)[];
@@ -134,7 +143,7 @@ it('merges the indexes of joined files, and rejects damaged ones', async () => {
     { bytes: first, firstRowGroup: 0 },
     { bytes: second, firstRowGroup },
   ];
-  expect(new WordIndex(mergeWordIndexes(parts(2))).rowsOfFile(text('bravo'))).toEqual([
+  expect(rowsOfFile(new WordIndex(mergeWordIndexes(parts(2))).find(text('bravo')))).toEqual([
     { from: 1, to: 2 },
     { from: 2, to: 4 },
   ]);
@@ -150,4 +159,63 @@ it('builds the bytes of version 1, on which stored files rely', async () => {
   expect(Buffer.from(bytes).toString('hex')).toBe(
     '5344425701000000794d7545010000000708000000a060050020042b8a070800000002f1021924184404070800000002800002820000c0',
   );
+});
+
+describe('an index that is read by range', () => {
+  const idOf = (row: number) => hash('md5', `${row}`);
+  const trace = (row: number): Needs => ({ type: 'trace', id: idOf(-row) });
+  let [large, small] = [] as Uint8Array[] as [Uint8Array, Uint8Array];
+
+  beforeAll(async () => {
+    const body = Array.from({ length: 8300 }, (_, row) => `${row === 5000 ? 'refund' : 'order'} ${idOf(row)}`);
+    large = await indexBytes({ body, trace_id: body.map((_, row) => idOf(-row)) });
+    small = await indexBytes({ body: ['refund'] });
+  });
+
+  async function open(bytes: Uint8Array) {
+    const seen = { bytes: 0, damages: 0 };
+    const read = async (start: number, end: number) => {
+      seen.bytes += bytes.subarray(start, end).length;
+      return bytes.subarray(start, end);
+    };
+    return { ...(await openWordIndex(read, () => seen.damages++)), seen };
+  }
+  /** With so many parts, the directory needs a second request. */
+  const merged = () =>
+    mergeWordIndexes(
+      [...Array(900).fill(small), ...Array(40).fill(large)].map((bytes, firstRowGroup) => ({ bytes, firstRowGroup })),
+    );
+
+  it('has every id, and few others', () => {
+    const index = new WordIndex(large);
+    const rows = Array.from({ length: 830 }, (_, i) => 10 * i);
+    const has = (row: number, needs: Needs) => index.rowsOf(0, needs).some(({ from, to }) => from <= row && row < to);
+    expect(rows.filter((row) => !has(row, trace(row)) || !has(row, text(idOf(row))))).toEqual([]);
+    expect(rows.filter((row) => has(0, trace(9000 + row))).length).toBeLessThan(12);
+  });
+
+  it('gives the results of the whole index from a small part of it', async () => {
+    const bytes = merged();
+    for (const needs of [trace(77), trace(8299), text(idOf(5000)), text('refund')]) {
+      const { find, seen } = await open(bytes);
+      expect(await find(needs)).toEqual(new WordIndex(bytes).find(needs));
+      expect(seen.bytes).toBeLessThan(bytes.length / 6);
+    }
+  });
+
+  it('reports a damaged section, and excludes nothing by it', async () => {
+    const { find, seen } = await open(merged().fill(0, 100_000));
+    expect([await find(trace(77)), seen.damages]).toEqual([undefined, 1]);
+  });
+
+  it('reads a large index of version 1 whole', async () => {
+    const content = Buffer.concat(Array(900).fill(small.subarray(12)));
+    const { find } = await open(withHeader({ title: '', magic: 'SDBW', version: 1 }, content));
+    expect(rowsOfFile((await find(text('refund')))!)).toHaveLength(900);
+    expect(rowsOfFile((await find(text('order')))!)).toEqual([]);
+  });
+
+  it('has the bytes of version 2, on which stored files rely', () => {
+    expect([large[4], hash('sha1', large)]).toEqual([2, 'a0e083703706eef61f11af7723f46b6b8580dff6']);
+  });
 });

@@ -2,8 +2,8 @@
 import type { RowRange } from '@signaldb/columns';
 import { fnv1aLowerCase } from '@signaldb/hash';
 import type { SideFileKind } from '../kind.ts';
-import { mayHave } from './bloom-filter.ts';
-import { type Block, blockRows, type IndexedGroup, parseIndex } from './format.ts';
+import { mayHave, shardOf } from './bloom-filter.ts';
+import { type Block, blockRows, type FilterName, type IndexedGroup, parseIndex, sectionOf } from './format.ts';
 import { addTextKeys } from './keys.ts';
 
 /** What a row must have to match a query. */
@@ -14,7 +14,19 @@ export type Needs =
   | { readonly type: 'trace'; readonly id: string }
   | { readonly type: 'and' | 'or'; readonly of: readonly Needs[] };
 
-type BlockTest = (block: Block) => boolean;
+/** The result of a search in one row group. */
+export interface GroupMatches {
+  /** All of its rows. */
+  readonly rows: number;
+  /** See `rowsOf`. */
+  readonly ranges: readonly RowRange[];
+}
+
+interface BlockTest {
+  mayMatch(block: Block): boolean;
+  /** The numbers of the sections that it reads. */
+  readonly sections: readonly number[];
+}
 
 /** Says which rows of a file of logs may match. It names all rows that do, and some that don't. */
 export class WordIndex {
@@ -22,10 +34,12 @@ export class WordIndex {
   readonly bytes: number;
   readonly #groups: readonly IndexedGroup[];
 
-  /** Keeps `bytes`. Throws ParquetError if they are damaged or have an unknown version. */
-  constructor(bytes: Uint8Array) {
-    this.#groups = parseIndex(bytes);
-    this.bytes = this.#groups.reduce((sum, { blocks }) => sum + blocks.length * blockObjectBytes, bytes.length);
+  /** Keeps its argument. Throws ParquetError if bytes are damaged or have an unknown version. */
+  constructor(content: Uint8Array | IndexedGroup[]) {
+    this.#groups = Array.isArray(content) ? content : parseIndex(content);
+    const shardsOf = ({ ids, traces }: Block) => 1 + ids.shards.length + traces.shards.length;
+    const blocks = this.#groups.flatMap((group) => group.blocks);
+    this.bytes = blocks.reduce((sum, block) => sum + shardsOf(block) * shardObjectBytes, content.length);
   }
 
   /**
@@ -35,7 +49,7 @@ export class WordIndex {
   rowsOf(rowGroup: number, needs: Needs): RowRange[] {
     const group = this.#groups[rowGroup];
     if (!group) throw new RangeError(`a word index has no row group ${rowGroup}`);
-    const mayMatch = testOf(needs);
+    const { mayMatch } = testOf(needs);
     const ranges: { from: number; to: number }[] = [];
     for (const [i, block] of group.blocks.entries()) {
       if (!mayMatch(block)) continue;
@@ -48,18 +62,26 @@ export class WordIndex {
     return ranges;
   }
 
-  /** The same as `rowsOf` for all row groups, with rows numbered from the start of the file. */
-  rowsOfFile(needs: Needs): RowRange[] {
-    let end = 0;
-    return this.#groups.flatMap(({ rows }, rowGroup) => {
-      const first = end;
-      end += rows;
-      return this.rowsOf(rowGroup, needs).map(({ from, to }) => ({ from: first + from, to: first + to }));
-    });
+  /** The same for all row groups. */
+  find(needs: Needs): GroupMatches[] {
+    return this.#groups.map(({ rows }, rowGroup) => ({ rows, ranges: this.rowsOf(rowGroup, needs) }));
   }
 }
 
-const blockObjectBytes = 512;
+/** The ranges of all row groups, with rows numbered from the start of the file. */
+export function rowsOfFile(groups: readonly GroupMatches[]): RowRange[] {
+  let end = 0;
+  return groups.flatMap(({ rows, ranges }) => {
+    const first = end;
+    end += rows;
+    return ranges.map(({ from, to }) => ({ from: first + from, to: first + to }));
+  });
+}
+
+/** The numbers of the sections that a search reads. */
+export const sectionsOf = (needs: Needs): ReadonlySet<number> => new Set(testOf(needs).sections);
+
+const shardObjectBytes = 170;
 
 export const wordIndexKind: SideFileKind<WordIndex> = {
   name: 'wordIndex',
@@ -79,6 +101,16 @@ function testOf(needs: Needs): BlockTest {
 /** More keys of a text would rarely exclude a further block. */
 const keysMax = 64;
 
+const hasKeys = (name: FilterName, keys: readonly number[]): BlockTest => ({
+  mayMatch: (block) => keys.every((key) => mayHave(block[name], key)),
+  sections: keys.flatMap((key) => [sectionOf(name), sectionOf(name, shardOf(key))]),
+});
+
+const joined = (method: 'every' | 'some', parts: readonly BlockTest[]): BlockTest => ({
+  mayMatch: (block) => parts[method](({ mayMatch }) => mayMatch(block)),
+  sections: [...new Set(parts.flatMap(({ sections }) => sections))],
+});
+
 function compile(needs: Needs): BlockTest {
   switch (needs.type) {
     case 'text': {
@@ -88,19 +120,15 @@ function compile(needs: Needs): BlockTest {
       addTextKeys(keys, bytes, 0, bytes.length);
       const words = [...keys.words].slice(0, keysMax);
       const ids = [...keys.ids].slice(0, keysMax);
-      return (block) => words.every((key) => mayHave(block.words, key)) && ids.every((key) => mayHave(block.ids, key));
+      return joined('every', [hasKeys('words', words), hasKeys('ids', ids)]);
     }
     case 'trace': {
       // Rows without an id equal the empty text in LogQL.
-      if (needs.id === '') return () => true;
+      if (needs.id === '') return hasKeys('traces', []);
       const bytes = Buffer.from(needs.id);
-      const key = fnv1aLowerCase(bytes, 0, bytes.length);
-      return (block) => mayHave(block.traces, key);
+      return hasKeys('traces', [fnv1aLowerCase(bytes, 0, bytes.length)]);
     }
-    default: {
-      const parts = needs.of.map(compile);
-      if (needs.type === 'and') return (block) => parts.every((part) => part(block));
-      return (block) => parts.some((part) => part(block));
-    }
+    default:
+      return joined(needs.type === 'and' ? 'every' : 'some', needs.of.map(compile));
   }
 }

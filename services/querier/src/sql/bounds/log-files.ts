@@ -1,5 +1,5 @@
 import type { RowRange } from '@signaldb/columns';
-import { type Needs, wordIndexKind } from '@signaldb/side-files/word-index';
+import { type Needs, rowsOfFile, wordIndexKind } from '@signaldb/side-files/word-index';
 import pMap from 'p-map';
 import type { OpenFiles } from '../../files/file-access.ts';
 import type { TableFile } from '../../files/table-file.ts';
@@ -15,7 +15,10 @@ export async function filesOfLogs(
   all: readonly TableFile[],
   needs: Needs,
 ): Promise<{ files: TableFile[]; ranges: Map<TableFile, RowRange[]> }> {
-  const rowsOf = async (file: TableFile) => (await open.sideFile(file, wordIndexKind))?.rowsOfFile(needs);
+  const rowsOf = async (file: TableFile) => {
+    const groups = (await open.sideFile(file, wordIndexKind))?.find(needs);
+    return groups && rowsOfFile(groups);
+  };
   const found = await pMap(all, async (file) => ({ file, rows: await rowsOf(file) }), { concurrency: fetchesAtOnce });
   const wanted = found.filter(({ rows }) => rows?.length !== 0);
   const narrow = wanted.flatMap(({ file, rows }) => {

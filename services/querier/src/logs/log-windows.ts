@@ -1,0 +1,70 @@
+// Opens the files of logs window by window, so that a query holds the footers of a few hundred files however long its
+// range is, and a search opens none beyond its last result.
+import { type LogGroup, type LogWindow, type LogWindows, withTenantLabel } from '@signaldb/log-engine';
+import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
+import type { TableFile } from '../files/table-file.ts';
+import { allGroups, type ScanContext, type TenantTables } from '../row-groups/scan-tables.ts';
+import { timeWindows } from '../tables/lazy-files.ts';
+import { logOpener } from './log-groups.ts';
+
+const [filesOfFirstSearch, filesMax] = [32, 256];
+/** A footer grows with the row groups, of which a file has more with more rows, and with more merged hours. */
+const [rowsPerWeight, nsPerWeight, weightMax] = [500_000, 8 * 3600e9, 8];
+
+function weightOf({ source, rows, times: { min = 0n, max = min } }: TableFile): number {
+  if (source.kind !== 'object') return 0;
+  return Math.min(weightMax, 1 + rows / rowsPerWeight + Number(max - min) / nsPerWeight);
+}
+
+/** Returns a function that opens the uncommitted rows of some times, each file and batch once. */
+function uncommittedRows(context: ScanContext, { tenant, tables, open }: TenantTables) {
+  const opened = new Map<TableFile, Promise<ReadonlyMap<TableFile, readonly LogGroup[]>>>();
+  return async (times: TimeRange): Promise<LogGroup[]> => {
+    const files = tables.get('logs')!.files.filter((file) => overlaps(file.times, times));
+    const missing = files.filter((file) => !opened.has(file));
+    const opening = open(logOpener(context, tenant), missing);
+    for (const file of missing) opened.set(file, opening);
+    return (await Promise.all(files.map(async (file) => (await opened.get(file)!).get(file)!))).flat();
+  };
+}
+
+/** The lines in the lazy listings of some tenants. If there are several, each line has its tenant as a label. */
+export function logWindows(context: ScanContext, tenants: readonly TenantTables[]): LogWindows {
+  const tables = tenants.map(({ tables }) => tables.get('logs')!);
+  const uncommitted = tenants.map((tenant) => uncommittedRows(context, tenant));
+  const labelled = (group: LogGroup, tenant: string): LogGroup =>
+    tenants.length > 1
+      ? { ...group, key: `${group.key} with tenant`, rows: withTenantLabel(group.rows, tenant), summary: undefined }
+      : group;
+
+  return async function* ({ times, direction, needs, mayEndEarly }) {
+    // Writers keep these rows only for a short time, so they can't wait for their window. That gets any failure.
+    for (const open of uncommitted) open(times).catch(() => {});
+    const walk = timeWindows(tables, times, {
+      direction,
+      filesFirst: mayEndEarly ? filesOfFirstSearch : filesMax,
+      filesMax,
+      weightOf,
+    });
+    async function openNext(): Promise<LogWindow | undefined> {
+      const next = await walk.next();
+      if (next.done) return undefined;
+      const opened = tenants.map(async ({ tenant, open }, i) => {
+        const committed = next.value.files[i]!.filter(({ source }) => source.kind === 'object');
+        const groups = await Promise.all([
+          uncommitted[i]!(next.value.times),
+          open(logOpener(context, tenant, needs), committed).then(allGroups),
+        ]);
+        return groups.flat().map((group) => labelled(group, tenant));
+      });
+      return { times: next.value.times, groups: (await Promise.all(opened)).flat() };
+    }
+    for (let window = await openNext(), count = 1; window; count++) {
+      const ahead = mayEndEarly && count <= 2 ? undefined : openNext();
+      // The query gets a failure when it reaches the window.
+      ahead?.catch(() => {});
+      yield window;
+      window = await (ahead ?? openNext());
+    }
+  };
+}
