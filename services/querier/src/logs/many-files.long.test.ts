@@ -31,7 +31,8 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => world.close());
 beforeEach(() => {
-  querier = new TestQuerier(world);
+  // Whether a query is divided among threads, which lists its files, would depend on the machine's speed.
+  querier = new TestQuerier(world, { engineThreadsMax: 0 });
   get.mockClear();
 });
 afterEach(() => querier.close());

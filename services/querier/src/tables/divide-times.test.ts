@@ -1,5 +1,5 @@
 import { expect, it } from '@jest/globals';
-import { divideRows } from './divide-times.ts';
+import { divideRange, divideRows } from './divide-times.ts';
 
 const file = (rows: number, min?: bigint, max?: bigint) => ({ rows, times: { min, max } });
 
@@ -22,4 +22,15 @@ it('keeps a border at a whole hour while the range moves', () => {
   const bordersAt = (start: bigint) =>
     divideRows(files, { min: start * minute, max: (start + 10_080n) * minute }, () => 2);
   expect([5n, 19n, 33n].map(bordersAt)).toEqual(Array(3).fill([85n * 60n * minute]));
+});
+
+it('divides a month by its manifests, without reading them', async () => {
+  const dayNs = 86_400_000_000_000n;
+  const manifests = Array.from({ length: 30 }, (_, day) => ({
+    ...{ path: `${day}`, fileCount: 500, rows: day < 10 ? 2001 : 1000, sequenceNumber: day },
+    times: { min: BigInt(day) * dayNs, max: BigInt(day + 1) * dayNs - 1n },
+    files: () => Promise.reject(new Error('a manifest was read')),
+  }));
+  const request = { tenant: 'a', signal: 'logs', start: 0n, end: 30n * dayNs, partsOf: () => 2 } as const;
+  expect(await divideRange({ committedManifests: async () => manifests }, request)).toEqual([10n * dayNs]);
 });

@@ -3,6 +3,7 @@ import type { DivideRequest } from '@signaldb/protocol';
 import { intersection, type TimeRange } from '@signaldb/query-kit/time';
 import { signals } from '@signaldb/tables';
 import type { TableFile } from '../files/table-file.ts';
+import { filesIn } from './lazy-files.ts';
 import type { TableReader } from './table-reader.ts';
 
 export interface DivisionRequest extends Omit<DivideRequest, 'parts'> {
@@ -10,14 +11,21 @@ export interface DivisionRequest extends Omit<DivideRequest, 'parts'> {
   readonly partsOf: (rows: number) => number;
 }
 
+/** With more files, the rows and hours of their manifests are exact enough, and none of these is read. */
+const listedFilesMax = 4096;
+
 /** Returns the times at which the parts after the first begin. Rows that aren't committed yet are few, and don't count. */
 export async function divideRange(
-  reader: Pick<TableReader, 'committedFiles'>,
+  reader: Pick<TableReader, 'committedManifests'>,
   { tenant, signal, start, end, partsOf }: DivisionRequest,
 ): Promise<bigint[]> {
   const times = { min: start, max: end };
-  const files = await Promise.all(signals[signal].tables.map(({ name }) => reader.committedFiles(tenant, name, times)));
-  return divideRows(files.flat(), times, partsOf);
+  const lists = await Promise.all(
+    signals[signal].tables.map(({ name }) => reader.committedManifests(tenant, name, times)),
+  );
+  const manifests = lists.flat().filter((manifest) => manifest.times.min !== undefined);
+  const isMany = manifests.reduce((sum, { fileCount }) => sum + fileCount, 0) > listedFilesMax;
+  return divideRows(isMany ? manifests : await filesIn({ files: [], manifests: lists.flat() }, times), times, partsOf);
 }
 
 const hourNs = 3_600_000_000_000n;

@@ -189,6 +189,12 @@ export class TableReader {
     }
   }
 
+  /** The same files by manifest. */
+  async committedManifests(tenant: string, name: string, times: TimeRange): Promise<TableSnapshot['manifests']> {
+    const taking = takeSnapshot(this.#options, { tenant, name, times, isLazy: true }, { files: [], gaps: [] });
+    return (await taking.catch((error) => Promise.reject(readError(error))))?.manifests ?? [];
+  }
+
   /** Reports the files that have left a table to `onFilesGone` now. */
   purge(tenant: string, name: string): Promise<void> {
     return this.#listed.purge(tenant, name);

@@ -83,5 +83,5 @@ async function listedAgain(
   if (!uris.some(mayBeAddedAgain)) return new Set();
   const named = await loadTable(catalog, tenant, name);
   const metadata = named?.['table-uuid'] === uuid ? named : (await findTable(catalog, tenant, uuid))?.table.metadata;
-  return new Set(metadata && (await listFiles(metadata, reader)).data.map(({ file }) => file['file-path']));
+  return new Set(metadata && (await listFiles(metadata, reader, [])).data.map(({ file }) => file['file-path']));
 }

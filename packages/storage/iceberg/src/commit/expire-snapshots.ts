@@ -217,7 +217,7 @@ async function unreachableDataFiles(
   if (onlyAppends) return { filesToDelete: [], missing: [] };
   const candidates = new Map<number, string>();
   for (const manifest of lost) {
-    for (const { file } of await reader.entries(manifest, before))
+    for (const { file } of await reader.entries(manifest, before, []))
       candidates.set(pathHash(file['file-path']), file['file-path']);
   }
   const missing: string[] = [];

@@ -9,7 +9,7 @@ import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
 import type { DataFile } from '../metadata/data-file.ts';
 import type { Snapshot } from '../metadata/snapshot.ts';
 import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
-import { bindRanges, type ColumnRange, mayMatchEntry, mayMatchManifest } from './pruning.ts';
+import { bindRanges, type ColumnRange, mayDeleteFrom, mayMatchEntry, mayMatchManifest } from './pruning.ts';
 
 export interface PlanFilesOptions {
   readonly metadata: TableMetadata;
@@ -118,9 +118,11 @@ export async function planManifests(options: PlanFilesOptions): Promise<PlannedM
     };
   }
 
-  return data
-    .filter(keepsManifest)
-    .map((manifest) => ({ manifest, hasDeletes: deletes.length > 0, plan: () => plan(manifest) }));
+  return data.filter(keepsManifest).map((manifest) => ({
+    manifest,
+    hasDeletes: deletes.some((one) => mayDeleteFrom(one, manifest, metadata)),
+    plan: () => plan(manifest),
+  }));
 }
 
 /** All files of the current snapshot. */
@@ -140,12 +142,13 @@ export async function listFiles(
   return readLive(reader, manifests.filter(hasLiveFiles), metadata, metricsOf);
 }
 
-/** The same for callers who ask about delete files alone: of a table that has none, nothing is listed. */
+/** The same for callers who ask about delete files alone: data files that none can apply to may be left out. */
 export async function listFilesWithDeletes(metadata: TableMetadata, reader: ManifestReader): Promise<LiveFiles> {
   const snapshot = currentSnapshot(metadata);
   const manifests = snapshot ? await reader.list(snapshot, metadata) : [];
-  const hasDeletes = manifests.some((manifest) => manifest.content === 'deletes' && hasLiveFiles(manifest));
-  return hasDeletes ? listFiles(metadata, reader, []) : { data: [], deletes: [] };
+  const { data = [], deletes = [] } = Object.groupBy(manifests.filter(hasLiveFiles), ({ content }) => content);
+  const affected = data.filter((manifest) => deletes.some((one) => mayDeleteFrom(one, manifest, metadata)));
+  return readLive(reader, [...affected, ...deletes], metadata, []);
 }
 
 function snapshotOf({ metadata, snapshotId }: PlanFilesOptions): Snapshot | undefined {

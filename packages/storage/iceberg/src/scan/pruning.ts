@@ -1,3 +1,4 @@
+import { partitionsOf, timeFieldOf } from '../manifests/manifest-hours.ts';
 import type { ManifestFile } from '../manifests/manifest-list.ts';
 import type { DataFile } from '../metadata/data-file.ts';
 import { currentSchema, partitionColumnsOf, specById, type TableMetadata } from '../metadata/table-metadata.ts';
@@ -64,6 +65,15 @@ export function mayListFile(manifest: ManifestFile, file: DataFile, metadata: Ta
     const [lower, upper] = [summary['lower-bound'], summary['upper-bound']];
     return !!lower && !!upper && overlaps(deserializeValue(type, lower), deserializeValue(type, upper), value, value);
   });
+}
+
+/** Whether the files of a manifest of deletes may apply to those of a manifest of data, according to their partitions. */
+export function mayDeleteFrom(deletes: ManifestFile, data: ManifestFile, metadata: TableMetadata): boolean {
+  const field = timeFieldOf(specById(metadata, deletes['partition-spec-id']));
+  if (!field) return true;
+  if (deletes['partition-spec-id'] !== data['partition-spec-id']) return false;
+  const [a, b] = [partitionsOf(deletes, field), partitionsOf(data, field)];
+  return !a || !b || deletes.partitions![field.index]!['contains-null'] || overlaps(...a, ...b);
 }
 
 /** Whether a data file may have such rows, according to its partition and the bounds of its columns. */

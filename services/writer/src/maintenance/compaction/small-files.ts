@@ -1,53 +1,95 @@
-import { currentSnapshot, type DataFile, type PlannedFile, planFiles } from '@signaldb/iceberg';
+import {
+  currentSchema,
+  currentSnapshot,
+  type DataFile,
+  formerNames,
+  hasFormerNames,
+  isOwnDataFile,
+  type ManifestReader,
+  type PlannedFile,
+  type PlannedManifest,
+  planManifests,
+} from '@signaldb/iceberg';
+import { hourColumn } from '@signaldb/tables';
 import { hasRenamedColumns } from '../../columns/current-columns.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 
 /**
  * The files that may be compacted, by the manifest that lists them. Manifests never change, so each is read once. Large
- * files aren't remembered, so this stays small even for tables that are years old.
+ * files aren't remembered and entries are slim, so this stays small even for tables that are years old.
  */
 export type SmallFiles = Map<string, readonly DataFile[]>;
 
 type SmallFilesContext = Pick<MaintenanceContext, 'config' | 'store' | 'reader'>;
 
+/**
+ * The manifests of data files. Their entries have only the metrics by which compaction chooses files. Those of other
+ * engines' files are whole, because their counts show whether a rewrite would lose values.
+ */
+function manifestsOf(
+  { store, reader }: SmallFilesContext,
+  { state: { metadata, signal } }: MaintainedTable,
+): Promise<PlannedManifest[]> {
+  const names = [hourColumn, signal?.timeColumn, 'service_name'];
+  const used = currentSchema(metadata).fields.filter(({ name }) => names.includes(name));
+  const ids = [...used.map(({ id }) => id), ...Object.keys(formerNames(metadata)).map(Number)];
+  const entries: ManifestReader['entries'] = async (manifest) => {
+    const slim = await reader.entries(manifest, metadata, ids);
+    return slim.every(({ file }) => file.content !== 'data' || isOwnDataFile(file)) ? slim : reader.entries(manifest, metadata);
+  };
+  return planManifests({ metadata, store, reader: { ...reader, entries } });
+}
+
 /** Finds the files of a table that may be compacted: small ones, and all of metrics. Reads only manifests that aren't in `known` yet. */
 export async function findSmallFiles(
-  { config, store, reader }: SmallFilesContext,
-  { state }: MaintainedTable,
+  context: SmallFilesContext,
+  table: MaintainedTable,
   known: SmallFiles,
 ): Promise<DataFile[]> {
-  const { metadata } = state;
-  const current = metadata.snapshots.findLast((one) => one['snapshot-id'] === metadata['current-snapshot-id']);
-  const manifests = current ? await reader.list(current, metadata) : [];
+  const [{ config }, { state }] = [context, table];
+  const manifests = await manifestsOf(context, table);
   const hasSeries = state.signal !== undefined && 'seriesBy' in state.signal.order;
   const isSmall = (file: DataFile) =>
     isReadable(file) && (hasSeries || file['file-size-in-bytes'] < config.compactFileBytesMax);
-  // Only all manifests together say which rows of a file were deleted.
-  if (manifests.some(({ content }) => content === 'deletes')) {
-    known.clear();
-    const plan = await planFiles({ metadata, store, reader });
-    return plan.files.flatMap(({ file, deletes }) => (deletes.length === 0 && isSmall(file) ? [file] : []));
-  }
-  const listed = new Set(manifests.map((manifest) => manifest['manifest-path']));
-  for (const path of known.keys()) if (!listed.has(path)) known.delete(path);
-  for (const manifest of manifests) {
+  // Which files have deleted rows may change with each commit.
+  const lasting = new Set(
+    manifests.flatMap(({ manifest, hasDeletes }) => (hasDeletes ? [] : manifest['manifest-path'])),
+  );
+  for (const path of known.keys()) if (!lasting.has(path)) known.delete(path);
+  const others: DataFile[][] = [];
+  for (const { manifest, hasDeletes, plan } of manifests) {
     if (known.has(manifest['manifest-path'])) continue;
-    const entries = await reader.entries(manifest, metadata);
-    const files = entries.flatMap(({ status, file }) => (status !== 'deleted' && isSmall(file) ? [file] : []));
-    known.set(manifest['manifest-path'], files);
+    const files = (await plan()).files.flatMap(({ file, deletes }) =>
+      deletes.length === 0 && isSmall(file) ? [file] : [],
+    );
+    if (hasDeletes) others.push(files);
+    else known.set(manifest['manifest-path'], files);
   }
-  return [...known.values()].flat();
+  return [...known.values(), ...others].flat();
 }
 
-/** Finds files whose columns may have former names. They have to be rewritten, whatever their size is. */
+/** For a manifest without such files, by its list in `SmallFiles`: the former names that it was searched for. */
+const searchedNames = new WeakMap<readonly DataFile[], string>();
+
+/** Finds files whose columns have former names. They have to be rewritten, whatever their size is. */
 export async function findRenamedFiles(
-  { store, reader }: SmallFilesContext,
-  { state: { metadata } }: MaintainedTable,
+  context: SmallFilesContext,
+  table: MaintainedTable,
+  known: SmallFiles,
 ): Promise<PlannedFile[]> {
+  const { metadata } = table.state;
   if (!hasRenamedColumns(metadata)) return [];
-  const plan = await planFiles({ metadata, store, reader });
-  return plan.files.filter(({ file, deletes }) => deletes.length === 0 && isReadable(file));
+  const names = JSON.stringify(formerNames(metadata));
+  const found: PlannedFile[][] = [];
+  for (const { manifest, plan } of await manifestsOf(context, table)) {
+    const list = known.get(manifest['manifest-path']) ?? [];
+    if (searchedNames.get(list) === names) continue;
+    const files = (await plan()).files.filter((one) => hasFormerNames(one, metadata));
+    if (files.length === 0) searchedNames.set(list, names);
+    found.push(files.filter(({ file, deletes }) => deletes.length === 0 && isReadable(file)));
+  }
+  return found.flat();
 }
 
 /** Only files whose sizes differ by less than this factor are joined, so that a row is rewritten few times. */
@@ -81,15 +123,14 @@ export const deletedShareMin = 0.3;
  * Finds files to rewrite without the rows that other engines have deleted: small ones, which couldn't be joined
  * otherwise, files with many deleted rows, and files with equality deletes, which not every engine can read.
  */
-export async function findFilesWithDeletes(
-  { config, store, reader }: SmallFilesContext,
-  { state: { metadata } }: MaintainedTable,
-): Promise<PlannedFile[]> {
-  if (currentSnapshot(metadata)?.summary['total-delete-files'] === '0') return [];
-  const supports = { positionDeletes: true, equalityDeletes: true };
-  const { files } = await planFiles({ metadata, store, reader, supports });
-  return files.filter(({ file, deletes }) => {
-    if (deletes.length === 0 || !isReadable(file)) return false;
+export async function findFilesWithDeletes(context: SmallFilesContext, table: MaintainedTable): Promise<PlannedFile[]> {
+  const { config } = context;
+  if (currentSnapshot(table.state.metadata)?.summary['total-delete-files'] === '0') return [];
+  const found: PlannedFile[][] = [];
+  for (const { hasDeletes, plan } of await manifestsOf(context, table))
+    if (hasDeletes) found.push((await plan()).files.filter(({ deletes }) => deletes.length > 0));
+  return found.flat().filter(({ file, deletes }) => {
+    if (!isReadable(file)) return false;
     const deleted = deletes.reduce((sum, deletion) => sum + deletion['record-count'], 0);
     const isByValue = deletes.some(({ content }) => content === 'equality-deletes');
     const isSmall = file['file-size-in-bytes'] < config.compactFileBytesMax;

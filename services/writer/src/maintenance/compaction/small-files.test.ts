@@ -1,0 +1,31 @@
+import { randomUUID } from 'node:crypto';
+import { expect, it } from '@jest/globals';
+import { appendFiles, createManifestReader, type NewDataFile } from '@signaldb/iceberg';
+import { addDeleteFile } from '@signaldb/iceberg/testing/add-delete-file';
+import { createTestTable, dataFile } from '@signaldb/iceberg/testing/fixtures';
+import type { MaintainedTable } from '../../table/maintained-table.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
+import { findFilesWithDeletes, findSmallFiles, type SmallFiles } from './small-files.ts';
+
+const metrics = { 'split-offsets': [4], 'value-counts': new Map([1, 2, 3, 4].map((id) => [id, 10])) };
+const fileOf = (name: string, hour: number): NewDataFile => ({ ...dataFile(name, 10, hour), ...metrics });
+
+it('keeps slim entries of its own files, and reads only the hour of a delete file again', async () => {
+  const test = await createTestTable();
+  const files = [fileOf(randomUUID(), 1), fileOf(randomUUID(), 2), fileOf('foreign', 3)];
+  for (const file of files) await appendFiles({ ...test, ns: 'default', table: 'traces', files: [file] });
+  const reader = createManifestReader({ ...test, cacheBytesMax: 0 });
+  const context = { store: test.store, reader, config: { compactFileBytesMax: 1e6 } as MaintenanceContext['config'] };
+  const table = async () =>
+    ({ state: await test.catalog.loadTable('default', 'traces') }) as unknown as MaintainedTable;
+  const known: SmallFiles = new Map();
+  const small = await findSmallFiles(context, await table(), known);
+  expect(small.map((file) => file['value-counts']!.size)).toEqual([1, 1, 4]);
+
+  await addDeleteFile(test, ['default', 'traces'], { ...fileOf('gone', 2), content: 'position-deletes', 'spec-id': 0 });
+  const before = reader.fetches;
+  expect((await findSmallFiles(context, await table(), known)).map(({ partition }) => partition[0])).toEqual([1, 3]);
+  expect((await findFilesWithDeletes(context, await table())).map(({ file }) => file.partition[0])).toEqual([2]);
+  // Each reads the list, and one manifest of each kind.
+  expect(reader.fetches - before).toBe(6);
+});
