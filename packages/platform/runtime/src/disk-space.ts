@@ -24,6 +24,7 @@ export interface DiskSpace {
   readonly pressure: DiskPressure;
 }
 
+const reserveBytesMin = 2 * freeBytesMin;
 const reserveBytesMax = 256 * 2 ** 20;
 const lowBytesMax = 2 * 2 ** 30;
 
@@ -33,7 +34,7 @@ export async function diskSpace(dir: string): Promise<DiskSpace> {
   if (blocks === 0) return { freeBytes: Infinity, reserveBytes: 0, pressure: 'none' };
   const freeBytes = bavail * bsize;
   const totalBytes = blocks * bsize;
-  const reserveBytes = Math.min(Math.floor(totalBytes / 8), reserveBytesMax);
+  const reserveBytes = Math.min(Math.max(Math.floor(totalBytes / 8), reserveBytesMin), reserveBytesMax);
   if (freeBytes < 2.5 * reserveBytes) return { freeBytes, reserveBytes, pressure: 'critical' };
   return { freeBytes, reserveBytes, pressure: freeBytes < Math.min(totalBytes / 2, lowBytesMax) ? 'low' : 'none' };
 }

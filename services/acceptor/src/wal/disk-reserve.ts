@@ -27,6 +27,8 @@ export interface DiskReserve {
 }
 
 const measureMs = 1000;
+/** Writes that use up the room cause further measurements. */
+const measureMsMin = 50;
 const warningIntervalMs = 600_000;
 /** Rows that don't compress are copied to a hot file, a merged file and the store before their record is deleted. */
 const copiesByWriter = 3;
@@ -44,6 +46,7 @@ export async function openDiskReserve(options: DiskReserveOptions): Promise<Disk
   let excessBytesMax = 0;
   let takenBytes = 0;
   let isFreeing = false;
+  let checkedMs = -Infinity;
   let warnedMs = -Infinity;
 
   /** Returns whether the WAL is so large that it should make room. */
@@ -73,12 +76,17 @@ export async function openDiskReserve(options: DiskReserveOptions): Promise<Disk
     }
   }
 
-  await measure();
-  const timer = everyTick(measureMs, async () => {
+  async function check(): Promise<void> {
+    if (performance.now() - checkedMs < measureMsMin) return;
+    checkedMs = performance.now();
     if (await measure()) await free();
-  });
+  }
+
+  await measure();
+  const timer = everyTick(measureMs, check);
   return {
     take(bytes) {
+      if (roomBytes < (1 + copies) * (log.bytes + bytes)) void check();
       if (roomBytes <= 0 || bytes > roomBytes + excessBytesMax) {
         if (performance.now() - warnedMs >= warningIntervalMs) {
           warnedMs = performance.now();
