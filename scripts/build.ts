@@ -48,6 +48,7 @@ await build({
     ...(isForTests ? Object.fromEntries(services.map((name) => [name, mainOf(name)])) : { main: mainOf(service) }),
     'sql-process': join(root, 'packages', 'query', 'sql-sandbox', 'src', 'sql-process.ts'),
     'row-thread': join(root, 'packages', 'query', 'sql-sandbox', 'src', 'row-thread.ts'),
+    'window-thread': join(root, 'packages', 'query', 'sql-sandbox', 'src', 'window-thread.ts'),
   },
 });
 

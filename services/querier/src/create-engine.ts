@@ -5,7 +5,14 @@ import { openDatabase } from '@signaldb/duckdb';
 import type { Catalog } from '@signaldb/iceberg';
 import { localFolders, type ObjectStore } from '@signaldb/object-store';
 import type { LocalQuerier } from '@signaldb/protocol';
-import { hideFolders, type Logger, type MemoryBudget, type MemoryPart, type Metrics } from '@signaldb/runtime';
+import {
+  diskSpace,
+  hideFolders,
+  type Logger,
+  type MemoryBudget,
+  type MemoryPart,
+  type Metrics,
+} from '@signaldb/runtime';
 import { InFlight, orAborted } from '@signaldb/runtime/async';
 import { reportFallbacks } from '@signaldb/runtime/fallbacks';
 import { Sandboxes } from '@signaldb/sql-sandbox';
@@ -99,6 +106,9 @@ export function createEngine(
   const store = ranges?.store ?? warehouse;
   const origins = { store, clients: peers };
   const localFiles = new LocalFiles({ dir: join(dataDir, 'cache'), origins, bytesMax: diskBytesMax });
+  const fitDisk = () => void diskSpace(dataDir).then((space) => localFiles.fitDisk(space));
+  const diskWatch = setInterval(fitDisk, diskWatchMs).unref();
+  fitDisk();
   const wantSideFile = askForSideFiles(catalog, (err) => logger.debug({ err }, 'side files cannot be requested'));
   const access = new FileAccess({ onWanted: wantSideFile, onFallback, origins, localFiles, caches });
   const spillDir = join(dataDir, 'spill');
@@ -235,6 +245,7 @@ export function createEngine(
     service: createFlightService(serving),
     local: createLocalQuerier(serving),
     async close() {
+      clearInterval(diskWatch);
       await threads.pool.close();
       await sql.close();
       await duck.close();
@@ -243,6 +254,7 @@ export function createEngine(
   };
 }
 
+const diskWatchMs = 5000;
 const sqlStartMsMax = 30_000;
 /** A sample query that selects more series fails early. */
 const sampleSeriesMax = 20_000;

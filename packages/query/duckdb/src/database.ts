@@ -21,6 +21,8 @@ export interface DatabaseOptions extends DatabaseSettings {
    * time grows faster than the text.
    */
   readonly sqlBytesMax?: number;
+  /** Runs on each new connection, for settings that DuckDB has only for sessions. */
+  readonly sessionSql?: string;
 }
 
 /** The default of `sqlBytesMax`. */
@@ -31,6 +33,7 @@ export class Database implements AsyncDisposable {
   readonly #pointer: Buffer;
   readonly #calls: Calls;
   readonly #sqlBytesMax: number;
+  readonly #sessionSql: string | undefined;
   readonly #connections = new Set<Connection>();
   #closing: Promise<void> | undefined;
 
@@ -39,17 +42,25 @@ export class Database implements AsyncDisposable {
     this.#pointer = pointer;
     this.#calls = callSlots(options.concurrentCallsMax ?? 3);
     this.#sqlBytesMax = options.sqlBytesMax ?? sqlBytesMaxDefault;
+    this.#sessionSql = options.sessionSql;
   }
 
   /** Opens a new session, which takes microseconds. */
   connect(): Connection {
     if (this.#closing !== undefined) throw new DuckDbError('Closed', 'the database is closed');
-    const connection = new Connection(connectTo(this.#pointer), this.#calls, this.#sqlBytesMax, (pointer) => {
+    const address = connectTo(this.#pointer);
+    const connection = new Connection(address, this.#calls, this.#sqlBytesMax, (pointer) => {
       library().disconnect(cell(pointer));
       this.#connections.delete(connection);
     });
     this.#connections.add(connection);
+    if (this.#sessionSql !== undefined) runNow(address, this.#sessionSql);
     return connection;
+  }
+
+  /** Lets another thread of this process connect. Its connections have to end before `close`. */
+  get address(): bigint {
+    return pointerIn(this.#pointer);
   }
 
   /** The number of open connections. */

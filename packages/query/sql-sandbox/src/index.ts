@@ -3,3 +3,4 @@ export { type FirstRuns, queryTypes, type StatementRun } from './process-message
 export type { Sandbox, SandboxResult } from './sandbox.ts';
 export type { SandboxEndReason } from './sandbox-end.ts';
 export { Sandboxes } from './sandboxes.ts';
+export type { SessionStep, WindowedTable } from './window-scans.ts';

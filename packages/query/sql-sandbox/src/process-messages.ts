@@ -1,4 +1,6 @@
-import { type DatabaseSettings, DuckDbError, type Parameter, type StatementType } from '@signaldb/duckdb';
+import type { DatabaseSettings, Parameter, StatementType } from '@signaldb/duckdb';
+import type { ChainedScan, ChainedTable } from '@signaldb/duckdb/chained-queries';
+import { DuckDbError } from '@signaldb/duckdb/error';
 
 /** A statement that runs once for each row of parameters. */
 export interface StatementRun {
@@ -17,6 +19,17 @@ export interface FirstRuns {
   readonly inspect?: string | undefined;
 }
 
+/** What the process knows of a windowed table. */
+export interface WindowedTableParts extends ChainedTable {
+  readonly name: string;
+}
+
+/** A scan has read its window, and needs the next one or none. */
+export interface WindowRequest {
+  readonly type: 'next-window' | 'scan-end';
+  readonly scan: ChainedScan;
+}
+
 /** The messages to the process that runs a tenant's SQL. All except the first and last belong to a call. */
 export type ToProcess =
   | { readonly type: 'open'; readonly settings: DatabaseSettings; readonly residentBytesMax: number }
@@ -26,6 +39,7 @@ export type ToProcess =
       readonly type: 'query';
       readonly id: number;
       readonly views: readonly string[];
+      readonly windowed: readonly WindowedTableParts[];
       readonly sql: string;
       readonly params: readonly Parameter[];
       /** The query's lane in the file of rows. No other query uses it meanwhile. */
@@ -40,6 +54,8 @@ export type ToProcess =
       readonly views: readonly string[];
       readonly statements: readonly string[];
     }
+  /** The response to `next-window`: a query of the window's rows, or undefined after the last one. */
+  | { readonly type: 'window'; readonly id: number; readonly sql: string | undefined }
   /** A slot was read and can be filled again. */
   | { readonly type: 'taken'; readonly id: number }
   /** Cancels a call. If it continues for longer than `graceMs`, and uses as much CPU time, the process is ended. */
@@ -67,6 +83,7 @@ export type FromProcess =
   | { readonly type: 'schema'; readonly id: number; readonly statementType: string; readonly schema: Uint8Array }
   /** The Flight messages of a batch are in a slot of the query's lane. */
   | { readonly type: 'batch'; readonly id: number; readonly slot: number; readonly lengths: readonly number[] }
+  | (WindowRequest & { readonly id: number })
   | { readonly type: 'end'; readonly id: number }
   | { readonly type: 'error'; readonly id: number; readonly error: ErrorParts }
   /** The memory of the process, sent when it has changed. */

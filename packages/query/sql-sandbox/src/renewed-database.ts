@@ -30,7 +30,7 @@ export class RenewedDatabase {
     this.#database = openDatabase(options);
   }
 
-  async withConnection<T>(work: (connection: Connection) => Promise<T>): Promise<T> {
+  async withConnection<T>(work: (connection: Connection, database: Database) => Promise<T>): Promise<T> {
     this.#calls++;
     try {
       await this.#checking;
@@ -41,9 +41,9 @@ export class RenewedDatabase {
     }
   }
 
-  async #connected<T>(work: (connection: Connection) => Promise<T>): Promise<T> {
+  async #connected<T>(work: (connection: Connection, database: Database) => Promise<T>): Promise<T> {
     await using connection = disposable(this.#database.connect());
-    return await work(connection);
+    return await work(connection, this.#database);
   }
 
   async #check(): Promise<void> {

@@ -6,9 +6,10 @@ import { orAborted } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
 import type { RecordBatch, Schema } from 'apache-arrow';
 import { Inbox, unexpected } from './inbox.ts';
-import type { FirstRuns, FromProcess, ToProcess } from './process-messages.ts';
+import type { FirstRuns, FromProcess, ToProcess, WindowRequest } from './process-messages.ts';
 import { RowFile } from './row-file.ts';
 import { endError, memoryLimits, type SandboxEnd } from './sandbox-end.ts';
+import { type SessionStep, WindowScans } from './window-scans.ts';
 
 /** The result of a query in another process. */
 export interface SandboxResult {
@@ -56,6 +57,7 @@ export class Sandbox {
   readonly #onMemory: () => void;
   readonly #rows: RowFile;
   readonly #calls = new Map<number, Inbox>();
+  readonly #scans = new Map<number, WindowScans>();
   /** The last parsed statements. A client of Flight SQL has each one prepared, planned and run. */
   readonly #trees = new Cache<string>({ name: 'sql-syntax-trees', entriesMax: keptTreesMax });
   readonly #opened = Promise.withResolvers<void>();
@@ -153,7 +155,7 @@ export class Sandbox {
    * @throws DuckDbError
    */
   async query(
-    views: readonly string[],
+    session: readonly SessionStep[],
     sql: string,
     params: readonly Parameter[],
     signal: AbortSignal,
@@ -168,12 +170,15 @@ export class Sandbox {
     const lane = this.#rows.take();
     const tables = this.#rows.writeTables(lane, first?.tables ?? []);
     this.#calls.set(id, inbox);
+    const windowed = session.filter((step) => typeof step !== 'string');
+    if (windowed.length > 0) this.#scans.set(id, new WindowScans(windowed));
     const stop = this.#stopper(id, lane, inbox, signal);
     this.#send({
       type: 'query',
       id,
       lane,
-      views,
+      views: session.filter((step) => typeof step === 'string'),
+      windowed: windowed.map(({ name, columns, rows }) => ({ name, columns, rows })),
       sql,
       params,
       tables,
@@ -241,6 +246,8 @@ export class Sandbox {
       signal.removeEventListener('abort', onAbort);
       if (stopped) return;
       stopped = true;
+      this.#scans.get(id)?.close();
+      this.#scans.delete(id);
       this.#calls.delete(id);
       if (inbox.isOver || this.#end !== undefined) this.#rows.give(lane);
       else this.#cancel(id, lane);
@@ -315,7 +322,17 @@ export class Sandbox {
       this.#residentBytes = message.bytes;
       this.#onMemory();
     } else if (message.type === 'opened') this.#opened.resolve();
+    else if (message.type === 'next-window' || message.type === 'scan-end') this.#serveScan(message.id, message);
     else this.#calls.get(message.id)?.put(message);
+  }
+
+  #serveScan(id: number, request: WindowRequest): void {
+    const inbox = this.#calls.get(id);
+    const reply = (sql: string | undefined): void => this.#send({ type: 'window', id, sql });
+    this.#scans
+      .get(id)
+      ?.handle(request, reply)
+      .catch((error: unknown) => inbox?.fail(error));
   }
 
   #onClose(): void {

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
-import { type Connection, DuckDbError } from '@signaldb/duckdb';
+import { type Connection, type Database, DuckDbError } from '@signaldb/duckdb';
 import { encodeSchemaBytes } from '@signaldb/flight/codec';
 import { privateBytes } from '@signaldb/runtime/private-bytes';
 import { DataType, type Schema } from 'apache-arrow';
@@ -20,6 +20,7 @@ import { RenewedDatabase } from './renewed-database.ts';
 import { RowGate } from './row-gate.ts';
 import { slotsPerLane } from './row-slots.ts';
 import { runInThread } from './row-threads.ts';
+import { WindowFeed } from './window-feed.ts';
 
 type Of<K extends ToProcess['type']> = Extract<ToProcess, { type: K }>;
 
@@ -27,6 +28,7 @@ type Of<K extends ToProcess['type']> = Extract<ToProcess, { type: K }>;
 interface Running {
   readonly abort: AbortController;
   readonly gate: RowGate;
+  readonly feed: WindowFeed | undefined;
 }
 
 /**
@@ -60,6 +62,8 @@ process.on('message', (message: ToProcess) => {
       return answer(message.id, () => query(message));
     case 'describe':
       return answer(message.id, () => describe(message));
+    case 'window':
+      return running.get(message.id)?.feed?.put(message.sql);
     case 'taken':
       return running.get(message.id)?.gate.open();
     case 'cancel':
@@ -124,7 +128,7 @@ function answer(id: number, work: () => Promise<void>): void {
   work().catch((error: unknown) => send({ type: 'error', id, error: errorParts(error) }));
 }
 
-async function withConnection<T>(work: (connection: Connection) => Promise<T>): Promise<T> {
+async function withConnection<T>(work: (connection: Connection, database: Database) => Promise<T>): Promise<T> {
   if (database === undefined) throw new Error('no database is open');
   return database.withConnection(work);
 }
@@ -134,16 +138,22 @@ async function parse({ id, sql }: Of<'parse'>): Promise<void> {
   send({ type: 'parsed', id, tree });
 }
 
-async function query({ id, lane, views, sql, params, first, tables }: Of<'query'>): Promise<void> {
-  const self: Running = { abort: new AbortController(), gate: new RowGate(slotsPerLane) };
+async function query({ id, lane, views, windowed, sql, params, first, tables }: Of<'query'>): Promise<void> {
+  const abort = new AbortController();
+  const { signal } = abort;
+  const feed = windowed.length === 0 ? undefined : new WindowFeed(windowed, (news) => send({ ...news, id }), signal);
+  const self: Running = { abort, feed, gate: new RowGate(slotsPerLane) };
+  async function run(connection: Connection): Promise<void> {
+    if (tables.length > 0) await createTables(connection, { lane, tables }, signal);
+    for (const view of views) await connection.run(view, { signal });
+    if (first !== undefined) await runFirst(connection, id, first, signal);
+    await sendRows(connection, { id, lane, sql, params }, self);
+  }
   running.set(id, self);
   try {
-    await withConnection(async (connection) => {
-      if (tables.length > 0) await createTables(connection, { lane, tables }, self.abort.signal);
-      for (const view of views) await connection.run(view, { signal: self.abort.signal });
-      if (first !== undefined) await runFirst(connection, id, first, self.abort.signal);
-      await sendRows(connection, { id, lane, sql, params }, self);
-    });
+    await withConnection((connection, instance) =>
+      feed === undefined ? run(connection) : feed.serve(instance, connection, () => run(connection)),
+    );
     send({ type: 'end', id });
   } finally {
     running.delete(id);

@@ -25,6 +25,14 @@ export function shownColumns(table: string, stored: readonly TableColumn[]): Sho
     .flatMap((column) => (table === 'traces' && column.name === 'start_time' ? [column, endOf(column)] : [column]));
 }
 
+/** SQL for columns, for use after SELECT. A query needs at least one. */
+export function selectList(columns: readonly ShownColumn[]): string {
+  const list = columns.map(
+    ({ name, expression }) => `${expression ?? quoteIdentifier(name)} AS ${quoteIdentifier(name)}`,
+  );
+  return list.join(', ') || 'NULL';
+}
+
 /** A column that may be shown otherwise than it is stored, for example with the type that a user created it with. */
 function shownColumn(column: TableColumn): ShownColumn {
   const { name, shown } = column;

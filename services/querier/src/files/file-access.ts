@@ -1,11 +1,13 @@
 import { basename } from 'node:path';
 import type { RowRange } from '@signaldb/columns';
+import type { ObjectStore } from '@signaldb/object-store';
 import type { ByteReader } from '@signaldb/parquet';
 import { openDiskFile } from '@signaldb/parquet';
 import { orAborted } from '@signaldb/runtime/async';
 import type { SideFileKind } from '@signaldb/side-files';
 import pMap from 'p-map';
 import { type Caches, forgetFiles } from './caches.ts';
+import { type ColumnChoice, type Extract, type ExtractPlan, extractBytes, planExtract, wantedIn } from './extracts.ts';
 import { type FileInfo, readFileInfo } from './file-info.ts';
 import type { LocalFiles, PinnedFile } from './local-files.ts';
 import type { KeptRows, TakenColumn } from './row-marks.ts';
@@ -33,17 +35,21 @@ export interface FileAccessOptions extends SideFilesOptions {
 }
 
 const infoBytesOf = ({ columns }: FileInfo): number => 256 + 64 * columns.size;
+const planBytesOf = ({ info, footer, groups }: ExtractPlan): number =>
+  infoBytesOf(info) + footer.length + 192 * groups.length;
 
 /** Gives queries access to files, footers and side files. */
 export class FileAccess {
   readonly sideFiles: SideFiles;
   readonly #localFiles: LocalFiles;
   readonly #caches: Caches;
+  readonly #store: ObjectStore;
 
   constructor(options: FileAccessOptions) {
     this.sideFiles = new SideFiles(options);
     this.#localFiles = options.localFiles;
     this.#caches = options.caches;
+    this.#store = options.origins.store;
   }
 
   /**
@@ -58,6 +64,13 @@ export class FileAccess {
     return this.#caches.footers.load(`${fileId(source)} for SQL`, () => readFileInfo(path), infoBytesOf);
   }
 
+  /** Finds columns in a committed file. A scan of very many files shouldn't have its plans cached. */
+  plan(file: TableFile, choice: ColumnChoice, isCached: boolean): Promise<ExtractPlan> {
+    const id = `${fileId(file.source)} ${file.projection?.revision ?? 'plain'} ${choice.id}`;
+    const plan = () => planExtract(this.#store, file, choice, id);
+    return isCached ? this.#caches.footers.load(id, plan, planBytesOf) : plan();
+  }
+
   /** Drops what is kept of some files, in memory and on disk. The keys begin with the ids of files. */
   forget(isGone: (key: string) => boolean): void {
     forgetFiles(this.#caches, isGone);
@@ -66,11 +79,20 @@ export class FileAccess {
 }
 
 const fetchesAtOnce = 8;
+/** Fetches that have begun continue when their query is cancelled, so their size is limited too. */
+const extractsAtOnce = { min: 2, max: 64, bytes: 256 << 20 };
 
 interface FileUser {
   readonly tenant: string;
   readonly reader: FileReader;
   readonly signal: AbortSignal | undefined;
+  /** See {@link LocalFiles.pinExtract}. */
+  readonly isTransient?: boolean;
+}
+
+interface PartOptions extends Partial<Pick<FileUser, 'signal' | 'isTransient'>> {
+  /** See {@link LocalFiles.reserve}. */
+  readonly reservedBytes?: number;
 }
 
 /** The files that one query has pinned. */
@@ -78,8 +100,10 @@ export class OpenFiles {
   readonly #access: FileAccess;
   readonly #localFiles: LocalFiles;
   readonly #user: FileUser;
-  readonly #pins = new Map<string, Promise<PinnedFile>>();
+  readonly #pins = new Map<string | Extract, Promise<PinnedFile>>();
   readonly #marks: Promise<TakenColumn | undefined>[] = [];
+  readonly #parts = new Set<OpenFiles>();
+  #onClose: (() => void) | undefined;
   #closed = false;
 
   constructor(access: FileAccess, localFiles: LocalFiles, user: FileUser) {
@@ -88,27 +112,63 @@ export class OpenFiles {
     this.#user = user;
   }
 
+  get space(): Pick<LocalFiles, 'usableBytes' | 'reservableBytes'> {
+    return this.#localFiles;
+  }
+
+  /** Further files of the same query, which can be closed earlier. */
+  part({ reservedBytes = 0, ...options }: PartOptions = {}): OpenFiles {
+    this.#assertOpen();
+    const part = new OpenFiles(this.#access, this.#localFiles, { ...this.#user, ...options });
+    this.#localFiles.reserve(reservedBytes);
+    part.#onClose = () => {
+      if (this.#parts.delete(part)) this.#localFiles.reserve(-reservedBytes);
+    };
+    this.#parts.add(part);
+    return part;
+  }
+
+  /** See {@link FileAccess.plan}. */
+  async plan(file: TableFile, choice: ColumnChoice, isCached: boolean): Promise<ExtractPlan> {
+    this.#assertOpen();
+    return orAborted(this.#access.plan(file, choice, isCached), this.#user.signal);
+  }
+
+  /** Fetches extracts to this machine. Keeps the order. */
+  extracts(extracts: readonly Extract[]): Promise<LocalFile[]> {
+    const { tenant, isTransient = false } = this.#user;
+    const { min, max, bytes } = extractsAtOnce;
+    const largest = extracts.reduce((most, extract) => Math.max(most, extractBytes(extract)), 1);
+    return pMap(
+      extracts,
+      async (extract) => {
+        const { path } = await this.#keep(extract, () => this.#localFiles.pinExtract(tenant, extract, isTransient));
+        return { file: extract.file, path: this.#nameOf(path), info: extract.info, wanted: wantedIn(extract) };
+      },
+      { concurrency: Math.min(max, Math.max(min, Math.floor(bytes / largest))) },
+    );
+  }
+
+  #nameOf(path: string): string {
+    return this.#user.reader === 'sandbox' ? basename(path) : path;
+  }
+
   /** See {@link SideFiles.get}. */
   sideFile<T>(file: TableFile, kind: SideFileKind<T>): Promise<T | undefined> {
     return orAborted(this.#access.sideFiles.get(file, kind), this.#user.signal);
   }
 
-  /** Fetches files to this machine, several at a time, and reads their footers. Keeps the order. */
+  /** Fetches whole files to this machine, several at a time, and reads their footers. Keeps the order. */
   async local(files: readonly TableFile[]): Promise<LocalFile[]> {
     return pMap(
       files,
       async (file) => {
         const { path } = await this.#pin(file);
         const info = await this.#access.info(storedSource(file), path);
-        return { file, path: this.#user.reader === 'sandbox' ? basename(path) : path, info };
+        return { file, path: this.#nameOf(path), info };
       },
       { concurrency: fetchesAtOnce },
     );
-  }
-
-  /** Whether this query has fetched a file, or is fetching it. */
-  has(file: TableFile): boolean {
-    return this.#pins.has(fileId(file.source));
   }
 
   /** Reads the local copy of a file without SQL. */
@@ -135,27 +195,29 @@ export class OpenFiles {
     return (await taking)?.name;
   }
 
+  #pin(file: TableFile): Promise<PinnedFile> {
+    const pin = () => this.#localFiles.pin(this.#user.tenant, storedSource(file), file.bytes, file.hasKeys);
+    return this.#keep(fileId(file.source), pin);
+  }
+
   /** The file stays pinned until `close`, also if the query was aborted while it was fetched. */
-  async #pin(file: TableFile): Promise<PinnedFile> {
-    const { tenant, signal } = this.#user;
-    signal?.throwIfAborted();
+  async #keep(key: string | Extract, pin: () => Promise<PinnedFile>): Promise<PinnedFile> {
     this.#assertOpen();
-    const id = fileId(file.source);
-    let pin = this.#pins.get(id);
-    if (pin === undefined) {
-      pin = this.#localFiles.pin(tenant, storedSource(file), file.bytes, file.hasKeys);
-      this.#pins.set(id, pin);
-    }
-    return orAborted(pin, signal);
+    const pinned = this.#pins.get(key) ?? pin();
+    this.#pins.set(key, pinned);
+    return orAborted(pinned, this.#user.signal);
   }
 
   #assertOpen(): void {
+    this.#user.signal?.throwIfAborted();
     if (this.#closed) throw new Error('the files of this query are closed');
   }
 
   /** Releases all files. May be called twice. */
   close(): void {
     this.#closed = true;
+    for (const part of this.#parts) part.close();
+    this.#onClose?.();
     const pins = [...this.#pins.values()];
     this.#pins.clear();
     // A copy that is being changed must not be replaced by a new one meanwhile.

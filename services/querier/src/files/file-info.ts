@@ -49,7 +49,8 @@ export async function readFileInfo(path: string): Promise<FileInfo> {
   return infoOf(await readFileFooter(path));
 }
 
-function infoOf(footer: FileMetaData): FileInfo {
+/** The same for a footer that was read already. */
+export function infoOf(footer: FileMetaData): FileInfo {
   const empty = emptyColumns(footer);
   const doubtful = doubtfulColumns(footer);
   const columns = fileFields(footer.schema)
@@ -91,7 +92,8 @@ function versionTimesOf({ row_groups: groups }: FileMetaData): VersionTimes | un
   return bounds.reduce((a, b) => ({ min: a.min < b.min ? a.min : b.min, max: a.max > b.max ? a.max : b.max }));
 }
 
-const longOf = (bytes: Uint8Array | undefined): bigint | undefined =>
+/** A bound in the statistics of a column of 64-bit integers. */
+export const longOf = (bytes: Uint8Array | undefined): bigint | undefined =>
   bytes?.length === 8 ? new DataView(bytes.buffer, bytes.byteOffset).getBigInt64(0, true) : undefined;
 
 /** The columns with a chunk whose statistics can't be trusted. */

@@ -236,3 +236,15 @@ it('fetches a copy again only after the former one is deleted', async () => {
   }
   expect(wereThere).toEqual(Array(60).fill(false));
 });
+
+it('keeps only files in use while the disk is short of space', async () => {
+  const files = open();
+  await Promise.all([put('a'), put('b')]);
+  (await files.pin('t', object('a'), 100)).release();
+  const used = await files.pin('t', object('b'), 100);
+  await files.fitDisk({ freeBytes: 400, pressure: 'low' });
+  expect([files.count, files.usableBytes]).toEqual([1, 300]);
+  used.release();
+  expect(files.count).toBe(0);
+  await files.purge('t');
+});

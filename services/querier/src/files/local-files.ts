@@ -1,10 +1,13 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
-import { chmod, mkdir, open, stat, unlink } from 'node:fs/promises';
+import { chmod, mkdir, open, rm, stat, unlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { ObjectStoreError } from '@signaldb/object-store';
+import type { DiskSpace } from '@signaldb/runtime';
 import { retry } from '@signaldb/runtime/async';
+import { type Extract, extractBytes } from './extracts.ts';
+import { fetchExtract } from './fetch-extract.ts';
 import { type FileOrigins, fetchFile } from './fetch-file.ts';
 import { addMarkColumns, RowMarks } from './row-marks.ts';
 import { fileId, type StoredSource } from './table-file.ts';
@@ -32,11 +35,43 @@ interface Entry {
   id?: string;
   bytes: number;
   pins: number;
+  /** Whether it is deleted as soon as no query uses it. */
+  isTransient?: boolean;
 }
 
+/** A file that a query needs. */
+interface Wanted {
+  readonly path: string;
+  /** The id of the original. */
+  readonly id: string;
+  readonly bytes: number;
+  readonly isTransient: boolean;
+  /** Writes the file, and returns its size. */
+  fetch(): Promise<number>;
+}
+
+/** Files in use leave no room for another one. */
+export class CacheFullError extends GrpcError {
+  /** Whether even an empty cache would have no room. */
+  readonly isTooLarge: boolean;
+
+  constructor(bytes: number, bytesMax: number) {
+    const limit = `than the cache may hold (${bytesMax} bytes, setting querier.cacheBytesMax)`;
+    const advice =
+      bytes > bytesMax
+        ? `one of them has ${bytes} bytes, so raise the setting`
+        : 'raise the setting, or try again later';
+    super(Status.RESOURCE_EXHAUSTED, `queries use more files at once ${limit}; ${advice}`);
+    this.isTooLarge = bytes > bytesMax;
+  }
+}
+
+/** Extracts may be tiny, and each takes memory and a block of the disk. */
+const entriesMax = 32_768;
+
 /**
- * Local copies of immutable files, in one folder for each tenant. The least recently used ones are deleted first, but
- * not while a query uses them. Copies from the object store are still used after a restart, copies of hot files aren't.
+ * Local copies and extracts of immutable files, in one folder for each tenant. The least recently used ones are deleted
+ * first, but not while a query uses them. Only whole copies from the object store are still used after a restart.
  * A power failure can empty a copy that wasn't on disk yet. So a copy becomes read-only once it is on disk, and the
  * next process uses only such copies. A stored file on the same machine is copied too: if users' SQL got around all
  * checks, it could write to the tenant's folder, and change the original through a link.
@@ -49,6 +84,9 @@ export class LocalFiles {
   /** The deletions that are under way, by path. */
   readonly #deleting = new Map<string, Promise<unknown>>();
   #bytes = 0;
+  #reservedBytes = 0;
+  #diskBytes = Infinity;
+  #isDiskShort = false;
   /** Copies are forced to disk one after another in the background, so that queries don't wait for a busy disk. */
   #syncing: Promise<void> = Promise.resolve();
   hits = 0;
@@ -67,6 +105,28 @@ export class LocalFiles {
     return this.#bytes;
   }
 
+  /** The size with which queries should plan. It is below the limit if the disk is short of space. */
+  get usableBytes(): number {
+    return Math.min(this.#bytesMax, this.#diskBytes);
+  }
+
+  /** Leaves half of the free space to others, such as ingest. On a disk that is filling up, no unused file is kept. */
+  async fitDisk({ freeBytes, pressure }: Pick<DiskSpace, 'freeBytes' | 'pressure'>): Promise<void> {
+    this.#diskBytes = (this.#bytes + freeBytes) / 2;
+    this.#isDiskShort = pressure !== 'none';
+    if (this.#isDiskShort) await this.#dropUnused();
+  }
+
+  /** Queries that keep all their extracts at once share half of the cache. The rest is for windows and whole copies. */
+  get reservableBytes(): number {
+    return this.usableBytes / 2 - this.#reservedBytes;
+  }
+
+  /** Takes bytes from `reservableBytes`. A negative number gives them back. */
+  reserve(bytes: number): void {
+    this.#reservedBytes += bytes;
+  }
+
   get count(): number {
     return this.#entries.size;
   }
@@ -83,17 +143,45 @@ export class LocalFiles {
    * @throws ObjectStoreError or the writer's GrpcError if the file isn't available; RESOURCE_EXHAUSTED if files in use
    * leave no room
    */
-  async pin(tenant: string, source: StoredSource, bytes: number, hasMarks = false): Promise<PinnedFile> {
-    const path = join(this.folderOf(tenant), localName(source));
+  pin(tenant: string, source: StoredSource, bytes: number, hasMarks = false): Promise<PinnedFile> {
+    const id = fileId(source);
+    const path = join(this.folderOf(tenant), localName(source.kind === 'object' ? 'c' : 'h', id));
+    const fetch = async (): Promise<number> => {
+      const size = await fetchFile(this.#origins, source, path);
+      if (hasMarks) await addMarkColumns(path);
+      if (source.kind === 'object') this.#syncing = this.#syncing.then(() => keepForNextProcess(path));
+      return hasMarks ? (await stat(path)).size : size;
+    };
+    return this.#pin({ path, id, bytes, fetch, isTransient: false });
+  }
+
+  /**
+   * The same for an extract.
+   * @param isTransient whether it is deleted after its use, so that a long scan doesn't evict all other files
+   */
+  pinExtract(tenant: string, extract: Extract, isTransient: boolean): Promise<PinnedFile> {
+    const name = localName('x', `${extract.id} ${extract.groups.map(({ ordinal }) => ordinal)}`);
+    const path = join(this.folderOf(tenant), name);
+    const fetch = (): Promise<number> =>
+      fetchExtract(this.#origins.store, extract, path).catch(async (error: unknown) => {
+        await rm(path, { force: true });
+        throw error;
+      });
+    return this.#pin({ path, id: fileId(extract.file.source), bytes: extractBytes(extract), fetch, isTransient });
+  }
+
+  async #pin(wanted: Wanted): Promise<PinnedFile> {
+    const { path } = wanted;
     let entry = this.#entries.get(path);
     if (entry === undefined) {
-      entry = this.#fetch(path, source, bytes, hasMarks);
+      entry = this.#fetch(wanted);
     } else {
       this.hits++;
       this.#entries.delete(path);
       this.#entries.set(path, entry);
     }
-    entry.id = fileId(source);
+    entry.id = wanted.id;
+    entry.isTransient &&= wanted.isTransient;
     entry.pins++;
     const release = this.#releaser(entry);
     try {
@@ -125,26 +213,27 @@ export class LocalFiles {
       if (released) return;
       released = true;
       entry.pins--;
+      const isKept = entry.pins > 0 || !(entry.isTransient || this.#isDiskShort);
+      if (!isKept && this.#entries.get(entry.path) === entry) void this.#delete(entry);
       this.#shrink();
     };
   }
 
-  #fetch(path: string, source: StoredSource, bytes: number, hasMarks: boolean): Entry {
+  #fetch({ path, bytes, fetch, isTransient }: Wanted): Entry {
     this.fetches++;
     this.#makeRoom(bytes);
     const ready = Promise.all([this.#deleting.get(path), mkdir(join(path, '..'), { recursive: true })])
-      .then(() => this.#fetchWithSpace(source, path, hasMarks))
+      .then(() => this.#fetchWithSpace(fetch))
       .then((size) => {
         this.#bytes += size - entry.bytes;
         entry.bytes = size;
-        if (source.kind === 'object') this.#syncing = this.#syncing.then(() => keepForNextProcess(path));
       })
       .catch((error: unknown) => {
         if (this.#entries.get(path) === entry) this.#entries.delete(path);
         this.#bytes -= entry.bytes;
         throw error;
       });
-    const entry: Entry = { path, marks: new RowMarks(path), ready, bytes, pins: 0 };
+    const entry: Entry = { path, marks: new RowMarks(path), ready, bytes, pins: 0, isTransient };
     ready.catch(() => {});
     this.#bytes += bytes;
     this.#entries.set(path, entry);
@@ -152,13 +241,10 @@ export class LocalFiles {
   }
 
   /** If the disk is full although the cache isn't, this deletes copies that no query uses, and tries again. */
-  async #fetchWithSpace(source: StoredSource, path: string, hasMarks: boolean): Promise<number> {
+  async #fetchWithSpace(write: Wanted['fetch']): Promise<number> {
     const fetch = async (attempt: number) => {
       if (attempt > 1) await this.#dropUnused();
-      const size = await fetchFile(this.#origins, source, path);
-      if (!hasMarks) return size;
-      await addMarkColumns(path);
-      return (await stat(path)).size;
+      return write();
     };
     try {
       return await retry(fetch, { when: (error, attempt) => attempt === 1 && isDiskFull(error) });
@@ -190,20 +276,17 @@ export class LocalFiles {
   }
 
   #makeRoom(bytes: number): void {
-    this.#shrink(this.#bytesMax - bytes);
-    if (this.#bytes + bytes <= this.#bytesMax) return;
-    throw new GrpcError(
-      Status.RESOURCE_EXHAUSTED,
-      `queries use more files at once than the cache may hold (${this.#bytesMax} bytes, setting querier.cacheBytesMax)`,
-    );
+    if (bytes <= this.#bytesMax) this.#shrink(this.#bytesMax - bytes);
+    if (this.#bytes + bytes > this.#bytesMax) throw new CacheFullError(bytes, this.#bytesMax);
   }
 
   #shrink(bytesMax = this.#bytesMax): void {
-    if (this.#bytes <= bytesMax) return;
+    const fits = (): boolean => this.#bytes <= bytesMax && this.#entries.size <= entriesMax;
+    if (fits()) return;
     for (const entry of this.#entries.values()) {
       if (entry.pins > 0) continue;
       void this.#delete(entry);
-      if (this.#bytes <= bytesMax) return;
+      if (fits()) return;
     }
   }
 
@@ -251,8 +334,7 @@ function isDiskFull(error: unknown): boolean {
   return ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');
 }
 
-/** Returns a valid file name that is different for each source. */
-function localName(source: StoredSource): string {
-  const hash = createHash('sha256').update(fileId(source)).digest('hex').slice(0, 32);
-  return `${source.kind === 'object' ? 'c' : 'h'}-${hash}.parquet`;
+/** Returns a valid file name for a cold file, a hot file or an extract. */
+function localName(kind: 'c' | 'h' | 'x', id: string): string {
+  return `${kind}-${createHash('sha256').update(id).digest('hex').slice(0, 32)}.parquet`;
 }

@@ -114,9 +114,12 @@ export interface TimeLimit {
   readonly message: string;
 }
 
+const sqlAdvice =
+  '; narrow its range of time, name fewer columns, or run it in Trino or Spark, which read the same tables through the Iceberg catalog';
+
 export const limitOf = (config: QuerierConfig, setting: 'sqlTimeoutMs' | 'queryTimeoutMs'): TimeLimit => ({
   ms: config[setting],
-  message: `the query took longer than ${config[setting]} ms (setting querier.${setting})`,
+  message: `the query took longer than ${config[setting]} ms (setting querier.${setting})${setting === 'sqlTimeoutMs' ? sqlAdvice : ''}`,
 });
 
 const tooLong = ({ message }: TimeLimit): GrpcError => new GrpcError(Status.DEADLINE_EXCEEDED, message);

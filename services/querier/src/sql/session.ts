@@ -1,13 +1,6 @@
-import type { RowRange } from '@signaldb/columns';
 import { nodesOf } from '@signaldb/duckdb/syntax';
-import { intersection } from '@signaldb/query-kit/time';
-import type { TableFile } from '../files/table-file.ts';
-import type { OpenTables } from '../tables/table-reader.ts';
-import type { TableSnapshot } from '../tables/table-snapshot.ts';
-import { filesOfTraces } from '../traces/span-files.ts';
+import type { SessionStep } from '@signaldb/sql-sandbox';
 import { withAbsentAttributes } from './absent-attributes.ts';
-import { filesOfLogs } from './bounds/log-files.ts';
-import { isTraceId, type RowBounds } from './bounds/row-bounds.ts';
 import { createFunctions } from './builtins/builtins.ts';
 import { createClock } from './builtins/clock.ts';
 import { createPlaceFunctions } from './builtins/current-place.ts';
@@ -24,16 +17,16 @@ export function sessionSql(
   tables: readonly TableView[],
   information: { readonly tenant: string; readonly tables: readonly ListedTable[] },
 ): string[] {
-  const views = statement.ruleTimeMs === undefined ? tables : viewsOfRule(statement, tables);
+  const views = statement.ruleTimeMs === undefined ? tables : withAbsentAttributes(statement, tables);
   const texts = [statement, ...statement.storedViews.map(({ query }) => query)].map(({ sql }) => sql);
   const byName = new Map<string, TableView>(views.map((view) => [view.name, view]));
   return [
     ...(describesOnly(statement) ? views.flatMap(createDescribedView) : views.map(createView)),
     ...statement.views.flatMap((view) => {
       const table = byName.get(view.reads);
-      return table === undefined ? [] : [createBuiltinView(view, shownOf(table))];
+      return table === undefined ? [] : [createBuiltinView(view, shownOf(table), table.read?.isUsed)];
     }),
-    ...createClock(statement.ruleTimeMs),
+    ...createClock(statement.ruleTimeMs ?? statement.nowMs),
     ...createFunctions(statement.functions),
     ...createPlaceFunctions(texts, information.tenant),
     ...statement.schemaViews.map((view) => createSchemaView(view, information.tenant, information.tables)),
@@ -41,11 +34,11 @@ export function sessionSql(
   ];
 }
 
-function viewsOfRule(statement: CheckedStatement, tables: readonly TableView[]): TableView[] {
-  const { rowsUntilMs } = statement;
-  const until = { min: undefined, max: rowsUntilMs === undefined ? undefined : BigInt(rowsUntilMs) * 1_000_000n };
-  return withAbsentAttributes(statement, tables).map((view) => ({ ...view, times: intersection(view.times, until) }));
-}
+/** Adds the windowed tables to the SQL of a session, for a statement that runs. */
+export const withWindows = (sql: readonly string[], tables: readonly TableView[]): SessionStep[] => [
+  ...tables.flatMap(({ windows }) => windows ?? []),
+  ...sql,
+];
 
 /** Whether a statement only describes tables and queries, so that it needs no rows. */
 export function describesOnly({ references }: CheckedStatement): boolean {
@@ -63,21 +56,4 @@ export function shownNames(statement: CheckedStatement, views: readonly TableVie
   const named = new Set([...statement.meanings.values()].map((meaning) => meaning.kind === 'table' && meaning.name));
   const ofTables = shown.filter(({ name }) => named.has(name)).flatMap(({ columns }) => columns);
   return [...new Set([...ofTables, ...own].map(({ name }) => name))];
-}
-
-interface WantedFiles extends Pick<TableSnapshot, 'files'>, Pick<TableView, 'times'> {
-  /** For some of the files, the rows that are needed. */
-  readonly ranges?: ReadonlyMap<TableFile, readonly RowRange[]>;
-}
-
-/** The files that may have rows within the bounds, and the range of these rows' times. */
-export async function wantedFiles(
-  open: OpenTables,
-  { name, files }: TableSnapshot,
-  { times, traceIds, needs }: RowBounds,
-): Promise<WantedFiles> {
-  if (name === 'logs' && needs) return { ...(await filesOfLogs(open.files, files, needs)), times };
-  if (!traceIds?.every(isTraceId) || !files.some((file) => file.hasTraceFilter)) return { files, times };
-  const found = await filesOfTraces(open.files, files, traceIds);
-  return { files: found.files, times: intersection(times, found.times) };
 }

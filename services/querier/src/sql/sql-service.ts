@@ -12,10 +12,12 @@ import { isFileGone } from '../files/fetch-file.ts';
 import { Outcome } from '../query/outcome.ts';
 import { allColumns } from '../tables/read-sql.ts';
 import { readError } from '../tables/table-reader.ts';
+import { factsFor } from './bounds/constants.ts';
 import { type StatementAtHand, sqlError } from './errors/sql-errors.ts';
 import { decodeParameters } from './parameter-values.ts';
+import { wantedFiles } from './scan/wanted-files.ts';
 import { announcementOf, announcementText } from './schemas/announcement.ts';
-import { describesOnly, sessionSql, wantedFiles } from './session.ts';
+import { describesOnly, sessionSql, withWindows } from './session.ts';
 import { canBeShared, planOf, shareView, sizeOf } from './split/share-plan.ts';
 import { isUnfiltered, splitTableOf } from './split/split-table.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
@@ -92,9 +94,9 @@ export class SqlService {
     yield* this.#streamed(ticket, outcome, signal, async ({ sandbox, statement, params, signal: stop }) => {
       const open = this.#options.reader.openFiles(ticket.tenant, stop);
       try {
-        const view = await shareView(open.files, ticket);
+        const view = await shareView(open.files, ticket, statement);
         outcome.addFiles(ticket.files);
-        const session = sessionSql(statement, [view], { tenant: ticket.tenant, tables: [] });
+        const session = withWindows(sessionSql(statement, [view], { tenant: ticket.tenant, tables: [] }), [view]);
         return { result: await sandbox.query(session, statement.sql, params, stop), [Symbol.dispose]: open.close };
       } catch (error) {
         open.close();
@@ -152,7 +154,7 @@ export class SqlService {
     return this.#lent(tenant, at, signal, async (sandbox) => {
       const statement = await this.#statements.readQuery(sandbox, tenant, sql);
       at.statement = statement;
-      const table = splitTableOf(statement, await this.#tables.functionFacts());
+      const table = splitTableOf(statement, await factsFor(statement.tree, () => this.#tables.functionFacts()));
       if (table === undefined) return undefined;
       const query = {
         sandbox,
@@ -166,10 +168,10 @@ export class SqlService {
       await using open = disposable(await this.#tables.open(query, bounds));
       const snapshot = open.tables.get(table);
       if (snapshot === undefined || query.outcome.reasons.length > 0) return undefined;
-      if (!canBeShared(snapshot)) return undefined;
-      // Other files decide which of these rows still exist.
-      if (snapshot.keys !== undefined || snapshot.files.some((file) => file.deletes !== undefined)) return undefined;
       const { files, times } = await wantedFiles(open, snapshot, bounds.get(table) ?? { times: allTime });
+      if (!canBeShared({ columns: snapshot.columns, files })) return undefined;
+      // Other files decide which of these rows still exist.
+      if (snapshot.keys !== undefined || files.some((file) => file.deletes !== undefined)) return undefined;
       const { splitRowsMin, splitBytesMin, splitFilesMax } = this.#options.config;
       const { rows, bytes } = sizeOf(files);
       if (files.length < 2 || files.length > splitFilesMax || (rows < splitRowsMin && bytes < splitBytesMin))
@@ -258,8 +260,10 @@ export class SqlService {
     signal: AbortSignal,
   ): Promise<Description> {
     const areRowsKnown = !hasParameters(statement) && !describesOnly(statement);
-    const boundsOf = areRowsKnown ? () => this.#tables.boundsOf({ sandbox, statement, params: [], signal }) : undefined;
-    const { views, announcement } = await this.#tables.described(tenant, statement, signal, boundsOf);
+    const query = areRowsKnown
+      ? { sandbox, tenant, statement, params: [], outcome: new Outcome(), signal, at }
+      : undefined;
+    const { views, announcement } = await this.#tables.described(tenant, statement, signal, query);
     const session = await this.#tables.sessionSql(tenant, statement, views, at);
     const { statementType, schema, parameters } = (await sandbox.describe(session, [statement.sql]))[0]!;
     return {
@@ -278,7 +282,7 @@ export class SqlService {
       : undefined;
     const run = async (views: readonly TableView[]) => {
       const session = await this.#tables.sessionSql(tenant, statement, views, at, listed);
-      return sandbox.query(session, statement.sql, params, signal, first);
+      return sandbox.query(withWindows(session, views), statement.sql, params, signal, first);
     };
     // The types of a query with parameters aren't announced, because they may depend on the values.
     if (!describesOnly(statement)) return this.#tables.start({ ...query, areTypesKnown: params.length === 0 }, run);

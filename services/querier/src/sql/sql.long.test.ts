@@ -361,7 +361,9 @@ describe('the query of a rule', () => {
   it('leaves the clock and the columns of other queries alone', async () => {
     await values('SELECT now(), "span.new" FROM traces', rule);
     expect(await values("SELECT now() = TIMESTAMPTZ '2026-01-01 00:05:00Z'")).toEqual([false]);
-    await expect(values('SELECT "span.new" FROM traces')).rejects.toThrow(/there is no column span.new/);
+    await expect(values('SELECT "span.new" FROM traces')).rejects.toThrow(
+      /there is no column span.new.*attribute\(span_overflow, 'new'\)/,
+    );
   });
 
   it('fails instead of hiding a value or reading the real clock', async () => {

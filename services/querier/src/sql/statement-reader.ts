@@ -6,6 +6,7 @@ import { isClockFunction } from './builtins/clock.ts';
 import { timestampAgo } from './builtins/scalar-functions.ts';
 import { invalidAt, invalidAtByte } from './errors/sql-errors.ts';
 import type { TableList } from './metadata/table-list.ts';
+import { countsRangeOfTime } from './scan/counted-rows.ts';
 import type { Announcement } from './schemas/announcement.ts';
 import { checkStatement } from './statement/check-statement.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
@@ -86,7 +87,9 @@ export class StatementReader {
       parse: (text) => sandbox.parse(text),
       ...(view !== undefined && { within: [view] }),
     });
-    return { ...checked, tables: checked.tables.filter(isOwn), ruleTimeMs, rowsUntilMs };
+    // Rounded up, so that it lies after all acknowledged rows.
+    const clock = countsRangeOfTime(checked) && { nowMs: Date.now() + 1 };
+    return { ...checked, ...clock, tables: checked.tables.filter(isOwn), ruleTimeMs, rowsUntilMs };
   }
 
   /** The first of several texts for a query that DuckDB can plan. */

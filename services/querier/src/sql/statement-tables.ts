@@ -8,19 +8,23 @@ import { KeyIndexes } from '../tables/key-indexes.ts';
 import { restarting } from '../tables/restarts.ts';
 import { type MarkingQuery, RowMarker } from '../tables/row-marker.ts';
 import type { OpenTables, ReadRequest, TableReader } from '../tables/table-reader.ts';
-import { type FunctionFacts, factsOf, functionFactsSql } from './bounds/constants.ts';
-import { type RowBounds, rowBoundsOf } from './bounds/row-bounds.ts';
+import type { TableSnapshot } from '../tables/table-snapshot.ts';
+import { type FunctionFacts, factsFor, factsOf, functionFactsSql } from './bounds/constants.ts';
+import { allRows, endingAt, type RowBounds, rowBoundsOf } from './bounds/row-bounds.ts';
 import { rowConditionsOf } from './bounds/row-conditions.ts';
 import type { StatementAtHand } from './errors/sql-errors.ts';
 import type { ListedTable, TableList } from './metadata/table-list.ts';
+import { countedRows, countsRangeOfTime } from './scan/counted-rows.ts';
+import { findFirstRows, firstRowsOf } from './scan/first-rows.ts';
+import { type WantedFiles, wantedFiles } from './scan/wanted-files.ts';
 import { type Announcement, announcedTable } from './schemas/announcement.ts';
 import type { OverflowNumbers } from './schemas/overflow-numbers.ts';
 import { allUsed } from './schemas/used-columns.ts';
-import { sessionSql, shownNames } from './session.ts';
+import { sessionSql, shownNames, withWindows } from './session.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
 import { usedColumns } from './statement/find-used-columns.ts';
 import type { TableView } from './table-view.ts';
-import { type BoundsOf, type RowsRequest, TableViews, type ViewsRequest } from './table-views.ts';
+import { type RowsRequest, type ScanRequest, TableViews, type ViewsRequest } from './table-views.ts';
 
 export interface StatementTablesOptions {
   readonly tables: TableList;
@@ -41,6 +45,8 @@ export interface RowQuery
   readonly outcome: Outcome;
   /** Undefined if there are several rows of them. */
   readonly params: readonly Parameter[] | undefined;
+  /** Absent for the query within a statement that writes, which can't run by itself. */
+  readonly at?: StatementAtHand;
 }
 
 /** What has been started, with the files that it reads. Dispose of it when the query has ended. */
@@ -82,8 +88,10 @@ export class StatementTables {
     signal,
   }: Omit<RowQuery, 'tenant' | 'outcome'>): Promise<ReadonlyMap<string, RowBounds>> {
     if (params === undefined) return new Map();
-    const facts = await this.functionFacts();
-    return rowBoundsOf(rowConditionsOf(statement), { facts, sandbox, params, signal, nowMs: statement.ruleTimeMs });
+    const conditions = rowConditionsOf(statement);
+    const facts = await factsFor([...conditions.values()], () => this.functionFacts());
+    const bounds = await rowBoundsOf(conditions, { facts, sandbox, params, signal, nowMs: statement.ruleTimeMs ?? statement.nowMs });
+    return statement.rowsUntilMs === undefined ? bounds : endingAt(bounds, statement.tables, statement.rowsUntilMs);
   }
 
   /** The caller closes what is returned. When `signal` aborts, no further file is fetched. */
@@ -92,7 +100,7 @@ export class StatementTables {
     bounds: ReadonlyMap<string, RowBounds>,
   ): Promise<OpenTables> {
     const timesOf = new Map([...bounds].map(([table, { times }]) => [table, times]));
-    return this.#options.reader.open({ tenant, tables, times: allTime, timesOf, part, signal }, outcome);
+    return this.#options.reader.open({ tenant, tables, times: allTime, timesOf, part, signal, isLazy: true }, outcome);
   }
 
   /** Calls `run` with the rows that a query can use. If a file was replaced after it was listed, it does so again. */
@@ -101,7 +109,14 @@ export class StatementTables {
     return restarting(['fileGone'], async () => {
       const open = await this.open(query, bounds);
       try {
-        const views = await this.views.forRows(bounds, { ...query, open, used: usedColumns(query.statement) });
+        const request = { ...query, open, used: usedColumns(query.statement) };
+        const views = await Promise.all(
+          [...open.tables.values()].map(async (table) => {
+            const wanted = await this.#wantedOf(table, bounds.get(table.name) ?? allRows, request);
+            query.outcome.addFiles(wanted.files);
+            return this.views.forRows(table, wanted, request);
+          }),
+        );
         return { result: await run(views), [Symbol.dispose]: open.close };
       } catch (error) {
         open.close();
@@ -110,18 +125,47 @@ export class StatementTables {
     });
   }
 
+  /** The smallest part of a table that is known to give the statement its right result. */
+  async #wantedOf(table: TableSnapshot, bounds: RowBounds, query: RowQuery & ScanRequest): Promise<WantedFiles> {
+    const { statement, open } = query;
+    if (table.keys !== undefined || bounds.traceIds || query.part) return wantedFiles(open, table, bounds);
+    const used = await this.views.usedOf(table, query);
+    if (used.length === 0) return countedRows(table, bounds.times, bounds.times);
+    if (used.length === 1 && bounds.certainTimes && countsRangeOfTime(statement))
+      return countedRows(table, bounds.times, bounds.certainTimes);
+    const first = query.at && (await firstRowsOf(statement, table, bounds.times, () => this.functionFacts()));
+    const found = first && (await findFirstRows(table, bounds.times, first, (part) => this.#try(table, part, query)));
+    return found ?? wantedFiles(open, table, bounds);
+  }
+
+  /** Runs a query on a part of its only table, and counts the rows of the result. */
+  async #try(table: TableSnapshot, part: WantedFiles, query: RowQuery & ScanRequest): Promise<number> {
+    const { tenant, statement, sandbox, params = [], signal, at } = query;
+    const files = query.open.files.part();
+    try {
+      const views = [await this.views.forRows(table, part, { ...query, open: { ...query.open, files } })];
+      const session = withWindows(await this.sessionSql(tenant, statement, views, at), views);
+      let rows = 0;
+      for await (const batch of (await sandbox.query(session, statement.sql, params, signal)).batches)
+        rows += batch.numRows;
+      return rows;
+    } finally {
+      files.close();
+    }
+  }
+
   /**
    * The tables of a statement with their columns only.
-   * @param boundsOf finds the rows that the statement will read, if they are known
+   * @param query how the statement will run, if the rows that it will read are known
    */
   async described(
     tenant: string,
     statement: CheckedStatement,
     signal?: AbortSignal,
-    boundsOf?: BoundsOf,
+    query?: RowQuery,
   ): Promise<DescribedTables> {
     const used = usedColumns(statement);
-    const views = await this.#describedViews(tenant, statement.tables, { used, signal }, boundsOf);
+    const views = await this.#describedViews(tenant, statement.tables, { used, signal }, query);
     const tables = views.map((view) => announcedTable(view, used));
     const stored = statement.storedViews.map(({ name, query }) => ({ name, sql: query.sql }));
     return { views, announcement: { tables, views: stored } };
@@ -141,12 +185,18 @@ export class StatementTables {
     tenant: string,
     tables: readonly string[],
     request: Omit<ViewsRequest, 'open'>,
-    boundsOf?: BoundsOf,
+    query?: RowQuery,
   ): Promise<TableView[]> {
-    const wanted = { tenant, tables, times: allTime, signal: request.signal };
-    return this.#options.reader.use([wanted], new Outcome(), ([open]) =>
-      this.views.described({ ...request, open: open! }, boundsOf),
-    );
+    const wanted = { tenant, tables, times: allTime, signal: request.signal, isLazy: true };
+    let bounds: Promise<ReadonlyMap<string, RowBounds>> | undefined;
+    return this.#options.reader.use([wanted], new Outcome(), ([open]) => {
+      const opened = { ...request, open: open! };
+      if (query === undefined) return this.views.described(opened);
+      return this.views.described(opened, async (table) => {
+        bounds ??= this.boundsOf(query);
+        return this.#wantedOf(table, (await bounds).get(table.name) ?? allRows, { ...opened, ...query });
+      });
+    });
   }
 
   /**

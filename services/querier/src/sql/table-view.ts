@@ -1,10 +1,22 @@
 import { quoteIdentifier } from '@signaldb/duckdb';
 import type { TimeRange } from '@signaldb/query-kit/time';
+import type { WindowedTable } from '@signaldb/sql-sandbox';
 import { signalTableOf } from '@signaldb/tables';
-import { type ShownColumn, shownColumns } from '../columns/shown-columns.ts';
+import { type ShownColumn, selectList, shownColumns } from '../columns/shown-columns.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile } from '../files/file-access.ts';
 import { currentRowsSql, type TableRows } from '../tables/current-rows.ts';
+
+/** The columns of a table that a statement can use, and the stored columns from which they are computed. */
+export interface ReadColumns {
+  /** Whether the statement can use a column of a built-in view. */
+  readonly isUsed: (name: string) => boolean;
+  readonly shown: ReadonlySet<string>;
+  readonly stored: readonly TableColumn[];
+}
+
+/** No file has this column. It comes first, because DuckDB reads the first column if it only needs to count rows. */
+export const rowColumn: TableColumn = { name: 'signaldb no column', fieldId: undefined, type: 'BOOLEAN' };
 
 /** A table as a session sees it. */
 export interface TableView {
@@ -16,6 +28,12 @@ export interface TableView {
   /** How SQL shows the table, if not with exactly these columns. */
   readonly shown?: readonly ShownColumn[];
   readonly files: readonly LocalFile[];
+  /** Set if the files may lack the other columns. The view then lacks them too, so that they are never read as NULL. */
+  readonly read?: ReadColumns;
+  /** Further rows, with `rowColumn` and the columns that are read. */
+  readonly windows?: WindowedTable;
+  /** Further rows of which only the number matters. `time` stands for their times, the only column that may be read. */
+  readonly counted?: { readonly rows: number; readonly time: bigint | undefined } | undefined;
   /** How to find the current rows, if some rows of the files were deleted or replaced. */
   readonly rows?: Omit<TableRows, 'files'>;
   /** Rows with other times may be left out. */
@@ -51,16 +69,25 @@ export function createDescribedView(view: TableView): string[] {
   ];
 }
 
+function rowsSql({ columns: all, files, read, windows, counted, rows }: TableView): string {
+  const columns = read ? [rowColumn, ...read.stored] : all;
+  const parts = [currentRowsSql({ deletes: new Map(), keys: undefined, ...rows, files }, columns)];
+  if (windows) parts.push(`FROM ${quoteIdentifier(windows.name)}`);
+  if (counted?.rows) {
+    const values = columns.map((column) => `(${column === rowColumn ? 'NULL' : counted.time})::${column.type}`);
+    parts.push(`SELECT ${values.join(', ')} FROM repeat(true, ${counted.rows})`);
+  }
+  return parts.join(' UNION ALL ');
+}
+
 /** SQL that creates a view of a table in a session. Without files, it only has the columns. */
 export function createView(view: TableView): string {
-  const { name, columns, files, times, checks = [], rows = { deletes: new Map(), keys: undefined } } = view;
-  const shown = shownOf(view).map(({ name: column, expression }) =>
-    expression === undefined ? quoteIdentifier(column) : `${expression} AS ${quoteIdentifier(column)}`,
-  );
+  const { name, times, checks = [], read } = view;
+  const shown = selectList(shownOf(view).filter((column) => read?.shown.has(column.name) ?? true));
   const time = signalTableOf(name)?.timeColumn;
   const conditions = [...checks];
   if (time && times.max !== undefined) conditions.unshift(`${time} <= ${times.max}`);
   if (time && times.min !== undefined) conditions.unshift(`${time} >= ${times.min}`);
   const where = conditions.length === 0 ? '' : ` WHERE ${conditions.join(' AND ')}`;
-  return `CREATE TEMP VIEW ${quoteIdentifier(name)} AS SELECT ${shown.join(', ')} FROM (${currentRowsSql({ files, ...rows }, columns)})${where}`;
+  return `CREATE TEMP VIEW ${quoteIdentifier(name)} AS SELECT ${shown} FROM (${rowsSql(view)})${where}`;
 }

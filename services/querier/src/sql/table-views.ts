@@ -1,20 +1,23 @@
-import { allTime, overlaps } from '@signaldb/query-kit/time';
+import { allTime } from '@signaldb/query-kit/time';
 import { signalTableOf } from '@signaldb/tables';
 import type { TableColumn } from '../columns/table-columns.ts';
 import { localDeletes } from '../files/local-deletes.ts';
 import type { TableFile } from '../files/table-file.ts';
-import type { Outcome } from '../query/outcome.ts';
+import { filesByTime } from '../tables/lazy-files.ts';
 import { allColumns } from '../tables/read-sql.ts';
 import type { MarkingQuery, RowMarker } from '../tables/row-marker.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
-import { allRows, type RowBounds } from './bounds/row-bounds.ts';
+import { withAbsentAttributes } from './absent-attributes.ts';
+import { readColumnsOf } from './scan/read-columns.ts';
+import { withRows } from './scan/table-scan.ts';
+import type { WantedFiles } from './scan/wanted-files.ts';
 import { type AnnouncedTable, type Announcement, asAnnounced } from './schemas/announcement.ts';
 import { isNumberAttribute, widened, withOverflow, withType } from './schemas/mixed-numbers.ts';
 import type { NumbersRequest, OverflowNumbers } from './schemas/overflow-numbers.ts';
 import type { UsedColumns } from './schemas/used-columns.ts';
-import { wantedFiles } from './session.ts';
-import type { TableView } from './table-view.ts';
+import type { CheckedStatement } from './statement/checked-statement.ts';
+import type { ReadColumns, TableView } from './table-view.ts';
 
 /** What a statement needs of its tables. */
 export interface ViewsRequest {
@@ -30,7 +33,8 @@ export interface RowsRequest extends ViewsRequest {
   readonly areTypesKnown?: boolean;
 }
 
-export type BoundsOf = () => Promise<ReadonlyMap<string, RowBounds>>;
+/** A statement that runs. */
+export type ScanRequest = RowsRequest & MarkingQuery & { readonly statement: CheckedStatement };
 
 /** The types of attributes follow from this many of the newest files, and from those that are read. */
 const newestMax = { files: 64, bytes: 256 << 20 };
@@ -47,19 +51,17 @@ export class TableViews {
 
   /**
    * The tables without rows. They must have been opened for all times.
-   * @param boundsOf finds the rows that the statement will read. Only large tables need that
+   * @param wantedOf finds the files that the statement will read. Only large tables need that
    */
-  async described(request: ViewsRequest, boundsOf?: BoundsOf): Promise<TableView[]> {
+  async described(
+    request: ViewsRequest,
+    wantedOf?: (table: TableSnapshot) => Promise<WantedFiles>,
+  ): Promise<TableView[]> {
     const { open } = request;
-    let bounds: ReturnType<BoundsOf> | undefined;
     const filesOf = async (table: TableSnapshot): Promise<readonly TableFile[]> => {
-      const all = table.files;
-      const newest = newestOf(all);
-      if (newest.length === all.length || boundsOf === undefined) return newest;
-      bounds ??= boundsOf();
-      const own = (await bounds).get(table.name) ?? allRows;
-      const files = all.filter(({ times }) => overlaps(times, own.times));
-      return [...new Set([...newest, ...(await wantedFiles(open, { ...table, files }, own)).files])];
+      const { newest, areAll } = await newestOf(table);
+      if (areAll || wantedOf === undefined) return newest;
+      return [...new Set([...newest, ...(await wantedOf(table)).files])];
     };
     const lenient = { ...request, skipsDamaged: true };
     return Promise.all(
@@ -77,27 +79,37 @@ export class TableViews {
     );
   }
 
-  /** The tables with the rows that a statement can use, all their numbers, and the announced columns. Other files aren't fetched. */
-  forRows(
-    bounds: ReadonlyMap<string, RowBounds>,
-    request: RowsRequest & MarkingQuery & { readonly outcome: Outcome },
-  ): Promise<TableView[]> {
-    const { open, outcome } = request;
-    return Promise.all(
-      [...open.tables.values()].map(async (table) => {
-        const { name, uuid, keys } = table;
-        const { files, times, ranges } = await wantedFiles(open, table, bounds.get(name) ?? allRows);
-        outcome.addFiles(files);
-        const local = (await open.files.local(files)).map((one) => ({ ...one, wanted: ranges?.get(one.file) }));
-        const stored = allColumns(table.columns, [...(await open.files.local(table.uncommitted)), ...local]);
-        const deletes = await localDeletes(open.files, files);
-        const marks = await this.#marker.mark(open.files, { files: local, keys, deletes }, stored, request);
-        const columns = await this.withNumbers({ name, columns: stored }, request, async () => files);
-        const view = { name, uuid, columns, files: local, times, rows: { keys, deletes, marks } };
-        const announced = announcedIn(request, name);
-        return { ...view, ...(announced && asAnnounced(view, announced)) };
-      }),
-    );
+  /** A table with the wanted rows, all their numbers, and the announced columns. */
+  async forRows(table: TableSnapshot, wanted: WantedFiles, request: ScanRequest): Promise<TableView> {
+    const { keys } = table;
+    const { files: open } = request.open;
+    const view = await this.#withoutRows(table, wanted, request);
+    if (keys === undefined) return withRows(open, view, wanted, columnsToRead(view, request));
+    // Any file may replace rows of any other, and marks are written into whole copies.
+    const files = await open.local(wanted.files);
+    const deletes = await localDeletes(open, wanted.files);
+    const stored = allColumns(table.columns, files);
+    const marks = await this.#marker.mark(open, { files, keys, deletes }, stored, request);
+    return { ...view, files, rows: { keys, deletes, marks } };
+  }
+
+  /** The stored columns of a table that a statement uses. */
+  async usedOf(table: TableSnapshot, request: ScanRequest): Promise<readonly TableColumn[]> {
+    if (request.used.areAll) return table.columns;
+    return columnsToRead(await this.#withoutRows(table, { files: [], times: allTime }, request), request).stored;
+  }
+
+  async #withoutRows(
+    table: TableSnapshot,
+    { files, times, counted }: WantedFiles,
+    request: RowsRequest,
+  ): Promise<TableView> {
+    const { name, uuid } = table;
+    const stored = allColumns(table.columns, await request.open.files.local(table.uncommitted));
+    const columns = await this.withNumbers({ name, columns: stored }, request, async () => files);
+    const view = { name, uuid, columns, files: [], times, counted };
+    const announced = announcedIn(request, name);
+    return { ...view, ...(announced && asAnnounced(view, announced)) };
   }
 
   /** The columns of a table, such that its attributes show the integers and the doubles in some files. */
@@ -127,12 +139,18 @@ export class TableViews {
 const announcedIn = ({ announcement }: RowsRequest, table: string): AnnouncedTable | undefined =>
   announcement?.tables.find(({ name }) => name === table);
 
-function newestOf(files: readonly TableFile[]): TableFile[] {
-  const newestFirst = files.toSorted((a, b) => Number((b.times.max ?? 0n) - (a.times.max ?? 0n)));
+function columnsToRead(view: TableView, { statement, used }: ScanRequest): ReadColumns {
+  const [complete] = statement.ruleTimeMs === undefined ? [view] : withAbsentAttributes(statement, [view]);
+  return readColumnsOf(statement, used, complete!);
+}
+
+async function newestOf(table: TableSnapshot): Promise<{ readonly newest: TableFile[]; readonly areAll: boolean }> {
+  const newest: TableFile[] = [];
   let bytes = 0;
-  return newestFirst.slice(0, newestMax.files).filter((file) => {
-    const hasRoom = bytes < newestMax.bytes;
+  for await (const file of filesByTime(table, 'backward')) {
+    if (newest.length === newestMax.files || bytes >= newestMax.bytes) return { newest, areAll: false };
+    newest.push(file);
     bytes += file.bytes;
-    return hasRoom;
-  });
+  }
+  return { newest, areAll: true };
 }

@@ -70,6 +70,8 @@ export class TestWorld {
   hasFormerNames = false;
   /** Whether committed files of metrics get a series index, as after compaction. */
   hasSeriesIndexes = false;
+  /** The greatest number of rows in a row group of the signals' files. */
+  rowGroupRowsMax = 131_072;
   readonly #encoder = createEncoder({ workers: 0, sideFiles: signalSideFiles });
   #lsn = 0;
   #serial = 0;
@@ -136,7 +138,11 @@ export class TestWorld {
     }
     for (const { table, batch: sealed, firstLsn, lastLsn } of appender.seal()) {
       const batch = this.#conformed(tenant, table, sealed);
-      const encoded = await this.#encoder.encode([batch], { ...encodeOptionsOf(signalTableOf(table)!), hourColumn });
+      const encoded = await this.#encoder.encode([batch], {
+        ...encodeOptionsOf(signalTableOf(table)!),
+        hourColumn,
+        rowGroupRowsMax: this.rowGroupRowsMax,
+      });
       for (const file of encoded) await this.#addHot(file, batch.schema, { tenant, table, firstLsn, lastLsn });
     }
     return this.#lsn;

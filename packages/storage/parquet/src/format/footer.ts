@@ -37,16 +37,17 @@ export async function readFooter(source: Uint8Array | ByteReader, type = fileMet
 }
 
 /** The encoded metadata of a file, and their position. Throws ParquetError. */
-export async function readFooterBytes(reader: ByteReader): Promise<{ bytes: Uint8Array; start: number }> {
+export async function readFooterBytes(
+  reader: ByteReader,
+  guessBytes = footerGuessBytes,
+): Promise<{ bytes: Uint8Array; start: number }> {
   if (reader.size < tailBytes + 4) throw new ParquetError(`not a Parquet file: ${reader.size} bytes`);
-  let start = Math.max(0, reader.size - footerGuessBytes);
+  const start = Math.max(0, reader.size - guessBytes);
   let tail = await reader.read(start, reader.size);
   const length = footerLength(tail);
   if (length > reader.size - tailBytes - 4) throw new ParquetError('the footer is longer than the file');
-  if (length + tailBytes > tail.length) {
-    start = reader.size - tailBytes - length;
-    tail = await reader.read(start, reader.size);
-  }
+  if (length + tailBytes > tail.length)
+    tail = Buffer.concat([await reader.read(reader.size - tailBytes - length, start), tail]);
   // Copied, because statistics refer to these bytes, and would keep all that was read in memory.
   const bytes = new Uint8Array(tail.subarray(tail.length - tailBytes - length, tail.length - tailBytes));
   return { bytes, start: reader.size - tailBytes - length };

@@ -168,6 +168,15 @@ export const scannedFooterType = withFields(fileMetaDataType, [2], {
   4: ['row_groups', { list: scannedRowGroupType }],
 });
 
+/** Reads only the schema of a footer. */
+export const footerSchemaType: typeof fileMetaDataType = { ...withFields(fileMetaDataType, [2]), lastField: 2 };
+
+/** Reads a footer without its schema and its properties, and with only some leaves' chunks. */
+export const footerTypeOf = (kept: readonly boolean[]): typeof fileMetaDataType =>
+  withFields(fileMetaDataType, [1, 3, 6, 7], {
+    4: ['row_groups', { list: withFields(rowGroup, [2, 3], { 1: ['columns', { list: columnChunk, kept }] }) }],
+  });
+
 const dataPageHeader = struct({
   1: ['num_values', 'i32'],
   2: ['encoding', 'i32'],

@@ -9,12 +9,16 @@ import { ByteCursor, ByteSink } from '@signaldb/codecs';
 export type ThriftType = 'bool' | 'i8' | 'i16' | 'i32' | 'i64' | 'binary' | 'string' | ThriftStruct | ThriftList;
 export interface ThriftList {
   readonly list: ThriftType;
+  /** For a list of structs: which of them are read, by position. Default: all. */
+  readonly kept?: readonly boolean[];
 }
 type Fields = Readonly<Record<number, readonly [name: string, type: ThriftType]>>;
 
 /** A struct or union, with its fields by id. Unknown fields are skipped when reading. */
 export interface ThriftStruct<Value = unknown> {
   readonly fields: Fields;
+  /** Reading ends after this field. Only for the outermost struct. */
+  readonly lastField?: number;
   /** Never set. It carries the type of the struct's values. */
   readonly value?: Value;
 }
@@ -105,8 +109,10 @@ function readValue(type: ThriftType, wireType: number, c: ByteCursor, depth: num
         throw new ThriftError(`a list was expected, wire type ${wireType} found`);
       const { size, element } = readListHeader(c);
       const values = [];
-      for (let i = 0; i < size; i++)
-        values.push(type.list === 'bool' ? c.byte() === wire.true : readValue(type.list, element, c, depth + 1));
+      for (let i = 0; i < size; i++) {
+        if (type.kept?.[i] === false) skip(element, c, depth + 1);
+        else values.push(type.list === 'bool' ? c.byte() === wire.true : readValue(type.list, element, c, depth + 1));
+      }
       return values;
     }
     if (wireType !== wire.struct) throw new ThriftError(`a struct was expected, wire type ${wireType} found`);
@@ -136,6 +142,7 @@ function readStruct(type: ThriftStruct, c: ByteCursor, depth: number): Record<st
     const field = type.fields[id];
     if (field) value[field[0]] = readValue(field[1], header & 15, c, depth);
     else skip(header & 15, c, depth);
+    if (id === type.lastField) return value;
   }
 }
 

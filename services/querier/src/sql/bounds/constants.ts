@@ -9,6 +9,15 @@ export interface FunctionFacts {
   readonly ofNow: ReadonlySet<string>;
 }
 
+/** Enough for expressions that call none of DuckDB's functions. */
+const noFacts: FunctionFacts = { consistent: new Set(), ofNow: new Set() };
+
+/** The facts that some expressions need. Loading them starts a second DuckDB, which would delay a first query. */
+export async function factsFor(expressions: unknown, load: () => Promise<FunctionFacts>): Promise<FunctionFacts> {
+  const isOfDuckDb = (node: TreeNode) => node.class === 'FUNCTION' && !scalarFunctionOf(String(node.function_name));
+  return [...nodesOf(expressions)].some(isOfDuckDb) ? load() : noFacts;
+}
+
 /** SQL for the rows from which {@link factsOf} creates the facts. */
 export const functionFactsSql = `SELECT lower(function_name) AS name,
     bool_and(function_type = 'scalar' AND stability = 'CONSISTENT') AS consistent,

@@ -1,8 +1,9 @@
 import { type Parameter, quoteLiteral } from '@signaldb/duckdb';
 import { nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
-import { allTime, hull, intersection, type TimeRange, widen } from '@signaldb/query-kit/time';
+import { allTime, type BoundedRange, hull, intersection, nsPerMs, type TimeRange, widen } from '@signaldb/query-kit/time';
 import type { Needs } from '@signaldb/side-files/word-index';
 import type { Sandbox } from '@signaldb/sql-sandbox';
+import { signalTableOf } from '@signaldb/tables';
 import { rowsOfResult } from '../../duckdb/rows.ts';
 import { createFunctions, scalarFunctionOf } from '../builtins/builtins.ts';
 import { createClock } from '../builtins/clock.ts';
@@ -12,6 +13,8 @@ import type { RowCondition, RowConditions } from './row-conditions.ts';
 /** The rows of a table that a statement can use. Files without such rows needn't be read. */
 export interface RowBounds {
   readonly times: TimeRange;
+  /** Times that certainly meet all conditions on time. Absent if that isn't known. */
+  readonly certainTimes?: TimeRange | undefined;
   /** If absent, rows with any id. */
   readonly traceIds?: readonly string[];
   /** What a log record has. If absent, any records. */
@@ -53,6 +56,17 @@ export async function rowBoundsOf(
   );
 }
 
+/** The bounds of tables, without the rows of signals after a Unix time. */
+export function endingAt(bounds: ReadonlyMap<string, RowBounds>, tables: readonly string[], endMs: number): ReadonlyMap<string, RowBounds> {
+  const until = { max: BigInt(endMs) * nsPerMs };
+  const ended = new Map(bounds);
+  for (const table of tables.filter((name) => signalTableOf(name) !== undefined)) {
+    const { times, certainTimes, ...others } = bounds.get(table) ?? allRows;
+    ended.set(table, { ...others, times: intersection(times, until), certainTimes: certainTimes && intersection(certainTimes, until) });
+  }
+  return ended;
+}
+
 function boundsOf(place: readonly RowCondition[], values: Values, options: EvaluationOptions): RowBounds {
   let times: TimeRange = allTime;
   let traceIds: readonly string[] | undefined;
@@ -66,7 +80,13 @@ function boundsOf(place: readonly RowCondition[], values: Values, options: Evalu
     else times = intersection(times, timesOf(condition, values, options));
   }
   if (traceIds?.every(isTraceId)) needs.push({ type: 'or', of: traceIds.map((id) => ({ type: 'trace', id })) });
-  return { times, ...(traceIds && { traceIds }), ...(needs.length > 0 && { needs: { type: 'and', of: needs } }) };
+  const certainTimes = options.nowMs === undefined ? undefined : certainTimesOf(place, values);
+  return {
+    times,
+    certainTimes,
+    ...(traceIds && { traceIds }),
+    ...(needs.length > 0 && { needs: { type: 'and', of: needs } }),
+  };
 }
 
 /** No filter contains an invalid id. But DuckDB decides what such a value equals, so all files are needed for it. */
@@ -79,12 +99,28 @@ function timesOf(
   values: Values,
   { facts, nowMs }: EvaluationOptions,
 ): TimeRange {
-  const text = values.get(value);
-  if (text === undefined || !/^-?\d+$/.test(text)) return allTime;
+  const ns = rangeOf(values.get(value))?.[kind];
+  if (ns === undefined) return allTime;
   const isOfNow = nowMs === undefined && stabilityOf(value, facts) === 'of now';
   // If a condition ends with the current day, the end may be a day later when the statement runs.
   if (isOfNow && kind === 'max') return allTime;
-  return widen({ [kind]: limited(BigInt(text)) }, isOfNow ? nowSlackNs : slackNs);
+  return widen({ [kind]: ns }, isOfNow ? nowSlackNs : slackNs);
+}
+
+function certainTimesOf(place: readonly RowCondition[], values: Values): TimeRange | undefined {
+  let times: TimeRange = allTime;
+  for (const condition of place) {
+    const range = 'as' in condition && rangeOf(values.get(condition.value));
+    if (!range) return undefined;
+    times = intersection(times, condition.kind === 'min' ? { min: range.max + slackNs } : { max: range.min - slackNs });
+  }
+  return times;
+}
+
+/** The earliest and the latest time that a value may stand for. Its text has one number, or these two. */
+function rangeOf(text = ''): BoundedRange | undefined {
+  const [, min, max = min] = /^(-?\d+)(?: (-?\d+))?$/.exec(text) ?? [];
+  return min === undefined ? undefined : { min: limited(BigInt(min)), max: limited(BigInt(max!)) };
 }
 
 const timeMax = 2n ** 63n - 1n;
@@ -136,9 +172,10 @@ function asText(condition: RowCondition): (sql: string) => string {
   if (!('as' in condition)) return (sql) => `CAST((${sql}) AS VARCHAR)`;
   if (condition.as === 'ns') return (sql) => `CAST(TRY_CAST((${sql}) AS HUGEINT) AS VARCHAR)`;
   // The offset of a text counts or not, depending on the types of the other operands. The bound allows for both.
-  const wider = condition.kind === 'min' ? 'least' : 'greatest';
   const us = (sql: string, type: string): string => `epoch_us(TRY_CAST((${sql}) AS ${type}))`;
-  return (sql) => `CAST(${wider}(${us(sql, 'TIMESTAMP')}, ${us(sql, 'TIMESTAMPTZ')})::HUGEINT * 1000 AS VARCHAR)`;
+  const ns = (sql: string, which: string): string =>
+    `(${which}(${us(sql, 'TIMESTAMP')}, ${us(sql, 'TIMESTAMPTZ')})::HUGEINT * 1000)`;
+  return (sql) => `${ns(sql, 'least')} || ' ' || ${ns(sql, 'greatest')}`;
 }
 
 async function calculate(

@@ -45,6 +45,16 @@ export function rowConditionsOf(statement: CheckedStatement): RowConditions {
   return places;
 }
 
+/** Whether a SELECT from one table has a WHERE that does nothing but compare the table's time with something. */
+export function hasOnlyTimeConditions(statement: CheckedStatement): boolean {
+  const { where_clause: where, from_table: from } = statement.tree;
+  const [place] = namesIn(from as TreeNode);
+  if (!isNode(where) || place === undefined || !isKnown(place, statement)) return false;
+  return conjuncts(where).every((condition) =>
+    conditionsAbout(condition, (column) => comparand(column, place, true, statement)).some((found) => 'as' in found),
+  );
+}
+
 function tableOf(meaning: TableMeaning): string | undefined {
   if (meaning.kind === 'table') return meaning.name;
   return meaning.kind === 'view' ? meaning.view.reads : undefined;

@@ -1,6 +1,6 @@
 import { quoteIdentifier } from '@signaldb/duckdb';
 import { signalViews } from '@signaldb/tables';
-import type { ShownColumn } from '../../columns/shown-columns.ts';
+import { type ShownColumn, selectList } from '../../columns/shown-columns.ts';
 import { severity } from './log-content.ts';
 
 /** A view that exists in every session, unless the tenant has a table of the same name. */
@@ -113,7 +113,11 @@ export const builtinViews: readonly BuiltinView[] = [
 ];
 
 /** SQL that creates a view in a session that has its table. */
-export function createBuiltinView({ name, from, columns }: BuiltinView, stored: readonly ShownColumn[]): string {
-  const list = columns(stored).map((shown) => `${shown.expression} AS ${quoteIdentifier(shown.name)}`);
-  return `CREATE TEMP VIEW ${quoteIdentifier(name)} AS SELECT ${list.join(', ')} FROM ${from}`;
+export function createBuiltinView(
+  { name, from, columns }: BuiltinView,
+  stored: readonly ShownColumn[],
+  isUsed: (name: string) => boolean = () => true,
+): string {
+  const list = selectList(columns(stored).filter((shown) => isUsed(shown.name)));
+  return `CREATE TEMP VIEW ${quoteIdentifier(name)} AS SELECT ${list} FROM ${from}`;
 }

@@ -1,3 +1,4 @@
+import { quoteLiteral } from '@signaldb/duckdb';
 import { nearestName } from './nearest-name.ts';
 
 const candidatesMax = 6;
@@ -56,7 +57,14 @@ function noColumn(name: string, known: readonly string[]): string {
   const nearest = nearestName(name, known);
   const advice =
     nearest === undefined ? '; DESCRIBE lists the columns of a table' : `; did you mean ${shown(nearest)}?`;
-  return `there is no column ${name}${advice}`;
+  return `there is no column ${name}${advice}${overflowAdvice(name)}`;
+}
+
+/** A table has a limited number of columns. Later attributes are only in its overflow columns. */
+function overflowAdvice(name: string): string {
+  const [, scope, key] = /^(span|log|metric|resource|scope)\.(.+)$/.exec(name) ?? [];
+  if (key === undefined || name === 'resource.service.name') return '';
+  return ` (if the attribute has no column of its own, read it from its table with attribute(${scope}_overflow, ${quoteLiteral(key)}))`;
 }
 
 /** Columns of attributes have dots in their names. Without quotes, the part before a dot looks like a table. */

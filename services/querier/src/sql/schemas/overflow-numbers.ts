@@ -6,6 +6,7 @@ import { Cache } from '@signaldb/runtime/cache';
 import pMap from 'p-map';
 import { projectFile } from '../../columns/project-file.ts';
 import type { TableColumn } from '../../columns/table-columns.ts';
+import { objectReader } from '../../files/extracts.ts';
 import { isFileGone } from '../../files/fetch-file.ts';
 import type { OpenFiles } from '../../files/file-access.ts';
 import { fileId, type TableFile } from '../../files/table-file.ts';
@@ -17,7 +18,7 @@ export const NumberKind = { integer: 1, double: 2, integers: 4, doubles: 8 } as 
 export type NumberKinds = ReadonlyMap<string, number>;
 
 const bytesOf = (kinds: NumberKinds): number => 256 + 128 * kinds.size;
-const readsAtOnce = 8;
+const readsAtOnce = 16;
 const overflowKey = /^(\w+)_overflow\0key$/;
 
 /** The name of the overflow column that belongs to the column of an attribute. */
@@ -68,11 +69,8 @@ export class OverflowNumbers {
 
   #read(open: OpenFiles, file: TableFile, columns: readonly TableColumn[]): Promise<NumberKinds> {
     const rename: Rename = (schema) => projectFile(schema, columns, file.projection).schema;
-    if (file.source.kind !== 'object' || open.has(file)) return open.read(file, (copy) => numbersOfFile(copy, rename));
-    const key = this.#store.keyOf(file.source.uri);
-    const read = (start: number, end: number) =>
-      this.#store.get(key, { range: { offset: start, length: end - start } });
-    return numbersOfFile({ size: file.bytes, read }, rename);
+    if (file.source.kind !== 'object') return open.read(file, (copy) => numbersOfFile(copy, rename));
+    return numbersOfFile(objectReader(this.#store, file), rename);
   }
 }
 

@@ -5,7 +5,11 @@ import type { Schema } from 'apache-arrow';
 import type { TableColumn } from '../../columns/table-columns.ts';
 import type { OpenFiles } from '../../files/file-access.ts';
 import { storedSource, type TableFile } from '../../files/table-file.ts';
+import { readColumnsOf } from '../scan/read-columns.ts';
+import { withRows } from '../scan/table-scan.ts';
 import { fromTicketColumn, toTicketColumn } from '../schemas/ticket-columns.ts';
+import type { CheckedStatement } from '../statement/checked-statement.ts';
+import { usedColumns } from '../statement/find-used-columns.ts';
 import type { TableView } from '../table-view.ts';
 import { shareOut } from './shares.ts';
 
@@ -60,12 +64,9 @@ export function planOf(
 }
 
 /** The table of a share, with the files of that share. */
-export async function shareView(files: OpenFiles, ticket: TicketOf<'share'>): Promise<TableView> {
-  const named = ticket.files.map((file) => ({ ...file, times: allTime, hasTraceFilter: false }));
-  return {
-    name: ticket.table,
-    columns: ticket.columns.map(fromTicketColumn),
-    files: await files.local(named),
-    times: { min: ticket.start, max: ticket.end },
-  };
+export function shareView(open: OpenFiles, ticket: TicketOf<'share'>, statement: CheckedStatement): Promise<TableView> {
+  const files = ticket.files.map((file) => ({ ...file, times: allTime, hasTraceFilter: false }));
+  const times = { min: ticket.start, max: ticket.end };
+  const view = { name: ticket.table, columns: ticket.columns.map(fromTicketColumn), files: [], times };
+  return withRows(open, view, { files, times }, readColumnsOf(statement, usedColumns(statement), view));
 }

@@ -1,22 +1,7 @@
 import { isNode, isPlainSelect, nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
 import type { FunctionFacts } from '../bounds/constants.ts';
-import { scalarFunctionOf } from '../builtins/builtins.ts';
+import { isOfOneRow } from '../bounds/one-row.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
-
-/** The classes of expressions whose value depends only on their own row, apart from the functions in them. */
-const classes = new Set([
-  'BETWEEN',
-  'CASE',
-  'CAST',
-  'COLUMN_REF',
-  'COMPARISON',
-  'CONJUNCTION',
-  'CONSTANT',
-  'FUNCTION',
-  'OPERATOR',
-  'PARAMETER',
-  'STAR',
-]);
 
 /**
  * Returns the table of a statement whose rows can be computed in parts, each from some of the table's files. Such a
@@ -35,12 +20,3 @@ export function splitTableOf(statement: CheckedStatement, facts: FunctionFacts):
 
 /** Whether the statement returns all rows, so that their number is known. */
 export const isUnfiltered = ({ tree }: CheckedStatement): boolean => !isNode(tree.where_clause);
-
-function isOfOneRow(node: TreeNode, facts: FunctionFacts): boolean {
-  if (node.class === undefined) return true;
-  if (!classes.has(node.class)) return false;
-  if (node.class !== 'FUNCTION') return true;
-  const name = String(node.function_name).toLowerCase();
-  const own = scalarFunctionOf(name);
-  return own === undefined ? facts.consistent.has(name) : own.isOfNow !== true;
-}

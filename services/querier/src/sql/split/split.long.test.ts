@@ -99,7 +99,7 @@ describe('a plain SELECT of a large table', () => {
   it('is to be run again when a file has gone', async () => {
     const planned = (await plan('SELECT * FROM traces'))!;
     const [share] = planned.shares;
-    const gone = { source: { kind: 'object' as const, uri: world.store.uri('gone.parquet') }, rows: 1, bytes: 1 };
+    const gone = { ...share!.files[0]!, source: { kind: 'object' as const, uri: world.store.uri('gone.parquet') } };
     await expect(querier.get({ ...share!, files: [gone] })).rejects.toMatchObject({
       code: Status.ABORTED,
       details: expect.stringContaining('run the statement again'),

@@ -33,6 +33,8 @@ export interface CheckedStatement {
   readonly ruleTimeMs?: number | undefined;
   /** The Unix time at which the tables of signals end, for a rule that is evaluated late. */
   readonly rowsUntilMs?: number | undefined;
+  /** The Unix time at which the clock of another query is stopped, so that its bounds of time are exact. */
+  readonly nowMs?: number;
 }
 
 export type TableMeaning =

@@ -2,7 +2,7 @@ import { quoteLiteral } from '@signaldb/duckdb';
 import { isWord, tokensOf } from '@signaldb/duckdb/syntax';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { SchemaError, storeColumns } from '@signaldb/iceberg';
-import type { Sandbox, SandboxResult, StatementRun } from '@signaldb/sql-sandbox';
+import type { Sandbox, SandboxResult, SessionStep, StatementRun } from '@signaldb/sql-sandbox';
 import { DataType, Field, FixedSizeBinary, Schema } from 'apache-arrow';
 import type { AlterStatement } from './alter-statement.ts';
 import type { CreateStatement, CreateViewStatement } from './write-statement.ts';
@@ -35,7 +35,7 @@ export function createTarget(
     setup,
     params,
     signal,
-  }: Pick<StatementRun, 'params'> & { readonly setup: readonly string[]; readonly signal: AbortSignal },
+  }: Pick<StatementRun, 'params'> & { readonly setup: readonly SessionStep[]; readonly signal: AbortSignal },
 ): Promise<SandboxResult> {
   const first = { runs: [{ type: 'CREATE', sql: text.sql, params }], inspect: targetInspection } as const;
   return sandbox

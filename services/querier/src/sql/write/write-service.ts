@@ -4,10 +4,11 @@ import type { FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Catalog, currentSchema, loadTable, type TableMetadata } from '@signaldb/iceberg';
 import { schemaText, type TicketOf } from '@signaldb/protocol';
-import type { Sandbox, SandboxResult, StatementRun } from '@signaldb/sql-sandbox';
+import type { Sandbox, SandboxResult, SessionStep, StatementRun } from '@signaldb/sql-sandbox';
 import { Schema } from 'apache-arrow';
 import type { Outcome } from '../../query/outcome.ts';
 import { decodeParameterRows } from '../parameter-values.ts';
+import { withWindows } from '../session.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
 import { hasParameters } from '../statement/checked-view.ts';
 import type { StatementReader } from '../statement-reader.ts';
@@ -157,7 +158,8 @@ export class WriteService {
       query &&
       (await sessions.start(
         { ...write, statement: query, params: params.length === 1 ? params[0] : undefined },
-        async (views) => this.#runRows(write, await sessions.sessionSql(tenant, query, views), query),
+        async (views) =>
+          this.#runRows(write, withWindows(await sessions.sessionSql(tenant, query, views), views), query),
       ));
     const { plan, rows } = started?.result ?? (await this.#runRows(write, [], undefined));
     yield planMessage(plan, rows.schema);
@@ -166,7 +168,7 @@ export class WriteService {
 
   async #runRows(
     { sandbox, tenant, statement, existing, params, outcome, signal }: RowWrite,
-    setup: readonly string[],
+    setup: readonly SessionStep[],
     query: CheckedStatement | undefined,
   ): Promise<{ readonly plan: PlanParts; readonly rows: SandboxResult }> {
     if (outcome.reasons.length > 0) {

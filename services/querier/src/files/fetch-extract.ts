@@ -1,0 +1,82 @@
+import { type FileHandle, open } from 'node:fs/promises';
+import type { ObjectStore } from '@signaldb/object-store';
+import { type ExtractLayout, layOutExtract, readFooter } from '@signaldb/parquet';
+import { Turns } from '@signaldb/runtime/async';
+import pMap from 'p-map';
+import { type Extract, objectReader } from './extracts.ts';
+
+type Range = ExtractLayout['ranges'][number];
+
+const readBytesMax = 1 << 20;
+const gapBytesMax = 256 << 10;
+/** Bounds the memory of all extracts that are being fetched. */
+const reads = new Turns({ atOnce: 64 });
+/** So that the reads of a large file don't queue in front of all other queries. */
+const readsOfFileMax = 32;
+
+const lengthOf = (ranges: readonly Range[]): number => ranges.reduce((sum, { start, end }) => sum + end - start, 0);
+
+/**
+ * Groups ranges into reads, in their order. The smallest gaps are read too, as long as that at most doubles the bytes.
+ * If all gaps together are smaller than the footer, further requests would cost more than they save.
+ */
+export function planReads(ranges: readonly Range[], footerBytes: number): Range[][] {
+  const parts = ranges.flatMap(({ start, end }) =>
+    Array.from({ length: Math.ceil((end - start) / readBytesMax) }, (_, i) => ({
+      start: start + i * readBytesMax,
+      end: Math.min(end, start + (i + 1) * readBytesMax),
+    })),
+  );
+  const gaps = parts.slice(1).map((part, i) => ({ part, bytes: part.start - parts[i]!.end }));
+  const allGapBytes = gaps.reduce((sum, { bytes }) => sum + Math.abs(bytes), 0);
+  let spareBytes = allGapBytes <= footerBytes ? allGapBytes : lengthOf(parts);
+  const joined = new Set<Range>();
+  for (const { part, bytes } of gaps.sort((a, b) => a.bytes - b.bytes)) {
+    if (bytes < 0 || bytes > Math.min(spareBytes, gapBytesMax)) continue;
+    spareBytes -= bytes;
+    joined.add(part);
+  }
+  const planned: Range[][] = [];
+  for (const part of parts) {
+    const last = planned.at(-1);
+    if (last && joined.has(part) && part.end - last[0]!.start <= readBytesMax) last.push(part);
+    else planned.push([part]);
+  }
+  return planned;
+}
+
+/** On a disk that is almost full, a write may take only a part. The next one then fails. */
+async function writeAt(file: FileHandle, bytes: Uint8Array, position: number): Promise<void> {
+  for (let done = 0; done < bytes.length; )
+    done += (await file.write(bytes, done, bytes.length - done, position + done)).bytesWritten;
+}
+
+/** Writes an extract to a path, and returns its size in bytes. After a failure, the caller deletes the file. */
+export async function fetchExtract(store: ObjectStore, extract: Extract, path: string): Promise<number> {
+  const footer = await readFooter(extract.footer);
+  const groups = extract.groups.map(({ ordinal }) => footer.row_groups[ordinal]!);
+  const { head, ranges, tail } = layOutExtract({ ...footer, row_groups: groups });
+  const original = objectReader(store, extract.file);
+  await using file = await open(path, 'w');
+  let size = head.length;
+  const placed = planReads(ranges, extract.originalFooterBytes).map((parts) => {
+    const position = size;
+    size += lengthOf(parts);
+    return { parts, position };
+  });
+  async function copy(parts: readonly Range[], position: number): Promise<void> {
+    const first = parts[0]!.start;
+    const bytes = await original.read(first, parts.at(-1)!.end);
+    const hasGaps = bytes.length > lengthOf(parts);
+    const wanted = hasGaps
+      ? Buffer.concat(parts.map(({ start, end }) => bytes.subarray(start - first, end - first)))
+      : bytes;
+    await writeAt(file, wanted, position);
+  }
+  await Promise.all([
+    writeAt(file, head, 0),
+    pMap(placed, ({ parts, position }) => reads.run(() => copy(parts, position)), { concurrency: readsOfFileMax }),
+    writeAt(file, tail, size),
+  ]);
+  return size + tail.length;
+}

@@ -1,0 +1,233 @@
+// Reads a table of more than ten times the disk cache, compares results with plain DuckDB, and counts what is fetched.
+import { createHash } from 'node:crypto';
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
+import { openDatabase } from '@signaldb/duckdb';
+import { Status } from '@signaldb/grpc';
+import { ObjectStoreError } from '@signaldb/object-store';
+import { describeStatement } from '@signaldb/protocol';
+import { retry } from '@signaldb/runtime/async';
+import { epochNs } from '../../testing/spans.ts';
+import { TestQuerier } from '../../testing/test-querier.ts';
+import { TestWorld } from '../../testing/test-world.ts';
+
+const [hours, linesPerHour] = [24, 4500];
+const hourNs = 3_600_000_000_000n;
+const cacheBytesMax = 400_000;
+const at = (hour: number): bigint => epochNs + BigInt(hour * 3600) * 1_000_000_000n;
+
+let world: TestWorld;
+let small: TestQuerier;
+let large: TestQuerier;
+const plain = openDatabase({ threads: 1 });
+let reads: { readonly key: string; readonly bytes: number }[] = [];
+let onRead: ((bytes: Uint8Array) => unknown) | undefined;
+let diskBytesPeak = 0;
+
+function linesOf(hour: number, count: number): object {
+  const logRecords = Array.from({ length: count }, (_, i) => ({
+    timeUnixNano: String(at(hour) + (BigInt(i) * hourNs) / BigInt(count)),
+    severityText: i % 100 === 0 ? 'ERROR' : 'INFO',
+    body: { stringValue: createHash('sha384').update(`${hour} ${i}`).digest('base64') },
+    attributes: [
+      { key: 'n', value: { intValue: hour * linesPerHour + i } },
+      { key: 'tags', value: { arrayValue: { values: [{ stringValue: `a tag of some length ${i % 3}` }] } } },
+      ...(hour % 2 === 1 ? [{ key: 'odd', value: { stringValue: `hour ${hour}` } }] : []),
+    ],
+  }));
+  return { resourceLogs: [{ scopeLogs: [{ logRecords }] }] };
+}
+
+const cacheDir = (): string => join(world.dir, 'small', 'cache', 'default');
+const cachedFiles = (): string[] => readdirSync(cacheDir()).map((name) => join(cacheDir(), name));
+const diskBytes = () =>
+  cachedFiles().reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
+const dataFiles = (): string => `'${world.dir}/warehouse/**/data/*.parquet'`;
+const textOf = (rows: unknown): string =>
+  JSON.stringify(rows, (_, value) => (typeof value === 'bigint' ? `${value}` : value));
+const filesRead = (): number => new Set(reads.map(({ key }) => key)).size;
+const bytesRead = (): number => reads.reduce((sum, { bytes }) => sum + bytes, 0);
+
+async function plainRows(sql: string): Promise<Record<string, unknown>[]> {
+  await using connection = plain.connect();
+  return (await (await connection.query(sql)).table()).toArray().map((row) => row.toJSON());
+}
+
+async function expectRight(querier: TestQuerier, sql: string): Promise<void> {
+  expect(textOf((await querier.sql(sql)).rows)).toBe(textOf(await plainRows(sql)));
+}
+
+beforeAll(async () => {
+  world = await TestWorld.open();
+  world.rowGroupRowsMax = 2250;
+  for (let hour = 0; hour < hours; hour++) await world.write('logs', linesOf(hour, linesPerHour));
+  await world.commit();
+  await world.write('logs', linesOf(hours, 5));
+  await plainRows(`CREATE TABLE logs AS FROM read_parquet('${world.dir}/hot/*.parquet', union_by_name = true)`);
+  small = new TestQuerier(world, { cacheBytesMax }, join(world.dir, 'small'));
+  large = new TestQuerier(world);
+  await small.sql('SELECT 1');
+  const { get } = world.store;
+  world.store.get = async (key, options) => {
+    const bytes = await get(key, options);
+    if (!key.endsWith('.parquet')) return bytes;
+    reads.push({ key, bytes: bytes.length });
+    if (bytes.length > 50_000) {
+      diskBytesPeak = Math.max(diskBytesPeak, diskBytes());
+      await onRead?.(bytes);
+    }
+    return bytes;
+  };
+}, 120_000);
+afterEach(() => {
+  reads = [];
+  onRead = undefined;
+});
+afterAll(async () => {
+  await Promise.all([small.close(), large.close(), plain.close()]);
+  await world.close();
+});
+
+describe('what is fetched', () => {
+  it.each([
+    ['body', 'SELECT max(body) FROM logs'],
+    ['severity_text', 'SELECT * FROM (SELECT severity_text, count(*) FROM logs GROUP BY ALL ORDER BY ALL)'],
+    ['time', 'SELECT max(time % 1000003) FROM logs'],
+  ])('is at most twice the column %s, and the footers', async (column, sql) => {
+    const [sizes] = await plainRows(`SELECT sum(total_compressed_size)::INT AS whole,
+      sum(total_compressed_size) FILTER (path_in_schema = '${column}')::INT AS named,
+      (SELECT sum(footer_size + 8)::INT FROM parquet_file_metadata(${dataFiles()})) AS footers FROM parquet_metadata(${dataFiles()})`);
+    const { whole, named, footers } = sizes as Record<'whole' | 'named' | 'footers', number>;
+    await expectRight(small, sql);
+    expect(whole).toBeGreaterThan(10 * cacheBytesMax);
+    expect(bytesRead()).toBeGreaterThan(named);
+    expect(bytesRead()).toBeLessThanOrEqual(2 * named + footers);
+    expect(diskBytesPeak).toBeLessThanOrEqual(cacheBytesMax);
+  });
+
+  it('is one row group for LIMIT, and nothing to describe or repeat the statement', async () => {
+    const sql = 'SELECT * FROM logs LIMIT 10';
+    await large.call(describeStatement, { sql });
+    expect(reads).toEqual([]);
+    expect((await large.sql(sql)).rows).toHaveLength(10);
+    expect(filesRead()).toBe(1);
+    expect(bytesRead()).toBeLessThan(0.6 * (await world.store.stat(reads[0]!.key)).size);
+    reads = [];
+    await large.sql(sql);
+    expect(reads).toEqual([]);
+  });
+
+  it.each<[files: number, sql: string]>([
+    [1, 'SELECT count(*) FROM logs'],
+    [3, `SELECT count(*) FROM logs WHERE time BETWEEN ${at(2.25)} AND ${at(20.75)} AND ${at(1)} < time`],
+    [2, `SELECT count(*) FROM logs WHERE time > ${at(3)}`],
+    [2, `SELECT count(*) FROM logs WHERE make_timestamp_ns(time) < TIMESTAMP '2026-01-01 07:00:00'`],
+    [1, 'SELECT count(*) FROM logs WHERE time < epoch_ns(now() + INTERVAL 100 YEARS)'],
+    [2, 'SELECT body FROM logs ORDER BY time DESC LIMIT 10'],
+    [1, 'SELECT lower(body) FROM logs l ORDER BY l.time, body LIMIT 10 OFFSET 3'],
+    [2, `SELECT body FROM logs WHERE severity_text = 'ERROR' ORDER BY time DESC LIMIT 20`],
+    [2, `SELECT "log.odd" FROM logs WHERE "log.odd" LIKE '%23' LIMIT 20`],
+    [0, 'SELECT body FROM logs LIMIT 0'],
+  ])('is at most %i files for %s', async (files, sql) => {
+    const { rows, outcome } = await large.sql(sql);
+    expect(textOf(rows)).toBe(textOf(await plainRows(sql)));
+    expect(Math.max(filesRead(), outcome.metrics.inspectedFiles)).toBeLessThanOrEqual(files);
+  });
+});
+
+describe('results equal those of plain DuckDB', () => {
+  it.each([
+    'SELECT "log.odd", count(*) FROM logs GROUP BY 1 ORDER BY 1',
+    'SELECT count(*) FROM logs LIMIT 1',
+    'SELECT max("log.n"), (SELECT count(*) FROM logs) FROM logs',
+    `SELECT max(j['severity_text']) FROM (logs JOIN range(1) ON true) j`,
+    `SELECT count(*) FROM logs, (DESCRIBE logs) WHERE column_name = 'body'`,
+    'SELECT max("log.n" % 5000) FROM logs LIMIT 1',
+    'SELECT DISTINCT "log.odd" FROM logs ORDER BY 1 LIMIT 2',
+    'SELECT count(*) OVER () FROM logs ORDER BY time LIMIT 1',
+    'SELECT -time AS time FROM logs ORDER BY time LIMIT 2',
+    'SELECT "log.n" FROM logs WHERE "log.n" % 50000 = 7 ORDER BY time DESC LIMIT 3',
+    `SELECT count(*) FROM logs WHERE time > ${at(1)} AND time % 3 = 0`,
+    `SELECT count(*) FROM logs WHERE time >= ${at(1)} AND time > time - 1`,
+    `SELECT count(*), min(time) FROM logs WHERE time >= ${at(1.5)}`,
+    'SELECT count(*) FROM logs WHERE time > NULL',
+    'SELECT max(SEVERITY_TEXT.lower()) AS m, max(l.body.len()) AS n FROM logs l',
+    `SELECT max(l['severity_text']) FROM logs l`,
+    `SELECT max(COLUMNS('^severity_t')) FROM logs`,
+    `SELECT count(*) FROM logs JOIN (SELECT 'ERROR' AS severity_text) USING (severity_text)`,
+    `SELECT count(*) FROM logs NATURAL JOIN (SELECT 'ERROR' AS severity_text)`,
+    'SELECT count(*) FROM logs, range(2) UNION ALL SELECT count(*) FROM (SELECT 1 FROM logs LIMIT 5)',
+    'SELECT count(*) FROM range(3) r(i) WHERE EXISTS (SELECT 1 FROM logs WHERE "log.n" = i - 1)',
+    `SELECT max FROM (SUMMARIZE logs) WHERE column_name = 'severity_text'`,
+  ])('%s', (sql) => expectRight(large, sql));
+
+  it.each([
+    'SELECT "log.tags", "log.odd", median("log.n"), min(body) FROM logs GROUP BY ALL ORDER BY ALL',
+    'SELECT count(*), max(a.body || b.body) FROM logs a JOIN logs b ON a."log.n" = b."log.n" + 60000',
+    `SELECT body, log_overflow FROM logs WHERE time >= ${at(5.75)} ORDER BY body LIMIT 3000`,
+    'SELECT count(*) FROM (SELECT * FROM logs)',
+    'SELECT count(body) FROM (SELECT * FROM logs LIMIT 3000)',
+    `WITH RECURSIVE r(b, i) AS (SELECT '', 0 UNION ALL SELECT (SELECT min(body) FROM logs WHERE body > b), i + 1 FROM r WHERE i < 2) FROM r`,
+  ])('in windows: %s', (sql) => expectRight(small, sql));
+});
+
+describe('a scan in windows', () => {
+  const sql = 'SELECT min(body) FROM logs';
+  const backoff = { firstMs: 10, maxMs: 100 };
+  /** No window stays on the disk, and the next query works. */
+  async function expectCleanEnd(): Promise<void> {
+    onRead = undefined;
+    await expectRight(small, sql);
+    const windows = () => cachedFiles().filter((path) => statSync(path).size > 50_000);
+    await retry(() => expect(windows()).toEqual([]), { when: () => true, msMax: 10_000, backoff });
+  }
+
+  it('waits for room while others use the disk', async () => {
+    await Promise.all(
+      ['time', 'severity_text', '"log.n"', '"log.odd"'].map((other) =>
+        expectRight(small, `SELECT min(body), max(${other}) FROM logs`),
+      ),
+    );
+    await expectCleanEnd();
+  });
+
+  it('fails if the store does', async () => {
+    onRead = () => reads.length > 5 && Promise.reject(new ObjectStoreError('UNAVAILABLE', 'no connection'));
+    await expect(small.sql('SELECT body FROM logs')).rejects.toMatchObject({ code: Status.UNAVAILABLE });
+    await expectCleanEnd();
+  });
+
+  it('fails if a file is damaged', async () => {
+    onRead = (bytes) => reads.length > 5 && bytes.fill(255);
+    await expect(small.sql(sql)).rejects.toThrow(/TProtocolException|know what type|Varint/);
+    await expectCleanEnd();
+  });
+
+  it('reports an error of the statement', async () => {
+    const failing = small.sql('SELECT body::INT FROM logs WHERE "log.n" = 30000');
+    await expect(failing).rejects.toThrow(/line 1, column 12: Could not convert/);
+    await expectCleanEnd();
+  });
+
+  it('can be cancelled while it waits for a window', async () => {
+    const abort = new AbortController();
+    const stalled = Promise.withResolvers<void>();
+    onRead = () => {
+      abort.abort();
+      return stalled.promise;
+    };
+    await expect(small.get({ kind: 'sql', sql }, abort.signal)).rejects.toMatchObject({ code: Status.CANCELLED });
+    stalled.resolve();
+    await expectCleanEnd();
+  });
+
+  it('serves a statement that writes', async () => {
+    const { rows } = await small.get({ kind: 'write', sql: `CREATE TABLE least AS ${sql}` });
+    expect(rows).toEqual(await plainRows(sql));
+  });
+
+  it.each(['FROM windows_1(0)', 'FROM logs, "windows of logs"'])('can’t be named by users: %s', async (named) => {
+    await expect(small.sql(named)).rejects.toThrow(/is not available|there is no table/);
+  });
+});
