@@ -90,7 +90,13 @@ export class StatementTables {
     if (params === undefined) return new Map();
     const conditions = rowConditionsOf(statement);
     const facts = await factsFor([...conditions.values()], () => this.functionFacts());
-    const bounds = await rowBoundsOf(conditions, { facts, sandbox, params, signal, nowMs: statement.ruleTimeMs ?? statement.nowMs });
+    const bounds = await rowBoundsOf(conditions, {
+      facts,
+      sandbox,
+      params,
+      signal,
+      nowMs: statement.ruleTimeMs ?? statement.nowMs,
+    });
     return statement.rowsUntilMs === undefined ? bounds : endingAt(bounds, statement.tables, statement.rowsUntilMs);
   }
 

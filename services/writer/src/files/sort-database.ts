@@ -10,6 +10,8 @@ export class SortDatabase {
       memoryLimit: '256MB',
       threads: 1,
       settings: { enable_external_file_cache: false },
+      // DuckDB counts a string in this buffer as 16 bytes, so the default would hold thousands of rows of any size.
+      sessionSql: "SET streaming_buffer_size = '1KB'",
     });
     return this.#database.connect();
   }

@@ -111,6 +111,24 @@ describe('compaction', () => {
     expect(openTraceFilter(await readFile(`${file}.trace-filter`)).entries).toBe(62_000);
   });
 
+  it('limits row groups by their decoded bytes, however well the values compress', async () => {
+    const started = await harness.start({ ...still, compactFilesMin: 2 });
+    const stream = openStream(started.client, { logId: 'a', epoch: 1 });
+    for (let lsn = 1; lsn <= 8; lsn++) {
+      stream.send(spansOf([lsn], { spans: 100, attribute: { stringValue: `${lsn}`.repeat(100_000) } }));
+      stream.through(lsn);
+      await stream.acknowledged(lsn, 'memory');
+      await started.writer.flush();
+    }
+    await started.writer.maintain();
+    const [file, ...others] = await harness.files('default', 'traces');
+    expect(others).toEqual([]);
+    const { num_rows: rows, row_groups: groups } = await readFooter(await readFile(file!));
+    expect(rows).toBe(800);
+    expect(Math.max(...groups.map((group) => group.num_rows)) * 100_000).toBeLessThanOrEqual(16 << 20);
+    expect(openTraceFilter(await readFile(`${file}.trace-filter`)).entries).toBe(800);
+  });
+
   it('leaves few files, and files that another writer has replaced, alone', async () => {
     const one = await harness.start({ ...still, compactFilesMin: 4 });
     await commitEach(one, 1, 3);

@@ -13,6 +13,7 @@ import { buildDictionary, type Dictionary, releaseDictionary } from './dictionar
 import { distinctRowsTest, type RowIdentity } from './distinct-rows.ts';
 import type { PackedColumn, PackedRows } from './pack.ts';
 import { bordersOf } from './page-parts.ts';
+import { rowGroupCutter, sizesOfRows } from './row-groups.ts';
 import { createShredder, isAllNull } from './shred.ts';
 import { columnNamed, orderRows, type RowOrder } from './sort.ts';
 
@@ -28,7 +29,7 @@ export interface EncodeOptions {
   readonly partitions?: Int32Array;
   /** A column with times in nanoseconds. Its smallest and largest value are returned for each file. */
   readonly timeColumn?: string;
-  /** The greatest number of rows in a row group. Default 131072. */
+  /** The greatest number of rows in a row group. Default: 131,072, or fewer if they are long. */
   readonly rowGroupRowsMax?: number;
   readonly zstdLevel?: number;
   /** Columns with random content, such as ids, which can't be compressed well. They get the fastest compression. */
@@ -88,7 +89,6 @@ export type BuildSideFiles = (rows: GroupedRows) => SideFiles;
  * encoder.
  */
 const zstdLevelDefault = 3;
-const rowGroupRowsDefault = 131_072;
 const variedProbationValues = 2048;
 
 /** Encodes rows on the calling thread. Returns no file if there are no rows. */
@@ -100,7 +100,8 @@ export function encodePacked(
   if (packed.rows === 0) return [];
   const order = options.order ?? [];
   const { rows, groups, ranks, dictionaries = new Map() } = orderRows(packed, order);
-  const plans = split(packed, rows, options).map((plan) => ({ ...plan, rowGroups: cutRowGroups(plan.rows, options) }));
+  const cut = rowGroupCutter(sizesOfRows(packed), options.rowGroupRowsMax);
+  const plans = split(packed, rows, options).map((plan) => ({ ...plan, rowGroups: cut(plan.rows) }));
   const { zstdLevel = zstdLevelDefault, randomColumns = [], variedColumns } = options;
   const compression = { zstdLevel, randomColumns, variedColumns };
   const allGroups = plans.flatMap(({ rowGroups }) => rowGroups);
@@ -177,13 +178,6 @@ function divide(rows: Int32Array, keys: Int32Array): [key: number, rows: Int32Ar
     part.rows[part.n++] = row;
   }
   return [...parts].map(([key, part]) => [key, part.rows]);
-}
-
-/** Divides rows into row groups. */
-export function cutRowGroups(rows: Int32Array, { rowGroupRowsMax = rowGroupRowsDefault }: EncodeOptions): Int32Array[] {
-  const groups = Math.ceil(rows.length / rowGroupRowsMax);
-  const size = Math.ceil(rows.length / groups);
-  return Array.from({ length: groups }, (_, i) => rows.subarray(i * size, (i + 1) * size));
 }
 
 /**

@@ -1,6 +1,5 @@
 import {
   type BuildSideFiles,
-  cutRowGroups,
   type EncodedFile,
   type EncodeOptions,
   encodePacked,
@@ -8,6 +7,7 @@ import {
   type SideFiles,
 } from './encode.ts';
 import type { PackedRows } from './pack.ts';
+import { rowGroupCutter, sizesOfRows } from './row-groups.ts';
 
 /** The functions that build side files. */
 export interface SideFileFunctions {
@@ -25,9 +25,10 @@ export async function encodeWithSideFiles(
 ): Promise<EncodedFile[]> {
   const names = options.sideFilesOfRows;
   if (!names?.length || !buildOfRows) return encodePacked(packed, options, build);
+  const cut = rowGroupCutter(sizesOfRows(packed), options.rowGroupRowsMax);
   const files: EncodedFile[] = [];
   for (const { sourceRows, ...file } of encodePacked(packed, { ...options, sourceRows: true }, build)) {
-    const built = await buildOfRows({ packed, rowGroups: cutRowGroups(sourceRows!, options) }, names);
+    const built = await buildOfRows({ packed, rowGroups: cut(sourceRows!) }, names);
     files.push({
       ...file,
       ...(options.sourceRows && { sourceRows: sourceRows! }),

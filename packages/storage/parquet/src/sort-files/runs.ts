@@ -1,6 +1,7 @@
 // The rows of files as sequences that can be read piece by piece.
 
 import { schemaLeaves } from '../decode/leaves.ts';
+import type { RowSizes } from '../encode/row-groups.ts';
 import { chunkStart, readConcatPart } from '../files/concat.ts';
 import { type ColumnNode, type LeafColumn, leafColumns } from '../format/column-tree.ts';
 import { type ByteReader, ParquetError } from '../format/footer.ts';
@@ -26,6 +27,8 @@ export interface StoredGroup {
   readonly chunks: ReadonlyMap<number, StoredChunk>;
   /** The memory that sorting takes for a row. */
   readonly rowBytes: number;
+  /** The average size of a row before compression. */
+  readonly rawRowBytes: number;
 }
 
 /** Consecutive rows of a row group. */
@@ -42,6 +45,22 @@ export const rowsOf = (run: Run): number => run.reduce((sum, { from, to }) => su
 
 export const memoryOf = (run: Run): number =>
   run.reduce((sum, { group, from, to }) => sum + (to - from) * group.rowBytes, 0);
+
+/** Estimates the size of each row from the uncompressed size of its row group. */
+export function sizesOfRun(run: Run): RowSizes {
+  return {
+    totalBytes: run.reduce((sum, { group, from, to }) => sum + (to - from) * group.rawRowBytes, 0),
+    eachRow() {
+      const sizes = new Float64Array(rowsOf(run));
+      let start = 0;
+      for (const { group, from, to } of run) {
+        sizes.fill(group.rawRowBytes, start, start + to - from);
+        start += to - from;
+      }
+      return sizes;
+    },
+  };
+}
 
 /** Divides a run after a number of rows. */
 export function splitRun(run: Run, rows: number): [head: Run, rest: Run] {
@@ -83,7 +102,7 @@ export async function openRun(file: ByteReader, columns: readonly ColumnNode[]):
   const reason = whyNotSortable(footer, columns);
   if (reason !== undefined) throw new ParquetError(`a file can't be sorted: ${reason}`);
   const leaves = schemaLeaves(footer.schema);
-  return footer.row_groups.flatMap(({ num_rows: rows, columns: stored }, g) => {
+  return footer.row_groups.flatMap(({ num_rows: rows, total_byte_size: rawBytes, columns: stored }, g) => {
     const chunks = new Map<number, StoredChunk>();
     let bytes = 0;
     for (const [i, { element, maxDefinition, maxRepetition }] of leaves.entries()) {
@@ -100,9 +119,8 @@ export async function openRun(file: ByteReader, columns: readonly ColumnNode[]):
       });
       bytes = Math.max(bytes, meta.num_values * bytesPerValue + meta.total_uncompressed_size);
     }
-    return rows === 0
-      ? []
-      : [{ group: { file, rows, chunks, rowBytes: Math.ceil(bytes / rows) + keptBytesPerRow }, from: 0, to: rows }];
+    const sizes = { rowBytes: Math.ceil(bytes / rows) + keptBytesPerRow, rawRowBytes: rawBytes / rows };
+    return rows === 0 ? [] : [{ group: { file, rows, chunks, ...sizes }, from: 0, to: rows }];
   });
 }
 

@@ -3,9 +3,10 @@
 import { isFlat, nullValue, Stretches } from '../decode/stretches.ts';
 import { type Compression, type EncodedChunk, encodeChunk, nullChunk } from '../encode/column-chunk.ts';
 import { buildDictionary, releaseDictionary } from '../encode/dictionary.ts';
-import { assembleFile, cutRowGroups } from '../encode/encode.ts';
+import { assembleFile } from '../encode/encode.ts';
 import { giveInts, takeInts } from '../encode/int-pool.ts';
 import { bordersOf } from '../encode/page-parts.ts';
+import { rowGroupCutter } from '../encode/row-groups.ts';
 import { rankLeaf, rankValues, type SeriesOrder, SeriesSort, seriesLeaves } from '../encode/series-order.ts';
 import { encodeStretches } from '../encode/stretch-chunk.ts';
 import { type ColumnNode, type LeafColumn, leafColumns } from '../format/column-tree.ts';
@@ -14,7 +15,7 @@ import { PhysicalType } from '../format/format.ts';
 import { orderKeys } from '../format/longs.ts';
 import { LeafReader } from './leaf-reader.ts';
 import { RowRanges } from './row-ranges.ts';
-import { keptBytesPerRow, type Run, rowsOf } from './runs.ts';
+import { keptBytesPerRow, type Run, rowsOf, sizesOfRun } from './runs.ts';
 import { type LeafStretches, type RowStretches, StretchReader } from './stretch-reader.ts';
 import { withRoom } from './value-pool.ts';
 
@@ -78,7 +79,7 @@ export class RowSorter {
 
   /** Encodes some rows of the run that was just sorted as a Parquet file. */
   async encode(run: Run, rows: Int32Array, compression: Compression): Promise<Uint8Array> {
-    const rowGroups = cutRowGroups(rows, {});
+    const rowGroups = rowGroupCutter(sizesOfRun(run))(rows);
     const bySeries = new RowRanges(rowGroups, rowsOf(run), this.#series);
     let byRow: RowRanges | undefined;
     const byLeaf = new Map<LeafColumn, EncodedChunk[] | undefined>();

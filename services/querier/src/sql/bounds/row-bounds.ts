@@ -1,6 +1,14 @@
 import { type Parameter, quoteLiteral } from '@signaldb/duckdb';
 import { nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
-import { allTime, type BoundedRange, hull, intersection, nsPerMs, type TimeRange, widen } from '@signaldb/query-kit/time';
+import {
+  allTime,
+  type BoundedRange,
+  hull,
+  intersection,
+  nsPerMs,
+  type TimeRange,
+  widen,
+} from '@signaldb/query-kit/time';
 import type { Needs } from '@signaldb/side-files/word-index';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import { signalTableOf } from '@signaldb/tables';
@@ -57,12 +65,20 @@ export async function rowBoundsOf(
 }
 
 /** The bounds of tables, without the rows of signals after a Unix time. */
-export function endingAt(bounds: ReadonlyMap<string, RowBounds>, tables: readonly string[], endMs: number): ReadonlyMap<string, RowBounds> {
+export function endingAt(
+  bounds: ReadonlyMap<string, RowBounds>,
+  tables: readonly string[],
+  endMs: number,
+): ReadonlyMap<string, RowBounds> {
   const until = { max: BigInt(endMs) * nsPerMs };
   const ended = new Map(bounds);
   for (const table of tables.filter((name) => signalTableOf(name) !== undefined)) {
     const { times, certainTimes, ...others } = bounds.get(table) ?? allRows;
-    ended.set(table, { ...others, times: intersection(times, until), certainTimes: certainTimes && intersection(certainTimes, until) });
+    ended.set(table, {
+      ...others,
+      times: intersection(times, until),
+      certainTimes: certainTimes && intersection(certainTimes, until),
+    });
   }
   return ended;
 }

@@ -6,18 +6,22 @@ import { ParquetError } from '@signaldb/parquet';
 import { sideFileOf } from '@signaldb/tables';
 import { hasRenamedColumns } from '../../columns/current-columns.ts';
 import { isOfFormerSpec, tupleKey } from '../../columns/partitioning.ts';
-import type { EncodedPart } from '../../columns/table-layout.ts';
 import { discardColdFiles, storeSources } from '../../commit/cold-files.ts';
-import { encodedSource, type Source } from '../../commit/sources.ts';
+import type { Source } from '../../commit/sources.ts';
 import { expectRewritable, type FileToRead, isOwnFile, openDataFile, rowsOfFiles } from '../../files/foreign-files.ts';
 import { ScratchFiles } from '../../files/scratch-files.ts';
-import { arrowFieldsOf, withFixedWidths } from '../../rows/hot-rows.ts';
 import { smallCutRowsMax } from '../../table/cutter.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { TableVersion } from '../../table/table-state.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { commitReplacement } from '../rewrite/commit-replacement.ts';
+import { encodeRows } from '../rewrite/encode-rows.ts';
 import { sortedRowsMax } from './choose-files.ts';
+
+/** Rows are sorted in portions of this size, or of the memory for compaction if that is more. */
+const sortedBytesMin = 64 << 20;
+/** A row group with this many bytes before compression gains nothing from further rows. */
+const largeGroupBytes = 4 << 20;
 
 /** A data file that was downloaded. */
 export interface LocalFile extends FileToRead {
@@ -46,20 +50,21 @@ export async function combineFiles(
   for (const file of group) local.push(await download(context, table, metadata, file, scratch));
   local.forEach(expectRewritable);
   // Files from before and after a renaming may have the same column under two names, so their row groups are copied.
-  const isSorted = canBeSorted(group, metadata) && !hasRenamedColumns(metadata);
+  const isSorted = canBeSorted(group, metadata) && !hasRenamedColumns(metadata) && !haveLargeGroups(local, metadata);
   if (!isSorted && local.some(({ isOwn }) => !isOwn))
     throw new ParquetError('files of another engine can only be rewritten row by row, and these are too large');
-  const sources = isSorted ? await sortTogether(context, version, local) : local.map(localSource);
+  const sources = isSorted ? await sortTogether(context, version, local, scratch) : local.map(localSource);
   const cold = await storeSources(context, metadata, sources);
+  const isRepartitioned = isSorted && isOfFormerSpec(group[0]!, metadata);
   // After a renaming, files are rewritten for their names alone.
-  if (!isSorted && !isMisnamed && cold.length >= group.length) {
+  if (!isMisnamed && !isRepartitioned && cold.length >= group.length) {
     await discardColdFiles(context, cold);
     throw new ParquetError(
       "the files are too large to be rewritten row by row, and can't be joined as they are: a column is stored with several types, or writer.coldFileBytesMax is too small",
     );
   }
   // Equality deletes apply to one partition: those of the old partition don't apply to the new files, and those of the new one must not.
-  const applied = isSorted && isOfFormerSpec(group[0]!, metadata) ? new Set<string>() : undefined;
+  const applied = isRepartitioned ? new Set<string>() : undefined;
   await commitReplacement(context, table, cold, { remove: group, ...(applied && { applied }) });
   const rows = totalRows(group);
   context.logger.debug(
@@ -68,12 +73,20 @@ export async function combineFiles(
   );
 }
 
-/** Whether the row groups are small enough to be worth sorting, and all rows fit into memory. */
+/** Whether the row groups are small enough to be worth sorting, and the rows are few enough. */
 const canBeSorted = (group: readonly DataFile[], metadata: TableMetadata): boolean =>
   group.every(
     (file) =>
       isOfFormerSpec(file, metadata) || file['record-count'] < smallCutRowsMax * (file['split-offsets']?.length ?? 1),
   ) && totalRows(group) <= sortedRowsMax;
+
+/** Whether the files have few rows only because the rows are long, and their row groups can be copied. */
+function haveLargeGroups(local: readonly LocalFile[], metadata: TableMetadata): boolean {
+  if (local.some(({ file, isOwn }) => !isOwn || isOfFormerSpec(file, metadata))) return false;
+  const groups = local.flatMap(({ footer }) => footer.row_groups);
+  const bytes = groups.reduce((sum, group) => sum + group.total_byte_size, 0);
+  return bytes > sortedBytesMin && bytes >= groups.length * largeGroupBytes;
+}
 
 /** Fetches a data file with its side files. */
 export async function download(
@@ -108,22 +121,27 @@ export const localSource = ({ path, file, sideFiles }: LocalFile): Source => ({
 /** Encodes the rows of the files again. Throws if their number or their partition isn't the one that the files are listed with. */
 async function sortTogether(
   context: MaintenanceContext,
-  { metadata, layout }: TableVersion,
-
+  version: TableVersion,
   local: readonly LocalFile[],
+  scratch: ScratchFiles,
 ): Promise<Source[]> {
+  const { metadata } = version;
   await using connection = context.database.connect();
   const sql = rowsOfFiles(local, currentSchema(metadata));
   const result = await connection.query(sql, { signal: context.stopping });
-  const types = arrowFieldsOf(currentSchema(metadata));
-  const batches = (await result.batches()).map((batch) => withFixedWidths(batch, types));
-  const { parts } = await layout.encode(context.encoder, batches);
-  const rows = parts.reduce((sum, { encoded }) => sum + encoded.rows, 0);
+  const parts = await encodeRows(
+    context,
+    version,
+    result,
+    scratch,
+    Math.max(sortedBytesMin, context.config.rewriteBytesMax),
+  );
+  const rows = parts.reduce((sum, part) => sum + part.rows, 0);
   const expected = local.reduce((sum, { file }) => sum + file['record-count'], 0);
   if (rows !== expected) throw new ParquetError(`files that list ${expected} rows have ${rows}`);
   const { file } = local[0]!;
-  const isMoved = ({ partition }: EncodedPart) => tupleKey(partition) !== tupleKey(file.partition);
+  const isMoved = ({ partition }: Source) => tupleKey(partition) !== tupleKey(file.partition);
   if (!isOfFormerSpec(file, metadata) && parts.some(isMoved))
     throw new ParquetError('a file has rows of another partition than the one that it is listed with');
-  return parts.map(encodedSource);
+  return parts;
 }
