@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, it } from '@jest/globals';
 import { createGrpcServer } from '@signaldb/grpc';
 import { defineConfig, loadConfig } from '@signaldb/runtime';
+import { retry } from '@signaldb/runtime/async';
 import { clusterCommandConfig, withCluster } from './cluster-connection.ts';
 
 it('says which address can’t be reached, why, and which setting it has', async () => {
@@ -41,7 +42,10 @@ it.each([
   const argv = ['--controlPlane.address', `${start}localhost:${port}`, ...flags];
   const config = loadConfig(defineConfig(clusterCommandConfig), { argv });
   try {
-    await expect(withCluster(config, (plane) => plane.listServices())).rejects.toThrow(cause);
+    // On a loaded machine, the call's deadline may pass before the server has responded.
+    const when = (error: unknown) => String(error).includes('no response in time');
+    const call = () => withCluster(config, (plane) => plane.listServices());
+    await expect(retry(call, { when, attemptsMax: 10 })).rejects.toThrow(cause);
   } finally {
     await server.close({ graceMs: 0 });
   }
