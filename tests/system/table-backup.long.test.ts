@@ -111,7 +111,9 @@ it('copies tables while rows are written, and restores them anywhere', async () 
   expect(said).not.toContain("aren't committed yet");
   for (const table of await site.catalog.listTables('acme'))
     expect(Object.keys((await site.catalog.loadTable('acme', table)).metadata.refs)).toEqual(['main']);
-  await expect(command(site, 'backup')).rejects.toMatchObject({ stderr: expect.stringContaining('has a backup of') });
+  await expect(command(site, 'backup', '--table', 'numbers')).rejects.toMatchObject({
+    stderr: expect.stringContaining('has a backup of'),
+  });
   await expect(command(site, 'restore')).rejects.toMatchObject({
     stderr: expect.stringMatching(/nothing was restored: .* already has other tables or views named latest, numbers/),
   });

@@ -31,19 +31,36 @@ export interface BackupTable {
 }
 
 const indexKey = 'signaldb-backup.json';
+/** The indexes of the directory's earlier backups, named by their times. */
+const earlierPrefix = '!earlier/';
 const formatVersion = 1;
 
 /** Reads the index. Undefined if there is none. Throws ObjectStoreError, or an Error if this version can't read it. */
-export async function readIndex(store: ObjectStore): Promise<BackupIndex | undefined> {
-  const text = await readString(store, indexKey);
+export async function readIndex(store: ObjectStore, key = indexKey): Promise<BackupIndex | undefined> {
+  const text = await readString(store, key);
   if (text === undefined) return undefined;
   const { format, ...index } = parseJson(text) as BackupIndex & { format: unknown };
   if (format !== formatVersion)
-    throw new Error(`${store.uri(indexKey)} has format ${format}, and this SignalDB reads format ${formatVersion}`);
+    throw new Error(`${store.uri(key)} has format ${format}, and this SignalDB reads format ${formatVersion}`);
   return index;
 }
 
-export async function writeIndex(store: ObjectStore, index: BackupIndex): Promise<void> {
+export async function writeIndex(store: ObjectStore, index: BackupIndex, key = indexKey): Promise<void> {
   // The metadata of views may contain integers that only bigints can hold.
-  await store.put(indexKey, Buffer.from(`${stringifyJson({ format: formatVersion, ...index })}\n`));
+  await store.put(key, Buffer.from(`${stringifyJson({ format: formatVersion, ...index })}\n`));
+}
+
+/** Where an index is kept after a later backup has replaced it. */
+export const earlierKeyOf = ({ takenAtMs }: BackupIndex): string => `${earlierPrefix}${takenAtMs}.json`;
+
+/** The backups in a directory, the newest first. */
+export async function readIndexes(store: ObjectStore): Promise<BackupIndex[]> {
+  const newest = await readIndex(store);
+  if (!newest) return [];
+  const all = [newest];
+  for await (const { key } of store.list(earlierPrefix)) {
+    const index = await readIndex(store, key);
+    if (index && index.takenAtMs < newest.takenAtMs) all.push(index);
+  }
+  return all.sort((a, b) => b.takenAtMs - a.takenAtMs);
 }

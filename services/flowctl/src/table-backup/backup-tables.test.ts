@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { recordBatchOf } from '@signaldb/flight';
-import { deletedPathId, parseTableMetadata, planFiles } from '@signaldb/iceberg';
+import { deletedPathId, parseTableMetadata, planFiles, replaceFiles } from '@signaldb/iceberg';
 import { addDeleteFile } from '@signaldb/iceberg/testing/add-delete-file';
 import type { ObjectStore } from '@signaldb/object-store';
 import { createEncoder } from '@signaldb/parquet';
@@ -65,6 +65,65 @@ it('has all tables that can be copied, and names the others with the reasons', a
   expect(await catalog.tableExists('copy', 'events')).toBe(false);
 });
 
+const dataNames = (keys: readonly string[]) => keys.flatMap((key) => key.split('/data/')[1] ?? []).sort();
+
+/** Backs up the files a and b, which have side files, and then replaces a by c. Returns the backup's time. */
+async function changeAfterBackup(): Promise<string> {
+  const { catalog, store } = site;
+  for (const name of 'ab')
+    await store.put(`${store.keyOf(await site.addFile('acme', 'orders', name))}.stamp`, Buffer.from('1'));
+  await site.backup();
+  const { files } = await planFiles({ ...(await catalog.loadTable('acme', 'orders')), store });
+  const remove = files.map(({ file }) => file).filter((file) => file['file-path'].endsWith('/a.parquet'));
+  await replaceFiles({ catalog, store, ns: 'acme', table: 'orders', remove, add: [] });
+  await site.addFile('acme', 'orders', 'c');
+  return new Date((await readIndex(site.place))!.takenAtMs).toISOString();
+}
+
+it('a second backup makes requests only for new files, and leaves the first one whole', async () => {
+  const asOf = await changeAfterBackup();
+  const asked: string[] = [];
+  const counted = (store: ObjectStore): ObjectStore => ({
+    ...store,
+    stat: (key) => store.stat(key).finally(() => asked.push(key)),
+    download: (key, path) => store.download(key, path).finally(() => asked.push(key)),
+  });
+  await site.backup({ store: counted(site.store), backup: counted(site.place) });
+  expect(dataNames(asked)).toEqual(['c.parquet']);
+  await site.restore({ into: 'new' });
+  await site.restore({ into: 'old', asOf });
+  expect(await site.files('new', 'orders')).toEqual(['b', 'c']);
+  expect(await site.files('old', 'orders')).toEqual(['a', 'b']);
+  await expect(site.restore({ asOf: 'monday' })).rejects.toThrow(asOf);
+});
+
+it('a second backup that fails at any write harms nothing, and deletes the first one only after its success', async () => {
+  const asOf = await changeAfterBackup();
+  const { place } = site;
+  for (let allowed = 0; ; allowed++) {
+    let left = allowed;
+    const put: ObjectStore['put'] = (...args) => (left-- > 0 ? place.put(...args) : Promise.reject(new Error('full')));
+    if (await site.backup({ backup: { ...place, put }, tenant: 'acme', keep: 1 }).catch(() => '')) break;
+    await site.restore({ into: `try${allowed}`, asOf });
+    expect(await site.files(`try${allowed}`, 'orders')).toEqual(['a', 'b']);
+  }
+  const keys: string[] = [];
+  for await (const { key } of place.list('')) keys.push(key);
+  expect(dataNames(keys)).toEqual(['b.parquet', 'b.parquet.stamp', 'c.parquet']);
+  await site.restore({ into: 'new' });
+  expect(await site.files('new', 'orders')).toEqual(['b', 'c']);
+  await expect(site.restore({ asOf })).rejects.toThrow('there is no backup as of');
+});
+
+it('a second backup copies again what the directory has lost', async () => {
+  await changeAfterBackup();
+  for await (const { key } of site.place.list('acme/'))
+    if (/\.(avro|parquet)$/.test(key) && !key.includes('/snap-')) await site.place.delete([key]);
+  await site.backup();
+  await site.restore({ into: 'new' });
+  expect(await site.files('new', 'orders')).toEqual(['b', 'c']);
+});
+
 /** A file that deletes the first row of a data file, with the bounds that Spark writes. */
 async function deleteFirstRow(uri: string): Promise<void> {
   const { catalog, store } = site;
@@ -93,6 +152,8 @@ it('rows that another engine has deleted by position stay deleted, in the backup
   await site.addFile('acme', 'orders', 'a');
   await deleteFirstRow(await site.addFile('acme', 'orders', 'b'));
   await site.backup();
+  await site.addFile('acme', 'orders', 'c');
+  await site.backup({ keep: 1 });
   const { metadataKey } = (await readIndex(place))!.tenants[0]!.tables[0]!;
   const copy = parseTableMetadata(Buffer.from(await place.get(metadataKey)).toString());
   await site.restore({ into: 'copy' });

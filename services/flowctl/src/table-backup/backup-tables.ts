@@ -10,12 +10,20 @@ import {
   serializeTableMetadata,
   type TableMetadata,
 } from '@signaldb/iceberg';
-import type { ObjectStore } from '@signaldb/object-store';
+import { ifPresent, type ObjectStore } from '@signaldb/object-store';
 import { clusterTime, rootOf } from '@signaldb/operations';
 import { relocateDeletes } from '../store/relocate-deletes.ts';
-import { type BackupTable, type BackupTenant, readIndex, writeIndex } from './backup-index.ts';
+import {
+  type BackupIndex,
+  type BackupTable,
+  type BackupTenant,
+  earlierKeyOf,
+  readIndex,
+  writeIndex,
+} from './backup-index.ts';
 import { rowsAreCommitted } from './committed-rows.ts';
 import { copyTableFiles, deleteFolder } from './copy-files.ts';
+import { keepNewest, manifestsOf } from './earlier-backups.ts';
 import {
   concernsAll,
   type MissingTable,
@@ -34,19 +42,23 @@ export interface BackupTablesOptions extends TableSelection {
   readonly backup: ObjectStore;
   /** How long to wait until rows that were accepted earlier are committed. With 0, their absence is no error. */
   readonly waitMsMax: number;
+  /** How many backups the directory keeps, this one included. Default: all. */
+  readonly keep?: number | undefined;
   readonly signal: AbortSignal;
   readonly print: (line: string) => void;
 }
 
 /**
  * Copies tables while clients continue to write. The tables of a tenant are copied as they are at the same moment, with
- * all rows that were accepted before the call. The copies are Iceberg tables too. Throws an Error if the target folder
- * is already in use. If a table can't be copied, the others are copied nevertheless, and the Error at the end names it.
+ * all rows that were accepted before the call. The copies are Iceberg tables too. They share their files with the
+ * directory's earlier backups. Throws an Error if it is used for something else.
+ * If a table can't be copied, the others are copied nevertheless, and the Error at the end names it.
  */
 export async function backupTables(options: BackupTablesOptions): Promise<void> {
   const { plane, catalog, store, backup, signal, print } = options;
-  await expectFree(store, backup);
-  const takenAtMs = (await clusterTime(plane))();
+  const clusterId = (await readStoreRecord(store))?.clusterId ?? '';
+  const previous = await previousBackup(options, clusterId);
+  const takenAtMs = Math.max((await clusterTime(plane))(), (previous?.takenAtMs ?? 0) + 1);
   const hasAllRows = await rowsAreCommitted(options);
   if (!hasAllRows)
     print(`Some rows that were accepted before ${isoTime(takenAtMs)} aren't committed yet, and so not in this backup.`);
@@ -56,9 +68,9 @@ export async function backupTables(options: BackupTablesOptions): Promise<void> 
   const release = await pinSnapshots(catalog, all, `signaldb-backup-${randomUUID()}`, takenAtMs);
   try {
     const tenants: BackupTenant[] = [];
-    for (const { pinned, ...tenant } of found) tenants.push(await backupTenant(options, tenant, pinned));
-    const clusterId = (await readStoreRecord(store))?.clusterId ?? '';
+    for (const { pinned, ...tenant } of found) tenants.push(await backupTenant(options, tenant, pinned, previous));
     signal.throwIfAborted();
+    if (previous) await writeIndex(backup, previous, earlierKeyOf(previous));
     await writeIndex(backup, { takenAtMs, clusterId, root: rootOf(backup), tenants });
     const count = tenants.reduce((sum, { tables }) => sum + tables.length, 0);
     print(`Backed up ${count} tables of ${tenants.length} tenants to ${rootOf(backup)}, as of ${isoTime(takenAtMs)}.`);
@@ -74,6 +86,8 @@ export async function backupTables(options: BackupTablesOptions): Promise<void> 
   } finally {
     await release();
   }
+  const deleted = options.keep === undefined ? 0 : await keepNewest(backup, options.keep, signal);
+  if (deleted > 0) print(`Deleted ${deleted} earlier backups.`);
 }
 
 const describe = ({ tenant, name, reason }: MissingTable): string => `${tenant}.${name} (${reason})`;
@@ -111,35 +125,47 @@ async function loadViews(catalog: Catalog, tenant: string): Promise<[BackupTenan
 
 const isoTime = (ms: number): string => new Date(ms).toISOString();
 
-async function expectFree(store: ObjectStore, backup: ObjectStore): Promise<void> {
+/** The directory's newest backup. Throws an Error unless this one can follow it. */
+async function previousBackup(
+  { store, backup, tenant, table }: BackupTablesOptions,
+  clusterId: string,
+): Promise<BackupIndex | undefined> {
   const [own, other] = [`${rootOf(store)}/`, `${rootOf(backup)}/`];
   if (own.startsWith(other) || other.startsWith(own))
     throw new Error(`the backup can't be in ${other}, because the tables are in ${own}: choose a directory outside`);
   if (await readStoreRecord(backup))
     throw new Error(`${other} is the object store of a cluster: choose another directory`);
   const found = await readIndex(backup);
-  if (found)
-    throw new Error(
-      `${other} has a backup of ${isoTime(found.takenAtMs)}: choose another directory, or delete this one`,
+  if (!found) return undefined;
+  const reject = (reason: string) =>
+    new Error(
+      `${other} has a backup of ${isoTime(found.takenAtMs)} ${reason}: choose another directory, or delete this one`,
     );
+  if (found.clusterId !== clusterId) throw reject('from another cluster');
+  if (found.root !== rootOf(backup)) throw reject(`that was moved from ${found.root}`);
+  const isSelected = ({ name, tables }: BackupTenant) =>
+    (tenant ?? name) === name && tables.every((one) => (table ?? one.name) === one.name);
+  if (!found.tenants.every(isSelected)) throw reject('with tables that this one would leave out');
+  return found;
 }
 
 async function backupTenant(
   options: BackupTablesOptions,
   tenant: Omit<BackupTenant, 'tables'>,
   pinned: readonly PinnedTable[],
+  previous: BackupIndex | undefined,
 ): Promise<BackupTenant> {
   const { store, backup, signal, print } = options;
   const tables: BackupTable[] = [];
   const missing = [...(tenant.missing ?? [])];
   for (const table of pinned) {
     try {
-      tables.push(await backupTable(options, table));
+      tables.push(await backupTable(options, table, previous));
     } catch (error) {
       signal.throwIfAborted();
       if (concernsAll(error)) throw error;
       missing.push({ tenant: tenant.name, name: table.name, reason: (error as Error).message });
-      await deleteFolder(backup, store.keyOf(table.metadata.location));
+      if (!previous) await deleteFolder(backup, store.keyOf(table.metadata.location));
     }
   }
   for (const one of missing) print(`${one.tenant}.${one.name}: not copied: ${one.reason}`);
@@ -149,18 +175,31 @@ async function backupTenant(
 async function backupTable(
   { store, backup, signal, print }: BackupTablesOptions,
   { tenant, name, metadata }: PinnedTable,
+  previous: BackupIndex | undefined,
 ): Promise<BackupTable> {
-  const { files, bytes } = await copyTableFiles(metadata, { from: store, to: backup, keyOf: (key) => key, signal });
-  const metadataKey = `${store.keyOf(metadata.location)}/metadata/00000-${metadata['table-uuid']}.metadata.json`;
+  const { files, bytes, newBytes, toChange } = await copyTableFiles(metadata, {
+    from: store,
+    to: backup,
+    keyOf: (key) => key,
+    signal,
+  });
+  const earlier = previous?.tenants.find((one) => one.name === tenant)?.tables.find((one) => one.name === name);
+  const relocatedManifests = earlier && (await ifPresent(manifestsOf(backup, earlier)));
+  for (const key of toChange) relocatedManifests?.delete(key);
+  const id = previous ? randomUUID() : metadata['table-uuid'];
+  const metadataKey = `${store.keyOf(metadata.location)}/metadata/00000-${id}.metadata.json`;
   await backup.put(metadataKey, Buffer.from(serializeTableMetadata(withoutHistory(metadata))));
   await relocateTable({
     store: backup,
     metadataKey,
     relocate: createRelocation(backup, rootOf(store)),
     relocateDeletes,
+    relocatedManifests,
   });
   const rows = Number(currentSnapshot(metadata)?.summary['total-records'] ?? 0);
-  print(`${tenant}.${name}: ${rows} rows, ${files} files, ${bytes} bytes`);
+  print(
+    `${tenant}.${name}: ${rows} rows, ${files} files, ${bytes} bytes${previous ? `, of which ${newBytes} are new` : ''}`,
+  );
   return { name, metadataKey, rows };
 }
 

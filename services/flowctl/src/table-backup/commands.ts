@@ -22,9 +22,19 @@ const settings = {
 
 const restoreSettings = {
   into: z.string().optional().describe('The tenant that gets the tables; default: the one that had them'),
+  asOf: z
+    .string()
+    .optional()
+    .describe('Restores the newest backup up to this time, such as 2026-01-31T12:00:00Z; default: the newest'),
   replace: flag('Restored tables take the place of those that have their names, which get other names'),
 };
 const backupSettings = {
+  keep: z
+    .number()
+    .int()
+    .min(1)
+    .optional()
+    .describe('After a complete backup, deletes all but this many of the directory’s backups; default: keeps all'),
   waitMs: z
     .number()
     .int()

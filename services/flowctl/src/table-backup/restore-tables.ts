@@ -1,7 +1,7 @@
 import { type Catalog, currentVersion, isCatalogError, readStoreRecord, viewSchema } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { rootOf } from '@signaldb/operations';
-import { type BackupIndex, type BackupTenant, readIndex } from './backup-index.ts';
+import { type BackupIndex, type BackupTenant, readIndex, readIndexes } from './backup-index.ts';
 import { concernsAll, type MissingTable, type TableSelection } from './pinned-tables.ts';
 import { planRestore, type RestorePlan } from './plan-restore.ts';
 import { openProgress, type RestoreProgress } from './restore-progress.ts';
@@ -15,6 +15,8 @@ export interface RestoreTablesOptions extends TableSelection {
   readonly into?: string | undefined;
   /** Whether the restored tables replace existing ones with the same names, which are renamed. */
   readonly replace?: boolean;
+  /** An ISO time. The newest backup up to it is restored. Default: the newest of all. */
+  readonly asOf?: string | undefined;
   readonly signal: AbortSignal;
   readonly print: (line: string) => void;
 }
@@ -35,7 +37,7 @@ interface TenantRestore extends RestorePlan {
  */
 export async function restoreTables(options: RestoreTablesOptions): Promise<void> {
   const { store, backup, into, print } = options;
-  const index = await readIndex(backup);
+  const index = await (options.asOf === undefined ? readIndex(backup) : indexAsOf(backup, options.asOf));
   if (!index) throw new Error(`there is no complete backup of tables in ${rootOf(backup)}`);
   const tenants = selected(index, options);
   if (into !== undefined && tenants.length > 1)
@@ -51,6 +53,14 @@ export async function restoreTables(options: RestoreTablesOptions): Promise<void
       `${failures.length} tables or views weren't restored, but all others were: ${failures.join('; ')}. The same command tries them again`,
     );
   print(`Restored ${tables} tables as of ${new Date(index.takenAtMs).toISOString()}.`);
+}
+
+async function indexAsOf(backup: ObjectStore, asOf: string): Promise<BackupIndex | undefined> {
+  const all = await readIndexes(backup);
+  const found = /^\d{4}-\d\d-\d\d/.test(asOf) ? all.find(({ takenAtMs }) => takenAtMs <= Date.parse(asOf)) : undefined;
+  if (found || all.length === 0) return found;
+  const times = all.map(({ takenAtMs }) => new Date(takenAtMs).toISOString());
+  throw new Error(`there is no backup as of "${asOf}": choose one of ${times.join(', ')}`);
 }
 
 async function planTenant(

@@ -17,6 +17,8 @@ export interface RelocateTableOptions {
   readonly relocate: (uri: string) => string;
   /** Returns a file of position deletes with new URIs of data files. Without it, tables that have such files are refused. */
   readonly relocateDeletes?: (file: Uint8Array, relocate: (uri: string) => string) => Promise<RelocatedDeletes>;
+  /** The sizes of the manifests that have the current URIs already, by their keys. They aren't read. */
+  readonly relocatedManifests?: ReadonlyMap<string, number> | undefined;
 }
 
 /** A file of position deletes with new URIs. */
@@ -52,18 +54,25 @@ export async function relocateTable(options: RelocateTableOptions): Promise<void
     for (const manifest of await readManifestList(await store.get(key)))
       manifests.set(store.keyOf(relocate(manifest['manifest-path'])), { isDelete: manifest.content === 'deletes' });
   });
+  const lengths = new Map(options.relocatedManifests);
+  for (const key of lengths.keys()) manifests.delete(key);
   const deletes = [...manifests].filter(([, { isDelete }]) => isDelete).map(([key]) => key);
   const deleteFiles: string[] = [];
   await eachOnce(deletes, async (key) => void deleteFiles.push(...(await positionDeletes(options, key))));
   /** By their new URIs. */
   const moved = new Map<string, Omit<RelocatedDeletes, 'file'> & { readonly bytes: number }>();
   await eachOnce(deleteFiles.map(relocate), async (uri) => {
-    const { file, ...range } = await options.relocateDeletes!(await store.get(store.keyOf(uri)), relocate);
-    await store.put(store.keyOf(uri), file);
-    moved.set(uri, { ...range, bytes: file.length });
+    const before = await store.get(store.keyOf(uri));
+    let isChanged = false;
+    const { file, ...range } = await options.relocateDeletes!(before, (named) => {
+      isChanged ||= relocate(named) !== named;
+      return relocate(named);
+    });
+    // Other manifests may have the size of a file that was rewritten earlier.
+    if (isChanged) await store.put(store.keyOf(uri), file);
+    moved.set(uri, { ...range, bytes: (isChanged ? file : before).length });
   });
 
-  const lengths = new Map<string, number>();
   await eachOnce([...manifests.keys()], async (key) => {
     const length = await editRecords(store, key, ({ data_file: file }: EntryRecord) => {
       file.file_path = relocate(file.file_path);
