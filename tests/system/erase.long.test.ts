@@ -3,6 +3,9 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { connectFlight, withCallHeaders } from '@signaldb/flight';
+import { createFlightSqlClient } from '@signaldb/flight-sql';
+import { eraseQueries } from '../../services/signaldb/src/erase-queries.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import { signaldbCommand } from './signaldb-command.ts';
 import { until } from './until.ts';
@@ -113,6 +116,32 @@ it('fails for a misspelt attribute, and names the rows that it leaves', async ()
   });
   expect(await bodies()).toEqual(['a list']);
   expect(await erase(`log_overflow::VARCHAR LIKE '%bob%'`)).toContain('Erased 1 rows');
+}, 300_000);
+
+it('counts a large table period by period, and erases from earlier hours', async () => {
+  const times = [4, 3, 2, 1].map((hours) => BigInt(Date.now() - hours * 3_600_000) * 1_000_000n);
+  const logRecords = times.map((time, i) => ({ timeUnixNano: String(time), body: { stringValue: `old ${i % 2}` } }));
+  await post(cluster.ports.otlpHttp, '/v1/logs', { resourceLogs: [{ scopeLogs: [{ logRecords }] }] });
+  const flight = connectFlight(`grpc://127.0.0.1:${cluster.ports.routerFlight}`);
+  const client = createFlightSqlClient(withCallHeaders(flight, { authorization: `Bearer ${token}` }));
+  const survey = { uuid: '', sequenceNumber: 0, timeColumn: { id: 0, name: 'time' }, borders: times.slice(1) };
+  try {
+    for (const where of [
+      `body = 'old 0' AND time > 0`,
+      `NOT body = 'old 1' AND (body = 'x' OR time > 0) AND "log.user.id" IS NULL`,
+      `body = 'x' OR body = 'old 0' AND time > 0`,
+      `ends_with(body, '0') -- a comment`,
+    ]) {
+      const queries = eraseQueries(client, 'logs', where, survey);
+      const found = [times[2], times[0]].map((time) => ({ min: time, max: time }));
+      let scans = 0;
+      for (let i = 0; i < 2; i++) expect(await queries.count(() => scans++)).toMatchObject({ rows: 2, found });
+      expect(scans).toBe(4 + 3);
+    }
+  } finally {
+    await flight.close();
+  }
+  expect(await erase(`body LIKE 'old %'`)).toContain('Erased 4 rows');
 }, 300_000);
 
 it('finds values of another type in a copy of the table, as a pipeline makes it', async () => {

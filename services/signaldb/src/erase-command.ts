@@ -15,7 +15,7 @@ import { callAction } from '@signaldb/protocol';
 import { purgeCopiesAction } from '@signaldb/protocol/admin-actions';
 import { createLogger, defineCommand, defineConfig } from '@signaldb/runtime';
 import { signals } from '@signaldb/tables';
-import { eraseFromTable } from '@signaldb/writer';
+import { eraseFromTable, surveyForErasure } from '@signaldb/writer';
 import { signaldbConfig } from './config.ts';
 import { type Endpoint, explainFlightError, flightUrlSetting, openFlight, routerUrl } from './endpoint.ts';
 import { progressPrinter } from './erase-progress.ts';
@@ -43,19 +43,26 @@ export const erase = defineCommand({
     const endpoint = { url: routerUrl('grpc', config.flightUrl, config), tenant, credentials, ...clientTls(config) };
     const purge = () => purgeCopies({ ...endpoint, credentials: ofOperator }, table, config.writer.deleteGraceMs);
     await using flight = openFlight(endpoint);
-    const queries = eraseQueries(createFlightSqlClient(flight), table, where);
+    // A new table may not be in the catalog yet. Other failures occur again below, where they are explained.
+    const survey = await withCluster(
+      config,
+      async (_, catalog) => surveyForErasure({ ...(await catalog.loadTable(tenant, table)), name: table, store }),
+      ofOperator,
+    ).catch(() => undefined);
+    const onProgress = progressPrinter((line) => process.stderr.write(line));
+    const queries = eraseQueries(createFlightSqlClient(flight), table, where, survey);
     process.stderr.write(`Counting the matching rows of ${tenant}.${table}.\n`);
-    const count = await queries
+    const counted = await queries
       .checkAttributes()
-      .then(queries.countRows)
+      .then(() => queries.count((done, periods) => periods > 1 && onProgress({ step: 'count', done, periods })))
       .catch(async (error) => {
         throw await explainFlightError(error, endpoint);
       });
-    let undecided = await queries.undecidedRows();
+    let { undecided } = counted;
     for (const rows of undecided) process.stderr.write(`This leaves ${rows}.\n`);
-    for (const rows of await queries.similarRows())
+    for (const rows of counted.similar)
       process.stderr.write(`${rows}. They stay, unless you test that column: COLUMN::VARCHAR LIKE '%value%'.\n`);
-    const loss = `This erases ${count} rows of ${tenant}.${table} for good.`;
+    const loss = `This erases ${counted.rows} rows of ${tenant}.${table} for good.`;
     await confirmLoss(config, loss, 'Erase them?');
     const erased = await withCluster(
       config,
@@ -71,14 +78,15 @@ export const erase = defineCommand({
           tenant,
           table,
           where,
+          scope: survey && { ...survey, found: counted.found },
           async countRows() {
-            const rows = await queries.countRows();
-            if (rows === 0) undecided = await queries.undecidedRows();
+            const { rows, ...others } = await queries.count();
+            if (rows === 0) undecided = others.undecided;
             // Metrics wait minutes for their commit, unless their write-ahead logs have to be trimmed.
             else if (signals.metrics.tables.some(({ name }) => name === table)) await purge();
             return rows;
           },
-          onProgress: progressPrinter((line) => process.stderr.write(line)),
+          onProgress,
         });
       },
       ofOperator,

@@ -20,6 +20,8 @@ export function progressPrinter(
 
 function lineOf(progress: EraseProgress): string {
   switch (progress.step) {
+    case 'count':
+      return `Counting period ${progress.done + 1} of ${progress.periods}.`;
     case 'files':
       return `Checking file ${progress.checked + 1} of ${progress.files}; ${progress.rows} rows erased so far.`;
     case 'commits':

@@ -4,4 +4,5 @@ export { type MaintenanceStep, maintainTables, maintenanceSteps, type StepResult
 export { eraseCondition } from './maintenance/conditions/erase-condition.ts';
 export { expiredSql } from './maintenance/conditions/expired-sql.ts';
 export { type EraseProgress, eraseFromTable } from './maintenance/erase.ts';
+export { type EraseScope, type EraseSurvey, surveyForErasure } from './maintenance/erase-scope.ts';
 export { kindOf } from './retention-condition.ts';

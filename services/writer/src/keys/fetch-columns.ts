@@ -44,7 +44,12 @@ export async function fetchColumns(
   const names = new Set(storedColumns({ footer, projection }, columns).map((column) => column?.name));
   const chunks = footer.row_groups
     .flatMap((group) => group.columns.filter(({ meta_data }) => names.has(meta_data.path_in_schema[0])))
-    .map(({ meta_data }) => ({ start: chunkStart(meta_data), bytes: meta_data.total_compressed_size }))
+    .flatMap(({ meta_data }) => {
+      const chunk = { start: chunkStart(meta_data), bytes: meta_data.total_compressed_size };
+      // DuckDB reads the Bloom filter for a test of equality. Older writers don't state its length.
+      const { bloom_filter_offset: start, bloom_filter_length: bytes } = meta_data;
+      return start ? [chunk, { start, bytes: bytes ?? size - start }] : [chunk];
+    })
     .sort((a, b) => a.start - b.start);
   let [from, to] = [0, 0];
   for (const { start, bytes } of chunks) {
@@ -52,7 +57,7 @@ export async function fetchColumns(
       await copy(from, to);
       from = start;
     }
-    to = start + bytes;
+    to = Math.max(to, start + bytes);
   }
   await copy(from, to);
 }

@@ -1,27 +1,17 @@
 // Removes rows by a condition from all files of a table, for personal data that has to go.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  currentSchema,
-  expireSnapshots,
-  FilesChangedError,
-  mayDeleteFiles,
-  type PlannedFile,
-  planFiles,
-  takesRows,
-} from '@signaldb/iceberg';
-import { type FileToRead, NotRewritableError, openDataFile, rowsOfFiles, rowsWhere } from '../files/foreign-files.ts';
+import { currentSchema, expireSnapshots, mayDeleteFiles, takesRows } from '@signaldb/iceberg';
+import { openDataFile } from '../files/foreign-files.ts';
 import { ScratchFiles } from '../files/scratch-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
-import { icebergKinds } from '../retention-condition.ts';
 import { commitTo, type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
-import { eraseCondition } from './conditions/erase-condition.ts';
+import { countIn } from './count-rows.ts';
+import { conditionOnFiles, FileEraser } from './erase-files.ts';
+import type { EraseScope } from './erase-scope.ts';
 import { expectManifests } from './missing-manifests.ts';
 import { findOrphans } from './orphans.ts';
-import { rewriteFiles } from './rewrite/rewrite-files.ts';
-import { rewriteKeyedFiles } from './rewrite/rewrite-keyed-files.ts';
-import { onShownValues } from './shown-values.ts';
 import { type StoredData, withTools } from './tools.ts';
 import { purgeTraceIndex } from './trace-index/update-index.ts';
 
@@ -38,6 +28,8 @@ export interface ErasureResult extends ErasedRows {
 
 /** What an erasure is doing. */
 export type EraseProgress =
+  /** Queries count the rows of a large table, period by period. */
+  | { readonly step: 'count'; readonly done: number; readonly periods: number }
   /** It checks and rewrites the table's files. `rows` were erased so far. */
   | { readonly step: 'files'; readonly checked: number; readonly files: number; readonly rows: number }
   /** It waits for rows that writers haven't committed. `rows` is the number that queries still find. */
@@ -50,6 +42,8 @@ export interface EraseOptions extends StoredData {
   readonly table: string;
   /** An SQL condition over the table's columns, as they are stored. See `eraseCondition` for the tables of signals. */
   readonly where: string;
+  /** Without it, all files are checked. */
+  readonly scope?: EraseScope | undefined;
   /** Returns how many such rows a query finds, including uncommitted ones. */
   readonly countRows: () => Promise<number>;
   /** How long queries may find rows that no committed file has. Default 2 minutes. */
@@ -133,7 +127,8 @@ async function unlistedRows(
     try {
       await store.download(key, path, { signal: context.stopping });
       const file = await openDataFile(path, table.state.metadata);
-      if ((await countIn(context, table, file, conditionOnFiles(where, table))) === 0) continue;
+      if ((await countIn(context, currentSchema(table.state.metadata), file, conditionOnFiles(where, table))) === 0)
+        continue;
     } catch (error) {
       context.stopping.throwIfAborted();
       // Unless it was deleted meanwhile, a file that can't be read may have such rows too.
@@ -147,12 +142,6 @@ async function unlistedRows(
   ];
 }
 
-function conditionOnFiles(where: string, { state }: MaintainedTable): string {
-  const schema = currentSchema(state.metadata);
-  const columns = new Map(schema.fields.map((field) => [field.name, icebergKinds[String(field.type)]]));
-  return onShownValues(eraseCondition(where, columns).erased, schema);
-}
-
 /** Throws if old files have to stay, because then the rows would stay with them. */
 function expectErasable({ tenant, name, state: { metadata } }: MaintainedTable): void {
   const about = `${tenant}.${name}`;
@@ -163,8 +152,9 @@ function expectErasable({ tenant, name, state: { metadata } }: MaintainedTable):
   const others = Object.entries(metadata.refs).filter(([ref]) => ref !== 'main');
   if (others.length === 0) return;
   const names = others.map(([ref, { type }]) => `${type} "${ref}"`).join(', ');
+  const ofBackup = names.includes('signaldb-backup-') ? '. A running backup removes its tag when it ends' : '';
   throw new Error(
-    `old files of ${about} have to stay because of the ${names}: remove them first, for example with PyIceberg's manage_snapshots()`,
+    `old files of ${about} have to stay because of the ${names}: remove them first, for example with PyIceberg's manage_snapshots()${ofBackup}`,
   );
 }
 
@@ -178,90 +168,19 @@ async function eraseAll(
   // A query doesn't find rows that were replaced since, but these may still be on their way into a file.
   const commitsMs = hasUniqueKeys(table.state.metadata) ? commitsAwaited * context.config.commitIntervalMs : 0;
   const settledAt = performance.now() + commitsMs;
-  const erased = { rows: 0, files: 0 };
+  const eraser = new FileEraser(context, table, erasure);
+  const { erased } = eraser;
   for (let progressAt = performance.now(); ; await sleep(pauseMs, undefined, { signal: context.stopping })) {
     const began = performance.now();
-    const { rows, files } = await eraseRows(context, table, erasure, erased.rows);
-    erased.rows += rows;
-    erased.files += files;
+    const rowsBefore = erased.rows;
+    const isComplete = await eraser.round();
     const left = await countRows();
-    if (left === 0 && began >= settledAt) return erased;
+    if (isComplete && left === 0 && began >= settledAt) return erased;
     onProgress?.({ step: 'commits', rows: left });
-    if (left === 0 || rows > 0) progressAt = performance.now();
+    if ((isComplete && left === 0) || erased.rows > rowsBefore) progressAt = performance.now();
     if (performance.now() - progressAt > stuckMsMax)
       throw new Error(
         `queries still find ${left} rows that no committed file has, after ${erased.rows} were erased. Either a writer can't commit them, which "signaldb status" shows, or the condition means something else in queries than in files`,
       );
   }
-}
-
-/**
- * Rewrites each file that has rows for which the condition is true, without these rows. Rows that were replaced or
- * deleted earlier can still be in files, so they are removed and counted too. Rows that others commit in the meantime,
- * and files that they replace, are left for the next call.
- */
-async function eraseRows(
-  context: MaintenanceContext,
-  table: MaintainedTable,
-  { where: given, onProgress }: EraseOptions,
-  rowsBefore: number,
-): Promise<ErasedRows> {
-  const { store, reader, stopping } = context;
-  await table.catalogTurn.run(() => table.state.refresh());
-  const supports = { positionDeletes: true, equalityDeletes: true };
-  const plan = await planFiles({ metadata: table.state.metadata, store, reader, supports });
-  if (plan.unsupported.length > 0)
-    throw new Error(`rows of ${table.tenant}.${table.name} can't be erased: ${plan.unsupported.join(', ')}`);
-  const erased = { rows: 0, files: 0 };
-  const refused: NotRewritableError[] = [];
-  for (const [checked, planned] of plan.files.entries()) {
-    stopping.throwIfAborted();
-    onProgress?.({ step: 'files', checked, files: plan.files.length, rows: rowsBefore + erased.rows });
-    const where = conditionOnFiles(given, table);
-    const rows = await countRowsOf(context, table, planned, where);
-    if (rows === 0) continue;
-    try {
-      if (hasUniqueKeys(table.state.metadata)) await rewriteKeyedFiles(context, table, [planned.file], where);
-      else await rewriteFiles(context, table, [planned], where);
-    } catch (error) {
-      if (error instanceof FilesChangedError) continue; // It was compacted, for example.
-      if (!(error instanceof NotRewritableError)) throw error;
-      refused.push(error);
-      continue;
-    }
-    erased.rows += rows;
-    erased.files++;
-  }
-  if (refused.length > 0)
-    throw new Error(
-      `${refused.length} files of ${table.tenant}.${table.name} still have rows to erase, because ${refused[0]!.message}. Then erase the rows again`,
-    );
-  return erased;
-}
-
-/** How many rows of a file the condition is true for. */
-export async function countRowsOf(
-  context: MaintenanceContext,
-  table: MaintainedTable,
-  planned: PlannedFile,
-  where: string,
-): Promise<number> {
-  await using scratch = new ScratchFiles(context);
-  const path = await scratch.copyOf(planned.file);
-  return await countIn(context, table, await openDataFile(path, table.state.metadata, planned.file), where);
-}
-
-async function countIn(
-  context: MaintenanceContext,
-  { state }: MaintainedTable,
-
-  file: FileToRead,
-  where: string,
-): Promise<number> {
-  const schema = currentSchema(state.metadata);
-  const found = rowsWhere(rowsOfFiles([file], schema), where, file, schema);
-  await using connection = context.database.connect();
-  const counted = await connection.query(`SELECT count(*) FROM (${found})`, { signal: context.stopping });
-  const [count = 0] = (await counted.batches()).flatMap((batch) => [...batch].map((row) => Number(row.toArray()[0])));
-  return count;
 }

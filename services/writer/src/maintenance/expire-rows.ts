@@ -19,7 +19,7 @@ import { agesOf, parseRetentionRules, type RowAges } from '../retention-rules.ts
 import { commitTo, type MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { guessedLevelSql, levelColumns } from './conditions/guessed-level.ts';
-import { countRowsOf } from './erase.ts';
+import { countRowsOf } from './count-rows.ts';
 import { FileTimes } from './file-times.ts';
 import { rewriteFiles } from './rewrite/rewrite-files.ts';
 

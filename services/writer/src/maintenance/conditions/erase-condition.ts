@@ -3,7 +3,7 @@
 // kept and reported.
 import { quoteIdentifier } from '@signaldb/duckdb';
 import { signalTables } from '@signaldb/tables';
-import { type Condition, parseCondition, type ValueKind } from '../../retention-condition.ts';
+import { type Condition, type Predicate, parseCondition, type ValueKind } from '../../retention-condition.ts';
 import { type Attribute, attributeTestSql, hasOverflowSql, isNegative } from './attribute-test.ts';
 import { guessedLevelSql, levelColumns, levelEvidenceColumns } from './guessed-level.ts';
 import { otherPlaces } from './other-places.ts';
@@ -14,6 +14,8 @@ export type ColumnKinds = ReadonlyMap<string, ValueKind | undefined>;
 export interface EraseCondition {
   /** SQL that is true for the rows to erase. */
   readonly erased: string;
+  /** Plain tests that all rows of interest pass. A query can skip files by them. */
+  readonly required?: readonly string[];
   /** SQL for the rows that stay although the condition may mean them, each with the reason and a remedy. */
   readonly undecided: readonly { readonly where: string; readonly reason: string }[];
   /** SQL for the other rows that would match if their attributes in `place` counted. They may be the same person's. */
@@ -59,6 +61,9 @@ export function eraseCondition(where: string, columns: ColumnKinds): EraseCondit
   };
   return {
     erased,
+    required: conjunctsOf(simple ?? [])
+      .filter(({ column }) => !attributeOf(column) && !isLevel(column))
+      .map(({ column, test }) => `${quoteIdentifier(column)} ${test}`),
     undecided: [...(hasLevel ? [guessed] : []), ...(attributes.length > 0 ? [inOverflow] : [])],
     similar:
       simple && attributes.some(isOfItem) && !hasNegation(simple)
@@ -83,6 +88,17 @@ const isOfItem = ({ overflow }: Attribute): boolean => !/^(?:resource|scope)_/.t
 
 const hasNegation = (condition: Condition): boolean =>
   condition.some((part) => isNegative(typeof part === 'string' ? part : part.test));
+
+/** The tests that only AND joins to the rest. */
+function conjunctsOf(condition: Condition): Predicate[] {
+  let depth = 0;
+  const outer = condition.filter((part) => {
+    depth += Number(part === '(') - Number(part === ')');
+    return depth === 0;
+  });
+  if (outer.includes('OR')) return [];
+  return outer.filter((part, i): part is Predicate => typeof part !== 'string' && outer[i - 1] !== 'NOT');
+}
 
 function parsed(where: string): Condition | undefined {
   try {
