@@ -7,6 +7,8 @@ export interface Release {
   /** Whether it has Loki's push, remote write and pipelines. */
   readonly hasPipelines?: boolean;
   readonly hasRules?: boolean;
+  /** Whether it has the formats of stored-formats.ts. */
+  readonly hasDashboards?: boolean;
 }
 
 /** All earlier releases, oldest first. Their programs and their data have to work with this code. */
@@ -19,4 +21,5 @@ export const releases: readonly Release[] = [
   { commit: 'b521aa90', tenants: ['shop'], flags: [] },
   { commit: '92eeb4f4', tenants: ['shop'], flags: [], hasPipelines: true },
   { commit: '06d409b5', tenants: ['shop'], flags: [], hasPipelines: true, hasRules: true },
+  { commit: 'efa3e3b4', tenants: ['shop'], flags: [], hasPipelines: true, hasRules: true, hasDashboards: true },
 ];

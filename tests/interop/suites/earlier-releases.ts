@@ -13,6 +13,7 @@ import { checkPushes, sendPushes } from '../releases/pushes.ts';
 import { type Release, releases } from '../releases/releases.ts';
 import { checkRules, startRules } from '../releases/rules.ts';
 import { sendSignals, traceIdOf } from '../releases/signals.ts';
+import { checkFormats, eagerFlags, storeFormats } from '../releases/stored-formats.ts';
 import type { SuiteContext } from '../suite.ts';
 
 export const name = 'earlier-releases';
@@ -38,7 +39,7 @@ const missing = (before: ReadonlySet<string>, now: ReadonlySet<string>): string[
   [...before].filter((name) => !now.has(name));
 
 async function upgrade(release: Release, checkout: string, dataDir: string): Promise<void> {
-  const { tenants, flags, hasPipelines, hasRules } = release;
+  const { tenants, flags, hasPipelines, hasRules, hasDashboards } = release;
   const examples = join(checkout, 'examples/typescript');
   // In every release, this package depends on the libraries that the program imports.
   const cwd = join(checkout, 'services/router');
@@ -54,12 +55,15 @@ async function upgrade(release: Release, checkout: string, dataDir: string): Pro
     return metricNames(await get(ports.ops, '/metrics'));
   };
   const args = [`--data-dir=${dataDir}`, ...flags];
+  if (hasDashboards)
+    await withServer(checkout, [...args, ...eagerFlags], 'SIGTERM', (ports) => storeFormats(ports, dataDir));
   const alerts = hasRules ? await withServer(checkout, args, 'SIGTERM', startRules) : undefined;
   // The first round is committed when the server stops. The second one is only in the write-ahead log.
   await withServer(checkout, args, 'SIGTERM', write('a'));
   const metrics = await withServer(checkout, [...args, '--writer-commit-interval-ms=600000'], 'SIGKILL', write('b'));
 
   await withServer(repository, args, 'SIGKILL', async (ports) => {
+    if (hasDashboards) await checkFormats(ports);
     for (const tenant of tenants) {
       await sendSignals(ports.otlp, tenant, 'c');
       const all = ['a', 'b', 'c'];
@@ -84,7 +88,7 @@ async function upgrade(release: Release, checkout: string, dataDir: string): Pro
   });
 }
 
-type Ports = Readonly<Record<'otlp' | 'tempo' | 'flight' | 'ops', number>>;
+type Ports = Readonly<Record<'otlp' | 'tempo' | 'flight' | 'ops' | 'catalog', number>>;
 
 /** Runs the single process of a checkout while `use` runs, and then ends it with the signal. */
 async function withServer<T>(
@@ -93,17 +97,10 @@ async function withServer<T>(
   signal: NodeJS.Signals,
   use: (ports: Ports) => Promise<T>,
 ): Promise<T> {
-  const named = ['acceptor-otlp-http', 'router-http', 'router-flight', 'ops'];
-  const others = [
-    'acceptor-otlp-grpc',
-    'acceptor-flight',
-    'writer-flight',
-    'querier-flight',
-    'flowctl-grpc',
-    'flowctl-http',
-  ];
+  const named = ['acceptor-otlp-http', 'router-http', 'router-flight', 'ops', 'flowctl-http'];
+  const others = ['acceptor-otlp-grpc', 'acceptor-flight', 'writer-flight', 'querier-flight', 'flowctl-grpc'];
   const free = await freePorts(named.length + others.length);
-  const [otlp, tempo, flight, ops] = free as [number, number, number, number];
+  const [otlp, tempo, flight, ops, catalog] = free as [number, number, number, number, number];
   const hosts = ['acceptor', 'writer', 'querier', 'router', 'flowctl', 'ops'].map((part) => `--${part}-host=127.0.0.1`);
   const server = new ServiceProcess({
     name: checkout,
@@ -115,7 +112,7 @@ async function withServer<T>(
   server.start();
   try {
     await server.ready();
-    return await use({ otlp, tempo, flight, ops });
+    return await use({ otlp, tempo, flight, ops, catalog });
   } finally {
     await server.kill(signal);
   }
