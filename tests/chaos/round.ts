@@ -55,14 +55,15 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
   // A single process has no network that could fail.
   const network = needs('needsNetwork') && options.processes === 'five' ? createNetwork() : undefined;
   const receiver = await startReceiver(network?.ownAddress);
-  const webhook = `--rules-webhooks=${receiver.url}/`;
+  // The clients time out after 10 s, and try again within 6 s.
+  const ruleFlags = [`--rules-webhooks=${receiver.url}/`, '--rules-sender-backoff-ms-max=16000'];
   const cluster = await startCluster({
     ...options,
     runners: 1,
     ...(shim && { environment: shim.environment }),
     ...(network && { network }),
     ports: 'free',
-    flags: { ...shortIntervalFlags, runner: [webhook], signaldb: [...shortIntervalFlags.signaldb!, webhook] },
+    flags: { ...shortIntervalFlags, runner: ruleFlags, signaldb: [...shortIntervalFlags.signaldb!, ...ruleFlags] },
     onLine: logFiles(join(dir, 'logs')),
   });
   const kill = () => {

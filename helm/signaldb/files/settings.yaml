@@ -137,6 +137,7 @@ runner.flightPort: { default: 8818, isInteger: true, minimum: 0, maximum: 65535 
 rules.repeatIntervalMs: { unit: milliseconds, default: 14400000, isInteger: true, minimum: 1000 }
 rules.intervalMs: { unit: milliseconds, default: 60000, isInteger: true, minimum: 1000 }
 rules.queryOffsetMs: { unit: milliseconds, isInteger: true, minimum: 0 }
+rules.senderBackoffMsMax: { unit: milliseconds, default: 300000, isInteger: true, minimum: 0, maximum: 300000 }
 rules.removalGraceMs: { unit: milliseconds, default: 45000, isInteger: true, minimum: 0, maximum: 120000 }
 rules.queryTimeoutMs: { unit: milliseconds, default: 120000, isInteger: true, minimum: 1 }
 rules.queriesAtOnce: { default: 2, isInteger: true, minimum: 1 }

@@ -65,6 +65,15 @@ export const rulesConfig = defineConfig({
     .describe(
       'The query_offset of groups that set none. Default: 45s for groups that could miss late logs, spans or rows, otherwise 0',
     ),
+  senderBackoffMsMax: z
+    .number()
+    .int()
+    .min(0)
+    .max(300_000)
+    .default(300_000)
+    .describe(
+      'The longest time between two attempts of your senders. After an outage, rules wait at most this long for their data',
+    ),
   removalGraceMs: z
     .number()
     .int()

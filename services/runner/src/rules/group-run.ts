@@ -92,9 +92,16 @@ export class GroupRun {
     this.#logger = logger;
     const site = { ...siteOf(config, tenant), repeatMs: config.repeatIntervalMs };
     const group = groupOf(parseDefinition(record.definition), config);
-    const { alertsMax, removalGraceMs } = config;
+    const { alertsMax, removalGraceMs, senderBackoffMsMax } = config;
     const receiverIds = receivers.map(({ id }) => id);
-    const evaluator = new GroupEvaluator(group, { ...site, namespace, alertsMax, removalGraceMs, receiverIds });
+    const evaluator = new GroupEvaluator(group, {
+      ...site,
+      namespace,
+      alertsMax,
+      removalGraceMs,
+      senderBackoffMsMax,
+      receiverIds,
+    });
     this.evaluator = evaluator;
     const webhookIds = receivers.filter(({ kind }) => kind !== 'alertmanager').map(({ id }) => id);
     const onFenced = () => this.#onFenced();

@@ -12,8 +12,8 @@ export type Completeness = { readonly sinceMs: number; readonly untilMs?: number
 /** The data of one evaluation. `awaited`: more is on its way. `incomplete`: no more will come, but some may be lost. */
 export type DataState = 'complete' | 'awaited' | 'incomplete';
 
-/** Senders wait at most this long between two attempts. It is the longest backoff of Alloy and Promtail. */
-const catchUpMsMax = 300_000;
+/** The longest backoff of Alloy and Promtail. */
+const standardBackoffMsMax = 300_000;
 const firstRetryMs = 5000;
 
 export function phaseAt(state: Completeness, timeMs: number): 'complete' | 'interrupted' | 'recovering' {
@@ -32,10 +32,10 @@ export function interrupt(state: Completeness, timeMs: number): NonNullable<Comp
 }
 
 /** Ingestion works again. With exponential backoff and jitter, senders return within 1.5 times the length of the gap. */
-export function recover(state: Completeness, timeMs: number): Completeness {
+export function recover(state: Completeness, timeMs: number, backoffMsMax = standardBackoffMsMax): Completeness {
   if (phaseAt(state, timeMs) !== 'interrupted') return state;
   const { sinceMs } = state!;
-  const catchUpMs = Math.min(Math.ceil(1.5 * Math.max(0, timeMs - sinceMs)) + firstRetryMs, catchUpMsMax);
+  const catchUpMs = Math.min(Math.ceil(1.5 * Math.max(0, timeMs - sinceMs)) + firstRetryMs, backoffMsMax);
   return { sinceMs, untilMs: timeMs + catchUpMs };
 }
 

@@ -32,6 +32,8 @@ export interface GroupOptions extends Site {
   readonly receiverIds?: readonly string[];
   /** How long the alerts of a removed rule wait for its return. Default: 0. */
   readonly removalGraceMs?: number;
+  /** The longest time between two attempts of a sender. Default: 5 minutes. */
+  readonly senderBackoffMsMax?: number;
 }
 
 /** What the caller of an evaluation supplies. Without a clock, the rules run in order however long they take. */
@@ -206,7 +208,9 @@ export class Evaluation {
     } finally {
       if (!hasFailed) owner.writeError = undefined;
       if (!signal?.aborted)
-        owner.ingestion = hasFailed ? interrupt(owner.ingestion, this.#timeMs) : recover(owner.ingestion, now());
+        owner.ingestion = hasFailed
+          ? interrupt(owner.ingestion, this.#timeMs)
+          : recover(owner.ingestion, now(), owner.options.senderBackoffMsMax);
     }
   }
 

@@ -336,6 +336,14 @@ describe('another evaluator', () => {
     },
   );
 
+  test('waits no longer than the senders’ longest backoff', async () => {
+    const world = simulate([high], ['load 0 0 1x30']);
+    Object.assign(world.options, { senderBackoffMsMax: minute });
+    await world.run(2);
+    failOver(world, 10);
+    expect(await world.run(2)).toBe('-f');
+  });
+
   test('does not write an evaluation twice', async () => {
     const world = simulate([{ record: 'a', expr: 'load' }], ['load 1']);
     await world.run(1);

@@ -197,7 +197,7 @@ export class GroupEvaluator implements EvaluatedGroup {
   /** Rules wait until senders have had time to deliver what they have queued during the outage. */
   noteOutage({ sinceMs, untilMs }: Outage): void {
     const known = this.ingestion;
-    const noted = recover(interrupt(known, sinceMs), untilMs);
+    const noted = recover(interrupt(known, sinceMs), untilMs, this.options.senderBackoffMsMax);
     // Another runner may have seen this outage already, or a later one.
     if (!known || (known.sinceMs <= untilMs && (known.untilMs ?? 0) < noted!.untilMs!)) this.ingestion = noted;
   }
@@ -205,7 +205,7 @@ export class GroupEvaluator implements EvaluatedGroup {
   /** Without an acceptor, ingestion is interrupted even for a group that has nothing to write. */
   noteAcceptors(hasAcceptors: boolean, nowMs: number): void {
     if (!hasAcceptors) this.ingestion = interrupt(this.ingestion, nowMs);
-    else if (!this.#hasAcceptors) this.ingestion = recover(this.ingestion, nowMs);
+    else if (!this.#hasAcceptors) this.ingestion = recover(this.ingestion, nowMs, this.options.senderBackoffMsMax);
     this.#hasAcceptors = hasAcceptors;
   }
 
@@ -247,7 +247,8 @@ export class GroupEvaluator implements EvaluatedGroup {
       // While rules wait or fail, only this write shows whether senders can deliver.
       const series = seriesOfAlerts(own.alerts);
       await batch.add(own, { series });
-      if (series.size === 0 && this.#hasAcceptors) this.ingestion = recover(this.ingestion, now());
+      if (series.size === 0 && this.#hasAcceptors)
+        this.ingestion = recover(this.ingestion, now(), this.options.senderBackoffMsMax);
     }
     await batch.flush();
     await this.#endAbandonedSeries(timeMs, storage, neighbours).catch(() => {});
