@@ -93,6 +93,13 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
       connectPrometheus(writeOrigin!, `${origin}/prometheus`, { authorization: bearer(token), ...headers });
     const series = [{ labels: { __name__: 'up' }, samples: [[1000, 1]] }] as const;
     await expect(as('wrong').write(series)).rejects.toThrow(/: 401 /);
+    const retry = { 'x-signaldb-retry-unauthenticated': 'true' };
+    for (const url of [`${writeOrigin}/v1/logs`, `${origin}/v1/logs`, `${writeOrigin}/api/v1/write`]) {
+      const headers = { ...retry, authorization: bearer('wrong'), 'content-type': 'application/json' };
+      const response = await fetch(url, { method: 'POST', headers, body: '{}' });
+      expect([response.status, response.headers.get('retry-after')]).toEqual([503, '5']);
+    }
+    await expect(as(secrets.reader, retry).write(series)).rejects.toThrow(/: 403 /);
     await expect(as(secrets.reader).write(series)).rejects.toThrow(/: 403 /);
     await as(secrets.collector).write(series);
     const names = 'label/__name__/values';

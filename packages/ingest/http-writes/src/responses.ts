@@ -9,6 +9,9 @@ export const plainText = 'text/plain; charset=utf-8';
 /** How long a client may continue to send a body that was already rejected. */
 const lingerMs = 1000;
 
+/** Senders discard what gets 401. With this header they get 503, and keep their data while their token is replaced. */
+const retryUnauthenticatedHeader = 'x-signaldb-retry-unauthenticated';
+
 /** Why a write failed. It has `retryDelayMs` if the client should send it again. */
 export interface WriteError extends RpcStatus {
   readonly httpStatus: number;
@@ -24,7 +27,8 @@ export function send(response: ServerResponse, status: number, headers: Outgoing
 
 /** Sends an error in the form of the request's protocol: a status message for OTLP, and plain text for the others. */
 export function sendWriteError(response: ServerResponse, error: WriteError, cors?: OutgoingHttpHeaders): void {
-  const { httpStatus, retryDelayMs, message } = error;
+  const isRetried = error.httpStatus === 401 && response.req.headers[retryUnauthenticatedHeader] === 'true';
+  const { httpStatus, retryDelayMs, message } = isRetried ? { ...error, httpStatus: 503, retryDelayMs: 5000 } : error;
   const headers = {
     ...cors,
     ...error.headers,
