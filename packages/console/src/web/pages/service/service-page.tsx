@@ -2,6 +2,7 @@ import { loadAlerts } from '../../analysis/alerts.ts';
 import { loadNeighbours, type Neighbour } from '../../analysis/calls.ts';
 import { withLineConditions } from '../../analysis/service-filter.ts';
 import { loadRequests, loadVersions, type RequestFigures, scopeOf } from '../../analysis/services.ts';
+import { loadWorkload } from '../../analysis/workload.ts';
 import { logLines, nsOfMs } from '../../client/loki.ts';
 import { filteredLink, serviceFilter } from '../../client/service-filter.ts';
 import { sourceOf } from '../../client/tempo.ts';
@@ -229,14 +230,21 @@ function Alerts({ service, after }: PartProps) {
 }
 
 function Lines({ service, after }: PartProps) {
-  const filter = matcher('service_name', service);
   const range = { startNs: nsOfMs(view.range.fromMs), endNs: nsOfMs(view.range.toMs), limit: linesMax };
-  const query = withLineConditions(`{${filter}}`, serviceFilter());
-  const load = useLoad(async (signal) => (service ? logLines(query, range, signal) : []), [service], { after });
+  const loadLines = async (signal: AbortSignal) => {
+    const linesOf = (name: string) =>
+      logLines(withLineConditions(`{${matcher('service_name', name)}}`, serviceFilter()), range, signal);
+    const lines = service ? await linesOf(service) : [];
+    const workload = service && lines.length === 0 && (await loadWorkload(sourceOf(signal), service));
+    return workload ? { name: workload, lines: await linesOf(workload) } : { name: service, lines };
+  };
+  const load = useLoad(loadLines, [service], { after });
+  const name = load.data?.name ?? service;
+  const filter = matcher('service_name', name);
   return (
     <Panel
       title="Logs"
-      note="the newest lines"
+      note={name === service ? 'the newest lines' : `the newest lines of its workload ${name}`}
       actions={
         <span class="links">
           <a href={filteredLink('logs', { filter, shape: 'patterns' })}>Patterns</a>
@@ -245,7 +253,7 @@ function Lines({ service, after }: PartProps) {
       }
     >
       <Loaded load={load}>
-        {(lines) =>
+        {({ lines }) =>
           lines.length === 0 ? (
             <None>None in this time range.</None>
           ) : (
