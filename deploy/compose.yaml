@@ -2,6 +2,7 @@
 # They share one volume, which also holds the tables. For several machines, use the Helm chart and S3.
 # Only programs of this machine can connect. To open the ports, turn on authentication first (docs/run/authentication.md).
 x-service: &service
+  pull_policy: build # on Docker Hub, these names aren't this project's
   restart: unless-stopped
   read_only: true
   tmpfs: [/tmp]

@@ -616,7 +616,7 @@ spec:
       containers:
         - name: router
           image: signaldb/router:0.4.0
-          imagePullPolicy: IfNotPresent
+          imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -719,7 +719,7 @@ spec:
       containers:
         - name: acceptor
           image: signaldb/acceptor:0.4.0
-          imagePullPolicy: IfNotPresent
+          imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -837,7 +837,7 @@ spec:
       containers:
         - name: flowctl
           image: signaldb/flowctl:0.4.0
-          imagePullPolicy: IfNotPresent
+          imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -953,7 +953,7 @@ spec:
       containers:
         - name: querier
           image: signaldb/querier:0.4.0
-          imagePullPolicy: IfNotPresent
+          imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -1068,7 +1068,7 @@ spec:
       containers:
         - name: runner
           image: signaldb/runner:0.4.0
-          imagePullPolicy: IfNotPresent
+          imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -1178,7 +1178,7 @@ spec:
       containers:
         - name: writer
           image: signaldb/writer:0.4.0
-          imagePullPolicy: IfNotPresent
+          imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -261,7 +261,7 @@ spec:
       containers:
         - name: single
           image: signaldb/signaldb:0.4.0
-          imagePullPolicy: IfNotPresent
+          imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

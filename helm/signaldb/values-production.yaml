@@ -26,6 +26,16 @@ config:
   # These limits use the volumes above, with some space left.
   acceptor: { durability: replicated, logBytesMax: 30000000000, copiesBytesMax: 60000000000 }
   querier: { cacheBytesMax: 80000000000 }
+# With collect.enabled, for about 8,000 pods.
+collect:
+  kubeStateMetrics:
+    resources: { requests: { cpu: 100m, memory: 512Mi }, limits: { memory: 2Gi } }
+  clusterCollector:
+    resources: { requests: { cpu: 500m, memory: 2Gi }, limits: { memory: 4Gi } }
+  monitorCollector:
+    replicas: 2
+    resources: { requests: { cpu: 250m, memory: 1Gi }, limits: { memory: 2Gi } }
+  alertmanager: { replicas: 2 }
 monitoring:
   serviceMonitor: { enabled: true }
   prometheusRule: { enabled: true }

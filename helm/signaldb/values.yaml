@@ -8,6 +8,8 @@ fullnameOverride: ""
 
 image:
   # Images are <registry>/<repository>/<service>:<tag>. The default tag is the chart's appVersion.
+  # Without a registry, nothing is pulled from the repository `signaldb`: the nodes must have the images.
+  # global.imageRegistry is the default, and also replaces the registries of all other images.
   registry: ""
   repository: signaldb
   tag: ""
@@ -27,6 +29,7 @@ store:
 # How long traces, logs and metrics are kept. Empty: nothing ever expires, and the store keeps growing.
 # An age or a size for each table, such as 30d or 30d+500GB, or rules as in docs/run/retention.md: "*=30d, */logs=14d, acme/*=90d".
 # A rule can have a condition: "*=30d, */logs=3d where severity_number BETWEEN 1 AND 8".
+# config.writer.retentionBytesMax bounds all signals together.
 retention: ""
 
 # Limits for each tenant: docs/run/tenant-limits.md. Empty: none. Running pods read changes, usually within a minute.
@@ -37,6 +40,7 @@ limits: {}
 
 # Collects the cluster's logs, metrics and events, and alerts on them: docs/operations/collect.md.
 # Parts with pods also take podAnnotations, nodeSelector, tolerations, affinity and priorityClassName.
+# By default, the pods on each node have a priority that makes room for them on a full node.
 collect:
   enabled: false
   clusterName: "" # the label `cluster` of all series, and `k8s.cluster.name` of all lines. Empty: none
@@ -45,14 +49,22 @@ collect:
   logs:
     enabled: true
     excludeNamespaces: []
-    queueSize: 1Gi # on each node's disk, for lines that SignalDB hasn't acknowledged
-    stateDirectory: /var/lib/signaldb-collector # of each node, for the queue and the read positions
+    excludePods: [] # NAMESPACE/POD or NAMESPACE/POD/CONTAINER, with * for any characters: shop/load-test-*
+    joinStackTraces: true # a multi-line stack trace becomes one entry
+    queueSize: 1Gi # on each node's disk, for each signal's data that SignalDB hasn't acknowledged
+    stateDirectory: /var/lib/signaldb-collector # of each node, for the queue and the read positions. Empty: in the pod
+    dockerDirectory: /var/lib/docker/containers # only nodes with Docker as their runtime need it
+  otlp: { enabled: true } # takes applications' signals at the Service NAME-otlp, and adds their pods' attributes
   kubelet: { enabled: true } # with cAdvisor
   annotatedPods: { enabled: true } # those with prometheus.io/scrape: "true"
   apiServer: { enabled: true }
   events: { enabled: true } # as logs
   signaldb: { enabled: true } # its own metrics
-  rules: { enabled: true } # the alerts of docs/operations/alerts.md
+  # The alerts of docs/operations/alerts.md.
+  rules:
+    enabled: true
+    recording: true # the series that kube-prometheus' dashboards read
+    disabled: [] # names of alerts or recorded series
   # Pod Security has to allow privileged pods.
   nodeExporter:
     enabled: true
@@ -81,11 +93,13 @@ collect:
     matchLabels: {} # empty: all monitors
     secretNamespaces: [] # where monitors may use Secrets and ConfigMaps. The allocator can read all of them there
     createDefinitions: true # of these kinds and PrometheusRule, if the cluster lacks them
+    evaluateRules: true # with createDefinitions: loads all PrometheusRules, unless the cluster has Prometheus' operator
     image: ghcr.io/open-telemetry/opentelemetry-operator/target-allocator:0.165.0
     resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { memory: 512Mi } }
   alertmanager:
     enabled: true
     image: quay.io/prometheus/alertmanager:v0.34.1
+    replicas: 1
     # Alertmanager's configuration, as YAML or as text. Without it, nobody is notified.
     # config: { route: { receiver: team }, receivers: [{ name: team, webhook_configs: [{ url: "https://example.com/alerts" }] }] }
     existingSecret: "" # with the key `alertmanager.yaml`, instead of `config`
@@ -95,9 +109,10 @@ collect:
     resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 256Mi } }
   # The OpenTelemetry Collectors. `config` is merged into the configuration that the chart writes.
   collectorImage: ghcr.io/open-telemetry/opentelemetry-collector-releases/opentelemetry-collector-contrib:0.166.0
-  # On each node: logs, kubelet, annotatedPods and nodeExporter.
+  # On each node: logs, otlp, kubelet, annotatedPods and nodeExporter.
   nodeCollector:
     config: {}
+    extraEnv: []
     resources: { requests: { cpu: 50m, memory: 128Mi }, limits: { memory: 512Mi } }
     nodeSelector: { kubernetes.io/os: linux }
     tolerations: [{ operator: Exists }]
@@ -105,11 +120,13 @@ collect:
   # One pod: apiServer, events, signaldb and kubeStateMetrics.
   clusterCollector:
     config: {}
+    extraEnv: []
     resources: { requests: { cpu: 50m, memory: 192Mi }, limits: { memory: 1Gi } }
   # These pods divide the monitors' targets.
   monitorCollector:
     replicas: 1
     config: {}
+    extraEnv: []
     resources: { requests: { cpu: 50m, memory: 128Mi }, limits: { memory: 1Gi } }
 
 # docs/process/pipeline-deploy.md describes these.
@@ -137,7 +154,7 @@ rules:
   externalUrl: ""
   # Loads PrometheusRule objects. The runner gets permission to list and watch them.
   prometheusRules:
-    enabled: false
+    enabled: false # collect.monitors.evaluateRules also turns it on, by default for all namespaces
     namespaces: [] # empty: this one. ["*"]: all
     labelSelector: "" # such as role=alert-rules
     # The tenant of each namespace, with the key "*" for all others. Default: `default`. Whoever can write an object can read that

@@ -10,6 +10,12 @@ test.each(file.cases)('$name', async (one) => {
   expect(await runTestCase(one, file, groups)).toEqual([]);
 });
 
+test.each(['missing-data', 'recording-rules'])('%s.test.yaml', async (name) => {
+  const tests = readTestFile(read(`${name}.test.yaml`))!;
+  const tested = readRules(read(tests.ruleFiles[0]!)).map(({ definition }) => definition);
+  for (const one of tests.cases) expect(await runTestCase(one, tests, tested)).toEqual([]);
+});
+
 test('each alert fires in a test, and is in the manual', () => {
   const page = read('../../docs/operations/alerts.md');
   const checks = file.cases.flatMap(({ alertChecks }) => alertChecks).filter(({ expected }) => expected.length > 0);

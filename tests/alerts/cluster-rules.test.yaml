@@ -235,3 +235,55 @@ tests:
         exp_alerts:
           - exp_labels: { severity: critical, integration: slack }
             exp_annotations: { summary: "Alertmanager can't notify by slack" }
+  - name: a failed Job counts until its CronJob succeeds
+    input_series:
+      - { series: 'kube_job_failed{job="kube-state-metrics", namespace="a", job_name="j", condition="true"}', values: 1x10 }
+      - { series: 'kube_job_created{job="kube-state-metrics", namespace="a", job_name="j"}', values: 100x10 }
+      - { series: 'kube_job_owner{job="kube-state-metrics", namespace="a", job_name="j", owner_kind="CronJob", owner_name="c"}', values: 1x10 }
+      - { series: 'kube_cronjob_status_last_successful_time{job="kube-state-metrics", namespace="a", cronjob="c"}', values: 50x7 200x2 }
+    alert_rule_test:
+      - alertname: JobFailed
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: a, job_name: j }
+            exp_annotations: { summary: "The Job a/j has failed" }
+      - alertname: JobFailed
+        eval_time: 9m
+        exp_alerts: []
+  - name: rollouts that are stuck, slow or held
+    input_series:
+      - { series: 'kube_deployment_status_condition{job="kube-state-metrics", namespace="a", deployment="d", condition="Progressing", status="false"}', values: 1x16 }
+      - { series: 'kube_statefulset_replicas{job="kube-state-metrics", namespace="a", statefulset="stuck"}', values: 3x16 }
+      - { series: 'kube_statefulset_status_replicas_updated{job="kube-state-metrics", namespace="a", statefulset="stuck"}', values: 1x16 }
+      - { series: 'kube_statefulset_status_replicas_ready{job="kube-state-metrics", namespace="a", statefulset="stuck"}', values: 2x16 }
+      - { series: 'kube_statefulset_replicas{job="kube-state-metrics", namespace="a", statefulset="slow"}', values: 3x16 }
+      - { series: 'kube_statefulset_status_replicas_updated{job="kube-state-metrics", namespace="a", statefulset="slow"}', values: 1x8 2x7 }
+      - { series: 'kube_statefulset_status_replicas_ready{job="kube-state-metrics", namespace="a", statefulset="slow"}', values: 2x16 }
+      - { series: 'kube_statefulset_replicas{job="kube-state-metrics", namespace="a", statefulset="held"}', values: 3x16 }
+      - { series: 'kube_statefulset_status_replicas_updated{job="kube-state-metrics", namespace="a", statefulset="held"}', values: 1x16 }
+      - { series: 'kube_statefulset_status_replicas_ready{job="kube-state-metrics", namespace="a", statefulset="held"}', values: 3x16 }
+      - { series: 'kube_daemonset_status_desired_number_scheduled{job="kube-state-metrics", namespace="a", daemonset="stuck"}', values: 3x16 }
+      - { series: 'kube_daemonset_status_updated_number_scheduled{job="kube-state-metrics", namespace="a", daemonset="stuck"}', values: 1x16 }
+      - { series: 'kube_daemonset_status_number_available{job="kube-state-metrics", namespace="a", daemonset="stuck"}', values: 2x16 }
+      - { series: 'kube_daemonset_status_desired_number_scheduled{job="kube-state-metrics", namespace="a", daemonset="slow"}', values: 3x16 }
+      - { series: 'kube_daemonset_status_updated_number_scheduled{job="kube-state-metrics", namespace="a", daemonset="slow"}', values: 1x8 2x7 }
+      - { series: 'kube_daemonset_status_number_available{job="kube-state-metrics", namespace="a", daemonset="slow"}', values: 2x16 }
+      - { series: 'kube_daemonset_status_desired_number_scheduled{job="kube-state-metrics", namespace="a", daemonset="held"}', values: 3x16 }
+      - { series: 'kube_daemonset_status_updated_number_scheduled{job="kube-state-metrics", namespace="a", daemonset="held"}', values: 1x16 }
+      - { series: 'kube_daemonset_status_number_available{job="kube-state-metrics", namespace="a", daemonset="held"}', values: 3x16 }
+    alert_rule_test:
+      - alertname: DeploymentRolloutStuck
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: a, deployment: d }
+            exp_annotations: { summary: "The rollout of the Deployment a/d has passed its deadline" }
+      - alertname: StatefulSetRolloutStuck
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: a, statefulset: stuck }
+            exp_annotations: { summary: "The rollout of the StatefulSet a/stuck makes no progress" }
+      - alertname: DaemonSetRolloutStuck
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: { severity: warning, namespace: a, daemonset: stuck }
+            exp_annotations: { summary: "The rollout of the DaemonSet a/stuck makes no progress" }

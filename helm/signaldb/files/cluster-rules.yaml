@@ -53,6 +53,55 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The StatefulSet {{ $labels.namespace }}/{{ $labels.statefulset }} has no ready pod"
+      # A CronJob keeps its last failed Job. That counts until a later run succeeds.
+      - alert: JobFailed
+        expr: |
+          max by (cluster, namespace, job_name) (kube_job_failed{job="kube-state-metrics", condition="true"}) == 1
+          unless on (cluster, namespace, job_name) (
+            max by (cluster, namespace, job_name) (kube_job_created{job="kube-state-metrics"})
+            * on (cluster, namespace, job_name) group_right ()
+              group by (cluster, namespace, job_name, cronjob) (
+                label_join(kube_job_owner{job="kube-state-metrics", owner_kind="CronJob"}, "cronjob", "", "owner_name")
+              )
+            < on (cluster, namespace, cronjob) group_left ()
+              max by (cluster, namespace, cronjob) (kube_cronjob_status_last_successful_time{job="kube-state-metrics"})
+          )
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The Job {{ $labels.namespace }}/{{ $labels.job_name }} has failed"
+      - alert: DeploymentRolloutStuck
+        expr: |
+          max by (cluster, namespace, deployment) (
+            kube_deployment_status_condition{job="kube-state-metrics", condition="Progressing", status="false"}
+          ) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The rollout of the Deployment {{ $labels.namespace }}/{{ $labels.deployment }} has passed its deadline"
+      # These kinds have no deadline. If all pods are ready, the rollout is held on purpose, by a partition or by OnDelete.
+      - alert: StatefulSetRolloutStuck
+        expr: |
+          group by (cluster, namespace, statefulset) (
+            kube_statefulset_status_replicas_updated{job="kube-state-metrics"} < kube_statefulset_replicas
+            and kube_statefulset_status_replicas_ready < kube_statefulset_replicas
+            and changes(kube_statefulset_status_replicas_updated[5m]) == 0
+          )
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The rollout of the StatefulSet {{ $labels.namespace }}/{{ $labels.statefulset }} makes no progress"
+      - alert: DaemonSetRolloutStuck
+        expr: |
+          group by (cluster, namespace, daemonset) (
+            kube_daemonset_status_updated_number_scheduled{job="kube-state-metrics"} < kube_daemonset_status_desired_number_scheduled
+            and kube_daemonset_status_number_available < kube_daemonset_status_desired_number_scheduled
+            and changes(kube_daemonset_status_updated_number_scheduled[5m]) == 0
+          )
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The rollout of the DaemonSet {{ $labels.namespace }}/{{ $labels.daemonset }} makes no progress"
 
   - name: nodes
     interval: 1m
@@ -128,6 +177,7 @@ groups:
         annotations:
           summary: "The volume {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} has {{ $value | humanizePercentage }} of its inodes left"
 
+  # What was there once has to stay. These alerts read their own state, so that they outlast the range in which they look back.
   - name: collection
     interval: 1m
     rules:
@@ -139,6 +189,7 @@ groups:
           max by (cluster, job, namespace, pod, instance) (
             up{job!~"apiserver|kube-(scheduler|controller-manager|proxy|etcd)"} == 0
             or up == 0 and max_over_time(up{job=~"apiserver|kube-(scheduler|controller-manager|proxy|etcd)"}[6h]) == 1
+            or up == 0 and on (cluster, job, instance) last_over_time(ALERTS{alertname="TargetDown", alertstate="firing"}[6h])
           )
           unless on (cluster, namespace, pod) kube_pod_status_phase{job="kube-state-metrics", phase!="Running"} == 1
           unless on (cluster, namespace, pod) kube_pod_deletion_timestamp{job="kube-state-metrics"}
@@ -148,9 +199,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} of the job {{ $labels.job }} can't be scraped"
       # Without an exporter or its scraper, all other alerts would end unnoticed.
+      # An alert without a cluster doesn't hold itself if the job's series have gained that label.
       - alert: ClusterMetricsMissing
         expr: |
-          group by (cluster, job) (max_over_time(up{job=~"kube-state-metrics|node-exporter|kubelet"}[6h]) == 1)
+          group by (cluster, job) (
+            max_over_time(up{job=~"kube-state-metrics|node-exporter|kubelet", metrics_path!~"/metrics/.+"}[1d]) == 1
+            or last_over_time(ALERTS{alertname="ClusterMetricsMissing", alertstate="firing"}[1d])
+              unless on (cluster, job) group by (job) (up == 1)
+          )
           unless on (cluster, job) up{job=~"kube-state-metrics|node-exporter|kubelet"} == 1
         for: 10m
         labels: { severity: critical }
@@ -158,7 +214,10 @@ groups:
           summary: "No metrics of the job {{ $labels.job }} arrive, so its alerts can't fire"
       - alert: NodeMetricsMissing
         expr: |
-          group by (cluster, node) (last_over_time(up{job="kubelet"}[6h]))
+          group by (cluster, node) (
+            last_over_time(up{job="kubelet"}[6h])
+            or last_over_time(ALERTS{alertname="NodeMetricsMissing", alertstate="firing"}[6h])
+          )
           and on (cluster, node) kube_node_status_condition{job="kube-state-metrics", condition="Ready", status="true"} == 1
           unless on (cluster, node) up{job="kubelet"}
         for: 10m
@@ -170,6 +229,7 @@ groups:
         expr: |
           group by (cluster, instance) (
             rate({job="signaldb-collector", __name__=~"otelcol_exporter_send_failed_log_records(_total)?"}[5m]) > 0
+            or rate({job="signaldb-collector", __name__=~"otelcol_exporter_send_failed_spans(_total)?"}[5m]) > 0
             or rate({job="signaldb-collector", __name__=~"otelcol_exporter_send_failed_metric_points(_total)?"}[5m]) > 0
             or rate({job="signaldb-collector", __name__=~"otelcol_exporter_enqueue_failed_metric_points(_total)?"}[5m]) > 0
             or rate({job="signaldb-collector", __name__=~"otelcol_receiver_refused_metric_points(_total)?"}[5m]) > 0

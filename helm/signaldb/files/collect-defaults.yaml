@@ -5,14 +5,21 @@ interval: 30s
 logs:
   enabled: true
   excludeNamespaces: []
+  excludePods: []
+  joinStackTraces: true
   queueSize: 1Gi
   stateDirectory: /var/lib/signaldb-collector
+  dockerDirectory: /var/lib/docker/containers
+otlp: { enabled: true }
 kubelet: { enabled: true }
 annotatedPods: { enabled: true }
 apiServer: { enabled: true }
 events: { enabled: true }
 signaldb: { enabled: true }
-rules: { enabled: true }
+rules:
+  enabled: true
+  recording: true
+  disabled: []
 nodeExporter:
   enabled: true
   image: quay.io/prometheus/node-exporter:v1.12.1
@@ -39,11 +46,13 @@ monitors:
   matchLabels: {}
   secretNamespaces: []
   createDefinitions: true
+  evaluateRules: true
   image: ghcr.io/open-telemetry/opentelemetry-operator/target-allocator:0.165.0
   resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { memory: 512Mi } }
 alertmanager:
   enabled: true
   image: quay.io/prometheus/alertmanager:v0.34.1
+  replicas: 1
   existingSecret: ""
   secrets: []
   extraArgs: []
@@ -52,14 +61,17 @@ alertmanager:
 collectorImage: ghcr.io/open-telemetry/opentelemetry-collector-releases/opentelemetry-collector-contrib:0.166.0
 nodeCollector:
   config: {}
+  extraEnv: []
   resources: { requests: { cpu: 50m, memory: 128Mi }, limits: { memory: 512Mi } }
   nodeSelector: { kubernetes.io/os: linux }
   tolerations: [{ operator: Exists }]
   affinity: *realNodes
 clusterCollector:
   config: {}
+  extraEnv: []
   resources: { requests: { cpu: 50m, memory: 192Mi }, limits: { memory: 1Gi } }
 monitorCollector:
   replicas: 1
   config: {}
+  extraEnv: []
   resources: { requests: { cpu: 50m, memory: 128Mi }, limits: { memory: 1Gi } }

@@ -48,9 +48,21 @@ app.kubernetes.io/managed-by: {{ .root.Release.Service }}
 {{- define "signaldb.image" -}}
 {{- with .root.Values.image }}
 {{- with index .overrides $.image }}{{ . }}{{ else }}
-{{- with .registry }}{{ . }}/{{ end }}{{ .repository }}/{{ $.image }}:{{ .tag | default ($.root.Chart.AppVersion | replace "+" "_") }}
+{{- with .registry | default ($.root.Values.global).imageRegistry }}{{ trimSuffix "/" . }}/{{ end }}{{ .repository }}/{{ $.image }}:{{ .tag | default ($.root.Chart.AppVersion | replace "+" "_") }}
 {{- end }}
 {{- end }}
+{{- end }}
+
+{{/* { root, image }. On Docker Hub, the repository `signaldb` isn't this project's. */}}
+{{- define "signaldb.pullPolicy" -}}
+{{- hasPrefix "signaldb/" (include "signaldb.image" .) | ternary "Never" .root.Values.image.pullPolicy }}
+{{- end }}
+
+{{/* { root, image }: the reference of another project's image, in global.imageRegistry if that is set. */}}
+{{- define "signaldb.mirroredImage" -}}
+{{- $mirror := (.root.Values.global).imageRegistry | default "" | trimSuffix "/" }}
+{{- if and $mirror (not (hasPrefix (print $mirror "/") .image)) }}{{ $mirror }}/{{ regexReplaceAll `^([^/]*[.:][^/]*|localhost)/` .image "" }}
+{{- else }}{{ .image }}{{ end }}
 {{- end }}
 
 {{- define "signaldb.serviceAccountName" -}}

@@ -7,9 +7,24 @@
 {{- if and (include "signaldb.hasRuleFiles" .root) (has .component (list "runner" "single")) }}true{{ end }}
 {{- end }}
 
+{{/*
+The values `rules.prometheusRules` as YAML. Where the chart stands in for Prometheus' operator, the watch is on.
+That doesn't depend on who has defined the kind, because Argo CD's second render would take the definition for someone else's.
+*/}}
+{{- define "signaldb.ruleWatch" -}}
+{{- $watch := deepCopy .Values.rules.prometheusRules }}
+{{- $monitors := (include "signaldb.collect" . | fromYaml).monitors | default dict }}
+{{- $hasOperator := .Capabilities.APIVersions.Has "monitoring.coreos.com/v1/Prometheus" }}
+{{- $isConfigured := or $watch.enabled ((.Values.config).rules).kubernetesNamespaces }}
+{{- if and $monitors.enabled $monitors.createDefinitions $monitors.evaluateRules .Values.pipelines.enabled (not (or $hasOperator $isConfigured)) }}
+{{- $watch = merge (dict "enabled" true) $watch (dict "namespaces" (list "*") "labelSelector" "signaldb/evaluate!=false") }}
+{{- end }}
+{{- toYaml $watch }}
+{{- end }}
+
 {{/* { root, component }: whether its pods read PrometheusRule objects from the Kubernetes API. */}}
 {{- define "signaldb.watchesRules" -}}
-{{- if and .root.Values.rules.prometheusRules.enabled (has .component (list "runner" "single")) }}true{{ end }}
+{{- if and (has .component (list "runner" "single")) (include "signaldb.ruleWatch" .root | fromYaml).enabled }}true{{ end }}
 {{- end }}
 
 {{/* The URL of the console, if the values name it or its host. */}}
@@ -30,8 +45,8 @@ files: {{ prepend (kindIs "string" $others | ternary (splitList "," (toString $o
 {{- $alertmanagers := .Values.rules.alertmanagers | default list }}
 {{- if include "signaldb.collects" (dict "root" . "part" "alertmanager") }}
 {{- $others := $alertmanagers | default ((.Values.config).rules).alertmanagers | default list }}
-{{- $own := printf "http://%s:9093" (include "signaldb.serviceHost" (dict "root" . "component" "alertmanager")) }}
-{{- $alertmanagers = append (kindIs "string" $others | ternary (splitList "," (toString $others)) $others) $own }}
+{{- $alertmanagers = kindIs "string" $others | ternary (splitList "," (toString $others)) $others }}
+{{- range include "signaldb.alertmanagerAddresses" . | fromYamlArray }}{{ $alertmanagers = append $alertmanagers (print "http://" .) }}{{ end }}
 {{- end }}
 {{- with $alertmanagers }}
 alertmanagers: {{ toJson . }}
@@ -39,7 +54,7 @@ alertmanagers: {{ toJson . }}
 {{- with include "signaldb.externalUrl" . }}
 externalUrl: {{ quote . }}
 {{- end }}
-{{- include "signaldb.watchSettings" (dict "root" . "watch" .Values.rules.prometheusRules) }}
+{{- include "signaldb.watchSettings" (dict "root" . "watch" (include "signaldb.ruleWatch" . | fromYaml)) }}
 {{- end }}
 
 {{- define "signaldb.validateRules" -}}

@@ -51,7 +51,7 @@ spec:
       securityContext: {{- include "signaldb.podSecurity" .root | nindent 8 }}
       containers:
         - name: {{ .component }}
-          image: {{ $values.image }}
+          image: {{ include "signaldb.mirroredImage" (dict "root" .root "image" $values.image) }}
           {{- .container | trim | nindent 10 }}
           securityContext: {{- include "signaldb.containerSecurity" . | nindent 12 }}
           env:

@@ -99,7 +99,7 @@ spec:
   initContainers:
     - name: restore
       image: {{ include "signaldb.image" . }}
-      imagePullPolicy: {{ $root.Values.image.pullPolicy }}
+      imagePullPolicy: {{ include "signaldb.pullPolicy" . }}
       args: [restore, --apply, --if-empty]
       securityContext: {{- include "signaldb.containerSecurity" . | nindent 8 }}
       env: {{- include "signaldb.env" . | nindent 8 }}
@@ -111,7 +111,7 @@ spec:
   containers:
     - name: {{ .component }}
       image: {{ include "signaldb.image" . }}
-      imagePullPolicy: {{ $root.Values.image.pullPolicy }}
+      imagePullPolicy: {{ include "signaldb.pullPolicy" . }}
       securityContext: {{- include "signaldb.containerSecurity" . | nindent 8 }}
       env: {{- include "signaldb.env" . | nindent 8 }}
       ports:

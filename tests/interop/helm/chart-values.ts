@@ -136,6 +136,7 @@ export const refused: readonly (readonly [set: readonly string[], sentence: stri
   [['mode=single', 'collect.enabled=true', 'rules.alertmanagersSecret=a'], 'set collect.alertmanager.enabled=false'],
   [['mode=single', 'auth.oidc.issuer=https://a', 'auth.existingSecret=a'], 'write the section oidc into its auth.yaml'],
   [['mode=single', 'auth.oidc.clientSecret=a'], "additional properties 'clientSecret' not allowed"],
+  [['mode=single', 'collect.enabled=true', 'collect.rules.disabled={PodPendign}'], 'the chart has no such rule'],
   [['store.url=/data'], 'it has to begin with s3://'],
   [['minio.enabled=true', 'acceptor.replicsa=3'], "additional properties 'replicsa' not allowed"],
   [['minio.enabled=true', 'acceptor.replicas=many'], 'got string, want integer'],

@@ -11,7 +11,7 @@ import { leakedSecrets, referenceFaults, securityFaults } from './pod-checks.ts'
 
 const on = 'mode=single,collect.enabled=true';
 const parts =
-  'logs kubelet annotatedPods apiServer events signaldb rules nodeExporter kubeStateMetrics monitors alertmanager'.split(
+  'logs otlp kubelet annotatedPods apiServer events signaldb rules nodeExporter kubeStateMetrics monitors alertmanager'.split(
     ' ',
   );
 const only = (part?: string) => [on, ...parts.map((each) => `collect.${each}.enabled=${each === part}`)].join(',');
@@ -36,6 +36,8 @@ export async function checkCollect(helm: Helm, chart: string, dir: string): Prom
   assert.deepEqual(filesOf(manifests, 'config.yaml')[0].rules, {
     alertmanagers: ['http://other:9093', 'http://signaldb-alertmanager.signaldb.svc:9093'],
     files: ['/etc/signaldb/rules'],
+    kubernetesNamespaces: ['*'],
+    kubernetesSelector: 'signaldb/evaluate!=false',
   });
   checkPipelines(manifests);
   checkPermissions(manifests);
@@ -77,7 +79,11 @@ export async function checkCollect(helm: Helm, chart: string, dir: string): Prom
   await cp(chart, reused, { recursive: true });
   const released = `${releases.at(-1)!.commit}:helm/signaldb/values.yaml`;
   await writeFile(join(reused, 'values.yaml'), execFileSync('git', ['show', released], { cwd: chart }));
-  for (const set of ['mode=single', `${on},collect.events.enabled=false,dashboards.configMaps.enabled=true`])
+  for (const set of [
+    'mode=single',
+    `${on},collect.otlp.enabled=false`,
+    `${on},collect.events.enabled=false,dashboards.configMaps.enabled=true`,
+  ])
     assert.equal(await render(`${set},auth.enabled=false`, reused), await render(`${set},auth.enabled=false`));
 
   const { collect } = parse(await readFile(join(chart, 'values.yaml'), 'utf8'));

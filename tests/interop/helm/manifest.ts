@@ -13,6 +13,8 @@ export type Labels = Readonly<Record<string, string>>;
 
 export interface Container {
   readonly name: string;
+  readonly image: string;
+  readonly imagePullPolicy?: string;
   readonly args?: readonly string[];
   readonly ports?: readonly { readonly name: string; readonly containerPort: number }[];
   readonly resources?: { readonly requests?: object; readonly limits?: { readonly memory?: string } };

@@ -7,6 +7,7 @@ import { signaldbConfig } from '../../../services/signaldb/src/config.ts';
 import { grafanaAccountFaults, oidcFaults } from '../helm/account-checks.ts';
 import { combinations, refused, valueFiles } from '../helm/chart-values.ts';
 import { checkCollect } from '../helm/collect-checks.ts';
+import { checkCollectValues } from '../helm/collect-values.ts';
 import { type Helm, installHelm } from '../helm/helm.ts';
 import type { Manifest } from '../helm/manifest.ts';
 import { networkFaults } from '../helm/network-checks.ts';
@@ -77,6 +78,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
       ...(await packagingFaults(helm, chart, dir)),
       ...(await skaffoldFaults(helm, root)),
     ]);
+    await checkCollectValues(renderSet, chart);
     log('the chart fits its platforms, its autoscalers, parent charts and skaffold.yaml');
     await mapInSlices(refused, ([set, sentence]) => expectRefusal(helm, set, sentence));
     log(`${refused.length} wrong values are rejected with what to do`);

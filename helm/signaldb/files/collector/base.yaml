@@ -1,6 +1,10 @@
 # What all Collectors have. The files of this directory are templates, with { root, component, collect }.
 extensions:
   health_check: { endpoint: ":13133" }
+  {{- if .root.Values.auth.enabled }}
+  # It reads the file again when the Secret changes.
+  bearertokenauth/signaldb: { filename: /etc/signaldb/sender/token }
+  {{- end }}
 
 receivers:
   prometheus/self:

@@ -16,7 +16,7 @@ receivers:
         {{- if .collect.alertmanager.enabled }}
         - job_name: alertmanager
           static_configs:
-            - targets: ["{{ include "signaldb.serviceHost" (dict "root" .root "component" "alertmanager") }}:9093"]
+            - targets: {{ include "signaldb.alertmanagerAddresses" .root | fromYamlArray | toJson }}
               labels: { namespace: {{ quote .root.Release.Namespace }} }
         {{- end }}
         {{- if .collect.apiServer.enabled }}
@@ -79,7 +79,7 @@ processors:
           - 'set(log.body, Concat([log.cache["reason"], log.cache["note"]], ": ")) where log.cache["note"] != nil'
 
 exporters:
-  otlp_http: {{- include "signaldb.collectorLogExport" .root | nindent 4 }}
+  otlp_http: {{- include "signaldb.collectorOtlpExport" .root | nindent 4 }}
 {{- end }}
 
 service:

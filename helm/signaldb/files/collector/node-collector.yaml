@@ -1,6 +1,16 @@
 # The Collector on each node. Jobs and labels are those of kube-prometheus. `$$` stands for `$`.
 {{- $scrapes := or .collect.kubelet.enabled .collect.nodeExporter.enabled .collect.annotatedPods.enabled }}
+{{- $exportsOtlp := or .collect.logs.enabled .collect.otlp.enabled }}
+{{- $stackTraces := and .collect.logs.enabled .collect.logs.joinStackTraces | ternary (tpl (.root.Files.Get "files/collector/stack-traces.yaml") .) "" | fromYaml }}
+{{- with $stackTraces.Error }}{{ fail . }}{{ end }}
 receivers:
+  {{- if .collect.otlp.enabled }}
+  otlp:
+    protocols:
+      # As much as HTTP takes by default.
+      grpc: { endpoint: ":4317", max_recv_msg_size_mib: 20 }
+      http: { endpoint: ":4318" }
+  {{- end }}
   {{- if $scrapes }}
   prometheus:
     config:
@@ -78,6 +88,10 @@ receivers:
       {{- range .collect.logs.excludeNamespaces }}
       - /var/log/pods/{{ . }}_*/*/*
       {{- end }}
+      {{- range .collect.logs.excludePods }}
+      {{- $names := append (splitList "/" .) "*" }}
+      - /var/log/pods/{{ index $names 0 }}_{{ index $names 1 }}_*/{{ index $names 2 }}/*
+      {{- end }}
     start_at: beginning
     storage: file_storage
     poll_interval: 1s
@@ -96,9 +110,12 @@ receivers:
       - { id: stdout, type: container, output: end }
       - { id: stderr, type: container, output: end }
       - { id: end, type: noop }
+      {{- range $stackTraces.operators }}
+      - {{ toJson . }}
+      {{- end }}
   {{- end }}
 
-{{- if .collect.logs.enabled }}
+{{- if $exportsOtlp }}
 extensions:
   file_storage: {{- include "signaldb.collectorStorage" . | nindent 4 }}
 
@@ -109,46 +126,85 @@ processors:
     wait_for_metadata_timeout: 2m
     pod_association:
       - sources: [{ from: resource_attribute, name: k8s.pod.uid }]
-      # The directory of a static pod has another uid than its object.
       - sources: [{ from: resource_attribute, name: k8s.pod.name }, { from: resource_attribute, name: k8s.namespace.name }]
+      - sources: [{ from: resource_attribute, name: k8s.pod.ip }]
+      - sources: [{ from: connection }]
     extract:
       otel_annotations: true
+      annotations: [{ key: signaldb/logs, tag_name: signaldb.logs }]
+      labels: [{ key: app.kubernetes.io/name, tag_name: signaldb.application }]
+      # Without service.name, for which the processor would take the Helm release.
       metadata:
-        - service.name
         - k8s.namespace.name
         - k8s.pod.name
         - k8s.pod.uid
+        - k8s.container.name
         - k8s.deployment.name
         - k8s.statefulset.name
         - k8s.daemonset.name
         - k8s.cronjob.name
         - k8s.job.name
+  # All signals of a pod get the same service, unless they name one.
   transform:
     error_mode: ignore
-    log_statements:
+    {{- range $signal := list "log" "trace" "metric" }}
+    {{ $signal }}_statements:
+      - conditions: ['resource.attributes["service.name"] == nil']
+        statements:
+          {{- range list "k8s.deployment.name" "k8s.statefulset.name" "k8s.daemonset.name" "k8s.cronjob.name" "k8s.job.name" "signaldb.application" "k8s.container.name" "k8s.pod.name" "signaldb.unknown_service" }}
+          - set(resource.attributes["service.name"], resource.attributes["{{ . }}"]) where resource.attributes["service.name"] == nil and resource.attributes["{{ . }}"] != nil
+          {{- end }}
       - statements:
-          - set(resource.attributes["k8s.node.name"], "${env:NODE_NAME}")
-          {{- with .collect.clusterName }}
+          - delete_matching_keys(resource.attributes, "^signaldb[.](logs|application|unknown_service)$$")
+          - set(resource.attributes["k8s.node.name"], "${env:NODE_NAME}") where resource.attributes["k8s.node.name"] == nil
+          {{- with $.collect.clusterName }}
           - set(resource.attributes["k8s.cluster.name"], {{ quote . }})
           {{- end }}
-          # The pod was deleted before its lines were read.
-          - set(resource.attributes["service.name"], resource.attributes["k8s.container.name"]) where resource.attributes["service.name"] == nil
+    {{- end }}
+  {{- if .collect.logs.enabled }}
+  filter/excluded:
+    error_mode: ignore
+    log_conditions: ['resource.attributes["signaldb.logs"] == "false"']
+  transform/lines:
+    error_mode: ignore
+    log_statements:
       - statements: ['set(scope.name, "")', 'set(scope.version, "")']
       - statements:
           - delete_key(log.attributes, "log.file.path")
           - delete_key(log.attributes, "logtag")
+      {{- range $stackTraces.statements }}
+      - {{ toJson . }}
+      {{- end }}
+  {{- end }}
+  {{- if .collect.otlp.enabled }}
+  # An SDK's placeholder counts only if the pod isn't found.
+  transform/unnamed:
+    error_mode: ignore
+    {{- range list "log" "trace" "metric" }}
+    {{ . }}_statements:
+      - conditions: ['IsMatch(resource.attributes["service.name"], "^unknown_service")']
+        statements:
+          - set(resource.attributes["signaldb.unknown_service"], resource.attributes["service.name"])
+          - delete_key(resource.attributes, "service.name")
+    {{- end }}
+  {{- end }}
 
 exporters:
-  otlp_http: {{- include "signaldb.collectorLogExport" .root | nindent 4 }}
+  otlp_http: {{- include "signaldb.collectorOtlpExport" .root | nindent 4 }}
 {{- end }}
 
 service:
-  {{- if .collect.logs.enabled }}
+  {{- if $exportsOtlp }}
   extensions: [health_check, file_storage]
   {{- end }}
   pipelines:
     metrics: { receivers: [prometheus/self{{ if $scrapes }}, prometheus{{ end }}] }
     {{- if .collect.logs.enabled }}
     # Without memory_limiter: samples that wait in memory must not stop lines on their way to the disk.
-    logs: { receivers: [file_log], processors: [k8s_attributes, transform], exporters: [otlp_http] }
+    logs: { receivers: [file_log], processors: [k8s_attributes, filter/excluded, transform, transform/lines], exporters: [otlp_http] }
+    {{- end }}
+    {{- if .collect.otlp.enabled }}
+    {{- range list "traces" "logs" "metrics" }}
+    {{ . }}/pods: { receivers: [otlp], processors: [memory_limiter, transform/unnamed, k8s_attributes, transform], exporters: [otlp_http] }
+    {{- end }}
     {{- end }}

@@ -6,7 +6,15 @@ so they are read from a file.
 {{- if (.Values.collect).enabled }}
 {{- $defaults := .Files.Get "files/collect-defaults.yaml" | fromYaml }}
 {{- /* If no part is missing, Helm has added the defaults, and has left out those that were set to null. */}}
-{{- if eq (len .Values.collect) (len $defaults) }}{{ toYaml .Values.collect }}
+{{- if eq (len .Values.collect) (len $defaults) }}
+{{- $collect := deepCopy .Values.collect }}
+{{- /* A part may still lack a newer switch, number or string. */}}
+{{- range $name, $part := $defaults }}
+{{- range $key, $default := kindIs "map" $part | ternary $part dict }}
+{{- if not (or (hasKey (get $collect $name) $key) (has (kindOf $default) (list "map" "slice"))) }}{{ $_ := set (get $collect $name) $key $default }}{{ end }}
+{{- end }}
+{{- end }}
+{{- toYaml $collect }}
 {{- else }}{{ mergeOverwrite $defaults (deepCopy .Values.collect) | toYaml }}{{ end }}
 {{- end }}
 {{- end }}
@@ -14,6 +22,34 @@ so they are read from a file.
 {{/* { root, part }: whether a part of `collect` is on. */}}
 {{- define "signaldb.collects" -}}
 {{- if dig .part "enabled" false (include "signaldb.collect" .root | fromYaml) }}true{{ end }}
+{{- end }}
+
+{{/* { root, kind }: whether the chart is about to define a kind. Helm can't create objects of it in the same step. */}}
+{{- define "signaldb.introducesKind" -}}
+{{- with (include "signaldb.collect" .root | fromYaml).monitors }}
+{{- if and .enabled .createDefinitions (not ($.root.Capabilities.APIVersions.Has (print "monitoring.coreos.com/v1/" $.kind))) }}true{{ end }}
+{{- end }}
+{{- end }}
+
+{{/* Host and port of each Alertmanager, as YAML. */}}
+{{- define "signaldb.alertmanagerAddresses" -}}
+{{- $replicas := int (include "signaldb.collect" . | fromYaml).alertmanager.replicas }}
+{{- range until $replicas }}
+- {{ include "signaldb.serviceHost" (dict "root" $ "component" (eq $replicas 1 | ternary "alertmanager" (print "alertmanager-" .))) }}:9093
+{{- end }}
+{{- end }}
+
+{{/* { root, component, values }: gives a DaemonSet's `values` a PriorityClass of its own, unless they name one. GKE reserves the built-in classes. */}}
+{{- define "signaldb.nodePriority" -}}
+{{- if not .values.priorityClassName }}
+{{- $name := printf "%s-%s-%s" (include "signaldb.fullname" .root) .root.Release.Namespace .component | trimPrefix "system-" }}
+{{- $_ := set .values "priorityClassName" $name -}}
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata: {{- set (include "signaldb.collectMetadata" . | fromYaml) "name" $name | toYaml | nindent 2 }}
+value: 1000
+description: Makes room on a full node for a pod that each node needs.
+{{- end }}
 {{- end }}
 
 {{/* { root, component }. These pods have another name than SignalDB's, so its NetworkPolicies don't open the internal ports to them. */}}
@@ -46,6 +82,11 @@ metadata:
   labels: {{- merge (include "signaldb.collectSelector" . | fromYaml) (include "signaldb.podLabels" . | fromYaml) | toYaml | nindent 4 }}
   {{- $annotations := deepCopy (.values.podAnnotations | default dict) }}
   {{- with .config }}{{ $_ := set $annotations "checksum/config" (sha256sum .) }}{{ end }}
+  {{- $tls := .root.Values.tls }}
+  {{- /* A Collector reads the authority only when it starts. */}}
+  {{- if and (hasSuffix "-collector" .component) $tls.enabled (not (or $tls.existingSecret $tls.certManager.enabled)) }}
+  {{- $_ := set $annotations "checksum/authority" (get (include "signaldb.generatedCertificate" .root | fromYaml) "ca.crt" | sha256sum) }}
+  {{- end }}
   {{- with $annotations }}
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
@@ -66,10 +107,10 @@ spec:
   {{- end }}
 {{- end }}
 
-{{/* { root, image, resources }: the fields that all containers have. */}}
+{{/* { root, image, isOwn, resources }: the fields that all containers have. With `isOwn`, the image is one of SignalDB's. */}}
 {{- define "signaldb.collectContainer" -}}
-image: {{ quote .image }}
-imagePullPolicy: {{ .root.Values.image.pullPolicy }}
+image: {{ include (empty .isOwn | ternary "signaldb.mirroredImage" "signaldb.image") . | quote }}
+imagePullPolicy: {{ if .isOwn }}{{ include "signaldb.pullPolicy" . }}{{ else }}{{ .root.Values.image.pullPolicy }}{{ end }}
 securityContext: {{- include "signaldb.containerSecurity" . | nindent 2 }}
 resources: {{ toJson .resources }}
 {{- end }}
@@ -111,7 +152,7 @@ automountServiceAccountToken: false
 {{ include "signaldb.collectRole" . }}
 {{- end }}
 
-{{/* { root, component, peers }: only these peers, as YAML, reach a part's pods. */}}
+{{/* { root, component, peers, ingress }: only these peers, as YAML, reach a part's pods. `ingress` has whole rules instead. */}}
 {{- define "signaldb.collectNetworkPolicy" -}}
 {{- if .root.Values.networkPolicy.enabled -}}
 apiVersion: networking.k8s.io/v1
@@ -125,7 +166,7 @@ spec:
   ingress:
     - from: {{- trim . | nindent 8 }}
   {{- else }}
-  ingress: []
+  ingress: {{ .ingress | default list | toJson }}
   {{- end }}
 {{- end }}
 {{- end }}
@@ -157,7 +198,7 @@ spec:
 {{- if and $.Values.auth.enabled $.Values.auth.existingSecret }}
 {{- with lookup "v1" "Secret" $namespace $.Values.auth.existingSecret }}
 {{- if not (dig "data" "collector-token" "" .) }}
-{{- fail (printf "the Secret %s lacks the key collector-token: add it, with a token of auth.yaml that may write to the tenant default" $.Values.auth.existingSecret) }}
+{{- fail (printf "the Secret %s lacks the key collector-token: add it, with a token of auth.yaml that has `role: sender` for the tenant default" $.Values.auth.existingSecret) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -8,7 +8,10 @@
 {{- with $part.Error }}{{ fail . }}{{ end }}
 {{- $config = mergeOverwrite $config $part }}
 {{- end }}
-{{- mergeOverwrite $config (deepCopy .values.config) | toYaml }}
+{{- $config = mergeOverwrite $config (deepCopy .values.config) }}
+{{- /* Added last, because a list in the user's `config` replaces the chart's. */}}
+{{- if .root.Values.auth.enabled }}{{ $_ := set $config.service "extensions" (append $config.service.extensions "bearertokenauth/signaldb" | uniq) }}{{ end }}
+{{- toYaml $config }}
 {{- end }}
 
 {{/* { root, component, config, rules }: a Collector's objects, except its workload. */}}
@@ -25,7 +28,7 @@ data:
 {{ include "signaldb.collectNetworkPolicy" . }}
 {{- end }}
 
-{{/* { root, component, values }: a Collector's container. Further mounts may follow. */}}
+{{/* { root, component, values, config, ports }: a Collector's container. Further mounts may follow. */}}
 {{- define "signaldb.collectorContainer" -}}
 - name: collector
   {{- include "signaldb.collectContainer" (dict "root" .root "image" (include "signaldb.collect" .root | fromYaml).collectorImage "resources" .values.resources) | nindent 2 }}
@@ -40,14 +43,23 @@ data:
     # Garbage is collected before `memory_limiter` rejects data.
     - { name: GOMEMLIMIT, value: "{{ div (mul (int64 .) 7) 10 }}" }
     {{- end }}
-    {{- if .root.Values.auth.enabled }}
+    {{- with .values.extraEnv }}{{ toYaml . | nindent 4 }}{{ end }}
+    {{- /* Only for the user's own exporters: unlike the file, a variable keeps its first value. */}}
+    {{- if and .root.Values.auth.enabled (contains "SIGNALDB_TOKEN" .config) }}
     - name: SIGNALDB_TOKEN
       valueFrom: { secretKeyRef: { name: {{ include "signaldb.authSecret" .root }}, key: collector-token } }
     {{- end }}
-  ports: [{ name: http-health, containerPort: 13133 }]
+  ports:
+    - { name: http-health, containerPort: 13133 }
+    {{- range $name, $port := .ports }}
+    - { name: {{ $name }}, containerPort: {{ $port }} }
+    {{- end }}
   {{- include "signaldb.collectProbes" (dict "port" "http-health" "live" "/") | nindent 2 }}
   volumeMounts:
     - { name: config, mountPath: /etc/collector, readOnly: true }
+    {{- if .root.Values.auth.enabled }}
+    - { name: sender, mountPath: /etc/signaldb/sender, readOnly: true }
+    {{- end }}
     {{- if .root.Values.tls.enabled }}
     - { name: authority, mountPath: /etc/signaldb/tls, readOnly: true }
     {{- end }}
@@ -57,6 +69,10 @@ data:
 {{- define "signaldb.collectorVolumes" -}}
 - name: config
   configMap: { name: {{ include "signaldb.name" . }} }
+{{- if .root.Values.auth.enabled }}
+- name: sender
+  secret: { secretName: {{ include "signaldb.authSecret" .root }}, items: [{ key: collector-token, path: token }] }
+{{- end }}
 {{- if .root.Values.tls.enabled }}
 - name: authority
   secret: { secretName: {{ include "signaldb.tlsSecret" .root }}, items: [{ key: ca.crt, path: ca.crt }] }
@@ -66,7 +82,9 @@ data:
 {{/* The root: how an exporter connects to SignalDB. */}}
 {{- define "signaldb.collectorClient" -}}
 {{- if .Values.auth.enabled }}
-headers: { authorization: "Bearer ${env:SIGNALDB_TOKEN}" }
+auth: { authenticator: bearertokenauth/signaldb }
+{{- /* Each pod gets a changed Secret at another time, and a Collector would discard what gets 401. */}}
+headers: { x-signaldb-retry-unauthenticated: "true" }
 {{- end }}
 {{- if .Values.tls.enabled }}
 tls: { ca_file: /etc/signaldb/tls/ca.crt }
@@ -78,8 +96,8 @@ timeout: 1m
 {{ ternary "https" "http" .Values.tls.enabled }}://{{ include "signaldb.serviceHost" (dict "root" . "component" "acceptor") }}:4318
 {{- end }}
 
-{{/* The root: the exporter of logs, and the storage of its queue. */}}
-{{- define "signaldb.collectorLogExport" -}}
+{{/* The root: the exporter of OTLP, and the storage of its queue. */}}
+{{- define "signaldb.collectorOtlpExport" -}}
 endpoint: {{ include "signaldb.collectorEndpoint" . }}
 {{- include "signaldb.collectorClient" . }}
 retry_on_failure: { initial_interval: 1s, max_interval: 10s, max_elapsed_time: 0s }
@@ -118,7 +136,7 @@ kubernetes_sd_configs:
 {{- end }}
 
 {{/*
-{ root, values }: for the upgrade that adds the Collectors' token. Running acceptors reject it until they get the changed Secret,
+{ root, values }: for the upgrade that adds the Collectors' token. Older acceptors reject it with 401 until they get the changed Secret,
 and a Collector would discard its data. Each request has its own connection, to reach all acceptors.
 */}}
 {{- define "signaldb.waitForToken" -}}
@@ -126,7 +144,7 @@ and a Collector would discard its data. Each request has its own connection, to 
 {{- $secret := lookup "v1" "Secret" .root.Release.Namespace (include "signaldb.authSecret" .root) }}
 {{- if and $secret (not (dig "data" "collector-token" "" $secret)) }}
 - name: wait-for-token
-  {{- include "signaldb.collectContainer" (dict "root" .root "image" (include "signaldb.image" (dict "root" .root "image" "signaldb")) "resources" .values.resources) | nindent 2 }}
+  {{- include "signaldb.collectContainer" (dict "root" .root "image" "signaldb" "isOwn" true "resources" .values.resources) | nindent 2 }}
   command: [node, --input-type=module, --eval]
   args:
     - |

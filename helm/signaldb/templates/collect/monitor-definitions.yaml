@@ -11,7 +11,7 @@ Charts that find the API group also expect PrometheusRule in it.
   (eq (get $annotations "meta.helm.sh/release-name") $.Release.Name)
   (eq (get $annotations "meta.helm.sh/release-namespace") $.Release.Namespace)
   (not (hasKey $annotations "operator.prometheus.io/version")) }}
-{{- if or $isOwn (not ($.Capabilities.APIVersions.Has (printf "monitoring.coreos.com/v1/%s" $kind))) }}
+{{- if or $isOwn (include "signaldb.introducesKind" (dict "root" $ "kind" $kind)) }}
 {{- $schema := $.Files.Get "files/monitor-schema.yaml" | fromYaml }}
 {{- if $endpoints }}{{ $_ := set $schema.spec.properties $endpoints $schema.endpoints }}
 {{- else }}{{ $_ := set $schema "spec" (pick $schema.spec "type" "x-kubernetes-preserve-unknown-fields") }}{{ end }}

@@ -1,12 +1,12 @@
 {{- define "signaldb.nodeCollectorRules" -}}
-- { apiGroups: [""], resources: [pods{{ if .logs.enabled }}, namespaces{{ end }}{{ if .kubelet.enabled }}, nodes{{ end }}], verbs: [list, watch] }
+- { apiGroups: [""], resources: [pods{{ if or .logs.enabled .otlp.enabled }}, namespaces{{ end }}{{ if .kubelet.enabled }}, nodes{{ end }}], verbs: [list, watch] }
 {{- if .kubelet.enabled }}
 - { apiGroups: [""], resources: [nodes/metrics], verbs: [get] }
 {{- end }}
 {{- end }}
 
 {{- with $collect := include "signaldb.collect" . | fromYaml }}
-{{- if or .logs.enabled .kubelet.enabled .nodeExporter.enabled .annotatedPods.enabled }}
+{{- if or .logs.enabled .otlp.enabled .kubelet.enabled .nodeExporter.enabled .annotatedPods.enabled }}
 {{- $part := dict "root" $ "component" "node-collector" "values" .nodeCollector "hasToken" true "rules" (include "signaldb.nodeCollectorRules" .) }}
 {{- $_ := set $part "config" (include "signaldb.collectorConfig" $part) }}
 {{- if .logs.enabled }}
@@ -14,7 +14,26 @@
 {{- $_ := set $part "rules" (print $part.rules (include "signaldb.nodeAccessRule" $)) }}
 {{- $_ := set $part "security" "runAsUser: 0\nrunAsGroup: 0\nseLinuxOptions: { type: spc_t }\nseccompProfile: { type: RuntimeDefault }" }}
 {{- end }}
+{{- if .otlp.enabled }}
+{{- $_ := set $part "ports" (dict "grpc-otlp" 4317 "http-otlp" 4318) }}
+{{- $rule := dict "ports" (list (dict "port" 4317) (dict "port" 4318)) }}
+{{- with $.Values.networkPolicy.clients }}{{ $_ := set $rule "from" . }}{{ end }}
+{{- $_ := set $part "ingress" (list $rule) }}
+apiVersion: v1
+kind: Service
+metadata: {{- include "signaldb.collectMetadata" (dict "root" $ "component" "otlp") | nindent 2 }}
+spec:
+  selector: {{- include "signaldb.collectSelector" $part | nindent 4 }}
+  # A Collector knows only the pods of its own node.
+  internalTrafficPolicy: Local
+  ports:
+    - { name: grpc-otlp, port: 4317, targetPort: grpc-otlp, appProtocol: kubernetes.io/h2c }
+    - { name: http-otlp, port: 4318, targetPort: http-otlp }
+---
+{{- end }}
 {{ include "signaldb.collectorObjects" $part }}
+---
+{{ include "signaldb.nodePriority" $part }}
 ---
 apiVersion: apps/v1
 kind: DaemonSet
@@ -32,20 +51,28 @@ spec:
         {{- include "signaldb.collectorContainer" $part | nindent 8 }}
             {{- if .logs.enabled }}
             - { name: logs, mountPath: /var/log/pods, readOnly: true }
-            - { name: docker-logs, mountPath: /var/lib/docker/containers, readOnly: true }
-            - { name: state, mountPath: /var/lib/collector }
+            {{- with .logs.dockerDirectory }}
+            - { name: docker-logs, mountPath: {{ . }}, readOnly: true }
             {{- end }}
+            {{- end }}
+            - { name: state, mountPath: /var/lib/collector }
       volumes:
         {{- include "signaldb.collectorVolumes" $part | nindent 8 }}
         {{- if .logs.enabled }}
         - name: logs
           hostPath: { path: /var/log/pods }
+        {{- with .logs.dockerDirectory }}
         # With Docker as the runtime, the files above are links to these.
         - name: docker-logs
-          hostPath: { path: /var/lib/docker/containers }
-        # The queue and the read positions outlast the pod.
-        - name: state
-          hostPath: { path: {{ .logs.stateDirectory }}/{{ $.Release.Namespace }}_{{ $.Release.Name }}, type: DirectoryOrCreate }
+          hostPath: { path: {{ . }} }
         {{- end }}
+        {{- end }}
+        - name: state
+          {{- if and .logs.enabled .logs.stateDirectory }}
+          # The queue and the read positions outlast the pod.
+          hostPath: { path: {{ .logs.stateDirectory }}/{{ $.Release.Namespace }}_{{ $.Release.Name }}, type: DirectoryOrCreate }
+          {{- else }}
+          emptyDir: {}
+          {{- end }}
 {{- end }}
 {{- end }}

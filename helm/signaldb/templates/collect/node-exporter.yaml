@@ -6,6 +6,8 @@
 {{ include "signaldb.collectAccount" (merge (dict "rules" .) $part) }}
 ---
 {{- end }}
+{{ include "signaldb.nodePriority" $part }}
+---
 apiVersion: apps/v1
 kind: DaemonSet
 metadata: {{- include "signaldb.collectMetadata" $part | nindent 2 }}

@@ -1,5 +1,5 @@
 {{- with .Values.monitoring.serviceMonitor }}
-{{- if .enabled }}
+{{- if and .enabled (not (include "signaldb.introducesKind" (dict "root" $ "kind" "ServiceMonitor"))) }}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:

@@ -1,14 +1,8 @@
 {{- if include "signaldb.hasRuleFiles" . }}
 {{- $files := deepCopy (.Values.rules.files | default dict) }}
 {{- if include "signaldb.collects" (dict "root" . "part" "rules") }}
-{{- $alerts := list }}
-{{- range .Files.Get "files/alerts.yaml" | fromYamlArray }}
-{{- /* This one also fires when a busy hour ends. */}}
-{{- if ne .alert "SignalDBThroughputDegradation" }}{{ $alerts = append $alerts . }}{{ end }}
-{{- end }}
-{{- $own := dict "groups" (list (dict "name" "signaldb" "rules" $alerts)) }}
 {{- /* A file of `rules.files` with the same name replaces one of these. */}}
-{{- $files = merge $files (dict "kubernetes-alerts.yaml" (.Files.Get "files/cluster-rules.yaml") "signaldb-alerts.yaml" $own) }}
+{{- $files = merge $files (include "signaldb.collectRules" . | fromJson) }}
 {{- end }}
 apiVersion: v1
 kind: ConfigMap

@@ -1,5 +1,5 @@
 {{- $runner := dict "root" . "component" (include "signaldb.runnerComponent" .) }}
-{{- $rules := dict "name" "rules" "values" .Values.rules.prometheusRules "group" "monitoring.coreos.com" "resource" "prometheusrules" }}
+{{- $rules := dict "name" "rules" "values" (include "signaldb.ruleWatch" . | fromYaml) "group" "monitoring.coreos.com" "resource" "prometheusrules" }}
 {{- $dashboards := dict "name" "dashboards" "values" (include "signaldb.dashboardWatch" . | fromYaml) "group" "" "resource" "configmaps" }}
 {{- range $watch := list $rules $dashboards }}
 {{- if $watch.values.enabled }}

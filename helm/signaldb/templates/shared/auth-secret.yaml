@@ -3,7 +3,6 @@
 {{- $old := (lookup "v1" "Secret" .Release.Namespace $name).data | default dict }}
 {{- $token := get $old "token" | b64dec | default (randAlphaNum 40) }}
 {{- $grafanaPassword := get $old "grafana-password" | b64dec | default (randAlphaNum 40) }}
-{{- /* It exists before `collect` is turned on: pods read a changed file only after a minute, and a Collector discards what gets 401. */}}
 {{- $collectorToken := get $old "collector-token" | b64dec | default (randAlphaNum 40) }}
 {{- $clusterKey := get $old "cluster-key" | b64dec | default (randAlphaNum 48) }}
 apiVersion: v1
@@ -22,7 +21,7 @@ stringData:
       - { name: grafana, password: {{ $grafanaPassword | quote }}, tenants: "*", write: false }
     tokens:
       - { name: admin, token: {{ $token | quote }}, tenants: "*", write: true }
-      - { name: collector, token: {{ $collectorToken | quote }}, tenants: [default], write: true }
+      - { name: collector, token: {{ $collectorToken | quote }}, tenants: [default], role: sender }
     {{- with .Values.auth.oidc }}
     {{- if .issuer }}
     {{- $oidc := dict }}

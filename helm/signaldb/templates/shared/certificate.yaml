@@ -1,11 +1,5 @@
 {{- if and .Values.tls.enabled (not .Values.tls.existingSecret) }}
 {{- $name := include "signaldb.tlsSecret" . }}
-{{- $names := list "localhost" }}
-{{- range $component := concat (list "acceptor" "router" "flowctl") (splitList " " (include "signaldb.components" .)) | uniq }}
-{{- $service := include "signaldb.name" (dict "root" $ "component" $component) }}
-{{- $names = concat $names (list $service (printf "%s.%s" $service $.Release.Namespace) (printf "%s.%s.svc" $service $.Release.Namespace) (printf "%s.%s.svc.cluster.local" $service $.Release.Namespace) (printf "*.%s-headless.%s.svc" $service $.Release.Namespace)) }}
-{{- end }}
-{{- $names = concat $names .Values.tls.extraNames }}
 {{- if .Values.tls.certManager.enabled }}
 apiVersion: cert-manager.io/v1
 kind: Certificate
@@ -15,16 +9,10 @@ metadata:
 spec:
   secretName: {{ $name }}
   issuerRef: {{- toYaml .Values.tls.certManager.issuerRef | nindent 4 }}
-  dnsNames: {{- toYaml $names | nindent 4 }}
+  dnsNames: {{- include "signaldb.certificateNames" . | nindent 4 }}
   usages: [server auth, client auth]
 {{- else }}
-{{- $data := (lookup "v1" "Secret" .Release.Namespace $name).data }}
-{{- if not $data }}
-{{- /* A certificate with the same name as its authority would pass for one that signed itself. */}}
-{{- $authority := genCA (printf "%s authority" (include "signaldb.fullname" .)) 3650 }}
-{{- $certificate := genSignedCert (include "signaldb.fullname" .) (list "127.0.0.1") $names 3650 $authority }}
-{{- $data = dict "tls.crt" ($certificate.Cert | b64enc) "tls.key" ($certificate.Key | b64enc) "ca.crt" ($authority.Cert | b64enc) }}
-{{- end }}
+{{- $data := include "signaldb.generatedCertificate" . | fromYaml }}
 apiVersion: v1
 kind: Secret
 metadata:

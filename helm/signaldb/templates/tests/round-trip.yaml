@@ -29,7 +29,7 @@ spec:
   containers:
     - name: check
       image: {{ include "signaldb.image" $test }}
-      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      imagePullPolicy: {{ include "signaldb.pullPolicy" $test }}
       args:
         - check
         - --otlp-url={{ $scheme }}://{{ $acceptor }}:4318

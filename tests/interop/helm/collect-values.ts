@@ -1,0 +1,108 @@
+// What the values of `collect` and of images change in the rendered objects.
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { join } from 'node:path';
+import { parse, parseAllDocuments } from 'yaml';
+import { readRules } from '../../../packages/pipelines/rules/src/index.ts';
+import { type Manifest, podsOf } from './manifest.ts';
+import type { Render } from './platforms.ts';
+
+type RenderObjects = (set: string, ...flags: string[]) => Promise<Manifest[]>;
+
+const named = (objects: readonly Manifest[], kind: string, name: string): Manifest =>
+  objects.find((object) => object.kind === kind && object.metadata.name === `signaldb-${name}`)!;
+const settingsOf = (objects: readonly Manifest[]) => parse(named(objects, 'ConfigMap', 'config').data!['config.yaml']!);
+const having = (...kinds: string[]): string[] => kinds.map((kind) => `--api-versions=monitoring.coreos.com/v1/${kind}`);
+
+/** Throws at the first fault. */
+export async function checkCollectValues(renderText: Render, chart: string): Promise<void> {
+  const render: RenderObjects = async (set, ...flags) =>
+    parseAllDocuments(await renderText(['collect.enabled=true', set], ...flags)).flatMap((each) => each.toJS() ?? []);
+  await checkCredentials(render);
+  await checkRules(render);
+  await checkProduction(render, chart);
+  await checkImages(render);
+  await checkNodes(render);
+}
+
+async function checkCredentials(render: RenderObjects): Promise<void> {
+  const objects = await render('mode=single,tls.enabled=true,collect.nodeCollector.config.service.extensions={mine}');
+  const { token: _, ...account } = parse(named(objects, 'Secret', 'auth').stringData!['auth.yaml']!).tokens[1];
+  assert.deepEqual(account, { name: 'collector', tenants: ['default'], role: 'sender' });
+  const authority = createHash('sha256')
+    .update(named(objects, 'Secret', 'tls').data!['ca.crt']!)
+    .digest('hex');
+  for (const name of ['node-collector', 'cluster-collector', 'monitor-collector']) {
+    const { template } = named(objects, name === 'node-collector' ? 'DaemonSet' : 'Deployment', name).spec;
+    assert.equal(template.metadata.annotations['checksum/authority'], authority);
+    const { exporters, service } = parse(named(objects, 'ConfigMap', name).data!['collector.yaml']!);
+    for (const { auth, headers } of [exporters.prometheus_remote_write.http, exporters.otlp_http ?? []].flat()) {
+      assert.ok(service.extensions.includes(auth.authenticator));
+      assert.deepEqual(headers, { 'x-signaldb-retry-unauthenticated': 'true' });
+    }
+  }
+}
+
+async function checkRules(render: RenderObjects): Promise<void> {
+  for (const [set, kinds, namespaces] of [
+    ['mode=single', ['PrometheusRule'], ['*']],
+    ['mode=single', ['PrometheusRule', 'Prometheus'], undefined],
+    ['mode=single,collect.monitors.evaluateRules=false', [], undefined],
+    ['mode=single,rules.prometheusRules.namespaces={a}', [], ['a']],
+  ] as const)
+    assert.deepEqual(settingsOf(await render(set, ...having(...kinds))).rules.kubernetesNamespaces, namespaces, set);
+
+  const objects = await render('mode=single,collect.rules.disabled={PodPending},collect.nodeExporter.enabled=false');
+  const rules = Object.values(named(objects, 'ConfigMap', 'rules').data!)
+    .flatMap((file) => readRules(file))
+    .flatMap(({ definition }) => definition.written.rules);
+  const rule = (name: string) => rules.find(({ alert, record }) => (alert ?? record) === name);
+  assert.ok(!rule('PodPending') && rule('PodNotReady') && rule('instance:node_num_cpu:sum'));
+  assert.match(rule('ClusterMetricsMissing')!.expr, /ALERTS\{[^}]*job!="node-exporter"/);
+}
+
+/** Helm can't install an object together with the definition of its kind. */
+async function checkProduction(render: RenderObjects, chart: string): Promise<void> {
+  const kinds = ['PrometheusRule', 'ServiceMonitor'];
+  for (const known of [[], kinds]) {
+    const flags = [`--values=${join(chart, 'values-production.yaml')}`, ...having(...known)];
+    const objects = await render('store.url=s3://bucket', ...flags);
+    assert.deepEqual(
+      kinds.filter((kind) => objects.some((object) => object.kind === kind)),
+      known,
+    );
+    assert.deepEqual(
+      settingsOf(objects).rules.alertmanagers,
+      [0, 1].map((i) => `http://${named(objects, 'Service', `alertmanager-${i}`).metadata.name}.signaldb.svc:9093`),
+    );
+  }
+}
+
+async function checkImages(render: RenderObjects): Promise<void> {
+  const containers = async (set: string) =>
+    podsOf(await render(`seaweedfs.enabled=true,flowctl.restore=true,${set}`)).flatMap((pod) => [
+      ...pod.containers,
+      ...pod.initContainers,
+    ]);
+  for (const { image, imagePullPolicy } of await containers('image.pullPolicy=Always'))
+    assert.equal(imagePullPolicy === 'Never', image.startsWith('signaldb/'), image);
+  for (const { image, imagePullPolicy } of await containers('global.imageRegistry=mirror.example.com')) {
+    assert.match(image, /^mirror\.example\.com\/[^.]+:/);
+    assert.notEqual(imagePullPolicy, 'Never');
+  }
+}
+
+/** With the values for GKE Autopilot. */
+async function checkNodes(render: RenderObjects): Promise<void> {
+  const objects = await render(
+    'mode=single,collect.logs.stateDirectory=,collect.logs.dockerDirectory=,collect.nodeExporter.enabled=false',
+    '--set-json=collect.nodeCollector.extraEnv=[{"name":"TEAM","value":"shop"}]',
+  );
+  const { volumes, containers, priorityClassName } = named(objects, 'DaemonSet', 'node-collector').spec.template.spec;
+  assert.deepEqual(
+    volumes.flatMap(({ hostPath }: { hostPath?: object }) => hostPath ?? []),
+    [{ path: '/var/log/pods' }],
+  );
+  assert.deepEqual(containers[0].env.at(-1), { name: 'TEAM', value: 'shop' });
+  assert.equal(priorityClassName, objects.find(({ kind }) => kind === 'PriorityClass')!.metadata.name);
+}
