@@ -24,6 +24,7 @@ const tasks = {
   'test:cluster': ['tests/cluster/main.ts'],
   'test:release': ['scripts/release-tests.ts'],
   images: ['scripts/images.ts'],
+  kubernetes: ['scripts/kubernetes.ts'],
   check: ['scripts/check.ts'],
   fix: ['scripts/check.ts', '--fix'],
   bench: ['bench/run.ts'],
