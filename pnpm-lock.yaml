@@ -1723,6 +1723,9 @@ importers:
       '@signaldb/grpc':
         specifier: workspace:*
         version: link:../../packages/grpc
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
   tests/fuzz:
     dependencies:

@@ -6,6 +6,7 @@ import { modes } from './acceptance/modes.ts';
 import { step } from './acceptance/report.ts';
 import { type SkaffoldPrograms, trySkaffold } from './acceptance/skaffold.ts';
 import { type TryOptions, tryMode } from './acceptance/try-mode.ts';
+import { trySmallVolume } from './collect/small-volume.ts';
 import { tryCollect } from './collect/try-collect.ts';
 import { images } from './images/images.ts';
 import { kubectl, startKubernetes } from './kubernetes/cluster.ts';
@@ -17,6 +18,8 @@ export interface InsideOptions extends TryOptions {
   readonly imageArchive: string;
   /** The folder that defines the kinds of the Gateway API. */
   readonly gatewayApi: string;
+  /** Further arguments of the command that builds images. */
+  readonly buildFlags: readonly string[];
   /** The modes of the chart to test. */
   readonly modes: readonly string[];
   /** Whether one of them has an autoscaler. */
@@ -69,6 +72,7 @@ try {
   }
   for (const mode of options.modes) {
     if (mode === 'collect') await tryCollect(options.dashboards);
+    else if (mode === 'small-volume') await trySmallVolume(options.dir, options.buildFlags);
     else if (mode === 'skaffold') await trySkaffold(options.skaffold!, options.dir);
     else await tryMode(mode, modes[mode]!, options);
   }

@@ -12,13 +12,14 @@ import { cacheDir as interopDir } from '../interop/iceberg-venv.ts';
 import { skaffoldProgram } from '../interop/peers.ts';
 import { modes, type Trial, trials } from './acceptance/modes.ts';
 import { step } from './acceptance/report.ts';
-import { buildImages } from './images/images.ts';
+import { buildImages, trustOfNpm } from './images/images.ts';
+import { keepImagesIn } from './images/storage.ts';
 import { olderVersion } from './images/versions.ts';
 import type { InsideOptions } from './inside.ts';
 import { gatewayApi, prepareMachine } from './programs.ts';
 
 const cacheDir = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'signaldb-cluster');
-const modeNames = ['collect', 'skaffold', ...Object.keys(modes)];
+const modeNames = ['collect', 'small-volume', 'skaffold', ...Object.keys(modes)];
 const usage = `npm run test:cluster -- [flags]
 
 Starts a Kubernetes cluster with two nodes in namespaces of this machine, builds the images, and tries each mode of the Helm
@@ -117,11 +118,14 @@ try {
     await step('npm run images', () =>
       buildImages({ cacheDir, archive: imageArchive, log: console.log, older, collects }),
     );
+  // The mode small-volume builds an image from the cached layers.
+  await keepImagesIn(cacheDir);
   const options: InsideOptions = {
     dir,
     logDir,
     imageArchive,
     gatewayApi: gatewayApi(cacheDir),
+    buildFlags: await trustOfNpm(cacheDir),
     modes: flags.mode,
     autoscales,
     skaffold: flags.mode.includes('skaffold') ? await installSkaffold() : undefined,

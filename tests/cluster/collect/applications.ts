@@ -11,7 +11,7 @@ export function apply(...items: readonly object[]): void {
 }
 
 /** A Deployment of one pod that runs a script of Node.js. */
-function deployment(name: string, script: string, annotations: Readonly<Record<string, string>> = {}) {
+export function deployment(name: string, script: string, annotations: Readonly<Record<string, string>> = {}): object {
   const container = {
     name: 'main',
     image: images.pause,
@@ -19,7 +19,7 @@ function deployment(name: string, script: string, annotations: Readonly<Record<s
     ports: [{ name: 'metrics', containerPort: 8080 }],
     resources: { requests: { cpu: '10m', memory: '32Mi' }, limits: { cpu: '1', memory: '256Mi' } },
   };
-  const labels = { app: name };
+  const labels = { app: name, 'app.kubernetes.io/instance': 'shop' };
   const spec = { containers: [container], nodeName: nodes[1]!.name };
   return {
     apiVersion: 'apps/v1',
@@ -70,10 +70,10 @@ export const crashing: readonly object[] = ['payment', 'shipping'].map((name) =>
   deployment(name, 'console.error("no database"); process.exit(1)'),
 );
 
-/** Prints `line 1`, `line 2` and so on. Every hundredth line is so long that the container runtime splits it. */
+/** Prints `line 1`, `line 2` and so on. Every 25th line is so long that the container runtime splits it. */
 export const counter: object = deployment(
   'counter',
-  'let n = 0; setInterval(() => console.log("line " + ++n + (n % 100 ? "" : " " + "€".repeat(13_000))), 50)',
+  'let n = 0; setInterval(() => console.log("line " + ++n + (n % 25 ? "" : " " + "€".repeat(13_000))), 200)',
 );
 
 function monitor(kind: string, name: string, endpoint: object, labels: object = {}): object {

@@ -103,3 +103,15 @@ export async function silenceAlertOf(page: Page, pod: string): Promise<void> {
   await page.goto(`${origin}/#/alerts`);
   await row.getByText('silenced').waitFor();
 }
+
+/** Opens the page Exceptions, which has to list these types. */
+export async function findExceptions(page: Page, types: readonly string[]): Promise<void> {
+  await page.goto(`${origin}/#/exceptions`);
+  for (const type of types) await page.locator('.exceptions').getByText(type, { exact: true }).first().waitFor();
+}
+
+/** Opens a service's page, which has to show this line. */
+export async function findLineOfService(page: Page, service: string, line: string): Promise<void> {
+  await page.goto(`${origin}/#/service?name=${service}`);
+  await page.locator('.service-line').getByText(line).waitFor();
+}

@@ -6,6 +6,7 @@ import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
+import { parse } from 'yaml';
 import { chartOf, install, type Release } from '../acceptance/release.ts';
 import { step } from '../acceptance/report.ts';
 import { collectorImages } from '../images/collectors.ts';
@@ -14,20 +15,36 @@ import { addresses, nodes } from '../kubernetes/addresses.ts';
 import { helm, kubectl } from '../kubernetes/cluster.ts';
 import { type Api, apiOf, eventually, type Labels } from './api.ts';
 import { apply, cart, counter, crashing, monitors, namespace as shop } from './applications.ts';
-import { type Console, followPodToLogs, openConsole, saveScreenshot, silenceAlertOf } from './console.ts';
+import {
+  type Console,
+  findExceptions,
+  findLineOfService,
+  followPodToLogs,
+  openConsole,
+  saveScreenshot,
+  silenceAlertOf,
+} from './console.ts';
 import { checkDashboards, hasRates } from './dashboards.ts';
+import { checkRecordedSeries, checkSignalsMeet, checkStackTraces, entries, instrumented } from './signals.ts';
 
 const webhookPort = 9099;
+const webhookUrl = `http://${addresses.controlPlane}:${webhookPort}/`;
 const alertmanager = {
   route: { receiver: 'test', group_by: ['...'], group_wait: '1s', group_interval: '3s', repeat_interval: '3s' },
-  receivers: [{ name: 'test', webhook_configs: [{ url: `http://${addresses.controlPlane}:${webhookPort}/` }] }],
+  receivers: [
+    { name: 'test', webhook_configs: [{ url: webhookUrl }], slack_configs: [{ api_url: `${webhookUrl}slack` }] },
+  ],
 };
 
 export const values: readonly string[] = [
   ...['--values', `${chartOf(thisVersion)}/values-small.yaml`],
   ...['--set', `collect.enabled=true,tls.enabled=true,${collectorImages},collect.monitors.secretNamespaces={${shop}}`],
   // Only the Collectors' own rule lets them in.
-  ...['--set-json', 'networkPolicy.clients=[{"ipBlock":{"cidr":"198.18.0.0/24"}}]'],
+  ...[
+    '--set-json',
+    'networkPolicy.clients=[{"ipBlock":{"cidr":"198.18.0.0/24"}},{"namespaceSelector":{"matchLabels":{"kubernetes.io/metadata.name":"shop"}}}]',
+  ],
+  ...['--set', `collect.logs.excludePods={${shop}/shipping-*}`],
   ...['--set', 'networkPolicy.monitoringNamespace=monitoring'],
   ...['--set-json', `collect.alertmanager.config=${JSON.stringify(alertmanager)}`],
 ];
@@ -36,10 +53,15 @@ export const values: readonly string[] = [
 export async function tryCollect(dashboards: readonly string[]): Promise<void> {
   console.log('Mode collect:');
   const notified: Labels[] = [];
+  const slackTexts: string[] = [];
   const webhook = createServer(async (request, response) => {
-    const { alerts } = (await json(request)) as { alerts: { labels: Labels }[] };
+    const { alerts = [], attachments = [] } = (await json(request)) as {
+      alerts?: { labels: Labels }[];
+      attachments?: { text: string }[];
+    };
+    slackTexts.push(...attachments.map(({ text }) => text));
     notified.push(...alerts.map(({ labels }) => labels));
-    response.end();
+    response.end('ok');
   }).listen(webhookPort, addresses.controlPlane);
   await once(webhook, 'listening');
   await step('a namespace with Pod Security is rejected with the remedy', checkPodSecurity);
@@ -59,7 +81,7 @@ export async function tryCollect(dashboards: readonly string[]): Promise<void> {
   );
   setDefaultCACertificates([...getCACertificates(), await release.authority()]);
   const api = await apiOf(release);
-  apply(...monitors);
+  apply(...monitors, ...instrumented);
   const view = await step('the last command of the notes opens the console', () => openConsole(release));
   await step('every source has been scraped twice', () => eventually(() => hasRates(api)));
   since();
@@ -75,10 +97,35 @@ export async function tryCollect(dashboards: readonly string[]): Promise<void> {
   await step("a pod's panel leads to its logs", () => followPodToLogs(view.page, shop, pod, 'the cart is open'));
   await step('monitors and annotations are scraped', () => eventually(() => checkTargets(api, pod)));
   await step('lines and events have the names of their workloads', () => eventually(() => checkLogs(api)));
+  await step('a stack trace is one entry, and is listed under Exceptions', async () => {
+    await eventually(() => checkStackTraces(api));
+    await findExceptions(
+      view.page,
+      entries.flatMap(({ type }) => type ?? []),
+    );
+  });
+  const checkout = await podOf('checkout');
+  await step("a pod's line, span and metrics lead to each other", async () => {
+    await eventually(() => checkSignalsMeet(api, checkout));
+    await findLineOfService(view.page, 'till', 'the card was declined');
+  });
+  await step("an application's PrometheusRule pages", async () => {
+    await eventually(async () => assert.ok(notified.some(({ alertname }) => alertname === 'CardsDeclined')));
+    await kubectl('delete', 'prometheusrule/checkout', '--namespace', shop);
+  });
   await step('a crash loop reaches a webhook until it is silenced', () => checkAlerts(view, api, notified));
+  await step("Slack's message has the summary, the pod and a link", async () =>
+    assert.match(
+      slackTexts.join(),
+      /keeps crashing, with \d+ restarts \(payment-[\w-]+\)\n<http:\/\/localhost:3200\/#\/alerts\|/,
+    ),
+  );
+  await step('all recording rules have results', () => eventually(() => checkRecordedSeries(api)));
   await saveScreenshot(view.page);
   await view.close();
   console.log(await step('no line is lost or repeated in restarts', () => checkRestarts(release, api)));
+  console.log(await step('no line is lost or repeated when the token changes', () => checkNewToken(release)));
+  await step('two Alertmanagers find each other', () => checkReplicas(release));
   await kubectl('delete', 'namespace', shop, '--wait=false');
   await step('helm uninstall leaves only volumes', () => release.uninstall());
   webhook.close();
@@ -128,6 +175,7 @@ export async function checkLogs(api: Api): Promise<void> {
   const events = `service_name="kubernetes-events", k8s_namespace_name="${shop}", k8s_pod_name="${await podOf('payment')}"`;
   assert.match((await api.lines(`{${events}} | detected_level="warn"`)).join(), /^BackOff: Back-off restarting/);
   assert.deepEqual(await api.lines('{k8s_daemonset_name="signaldb-node-collector"}'), []);
+  assert.deepEqual(await api.lines('{k8s_deployment_name="shipping"}'), []);
 }
 
 export async function checkAlerts({ page }: Console, api: Api, notified: readonly Labels[]): Promise<void> {
@@ -144,20 +192,21 @@ export async function checkAlerts({ page }: Console, api: Api, notified: readonl
   assert.equal(countOf(silenced), before, 'the silenced alert is still sent');
   const others = async (query: string) =>
     (await api.series(query)).filter(({ pod, deployment }) => !/^(payment|shipping)/.test(pod ?? deployment ?? ''));
-  assert.deepEqual(await others('last_over_time(ALERTS{alertstate="firing"}[1h])'), []);
+  assert.deepEqual(await others('last_over_time(ALERTS{alertstate="firing", alertname!="CardsDeclined"}[1h])'), []);
   // Most alerts wait for longer than the test runs, so none may be pending either.
   await eventually(async () => assert.deepEqual(await others('ALERTS'), []));
 }
 
+const counted = '{k8s_deployment_name="counter"}';
+
 /** The Collectors restart once after SignalDB, and once with lines in their queues. */
 export async function checkRestarts(release: Release, api: Api): Promise<string> {
-  const shown = () => api.lines('{k8s_deployment_name="counter"}');
   const restartCollectors = async () => {
     await release.kubectl('delete', 'pod', '--selector', 'app.kubernetes.io/component=node-collector');
     await release.kubectl('rollout', 'status', 'daemonset/signaldb-node-collector', '--timeout', '600s');
   };
   apply(counter);
-  await eventually(async () => assert.ok((await shown()).length > 0, 'no line arrives'));
+  await eventually(async () => assert.ok((await api.lines(counted)).length > 0, 'no line arrives'));
   await release.kubectl('delete', 'pod', 'signaldb-0');
   await release.kubectl('rollout', 'status', 'statefulset/signaldb', '--timeout', '600s');
   await restartCollectors();
@@ -167,11 +216,47 @@ export async function checkRestarts(release: Release, api: Api): Promise<string>
   await restartCollectors();
   await release.kubectl('scale', 'statefulset/signaldb', '--replicas=1');
   await release.kubectl('rollout', 'status', 'statefulset/signaldb', '--timeout', '600s');
+  return checkCountedLines(api);
+}
+
+/** Applies the Secret of another render, as Argo CD does. SignalDB gets it first, and so rejects the Collectors for a while. */
+async function checkNewToken(release: Release): Promise<string> {
+  const before = await release.token();
+  const only = ['--namespace', release.namespace, '--show-only', 'templates/shared/auth-secret.yaml'];
+  const { stringData } = parse(await helm('template', 'signaldb', chartOf(thisVersion), ...only, ...values));
+  const change = async (keys: object, component: string) => {
+    await release.kubectl('patch', 'secret/signaldb-auth', '--patch', JSON.stringify({ stringData: keys }));
+    // A change of a pod makes its kubelet update the files at once.
+    await release.kubectl(
+      'annotate',
+      'pod',
+      '--selector',
+      `app.kubernetes.io/component=${component}`,
+      'secret=changed',
+    );
+  };
+  await change({ 'auth.yaml': stringData['auth.yaml'] }, 'single');
+  const logs = ['logs', '--selector', 'app.kubernetes.io/component=node-collector', '--since=20s', '--tail=-1'];
+  const withOldToken = await apiOf(release);
+  await eventually(() => assert.rejects(withOldToken.series('up'), /401/));
+  await sleep(20_000);
+  assert.match(await release.kubectl(...logs), /v1\/logs responded with HTTP Status Code 503/);
+  await change(stringData, 'node-collector');
+  assert.notEqual(await release.token(), before);
+  return checkCountedLines(await apiOf(release));
+}
+
+async function checkReplicas(release: Release): Promise<void> {
+  await release.upgrade(thisVersion, 'collect.alertmanager.replicas=2');
+  const api = await apiOf(release);
+  await eventually(async () => assert.equal((await api.series('alertmanager_cluster_members == 2')).length, 2));
+}
+
+async function checkCountedLines(api: Api): Promise<string> {
   const printed = (await kubectl('logs', '--namespace', shop, 'deployment/counter')).split('\n').slice(0, -1);
   const summary = (line: string) => `${line.slice(0, 12)} (${line.length})`;
   await eventually(async () =>
-    assert.deepEqual((await shown()).slice(0, printed.length).map(summary), printed.map(summary)),
+    assert.deepEqual((await api.lines(counted)).slice(0, printed.length).map(summary), printed.map(summary)),
   );
-  await kubectl('delete', 'deployment/counter', '--namespace', shop);
   return `    ${printed.length} lines, each once and in order`;
 }

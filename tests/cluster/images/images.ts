@@ -94,7 +94,7 @@ async function buildSignaldb({ sources, tag }: Version, cacheDir: string): Promi
 }
 
 /** If npm trusts additional certificates on this machine, it trusts them in the build too. */
-async function trustOfNpm(cacheDir: string): Promise<string[]> {
+export async function trustOfNpm(cacheDir: string): Promise<string[]> {
   const { stdout } = await execute('npm', ['config', 'get', 'cafile']);
   const authorities = [stdout.trim(), process.env.NODE_EXTRA_CA_CERTS].find((file) => file && existsSync(file));
   if (!authorities) return [];

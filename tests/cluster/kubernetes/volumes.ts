@@ -14,22 +14,7 @@ export async function createVolumes(dir: string): Promise<object[]> {
   for (let number = 1; number <= volumeCount; number++) {
     const path = join(dir, 'volumes', String(number));
     await mkdir(path, { recursive: true });
-    volumes.push({
-      apiVersion: 'v1',
-      kind: 'PersistentVolume',
-      metadata: { name: `local-${number}` },
-      spec: {
-        capacity: { storage: '100Gi' },
-        accessModes: ['ReadWriteOnce'],
-        storageClassName: 'local',
-        local: { path },
-        nodeAffinity: {
-          required: {
-            nodeSelectorTerms: [{ matchExpressions: [{ key: 'kubernetes.io/os', operator: 'In', values: ['linux'] }] }],
-          },
-        },
-      },
-    });
+    volumes.push(localVolume({ name: `local-${number}`, path, storageClassName: 'local' }));
   }
   return [
     {
@@ -41,4 +26,28 @@ export async function createVolumes(dir: string): Promise<object[]> {
     },
     ...volumes,
   ];
+}
+
+/** A PersistentVolume for a directory. */
+export function localVolume({
+  name,
+  path,
+  storageClassName,
+}: Record<'name' | 'path' | 'storageClassName', string>): object {
+  return {
+    apiVersion: 'v1',
+    kind: 'PersistentVolume',
+    metadata: { name },
+    spec: {
+      capacity: { storage: '100Gi' },
+      accessModes: ['ReadWriteOnce'],
+      storageClassName,
+      local: { path },
+      nodeAffinity: {
+        required: {
+          nodeSelectorTerms: [{ matchExpressions: [{ key: 'kubernetes.io/os', operator: 'In', values: ['linux'] }] }],
+        },
+      },
+    },
+  };
 }
