@@ -285,7 +285,7 @@ spec:
           startupProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 1, timeoutSeconds: 3, failureThreshold: 300 }
           livenessProbe: { httpGet: { path: /healthz, port: http-ops }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 6 }
           readinessProbe:
-            httpGet: { path: "/readyz?exclude=router.queries&exclude=flowctl.store&exclude=querier.store&exclude=querier.tables&exclude=querier.disk&exclude=writer.store&exclude=writer.disk", port: http-ops }
+            httpGet: { path: "/readyz?exclude=router.queries&exclude=flowctl.store&exclude=querier.store&exclude=querier.tables&exclude=querier.disk&exclude=writer.store&exclude=writer.disk&exclude=acceptor.log", port: http-ops }
             periodSeconds: 3
             timeoutSeconds: 10
             failureThreshold: 2

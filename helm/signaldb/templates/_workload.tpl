@@ -60,7 +60,7 @@ ready if all pods lack the same thing: writes go on without the object store, an
 {{- $excluded := get (dict
   "router" (list "router.queries")
   "flowctl" (list "flowctl.store")
-  "single" (list "router.queries" "flowctl.store" "querier.store" "querier.tables" "querier.disk" "writer.store" "writer.disk")) . -}}
+  "single" (list "router.queries" "flowctl.store" "querier.store" "querier.tables" "querier.disk" "writer.store" "writer.disk" "acceptor.log")) . -}}
 /readyz{{ with $excluded }}?exclude={{ join "&exclude=" . }}{{ end }}
 {{- end }}
 

@@ -117,7 +117,7 @@ export async function tryCollect(dashboards: readonly string[]): Promise<void> {
   await step("Slack's message has the summary, the pod and a link", async () =>
     assert.match(
       slackTexts.join(),
-      /keeps crashing, with \d+ restarts \(payment-[\w-]+\)\n<http:\/\/localhost:3200\/#\/alerts\|/,
+      /keeps crashing, with \d+ restarts \(payment-[\w-]+\)\n<https:\/\/localhost:3200\/#\/alerts\|/,
     ),
   );
   await step('all recording rules have results', () => eventually(() => checkRecordedSeries(api)));

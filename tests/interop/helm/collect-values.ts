@@ -23,6 +23,25 @@ export async function checkCollectValues(renderText: Render, chart: string): Pro
   await checkProduction(render, chart);
   await checkImages(render);
   await checkNodes(render);
+  await checkOwnConfigurations(render);
+}
+
+async function checkOwnConfigurations(render: RenderObjects): Promise<void> {
+  const collector = { receivers: { otlp: {} }, service: { pipelines: { traces: { receivers: ['otlp'] } } } };
+  for (const [text, templates] of [
+    ['route: { receiver: team }', ['notifications.tmpl']],
+    ['{"route":{"receiver":"team"},"templates":["/mine"]}', ['notifications.tmpl', '/mine']],
+  ]) {
+    const objects = await render(
+      'mode=single',
+      `--set-json=collect.nodeCollector.config=${JSON.stringify(collector)}`,
+      `--set-literal=collect.alertmanager.config=${text}`,
+    );
+    const { service } = parse(named(objects, 'ConfigMap', 'node-collector').data!['collector.yaml']!);
+    assert.deepEqual(Object.keys(service.pipelines), ['logs', 'metrics', 'traces']);
+    const alertmanager = parse(named(objects, 'Secret', 'alertmanager').stringData!['alertmanager.yaml']!);
+    assert.deepEqual(alertmanager, { route: { receiver: 'team' }, templates });
+  }
 }
 
 async function checkCredentials(render: RenderObjects): Promise<void> {

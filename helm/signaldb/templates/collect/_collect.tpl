@@ -5,17 +5,22 @@ so they are read from a file.
 {{- define "signaldb.collect" -}}
 {{- if (.Values.collect).enabled }}
 {{- $defaults := .Files.Get "files/collect-defaults.yaml" | fromYaml }}
-{{- /* If no part is missing, Helm has added the defaults, and has left out those that were set to null. */}}
-{{- if eq (len .Values.collect) (len $defaults) }}
 {{- $collect := deepCopy .Values.collect }}
+{{- /* If no part is missing, Helm has added the defaults, and has left out those that were set to null. */}}
+{{- if eq (len $collect) (len $defaults) }}
 {{- /* A part may still lack a newer switch, number or string. */}}
 {{- range $name, $part := $defaults }}
 {{- range $key, $default := kindIs "map" $part | ternary $part dict }}
 {{- if not (or (hasKey (get $collect $name) $key) (has (kindOf $default) (list "map" "slice"))) }}{{ $_ := set (get $collect $name) $key $default }}{{ end }}
 {{- end }}
 {{- end }}
+{{- else }}{{ $collect = mergeOverwrite $defaults $collect }}{{ end }}
+{{- /* Beside the user's own pipelines for OTLP, the chart's would store everything twice, or take the same ports. */}}
+{{- $config := $collect.nodeCollector.config | default dict }}
+{{- if and (contains `"otlp` (toJson $config.receivers)) (regexMatch `"receivers":\[[^\]]*"otlp` (toJson $config.service)) }}
+{{- $_ := set $collect.otlp "enabled" false }}
+{{- end }}
 {{- toYaml $collect }}
-{{- else }}{{ mergeOverwrite $defaults (deepCopy .Values.collect) | toYaml }}{{ end }}
 {{- end }}
 {{- end }}
 
