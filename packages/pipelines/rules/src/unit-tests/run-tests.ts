@@ -96,7 +96,8 @@ export async function runTestCase(test: TestCase, file: TestFile, definitions: r
   const storage = new MemoryStorage(intervalMs);
   for (const { labels, samples } of test.input) storage.load(labels, samples, test.startMs, test.stepMs);
   const options = { ...test, namespace: '', alertsMax: Infinity };
-  const groups = all.map((group) => new GroupEvaluator(promqlOnly(group), options));
+  // As in promtool, the file's interval replaces those of the groups.
+  const groups = all.map((group) => new GroupEvaluator({ ...promqlOnly(group), intervalMs }, options));
   const endMs = Math.max(0, ...[...test.alertChecks, ...test.queryChecks].map(({ atMs }) => atMs));
   for (let atMs = 0; atMs <= endMs; atMs += intervalMs) {
     storage.nowMs = test.startMs + atMs;
