@@ -50,6 +50,7 @@ collect:
     enabled: true
     excludeNamespaces: []
     excludePods: [] # NAMESPACE/POD or NAMESPACE/POD/CONTAINER, with * for any characters: shop/load-test-*
+    serviceName: "" # what a pod's service is named after: workload (the default), or its Helm release: release
     joinStackTraces: true # a multi-line stack trace becomes one entry
     queueSize: 1Gi # on each node's disk, for each signal's data that SignalDB hasn't acknowledged
     stateDirectory: /var/lib/signaldb-collector # of each node, for the queue and the read positions. Empty: in the pod
@@ -189,6 +190,7 @@ auth:
   # Secret with the keys `auth.yaml` (docs/run/authentication.md), `cluster-key` (32 characters or more), `token` (for `helm test`) and `collector-token` (for `collect`).
   # Without it, the chart generates one with the accounts `admin` and `grafana` (read-only), and keeps it over upgrades.
   existingSecret: ""
+  collectorRole: sender # of the generated token of the Collectors. Images that don't know roles need `write`
   # Single sign-on with OpenID Connect: docs/operations/secure.md and docs/run/oidc.md.
   oidc:
     issuer: "" # https://id.example.org/realms/company

@@ -6,6 +6,7 @@ logs:
   enabled: true
   excludeNamespaces: []
   excludePods: []
+  serviceName: ""
   joinStackTraces: true
   queueSize: 1Gi
   stateDirectory: /var/lib/signaldb-collector

@@ -24,6 +24,16 @@ export async function checkCollectValues(renderText: Render, chart: string): Pro
   await checkImages(render);
   await checkNodes(render);
   await checkOwnConfigurations(render);
+  await checkFormerBehaviour(render);
+}
+
+async function checkFormerBehaviour(render: RenderObjects): Promise<void> {
+  const byService = "mode=single,retention=*/logs=1y where service_name = 'billing'";
+  await assert.rejects(render(byService), /set collect.logs.serviceName/);
+  const objects = await render(`${byService},collect.logs.serviceName=release,auth.collectorRole=write`);
+  const { processors } = parse(named(objects, 'ConfigMap', 'node-collector').data!['collector.yaml']!);
+  assert.ok(processors.k8s_attributes.extract.metadata.includes('service.name'));
+  assert.match(named(objects, 'Secret', 'auth').stringData!['auth.yaml']!, /\[default\], write: true/);
 }
 
 async function checkOwnConfigurations(render: RenderObjects): Promise<void> {
@@ -77,7 +87,10 @@ async function checkRules(render: RenderObjects): Promise<void> {
     .flatMap(({ definition }) => definition.written.rules);
   const rule = (name: string) => rules.find(({ alert, record }) => (alert ?? record) === name);
   assert.ok(!rule('PodPending') && rule('PodNotReady') && rule('instance:node_num_cpu:sum'));
-  assert.match(rule('ClusterMetricsMissing')!.expr, /ALERTS\{[^}]*job!="node-exporter"/);
+  assert.match(
+    rule('ClusterMetricsMissing')!.expr,
+    /up\{[^}]*job!="node-exporter".*ALERTS\{[^}]*job!="node-exporter"/s,
+  );
 }
 
 /** Helm can't install an object together with the definition of its kind. */

@@ -133,8 +133,10 @@ processors:
       otel_annotations: true
       annotations: [{ key: signaldb/logs, tag_name: signaldb.logs }]
       labels: [{ key: app.kubernetes.io/name, tag_name: signaldb.application }]
-      # Without service.name, for which the processor would take the Helm release.
       metadata:
+        {{- if eq .collect.logs.serviceName "release" }}
+        - service.name
+        {{- end }}
         - k8s.namespace.name
         - k8s.pod.name
         - k8s.pod.uid

@@ -207,6 +207,10 @@ spec:
 {{- end }}
 {{- end }}
 {{- end }}
+{{- $retention := dig "writer" "retention" "" (include "signaldb.settings" $ | fromYaml) }}
+{{- if and .logs.enabled (not .logs.serviceName) (regexMatch `(?i)service[._]name\b` $retention) }}
+{{- fail "retention has a condition on the service, so the names of containers' services decide what is deleted: set collect.logs.serviceName to workload, or to release for the names that earlier charts gave" }}
+{{- end }}
 {{- if and .rules.enabled (not $.Values.pipelines.enabled) }}
 {{- fail "pipelines.enabled=false turns off the runner, which evaluates the alerts of collect.rules: set pipelines.enabled=true or collect.rules.enabled=false" }}
 {{- end }}

@@ -5,7 +5,7 @@
 {{- /* The alert about a part that was turned off has to end. */}}
 {{- range $part, $job := dict "kubeStateMetrics" "kube-state-metrics" "nodeExporter" "node-exporter" "kubelet" "kubelet" }}
 {{- if not (get $collect $part).enabled }}
-{{- $alerts = replace `alertname="ClusterMetricsMissing"` (printf `alertname="ClusterMetricsMissing", job!=%q` $job) $alerts }}
+{{- $alerts = regexReplaceAll `alertname="ClusterMetricsMissing"|job=~"kube-state-metrics[^"]*"` $alerts (printf `${0}, job!=%q` $job) }}
 {{- end }}
 {{- end }}
 {{- $files := dict

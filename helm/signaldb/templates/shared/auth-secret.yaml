@@ -21,7 +21,7 @@ stringData:
       - { name: grafana, password: {{ $grafanaPassword | quote }}, tenants: "*", write: false }
     tokens:
       - { name: admin, token: {{ $token | quote }}, tenants: "*", write: true }
-      - { name: collector, token: {{ $collectorToken | quote }}, tenants: [default], role: sender }
+      - { name: collector, token: {{ $collectorToken | quote }}, tenants: [default], {{ eq (toString .Values.auth.collectorRole) "write" | ternary "write: true" "role: sender" }} }
     {{- with .Values.auth.oidc }}
     {{- if .issuer }}
     {{- $oidc := dict }}
