@@ -130,11 +130,14 @@ async function inOneCommit(target: Target, table: string, send: () => Promise<vo
   await waitFor(`a commit of ${table}`, async () => (await countRows()) > before, 150);
 }
 
-/** Sends the rows of one day's tiny files, and its samples. The last day is 0. */
+/** Sends the rows of one day's tiny files, and its samples. Begin with the oldest day; the last one is 0. */
 export async function sendDay(target: Target, month: Month, daysAgo: number): Promise<void> {
+  /** The commits of this day that an interrupted run has made. */
+  const commitsOf = async (table: string, perDay: number): Promise<number> =>
+    Math.floor((await committed(target, table, target.tenant)).files / 24) - perDay * (month.days - 1 - daysAgo);
   async function sendFiles(signal: Signal): Promise<void> {
     const files = month.filesPerHour[signal];
-    for (let file = files - 1; file >= 0; file--) {
+    for (let file = files - 1 - (await commitsOf(signal, files)); file >= 0; file--) {
       const rowsOf = (hoursAgo: number): number[] =>
         numbers(rowsPerTinyFile, rowsPerTinyFile * (hoursAgo * files + file));
       const rows = numbers(24, 24 * daysAgo).flatMap(rowsOf);
@@ -147,9 +150,11 @@ export async function sendDay(target: Target, month: Month, daysAgo: number): Pr
     samples: seconds.map((second) => [1000 * second, sampleOf(pod, second)] as const),
   }));
   const headers = { ...remoteWriteHeaders[1], 'x-scope-orgid': target.tenant };
-  const written = inOneCommit(target, 'metrics_gauge', () =>
-    postUntilAccepted(`${target.tempoUrl}/api/v1/write`, headers, encodeRemoteWrite(series, 1)),
-  );
+  const written =
+    (await commitsOf('metrics_gauge', 1)) > 0 ||
+    inOneCommit(target, 'metrics_gauge', () =>
+      postUntilAccepted(`${target.tempoUrl}/api/v1/write`, headers, encodeRemoteWrite(series, 1)),
+    );
   await Promise.all([sendFiles('traces'), sendFiles('logs'), written]);
 }
 

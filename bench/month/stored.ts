@@ -1,6 +1,6 @@
 // A directory that keeps the month between runs: MinIO's objects, SignalDB's data directory, and a description.
 import { existsSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { untilIdle } from '../process-usage.ts';
 import { waitFor } from '../subjects/wait-for.ts';
@@ -30,15 +30,21 @@ export async function withSystem<T>(dir: string, env: Env, use: (system: System)
 export async function storedMonth(dir: string, store: Env, sizes: Omit<Month, 'end'>): Promise<Month> {
   const description = join(dir, 'month.json');
   if (existsSync(description)) return JSON.parse(await readFile(description, 'utf8'));
-  if (existsSync(join(dir, 'data'))) throw new Error(`${dir} has no complete month: delete it, or name another --dir`);
-  const month = { ...sizes, end: Math.floor(Date.now() / 1000 / hour) * hour };
+  // The tiny files take most of the time, so a run that was interrupted among them is continued.
+  const begun = join(dir, 'begun.json');
+  if (!existsSync(join(dir, 'data')))
+    await writeFile(begun, JSON.stringify({ ...sizes, end: Math.floor(Date.now() / 1000 / hour) * hour }));
+  if (!existsSync(begun)) throw new Error(`${dir} has no complete month: delete it, or name another --dir`);
+  const month: Month = JSON.parse(await readFile(begun, 'utf8'));
   await withSystem(dir, { ...store, ...commitEachRequest }, async (system) => {
+    await untilIdle(system, 3000);
     await sendDay({ ...system, tenant: 'day' }, lastDayOf(month), 0);
     for (let daysAgo = month.days - 1; daysAgo >= 0; daysAgo--) {
       console.error(`storing day ${month.days - daysAgo} of ${month.days} …`);
       await sendDay({ ...system, tenant: 'default' }, month, daysAgo);
     }
   });
+  await rm(begun);
   await withSystem(dir, store, async (system) => {
     for (const signal of ['traces', 'logs'] as const) {
       console.error(`storing ${signal} at the full rate …`);
