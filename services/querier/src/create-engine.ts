@@ -99,6 +99,7 @@ export function createEngine(
         store: warehouse,
         dir: join(dataDir, 'ranges'),
         bytesMax: diskBytesMax,
+        isDiskLow: async () => (await diskSpace(dataDir)).pressure !== 'none',
         onDiskError: ({ message }) => onFallback('range_cache_failed', message),
       })
     : undefined;

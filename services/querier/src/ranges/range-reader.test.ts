@@ -14,7 +14,7 @@ afterAll(async () => {
   rmSync(root, { recursive: true });
 });
 
-async function setUp(size = 10_000, bytesMax = 1 << 30) {
+async function setUp(size = 10_000, bytesMax = 1 << 30, isDiskLow = async () => false) {
   const dir = mkdtempSync(join(root, 'cache-'));
   const faulty = createFaultyStore(createLocalStore({ dir: mkdtempSync(join(root, 'store-')), fsync: false }));
   const data = randomBytes(size);
@@ -32,7 +32,9 @@ async function setUp(size = 10_000, bytesMax = 1 << 30) {
   const reader = () => readers.at(-1)!;
   const restart = async () => {
     await reader()?.settled();
-    readers.push(new RangeReader({ store: { ...faulty, get }, dir, bytesMax, onDiskError: (e) => errors.push(e) }));
+    readers.push(
+      new RangeReader({ store: { ...faulty, get }, dir, bytesMax, isDiskLow, onDiskError: (e) => errors.push(e) }),
+    );
   };
   await restart();
   const read = async (offset: number, length: number, options: GetOptions = {}) => {
@@ -132,6 +134,13 @@ it('reads the store if the disk fails', async () => {
   await reader().settled();
   expect([errors.length, reader().counts.cachedBytes]).toEqual([1, 0]);
   await read(0, 1000);
+});
+
+it('gives space back if the disk is low', async () => {
+  const { read, reader, files } = await setUp(1 << 20, 1 << 30, async () => true);
+  for (const version of '12345') await read(0, 1 << 20, { version });
+  await reader().settled();
+  expect(files()).toHaveLength(1);
 });
 
 it('stays within its size, and deletes what is forgotten or purged', async () => {

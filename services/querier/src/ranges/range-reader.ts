@@ -15,6 +15,8 @@ export interface RangeReaderOptions {
   /** The directory of the cache, which outlives a restart. */
   readonly dir: string;
   readonly bytesMax: number;
+  /** If it resolves with true, the cache gives space back. A write-ahead log may need the same disk. */
+  readonly isDiskLow: () => Promise<boolean>;
   /** Reads go on without the cache. */
   readonly onDiskError: (error: Error) => void;
 }
@@ -31,6 +33,8 @@ const objectsMax = 32_768;
 const rangesMax = 200_000;
 /** Beyond this, reads wait for the disk. */
 const unwrittenBytesMax = 32 << 20;
+/** The disk's free space is measured after so many new bytes. */
+const diskCheckBytes = 4 << 20;
 /** The hash of an object's id, a random part, and the format's version. */
 const fileName = /^([0-9a-f]{32})-[0-9a-f]{12}\.1$/;
 
@@ -43,6 +47,7 @@ export class RangeReader {
   readonly #entries: Cache<Entry>;
   readonly #diskWork = new Set<Promise<unknown>>();
   #unwrittenBytes = 0;
+  #uncheckedBytes = 0;
   #readBytes = 0;
   #fetchedBytes = 0;
 
@@ -109,6 +114,7 @@ export class RangeReader {
       onReplaced: () => void this.#drop(name, entry),
       keep: async (bytes, write) => {
         entry.charge(Math.max(headerBytes + bytes, Math.floor(this.#options.bytesMax / rangesMax)));
+        await this.#leaveSpace(bytes);
         if (this.#entries.peek(name) !== entry) return;
         this.#unwrittenBytes += bytes;
         const written = this.#inBackground(write(), () => {
@@ -121,6 +127,12 @@ export class RangeReader {
         if (this.#unwrittenBytes > unwrittenBytesMax) await written;
       },
     });
+  }
+
+  async #leaveSpace(addedBytes: number): Promise<void> {
+    const bytes = this.#uncheckedBytes + addedBytes;
+    this.#uncheckedBytes = bytes < diskCheckBytes ? bytes : 0;
+    if (bytes >= diskCheckBytes && (await this.#options.isDiskLow())) this.#entries.shrink(2 * bytes);
   }
 
   /** The response is empty if the object ends before the extent. */
