@@ -19,7 +19,10 @@ export class SeriesPressure {
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
-    this.#shares = new FairShares(fullShare * bytesMax, () => this.#bytes);
+    this.#shares = new FairShares(fullShare * bytesMax, {
+      tenants: () => this.#bytes.keys(),
+      of: (tenant) => this.#bytes.get(tenant) ?? 0,
+    });
   }
 
   /** Reports a current shortage, and each change until the result is disposed. */
@@ -41,9 +44,9 @@ export class SeriesPressure {
       this.#bytes.set(tenant, (this.#bytes.get(tenant) ?? 0) + bytes);
       this.#totalBytes += bytes;
     }
-    const limited = this.#totalBytes > fullShare * this.#bytesMax ? [...this.#bytes] : [];
-    const full = limited.filter(([tenant, bytes]) => bytes >= this.#shares.quotaOf(tenant, limited.length));
-    const state = { isShort: this.#totalBytes > this.#bytesMax, fullTenants: full.map(([tenant]) => tenant) };
+    const limited = this.#totalBytes > fullShare * this.#bytesMax ? [...this.#bytes.keys()] : [];
+    const fullTenants = limited.filter((tenant) => !this.#shares.hasRoom(tenant, limited.length, this.#totalBytes));
+    const state = { isShort: this.#totalBytes > this.#bytesMax, fullTenants };
     if (isDeepStrictEqual(state, this.state)) return;
     this.state = state;
     for (const listener of this.#listeners) listener(state);

@@ -254,11 +254,28 @@ describe.each(['protobuf', 1, 2] as const)('series of %s', (form) => {
     send(many(60), { tenant: 'large' });
     pass(1);
     expect(send(many(200)).defined).toHaveLength(40);
-    expect(send(many(200), { tenant: 'second flood' }).defined).toHaveLength(5);
+    expect(send(many(200), { tenant: 'second flood' }).defined).toHaveLength(10);
     expect(send(many(68), { tenant: 'large' }).defined).toHaveLength(8);
     expect(send('ab', { tenant: 'new' }).defined).toBe('ab');
     pass(1);
     expect(send(many(200, 200)).defined).toBe('');
+  });
+
+  it('of a larger tenant get room after a restart, once the flood has used up its own', () => {
+    const { send } = open(100);
+    send(many(60), { tenant: 'large' });
+    const flooded = send(many(200)).defined.length;
+    expect(flooded).toBeLessThan(60);
+    expect(send(many(70), { tenant: 'large' }).defined).toHaveLength(10);
+    expect(send(many(200, 200)).defined).toBe('');
+  });
+
+  it('of one among many small tenants may use all of the idle reserve', () => {
+    const { send } = open(100);
+    for (const tenant of many(20)) send('a', { tenant });
+    expect(send(many(200)).defined).toHaveLength(80);
+    expect(send(many(50), { tenant: many(1) }).defined).toHaveLength(10);
+    expect(send('b', { tenant: many(1, 1) }).defined).toBe('b');
   });
 
   it('that fill the memory stop their tenant, and are given up when they end, however few they are', () => {

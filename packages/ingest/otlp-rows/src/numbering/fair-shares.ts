@@ -8,37 +8,63 @@ const usualMs = 3_600_000;
 /** A flood's series stop counting after 10 minutes, so it may fall below the limit for a while without being over. */
 const calmMs = 15 * 60_000;
 
-/** What each tenant has now, in the unit of the limit. */
-export type TenantAmounts = ReadonlyMap<string, number>;
+/** What the tenants have now, in the unit of the limit. */
+export interface TenantAmounts {
+  tenants(): Iterable<string>;
+  of(tenant: string): number;
+}
+
+/** A time in which the limit is reached again and again. */
+interface Shortage {
+  /** What the tenants had when it began, and the sum of that. */
+  readonly had: ReadonlyMap<string, number>;
+  readonly total: number;
+  readonly cause: string;
+  /** Whether the first cause was replaced. All tenants then keep what they had. */
+  readonly isRevised: boolean;
+}
 
 /** The quotas of tenants at a limit that they share. */
 export class FairShares {
   readonly #max: number;
-  readonly #amounts: () => TenantAmounts;
+  readonly #amounts: TenantAmounts;
   /** Moving averages. */
-  #usual: TenantAmounts = new Map();
+  #usual = new Map<string, number>();
   #observedMs: number | undefined;
-  /** What the tenants had when the limit was reached, except for the one that had grown most. */
-  #kept: TenantAmounts | undefined;
+  #shortage: Shortage | undefined;
   #wasReached = false;
   #reachedMs = 0;
 
-  constructor(max: number, amounts: () => TenantAmounts) {
+  constructor(max: number, amounts: TenantAmounts) {
     this.#max = max;
     this.#amounts = amounts;
   }
 
-  /** How much one of `tenantCount` tenants may have. Call it only while the limit is reached. */
-  quotaOf(tenant: string, tenantCount: number): number {
+  /** Whether one of `tenantCount` tenants, which have `total` together, may grow. Call it only at the limit. */
+  hasRoom(tenant: string, tenantCount: number, total: number): boolean {
     this.#wasReached = true;
-    this.#kept ??= this.#withoutCause();
-    const equalShare = (reserveShare * this.#max) / Math.max(1, tenantCount - 1);
-    return (1 + reserveShare) * (this.#kept.get(tenant) ?? 0) + equalShare;
+    this.#shortage ??= this.#begin(total);
+    const shortage = this.#shortage;
+    const { had, cause, isRevised } = shortage;
+    const reserve = reserveShare * this.#max;
+    const kept = tenant === cause && !isRevised ? 0 : (had.get(tenant) ?? 0);
+    if (this.#amounts.of(tenant) < (1 + reserveShare) * kept + reserve / Math.max(1, tenantCount - 1)) return true;
+    if (tenant === cause) return false;
+    const growthOfOthers = total - shortage.total - (this.#amounts.of(cause) - had.get(cause)!);
+    if (growthOfOthers < reserve) return true;
+    // A large tenant that uses up its room is the likelier cause. After a restart, the first choice was only by size.
+    if (kept >= reserve && !isRevised) this.#shortage = { ...shortage, cause: tenant, isRevised: true };
+    return false;
   }
 
-  #withoutCause(): TenantAmounts {
+  #now(): [tenant: string, amount: number][] {
+    return Array.from(this.#amounts.tenants(), (tenant) => [tenant, this.#amounts.of(tenant)]);
+  }
+
+  #begin(total: number): Shortage {
     const growthOf = ([tenant, amount]: [string, number]) => amount - (this.#usual.get(tenant) ?? 0);
-    return new Map([...this.#amounts()].sort((a, b) => growthOf(b) - growthOf(a)).slice(1));
+    const byGrowth = this.#now().sort((a, b) => growthOf(b) - growthOf(a));
+    return { had: new Map(byGrowth), total, cause: byGrowth[0]?.[0] ?? '', isRevised: false };
   }
 
   /** Learns what is usual. Call it at least once a minute. */
@@ -47,11 +73,11 @@ export class FairShares {
     this.#observedMs = nowMs;
     if (this.#wasReached) this.#reachedMs = nowMs;
     this.#wasReached = false;
-    if (nowMs - this.#reachedMs >= calmMs) this.#kept = undefined;
-    if (this.#kept) return;
+    if (nowMs - this.#reachedMs >= calmMs) this.#shortage = undefined;
+    if (this.#shortage) return;
     const isFirst = this.#usual.size === 0;
     this.#usual = new Map(
-      Array.from(this.#amounts(), ([tenant, amount]) => {
+      this.#now().map(([tenant, amount]) => {
         const usual = this.#usual.get(tenant) ?? (isFirst ? amount : 0);
         return [tenant, usual + weight * (amount - usual)];
       }),

@@ -68,7 +68,7 @@ export class SeriesRegistry {
     this.nowMs = nowMs;
     this.#startMs = nowMs();
     this.#exemptName = exemptMetric === undefined ? undefined : Buffer.from(exemptMetric);
-    this.#shares = new FairShares(seriesMax, () => new Map(this.tenants.map((name) => [name, this.liveOf(name)])));
+    this.#shares = new FairShares(seriesMax, { tenants: () => this.#tenants.keys(), of: (name) => this.liveOf(name) });
   }
 
   /** The number of live series. */
@@ -79,11 +79,6 @@ export class SeriesRegistry {
   /** How many numberings were replaced so far. */
   get replacements(): number {
     return this.#replacements;
-  }
-
-  /** The names of the tenants that have series. */
-  get tenants(): string[] {
-    return [...this.#tenants.keys()];
   }
 
   /** The ids of the current numberings, and the last id so far. */
@@ -131,10 +126,10 @@ export class SeriesRegistry {
   }
 
   /** Whether one more series of a tenant may become live. */
-  hasRoom({ name, live }: TenantSeries): boolean {
+  hasRoom({ name }: TenantSeries): boolean {
     if (this.isFull(name)) return false;
     if (this.#live < this.seriesMax) return true;
-    return live < this.#shares.quotaOf(name, this.#tenants.size) && this.#live < ceiling * this.seriesMax;
+    return this.#shares.hasRoom(name, this.#tenants.size, this.#live) && this.#live < ceiling * this.seriesMax;
   }
 
   /** Takes room beyond the limit for a series of a metric, if that is exempt. Returns whether it has. */
