@@ -111,7 +111,7 @@ export function startMaintenance({ context, tables, dataDir, isOwn }: Maintenanc
     await restoreSetAside(own, { tables, isOwn, failed }).catch((error) => {
       if (!stopping.aborted) logger.warn({ err: error }, 'rows that were set aside cannot be listed');
     });
-    await deletions.run(stopping, space.pace.graceMs).catch((error) => {
+    await deletions.run(stopping, space.deleteGraceMsMax).catch((error) => {
       if (!stopping.aborted) logger.warn({ err: error }, 'files could not be deleted, left for the next round');
     });
     if (!isWhole) tables.closeIdle(config.maintenanceIntervalMs, isSettled);
@@ -190,7 +190,7 @@ export function startMaintenance({ context, tables, dataDir, isOwn }: Maintenanc
         return;
       }
       await saved?.resume(table);
-      const current = { ...space.config, retentionBytesMax: sizes.share };
+      const current = { ...space.configOf(table.state.signal !== undefined), retentionBytesMax: sizes.share };
       const canFree =
         sizes.isTooLarge(table) || (space.isShort && countExpiring(table.state.metadata, current, context.now()) > 0);
       if (isPaused || (!isForced && !canFree && !isDue(table, known))) return;

@@ -3,7 +3,7 @@
 
 import { localFolders } from '@signaldb/object-store';
 import { type DiskPressure, type DiskSpace, diskSpace } from '@signaldb/runtime';
-import type { WriterConfig } from '../config.ts';
+import { type WriterConfig, writerConfig } from '../config.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { freeBytesPerSortedByte } from './compaction/choose-runs.ts';
 
@@ -22,6 +22,24 @@ const paces: Readonly<Record<DiskPressure, Pace>> = {
 };
 
 const warningIntervalMs = 3_600_000;
+
+const isDefault = (config: WriterConfig, key: 'snapshotsMin' | 'snapshotAgeMsMax' | 'deleteGraceMs'): boolean =>
+  config[key] === writerConfig.shape[key].parse(undefined);
+
+/**
+ * Shortens the times that have their default values. Users' own tables keep their snapshots, which may be the only way
+ * back from a wrong change.
+ */
+export function withLittleSpace(config: WriterConfig, space: DiskSpace, isSignal: boolean): WriterConfig {
+  if (space.pressure === 'none') return config;
+  const { graceMs } = paces[space.pressure];
+  return {
+    ...config,
+    ...(isSignal && isDefault(config, 'snapshotsMin') && { snapshotsMin: 1 }),
+    ...(isSignal && isDefault(config, 'snapshotAgeMsMax') && { snapshotAgeMsMax: graceMs }),
+    combineBytesMax: space.freeBytes / freeBytesPerSortedByte,
+  };
+}
 
 /** The free space of the object store. Only a local one runs short. */
 export class StoreSpace {
@@ -44,21 +62,23 @@ export class StoreSpace {
     return paces[this.#space.pressure];
   }
 
-  /** The settings of maintenance at the present free space. */
-  get config(): WriterConfig {
-    const { config } = this.#context;
-    if (!this.isShort) return config;
-    return {
-      ...config,
-      snapshotsMin: 1,
-      snapshotAgeMsMax: Math.min(config.snapshotAgeMsMax, this.pace.graceMs),
-      combineBytesMax: this.#space.freeBytes / freeBytesPerSortedByte,
-    };
+  /** The longest wait of expired files. */
+  get deleteGraceMsMax(): number {
+    return isDefault(this.#context.config, 'deleteGraceMs') ? this.pace.graceMs : Infinity;
+  }
+
+  /** The settings for a table's maintenance at the present free space. */
+  configOf(isSignal: boolean): WriterConfig {
+    return withLittleSpace(this.#context.config, this.#space, isSignal);
   }
 
   async measure(): Promise<void> {
     if (this.dir === undefined) return;
-    this.#space = await diskSpace(this.dir);
+    const space = await diskSpace(this.dir);
+    const { retention, retentionBytesMax } = this.#context.config;
+    // Without a retention, little expires, so nothing changes until writes are about to be rejected.
+    const canWait = space.pressure === 'low' && !retention && !retentionBytesMax;
+    this.#space = canWait ? { ...space, pressure: 'none' } : space;
     if (!this.isShort || performance.now() - this.#warnedMs < warningIntervalMs) return;
     this.#warnedMs = performance.now();
     this.#context.logger.warn(
