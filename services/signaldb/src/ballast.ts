@@ -17,6 +17,12 @@ function* randomChunks(bytes: number): Generator<Uint8Array> {
   for (let written = 0; written < bytes; written += chunkBytes) yield randomBytes(chunkBytes);
 }
 
+/** Deletes the ballast if its disk is full. Call it first at a start, because even locking the directory needs space. */
+export async function releaseBallast(dir: string): Promise<void> {
+  const { freeBytes, reserveBytes } = await diskSpace(dir);
+  if (freeBytes < reserveBytes / 4) await rm(join(dir, 'ballast')).catch(() => {}); // There may be none.
+}
+
 /** Creates and deletes the file `ballast` in a directory, as the free space of its disk changes. */
 export async function keepBallast(dir: string, logger: Logger): Promise<{ close(): Promise<void> }> {
   const path = join(dir, 'ballast');
@@ -24,8 +30,8 @@ export async function keepBallast(dir: string, logger: Logger): Promise<{ close(
     const { freeBytes, reserveBytes } = await diskSpace(dir);
     if (freeBytes > freeBytesMax) return;
     try {
-      if (freeBytes < reserveBytes / 4) await rm(path, { force: true });
-      else if (freeBytes > 2 * reserveBytes && !existsSync(path)) await writeFile(path, randomChunks(reserveBytes / 2));
+      if (freeBytes <= 2 * reserveBytes) await releaseBallast(dir);
+      else if (!existsSync(path)) await writeFile(path, randomChunks(reserveBytes / 2));
     } catch (err) {
       logger.debug({ err }, 'the ballast file cannot be changed');
     }

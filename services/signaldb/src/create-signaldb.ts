@@ -20,7 +20,7 @@ import {
   watchTls,
 } from '@signaldb/runtime';
 import { createWriter, type Writer } from '@signaldb/writer';
-import { keepBallast } from './ballast.ts';
+import { keepBallast, releaseBallast } from './ballast.ts';
 import type { SignaldbConfig } from './config.ts';
 import { withTextsForClients } from './with-texts-for-clients.ts';
 
@@ -59,6 +59,7 @@ const formatVersion = 1;
 export async function createSignaldb({ config, ...common }: SignaldbDeps): Promise<Signaldb> {
   const opened = createShutdown({ logger: common.logger });
   try {
+    await releaseBallast(config.dataDir);
     const folder = opened.add('data directory', openDataFolder({ dir: config.dataDir, formatVersion }));
     opened.add('ballast', await keepBallast(folder.dir, common.logger));
     const { tls } = opened.add('certificates', watchTls({ ...common, files: config.tls }));
