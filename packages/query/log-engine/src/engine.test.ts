@@ -1,4 +1,5 @@
 // What queries read, and their limits. `random-queries.long.test.ts` checks their answers.
+import { setImmediate } from 'node:timers/promises';
 import { beforeAll, expect, test } from '@jest/globals';
 import type { RowGroup } from '@signaldb/columns';
 import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
@@ -262,4 +263,21 @@ test('the labels of a stream count against the memory for each line', async () =
 
 test('a cancelled query ends', async () => {
   await expect(search('{app="a"}', { signal: AbortSignal.abort(new Error('cancelled')) })).rejects.toThrow('cancelled');
+});
+
+test.each([
+  ['ends in the first', 'level', 1],
+  ['finds nothing', 'absent', 33],
+])('a search of remote groups that %s opens at once: "%s", %i', async (_, word, count) => {
+  let [open, openMax] = [0, 0];
+  const groups: LogGroup[] = [];
+  async function rowsWith(): Promise<undefined> {
+    openMax = Math.max(openMax, ++open);
+    await setImmediate();
+    open--;
+  }
+  for (let i = 0; i < 34; i++)
+    groups.push({ ...(await storeLines([linesOf('a', 10 * i, 5)]))[0]!, isRemote: true, rowsWith });
+  await search(`{app="a"} |= "${word}"`, { groups });
+  expect(openMax).toBe(count);
 });

@@ -37,7 +37,7 @@ beforeAll(async () => {
   const isLate = ({ n }: Line) => n % 501 === 0;
   const punctual = (from: number, to: number) => lines.slice(from, to).filter((line) => !isLate(line));
   await store(punctual(0, 12_000), 'summarized', 9000);
-  await store(punctual(12_000, 14_000), 'summarized', 10);
+  await store(punctual(12_000, 14_000), 'summarized', 7);
   await store(punctual(13_950, 20_000), 'file');
   await store(
     lines.filter((line) => line.n >= 19_900 || isLate(line) || line.n % 777 === 0),

@@ -82,6 +82,8 @@ async function findFirstRows(
   const { range, limit, direction } = search;
   const filter = new RowFilter(plan.stages, run);
   const found = new FirstRows(limit, direction);
+  let added = 0;
+  const foundShare = () => added / limit;
   const isBackward = direction === 'backward';
   const bound = () => found.cutoffNs ?? (isBackward ? range.min : range.max);
   const remaining = () => (isBackward ? { ...range, min: bound() } : { ...range, max: bound() });
@@ -89,7 +91,7 @@ async function findFirstRows(
   const readAhead = async ({ isRemote }: LogGroup, slice: RowGroup) =>
     isRemote && Promise.all([slice.read(orderColumnsOf(slice), run.signal), filter.readAhead(slice)]);
   const select = { plan, range: remaining, direction, readsLines: filter.readsLines, duplicates, readAhead };
-  for await (const selected of selectParts({ ...select, narrowsRange: true, isLong: search.isLong }, run)) {
+  for await (const selected of selectParts({ ...select, narrowsRange: true, isLong: search.isLong, foundShare }, run)) {
     const { group, slice, first, rows, lines } = selected;
     if (part?.slice !== slice) part = { slice, first, orderOf: await readOrders(group, selected, run) };
     const { codes, longs, words } = await run.timesOf(slice);
@@ -103,6 +105,7 @@ async function findFirstRows(
         const code = codes[row]!;
         const distance = words[2 * code + 1]! - high || (words[2 * code]! >>> 0) - low;
         if ((isBackward ? distance < 0 : distance > 0) || !passes(position)) continue;
+        added++;
         const line = lines && shortLine(lines, row);
         if (found.add({ timeNs: longs[code]!, order: part!.orderOf(row), group, part: part!, row, line }))
           [high, low] = [highOf(bound()), lowOf(bound())];

@@ -2,14 +2,15 @@ import { setImmediate } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { type AheadOptions, openAhead } from './open-ahead.ts';
 
-const items = Array.from({ length: 200 }, (_, i) => i);
+const items = Array.from({ length: 300 }, (_, i) => i);
 const local = () => ({ bytes: 1 });
 
 test.each<[string, Partial<AheadOptions<number, number>>, number]>([
   ['a few local items', {}, 4],
-  ['many remote ones', { costOf: () => ({ isRemote: true, bytes: 1 }) }, 128],
+  ['many remote ones', { costOf: () => ({ isRemote: true, bytes: 1 }) }, 256],
   ['fewer large ones', { costOf: () => ({ isRemote: true, bytes: 10 << 20 }) }, 6],
   ['none at a slow start', { startsSlowly: true }, 1],
+  ['no more than are expected', { expected: () => 1 }, 2],
   ['beyond empty ones', { isEmpty: (item) => item % 10 !== 0 }, 31],
   ['only those that are needed', { isNeeded: (item) => item < 2 }, 2],
 ])('opens ahead: %s', async (_, options, count) => {

@@ -55,6 +55,8 @@ export interface SelectOptions {
   readonly range: () => BoundedRange;
   /** Whether the caller narrows `range` when it has enough rows. */
   readonly narrowsRange?: boolean;
+  /** The share of these rows that it has. */
+  readonly foundShare?: () => number;
   /** Whether such a caller is unlikely to have enough rows soon. */
   readonly isLong?: boolean | undefined;
   readonly direction: 'backward' | 'forward';
@@ -134,6 +136,9 @@ async function* narrow(
 /** Whether a selection reads the lines of its rows. */
 export const needsLines = ({ plan, readsLines }: SelectOptions): boolean => readsLines || plan.lineFilters.length > 0;
 
+/** How many groups a search opens ahead for each one in which it has found nothing. */
+const growthMax = 32;
+
 /** Yields the rows that pass the conditions and line filters of a plan, group by group in the order of the direction. */
 export async function* selectParts(options: SelectOptions, run: Run): AsyncGenerator<Selected> {
   const { range, direction } = options;
@@ -143,9 +148,15 @@ export async function* selectParts(options: SelectOptions, run: Run): AsyncGener
     .sort(({ times: a }, { times: b }) => Number(direction === 'backward' ? b.max - a.max : a.min - b.min));
   const open = (group: LogGroup) => openGroup(group, options, run);
   const isEmpty = (parts: OpenPart[]) => parts.length === 0;
-  const startsSlowly = (options.narrowsRange && !options.isLong) || !groups.some(({ isRemote }) => isRemote);
-  const ahead = { open, isEmpty, isNeeded, costOf: (group: LogGroup) => group, startsSlowly };
+  const isRemote = groups.some((group) => group.isRemote);
+  const { foundShare, isLong } = options;
+  let done = 0;
+  // Each step of a slow start takes several requests in sequence, so a search extrapolates from what it has found.
+  const expected = () =>
+    isRemote && foundShare && !isLong ? done * Math.min(growthMax, Math.max(1, 1 / foundShare() - 1)) : Infinity;
+  const ahead = { open, isEmpty, isNeeded, costOf: (group: LogGroup) => group, startsSlowly: !isRemote, expected };
   for await (const [group, parts] of openAhead(groups, ahead)) {
+    done++;
     let passed = 0;
     for (const part of direction === 'backward' ? parts.reverse() : parts)
       for await (const selected of narrow(group, part, options, run)) {

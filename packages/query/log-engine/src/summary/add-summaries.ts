@@ -32,7 +32,7 @@ export interface SummaryQuery extends LabelQuery {
 }
 
 /** Summaries are fetched for this many row groups at a time. */
-const groupsAtOnce = 96;
+const groupsAtOnce = 256;
 /** The sets of labels are forgotten beyond this number. */
 const setsMax = 200_000;
 /** A thread would fetch and decode the summaries again. Up to these limits, the time for them is no reason to move. */
