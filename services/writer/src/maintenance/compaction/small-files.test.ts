@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { expect, it } from '@jest/globals';
 import { appendFiles, createManifestReader, type NewDataFile } from '@signaldb/iceberg';
 import { addDeleteFile } from '@signaldb/iceberg/testing/add-delete-file';
@@ -7,12 +6,13 @@ import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { findFilesWithDeletes, findSmallFiles, type SmallFiles } from './small-files.ts';
 
-const metrics = { 'split-offsets': [4], 'value-counts': new Map([1, 2, 3, 4].map((id) => [id, 10])) };
+const counts = new Map([1, 2, 3, 4].map((id) => [id, 10]));
+const metrics = { 'column-sizes': counts, 'value-counts': counts };
 const fileOf = (name: string, hour: number): NewDataFile => ({ ...dataFile(name, 10, hour), ...metrics });
 
-it('keeps slim entries of its own files, and reads only the hour of a delete file again', async () => {
+it('keeps all counts but few sizes, and reads only the hour of a delete file again', async () => {
   const test = await createTestTable();
-  const files = [fileOf(randomUUID(), 1), fileOf(randomUUID(), 2), fileOf('foreign', 3)];
+  const files = [1, 2, 3].map((hour) => fileOf(`${hour}`, hour));
   for (const file of files) await appendFiles({ ...test, ns: 'default', table: 'traces', files: [file] });
   const reader = createManifestReader({ ...test, cacheBytesMax: 0 });
   const context = { store: test.store, reader, config: { compactFileBytesMax: 1e6 } as MaintenanceContext['config'] };
@@ -20,7 +20,7 @@ it('keeps slim entries of its own files, and reads only the hour of a delete fil
     ({ state: await test.catalog.loadTable('default', 'traces') }) as unknown as MaintainedTable;
   const known: SmallFiles = new Map();
   const small = await findSmallFiles(context, await table(), known);
-  expect(small.map((file) => file['value-counts']!.size)).toEqual([1, 1, 4]);
+  expect([small.length, small[0]!['value-counts'], small[0]!['column-sizes']!.size]).toEqual([3, counts, 1]);
 
   await addDeleteFile(test, ['default', 'traces'], { ...fileOf('gone', 2), content: 'position-deletes', 'spec-id': 0 });
   const before = reader.fetches;

@@ -4,8 +4,6 @@ import {
   type DataFile,
   formerNames,
   hasFormerNames,
-  isOwnDataFile,
-  type ManifestReader,
   type PlannedFile,
   type PlannedManifest,
   planManifests,
@@ -17,28 +15,32 @@ import type { MaintenanceContext } from '../../writer-context.ts';
 
 /**
  * The files that may be compacted, by the manifest that lists them. Manifests never change, so each is read once. Large
- * files aren't remembered and entries are slim, so this stays small even for tables that are years old.
+ * files aren't remembered, so this stays small even for tables that are years old.
  */
 export type SmallFiles = Map<string, readonly DataFile[]>;
 
 type SmallFilesContext = Pick<MaintenanceContext, 'config' | 'store' | 'reader'>;
 
+const manifestsOf = ({ store, reader }: SmallFilesContext, { state }: MaintainedTable): Promise<PlannedManifest[]> =>
+  planManifests({ metadata: state.metadata, store, reader });
+
 /**
- * The manifests of data files. Their entries have only the metrics by which compaction chooses files. Those of other
- * engines' files are whole, because their counts show whether a rewrite would lose values.
+ * Returns a function that drops the sizes and bounds by which compaction doesn't choose files. They take most of an
+ * entry's memory. All counts stay, because they show whether a rewrite of another engine's file would lose values.
  */
-function manifestsOf(
-  { store, reader }: SmallFilesContext,
-  { state: { metadata, signal } }: MaintainedTable,
-): Promise<PlannedManifest[]> {
+function trimmer({ state: { metadata, signal } }: MaintainedTable): (file: DataFile) => DataFile {
   const names = [hourColumn, signal?.timeColumn, 'service_name'];
-  const used = currentSchema(metadata).fields.filter(({ name }) => names.includes(name));
-  const ids = [...used.map(({ id }) => id), ...Object.keys(formerNames(metadata)).map(Number)];
-  const entries: ManifestReader['entries'] = async (manifest) => {
-    const slim = await reader.entries(manifest, metadata, ids);
-    return slim.every(({ file }) => file.content !== 'data' || isOwnDataFile(file)) ? slim : reader.entries(manifest, metadata);
-  };
-  return planManifests({ metadata, store, reader: { ...reader, entries } });
+  const ids = currentSchema(metadata).fields.flatMap(({ id, name }) => (names.includes(name) ? id : []));
+  const used = <T>(all: ReadonlyMap<number, T> | undefined, copy: (value: T) => T): Map<number, T> =>
+    new Map(ids.flatMap((id) => (all?.has(id) ? [[id, copy(all.get(id)!)] as const] : [])));
+  // A bound is a view of its manifest's bytes.
+  const copyOf = (bound: Uint8Array): Uint8Array => new Uint8Array(bound);
+  return (file) => ({
+    ...file,
+    'column-sizes': used(file['column-sizes'], Number),
+    'lower-bounds': used(file['lower-bounds'], copyOf),
+    'upper-bounds': used(file['upper-bounds'], copyOf),
+  });
 }
 
 /** Finds the files of a table that may be compacted: small ones, and all of metrics. Reads only manifests that aren't in `known` yet. */
@@ -57,11 +59,12 @@ export async function findSmallFiles(
     manifests.flatMap(({ manifest, hasDeletes }) => (hasDeletes ? [] : manifest['manifest-path'])),
   );
   for (const path of known.keys()) if (!lasting.has(path)) known.delete(path);
+  const trim = trimmer(table);
   const others: DataFile[][] = [];
   for (const { manifest, hasDeletes, plan } of manifests) {
     if (known.has(manifest['manifest-path'])) continue;
     const files = (await plan()).files.flatMap(({ file, deletes }) =>
-      deletes.length === 0 && isSmall(file) ? [file] : [],
+      deletes.length === 0 && isSmall(file) ? [trim(file)] : [],
     );
     if (hasDeletes) others.push(files);
     else known.set(manifest['manifest-path'], files);
