@@ -115,6 +115,19 @@ it('a second backup that fails at any write harms nothing, and deletes the first
   await expect(site.restore({ asOf })).rejects.toThrow('there is no backup as of');
 });
 
+it('a backup that another one overtakes is discarded', async () => {
+  await changeAfterBackup();
+  let other: Promise<unknown> | undefined;
+  const put: ObjectStore['put'] = async (key, body) => {
+    if (key.endsWith('.json')) other ??= site.addFile('acme', 'orders', 'd').then(() => site.backup({ keep: 1 }));
+    await other;
+    await site.place.put(key, body);
+  };
+  await expect(site.backup({ backup: { ...site.place, put } })).rejects.toThrow('run one at a time');
+  await site.restore({ into: 'new' });
+  expect(await site.files('new', 'orders')).toEqual(['b', 'c', 'd']);
+});
+
 it('a second backup copies again what the directory has lost', async () => {
   await changeAfterBackup();
   for await (const { key } of site.place.list('acme/'))

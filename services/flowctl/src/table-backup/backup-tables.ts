@@ -70,6 +70,10 @@ export async function backupTables(options: BackupTablesOptions): Promise<void> 
     const tenants: BackupTenant[] = [];
     for (const { pinned, ...tenant } of found) tenants.push(await backupTenant(options, tenant, pinned, previous));
     signal.throwIfAborted();
+    if ((await readIndex(backup))?.takenAtMs !== previous?.takenAtMs)
+      throw new Error(
+        `another backup to ${rootOf(backup)} has ended meanwhile, so this one is discarded: run one at a time`,
+      );
     if (previous) await writeIndex(backup, previous, earlierKeyOf(previous));
     await writeIndex(backup, { takenAtMs, clusterId, root: rootOf(backup), tenants });
     const count = tenants.reduce((sum, { tables }) => sum + tables.length, 0);

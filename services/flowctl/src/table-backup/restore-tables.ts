@@ -100,7 +100,7 @@ async function restoreTenant(
   };
   await createNamespace(catalog, restore);
   for (const { name, reason } of missing)
-    print(`${into}.${name}: not restored, because the backup lacks it: ${reason}`);
+    print(`${into}.${name}: not restored, because the backup lacks it: ${reason}. --as-of chooses an earlier backup`);
   for (const name of kept) print(`${into}.${name}: is there already`);
   // Nobody writes to a view, so it can be renamed in a separate step.
   for (const name of taken)
