@@ -33,7 +33,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug & { readonly violat
     file: `${evaluate}/completeness.ts`,
     from: 'untilMs: timeMs + catchUpMs',
     to: 'untilMs: timeMs',
-    violation: /false resolution/,
+    violation: /wrong sample/,
   },
   'absence-during-outage': {
     file: `${evaluate}/evaluation.ts`,
@@ -43,7 +43,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug & { readonly violat
   },
   'evaluation-before-its-data': {
     file: `${evaluate}/evaluation.ts`,
-    from: 'this.#waitedMs(active) < waitMsMax',
+    from: 'this.#waitedMs(active) < this.#waitMsMax',
     to: 'false',
     violation: /wrong sample/,
   },

@@ -5,6 +5,7 @@ export { previewAlerts } from './evaluate/preview.ts';
 export { allRulesOf, decodeState, encodeState, type GroupState } from './evaluate/rule-state.ts';
 export { sampleAt, samplesOf } from './evaluate/samples.ts';
 export {
+  NoCapacityError,
   RejectedSamplesError,
   type RuleQuery,
   type RuleStorage,

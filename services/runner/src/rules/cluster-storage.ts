@@ -16,6 +16,7 @@ import {
   writeSamples,
 } from '@signaldb/protocol';
 import {
+  NoCapacityError,
   RejectedSamplesError,
   type RuleQuery,
   type RuleStorage,
@@ -86,7 +87,9 @@ export class ClusterStorage implements RuleStorage {
       try {
         await this.#call('acceptor', (acceptor) => callAction(acceptor, writeSamples, request, options));
       } catch (error) {
-        if (((error as Error).cause as GrpcError | undefined)?.code !== Status.INVALID_ARGUMENT) throw error;
+        const code = ((error as Error).cause as GrpcError | undefined)?.code;
+        if (code === Status.RESOURCE_EXHAUSTED) throw new NoCapacityError((error as Error).message);
+        if (code !== Status.INVALID_ARGUMENT) throw error;
         rejection ??= new RejectedSamplesError((error as Error).message);
       }
     }

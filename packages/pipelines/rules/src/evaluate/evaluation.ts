@@ -16,11 +16,18 @@ import {
   phaseAt,
   recover,
 } from './completeness.ts';
+import { failureRuleOf } from './failure-alert.ts';
 import { chainOf, hasInput, maySelectSeries, type Neighbour, type Neighbours } from './neighbours.ts';
 import { leftSeries, type ScheduledGroup } from './own-series.ts';
 import { type SeriesMap, type Site, seriesOfAlerts } from './rule-evaluator.ts';
 import type { RuleState } from './rule-state.ts';
-import { RejectedSamplesError, type RuleStorage, UnavailableError, type WrittenSample } from './storage.ts';
+import {
+  NoCapacityError,
+  RejectedSamplesError,
+  type RuleStorage,
+  UnavailableError,
+  type WrittenSample,
+} from './storage.ts';
 import { Views } from './views.ts';
 import { labelsOf, WriteBatch } from './write-batch.ts';
 
@@ -59,6 +66,8 @@ export interface EvaluatedGroup {
   ingestion: Completeness;
   /** Why the last write has failed. */
   writeError: string | undefined;
+  /** The beginning of the last gap in ingestion that a lack of capacity has caused. */
+  shortageSinceMs?: number | undefined;
 }
 
 /** What a rule writes, and how its state changes afterwards. */
@@ -204,6 +213,7 @@ export class Evaluation {
     } catch (error) {
       hasFailed = !(error instanceof RejectedSamplesError);
       owner.writeError = (error as Error).message;
+      if (error instanceof NoCapacityError) owner.shortageSinceMs = interrupt(owner.ingestion, this.#timeMs).sinceMs;
       throw error;
     } finally {
       if (!hasFailed) owner.writeError = undefined;
@@ -216,6 +226,13 @@ export class Evaluation {
 
   get #isReplayed(): boolean {
     return this.#timeMs < this.#owner.schedule.latestMs;
+  }
+
+  /** A lack of capacity often comes with an incident, so rules wait only until it is reported as a failure. */
+  get #waitMsMax(): number {
+    const { ingestion, shortageSinceMs, group } = this.#owner;
+    const isShortage = isInGap(ingestion, this.#timeMs) && ingestion!.sinceMs === shortageSinceMs;
+    return isShortage ? failureRuleOf(group).forMs : waitMsMax;
   }
 
   #waitedMs({ waitingSinceMs }: ActiveRule): number {
@@ -236,7 +253,7 @@ export class Evaluation {
   }
 
   #dataOf(active: ActiveRule): DataState {
-    if (this.#isAwaited(active)) return this.#waitedMs(active) < waitMsMax ? 'awaited' : 'incomplete';
+    if (this.#isAwaited(active)) return this.#waitedMs(active) < this.#waitMsMax ? 'awaited' : 'incomplete';
     const { evaluator } = active;
     const hasGap = (input: Neighbour['state']) =>
       isInGap(input.output, this.#sampleTimeMs) && maySelectSeries(evaluator.rule, input);

@@ -9,7 +9,7 @@ import { GroupEvaluator } from './group-evaluator.ts';
 import { neighboursIn } from './neighbours.ts';
 import { previewAlerts } from './preview.ts';
 import { decodeState, encodeState } from './rule-state.ts';
-import { UnavailableError } from './storage.ts';
+import { NoCapacityError, UnavailableError } from './storage.ts';
 
 const high = { alert: 'High', expr: 'load > 0' };
 const neighboursOf = (...groups: GroupEvaluator[]) =>
@@ -254,6 +254,13 @@ describe('while writes fail', () => {
     expect(await world.run(states.length)).toBe(states);
     expect([...world.evaluator.rules[1]!.alerts.values()].map(stateOf)).toEqual(['firing']);
   });
+});
+
+test('on a full disk or beyond the rate limit, rules go on after a minute, and resolve nothing', async () => {
+  const world = simulate([{ ...high, for: '1m' }], ['load 1 1 1 0']);
+  await world.run(1);
+  world.storage.write = () => Promise.reject(new NoCapacityError('the disk is full'));
+  expect(await world.run(4)).toBe('pfff');
 });
 
 test('a rejected series holds back no alert', async () => {
@@ -539,6 +546,15 @@ describe('a checkpoint', () => {
     const site = { ...world.options, tenant: undefined, ...world.evaluator.group };
     const rules = [{ rule: evaluator.rule, alerts }];
     expect(dueAlerts({ kind: 'webhook', id: 'hook' }, rules, { ...site, nowMs: 3000, repeatMs: minute })).toEqual([]);
+  });
+
+  test('with the watermark of an earlier release makes up its evaluations', async () => {
+    const world = simulate([high], ['load 0 1 0x9']);
+    world.nowMs += 5 * minute;
+    const { id } = world.evaluator.group.rules[0]!;
+    const rules = [{ id, alerts: [], watermarkMs: world.startMs, evaluatedAtMs: world.nowMs }];
+    world.evaluator.restore(decodeState(packed({ version: 1, rules })), { aliveAtMs: world.nowMs, nowMs: world.nowMs });
+    expect(await world.run(1)).toBe('r');
   });
 
   test('that is too large loses annotations first, and then alerts', () => {

@@ -38,7 +38,11 @@ type AlertJson = Omit<Alert, 'value' | 'previous'> & {
   readonly value: string;
   readonly previous?: AlertJson | undefined;
 };
-type RuleJson = Omit<RuleState, 'alerts'> & { readonly id: string; readonly alerts: AlertJson[] };
+type RuleJson = Omit<RuleState, 'alerts'> & {
+  readonly id: string;
+  readonly alerts: AlertJson[];
+  readonly watermarkMs?: number;
+};
 
 interface StateJson extends Omit<GroupState, 'rules' | 'removed'> {
   readonly version: 1;
@@ -94,6 +98,16 @@ export function encodeState(state: GroupState, charsMax = Infinity): { text: str
   return text.length > charsMax ? { text: '', isComplete: false } : { text, isComplete };
 }
 
+/** Earlier releases went on after their last complete evaluation. What has changed an alert since isn't repeated. */
+function backlogAfter(watermarkMs: number | undefined, alerts: readonly AlertJson[]) {
+  if (watermarkMs === undefined) return {};
+  const evaluatedAtMs = alerts.reduce(
+    (last, one) => Math.max(last, one.resolvedAtMs ?? one.firedAtMs ?? 0),
+    watermarkMs,
+  );
+  return { evaluatedAtMs, dueMs: evaluatedAtMs + 1 };
+}
+
 /** Decodes a state. The empty string is that of a new group. @throws Error if a later release has written it */
 export function decodeState(text: string): GroupState {
   if (text === '') return { rules: new Map() };
@@ -106,9 +120,13 @@ export function decodeState(text: string): GroupState {
   if (version !== 1) throw new Error(`the alerts are stored in format ${version}; upgrade this service to read them`);
   const rulesFromJson = (list: readonly RuleJson[]) =>
     new Map(
-      list.map(({ id, alerts, ...rule }): [string, RuleState] => [
+      list.map(({ id, alerts, watermarkMs, ...rule }): [string, RuleState] => [
         id,
-        { ...rule, alerts: new Map(alerts.map((alert) => [keyOf(alert.labels), alertFromJson(alert)])) },
+        {
+          ...rule,
+          ...backlogAfter(watermarkMs, alerts),
+          alerts: new Map(alerts.map((alert) => [keyOf(alert.labels), alertFromJson(alert)])),
+        },
       ]),
     );
   return { ...group, rules: rulesFromJson(rules), removed: rulesFromJson(removed) };

@@ -26,6 +26,9 @@ export class RejectedSamplesError extends Error {}
 /** A query has failed because a service is unavailable or busy. The same query can succeed later. */
 export class UnavailableError extends Error {}
 
+/** A write has met a rate limit or a full disk. That can last, and other data may still be arriving. */
+export class NoCapacityError extends Error {}
+
 /** The data of one tenant. */
 export interface RuleStorage {
   /** Rejects unless the result is complete. @throws UnavailableError, or another error if the query is at fault */
