@@ -99,6 +99,8 @@ it('indexes stored files, and then reads one range for each day', async () => {
   expect([await maintain('trace-index'), await maintain('trace-index')]).toEqual([hours * filesPerHour + 1, 0]);
   expect(await indexKeys()).toHaveLength(days + 1);
   expect([await spansOf('a30'), filesRead('.trace-filter'), filesRead('.avro')]).toEqual([[1, 2, 3, 4], 4, 2]);
+  const sql = `SELECT span_id FROM traces WHERE trace_id IN ('${traceIdOf('a30')}', '${traceIdOf('a99')}')`;
+  expect([(await ask({ kind: 'sql', sql })).length, filesRead('.trace-filter')]).toEqual([8, 8]);
   // The manifest list, the root and the segments.
   expect([await spansOf('f'), reads.length]).toEqual([[], 2 + days]);
 });

@@ -153,6 +153,10 @@ export class OpenFiles {
     return this.#user.reader === 'sandbox' ? basename(path) : path;
   }
 
+  /** See {@link SideFiles.getOfIndex}. */
+  readonly getOfIndex: SideFiles['getOfIndex'] = (...request) =>
+    orAborted(this.#access.sideFiles.getOfIndex(...request), this.#user.signal);
+
   /** See {@link SideFiles.get}. */
   sideFile<T>(file: TableFile, kind: SideFileKind<T>): Promise<T | undefined> {
     return orAborted(this.#access.sideFiles.get(file, kind), this.#user.signal);

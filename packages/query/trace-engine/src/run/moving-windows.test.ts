@@ -65,6 +65,7 @@ const searches = [
   '{ name = "a" } >> { status = error }',
   '{ name = "a" } && { name = "b" } with(ascending=true)',
   '{} | count() > 4',
+  '{} | count() > 0',
   '{ name = "c" } with(order="duration")',
 ];
 const metrics = [
@@ -89,7 +90,7 @@ it.each(seeds)('results do not depend on the windows of a scan (seed %i)', async
     for (const text of searches) {
       const query = parseSearch(text);
       const [from, to] = [at(random(400)), at(seconds - random(400))];
-      for (const limit of [1 + random(20), traces.length]) {
+      for (const limit of [1, 2, 3 + random(20), traces.length]) {
         const wantsTotal = limit === traces.length;
         const expected = evaluateSearch(query, traces, { limit, within: { from, to } });
         const options = { query: { ...query, wantsTotal }, times: { min: from, max: to }, limit, spansMax: 99 };

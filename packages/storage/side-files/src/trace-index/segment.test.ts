@@ -50,6 +50,10 @@ it('keeps the hashes that stored indexes have', () => {
   ]);
 });
 
+it.each(['0AF7651916CD43DD8448EB211C80319C', 'af7651916cd43dd8448eb211c80319c'])('hashes %s as usual', (id) => {
+  expect(hashOfTraceId(id)).toBe(hashOfTraceId('0af7651916cd43dd8448eb211c80319c'));
+});
+
 it('finds the files of a trace with one small read, also after a merge that drops a file', async () => {
   const ids = Array.from({ length: 50 }, (_, i) => `trace ${i}`);
   const first = await stored([inputOf('a', ['gone', 'both']), inputOf('b', ids, 130_000), inputOf('c', ['both'])]);

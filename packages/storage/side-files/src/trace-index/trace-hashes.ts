@@ -8,6 +8,9 @@ import { type ByteReader, ParquetError } from '@signaldb/parquet/scan';
 
 const [upperSeed, lowerSeed] = [0x5d7b1a43, 0x1b873593];
 const groupsAtOnce = 8;
+const idBytes = 32;
+/** Digits and lower-case letters have this bit, here for four of them. */
+const lowerCaseBits = 0x20202020;
 
 /** A view of entries with the lower and then the upper 32 bits of each. */
 export const wordsOf = ({ buffer, byteOffset, length }: BigUint64Array): Uint32Array =>
@@ -28,12 +31,27 @@ function hashesOf({ count, bytes, starts, ends }: Texts): BigUint64Array {
   const words = wordsOf(hashes);
   for (let i = 0; i < count; i++) {
     const start = starts[i + 1]!;
-    const size = ends[i + 1]! - start;
-    words[2 * i] = mix(hashBytes(view, start, size, lowerSeed)) << 16;
-    words[2 * i + 1] = mix(hashBytes(view, start, size, upperSeed));
+    const end = ends[i + 1]!;
+    const isUsual = end - start === idBytes && hasNoCapitals(view, start);
+    const id = isUsual ? view : usualForm(bytes.subarray(start, end));
+    const at = isUsual ? start : 0;
+    words[2 * i] = mix(hashBytes(id, at, idBytes, lowerSeed)) << 16;
+    words[2 * i + 1] = mix(hashBytes(id, at, idBytes, upperSeed));
   }
   // The spans of a trace are usually adjacent, so few repetitions are left to sort.
   return withoutRepeats(withoutRepeats(hashes).sort()).slice();
+}
+
+function hasNoCapitals(view: DataView, start: number): boolean {
+  let bits = lowerCaseBits;
+  for (let at = start; at < start + idBytes; at += 4) bits &= view.getInt32(at);
+  return bits === lowerCaseBits;
+}
+
+/** Other engines may write ids in upper case or without leading zeros. SQL looks these up in the usual form. */
+function usualForm(id: Uint8Array): DataView {
+  const text = Buffer.from(id).toString().toLowerCase().padStart(idBytes, '0');
+  return new DataView(new TextEncoder().encode(text).buffer);
 }
 
 function withoutRepeats(hashes: BigUint64Array): BigUint64Array {

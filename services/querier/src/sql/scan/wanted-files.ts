@@ -5,6 +5,7 @@ import { filesIn } from '../../tables/lazy-files.ts';
 import type { OpenTables } from '../../tables/table-reader.ts';
 import type { TableSnapshot } from '../../tables/table-snapshot.ts';
 import { filesOfTraces } from '../../traces/span-files.ts';
+import { TraceIndex } from '../../traces/trace-index.ts';
 import { filesOfLogs } from '../bounds/log-files.ts';
 import { isTraceId, type RowBounds } from '../bounds/row-bounds.ts';
 import type { TableView } from '../table-view.ts';
@@ -24,7 +25,9 @@ export async function wantedFiles(
   table: TableSnapshot,
   { times, traceIds, needs }: RowBounds,
 ): Promise<WantedFiles> {
-  const files = await filesIn(table, times);
+  const isLookUp = table.name === 'traces' && traceIds?.every(isTraceId);
+  const narrowed = isLookUp ? await new TraceIndex(open.files, table).narrowTo(traceIds!, times) : table;
+  const files = await filesIn(narrowed, times);
   if (table.name === 'logs' && needs) return { ...(await filesOfLogs(open.files, files, needs)), times };
   if (!traceIds?.every(isTraceId) || !files.some((file) => file.hasTraceFilter)) return { files, times };
   const found = await filesOfTraces(open.files, files, traceIds);
