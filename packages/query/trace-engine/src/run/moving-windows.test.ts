@@ -121,3 +121,14 @@ it.each(seeds)('results do not depend on the windows of a scan (seed %i)', async
     expect(names.get('span')).toEqual(new Set(running.flatMap(({ attributes }) => Object.keys(attributes))));
   }
 });
+
+it('a search that ends early still evaluates the divided traces that it has passed', async () => {
+  const partOf = (trace: string, span: number) => ({ traceId: trace.repeat(32), spans: [plainSpan(span)] });
+  const options = { groups: 1, random: seededRandom(1) };
+  const [older] = await storeFiles([partOf('a', 1)], options);
+  const [newer] = await storeFiles([partOf('b', 2), partOf('a', 3)], options);
+  const groups = [{ ...older!, key: 'older' }, newer!];
+  const query = parseSearch('{} | count() > 0');
+  const { traces } = await searchTraces({ query, groups, times: {}, limit: 1, spansMax: 1 });
+  expect(traces.map(({ traceId }) => traceId)).toEqual(['a'.repeat(32)]);
+});
