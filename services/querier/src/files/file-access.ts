@@ -5,10 +5,12 @@ import type { ByteReader } from '@signaldb/parquet';
 import { openDiskFile } from '@signaldb/parquet';
 import { orAborted } from '@signaldb/runtime/async';
 import type { SideFileKind } from '@signaldb/side-files';
+import type { Needs } from '@signaldb/side-files/word-index';
 import pMap from 'p-map';
 import { type Caches, forgetFiles } from './caches.ts';
 import { type ColumnChoice, type Extract, type ExtractPlan, extractBytes, planExtract, wantedIn } from './extracts.ts';
 import { type FileInfo, readFileInfo } from './file-info.ts';
+import { findWords } from './find-words.ts';
 import type { LocalFiles, PinnedFile } from './local-files.ts';
 import type { KeptRows, TakenColumn } from './row-marks.ts';
 import { SideFiles, type SideFilesOptions } from './side-files.ts';
@@ -156,6 +158,11 @@ export class OpenFiles {
   /** See {@link SideFiles.getOfIndex}. */
   readonly getOfIndex: SideFiles['getOfIndex'] = (...request) =>
     orAborted(this.#access.sideFiles.getOfIndex(...request), this.#user.signal);
+
+  /** See {@link findWords}. */
+  words(file: TableFile, needs: Needs): ReturnType<typeof findWords> {
+    return orAborted(findWords(this.#access.sideFiles, file, needs), this.#user.signal);
+  }
 
   /** See {@link SideFiles.get}. */
   sideFile<T>(file: TableFile, kind: SideFileKind<T>): Promise<T | undefined> {

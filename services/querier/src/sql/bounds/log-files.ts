@@ -1,10 +1,10 @@
 import type { RowRange } from '@signaldb/columns';
-import { type Needs, rowsOfFile, wordIndexKind } from '@signaldb/side-files/word-index';
+import { type Needs, rowsOfFile } from '@signaldb/side-files/word-index';
 import pMap from 'p-map';
 import type { OpenFiles } from '../../files/file-access.ts';
 import type { TableFile } from '../../files/table-file.ts';
 
-const fetchesAtOnce = 8;
+const fetchesAtOnce = 48;
 /** A file with ranges needs a scan of its own. Beyond these limits, planning them takes longer than it saves. */
 const scansMax = 32;
 const rangesMax = 64;
@@ -16,7 +16,7 @@ export async function filesOfLogs(
   needs: Needs,
 ): Promise<{ files: TableFile[]; ranges: Map<TableFile, RowRange[]> }> {
   const rowsOf = async (file: TableFile) => {
-    const groups = (await open.sideFile(file, wordIndexKind))?.find(needs);
+    const groups = await open.words(file, needs);
     return groups && rowsOfFile(groups);
   };
   const found = await pMap(all, async (file) => ({ file, rows: await rowsOf(file) }), { concurrency: fetchesAtOnce });
