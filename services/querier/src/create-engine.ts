@@ -106,7 +106,12 @@ export function createEngine(
   watchRanges(metrics, ranges);
   const store = ranges?.store ?? warehouse;
   const origins = { store, clients: peers };
-  const localFiles = new LocalFiles({ dir: join(dataDir, 'cache'), origins, bytesMax: diskBytesMax });
+  const localFiles = new LocalFiles({
+    dir: join(dataDir, 'cache'),
+    origins,
+    bytesMax: config.cacheBytesMax,
+    keptBytesMax: diskBytesMax,
+  });
   const fitDisk = () => void diskSpace(dataDir).then((space) => localFiles.fitDisk(space));
   const diskWatch = setInterval(fitDisk, diskWatchMs).unref();
   fitDisk();

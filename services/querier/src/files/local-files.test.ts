@@ -248,3 +248,13 @@ it('keeps only files in use while the disk is short of space', async () => {
   expect(files.count).toBe(0);
   await files.purge('t');
 });
+
+it('lets only files in use exceed the size that is kept', async () => {
+  const files = new LocalFiles({ dir: join(dir, 'cache'), origins, bytesMax: 200, keptBytesMax: 100 });
+  await Promise.all([put('a'), put('b')]);
+  const used = await Promise.all(['a', 'b'].map((key) => files.pin('t', object(key), 100)));
+  expect(files.bytes).toBe(200);
+  for (const file of used) file.release();
+  expect(files.bytes).toBe(100);
+  await files.purge('t');
+});

@@ -25,6 +25,8 @@ export interface LocalFilesOptions {
   readonly origins: FileOrigins;
   /** The limit for all files. If files in use leave no room, further ones are refused. */
   readonly bytesMax: number;
+  /** Only files in use may exceed this, such as those of a large primary-key table. Default: `bytesMax`. */
+  readonly keptBytesMax?: number;
 }
 
 interface Entry {
@@ -80,6 +82,7 @@ export class LocalFiles {
   readonly #dir: string;
   readonly #origins: FileOrigins;
   readonly #bytesMax: number;
+  readonly #keptBytesMax: number;
   readonly #entries = new Map<string, Entry>();
   /** The deletions that are under way, by path. */
   readonly #deleting = new Map<string, Promise<unknown>>();
@@ -92,10 +95,11 @@ export class LocalFiles {
   hits = 0;
   fetches = 0;
 
-  constructor({ dir, origins, bytesMax }: LocalFilesOptions) {
+  constructor({ dir, origins, bytesMax, keptBytesMax = bytesMax }: LocalFilesOptions) {
     this.#dir = dir;
     this.#origins = origins;
     this.#bytesMax = bytesMax;
+    this.#keptBytesMax = keptBytesMax;
     mkdirSync(dir, { recursive: true });
     this.#recover();
   }
@@ -107,7 +111,7 @@ export class LocalFiles {
 
   /** The size with which queries should plan. It is below the limit if the disk is short of space. */
   get usableBytes(): number {
-    return Math.min(this.#bytesMax, this.#diskBytes);
+    return Math.min(this.#keptBytesMax, this.#diskBytes);
   }
 
   /** Leaves half of the free space to others, such as ingest. On a disk that is filling up, no unused file is kept. */
@@ -276,11 +280,11 @@ export class LocalFiles {
   }
 
   #makeRoom(bytes: number): void {
-    if (bytes <= this.#bytesMax) this.#shrink(this.#bytesMax - bytes);
+    if (bytes <= this.#bytesMax) this.#shrink(this.#keptBytesMax - bytes);
     if (this.#bytes + bytes > this.#bytesMax) throw new CacheFullError(bytes, this.#bytesMax);
   }
 
-  #shrink(bytesMax = this.#bytesMax): void {
+  #shrink(bytesMax = this.#keptBytesMax): void {
     const fits = (): boolean => this.#bytes <= bytesMax && this.#entries.size <= entriesMax;
     if (fits()) return;
     for (const entry of this.#entries.values()) {

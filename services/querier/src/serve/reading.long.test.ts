@@ -60,7 +60,8 @@ describe('every acknowledged row is in a response, once', () => {
     const warehouse = join(world.dir, 'warehouse');
     for (const file of await readdir(warehouse, { recursive: true }))
       if (file.endsWith(ending)) await rm(join(warehouse, file));
-    await expect(count()).rejects.toMatchObject({
+    // count(*) needs no data file.
+    await expect(querier.sql('SELECT count(name) FROM traces')).rejects.toMatchObject({
       code,
       details: expect.stringContaining(ending),
     });

@@ -118,6 +118,18 @@ describe('what is fetched', () => {
     expect(reads).toEqual([]);
   });
 
+  it('is nothing after a restart, if the store is remote', async () => {
+    const store = { ...world.store, uri: (key: string) => `s3://bucket/${key}` };
+    const filesOfRuns: number[] = [];
+    for (let run = 0; run < 2; run++) {
+      reads = [];
+      const querier = new TestQuerier(Object.assign(Object.create(world), { store }), {}, join(world.dir, 'remote'));
+      await expectRight(querier, 'SELECT max("log.n" % 777) FROM logs').finally(() => querier.close());
+      filesOfRuns.push(filesRead());
+    }
+    expect(filesOfRuns).toEqual([hours, 0]);
+  });
+
   it.each<[files: number, sql: string]>([
     [1, 'SELECT count(*) FROM logs'],
     [3, `SELECT count(*) FROM logs WHERE time BETWEEN ${at(2.25)} AND ${at(20.75)} AND ${at(1)} < time`],
