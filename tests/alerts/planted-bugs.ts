@@ -49,7 +49,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug & { readonly violat
   },
   'reader-overtakes-recording': {
     file: `${evaluate}/evaluation.ts`,
-    from: '(input.dueMs ?? Infinity) <= this.#timeMs',
+    from: '(openMs(input) ?? Infinity) <= this.#timeMs',
     to: 'false',
     violation: /wrong sample/,
   },

@@ -240,15 +240,18 @@ export class Evaluation {
   }
 
   /** Whether senders or recording rules have yet to deliver data of this time. */
-  #isAwaited({ evaluator }: ActiveRule): boolean {
+  #isAwaited({ evaluator, dueMs }: ActiveRule): boolean {
     const { ingestion } = this.#owner;
     const { now, neighbours } = this.#bounds;
     if (isInGap(ingestion, this.#timeMs) && isInGap(ingestion, now())) return evaluator.readsData;
+    // A rule that catches up may reach the present while its input is running on time.
+    const openMs = (input: Pick<ActiveRule, 'dueMs' | 'running'>) =>
+      input.dueMs ?? (dueMs === undefined ? undefined : input.running?.timeMs);
     // A rule reads the previous result of a later rule in its group.
     return hasInput(
       evaluator,
       neighbours,
-      (input) => (input.dueMs ?? Infinity) <= this.#timeMs && !this.#open.has(input),
+      (input) => (openMs(input) ?? Infinity) <= this.#timeMs && !this.#open.has(input),
     );
   }
 
