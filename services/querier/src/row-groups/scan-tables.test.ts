@@ -52,7 +52,7 @@ it('a query fails with the reason if a writer stays unavailable', async () => {
   expect(world.cluster.asked.filter(({ type }) => type === 'hot_files')).toHaveLength(3);
 });
 
-it('opens 32 files at a time, of all tenants together', async () => {
+it('opens 96 files at a time, of all tenants together', async () => {
   const files = Array.from({ length: 50 }, () => ({ source: { kind: 'object' } }));
   const listed = { tables: new Map([['logs', { name: 'logs', files }]]) };
   const context = {
@@ -72,5 +72,5 @@ it('opens 32 files at a time, of all tenants together', async () => {
     Promise.all(tenants.map(({ open }) => open({ ofBatch: () => [], ofFile }))),
   );
   const counts = opened.flatMap(allGroups);
-  expect([counts.length, Math.max(...counts)]).toEqual([100, 32]);
+  expect([counts.length, Math.max(...counts)]).toEqual([100, 96]);
 });
