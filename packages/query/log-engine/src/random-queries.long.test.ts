@@ -18,6 +18,7 @@ import {
   referenceMetric,
   referenceSearch,
   seededRandom,
+  traceIdOf,
 } from '@signaldb/logql/reference';
 import type { Stream } from '@signaldb/loki-streams/testing/push-request';
 import { QueryError } from '@signaldb/query-kit/errors';
@@ -38,7 +39,7 @@ let groups: LogGroup[];
 let entries: StoredEntry[];
 
 function has(entry: StoredEntry, needs: Needs): boolean {
-  if (needs.type === 'trace') return entry.metadata.get('trace_id') === needs.id;
+  if (needs.type === 'trace') return traceIdOf(entry) === needs.id;
   if (needs.type === 'text')
     return new RegExp(needs.text.replace(/[\\.+*?()|[\]{}^$]/g, '\\$&'), needs.ignoreCase ? 'iu' : 'u').test(
       entry.line,

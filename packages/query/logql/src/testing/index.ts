@@ -1,2 +1,2 @@
 export { randomLine, randomLogQuery, randomMetricQuery, seededRandom } from './random-logs.ts';
-export { referenceMetric, referenceSearch } from './reference.ts';
+export { referenceMetric, referenceSearch, traceIdOf } from './reference.ts';

@@ -1,20 +1,56 @@
 // The reference interpreter. It defines what queries mean: every stage runs on every line, in the order of the query
 // and with all labels, and every window is computed from its samples.
 import { type Labels, labelsKey, quantileOf } from '@signaldb/promql/vector';
-import type { LogQuery, MetricQuery, RangeAggregation } from '../ast.ts';
+import type { LabelFilter, LogQuery, MetricQuery, RangeAggregation, Stage } from '../ast.ts';
 import { type EvaluateOptions, evaluateQuery, type MetricResult, type RangeSource } from '../metric/evaluate.ts';
 import { compileSampler, pipelineError, samplingOf, seriesLabels } from '../metric/sampler.ts';
 import { counterRate } from '../metric/window-functions.ts';
 import { compileEntries, type LogEntry, loadLabels, type StoredEntry } from '../pipeline/entries.ts';
 import { Line } from '../pipeline/line.ts';
+import { mayChange } from '../pipeline/usage.ts';
+import { namesInFilter } from '../pipeline/usage.ts';
 
-/** The selected entries, oldest first. */
-const select = ({ matchers }: LogQuery, entries: readonly StoredEntry[]): StoredEntry[] =>
-  entries
-    .filter(({ stream, metadata }) =>
-      matchers.every(({ name, matches }) => matches(stream.get(name) ?? metadata.get(name) ?? '')),
-    )
-    .sort((a, b) => Number(a.timeNs - b.timeNs));
+/** The trace id of an entry's metadata, or else the one that its line states in JSON or logfmt. */
+export const traceIdOf = ({ metadata, line }: StoredEntry): string | undefined =>
+  metadata.get('trace_id') ?? /trace_id[\\" ]*[:=][\\" ]*([0-9a-f]{32})\b/.exec(line)?.[1];
+
+type EntryTest = (entry: StoredEntry) => boolean;
+
+/** Undefined unless the filter compares only strings. */
+function storedTestOf(filter: LabelFilter): EntryTest | undefined {
+  if (filter.type === 'matcher') {
+    const { name, matches } = filter.matcher;
+    return (entry) =>
+      matches(entry.stream.get(name) ?? (name === 'trace_id' ? traceIdOf(entry) : entry.metadata.get(name)) ?? '');
+  }
+  if (filter.type !== 'and' && filter.type !== 'or') return undefined;
+  const left = storedTestOf(filter.left);
+  const right = storedTestOf(filter.right);
+  if (!left || !right) return undefined;
+  return (entry) => (filter.type === 'and' ? left(entry) && right(entry) : left(entry) || right(entry));
+}
+
+/**
+ * The selected entries, oldest first, and the stages that are left. A stated trace id is no label, so the filters that
+ * see it are applied here: see docs/formats/loki-streams.md#derived-fields.
+ */
+function select(
+  { matchers, stages: all }: LogQuery,
+  entries: readonly StoredEntry[],
+): { selected: StoredEntry[]; stages: Stage[] } {
+  const tests = matchers.map((matcher) => storedTestOf({ type: 'matcher', matcher })!);
+  const stages: Stage[] = [];
+  const isStored = (name: string): boolean => !stages.some((stage) => mayChange(stage, name));
+  const seesTraceId = (names: readonly string[]): boolean => names.includes('trace_id') && names.every(isStored);
+  for (const stage of all) {
+    const test =
+      stage.type === 'label-filter' && seesTraceId(namesInFilter(stage.filter)) && storedTestOf(stage.filter);
+    if (test) tests.push(test);
+    else stages.push(stage);
+  }
+  const selected = entries.filter((entry) => tests.every((test) => test(entry)));
+  return { selected: selected.sort((a, b) => Number(a.timeNs - b.timeNs)), stages };
+}
 
 export interface ReferenceSearch {
   readonly startNs: bigint;
@@ -29,8 +65,9 @@ export function referenceSearch(
   entries: readonly StoredEntry[],
   { startNs, endNs, limit, direction }: ReferenceSearch,
 ): LogEntry[] {
-  const run = compileEntries(query.stages, 0n);
-  const found = select(query, entries).flatMap((entry) =>
+  const { selected, stages } = select(query, entries);
+  const run = compileEntries(stages, 0n);
+  const found = selected.flatMap((entry) =>
     entry.timeNs >= startNs && entry.timeNs < endNs ? (run(entry) ?? []) : [],
   );
   return (direction === 'backward' ? found.reverse() : found).slice(0, limit);
@@ -77,9 +114,10 @@ const sourceOf =
     const sampling = samplingOf(range);
     let timeNs = 0n;
     const line = new Line({ awaited: sampling.awaited, timeNs: () => timeNs, nowNs: 0n });
-    const sample = compileSampler(line, sampling);
+    const { selected, stages } = select({ ...range.logs, stages: sampling.stages }, entries);
+    const sample = compileSampler(line, { ...sampling, stages });
     const windows = new Map<string, { labels: Labels; steps: Sample[][] }>();
-    for (const entry of select(range.logs, entries)) {
+    for (const entry of selected) {
       timeNs = entry.timeNs;
       const steps = [...timesNs.keys()].filter(
         (step) => timeNs > timesNs[step]! - range.offsetNs - range.rangeNs && timeNs <= timesNs[step]! - range.offsetNs,
