@@ -101,7 +101,7 @@ describe.each([
   let querier: TestQuerier;
   beforeAll(() => {
     const isLocal = kind === 'a local directory';
-    const store = isLocal ? world.store : { ...world.store, uri: () => 's3://bucket/x' };
+    const store = isLocal ? world.store : { ...world.store, uri: (key: string) => `s3://bucket/${key}` };
     if (!isLocal)
       world.cluster.addService('writer', 'writer-1', {
         hot_files: ({ tenant, tables }) => [

@@ -5,6 +5,7 @@ import { sideFileOf } from '@signaldb/tables';
 import { openStream, spansOf } from '../testing/acceptor.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
+import { StoredIndex } from './trace-index/stored-index.ts';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -62,7 +63,9 @@ async function referenced(): Promise<Set<string>> {
         if (status !== 'deleted') for (const uri of withTraceFiles(file['file-path'])) uris.add(uri);
     }
   }
-  return new Set([...uris].map((uri) => harness.store.keyOf(uri)));
+  const context = { store: harness.store, stopping: new AbortController().signal, now: () => nowMs };
+  const indexKeys = await new StoredIndex(context, metadata).usedKeys();
+  return new Set([...[...uris].map((uri) => harness.store.keyOf(uri)), ...indexKeys]);
 }
 
 it('keeps a table of constant size with all rows that it has to keep', async () => {
