@@ -1,6 +1,6 @@
 // Runs the interoperability suites one after another: `npm run test:interop [-- suite…]`. Every file in suites/ is one.
 // `--quick` selects those that every change has to pass, in their short forms, and `--slow` the others.
-// `--list` only prints the names.
+// `--list` only prints the names. The variable SKIP_SUITE names one to leave out.
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir } from 'node:fs/promises';
@@ -56,7 +56,9 @@ if (unknown.length > 0) {
   console.error(`There is no suite ${unknown.join(', ')}. There are: ${suites.map(({ name }) => name).join(', ')}.`);
   process.exit(2);
 }
-const chosen = suites.filter(({ name }) => wanted.length === 0 || wanted.includes(name));
+const chosen = suites.filter(
+  ({ name }) => (wanted.length === 0 || wanted.includes(name)) && name !== process.env.SKIP_SUITE,
+);
 if (process.argv.includes('--list')) {
   console.log(chosen.map(({ name }) => name).join('\n'));
   process.exit(0);
