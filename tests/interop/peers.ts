@@ -1,7 +1,7 @@
 // The programs with which SignalDB is compared, or which send to it. Each is installed once into the cache directory.
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
+import { cp, mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { install } from './install.ts';
 import type { SuiteContext } from './suite.ts';
@@ -73,6 +73,18 @@ export async function debianProgram({ cacheDir, log }: SuiteContext, name: strin
     await rm(join(cwd, archive!));
   });
   return join(directory, 'usr/bin', program);
+}
+
+/** Returns the path of Debian's Alertmanager, which reads its templates from a fixed place. `ALERTMANAGER` names another one. */
+export async function alertmanagerProgram(context: SuiteContext): Promise<string> {
+  if (process.env.ALERTMANAGER) return process.env.ALERTMANAGER;
+  const program = await debianProgram(context, 'prometheus-alertmanager', 'prometheus-alertmanager');
+  const templates = '/usr/share/prometheus/alertmanager';
+  if (existsSync(join(templates, 'default.tmpl'))) return program;
+  await cp(join(program, '../../..', templates), templates, { recursive: true }).catch((cause) => {
+    throw new Error(`${templates} cannot be created. Run: sudo apt-get install prometheus-alertmanager`, { cause });
+  });
+  return program;
 }
 
 /** Creates a directory as a whole or not at all. */

@@ -9,7 +9,7 @@ import { auth, silencesOfTenants, storeAlerts } from '../alertmanager/tenants.ts
 import { startBrowser, Tab } from '../console/browser.ts';
 import { hostile } from '../console/data.ts';
 import { silenceAlert } from '../console/silence-walks.ts';
-import { debianProgram } from '../peers.ts';
+import { alertmanagerProgram } from '../peers.ts';
 import type { SuiteContext } from '../suite.ts';
 
 /**
@@ -29,8 +29,7 @@ async function withCluster(options: StartClusterOptions, use: (origin: string) =
 }
 
 export async function run(context: SuiteContext): Promise<void> {
-  const program =
-    process.env.ALERTMANAGER ?? (await debianProgram(context, 'prometheus-alertmanager', 'prometheus-alertmanager'));
+  const program = await alertmanagerProgram(context);
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-alertmanager-'));
   const webhook = await startReceiver();
   const managers = await createAlertmanagers(program, dir, webhook.url);

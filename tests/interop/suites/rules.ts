@@ -9,7 +9,7 @@ import { ServiceProcess } from '../../system/cluster.ts';
 import { connectPrometheus, type PrometheusClient, prometheusClientOf } from '../../system/prometheus-client.ts';
 import { type PostedAlert, type SeenAlert, type SeenRule, startReceiver } from '../../system/rule-client.ts';
 import { until } from '../../system/until.ts';
-import { debianProgram, prometheus3 } from '../peers.ts';
+import { alertmanagerProgram, debianProgram, prometheus3 } from '../peers.ts';
 import { withPrometheus, withSignaldb } from '../prometheus/servers.ts';
 import type { SuiteContext } from '../suite.ts';
 
@@ -87,8 +87,7 @@ async function compareValues(
 export async function run(context: SuiteContext): Promise<void> {
   const { log } = context;
   const prometheus = await prometheus3(context);
-  const alertmanager =
-    process.env.ALERTMANAGER ?? (await debianProgram(context, 'prometheus-alertmanager', 'prometheus-alertmanager'));
+  const alertmanager = await alertmanagerProgram(context);
   const nodeExporter =
     process.env.NODE_EXPORTER ?? (await debianProgram(context, 'prometheus-node-exporter', 'prometheus-node-exporter'));
   const cwd = await mkdtemp(join(tmpdir(), 'signaldb-rules-'));
