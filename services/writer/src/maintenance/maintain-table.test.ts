@@ -4,7 +4,7 @@ import { createLogger } from '@signaldb/runtime';
 import { type WriterConfig, writerConfig } from '../config.ts';
 import { maintainedTable } from '../table/maintained-table.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
-import { maintainTable, Visits } from './maintain-table.ts';
+import { isDue, maintainTable, Visits } from './maintain-table.ts';
 import { withTools } from './tools.ts';
 
 const dayMs = 86_400_000;
@@ -49,6 +49,28 @@ async function visit(count: number, config: Partial<WriterConfig> = {}): Promise
     return errors;
   });
 }
+
+it('a commit during a visit makes another visit due', async () => {
+  const { catalog, store } = harness;
+  const config = { ...writerConfig.parse({}), encoderThreads: 0 };
+  const logger = createLogger({ level: 'silent' });
+  await withTools({ config, catalog, store, logger, signal: new AbortController().signal }, async (context) => {
+    const table = maintainedTable(context, 'default', 'own', await catalog.loadTable('default', 'own'));
+    const file = { 'file-path': store.uri(unusedKey), 'file-size-in-bytes': 1, 'record-count': 1, partition: [] };
+    const files = [file];
+    // The search for unused files comes after compaction.
+    async function* list(prefix: string) {
+      if (files.length > 0) await appendFiles({ catalog, store, ns: 'default', table: 'own', files: files.splice(0) });
+      await table.state.refresh();
+      yield* store.list(prefix);
+    }
+    const visits = new Visits(0);
+    await maintainTable({ ...context, store: { ...store, list } }, table, visits);
+    expect(isDue(table, visits)).toBe(true);
+    await maintainTable(context, table, visits);
+    expect(isDue(table, visits)).toBe(false);
+  });
+});
 
 const isStored = () =>
   harness.store.stat(unusedKey).then(

@@ -65,6 +65,7 @@ export async function maintainTable(
   const retention = await settled(removeOldRows(context, table, visits));
   // Even if files can't be compacted, old snapshots have to expire.
   let groups = 0;
+  const seenSnapshot = table.state.metadata['current-snapshot-id'];
   const compactSome = async () => {
     while (groups < groupsMax && (await compactTable(context, table, visits.compaction))) groups++;
   };
@@ -86,7 +87,9 @@ export async function maintainTable(
     if (!(retention.reason instanceof RangeError)) throw retention.reason;
     warnRarely(context, table, visits, 'the retention of a table cannot be applied', retention.reason);
   }
-  const isCompact = groups === 0 && !visits.isBehind && !visits.compaction.awaitsIdle;
+  // Compaction hasn't seen the files of a commit that came during the visit.
+  const isUnchanged = table.state.metadata['current-snapshot-id'] === seenSnapshot;
+  const isCompact = isUnchanged && groups === 0 && !visits.isBehind && !visits.compaction.awaitsIdle;
   const isDone = isCompact && (retention.status === 'rejected' || !retention.value);
   visits.done = isDone ? table.state.base['metadata-location'] : undefined;
 }
