@@ -54,22 +54,26 @@ it('a commit during a visit makes another visit due', async () => {
   const { catalog, store } = harness;
   const config = { ...writerConfig.parse({}), encoderThreads: 0 };
   const logger = createLogger({ level: 'silent' });
-  await withTools({ config, catalog, store, logger, signal: new AbortController().signal }, async (context) => {
-    const table = maintainedTable(context, 'default', 'own', await catalog.loadTable('default', 'own'));
-    const file = { 'file-path': store.uri(unusedKey), 'file-size-in-bytes': 1, 'record-count': 1, partition: [] };
-    const files = [file];
-    // The search for unused files comes after compaction.
-    async function* list(prefix: string) {
-      if (files.length > 0) await appendFiles({ catalog, store, ns: 'default', table: 'own', files: files.splice(0) });
-      await table.state.refresh();
-      yield* store.list(prefix);
-    }
-    const visits = new Visits(0);
-    await maintainTable({ ...context, store: { ...store, list } }, table, visits);
-    expect(isDue(table, visits)).toBe(true);
-    await maintainTable(context, table, visits);
-    expect(isDue(table, visits)).toBe(false);
-  });
+  await withTools(
+    { config, catalog, store, logger, signal: new AbortController().signal, now: () => nowMs },
+    async (context) => {
+      const table = maintainedTable(context, 'default', 'own', await catalog.loadTable('default', 'own'));
+      const file = { 'file-path': store.uri(unusedKey), 'file-size-in-bytes': 1, 'record-count': 1, partition: [] };
+      const files = [file];
+      // The search for unused files comes after compaction.
+      async function* list(prefix: string) {
+        if (files.length > 0)
+          await appendFiles({ catalog, store, ns: 'default', table: 'own', files: files.splice(0) });
+        await table.state.refresh();
+        yield* store.list(prefix);
+      }
+      const visits = new Visits(0);
+      await maintainTable({ ...context, store: { ...store, list } }, table, visits);
+      expect(isDue(table, visits)).toBe(true);
+      await maintainTable(context, table, visits);
+      expect(isDue(table, visits)).toBe(false);
+    },
+  );
 });
 
 const isStored = () =>

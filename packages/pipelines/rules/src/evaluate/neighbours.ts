@@ -84,6 +84,8 @@ function maySelect(reader: Rule, recording: Rule): boolean {
 export function maySelectSeries(reader: Rule, { written }: Partial<Producer>): boolean {
   if (!written?.size) return true;
   return selectorsOf(reader).some((matchers) =>
-    [...written.values()].some((labels) => matchers.every((matcher) => matcher.matches(labelValue(labels, matcher.name)))),
+    [...written.values()].some((labels) =>
+      matchers.every((matcher) => matcher.matches(labelValue(labels, matcher.name))),
+    ),
   );
 }

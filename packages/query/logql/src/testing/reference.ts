@@ -7,8 +7,7 @@ import { compileSampler, pipelineError, samplingOf, seriesLabels } from '../metr
 import { counterRate } from '../metric/window-functions.ts';
 import { compileEntries, type LogEntry, loadLabels, type StoredEntry } from '../pipeline/entries.ts';
 import { Line } from '../pipeline/line.ts';
-import { mayChange } from '../pipeline/usage.ts';
-import { namesInFilter } from '../pipeline/usage.ts';
+import { mayChange, namesInFilter } from '../pipeline/usage.ts';
 
 /** The trace id of an entry's metadata, or else the one that its line states in JSON or logfmt. */
 export const traceIdOf = ({ metadata, line }: StoredEntry): string | undefined =>
