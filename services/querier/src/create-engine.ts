@@ -115,7 +115,10 @@ export function createEngine(
   const fitDisk = () => void diskSpace(dataDir).then((space) => localFiles.fitDisk(space));
   const diskWatch = setInterval(fitDisk, diskWatchMs).unref();
   fitDisk();
-  const wantSideFile = askForSideFiles(catalog, (err) => logger.debug({ err }, 'side files cannot be requested'));
+  const commits = new InFlight();
+  const wantSideFile = askForSideFiles(catalog, commits, (err) =>
+    logger.debug({ err }, 'side files cannot be requested'),
+  );
   const access = new FileAccess({ onWanted: wantSideFile, onFallback, origins, localFiles, caches });
   const spillDir = join(dataDir, 'spill');
   rmSync(spillDir, { recursive: true, force: true });
@@ -256,11 +259,14 @@ export function createEngine(
       await sql.close();
       await duck.close();
       await ranges?.settled();
+      await commits.drained(commitsWaitMsMax);
     },
   };
 }
 
 const diskWatchMs = 5000;
+/** A catalog that doesn't respond must not hold up a stop. */
+const commitsWaitMsMax = 5000;
 const sqlStartMsMax = 30_000;
 /** A sample query that selects more series fails early. */
 const sampleSeriesMax = 20_000;

@@ -1,4 +1,5 @@
 import type { Catalog } from '@signaldb/iceberg';
+import type { InFlight } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
 import { signalTables, wantedProperty, wantedSinceProperty } from '@signaldb/tables';
 
@@ -17,9 +18,11 @@ const tenantsMax = 10_000;
 /**
  * Returns a function that sets the table properties with which maintenance builds a kind of side file. Queries don't wait
  * for it. After a failure, a later query tries again.
+ * @param running counts the commits, so that a stop can wait for them
  */
 export function askForSideFiles(
   catalog: Pick<Catalog, 'commitTable'>,
+  running: InFlight,
   onError: (error: unknown) => void,
 ): (wanted: WantedSideFile) => void {
   const asked = new Cache<{ sinceMs: number; commits: Promise<void> }>({ entriesMax: tenantsMax, ageMsMax: retryMs });
@@ -41,6 +44,7 @@ export function askForSideFiles(
         updates: [{ action: 'set-properties', updates }],
       });
     };
-    earliest.commits = earliest.commits.then(commit).catch(onError);
+    const counted = running.enter();
+    earliest.commits = earliest.commits.then(commit).catch(onError).finally(counted[Symbol.dispose]);
   };
 }
