@@ -9,7 +9,7 @@ import { readArguments } from './arguments.ts';
 const parts: Readonly<Record<string, readonly string[]>> = {
   long: ['test:long'],
   interop: ['test:interop'],
-  simulate: ['simulate -- --seed 1 --histories 100'],
+  simulate: ['simulate -- --seed 1 --histories 100', 'simulate:alerts'],
   model: ['model -- --rounds 1 --readers --seed 1480091834'],
   fuzz: ['fuzz -- flight --cases 150000 --minutes 0.4 --seed 1', 'fuzz -- flight-stress --cases 1 --seed 5'],
   chaos: ['chaos -- --faults 100 --minutes 20'],

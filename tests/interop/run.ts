@@ -10,6 +10,7 @@ import { notRunStatus, type Suite } from './suite.ts';
 
 /** Suites that `.ci/run` leaves out. They take long or need a peer's path, and others guard the same promises. */
 const releaseSuites = [
+  'adbc',
   'adbc-go',
   'grpc',
   'iceberg-java',
