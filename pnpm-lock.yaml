@@ -326,6 +326,9 @@ importers:
       '@signaldb/protocol':
         specifier: workspace:*
         version: link:../../protocol
+      '@signaldb/query-kit':
+        specifier: workspace:*
+        version: link:../../query/query-kit
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../platform/runtime

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { InputError, operatorYamlLimits, parseYaml, readTextFile, StartupError } from '@signaldb/runtime';
-import { Fields, roleIn, tenantsIn } from './fields.ts';
+import { Fields, roleAndSelectorsIn, tenantsIn } from './fields.ts';
 import { type OidcSettings, oidcSettingsOf } from './oidc-settings.ts';
 import { isPasswordHash } from './password-hash.ts';
 import { type Permissions, permissionsOfRoles } from './roles.ts';
@@ -17,6 +17,8 @@ export interface UserEntry extends Rights {
 export interface TokenEntry extends Rights {
   /** In lower case. */
   readonly sha256: string;
+  /** Unix time. */
+  readonly tokenExpiresMs?: number;
 }
 
 /** The content of an authentication file. */
@@ -42,12 +44,19 @@ export function parseAccessFile(text: string, path: string): AccessFile {
     const file = content && new Fields(content, '', ['users', 'tokens', 'certificates', 'oidc']);
     const section = <T extends Rights>(
       name: string,
-      secrets: string[],
+      ownKeys: string[],
       read: (entry: Fields) => readonly [string, T],
     ) => {
       const entries = new Map<string, T>();
       for (const [index, node] of (file?.list(name) ?? []).entries()) {
-        const fields = new Fields(node, `${name}.${index}`, ['name', 'tenants', 'write', 'role', ...secrets]);
+        const fields = new Fields(node, `${name}.${index}`, [
+          'name',
+          'tenants',
+          'write',
+          'role',
+          'selectors',
+          ...ownKeys,
+        ]);
         const [key, entry] = read(fields);
         const other = entries.get(key)?.name;
         if (other === entry.name) throw new InputError(`${name}: "${other}" is defined twice`, node.line);
@@ -59,7 +68,7 @@ export function parseAccessFile(text: string, path: string): AccessFile {
     const byName = <T extends Rights>(entry: T) => [entry.name, entry] as const;
     return {
       users: section('users', ['password', 'passwordHash'], (fields) => byName(userOf(fields))),
-      tokens: section('tokens', ['token', 'sha256'], (fields) => {
+      tokens: section('tokens', ['token', 'sha256', 'expires'], (fields) => {
         const token = tokenOf(fields);
         return [token.sha256, token];
       }),
@@ -89,7 +98,7 @@ function explained<T>(path: string, read: () => T): T {
 function rightsOf(fields: Fields): Rights {
   const name = fields.text('name');
   if (!name || name.length > 200) throw fields.problem('name', 'must have 1 to 200 characters');
-  return { name, ...permissionsOfRoles([{ role: roleIn(fields), tenants: tenantsIn(fields) }]) };
+  return { name, ...permissionsOfRoles([{ ...roleAndSelectorsIn(fields), tenants: tenantsIn(fields) }]) };
 }
 
 function userOf(fields: Fields): UserEntry {
@@ -105,8 +114,18 @@ function userOf(fields: Fields): UserEntry {
   throw new InputError(`the user "${rights.name}" needs either passwordHash or password`, fields.line);
 }
 
+/** A date means its beginning in UTC. A time needs a zone, so that all services agree on it. */
+function expiryOf(fields: Fields): number {
+  const text = fields.text('expires') ?? '';
+  const [, day = ''] = /^(\d{4}-\d\d-\d\d)(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d))?$/i.exec(text) ?? [];
+  const ms = Date.parse(text);
+  // `Date` takes February 30 for a day in March.
+  if (Number.isFinite(ms) && new Date(day).toJSON()?.startsWith(day)) return ms;
+  throw fields.problem('expires', 'must be a date such as 2030-01-31, or a time such as 2030-01-31T12:00:00Z');
+}
+
 function tokenOf(fields: Fields): TokenEntry {
-  const rights = rightsOf(fields);
+  const rights = { ...rightsOf(fields), ...(fields.node('expires') && { tokenExpiresMs: expiryOf(fields) }) };
   const token = fields.secret('token');
   const sha256 = fields.secret('sha256');
   if (token !== undefined && token.length < 8) throw fields.problem('token', 'is shorter than 8 characters');

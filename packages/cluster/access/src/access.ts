@@ -43,7 +43,7 @@ export interface Access {
   /** Pass it to every server that serves HTTP. */
   readonly browserGuard: BrowserGuard;
   /** Wraps a Flight service for clients and other services. Each call gets a `context.principal`, see `accountOf`. */
-  flight(service: Partial<FlightService>): Partial<FlightService>;
+  flight(service: Partial<FlightService>, purpose?: Purpose): Partial<FlightService>;
   /** Wraps a Flight service that only other services of the cluster may call. */
   internalFlight(service: Partial<FlightService>): Partial<FlightService>;
   /**
@@ -51,13 +51,13 @@ export interface Access {
    * @throws GrpcError UNAUTHENTICATED that says which header to send. For a token of the OpenID provider, also
    * PERMISSION_DENIED if no mapping matches it, and UNAVAILABLE if it can't be checked yet
    * @param call is ended if the account loses a right that the call uses
-   * @param purpose unless it is `send`, an account with the role `sender` gets PERMISSION_DENIED
+   * @param purpose by default, senders and accounts with selectors get PERMISSION_DENIED
    */
   admit(headers: Metadata, certificate?: X509Certificate, call?: OpenCall, purpose?: Purpose): Promise<Account>;
   /** Issues a token to a caller who signed in with a password. Every service of the cluster accepts it. */
   issue(account: Account): Promise<IssuedToken>;
   /**
-   * Exchanges a valid token for one that expires later. A token from the authentication file doesn't expire, and only the
+   * Exchanges a valid token for one that expires later. A token from the authentication file has its own expiry, and only the
    * OpenID provider can prolong its own, so these are returned as they are. @throws GrpcError UNAUTHENTICATED
    */
   renew(token: string): Promise<IssuedToken>;
@@ -73,7 +73,7 @@ export interface Access {
 export function createAccess({ config, clusterKey, logger }: AccessOptions): Access {
   const { file, bearerLifetimeMs } = config;
   if (!file) return { ...openAccess(clusterKey), browserGuard: browserGuardOf(config) };
-  const accounts = new Accounts();
+  const accounts = new Accounts(clusterKey.now);
   const oidc = new OidcAccounts({ clusterKey, logger, sessionMsMax: bearerLifetimeMs });
   const watched = watchFiles({
     paths: [file],
@@ -112,13 +112,13 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
     });
     return { token, expires: expires! };
   };
-  const authenticator: Authenticator = {
-    basic: async (user, password, call) => follow(await accounts.password(user, password), call),
-    bearer: async (token, call) => follow(await bearer(token), call),
-    apiKey: async (key, call) => follow(accounts.token(key), call),
-    certificate: async (certificate, call) => follow(accounts.certificate(certificate), call),
+  const authenticator = (purpose?: Purpose): Authenticator => ({
+    basic: async (user, password, call) => follow(await accounts.password(user, password), call, purpose),
+    bearer: async (token, call) => follow(await bearer(token), call, purpose),
+    apiKey: async (key, call) => follow(accounts.token(key), call, purpose),
+    certificate: async (certificate, call) => follow(accounts.certificate(certificate), call, purpose),
     issue: (principal) => issue(principal as Account),
-  };
+  });
   const known = async (credentials: Credentials | undefined, certificate: X509Certificate | undefined) => {
     switch (credentials?.kind) {
       case 'basic':
@@ -136,7 +136,7 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
     required: true,
     browserGuard: browserGuardOf(config),
     clusterKey,
-    flight: (service) => withAuthentication(service, authenticator),
+    flight: (service, purpose) => withAuthentication(service, authenticator(purpose)),
     internalFlight: (service) => withAuthentication(service, internalAuthenticator(clusterKey)),
     async admit(headers, certificate, call, purpose) {
       const credentials = credentialsOf(headers, apiKeyHeader);
@@ -148,7 +148,7 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
     },
     issue,
     async renew(token) {
-      const account = follow(await bearer(token), undefined);
+      const account = follow(await bearer(token), undefined, 'filtered');
       if (!account) throw unauthenticated(refusals.bearer);
       // A user of the file may have the same name as one of the provider, and other permissions.
       if (account.expiresMs !== undefined) return { token, expires: new Date(account.expiresMs) };

@@ -1,3 +1,14 @@
+/** `writer` stands for `write: true`. */
+export type Role = 'reader' | 'editor' | 'sender' | 'writer';
+
+/** One role on some tenants. */
+export interface RoleBinding {
+  readonly role: Role;
+  readonly tenants: readonly string[] | '*';
+  /** If set, the role applies only to the rows that one of these matches. */
+  readonly selectors?: readonly string[] | undefined;
+}
+
 /** An authenticated caller and its rights. Can be used as Flight's `Principal`. */
 export interface Account {
   readonly name: string;
@@ -9,6 +20,10 @@ export interface Account {
   readonly writeTenants?: readonly string[] | undefined;
   /** The tenants to which the role `sender` lets the caller send signals. It gives no other permission on them. */
   readonly sendTenants?: readonly string[] | '*' | undefined;
+  /** All roles of the caller. Set only if one of them is `editor` or has selectors. */
+  readonly bindings?: readonly RoleBinding[] | undefined;
+  /** When a token of the authentication file expires, as Unix time. */
+  readonly tokenExpiresMs?: number;
   /** When the caller's credentials expire, as Unix time. Set for those of an OpenID provider. */
   readonly expiresMs?: number;
   /** Set if the caller is another service of the cluster. */
@@ -30,7 +45,7 @@ export function accountOf(context: { readonly principal?: unknown }): Account {
   return (context.principal as Account | undefined) ?? everyone;
 }
 
-export function mayName(account: Account, tenant: string): boolean {
+export function mayName(account: Pick<Account, 'tenants'>, tenant: string): boolean {
   return account.tenants === '*' || account.tenants.includes(tenant);
 }
 
@@ -41,3 +56,21 @@ export function mayWrite(account: Account, tenant: string): boolean {
 
 /** Whether the account may see and change the whole cluster. The control plane asks for the same rights. */
 export const isOperator = ({ tenants, write }: Account): boolean => tenants === '*' && write;
+
+const bindingsOn = ({ bindings = [] }: Account, tenant: string): RoleBinding[] =>
+  bindings.filter((binding) => binding.role !== 'sender' && mayName(binding, tenant));
+
+/** The selectors that restrict what the account sees of a tenant, sorted. Undefined if none does. */
+export function selectorsOf(account: Account, tenant: string): readonly string[] | undefined {
+  const bindings = bindingsOn(account, tenant);
+  if (bindings.length === 0 || bindings.some(({ selectors }) => !selectors)) return undefined;
+  return [...new Set(bindings.flatMap(({ selectors }) => selectors!))].sort();
+}
+
+/** What editors change. `dashboards` includes folders and annotations, and `rules` includes silences. */
+export type Editable = 'dashboards' | 'rules';
+
+/** Rules read all rows of their tenant, so an editor with selectors may not change them. */
+export const mayEdit = (account: Account, tenant: string, what: Editable): boolean =>
+  mayWrite(account, tenant) ||
+  bindingsOn(account, tenant).some(({ role, selectors }) => role === 'editor' && (what === 'dashboards' || !selectors));

@@ -33,6 +33,12 @@ export class Accounts {
   readonly #right = new Cache<UserEntry>({ name: 'passwords', entriesMax: rememberedMax });
   readonly #checks = new Turns({ atOnce: checksMax, queue: { max: waitingMax, error: tooManyChecks } });
 
+  readonly #nowMs: () => number;
+
+  constructor(nowMs: () => number = Date.now) {
+    this.#nowMs = nowMs;
+  }
+
   /** Returns whether the new file differs from the one before. */
   replace(file: AccessFile): boolean {
     if (isDeepStrictEqual(file, this.#file)) return false;
@@ -63,9 +69,17 @@ export class Accounts {
     return this.#accountOf(current);
   }
 
+  /** @throws GrpcError UNAUTHENTICATED if the token has expired */
   token(token: string): Account | undefined {
     const digest = tokenDigest(token);
-    return grant(() => this.#file.tokens.get(digest));
+    return grant(() => {
+      const entry = this.#file.tokens.get(digest);
+      if (entry?.tokenExpiresMs === undefined || this.#nowMs() < entry.tokenExpiresMs) return entry;
+      throw new GrpcError(
+        Status.UNAUTHENTICATED,
+        `the token "${entry.name}" expired at ${new Date(entry.tokenExpiresMs).toISOString()}; ask an operator for a new one`,
+      );
+    });
   }
 
   /** Finds an account by the certificate's common name or one of its alternative names (DNS, URI, e-mail). */

@@ -1,5 +1,7 @@
+import { parseAccessSelector } from '@signaldb/query-kit/policy';
 import { InputError, nearest, parseBoolean, parseList, type YamlNode } from '@signaldb/runtime';
-import { namedRoles, type Role } from './roles.ts';
+import type { Role, RoleBinding } from './account.ts';
+import { namedRoles } from './roles.ts';
 import { isTenant } from './tenant.ts';
 
 /** A mapping in the file. Each value is the text that was typed, so the password `007` isn't the number 7. */
@@ -22,8 +24,8 @@ export class Fields {
     }
   }
 
-  problem(key: string, what: string): InputError {
-    return new InputError(`${this.#prefix}${key} ${what}`, this.#values.get(key)?.line ?? this.line);
+  problem(key: string, what: string, node = this.#values.get(key)): InputError {
+    return new InputError(`${this.#prefix}${key} ${what}`, node?.line ?? this.line);
   }
 
   node(key: string): YamlNode | undefined {
@@ -84,8 +86,37 @@ export function tenantsIn(fields: Fields): readonly string[] | '*' {
   );
 }
 
-/** Reads the keys `role` and `write`. */
-export function roleIn(fields: Fields): Role {
+const selectorsMax = 100;
+const selectorsExample = `such as ['{namespace="shop"}'], each in single quotes`;
+
+/** Reads the keys `role`, `write` and `selectors`. */
+export function roleAndSelectorsIn(fields: Fields): Omit<RoleBinding, 'tenants'> {
+  const role = roleIn(fields);
+  const node = fields.node('selectors');
+  if (!node) return { role };
+  if (role === 'writer' || role === 'sender')
+    throw fields.problem(
+      'selectors',
+      `and "${role === 'writer' ? 'write: true' : 'role: sender'}" exclude each other, because selectors restrict only reading. Use the role reader or editor`,
+    );
+  const items = node.kind === 'list' ? node.items : [node];
+  // A list whose last entry was removed must not come to mean all rows.
+  if (items.length === 0 || items.length > selectorsMax)
+    throw fields.problem('selectors', `must have 1 to ${selectorsMax} selectors, ${selectorsExample}`);
+  const selectors = items.map((item) => {
+    if (item.kind !== 'scalar' || !item.text)
+      throw fields.problem('selectors', `must be a list of selectors, ${selectorsExample}`, item);
+    try {
+      parseAccessSelector(item.text);
+      return item.text;
+    } catch (error) {
+      throw fields.problem('selectors', `has an invalid selector: ${(error as Error).message}`, item);
+    }
+  });
+  return { role, selectors };
+}
+
+function roleIn(fields: Fields): Role {
   if (fields.node('write')?.kind === 'list')
     throw fields.problem('write', 'must be true or false, and applies to all tenants of this entry');
   const write = fields.boolean('write');
@@ -93,7 +124,7 @@ export function roleIn(fields: Fields): Role {
   if (!node) return write ? 'writer' : 'reader';
   const role = namedRoles.find((name) => node.kind === 'scalar' && node.text === name);
   if (!role)
-    throw fields.problem('role', `must be ${namedRoles.join(' or ')}. For all permissions, set "write: true" instead`);
+    throw fields.problem('role', `must be reader or sender, or editor. For all permissions, set "write: true" instead`);
   if (write) throw fields.problem('role', 'and "write: true" exclude each other: remove one of them');
   return role;
 }

@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { type Account, mayName, mayWrite } from './account.ts';
+import { type Account, mayName, mayWrite, selectorsOf } from './account.ts';
 import { forPurpose, type Permissions, type Purpose } from './roles.ts';
 
 /**
@@ -24,19 +25,25 @@ const grants = new WeakMap<Account, Grant>();
 export function grant(find: () => Entry | undefined): Account | undefined {
   const entry = find();
   if (!entry) return undefined;
-  const { name, expiresMs } = entry;
-  const account = { name, ...permissionsOf(entry), ...(expiresMs !== undefined && { expiresMs }) };
+  const { name, expiresMs, tokenExpiresMs } = entry;
+  const account = {
+    name,
+    ...permissionsOf(entry),
+    ...(expiresMs !== undefined && { expiresMs }),
+    ...(tokenExpiresMs !== undefined && { tokenExpiresMs }),
+  };
   grants.set(account, { current: find, tenants: new Set(), hasWritten: false, admitted: entry });
   return account;
 }
 
-type Entry = Pick<Account, 'name' | 'expiresMs'> & Permissions;
+type Entry = Pick<Account, 'name' | 'expiresMs' | 'tokenExpiresMs'> & Permissions;
 
-const permissionsOf = ({ tenants, write, writeTenants, sendTenants }: Entry): Permissions => ({
+const permissionsOf = ({ tenants, write, writeTenants, sendTenants, bindings }: Entry): Permissions => ({
   tenants,
   write,
   writeTenants,
   sendTenants,
+  bindings,
 });
 
 /** A call that writes can use only the tenants that its account may change. */
@@ -106,6 +113,8 @@ function renew(account: Account, { current, tenants, hasWritten }: Grant): void 
   const lost = used.find((tenant) => !mayName(now, tenant));
   if (lost !== undefined)
     throw new GrpcError(Status.PERMISSION_DENIED, `the account "${account.name}" has lost the tenant "${lost}"`);
+  if (used.some((tenant) => !isDeepStrictEqual(selectorsOf(account, tenant), selectorsOf(now, tenant))))
+    throw new GrpcError(Status.PERMISSION_DENIED, `the selectors of the account "${account.name}" have changed`);
   const written = hasWritten || account.write ? used : (account.writeTenants ?? []);
   if ((hasWritten || usesAll) && !written.every((tenant) => mayWrite(now, tenant)))
     throw new GrpcError(Status.PERMISSION_DENIED, `the account "${account.name}" has lost permission to write`);

@@ -9,10 +9,12 @@ export {
   openAccess,
   openRequest,
 } from './access.ts';
-export { type Account, accountOf, isOperator, mayName, mayWrite, theCluster } from './account.ts';
+export { type Account, accountOf, isOperator, mayEdit, mayName, mayWrite, selectorsOf, theCluster } from './account.ts';
 export type { OpenCall } from './grant.ts';
 export { requireClusterKey } from './require-cluster-key.ts';
+export { forPurpose } from './roles.ts';
 export {
+  checkEdit,
   checkOperator,
   checkTenant,
   checkWrite,

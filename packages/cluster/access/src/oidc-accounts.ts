@@ -73,7 +73,7 @@ export class OidcAccounts {
     const issue = async (claims: Claims, providerExpiresMs: number) => {
       const expiresMs = Math.min(providerExpiresMs, clusterKey.now() + sessionMsMax);
       const identity = { name: nameOf(claims), issuer, clientId, claims, expiresMs };
-      forPurpose(this.#accountOf(identity), 'other');
+      forPurpose(this.#accountOf(identity), 'filtered');
       const { token } = await this.#sessionTokens().issue({ ...identity, claims: decidingClaims(claims, mappings) });
       return { token, expires: new Date(expiresMs) };
     };

@@ -1,18 +1,16 @@
 // The section `oidc` of the authentication file: docs/run/oidc.md.
 
 import { InputError, type YamlNode } from '@signaldb/runtime';
-import { Fields, roleIn, tenantsIn } from './fields.ts';
+import type { RoleBinding } from './account.ts';
+import { Fields, roleAndSelectorsIn, tenantsIn } from './fields.ts';
 import { standardIssuer } from './oidc-google.ts';
-import type { Role } from './roles.ts';
 
 /** Gives permissions to the tokens whose claims match. */
-export interface Mapping {
+export interface Mapping extends RoleBinding {
   /** Paths of claims. Each claim must have one of the values. */
   readonly claims: readonly (readonly [path: string, values: readonly string[]])[];
-  readonly tenants: readonly string[] | '*';
   /** The path of a claim whose values are further tenants. */
   readonly tenantsClaim: string | undefined;
-  readonly role: Role;
 }
 
 export interface OidcSettings {
@@ -71,7 +69,7 @@ function issuerOf(fields: Fields): string {
 }
 
 function mappingOf(node: YamlNode, place: string): Mapping {
-  const fields = new Fields(node, place, ['claims', 'tenants', 'tenantsClaim', 'write', 'role']);
+  const fields = new Fields(node, place, ['claims', 'tenants', 'tenantsClaim', 'write', 'role', 'selectors']);
   const tenantsClaim = fields.text('tenantsClaim') || undefined;
   const conditions = fields.node('claims');
   // A mapping without conditions would accept every user of a public provider.
@@ -82,7 +80,7 @@ function mappingOf(node: YamlNode, place: string): Mapping {
     claims: entries.map(({ key, value }) => [key, valuesOf(value, `${place}.claims.${key}`)]),
     tenants: tenantsClaim && !fields.node('tenants') ? [] : tenantsIn(fields),
     tenantsClaim,
-    role: roleIn(fields),
+    ...roleAndSelectorsIn(fields),
   };
 }
 

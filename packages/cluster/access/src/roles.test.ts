@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import { expect, it } from '@jest/globals';
 import { parseAccessFile } from './access-file.ts';
-import type { Account } from './account.ts';
+import { type Account, mayEdit, selectorsOf } from './account.ts';
 import { Accounts } from './accounts.ts';
 import { follow, grant } from './grant.ts';
 import { permissionsFor } from './oidc-claims.ts';
@@ -71,4 +71,55 @@ it('keeps the roles of a provider’s token apart by tenant', () => {
   expect(send(member('sends-all', 'reads'), 'r')).toBe('r');
   expect(() => write(follow(member('sends-all', 'reads'), undefined), 'r')).toThrow('can only read');
   expect(() => follow(member('sends-all'), undefined)).toThrow('can only send');
+});
+
+it('gives restricted tenants only to endpoints that filter, and unites the selectors of groups', () => {
+  const mappings = [
+    { claims: { groups: 'shop' }, tenants: ['default'], role: 'editor', selectors: ['{namespace="shop"}'] },
+    { claims: { groups: 'nodes' }, tenants: '*', selectors: '{__name__=~"node_.*", job="node"}' },
+    { claims: { groups: 'own' }, tenants: ['own'], role: 'editor' },
+    { claims: { groups: 'all' }, tenants: ['default'] },
+    { claims: { groups: 'sends' }, tenants: '*', role: 'sender' },
+  ];
+  const file = JSON.stringify({ oidc: { issuer: 'http://localhost', audience: 'x', mappings } });
+  const { oidc } = parseAccessFile(file, 'auth.json');
+  const member = (...groups: string[]): Account =>
+    grant(() => ({ name: 'ada', ...permissionsFor({ groups }, oidc!.mappings)! }))!;
+  expect(() => follow(member('shop', 'sends'), undefined)).toThrow('has selectors');
+  expect(() => send(member('shop'))).toThrow('can only read');
+  const mixed = member('shop', 'nodes', 'own', 'sends');
+  expect(['default', 'x', 'own'].map((tenant) => selectorsOf(mixed, tenant)?.length)).toEqual([2, 1, undefined]);
+  expect(tenantOf(follow(mixed, undefined, 'filtered')!, undefined)).toBe('default');
+  expect(() => tenantOf(follow(mixed, undefined)!, undefined)).toThrow('has selectors');
+  expect(tenantOf(follow(mixed, undefined)!, 'own')).toBe('own');
+  expect(['default', 'x', 'own'].map((tenant) => mayEdit(mixed, tenant, 'dashboards'))).toEqual([true, false, true]);
+  expect(['default', 'x', 'own'].map((tenant) => mayEdit(mixed, tenant, 'rules'))).toEqual([false, false, true]);
+  expect(selectorsOf(member('shop', 'all'), 'default')).toBeUndefined();
+  expect(mayEdit(member('shop', 'all'), 'default', 'rules')).toBe(false);
+});
+
+it('ends an open call whose account gets selectors', () => {
+  const accounts = load(new Accounts(), {});
+  const checks: (() => void)[] = [];
+  tenantOf(follow(accounts.token('a long token'), { recheck: (check) => checks.push(check) }, 'filtered')!, 'a');
+  load(accounts, { selectors: ['{a="b"}'] });
+  expect(checks[0]).toThrow('have changed');
+});
+
+it('rejects a token from its expiry on, also in an open call', () => {
+  const fileWith = (expires: string) =>
+    parseAccessFile(
+      `tokens:\n  - name: ci\n    token: a long token\n    tenants: a\n    expires: ${expires}`,
+      'a.yaml',
+    );
+  for (const invalid of ['', '30d', '2030-02-30', '2030-01-31T12:00', '1900000000'])
+    expect(() => fileWith(invalid)).toThrow('a.yaml:5: tokens.0.expires must be a date');
+  let nowMs = Date.UTC(2030, 0, 31) - 1;
+  const accounts = new Accounts(() => nowMs);
+  accounts.replace(fileWith('2030-01-31'));
+  const checks: (() => void)[] = [];
+  follow(accounts.token('a long token'), { recheck: (check) => checks.push(check) });
+  nowMs++;
+  expect(checks[0]).toThrow('expired at 2030-01-31T00:00:00');
+  expect(() => accounts.token('a long token')).toThrow('expired');
 });

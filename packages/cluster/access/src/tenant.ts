@@ -1,7 +1,8 @@
 import { GrpcError, type Metadata, Status } from '@signaldb/grpc';
 import { tenantHeader, tenantPattern } from '@signaldb/protocol';
-import { type Account, isOperator, mayName } from './account.ts';
+import { type Account, type Editable, isOperator, mayEdit, mayName, selectorsOf } from './account.ts';
 import { isOnlyReadable, notedTenants, noteTenant, noteWrite, wasAdmittedTo } from './grant.ts';
+import { unfilteredError } from './roles.ts';
 
 /** The tenant of requests that name none, if the account allows it. */
 export const defaultTenant = 'default';
@@ -26,6 +27,7 @@ export function checkTenant(account: Account, tenant: string): void {
     noteTenant(account, tenant);
     return;
   }
+  if (selectorsOf(account, tenant)) throw unfilteredError(account);
   if (isOnlyReadable(account, tenant)) throw readOnlyError(account, tenant);
   throw new GrpcError(Status.PERMISSION_DENIED, `"${account.name}" may not use the tenant "${tenant}"`);
 }
@@ -44,6 +46,13 @@ export function checkWrite(account: Account): void {
   throw readOnlyError(account, readOnly);
 }
 
+/** @throws PERMISSION_DENIED unless the account is a writer or an editor of the tenant that the header names */
+export function checkEdit(account: Account, header: string | undefined, what: Editable): void {
+  const isEditor = account.bindings?.some(({ role }) => role === 'editor');
+  if (isEditor && mayEdit(account, tenantOf(account, header), what)) return;
+  checkWrite(account);
+}
+
 /** @throws PERMISSION_DENIED unless the account may see and change the whole cluster. `action` is what it has tried */
 export function checkOperator(account: Account, action: string): void {
   if (isOperator(account)) return;
@@ -55,7 +64,7 @@ function readOnlyError(account: Account, tenant: string | undefined): GrpcError 
   const entry = account.expiresMs === undefined ? 'it' : 'one of its mappings in the section "oidc"';
   return new GrpcError(
     Status.PERMISSION_DENIED,
-    `the account "${account.name}" can only read${tenant ? ` the tenant "${tenant}"` : ''}; set "write: true" for ${entry} in the authentication file, or "role: sender" if it only sends signals`,
+    `the account "${account.name}" can only read${tenant ? ` the tenant "${tenant}"` : ''}; set "write: true" for ${entry} in the authentication file, or "role: sender" if it only sends signals. "role: editor" permits dashboards and rules, but no change of data`,
   );
 }
 
@@ -101,7 +110,8 @@ function badTenant(text: string): string {
 }
 
 function tenantWithoutHeader(account: Account): string {
-  if (account.tenants === '*' || account.tenants.includes(defaultTenant)) return defaultTenant;
+  if (account.tenants === '*' || mayName(account, defaultTenant) || selectorsOf(account, defaultTenant))
+    return defaultTenant;
   const [only, ...others] = account.tenants;
   // If reads without the header use `default`, a write must not change another tenant.
   if (only !== undefined && others.length === 0 && !wasAdmittedTo(account, defaultTenant)) return only;

@@ -1,21 +1,15 @@
 // Sign-in, tenants, tables and the cluster's state as JSON, for the console and for scripts: docs/explore/console.md.
 
-import {
-  type Access,
-  type Account,
-  admitRequest,
-  checkOperator,
-  credentialHeaders,
-  isOperator,
-} from '@signaldb/access';
+import { type Access, type Account, admitRequest, credentialHeaders, isOperator } from '@signaldb/access';
 import { credentialsOf } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Action, callAction } from '@signaldb/protocol';
 import { retentionAction, storageAction, tenantsAction } from '@signaldb/protocol/admin-actions';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { AdminOptions } from '../flight/admin-actions.ts';
 import { tables } from '../flight/querier-sql.ts';
 import { accountOf, clientGone, singleTenant } from '../http/request.ts';
+import { permit } from '../http/route-access.ts';
 import { addOidcApi } from './oidc-api.ts';
 
 export interface ConsoleApiOptions extends AdminOptions {
@@ -41,7 +35,7 @@ export function addConsoleApi(app: FastifyInstance, options: ConsoleApiOptions):
 function addSession(api: FastifyInstance, { access, version }: ConsoleApiOptions): void {
   // Having no account isn't an error here: it is how a page learns that it has to ask for credentials.
   api.get('/api/session', async (_, reply) => {
-    const account = await admitRequest(access, reply.raw).catch((error) => {
+    const account = await admitRequest(access, reply.raw, 'filtered').catch((error) => {
       if (error instanceof GrpcError && signedOutCodes.includes(error.code)) return undefined;
       throw error;
     });
@@ -50,7 +44,7 @@ function addSession(api: FastifyInstance, { access, version }: ConsoleApiOptions
   });
 
   api.post('/api/session', async (request, reply) => {
-    const account = await admitRequest(access, reply.raw);
+    const account = await admitRequest(access, reply.raw, 'filtered');
     const given = credentialsOf(credentialHeaders(request.headers), 'x-api-key');
     if (!access.required || (given?.kind !== 'basic' && given?.kind !== 'bearer'))
       throw new GrpcError(
@@ -68,6 +62,7 @@ const accountJson = (account: Account) => ({
   tenants: account.tenants,
   write: account.write,
   writeTenants: account.writeTenants,
+  roles: account.bindings,
   operator: isOperator(account),
 });
 
@@ -79,12 +74,12 @@ function addCluster(api: FastifyInstance, { controlPlane, cluster, source }: Con
     return callAction(cluster.clients.get(writer.location), action, request, call);
   }
 
-  api.get('/api/tenants', async (request, reply) => {
+  api.get('/api/tenants', permit('reader', 'shared'), async (request, reply) => {
     const { tenants } = accountOf(request);
     return { tenants: tenants === '*' ? await askWriter(tenantsAction, {}, reply) : tenants };
   });
 
-  api.get('/api/tables', async (request, reply) => {
+  api.get('/api/tables', permit('reader', 'filtered'), async (request, reply) => {
     const tenant = singleTenant(request);
     const found = await tables(source, tenant, clientGone(reply));
     return {
@@ -102,9 +97,7 @@ function addCluster(api: FastifyInstance, { controlPlane, cluster, source }: Con
     tables: await askWriter(retentionAction, { tenant: singleTenant(request) }, reply),
   }));
 
-  const forOperators = {
-    onRequest: async (request: FastifyRequest) => checkOperator(accountOf(request), 'see the whole cluster'),
-  };
+  const forOperators = permit('operator', 'denied');
   api.get('/api/cluster', forOperators, async () =>
     (await import('@signaldb/operations')).servicesStatus(controlPlane),
   );

@@ -1,5 +1,7 @@
 // https://grafana.com/docs/grafana/latest/developers/http_api/dashboard/
+
 import { randomBytes } from 'node:crypto';
+import { mayEdit } from '@signaldb/access';
 import {
   type DashboardFile,
   dashboardOf,
@@ -71,7 +73,7 @@ export async function get(request: FastifyRequest, reply: FastifyReply, store: D
   const json = stored ? await unpackDashboard(stored) : builtIn?.json;
   if (!json) throw new GrpcError(Status.UNAVAILABLE, 'a later release has stored this dashboard; upgrade the routers');
   const { version, source, origin, updatedBy, folder } = record;
-  const canSave = source === 'api' && (account.write || account.writeTenants?.includes(tenant) === true);
+  const canSave = source === 'api' && mayEdit(account, tenant, 'dashboards');
   const meta = {
     ...{ type: 'db', ...addressOf(record), version, folderTitle: folder || 'General' },
     ...{ canSave, canEdit: canSave, canDelete: canSave, provisioned: source !== 'api', source, origin },

@@ -7,7 +7,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 
 import { readRawBodies } from '../http/forms.ts';
 import { type HttpServerOptions, reportError } from '../http/http-server.ts';
 import { httpError } from '../http/http-status.ts';
-import { forWriters } from '../http/request.ts';
+import { permit } from '../http/route-access.ts';
 
 export interface DashboardsApiOptions extends Pick<HttpServerOptions, 'onError' | 'requests'> {
   readonly store: DashboardStore;
@@ -37,7 +37,7 @@ export async function addDashboardsApi(app: FastifyInstance, options: Dashboards
       api.route({
         method,
         url,
-        onRequest: method === 'GET' ? [] : forWriters,
+        ...permit(method === 'GET' ? 'reader' : 'dashboard-editor', 'shared'),
         handler: async (request: FastifyRequest, reply: FastifyReply) =>
           (await import('./handlers.ts'))[name](request, reply.header('cache-control', 'no-store'), options.store),
       });

@@ -78,7 +78,7 @@ function tenantService(tenant: string, cookies: SessionCookies, options: PublicF
     tenantSeal(tenant, () => createHmacSeal({ key: clusterKey.derive(purpose), lifetimeMs, nowMs: clusterKey.now }));
   // Queriers accept a ticket without other credentials, so it must not outlive the caller's token.
   const seal = (context: CallContext) => {
-    const { expiresMs = Number.POSITIVE_INFINITY } = accountOf(context);
+    const { tokenExpiresMs = Number.POSITIVE_INFINITY, expiresMs = tokenExpiresMs } = accountOf(context);
     return querierSeal(clusterKey, Math.min(config.ticketLifetimeMs, expiresMs - clusterKey.now()));
   };
   const flights = { tenant, source, acceptorFor, seal, directEndpoints: config.directEndpoints };

@@ -1,9 +1,11 @@
 // What the routes of all HTTP APIs need to know about a request.
-import { type Access, type Account, admitRequest, checkWrite, tenantHeader, tenantOf } from '@signaldb/access';
+
+import { type Access, type Account, admitRequest, forPurpose, tenantHeader, tenantOf } from '@signaldb/access';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Caller } from '../query-call.ts';
 import { admitInnerRequest } from './inner-requests.ts';
 import { one, type QueryString } from './params.ts';
+import { accessOf, checkRole } from './route-access.ts';
 
 const accounts = new WeakMap<FastifyRequest, Account>();
 
@@ -31,7 +33,12 @@ const openAddresses: readonly (string | undefined)[] = [
 export function admitAccounts(app: FastifyInstance, access: Access): void {
   app.addHook('onRequest', async (request, reply) => {
     if (openAddresses.includes(request.routeOptions.url)) return;
-    accounts.set(request, admitInnerRequest(reply) ?? (await admitRequest(access, reply.raw)));
+    const { role, rows } = accessOf(request);
+    const purpose = rows === 'shared' ? 'filtered' : 'other';
+    const inner = admitInnerRequest(reply);
+    const account = inner ? forPurpose(inner, purpose) : await admitRequest(access, reply.raw, purpose);
+    accounts.set(request, account);
+    checkRole(account, role, one(request.headers, tenantHeader));
   });
 }
 
@@ -44,9 +51,6 @@ export const singleTenant = (request: FastifyRequest): string =>
 
 /** The parameters in the URL. */
 export const queryOf = (request: FastifyRequest): QueryString => request.query as QueryString;
-
-/** The hook `onRequest` of a route that changes something. It runs before the body is read. */
-export const forWriters = async (request: FastifyRequest): Promise<void> => checkWrite(accountOf(request));
 
 /** Aborts when the client goes away, so that the work behind the request stops. */
 export function clientGone(reply: FastifyReply): AbortSignal {

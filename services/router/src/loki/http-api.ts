@@ -4,6 +4,7 @@ import type { Metrics } from '@signaldb/runtime';
 import type { FastifyInstance } from 'fastify';
 import { readForms } from '../http/forms.ts';
 import { buildInfo, noEndpoint, sendText } from '../http/responses.ts';
+import { permit } from '../http/route-access.ts';
 import type { QueryRouteOptions } from '../query-call.ts';
 import type { endpoints } from './endpoints.ts';
 import type { Tails } from './tails.ts';
@@ -36,7 +37,7 @@ export function addLokiApi(app: FastifyInstance, options: LokiApiOptions): { clo
     async (api) => {
       addQueries(api, options);
       addFacts(api, options);
-      api.get('/tail', async (request, reply) => {
+      api.get('/tail', permit('reader', 'filtered'), async (request, reply) => {
         tails ??= import('./tails.ts').then(({ Tails }) => new Tails(options));
         await (await tails).serve(request, reply);
       });
@@ -57,6 +58,7 @@ function addQueries(api: FastifyInstance, options: QueryRouteOptions): void {
     api.route({
       method: ['GET', 'POST'],
       url: `/${path}`,
+      ...permit('reader', 'filtered'),
       async handler(request, reply) {
         loaded ??= await import('./endpoints.ts');
         const json = await loaded.endpoints[path](new loaded.Call(request, reply, options));
@@ -68,7 +70,7 @@ function addQueries(api: FastifyInstance, options: QueryRouteOptions): void {
 
 function addFacts(api: FastifyInstance, { config, version }: LokiApiOptions): void {
   const build = buildInfo(lokiVersion, version);
-  api.get('/status/buildinfo', async () => build);
+  api.get('/status/buildinfo', permit('reader', 'shared'), async () => build);
   // A duration of 0 is no limit. Drilldown uses the retention only to refuse older ranges, and queries of those work here.
   const limits = {
     ...{
@@ -81,5 +83,9 @@ function addFacts(api: FastifyInstance, { config, version }: LokiApiOptions): vo
     ...{ query_timeout: `${Math.ceil(config.queryTimeoutMs / 1000)}s`, max_query_bytes_read: '0B' },
     ...{ max_query_length: '0s', max_query_lookback: '0s', max_query_range: '0s', retention_period: '0s' },
   };
-  api.get('/drilldown-limits', async () => ({ limits, pattern_ingester_enabled: true, version: build.version }));
+  api.get('/drilldown-limits', permit('reader', 'shared'), async () => ({
+    limits,
+    pattern_ingester_enabled: true,
+    version: build.version,
+  }));
 }

@@ -1,6 +1,8 @@
 // The Model Context Protocol, for AI assistants: docs/explore/mcp.md. The SDK and the tools are loaded by the first request.
+
 import type { FastifyInstance } from 'fastify';
 import { parameterBytesMax, readRawBodies } from '../http/forms.ts';
+import { permit } from '../http/route-access.ts';
 
 /** Adds `/api/mcp`. There are no sessions, so any router can take any request. */
 export function addMcpApi(app: FastifyInstance, version: string): void {
@@ -9,6 +11,7 @@ export function addMcpApi(app: FastifyInstance, version: string): void {
     api.route({
       method: ['GET', 'POST', 'DELETE'],
       url: '/api/mcp',
+      ...permit('reader', 'filtered'),
       handler: async (_, reply) => (await import('./serve.ts')).serveMcp(reply, version),
     });
   });

@@ -1,8 +1,10 @@
 // The tools are clients of the router's own routes. Here those return fixed responses, so that a test sees their requests.
+
 import { afterAll, beforeEach, expect, it } from '@jest/globals';
 import { openAccess } from '@signaldb/access';
 import { createHttpServer } from '../http/http-server.ts';
 import { accountOf, singleTenant } from '../http/request.ts';
+import { permit } from '../http/route-access.ts';
 import { testKey } from '../testing/test-routers.ts';
 import { addMcpApi } from './http-api.ts';
 
@@ -20,7 +22,7 @@ const app = createHttpServer({
   onError: ignore,
 });
 addMcpApi(app, '1.2.3');
-app.all('/*', async (request, reply) => {
+app.all('/*', permit('reader', 'filtered'), async (request, reply) => {
   const path = request.url.split('?')[0]!;
   requests.push({
     path,

@@ -12,7 +12,8 @@ import {
 import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
 import { readRawBodies } from '../http/forms.ts';
 import { one } from '../http/params.ts';
-import { clientGone, forWriters, queryOf, singleTenant } from '../http/request.ts';
+import { clientGone, queryOf, singleTenant } from '../http/request.ts';
+import { permit } from '../http/route-access.ts';
 
 type Verb = PipelineRequest['verb'];
 
@@ -61,8 +62,8 @@ export async function addPipelineApi(api: FastifyInstance, { membership, clients
     // The body is the pipeline's file, whatever type the client gives it.
     readRawBodies(scope, 'string');
     for (const [method, url, verb, right] of routes) {
-      const onRequest = right === 'write' ? forWriters : [];
-      scope.route({ method, url, onRequest, handler: (request, reply) => respond(verb, request, reply) });
+      const access = permit(right === 'write' ? 'writer' : 'reader', 'denied');
+      scope.route({ method, url, ...access, handler: (request, reply) => respond(verb, request, reply) });
     }
   });
 }

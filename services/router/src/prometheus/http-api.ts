@@ -5,6 +5,7 @@ import { readForms } from '../http/forms.ts';
 import { type HttpServerOptions, reportError } from '../http/http-server.ts';
 import { httpError } from '../http/http-status.ts';
 import { buildInfo, noEndpoint, sendText } from '../http/responses.ts';
+import { permit } from '../http/route-access.ts';
 import type { QueryRouteOptions } from '../query-call.ts';
 import type { RulesApiOptions } from '../rules/call.ts';
 import { stateHandlers } from '../rules/http-api.ts';
@@ -75,6 +76,7 @@ export function addQueryRoutes(
     api.route({
       method,
       url: `/${path}`,
+      ...permit('reader', 'filtered'),
       async handler(request, reply) {
         endpoints ??= await import('./endpoints.ts');
         return endpoints.answer(path, request, reply, options);
@@ -86,8 +88,18 @@ export function addQueryRoutes(
 function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
   addQueryRoutes(api, options);
   for (const what of ['rules', 'alerts', 'alertmanagers'] as const)
-    api.route({ method, url: `/${what}`, handler: stateHandlers(options.rules)(what) });
+    api.route({
+      method,
+      url: `/${what}`,
+      ...permit('reader', 'filtered'),
+      handler: stateHandlers(options.rules)(what),
+    });
   // Grafana edits the rules of a server that has this feature, through Mimir's API.
   const data = { ...buildInfo(prometheusVersion, options.version), features: { ruler_config_api: 'true' } };
-  api.route({ method, url: '/status/buildinfo', handler: async () => ({ status: 'success', data }) });
+  api.route({
+    method,
+    url: '/status/buildinfo',
+    ...permit('reader', 'shared'),
+    handler: async () => ({ status: 'success', data }),
+  });
 }

@@ -4,7 +4,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
 import { readRawBodies } from '../http/forms.ts';
 import { reject } from '../http/params.ts';
-import { forWriters } from '../http/request.ts';
+import { permit } from '../http/route-access.ts';
 import type { RulesApiOptions } from './call.ts';
 
 type Handler = (request: FastifyRequest, reply: FastifyReply) => Promise<unknown>;
@@ -42,7 +42,7 @@ export async function addRulesApi(app: FastifyInstance, options: RulesApiOptions
       throw error;
     });
     const route = (method: HTTPMethods, url: string, handler: Handler, isChange = method !== 'GET') =>
-      api.route({ method, url, handler, onRequest: isChange ? forWriters : [] });
+      api.route({ method, url, handler, ...permit(isChange ? 'rule-editor' : 'reader', 'denied') });
 
     for (const [base, source] of rulerApis) {
       const ruler = handlersOf(() => import('./ruler-api.ts'), { ...options, groupSource: source });

@@ -14,6 +14,7 @@ import type { TenantBackend } from '../flight/writes.ts';
 import { readMultipart, readRawBodies } from '../http/forms.ts';
 import { flag, one, reject, shown } from '../http/params.ts';
 import { accountOf, clientGone, queryOf, singleTenant } from '../http/request.ts';
+import { permit } from '../http/route-access.ts';
 import type { QuerierSource } from '../querier-pool.ts';
 import { allowsPartial } from '../query-call.ts';
 import type { Chunks, formats } from './result-formats.ts';
@@ -31,8 +32,8 @@ export function addSqlApi(app: FastifyInstance, options: SqlApiOptions): void {
   void app.register(async (api) => {
     readRawBodies(api, 'string', bodyBytesMax);
     readMultipart(api);
-    api.post('/api/sql', (request, reply) => respond(options, request, reply));
-    api.post('/api/sql/describe', async (request, reply) => {
+    api.post('/api/sql', permit('reader', 'filtered'), (request, reply) => respond(options, request, reply));
+    api.post('/api/sql/describe', permit('reader', 'filtered'), async (request, reply) => {
       const tenant = singleTenant(request);
       const isQuery = await reads(options.source, tenant, statementOf(request), clientGone(reply));
       return { writes: !isQuery };

@@ -1,4 +1,5 @@
 // The HTTP endpoints for searches, tags and metrics. They send protobuf's JSON, or protobuf if the client asks for it.
+
 import {
   QueryInstantResponse,
   QueryRangeResponse,
@@ -11,6 +12,7 @@ import {
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { count, duration, flag, one, type QueryString, reject, step, time, wholeNumber } from '../http/params.ts';
 import { callerOf, queryOf } from '../http/request.ts';
+import { permit } from '../http/route-access.ts';
 import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 import { type MetricsQuery, queryInstant, queryRange } from './metrics.ts';
 import { checkTagRange, searchTags, tagName, timeRange } from './params.ts';
@@ -38,30 +40,34 @@ export function addQueries(app: FastifyInstance, options: QueryRouteOptions): vo
     return reply.type(protobufType).send(Buffer.from(message.encode(message.fromJSON(json)).finish()));
   }
 
-  app.get('/api/search', (_, reply) =>
+  app.get('/api/search', permit('reader', 'filtered'), (_, reply) =>
     respond(reply, SearchResponse, (call, query) => search(call, searchQuery(call, query))),
   );
-  app.get('/api/metrics/query_range', (_, reply) =>
+  app.get('/api/metrics/query_range', permit('reader', 'filtered'), (_, reply) =>
     respond(reply, QueryRangeResponse, (call, query) =>
       queryRange(call, { ...metricsQuery(query), stepNs: step(query, 'step') }),
     ),
   );
-  app.get('/api/metrics/query', (_, reply) =>
+  app.get('/api/metrics/query', permit('reader', 'filtered'), (_, reply) =>
     respond(reply, QueryInstantResponse, (call, query) => queryInstant(call, metricsQuery(query))),
   );
   for (const [path, namesMessage, names, valuesMessage, values] of [
     ['/api/search', SearchTagsResponse, tagNames, SearchTagValuesResponse, unscopedTagValues],
     ['/api/v2/search', SearchTagsV2Response, tagNamesByScope, SearchTagValuesV2Response, typedTagValues],
   ] as const) {
-    app.get(`${path}/tags`, (_, reply) =>
+    app.get(`${path}/tags`, permit('reader', 'filtered'), (_, reply) =>
       respond(reply, namesMessage, (call, query) => names(call, tagQuery(query), one(query, 'scope')), true),
     );
     // A name such as `app.kubernetes.io/name` has a slash, which newer versions of Grafana don't encode.
-    app.get(`${path}/tag/*`, async (request: FastifyRequest<{ Params: { '*': string } }>, reply) => {
-      const [, tag] = /^(.+)\/values$/s.exec(request.params['*']) ?? [];
-      if (tag === undefined) return reply.callNotFound();
-      return respond(reply, valuesMessage, (call, query) => values(call, tagQuery(query), tagName(tag)), true);
-    });
+    app.get(
+      `${path}/tag/*`,
+      permit('reader', 'filtered'),
+      async (request: FastifyRequest<{ Params: { '*': string } }>, reply) => {
+        const [, tag] = /^(.+)\/values$/s.exec(request.params['*']) ?? [];
+        if (tag === undefined) return reply.callNotFound();
+        return respond(reply, valuesMessage, (call, query) => values(call, tagQuery(query), tagName(tag)), true);
+      },
+    );
   }
 }
 

@@ -4,6 +4,7 @@ import type { FastifyInstance } from 'fastify';
 import type { RouterConfig } from '../config.ts';
 import { accountOf } from '../http/request.ts';
 import { buildInfo, sendText } from '../http/responses.ts';
+import { permit } from '../http/route-access.ts';
 
 export interface StatusRouteOptions {
   readonly config: RouterConfig;
@@ -22,7 +23,7 @@ export function addOperations(
   app: FastifyInstance,
   { access, notReady, metricsText, version }: StatusRouteOptions,
 ): void {
-  app.get('/api/echo', (_, reply) => sendText(reply, 200, 'echo\n'));
+  app.get('/api/echo', permit('reader', 'shared'), (_, reply) => sendText(reply, 200, 'echo\n'));
   // vmctl checks this before an import, which needs no querier.
   for (const path of [healthPath, `/prometheus${healthPath}`])
     app.get(path, (_, reply) => sendText(reply, 200, 'OK\n'));
@@ -45,7 +46,7 @@ export function addOperations(
     }
     return reply.type('text/plain; version=0.0.4; charset=utf-8').send(await metricsText());
   });
-  app.get('/api/status/buildinfo', async () => buildInfo(tempoVersion, version));
+  app.get('/api/status/buildinfo', permit('reader', 'shared'), async () => buildInfo(tempoVersion, version));
   app.get('/status/version', (_, reply) =>
     sendText(reply, 200, `signaldb, version ${version} (answers the API of Tempo ${tempoVersion})\n`),
   );

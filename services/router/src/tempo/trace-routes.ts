@@ -2,6 +2,7 @@ import { requireComplete } from '@signaldb/protocol';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { callerOf, queryOf } from '../http/request.ts';
 import { sendText } from '../http/responses.ts';
+import { permit } from '../http/route-access.ts';
 import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 import { timeRange, traceId } from './params.ts';
 import { protobufType, wantsProtobuf } from './responses.ts';
@@ -23,7 +24,7 @@ export function addTraces(app: FastifyInstance, options: QueryRouteOptions): voi
   const tooLarge = `the trace is larger than ${bytesMax} bytes (setting router.traceBytesMax)`;
   const advice = 'raise the setting, or use /api/v2/traces, which returns the first spans';
 
-  app.get('/api/traces/:id', async (request, reply) => {
+  app.get('/api/traces/:id', permit('reader', 'filtered'), async (request, reply) => {
     const { call, found } = await find(request, reply);
     if (found.outcome.isCut) return sendText(reply, 422, `${tooLarge}; ${advice}`);
     // This version has no way to mark "not found" as uncertain.
@@ -34,7 +35,7 @@ export function addTraces(app: FastifyInstance, options: QueryRouteOptions): voi
     return reply.send({ batches: traceJson(found).resourceSpans });
   });
 
-  app.get('/api/v2/traces/:id', async (request, reply) => {
+  app.get('/api/v2/traces/:id', permit('reader', 'filtered'), async (request, reply) => {
     const { call, found } = await find(request, reply);
     // An answer with spans is marked PARTIAL below. One without any would be shown as "not found".
     if (found.batches.length === 0) call.checkComplete(found.outcome);

@@ -13,6 +13,8 @@ export interface Session {
     readonly write: boolean;
     /** Without `write`: the tenants that the account may change nevertheless. */
     readonly writeTenants?: readonly string[];
+    /** Set if one of them is `editor` or has selectors. */
+    readonly roles?: readonly { role: string; tenants: readonly string[] | '*'; selectors?: readonly string[] }[];
     readonly operator: boolean;
   } | null;
 }
@@ -29,6 +31,15 @@ export function tenant(): string {
 /** Whether the user may change the current tenant. */
 export const mayWrite = (): boolean =>
   !!(session?.account?.write || session?.account?.writeTenants?.includes(tenant()));
+
+const rolesHere = () =>
+  (session?.account?.roles ?? []).filter(
+    ({ role, tenants }) => role !== 'sender' && (tenants === '*' || tenants.includes(tenant())),
+  );
+
+/** Whether the user may change the current tenant's dashboards and annotations, or its rules and silences. */
+export const mayEdit = (what: 'dashboards' | 'rules'): boolean =>
+  mayWrite() || rolesHere().some(({ role, selectors }) => role === 'editor' && (what === 'dashboards' || !selectors));
 
 interface RequestOptions {
   readonly signal?: AbortSignal | undefined;

@@ -1,5 +1,5 @@
 import type { PanelContent } from '@signaldb/dashboards/edit';
-import { mayWrite } from '../client/http.ts';
+import { mayEdit } from '../client/http.ts';
 import { linkTo } from '../client/view.ts';
 import { Icon } from './icon.tsx';
 
@@ -9,7 +9,7 @@ interface Props extends Pick<PanelContent, 'language'>, Partial<Pick<PanelConten
 
 /** Leads from a chart or a search to a new panel with its query. `type` and `unit` have Grafana's names. */
 export function DashboardLink({ query, ...params }: Props) {
-  if (!query || !mayWrite()) return null;
+  if (!query || !mayEdit('dashboards')) return null;
   const label = 'Add to dashboard';
   return (
     <a class="button quiet" href={linkTo('dashboards/add', { ...params, q: query })} title={label} aria-label={label}>

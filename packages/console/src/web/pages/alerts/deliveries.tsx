@@ -1,6 +1,6 @@
 // What has become of the alerts' notifications.
 import { useMemo } from 'preact/hooks';
-import { mayWrite } from '../../client/http.ts';
+import { mayEdit } from '../../client/http.ts';
 import type { Alert } from '../../client/rules.ts';
 import { type Delivery, getDeliveries } from '../../client/silences.ts';
 import { useLoad } from '../../client/use-load.ts';
@@ -65,7 +65,7 @@ export function DeliveryBadges({ alert, delivery }: { alert: Alert; delivery: De
           </span>
         );
       })}
-      {mayWrite() && !byState.has('silenced') && (
+      {mayEdit('rules') && !byState.has('silenced') && (
         <a href={linkTo('alerts/silences', { new: JSON.stringify(delivery?.sentLabels ?? alert.labels) })}>Silence</a>
       )}
     </span>

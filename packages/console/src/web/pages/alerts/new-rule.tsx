@@ -1,6 +1,6 @@
 // "Alert on this" and "Edit": the draft is in the URL, and only the button Save changes anything.
 import { useMemo, useState } from 'preact/hooks';
-import { mayWrite } from '../../client/http.ts';
+import { mayEdit } from '../../client/http.ts';
 import { logSeries } from '../../client/loki.ts';
 import { metricSeries } from '../../client/prometheus.ts';
 import { addRule, previewRule, type Rule, type RulePlace, replaceRule } from '../../client/rules.ts';
@@ -219,7 +219,7 @@ function Saving({ draft, problem }: { draft: RuleDraft; problem: string | undefi
   const save = () => {
     const missing = problem ?? (named.name ? undefined : 'Give the rule a name');
     setFailure(missing ? `${missing}.` : '');
-    if (missing || !mayWrite()) return;
+    if (missing || !mayEdit('rules')) return;
     (edited ? replaceRule(edited, named) : addRule(named)).then(
       (place) => go(linkTo('alerts/rule', { ...place, twin: place.twin || '', source: 'signaldb' })),
       (error: Error) => setFailure(error.message),
@@ -230,7 +230,7 @@ function Saving({ draft, problem }: { draft: RuleDraft; problem: string | undefi
     <Panel
       title="Save"
       note={
-        mayWrite()
+        mayEdit('rules')
           ? edited && `Replaces ${edited.name}. The interval applies to its whole group`
           : 'Saving needs permission to write. You can copy the rule for someone who has it'
       }
@@ -241,7 +241,7 @@ function Saving({ draft, problem }: { draft: RuleDraft; problem: string | undefi
         <TextInput label="Name" hint="Name, such as PaymentsFail" value={name} onInput={setName} />
         <TextInput label="Summary" hint={`Summary: ${defaultSummary}`} value={summary} onInput={setSummary} />
         <Select label="Severity" value={severity} options={severities} onChange={setSeverity} />
-        {mayWrite() && (
+        {mayEdit('rules') && (
           <Button kind="primary" icon="bell">
             Save
           </Button>

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { mayWrite } from '../../client/http.ts';
+import { mayEdit } from '../../client/http.ts';
 import { metricSeries } from '../../client/prometheus.ts';
 import {
   type Alert,
@@ -90,8 +90,8 @@ function Definition({ rule }: { rule: Rule }) {
       <a class="button" href={linkTo(pages[language], { q: query })}>
         Open the query
       </a>
-      {mayWrite() && isEditable(rule) && <Button onClick={edit}>Edit</Button>}
-      {mayWrite() && isDeletable(rule) && <Button onClick={() => setIsAsking(true)}>Delete</Button>}
+      {mayEdit('rules') && isEditable(rule) && <Button onClick={edit}>Edit</Button>}
+      {mayEdit('rules') && isDeletable(rule) && <Button onClick={() => setIsAsking(true)}>Delete</Button>}
     </>
   );
   return (

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { mayWrite } from '../../client/http.ts';
+import { mayEdit } from '../../client/http.ts';
 import { createSilence, endSilence, getSilences, type Silence } from '../../client/silences.ts';
 import { useAction } from '../../client/use-action.ts';
 import { useLoad } from '../../client/use-load.ts';
@@ -37,7 +37,7 @@ export function Silences() {
         <span class="row" aria-current={view.params.getAll('id').some((id) => silence.ids.includes(id))}>
           <Badge tone={tones[silence.state]}>{silence.state}</Badge>
           {silence.isShared && <Badge>all tenants</Badge>}
-          {mayWrite() && silence.state !== 'expired' && (
+          {mayEdit('rules') && silence.state !== 'expired' && (
             <button type="button" class="link" onClick={() => end(silence)}>
               End
             </button>
@@ -55,12 +55,12 @@ export function Silences() {
   if (load.data?.isConfigured === false) return <NoAlertmanager />;
   return (
     <>
-      {param('new') && mayWrite() ? (
+      {param('new') && mayEdit('rules') ? (
         <NewSilence key={param('new')} firing={deliveries.map(({ sentLabels }) => sentLabels)} onCreated={noteChange} />
       ) : (
         <div class="row">
           <TextInput label="Find silences" hint="Find by matcher, author or comment" value={text} onInput={setText} />
-          {mayWrite() && (
+          {mayEdit('rules') && (
             <a class="button" href={linkWith({ new: '{"alertname":""}' })}>
               <Icon name="plus" /> New silence
             </a>

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { type ListedDashboard, listDashboards } from '../../client/dashboards.ts';
-import { mayWrite } from '../../client/http.ts';
+import { mayEdit } from '../../client/http.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select, view } from '../../client/view.ts';
 import { hasAllWords } from '../../model/queries.ts';
@@ -35,7 +35,7 @@ function DashboardList() {
           value={param('find')}
           onInput={(find) => select({ find })}
         />
-        {mayWrite() && (
+        {mayEdit('dashboards') && (
           <>
             <Button icon="upload" isPressed={isImporting} onClick={() => setImporting(!isImporting)}>
               Import
@@ -53,7 +53,7 @@ function DashboardList() {
             folders.sort(([a], [b]) => a.localeCompare(b)).map(([key, own]) => <Folder key={key} dashboards={own} />)
           ) : (
             <Empty icon="dashboards" title={all.length > 0 ? 'No dashboard matches' : 'No dashboards yet'}>
-              {all.length === 0 && mayWrite() && <p>Drop Grafana’s JSON files here. They open unchanged.</p>}
+              {all.length === 0 && mayEdit('dashboards') && <p>Drop Grafana’s JSON files here. They open unchanged.</p>}
             </Empty>
           )
         }

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
 import { getDashboard, importDashboard, isConflict } from '../../client/dashboards.ts';
-import { mayWrite } from '../../client/http.ts';
+import { mayEdit } from '../../client/http.ts';
 import { linkTo } from '../../client/view.ts';
 import { Button, Form } from '../../ui/controls.tsx';
 import { Panel } from '../../ui/panel.tsx';
@@ -41,7 +41,7 @@ export function useImports(onStored: () => void, onStart: () => void) {
     setRounds((count) => count + 1);
   }
   useEffect(() => {
-    if (!mayWrite()) return;
+    if (!mayEdit('dashboards')) return;
     const closed = new AbortController();
     const { signal } = closed;
     const take = (event: Event, contents: readonly Content[]) => {

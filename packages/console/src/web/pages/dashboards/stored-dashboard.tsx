@@ -11,7 +11,7 @@ import {
   saveDashboard,
 } from '../../client/dashboards.ts';
 import { download } from '../../client/download.ts';
-import { mayWrite, tenant } from '../../client/http.ts';
+import { mayEdit, tenant } from '../../client/http.ts';
 import { useAction } from '../../client/use-action.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { go, linkTo, view } from '../../client/view.ts';
@@ -129,7 +129,7 @@ function Editable({ uid, stored: { dashboard, meta } }: { uid: string; stored: S
   );
   const toolbar = (
     <>
-      {!versions && mayWrite() && (
+      {!versions && mayEdit('dashboards') && (
         <Button icon="edit" onClick={() => setDraft([saved])}>
           Edit
         </Button>

@@ -1,0 +1,1 @@
+export { parseAccessSelector } from './selector.ts';
