@@ -16,6 +16,9 @@ export function joinOutcomes(outcomes: readonly QueryOutcome[]): QueryOutcome {
     status: outcomes.some(({ status }) => status === 'PARTIAL') ? 'PARTIAL' : 'COMPLETE',
     reasons: outcomes.flatMap(({ reasons }) => reasons),
     isCut: outcomes.some(({ isCut }) => isCut),
+    ...(outcomes.some(({ joinsTenants }) => joinsTenants !== undefined) && {
+      joinsTenants: outcomes.every(({ joinsTenants }) => joinsTenants),
+    }),
     metrics: {
       inspectedBytes: total('inspectedBytes'),
       inspectedFiles: total('inspectedFiles'),

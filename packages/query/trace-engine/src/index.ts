@@ -5,7 +5,7 @@ export type { SpanFile } from './run/span-file.ts';
 export { type SpanGroup, spanGroup } from './run/span-group.ts';
 export type { SpanSummary } from './run/summary-format.ts';
 export { type BlockInfo, summarizedRowsMin } from './run/summary-format.ts';
-export type { SpanListing, SpansOfTenant } from './run/tenant-spans.ts';
+export { listingOf, type SpanListing, type SpansOfTenant } from './run/tenant-spans.ts';
 export { extentOfFile } from './run/times.ts';
 export { TraceLimit } from './run/trace-limit.ts';
 export { anyValueOf, scalarValueOf } from './search/any-value.ts';

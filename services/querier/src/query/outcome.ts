@@ -12,6 +12,8 @@ export class Outcome {
   inspectedTraces = 0;
   /** How many traces a search matches, if it counts them. */
   matchedTraces: number | undefined;
+  /** Whether a search reads several tenants. */
+  joinsTenants = false;
   /** For a part of a search. */
   ranks: Readonly<Record<string, string>> | undefined;
   /** Whether rows were left out because they exceed the limit in the ticket. */
@@ -79,6 +81,7 @@ export class Outcome {
       status: this.#reasons.size === 0 ? 'COMPLETE' : 'PARTIAL',
       reasons: [...this.#reasons],
       ...(this.isCut && { isCut: true }),
+      ...(this.joinsTenants && { joinsTenants: true }),
       metrics: { inspectedBytes, inspectedFiles, inspectedSpans, inspectedTraces, matchedTraces },
       ranks: this.ranks,
       stages: [...this.stages.done],

@@ -1,7 +1,10 @@
+import { Readable } from 'node:stream';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { listingOf, type SpanFile } from '@signaldb/trace-engine';
 import { epochNs, tracesOf } from '../testing/spans.ts';
 import { TestQuerier } from '../testing/test-querier.ts';
 import { TestWorld } from '../testing/test-world.ts';
+import { joinTenants } from './join-tenants.ts';
 
 const second = 1_000_000_000n;
 
@@ -10,7 +13,7 @@ let querier: TestQuerier;
 beforeAll(async () => {
   world = await TestWorld.open();
   querier = new TestQuerier(world);
-  // The same trace id in two tenants: the child of one must not become a child of the other's root.
+  // One trace that crosses two tenants.
   const root = { trace: 'a', id: 'a', at: 0, durationNs: 1n * second };
   const child = { trace: 'a', id: 'b', parent: 'a', at: 0, durationNs: 4n * second };
   await world.write('traces', tracesOf([root, { ...root, id: 'c' }]), 'one');
@@ -29,10 +32,37 @@ const samplesOf = async (q: string, tenant: string, otherTenants?: string[]) => 
   return rows.flatMap(({ samples }) => [...(samples as Iterable<number>)]);
 };
 
-it('measures the spans of several tenants together, but relates only those of one', async () => {
+it('measures the spans of several tenants together, and relates them across tenants', async () => {
   expect(await samplesOf('{} | avg_over_time(duration)', 'one')).toEqual([1]);
   expect(await samplesOf('{} | avg_over_time(duration)', 'one', ['two', 'nobody'])).toEqual([2]);
   expect(await samplesOf('{} | count_over_time()', 'two', ['one'])).toEqual([3]);
-  expect(await samplesOf('{} > {} | count_over_time()', 'two', ['one'])).toEqual([0]);
+  expect(await samplesOf('{} > {} | count_over_time()', 'two', ['one'])).toEqual([1]);
+  expect(await samplesOf('{} > {} | count_over_time()', 'two')).toEqual([0]);
   expect(await samplesOf('{} | count_over_time()', 'nobody')).toEqual([]);
+});
+
+it.each(['{} >> { duration > 3s }', '{ duration < 2s } && { duration > 3s }', '{} | count() > 2'])(
+  'finds a trace that crosses tenants by %s',
+  async (q) => {
+    const ticket = { kind: 'search', q, tenant: 'two', limit: 5, spss: 3 } as const;
+    const together = await querier.get({ ...ticket, otherTenants: ['nobody', 'one'] });
+    expect(together.rows).toHaveLength(1);
+    expect(together.outcome.joinsTenants).toBe(true);
+    expect((await querier.get(ticket)).rows).toEqual([]);
+  },
+);
+
+it('merges the listings of tenants by time, and asks each index only about its own files', async () => {
+  const filesAt = (...times: bigint[]) =>
+    times.map((at) => ({ key: `${at}`, times: { min: at, max: at } }) as SpanFile);
+  const keysOf = (files: readonly SpanFile[]) => files.map(({ key }) => key).join('');
+  const { listing, withTraces } = joinTenants([
+    { groups: [], files: filesAt(3n, 2n, 5n) },
+    { groups: [], listing: listingOf(filesAt(1n, 4n, 6n)), withTraces: async (own) => own.slice(1, 2) },
+    { groups: [] },
+  ]);
+  const newestFirst = await Readable.from(listing!.byTime('backward', {})).toArray();
+  expect(keysOf(newestFirst)).toBe('654321');
+  expect(keysOf(await Readable.from(listing!.byTime('forward', { min: 2n })).toArray())).toBe('23456');
+  expect(keysOf(await withTraces!(newestFirst, []))).toBe('5432');
 });

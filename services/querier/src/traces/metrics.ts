@@ -6,6 +6,7 @@ import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
 import { tenantsOf } from '../row-groups/scan-tables.ts';
 import type { QueryContext } from './context.ts';
+import { joinTenants } from './join-tenants.ts';
 import { readQuery } from './read-query.ts';
 import { useSpansOf } from './use-spans.ts';
 
@@ -32,7 +33,7 @@ export async function queryMetrics(
           ticket.share && query.series.node === 'compare'
             ? { ...query, series: { ...query.series, share: ticket.share } }
             : query,
-        tenants,
+        tenants: [joinTenants(tenants)],
         hasOtherSpans: tenants.some(({ table }) => table.files.length + table.manifests.length > 0),
         range,
         seriesMax: ticket.limit,

@@ -3,9 +3,11 @@ import { nsPerMs } from '@signaldb/query-kit/time';
 import { columnsOfSearch, type FoundSpanset, type FoundTrace, searchTraces as search } from '@signaldb/trace-engine';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
+import { tenantsOf } from '../row-groups/scan-tables.ts';
 import type { QueryContext } from './context.ts';
+import { joinTenants } from './join-tenants.ts';
 import { searchOf } from './search-query.ts';
-import { useSpans } from './use-spans.ts';
+import { useSpansOf } from './use-spans.ts';
 
 /** Runs a search. The result and its order depend only on the rows. */
 export async function searchTraces(
@@ -16,12 +18,13 @@ export async function searchTraces(
   const query = searchOf(ticket);
   const times = { min: ticket.start, max: ticket.end };
   const part = ticket.part && { min: ticket.part.start, max: ticket.part.end };
-  const wanted = { ticket, times, columns: columnsOfSearch(query) };
-  return useSpans(context, wanted, run, async (inUse) => {
+  const wanted = { times, columns: columnsOfSearch(query) };
+  if (ticket.otherTenants) run.outcome.joinsTenants = true;
+  return useSpansOf(context, tenantsOf(ticket), wanted, run, async (tenants) => {
     const [limit, spansMax] = [Math.min(ticket.limit, context.config.searchLimitMax), ticket.spss];
     const { signal, outcome } = run;
     const inStage = <T>(stage: string, work: () => Promise<T>) => outcome.stages.run(stage, work);
-    const options = { ...inUse, query, times, part, limit, spansMax, signal, inStage };
+    const options = { ...joinTenants(tenants), query, times, part, limit, spansMax, signal, inStage };
     const { traces, ranks, inspected, total } = await search(options);
     if (part) run.outcome.ranks = Object.fromEntries([...ranks].map(([id, rank]) => [id, String(rank)]));
     run.outcome.inspectedTraces += traces.length;

@@ -8,7 +8,7 @@ import type { TempoResult } from './responses.ts';
 import { typeUnifier } from './uniform-types.ts';
 
 /** A search in TraceQL, or else by the values of attributes and by durations. */
-export type SearchQuery = Omit<TicketOf<'search'>, 'kind' | 'tenant' | 'part'>;
+export type SearchQuery = Omit<TicketOf<'search'>, 'kind' | 'tenant' | 'otherTenants' | 'part'>;
 
 /** A found trace in Tempo's JSON. */
 interface TraceSummaryJson {
@@ -33,10 +33,16 @@ export async function search(
   const q = query.q ?? ((tags ?? minDurationNs ?? maxDurationNs) === undefined ? '{}' : undefined);
   const order = q === undefined ? undefined : checkTraceQL(() => parseSearch(q)).order;
   const ticket = { ...query, kind: 'search', q, tags: q === undefined ? (tags ?? {}) : undefined } as const;
-  const { batches, outcome } = await call.runForEach((tenant) => ({ ...ticket, tenant }));
+  const together = await call.run({ ...ticket, ...call.ofTenants });
+  // During an upgrade, an earlier querier has searched only the first tenant.
+  const { joinsTenants } = together.outcome;
+  const isSeparate = call.tenants.length > 1 && !joinsTenants;
+  const { batches, outcome } = isSeparate
+    ? await call.runForEach((tenant) => ({ ...ticket, tenant }), joinsTenants === undefined ? together : undefined)
+    : together;
   call.checkComplete(outcome);
   let traces = batches.flatMap(summaries);
-  if (call.tenants.length > 1) {
+  if (isSeparate) {
     traces = [...Map.groupBy(traces, ({ traceID }) => traceID).values()].map((same) => same.reduce(joinTraces));
     const rankOf = ({ startTimeUnixNano, durationMs }: TraceSummaryJson) =>
       order?.by === 'duration' ? BigInt(durationMs) : BigInt(startTimeUnixNano);

@@ -14,6 +14,8 @@ export const traceTickets = {
   }),
   search: fields({
     tenant: tenantName,
+    /** Tenants whose spans are searched together with those of `tenant`. The outcome then has `joinsTenants`. */
+    otherTenants: z.array(tenantName).optional(),
     /** TraceQL, or tags with texts that their values contain. */
     q: z.string().optional(),
     tags: z.record(z.string(), z.string()).optional(),

@@ -174,7 +174,8 @@ export class TenantSpans {
 const runningIn = (files: readonly SpanFile[], times: TimeRange): SpanFile[] =>
   files.filter((file) => overlaps(extentOfFile(file), times));
 
-const listingOf = (files: readonly SpanFile[]): SpanListing => ({
+/** The listing of files that are all known. */
+export const listingOf = (files: readonly SpanFile[]): SpanListing => ({
   runningIn: async (times) => runningIn(files, times),
   byTime(direction, times) {
     const positionOf = ({ times: { min = earliest, max = latest } }: SpanFile) =>
