@@ -38,6 +38,11 @@
   expr: signaldb_tls_certificate_expiration_timestamp_seconds - time() < 7 * 86400
   labels: { severity: critical }
   annotations: { summary: "A certificate of {{ $labels.pod }} expires in {{ $value | humanizeDuration }}" }
+- alert: SignalDBAuthFileInvalid
+  expr: signaldb_auth_file_last_reload_successful == 0
+  for: 1m
+  labels: { severity: critical }
+  annotations: { summary: "{{ $labels.pod }} can't load the authentication file, so removed accounts still work" }
 - alert: SignalDBControlPlaneUnreachable
   expr: signaldb_control_plane_connected == 0
   for: 2m

@@ -95,6 +95,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     logger,
     metrics: deps.metrics,
     readiness,
+    access,
     clusterKey: access.clusterKey,
     tls,
     inproc,

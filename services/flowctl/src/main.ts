@@ -1,4 +1,4 @@
-import { createAccess, requireClusterKey } from '@signaldb/access';
+import { createAccess, hashCommands, requireClusterKey } from '@signaldb/access';
 import { ClusterKey } from '@signaldb/cluster';
 import { defaultWarehouse, openWarehouse, storeConfig } from '@signaldb/object-store';
 import { clusterCommands } from '@signaldb/operations';
@@ -36,6 +36,7 @@ await runService({
   commands: [
     ...clusterCommands,
     ...schemaCommands,
+    ...hashCommands,
     ...stateCommands(settings.dataDir, defaultWarehouse),
     ...tableBackupCommands(defaultWarehouse),
   ],
@@ -47,7 +48,7 @@ await runService({
     const storage = { ...openDataDir(context), ...openWarehouse(context) };
     const { tls } = shutdown.add('certificates', watchTls({ files: config.tls, logger, metrics }));
     const clusterKey = new ClusterKey(config.auth.clusterKey);
-    const access = shutdown.add('access', createAccess({ config: config.auth, clusterKey, logger }));
+    const access = shutdown.add('access', createAccess({ config: config.auth, clusterKey, logger, metrics }));
     const restoreCommand = restoreCommandLine('flowctl', config.dataDir, config.store.url);
     const deps = { ...storage, logger, metrics, readiness, tls, access, fail, restoreCommand };
     const nodes = readNodes(config.flowctl, tls !== undefined);

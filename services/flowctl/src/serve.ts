@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { basename } from 'node:path';
-import { type Access, openAccess } from '@signaldb/access';
+import { type Access, openAccess, storeAuditRecords } from '@signaldb/access';
 import { ClusterKey, type ControlPlane, createRequestMetrics } from '@signaldb/cluster';
 import { createGrpcServer, youngGarbageCollector } from '@signaldb/grpc';
 import type { Catalog } from '@signaldb/iceberg';
@@ -144,6 +144,7 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
     const catalog = createCatalog(catalogOptions);
     opened.add('purges', keepPurging({ catalog, options: catalogOptions, logger }));
 
+    opened.add('audit records', storeAuditRecords(access, { controlPlane, tls }));
     const members = admitMembers(access);
     const requests = createRequestMetrics('flowctl', metrics, logger);
     const server = createGrpcServer({

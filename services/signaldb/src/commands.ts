@@ -1,4 +1,5 @@
 import { walCommands } from '@signaldb/acceptor';
+import { hashCommands } from '@signaldb/access';
 import { schemaCommands, stateCommands, tableBackupCommands } from '@signaldb/flowctl';
 import { clusterCommands } from '@signaldb/operations';
 import { check } from './check/check-command.ts';
@@ -39,6 +40,7 @@ export const commands = [
   check,
   sql,
   usage,
+  ...hashCommands,
   maintain,
   ...walCommands({ shape: signaldbConfig.shape, folder: 'acceptor' }),
   listSetAside,

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Acceptor, createAcceptor } from '@signaldb/acceptor';
-import { createAccess } from '@signaldb/access';
+import { createAccess, storeAuditRecords } from '@signaldb/access';
 import { ClusterKey } from '@signaldb/cluster';
 import { createInprocNetwork } from '@signaldb/flight';
 import { createFlowctl, type Flowctl, restoreCommandLine } from '@signaldb/flowctl';
@@ -65,7 +65,7 @@ export async function createSignaldb({ config, ...common }: SignaldbDeps): Promi
     const { tls } = opened.add('certificates', watchTls({ ...common, files: config.tls }));
     const { auth } = config;
     const clusterKey = new ClusterKey(auth.clusterKey ?? (auth.file ? ownClusterKey(folder.dir) : undefined));
-    const access = opened.add('access', createAccess({ config: auth, clusterKey, logger: common.logger }));
+    const access = opened.add('access', createAccess({ ...common, config: auth, clusterKey }));
     const listening = { ...common, access, ...(tls && { tls }) };
     const { url: storeUrl, store } = openConfiguredStore({
       ...common,
@@ -116,6 +116,7 @@ export async function createSignaldb({ config, ...common }: SignaldbDeps): Promi
       dataDir: folder.path('acceptor'),
     });
     opened.add('acceptor', { close: () => drain(acceptor, writer) });
+    opened.add('audit records', storeAuditRecords(access, cluster));
     const router = opened.add(
       'router',
       await createRouter({

@@ -106,7 +106,7 @@ function userOf(fields: Fields): UserEntry {
   const password = fields.secret('password');
   const passwordHash = fields.secret('passwordHash');
   if (passwordHash !== undefined && !isPasswordHash(passwordHash))
-    throw fields.problem('passwordHash', 'is not a hash from `npm run auth-hash`');
+    throw fields.problem('passwordHash', 'is not a hash from `signaldb auth-hash password`');
   if (password !== undefined && isPasswordHash(password))
     throw fields.problem('password', 'is a hash: name the key passwordHash');
   if (password !== undefined && passwordHash === undefined) return { ...rights, password };

@@ -14,10 +14,12 @@ import {
   withAuthentication,
 } from '@signaldb/flight';
 import { type BrowserGuard, GrpcError, Metadata, Status, trustClient } from '@signaldb/grpc';
-import { type AuthConfig, browserGuardOf, type Logger, watchFiles } from '@signaldb/runtime';
+import { type AuthConfig, browserGuardOf, type Logger, type Metrics, watchFiles } from '@signaldb/runtime';
 import { readAccessFile } from './access-file.ts';
 import { type Account, everyone, theCluster } from './account.ts';
 import { Accounts } from './accounts.ts';
+import { AuditLog } from './audit/audit-log.ts';
+import { withRecordedActions } from './audit/recorded-actions.ts';
 import { follow, type OpenCall } from './grant.ts';
 import { OidcAccounts } from './oidc-accounts.ts';
 import type { SignIn } from './oidc-sign-in.ts';
@@ -27,6 +29,7 @@ export interface AccessOptions {
   readonly config: AuthConfig;
   readonly clusterKey: ClusterKey;
   readonly logger: Pick<Logger, 'info' | 'error'>;
+  readonly metrics?: Metrics;
 }
 
 interface IssuedToken {
@@ -40,6 +43,9 @@ export interface Access {
   /** False if authentication is off. Then every caller is accepted. */
   readonly required: boolean;
   readonly clusterKey: ClusterKey;
+  readonly audit: AuditLog;
+  /** Whether the last change of the authentication file was rejected, so that earlier accounts are in use. */
+  hasInvalidFile(): boolean;
   /** Pass it to every server that serves HTTP. */
   readonly browserGuard: BrowserGuard;
   /** Wraps a Flight service for clients and other services. Each call gets a `context.principal`, see `accountOf`. */
@@ -70,15 +76,24 @@ export interface Access {
 /**
  * Reads the authentication file, and reads it again whenever it changes. @throws StartupError if the file is invalid
  */
-export function createAccess({ config, clusterKey, logger }: AccessOptions): Access {
+export function createAccess({ config, clusterKey, logger, metrics }: AccessOptions): Access {
   const { file, bearerLifetimeMs } = config;
-  if (!file) return { ...openAccess(clusterKey), browserGuard: browserGuardOf(config) };
+  const audit = new AuditLog({ logger, metrics, tenant: config.auditTenant });
+  if (!file) return { ...openAccess(clusterKey, audit), browserGuard: browserGuardOf(config) };
   const accounts = new Accounts(clusterKey.now);
   const oidc = new OidcAccounts({ clusterKey, logger, sessionMsMax: bearerLifetimeMs });
+  let isFileValid = true;
+  metrics?.gauge({
+    name: 'signaldb_auth_file_last_reload_successful',
+    help: 'Whether the authentication file is in use (1), or an earlier version because it cannot be loaded (0)',
+    values: () => [[{}, Number(isFileValid)]],
+  });
   const watched = watchFiles({
     paths: [file],
     read() {
+      isFileValid = false;
       const content = readAccessFile(file);
+      isFileValid = true;
       if (!accounts.replace(content)) return;
       oidc.configure(content.oidc);
       logger.info({ file }, 'authentication file read');
@@ -112,21 +127,44 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
     });
     return { token, expires: expires! };
   };
+  const signIn = (account: Account) => {
+    audit.record({ event: 'sign_in', account: account.name, action: 'password', outcome: 'done' });
+    return issue(account);
+  };
+  /** Records rejected credentials. An unknown name isn't recorded: it may be a password in the wrong field. */
+  const checked = async (found: Promise<Account | undefined> | Account | undefined, user?: string) => {
+    let account: Account | undefined;
+    try {
+      account = await found;
+      return account;
+    } finally {
+      if (!account) {
+        const name = user !== undefined && accounts.user(user) ? user : '';
+        audit.record({
+          event: 'sign_in',
+          account: name,
+          action: user === undefined ? 'token' : 'password',
+          outcome: 'denied',
+        });
+      }
+    }
+  };
   const authenticator = (purpose?: Purpose): Authenticator => ({
-    basic: async (user, password, call) => follow(await accounts.password(user, password), call, purpose),
-    bearer: async (token, call) => follow(await bearer(token), call, purpose),
-    apiKey: async (key, call) => follow(accounts.token(key), call, purpose),
+    basic: async (user, password, call) =>
+      follow(await checked(accounts.password(user, password), user), call, purpose),
+    bearer: async (token, call) => follow(await checked(bearer(token)), call, purpose),
+    apiKey: async (key, call) => follow(await checked(accounts.token(key)), call, purpose),
     certificate: async (certificate, call) => follow(accounts.certificate(certificate), call, purpose),
-    issue: (principal) => issue(principal as Account),
+    issue: (principal) => signIn(principal as Account),
   });
   const known = async (credentials: Credentials | undefined, certificate: X509Certificate | undefined) => {
     switch (credentials?.kind) {
       case 'basic':
-        return accounts.password(credentials.user, credentials.password);
+        return checked(accounts.password(credentials.user, credentials.password), credentials.user);
       case 'bearer':
-        return bearer(credentials.token);
+        return checked(bearer(credentials.token));
       case 'apiKey':
-        return accounts.token(credentials.key);
+        return checked(accounts.token(credentials.key));
       default:
         return certificate && accounts.certificate(certificate);
     }
@@ -136,7 +174,10 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
     required: true,
     browserGuard: browserGuardOf(config),
     clusterKey,
-    flight: (service, purpose) => withAuthentication(service, authenticator(purpose)),
+    audit,
+    hasInvalidFile: () => !isFileValid,
+    flight: (service, purpose) =>
+      withAuthentication(withRecordedActions(service, { audit, clusterKey }), authenticator(purpose)),
     internalFlight: (service) => withAuthentication(service, internalAuthenticator(clusterKey)),
     async admit(headers, certificate, call, purpose) {
       const credentials = credentialsOf(headers, apiKeyHeader);
@@ -146,7 +187,7 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
       if (account) return account;
       throw unauthenticated(credentials ? refusals[credentials.kind] : 'the request has no credentials');
     },
-    issue,
+    issue: signIn,
     async renew(token) {
       const account = follow(await bearer(token), undefined, 'filtered');
       if (!account) throw unauthenticated(refusals.bearer);
@@ -156,6 +197,7 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
     },
     signIn: () => oidc.signIn(),
     close() {
+      audit.endWindow();
       watched.close();
       oidc.configure(undefined);
     },
@@ -163,7 +205,10 @@ export function createAccess({ config, clusterKey, logger }: AccessOptions): Acc
 }
 
 /** Accepts every caller. Used when authentication is off. */
-export function openAccess(clusterKey: ClusterKey): Access {
+export function openAccess(
+  clusterKey: ClusterKey,
+  audit = new AuditLog({ logger: { info() {}, error() {} } }),
+): Access {
   const flight = (service: Partial<FlightService>) => ({ ...service, handshake: openHandshake() });
   const noToken = async () => {
     throw new GrpcError(Status.FAILED_PRECONDITION, 'authentication is off: no token is needed');
@@ -172,7 +217,9 @@ export function openAccess(clusterKey: ClusterKey): Access {
     required: false,
     browserGuard: browserGuardOf(),
     clusterKey,
-    flight,
+    audit,
+    hasInvalidFile: () => false,
+    flight: (service) => flight(withRecordedActions(service, { audit, clusterKey })),
     internalFlight: flight,
     async admit(headers) {
       const credentials = credentialsOf(headers, apiKeyHeader);
@@ -181,7 +228,7 @@ export function openAccess(clusterKey: ClusterKey): Access {
     issue: noToken,
     renew: noToken,
     signIn: () => undefined,
-    close: () => {},
+    close: () => audit.endWindow(),
   };
 }
 

@@ -10,7 +10,7 @@ import {
   watchTls,
   type z,
 } from '@signaldb/runtime';
-import { type Access, createAccess, requireClusterKey } from './index.ts';
+import { type Access, createAccess, requireClusterKey, storeAuditRecords } from './index.ts';
 
 /** The configuration sections of every service that joins a cluster. */
 export const clusterConfig = { ...commonConfig, controlPlane: controlPlaneConfig, auth: authConfig, tls: tlsConfig };
@@ -35,11 +35,12 @@ export function enterCluster(context: ServiceContext<ClusterConfig>): ClusterEnt
   const { tls } = shutdown.add('certificates', watchTls({ files: config.tls, logger, metrics }));
   const own = ownCertificate(tls);
   const clusterKey = new ClusterKey(auth.clusterKey);
-  const access = shutdown.add('access', createAccess({ config: auth, clusterKey, logger }));
+  const access = shutdown.add('access', createAccess({ config: auth, clusterKey, logger, metrics }));
   const controlPlane = shutdown.add(
     'control plane',
     connectControlPlane(plane.address, { clusterKey, advertisedIp: plane.advertisedIp, ...own }),
   );
+  shutdown.add('audit records', storeAuditRecords(access, { controlPlane, tls }));
   const catalog = createRestCatalogClient({
     uri: plane.catalogUri,
     fetch: catalogFetch(clusterKey, own.tls),

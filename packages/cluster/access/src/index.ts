@@ -10,7 +10,16 @@ export {
   openRequest,
 } from './access.ts';
 export { type Account, accountOf, isOperator, mayEdit, mayName, mayWrite, selectorsOf, theCluster } from './account.ts';
+export {
+  type AuditDetails,
+  type AuditLog,
+  changedProperties,
+  outcomeOfError,
+  outcomeOfResponse,
+} from './audit/audit-log.ts';
+export { storeAuditRecords } from './audit/audit-store.ts';
 export type { OpenCall } from './grant.ts';
+export { hashCommands } from './hashes.ts';
 export { requireClusterKey } from './require-cluster-key.ts';
 export { forPurpose } from './roles.ts';
 export {

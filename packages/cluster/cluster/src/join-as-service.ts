@@ -41,6 +41,8 @@ export interface ServiceOptions {
   readonly readiness?: Readiness;
   /** Its use is sent with each heartbeat, for `signaldb status`. */
   readonly memory?: Pick<MemoryBudget, 'figuresOf'>;
+  /** An invalid authentication file is reported with each heartbeat, for `signaldb status`. */
+  readonly access?: { hasInvalidFile(): boolean } | undefined;
   /** Interval of pings on idle connections to other services, in milliseconds. */
   readonly keepAliveMs?: number;
 }
@@ -91,7 +93,12 @@ export function prepareService(role: string, options: ServiceOptions): PreparedS
     register({ info, flight, load, arrow }) {
       const location = flight ? locationOf(role, flight, options) : '';
       const metadata = { ...info.metadata, [versionMetadata]: programVersion };
-      const metrics = () => ({ ...load?.(), ...arrow?.figures(), ...options.memory?.figuresOf(role) });
+      const metrics = () => ({
+        ...load?.(),
+        ...arrow?.figures(),
+        ...options.memory?.figuresOf(role),
+        ...(options.access?.hasInvalidFile() && { auth_file_invalid: 1 }),
+      });
       membership.join({
         info: serviceInfo({ ...info, location, metadata }),
         metrics,

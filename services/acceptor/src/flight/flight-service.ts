@@ -19,6 +19,7 @@ import {
   writeSamples,
 } from '@signaldb/protocol';
 import { trimAction } from '@signaldb/protocol/admin-actions';
+import { writeAuditRecords } from '@signaldb/protocol/audit-actions';
 import { writeAckFor } from '@signaldb/protocol/write-stream';
 import type { KeptCopies } from '../copies/kept-copies.ts';
 import type { Intake } from '../intake.ts';
@@ -35,7 +36,7 @@ import type { WriteStream } from './writes.ts';
 
 export interface AcceptorFlightOptions {
   readonly write: WriteStream;
-  readonly intake: Pick<Intake, 'remoteWrite'>;
+  readonly intake: Pick<Intake, 'otlp' | 'remoteWrite'>;
   readonly tables: UserTables;
   /** The ends of this acceptor's log, and of those that it recovers. */
   readonly barrier: () => AsyncIterable<LogEnd>;
@@ -117,6 +118,12 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
           .remoteWrite({ tenant: callTenant(context), encoding: 'remote-write-1', body, isSnappy: false })
           .catch((error) => Promise.reject(toGrpcError(error, 0)));
         if (rejected) throw new GrpcError(Status.INVALID_ARGUMENT, rejected.reason);
+        return {};
+      }),
+      actionHandler(writeAuditRecords, async (body, context) => {
+        await intake
+          .otlp({ tenant: callTenant(context), protocol: 'grpc', signal: 'logs', encoding: 'json', body })
+          .catch((error) => Promise.reject(toGrpcError(error, 0)));
         return {};
       }),
       actionHandler(barrierAction, barrier),

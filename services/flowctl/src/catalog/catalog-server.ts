@@ -11,6 +11,7 @@ import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest }
 import type { FlowctlConfig } from '../config.ts';
 import { catalogOf } from './account-catalog.ts';
 import { guardSignals } from './guard-signals.ts';
+import { recordChange } from './record-change.ts';
 import { addTokenEndpoint, tokenPath } from './token-endpoint.ts';
 
 export interface CatalogServerOptions {
@@ -97,6 +98,7 @@ export async function createCatalogServer(options: CatalogServerOptions): Promis
     const { method, headers } = request;
     const response = await routesOf(account)({ method, path, query: new URLSearchParams(query), headers, body });
     if (response.endpoint !== undefined) endpoints.set(request, response.endpoint);
+    recordChange(access, account, { ...response, method, path, query, body });
     const text = response.status < 500 ? response.body : forClients(response.body);
     return reply.code(response.status).headers(response.headers).send(text);
   });

@@ -26,11 +26,14 @@ export function admitMembers(access: Access): Members {
       // This comes first, because it leaves the account only the tenants that it may change.
       checkWrite(account);
       checkOperator(account, 'use the control plane');
+      if (!account.internal && !unrecorded.test(call.path))
+        access.audit.record({ event: 'change', account: account.name, action: call.path, outcome: 'started' });
     },
     keyToHandOut: () => (access.required || clusterKey.configured ? undefined : clusterKey.secret),
   };
 }
 
+const unrecorded = /\/(Get|List|Watch|Discover|Validate|Heartbeat|Runs)\w*$/;
 const advice = 'A service of the cluster needs the same auth.clusterKey as flowctl';
 
 /** Methods for probes and for grpcurl, which need no credentials. */

@@ -3,7 +3,7 @@ import { type Catalog, summarizeTables, type TableSummary } from '@signaldb/iceb
 import { emptyClusterState, versionMetadata } from '@signaldb/protocol';
 import { summariseLogs } from '../log-summary.ts';
 import { componentsOf } from './components.ts';
-import { adviceOf, alertsOf, cardinalityAlert, type DataFlow } from './findings.ts';
+import { adviceOf, alertsOf, authFileAlert, cardinalityAlert, type DataFlow } from './findings.ts';
 
 /** What the control plane knows about the cluster. */
 export type ServicesStatus = Awaited<ReturnType<typeof servicesStatus>>;
@@ -68,6 +68,9 @@ export async function servicesStatus(plane: ControlPlane) {
     memory: statuses.flatMap(({ serviceId, metrics }) => memoryOf(serviceId, metrics) ?? []),
     ...flow,
     alerts: [
+      ...statuses
+        .filter(({ healthy, metrics }) => healthy && metrics.auth_file_invalid)
+        .map(({ serviceId }) => authFileAlert(serviceId)),
       ...alertsOf(flow),
       ...statuses
         .filter(({ healthy }) => healthy)

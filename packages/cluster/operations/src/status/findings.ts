@@ -8,7 +8,8 @@ export type AlertName =
   | 'arrow_processing_errors'
   | 'memory_usage_threshold_exceeded'
   | 'throughput_degradation'
-  | 'cardinality_limit';
+  | 'cardinality_limit'
+  | 'auth_file_invalid';
 
 export type AdviceName = 'small_batches' | 'slow_sink';
 
@@ -37,7 +38,7 @@ type Rules<Name extends string> = Readonly<Record<Name, (component: ComponentSum
 
 const percent = (share: number): string => `${Math.round(share * 100)} %`;
 
-const alertRules: Rules<Exclude<AlertName, 'cardinality_limit'>> = {
+const alertRules: Rules<Exclude<AlertName, 'cardinality_limit' | 'auth_file_invalid'>> = {
   schema_compatibility_failures({ figures }) {
     const count = figures.recent_compatibility_failures ?? figures.arrow_compatibility_check_failures ?? 0;
     return count > 0 && `Schemas rejected as incompatible: ${count}. The sender's error names the columns.`;
@@ -114,6 +115,13 @@ export function cardinalityAlert(acceptorId: string, cause: string, rows: number
   const message = `The limit ${limit} has rejected ${rows} ${what} of the tenant "${tenant}". The label "${label}"${ofMetric} has the most values.`;
   return { name: 'cardinality_limit', component: acceptorId, message };
 }
+
+/** The alert for a service that can't load the changed authentication file. */
+export const authFileAlert = (serviceId: string): Finding<AlertName> => ({
+  name: 'auth_file_invalid',
+  component: serviceId,
+  message: 'The authentication file cannot be loaded, so removed accounts still work. The log output has the reason.',
+});
 
 /** What would make the data flow faster. */
 export function adviceOf(flow: DataFlow): Finding<AdviceName>[] {

@@ -65,6 +65,11 @@ export const authConfig = defineConfig({
     .describe(
       'Further names under which HTTP clients reach ports on a loopback address without authentication, such as traces.example.org or *.example.org; * for any. IP addresses, localhost and host.docker.internal always work',
     ),
+  auditTenant: z
+    .string()
+    .regex(/^(?!set-aside$|dropped$)[\w-][\w.-]{0,63}$/, 'expected the name of a tenant, such as audit')
+    .optional()
+    .describe('Tenant whose logs get the audit records. Without it, they are only in the log output'),
   bearerLifetimeMs: z
     .number()
     .int()

@@ -34,7 +34,8 @@ export function watchFiles({ paths, intervalMs = 1000, read, onError }: WatchFil
     } catch (error) {
       const { message } = error as Error;
       if (message !== reported) onError(error);
-      reported = message;
+      // The earlier file may be moved back, with the same state.
+      [seen, reported] = [undefined, message];
     }
   };
   const timer = setInterval(() => {
