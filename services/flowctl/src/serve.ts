@@ -8,7 +8,7 @@ import { type CatalogOptions, createCatalog } from '@signaldb/iceberg-catalog';
 import type { ObjectStore } from '@signaldb/object-store';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { ControlPlaneServiceService as ComponentService } from '@signaldb/proto/flowctl/v1/control_plane';
-import { dashboardStoreMethods, pipelineStoreMethods, ruleStoreMethods } from '@signaldb/protocol';
+import { dashboardLibraryMethods, dashboardStoreMethods, pipelineStoreMethods, ruleStoreMethods } from '@signaldb/protocol';
 import {
   createProbe,
   createShutdown,
@@ -175,6 +175,7 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
     server.addService(pipelineStoreMethods, pipelineStoreService(controlPlane.pipelines));
     server.addService(ruleStoreMethods, ruleStoreService(controlPlane.rules));
     server.addService(dashboardStoreMethods, dashboardStoreService(controlPlane.dashboards));
+    server.addService(dashboardLibraryMethods, controlPlane.dashboardLibrary);
     server.addHealth();
     server.addReflection(fileDescriptorSet);
     const catalogServer = await createCatalogServer({

@@ -3,6 +3,7 @@ import * as pb from '@signaldb/proto/flowctl/control_plane';
 import {
   behindInAnyTable,
   type ClusterState,
+  dashboardLibraryMethods,
   dashboardStoreMethods,
   pipelineStoreMethods,
   ruleStoreMethods,
@@ -134,6 +135,13 @@ export function connectControlPlane(
       change: (change) => channel.unary(ruleStoreMethods.change, change),
       claim: (key) => channel.unary(ruleStoreMethods.claim, key),
       save: (checkpoint) => channel.unary(ruleStoreMethods.save, checkpoint),
+    },
+    dashboardLibrary: {
+      folders: (request) => channel.unary(dashboardLibraryMethods.folders, request),
+      archive: (request) => channel.unary(dashboardLibraryMethods.archive, request),
+      archived: (request) => channel.unary(dashboardLibraryMethods.archived, request),
+      annotations: (request) => channel.unary(dashboardLibraryMethods.annotations, request),
+      change: (request) => channel.unary(dashboardLibraryMethods.change, request),
     },
     dashboards: {
       list: (tenant) => channel.unary(dashboardStoreMethods.list, { tenant }),

@@ -2,6 +2,7 @@ import type {
   ClusterState,
   CopyLogRequest,
   CopyOffer,
+  DashboardLibrary,
   DashboardStore,
   Heartbeat,
   HeartbeatAnswer,
@@ -95,6 +96,7 @@ export interface ControlPlane {
   readonly pipelines: PipelineStore;
   readonly rules: RuleStore;
   readonly dashboards: DashboardStore;
+  readonly dashboardLibrary: DashboardLibrary;
   /** Closes the connections and ends all watches. */
   close(): Promise<void>;
 }

@@ -35,6 +35,10 @@ const description = {
   title: z.string().max(255),
   tags: z.array(z.string().max(50)).max(50).readonly(),
   folder: z.string().max(255),
+  /** Of a saved dashboard; empty at the top level. A change without it leaves the dashboard in its folder. */
+  folderUid: z.string().max(40).optional(),
+  /** The author's note about this version. */
+  message: z.string().max(500).optional(),
   /** Equal for equal content. */
   digest: z.string().max(64),
   updatedBy: z.string().max(255),
@@ -53,14 +57,18 @@ const history = {
   version: count,
   createdAtMs: count,
   updatedAtMs: count,
+  /** Only for a dashboard in the bin. */
+  deletedAtMs: count.optional(),
 };
 
-const entry = fields({ ...key, ...description, ...history });
+/** The schema of a `DashboardEntry`. */
+export const dashboardEntry = fields({ ...key, ...description, ...history });
 /** A dashboard without its content. */
-export type DashboardEntry = Readonly<z.output<typeof entry>>;
+export type DashboardEntry = Readonly<z.output<typeof dashboardEntry>>;
 
-const record = fields({ ...key, ...description, ...history, ...content });
-export type DashboardRecord = Readonly<z.output<typeof record>>;
+/** The schema of a `DashboardRecord`. */
+export const dashboardRecord = fields({ ...key, ...description, ...history, ...content });
+export type DashboardRecord = Readonly<z.output<typeof dashboardRecord>>;
 
 const put = requestMessage(
   'dashboard',
@@ -84,7 +92,10 @@ export interface DashboardStore {
   get(tenant: string, uid: string): Promise<DashboardRecord | null>;
   /** @throws GrpcError ABORTED if the version isn't the expected one, FAILED_PRECONDITION beyond a limit */
   put(dashboard: DashboardPut): Promise<DashboardEntry>;
-  /** Without a source and an origin, it removes all dashboards of the tenant. Returns how many it has removed. */
+  /**
+   * A saved dashboard moves to the bin. Without a source and an origin, it removes all dashboards of the tenant, and its
+   * library. Returns how many it has removed.
+   */
   remove(key: DashboardKey | { readonly tenant: string }): Promise<number>;
 }
 
@@ -95,14 +106,14 @@ export const dashboardStoreMethods = {
   list: jsonMethod(
     `/${service}/List`,
     requestMessage('request for dashboards', fields({ tenant: tenantName.optional() })),
-    answerMessage('list of dashboards', z.array(entry)),
+    answerMessage('list of dashboards', z.array(dashboardEntry)),
   ),
   get: jsonMethod(
     `/${service}/Get`,
     requestMessage('request for a dashboard', fields({ tenant: tenantName, uid: z.string() })),
-    answerMessage('dashboard', record.nullable()),
+    answerMessage('dashboard', dashboardRecord.nullable()),
   ),
-  put: jsonMethod(`/${service}/Put`, put, answerMessage('dashboard', entry)),
+  put: jsonMethod(`/${service}/Put`, put, answerMessage('dashboard', dashboardEntry)),
   remove: jsonMethod(
     `/${service}/Remove`,
     requestMessage('dashboard', fields({ ...key, source: key.source.optional(), origin: key.origin.optional() })),

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { ControlPlane } from '@signaldb/cluster';
 import { behindInAnyTable, type OpenedLog } from '@signaldb/protocol';
+import { createDashboardLibrary } from '../dashboards/dashboard-library.ts';
 import { createDashboardStore, type DashboardStoreOptions } from '../dashboards/dashboard-store.ts';
 import type { Leases } from '../membership/leases.ts';
 import {
@@ -91,6 +92,7 @@ export function createControlPlane(parts: ControlPlaneParts): ControlPlane {
     pipelines: createPipelineStore(machine, now),
     rules: createRuleStore(machine),
     dashboards: createDashboardStore(parts),
+    dashboardLibrary: createDashboardLibrary(parts),
     close: async () => {},
   };
 }

@@ -18,8 +18,8 @@ export interface DashboardStoreOptions {
   readonly machine: Pick<Machine, 'read' | 'propose'>;
   /** Unix time in milliseconds. */
   readonly now: () => number;
-  /** Returns the names of the control plane's nodes that would stop at a command of dashboards. */
-  readonly olderNodes?: (() => Promise<readonly string[]>) | undefined;
+  /** Returns the names of the control plane's nodes that lack a feature. */
+  readonly olderNodes?: ((feature: string) => Promise<readonly string[]>) | undefined;
 }
 
 /** For one uid, a later source is served in place of an earlier one. Within a source, the oldest record is served. */
@@ -36,21 +36,29 @@ function servedIn({ dashboards }: FlowState, tenant: string): Map<string, Dashbo
   return served;
 }
 
+/** By key of the state: the feature without which a node stops at the commands that fill it. */
+export const dashboardFeatures = { dashboards: 'dashboards', dashboardLibraries: 'dashboard-library' } as const;
+
+/** A command that would be rejected or change nothing stays out of the journal. It may be large, or the first of its type. */
+export async function proposeChecked<T>({ machine, olderNodes }: DashboardStoreOptions, state: FlowState, command: Command): Promise<T> {
+  const [next, outcome] = reduce(state, command);
+  if (!outcome.ok) throw new GrpcError(Status[outcome.code], outcome.message);
+  if (next === state) return outcome.value as T;
+  const key = next.dashboardLibraries.size > 0 ? 'dashboardLibraries' : 'dashboards';
+  const older = state[key].size === 0 ? await olderNodes?.(dashboardFeatures[key]) : undefined;
+  if (older?.length)
+    throw new GrpcError(
+      Status.UNAVAILABLE,
+      `dashboards can't be stored until all nodes of the control plane are upgraded; these aren't: ${older.join(', ')}`,
+    );
+  return proposeOrThrow<T>(machine, command);
+}
+
 /** The dashboards in the state. The control plane doesn't read their content. */
-export function createDashboardStore({ machine, now, olderNodes }: DashboardStoreOptions): DashboardStore {
-  /** A command that would be rejected or change nothing stays out of the journal. It may be large, or the first of its type. */
-  async function propose<T>(state: FlowState, command: Command): Promise<T> {
-    const [next, outcome] = reduce(state, command);
-    if (!outcome.ok) throw new GrpcError(Status[outcome.code], outcome.message);
-    if (next === state) return outcome.value as T;
-    const older = state.dashboards.size === 0 ? await olderNodes?.() : undefined;
-    if (older?.length)
-      throw new GrpcError(
-        Status.UNAVAILABLE,
-        `dashboards can't be stored until all nodes of the control plane are upgraded; these aren't: ${older.join(', ')}`,
-      );
-    return proposeOrThrow<T>(machine, command);
-  }
+export function createDashboardStore(options: DashboardStoreOptions): DashboardStore {
+  const { machine, now, olderNodes } = options;
+  const isUpgraded = async ({ dashboardLibraries }: FlowState): Promise<boolean> =>
+    dashboardLibraries.size > 0 || !(await olderNodes?.(dashboardFeatures.dashboardLibraries))?.length;
 
   return {
     async list(tenant) {
@@ -68,11 +76,18 @@ export function createDashboardStore({ machine, now, olderNodes }: DashboardStor
       const before = state.dashboards.get(dashboardId(dashboard));
       // Each runner stores the same files.
       if (dashboard.source !== 'api' && before?.digest === dashboard.digest) return entryOf(before);
-      return propose<DashboardEntry>(state, { type: 'put-dashboard', dashboard, atMs: Math.floor(now()) });
+      // During an upgrade, saving works as in the earlier release: without folders and versions.
+      const usesLibrary = dashboard.source === 'api' && (!!dashboard.folderUid || (await isUpgraded(state)));
+      const type = usesLibrary ? 'save-dashboard' : 'put-dashboard';
+      return proposeChecked<DashboardEntry>(options, state, { type, dashboard, atMs: Math.floor(now()) });
     },
     async remove(key) {
       const { source, origin } = 'source' in key ? key : { source: undefined, origin: undefined };
-      return propose<number>(await machine.read(), { type: 'remove-dashboards', tenant: key.tenant, source, origin });
+      const { tenant } = key;
+      const command: Command = source === 'api' && origin !== undefined
+          ? { type: 'bin-dashboard', tenant, uid: origin, atMs: Math.floor(now()) }
+          : { type: 'remove-dashboards', tenant, source, origin };
+      return proposeChecked<number>(options, await machine.read(), command);
     },
   };
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { dashboardFeatures } from '../dashboards/dashboard-store.ts';
 import { openAccess } from '@signaldb/access';
 import { ClusterKey, ownCertificate } from '@signaldb/cluster';
 import { createGrpcServer, type GrpcServer } from '@signaldb/grpc';
@@ -27,8 +28,6 @@ export interface ReplicatedFlowctlDeps extends FlowctlDeps {
 const replicationId = 'signaldb control plane';
 /** Shorter than the five seconds for which clients wait for an answer. */
 const requestMsMax = 4000;
-/** A node without this feature stops at the commands of dashboards. */
-const dashboardsFeature = 'dashboards';
 
 /**
  * Starts one of several nodes of the control plane. They replicate its state with Raft, and the leader serves the cluster. The others pass
@@ -50,7 +49,7 @@ export async function createReplicatedFlowctl(deps: ReplicatedFlowctlDeps): Prom
     opened.add('replication', { close: () => listener.close({ graceMs: 0 }) }); // Streams from other nodes never end by themselves.
     const transport = createArrowFlightTransport(endpoint, {
       server: listener,
-      features: [dashboardsFeature],
+      features: Object.values(dashboardFeatures),
       endpointOf: (member) => nodes.endpoints.get(nameOfId(member)),
       certificateName: (member) => hostOf(nodes.endpoints.get(nameOfId(member)) ?? endpoint),
       ...ownCertificate(tls),
@@ -111,7 +110,7 @@ export async function createReplicatedFlowctl(deps: ReplicatedFlowctlDeps): Prom
     logger.info({ node: id, start: identity.start, endpoint }, 'this node replicates the state of the control plane');
 
     const leading = { fail: (error: unknown) => void failUnlessRemoved(error), id, nodes, server, state };
-    const olderNodes = () => nodesWithout(dashboardsFeature, server, transport);
+    const olderNodes = (feature: string) => nodesWithout(feature, server, transport);
     const turn = opened.add('services', await serveInTurn({ ...deps, logger, access, olderNodes, ...leading }));
     onStatus = turn.check;
     turn.check();

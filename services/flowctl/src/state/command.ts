@@ -3,6 +3,7 @@ import type {
   CopyLogRequest,
   CopyOffer,
   DashboardPut,
+  LibraryChange,
   LogBehind,
   LogReport,
   OpenLogRequest,
@@ -43,6 +44,9 @@ interface Commands {
   'put-dashboard': { dashboard: DashboardPut; atMs: number };
   /** An absent `source` or `origin` means any. */
   'remove-dashboards': { tenant: string; source?: string | undefined; origin?: string | undefined };
+  'save-dashboard': { dashboard: DashboardPut; atMs: number };
+  'bin-dashboard': { tenant: string; uid: string; atMs: number };
+  'change-library': { tenant: string; change: LibraryChange; atMs: number };
   'create-run': Pick<RunRecord, 'runId' | 'pipelineName' | 'configYaml' | 'componentIds'> & { atMs: number };
   'update-run': Pick<RunRecord, 'runId' | 'status' | 'error' | 'metricsJson'> & { atMs: number };
 }

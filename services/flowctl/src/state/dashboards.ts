@@ -4,7 +4,8 @@ import { type FlowState, withEntry } from './state.ts';
 
 export const entryOf = ({ format: _, content: __, ...entry }: DashboardRecord): DashboardEntry => entry;
 
-const charsOf = ({ content, origin, title, tags }: DashboardRecord): number =>
+/** The size of a dashboard, as limits count it. */
+export const charsOf = ({ content, origin, title, tags }: DashboardRecord): number =>
   content.length + origin.length + title.length + tags.join().length;
 
 function excessOf(all: readonly DashboardRecord[], tenant: string): string | undefined {
@@ -20,14 +21,17 @@ function excessOf(all: readonly DashboardRecord[], tenant: string): string | und
   return who && `${who} would have ${amount} ${what}, and the limit is ${limit}. Delete some`;
 }
 
-/** Adds or replaces a dashboard. The revision stays, so services that watch the state get no message. */
-export function putDashboard(state: FlowState, { dashboard, atMs }: CommandOf<'put-dashboard'>): Step<DashboardEntry> {
+/**
+ * Adds or replaces a dashboard. The revision stays, so services that watch the state get no message.
+ * @param previous a deleted dashboard whose id and versions it continues
+ */
+export function putDashboard(state: FlowState, { dashboard, atMs }: CommandOf<'put-dashboard'>, previous?: DashboardRecord): Step<DashboardEntry> {
   const { expectedVersion, ...given } = dashboard;
   const key = dashboardId(given);
   const before = state.dashboards.get(key);
   if (before && expectedVersion !== undefined && expectedVersion !== before.version)
     return [state, refused('ABORTED', `the stored dashboard has version ${before.version}`)];
-  const { id = state.nextEpoch, version = 0, createdAtMs = atMs } = before ?? {};
+  const { id = state.nextEpoch, version = 0, createdAtMs = atMs } = before ?? previous ?? {};
   const after = { ...given, id, version: version + 1, createdAtMs, updatedAtMs: atMs };
   const dashboards = withEntry(state.dashboards, key, after);
   const excess = excessOf([...dashboards.values()], given.tenant);
@@ -42,5 +46,7 @@ export function removeDashboards(state: FlowState, command: CommandOf<'remove-da
     one.tenant === tenant && one.source === (source ?? one.source) && one.origin === (origin ?? one.origin);
   const dashboards = new Map([...state.dashboards].filter(([, dashboard]) => !isNamed(dashboard)));
   const removed = state.dashboards.size - dashboards.size;
-  return [removed > 0 ? { ...state, dashboards } : state, done(removed)];
+  const dashboardLibraries = new Map(state.dashboardLibraries);
+  const removesLibrary = source === undefined && origin === undefined && dashboardLibraries.delete(tenant);
+  return [removed > 0 || removesLibrary ? { ...state, dashboards, dashboardLibraries } : state, done(removed)];
 }

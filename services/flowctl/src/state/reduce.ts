@@ -2,6 +2,7 @@ import { createNamespace, dropNamespace, setNamespace, swapPointers } from './ca
 import { makeClusterKey } from './cluster-key.ts';
 import type { Command, CommandOf, Step } from './command.ts';
 import { copyLog, offerCopy } from './copies.ts';
+import { binDashboard, changeLibrary, saveDashboard } from './dashboard-library.ts';
 import { putDashboard, removeDashboards } from './dashboards.ts';
 import { assignLog, drainLog, giveUpLog, openLog, reportLog } from './logs.ts';
 import { changePipeline } from './pipelines.ts';
@@ -43,6 +44,9 @@ const commands: { readonly [T in Command['type']]: readonly [Reducer<T>, FieldsO
   'save-rule-group': [saveRuleGroup, { id: true, epoch: true, checkpoint: true, aliveAtMs: true }],
   'put-dashboard': [putDashboard, { dashboard: true, atMs: true }],
   'remove-dashboards': [removeDashboards, { tenant: true, source: true, origin: true }],
+  'save-dashboard': [saveDashboard, { dashboard: true, atMs: true }],
+  'bin-dashboard': [binDashboard, { tenant: true, uid: true, atMs: true }],
+  'change-library': [changeLibrary, { tenant: true, change: true, atMs: true }],
   'create-run': [createRun, { runId: true, pipelineName: true, configYaml: true, componentIds: true, atMs: true }],
   'update-run': [updateRun, { runId: true, status: true, error: true, metricsJson: true, atMs: true }],
 };

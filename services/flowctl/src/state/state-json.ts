@@ -16,6 +16,7 @@ export function stateToJson(state: FlowState): string {
     pipelines: state.pipelines.size > 0 ? [...state.pipelines] : undefined,
     ruleGroups: state.ruleGroups.size > 0 ? [...state.ruleGroups] : undefined,
     dashboards: state.dashboards.size > 0 ? [...state.dashboards] : undefined,
+    dashboardLibraries: state.dashboardLibraries.size > 0 ? [...state.dashboardLibraries] : undefined,
     namespaces: [...state.namespaces].map(([name, { properties, tables }]) => [name, [...properties], [...tables]]),
   });
 }
@@ -35,6 +36,7 @@ export function stateFromJson(text: string): FlowState {
     pipelines: new Map(json.pipelines),
     ruleGroups: new Map(json.ruleGroups),
     dashboards: new Map(json.dashboards),
+    dashboardLibraries: new Map(json.dashboardLibraries),
     namespaces: new Map(
       namespaces.map(([name, properties, tables]): [string, NamespaceRecord] => [
         name,

@@ -1,4 +1,6 @@
 import type {
+  DashboardAnnotation,
+  DashboardFolder,
   DashboardRecord,
   LogCopies,
   LogEntry,
@@ -59,6 +61,14 @@ export interface RunRecord {
   readonly tenant?: string;
 }
 
+/** What a tenant has beside its current dashboards. Each list has the oldest first. */
+export interface LibraryRecord {
+  readonly folders: readonly DashboardFolder[];
+  /** Earlier versions. The last version of a dashboard in the bin has `deletedAtMs`. */
+  readonly archive: readonly DashboardRecord[];
+  readonly annotations: readonly DashboardAnnotation[];
+}
+
 /** Everything that the control plane must not forget. Values are replaced, never modified. */
 export interface FlowState {
   /** The revision of the part that services watch: services and WALs. */
@@ -77,6 +87,8 @@ export interface FlowState {
   readonly ruleGroups: ReadonlyMap<string, RuleGroupRecord>;
   /** By `dashboardId`, oldest first. */
   readonly dashboards: ReadonlyMap<string, DashboardRecord>;
+  /** By tenant. */
+  readonly dashboardLibraries: ReadonlyMap<string, LibraryRecord>;
   /** The secret that the services of this cluster share, in base64. Empty until it is created. */
   readonly clusterKey: string;
   /** Identifies this cluster in its object store. Empty until the store was reached for the first time. */
@@ -96,6 +108,7 @@ export const initialState: FlowState = {
   pipelines: new Map(),
   ruleGroups: new Map(),
   dashboards: new Map(),
+  dashboardLibraries: new Map(),
   clusterKey: '',
   clusterId: '',
   storeGeneration: 0,

@@ -1,0 +1,88 @@
+// Earlier versions, the bin and annotations never make a change fail. Beyond their limits, the oldest are removed.
+import { type DashboardAnnotation, type DashboardRecord, libraryLimits } from '@signaldb/protocol';
+import { charsOf } from './dashboards.ts';
+import type { LibraryRecord } from './state.ts';
+
+type Libraries = ReadonlyMap<string, LibraryRecord>;
+
+// The constants stand for the other fields, and so limit the number of small items.
+const versionChars = (version: DashboardRecord): number => charsOf(version) + (version.message?.length ?? 0) + 2000;
+const annotationChars = ({ text, tags, createdBy }: DashboardAnnotation): number =>
+  tags.reduce((sum, tag) => sum + tag.length + 3, text.length + createdBy.length + 130);
+
+const total = <T>(items: readonly T[], sizeOf: (item: T) => number): number =>
+  items.reduce((sum, item) => sum + sizeOf(item), 0);
+
+/** Max-min fairness: the size that each tenant may keep, so that only the largest ones lose anything. */
+function fairShare(sizes: readonly number[], limits: { tenantChars: number; allChars: number }): number {
+  let left = limits.allChars;
+  for (const [i, size] of sizes.toSorted((a, b) => a - b).entries()) {
+    const share = Math.min(limits.tenantChars, Math.floor(left / (sizes.length - i)));
+    if (size > share) return share;
+    left -= size;
+  }
+  return limits.tenantChars;
+}
+
+/** Removes items in the given order until the rest fits. */
+function fitted<T>(items: readonly T[], sizeOf: (item: T) => number, share: number, order = items): readonly T[] {
+  let excess = total(items, sizeOf) - share;
+  if (excess <= 0) return items;
+  const removed = new Set<T>();
+  for (const item of order) {
+    if (excess <= 0) break;
+    removed.add(item);
+    excess -= sizeOf(item);
+  }
+  return items.filter((item) => !removed.has(item));
+}
+
+/** Leaves out all versions of the dashboards whose time in the bin is over. */
+export function unexpired(archive: readonly DashboardRecord[], nowMs: number): readonly DashboardRecord[] {
+  const expired = archive.filter(({ deletedAtMs = nowMs }) => nowMs - deletedAtMs > libraryLimits.binMs);
+  const uids = new Set(expired.map(({ uid }) => uid));
+  return uids.size > 0 ? archive.filter(({ uid }) => !uids.has(uid)) : archive;
+}
+
+/**
+ * Limits the earlier versions of a dashboard. A version that equals its successor is removed first, so that a script
+ * that saves the same file again and again doesn't displace the others.
+ */
+export function withVersionLimit(archive: readonly DashboardRecord[], uid: string): readonly DashboardRecord[] {
+  const own = archive.filter((version) => version.uid === uid);
+  if (own.length <= libraryLimits.earlierVersions) return archive;
+  const removed = own.find(({ digest }, i) => digest === own[i + 1]?.digest) ?? own[0];
+  return archive.filter((version) => version !== removed);
+}
+
+/** Most dispensable first: versions that have many later ones, and in the end the dashboards in the bin. */
+function removalOrder(archive: readonly DashboardRecord[]): DashboardRecord[] {
+  const ranks = new Map<DashboardRecord, number>();
+  for (const own of Map.groupBy(archive, ({ uid }) => uid).values())
+    for (const [i, version] of own.entries()) ranks.set(version, version.deletedAtMs === undefined ? own.length - i : 0);
+  return archive.toSorted((a, b) => ranks.get(b)! - ranks.get(a)!);
+}
+
+/** Applies the limits on the size of earlier versions and the bin. */
+export function withArchiveLimits(libraries: Libraries): Libraries {
+  const sizes = Array.from(libraries.values(), ({ archive }) => total(archive, versionChars));
+  const share = fairShare(sizes, libraryLimits.archive);
+  return new Map(
+    Array.from(libraries, ([tenant, library], i) => {
+      if (sizes[i]! <= share) return [tenant, library];
+      return [tenant, { ...library, archive: fitted(library.archive, versionChars, share, removalOrder(library.archive)) }];
+    }),
+  );
+}
+
+/** Applies the limits on the size of annotations. */
+export function withAnnotationLimits(libraries: Libraries): Libraries {
+  const sizes = Array.from(libraries.values(), ({ annotations }) => total(annotations, annotationChars));
+  const share = fairShare(sizes, libraryLimits.annotations);
+  return new Map(
+    Array.from(libraries, ([tenant, library], i) => {
+      if (sizes[i]! <= share) return [tenant, library];
+      return [tenant, { ...library, annotations: fitted(library.annotations, annotationChars, share) }];
+    }),
+  );
+}
