@@ -21,8 +21,8 @@ const accounts = [
 ];
 let cluster: Cluster;
 
-async function call(account: string, method: string, path: string, body?: object | string) {
-  const response = await fetch(`http://127.0.0.1:${cluster.ports.routerHttp}/api/dashboards${path}`, {
+async function send(account: string, method: string, path: string, body?: object | string) {
+  const response = await fetch(`http://127.0.0.1:${cluster.ports.routerHttp}${path}`, {
     method,
     headers: { authorization: `Bearer ${tokenOf(account)}`, 'content-type': 'application/json' },
     ...(body && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
@@ -30,6 +30,9 @@ async function call(account: string, method: string, path: string, body?: object
   // biome-ignore lint/suspicious/noExplicitAny: the tests check the shape
   return { code: response.status, json: (await response.json()) as any };
 }
+const call = (account: string, method: string, path: string, body?: object | string) =>
+  send(account, method, `/api/dashboards${path}`, body);
+const read = async (path: string) => (await send('reader', 'GET', path)).json;
 const save = (dashboard: object, more = {}) => call('editor', 'POST', '/db', { dashboard, ...more });
 
 const listed = (account: string, ...wanted: string[]) =>
@@ -133,6 +136,76 @@ it('knows a dashboard without a uid by its title', async () => {
   await call('editor', 'DELETE', `/uid/${uid}`);
 });
 
+it(
+  'keeps equal titles apart by folder, and restores versions and deleted folders',
+  async () => {
+    const { id } = (await send('editor', 'POST', '/api/folders', { uid: 'pay', title: 'Payments' })).json;
+    expect((await send('editor', 'POST', '/api/folders', { title: 'Payments' })).code).toBe(409);
+    const overview = async (tag: string, place: object) =>
+      (await save({ title: 'Overview', tags: [tag] }, { overwrite: true, message: tag, ...place })).json;
+    const { uid } = await overview('first', { folderUid: 'pay' });
+    await overview('theirs', { folderUid: 'search' });
+    expect(await overview('second', { folderId: id })).toMatchObject({ uid, version: 2 });
+    await send('editor', 'PUT', '/api/folders/pay', { title: 'Pay', version: 1 });
+    expect((await send('editor', 'PUT', '/api/folders/pay', { title: 'Stale', version: 1 })).code).toBe(412);
+    await listed('reader', 'Pay/Overview', 'search/Overview');
+    expect(await read('/grafana/api/search')).toHaveLength(4);
+    expect(await read('/api/search?limit=1')).toMatchObject({ traces: [] });
+    for (const query of ['tag=second', 'folderUIDs=pay', `folderIds=${id}`, 'query=OVER&limit=1', 'limit=1&page=3'])
+      expect(await read(`/api/search?${query}`)).toMatchObject([{ uid, type: 'dash-db', folderUid: 'pay' }]);
+
+    expect((await call('editor', 'POST', `/uid/${uid}/restore`, { version: 1 })).json).toMatchObject({
+      version: 3,
+      folderUid: 'pay',
+    });
+    await send('editor', 'DELETE', '/api/folders/pay');
+    expect(await read('/api/search?deleted=true&query=overview')).toMatchObject([{ uid, folderTitle: 'Pay' }]);
+    expect((await call('reader', 'PATCH', `/uid/${uid}/trash`)).code).toBe(403);
+    expect((await call('team', 'PATCH', `/uid/${uid}/trash`)).code).toBe(404);
+    await call('editor', 'PATCH', `/uid/${uid}/trash`);
+    expect(await read(`/api/dashboards/uid/${uid}`)).toMatchObject({
+      dashboard: { tags: ['first'], version: 4 },
+      meta: { folderTitle: 'Pay', folderId: id },
+    });
+    expect(await read(`/api/dashboards/uid/${uid}/versions`)).toHaveLength(4);
+    expect(await read(`/api/dashboards/uid/${uid}/versions/2`)).toMatchObject({
+      message: 'second',
+      data: { tags: ['second'] },
+    });
+    for (const folder of ['pay', 'search']) await send('editor', 'DELETE', `/api/folders/${folder}`);
+    await call('editor', 'DELETE', `/uid/${uid}/trash`);
+    expect((await call('editor', 'PATCH', `/uid/${uid}/trash`)).code).toBe(404);
+  },
+  timeoutMs,
+);
+
+it(
+  'stores annotations, and finds them by time and tags',
+  async () => {
+    const time = 1_800_000_000_000;
+    const add = (body: object, account = 'editor') => send(account, 'POST', '/api/annotations', body);
+    const texts = async (query: string) =>
+      (await read(`/api/annotations?${query}`)).map(({ text }: { text: string }) => text);
+    const { id } = (await add({ text: 'v1', time: time / 1000, tags: ['deploy', 'shop'], panelId: null })).json;
+    await add({ text: 'outage', time: time + 10, timeEnd: time + 90, tags: ['shop'] });
+    await add({ text: 'theirs', time, tags: ['deploy'] }, 'team');
+    expect(await texts('tags=deploy&tags=shop')).toEqual(['v1']);
+    expect(await texts('tags=deploy&tags=shop&matchAny=true')).toEqual(['outage', 'v1']);
+    expect(await texts(`from=${time + 20}&to=${time + 30}`)).toEqual(['outage']);
+    await send('editor', 'PATCH', `/api/annotations/${id}`, { timeEnd: time + 5 });
+    expect(await read(`/api/annotations/${id}`)).toMatchObject({ text: 'v1', time, timeEnd: time + 5 });
+    expect((await add({ text: 'a', time: time * 1e6 })).json.message).toBe(
+      'invalid time: expected Unix time in milliseconds',
+    );
+    expect((await add({ text: 'a', dashboardUID: 'none' })).code).toBe(404);
+    expect((await add({ text: 'a' }, 'reader')).code).toBe(403);
+    expect((await send('team', 'DELETE', `/api/annotations/${id}`)).code).toBe(404);
+    await send('editor', 'DELETE', `/api/annotations/${id}`);
+    expect(await texts('')).toEqual(['outage']);
+  },
+  timeoutMs,
+);
+
 it.each([
   ['{"dashboard": {"title": "a",\n}}', 400, 'line 2: invalid JSON at column 1'],
   ['{"title": "a"}', 400, 'the body has no "dashboard"'],
@@ -152,6 +225,9 @@ it('leads Grafana’s links to the console, without an account', async () => {
       `${origin}/proxied/#/d/shop?var-a=1&var-a=b%26c&from=now-1h`,
     );
   }
+  const target = async (path: string) => (await fetch(origin + path, { redirect: 'manual' })).headers.get('location');
+  expect(await target('/d-solo/shop/a?panelId=2')).toBe('../../#/d/shop?kiosk&viewPanel=2');
+  expect(await target('/dashboards/f/pay/a')).toBe('../../../#/dashboards?folder=pay');
 });
 
 it(
@@ -162,6 +238,8 @@ it(
     writeFileSync(join(files, 'till.json.bak'), '{"title": "Backup"}');
     symlinkSync(files, join(files, 'loop'));
     const [{ uid } = {}] = await listed('reader', 'shop/Till');
+    const [folder] = await read('/api/folders');
+    expect(await read(`/api/search?folderUIDs=${folder.uid}`)).toMatchObject([{ uid, folderTitle: 'shop' }]);
     expect((await save({ uid, title: 'Mine' }, { overwrite: true })).json.message).toContain(`the file ${file}`);
     expect((await call('editor', 'DELETE', `/uid/${uid}`)).code).toBe(400);
     writeFileSync(file, '{"title": "Till",}');
@@ -220,13 +298,13 @@ it(
   async () => {
     const origin = `http://127.0.0.1:${cluster.ports.routerHttp}`;
     const headers = { authorization: `Bearer ${tokenOf('team')}` };
-    const send = (...names: string[]) =>
+    const write = (...names: string[]) =>
       connectPrometheus(origin, `${origin}/prometheus`, headers).write(
         names.map((name) => ({ labels: { __name__: name }, samples: [[Date.now() - 5000, 1]] })),
       );
-    await send('node_memory_MemTotal_bytes');
+    await write('node_memory_MemTotal_bytes');
     await listed('team', 'Built in/Node');
-    await send('kube_pod_info', 'signaldb_ready');
+    await write('kube_pod_info', 'signaldb_ready');
     const titles = ['Kubernetes: cluster', 'Kubernetes: namespace', 'Kubernetes: pod', 'Node', 'SignalDB'];
     const all = await listed('team', ...titles.map((title) => `Built in/${title}`));
     expect((await save({ uid: 'builtin-node', title: 'Mine' }, { overwrite: true })).code).toBe(400);

@@ -30,7 +30,15 @@ export {
 } from './cluster/control-plane.ts';
 export * as wire from './cluster/control-plane-wire.ts';
 export { versionConflict, versionMetadata } from './cluster/service-version.ts';
-export { type AnnotationSearch, type DashboardAnnotation, type DashboardFolder, type DashboardLibrary, dashboardLibraryMethods, type LibraryChange, libraryLimits } from './dashboards/dashboard-library.ts';
+export {
+  type AnnotationSearch,
+  type DashboardAnnotation,
+  type DashboardFolder,
+  type DashboardLibrary,
+  dashboardLibraryMethods,
+  type LibraryChange,
+  libraryLimits,
+} from './dashboards/dashboard-library.ts';
 export {
   type DashboardEntry,
   type DashboardKey,

@@ -8,7 +8,12 @@ import { type CatalogOptions, createCatalog } from '@signaldb/iceberg-catalog';
 import type { ObjectStore } from '@signaldb/object-store';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { ControlPlaneServiceService as ComponentService } from '@signaldb/proto/flowctl/v1/control_plane';
-import { dashboardLibraryMethods, dashboardStoreMethods, pipelineStoreMethods, ruleStoreMethods } from '@signaldb/protocol';
+import {
+  dashboardLibraryMethods,
+  dashboardStoreMethods,
+  pipelineStoreMethods,
+  ruleStoreMethods,
+} from '@signaldb/protocol';
 import {
   createProbe,
   createShutdown,

@@ -86,7 +86,12 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   addTempoApi(api, { config, source, access, version: programVersion, notReady, metricsText: () => metrics.text() });
   await addPipelineApi(api, cluster);
   await addRulesApi(api, rules);
-  await addDashboardsApi(api, { store: controlPlane.dashboards, requests, onError });
+  await addDashboardsApi(api, {
+    store: controlPlane.dashboards,
+    library: controlPlane.dashboardLibrary,
+    requests,
+    onError,
+  });
   addUsageApi(api, { config, source });
   addMcpApi(api, programVersion);
   addConsolePages(api);

@@ -114,5 +114,9 @@ export const dashboardLibraryMethods = {
     annotationSearch,
     answerMessage('list of annotations', z.array(annotation)),
   ),
-  change: jsonMethod(`/${service}/Change`, requestMessage('change', fields({ tenant, change })), answerMessage('id', count)),
+  change: jsonMethod(
+    `/${service}/Change`,
+    requestMessage('change', fields({ tenant, change })),
+    answerMessage('id', count),
+  ),
 } as const;

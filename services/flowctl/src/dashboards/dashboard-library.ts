@@ -1,4 +1,9 @@
-import { type AnnotationSearch, type DashboardAnnotation, type DashboardLibrary, dashboardLibraryMethods } from '@signaldb/protocol';
+import {
+  type AnnotationSearch,
+  type DashboardAnnotation,
+  type DashboardLibrary,
+  dashboardLibraryMethods,
+} from '@signaldb/protocol';
 import { libraryOf } from '../state/dashboard-library.ts';
 import { entryOf } from '../state/dashboards.ts';
 import { unexpired } from '../state/library-bounds.ts';
@@ -36,7 +41,12 @@ export function createDashboardLibrary(options: DashboardStoreOptions): Dashboar
       // In the single process, nothing else checks the fields.
       const { requestSerialize, requestDeserialize } = dashboardLibraryMethods.change;
       const { tenant, change } = requestDeserialize(requestSerialize(given));
-      return proposeChecked(options, await machine.read(), { type: 'change-library', tenant, change, atMs: Math.floor(now()) });
+      return proposeChecked(options, await machine.read(), {
+        type: 'change-library',
+        tenant,
+        change,
+        atMs: Math.floor(now()),
+      });
     },
   };
 }

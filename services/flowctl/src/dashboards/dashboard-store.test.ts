@@ -1,15 +1,24 @@
 import { crc32 } from 'node:zlib';
 import { expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
-import { type DashboardPut, dashboardLimits } from '@signaldb/protocol';
+import { type DashboardPut, dashboardLimits, type LibraryChange, libraryLimits } from '@signaldb/protocol';
 import { parseSnapshot, serializeSnapshot } from '../journal/snapshot-file.ts';
+import { reduce } from '../state/reduce.ts';
 import { stateToJson } from '../state/state-json.ts';
 import { createMemoryMachine } from '../testing/memory-machine.ts';
+import { createDashboardLibrary } from './dashboard-library.ts';
 import { createDashboardStore } from './dashboard-store.ts';
 
-function open(older: string[] = []) {
+function open(older: string[] = [], features: string[] = []) {
   const machine = createMemoryMachine();
-  return { machine, store: createDashboardStore({ machine, now: () => 5, olderNodes: async () => older }) };
+  const clock = { ms: 5 };
+  const olderNodes = async (feature: string) => (features.includes(feature) ? [] : older);
+  const options = { machine, now: () => clock.ms, olderNodes };
+  const library = createDashboardLibrary(options);
+  const change = (change: LibraryChange, tenant = 'a') => library.change({ tenant, change });
+  const versions = async (uid?: string, tenant = 'a') =>
+    (await library.archive({ tenant, uid })).map(({ version }) => version);
+  return { machine, clock, library, change, versions, store: createDashboardStore(options) };
 }
 
 const dashboard = (more: Partial<DashboardPut> = {}): DashboardPut => ({
@@ -67,4 +76,85 @@ it('opens the state of version 0.3, and keeps dashboards in snapshots', async ()
   const { machine, store } = open();
   await store.put(dashboard());
   expect(parseSnapshot('new', 0, serializeSnapshot({ lsn: 0, state: machine.state })).state).toEqual(machine.state);
+});
+
+it('saves with the old command while a node lacks the bin, and deletes nothing', async () => {
+  const { machine, store } = open(['flowctl-0'], ['dashboards']);
+  await store.put(dashboard());
+  expect(await store.put(dashboard())).toMatchObject({ version: 2 });
+  await expect(store.put(dashboard({ folderUid: 'f' }))).rejects.toThrow('flowctl-0');
+  await expect(store.remove(dashboard())).rejects.toThrow('flowctl-0');
+  expect(stateToJson(machine.state)).not.toContain('dashboardLibraries');
+});
+
+it('continues a dashboard of a snapshot without libraries', () => {
+  const record = { ...dashboard(), id: 3, version: 7, createdAtMs: 1, updatedAtMs: 2 };
+  const body = JSON.stringify({ nextEpoch: 4, logs: [], namespaces: [], dashboards: [['["a","api","u"]', record]] });
+  const { state } = parseSnapshot(
+    'old',
+    0,
+    Buffer.from(`signaldb-flowctl-snapshot 1 0 ${crc32(body).toString(16).padStart(8, '0')} 0.4.0\n${body}`),
+  );
+  const [next, outcome] = reduce(state, { type: 'save-dashboard', dashboard: dashboard({ content: 'y' }), atMs: 9 });
+  expect(outcome).toMatchObject({ value: { id: 3, version: 8, folderUid: '' } });
+  expect(next.dashboardLibraries.get('a')?.archive).toEqual([record]);
+});
+
+it('keeps 20 earlier versions, and drops repeated ones first', async () => {
+  const { store, versions } = open();
+  for (let i = 1; i <= 50; i++) await store.put(dashboard({ digest: `${Math.min(i, 3)}` }));
+  expect((await versions('u')).slice(-3)).toEqual([32, 2, 1]);
+  for (let i = 51; i <= 80; i++) await store.put(dashboard({ digest: `${i}` }));
+  expect(await versions('u')).toEqual(Array.from({ length: 20 }, (_, i) => 79 - i));
+});
+
+it('keeps a deleted dashboard for 30 days, and a restored one after that', async () => {
+  const { store, versions, clock, change } = open();
+  const other = dashboard({ uid: 'v', origin: 'v' });
+  for (const one of [dashboard(), dashboard(), other]) await store.put(one);
+  await expect(change({ kind: 'purge', uid: 'u' })).rejects.toThrow('not found');
+  for (const one of [dashboard(), other]) await store.remove(one);
+  clock.ms += libraryLimits.binMs;
+  expect(await versions()).toEqual([1, 2]);
+  expect(await store.put(other)).toMatchObject({ version: 2 });
+  clock.ms++;
+  expect([await versions(), await versions('u'), await versions('v')]).toEqual([[], [], [1]]);
+  await store.remove({ tenant: 'a' });
+  expect(await versions('v')).toEqual([]);
+});
+
+it('takes the space for versions from the largest tenants, and from the bin last', async () => {
+  const { machine, store, versions } = open();
+  const content = 'x'.repeat(dashboardLimits.storedChars);
+  await store.put(dashboard({ uid: 'gone', origin: 'gone' }));
+  await store.remove(dashboard({ origin: 'gone' }));
+  for (const [tenant, count] of Object.entries({ small: 3, a: 21, b: 21 }))
+    for (let i = 0; i < count; i++)
+      await machine.propose({ type: 'save-dashboard', dashboard: dashboard({ tenant, content }), atMs: 5 });
+  expect([await versions(), await versions('u', 'small')]).toEqual([[1], [2, 1]]);
+  const [a, b] = [await versions('u'), await versions('u', 'b')];
+  expect([a[0], b[0], a.length + b.length]).toEqual([20, 20, 29]);
+});
+
+it('rejects a folder within itself, and moves the dashboards of subfolders to the bin', async () => {
+  const { store, library, change, versions } = open();
+  const put = (uid: string, parentUid: string, version = 1) =>
+    change({ kind: 'put-folder', folder: { uid, title: uid, parentUid, version } });
+  await put('top', '');
+  await put('inner', 'top');
+  await expect(put('top', 'inner', 2)).rejects.toThrow('outside of this one');
+  await expect(put('lost', 'none')).rejects.toThrow('must be a saved folder');
+  for (const tenant of ['a', 'b']) await store.put(dashboard({ tenant, folderUid: 'inner' }));
+  await change({ kind: 'remove-folder', uid: 'top' });
+  expect([await library.folders({ tenant: 'a' }), await store.list('a'), await versions()]).toEqual([[], [], [1]]);
+  expect(await store.list('b')).toHaveLength(1);
+});
+
+it('drops the oldest annotations beyond the limit', async () => {
+  const { library, change } = open();
+  const base = { id: 0, dashboardUid: '', panelId: 0, text: 'x'.repeat(8192), tags: [], createdBy: '' };
+  for (let ms = 1; ms <= 260; ms++)
+    await change({ kind: 'put-annotation', annotation: { ...base, fromMs: ms, toMs: ms } });
+  const kept = await library.annotations({ tenant: 'a', limit: 1000 });
+  expect([kept[0]!.toMs, kept.at(-1)!.toMs]).toEqual([260, 9]);
 });

@@ -40,7 +40,11 @@ function servedIn({ dashboards }: FlowState, tenant: string): Map<string, Dashbo
 export const dashboardFeatures = { dashboards: 'dashboards', dashboardLibraries: 'dashboard-library' } as const;
 
 /** A command that would be rejected or change nothing stays out of the journal. It may be large, or the first of its type. */
-export async function proposeChecked<T>({ machine, olderNodes }: DashboardStoreOptions, state: FlowState, command: Command): Promise<T> {
+export async function proposeChecked<T>(
+  { machine, olderNodes }: DashboardStoreOptions,
+  state: FlowState,
+  command: Command,
+): Promise<T> {
   const [next, outcome] = reduce(state, command);
   if (!outcome.ok) throw new GrpcError(Status[outcome.code], outcome.message);
   if (next === state) return outcome.value as T;
@@ -84,7 +88,8 @@ export function createDashboardStore(options: DashboardStoreOptions): DashboardS
     async remove(key) {
       const { source, origin } = 'source' in key ? key : { source: undefined, origin: undefined };
       const { tenant } = key;
-      const command: Command = source === 'api' && origin !== undefined
+      const command: Command =
+        source === 'api' && origin !== undefined
           ? { type: 'bin-dashboard', tenant, uid: origin, atMs: Math.floor(now()) }
           : { type: 'remove-dashboards', tenant, source, origin };
       return proposeChecked<number>(options, await machine.read(), command);

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { dashboardFeatures } from '../dashboards/dashboard-store.ts';
 import { openAccess } from '@signaldb/access';
 import { ClusterKey, ownCertificate } from '@signaldb/cluster';
 import { createGrpcServer, type GrpcServer } from '@signaldb/grpc';
 import { createArrowFlightTransport, createRaftServer, type RaftServer, type RaftTransport } from '@signaldb/raft';
 import { createShutdown, type Logger, StartupError, type TlsMaterial } from '@signaldb/runtime';
+import { dashboardFeatures } from '../dashboards/dashboard-store.ts';
 import type { FlowctlDeps } from '../flowctl.ts';
 import { keepFormerFiles } from '../journal/keep-former-files.ts';
 import { finishRestore } from '../journal/replace-state.ts';

@@ -1,6 +1,12 @@
 // The commands that keep earlier versions of saved dashboards, and those of folders and annotations.
 // See docs/formats/dashboards.md.
-import { type DashboardEntry, type DashboardFolder, type DashboardRecord, dashboardId, libraryLimits } from '@signaldb/protocol';
+import {
+  type DashboardEntry,
+  type DashboardFolder,
+  type DashboardRecord,
+  dashboardId,
+  libraryLimits,
+} from '@signaldb/protocol';
 import { type CommandOf, done, refused, type Step } from './command.ts';
 import { putDashboard } from './dashboards.ts';
 import { unexpired, withAnnotationLimits, withArchiveLimits, withVersionLimit } from './library-bounds.ts';
@@ -11,7 +17,10 @@ export const libraryOf = (state: FlowState, tenant: string): LibraryRecord =>
   state.dashboardLibraries.get(tenant) ?? { folders: [], archive: [], annotations: [] };
 
 function withLibrary(state: FlowState, tenant: string, changed: Partial<LibraryRecord>): FlowState {
-  let libraries: FlowState['dashboardLibraries'] = withEntry(state.dashboardLibraries, tenant, { ...libraryOf(state, tenant), ...changed });
+  let libraries: FlowState['dashboardLibraries'] = withEntry(state.dashboardLibraries, tenant, {
+    ...libraryOf(state, tenant),
+    ...changed,
+  });
   if (changed.archive) libraries = withArchiveLimits(libraries);
   if (changed.annotations) libraries = withAnnotationLimits(libraries);
   return { ...state, dashboardLibraries: libraries };
@@ -21,7 +30,10 @@ function withLibrary(state: FlowState, tenant: string, changed: Partial<LibraryR
  * Stores a dashboard, and keeps the version that it replaces. If its uid is in the bin, it continues those versions.
  * It adds a missing folder, so a dashboard that is restored brings its folder back.
  */
-export function saveDashboard(state: FlowState, { dashboard, atMs }: CommandOf<'save-dashboard'>): Step<DashboardEntry> {
+export function saveDashboard(
+  state: FlowState,
+  { dashboard, atMs }: CommandOf<'save-dashboard'>,
+): Step<DashboardEntry> {
   const { tenant, uid } = dashboard;
   const library = libraryOf(state, tenant);
   const archive = unexpired(library.archive, atMs);
@@ -46,12 +58,22 @@ export function saveDashboard(state: FlowState, { dashboard, atMs }: CommandOf<'
   return [withLibrary(stored, tenant, { archive: withVersionLimit(versions, uid) }), outcome];
 }
 
-function moveToBin(state: FlowState, tenant: string, atMs: number, isChosen: (one: DashboardRecord) => boolean): Step<number> {
-  const chosen = [...state.dashboards.values()].filter((one) => one.tenant === tenant && one.source === 'api' && isChosen(one));
+function moveToBin(
+  state: FlowState,
+  tenant: string,
+  atMs: number,
+  isChosen: (one: DashboardRecord) => boolean,
+): Step<number> {
+  const chosen = [...state.dashboards.values()].filter(
+    (one) => one.tenant === tenant && one.source === 'api' && isChosen(one),
+  );
   if (chosen.length === 0) return [state, done(0)];
   const dashboards = new Map(state.dashboards);
   for (const one of chosen) dashboards.delete(dashboardId(one));
-  const archive = [...unexpired(libraryOf(state, tenant).archive, atMs), ...chosen.map((one) => ({ ...one, deletedAtMs: atMs }))];
+  const archive = [
+    ...unexpired(libraryOf(state, tenant).archive, atMs),
+    ...chosen.map((one) => ({ ...one, deletedAtMs: atMs })),
+  ];
   return [withLibrary({ ...state, dashboards }, tenant, { archive }), done(chosen.length)];
 }
 
@@ -104,7 +126,8 @@ export function changeLibrary(state: FlowState, { tenant, change, atMs }: Comman
       return [withLibrary(emptied, tenant, { folders: folders.filter(({ uid }) => !uids.has(uid)) }), done(0)];
     }
     case 'purge':
-      if (archive.findLast(({ uid }) => uid === change.uid)?.deletedAtMs === undefined) return missing('Deleted dashboard');
+      if (archive.findLast(({ uid }) => uid === change.uid)?.deletedAtMs === undefined)
+        return missing('Deleted dashboard');
       return [withLibrary(state, tenant, { archive: archive.filter(({ uid }) => uid !== change.uid) }), done(0)];
     case 'put-annotation': {
       const others = annotations.filter(({ id }) => id !== change.annotation.id);

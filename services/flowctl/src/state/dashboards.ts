@@ -25,7 +25,11 @@ function excessOf(all: readonly DashboardRecord[], tenant: string): string | und
  * Adds or replaces a dashboard. The revision stays, so services that watch the state get no message.
  * @param previous a deleted dashboard whose id and versions it continues
  */
-export function putDashboard(state: FlowState, { dashboard, atMs }: CommandOf<'put-dashboard'>, previous?: DashboardRecord): Step<DashboardEntry> {
+export function putDashboard(
+  state: FlowState,
+  { dashboard, atMs }: CommandOf<'put-dashboard'>,
+  previous?: DashboardRecord,
+): Step<DashboardEntry> {
   const { expectedVersion, ...given } = dashboard;
   const key = dashboardId(given);
   const before = state.dashboards.get(key);

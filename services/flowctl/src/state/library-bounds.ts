@@ -59,7 +59,8 @@ export function withVersionLimit(archive: readonly DashboardRecord[], uid: strin
 function removalOrder(archive: readonly DashboardRecord[]): DashboardRecord[] {
   const ranks = new Map<DashboardRecord, number>();
   for (const own of Map.groupBy(archive, ({ uid }) => uid).values())
-    for (const [i, version] of own.entries()) ranks.set(version, version.deletedAtMs === undefined ? own.length - i : 0);
+    for (const [i, version] of own.entries())
+      ranks.set(version, version.deletedAtMs === undefined ? own.length - i : 0);
   return archive.toSorted((a, b) => ranks.get(b)! - ranks.get(a)!);
 }
 
@@ -70,7 +71,10 @@ export function withArchiveLimits(libraries: Libraries): Libraries {
   return new Map(
     Array.from(libraries, ([tenant, library], i) => {
       if (sizes[i]! <= share) return [tenant, library];
-      return [tenant, { ...library, archive: fitted(library.archive, versionChars, share, removalOrder(library.archive)) }];
+      return [
+        tenant,
+        { ...library, archive: fitted(library.archive, versionChars, share, removalOrder(library.archive)) },
+      ];
     }),
   );
 }

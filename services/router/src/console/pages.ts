@@ -19,6 +19,13 @@ function cachingOf(name: string): string {
   return name.endsWith('.svg') ? 'max-age=86400' : 'no-cache';
 }
 
+/** The console's views for Grafana's addresses of the form PREFIX/UID/slug?query. */
+const grafanaPages: Readonly<Record<string, (uid: string, query: string) => string>> = {
+  '/d': (uid, query) => `d/${uid}${query}`,
+  '/d-solo': (uid, query) => `d/${uid}?kiosk&${query.slice(1).replace(/(^|&)panelId=/, '$1viewPanel=')}`,
+  '/dashboards/f': (uid) => `dashboards?folder=${uid}`,
+};
+
 export function addConsolePages(app: FastifyInstance): void {
   app.get('/', (_request, reply) => {
     const { html, policy } = consolePage();
@@ -26,13 +33,14 @@ export function addConsolePages(app: FastifyInstance): void {
     return reply.headers(headers).type('text/html; charset=utf-8').send(html);
   });
 
-  // Grafana's address of a dashboard, /d/UID/slug. The redirect is relative, so that a proxy can add a path.
-  app.get('/d/*', ({ url }, reply) => {
-    const [, path = '', query = ''] = /^([^?]*)(.*)$/s.exec(url)!;
-    const segments = path.split('/').slice(2);
-    const uid = segments.find((segment) => segment !== '') ?? '';
-    return reply.headers(commonHeaders).redirect(`${'../'.repeat(segments.length)}#/d/${uid}${query}`);
-  });
+  // The redirects are relative, so that a proxy can add a path.
+  for (const [prefix, fragmentOf] of Object.entries(grafanaPages))
+    app.get(`${prefix}/*`, ({ url }, reply) => {
+      const [, path = '', query = ''] = /^([^?]*)(.*)$/s.exec(url)!;
+      const segments = path.split('/');
+      const uid = segments.slice(prefix.split('/').length).find((segment) => segment !== '') ?? '';
+      return reply.headers(commonHeaders).redirect(`${'../'.repeat(segments.length - 2)}#/${fragmentOf(uid, query)}`);
+    });
 
   app.get<{ Params: { name: string } }>('/console/:name', async ({ params, headers }, reply) => {
     const file = await consoleFile(params.name);

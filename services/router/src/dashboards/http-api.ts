@@ -1,17 +1,62 @@
 // The routes of dashboards, with the requests, responses and errors of Grafana's API: docs/explore/dashboards.md.
 
 import { GrpcError, Status } from '@signaldb/grpc';
-import { type DashboardStore, dashboardLimits } from '@signaldb/protocol';
+import { type DashboardLibrary, type DashboardStore, dashboardLimits } from '@signaldb/protocol';
 import { InputError } from '@signaldb/runtime';
 import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
 import { readRawBodies } from '../http/forms.ts';
 import { type HttpServerOptions, reportError } from '../http/http-server.ts';
 import { httpError } from '../http/http-status.ts';
+import { accountOf, queryOf, singleTenant } from '../http/request.ts';
 import { permit } from '../http/route-access.ts';
+import type { Call } from './call.ts';
+import type * as handlers from './handlers.ts';
 
 export interface DashboardsApiOptions extends Pick<HttpServerOptions, 'onError' | 'requests'> {
   readonly store: DashboardStore;
+  readonly library: DashboardLibrary;
 }
+
+const routes: readonly (readonly [HTTPMethods, string, keyof typeof handlers])[] = [
+  ['GET', '/api/dashboards', 'list'],
+  ['POST', '/api/dashboards', 'load'],
+  ['POST', '/api/dashboards/db', 'save'],
+  ['GET', '/api/dashboards/search', 'search'],
+  ['GET', '/api/dashboards/tags', 'listTags'],
+  ['GET', '/api/dashboards/uid/:uid', 'get'],
+  ['DELETE', '/api/dashboards/uid/:uid', 'remove'],
+  ['GET', '/api/dashboards/uid/:uid/versions', 'listVersions'],
+  ['GET', '/api/dashboards/uid/:uid/versions/:version', 'getVersion'],
+  ['POST', '/api/dashboards/uid/:uid/restore', 'restoreVersion'],
+  ['PATCH', '/api/dashboards/uid/:uid/trash', 'restoreDeleted'],
+  ['DELETE', '/api/dashboards/uid/:uid/trash', 'purge'],
+  ['GET', '/api/folders', 'listFolders'],
+  ['POST', '/api/folders', 'createFolder'],
+  ['GET', '/api/folders/id/:id', 'getFolder'],
+  ['GET', '/api/folders/:uid', 'getFolder'],
+  ['PUT', '/api/folders/:uid', 'renameFolder'],
+  ['DELETE', '/api/folders/:uid', 'removeFolder'],
+  ['POST', '/api/folders/:uid/move', 'moveFolder'],
+  ['GET', '/api/annotations', 'findAnnotations'],
+  ['POST', '/api/annotations', 'addAnnotation'],
+  ['POST', '/api/annotations/graphite', 'addGraphiteAnnotation'],
+  ['GET', '/api/annotations/:id', 'getAnnotation'],
+  ['PUT', '/api/annotations/:id', 'changeAnnotation'],
+  ['PATCH', '/api/annotations/:id', 'changeAnnotation'],
+  ['DELETE', '/api/annotations/:id', 'removeAnnotation'],
+  ['GET', '/api/health', 'health'],
+  ['GET', '/api/frontend/settings', 'settings'],
+];
+
+/** Grafana's names of errors, by their HTTP status. */
+const errorNames: Readonly<Record<number, string>> = { 404: 'not-found', 412: 'version-mismatch' };
+
+const callOf = (request: FastifyRequest, reply: FastifyReply, { store, library }: DashboardsApiOptions): Call => ({
+  ...{ reply, store, library, tenant: singleTenant(request), query: queryOf(request) },
+  author: accountOf(request).name.slice(0, 255),
+  params: request.params as Call['params'],
+  body: (request.body as Buffer | undefined) ?? Buffer.alloc(0),
+});
 
 function failureOf(error: unknown): { status: number; message: string } {
   if (error instanceof InputError)
@@ -20,8 +65,13 @@ function failureOf(error: unknown): { status: number; message: string } {
     return { status: 413, message: `the dashboard has more than ${dashboardLimits.jsonBytes} bytes; split it` };
   if (error instanceof GrpcError && error.code === Status.FAILED_PRECONDITION)
     return { status: 400, message: error.details };
+  if (error instanceof GrpcError && error.code === Status.NOT_FOUND) return { status: 404, message: error.details };
+  if (error instanceof GrpcError && error.code === Status.ABORTED) return { status: 412, message: error.details };
   if (error instanceof GrpcError && error.code === Status.UNIMPLEMENTED)
-    return { status: 503, message: 'the control plane has an earlier version without dashboards; finish the upgrade' };
+    return {
+      status: 503,
+      message: 'the control plane has an earlier version without this feature; finish the upgrade',
+    };
   return httpError(error);
 }
 
@@ -31,20 +81,15 @@ export async function addDashboardsApi(app: FastifyInstance, options: Dashboards
     api.setErrorHandler((error, _, reply) => {
       const { status, message } = failureOf(error);
       reportError(options, reply, error, { status, message });
-      return reply.code(status).send({ message });
+      return reply.code(status).send({ message, status: errorNames[status] });
     });
-    const route = (method: HTTPMethods, url: string, name: 'list' | 'get' | 'save' | 'load' | 'remove') =>
+    for (const [method, url, name] of routes)
       api.route({
         method,
         url,
         ...permit(method === 'GET' ? 'reader' : 'dashboard-editor', 'shared'),
         handler: async (request: FastifyRequest, reply: FastifyReply) =>
-          (await import('./handlers.ts'))[name](request, reply.header('cache-control', 'no-store'), options.store),
+          (await import('./handlers.ts'))[name](callOf(request, reply.header('cache-control', 'no-store'), options)),
       });
-    route('GET', '/api/dashboards', 'list');
-    route('POST', '/api/dashboards', 'load');
-    route('POST', '/api/dashboards/db', 'save');
-    route('GET', '/api/dashboards/uid/:uid', 'get');
-    route('DELETE', '/api/dashboards/uid/:uid', 'remove');
   });
 }

@@ -7,6 +7,7 @@ import { GrpcError } from '@signaldb/grpc';
 import { compressResponse } from '@signaldb/runtime';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { acceptBrowserCredentials } from './browser-credentials.ts';
+import { routedUrl } from './grafana-urls.ts';
 import { httpError } from './http-status.ts';
 import { admitAccounts } from './request.ts';
 import { noEndpoint, sendText } from './responses.ts';
@@ -23,6 +24,7 @@ export interface HttpServerOptions {
 export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   // Some clients append a path to an address that ends with a slash.
   const app = fastify({
+    rewriteUrl: routedUrl,
     exposeHeadRoutes: true,
     routerOptions: { maxParamLength: 4096, ignoreDuplicateSlashes: true },
   });

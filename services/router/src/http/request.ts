@@ -14,6 +14,8 @@ const openAddresses: readonly (string | undefined)[] = [
   '/',
   '/console/:name',
   '/d/*',
+  '/d-solo/*',
+  '/dashboards/f/*',
   '/api/session',
   '/api/session/oidc/:step',
   '/ready',

@@ -1,0 +1,146 @@
+// https://grafana.com/docs/grafana/latest/developers/http_api/dashboard/
+import { randomBytes } from 'node:crypto';
+import { mayEdit } from '@signaldb/access';
+import {
+  type DashboardFile,
+  dashboardOf,
+  isObject,
+  type JsonObject,
+  packDashboard,
+  readDashboard,
+  readJson,
+  unpackDashboard,
+} from '@signaldb/dashboard-files';
+import { builtInDashboards } from '@signaldb/dashboard-files/built-in';
+import { GrpcError, Status } from '@signaldb/grpc';
+import type { DashboardEntry, DashboardRecord, DashboardStore } from '@signaldb/protocol';
+import { decodeText } from '@signaldb/runtime';
+import { one, reject } from '../http/params.ts';
+import { accountOf } from '../http/request.ts';
+import { builtInOf, entryOfBuiltIn } from './built-in.ts';
+import { type Call, notFound, slugOf } from './call.ts';
+import { folderOf, foldersOf, placeJson, wantedFolder } from './folders.ts';
+
+/** Where Grafana's links find a dashboard. */
+export const addressOf = (entry: DashboardEntry): { slug: string; url: string } => ({
+  slug: slugOf(entry),
+  url: `/d/${entry.uid}/${slugOf(entry)}`,
+});
+
+/** Only saved dashboards can be changed. */
+export function rejectProvisioned({ source, origin }: DashboardEntry, verb: string): void {
+  if (source === 'api') return;
+  if (source === 'builtin')
+    reject(`Cannot ${verb} provisioned dashboard: it is built in. Save a copy with another uid`);
+  const place = `${source === 'file' ? 'the file' : 'the ConfigMap'} ${origin}`;
+  reject(
+    `Cannot ${verb} provisioned dashboard: it comes from ${place}. Change it there, or save a copy with another uid`,
+  );
+}
+
+/** Stored dashboards come first, because a file may have the uid of a built-in one. */
+const entriesOf = async (tenant: string, store: DashboardStore): Promise<DashboardEntry[]> => [
+  ...(await store.list(tenant)),
+  ...builtInDashboards.map((dashboard) => entryOfBuiltIn(dashboard, tenant)),
+];
+
+/** A client sends these fields back with its edit. */
+function withIdentity(json: JsonObject, { id, uid, version }: DashboardEntry): JsonObject {
+  const metadata = isObject(json.spec) && { metadata: { ...(isObject(json.metadata) && json.metadata), name: uid } };
+  return { ...json, ...metadata, id, uid, version };
+}
+
+/** The JSON of a stored version. */
+export async function contentOf(record: DashboardRecord): Promise<JsonObject> {
+  const json = await unpackDashboard(record);
+  if (!json) throw new GrpcError(Status.UNAVAILABLE, 'a later release has stored this dashboard; upgrade the routers');
+  return withIdentity(json, record);
+}
+
+/** Responds with `{dashboard, meta}`. */
+export async function get(call: Call) {
+  const { tenant, store, params } = call;
+  const account = accountOf(call.reply.request);
+  const [stored, builtIn] = [await store.get(tenant, params.uid!), builtInOf(params.uid!)];
+  const record = stored ?? entryOfBuiltIn(builtIn ?? notFound('Dashboard'), tenant);
+  const dashboard = stored ? await contentOf(stored) : withIdentity(builtIn!.json, record);
+  const place = placeJson(stored?.folder ? folderOf(stored, await foldersOf(call, [stored])) : undefined);
+  const { version, source, origin, updatedBy, folder } = record;
+  const canSave = source === 'api' && mayEdit(account, tenant, 'dashboards');
+  const meta = {
+    ...{ type: 'db', ...addressOf(record), version, folderTitle: folder || 'General', ...place },
+    ...{ canSave, canEdit: canSave, canDelete: canSave, provisioned: source !== 'api', source, origin },
+    created: new Date(record.createdAtMs).toISOString(),
+    updated: new Date(record.updatedAtMs).toISOString(),
+    updatedBy,
+  };
+  return { dashboard, meta };
+}
+
+interface Saving {
+  readonly file: DashboardFile;
+  /** Undefined to overwrite any version. */
+  readonly expectedVersion: number | undefined;
+  /** May have `folderUid`, `folderId` and `message`. */
+  readonly options: JsonObject;
+}
+
+/** The response to a change. */
+export function savedJson(saved: DashboardEntry) {
+  const { id, uid, version, folderUid = '' } = saved;
+  return { id, uid, ...addressOf(saved), status: 'success', version, folderUid };
+}
+
+async function put(call: Call, { file, expectedVersion, options }: Saving) {
+  const { tenant, store, reply } = call;
+  const entries = await entriesOf(tenant, store);
+  const folder = await wantedFolder(call, options, entries);
+  // A script that sends a file without a uid to the same folder again means the same dashboard.
+  const existing = entries.find(({ uid, title, source, folderUid = '' }) =>
+    file.uid ? uid === file.uid : source === 'api' && title === file.title && folderUid === (folder?.uid ?? ''),
+  );
+  if (existing) rejectProvisioned(existing, 'save');
+  if (existing && !file.uid && expectedVersion !== undefined) {
+    const message = 'A dashboard with the same name already exists. Choose another title, or set "overwrite"';
+    return reply.code(412).send({ message, status: 'name-exists' });
+  }
+  const uid = file.uid ?? existing?.uid ?? randomBytes(7).toString('hex');
+  const note = typeof options.message === 'string' ? options.message.slice(0, 500) : undefined;
+  const change = { folderUid: folder?.uid, message: note, updatedBy: call.author, expectedVersion };
+  const packed = await packDashboard(file, folder?.title);
+  try {
+    return savedJson(await store.put({ tenant, source: 'api', origin: uid, uid, ...packed, ...change }));
+  } catch (error) {
+    if (!(error instanceof GrpcError && error.code === Status.ABORTED)) throw error;
+    const message = `The dashboard has been changed by someone else: ${error.details}. Load it again, or set "overwrite"`;
+    throw new GrpcError(Status.ABORTED, message);
+  }
+}
+
+/** Takes `{dashboard, overwrite, folderUid, message}`. */
+export function save(call: Call) {
+  const body = readJson(decodeText(call.body));
+  if (!isObject(body) || !isObject(body.dashboard))
+    return reject('the body has no "dashboard". Send {"dashboard": …}, or send the file to POST /api/dashboards');
+  const file = dashboardOf(body.dashboard);
+  return put(call, { file, expectedVersion: body.overwrite === true ? undefined : file.version, options: body });
+}
+
+/** Takes a file as it is. Its version is that of another server, so only `?overwrite=true` replaces a dashboard. */
+export function load(call: Call) {
+  const expectedVersion = one(call.query, 'overwrite') === 'true' ? undefined : 0;
+  return put(call, {
+    file: readDashboard(call.body),
+    expectedVersion,
+    options: { folderUid: one(call.query, 'folderUid') },
+  });
+}
+
+/** Moves a dashboard to the bin. */
+export async function remove({ tenant, store, params }: Call) {
+  const entry = (await entriesOf(tenant, store)).find(({ uid }) => uid === params.uid) ?? notFound('Dashboard');
+  rejectProvisioned(entry, 'delete');
+  await store.remove(entry);
+  const { id, uid, title } = entry;
+  return { id, uid, title, message: `Dashboard ${title} deleted` };
+}

@@ -1,0 +1,71 @@
+// Earlier versions and the bin. https://grafana.com/docs/grafana/latest/developers/http_api/dashboard_versions/
+import type { DashboardEntry, DashboardRecord } from '@signaldb/protocol';
+import { z } from 'zod';
+import { count } from '../http/params.ts';
+import { bodyOf, type Call, notFound } from './call.ts';
+import { contentOf, rejectProvisioned, savedJson } from './dashboards.ts';
+
+const versionJson = ({ id, uid, title, version, updatedAtMs, updatedBy, message = '' }: DashboardEntry) => ({
+  ...{ id: version, dashboardId: id, uid, title, version, parentVersion: version - 1 },
+  ...{ created: new Date(updatedAtMs).toISOString(), createdBy: updatedBy, message },
+});
+
+const currentOf = async ({ store, tenant, params }: Call): Promise<DashboardRecord> =>
+  (await store.get(tenant, params.uid!)) ?? notFound('Dashboard');
+
+async function versionOf(
+  { library, tenant }: Call,
+  current: DashboardRecord,
+  version: number,
+): Promise<DashboardRecord> {
+  if (version === current.version) return current;
+  const found = current.source === 'api' ? await library.archived({ tenant, uid: current.uid, version }) : null;
+  return found ?? notFound('Dashboard version');
+}
+
+/** The current version comes first. Files and ConfigMaps have no others. */
+export async function listVersions(call: Call) {
+  const { tenant, library, query } = call;
+  const current = await currentOf(call);
+  const earlier = current.source === 'api' ? await library.archive({ tenant, uid: current.uid }) : [];
+  return [current, ...earlier]
+    .slice(count(query, 'start'))
+    .slice(0, count(query, 'limit') || undefined)
+    .map(versionJson);
+}
+
+/** A version with its JSON. */
+export async function getVersion(call: Call) {
+  const record = await versionOf(call, await currentOf(call), count(call.params, 'version'));
+  return { ...versionJson(record), data: await contentOf(record) };
+}
+
+/** Saves the content of `{version}` as the next version. The dashboard stays in its folder. */
+export async function restoreVersion(call: Call) {
+  const { version } = bodyOf(call, z.object({ version: z.int().min(0) }));
+  const current = await currentOf(call);
+  rejectProvisioned(current, 'restore');
+  const record = await versionOf(call, current, version);
+  const change = {
+    updatedBy: call.author,
+    message: `Restored from version ${version}`,
+    expectedVersion: current.version,
+  };
+  return savedJson(await call.store.put({ ...record, folderUid: undefined, ...change }));
+}
+
+/** Takes a dashboard out of the bin, with its versions and its folder. */
+export async function restoreDeleted({ tenant, library, store, author, params }: Call) {
+  const [last] = await library.archive({ tenant, uid: params.uid! });
+  const record = last?.deletedAtMs === undefined ? null : await library.archived(last);
+  if (!record) return notFound('Deleted dashboard');
+  return savedJson(
+    await store.put({ ...record, updatedBy: author, message: 'Restored from the bin', expectedVersion: 0 }),
+  );
+}
+
+/** Removes a dashboard from the bin permanently. */
+export async function purge({ tenant, library, params }: Call) {
+  await library.change({ tenant, change: { kind: 'purge', uid: params.uid! } });
+  return { uid: params.uid, message: 'Dashboard deleted permanently' };
+}
