@@ -67,7 +67,8 @@ export const authConfig = defineConfig({
     ),
   auditTenant: z
     .string()
-    .regex(/^(?!set-aside$|dropped$)[\w-][\w.-]{0,63}$/, 'expected the name of a tenant, such as audit')
+    .regex(/^[\w-][\w.-]{0,63}$/, 'expected the name of a tenant, such as audit')
+    .refine((name) => name !== 'set-aside' && name !== 'dropped', 'this name is reserved; choose another tenant')
     .optional()
     .describe('Tenant whose logs get the audit records. Without it, they are only in the log output'),
   bearerLifetimeMs: z
