@@ -87,7 +87,7 @@ export {
   pipelineStoreMethods,
 } from './pipelines/pipeline-store.ts';
 export { parseRows, referTo } from './query/answer-rows.ts';
-export { commitMetrics, type HeadQuery, headAction, headVersion } from './query/head.ts';
+export { commitMetrics, type HeadQuery, headAction, headVersion, restrictedHeadAction } from './query/head.ts';
 export type { LocalQuerier, MetricTicket } from './query/local-querier.ts';
 export {
   type LabelPairs,
@@ -147,6 +147,7 @@ export {
   type RecentBatchesTicket,
   recentBatches,
 } from './query/read-barrier.ts';
+export { describeRestricted, listRestrictedTables, type Restricted, selectorsIn } from './query/restrictions.ts';
 export { type JsonOfRow, jsonOfColumn } from './query/sql/json-values.ts';
 export { type Ticket, type TicketOf, ticketKeyPurpose, ticketMessage } from './query/ticket.ts';
 export {

@@ -176,11 +176,12 @@ export function createEngine(
     limitChildren: (bytes) => sandboxes.limitGrowth(bytes),
   });
   const views = new StoredViews(catalog);
-  const tables = new TableList({ catalog, reader, views, types: new ArrowTypes(duck) });
+  const listing = { catalog, reader, views, types: new ArrowTypes(duck) };
   const sql = new SqlService({
     config,
     catalog,
-    tables,
+    tables: new TableList(listing),
+    restrictedTables: new TableList({ ...listing, isRestricted: true }),
     views,
     reader,
     sandboxes,

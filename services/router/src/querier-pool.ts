@@ -1,3 +1,4 @@
+import { type Account, selectorsOf } from '@signaldb/access';
 import { connectionFailure } from '@signaldb/cluster';
 import type { FlightClient, FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
@@ -32,6 +33,22 @@ export interface QuerierSource {
   readonly onFallback?: OnFallback;
   /** The querier of the same process, if there is no other. */
   readonly local?: LocalQuerier | undefined;
+  /** See `sourceFor`. */
+  readonly account?: Account;
+}
+
+/** The queriers as a caller uses them: each ticket gets the selectors of its account. */
+export const sourceFor = (source: QuerierSource, account: Account): QuerierSource => ({ ...source, account });
+
+/** Adds the selectors of an account to a ticket. */
+export function ticketFor<T extends Ticket>(account: Account | undefined, ticket: T): T {
+  if (!account?.bindings) return ticket;
+  const { otherTenants = [] } = ticket as { readonly otherTenants?: readonly string[] };
+  const restrictions = [ticket.tenant, ...otherTenants].flatMap((tenant) => {
+    const selectors = selectorsOf(account, tenant);
+    return selectors ? [{ tenant, selectors }] : [];
+  });
+  return restrictions.length > 0 ? { ...ticket, restrictions } : ticket;
 }
 
 interface Limits {
@@ -48,7 +65,7 @@ interface Limits {
  */
 export async function* runTicket(source: QuerierSource, ticket: Ticket, limits: Limits): AsyncGenerator<FlightMessage> {
   const { timeoutMs } = limits;
-  const body = ticketMessage.encode(ticket);
+  const body = ticketMessage.encode(ticketFor(source.account, ticket));
   const attempts = new Attempts(source, limits);
   for (let querier = await attempts.next(); querier; querier = await attempts.next()) {
     const options = attempts.callOptions();
@@ -97,6 +114,9 @@ export const isGone = (error: unknown): boolean =>
   connectionFailure(error) !== undefined ||
   (error instanceof GrpcError && error.code === Status.UNAVAILABLE && error.details === 'The server is closing');
 
+/** What a service of an earlier release says to a request with selectors. */
+const unknownRestrictions = /^invalid ticket: kind: |unknown action "\w+_restricted"/;
+
 /** A request that crashes its querier must not crash each one that replaces it. */
 const waitsMax = 2;
 
@@ -138,6 +158,14 @@ class Attempts {
   /** Throws an error that every other querier would return too. */
   failed(querier: Querier, error: unknown): void {
     if (!(error instanceof GrpcError)) throw error;
+    if (this.#source.account?.bindings && unknownRestrictions.test(error.details)) {
+      this.#areAllGone = false;
+      this.#error = new GrpcError(
+        Status.UNAVAILABLE,
+        "a querier or writer of an earlier release can't apply selectors; finish the upgrade",
+      );
+      return;
+    }
     // Another query was the cause, so this querier may succeed at once.
     if (error.code === Status.UNAVAILABLE && error.metadata?.has(busyHeader) && !this.#hasRepeated) {
       this.#hasRepeated = true;

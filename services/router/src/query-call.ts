@@ -8,7 +8,7 @@ import {
 } from '@signaldb/protocol';
 import { type Answer, joinOutcomes } from '@signaldb/split';
 import type { RouterConfig } from './config.ts';
-import { type QuerierSource, tooLong } from './querier-pool.ts';
+import { type QuerierSource, sourceFor, ticketFor, tooLong } from './querier-pool.ts';
 import { askQueriers } from './split/ask-queriers.ts';
 
 /** The settings and queriers that the endpoints of queries use. */
@@ -37,7 +37,7 @@ export class QueryCall {
 
   constructor({ config, source }: QueryRouteOptions, caller: Caller) {
     this.config = config;
-    this.#source = source;
+    this.#source = sourceFor(source, caller.account);
     this.#caller = caller;
   }
 
@@ -60,7 +60,7 @@ export class QueryCall {
   /** Like `run`. Read the batches with `parseRows` or `parsePromqlResult`. */
   runOfMetrics(ticket: MetricTicket, timeoutMs: number): Promise<Answer> {
     const limits = { signal: this.#caller.signal, timeoutMs, tooLong: tooLong(timeoutMs) };
-    return this.#source.local?.answer(ticket, limits) ?? this.run(ticket, timeoutMs);
+    return this.#source.local?.answer(ticketFor(this.#caller.account, ticket), limits) ?? this.run(ticket, timeoutMs);
   }
 
   /** Runs a ticket for each tenant, and concatenates the results. @param first the first tenant's, if it is known */

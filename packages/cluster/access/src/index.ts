@@ -21,7 +21,7 @@ export { storeAuditRecords } from './audit/audit-store.ts';
 export type { OpenCall } from './grant.ts';
 export { hashCommands } from './hashes.ts';
 export { requireClusterKey } from './require-cluster-key.ts';
-export { forPurpose } from './roles.ts';
+export { forPurpose, unfilteredError } from './roles.ts';
 export {
   checkEdit,
   checkOperator,

@@ -27,11 +27,16 @@ export const headAction = defineAction({
     label: z.string().optional(),
     resourceLabels: z.array(z.string()).optional(),
     hasScopeLabel: z.boolean().optional(),
+    /** Only with `restrictedHeadAction`. */
+    selectors: z.array(z.string()).optional(),
     replicaLabels: z.array(z.string()).optional(),
   }),
   result: bytesMessage,
 });
 export type HeadQuery = Content<typeof headAction.request>;
+
+/** For a request with `selectors`. A writer of an earlier release would ignore them, but it rejects this action. */
+export const restrictedHeadAction = { ...headAction, type: 'read_head_restricted' };
 
 /** Ends when the metrics that a writer has received from a WAL are committed, and other rows that it lets wait. */
 export const commitMetrics = defineAction({

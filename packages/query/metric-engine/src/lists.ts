@@ -1,10 +1,12 @@
 // The lists of Prometheus' API. They come from the indexes, and the names of metrics mostly from their summaries.
+
 import { compareLabels, type Labels, type Matcher } from '@signaldb/promql';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { timeMsAt } from './rows/cells.ts';
 import type { Metric } from './rows/metric.ts';
 import { FoundSeries } from './select/found-series.ts';
 import type { HeadRequest } from './select/head-request.ts';
+import { permittedMetrics } from './select/permitted-series.ts';
 import {
   askHead,
   fetchAhead,
@@ -294,7 +296,7 @@ async function collectValues(
   const takesAll = (summary: GroupSummary) =>
     isWithin(summary, listing) &&
     selectors.some((one) => one.isByNameOnly && summary.metrics.every((own) => own.isVerbatim && one.selected(own)));
-  const choose = listing.selectors.length > 0 ? choiceOf(selectors) : undefined;
+  const choose = listing.selectors.length > 0 || store.policy ? choiceOf(selectors) : undefined;
   const list = { label, entries, choose, takesAll, overlaps: (summary: GroupSummary) => overlaps(summary, listing) };
   // One row group of each value usually shows that it is listed.
   const tried = new Set<string>();
@@ -344,7 +346,18 @@ export async function listMetadata(store: MetricStore, times: Times): Promise<Me
     return false;
   };
   take(await askHead(store, { ...times, matchers: [], wanted: 'metadata' }));
-  await visitIndexes(store, times, take, () => {});
+  const { policy } = store;
+  const isNew = (metric: Metric) => !seen.has(metric) && !found.has(Object.values(metadataOf(metric) ?? {}).join('\0'));
+  if (!policy) await visitIndexes(store, times, take, () => {});
+  else {
+    const choice = choiceOf([new Selector(store, [], (metric) => metadataOf(metric) !== undefined && isNew(metric))]);
+    await visitIndexes(
+      { ...store, groups: () => store.groups(times, choice) },
+      times,
+      ({ metrics }) => metrics.some(isNew),
+      (index) => take({ metrics: permittedMetrics(policy, index) }),
+    );
+  }
   const all = [...found.keys()].sort().map((key) => found.get(key)!);
   // The samples of remote write 1.0 have no help text. It arrives apart from them.
   const described = new Set(all.filter(({ help }) => help !== '').map(({ name }) => name));

@@ -4,7 +4,6 @@ import { type Column, pathOf, type RowGroup } from '@signaldb/columns';
 import { allRows, isEmpty, type Mask, type TextValues, TimeSlice, textOf } from '@signaldb/query-kit';
 import { isWithin, type TimeRange } from '@signaldb/query-kit/time';
 import { type Field, type FieldExpression, formatExpression, isOfSpanAlone } from '@signaldb/traceql';
-import { selectSpans } from './filter/select-spans.ts';
 import { FirstValues } from './first-values.ts';
 import { pathsOfExpression, pathsOfField } from './run/paths.ts';
 import { type Found, PipelineRun, type PipelineRunOptions } from './run/pipeline-run.ts';
@@ -15,7 +14,7 @@ import { partNames } from './run/summary-format.ts';
 import { type SpansOfTenant, TenantSpans } from './run/tenant-spans.ts';
 import { groupsRunningIn, keepRunningIn } from './run/times.ts';
 import { findBlocks, visitBlocks } from './summary/find-blocks.ts';
-import { needsOf, setsFor, spansOfGroups, timesOf } from './summary/read-summary.ts';
+import { needsOf, selectGroups, setsFor, timesOf } from './summary/read-summary.ts';
 import { addValues, elementsOfRows, type FieldValue, usedCodes } from './tag-values.ts';
 
 export type AttributePlace = 'span' | 'resource' | 'instrumentation' | 'event' | 'link';
@@ -44,28 +43,29 @@ const namedFilesMax = 256;
 type NameSets = ReadonlyMap<AttributePlace, Set<string>>;
 
 /**
- * The names of the attributes that spans have, by their places. Without a condition, the columns’ metadata and
+ * The names of the attributes that spans have, by their places. Without a condition or hidden spans, the columns’ metadata and
  * dictionaries tell them, so a few names may belong to other spans of the same row group. If there are very many files, the
  * older ones aren't read, and `tableColumns` stand for their attributes.
  */
 export async function attributeNames(
   wanted: readonly AttributePlace[],
-  options: TaggedSpans & { readonly tableColumns?: readonly string[] },
+  options: TaggedSpans & { readonly tableColumns?: readonly string[]; readonly hasHiddenSpans?: boolean },
 ): Promise<{ readonly names: NameSets; readonly inspected: readonly Inspected[] }> {
   const { condition, times, tableColumns, signal } = options;
+  const usesMetadata = condition === undefined && !options.hasHiddenSpans;
   const tenant = new TenantSpans(options);
   const names = new Map(wanted.map((place) => [place, new Set<string>()]));
   const inspected: Inspected[] = [];
   let filesRead = -tenant.groups.length;
   for await (const files of tenant.windows(times, { direction: 'backward', withLongSpans: true })) {
-    if (condition === undefined && tableColumns && filesRead >= namedFilesMax) {
+    if (usesMetadata && tableColumns && filesRead >= namedFilesMax) {
       for (const [place, found] of names) for (const name of ownColumns(place, tableColumns).keys()) found.add(name);
       break;
     }
     filesRead += files.length;
     const groups = groupsRunningIn(await groupsOfFiles(files), times);
     for (const group of groups) inspected.push(inspectedOf(group));
-    if (condition !== undefined) await addNamesOfMatching(names, tenant, { ...options, groups });
+    if (!usesMetadata) await addNamesOfMatching(names, tenant, { ...options, groups });
     else await addNamesOfGroups(names, groups, signal);
   }
   return { names, inspected };
@@ -194,9 +194,9 @@ async function addSummarizedValues(
   });
   const damaged = await visitBlocks(
     summarized,
-    ({ block, set }, parts) => {
-      const groups = spansOfGroups(block, set, parts.get(partNames.groups(set))!);
-      addValues(found, groups, field, selectSpans(groups, condition));
+    (use, parts) => {
+      const { groups, selected } = selectGroups(use, parts.get(partNames.groups(use.set))!, condition);
+      addValues(found, groups, field, selected);
     },
     signal,
   );

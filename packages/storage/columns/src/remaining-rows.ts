@@ -7,11 +7,12 @@ export interface RowRange {
   readonly to: number;
 }
 
-/** The rows of a group that remain after some were deleted, with new numbers. */
+/** The rows of a group that remain after some were deleted or hidden, with new numbers. */
 export class RemainingRows implements RowGroup {
   readonly rows: number;
   readonly #all: RowGroup;
-  readonly #deleted: Uint32Array;
+  /** A bit for each row of the whole group, because a query may hold thousands of groups that lack most rows. */
+  readonly #isDeleted: Uint8Array;
   readonly #key: string;
 
   /**
@@ -21,7 +22,9 @@ export class RemainingRows implements RowGroup {
   constructor(all: RowGroup, deleted: Uint32Array, key: string) {
     this.rows = all.rows - deleted.length;
     this.#all = all;
-    this.#deleted = deleted;
+    const bits = new Uint8Array(Math.ceil(all.rows / 8));
+    for (let i = 0; i < deleted.length; i++) bits[deleted[i]! >>> 3]! |= 1 << (deleted[i]! & 7);
+    this.#isDeleted = bits;
     this.#key = key;
   }
 
@@ -60,19 +63,19 @@ export class RemainingRows implements RowGroup {
   }
 
   /** Converts a range of rows in the whole group to the numbers that these rows have here. */
-  rangeOf({ from, to }: RowRange): RowRange {
-    return { from: from - countBelow(this.#deleted, from), to: to - countBelow(this.#deleted, to) };
+  rangeOf(range: RowRange): RowRange {
+    const { from, to } = this.#all instanceof RemainingRows ? this.#all.rangeOf(range) : range;
+    const kept = this.#kept;
+    return { from: countBelow(kept, from), to: countBelow(kept, to) };
   }
 
   /** The numbers of the remaining rows in the whole group. */
   get #kept(): Uint32Array {
     return this.derived('numbers', () => {
       const value = new Uint32Array(this.rows);
-      let [at, next] = [0, 0];
-      for (let row = 0; at < value.length; row++) {
-        if (this.#deleted[next] === row) next++;
-        else value[at++] = row;
-      }
+      const bits = this.#isDeleted;
+      for (let row = 0, at = 0; at < value.length; row++)
+        if ((bits[row >>> 3]! & (1 << (row & 7))) === 0) value[at++] = row;
       return { value, bytes: value.byteLength };
     });
   }

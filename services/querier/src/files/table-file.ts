@@ -1,4 +1,5 @@
 import type { FileProjection } from '@signaldb/iceberg';
+import type { Policy } from '@signaldb/query-kit/policy';
 import type { TimeRange } from '@signaldb/query-kit/time';
 import { sideFileOf } from '@signaldb/tables';
 import type { TableColumn } from '../columns/table-columns.ts';
@@ -67,11 +68,16 @@ export interface TableFile {
   readonly isAppended?: boolean;
   /** The delete files that apply to this file. */
   readonly deletes?: readonly DeletedRows[];
+  /** Set if the query may see only some rows. Side files, counts and times describe the hidden rows too. */
+  readonly policy?: Policy | undefined;
   /** Whether the file belongs to a primary-key table, so that its rows may be replaced at any time. */
   readonly hasKeys?: boolean | undefined;
   /** Whether its rows have to come after those of the files before it. */
   readonly keepsPlace?: boolean;
 }
+
+/** The file with all its rows, for code that applies the policy itself. */
+export const unrestricted = (file: TableFile): TableFile => (file.policy ? { ...file, policy: undefined } : file);
 
 /** The source of a file, for queries that don't ask for batches. */
 export function storedSource({ source }: Pick<TableFile, 'source'>): StoredSource {

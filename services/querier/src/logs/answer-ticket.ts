@@ -39,7 +39,7 @@ import { QueryError } from '@signaldb/query-kit/errors';
 import { parseSelectors } from '@signaldb/query-kit/syntax';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
-import { tenantsOf } from '../row-groups/scan-tables.ts';
+import { scopesOf } from '../row-groups/scan-tables.ts';
 import { entryBatches, inBatches, lengthOfPairs } from './answer-batches.ts';
 import type { LogContext, LogKind } from './context.ts';
 import { useLogs } from './use-logs.ts';
@@ -62,7 +62,7 @@ function answerSearch(context: LogContext, ticket: TicketOf<'log_search'>, run: 
   const { start: startNs, end: endNs } = ticket;
   const { rowGroups, queryBytesMax: memoryBytesMax } = context;
   return useLogs(context, { ...ticket, times: { min: startNs, max: endNs - 1n } }, run, async ({ rows, sourcesIn }) => {
-    const cache = { results: rowGroups.results, tenants: tenantsOf(ticket), sourcesIn };
+    const cache = { results: rowGroups.results, tenants: scopesOf(ticket), sourcesIn };
     const entries = await cachedSearch(query, { ...ticket, ...cache, startNs, endNs, memoryBytesMax }, (part) =>
       searchLogs(query, { ...ticket, ...rows, ...part }),
     );
@@ -79,7 +79,7 @@ async function answerMetrics(context: LogContext, ticket: TicketOf<'log_metrics'
   return useLogs(context, { ...ticket, times }, run, async ({ rows, sourcesIn }) => {
     const options = {
       results,
-      tenants: tenantsOf(ticket),
+      tenants: scopesOf(ticket),
       sources: await sourcesIn(times ?? {}),
       startNs,
       endNs,

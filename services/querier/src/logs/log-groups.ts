@@ -6,7 +6,7 @@ import type { Needs } from '@signaldb/side-files/word-index';
 import { isSortedFile } from '@signaldb/tables';
 import { localPathOf } from '../files/fetch-file.ts';
 import { findWords } from '../files/find-words.ts';
-import { fileId } from '../files/table-file.ts';
+import { sourceOf } from '../row-groups/row-groups.ts';
 import { bytesOfRows, type GroupOpener, type ScanContext } from '../row-groups/scan-tables.ts';
 import { currentSummary } from './current-summary.ts';
 
@@ -19,7 +19,9 @@ export const logOpener = (
   tenant: string,
   needed?: Needs,
 ): GroupOpener<LogGroup> => ({
-  ofBatch: (file, batch) => [logGroup(fileId(file.source), rowGroups.ofBatch(file, batch), file)],
+  // The engine tests streams in summaries, and reads only the pages of the permitted ones.
+  appliesPolicy: true,
+  ofBatch: (file, rows) => [logGroup(sourceOf(file).key, rows, file)],
   async ofFile(file, open) {
     const found = new Map<string, ReturnType<typeof findWords>>();
     function find(needs: Needs): ReturnType<typeof findWords> {
@@ -45,8 +47,10 @@ export const logOpener = (
     const maySummarize = file.source.kind === 'object' && file.rows >= summarizedLinesMin;
     const isRemote = file.source.kind === 'object' && localPathOf(file.source) === undefined;
     const isByStream = file.source.kind === 'object' && isSortedFile(file.source.uri);
+    const { key: ownKey } = sourceOf(file);
     const all = groups.map((rows, i) =>
-      logGroup(`${key} ${i}`, rows, {
+      logGroup(`${ownKey} ${i}`, rows, {
+        policy: file.policy,
         times: file.times,
         bytes: bytesOfRows(file, rows.rows),
         isRemote,

@@ -65,12 +65,17 @@ export async function* tailLogs(
   /** Set-aside rows don't stop a tail: they count as new when they are put back. */
   const withTable = <T>(work: (logs: TenantTables, signal: AbortSignal) => Promise<T>) =>
     asQuery((signal) =>
-      scanTables(context, [request], { outcome: new Outcome(), signal }, ([logs]) => {
-        const { reasons } = logs!.tables.get('logs')!;
-        if (reasons.length > 0)
-          throw new GrpcError(Status.UNAVAILABLE, `the tail would miss lines: ${reasons.join('; ')}`);
-        return work(logs!, signal);
-      }),
+      scanTables(
+        context,
+        [request],
+        { outcome: new Outcome(), signal, restrictions: ticket.restrictions },
+        ([logs]) => {
+          const { reasons } = logs!.tables.get('logs')!;
+          if (reasons.length > 0)
+            throw new GrpcError(Status.UNAVAILABLE, `the tail would miss lines: ${reasons.join('; ')}`);
+          return work(logs!, signal);
+        },
+      ),
     );
 
   let former: readonly TableManifest[] | undefined;

@@ -71,7 +71,7 @@ function bytesOf(result: QueryResult): number | undefined {
  */
 export async function cachedSteps(
   results: PartialResults,
-  { tables }: TenantTables,
+  { tables, policy }: TenantTables,
   query: RangeQuery,
   evaluate: EvaluateSteps,
 ): Promise<QueryResult> {
@@ -85,7 +85,7 @@ export async function cachedSteps(
     endMs: startMs + (to - 1) * stepMs,
   });
   const { result } = await results.ofSteps<Evaluated>({
-    key: JSON.stringify(['promql', tenant, q, lookbackMs]),
+    key: JSON.stringify(['promql', tenant, q, lookbackMs, policy?.key]),
     steps: { firstNs: BigInt(startMs) * nsPerMs, stepNs: BigInt(stepMs) * nsPerMs, count },
     reach: reachOf(query),
     sources: [...tables.values()].flatMap(({ files }) => files.map(sourceOf)),

@@ -1,8 +1,9 @@
-// The files and batches of the tables of metrics, as row groups for the metric engine.
+// The files and batches of the tables of metrics, as row groups for the metric engine. They have all rows, because
+// the engine applies `MetricStore.policy` to the series in their indexes.
 import { type GroupChoice, type PointGroup, pointGroupOf } from '@signaldb/metric-engine';
 import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import pMap from 'p-map';
-import { fileId, type TableFile } from '../files/table-file.ts';
+import { fileId, type TableFile, unrestricted } from '../files/table-file.ts';
 import type { ScanContext, TenantTables } from '../row-groups/scan-tables.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { openPointFile } from './file-groups.ts';
@@ -17,9 +18,8 @@ async function groupsOfBatches({ rowGroups }: ScanContext, { tables, open }: Ten
   const known = new Map(listed.map((file) => [file, rowGroups.cache.get<PointGroup>(keyOf(file))]));
   const fetched = await open<PointGroup>({
     isWanted: (file) => isBatch(file) && !known.get(file),
-    ofBatch: (file, batch, table) => [
-      rowGroups.cache.set(keyOf(file), pointGroupOf(table, rowGroups.ofBatch(file, batch)), file.bytes),
-    ],
+    appliesPolicy: true,
+    ofBatch: (file, rows, table) => [rowGroups.cache.set(keyOf(file), pointGroupOf(table, rows), file.bytes)],
     ofFile: async () => [],
   });
   return listed
@@ -54,7 +54,7 @@ export function pointGroups(
   const stored = tables.flatMap((table) =>
     table.files
       .filter(({ source, generation }) => source.kind !== 'batch' && !generation)
-      .map((file) => ({ table, file })),
+      .map((file) => ({ table, file: unrestricted(file) })),
   );
   let batches: ReturnType<typeof groupsOfBatches> | undefined;
 

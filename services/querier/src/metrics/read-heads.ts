@@ -2,7 +2,7 @@
 import { isMainThread } from 'node:worker_threads';
 import type { HeadRequest, MetricStore } from '@signaldb/metric-engine';
 import { decodeHeadParts, type HeadTable, plainSeries, readHead } from '@signaldb/metric-engine/head';
-import { headAction } from '@signaldb/protocol';
+import { headAction, restrictedHeadAction } from '@signaldb/protocol';
 import type { FileOrigins } from '../files/fetch-file.ts';
 import { fromWriter } from '../files/from-writer.ts';
 import type { ScanContext, TenantTables } from '../row-groups/scan-tables.ts';
@@ -73,16 +73,18 @@ function localReader(tables: readonly HeadTable[], query: HeadQuery): HeadReader
 async function askWriter(
   client: ReturnType<FileOrigins['clients']['get']>,
   listed: { readonly tenant: string; readonly generations: readonly string[] },
-  { matchers, startMs, endMs, resourceLabels, ...rest }: HeadRequest,
+  { matchers, startMs, endMs, resourceLabels, policy, ...rest }: HeadRequest,
   signal: AbortSignal,
 ): Promise<Uint8Array[]> {
   const body = headAction.request.encode({
     ...{ ...rest, ...listed, startMs: finite(startMs), endMs: finite(endMs) },
     matchers: matchers.map(({ name, operator, value }) => [name, operator, value] as const),
+    selectors: policy?.texts,
     resourceLabels: resourceLabels && [...resourceLabels],
   });
+  const { type } = policy ? restrictedHeadAction : headAction;
   // A signal can't be sent to another thread.
-  const parts = client.doAction({ type: headAction.type, body }, { timeoutMs, ...(isMainThread && { signal }) });
+  const parts = client.doAction({ type, body }, { timeoutMs, ...(isMainThread && { signal }) });
   const received: Uint8Array[] = [];
   for await (const part of fromWriter(parts, signal)) received.push(part);
   return received;

@@ -54,7 +54,16 @@ export function useMetrics<T>(
     const storeOf = (tables: TenantTables): MetricStore => {
       const { all, parts } = pointGroups(context, tables, signal);
       const head = headReader(context, tables, { slice, signal });
-      return { ...options, ...head, groups: inMs(all), parts: () => parts().map(inMs), slice, signal, onPlanned };
+      return {
+        ...options,
+        ...head,
+        policy: tables.policy,
+        groups: inMs(all),
+        parts: () => parts().map(inMs),
+        slice,
+        signal,
+        onPlanned,
+      };
     };
     const stores = new Map(listed.map((tables) => [tables.tenant, storeOf(tables)]));
     return work(stores.get(tenants.tenant)!, listed[0]!, stores);

@@ -1,10 +1,10 @@
 // What the Flight service needs from a query language: a function for each kind of its tickets.
-import type { Ticket, TicketOf } from '@signaldb/protocol';
+import type { Restricted, Ticket, TicketOf } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
 import type { Outcome } from './outcome.ts';
 
 /** One query: where it reports its results and costs, and the signal that stops it. */
-export interface QueryRun {
+export interface QueryRun extends Restricted {
   readonly outcome: Outcome;
   readonly signal: AbortSignal;
   /**
@@ -27,8 +27,9 @@ export type Answers<Kinds extends AnsweredKind = AnsweredKind> = {
 };
 
 export function answerTicket(answers: Answers, ticket: AnsweredTicket, run: QueryRun): Promise<readonly RecordBatch[]> {
+  const { restrictions } = ticket;
   // TypeScript can't tell that the function which a ticket's kind selects takes that ticket.
-  return answers[ticket.kind](ticket as never, run);
+  return answers[ticket.kind](ticket as never, restrictions ? { ...run, restrictions } : run);
 }
 
 /** A tail has no time limit. It holds memory for queries only while it works. */

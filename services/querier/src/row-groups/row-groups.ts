@@ -15,13 +15,15 @@ import type { FooterPlaces } from '@signaldb/parquet/scan';
 import { PartialResults, type Source } from '@signaldb/query-kit/partial-results';
 import type { Cache } from '@signaldb/runtime/cache';
 import type { RecordBatch } from 'apache-arrow';
+import pMap from 'p-map';
 import { projectFile } from '../columns/project-file.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { Caches } from '../files/caches.ts';
 import { type FileOrigins, localPathOf } from '../files/fetch-file.ts';
 import { type ReadBatchesOptions, readBatches } from '../files/read-batches.ts';
-import { fileId, storedSource, type TableFile } from '../files/table-file.ts';
+import { fileId, storedSource, type TableFile, unrestricted } from '../files/table-file.ts';
 import { fileReader, gapOf } from './file-reader.ts';
+import { withoutHiddenRows } from './hidden-rows.ts';
 
 export interface RowGroupsOptions {
   /** The numbers of a file's deleted rows, in ascending order. */
@@ -32,17 +34,18 @@ export interface RowGroupsOptions {
   readonly caches: Pick<Caches, 'columns' | 'results' | 'footers'>;
 }
 
-/** The row groups of a file, without deleted rows. */
+/** The row groups of a file, without deleted and hidden rows. */
 export interface StoredRows {
   /** Identifies the file together with its delete files. */
   readonly key: string;
   readonly groups: readonly (RowGroup | RemainingRows)[];
-  /** The memory of the deleted rows' numbers, and of the file if all of it was fetched. */
+  /** The memory of the marks of deleted rows, and of the file if all of it was fetched. */
   readonly bytes: number;
   /** Whether a column has been renamed or dropped since the file was written. */
   readonly isAltered?: boolean;
 }
 
+const groupsAtOnce = 16;
 const wholeFileBytesMax = 64 << 10;
 
 /** The memory that the footer of a row group takes at most. */
@@ -54,9 +57,11 @@ const bytesOfFooter = ({ groups, bytes }: StoredRows): number =>
 /** Decoded columns are cached by name, and a name may mean another column after the table was changed. */
 const idOf = (file: TableFile): string => fileId(file.source) + (file.projection?.revision ?? '');
 
-/** A file with its deletions, or a batch, as the cache of partial results knows it. */
+/** A file with its deletions and its policy, or a batch, as the cache of partial results knows it. */
 export const sourceOf = (file: TableFile): Source => ({
-  key: [idOf(file), ...(file.deletes ?? []).map(({ uri }) => uri).sort()].join(' without '),
+  key:
+    [idOf(file), ...(file.deletes ?? []).map(({ uri }) => uri).sort()].join(' without ') +
+    (file.policy ? ` without rows hidden by ${file.policy.key}` : ''),
   times: file.times,
 });
 
@@ -76,10 +81,22 @@ export class RowGroups {
   ofFile(tenant: string, file: TableFile, columns: readonly TableColumn[]): Promise<StoredRows> {
     const { key } = sourceOf(file);
     const read = async (): Promise<StoredRows> => {
+      if (file.policy) {
+        const all = await this.ofFile(tenant, unrestricted(file), columns);
+        const groups = await pMap(all.groups, (group) => withoutHiddenRows(group, file.policy), {
+          concurrency: groupsAtOnce,
+        });
+        return { ...all, key, groups, bytes: all.bytes + Math.ceil(file.rows / 8) };
+      }
       const { opened, constants, isAltered, bytesInMemory } = await this.#open(file, columns, openRowGroups);
       const all = opened.map((group) => withConstants(group, constants));
       const deleted = file.deletes ? await this.#options.deletedRows(tenant, file) : new Uint32Array(0);
-      return { key, groups: withoutRows(all, deleted, key), bytes: deleted.byteLength + bytesInMemory, isAltered };
+      return {
+        key,
+        groups: withoutRows(all, deleted, key),
+        bytes: (file.deletes ? Math.ceil(file.rows / 8) : 0) + bytesInMemory,
+        isAltered,
+      };
     };
     return this.#options.caches.footers.load(key, read, bytesOfFooter);
   }

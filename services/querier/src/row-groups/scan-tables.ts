@@ -1,13 +1,17 @@
 // How TraceQL, LogQL and PromQL get their rows: tables of one or several tenants, as row groups.
+
+import { type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
+import { type Restricted, selectorsIn } from '@signaldb/protocol';
+import { type Policy, policyOf, resourcePathsOf } from '@signaldb/query-kit/policy';
 import { Turns } from '@signaldb/runtime/async';
-import type { RecordBatch } from 'apache-arrow';
 import type { ReadBatchesOptions } from '../files/read-batches.ts';
 import type { SideFiles } from '../files/side-files.ts';
-import type { TableFile } from '../files/table-file.ts';
+import { type TableFile, unrestricted } from '../files/table-file.ts';
 import type { QueryRun } from '../query/answers.ts';
 import type { Outcome } from '../query/outcome.ts';
 import type { ReadRequest } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
+import { restrictedTable, withoutHiddenRows } from './hidden-rows.ts';
 import type { RowGroups, StoredRows } from './row-groups.ts';
 
 /** What the engines need of `TableReader`. A query thread has an implementation of its own. */
@@ -32,7 +36,9 @@ export interface GroupOpener<Group> {
   isWanted?(file: TableFile): boolean;
   /** Narrows what is fetched from the writers' memory. */
   readonly batchRows?: Omit<ReadBatchesOptions, 'signal'>;
-  ofBatch(file: TableFile, batch: RecordBatch, table: string): readonly Group[];
+  /** Set if the opener applies the policies of files itself. It then gets their hidden rows too. */
+  readonly appliesPolicy?: boolean;
+  ofBatch(file: TableFile, rows: RowGroup, table: string): readonly Group[];
   /** @param open reads the file's footer, which a side file may make unnecessary */
   ofFile(file: TableFile, open: () => Promise<StoredRows>, table: string): Promise<readonly Group[]>;
 }
@@ -40,6 +46,8 @@ export interface GroupOpener<Group> {
 /** One tenant's tables as of one moment, with the rows in the writers' memory. */
 export interface TenantTables {
   readonly tenant: string;
+  /** Set if the query may see only some rows. Each listed file has it too. */
+  readonly policy?: Policy | undefined;
   readonly tables: ReadonlyMap<string, TableSnapshot>;
   /**
    * The groups of each wanted batch, and then of each wanted file.
@@ -58,14 +66,14 @@ const opensAtOnce = 96;
 export function scanTables<T>(
   { reader, rowGroups }: ScanContext,
   requests: readonly Pick<ReadRequest, 'tenant' | 'tables' | 'times' | 'view' | 'isLazy'>[],
-  { outcome, signal }: QueryRun,
+  run: QueryRun,
   work: (tenants: readonly TenantTables[]) => Promise<T>,
 ): Promise<T> {
+  const { outcome, signal } = run;
   let turns: Turns | undefined;
 
   async function openGroups<Group>(
-    tenant: string,
-    tables: TenantTables['tables'],
+    { tenant, tables, policy }: Omit<TenantTables, 'open'>,
     opener: GroupOpener<Group>,
     files?: readonly TableFile[],
   ) {
@@ -76,29 +84,43 @@ export function scanTables<T>(
     turns ??= new Turns({ atOnce: opensAtOnce });
     const recent = wanted.filter(({ file }) => file.source.kind === 'batch');
     const stored = wanted.filter(({ file }) => file.source.kind !== 'batch');
+    const asOpened = (file: TableFile): TableFile => (opener.appliesPolicy ? unrestricted(file) : file);
     const ofFiles = stored.map(({ table, file }) =>
       turns!.run(async () => {
         signal.throwIfAborted();
-        return opener.ofFile(file, () => rowGroups.ofFile(tenant, file, table.columns), table.name);
+        return opener.ofFile(file, () => rowGroups.ofFile(tenant, asOpened(file), table.columns), table.name);
       }),
     );
     const recentFiles = recent.map(({ file }) => file);
+    const { columns, traceId } = opener.batchRows ?? {};
+    const tested = policy ? resourcePathsOf(policy).map((path) => path.split('\0')[0]!) : [];
     const [batches, opened] = await Promise.all([
-      rowGroups.fetchBatches(recentFiles, { ...opener.batchRows, signal }),
+      rowGroups.fetchBatches(recentFiles, {
+        columns: columns && [...new Set([...columns, ...tested])],
+        traceId,
+        signal,
+      }),
       Promise.all(ofFiles),
     ]);
-    return new Map([
-      ...recent.map(({ table, file }) => [file, opener.ofBatch(file, batches.get(file)!, table.name)] as const),
-      ...stored.map(({ file }, i) => [file, opened[i]!] as const),
-    ]);
+    const ofBatches = recent.map(async ({ table, file }) => {
+      // The few rows of one trace aren't worth a place in the cache.
+      const all = traceId ? rowGroupOfBatch(batches.get(file)!) : rowGroups.ofBatch(file, batches.get(file)!);
+      return [file, opener.ofBatch(file, await withoutHiddenRows(all, asOpened(file).policy), table.name)] as const;
+    });
+    return new Map([...(await Promise.all(ofBatches)), ...stored.map(({ file }, i) => [file, opened[i]!] as const)]);
   }
 
   const withBatches = requests.map((request) => ({ ...request, batches: true }));
   return reader.use(withBatches, outcome, (listed) =>
     work(
       requests.map(({ tenant }, i): TenantTables => {
-        const { tables } = listed[i]!;
-        return { tenant, tables, open: (opener, files) => openGroups(tenant, tables, opener, files) };
+        const policy = policyOf(selectorsIn(run, tenant));
+        const { tables: all } = listed[i]!;
+        const tables = policy
+          ? new Map(Array.from(all, ([name, table]) => [name, restrictedTable(table, policy)]))
+          : all;
+        const own = { tenant, tables, policy };
+        return { ...own, open: (opener, files) => openGroups(own, opener, files) };
       }),
     ),
   );
@@ -113,6 +135,10 @@ export const tenantsOf = (ticket: {
   readonly tenant: string;
   readonly otherTenants?: readonly string[] | undefined;
 }): string[] => [ticket.tenant, ...(ticket.otherTenants ?? [])];
+
+/** The same with their policies, for the keys of cached results. */
+export const scopesOf = (ticket: Parameters<typeof tenantsOf>[0] & Restricted): string[] =>
+  tenantsOf(ticket).map((tenant) => `${tenant} ${policyOf(selectorsIn(ticket, tenant))?.key ?? ''}`);
 
 /** The part of a file's size that falls to some of its rows. */
 export const bytesOfRows = (file: TableFile, rows: number): number =>

@@ -14,6 +14,9 @@ it('counts a query as ended when its caller stops reading', async () => {
     guard: new MemoryBudget({ services: ['querier'] }).guard,
     metrics: { started: () => (end: string) => ends.push(end) },
     sql: {
+      restrictedTo() {
+        return this;
+      },
       async *query() {
         for (;;) yield {};
       },

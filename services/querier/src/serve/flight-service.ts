@@ -1,4 +1,4 @@
-import type { FlightMessage, FlightService } from '@signaldb/flight';
+import type { CallContext, FlightMessage, FlightService } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {
   actionHandler,
@@ -6,14 +6,17 @@ import {
   cancelQuery,
   checkReady,
   type DivideRequest,
+  describeRestricted,
   describeStatement,
   divideTimes,
+  listRestrictedTables,
   listSqlTenants,
   listTenantTables,
   planStatement,
   queryOutcome,
   queryStream,
   schemaText,
+  selectorsIn,
   type Ticket,
   type TicketOf,
   ticketMessage,
@@ -64,19 +67,10 @@ export function createFlightService(options: FlightServiceOptions): QuerierServi
       else yield* answer(options, await receiveStep(opening, others), signal);
     },
     ...actionService([
-      actionHandler(describeStatement, async ({ tenant, sql: text }, { signal }) => {
-        const found = await timed(options, 'describe', signal, () => sql.describe(tenant, text, signal));
-        const { statementType, schema, parameters, announcement } = found;
-        return {
-          announcement,
-          statementType,
-          schema: schema ? schemaText(schema) : null,
-          parameters: parameters ? schemaText(parameters) : null,
-        };
-      }),
-      actionHandler(listTenantTables, async function* ({ tenant }, { signal }) {
-        yield* await timed(options, 'tables', signal, () => sql.tables(tenant, signal));
-      }),
+      actionHandler(describeStatement, (request, call) => describe(options, request, call)),
+      actionHandler(describeRestricted, (request, call) => describe(options, request, call)),
+      actionHandler(listTenantTables, (request, call) => listTables(options, request, call)),
+      actionHandler(listRestrictedTables, (request, call) => listTables(options, request, call)),
       actionHandler(listSqlTenants, async function* () {
         for (const tenant of options.sqlTenants()) yield { tenant };
       }),
@@ -97,6 +91,32 @@ export function createFlightService(options: FlightServiceOptions): QuerierServi
   };
 }
 
+interface OfTenant {
+  readonly tenant: string;
+  readonly selectors?: readonly string[];
+}
+
+async function describe(
+  options: FlightServiceOptions,
+  { tenant, selectors, sql }: OfTenant & { readonly sql: string },
+  { signal }: CallContext,
+) {
+  const found = await timed(options, 'describe', signal, () =>
+    options.sql.restrictedTo(selectors).describe(tenant, sql, signal),
+  );
+  const { statementType, schema, parameters, announcement } = found;
+  return {
+    announcement,
+    statementType,
+    schema: schema ? schemaText(schema) : null,
+    parameters: parameters ? schemaText(parameters) : null,
+  };
+}
+
+async function* listTables(options: FlightServiceOptions, { tenant, selectors }: OfTenant, { signal }: CallContext) {
+  yield* await timed(options, 'tables', signal, () => options.sql.restrictedTo(selectors).tables(tenant, signal));
+}
+
 async function* answer(
   options: FlightServiceOptions,
   ticket: Exclude<Ticket, { kind: 'log_tail' }> | ReceivedStep,
@@ -110,7 +130,8 @@ async function* answer(
   const { run } = execution;
   try {
     if (isSql) await execution.admit();
-    if (ticket.kind === 'sql') yield* sql.query(ticket, run.outcome, run.signal);
+    if (ticket.kind === 'sql')
+      yield* sql.restrictedTo(selectorsIn(ticket, ticket.tenant)).query(ticket, run.outcome, run.signal);
     else if (ticket.kind === 'step') yield* sql.step(ticket, ticket.tables, run.outcome, run.signal);
     else if (ticket.kind === 'share') yield* sql.share(ticket, run.outcome, run.signal);
     else if (ticket.kind === 'write') yield* sql.write(ticket, run.outcome, run.signal);

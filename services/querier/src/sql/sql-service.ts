@@ -3,8 +3,10 @@ import { type FlightMessage, fittingBatches } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { Catalog } from '@signaldb/iceberg';
 import type { PlanRequest, StatementPlan, StepQuery, TableDescription, TicketOf } from '@signaldb/protocol';
+import { policyOf } from '@signaldb/query-kit/policy';
 import { allTime } from '@signaldb/query-kit/time';
 import { disposable } from '@signaldb/runtime/async';
+import { Cache } from '@signaldb/runtime/cache';
 import type { FirstRuns, Sandbox, Sandboxes, SandboxResult } from '@signaldb/sql-sandbox';
 import type { Schema } from 'apache-arrow';
 import type { QuerierConfig } from '../config.ts';
@@ -14,6 +16,7 @@ import { allColumns } from '../tables/read-sql.ts';
 import { readError } from '../tables/table-reader.ts';
 import { factsFor } from './bounds/constants.ts';
 import { type StatementAtHand, sqlError } from './errors/sql-errors.ts';
+import type { TableList } from './metadata/table-list.ts';
 import { decodeParameters } from './parameter-values.ts';
 import { wantedFiles } from './scan/wanted-files.ts';
 import { announcementOf, announcementText } from './schemas/announcement.ts';
@@ -35,6 +38,7 @@ import { WriteService } from './write/write-service.ts';
 
 export interface SqlServiceOptions extends StatementTablesOptions {
   readonly config: QuerierConfig;
+  readonly restrictedTables: TableList;
   readonly catalog: Catalog;
   readonly views: StoredViews;
   readonly sandboxes: Sandboxes;
@@ -57,6 +61,7 @@ export class SqlService {
   readonly #tables: StatementTables;
   readonly #writes: WriteService;
   readonly #listing: TableListing;
+  readonly #restricted = new Cache<SqlService>({ entriesMax: 256 });
 
   constructor(options: SqlServiceOptions) {
     this.#options = options;
@@ -64,6 +69,14 @@ export class SqlService {
     this.#statements = new StatementReader({ ...options, sessions: this.#tables });
     this.#listing = new TableListing({ list: options.tables, statements: this.#statements, tables: this.#tables });
     this.#writes = new WriteService({ ...options, statements: this.#statements, sessions: this.#tables });
+  }
+
+  /** The service for an account with these selectors, or for one without any. */
+  restrictedTo(selectors: readonly string[] | undefined): Pick<SqlService, 'query' | 'describe' | 'tables'> {
+    const policy = policyOf(selectors);
+    if (!policy) return this;
+    const options = { ...this.#options, policy, tables: this.#options.restrictedTables };
+    return this.#restricted.memo(policy.key, () => new SqlService(options));
   }
 
   close(): Promise<void> {
@@ -129,6 +142,8 @@ export class SqlService {
     return this.#lent(tenant, at, signal, async (sandbox) => {
       const write = this.#statements.readWrite(tenant, sql);
       if (write !== undefined) {
+        if (this.#options.policy)
+          throw new GrpcError(Status.PERMISSION_DENIED, 'an account with selectors can only read');
         return { ...(await this.#writes.describe(sandbox, tenant, write)), schema: undefined };
       }
       const statement = await this.#statements.readQuery(sandbox, tenant, sql);

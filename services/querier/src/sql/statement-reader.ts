@@ -1,11 +1,13 @@
 import { DuckDbError } from '@signaldb/duckdb';
 import { foldedName, withoutComments } from '@signaldb/duckdb/syntax';
+import type { Policy } from '@signaldb/query-kit/policy';
 import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { QuerierConfig } from '../config.ts';
 import { isClockFunction } from './builtins/clock.ts';
 import { timestampAgo } from './builtins/scalar-functions.ts';
 import { invalidAt, invalidAtByte } from './errors/sql-errors.ts';
 import type { TableList } from './metadata/table-list.ts';
+import { checkFilterable } from './permitted-rows.ts';
 import { countsRangeOfTime } from './scan/counted-rows.ts';
 import type { Announcement } from './schemas/announcement.ts';
 import { checkStatement } from './statement/check-statement.ts';
@@ -20,6 +22,7 @@ import { parseWrite, type WriteStatement } from './write/write-statement.ts';
 export interface StatementReaderOptions {
   readonly config: QuerierConfig;
   readonly tables: TableList;
+  readonly policy?: Policy | undefined;
   readonly views: StoredViews;
   readonly sessions: Pick<StatementTables, 'describedSql'>;
 }
@@ -87,6 +90,7 @@ export class StatementReader {
       parse: (text) => sandbox.parse(text),
       ...(view !== undefined && { within: [view] }),
     });
+    if (this.#options.policy) checkFilterable(checked);
     // Rounded up, so that it lies after all acknowledged rows.
     const clock = countsRangeOfTime(checked) && { nowMs: Date.now() + 1 };
     return { ...checked, ...clock, tables: checked.tables.filter(isOwn), ruleTimeMs, rowsUntilMs };

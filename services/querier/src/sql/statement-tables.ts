@@ -1,4 +1,5 @@
 import type { Parameter } from '@signaldb/duckdb';
+import type { Policy } from '@signaldb/query-kit/policy';
 import { allTime } from '@signaldb/query-kit/time';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { OwnDatabase } from '../duckdb/own-database.ts';
@@ -33,6 +34,8 @@ export interface StatementTablesOptions {
   readonly numbers: OverflowNumbers;
   /** Memory for the keys and current rows of primary-key tables, in bytes. */
   readonly keyBytesMax: number;
+  /** Set if statements may see only some rows of the signals' tables, and no other table. */
+  readonly policy?: Policy | undefined;
 }
 
 /** A query that reads rows. */
@@ -69,7 +72,7 @@ export class StatementTables {
   constructor(options: StatementTablesOptions) {
     this.#options = options;
     const third = options.keyBytesMax / 3;
-    this.views = new TableViews(options.numbers, new RowMarker(new KeyIndexes(2 * third), third));
+    this.views = new TableViews(options.numbers, new RowMarker(new KeyIndexes(2 * third), third), options.policy);
   }
 
   functionFacts(): Promise<FunctionFacts> {
@@ -135,9 +138,10 @@ export class StatementTables {
   async #wantedOf(table: TableSnapshot, bounds: RowBounds, query: RowQuery & ScanRequest): Promise<WantedFiles> {
     const { statement, open } = query;
     if (table.keys !== undefined || bounds.traceIds || query.part) return wantedFiles(open, table, bounds);
-    const used = await this.views.usedOf(table, query);
-    if (used.length === 0) return countedRows(table, bounds.times, bounds.times);
-    if (used.length === 1 && bounds.certainTimes && countsRangeOfTime(statement))
+    // Manifests count hidden rows too.
+    const used = this.#options.policy ? undefined : await this.views.usedOf(table, query);
+    if (used?.length === 0) return countedRows(table, bounds.times, bounds.times);
+    if (used?.length === 1 && bounds.certainTimes && countsRangeOfTime(statement))
       return countedRows(table, bounds.times, bounds.certainTimes);
     const first = query.at && (await firstRowsOf(statement, table, bounds.times, () => this.functionFacts()));
     const found = first && (await findFirstRows(table, bounds.times, first, (part) => this.#try(table, part, query)));

@@ -38,6 +38,8 @@ export interface TableView {
   readonly rows?: Omit<TableRows, 'files'>;
   /** Rows with other times may be left out. */
   readonly times: TimeRange;
+  /** The condition on the stored columns that an account's selectors make. */
+  readonly permitted?: string | undefined;
   /** Conditions on the stored columns. Each is true, or fails the query. */
   readonly checks?: readonly string[];
 }
@@ -88,6 +90,10 @@ export function createView(view: TableView): string {
   const conditions = [...checks];
   if (time && times.max !== undefined) conditions.unshift(`${time} <= ${times.max}`);
   if (time && times.min !== undefined) conditions.unshift(`${time} >= ${times.min}`);
+  if (view.permitted !== undefined) conditions.push(`(${view.permitted})`);
   const where = conditions.length === 0 ? '' : ` WHERE ${conditions.join(' AND ')}`;
-  return `CREATE TEMP VIEW ${quoteIdentifier(name)} AS SELECT ${shown} FROM (${rowsSql(view)})${where}`;
+  const rows = `(${rowsSql(view)})${where}`;
+  // DuckDB moves no condition past an OFFSET. Otherwise a user's cast could fail on a hidden row, and print its value.
+  const fenced = view.permitted === undefined ? rows : `(SELECT * FROM ${rows} OFFSET 0)`;
+  return `CREATE TEMP VIEW ${quoteIdentifier(name)} AS SELECT ${shown} FROM ${fenced}`;
 }

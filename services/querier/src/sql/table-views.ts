@@ -1,3 +1,4 @@
+import type { Policy } from '@signaldb/query-kit/policy';
 import { allTime } from '@signaldb/query-kit/time';
 import { signalTableOf } from '@signaldb/tables';
 import type { TableColumn } from '../columns/table-columns.ts';
@@ -9,6 +10,7 @@ import type { MarkingQuery, RowMarker } from '../tables/row-marker.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { withAbsentAttributes } from './absent-attributes.ts';
+import { permittedSql } from './permitted-rows.ts';
 import { readColumnsOf } from './scan/read-columns.ts';
 import { withRows } from './scan/table-scan.ts';
 import type { WantedFiles } from './scan/wanted-files.ts';
@@ -43,8 +45,10 @@ const newestMax = { files: 64, bytes: 256 << 20 };
 export class TableViews {
   readonly #numbers: OverflowNumbers;
   readonly #marker: RowMarker;
+  readonly #policy: Policy | undefined;
 
-  constructor(numbers: OverflowNumbers, marker: RowMarker) {
+  constructor(numbers: OverflowNumbers, marker: RowMarker, policy: Policy | undefined) {
+    this.#policy = policy;
     this.#numbers = numbers;
     this.#marker = marker;
   }
@@ -107,7 +111,8 @@ export class TableViews {
     const { name, uuid } = table;
     const stored = allColumns(table.columns, await request.open.files.local(table.uncommitted));
     const columns = await this.withNumbers({ name, columns: stored }, request, async () => files);
-    const view = { name, uuid, columns, files: [], times, counted };
+    const permitted = this.#policy && permittedSql(this.#policy, { name, columns });
+    const view = { name, uuid, columns, files: [], times, counted, permitted };
     const announced = announcedIn(request, name);
     return { ...view, ...(announced && asAnnounced(view, announced)) };
   }

@@ -4,7 +4,7 @@ import { anyValueOf, columnsOfMetrics, evaluateMetrics, spanNodes } from '@signa
 import { type Labels, parseMetricsQuery, type SparseSeries } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
-import { tenantsOf } from '../row-groups/scan-tables.ts';
+import { scopesOf, tenantsOf } from '../row-groups/scan-tables.ts';
 import type { QueryContext } from './context.ts';
 import { joinTenants } from './join-tenants.ts';
 import { readQuery } from './read-query.ts';
@@ -38,7 +38,7 @@ export async function queryMetrics(
         range,
         seriesMax: ticket.limit,
         exemplarsMax: ticket.exemplars,
-        cache: { results: context.rowGroups.results, scope: JSON.stringify(names) },
+        cache: { results: context.rowGroups.results, scope: JSON.stringify(scopesOf(ticket)) },
         signal: run.signal,
         onPlanned: run.onPlanned,
       }),

@@ -1,9 +1,9 @@
-import { RemainingRows, type RowRange, rowGroupOfBatch } from '@signaldb/columns';
+import { RemainingRows, type RowGroup, type RowRange } from '@signaldb/columns';
 import { traceFingerprint } from '@signaldb/side-files/trace-index';
 import { type SpanFile, type SpanGroup, spanGroup } from '@signaldb/trace-engine';
-import type { RecordBatch } from 'apache-arrow';
-import { fileId, type TableFile } from '../files/table-file.ts';
+import { type TableFile, unrestricted } from '../files/table-file.ts';
 import { noteRowsRead } from '../query/query-stages.ts';
+import { withoutHiddenRows } from '../row-groups/hidden-rows.ts';
 import { type StoredRows, sourceOf } from '../row-groups/row-groups.ts';
 import {
   allGroups,
@@ -41,7 +41,7 @@ export class SpanGroups {
   async open(tables: TenantTables, files: readonly TableFile[], columns?: readonly string[]): Promise<SpanGroup[]> {
     const opener: GroupOpener<SpanGroup> = {
       batchRows: { columns },
-      ofBatch: (file, batch) => [this.#ofBatch(file, batch)],
+      ofBatch: (file, rows) => [this.#ofBatch(file, rows)],
       ofFile: async (file, open) => this.#ofFile(file, await open(), this.#summaryOf(tables, file)),
     };
     return noted(allGroups(await tables.open(opener, files)));
@@ -55,12 +55,20 @@ export class SpanGroups {
     const fingerprint = traceFingerprint(Buffer.from(traceId), 0, traceId.length);
     const opener: GroupOpener<SpanGroup> = {
       batchRows: { traceId },
-      // The few rows of one trace aren't worth a place in the cache.
-      ofBatch: (file, batch) => [spanGroup(`${fileId(file.source)} ${traceId}`, rowGroupOfBatch(batch), file)],
-      ofFile: async (file, open) => {
+      ofBatch: (file, rows) => [spanGroup(`${sourceOf(file).key} ${traceId}`, rows, file)],
+      ofFile: async (file) => {
         const [found] = (await this.#filters.matches(file, [fingerprint])) ?? [];
         if (found?.length === 0) return [];
-        const rows = await open();
+        // Only the row groups of the trace are tested against the policy, and the others aren't returned.
+        const all = await this.#options.rowGroups.ofFile(
+          tables.tenant,
+          unrestricted(file),
+          tables.tables.get('traces')!.columns,
+        );
+        const groups = all.groups.map((group, i) =>
+          found && rangesIn(i, found)?.length === 0 ? group : withoutHiddenRows(group, file.policy),
+        );
+        const rows = { ...all, key: sourceOf(file).key, groups: await Promise.all(groups) };
         return rows.groups.flatMap((_, i) => {
           const ranges = found && rangesIn(i, found);
           return ranges?.length === 0 ? [] : this.#spanGroup(file, rows, i, ranges && hullOf(ranges));
@@ -99,10 +107,10 @@ export class SpanGroups {
     return () => summaryOf(this.#options, tenant, file, columns);
   }
 
-  #ofBatch(file: TableFile, batch: RecordBatch): SpanGroup {
-    const key = fileId(file.source);
+  #ofBatch(file: TableFile, rows: RowGroup): SpanGroup {
+    const { key } = sourceOf(file);
     const onRead = () => noteRowsRead({ key });
-    return spanGroup(key, this.#options.rowGroups.ofBatch(file, batch), {
+    return spanGroup(key, rows, {
       times: file.times,
       bytes: file.bytes,
       onRead,
@@ -124,17 +132,21 @@ export class SpanGroups {
       times: file.times,
       bytes: bytesOfRows(file, rows.rows),
       fingerprints: async () => (await this.#filters.fingerprints(file))?.[i],
-      traceRows: matching && rows instanceof RemainingRows ? rows.rangeOf(matching) : matching,
+      traceRows: matching && renumbered(rows, matching),
       onRead: () => noteRowsRead(read),
-      // Side files count deleted rows too.
-      ...(!(rows instanceof RemainingRows) && {
-        rowsOfTraces: async (fingerprints: readonly number[]) => {
-          const found = await this.#filters.matches(file, fingerprints);
-          return found && rangesIn(i, found.flat());
-        },
-      }),
+      rowsOfTraces: async (fingerprints: readonly number[]) => {
+        const found = await this.#filters.matches(file, fingerprints);
+        return found && rangesIn(i, found.flat())?.map((range) => renumbered(rows, range));
+      },
     });
   }
+}
+
+/** Side files count deleted and hidden rows too. A range that has lost all its rows gets one of another trace. */
+function renumbered(rows: RowGroup, range: RowRange): RowRange {
+  if (!(rows instanceof RemainingRows)) return range;
+  const { from, to } = rows.rangeOf(range);
+  return from < to ? { from, to } : { from: Math.max(0, to - 1), to: Math.max(1, to) };
 }
 
 const groupKey = (fileKey: string, ordinal: number): string => `${fileKey} ${ordinal}`;

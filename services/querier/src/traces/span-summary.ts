@@ -19,8 +19,9 @@ export async function summaryOf(
   if (summary === undefined) sideFiles.noteMissing(file, { tenant, name: 'spanSummary' });
   // The columns of other engines' files may have no ids, so they can't be compared one by one.
   const isForeign = file.source.kind === 'object' && file.source.stamp !== undefined;
-  if (summary === undefined || (isForeign && !file.projection?.revision)) return summary;
-  return { ...summary, isUnchanged: (path, stored) => isUnchanged(path, stored, columns) };
+  const permitted = summary && { ...summary, policy: file.policy };
+  if (permitted === undefined || (isForeign && !file.projection?.revision)) return permitted;
+  return { ...permitted, isUnchanged: (path, stored) => isUnchanged(path, stored, columns) };
 }
 
 /** A summary has the names of the time at which it was built. Columns may have been renamed, dropped or added since. */

@@ -10,6 +10,7 @@ import type { AdminOptions } from '../flight/admin-actions.ts';
 import { tables } from '../flight/querier-sql.ts';
 import { accountOf, clientGone, singleTenant } from '../http/request.ts';
 import { permit } from '../http/route-access.ts';
+import { sourceFor } from '../querier-pool.ts';
 import { addOidcApi } from './oidc-api.ts';
 
 export interface ConsoleApiOptions extends AdminOptions {
@@ -81,7 +82,7 @@ function addCluster(api: FastifyInstance, { controlPlane, cluster, source }: Con
 
   api.get('/api/tables', permit('reader', 'filtered'), async (request, reply) => {
     const tenant = singleTenant(request);
-    const found = await tables(source, tenant, clientGone(reply));
+    const found = await tables(sourceFor(source, accountOf(request)), tenant, clientGone(reply));
     return {
       tables: found.map(({ name, type, rows, bytes, columns }) => ({
         name,

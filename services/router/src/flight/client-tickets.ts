@@ -1,6 +1,8 @@
+import { accountOf } from '@signaldb/access';
 import type { CallContext, FlightEndpoint } from '@signaldb/flight';
 import type { TicketSeal } from '@signaldb/flight-sql';
 import { type Ticket, ticketMessage } from '@signaldb/protocol';
+import { type QuerierSource, sourceFor, ticketFor } from '../querier-pool.ts';
 import { allowsPartial } from '../query-call.ts';
 import { checkTicketTenant } from './call-tenant.ts';
 import type { TenantBackend } from './writes.ts';
@@ -12,6 +14,10 @@ export interface TenantFlights extends TenantBackend {
   /** Whether clients may connect to queriers directly. */
   readonly directEndpoints: boolean;
 }
+
+/** The queriers, with the selectors of a call's account. */
+export const sourceOf = ({ source }: TenantBackend, context: CallContext): QuerierSource =>
+  sourceFor(source, accountOf(context));
 
 /** Options for fetching the rows of a call. */
 export const fetchOptions = (context: CallContext) => ({
@@ -27,10 +33,16 @@ export function openTicket(bytes: Uint8Array, seal: TicketSeal, context: CallCon
 }
 
 /** Creates an endpoint with an expiry time. Routers and queriers both accept its ticket. */
-export function sealedEndpoint(ticket: Ticket, seal: TicketSeal, locations: readonly string[] = []): FlightEndpoint {
+export function sealedEndpoint(
+  ticket: Ticket,
+  flights: TenantFlights,
+  context: CallContext,
+  locations: readonly string[] = [],
+): FlightEndpoint {
+  const seal = flights.seal(context);
   const expirationTime = seal.expirationTime?.();
   return {
-    ticket: seal.seal(ticketMessage.encode(ticket)),
+    ticket: seal.seal(ticketMessage.encode(ticketFor(accountOf(context), ticket))),
     locations,
     ...(expirationTime && { expirationTime }),
   };

@@ -16,7 +16,7 @@ import { Field, Schema } from 'apache-arrow';
 import { reject } from '../http/params.ts';
 import { announcedSchema } from './announced-schema.ts';
 import { tableInPath } from './call-tenant.ts';
-import { fetchOptions, openTicket, sealedEndpoint, type TenantFlights } from './client-tickets.ts';
+import { fetchOptions, openTicket, sealedEndpoint, sourceOf, type TenantFlights } from './client-tickets.ts';
 import { describe, rowsOf, sqlTicket, tables } from './querier-sql.ts';
 import { splitQuery } from './split-query.ts';
 import { tableFilter } from './table-filter.ts';
@@ -26,14 +26,14 @@ const queryId = () => randomBytes(12).toString('hex');
 
 /** The flights of one tenant. */
 export function plainFlights(flights: TenantFlights): Partial<FlightService> {
-  const { tenant, source, seal } = flights;
+  const { tenant, seal } = flights;
   const wholeTable = (name: string, announcement: string | undefined, context: CallContext): FlightEndpoint => {
     const ticket = sqlTicket(tenant, { sql: tableQuery(name), id: queryId(), ...(announcement && { announcement }) });
-    return sealedEndpoint(ticket, seal(context));
+    return sealedEndpoint(ticket, flights, context);
   };
   /** The metadata of a table. Undefined if it doesn't exist. */
   const tableOf = async (name: string, context: CallContext) =>
-    (await tables(source, tenant, context.signal)).find((table) => table.name === name);
+    (await tables(sourceOf(flights, context), tenant, context.signal)).find((table) => table.name === name);
 
   const planned = async (descriptor: FlightDescriptor, context: CallContext): Promise<QueryPlan> => {
     const sql = statementOf(descriptor);
@@ -42,7 +42,7 @@ export function plainFlights(flights: TenantFlights): Partial<FlightService> {
     const whole = async (): Promise<QueryPlan> => {
       // The columns come from a description of the query, because rows that arrived a moment ago may have added some.
       const { schema, ...described } = await queryOf(sql, context);
-      return { schema, endpoints: [sealedEndpoint(sqlTicket(tenant, { sql, id, ...described }), seal(context))] };
+      return { schema, endpoints: [sealedEndpoint(sqlTicket(tenant, { sql, id, ...described }), flights, context)] };
     };
     const [table, found] = await Promise.all([
       name === undefined ? undefined : tableOf(name, context),
@@ -52,7 +52,7 @@ export function plainFlights(flights: TenantFlights): Partial<FlightService> {
     return { ...totals, ...found, ...(found.schema && { schema: announcedSchema(name, found.schema) }) };
   };
   const queryOf = async (sql: string, context: CallContext) => {
-    const { schema, announcement } = await describe(source, tenant, sql, context.signal);
+    const { schema, announcement } = await describe(sourceOf(flights, context), tenant, sql, context.signal);
     if (!schema) reject('the statement returns no rows; to change data, send it with Flight SQL');
     return { schema, ...(announcement && { announcement }) };
   };
@@ -72,7 +72,11 @@ export function plainFlights(flights: TenantFlights): Partial<FlightService> {
     },
     async *listFlights(criteria, context) {
       const wanted = tableFilter(criteria);
-      for (const { name, columns, rows, bytes, announcement } of await tables(source, tenant, context.signal)) {
+      for (const { name, columns, rows, bytes, announcement } of await tables(
+        sourceOf(flights, context),
+        tenant,
+        context.signal,
+      )) {
         if (!wanted(name)) continue;
         yield {
           schema: announcedSchema(name, rowSchema(columns)),
@@ -86,7 +90,7 @@ export function plainFlights(flights: TenantFlights): Partial<FlightService> {
     },
     async *doGet(bytes, context) {
       const ticket = openTicket(bytes, seal(context), context);
-      const rows = await rowsOf(source, ticket, fetchOptions(context));
+      const rows = await rowsOf(sourceOf(flights, context), ticket, fetchOptions(context));
       const schema = announcedSchema('sql' in ticket ? wholeTableOf(ticket.sql) : undefined, rows.schema);
       yield { schema };
       for await (const given of rows.batches) {

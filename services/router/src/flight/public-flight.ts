@@ -40,24 +40,28 @@ export function createPublicFlight(options: PublicFlightOptions): Partial<Flight
     services.memo(tenant, () => tenantService(tenant, cookies, options) as Required<FlightService>);
   const of = (context: CallContext, descriptor?: FlightDescriptor) =>
     serviceOf(callTenant(context, cookies, descriptor));
-  return options.access.flight({
-    async getFlightInfo(descriptor, context) {
-      cookies.offer(context);
-      return of(context, descriptor).getFlightInfo(descriptor, context);
+  return options.access.flight(
+    {
+      async getFlightInfo(descriptor, context) {
+        cookies.offer(context);
+        return of(context, descriptor).getFlightInfo(descriptor, context);
+      },
+      pollFlightInfo: async (descriptor, context) => of(context, descriptor).pollFlightInfo(descriptor, context),
+      getSchema: async (descriptor, context) => of(context, descriptor).getSchema(descriptor, context),
+      listFlights: (criteria, context) => of(context).listFlights(criteria, context),
+      doGet: (ticket, context) => of(context).doGet(ticket, context),
+      doPut: (messages, context) => of(context).doPut(messages, context),
+      doExchange: (messages, context) => of(context).doExchange(messages, context),
+      doAction(action, context) {
+        cookies.offer(context);
+        if (sessionActions.includes(action.type))
+          return serviceOf(anyTenant(context, cookies)).doAction(action, context);
+        return of(context).doAction(action, context);
+      },
+      listActions: (context) => of(context).listActions(context),
     },
-    pollFlightInfo: async (descriptor, context) => of(context, descriptor).pollFlightInfo(descriptor, context),
-    getSchema: async (descriptor, context) => of(context, descriptor).getSchema(descriptor, context),
-    listFlights: (criteria, context) => of(context).listFlights(criteria, context),
-    doGet: (ticket, context) => of(context).doGet(ticket, context),
-    doPut: (messages, context) => of(context).doPut(messages, context),
-    doExchange: (messages, context) => of(context).doExchange(messages, context),
-    doAction(action, context) {
-      cookies.offer(context);
-      if (sessionActions.includes(action.type)) return serviceOf(anyTenant(context, cookies)).doAction(action, context);
-      return of(context).doAction(action, context);
-    },
-    listActions: (context) => of(context).listActions(context),
-  });
+    'filtered',
+  );
 }
 
 function anyTenant(context: CallContext, cookies: SessionCookies): string {

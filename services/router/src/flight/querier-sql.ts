@@ -1,11 +1,14 @@
 // Calls to queriers about SQL: descriptions, tables and rows.
 
+import { selectorsOf } from '@signaldb/access';
 import type { QueryResult, SqlStatement, StatementDescription } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {
   callAction,
   cancelQuery,
+  describeRestricted,
   describeStatement,
+  listRestrictedTables,
   listTenantTables,
   queryOutcome,
   requireComplete,
@@ -31,7 +34,10 @@ export async function describe(
   sql: string,
   signal: AbortSignal,
 ): Promise<StatementDescription> {
-  const [found] = await runAction(source, describeStatement, { tenant, sql }, { signal });
+  const selectors = source.account && selectorsOf(source.account, tenant);
+  const [found] = await (selectors
+    ? runAction(source, describeRestricted, { tenant, sql, selectors }, { signal })
+    : runAction(source, describeStatement, { tenant, sql }, { signal }));
   if (!found) throw new GrpcError(Status.INTERNAL, 'the querier sent no description');
   return {
     ...(found.schema && { schema: schemaOfText(found.schema) }),
@@ -54,7 +60,10 @@ export async function cancelEverywhere(
 
 /** The tables of a tenant as SQL sees them. */
 export async function tables(source: QuerierSource, tenant: string, signal: AbortSignal): Promise<QuerierTable[]> {
-  const found = await runAction(source, listTenantTables, { tenant }, { signal });
+  const selectors = source.account && selectorsOf(source.account, tenant);
+  const found = await (selectors
+    ? runAction(source, listRestrictedTables, { tenant, selectors }, { signal })
+    : runAction(source, listTenantTables, { tenant }, { signal }));
   return found.map(({ schema, ...table }) => ({ ...table, columns: schemaOfText(schema) }));
 }
 

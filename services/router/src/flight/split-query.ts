@@ -1,3 +1,4 @@
+import { accountOf, selectorsOf } from '@signaldb/access';
 import { type CallContext, REUSE_CONNECTION_LOCATION } from '@signaldb/flight';
 import type { QueryPlan, SqlStatement } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
@@ -13,13 +14,15 @@ const unplanned: ReadonlySet<number> = new Set([Status.INVALID_ARGUMENT, Status.
  * Undefined if the result is small or can't be divided.
  */
 export async function splitQuery(
-  { tenant, source, seal, directEndpoints }: TenantFlights,
+  flights: TenantFlights,
   { sql, parameters, id }: SqlStatement,
   context: CallContext,
 ): Promise<QueryPlan | undefined> {
+  const { tenant, source, directEndpoints } = flights;
   const { signal } = context;
   const queriers = source.queriers();
-  if (queriers.length < 2 || parameters) return undefined;
+  // A part names whole files, so it can't be filtered.
+  if (queriers.length < 2 || parameters || selectorsOf(accountOf(context), tenant)) return undefined;
   const request = { tenant, sql, sharesMax: queriers.length };
   const [found] = await runAction(source, planStatement, request, { signal }).catch((error) => {
     // If planning fails, the statement is described next, which reports the error. During an upgrade, a querier of the
@@ -32,7 +35,7 @@ export async function splitQuery(
   const endpoints = shares.map((share, i) => {
     const location = clientLocation(queriers[i % queriers.length]!.location);
     const locations = directEndpoints && location ? [location, REUSE_CONNECTION_LOCATION] : [];
-    return sealedEndpoint({ ...share, queryId: id }, seal(context), locations);
+    return sealedEndpoint({ ...share, queryId: id }, flights, context, locations);
   });
   return { ...totals, schema: schemaOfText(schema), endpoints, ordered: false };
 }

@@ -1,7 +1,7 @@
 import { accountOf, checkWrite } from '@signaldb/access';
 import type { FlightSqlHandlers } from '@signaldb/flight-sql';
 import { callTenant, catalogName } from './call-tenant.ts';
-import { fetchOptions, openTicket, sealedEndpoint, type TenantFlights } from './client-tickets.ts';
+import { fetchOptions, openTicket, sealedEndpoint, sourceOf, type TenantFlights } from './client-tickets.ts';
 import { ingest } from './ingest.ts';
 import { tenantMetadata } from './metadata.ts';
 import { cancelEverywhere, describe, rowsOf, sqlTicket } from './querier-sql.ts';
@@ -13,8 +13,9 @@ import { update } from './updates.ts';
 export function sqlHandlers(flights: TenantFlights, cookies: SessionCookies): FlightSqlHandlers {
   const { tenant, source, seal } = flights;
   return {
-    prepare: (sql, context) => describe(source, tenant, sql, context.signal),
-    query: (statement, context) => rowsOf(source, sqlTicket(tenant, statement), fetchOptions(context)),
+    prepare: (sql, context) => describe(sourceOf(flights, context), tenant, sql, context.signal),
+    query: (statement, context) =>
+      rowsOf(sourceOf(flights, context), sqlTicket(tenant, statement), fetchOptions(context)),
     plan: (statement, context) => splitQuery(flights, statement, context),
     async update(statement, context) {
       checkWrite(accountOf(context));
@@ -24,7 +25,7 @@ export function sqlHandlers(flights: TenantFlights, cookies: SessionCookies): Fl
       checkWrite(accountOf(context));
       return ingest(flights, request, messages, context);
     },
-    metadata: tenantMetadata(tenant, source),
+    metadata: tenantMetadata(flights),
     sessions: cookieSessions({ cookies, catalog: catalogName, tenantOf: (context) => callTenant(context, cookies) }),
     async cancel({ id, tickets }, context) {
       const queries = new Map(id === undefined ? [] : [[`${tenant}/${id}`, { tenant, queryId: id }]]);
@@ -38,9 +39,8 @@ export function sqlHandlers(flights: TenantFlights, cookies: SessionCookies): Fl
       return told.every(Boolean) ? 'CANCELLED' : 'CANCELLING';
     },
     async renew(endpoint, context) {
-      const ours = seal(context);
-      const ticket = openTicket(endpoint.ticket, ours, context);
-      return { ...endpoint, ...sealedEndpoint(ticket, ours, endpoint.locations) };
+      const ticket = openTicket(endpoint.ticket, seal(context), context);
+      return { ...endpoint, ...sealedEndpoint(ticket, flights, context, endpoint.locations) };
     },
   };
 }

@@ -1,6 +1,6 @@
 // Forwards writes to the acceptors. The streams pass through unchanged in both directions.
 
-import { accountOf, checkWrite, tenantHeader } from '@signaldb/access';
+import { accountOf, checkWrite, selectorsOf, tenantHeader, unfilteredError } from '@signaldb/access';
 import type { CallContext, FlightClient, FlightService } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type ActionHandler, tableActions } from '@signaldb/protocol';
@@ -38,6 +38,7 @@ export function forwardWrites(backend: TenantBackend, own: readonly ActionHandle
     doPut: (messages, context) => acceptor(context).doPut(messages, options(context)),
     doExchange: (messages, context) => acceptor(context).doExchange(messages, options(context)),
     doAction(action, context) {
+      if (selectorsOf(accountOf(context), backend.tenant)) throw unfilteredError(accountOf(context));
       const handler = own.find(({ type }) => type.toLowerCase() === action.type.toLowerCase());
       if (handler) return handler.run(action.body, context);
       const known = tableActions.find(({ type }) => type === action.type);

@@ -36,7 +36,7 @@ export function admitAccounts(app: FastifyInstance, access: Access): void {
   app.addHook('onRequest', async (request, reply) => {
     if (openAddresses.includes(request.routeOptions.url)) return;
     const { role, rows } = accessOf(request);
-    const purpose = rows === 'shared' ? 'filtered' : 'other';
+    const purpose = rows === 'denied' ? 'other' : 'filtered';
     const inner = admitInnerRequest(reply);
     const account = inner ? forPurpose(inner, purpose) : await admitRequest(access, reply.raw, purpose);
     accounts.set(request, account);

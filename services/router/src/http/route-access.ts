@@ -4,7 +4,7 @@ import type { FastifyRequest } from 'fastify';
 
 /**
  * What a route shows to an account with selectors.
- * - `filtered`: only what the selectors permit.
+ * - `filtered`: only what the selectors permit. The route asks queriers through `QueryCall` or `sourceFor`.
  * - `shared`: nothing that comes from rows, so the same as to other accounts.
  * - `denied`: nothing. The request is rejected.
  */

@@ -10,7 +10,8 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { httpError } from '../http/http-status.ts';
 import { reject, wholeNumber } from '../http/params.ts';
-import { runTicket } from '../querier-pool.ts';
+import { accountOf } from '../http/request.ts';
+import { runTicket, sourceFor } from '../querier-pool.ts';
 import type { QueryRouteOptions } from '../query-call.ts';
 import { Call } from './call.ts';
 import { lineLimit, range } from './params.ts';
@@ -45,7 +46,7 @@ export class Tails {
     const { socket } = request.raw;
     socket.once('close', () => stop.abort());
     this.#running.set(stop, ticket.tenant);
-    const messages = runTicket(this.#options.source, ticket, { signal: stop.signal });
+    const messages = runTicket(sourceFor(this.#options.source, accountOf(request)), ticket, { signal: stop.signal });
     try {
       // Once the client has its connection, every line that is acknowledged reaches it.
       const first = await messages.next();

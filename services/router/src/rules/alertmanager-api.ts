@@ -1,4 +1,5 @@
 // The deliveries of alerts, and silences: docs/process/rules.md. Runners talk to the Alertmanagers.
+
 import { defaultTenant, isOperator } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {
@@ -15,6 +16,7 @@ import { z } from 'zod';
 import { reject } from '../http/params.ts';
 import { accountOf, clientGone, singleTenant } from '../http/request.ts';
 import type { RulesApiOptions } from './call.ts';
+import { alertTestOf, hiddenError } from './permitted-alerts.ts';
 
 const runnerMsMax = 45_000;
 const silenceBytesMax = 16 << 10;
@@ -102,7 +104,12 @@ export async function create(request: FastifyRequest, reply: FastifyReply, optio
 
 export async function list(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
   const { items, warnings } = await askRunner({ kind: 'list', ...scopeOf(request) }, reply, options);
-  return { silences: items, isConfigured: runnersOf(options).some(({ metadata }) => metadata.alertmanagers), warnings };
+  const isPermitted = alertTestOf(request) ?? (() => true);
+  const silences = (items as z.output<typeof newSilence>[]).filter(({ matchers }) => {
+    const equalities = matchers.filter(({ isEqual, isRegex }) => isEqual && !isRegex);
+    return isPermitted(Object.fromEntries(equalities.map(({ name, value }) => [name, value])));
+  });
+  return { silences, isConfigured: runnersOf(options).some(({ metadata }) => metadata.alertmanagers), warnings };
 }
 
 export async function end(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
@@ -120,5 +127,13 @@ export async function deliveries(request: FastifyRequest, reply: FastifyReply, o
     callAction(options.cluster.clients.get(location), alertDeliveries, asked, limits).catch(() => lost),
   );
   const { items, warnings } = joined(reports.length > 0 ? (await Promise.all(reports)).flat() : lost);
-  return { alerts: items, warnings };
+  const isPermitted = alertTestOf(request);
+  if (!isPermitted) return { alerts: items, warnings };
+  const alerts = (items as { labels: Record<string, string>; receivers: { error?: string }[] }[])
+    .filter(({ labels }) => isPermitted(labels))
+    .map((alert) => ({
+      ...alert,
+      receivers: alert.receivers.map((one) => ({ ...one, error: one.error && hiddenError })),
+    }));
+  return { alerts, warnings };
 }

@@ -41,26 +41,27 @@ export async function addRulesApi(app: FastifyInstance, options: RulesApiOptions
       if (error instanceof GrpcError && error.code === Status.FAILED_PRECONDITION) reject(error.details);
       throw error;
     });
-    const route = (method: HTTPMethods, url: string, handler: Handler, isChange = method !== 'GET') =>
-      api.route({ method, url, handler, ...permit(isChange ? 'rule-editor' : 'reader', 'denied') });
+    const route = (method: HTTPMethods, url: string, handler: Handler, access = permit('rule-editor', 'denied')) =>
+      api.route({ method, url, handler, ...access });
 
     for (const [base, source] of rulerApis) {
       const ruler = handlersOf(() => import('./ruler-api.ts'), { ...options, groupSource: source });
-      for (const path of ['', '/', '/:namespace', '/:namespace/:group']) route('GET', base + path, ruler('read'));
+      for (const path of ['', '/', '/:namespace', '/:namespace/:group'])
+        route('GET', base + path, ruler('read'), permit('reader', 'shared'));
       route('POST', `${base}/:namespace`, ruler('store'));
       for (const path of ['/:namespace', '/:namespace/:group']) route('DELETE', base + path, ruler('remove'));
     }
 
     const own = handlersOf(() => import('./own-api.ts'), options);
-    route('GET', '/api/rules', own('list'));
+    route('GET', '/api/rules', own('list'), permit('reader', 'shared'));
     route('POST', '/api/rules', own('load'));
     route('POST', '/api/rules/:namespace', own('store'));
     for (const path of ['/:namespace', '/:namespace/:group']) route('DELETE', `/api/rules${path}`, own('remove'));
-    route('POST', '/api/rule-preview', own('preview'), false);
+    route('POST', '/api/rule-preview', own('preview'), permit('reader', 'denied'));
 
     const alertmanager = handlersOf(() => import('./alertmanager-api.ts'), options);
-    route('GET', '/api/alert-deliveries', alertmanager('deliveries'));
-    route('GET', '/api/silences', alertmanager('list'));
+    route('GET', '/api/alert-deliveries', alertmanager('deliveries'), permit('reader', 'filtered'));
+    route('GET', '/api/silences', alertmanager('list'), permit('reader', 'filtered'));
     route('POST', '/api/silences', alertmanager('create'));
     route('DELETE', '/api/silences/:id', alertmanager('end'));
   });

@@ -1,4 +1,5 @@
 // Prometheus' `/api/v1/rules` and `/api/v1/alerts`: https://prometheus.io/docs/prometheus/latest/querying/api/#rules
+
 import { hash } from 'node:crypto';
 import { type Matcher, parseSelector } from '@signaldb/promql';
 import { callAction, evaluatesRules, type LiveRuleGroup, ruleGroupId, ruleStates } from '@signaldb/protocol';
@@ -8,6 +9,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { reject } from '../http/params.ts';
 import { clientGone, singleTenant } from '../http/request.ts';
 import { groupsOf, type RulesApiOptions } from './call.ts';
+import { alertTestOf, permittedState } from './permitted-alerts.ts';
 
 /** Grafana asks for the rules of its Prometheus and Loki data sources at the same URL. This header tells them apart. */
 const kindHeader = 'x-signaldb-rules';
@@ -36,7 +38,9 @@ async function statesOf(request: FastifyRequest, reply: FastifyReply, options: R
     if (kind !== undefined && isLoki !== (kind === 'loki')) return [];
     const own = live.get(ruleGroupId(record));
     const group = groupOf(definition, own && { intervalMs: own.intervalMs, queryOffsetMs: 0 });
-    return [{ record, group, state: decodeState(own?.state ?? record.checkpoint) }];
+    return [
+      { record, group, state: permittedState(decodeState(own?.state ?? record.checkpoint), alertTestOf(request)) },
+    ];
   });
   const isDown = records.length > 0 && (runners.length === 0 || reports.some(({ status }) => status === 'rejected'));
   return {

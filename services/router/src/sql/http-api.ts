@@ -15,7 +15,7 @@ import { readMultipart, readRawBodies } from '../http/forms.ts';
 import { flag, one, reject, shown } from '../http/params.ts';
 import { accountOf, clientGone, queryOf, singleTenant } from '../http/request.ts';
 import { permit } from '../http/route-access.ts';
-import type { QuerierSource } from '../querier-pool.ts';
+import { type QuerierSource, sourceFor } from '../querier-pool.ts';
 import { allowsPartial } from '../query-call.ts';
 import type { Chunks, formats } from './result-formats.ts';
 
@@ -35,7 +35,12 @@ export function addSqlApi(app: FastifyInstance, options: SqlApiOptions): void {
     api.post('/api/sql', permit('reader', 'filtered'), (request, reply) => respond(options, request, reply));
     api.post('/api/sql/describe', permit('reader', 'filtered'), async (request, reply) => {
       const tenant = singleTenant(request);
-      const isQuery = await reads(options.source, tenant, statementOf(request), clientGone(reply));
+      const isQuery = await reads(
+        sourceFor(options.source, accountOf(request)),
+        tenant,
+        statementOf(request),
+        clientGone(reply),
+      );
       return { writes: !isQuery };
     });
   });
@@ -102,7 +107,7 @@ function statementOf({ body }: FastifyRequest): string {
 }
 
 async function run(options: SqlApiOptions, request: FastifyRequest, signal: AbortSignal): Promise<QueryResult> {
-  const { source } = options;
+  const source = sourceFor(options.source, accountOf(request));
   const header = (name: string) => one(request.headers, name);
   const tenant = singleTenant(request);
   const sql = statementOf(request);

@@ -41,7 +41,7 @@ export function addStreamingQuerier(
 ): void {
   const accounts = new WeakMap<ServerCall, Account>();
   const admit = async (call: ServerCall) => {
-    accounts.set(call, await options.access.admit(call.metadata, call.peerCertificate, call));
+    accounts.set(call, await options.access.admit(call.metadata, call.peerCertificate, call, 'filtered'));
   };
   const callOf = (call: ServerCall) =>
     new QueryCall(options, {

@@ -7,6 +7,7 @@ import {
   headAction,
   hotFiles,
   recentBatches,
+  restrictedHeadAction,
 } from '@signaldb/protocol';
 import {
   maintenanceAction,
@@ -39,7 +40,9 @@ export function writerFlightService(
     ...actionService([
       actionHandler(hotFiles, (request, call) => listHotFiles(parts, request, call)),
       actionHandler(fetchHotFile, ({ name }) => readHotFile(parts.context, name)),
-      actionHandler(headAction, (query, call) => serveHead(parts.context.heads, query, call)),
+      ...[headAction, restrictedHeadAction].map((action) =>
+        actionHandler(action, (query, call) => serveHead(parts.context.heads, query, call)),
+      ),
       actionHandler(commitMetrics, async ({ logId, allTables = false }) => {
         await flush(
           (table) =>

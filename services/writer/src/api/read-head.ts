@@ -1,10 +1,12 @@
 // The metrics that queries read from a writer's memory.
+
 import type { CallContext } from '@signaldb/flight';
 import { metricTables } from '@signaldb/metric-engine';
 import { type Generation, readHead } from '@signaldb/metric-engine/head';
 import type { HeadQuery, HotFilesAnswer, HotFilesRequest } from '@signaldb/protocol';
 import { TimeSlice } from '@signaldb/query-kit';
 import { createMatcher } from '@signaldb/query-kit/patterns';
+import { policyOf } from '@signaldb/query-kit/policy';
 import { nsPerMs } from '@signaldb/query-kit/time';
 import type { Heads } from '../head/heads.ts';
 import type { UncommittedPoints } from '../head/uncommitted-points.ts';
@@ -68,6 +70,7 @@ export async function* serveHead(heads: Heads, query: HeadQuery, { signal }: Cal
   const request = {
     ...{ ...rest, startMs, endMs },
     matchers: matchers.map(([name, operator, value]) => createMatcher(name, operator, value)),
+    policy: policyOf(query.selectors),
     resourceLabels: resourceLabels && new Set(resourceLabels),
   };
   const slice = new TimeSlice(signal);

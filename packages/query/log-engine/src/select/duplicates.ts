@@ -174,7 +174,7 @@ export class Duplicates {
 
   /** An outline is small, so it stays in the cache longer than the keys. */
   #outlineOf(group: LogGroup): Promise<Outline> {
-    return cached(group.rows, `outline ${this.#selection}`, async () => {
+    return cached(group.rows, `outline ${this.#selection} ${group.policy?.key}`, async () => {
       const { outline } = await this.#readKeys(group);
       return { value: outline, bytes: entryBytes + outline.bytes };
     });
@@ -189,7 +189,9 @@ export class Duplicates {
     if (!this.#reading.has(group))
       this.#reading.set(
         group,
-        cached(group.rows, `keys ${this.#selection}`, read).finally(() => this.#reading.delete(group)),
+        cached(group.rows, `keys ${this.#selection} ${group.policy?.key}`, read).finally(() =>
+          this.#reading.delete(group),
+        ),
       );
     return this.#reading.get(group)!;
   }

@@ -1,13 +1,17 @@
 import type { RowGroup, RowRange } from '@signaldb/columns';
 import type { Needs } from '@signaldb/logql';
+import type { Policy } from '@signaldb/query-kit/policy';
 import { type BoundedRange, earliest, latest, type TimeRange } from '@signaldb/query-kit/time';
 import type { LogSummary } from './log-summary.ts';
+import { restrictedSummary } from './permitted-streams.ts';
 
 /** A row group of a file of `logs`, or a batch of recent rows. */
 export interface LogGroup {
   /** A unique and permanent name for the group. */
   readonly key: string;
   readonly rows: RowGroup;
+  /** Set if the query may see only some rows. `matchingParts` and `selectStreams` apply it. */
+  readonly policy?: Policy | undefined;
   /** Its approximate size in storage or memory. */
   readonly bytes: number;
   /** Whether each read is a request over the network. */
@@ -24,7 +28,7 @@ export interface LogGroup {
   readonly isByStream?: boolean | undefined;
 }
 
-interface LogGroupOptions extends Pick<LogGroup, 'isRemote' | 'rowsWith' | 'summary' | 'isByStream'> {
+interface LogGroupOptions extends Pick<LogGroup, 'isRemote' | 'rowsWith' | 'summary' | 'isByStream' | 'policy'> {
   readonly bytes?: number;
   /** Bounds to use if the rows themselves have none. */
   readonly times?: TimeRange;
@@ -34,14 +38,15 @@ interface LogGroupOptions extends Pick<LogGroup, 'isRemote' | 'rowsWith' | 'summ
 
 /** Creates a group of rows. `key` is its unique and permanent name. */
 export function logGroup(key: string, rows: RowGroup, options: LogGroupOptions = {}): LogGroup {
-  const { bytes = 0, times, isRemote, rowsWith, summary, isByStream, ignoresMark } = options;
+  const { bytes = 0, times, isRemote, rowsWith, summary, isByStream, ignoresMark, policy } = options;
   return {
     key,
     rows,
     bytes,
     isRemote,
     rowsWith,
-    summary,
+    policy,
+    summary: policy && summary ? async () => restrictedSummary(await summary(), rows, policy) : summary,
     isByStream,
     hasDistinctRows: !ignoresMark && rows.hasDistinctRows,
     times: rows.range('time') ?? { min: times?.min ?? earliest, max: times?.max ?? latest },

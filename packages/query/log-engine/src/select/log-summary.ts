@@ -1,7 +1,9 @@
 // Reads the summary of a row group: its lines and their bytes by stream, level and minute or hour.
 // docs/formats/summaries.md describes the parts.
+
 import { crc32 } from 'node:zlib';
 import type { RowGroup } from '@signaldb/columns';
+import type { Policy } from '@signaldb/query-kit/policy';
 import type { Block, Part, Summary } from '@signaldb/side-files/summary';
 
 export interface SummaryInfo {
@@ -41,6 +43,8 @@ export type Unit = keyof typeof unitsNs;
 
 export interface LogSummary {
   readonly info: SummaryInfo;
+  /** Set if the query may see only some streams. */
+  readonly policy?: Policy | undefined;
   /** Its place: an object that stands for its file, and the number of its row group. */
   readonly file: object;
   readonly rowGroup: number;

@@ -1,7 +1,9 @@
 // Selects rows by the side file and by conditions on stored labels, which are evaluated once for each distinct value.
+
 import { type Codes, countBelow, pathOf, type RowGroup, type RowRange } from '@signaldb/columns';
 import { joinNeeds, type Matcher } from '@signaldb/logql';
 import { and, isEmpty, type Mask, markEqual, not, or, textOf } from '@signaldb/query-kit';
+import { readPermittedRows } from '@signaldb/query-kit/policy';
 import { type BoundedRange, isWithin } from '@signaldb/query-kit/time';
 import { cached, distinctLabel, readLabel } from '../labels/index.ts';
 import { hasZero, type LabelColumn } from '../labels/label-column.ts';
@@ -105,12 +107,18 @@ export const hasOnlyTraceColumn = (rows: RowGroup, signal: AbortSignal | undefin
 /** The rows that the summary leaves, if it excludes any, and the conditions that these rows still have to be tested for. */
 async function selectBySummary(group: LogGroup, conditions: readonly Condition[], range: BoundedRange) {
   const isCut = !isWithin(group.times, range);
-  const summary = group.isByStream && (isCut || conditions.length > 0) ? await group.summary?.() : undefined;
+  const summary =
+    group.isByStream && (isCut || conditions.length > 0 || group.policy) ? await group.summary?.() : undefined;
   const selection = summary && (await selectStreams(summary, conditions));
   if (!selection) return { conditions };
-  if (!isCut && selection.streams.length === selection.table.count) return { conditions: selection.rest };
+  if (!isCut && selection.streams.length === selection.table.count)
+    return { conditions: selection.rest, arePermitted: true };
   const found = await rowsOfStreams(selection, streamsWithin(selection, range));
-  return { ranges: found?.ranges, conditions: found?.isExact ? selection.rest : conditions };
+  return {
+    ranges: found?.ranges,
+    conditions: found?.isExact ? selection.rest : conditions,
+    arePermitted: found?.isExact,
+  };
 }
 
 /** Narrows a part that has all rows of its slice to some ranges of its group. */
@@ -124,7 +132,7 @@ export function partsIn(part: Part, ranges: readonly RowRange[]): Part[] {
 }
 
 /**
- * The parts of a group with the rows that meet a plan's conditions. Undefined if the side file excludes the group.
+ * The parts of a group with the rows that are permitted and meet a plan's conditions. Undefined if the side file excludes the group.
  * @param range rows of other times may be left out
  */
 export async function matchingParts(
@@ -133,7 +141,7 @@ export async function matchingParts(
   { signal }: Run,
   range = group.times,
 ): Promise<Part[] | undefined> {
-  const { ranges: ofStreams, conditions } = await selectBySummary(group, plan.conditions, range);
+  const { ranges: ofStreams, conditions, arePermitted } = await selectBySummary(group, plan.conditions, range);
   if (ofStreams?.length === 0) return [];
   const asksForTrace = plan.traceNeeds && group.rowsWith && (await hasOnlyTraceColumn(group.rows, signal));
   const needs = joinNeeds('and', [plan.textNeeds, asksForTrace ? plan.traceNeeds : undefined]);
@@ -145,14 +153,19 @@ export async function matchingParts(
     (range): Part => ({ slice: sliceOf(group.rows, range), first: range.from, rows: firstRows(range.to - range.from) }),
   );
   if (ofStreams) parts = parts.flatMap((part) => partsIn(part, ofStreams));
+  const { policy } = group;
+  if (policy && !arePermitted) parts = await meetingAll(parts, (slice) => readPermittedRows(policy, slice, signal));
   // Each condition reads its label only where the earlier ones have left rows. A level may have to be found in the lines.
-  for (const condition of conditions)
-    parts = (await Promise.all(parts.map((part) => meeting(part, condition, signal)))).flat();
+  for (const condition of conditions) parts = await meetingAll(parts, (slice) => match(slice, condition, signal));
   return parts;
 }
 
-async function meeting(part: Part, condition: Condition, signal: AbortSignal | undefined): Promise<Part[]> {
-  const found = await match(part.slice, condition, signal);
+const meetingAll = async (
+  parts: readonly Part[],
+  test: (slice: RowGroup) => Promise<Mask | boolean>,
+): Promise<Part[]> => (await Promise.all(parts.map(async (part) => meeting(part, await test(part.slice))))).flat();
+
+function meeting(part: Part, found: Mask | boolean): Part[] {
   if (typeof found === 'boolean') return found ? [part] : [];
   const [first, last] = [bytesOf(found).indexOf(1), bytesOf(found).lastIndexOf(1)];
   const rows = part.rows.slice(countBelow(part.rows, first), countBelow(part.rows, last + 1));

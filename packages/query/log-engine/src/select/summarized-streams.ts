@@ -1,10 +1,12 @@
 // Evaluates a selector on the streams of a summary, and finds their rows. It reads no column of the row group.
+
 import type { RowRange } from '@signaldb/columns';
 import { type Matcher, namesInFilter } from '@signaldb/logql';
 import { compilePattern } from '@signaldb/query-kit/patterns';
 import type { BoundedRange } from '@signaldb/query-kit/time';
 import type { Part } from '@signaldb/side-files/summary';
 import { type LogSummary, summarizedMetadata, unitsNs } from './log-summary.ts';
+import { permittedStreams } from './permitted-streams.ts';
 import type { Condition } from './plan.ts';
 import { firstRows } from './rows.ts';
 import { readStreamTable, type StreamTable } from './stream-table.ts';
@@ -21,19 +23,21 @@ export interface Selection {
 /** A query needs the selection of a group several times. */
 const selections = new WeakMap<readonly Condition[], WeakMap<StreamTable, Selection>>();
 
-/** Undefined if the summary is damaged or gone. */
+/** Undefined if the summary is damaged or gone, or doesn't show which streams are permitted. */
 export async function selectStreams(summary: LogSummary, all: readonly Condition[]): Promise<Selection | undefined> {
   const table = await readStreamTable(summary);
   if (!table) return undefined;
   if (!selections.has(all)) selections.set(all, new WeakMap());
   const known = selections.get(all)!;
-  if (!known.has(table)) {
+  if (!known.has(table) || known.get(table)!.summary.policy !== summary.policy) {
     const isMetadata = (name: string) => summarizedMetadata.includes(name) || summary.info.otherNames.includes(name);
     const rest = all.filter((condition) => namesInFilter(condition).some(isMetadata));
     const conditions = all.filter((condition) => !rest.includes(condition));
     let streams = firstRows(conditions.every((condition) => mayMeet(table, condition)) ? table.count : 0);
     for (const condition of conditions) streams = meeting(table, streams, condition);
-    known.set(table, { summary, table, streams, rest });
+    const permitted = summary.policy && streams.length > 0 ? permittedStreams(table, streams, summary.policy) : streams;
+    if (!permitted) return undefined;
+    known.set(table, { summary, table, streams: permitted, rest });
   }
   return known.get(table);
 }

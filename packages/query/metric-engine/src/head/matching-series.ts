@@ -1,8 +1,11 @@
 // Finds the series of a selector. Candidates come from the shortest posting list that the selector implies, and each
 // is tested against all matchers.
+
 import type { Matcher } from '@signaldb/promql';
+import type { Policy } from '@signaldb/query-kit/policy';
 import { boundLabels, hasSamples, type Metric } from '../rows/metric.ts';
 import type { HeadRequest } from '../select/head-request.ts';
+import { permittedSeries, type SeriesTest, selectorsFor } from '../select/permitted-series.ts';
 import { labelMatchersOf, Selector } from '../select/selector.ts';
 import { isPromoted } from '../select/stream-labels.ts';
 import { noLabel } from '../series-index/group-index.ts';
@@ -65,6 +68,8 @@ export class MatchingSeries {
   #selector: Selector | undefined;
   readonly #tests: readonly LabelTest[];
   readonly #metricResults: Uint8Array;
+  /** By metric, if the request has a policy. */
+  readonly #permitted: SeriesTest[] = [];
 
   constructor(labels: LabelIndex, request: HeadRequest, isWanted = hasSamples) {
     this.#labels = labels;
@@ -102,7 +107,11 @@ export class MatchingSeries {
       // The bounds of histograms and summaries were tested with their metrics.
       if (test.name !== boundLabels[this.#labels.metrics[metric]!.kind]) return false;
     }
-    return true;
+    const { policy } = this.#request;
+    if (!policy) return true;
+    const labels = this.#labels;
+    this.#permitted[metric] ??= permittedSeries(policy, labels, labels.metrics[metric]!);
+    return this.#permitted[metric](labels.attributesOf[id]!, labels.resourceOf[id]!);
   }
 
   /** The label of a series that has a name, or `noLabel`. */
@@ -183,7 +192,25 @@ export class MatchingSeries {
       }
       offer(ofLabels(numbers));
     }
+    const { policy } = this.#request;
+    const permitted = policy && this.#permittedLabels(policy, best);
+    if (permitted) offer(ofLabels(permitted));
     return best;
+  }
+
+  /** Labels of which each permitted series has one. Undefined if there are none such, or too many to test. */
+  #permittedLabels(policy: Policy, { of, numbers, series }: Candidates): number[] | undefined {
+    const labels = this.#labels;
+    const found: number[] = [];
+    const metrics = of === 'metrics' ? numbers.map((metric) => labels.metrics[metric]!) : labels.metrics;
+    for (const [test] of selectorsFor(policy, metrics)) {
+      if (!test) return undefined;
+      for (const all of test.pointKeys.map((key) => labels.labelsOf(labels.nameNumber(key)))) {
+        if (seriesPerValue * all.size >= series || all.size > testsPerPause) return undefined;
+        for (const [value, label] of all) if (test.matches(value)) found.push(label);
+      }
+    }
+    return found;
   }
 
   #accepts({ matchers, results }: LabelTest, label: number): boolean {

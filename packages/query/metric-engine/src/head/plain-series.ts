@@ -47,7 +47,7 @@ async function matchingIds(labels: LabelIndex, request: HeadRequest, { slice, ca
   const count = namedSeries(labels, request);
   if (count === 0) return noIds;
   const isRepeated = serials.has(request.matchers);
-  const key = `series ids ${serialOf(labels)} ${serialOf(request.matchers)} ${request.replicaLabels}`;
+  const key = `series ids ${serialOf(labels)} ${serialOf(request.matchers)} ${request.replicaLabels} ${request.policy?.key}`;
   const known = isRepeated ? cache.get<Matched>(key) : undefined;
   if (known && known.namedSeries === count) return known.ids;
   const matching = new MatchingSeries(labels, request).ids();
@@ -62,10 +62,10 @@ async function matchingIds(labels: LabelIndex, request: HeadRequest, { slice, ca
 export async function plainSeries(
   tables: readonly HeadTable[],
   selection: Selection,
-  { replicaLabels, resourceLabels, hasScopeLabel }: LabelRules,
+  { replicaLabels, resourceLabels, hasScopeLabel, policy }: LabelRules,
   query: HeadQuery,
 ): Promise<AsyncIterable<StoredSeries[]> | undefined> {
-  const request = { ...selection, wanted: 'samples', replicaLabels, resourceLabels, hasScopeLabel } as const;
+  const request = { ...selection, wanted: 'samples', replicaLabels, resourceLabels, hasScopeLabel, policy } as const;
   const context = { startMs: request.startMs - contextMs, endMs: request.endMs + contextMs };
   const selected: Selected[] = [];
   const names = new Set<string>();

@@ -30,6 +30,20 @@ export function metricNameOf(name: string, unit: string, kind: 'counter' | 'gaug
   return tokens.join('_').replace(/^\d|^$/, '_$&');
 }
 
+/** `metricNameOf` as an expression of DuckDB. @param last SQL for the suffix of the kind: `total`, `ratio` or NULL */
+export function metricNameSql(name: string, unit: string, last: string): string {
+  const tokens = (text: string) => `regexp_extract_all(coalesce(${text}, ''), '[a-zA-Z0-9:]+')`;
+  function word(part: string, known: ReadonlyMap<string, string>): string {
+    const cases = Array.from(known, ([short, long]) => `WHEN '${short}' THEN '${long}'`).join(' ');
+    const spelled = `CASE trim(${part}) ${cases} ELSE regexp_replace(${part}, '.*[{}].*', '', 's') END`;
+    return `nullif(array_to_string(${tokens(spelled)}, '_'), '')`;
+  }
+  const words = `[${word(`split_part(${unit}, '/', 1)`, units)}, 'per_' || ${word(`regexp_extract(${unit}, '/(.*)', 1)`, divisors)}]`;
+  const all = `${tokens(name)} || list_filter(${words}, lambda word: NOT list_contains(${tokens(name)}, word))`;
+  const ordered = `list_append(list_filter(${all}, lambda token: token IS DISTINCT FROM ${last}), ${last})`;
+  return String.raw`regexp_replace(coalesce(array_to_string(${ordered}, '_'), ''), '^\d|^$', '_\0')`;
+}
+
 /** The label for an attribute's key. */
 export function labelNameOf(key: string): string {
   const name = key.replace(/[^a-zA-Z0-9]/gu, '_');

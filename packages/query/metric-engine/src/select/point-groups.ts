@@ -104,12 +104,22 @@ const noAnswer: HeadAnswer = { groups: [], metrics: [], entries: [] };
 
 /** Asks the heads with a store's rules of labels. */
 export async function askHead(
-  { head, resourceLabels, hasScopeLabel, replicaLabels }: MetricStore,
+  { head, resourceLabels, hasScopeLabel, replicaLabels, policy }: MetricStore,
   { matchers, startMs, endMs, wanted, usesLastOnly, label }: HeadRequest,
 ): Promise<HeadAnswer> {
   return (
-    head?.({ matchers, startMs, endMs, wanted, usesLastOnly, label, resourceLabels, hasScopeLabel, replicaLabels }) ??
-    noAnswer
+    head?.({
+      matchers,
+      startMs,
+      endMs,
+      wanted,
+      usesLastOnly,
+      label,
+      resourceLabels,
+      hasScopeLabel,
+      replicaLabels,
+      policy,
+    }) ?? noAnswer
   );
 }
 

@@ -2,12 +2,14 @@
 // their streams. Within a group, the streams of a matching metric are scanned, and each label value is tested once.
 
 import type { Matcher } from '@signaldb/promql';
+import type { Policy } from '@signaldb/query-kit/policy';
 import { Cache } from '@signaldb/runtime/cache';
 import { boundLabels, hasSamples, type Metric, targetInfo } from '../rows/metric.ts';
 import { type GroupIndex, type GroupSummary, noLabel, tickOf } from '../series-index/group-index.ts';
 import type { SeriesIndexFile } from '../series-index/index-file.ts';
 import { labelKeyOf, mayHaveLabel } from '../series-index/label-filter.ts';
 import type { Postings } from '../series-index/postings.ts';
+import { labelSetsOf, permittedSeries, selectorsFor } from './permitted-series.ts';
 import type { GroupChoice, Times } from './point-groups.ts';
 import { metricKey, type SelectedMetric, selectOutputs } from './selected-metric.ts';
 import { LabelLookup, type LabelRules } from './stream-labels.ts';
@@ -130,7 +132,9 @@ export class Selector {
 
   /** Whether every stream of a selected metric matches. */
   get isByNameOnly(): boolean {
-    return this.#labelMatchers.every(({ operator, value }) => operator === '=~' && value === '.*');
+    return (
+      !this.#rules.policy && this.#labelMatchers.every(({ operator, value }) => operator === '=~' && value === '.*')
+    );
   }
 
   /** The row groups of a file that may have matching streams, in order. */
@@ -144,7 +148,24 @@ export class Selector {
       const isMatched = matchedGroups(postings, matcher, file.count);
       groups = groups.filter((group) => isMatched[group] === 1);
     }
-    return groups;
+    const { policy } = this.#rules;
+    return policy && groups.length > 1 ? this.#permittedGroups(file, groups, policy) : groups;
+  }
+
+  /** Leaves out the row groups in which no selector of a policy finds a value for its first label. */
+  async #permittedGroups(file: SeriesIndexFile, groups: number[], policy: Policy): Promise<number[]> {
+    const metrics = this.#candidates
+      ? Array.from(this.#candidates, (name) => ({ name }))
+      : file.metrics.filter((one) => this.selected(one));
+    const found: Uint8Array[] = [];
+    for (const [test] of selectorsFor(policy, metrics)) {
+      if (!test) return groups;
+      for (const postings of await Promise.all(test.pointKeys.map((key) => file.postings(key)))) {
+        if (!postings) return groups;
+        found.push(matchedGroups(postings, test, file.count));
+      }
+    }
+    return groups.filter((group) => found.some((isMatched) => isMatched[group] === 1));
   }
 
   /** Whether a row group has a metric that matches, and may have the listed label values. */
@@ -177,7 +198,8 @@ export class Selector {
   /** Visits the streams of a row group that match, and may have rows of these times. */
   visitStreams(index: GroupIndex, times: Times, visit: (stream: number, selected: SelectedMetric) => void): void {
     const { summary } = index;
-    const { metricStarts, firstTicks, lastTicks } = index.data;
+    const { metricStarts, firstTicks, lastTicks, attributes, resources } = index.data;
+    const { policy } = this.#rules;
     // A label that the index lacks is empty in all its streams, and needs no test for each.
     const { present = [], absent = [] } = Object.groupBy(this.#labelTests, ({ name }) =>
       index.data.names.includes(name) ? 'present' : 'absent',
@@ -190,11 +212,12 @@ export class Selector {
       const selected = this.selected(summary.metrics[metric]!);
       if (!selected || required.some(({ name }) => name !== selected.boundLabel)) continue;
       const tests = allTests.filter(({ matcher }) => matcher.name !== selected.boundLabel);
+      const isPermitted = policy && permittedSeries(policy, labelSetsOf(index), selected.metric);
       for (let stream = metricStarts[metric]!, end = metricStarts[metric + 1]!; stream < end; stream++) {
         let passed = 0;
         while (passed < tests.length && tests[passed]!.accepts(stream)) passed++;
-        if (passed === tests.length && firstTicks[stream]! <= lastTick && lastTicks[stream]! >= firstTick)
-          visit(stream, selected);
+        if (passed < tests.length || firstTicks[stream]! > lastTick || lastTicks[stream]! < firstTick) continue;
+        if (!isPermitted || isPermitted(attributes[stream]!, resources[stream]!)) visit(stream, selected);
       }
     }
   }

@@ -1,10 +1,14 @@
 // The labels of a stream come from two sorted sets, the resource's and the point's. The point's label takes precedence.
+
 import type { Matcher } from '@signaldb/promql';
+import type { Policy } from '@signaldb/query-kit/policy';
 import { type GroupIndex, noLabel } from '../series-index/group-index.ts';
 import { scopeLabel } from '../series-index/label-sets.ts';
 
-/** The settings that decide which labels a series has. */
+/** The settings that decide which labels a series has, and which series a query sees. */
 export interface LabelRules {
+  /** `Selector` and `MatchingSeries` match only the series that it permits. */
+  readonly policy?: Policy | undefined;
   /** The resource attributes that are labels of OTLP's series, by the names of the labels. Default: all. */
   readonly resourceLabels?: ReadonlySet<string> | undefined;
   /** Whether the name of the instrumentation scope is a label of OTLP's series. */

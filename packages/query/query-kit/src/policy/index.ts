@@ -1,1 +1,3 @@
+export { type LabelTest, metricNameLabel, type Policy, permitsLabels, policyOf } from './policy.ts';
+export { permittedRows, readPermittedRows, resourceColumnOf, resourcePathsOf } from './resource-rows.ts';
 export { parseAccessSelector } from './selector.ts';

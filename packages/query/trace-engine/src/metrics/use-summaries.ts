@@ -3,13 +3,20 @@ import { type Mask, maskOf, noRows, type TextValues, textOf } from '@signaldb/qu
 import { type BoundedRange, nsPerSecond } from '@signaldb/query-kit/time';
 import type { Part } from '@signaldb/side-files/summary';
 import { type Exemplar, type Metrics, type MetricsFunction, planOf, stepOf, type TimeSteps } from '@signaldb/traceql';
-import { selectSpans } from '../filter/select-spans.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import type { SpanSummary } from '../run/summary-format.ts';
 import { partNames, type SetName } from '../run/summary-format.ts';
 import type { Spans } from '../spans/spans.ts';
 import { type BlockUse, type FoundBlocks, isIn } from '../summary/find-blocks.ts';
-import { type Needs, needsOf, type SpanBlock, setsFor, spansOfGroups, timesOf } from '../summary/read-summary.ts';
+import {
+  type Needs,
+  needsOf,
+  type PermittedBlock,
+  type SpanBlock,
+  selectGroups,
+  setsFor,
+  timesOf,
+} from '../summary/read-summary.ts';
 import { fitsSteps, type Runs, runsOf, scanned, stepsOfIntervals } from '../summary/runs.ts';
 import { secondOf, secondsOfRows } from '../summary/seconds.ts';
 
@@ -79,7 +86,7 @@ export function useOfBlock(summary: SpanSummary, block: SpanBlock, options: UseO
   return undefined;
 }
 
-export type UsedBlock = MetricsUse & { readonly block: SpanBlock };
+export type UsedBlock = MetricsUse & PermittedBlock;
 
 /** The row groups of summarized blocks that may have spans in `scanned` intervals, each with its block. */
 export async function groupsToScan(found: readonly FoundBlocks<MetricsUse>[]): Promise<Map<SpanGroup, UsedBlock>> {
@@ -119,12 +126,15 @@ export interface SummarizedSpans {
 }
 
 export function selectInBlock(
-  { block, set, seconds, stepOfInterval }: UsedBlock,
+  { block, policy, set, seconds, stepOfInterval }: UsedBlock,
   parts: ReadonlyMap<string, Part>,
   metrics: Metrics,
 ): SummarizedSpans {
-  const groups = spansOfGroups(block, set, parts.get(partNames.groups(set))!);
-  const selected = selectSpans(groups, planOf(metrics.pipeline).found);
+  const { groups, selected } = selectGroups(
+    { block, policy, set },
+    parts.get(partNames.groups(set))!,
+    planOf(metrics.pipeline).found,
+  );
   const sketch = parts.get(partNames.sketch(set));
   const runs = runsOf(parts.get(partNames.cells(set, seconds))!, sketch, selected, stepOfInterval);
   const used = noRows(groups.rows);

@@ -1,4 +1,5 @@
 // What the summary of a file of spans has in its blocks. docs/formats/summaries.md describes it.
+import type { Policy } from '@signaldb/query-kit/policy';
 import type { Summary } from '@signaldb/side-files/summary';
 
 /** Smaller files are scanned as fast as their summary is fetched, so they have none. */
@@ -30,6 +31,8 @@ export interface BlockInfo {
 }
 
 export interface SpanSummary extends Summary<BlockInfo> {
+  /** Set if the query may see only some groups. `selectGroups` applies it. */
+  readonly policy?: Policy | undefined;
   /** If the table was altered: whether a name still means the column that it meant for a block, or none in both. */
   readonly isUnchanged?: ((path: string, columns: BlockInfo['columns']) => boolean) | undefined;
 }

@@ -5,7 +5,7 @@ import type { Part } from '@signaldb/side-files/summary';
 import { forFiles, type SpanFile } from '../run/span-file.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import type { SpanSummary } from '../run/summary-format.ts';
-import { covers, type SpanBlock, timesOf } from './read-summary.ts';
+import { covers, type PermittedBlock, type SpanBlock, timesOf } from './read-summary.ts';
 
 /** What a query reads of a block. */
 export interface BlockUse {
@@ -15,7 +15,7 @@ export interface BlockUse {
 export interface FoundBlocks<Use extends BlockUse> {
   readonly file: SpanFile;
   readonly summary: SpanSummary;
-  readonly blocks: readonly (Use & { readonly block: SpanBlock })[];
+  readonly blocks: readonly (Use & PermittedBlock)[];
 }
 
 /**
@@ -38,7 +38,7 @@ export async function findBlocks<Use extends BlockUse>(
       const isOutside = !overlaps(timesOf(block), times);
       const use = isOutside ? undefined : useOf!(summary!, block);
       if (isOutside || use) unscanned.push(block);
-      return use ? [{ ...use, block }] : [];
+      return use ? [{ ...use, block, policy: summary!.policy }] : [];
     });
     if (blocks.length > 0) summarized.push({ file, summary: summary!, blocks });
     if (unscanned.reduce((rows, { info }) => rows + info.rows, 0) === file.rows) return [];
@@ -56,11 +56,11 @@ const filesAhead = 12;
 /** Visits each block with its parts. Returns the row groups of blocks that are damaged or gone, each with its block. */
 export async function visitBlocks<Use extends BlockUse>(
   found: readonly FoundBlocks<Use>[],
-  visit: (use: Use & { readonly block: SpanBlock }, parts: ReadonlyMap<string, Part>) => void,
+  visit: (use: Use & PermittedBlock, parts: ReadonlyMap<string, Part>) => void,
   signal: AbortSignal | undefined,
-): Promise<Map<SpanGroup, Use & { readonly block: SpanBlock }>> {
+): Promise<Map<SpanGroup, Use & PermittedBlock>> {
   const slice = new TimeSlice(signal);
-  const scanned = new Map<SpanGroup, Use & { readonly block: SpanBlock }>();
+  const scanned = new Map<SpanGroup, Use & PermittedBlock>();
   const ahead = { open: (one: FoundBlocks<Use>) => fetchParts(one), aheadMax: () => filesAhead };
   for await (const [{ file, blocks }, parts] of readAhead(found, ahead)) {
     if (parts === undefined) {

@@ -1,8 +1,11 @@
 // Reads the summary of a file of spans. The groups of a grouping set look like spans with a few columns, so conditions
 // and `by()` run over them as over any row group.
+import { and, type Mask } from '@signaldb/query-kit';
+import { type Policy, permittedRows, resourceColumnOf } from '@signaldb/query-kit/policy';
 import type { BoundedRange } from '@signaldb/query-kit/time';
 import type { Block, Part } from '@signaldb/side-files/summary';
 import { type FieldExpression, isField } from '@signaldb/traceql';
+import { selectSpans } from '../filter/select-spans.ts';
 import { type BlockInfo, overflowColumns, type SetName, type SpanSummary, setNames } from '../run/summary-format.ts';
 import { type Source, sourcesOf } from '../spans/sources.ts';
 import { Spans } from '../spans/spans.ts';
@@ -44,8 +47,13 @@ function sourcesIn(expression: FieldExpression | undefined): readonly (Source | 
 }
 
 /** The grouping sets of a block that have what is needed, those with fewer groups first. */
-export function setsFor({ isUnchanged }: SpanSummary, { info }: SpanBlock, needs: Needs): SetName[] {
+export function setsFor({ isUnchanged, policy }: SpanSummary, { info }: SpanBlock, needs: Needs): SetName[] {
   const paths: string[] = [];
+  for (const key of policy?.selectors.flat().flatMap(({ resourceKeys }) => resourceKeys) ?? []) {
+    const [path, overflow] = [resourceColumnOf(key), info.overflow.resource_overflow];
+    if (isUnchanged?.(path, info.columns) === false || overflow === null || overflow?.includes(key)) return [];
+    if (Object.hasOwn(info.columns, path)) paths.push(path);
+  }
   for (const source of needs) {
     const ofEvents = eventColumnOf(source);
     if (ofEvents !== undefined) {
@@ -74,7 +82,7 @@ export const covers = ({ firstRowGroup, rowGroups }: SpanBlock, rowGroup: number
   rowGroup >= firstRowGroup && rowGroup < firstRowGroup + rowGroups;
 
 /** The groups of a set, as one span each. They have no ids, times or durations. */
-export function spansOfGroups({ info }: SpanBlock, set: SetName, groups: Part): Spans {
+function spansOfGroups({ info }: SpanBlock, set: SetName, groups: Part): Spans {
   return new Spans({
     rows: info.sets[set]!.groups,
     epoch: 0n,
@@ -83,4 +91,28 @@ export function spansOfGroups({ info }: SpanBlock, set: SetName, groups: Part): 
       return column === undefined || column.values.count === 0 ? [] : [column];
     },
   });
+}
+
+/** A block, with the policy of the query that reads it. */
+export interface PermittedBlock {
+  readonly block: SpanBlock;
+  readonly policy: Policy | undefined;
+}
+
+/** The groups of a set, and those of them that are permitted and meet a condition. */
+export function selectGroups(
+  { block, policy, set }: PermittedBlock & { readonly set: SetName },
+  part: Part,
+  condition: FieldExpression | undefined,
+): { readonly groups: Spans; readonly selected: Mask } {
+  const groups = spansOfGroups(block, set, part);
+  const selected = selectSpans(groups, condition);
+  if (!policy) return { groups, selected };
+  return {
+    groups,
+    selected: and(
+      permittedRows(policy, groups.rows, (path) => part.column(path)),
+      selected,
+    ),
+  };
 }

@@ -1,11 +1,10 @@
 // Lets a search skip row groups: if no group of a block meets a condition, none of its spans does.
 import { isEmpty, TimeSlice } from '@signaldb/query-kit';
 import { type FieldExpression, joined } from '@signaldb/traceql';
-import { selectSpans } from '../filter/select-spans.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import { partNames, type SpanSummary } from '../run/summary-format.ts';
 import { isIn } from './find-blocks.ts';
-import { needsOf, type SpanBlock, setsFor, spansOfGroups } from './read-summary.ts';
+import { needsOf, type SpanBlock, selectGroups, setsFor } from './read-summary.ts';
 
 /** It has the most columns. */
 const set = 'operations';
@@ -39,7 +38,9 @@ export async function ruleOut(
       const operands = conjuncts
         .filter(({ needs }) => setsFor(summary, block, needs).includes(set))
         .map(({ conjunct }) => conjunct);
-      if (isEmpty(selectSpans(spansOfGroups(block, set, part), joined('&&', operands)))) empty.push(block);
+      // The row groups have no hidden spans, so the policy isn't needed.
+      const { selected } = selectGroups({ block, set, policy: undefined }, part, joined('&&', operands));
+      if (isEmpty(selected)) empty.push(block);
     }
     return own.filter((group) => isIn(empty, group));
   };

@@ -33,6 +33,8 @@ export interface TableListOptions {
   readonly reader: TableReader;
   readonly views: StoredViews;
   readonly types: ArrowTypes;
+  /** For accounts with selectors: lists only the signals' tables, without their sizes, and the built-in views. */
+  readonly isRestricted?: boolean;
 }
 
 /** Lists the existing tables without opening their files. */
@@ -56,15 +58,25 @@ export class TableList {
 
   /** All tables by name, the built-in views, and those of the catalog. */
   async list(tenant: string): Promise<ListedTable[]> {
-    const overviews = await this.#options.reader.overview(tenant, (await this.names(tenant)).sort());
+    const { reader, isRestricted } = this.#options;
+    const names = isRestricted ? signalTables.map(({ name }) => name) : await this.names(tenant);
+    const overviews = await reader.overview(tenant, names.sort());
     const tables = overviews.map((table): ListedTable => {
       const isWritable = signalTableOf(table.name) === undefined;
-      return { ...table, type: 'TABLE', shown: shownColumns(table.name, table.columns), isWritable };
+      return {
+        ...table,
+        ...(isRestricted && { rows: -1, bytes: -1 }),
+        type: 'TABLE',
+        shown: shownColumns(table.name, table.columns),
+        isWritable,
+      };
     });
     const taken = new Set(tables.map(({ name }) => name.toLowerCase()));
     const views = builtinViews.filter(({ name }) => !taken.has(name)).flatMap((view) => listedView(view, tables));
     for (const { name } of views) taken.add(name);
-    const stored = (await this.#options.views.list(tenant)).filter(({ name }) => !taken.has(name.toLowerCase()));
+    const stored = isRestricted
+      ? []
+      : (await this.#options.views.list(tenant)).filter(({ name }) => !taken.has(name.toLowerCase()));
     return [...tables, ...views, ...stored.map(listedStoredView)].sort((a, b) => (a.name < b.name ? -1 : 1));
   }
 

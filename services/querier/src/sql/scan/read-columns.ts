@@ -34,7 +34,11 @@ export function readColumnsOf(statement: CheckedStatement, used: UsedColumns, vi
     .flatMap(({ meanings }) => [...meanings.values()])
     .some((meaning) => meaning.kind === 'table' && meaning.name === view.name);
   const shown = all.filter(({ name }) => ofBuiltins.has(name) || (isNamed && used.has(name)));
-  const stored = new Set([...shown.flatMap(sourcesOf), ...(view.checks ?? []).flatMap(namesIn)]);
+  const stored = new Set([
+    ...shown.flatMap(sourcesOf),
+    ...(view.checks ?? []).flatMap(namesIn),
+    ...namesIn(view.permitted ?? ''),
+  ]);
   const time = signalTableOf(view.name)?.timeColumn;
   if (time !== undefined && (view.times.min ?? view.times.max) !== undefined) stored.add(time);
   return {

@@ -26,7 +26,11 @@ function useTagged(
 export const tagNames = (context: QueryContext, ticket: TicketOf<'tags'>, run: QueryRun): Promise<RecordBatch> =>
   useTagged(context, ticket, run, async (spans) => {
     const tableColumns = spans.table.columns.map(({ name }) => name);
-    const { names, inspected } = await attributeNames(wantedPlaces(ticket.scope), { ...spans, tableColumns });
+    const { names, inspected } = await attributeNames(wantedPlaces(ticket.scope), {
+      ...spans,
+      tableColumns,
+      hasHiddenSpans: ticket.restrictions !== undefined,
+    });
     run.outcome.addGroups(inspected);
     const first = (found: Set<string>) => [...found].sort().slice(0, spans.limit);
     return tagRows.encode([...names].flatMap(([scope, found]) => first(found).map((name) => ({ scope, name }))));
