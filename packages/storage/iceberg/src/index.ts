@@ -68,6 +68,7 @@ export type { DataFile, FileMetrics, NewDataFile, NewDeleteFile } from './metada
 export { droppedColumns, FileProjection, fileStampOf, hasDefault, isOwnDataFile } from './metadata/file-projection.ts';
 export {
   copiedMarks,
+  logsOfSnapshot,
   type Mark,
   MarkError,
   MarkMovedError,

@@ -1,7 +1,7 @@
 import pMap from 'p-map';
 import { deletedEntry, existingEntry } from '../manifests/copied-entries.ts';
 import { createManifestReader, type ManifestReader, type ResolvedEntry } from '../manifests/manifest-cache.ts';
-import { hasLiveFiles, type ManifestFile } from '../manifests/manifest-list.ts';
+import { hasLiveFiles, type ManifestFile, packManifests } from '../manifests/manifest-list.ts';
 import type { DataFile, ManifestEntry, NewDataFile } from '../metadata/data-file.ts';
 import type { Operation } from '../metadata/snapshot.ts';
 import { currentSnapshot, snapshotById, type TableMetadata } from '../metadata/table-metadata.ts';
@@ -18,6 +18,7 @@ import {
   writeEntries,
   writeSnapshot,
 } from './new-snapshot.ts';
+import { ReusedManifests } from './reused-manifests.ts';
 import { summarizeCommit } from './snapshot-summary.ts';
 import { createSnapshotWriter } from './snapshot-writer.ts';
 
@@ -45,8 +46,18 @@ export interface FoundFiles {
   readonly sequenceNumber: number;
   /** The other manifests of data files. */
   readonly untouched: readonly ManifestFile[];
-  readonly manifests: readonly { readonly specId: number; readonly entries: readonly ResolvedEntry[] }[];
+  readonly manifests: readonly TouchedManifest[];
 }
+
+/** A manifest that lists some of the files, with its live entries. */
+interface TouchedManifest {
+  readonly path: string;
+  readonly specId: number;
+  readonly entries: readonly ResolvedEntry[];
+}
+
+/** The most entries in a manifest that replaces several. */
+const joinedEntriesMax = 512;
 
 /**
  * Removes and adds data files in one commit. `plan` is called for each version of the table that the commit is prepared
@@ -63,6 +74,8 @@ export async function changeFiles(
   const { store, ns, table, now } = options;
   const reader = options.reader ?? createManifestReader({ store, cacheBytesMax: 0 });
   const writer = createSnapshotWriter(store);
+  const reused = new ReusedManifests();
+  let attempts = 0;
 
   const prepare = async (base: TableMetadata): Promise<CommitAttempt | undefined> => {
     const parent = currentSnapshot(base);
@@ -73,14 +86,19 @@ export async function changeFiles(
     const written: string[] = [];
     const commit = { base, reader, writer, written, now };
     const deleted = await writeDeleteManifests(commit, before, deletes);
-    // After an import, compaction may commit many times with no append in between.
-    const untouched = await mergeManifests(commit, found.untouched.filter(hasLiveFiles));
-    const rewrite = ({ specId, entries }: FoundFiles['manifests'][number]) => {
-      const changed = entries.map((entry) => marked(entry, found.files, writer.snapshotId));
-      return writeEntries(commit, specId, changed, 'data');
+    const live = found.untouched.filter(hasLiveFiles);
+    // After an import, compaction may commit many times with no append in between. After a conflict, appends merge.
+    const untouched = attempts++ === 0 ? await mergeManifests(commit, live) : live;
+    const rewrite = (group: readonly TouchedManifest[]) => {
+      const changed = group.flatMap(({ entries }) => entries.map((one) => marked(one, found.files, writer.snapshotId)));
+      const content = [group.map(({ path }) => path), changed.map(({ status }) => status)];
+      return reused.get(commit, content, async (to) => [await writeEntries(to, group[0]!.specId, changed, 'data')]);
     };
-    const manifests = [...untouched, ...deleted.manifests, ...(await pMap(found.manifests, rewrite, manifestsAtOnce))];
-    manifests.push(...(await writeAdded(commit, add, 'data', isNew ? null : found.sequenceNumber)));
+    const rewritten = (await pMap(rewrittenTogether(found), rewrite, manifestsAtOnce)).flat();
+    const sequenceNumber = isNew ? null : found.sequenceNumber;
+    const content = [sequenceNumber, add.map((file) => file['file-path'])];
+    const added = await reused.get(commit, content, (to) => writeAdded(to, add, 'data', sequenceNumber));
+    const manifests = [...untouched, ...deleted.manifests, ...rewritten, ...added];
     const summary = summarizeCommit({
       operation,
       parent,
@@ -90,13 +108,28 @@ export async function changeFiles(
       extra: options.summary ?? {},
     });
     const snapshot = await writeSnapshot(commit, { manifests, summary }, now);
+    const release = reused.hold(manifests);
     return {
       request: { requirements: snapshotRequirements(base, add), updates: addToMain(snapshot) },
       isCommitted: (metadata) => snapshotById(metadata, writer.snapshotId) !== undefined,
-      discard: () => writer.discard(written),
+      discard() {
+        release();
+        return writer.discard(written);
+      },
     };
   };
-  return commitWithRetry({ ...options, namespace: ns, table, prepare });
+  return commitWithRetry({ ...options, namespace: ns, table, prepare }).finally(() => writer.discard(reused.unused));
+}
+
+/** Manifests that lose all their files are replaced by one, because each small file has a manifest of its own. */
+function rewrittenTogether({ manifests, files }: FoundFiles): TouchedManifest[][] {
+  const { emptied = [], others = [] } = Object.groupBy(manifests, ({ entries }) =>
+    entries.every(({ file }) => files.has(file['file-path'])) ? 'emptied' : 'others',
+  );
+  const joined = [...Map.groupBy(emptied, ({ specId }) => specId).values()].flatMap((alike) =>
+    packManifests(alike, ({ entries }) => entries.length, joinedEntriesMax),
+  );
+  return [...joined, ...others.map((manifest) => [manifest])];
 }
 
 /** Finds data files in the manifests of a snapshot. Reads only manifests that can list them. */
@@ -109,7 +142,7 @@ export async function findFiles(
   const paths = new Set(wanted.map((file) => file['file-path']));
   const files = new Map<string, DataFile>();
   const untouched: ManifestFile[] = [];
-  const touched: { specId: number; entries: readonly ResolvedEntry[] }[] = [];
+  const touched: TouchedManifest[] = [];
   let sequenceNumber = 0;
   for (const manifest of manifests) {
     if (manifest.content !== 'data') continue;
@@ -122,7 +155,7 @@ export async function findFiles(
       sequenceNumber = Math.max(sequenceNumber, entry.sequenceNumber);
     }
     if (found.length === 0) untouched.push(manifest);
-    else touched.push({ specId: manifest['partition-spec-id'], entries: live });
+    else touched.push({ path: manifest['manifest-path'], specId: manifest['partition-spec-id'], entries: live });
   }
   return { files, sequenceNumber, untouched, manifests: touched };
 }

@@ -51,6 +51,32 @@ describe('replaceFiles', () => {
     expect(await planned(test)).toEqual(['ab', 'n0', 'n1', 'n2', 'n3', 'n4', 'n5']);
   });
 
+  it.each([
+    [3, 2],
+    [10, 3], // An append merges the manifests of the old files.
+  ])('after %i lost races has written %i manifests, and leaves no unused one', async (races, manifests) => {
+    const test = await createTestTable();
+    for (let i = 0; i < 10; i++) await append(test, dataFile(`old${i}`));
+    const remove = (await plan(test)).files.map(({ file }) => file);
+    const written: string[] = [];
+    const put: typeof test.store.put = (key, body) => test.store.put(key, body).then(() => void written.push(key));
+    const appended: string[] = [];
+    const commitTable: Catalog['commitTable'] = async (...request) => {
+      const name = `n${appended.length}`;
+      if (appended.length < races) await append(test, dataFile(name)).then(() => appended.push(name));
+      return test.catalog.commitTable(...request);
+    };
+    const racing = {
+      catalog: { ...test.catalog, commitTable },
+      store: { ...test.store, put },
+      retry: { pauseMsMax: 1 },
+    };
+    await replaceFiles({ ...racing, ...table, remove, add: [dataFile('all', 100)] });
+    expect(await planned(test)).toEqual(['all', ...appended]);
+    expect(written).toHaveLength(manifests + races + 1);
+    expect(written.filter((key) => test.store.objects.has(key))).toHaveLength(3);
+  });
+
   it('rejects when somebody else has replaced a file', async () => {
     const test = await createTestTable();
     await append(test, dataFile('a'), dataFile('b'));

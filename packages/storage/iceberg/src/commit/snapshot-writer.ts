@@ -64,6 +64,7 @@ export function createSnapshotWriter(store: ObjectStore, snapshotId = randomSnap
       };
     },
     async discard(paths) {
+      if (paths.length === 0) return;
       await store.delete(paths.map((path) => store.keyOf(path))).catch(() => undefined);
     },
   };

@@ -40,12 +40,8 @@ export const hasLiveFiles = (manifest: ManifestFile): boolean =>
   manifest['added-files-count'] !== 0 || manifest['existing-files-count'] !== 0;
 
 /** Groups neighbours, so that manifests stay ordered by time. Only a group of one can be larger than `sizeMax`. */
-export function packManifests(
-  manifests: readonly ManifestFile[],
-  sizeOf: (manifest: ManifestFile) => number,
-  sizeMax: number,
-): ManifestFile[][] {
-  const groups: ManifestFile[][] = [];
+export function packManifests<T>(manifests: readonly T[], sizeOf: (manifest: T) => number, sizeMax: number): T[][] {
+  const groups: T[][] = [];
   let room = 0;
   for (const manifest of manifests) {
     room -= sizeOf(manifest);

@@ -34,6 +34,10 @@ export function markOf(metadata: TableMetadata, log: string): Mark | undefined {
 export const markedLogs = ({ properties }: TableMetadata): string[] =>
   Object.keys(properties).flatMap((key) => (key.startsWith(prefix) ? [key.slice(prefix.length)] : []));
 
+/** The write-ahead logs whose marks a snapshot has moved. */
+export const logsOfSnapshot = ({ summary }: TableMetadata['snapshots'][number]): string[] =>
+  Object.keys(summary ?? {}).flatMap((key) => (key.startsWith(prefix) ? key.slice(prefix.length) : []));
+
 /** All marks of a table. Throws MarkError. */
 export function marksOf(metadata: TableMetadata): Record<string, Mark> {
   return Object.fromEntries(markedLogs(metadata).map((log) => [log, markOf(metadata, log)!]));
