@@ -1900,9 +1900,6 @@ importers:
       '@signaldb/client':
         specifier: workspace:*
         version: link:../../packages/client
-      '@signaldb/cluster':
-        specifier: workspace:*
-        version: link:../../packages/cluster/cluster
       '@signaldb/flight':
         specifier: workspace:*
         version: link:../../packages/flight
@@ -1921,6 +1918,9 @@ importers:
       '@signaldb/object-store':
         specifier: workspace:*
         version: link:../../packages/storage/object-store
+      '@signaldb/otlp':
+        specifier: workspace:*
+        version: link:../../packages/platform/otlp
       '@signaldb/otlp-rows':
         specifier: workspace:*
         version: link:../../packages/ingest/otlp-rows
@@ -1936,6 +1936,9 @@ importers:
       '@signaldb/signaldb':
         specifier: workspace:*
         version: link:../../services/signaldb
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../../packages/storage/tables
       '@signaldb/traceql':
         specifier: workspace:*
         version: link:../../packages/query/traceql

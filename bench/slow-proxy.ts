@@ -20,6 +20,8 @@ export interface SlowProxy extends Disposable {
   readonly env: Readonly<Record<string, string>>;
   /** The share of reads that stall for five seconds. */
   stalledShare: number;
+  /** The number of all requests, by their HTTP method or `LIST`. */
+  readonly counts: Map<string, number>;
   /** The reads since the last call whose paths match. */
   take(paths?: RegExp): Traffic;
 }
@@ -50,6 +52,8 @@ export async function startSlowProxy(port: number, latencyMs: number): Promise<S
   let depth = 0;
   const server = createServer((request, response) => {
     const { method, url: path = '', headers } = request;
+    const kind = /[?&]list-type=/.test(path) ? 'LIST' : method!;
+    proxy.counts.set(kind, (proxy.counts.get(kind) ?? 0) + 1);
     const isRead = method === 'GET' && /^[^?]*\/warehouse\/\w[^?]*$/.test(path);
     const read: Read = { path, depth: depth + 1, start: 0, bytes: 0 };
     if (isRead) reads.push(read);
@@ -71,6 +75,7 @@ export async function startSlowProxy(port: number, latencyMs: number): Promise<S
   const proxy: SlowProxy = {
     env: storeEnvOf((server.address() as AddressInfo).port),
     stalledShare: 0,
+    counts: new Map(),
     take(paths = /./) {
       const own = reads.filter(({ path }) => paths.test(path));
       const bytes = own.reduce((sum, read) => sum + read.bytes, 0);

@@ -1,5 +1,4 @@
 // Two processes of each service and three of the control plane, behind balancers, under writes and queries.
-import { rendezvous } from '@signaldb/cluster';
 import { type Database, openDatabase } from '../../tests/chaos/checks/database.ts';
 import { createLedger, type Ledger } from '../../tests/chaos/checks/ledger.ts';
 import { type Balancer, startBalancer } from '../../tests/chaos/clients/balancer.ts';
@@ -30,7 +29,7 @@ export interface RedundantCluster {
   choose(roles: readonly Role[]): ProcessName[];
   /** Stops processes at the same time, and then starts them again. @throws unless they end with the exit code 0 */
   restart(names: readonly ProcessName[]): Promise<void>;
-  /** Resolves when each WAL is with the writer that it belongs to, and writes have followed. */
+  /** Resolves when each writer has one WAL, and writes have followed. */
   settled(): Promise<void>;
   /** The outcomes of the writes and queries during `run`. */
   during(run: () => Promise<unknown>): Promise<QueryOutcome[]>;
@@ -43,7 +42,6 @@ const settleMsMax = 120_000;
 export async function startRedundant({ series, onLine, ...options }: RedundantOptions): Promise<RedundantCluster> {
   let leader: ProcessName = 'flowctl';
   const logs = new Map<string, { readonly epoch: number; readonly writer: ProcessName }>();
-  const writerIds = new Map<ProcessName, string>();
   const cluster = await startCluster({
     ...{ ports: 'free', controlPlanes: 3, acceptors: 2, writers: 2, queriers: 2, routers: 2, hasStopDelays: true },
     ...options,
@@ -53,7 +51,6 @@ export async function startRedundant({ series, onLine, ...options }: RedundantOp
         const { logId, epoch } = JSON.parse(line);
         if (epoch > (logs.get(logId)?.epoch ?? 0)) logs.set(logId, { epoch, writer: name });
       }
-      if (name.startsWith('writer') && line.includes('"registered"')) writerIds.set(name, JSON.parse(line).serviceId);
       onLine?.(name, line);
     },
   });
@@ -75,7 +72,6 @@ export async function startRedundant({ series, onLine, ...options }: RedundantOp
   const writes = startWrites({ grpcPort: await balance('acceptor', 'otlpGrpc'), httpPorts, ledger, series });
   const queries = startQueryLoad({ url: `http://127.0.0.1:${httpPort}`, database, ledger, pauseMs: 600 });
 
-  const ownerOf = (logId: string) => rendezvous(logId, [...writerIds], ([, id]) => id)?.[0];
   const logCount = (name: ProcessName) => [...logs.values()].filter(({ writer }) => writer === name).length;
   let turn = 0;
   function candidates(role: Role): ProcessName[] {
@@ -103,8 +99,8 @@ export async function startRedundant({ series, onLine, ...options }: RedundantOp
       await Promise.all(names.map((name, i) => processes[i]!.ready().then(() => unready.delete(name))));
     },
     async settled() {
-      const misplaced = async () => [...logs].filter(([logId, { writer }]) => writer !== ownerOf(logId));
-      await until(misplaced, (found) => found.length === 0 && logs.size > 0, settleMsMax);
+      const counts = async () => [logCount('writer'), logCount('writer-2')];
+      await until(counts, (found) => found.every((count) => count === 1), settleMsMax);
       const count = ledger.requests.length + 10;
       const sent = async () => ledger.requests.length;
       await until(sent, (now) => now >= count, settleMsMax);

@@ -7,6 +7,7 @@ import { type Cluster, type ProcessName, startCluster } from '../system/cluster.
 import { startReceiver } from '../system/rule-client.ts';
 import { until } from '../system/until.ts';
 import { type Database, openDatabase } from './checks/database.ts';
+import { type Deltas, startDeltas } from './checks/deltas.ts';
 import { logql, promql } from './checks/languages.ts';
 import { createLedger } from './checks/ledger.ts';
 import { type CheckedLedger, startLiveChecks } from './checks/live-checks.ts';
@@ -77,12 +78,18 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
     await createOrdersTable(balancers.flight.port);
     const spans = { table: { name: 'traces', idColumn: 'span_id' }, ledger: createLedger() };
     const rows = { table: { name: ordersTable, idColumn: 'id' }, ledger: createLedger() };
-    const pushed = pushedTables(`http://127.0.0.1:${balancers.tempo.port}`);
+    const routers = `http://127.0.0.1:${balancers.tempo.port}`;
+    const pushed = pushedTables(routers);
     const pages = await startPages({
       writePort: balancers.push.port,
       queryPort: balancers.tempo.port,
       receiver,
       random: createRandom(options.seed + 4),
+      onFailure: () => undefined,
+    });
+    const deltas = startDeltas(routers, {
+      port: balancers.push.port,
+      random: createRandom(options.seed + 9),
       onFailure: () => undefined,
     });
     const repeats = createRepeats(options.processes === 'five' ? options.writers : 1);
@@ -100,9 +107,11 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
       rows,
       pushed,
       pages,
+      deltas,
     };
     const violations = await disturb(round);
     const found = await verify({ repeats, cluster, database, tables: [spans, rows, ...pushed], settleMsMax, log });
+    found.push(...(await deltas.verify(repeats, settleMsMax, log)));
     return [...crashes, ...violations, ...found, ...(await pages.verify(settleMsMax, log))];
   } finally {
     await database.close();
@@ -140,6 +149,7 @@ interface Round {
   readonly rows: CheckedLedger;
   readonly pushed: readonly PushedTable[];
   readonly pages: Pages;
+  readonly deltas: Deltas;
 }
 
 /** Runs load, queries and faults at the same time. */
@@ -211,7 +221,7 @@ async function disturb(round: Round): Promise<Violation[]> {
   await sleep(calmMs);
   supervisor.stop();
   log(`${clock()} the last fault is over; the clients end their retries`);
-  await Promise.all([spanLoad, rowLoad, ...pushLoads, pages].map((load) => load.stop()));
+  await Promise.all([spanLoad, rowLoad, ...pushLoads, pages, round.deltas].map((load) => load.stop()));
   await Promise.all([checks.stop(), meter.stop()]);
 
   log(`${clock()} ${checks.answered} questions were answered meanwhile, ${checks.refused} rejected:`);

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { type Catalog, createRestCatalogClient } from '@signaldb/iceberg';
 import { createSystemClient, type SystemClient } from './client.ts';
 import { type Cluster, type ProcessName, startCluster } from './cluster.ts';
-import { prometheusClientOf } from './prometheus-client.ts';
+import { connectPrometheus, prometheusClientOf } from './prometheus-client.ts';
 import { signaldbCommand } from './signaldb-command.ts';
 import { firstAnswer, until } from './until.ts';
 
@@ -44,7 +44,8 @@ describe.each(['one', 'five'] as const)('metrics in %s process(es)', (processes)
     const ports = isCluster ? cluster.portsOf(acceptors[rounds % 2]!) : cluster.ports;
     const samples = [[startMs + 1000 * rounds++, 1] as const];
     const series = ['a', 'b', 'c'].map((pod) => ({ labels: { __name__: 'up', pod }, samples }));
-    await firstAnswer(() => prometheusClientOf(ports).write(series));
+    const unrelayed = connectPrometheus(`http://127.0.0.1:${ports.otlpHttp}`, '', { 'x-signaldb-sender': 'any' });
+    await firstAnswer(() => unrelayed.write(series));
   }
 
   const ask = (path: string, parameters = {}) =>

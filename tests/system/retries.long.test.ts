@@ -1,8 +1,7 @@
-import { cpSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
-import { rendezvous } from '@signaldb/cluster';
 import { connectFlight, type FlightMessage } from '@signaldb/flight';
 import { type RecordBatch, tableFromArrays } from 'apache-arrow';
 import { createSystemClient, type SystemClient } from './client.ts';
@@ -119,18 +118,8 @@ describe('a write that is repeated after an acceptor died', () => {
   });
 
   describe('with a writer for each acceptor', () => {
-    /** A WAL chooses its writer by a hash of their ids. The second writer gets an id that one of the two WALs chooses. */
     beforeAll(async () => {
-      const logs = await allInSync();
-      const isChosenOnce = (id: string) =>
-        logs.filter(({ logId, writerId }) => rendezvous(logId, [writerId, id], (each) => each) === id).length === 1;
-      let number = 0;
-      while (!isChosenOnce(`writer-${number}`)) number++;
-      const added = cluster.process(await cluster.add('writer'));
-      await added.ready();
-      await added.kill('SIGTERM');
-      writeFileSync(join(cluster.dataDirOf('writer-2'), 'identity'), `writer-${number}\n`);
-      await added.restart();
+      await cluster.process(await cluster.add('writer')).ready();
       await until(listLogs, (now) => new Set(now.map(({ writerId }) => writerId)).size === 2, 60_000);
     }, 400_000);
 

@@ -204,7 +204,9 @@ export {
   logStreamOpened,
   type SeriesHeader,
   type SeriesMemory,
+  writerStopping,
 } from './write/log-stream.ts';
+export { type RelayedRequest, relayedRequest, relayHeader, relayKey, relayResponse } from './write/relay.ts';
 export {
   type AlterTableRequest,
   alterTable,

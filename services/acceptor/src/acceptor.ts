@@ -11,6 +11,7 @@ import {
 import type { HttpHandler } from '@signaldb/grpc';
 import { endpointMetadata } from '@signaldb/http-writes';
 import type { Catalog } from '@signaldb/iceberg';
+import { relayKey } from '@signaldb/protocol';
 import { createShutdown, MemoryBudget, StartupError } from '@signaldb/runtime';
 import { orAfter } from '@signaldb/runtime/async';
 import { createAdmission } from './admission.ts';
@@ -23,6 +24,7 @@ import { createWriteStream } from './flight/writes.ts';
 import { forwardLog, openCoverage } from './forward/forward-log.ts';
 import { createLiveBuffer } from './forward/live-buffer.ts';
 import { watchOverdueWaits } from './forward/overdue-waits.ts';
+import { watchPossibleRepeats } from './forward/possible-repeats.ts';
 import { createProgress } from './forward/progress.ts';
 import { createIntake } from './intake.ts';
 import { Rejections } from './limits/rejections.ts';
@@ -32,6 +34,7 @@ import { openTenantLimits } from './limits/tenant-limits.ts';
 import { openListeners } from './listeners.ts';
 import { acceptorGauges, acceptorMetrics, oldestAgeSeconds } from './metrics.ts';
 import { createRefusalRecord } from './refusal-record.ts';
+import { relayMetrics } from './relay/relay-metrics.ts';
 import { reportedLoad } from './reported-load.ts';
 import { createUserTables } from './user-tables/user-tables.ts';
 import { acceptorIdOf, openAcceptorLog } from './wal/acceptor-log.ts';
@@ -196,9 +199,14 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       limitActions: tenantLimits?.actions ?? [],
     });
     const requests = createRequestMetrics('acceptor', deps.metrics, logger);
+    const commitIfShared = () => membership.services('writer').length > 1 && sender.askForCommit(log.nextLsn - 1);
+    const onPossibleRepeat = opened.add('repeats', watchPossibleRepeats(commitIfShared)).note;
+    // Without keys, a request whose owner fails to respond could be stored twice.
+    const relays = !inproc && repeatMsMax > 0;
     const listeners = await openListeners({
       config,
-      intake,
+      intake: relays ? relayMetrics(intake, { ...cluster, onPossibleRepeat, metrics: deps.metrics, logger }) : intake,
+      onUnanswered: onPossibleRepeat,
       isWriterBehind: () => !live.isOpen || live.waitingBytes > config.forwardBytesMax / 4,
       flight,
       access,
@@ -239,6 +247,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
         supportedSchemas: events.schemas,
         metadata: {
           ...tenantLimits?.metadata,
+          ...(relays && { [relayKey]: '1' }),
           log_id: log.id,
           otlp_grpc: advertisedAddress(config, ports.otlpGrpcPort),
           ...endpointMetadata({

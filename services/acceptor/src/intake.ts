@@ -111,6 +111,9 @@ export interface Intake {
   close(): void;
 }
 
+/** The part of the intake that the listeners for signals use. */
+export type SignalIntake = Pick<Intake, 'otlp' | 'remoteWrite' | 'checkRate'>;
+
 /** In the single process, queries wait while requests are decoded. A large request takes several turns of the event loop. */
 const decodingMsMax = 1;
 
@@ -130,10 +133,12 @@ export interface OtlpRequest {
   readonly signal: SignalName;
   readonly encoding: OtlpEncoding;
   readonly body: Uint8Array;
+  /** If present, metrics go to this sender's acceptor. */
+  readonly sender?: string | undefined;
 }
 
 /** A request of Prometheus' remote write as the client sent it. */
-interface RemoteWriteRequest {
+interface RemoteWriteRequest extends Pick<OtlpRequest, 'sender'> {
   readonly tenant: string;
   readonly encoding: RemoteWriteEncoding;
   readonly body: Uint8Array;

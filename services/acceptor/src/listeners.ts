@@ -5,7 +5,7 @@ import { createGrpcServer, type GrpcServer, type HttpHandler, Status, youngGarba
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { keepAliveOf, type Logger, type Readiness, type Shutdown, type TlsMaterial } from '@signaldb/runtime';
 import type { AcceptorConfig } from './config.ts';
-import type { Intake } from './intake.ts';
+import type { SignalIntake } from './intake.ts';
 import { lokiPushRoute } from './otlp/loki-push-route.ts';
 import { addOtlpServices } from './otlp/otlp-grpc.ts';
 import { createOtlpHttpHandler } from './otlp/otlp-http.ts';
@@ -15,7 +15,7 @@ import { type RefusalReason, retryHint } from './refusal.ts';
 
 export interface ListenersOptions {
   readonly config: AcceptorConfig;
-  readonly intake: Intake;
+  readonly intake: SignalIntake;
   /** Whether many rows wait for the writer. Imports then wait too. */
   readonly isWriterBehind: () => boolean;
   readonly flight: Partial<FlightService>;
@@ -24,6 +24,8 @@ export interface ListenersOptions {
   readonly tls: TlsMaterial | undefined;
   readonly logger: Logger;
   readonly requests: RequestMetrics;
+  /** Called when a client has left before the response to its write. It will probably send it again. */
+  readonly onUnanswered: () => void;
   readonly onRefused: (reason: RefusalReason) => void;
   /** Closes the open listeners, also if a later one can't be opened. */
   readonly opened: Shutdown;
@@ -49,7 +51,7 @@ export interface Listeners {
 
 /** Opens the ports for OTLP and Flight. */
 export async function openListeners(options: ListenersOptions): Promise<Listeners> {
-  const { config, intake, access, readiness, tls, logger, requests, onRefused, opened } = options;
+  const { config, intake, access, readiness, tls, logger, requests, onRefused, onUnanswered, opened } = options;
   const { retryAfterMs, requestBytesMax, inflightBytesMax, requestStallMsMax, flightMessageBytesMax } = config;
   const common = {
     logger,
@@ -77,6 +79,7 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
     isReady: async () => (await readiness.report(['writer', 'querier', 'router', 'flowctl'])).ready,
     retryAfterMs,
     onRefused,
+    onUnanswered,
     onAnswered: requests.answered,
     corsOrigins: config.corsOrigins,
     requestBytesMax,
@@ -106,7 +109,7 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
       requestStallMsMax,
     },
   });
-  addOtlpServices(otlpGrpc, { intake, access, retryAfterMs, onRefused });
+  addOtlpServices(otlpGrpc, { intake, access, retryAfterMs, onRefused, onUnanswered });
   addFlightService(flight, access.flight(options.flight), {
     actionBytesMax,
     interceptors: [(call) => call.setTenant(call.metadata.get(tenantHeader) ?? defaultTenant)],

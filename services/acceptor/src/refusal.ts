@@ -100,3 +100,6 @@ export function retryHint(code: number, message: string, retryDelayMs: number): 
   metadata.set('grpc-status-details-bin', encodeStatus({ code, message, retryDelayMs }, 'protobuf'));
   return metadata;
 }
+
+/** Whether this version knows a reason that another acceptor has given. */
+export const isRefusalReason = (reason: string): reason is RefusalReason => Object.hasOwn(answers, reason);

@@ -69,7 +69,7 @@ export const writerConfig = defineConfig({
   commitIntervalMs: milliseconds()
     .optional()
     .describe(
-      'Rows are committed to their table when the first of them has waited this long. Default: 5 seconds. If no pipeline reads the table, metrics wait up to 5 minutes, and a trickle of spans or logs in the single process up to a minute',
+      'Rows are committed to their table when the first of them has waited this long. Default: 5 seconds. If no pipeline reads the table, metrics wait up to 5 minutes, and a trickle of spans or logs up to a minute for each writer that receives it',
     ),
   awaitedCommitIntervalMs: milliseconds()
     .default(500)
@@ -241,3 +241,6 @@ export function withMemory(
     rewriteBytesMax: memory.part('writer.compaction'),
   };
 }
+
+/** Whether small commits of signals are rare, which they are unless `commitIntervalMs` is set. */
+export const rationsCommits = ({ trickleMs, commitIntervalMs }: WriterConfig): boolean => trickleMs > commitIntervalMs;

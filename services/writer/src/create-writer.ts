@@ -4,7 +4,6 @@ import {
   deletionTime,
   joinAsService,
   type Membership,
-  rendezvous,
   type ServiceDeps,
   serveFlight,
   signalEvents,
@@ -14,7 +13,7 @@ import { type Catalog, createManifestReader } from '@signaldb/iceberg';
 import { createStoredCatalog } from '@signaldb/iceberg-catalog';
 import type { ObjectStore } from '@signaldb/object-store';
 import { createEncoder } from '@signaldb/parquet';
-import { backupRole } from '@signaldb/protocol';
+import { backupRole, writerStopping } from '@signaldb/protocol';
 import { createProbe, createShutdown, diskProblem, MemoryBudget } from '@signaldb/runtime';
 import { orAfter, succeeds } from '@signaldb/runtime/async';
 import { signalSideFiles } from '@signaldb/side-files';
@@ -26,6 +25,7 @@ import { openHotFiles } from './files/hot-files.ts';
 import { Heads } from './head/heads.ts';
 import { writerIdentity } from './identity.ts';
 import { KeyIndexes } from './keys/key-indexes.ts';
+import { maintainerMetadata, maintainerOf } from './maintenance/maintainer.ts';
 import { startMaintenance } from './maintenance/maintenance.ts';
 import { createWriterMetrics, watchBudgets } from './metrics.ts';
 import { ByteBudget } from './pacing/byte-budget.ts';
@@ -68,6 +68,8 @@ export interface Writer {
 }
 
 const manifestCacheBytes = 32 * 2 ** 20;
+/** A separate writer with this budget maintains two tables at a time. */
+const secondJobBytesMin = 1.5 * 2 ** 30;
 /** A commit that takes longer than this no longer delays others. */
 const commitSlotMsMax = 30_000;
 /** How long a writer that closes tries to commit the received rows. */
@@ -140,6 +142,10 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
         const log = membership?.state.logs.find((entry) => entry.logId === logId);
         return log?.writerId === membership?.serviceId ? log?.epoch : undefined;
       },
+      otherWriterOf: (logId) => {
+        const log = membership?.state.logs.find((entry) => entry.logId === logId && !entry.drained);
+        return log?.writerId === membership?.serviceId ? undefined : log?.writerId;
+      },
       hasSeveralLogs: () => membership === undefined || membership.state.logs.length > 1,
       isBackupWaiting: () => membership !== undefined && membership.services(backupRole).length > 0,
       probes: {
@@ -164,7 +170,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     const logs = new LogRegistry();
     const tables = new TableSet(context);
     watchBudgets(metrics, { ...context, streams: () => logs.size });
-    const stopped = new GrpcError(Status.UNAVAILABLE, 'the writer is shutting down');
+    const stopped = new GrpcError(Status.UNAVAILABLE, writerStopping);
     opened.add('streams', {
       close: () => {
         stop.abort(stopped);
@@ -173,9 +179,10 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     });
     // A wrong clock must not delete anything. Until the control plane's clock is known, nothing counts as old.
     const maintained = { ...context, now: deps.now ?? (() => deletionTime(membership?.clock.now() ?? 0)) };
+    const tablesAtOnce = !inproc && memory.bytesMax >= secondJobBytesMin ? 2 : 1;
     const maintenance = opened.add(
       'maintenance',
-      startMaintenance({ context: maintained, tables, dataDir, isOwn: isMaintained }),
+      startMaintenance({ context: maintained, tables, dataDir, isOwn: isMaintained, tablesAtOnce }),
     );
     const schedule = opened.add('schedule', startSchedule(context, tables, fail));
     let lostLogs: LostLogs | undefined;
@@ -212,6 +219,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
         inputEventTypes: [...events.types, 'arrow_data.ArrowBatch'],
         outputEventTypes: [...events.types, 'arrow_data.ParquetFile'],
         supportedSchemas: events.schemas,
+        metadata: maintainerMetadata,
       },
     });
     opened.add('cluster', cluster);
@@ -250,8 +258,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
 
   /** Each table is maintained by one of the healthy writers. All of them know by which one. */
   function isMaintained(tenant: string, table: string): boolean {
-    const writers = membership?.state.services.filter(({ role, healthy }) => role === 'writer' && healthy) ?? [];
-    const chosen = rendezvous(`${tenant}/${table}`, writers, ({ serviceId }) => serviceId);
+    const chosen = maintainerOf(membership?.services('writer') ?? [], tenant, table);
     return chosen === undefined || chosen.serviceId === membership?.serviceId;
   }
 }

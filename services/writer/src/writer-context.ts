@@ -67,6 +67,8 @@ export interface WriterContext {
   readonly hasSeveralLogs: () => boolean;
   /** Whether a backup waits for the commit of accepted rows. */
   readonly isBackupWaiting: () => boolean;
+  /** The id of the writer that receives a WAL, unless it is this one or the WAL is drained. */
+  readonly otherWriterOf: (logId: string) => string | undefined;
   /** They say why rows can't become readable at the moment. */
   readonly probes: WriterProbes;
   readonly metrics: WriterMetrics;

@@ -20,7 +20,7 @@ export interface Push {
 }
 
 export interface PushLoadOptions extends RetryOptions {
-  /** The HTTP port of the acceptors. */
+  /** The HTTP port of the acceptors. Each attempt has a new connection, so senders keep changing their acceptor. */
   readonly port: number;
   readonly ledger: Ledger;
   readonly encode: (items: readonly Item[], timeMs: number, requestNumber: number) => Push;
@@ -28,6 +28,7 @@ export interface PushLoadOptions extends RetryOptions {
 
 const intervalMs = 250;
 const pods = 20;
+const senders = 7;
 
 /** Each request has one item of each pod. Every request replaces the oldest pod by a new one. */
 export function startPushLoad(options: PushLoadOptions): Load {
@@ -40,9 +41,10 @@ export function startPushLoad(options: PushLoadOptions): Load {
     const items = Array.from({ length: pods }, (_, i) => ({ id: number * pods + i, pod: `pod-${number + i}` }));
     const request = ledger.send({ ids: items.map(({ id }) => String(id)) });
     const { path, headers, body } = encode(items, timeMs, number);
+    const own = { ...headers, connection: 'close', 'x-signaldb-sender': `sender-${number % senders}` };
     const isAcknowledged = await sendWithRetries(() => {
       request.attempts++;
-      return postOnce(`http://127.0.0.1:${port}${path}`, headers, body);
+      return postOnce(`http://127.0.0.1:${port}${path}`, own, body);
     }, options);
     ledger.settle(request, isAcknowledged ? 'acknowledged' : 'given up');
   });

@@ -37,7 +37,13 @@ function createTarget() {
 
 function configOf(target: number, replica: number, acceptor?: number): object {
   const scrape = { job_name: 'shop', params: { offset: [`${(replica + 1) * 1e6}`] } };
-  const write = { url: `http://127.0.0.1:${acceptor}/api/v1/write`, queue_config: { batch_send_deadline: '500ms' } };
+  // Both replicas have the same address, and would otherwise share an acceptor.
+  const headers = { 'x-signaldb-sender': 'any' };
+  const write = {
+    url: `http://127.0.0.1:${acceptor}/api/v1/write`,
+    headers,
+    queue_config: { batch_send_deadline: '500ms' },
+  };
   return {
     global: { scrape_interval: '1s', external_labels: { prometheus: 'k8s', prometheus_replica: `k8s-${replica}` } },
     scrape_configs: [{ ...scrape, static_configs: [{ targets: [`127.0.0.1:${target}`] }] }],

@@ -121,3 +121,6 @@ export const logStreamAck = answerMessage(
 export type LogStreamAck = Content<typeof logStreamAck>;
 /** What a writer tells its acceptors about its memory for series. */
 export type SeriesMemory = NonNullable<LogStreamAck['seriesMemory']>;
+
+/** The message of the status UNAVAILABLE with which a writer ends its streams at a planned stop. */
+export const writerStopping = 'the writer is shutting down';

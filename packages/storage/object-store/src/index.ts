@@ -5,6 +5,7 @@ export {
   type GetOptions,
   ifPresent,
   isNotFound,
+  isRemote,
   keyInStore,
   type ObjectBody,
   type ObjectIdentity,

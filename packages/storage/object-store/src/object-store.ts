@@ -160,3 +160,6 @@ export function keyInStore(store: Pick<ObjectStore, 'keyOf'>, uri: string): stri
     return undefined;
   }
 }
+
+/** Whether a store is reached over the network, where each request has a price. */
+export const isRemote = (store: Pick<ObjectStore, 'uri'>): boolean => /^(?!file:)\w+:\/\//.test(store.uri('key'));

@@ -20,8 +20,8 @@ export async function deleteObjects(deletion: Deletion, names: readonly string[]
   // Stores that have real folders delete only empty ones. So markers come last, the deepest one first.
   const markers = names.filter((name) => name.endsWith('/')).sort((a, b) => b.length - a.length);
   const ordered = [...names.filter((name) => !name.endsWith('/')), ...markers];
-  // XML can't carry control characters, but a URL can.
-  const fitsBatch = (name: string) => deletion.hasBatches && !hasControlCharacter(name);
+  // XML can't carry control characters, but a URL can. Some providers charge for a POST, but not for a DELETE.
+  const fitsBatch = (name: string) => deletion.hasBatches && names.length > 1 && !hasControlCharacter(name);
   const singles = ordered.filter((name) => !fitsBatch(name));
   for (const some of slices(singles, singlesAtOnce)) await Promise.all(some.map((name) => deleteOne(deletion, name)));
   for (const some of slices(ordered.filter(fitsBatch), batchNamesMax)) await deleteBatch(deletion, some);

@@ -3,7 +3,6 @@ import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
-import { rendezvous } from '@signaldb/cluster';
 import { barrier, callAction, type LogEntry } from '@signaldb/protocol';
 import { until } from '@signaldb/runtime/testing/until';
 import { createHarness, type Harness, type RunningAcceptor } from '../testing/harness.ts';
@@ -209,10 +208,7 @@ describe('copies of an acceptor’s log', () => {
     const holder = await start('2', { rebalanceDelayMs: 60_000 });
     await until(() => holdersOf(lost).length === 1, 'the log has a copy');
     await lost.otlp.traces(['s1']);
-    // Another writer joins, to which the log belongs from now on.
-    const names = Array.from({ length: 100 }, (_, i) => `writer-${i + 2}`);
-    const next = names.find((name) => rendezvous(lost.logId, ['writer-1', name], (id) => id) === name)!;
-    await harness.startWriter(undefined, next);
+    await harness.startWriter(undefined, 'writer-2'); // It has fewer WALs.
     harness.controlPlane.setHealthy(`acceptor-${lost.logId}`, false);
     await until(() => record(lost.logId)!.acceptorId === `acceptor-${holder.logId}`, 'the holder has the log');
     await committed(lost.logId);

@@ -16,15 +16,17 @@ import {
   type LogEnd,
   listTables,
   logCopyHeader,
+  relayHeader,
   writeSamples,
 } from '@signaldb/protocol';
 import { trimAction } from '@signaldb/protocol/admin-actions';
 import { writeAuditRecords } from '@signaldb/protocol/audit-actions';
 import { writeAckFor } from '@signaldb/protocol/write-stream';
 import type { KeptCopies } from '../copies/kept-copies.ts';
-import type { Intake } from '../intake.ts';
+import type { SignalIntake } from '../intake.ts';
 import type { TenantCount } from '../limits/tenant-count.ts';
 import { toGrpcError } from '../refusal.ts';
+import { serveRelay } from '../relay/serve-relay.ts';
 import { alterTable } from '../user-tables/alter-table.ts';
 import { describeTable } from '../user-tables/describe-table.ts';
 import type { UserTables } from '../user-tables/user-tables.ts';
@@ -36,7 +38,7 @@ import type { WriteStream } from './writes.ts';
 
 export interface AcceptorFlightOptions {
   readonly write: WriteStream;
-  readonly intake: Pick<Intake, 'otlp' | 'remoteWrite'>;
+  readonly intake: SignalIntake;
   readonly tables: UserTables;
   /** The ends of this acceptor's log, and of those that it recovers. */
   readonly barrier: () => AsyncIterable<LogEnd>;
@@ -76,6 +78,12 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
     },
     async *doExchange(messages, context) {
       checkWrite(accountOf(context));
+      if (context.metadata.get(relayHeader) !== undefined) {
+        if (!accountOf(context).internal)
+          throw new GrpcError(Status.PERMISSION_DENIED, 'only the services of the cluster may relay requests');
+        yield await serveRelay(intake, messages);
+        return;
+      }
       if (copies && context.metadata.get(logCopyHeader) !== undefined) {
         if (!accountOf(context).internal)
           throw new GrpcError(

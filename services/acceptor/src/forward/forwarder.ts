@@ -1,6 +1,6 @@
 import { addAbortListener } from 'node:events';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ControlPlane, type FlightClients, type Membership, ping, rendezvous } from '@signaldb/cluster';
+import { type ControlPlane, type FlightClients, type Membership, ping } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import type { SeriesMemory } from '@signaldb/protocol';
 import {
@@ -10,10 +10,12 @@ import {
   type LogStreamAck,
   type LsnRange,
   type ServiceEntry,
+  writerStopping,
 } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
 import { aborted, createBackoff, orAfter, succeeds } from '@signaldb/runtime/async';
 import type { Log } from '@signaldb/wal';
+import { chooseWriter } from './choose-writer.ts';
 import type { Coverage } from './coverage.ts';
 import type { Cut } from './live-buffer.ts';
 import type { Progress } from './progress.ts';
@@ -98,7 +100,12 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
   let urgentLsn = 0;
   /** Whether the last attempt failed at the control plane, which says nothing about the writer. */
   let isUnassigned = false;
+  /** Whether this acceptor has ended the stream, to move the WAL. */
+  let isMoving = false;
   let largeLogMs = Number.NEGATIVE_INFINITY;
+
+  const ownerAmong = (writers: readonly ServiceEntry[]) =>
+    chooseWriter(membership.state, writers, { logId: log.id, writerId: assignment?.writerId });
 
   async function run(): Promise<void> {
     const backoff = createBackoff({ firstMs: 50, maxMs: 1000 });
@@ -111,8 +118,12 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
       } catch (error) {
         if (stop.signal.aborted) return;
         if (!connected && !isUnassigned) unreachable.set(writer.serviceId, performance.now() + avoidMs);
-        logger.warn({ err: error, writerId: writer.serviceId }, 'the stream to the writer failed');
-        o.onBreak?.();
+        const writerId = writer.serviceId;
+        if (isLeaving(writer, error as GrpcError)) logger.info({ writerId }, 'the writer has left the cluster');
+        else if (!isMoving) {
+          logger.warn({ err: error, writerId }, 'the stream to the writer failed');
+          o.onBreak?.();
+        }
         o.coverage?.disconnected();
       }
       connected = false;
@@ -120,6 +131,10 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
       await backoff.wait(stop.signal);
     }
   }
+
+  /** A writer that stops leaves the cluster, which closes its client, and ends its streams. Either may be noticed first. */
+  const isLeaving = ({ serviceId }: ServiceEntry, { details }: GrpcError): boolean =>
+    details === writerStopping || !membership.state.services.some((service) => service.serviceId === serviceId);
 
   /** The healthy writer to which the WAL belongs. Waits until there is one and this acceptor is registered. */
   async function nextWriter(): Promise<ServiceEntry | undefined> {
@@ -129,7 +144,7 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
       if (former && !wasOpened) return former;
       for (const [id, until] of unreachable) if (until < performance.now()) unreachable.delete(id);
       const others = membership.services('writer').filter(({ serviceId }) => !unreachable.has(serviceId));
-      return rendezvous(log.id, others, ({ serviceId }) => serviceId) ?? membership.pick('writer', log.id);
+      return ownerAmong(others) ?? ownerAmong(membership.services('writer'));
     };
     for (;;) {
       if (stop.signal.aborted) return undefined;
@@ -150,6 +165,7 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
         ...(behind !== undefined && { behind }),
       });
     isUnassigned = false;
+    isMoving = false;
     // Queries wait for the assigned writer, so it has to be one that this acceptor reaches.
     await reach(writer);
     const { epoch } = await (o.coverage ? o.coverage.assign(assign) : assign()).catch((error: GrpcError) => {
@@ -162,11 +178,13 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
     let sendingLsn = progress.reached('iceberg_committed');
     const moved = new AbortController();
     const move = watchForMove({
-      ...{ logId: log.id, writerId, membership, delayMs: o.rebalanceDelayMs, reach },
+      ...{ writerId, membership, delayMs: o.rebalanceDelayMs, reach },
+      owner: () => ownerAmong(membership.services('writer')),
       commit: () => commit(sendingLsn, moveCommitMsMax),
       onDue({ serviceId }) {
         logger.info({ from: writerId, to: serviceId }, 'the log moves to another writer');
         unreachable.delete(serviceId);
+        isMoving = true;
         moved.abort(new Error('the log moves to another writer'));
       },
     });

@@ -3,10 +3,11 @@ import type { ServiceEntry } from '@signaldb/protocol';
 import { pause, succeeds } from '@signaldb/runtime/async';
 
 export interface RebalanceOptions {
-  readonly logId: string;
+  /** The writer that the WAL belongs to. It changes only with the cluster's state. */
+  readonly owner: () => ServiceEntry | undefined;
   /** The writer that receives the WAL now. */
   readonly writerId: string;
-  readonly membership: Pick<Membership, 'pick' | 'services' | 'onChange'>;
+  readonly membership: Pick<Membership, 'services' | 'onChange'>;
   /** The WAL moves when it has belonged to another writer for this long, because states can change back quickly. */
   readonly delayMs: number;
   /** Rejects unless this acceptor reaches a writer. */
@@ -26,10 +27,10 @@ const shortCommitMs = 500;
  * rows. So that writer has to respond first, and the present one commits.
  */
 export function watchForMove(o: RebalanceOptions): { close(): void } {
-  const { logId, writerId, membership } = o;
+  const { writerId, membership } = o;
   let moving: AbortController | undefined;
   const otherOwner = () => {
-    const owner = membership.pick('writer', logId);
+    const owner = o.owner();
     return owner?.serviceId === writerId ? undefined : owner;
   };
 

@@ -28,7 +28,9 @@ interface Outcome {
 
 type Send = (acceptor: RunningAcceptor, ids: readonly number[], timeMs: number, tenant?: string) => Promise<Outcome>;
 
-const headersOf = (tenant = 'a') => ({ 'content-type': 'application/json', 'x-scope-orgid': tenant });
+/** The acceptor that gets a request has to apply the limits. */
+const unrelayed = { 'x-signaldb-sender': 'any' };
+const headersOf = (tenant = 'a') => ({ ...unrelayed, 'content-type': 'application/json', 'x-scope-orgid': tenant });
 const attribute = (key: string, stringValue: string) => ({ key, value: { stringValue } });
 
 async function plainOutcome(response: Response): Promise<Outcome> {
@@ -45,7 +47,7 @@ const remoteWrite =
       samples: [[timeMs, id] as const],
     }));
     const origin = `http://127.0.0.1:${otlpHttpPort}`;
-    return plainOutcome(await sendRemoteWrite(origin, series, version, { 'x-scope-orgid': tenant }));
+    return plainOutcome(await sendRemoteWrite(origin, series, version, { ...unrelayed, 'x-scope-orgid': tenant }));
   };
 
 async function otlp(acceptor: RunningAcceptor, path: string, request: object, tenant?: string): Promise<Outcome> {

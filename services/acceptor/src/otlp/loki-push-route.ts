@@ -3,13 +3,13 @@
 import { mediaType, pushPaths } from '@signaldb/http-writes';
 import { pushToOtlp } from '@signaldb/loki-streams';
 import { decompressSnappy } from '@signaldb/otlp';
-import type { Intake } from '../intake.ts';
+import type { SignalIntake } from '../intake.ts';
 import { Refusal } from '../refusal.ts';
 import { bodyEncodingOf, checkSnappySize } from './http-body.ts';
 import type { PushRoute } from './push-route.ts';
 
 /** A push is converted to OTLP before it is logged, so the WAL and its readers know nothing of this protocol. */
-export function lokiPushRoute(intake: Intake, requestBytesMax: number): PushRoute {
+export function lokiPushRoute(intake: SignalIntake, requestBytesMax: number): PushRoute {
   function uncompress(block: Buffer): Buffer {
     if (/^\s*\{\s*"/.test(block.toString('latin1', 0, 32)))
       throw new Refusal('invalid', 'the body seems to be JSON; send it with the header Content-Type: application/json');

@@ -1,16 +1,19 @@
 import { type Access, tenantInHeader } from '@signaldb/access';
 import type { GrpcServer, ServerCall } from '@signaldb/grpc';
+import { senderOf } from '@signaldb/http-writes';
 import { encodeExportResponse } from '@signaldb/otlp';
 import { signalNames, signals } from '@signaldb/tables';
-import type { Intake } from '../intake.ts';
+import type { SignalIntake } from '../intake.ts';
 import { Refusal, type RefusalReason, toGrpcError } from '../refusal.ts';
 import { senderTenant } from '../tenant.ts';
 import { Bursts } from './bursts.ts';
 
 export interface OtlpGrpcOptions {
-  readonly intake: Intake;
+  readonly intake: SignalIntake;
   readonly access: Access;
   readonly retryAfterMs: number;
+  /** Called when a client has left before the response to its write. It will probably send it again. */
+  readonly onUnanswered: () => void;
   readonly onRefused: (reason: RefusalReason) => void;
 }
 
@@ -20,7 +23,7 @@ export interface OtlpGrpcOptions {
  */
 export function addOtlpServices(
   server: GrpcServer,
-  { intake, access, retryAfterMs, onRefused }: OtlpGrpcOptions,
+  { intake, access, retryAfterMs, onRefused, onUnanswered }: OtlpGrpcOptions,
 ): void {
   const tenants = new WeakMap<ServerCall, string>();
   const bursts = new Bursts();
@@ -53,8 +56,10 @@ export function addOtlpServices(
       export: async (body: Buffer, call: ServerCall) => {
         try {
           const tenant = tenants.get(call)!;
-          const write = () => intake.otlp({ tenant, protocol: 'grpc', signal, encoding: 'protobuf', body });
+          const sender = senderOf((name) => call.metadata.get(name), call.peer.replace(/:\d+$/, ''));
+          const write = () => intake.otlp({ tenant, protocol: 'grpc', signal, encoding: 'protobuf', body, sender });
           const { rejected } = await bursts.serve(call.peer, body.length, write);
+          if (call.signal.aborted) onUnanswered();
           return encodeExportResponse(service, 'protobuf', rejected);
         } catch (error) {
           throw refused(error);

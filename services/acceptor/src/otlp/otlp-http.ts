@@ -5,6 +5,7 @@ import { Status, trustClient } from '@signaldb/grpc';
 import {
   corsHeaders,
   healthPath,
+  httpSenderOf,
   otlpContentType,
   otlpEncodingOf,
   plainText,
@@ -16,7 +17,7 @@ import {
 } from '@signaldb/http-writes';
 import { encodeExportResponse } from '@signaldb/otlp';
 import { type SignalName, signals } from '@signaldb/tables';
-import type { Intake } from '../intake.ts';
+import type { SignalIntake } from '../intake.ts';
 import { Refusal, type RefusalReason, toRefusal } from '../refusal.ts';
 import { senderTenant, tenantHeader } from '../tenant.ts';
 import { Bursts } from './bursts.ts';
@@ -25,13 +26,15 @@ import { HttpError } from './http-error.ts';
 import type { PushRoute } from './push-route.ts';
 
 export interface OtlpHttpOptions extends BodyLimits {
-  readonly intake: Intake;
+  readonly intake: SignalIntake;
   /** The protocols other than OTLP. */
   readonly pushRoutes: readonly PushRoute[];
   readonly access: Access;
   readonly isReady: () => Promise<boolean>;
   readonly retryAfterMs: number;
   readonly corsOrigins: readonly string[];
+  /** Called when a client has left before the response to its write. It will probably send it again. */
+  readonly onUnanswered: () => void;
   readonly onRefused: (reason: RefusalReason) => void;
   /** Called with each request after it was answered. */
   readonly onAnswered?: (request: AnsweredRequest) => void;
@@ -69,11 +72,15 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
       if (encoding === undefined) throw unsupportedType(request.headers['content-type']);
       const tenant = await tenantOfRequest(access, response);
       const peer = `${request.socket.remoteAddress} ${request.socket.remotePort}`;
+      const sender = httpSenderOf(request);
+      let isGone = false;
+      response.once('close', () => (isGone = true));
       const answer = await bodies.read(request, { tenant, encoding: bodyEncodingOf(request.headers) }, async (body) => {
-        const write = () => intake.otlp({ tenant, protocol: 'http', signal, encoding, body });
+        const write = () => intake.otlp({ tenant, protocol: 'http', signal, encoding, body, sender });
         const { rejected } = await bursts.serve(peer, body.length, write);
         return encodeExportResponse(signals[signal].service, encoding, rejected);
       });
+      if (isGone) return options.onUnanswered();
       send(response, 200, { ...cors, 'content-type': otlpContentType(encoding) }, answer);
     } catch (error) {
       if (response.destroyed || request.errored) return; // the client has gone
@@ -90,7 +97,7 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
     try {
       requirePost(request);
       const tenant = await tenantOfRequest(access, response);
-      const { encoding, write } = route.open(request.headers, request.url ?? '');
+      const { encoding, write } = route.open(request.headers, request.url ?? '', httpSenderOf(request));
       let isGone = request.socket.destroyed;
       response.once('close', () => (isGone = true));
       const store = async () => {
@@ -98,7 +105,7 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
         return bodies.read(request, { tenant, encoding }, (body) => write(tenant, body, () => isGone));
       };
       const headers = await (route.turns ? route.turns.run(tenant, store) : store());
-      if (isGone) return;
+      if (isGone) return options.onUnanswered();
       send(response, 204, { ...cors, ...headers }, undefined);
     } catch (error) {
       if (response.destroyed || request.errored) return; // the client has gone

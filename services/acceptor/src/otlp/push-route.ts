@@ -15,7 +15,7 @@ export interface PushRoute {
    * Checks the headers of a request before its body is read.
    * @throws HttpError
    */
-  open(headers: IncomingHttpHeaders, url: string): Push;
+  open(headers: IncomingHttpHeaders, url: string, sender?: string): Push;
 }
 
 /** One request of a {@link PushRoute}. */

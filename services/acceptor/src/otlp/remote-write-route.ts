@@ -2,7 +2,7 @@
 import { Status } from '@signaldb/grpc';
 import { mediaType, pushPaths } from '@signaldb/http-writes';
 import type { AppendResult, RemoteWriteEncoding } from '@signaldb/otlp-rows';
-import type { Intake } from '../intake.ts';
+import type { SignalIntake } from '../intake.ts';
 import { bodyEncodingOf, checkSnappySize } from './http-body.ts';
 import { HttpError } from './http-error.ts';
 import type { PushRoute } from './push-route.ts';
@@ -12,10 +12,10 @@ const versions = new Map<string, RemoteWriteEncoding>([
   ['io.prometheus.write.v2.Request', 'remote-write-2'],
 ]);
 
-export function remoteWriteRoute(intake: Intake, requestBytesMax: number): PushRoute {
+export function remoteWriteRoute(intake: SignalIntake, requestBytesMax: number): PushRoute {
   return {
     path: pushPaths.remoteWrite,
-    open(headers) {
+    open(headers, _url, sender) {
       const encoding = versionOf(headers['content-type']);
       // Like Prometheus, expect snappy from a sender that names nothing. VictoriaMetrics' agent tries zstd first.
       const compression = headers['content-encoding'] ? bodyEncodingOf(headers, ['snappy', 'zstd']) : 'snappy';
@@ -25,7 +25,7 @@ export function remoteWriteRoute(intake: Intake, requestBytesMax: number): PushR
         encoding: isSnappy ? 'identity' : compression,
         async write(tenant, body) {
           if (isSnappy) checkSnappySize(body, requestBytesMax);
-          return responseOf(await intake.remoteWrite({ tenant, encoding, body, isSnappy }));
+          return responseOf(await intake.remoteWrite({ tenant, encoding, body, isSnappy, sender }));
         },
       };
     },

@@ -2,7 +2,7 @@
 import { pushPaths } from '@signaldb/http-writes';
 import { parseSampleLine, type SampleLine, WireWriter, writeSeries } from '@signaldb/otlp';
 import { KeyedTurns, pause, Turns } from '@signaldb/runtime/async';
-import type { Intake } from '../intake.ts';
+import type { SignalIntake } from '../intake.ts';
 import { Refusal } from '../refusal.ts';
 import { bodyEncodingOf } from './http-body.ts';
 import type { PushRoute } from './push-route.ts';
@@ -21,7 +21,7 @@ const sliceMs = 10;
 const lineBytesMin = '{"metric":{},"values":[],"timestamps":[]}'.length;
 
 export interface SampleImportOptions {
-  readonly intake: Pick<Intake, 'remoteWrite'>;
+  readonly intake: Pick<SignalIntake, 'remoteWrite'>;
   readonly isWriterBehind: () => boolean;
   /** The size of all bodies that may wait for their tenants' rate limits. They hold memory that other requests need. */
   readonly waitingBytesMax: number;

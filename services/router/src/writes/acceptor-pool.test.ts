@@ -34,7 +34,14 @@ describe('the pool of acceptors', () => {
       });
       await once(server.listen(0, '127.0.0.1'), 'listening');
       const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
-      acceptors.push({ address, hasTls: false, corsOrigins: [], requestBytesMax: 10, recognisesRepeats });
+      acceptors.push({
+        serviceId: address,
+        address,
+        hasTls: false,
+        corsOrigins: [],
+        requestBytesMax: 10,
+        recognisesRepeats,
+      });
       servers.push(server);
     }
     if (kinds[0] === 'is gone') servers[0]!.close();

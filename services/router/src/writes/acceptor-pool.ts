@@ -5,13 +5,14 @@ import https from 'node:https';
 import type { LookupFunction } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { crc32 } from 'node:zlib';
-import { dialTimeoutCode, limitDial, type OwnCertificate } from '@signaldb/cluster';
+import { dialTimeoutCode, limitDial, type OwnCertificate, rendezvous } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { WriteEndpoint } from '@signaldb/http-writes';
 import { busyHeader } from '@signaldb/protocol';
 import { createBackoff, orAfter } from '@signaldb/runtime/async';
 
 export interface Acceptor extends WriteEndpoint {
+  readonly serviceId: string;
   readonly hasTls: boolean;
 }
 
@@ -20,6 +21,8 @@ interface Write {
   readonly url: string;
   readonly headers: OutgoingHttpHeaders;
   readonly body: Buffer;
+  /** Writes with the same key go to the same acceptor. Default: the body chooses one. */
+  readonly key?: string | undefined;
   /** After this time without a response, the next acceptor gets the write too. The first response counts. */
   readonly hedgeAfterMs: number;
   readonly signal: AbortSignal;
@@ -69,7 +72,7 @@ export class AcceptorPool {
     let last: Attempt | undefined;
     try {
       while (!write.signal.aborted) {
-        const next = this.#inOrder(write.body).find(({ address }) => !failed.has(address) && !running.has(address));
+        const next = this.#choose(write, ({ address }) => !failed.has(address) && !running.has(address));
         if (next) running.set(next.address, this.#start(next, write));
         if (running.size === 0) {
           if (performance.now() >= deadlineMs) break;
@@ -104,12 +107,14 @@ export class AcceptorPool {
     this.#secure.destroy();
   }
 
-  /** The body chooses the first acceptor. This spreads the load, and a client's retry meets its first attempt. */
-  #inOrder(body: Buffer): Acceptor[] {
+  /** A hash spreads the load, and lets a client's retry meet its first attempt. */
+  #choose({ key, body }: Write, isUntried: (acceptor: Acceptor) => boolean): Acceptor | undefined {
     const all = this.#options.acceptors();
-    const first = all.length > 1 ? crc32(body) % all.length : 0;
-    const rank = ({ address }: Acceptor) => Number(this.#avoided.has(address));
-    return [...all.slice(first), ...all.slice(0, first)].sort((a, b) => rank(a) - rank(b));
+    const first = all.length > 1 && key === undefined ? crc32(body) % all.length : 0;
+    const untried = [...all.slice(first), ...all.slice(0, first)].filter(isUntried);
+    const preferred = untried.filter(({ address }) => !this.#avoided.has(address));
+    const candidates = preferred.length > 0 ? preferred : untried;
+    return key === undefined ? candidates[0] : rendezvous(key, candidates, ({ serviceId }) => serviceId);
   }
 
   #avoid(address: string): void {

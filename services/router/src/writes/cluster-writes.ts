@@ -17,7 +17,11 @@ export function openClusterWrites({ membership, tls, bytesMax, ...options }: Clu
   const healthy = (): Acceptor[] =>
     membership
       .services('acceptor')
-      .map((entry) => ({ ...endpointOf(entry), hasTls: entry.location.startsWith('grpc+tls:') }));
+      .map((entry) => ({
+        ...endpointOf(entry),
+        serviceId: entry.serviceId,
+        hasTls: entry.location.startsWith('grpc+tls:'),
+      }));
   // While no acceptor is registered, the last known settings apply. So a web page gets 503, and not a CORS error.
   let known: readonly Acceptor[] = [];
   const acceptors = () => {

@@ -25,7 +25,9 @@ it('forwards a tenant’s imports one at a time, and no other write waits for th
     else response.writeHead(204).end();
   });
   const address = await listen(acceptor);
-  const acceptors = () => [{ address, hasTls: false, corsOrigins: [], requestBytesMax: 100, recognisesRepeats: true }];
+  const acceptors = () => [
+    { serviceId: 'a', address, hasTls: false, corsOrigins: [], requestBytesMax: 100, recognisesRepeats: true },
+  ];
   const memory = new RequestMemory({ bytesMax: 1 << 20, limitName: 'the limit' });
   const errors: unknown[] = [];
   const writes = forwardHttpWrites({

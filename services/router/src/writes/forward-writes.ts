@@ -4,7 +4,19 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:
 import { type Access, admitRequest, challenge, checkWrite, tenantHeader, tenantOf } from '@signaldb/access';
 import type { RequestMetrics } from '@signaldb/cluster';
 import { GrpcError, type HttpHandler, type RequestMemory, readBody, Status } from '@signaldb/grpc';
-import { corsHeaders, pushPaths, send, sendWriteError, type WriteError, writePathOf } from '@signaldb/http-writes';
+import {
+  anySender,
+  corsHeaders,
+  httpSenderOf,
+  pushPaths,
+  send,
+  senderHeader,
+  senderKey,
+  sendWriteError,
+  signalsByPath,
+  type WriteError,
+  writePathOf,
+} from '@signaldb/http-writes';
 import { KeyedTurns } from '@signaldb/runtime/async';
 import { one } from '../http/params.ts';
 import type { Acceptor, AcceptorPool } from './acceptor-pool.ts';
@@ -72,12 +84,15 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
     signal.throwIfAborted();
     const limits = acceptors().map(({ requestBytesMax }) => requestBytesMax);
     const bytesMax = limits.length > 0 ? Math.max(...limits) : 64 * 2 ** 20;
+    const hasSeries = path === pushPaths.remoteWrite || signalsByPath.get(path) === 'metrics';
+    const sender = hasSeries ? httpSenderOf(request) : undefined;
     return readBody(request, { memory, tenant, bytesMax, limitName: 'acceptor.requestBytesMax' }, (body) => {
       const authorization = access.clusterKey.authorization();
       const headers = {
         ...pick(request.headers, requestHeaders),
         ...(authorization && { authorization }),
         [tenantHeader]: tenant,
+        [senderHeader]: anySender, // The acceptor is chosen here.
       };
       const url = path + new URL(request.url!.replace(/^[^?]*/, ''), 'http://router').search;
       return pool.send({
@@ -85,6 +100,7 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
         url,
         headers,
         body,
+        key: sender && senderKey(tenant, sender),
         signal,
         hedgeAfterMs: hedgeAfterMs(path, body.length),
       });

@@ -22,8 +22,8 @@ export class Allowances {
     return true;
   }
 
-  /** Allows the table's next commit only after a whole interval. */
-  empty(table: object, nowMs: number): void {
-    this.#fullAtMs.set(table, nowMs + this.#burstMax * this.#intervalMs);
+  /** Allows the table's next commit only after `waitMs`. */
+  empty(table: object, nowMs: number, waitMs = this.#intervalMs): void {
+    this.#fullAtMs.set(table, nowMs + waitMs + (this.#burstMax - 1) * this.#intervalMs);
   }
 }

@@ -40,9 +40,14 @@ export type IsFinal = (error: unknown) => boolean | Promise<boolean>;
 export interface StoreOptions {
   /** Default: a failed upload isn't repeated. */
   readonly isFinal?: IsFinal;
+  /** Whether tiny files are stored without side files. Compaction will soon replace them. */
+  readonly isTrickle?: boolean;
   /** Uploads further side files, given the joined file on this machine's disk and its key. Returns their keys. */
   readonly addSideFiles?: (path: string, key: string) => Promise<string[]>;
 }
+
+/** Reading a file of this size costs hardly more than reading its index. */
+export const tinyFileBytesMax = 128 << 10;
 
 /** The sources of a file of a run are open at the same time. */
 const runSourcesMax = 64;
@@ -116,7 +121,7 @@ async function storeFile(
   context: FilesContext,
   metadata: TableMetadata,
   sources: readonly Source[],
-  { isFinal = () => true, addSideFiles }: StoreOptions,
+  { isFinal = () => true, isTrickle, addSideFiles }: StoreOptions,
   name = `${randomUUID()}.parquet`,
 ): Promise<ColdFile> {
   await using scratch = new ScratchFiles(context);
@@ -148,8 +153,9 @@ async function storeFile(
     const key = newKey(context, partitionPath(spec, partition), metadata, name);
     await writeFile(path, file.bytes());
     await upload(key, { path });
-    for (const [sideFile, bytes] of Object.entries(await joinedSideFiles(sources, file.firstRowGroups)))
-      await upload(sideFileOf(key, sideFile), bytes);
+    const isBare = isTrickle && file.size <= tinyFileBytesMax;
+    const sideFiles = isBare ? {} : await joinedSideFiles(sources, file.firstRowGroups);
+    for (const [sideFile, bytes] of Object.entries(sideFiles)) await upload(sideFileOf(key, sideFile), bytes);
     if (addSideFiles) keys.push(...(await addSideFiles(path, key)));
     return {
       keys,

@@ -2,8 +2,10 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { appendFiles, isCatalogError, MarkMovedError, sameMark, type TableMetadata } from '@signaldb/iceberg';
 import type { LogStreamLevel } from '@signaldb/protocol';
 import { retry, within } from '@signaldb/runtime/async';
+import { hasRenamedColumns } from '../columns/current-columns.ts';
 import { unionFields } from '../columns/schema-groups.ts';
 import { isUnstorable } from '../columns/table-layout.ts';
+import { rationsCommits } from '../config.ts';
 import type { Slot } from '../pacing/commit-slots.ts';
 import { keepTrying } from '../pacing/retry.ts';
 import type { Cut } from '../rows/cut.ts';
@@ -220,11 +222,15 @@ function storeCuts(commit: Commit, cuts: readonly Cut[], isFinal: IsFinal): Prom
   const { context, table, repeated, leftOut } = commit;
   const { metadata } = table.state;
   const { inHead = [], others = [] } = Object.groupBy(cuts, ({ points }) => (points ? 'inHead' : 'others'));
+  const { config } = context;
+  const wasHeld = rationsCommits(config) && others.some(({ since, madeAt }) => madeAt - since > config.trickleMs / 2);
+  // After a renaming, compaction only copies row groups, so it can't make up for a trace-id filter.
+  const isTrickle = wasHeld && !hasRenamedColumns(metadata);
   leftOut.clear();
   for (const { runs } of inHead) for (const run of runs) if (repeated.has(run)) leftOut.add(run);
   return allOrNone(context, async (cold) => {
     cold.push(...(await storeGenerations(context, table.state, inHead, { repeated, isFinal })));
-    cold.push(...(await storeSources(context, metadata, await sourcesOnce(commit, others), { isFinal })));
+    cold.push(...(await storeSources(context, metadata, await sourcesOnce(commit, others), { isFinal, isTrickle })));
   });
 }
 

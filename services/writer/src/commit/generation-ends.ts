@@ -1,5 +1,6 @@
 // Decides when the generations of a table of metrics end. They last for minutes, so that a series has several samples in
 // each file, unless somebody waits for the rows or memory is short.
+import { rationsCommits } from '../config.ts';
 import type { LogTable } from '../rows/log-table.ts';
 import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
@@ -21,16 +22,8 @@ export const mayWait = ({ parts }: TableWriter): boolean =>
   );
 
 /** Whether a table's rows can wait for longer than `config.commitIntervalMs`, so that others have to ask for their commit. */
-export const waitsLong = ({ config, hasAcceptor }: WriterContext, { hasSeries, state }: TableWriter): boolean =>
-  hasSeries || (hasAcceptor && state.signal !== undefined && config.trickleMs > config.commitIntervalMs);
-
-/**
- * Whether a table's spans or log lines may wait in memory for `config.trickleMs`, or until they fill a hot file. Only the
- * single process lets them wait: it commits before it stops, and no other writer can count the same write.
- */
-export const mayTrickle = (context: WriterContext, table: TableWriter): boolean =>
-  waitsLong(context, table) &&
-  table.parts.every(({ log, state, cuts }) => state === 'open' && !log.isInputOver && cuts.length === 0);
+export const waitsLong = ({ config }: WriterContext, { hasSeries, state }: TableWriter): boolean =>
+  hasSeries || (state.signal !== undefined && rationsCommits(config));
 
 /** The memory of a table's uncommitted points. */
 export const pointBytesOf = ({ parts }: TableWriter): number =>

@@ -1,6 +1,8 @@
+import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { callAction, commitMetrics, readerPropertyPrefix } from '@signaldb/protocol';
+import { sideFileOf } from '@signaldb/tables';
 import { openStream, spansOf } from '../testing/acceptor.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
 
@@ -34,4 +36,30 @@ it('lets a trickle of spans wait after a few commits, unless a client, the accep
   await harness.catalog.commitTable('default', 'traces', { requirements: [], updates });
   await stream.acknowledged(9);
   expect(await committed()).toBe(9);
+});
+
+it('ends the wait when another writer has committed the same write', async () => {
+  const open = async (logId: string) => {
+    const { client } = await harness.start({ cutIntervalMs: undefined, trickleMs: 100_000_000 });
+    const stream = openStream(client, { logId, epoch: 1 });
+    return (lsn: number, key: string) => {
+      stream.send({ ...spansOf([lsn]), acceptedMs: [Date.now()], repeatKeys: [[lsn, key]] });
+      stream.through(lsn);
+      return stream.acknowledged(lsn);
+    };
+  };
+  const [first, second] = [await open('a'), await open('b')];
+  for (let lsn = 1; lsn <= 5; lsn++) await first(lsn, `write-${lsn}`);
+  await Promise.all([first(6, 'retried'), second(1, 'retried')]);
+  expect(await harness.files('default', 'traces')).toHaveLength(6);
+});
+
+it('stores the tiny file of rows that have waited without side files', async () => {
+  const { client } = await harness.start({ cutIntervalMs: 100, trickleMs: 100 });
+  const stream = openStream(client, { logId: 'a', epoch: 1 });
+  stream.send(spansOf([1]));
+  stream.through(1);
+  await stream.acknowledged(1);
+  const files = await harness.files('default', 'traces');
+  expect(files.map((file) => existsSync(sideFileOf(file, 'traceFilter')))).toEqual([false]);
 });

@@ -8,7 +8,8 @@ import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { Allowances } from './allowances.ts';
 import { commitTable } from './commit.ts';
-import { hasRepeats, isFull, mayTrickle, mayWait, pointBytesOf, spill } from './generation-ends.ts';
+import { hasRepeats, isFull, mayWait, pointBytesOf, spill } from './generation-ends.ts';
+import { mayTrickle, trickleMsOf } from './trickle.ts';
 
 const [tickMsMin, tickMsMax] = [50, 200];
 /** While no commit or cut is near, the schedule wakes the process less often. */
@@ -54,7 +55,7 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
 
   /** The rows of a table that pipelines read are due in their sinks after the interval, so they are committed earlier. */
   function intervalMsOf(table: TableWriter): number {
-    const { commitIntervalMs, generationMs, trickleMs } = config;
+    const { commitIntervalMs, generationMs } = config;
     const { state } = table;
     const isRead =
       state.isOpen && Object.keys(state.metadata.properties).some((name) => name.startsWith(readerPropertyPrefix));
@@ -63,7 +64,8 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
     if (state.isOpen && state.metadata.snapshots.length === 0) return commitIntervalMs;
     if (context.isBackupWaiting()) return commitIntervalMs;
     if (table.hasSeries) return mayWait(table) ? generationMs : commitIntervalMs;
-    return !trickleCommits.has(table, performance.now()) && mayTrickle(context, table) ? trickleMs : commitIntervalMs;
+    const isHeld = !trickleCommits.has(table, performance.now()) && mayTrickle(context, table);
+    return isHeld ? trickleMsOf(context, table) : commitIntervalMs;
   }
 
   function cutMsOf(table: TableWriter): number {
@@ -131,11 +133,11 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
   }
 
   /** Looks at the catalog in the usual interval of commits, while a table's rows wait for longer. */
-  function watch(table: TableWriter, since: number, now: number, onRepeats?: () => void): void {
+  function watch(table: TableWriter, since: number, now: number, onRepeats: () => void): void {
     if (now - Math.max(since, begunMs.get(table) ?? 0) < config.commitIntervalMs) return;
     begunMs.set(table, now);
     hasRepeats(table).then(
-      (isDue) => isDue && onRepeats?.(),
+      (isDue) => isDue && onRepeats(),
       (err) => context.logger.debug({ err, table: table.name }, 'a table cannot be loaded'),
     );
   }
@@ -151,12 +153,14 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
     cutting?.then(commitIfDue, failed);
     const isFew = table.parts.every(({ cuts, waitingRows }) => cuts.length === 0 && waitingRows < smallCutRowsMax);
     const isHeld = intervalMs > config.commitIntervalMs;
+    if (cutting && isFew) trickleCommits.take(table, now);
     // Rows that were held use up the allowance even if they are many. Otherwise a small commit would follow theirs.
-    if (cutting && (isHeld || now - since > config.trickleMs / 2)) trickleCommits.empty(table, now);
-    else if (cutting && isFew) trickleCommits.take(table, now);
+    const isUsedUp = isHeld || now - since > config.trickleMs / 2 || (isFew && !trickleCommits.has(table, now));
+    if (cutting && isUsedUp) trickleCommits.empty(table, now, trickleMsOf(context, table));
     commitIfDue();
     commitEarly(table);
-    if (!cutting && isHeld && !running.has(table)) watch(table, since, now);
+    if (!cutting && isHeld && !running.has(table))
+      watch(table, since, now, () => void commit(table, () => table.cutter.cutNow()).catch(failed));
   }
 
   function tick(): void {

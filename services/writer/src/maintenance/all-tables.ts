@@ -17,7 +17,7 @@ export async function* allTables(
     readonly logger: Logger;
   },
   { isTenantLeftOut, isLeftOut = () => false, onFailure }: AllTablesOptions = {},
-): AsyncIterable<MaintainedTable> {
+): AsyncGenerator<MaintainedTable> {
   const { catalog, stopping } = context;
   for (const tenant of await catalog.listNamespaces()) {
     if (isTenantLeftOut?.(tenant)) continue;

@@ -7,7 +7,7 @@ import type { StoredTimes } from './file-times.ts';
 import { MissingManifestsError } from './missing-manifests.ts';
 import { findOrphans } from './orphans.ts';
 import { findExpired, removeExpired } from './retention.ts';
-import { countExpiring, expireOldSnapshots } from './snapshots.ts';
+import { countExpiring, expireOldSnapshots, expiryDelayMs } from './snapshots.ts';
 import { TraceIndexNotes, updateTraceIndex } from './trace-index/update-index.ts';
 
 /** What is remembered about a table between two visits. */
@@ -76,7 +76,8 @@ export async function maintainTable(
     if (!(error instanceof MissingManifestsError)) throw error;
     warnRarely(context, table, visits, 'old data files of a damaged table cannot be deleted', error);
   };
-  if (countExpiring(table.state.metadata, config, now()) > 0)
+  const delayMs = visits.compaction.isByHand ? 0 : expiryDelayMs(context, table);
+  if (countExpiring(table.state.metadata, config, now() - delayMs) > 0)
     await expireOldSnapshots(context, table).catch(warnOfDamage);
   await forgetRestored(context, table);
   if (config.orphanIntervalMs > 0 && performance.now() >= visits.searchAtMs)

@@ -4,15 +4,14 @@
 import { join } from 'node:path';
 import { backoffMs, everyTick } from '@signaldb/runtime/async';
 import { Deletions } from '../files/deletions.ts';
-import { SortDatabase } from '../files/sort-database.ts';
 import { isTransient } from '../pacing/retry-budget.ts';
-import { FileJobs } from '../side-files/file-jobs.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { TableSet } from '../table/table-set.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { allTables } from './all-tables.ts';
 import { Bursts } from './bursts.ts';
 import { DormantTenants } from './dormant-tenants.ts';
+import { createLane, inLanes, type Lane } from './lanes.ts';
 import { isDue, maintainTable, Visits } from './maintain-table.ts';
 import { type FailedTries, restoreSetAside } from './restore-set-aside.ts';
 import { SavedDeletions } from './saved-deletions.ts';
@@ -32,6 +31,8 @@ export interface MaintenanceOptions {
   readonly dataDir: string;
   /** Whether this writer is responsible for a table. Exactly one writer is responsible for each table. */
   readonly isOwn: (tenant: string, table: string) => boolean;
+  /** Default: 1. */
+  readonly tablesAtOnce?: number;
 }
 
 /** The pause after a table's first failure. It doubles with each further failure, up to the maximum. */
@@ -46,15 +47,16 @@ interface VisitOptions {
   readonly hasBurstEnded?: boolean;
 }
 
-export function startMaintenance({ context, tables, dataDir, isOwn }: MaintenanceOptions): Maintenance {
+export function startMaintenance(options: MaintenanceOptions): Maintenance {
+  const { context, tables, dataDir, isOwn, tablesAtOnce = 1 } = options;
   const { config, logger, metrics } = context;
   const stop = new AbortController();
   const stopping = AbortSignal.any([context.stopping, stop.signal]);
-  const jobs = new FileJobs({ hasThread: config.encoderThreads > 0 });
-  const database = new SortDatabase();
+  const lanes = Array.from({ length: tablesAtOnce }, () => createLane(config.encoderThreads > 0));
   const deletions = new Deletions(context.store, config.deleteGraceMs);
-  const own = { ...context, stopping, jobs, database, deletions };
+  const own = { ...context, stopping, ...lanes[0]!, deletions };
   const space = new StoreSpace(context);
+  const room = { lanes, hasRoom: () => !context.guard.isShort && !space.isShort };
   const sizes = new TableSizes(own);
   const saved = space.dir === undefined ? undefined : new SavedDeletions(own, join(dataDir, 'deletions.json'));
   /** By the UUIDs of the tables. */
@@ -97,12 +99,13 @@ export function startMaintenance({ context, tables, dataDir, isOwn }: Maintenanc
     const open = [...tables.all()].filter((table) => table.state.isConfirmed && !table.drops.isGone && isThere(table));
     if (isAllTurn) await sizes.survey();
     else sizes.update(open);
-    for (const table of open) {
+    await inLanes(open.values(), room, async (table, lane) => {
       if (stopping.aborted) return;
       const isGone = () => table.drops.checkGone();
       const options = { isForced: isWhole, isGone, isStale: isAllTurn, hasBurstEnded: afterBurst.has(table) };
-      if (isOwn(table.tenant, table.name)) await visit(table, options);
-    }
+      if (isOwn(table.tenant, table.name)) await visit(table, lane, options);
+    });
+    if (stopping.aborted) return;
     // If other writers have created a dropped table again, it is one of the others.
     if (isAllTurn) await visitOthers(open.filter(isThere), isWhole);
     const isUploadsTurn =
@@ -157,16 +160,16 @@ export function startMaintenance({ context, tables, dataDir, isOwn }: Maintenanc
       },
     });
     try {
-      for await (const table of others) {
+      await inLanes(others, room, async (table, lane) => {
         const { 'table-uuid': uuid } = table.state.metadata;
         known.add(uuid);
         visited.get(table.tenant)!.push(uuid);
         const wasSettled = isSettled(table);
-        await visit(table, { isForced });
+        await visit(table, lane, { isForced });
         if (!wasSettled || !isSettled(table)) awake.add(table.tenant);
         if (visits.get(uuid)!.isBehind) allVisitedMs = Number.NEGATIVE_INFINITY;
         context.keys.forget(uuid); // this memory is only for tables that are written to
-      }
+      });
       for (const [tenant, uuids] of visited) if (!awake.has(tenant)) dormant.add(tenant, uuids);
       for (const uuid of visits.keys()) if (!known.has(uuid)) visits.delete(uuid);
     } catch (error) {
@@ -174,7 +177,7 @@ export function startMaintenance({ context, tables, dataDir, isOwn }: Maintenanc
     }
   }
 
-  async function visit(table: MaintainedTable, options: VisitOptions): Promise<void> {
+  async function visit(table: MaintainedTable, lane: Lane, options: VisitOptions): Promise<void> {
     const { isForced, isGone, isStale = false, hasBurstEnded = false } = options;
     const uuid = table.state.metadata['table-uuid'];
     const known = visits.get(uuid) ?? new Visits(config.orphanIntervalMs);
@@ -194,11 +197,11 @@ export function startMaintenance({ context, tables, dataDir, isOwn }: Maintenanc
       const canFree =
         sizes.isTooLarge(table) || (space.isShort && countExpiring(table.state.metadata, current, context.now()) > 0);
       if (isPaused || (!isForced && !canFree && !isDue(table, known))) return;
-      if (context.guard.isShort) await Promise.all([database.close(), jobs.close()]);
+      if (context.guard.isShort) await Promise.all([lane.database.close(), lane.jobs.close()]);
       await context.guard.room(stopping);
       known.compaction.isByHand = isForced;
       known.compaction.hasBurstEnded = hasBurstEnded;
-      await maintainTable({ ...own, config: current }, table, known);
+      await maintainTable({ ...own, ...lane, config: current }, table, known);
       isBehind ||= known.isBehind && config.maintenanceIntervalMs > 0;
       known.failures = 0;
     } catch (error) {
@@ -216,7 +219,8 @@ export function startMaintenance({ context, tables, dataDir, isOwn }: Maintenanc
 
   const run = (isWhole: boolean) => {
     running ??= round(isWhole)
-      .finally(() => Promise.all([database.close(), jobs.closeIfIdle(), saved?.save()]))
+      .finally(() => Promise.all(lanes.flatMap(({ database, jobs }) => [database.close(), jobs.closeIfIdle()])))
+      .finally(() => saved?.save())
       .finally(() => {
         running = undefined;
         roundEndedMs = performance.now();
@@ -250,7 +254,7 @@ export function startMaintenance({ context, tables, dataDir, isOwn }: Maintenanc
       stop.abort(new Error('maintenance was stopped'));
       await next;
       await running;
-      await jobs.close();
+      await Promise.all(lanes.map(({ jobs }) => jobs.close()));
     },
   };
 }

@@ -7,8 +7,9 @@ import {
   type SnapshotLimits,
   type TableMetadata,
 } from '@signaldb/iceberg';
+import { isRemote } from '@signaldb/object-store';
 import { readerPropertyPrefix } from '@signaldb/protocol';
-import type { WriterConfig } from '../config.ts';
+import { rationsCommits, type WriterConfig } from '../config.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import { commitTo } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
@@ -53,6 +54,10 @@ const countOf = (value: string | undefined): number | undefined =>
 /** The number of snapshots that would expire now. */
 export const countExpiring = (metadata: TableMetadata, config: WriterConfig, nowMs: number): number =>
   expiringSnapshots(metadata, snapshotLimits(metadata, config, nowMs)).length;
+
+/** How long the oldest snapshot waits to expire together with later ones. Otherwise each commit would cause a second one. */
+export const expiryDelayMs = ({ config, store }: MaintenanceContext, { state }: MaintainedTable): number =>
+  state.signal && rationsCommits(config) && isRemote(store) ? Math.min(config.snapshotAgeMsMax / 4, 900_000) : 0;
 
 /**
  * Removes old snapshots. The files that only they need are deleted later. Throws MissingManifestsError if data files have

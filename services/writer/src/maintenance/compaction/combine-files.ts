@@ -6,7 +6,7 @@ import { ParquetError } from '@signaldb/parquet';
 import { sideFileOf } from '@signaldb/tables';
 import { hasRenamedColumns } from '../../columns/current-columns.ts';
 import { isOfFormerSpec, tupleKey } from '../../columns/partitioning.ts';
-import { discardColdFiles, storeSources } from '../../commit/cold-files.ts';
+import { discardColdFiles, storeSources, tinyFileBytesMax } from '../../commit/cold-files.ts';
 import type { Source } from '../../commit/sources.ts';
 import { expectRewritable, type FileToRead, isOwnFile, openDataFile, rowsOfFiles } from '../../files/foreign-files.ts';
 import { ScratchFiles } from '../../files/scratch-files.ts';
@@ -22,12 +22,15 @@ import { sortedRowsMax } from './choose-files.ts';
 const sortedBytesMin = 64 << 20;
 /** A row group with this many bytes before compression gains nothing from further rows. */
 const largeGroupBytes = 4 << 20;
+const downloadsAtOnce = 8;
 
 /** A data file that was downloaded. */
 export interface LocalFile extends FileToRead {
   readonly file: DataFile;
   /** The names of its side files, which were downloaded too. */
   readonly sideFiles: readonly string[];
+  /** Whether it has spans, and no trace-id filter. */
+  readonly lacksFilter: boolean;
   /** Whether SignalDB has written it. */
   readonly isOwn: boolean;
 }
@@ -47,13 +50,20 @@ export async function combineFiles(
   await using scratch = new ScratchFiles(context);
   const { version } = table.state;
   const { metadata } = version;
-  for (const file of group) local.push(await download(context, table, metadata, file, scratch));
+  for (let first = 0; first < group.length; first += downloadsAtOnce) {
+    const some = group.slice(first, first + downloadsAtOnce);
+    const downloads = some.map((file) => download(context, table, metadata, file, scratch));
+    await Promise.allSettled(downloads); // None may write a scratch file after a failure has deleted them.
+    for (const done of downloads) local.push(await done);
+  }
   local.forEach(expectRewritable);
   // Files from before and after a renaming may have the same column under two names, so their row groups are copied.
   const isSorted = canBeSorted(group, metadata) && !hasRenamedColumns(metadata) && !haveLargeGroups(local, metadata);
   if (!isSorted && local.some(({ isOwn }) => !isOwn))
     throw new ParquetError('files of another engine can only be rewritten row by row, and these are too large');
-  const sources = isSorted ? await sortTogether(context, version, local, scratch) : local.map(localSource);
+  const sources = isSorted
+    ? await sortTogether(context, version, local, scratch)
+    : await sourcesToJoin(context, version, local, scratch);
   const cold = await storeSources(context, metadata, sources);
   const isRepartitioned = isSorted && isOfFormerSpec(group[0]!, metadata);
   // After a renaming, files are rewritten for their names alone.
@@ -107,10 +117,28 @@ export async function download(
     await ifPresent(copying.then(() => sideFiles.push(sideFile)));
   }
   const opened = await openDataFile(path, metadata, file);
-  return { ...opened, file, sideFiles, isOwn: isOwnFile(opened.footer) };
+  const lacksFilter = signal?.sideFiles.traceFilter !== undefined && !sideFiles.includes('traceFilter');
+  return { ...opened, file, sideFiles, lacksFilter, isOwn: isOwnFile(opened.footer) };
 }
 
-export const localSource = ({ path, file, sideFiles }: LocalFile): Source => ({
+/** Sources whose row groups can be copied. A trickle's file of spans is encoded again, which gives it a trace-id filter. */
+export async function sourcesToJoin(
+  context: MaintenanceContext,
+  version: TableVersion,
+  local: readonly LocalFile[],
+  scratch: ScratchFiles,
+): Promise<Source[]> {
+  const { metadata } = version;
+  const sources: Source[] = [];
+  for (const one of local) {
+    const isTrickled = one.lacksFilter && one.file['file-size-in-bytes'] <= tinyFileBytesMax;
+    const isEncoded = isTrickled && one.file['spec-id'] === metadata['default-spec-id'] && !hasRenamedColumns(metadata);
+    sources.push(...(isEncoded ? await sortTogether(context, version, [one], scratch) : [localSource(one)]));
+  }
+  return sources;
+}
+
+const localSource = ({ path, file, sideFiles }: LocalFile): Source => ({
   path,
   sideFiles,
   specId: file['spec-id'],

@@ -35,6 +35,7 @@ import { findMerges, mergeHours } from './merge-hours.ts';
 import { findFilesWithDeletes, findRenamedFiles, findSmallFiles, type SmallFiles } from './small-files.ts';
 import { FormerEncodingError, seriesOrderOf, sortSeries, streamOrderOf } from './sort-series.ts';
 import { retentionOf } from './table-retention.ts';
+import { findTrickledFiles } from './trickled-files.ts';
 
 /** What is remembered about a table between two compactions. */
 export class CompactionNotes {
@@ -101,13 +102,14 @@ export async function compactTable(
   const isQuiet = notes.hasBurstEnded || isIdleTable(context, metadata);
   const isFinished = (file: DataFile) => isQuiet || policy.stateOf(file) === 'finished';
   const streams = chooseStreamSorts(lines, metadata, isFinished, retentionOf(context.config, table)?.bytesMax);
-  const combinable = small.filter(
-    (file) => !isSortable(file) && isCombinable(table, file) && !streams.waiting.includes(file),
-  );
+  const trickled = findTrickledFiles(context, table, notes.isByHand ? [] : small);
+  const waiting = new Set([...streams.waiting, ...trickled.waiting]);
+  const combinable = small.filter((file) => !isSortable(file) && isCombinable(table, file) && !waiting.has(file));
   notes.awaitsIdle = chooseRuns(sortable, allFinished) !== undefined || streams.waiting.length > 0;
   notes.wasImported ||= notes.hasBurstEnded;
   const { isByHand, wasImported } = notes;
-  const sideFiles = { postponed: shortLivedFiles(sortable, policy.stateOf), isByHand, wasImported };
+  const postponed = [...shortLivedFiles(sortable, policy.stateOf), ...trickled.tiny];
+  const sideFiles = { postponed, isByHand, wasImported };
   return (
     (await rewriteSome(context, table, withDeletes, excluded)) ||
     (await sortSome(context, table, sortable, policy, unsortable)) ||

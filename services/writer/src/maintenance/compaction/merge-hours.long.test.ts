@@ -1,4 +1,5 @@
 // Finished hours are merged into files of a day. Each row stays in its table once, whatever happens meanwhile.
+import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { basename, dirname } from 'node:path';
@@ -121,8 +122,20 @@ it.each(tables)('does not bring back rows of %s that are deleted during a merge'
   expect(after.map((file) => file['record-count'])).toEqual([3]);
 });
 
-it('keeps the trace-id filter of other hours if one file lacks its own', async () => {
-  const { write, maintainAfter, files } = await start('traces');
+it('merges a tiny file without a trace-id filter into a file that has one', async () => {
+  const { write, maintainAfter, files, rows } = await start('traces');
+  await write(0, 1, 2);
+  const before = await rows();
+  await rm(sideFileOf((await files())[1]!, 'traceFilter'));
+  expect(await maintainAfter(3)).toEqual(['day=20']);
+  expect(existsSync(sideFileOf((await files())[0]!, 'traceFilter'))).toBe(true);
+  expect(await rows()).toEqual(before);
+});
+
+it('keeps the trace-id filter of other hours if a larger file lacks its own', async () => {
+  const attribute = { stringValue: randomBytes(150_000).toString('hex') };
+  const longSpans = (hour: number, lsn: number) => spansOf([lsn], { hour: firstHour + hour, attribute });
+  const { write, maintainAfter, files } = await start('traces', {}, longSpans);
   await write(0, 1, 2);
   await rm(sideFileOf((await files())[1]!, 'traceFilter'));
   expect(await maintainAfter(3)).toEqual(['day=20', 'hour=20-01']);

@@ -24,7 +24,7 @@ import type { MaintenanceContext } from '../../writer-context.ts';
 import { commitReplacement } from '../rewrite/commit-replacement.ts';
 import { builtSideFiles } from './add-side-files.ts';
 import { chooseMerges, filesOf, type Hours, hourMs, hoursPerDay, type Merge } from './choose-hours.ts';
-import { download, localSource } from './combine-files.ts';
+import { download, sourcesToJoin } from './combine-files.ts';
 import { seriesOrderOf, sortSeries } from './sort-series.ts';
 import { retentionOf } from './table-retention.ts';
 
@@ -110,7 +110,7 @@ async function concatenate(
   target: Pick<Source, 'specId' | 'partition'>,
 ): Promise<void> {
   await using scratch = new ScratchFiles(context);
-  const { metadata, signal } = table.state;
+  const { metadata, signal, version } = table.state;
   const remove = filesOf(merge);
   // A merged file has a side file only if all its parts have it, and these can't be added later.
   const required = Object.keys(signal!.sideFiles).filter((name) => !isBuiltFromFile(name));
@@ -120,10 +120,11 @@ async function concatenate(
   for (const file of remove) {
     const local = await download(context, table, metadata, file, scratch);
     expectRewritable(local);
-    if (!local.isOwn || required.some((name) => !local.sideFiles.includes(name)))
+    const own = local.isOwn ? await sourcesToJoin(context, version, [local], scratch) : undefined;
+    if (!own?.every(({ sideFiles }) => required.every((name) => sideFiles.includes(name))))
       throw new NotRewritableError(file['file-path'], 'another engine has written it, or it lacks its index');
-    const sideFiles = local.sideFiles.filter((name) => !rebuilt.includes(name));
-    sources.push({ ...localSource(local), ...target, sideFiles });
+    for (const source of own)
+      sources.push({ ...source, ...target, sideFiles: source.sideFiles.filter((name) => !rebuilt.includes(name)) });
   }
   const addSideFiles = builtSideFiles(context, table, rebuilt);
   const cold = await storeSources(context, metadata, sources, { addSideFiles });

@@ -1,0 +1,35 @@
+// A commit costs four PUTs however few rows it has. So a trickle of spans or log lines waits in memory, where queries read it.
+import { logsOfSnapshot, type TableMetadata } from '@signaldb/iceberg';
+import type { TableWriter } from '../table/table-writer.ts';
+import type { WriterContext } from '../writer-context.ts';
+import { waitsLong } from './generation-ends.ts';
+
+/**
+ * Whether a table's rows may wait for `trickleMsOf`, or until they fill a hot file. Acceptors of version 0.3, which don't
+ * number series, don't ask for a commit before they stop.
+ */
+export const mayTrickle = (context: WriterContext, table: TableWriter): boolean =>
+  waitsLong(context, table) &&
+  table.parts.every(
+    ({ log, state, cuts, firstUncommittedLsn }) =>
+      firstUncommittedLsn === undefined ||
+      ((context.hasAcceptor || log.isNumbered) && state === 'open' && !log.isInputOver && cuts.length === 0),
+  );
+
+/** The WALs that a table's latest commits have come from. */
+const latestLogs = new WeakMap<TableMetadata, readonly string[]>();
+const latestCommits = 12;
+/** So rows wait no longer than those of metrics. */
+const writersMax = 5;
+
+/** How long a trickle waits. The writers of a table share one commit in each `config.trickleMs`. */
+export function trickleMsOf({ config, otherWriterOf }: WriterContext, { state }: TableWriter): number {
+  if (!state.isOpen) return config.trickleMs;
+  const { metadata } = state;
+  const logIds = latestLogs.get(metadata) ?? [
+    ...new Set(metadata.snapshots.slice(-latestCommits).flatMap(logsOfSnapshot)),
+  ];
+  latestLogs.set(metadata, logIds);
+  const otherWriters = new Set(logIds.flatMap((logId) => otherWriterOf(logId) ?? []));
+  return Math.min(1 + otherWriters.size, writersMax) * config.trickleMs;
+}
