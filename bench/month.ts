@@ -8,7 +8,7 @@ import { minioProcess, startMinio } from '../tests/system/minio.ts';
 import { ask, type Questions, questionsOf, timelessQuestionsOf } from './month/questions.ts';
 import { day, hour } from './month/rows.ts';
 import { lastDayOf, maintain, storedMonth, withSystem } from './month/stored.ts';
-import { peakMemoryOf, untilIdle } from './process-usage.ts';
+import { cpuOf, peakMemoryOf, untilIdle } from './process-usage.ts';
 import { figure, hardware, printTable } from './report.ts';
 import { type SlowProxy, startSlowProxy, storeEnvOf } from './slow-proxy.ts';
 import { emptyDiskCache, freePorts } from './system.ts';
@@ -71,7 +71,7 @@ export async function main(args: string[]): Promise<void> {
 
 /** Each query follows a start of its own, with an empty cache. */
 async function measure(dir: string, proxy: SlowProxy, tenant: string, questions: Questions): Promise<string[][]> {
-  const rows = [['query', 'ms', 'requests', 'in sequence', 'MB', 'peak MiB', 'requests of the start']];
+  const rows = [['query', 'ms', 'CPU ms', 'requests', 'in sequence', 'MB', 'peak MiB', 'requests of the start']];
   const paths = new RegExp(`/warehouse/${tenant}/`);
   for (const [name, question] of Object.entries(questions)) {
     await emptyDiskCache(join(dir, 'data'));
@@ -79,6 +79,7 @@ async function measure(dir: string, proxy: SlowProxy, tenant: string, questions:
     await withSystem(dir, proxy.env, async (system) => {
       await untilIdle(system);
       const start = proxy.take(paths);
+      const cpuBefore = cpuOf(system.pid).total;
       const ms = await ask(system.tempoUrl, tenant, question).then(figure, (error: Error) => {
         console.log(`${name}: ${error.message}`);
         process.exitCode = 1;
@@ -86,7 +87,9 @@ async function measure(dir: string, proxy: SlowProxy, tenant: string, questions:
       });
       const { requests, depth, bytes } = proxy.take(paths);
       const sizes = [bytes / 1e6, peakMemoryOf(system.pid) / 2 ** 20].map(figure);
-      rows.push([name, ms, `${requests}`, `${depth}`, ...sizes, `${start.requests}`]);
+      const cpuMs = figure(1000 * (cpuOf(system.pid).total - cpuBefore));
+      rows.push([name, ms, cpuMs, `${requests}`, `${depth}`, ...sizes, `${start.requests}`]);
+      console.error(rows.at(-1)!.join(' | '));
     });
   }
   return rows;

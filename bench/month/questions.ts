@@ -3,6 +3,7 @@ import { deepStrictEqual } from 'node:assert';
 import { uncompressed } from '../post.ts';
 import {
   day,
+  durationUsOf,
   gridsOf,
   hasChild,
   hour,
@@ -17,6 +18,7 @@ import {
   type Range,
   sampleOf,
   sampleSeconds,
+  services,
   sumOver,
 } from './rows.ts';
 
@@ -25,6 +27,7 @@ interface Body {
   readonly traces: { traceID: string }[];
   readonly trace: { resourceSpans: { scopeSpans: { spans: unknown[] }[] }[] };
   readonly series: { samples: { value?: number }[] }[];
+  readonly scopes: { tags: string[] }[];
   readonly tagValues: unknown[];
   readonly data: string[] & { result: { values: [unknown, string][] }[] };
   readonly rows: { n: number }[];
@@ -64,6 +67,20 @@ export function questionsOf(month: Month, range: Range): Questions {
     seen: (body) => valuesOf(body).sort(),
     expected: () => expected().sort(),
   });
+  const steps = { start: range.start + step, end: range.end, step };
+  const spanCount = (spans: string, matches: Matches): Question => ({
+    path: pathOf('/api/metrics/query_range', { q: `${spans} | count_over_time() by (resource.service.name)`, ...steps }),
+    seen: ({ series }) => sum(series.flatMap(({ samples }) => samples.map(({ value = 0 }) => value))),
+    expected: () => sumOver(traces, range, matches),
+  });
+  const lineCount = (filter: string, matches: Matches): Question => ({
+    path: pathOf('/loki/api/v1/query_range', {
+      query: `sum by (detected_level) (count_over_time({service_name=~".+"} ${filter} | drop __error__ [${step}s]))`,
+      ...steps,
+    }),
+    seen: (body) => sum(valuesOf(body).map(Number)),
+    expected: () => sumOver(logs, range, matches),
+  });
   const sql = (select: string, time: string, expected: () => number): Question => ({
     path: '/api/sql',
     posted: `${select} ${time} >= ${range.start}000000000${range.end < month.end ? ` AND ${time} < ${range.end}000000000` : ''}`,
@@ -80,15 +97,21 @@ export function questionsOf(month: Month, range: Range): Questions {
     'the newest 20 failed traces': search('{ status = error }', isFailed),
     'a structural search': search('{ status = error } > { name = "query" }', (row) => isFailed(row) && hasChild(row)),
     'a structural search without hits': search('{ name = "query" } > { status = error }', () => false),
-    'failed spans by service': {
+    'a search without hits': search('{ span.app.field3 = "none" }', () => false),
+    'failed spans by service': spanCount('{ status = error }', isFailed),
+    'slow roots by service': spanCount('{ nestedSetParent < 0 && duration > 88us }', (row) => durationUsOf(row) > 88),
+    'the p95 by service': {
       path: pathOf('/api/metrics/query_range', {
-        q: '{ status = error } | count_over_time() by (resource.service.name)',
-        ...range,
-        start: range.start + step,
-        step,
+        q: '{ kind = server } | quantile_over_time(duration, .95) by (resource.service.name)',
+        ...steps,
       }),
-      seen: ({ series }) => sum(series.flatMap(({ samples }) => samples.map(({ value = 0 }) => value))),
-      expected: () => sumOver(traces, range, isFailed),
+      seen: ({ series }) => series.length,
+      expected: () => services,
+    },
+    'the attributes of resources': {
+      path: pathOf('/api/v2/search/tags', { scope: 'resource', ...range }),
+      seen: ({ scopes }) => scopes[0]!.tags,
+      expected: () => ['k8s.pod.name', 'service.name'],
     },
     'the pods of spans': podNames(
       '/api/v2/search/tag/resource.k8s.pod.name/values',
@@ -99,15 +122,12 @@ export function questionsOf(month: Month, range: Range): Questions {
       newest(logs, range, 100, (row) => podOf(row) === 2).map((found) => lineOf(...found)),
     ),
     'a word of one line': lines(`{service_name=~".+"} |= "${orderOf(...rare!)}"`, () => [lineOf(...rare!)]),
-    'log volume by level': {
-      path: pathOf('/loki/api/v1/query_range', {
-        query: `sum by (detected_level) (count_over_time({service_name=~".+"}[${step}s]))`,
-        ...range,
-        start: range.start + step,
-        step,
-      }),
-      seen: (body) => sum(valuesOf(body).map(Number)),
-      expected: () => sumOver(logs, range, () => 1),
+    'log volume by level': lineCount('', () => true),
+    'log volume of a word': lineCount('|= "declined"', isFailed),
+    'the labels of lines': {
+      path: pathOf('/loki/api/v1/labels', range),
+      seen: ({ data }) => data,
+      expected: () => ['k8s_pod_name', 'service_name'],
     },
     'the pods of lines': podNames(
       '/loki/api/v1/label/k8s_pod_name/values',
@@ -147,6 +167,11 @@ export function timelessQuestionsOf(month: Month): Questions {
   return {
     'an old trace by its id': byId(traces[0]),
     ...(traces[1].count > 0 && { 'a trace of the dense hours by its id': byId(traces[1]) }),
+    'the names of metrics': {
+      path: '/prometheus/api/v1/label/__name__/values',
+      seen: ({ data }) => data,
+      expected: () => ['queue_length'],
+    },
     'SQL: LIMIT 10': {
       path: '/api/sql',
       posted: 'SELECT * FROM traces LIMIT 10',

@@ -6,6 +6,7 @@ import { waitFor } from '../subjects/wait-for.ts';
 import { committed } from '../system.ts';
 import {
   day,
+  durationUsOf,
   type Grid,
   gridsOf,
   hasChild,
@@ -19,6 +20,7 @@ import {
   type Signal,
   sampleOf,
   sampleSeconds,
+  services,
   timeUsOf,
 } from './rows.ts';
 
@@ -79,7 +81,7 @@ class RequestWriter extends WireWriter {
     this.text(5, depth > 0 ? 'query' : 'request');
     this.integerField(6, 2 + depth);
     this.time(7, timeUsOf(grid, row) + depth);
-    this.time(8, timeUsOf(grid, row) + 10 + (row % 80));
+    this.time(8, timeUsOf(grid, row) + durationUsOf(row));
     this.attributesOf(9, grid, row);
     if (depth === 0 && isFailed(row)) this.message(15, () => this.integerField(3, 2));
   }
@@ -112,7 +114,7 @@ export function sendRows(target: Target, signal: Signal, grid: Grid, rows: reado
   for (const [pod, own] of Map.groupBy(rows, podOf))
     out.message(1, () => {
       out.message(1, () => {
-        out.attribute(1, 'service.name', `service-${pod % 20}`);
+        out.attribute(1, 'service.name', `service-${pod % services}`);
         out.attribute(1, 'k8s.pod.name', `pod-${pod}`);
       });
       out.message(2, () => {
@@ -146,7 +148,7 @@ export async function sendDay(target: Target, month: Month, daysAgo: number): Pr
   }
   const seconds = numbers(day / sampleSeconds).map((i) => month.end - (daysAgo + 1) * day + i * sampleSeconds);
   const series = numbers(pods).map((pod) => ({
-    labels: { __name__: 'queue_length', job: `service-${pod % 20}`, pod: `pod-${pod}` },
+    labels: { __name__: 'queue_length', job: `service-${pod % services}`, pod: `pod-${pod}` },
     samples: seconds.map((second) => [1000 * second, sampleOf(pod, second)] as const),
   }));
   const headers = { ...remoteWriteHeaders[1], 'x-scope-orgid': target.tenant };

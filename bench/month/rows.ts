@@ -23,6 +23,7 @@ export interface Grid {
 export const hour = 3600;
 export const day = 24 * hour;
 export const pods = 200;
+export const services = 20;
 export const rowsPerTinyFile = 20;
 export const sampleSeconds = 300;
 
@@ -37,6 +38,7 @@ export function gridsOf({ end, days, filesPerHour, dense }: Month, signal: Signa
 
 export const timeUsOf = ({ newestUs, stepUs }: Grid, row: number): number => newestUs - row * stepUs;
 export const podOf = (row: number): number => row % pods;
+export const durationUsOf = (row: number): number => 10 + (row % 80);
 export const isFailed = (row: number): boolean => row % 97 === 3;
 /** Whether a trace has a second span. */
 export const hasChild = (row: number): boolean => row % 11 === 0;

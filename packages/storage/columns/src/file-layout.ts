@@ -24,8 +24,16 @@ const layouts = new Cache<FileLayout>({ name: 'file-layouts', entriesMax: 64 });
 /** Files with other columns still have most of them in common. */
 const sharedLeaves = new Cache<Leaf>({ entriesMax: 4096 });
 
+/** Consecutive files mostly share the array of their schema. */
+const layoutsOfArrays = new WeakMap<readonly SchemaElement[], FileLayout>();
+
 /** Throws ParquetError if two columns have the same path. */
-export const layoutOf = (schema: readonly SchemaElement[]): FileLayout =>
+export function layoutOf(schema: readonly SchemaElement[]): FileLayout {
+  if (!layoutsOfArrays.has(schema)) layoutsOfArrays.set(schema, layoutOfElements(schema));
+  return layoutsOfArrays.get(schema)!;
+}
+
+const layoutOfElements = (schema: readonly SchemaElement[]): FileLayout =>
   layouts.memo(JSON.stringify(schema), () => {
     const leaves = schemaLeaves(schema).map((leaf) => sharedLeaves.memo(JSON.stringify(leaf), () => leafOf(leaf)));
     const byPath = new Map(leaves.map((leaf, i) => [leaf.path, i]));

@@ -14,8 +14,24 @@ export interface ProjectedFile {
   readonly isAltered: boolean;
 }
 
+/** The projections of plain files, by the table's columns and the file's schema. Thousands of files share both. */
+const plainFiles = new WeakMap<readonly TableColumn[], WeakMap<readonly SchemaElement[], ProjectedFile>>();
+
 /** @param projection absent for files that aren't committed yet, whose columns without ids keep their names */
 export function projectFile(
+  schema: readonly SchemaElement[],
+  columns: readonly TableColumn[],
+  projection: FileProjection | undefined,
+): ProjectedFile {
+  if (!projection?.isPlain) return project(schema, columns, projection);
+  const known = plainFiles.get(columns) ?? new WeakMap();
+  const projected: ProjectedFile = known.get(schema) ?? project(schema, columns, projection);
+  // A constant may come from the file's partition.
+  if (projected.constants.size === 0) plainFiles.set(columns, known.set(schema, projected));
+  return projected;
+}
+
+function project(
   schema: readonly SchemaElement[],
   columns: readonly TableColumn[],
   projection: FileProjection | undefined,

@@ -4,18 +4,27 @@ import { coalescingReader } from '@signaldb/columns';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type ByteReader, bytesReader } from '@signaldb/parquet';
 import { blockingReader } from '@signaldb/parquet/thread';
+import type { Cache } from '@signaldb/runtime/cache';
 import { type FileOrigins, localPathOf, readWhole } from '../files/fetch-file.ts';
-import type { StoredSource, TableFile } from '../files/table-file.ts';
+import { fileId, type StoredSource, type TableFile } from '../files/table-file.ts';
 import { noteBytesRead } from '../query/query-stages.ts';
 
 /** If fewer bytes than this lie between two parts of a remote object, one request fetches both. */
 const gapBytesMax = 128 << 10;
 
-/** `bytesInMemory` is set if the whole file had to be fetched. */
+/** Whether a file is in a remote store, and so small that the request for its footer fetches all of it. */
+export const isFetchedWhole = ({ source, bytes }: TableFile): boolean =>
+  bytes <= 64 << 10 && source.kind === 'object' && localPathOf(source) === undefined;
+
+/**
+ * `bytesInMemory` is set if the reader itself holds the whole file.
+ * @param cache keeps the bytes of small remote files
+ */
 export async function fileReader(
   origins: FileOrigins,
   file: TableFile,
   source: StoredSource,
+  cache: Cache,
 ): Promise<ByteReader & { readonly bytesInMemory?: number }> {
   if (source.kind === 'hot') {
     const local = localReader(source.path, file.bytes);
@@ -32,7 +41,10 @@ export async function fileReader(
     const range = { offset: start, length: end - start };
     return store.get(store.keyOf(source.uri), { range, version: source.stamp ?? '', gapBytesMax });
   };
-  return coalescingReader({ size: file.bytes, read }, gapOf(source));
+  if (!isFetchedWhole(file)) return coalescingReader({ size: file.bytes, read }, gapOf(source));
+  const key = `${fileId(source)}\0bytes`;
+  const whole = () => cache.load(key, () => read(0, file.bytes), ({ length }) => length);
+  return { size: file.bytes, read: async (start, end) => new Uint8Array((await whole()).subarray(start, end)) };
 }
 
 /**

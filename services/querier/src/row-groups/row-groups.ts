@@ -19,7 +19,7 @@ import pMap from 'p-map';
 import { projectFile } from '../columns/project-file.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { Caches } from '../files/caches.ts';
-import { type FileOrigins, localPathOf } from '../files/fetch-file.ts';
+import type { FileOrigins } from '../files/fetch-file.ts';
 import { type ReadBatchesOptions, readBatches } from '../files/read-batches.ts';
 import { fileId, storedSource, type TableFile, unrestricted } from '../files/table-file.ts';
 import { fileReader, gapOf } from './file-reader.ts';
@@ -46,7 +46,6 @@ export interface StoredRows {
 }
 
 const groupsAtOnce = 16;
-const wholeFileBytesMax = 64 << 10;
 
 /** The memory that the footer of a row group takes at most. */
 const footerBytesOf = ({ leaves }: Pick<RowGroup, 'leaves'>): number => 1024 + 160 * leaves.size;
@@ -106,12 +105,7 @@ export class RowGroups {
     const { opened, constants } = await this.#options.caches.footers.load(
       `${idOf(file)} by row group`,
       () =>
-        this.#open(file, columns, async (reader, options) => {
-          // This fills the cache of ranges. Schema, metadata, page index and pages would be four requests in sequence.
-          if (file.bytes <= wholeFileBytesMax && localPathOf(storedSource(file)) === undefined)
-            await reader.read(0, file.bytes);
-          return openSingleRowGroups(reader, places, options);
-        }),
+        this.#open(file, columns, (reader, options) => openSingleRowGroups(reader, places, options)),
       () => 4096 + 8 * places.groups.length,
     );
     return withConstants(await opened(ordinal), constants);
@@ -124,7 +118,7 @@ export class RowGroups {
     open: (reader: ByteReader, options: OpenOptions) => Promise<T>,
   ) {
     const source = storedSource(file);
-    const reader = await fileReader(this.#options.origins, file, source);
+    const reader = await fileReader(this.#options.origins, file, source, this.cache);
     let constants: ReadonlyMap<string, Constant> = new Map();
     let isAltered = false;
     const rename = (stored: readonly SchemaElement[]) => {

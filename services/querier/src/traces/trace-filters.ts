@@ -10,6 +10,7 @@ import {
 } from '@signaldb/side-files/trace-index';
 import type { SideFiles } from '../files/side-files.ts';
 import { fileId, type TableFile } from '../files/table-file.ts';
+import { isFetchedWhole } from '../row-groups/file-reader.ts';
 
 /** A row group that may have a trace. Filters of version 1 don't have its rows. */
 export interface FilterMatch {
@@ -41,7 +42,9 @@ export class TraceFilters {
   }
 
   /** The sorted fingerprints of each row group, up to the last one that has any. */
-  fingerprints(file: TableFile): Promise<readonly Uint32Array[] | undefined> {
+  async fingerprints(file: TableFile): Promise<readonly Uint32Array[] | undefined> {
+    // A scan has this file's ids anyway, so the filter would double its requests.
+    if (isFetchedWhole(file)) return undefined;
     return this.#options.cache.load(
       `${fileId(file.source)} fingerprints`,
       () => this.#use(file, async (filter) => filter.fingerprints()),

@@ -164,7 +164,8 @@ const scannedMetaData = withFields(columnMetaData, [4, 5, 7, 8, 9, 11], {
 const scannedChunk = withFields(columnChunk, [4, 5], { 3: ['meta_data', scannedMetaData] });
 export const scannedRowGroupType = withFields(rowGroup, [3], { 1: ['columns', { list: scannedChunk }] });
 /** The fields of a footer that are needed to read columns. The others take most of the time to decode. */
-export const scannedFooterType = withFields(fileMetaDataType, [2], {
+export const scannedFooterType = withFields(fileMetaDataType, [], {
+  2: ['schema', { list: schemaElementType, recent: [] }],
   4: ['row_groups', { list: scannedRowGroupType }],
 });
 

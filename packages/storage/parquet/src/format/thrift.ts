@@ -11,6 +11,8 @@ export interface ThriftList {
   readonly list: ThriftType;
   /** For a list of structs: which of them are read, by position. Default: all. */
   readonly kept?: readonly boolean[];
+  /** The lists that were read last. Equal bytes give the same array again, so nobody may change it. */
+  readonly recent?: { readonly bytes: Uint8Array; readonly values: readonly unknown[] }[];
 }
 type Fields = Readonly<Record<number, readonly [name: string, type: ThriftType]>>;
 
@@ -107,13 +109,7 @@ function readValue(type: ThriftType, wireType: number, c: ByteCursor, depth: num
     if ('list' in type) {
       if (wireType !== wire.list && wireType !== wire.set)
         throw new ThriftError(`a list was expected, wire type ${wireType} found`);
-      const { size, element } = readListHeader(c);
-      const values = [];
-      for (let i = 0; i < size; i++) {
-        if (type.kept?.[i] === false) skip(element, c, depth + 1);
-        else values.push(type.list === 'bool' ? c.byte() === wire.true : readValue(type.list, element, c, depth + 1));
-      }
-      return values;
+      return type.recent ? readRepeatedList(type, c, depth) : readList(type, c, depth);
     }
     if (wireType !== wire.struct) throw new ThriftError(`a struct was expected, wire type ${wireType} found`);
     return readStruct(type, c, depth + 1);
@@ -130,6 +126,32 @@ function readValue(type: ThriftType, wireType: number, c: ByteCursor, depth: num
     default:
       return c.zigzag();
   }
+}
+
+function readList(type: ThriftList, c: ByteCursor, depth: number): unknown[] {
+  const { size, element } = readListHeader(c);
+  const values = [];
+  for (let i = 0; i < size; i++) {
+    if (type.kept?.[i] === false) skip(element, c, depth + 1);
+    else values.push(type.list === 'bool' ? c.byte() === wire.true : readValue(type.list, element, c, depth + 1));
+  }
+  return values;
+}
+
+const [recentListsMax, recentListBytesMax] = [16, 64 << 10];
+
+/** A list's bytes determine its end. So if the input begins with those of a known list, it has that list. */
+function readRepeatedList(type: ThriftList, c: ByteCursor, depth: number): readonly unknown[] {
+  const [recent, start] = [type.recent!, c.at];
+  const known = recent.find(({ bytes }) => Buffer.compare(bytes, c.bytes.subarray(start, start + bytes.length)) === 0);
+  if (known) {
+    c.skip(known.bytes.length);
+    return known.values;
+  }
+  const values = readList(type, c, depth);
+  if (c.at - start <= recentListBytesMax) recent.unshift({ bytes: new Uint8Array(c.bytes.subarray(start, c.at)), values });
+  recent.splice(recentListsMax);
+  return values;
 }
 
 function readStruct(type: ThriftStruct, c: ByteCursor, depth: number): Record<string, unknown> {
