@@ -132,3 +132,59 @@ it('a search that ends early still evaluates the divided traces that it has pass
   const { traces } = await searchTraces({ query, groups, times: {}, limit: 1, spansMax: 1 });
   expect(traces.map(({ traceId }) => traceId)).toEqual(['a'.repeat(32)]);
 });
+
+it('a search joins the parts of traces that pause for longer than it looks around', async () => {
+  const random = seededRandom(firstSeed);
+  const spanAt = (id: number, name: string, second: number) =>
+    plainSpan(id, { name, startNs: at(second), ...(id > 1 && { parentSpanId: spanIdOf(id - 1) }) });
+  const paused = [0, 45, 90].map((begin) => [
+    spanAt(1, 'send', begin),
+    spanAt(2, 'wait', begin + 300),
+    spanAt(3, 'work', begin + 600),
+  ]);
+  // More newer traces have candidates than are looked up.
+  const others = Array.from({ length: 100 }, (_, i) => [spanAt(1, 'work', 800 + i)]);
+  const traces = [...paused, ...others].map((spans, i) => ({ traceId: `${i + 1}`.padStart(32, '0'), spans }));
+  const tenant = {
+    groups: [],
+    files: await storeByTime(traces, random),
+    lookAroundNs: 10n * nsPerSecond,
+    windowSizes: { filesMax: 1, rowsMax: 1 },
+  };
+  for (const [text, total] of [
+    ['{ name = "send" } >> { name = "work" }', 3],
+    ['{ name = "work" } << { name = "send" }', 3],
+    ['{ name = "send" } && { name = "work" }', 3],
+    ['{ name = "send" } !> { name = "wait" }', 0],
+    ['{} | count() > 2', 3],
+    ['{ trace:duration > 9m }', 3],
+  ] as const) {
+    const query = { ...parseSearch(text), wantsTotal: true };
+    const found = await searchTraces({ ...tenant, query, times: {}, limit: 20, spansMax: 9 });
+    const expected = evaluateSearch(query, traces, { limit: 20 }).map(shownReference);
+    expect([text, found.total, found.traces.map(shownResult)]).toEqual([text, total, expected]);
+  }
+});
+
+it('evaluates the whole traces of a few candidates in large row groups', async () => {
+  const random = seededRandom(firstSeed);
+  const traces = Array.from({ length: 3000 }, (_, trace) => ({
+    traceId: `${trace + 1}`.padStart(32, '0'),
+    spans: [1, 2, 3].map((id) =>
+      plainSpan(id, {
+        ...(id > 1 && { parentSpanId: spanIdOf(id - 1) }),
+        name: pickOne(random, ['a', 'b']),
+        status: random(100) === 0 ? 2 : 0,
+        startNs: at(trace) + BigInt(id),
+      }),
+    ),
+  }));
+  const groups = await storeFiles(traces, { groups: 2, random, rowGroupRowsMax: 9000 });
+  expect(Math.max(...groups.map(({ rows }) => rows.rows))).toBeGreaterThan(4096);
+  for (const operator of ['>', '<<', '!>']) {
+    const query = parseSearch(`{ name = "a" } ${operator} { status = error }`);
+    const found = await searchTraces({ query, groups, times: {}, limit: 999, spansMax: 9 });
+    expect(found.traces.length).toBeGreaterThan(10);
+    expect(found.traces.map(shownResult)).toEqual(evaluateSearch(query, traces, { limit: 999 }).map(shownReference));
+  }
+});

@@ -6,6 +6,7 @@ import { selectSpans } from '../filter/select-spans.ts';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
 import { spansetsOfTraces } from '../pipeline/spansets.ts';
 import type { Spans } from '../spans/spans.ts';
+import { candidateTraces } from './candidate-traces.ts';
 import { gatherTraces, withoutBeside } from './gather-traces.ts';
 import { pathsOfExpression } from './paths.ts';
 import { groupsAhead } from './read-ahead.ts';
@@ -61,6 +62,8 @@ export interface PipelineRunOptions {
    * groups than those that it names, perhaps several times. Other queries get each span of their groups once.
    */
   readonly isSearch?: boolean;
+  /** Called with the traces that are evaluated as a whole, and those of their spans that may be selected. */
+  readonly onWholeTraces?: ((spans: Spans, candidates: Mask) => void) | undefined;
   /** Applies to traces in several groups. Default: there is none. */
   readonly limit?: TraceLimit | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -193,29 +196,29 @@ export class PipelineRun {
   }
 
   /** Runs the pipeline over the traces that have all their spans in a group. It defers the others that have candidates. */
-  async #inUndivided(
-    window: TraceWindow,
-    group: SpanGroup,
-    { spans, mask: candidates }: Found,
-  ): Promise<Found | undefined> {
+  async #inUndivided(window: TraceWindow, group: SpanGroup, found: Found): Promise<Found | undefined> {
+    const narrowedBy = group.rows.known('links') ? undefined : this.#foundKey;
+    const { spans, candidates, inGroup } = candidateTraces(found.spans, found.mask, narrowedBy);
     const { traces } = spans;
     const few = tracesIn(spans, candidates, await window.lookUpsLeft());
     if (few) return void window.defer(traces, few);
     const shared = [...(await window.sharedIn(group))].flatMap((fingerprint) => traces.withFingerprint(fingerprint));
     shared.sort((a, b) => a - b);
     const rowsOf = (trace: number) => traces.rows.subarray(traces.starts[trace], traces.starts[trace + 1]);
-    window.defer(
-      traces,
-      shared.filter((trace) => rowsOf(trace).some((row) => candidates[row] === 1)),
-    );
+    const deferred = shared.filter((trace) => rowsOf(trace).some((row) => candidates[row] === 1));
+    window.defer(traces, deferred);
+    for (const trace of shared) for (const row of rowsOf(trace)) candidates[row] = 0;
+    this.#options.onWholeTraces?.(spans, candidates);
     const select = () => {
       const whole = allRows(spans.rows);
       for (const trace of shared) for (const row of rowsOf(trace)) whole[row] = 0;
-      return evaluatePipeline(spans, this.#options.pipeline, spansetsOfTraces(spans, whole)).mask;
+      return inGroup(evaluatePipeline(spans, this.#options.pipeline, spansetsOfTraces(spans, whole)).mask);
     };
-    const key = this.#pipelineKey && shared.length <= sharedMax ? `${this.#pipelineKey} without ${shared}` : undefined;
-    const mask = keptSelection(spans, key, select);
-    return isEmpty(mask) ? undefined : { spans, mask, selection: key };
+    const without = () => deferred.map((trace) => traces.fingerprints[trace]);
+    const key =
+      this.#pipelineKey && deferred.length <= sharedMax ? `${this.#pipelineKey} without ${without()}` : undefined;
+    const mask = keptSelection(found.spans, key, select);
+    return isEmpty(mask) ? undefined : { spans: found.spans, mask, selection: key };
   }
 
   /** Runs the pipeline over a window's deferred traces. */
@@ -225,6 +228,7 @@ export class PipelineRun {
     const { traces, places } = await window.takeDeferred();
     const isBeside = (group: SpanGroup): boolean => !window.has(group);
     for await (const spans of gatherTraces(traces, { places, paths, limit, isBeside, signal })) {
+      this.#options.onWholeTraces?.(spans, allRows(spans.rows));
       const { mask } = evaluatePipeline(spans, pipeline);
       yield { spans, mask: isSearch ? mask : withoutBeside(spans, mask) };
     }

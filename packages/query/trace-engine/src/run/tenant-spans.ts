@@ -131,6 +131,25 @@ export class TenantSpans {
     return [...new Map((await Promise.all(around)).flat().map((file) => [file.key, file])).values()];
   }
 
+  /** The open groups, the files from the first of some ranges to the last, and up to `countMax` more on each side. */
+  async filesBeside(ranges: readonly TimeRange[], within: TimeRange, countMax: number): Promise<SpanFile[]> {
+    const middle = ranges.reduce(hull);
+    const walk = async (direction: Direction, times: TimeRange): Promise<SpanFile[]> => {
+      const files: SpanFile[] = [];
+      let beyond = 0;
+      for await (const file of this.#listing.byTime(direction, times)) {
+        if (!overlaps(file.times, middle) && ++beyond > countMax) break;
+        files.push(file);
+      }
+      return files;
+    };
+    const sides = await Promise.all([
+      walk('backward', { min: within.min, max: middle.max }),
+      walk('forward', { min: middle.max, max: within.max }),
+    ]);
+    return [...new Map([...this.#open, ...sides.flat()].map((file) => [file.key, file])).values()];
+  }
+
   async #openFile(file: SpanFile): Promise<readonly SpanGroup[]> {
     const groups = await file.groups();
     for (const { key } of groups) this.#filesOfGroups.set(key, file);

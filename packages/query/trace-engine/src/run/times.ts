@@ -50,3 +50,13 @@ export function keepRunningIn(spans: Spans, { min, max }: TimeRange, mask: Mask)
     if (started[row] !== kept[row] && startOf(row) + (durationOf(row) ?? 0n) >= min) kept[row] = 1;
   return kept;
 }
+
+/** The first and the last start of a trace's spans. They may be rounded by a microsecond. */
+export function startsOfTrace({ traces, starts, epoch }: Spans, trace: number): BoundedRange {
+  let [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  for (let i = traces.starts[trace]!; i < traces.starts[trace + 1]!; i++) {
+    min = Math.min(min, starts[traces.rows[i]!]!);
+    max = Math.max(max, starts[traces.rows[i]!]!);
+  }
+  return { min: epoch + BigInt(min), max: epoch + BigInt(max) };
+}

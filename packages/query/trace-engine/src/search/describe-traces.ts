@@ -8,7 +8,7 @@ import { pathsOfDescription } from '../run/paths.ts';
 import type { TenantSpans } from '../run/tenant-spans.ts';
 import { joinRanges } from '../run/times.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
-import { lookUpTraces, openPlaces, type TracePlaces } from '../run/trace-places.ts';
+import { lookUpTraces, openPlaces, type TracePlace, type TracePlaces } from '../run/trace-places.ts';
 import { longReader, startReader, textReader } from '../spans/column-readers.ts';
 import { tracesOfIds } from '../spans/group-traces.ts';
 import { none } from '../spans/span-links.ts';
@@ -61,6 +61,8 @@ export interface DescribeOptions {
   readonly query: SearchQuery;
   /** The traces, each with the start times of those of its spans that the search has seen. */
   readonly hits: readonly { readonly id: string; readonly times: BoundedRange }[];
+  /** Further places of the traces, which may be far from these times. */
+  readonly places: readonly TracePlace[];
   readonly spansMax: number;
   readonly tenant: TenantSpans;
   readonly signal?: AbortSignal | undefined;
@@ -93,7 +95,7 @@ export async function describeTraces(options: DescribeOptions): Promise<FoundTra
 const lookUpsAtOnce = 20;
 
 /** Looks each hit up in the files around its times. Hits that are close in time share a look-up. */
-async function placesOfHits({ hits, tenant, signal }: DescribeOptions): Promise<TracePlaces> {
+async function placesOfHits({ hits, places, tenant, signal }: DescribeOptions): Promise<TracePlaces> {
   const { lookAroundNs = latest - earliest } = tenant.listed;
   const lookUp = async (range: BoundedRange) => {
     const close = hits.filter(({ times }) => isWithin(times, range));
@@ -110,7 +112,7 @@ async function placesOfHits({ hits, tenant, signal }: DescribeOptions): Promise<
     hits.map(({ times }) => times),
     lookAroundNs,
   );
-  return openPlaces((await Promise.all(ranges.map((range) => turns.run(() => lookUp(range))))).flat());
+  return openPlaces(places.concat(...(await Promise.all(ranges.map((range) => turns.run(() => lookUp(range)))))));
 }
 
 function summaryOf(spans: Spans, trace: number): Omit<FoundTrace, 'isCut' | 'spansets'> {

@@ -1,19 +1,24 @@
 import { andNot, type Mask, rowsIn } from '@signaldb/query-kit';
-import { type BoundedRange, earliest, isWithin, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
+import { earliest, isWithin, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { SearchQuery } from '@signaldb/traceql';
+import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
+import { gatherTraces } from '../run/gather-traces.ts';
 import { pathsOfSearch } from '../run/paths.ts';
 import { type Found, type Next, PipelineRun, type Visits } from '../run/pipeline-run.ts';
 import { type Inspected, inspectedOf, type SpanGroup } from '../run/span-group.ts';
 import { type SpansOfTenant, TenantSpans } from '../run/tenant-spans.ts';
-import { keepStartsIn } from '../run/times.ts';
+import { keepStartsIn, startsOfTrace } from '../run/times.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
+import { openPlaces, type TracePlace } from '../run/trace-places.ts';
 import { startReader } from '../spans/column-readers.ts';
+import { tracesOfIds } from '../spans/group-traces.ts';
 import { startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';
 import { traceDurations, traceEnds, traceFacts } from '../spans/trace-facts.ts';
 import { ofLargeFiles, ruleOut } from '../summary/rule-out.ts';
 import { borderGroups } from './border-groups.ts';
 import { describeTraces, type FoundTrace } from './describe-traces.ts';
+import { PausedTraces } from './paused-traces.ts';
 import { TopTraces } from './top-traces.ts';
 
 export interface SearchOptions extends SpansOfTenant {
@@ -52,7 +57,12 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
   const { query, traceLimit, signal, inStage = (_stage, work) => work() } = options;
   const tenant = new TenantSpans(options);
   const paths = pathsOfSearch(query);
+  const mayMissSpans =
+    options.lookAroundNs !== undefined && (!query.plan.isOfSpanAlone || query.order.by === 'duration');
+  const paused = mayMissSpans ? new PausedTraces(tenant, options.limit) : undefined;
+  let places: readonly TracePlace[] = [];
   const run = new PipelineRun({
+    onWholeTraces: paused?.note.bind(paused),
     ...query,
     paths: () => paths,
     wantsWholeTraces: query.order.by === 'duration',
@@ -81,18 +91,37 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
     }))
       for await (const found of run.findIn(ranking.order(groups), visits))
         ranking.add(found, query.wantsTotal && found.shared ? new Set(await found.shared()) : undefined);
+    if (paused) places = await rankPaused(paused, ranking, options);
     if (ranking.isFull || options.part?.min !== undefined) return;
     const border = await borderGroups(tenant, options.times, signal);
     for (const group of border) inspected.set(group.key, inspectedOf(group));
     for await (const found of wholeTracesRun(options, tenant).findIn(border)) ranking.addOutside(found);
   });
-  const traces = await inStage('describe', () => describeTraces({ ...options, hits: ranking.top.hits, tenant }));
+  const traces = await inStage('describe', () =>
+    describeTraces({ ...options, hits: ranking.top.hits, places, tenant }),
+  );
   return {
     traces,
     ranks: ranking.top.ranks,
     inspected: [...inspected.values()],
     ...(query.wantsTotal && { total: ranking.total }),
   };
+}
+
+/** Evaluates the traces again that the scan has seen only in part. Returns where they are. */
+async function rankPaused(
+  paused: PausedTraces,
+  ranking: Ranking,
+  options: SearchOptions,
+): Promise<readonly TracePlace[]> {
+  const { query, times, traceLimit: limit = new TraceLimit(), signal } = options;
+  const { ids, places } = await paused.find(ranking.top.hits, times, signal);
+  if (ids.length === 0) return [];
+  for (const id of ids) ranking.remove(id);
+  const gathering = { places: await openPlaces(places), paths: () => pathsOfSearch(query), limit, signal };
+  for await (const spans of gatherTraces(tracesOfIds(ids), gathering))
+    ranking.add({ spans, mask: evaluatePipeline(spans, query.pipeline).mask });
+  return places;
 }
 
 /** Selects spans together with the rest of their traces, whose first start and last end are then known. */
@@ -137,6 +166,11 @@ class Ranking {
 
   get total(): number {
     return this.#undivided + this.#divided.size;
+  }
+
+  remove(id: string): void {
+    const wasRanked = this.top.remove(id);
+    if (!this.#divided.delete(id) && wasRanked) this.#undivided--;
   }
 
   /** Puts the most relevant groups first. */
@@ -239,16 +273,6 @@ class Ranking {
         rounded[ofRow[row]!] = Number(exact(ofRow[row]!));
     return { rounded, exact, round: Number };
   }
-}
-
-/** The first and the last start of a trace's spans. They may be rounded by a microsecond. */
-function startsOfTrace({ traces, starts, epoch }: Spans, trace: number): BoundedRange {
-  let [min, max] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
-  for (let i = traces.starts[trace]!; i < traces.starts[trace + 1]!; i++) {
-    min = Math.min(min, starts[traces.rows[i]!]!);
-    max = Math.max(max, starts[traces.rows[i]!]!);
-  }
-  return { min: epoch + BigInt(min), max: epoch + BigInt(max) };
 }
 
 /** The ranks of traces. Most of them are compared as numbers, which is faster. Rounding keeps the order. */

@@ -35,13 +35,18 @@ export class TopTraces {
   /** Adds a trace if its rank is high enough. If it is already there, the higher rank counts. */
   offer(id: string, rank: bigint, times: BoundedRange): void {
     const known = this.ranks.get(id);
-    if (known !== undefined) {
-      if (known >= rank) return;
-      this.#ranked.splice(this.#placeOf({ id, rank: known }), 1);
-    }
+    if (known !== undefined && known >= rank) return;
+    this.remove(id);
     this.#ranked.splice(this.#placeOf({ id, rank }), 0, { id, rank, times });
     this.ranks.set(id, rank);
     if (this.#ranked.length > this.#limit) this.ranks.delete(this.#ranked.pop()!.id);
+  }
+
+  /** Returns whether the trace was kept. */
+  remove(id: string): boolean {
+    const rank = this.ranks.get(id);
+    if (rank !== undefined) this.#ranked.splice(this.#placeOf({ id, rank }), 1);
+    return this.ranks.delete(id);
   }
 
   /** The index at which a trace is, or has to be inserted. */
