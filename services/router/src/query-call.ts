@@ -82,6 +82,11 @@ export class QueryCall {
   checkComplete(outcome: QueryOutcome): void {
     if (outcome.status === 'COMPLETE') return;
     if (!allowsPartial(this.#caller.header)) requireComplete(outcome);
-    this.#caller.setHeader('x-signaldb-partial', outcome.reasons.join('; ').replace(/[^\x20-\x7e]/g, '?'));
+    this.notePartial(outcome.reasons);
+  }
+
+  /** Says in a header of the response what it lacks. */
+  notePartial(reasons: readonly string[]): void {
+    this.#caller.setHeader('x-signaldb-partial', reasons.join('; ').replace(/[^\x20-\x7e]/g, '?'));
   }
 }

@@ -564,6 +564,18 @@ describe('tag values', () => {
   });
 
   it.each([
+    [3_999_999, undefined],
+    [4_000_000, 'the list ends at 4000000 bytes of values; add a condition, or choose a shorter range'],
+  ])('say whether they were truncated at %i bytes', async (bytes, note) => {
+    const { get } = api(() => [
+      { batch: tagValueRows.encode([{ ...value, value: 'x'.repeat(bytes) }]) },
+      outcome('COMPLETE'),
+    ]);
+    const { status, headers } = await get('/api/v2/search/tag/span.prompt/values');
+    expect([status, headers['x-signaldb-partial']]).toEqual([200, note]);
+  });
+
+  it.each([
     ['root.name', 'root.name'],
     ['span.kind', '.span.kind'],
     ['exception.type', 'event.exception.type'],

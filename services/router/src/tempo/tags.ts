@@ -1,4 +1,4 @@
-import { type QueryOutcome, type TicketOf, tagRows, tagValueRows } from '@signaldb/protocol';
+import { type QueryOutcome, type TicketOf, tagRows, tagValueBytesMax, tagValueRows } from '@signaldb/protocol';
 import { joinOutcomes } from '@signaldb/split';
 import { intrinsicTypes, unscopedIntrinsics } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
@@ -76,6 +76,12 @@ export async function typedTagValues(call: QueryCall, query: TagQuery, tag: stri
   const fixed = keywords.get(tag.replace(/^span:/, ''));
   if (fixed) return { tagValues: fixed.map((value) => ({ type: 'keyword', value })), outcome: joinOutcomes([]) };
   const { rows, outcome } = await distinctRows(call, query, { kind: 'tag_values', tag }, tagValueRows);
+  const isShort = rows.length < limitOf(call, query);
+  if (isShort && rows.reduce((bytes, { value }) => bytes + Buffer.byteLength(value), 0) >= tagValueBytesMax)
+    call.notePartial([
+      ...outcome.reasons,
+      `the list ends at ${tagValueBytesMax} bytes of values; add a condition, or choose a shorter range`,
+    ]);
   return { tagValues: rows.slice(0, limitOf(call, query)), outcome };
 }
 
