@@ -80,6 +80,8 @@ export interface PlannedManifest {
   readonly manifest: ManifestFile;
   /** Whether delete files may apply to its files. */
   readonly hasDeletes: boolean;
+  /** The same in all snapshots in which it has the same files with the same delete files. */
+  readonly key: string;
   /** Its part of the result of `planFiles`. */
   plan(): Promise<FilePlan>;
 }
@@ -118,11 +120,11 @@ export async function planManifests(options: PlanFilesOptions): Promise<PlannedM
     };
   }
 
-  return data.filter(keepsManifest).map((manifest) => ({
-    manifest,
-    hasDeletes: deletes.some((one) => mayDeleteFrom(one, manifest, metadata)),
-    plan: () => plan(manifest),
-  }));
+  return data.filter(keepsManifest).map((manifest) => {
+    const own = deletes.filter((one) => mayDeleteFrom(one, manifest, metadata));
+    const key = [manifest, ...own].map((one) => one['manifest-path']).join('\n');
+    return { manifest, hasDeletes: own.length > 0, key, plan: () => plan(manifest) };
+  });
 }
 
 /** All files of the current snapshot. */

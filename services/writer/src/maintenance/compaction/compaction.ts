@@ -91,7 +91,7 @@ export async function compactTable(
   notes.awaitsIdle = false;
   const small = await findSmallFiles(context, table, notes.smallFiles);
   const renamed = await findRenamedFiles(context, table, notes.smallFiles);
-  const withDeletes = await findFilesWithDeletes(context, table);
+  const withDeletes = await findFilesWithDeletes(context, table, notes.smallFiles);
   excluded.keepOnly([...small, ...[...renamed, ...withDeletes].map(({ file }) => file)]);
   const unsortable = new ExcludedFiles(context, table, notes.unsortable, 'files cannot be sorted by series');
   unsortable.keepOnly(small);

@@ -25,7 +25,13 @@ it('keeps all counts but few sizes, and reads only the hour of a delete file aga
   await addDeleteFile(test, ['default', 'traces'], { ...fileOf('gone', 2), content: 'position-deletes', 'spec-id': 0 });
   const before = reader.fetches;
   expect((await findSmallFiles(context, await table(), known)).map(({ partition }) => partition[0])).toEqual([1, 3]);
-  expect((await findFilesWithDeletes(context, await table())).map(({ file }) => file.partition[0])).toEqual([2]);
+  expect((await findFilesWithDeletes(context, await table(), known)).map(({ file }) => file.partition[0])).toEqual([2]);
   // Each reads the list, and one manifest of each kind.
   expect(reader.fetches - before).toBe(6);
+  await findSmallFiles(context, await table(), known);
+  expect(reader.fetches - before).toBe(7);
+
+  await appendFiles({ ...test, ns: 'default', table: 'traces', files: [fileOf(`${crypto.randomUUID()}.sorted-0`, 4)] });
+  const sorted = (await findSmallFiles(context, await table(), known)).find(({ partition }) => partition[0] === 4);
+  expect(sorted!['value-counts']!.size).toBe(1);
 });

@@ -8,13 +8,13 @@ import {
   type PlannedManifest,
   planManifests,
 } from '@signaldb/iceberg';
-import { hourColumn } from '@signaldb/tables';
+import { hourColumn, isSortedFile } from '@signaldb/tables';
 import { hasRenamedColumns } from '../../columns/current-columns.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 
 /**
- * The files that may be compacted, by the manifest that lists them. Manifests never change, so each is read once. Large
+ * The files that may be compacted, by the key of their manifest. Manifests never change, so each is read once. Large
  * files aren't remembered, so this stays small even for tables that are years old.
  */
 export type SmallFiles = Map<string, readonly DataFile[]>;
@@ -26,7 +26,8 @@ const manifestsOf = ({ store, reader }: SmallFilesContext, { state }: Maintained
 
 /**
  * Returns a function that drops the sizes and bounds by which compaction doesn't choose files. They take most of an
- * entry's memory. All counts stay, because they show whether a rewrite of another engine's file would lose values.
+ * entry's memory. Counts show whether a rewrite of another engine's file would lose values, so they stay unless
+ * compaction itself has written the file.
  */
 function trimmer({ state: { metadata, signal } }: MaintainedTable): (file: DataFile) => DataFile {
   const names = [hourColumn, signal?.timeColumn, 'service_name'];
@@ -37,6 +38,10 @@ function trimmer({ state: { metadata, signal } }: MaintainedTable): (file: DataF
   const copyOf = (bound: Uint8Array): Uint8Array => new Uint8Array(bound);
   return (file) => ({
     ...file,
+    ...(isSortedFile(file['file-path']) && {
+      'value-counts': used(file['value-counts'], Number),
+      'null-value-counts': used(file['null-value-counts'], Number),
+    }),
     'column-sizes': used(file['column-sizes'], Number),
     'lower-bounds': used(file['lower-bounds'], copyOf),
     'upper-bounds': used(file['upper-bounds'], copyOf),
@@ -54,22 +59,17 @@ export async function findSmallFiles(
   const hasSeries = state.signal !== undefined && 'seriesBy' in state.signal.order;
   const isSmall = (file: DataFile) =>
     isReadable(file) && (hasSeries || file['file-size-in-bytes'] < config.compactFileBytesMax);
-  // Which files have deleted rows may change with each commit.
-  const lasting = new Set(
-    manifests.flatMap(({ manifest, hasDeletes }) => (hasDeletes ? [] : manifest['manifest-path'])),
-  );
-  for (const path of known.keys()) if (!lasting.has(path)) known.delete(path);
+  const current = new Set(manifests.map(({ key }) => key));
+  for (const key of known.keys()) if (!current.has(key)) known.delete(key);
   const trim = trimmer(table);
-  const others: DataFile[][] = [];
-  for (const { manifest, hasDeletes, plan } of manifests) {
-    if (known.has(manifest['manifest-path'])) continue;
+  for (const { key, plan } of manifests) {
+    if (known.has(key)) continue;
     const files = (await plan()).files.flatMap(({ file, deletes }) =>
       deletes.length === 0 && isSmall(file) ? [trim(file)] : [],
     );
-    if (hasDeletes) others.push(files);
-    else known.set(manifest['manifest-path'], files);
+    known.set(key, files);
   }
-  return [...known.values(), ...others].flat();
+  return [...known.values()].flat();
 }
 
 /** For a manifest without such files, by its list in `SmallFiles`: the former names that it was searched for. */
@@ -85,8 +85,8 @@ export async function findRenamedFiles(
   if (!hasRenamedColumns(metadata)) return [];
   const names = JSON.stringify(formerNames(metadata));
   const found: PlannedFile[][] = [];
-  for (const { manifest, plan } of await manifestsOf(context, table)) {
-    const list = known.get(manifest['manifest-path']) ?? [];
+  for (const { key, plan } of await manifestsOf(context, table)) {
+    const list = known.get(key) ?? [];
     if (searchedNames.get(list) === names) continue;
     const files = (await plan()).files.filter((one) => hasFormerNames(one, metadata));
     if (files.length === 0) searchedNames.set(list, names);
@@ -122,23 +122,36 @@ export function firstWithin<T>(items: readonly T[], sizeMax: number, sizeOf: (it
 /** A file is rewritten if this share of its rows was deleted. */
 export const deletedShareMin = 0.3;
 
+/** The manifests whose deleted rows need no rewrite, by their lists in `SmallFiles`. */
+const withFewDeletes = new WeakSet<readonly DataFile[]>();
+
 /**
  * Finds files to rewrite without the rows that other engines have deleted: small ones, which couldn't be joined
  * otherwise, files with many deleted rows, and files with equality deletes, which not every engine can read.
  */
-export async function findFilesWithDeletes(context: SmallFilesContext, table: MaintainedTable): Promise<PlannedFile[]> {
+export async function findFilesWithDeletes(
+  context: SmallFilesContext,
+  table: MaintainedTable,
+  known: SmallFiles,
+): Promise<PlannedFile[]> {
   const { config } = context;
   if (currentSnapshot(table.state.metadata)?.summary['total-delete-files'] === '0') return [];
-  const found: PlannedFile[][] = [];
-  for (const { hasDeletes, plan } of await manifestsOf(context, table))
-    if (hasDeletes) found.push((await plan()).files.filter(({ deletes }) => deletes.length > 0));
-  return found.flat().filter(({ file, deletes }) => {
-    if (!isReadable(file)) return false;
+  function isDue({ file, deletes }: PlannedFile): boolean {
+    if (deletes.length === 0 || !isReadable(file)) return false;
     const deleted = deletes.reduce((sum, deletion) => sum + deletion['record-count'], 0);
     const isByValue = deletes.some(({ content }) => content === 'equality-deletes');
     const isSmall = file['file-size-in-bytes'] < config.compactFileBytesMax;
     return isSmall || isByValue || deleted >= file['record-count'] * deletedShareMin;
-  });
+  }
+  const found: PlannedFile[][] = [];
+  for (const { key, hasDeletes, plan } of await manifestsOf(context, table)) {
+    const list = known.get(key) ?? [];
+    if (!hasDeletes || withFewDeletes.has(list)) continue;
+    const files = (await plan()).files.filter(isDue);
+    if (files.length === 0) withFewDeletes.add(list);
+    found.push(files);
+  }
+  return found.flat();
 }
 
 /** Files in other formats, or with their own encryption key, are left to the engine that wrote them. */
