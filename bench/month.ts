@@ -36,6 +36,9 @@ export async function main(args: string[]): Promise<void> {
   const [port] = (await freePorts(1)) as [number];
   const minio = minioProcess({ binary: await minioProgram(cacheDir, console.error), dir: join(dir, 'minio'), port });
   cleanUp.defer(async () => void (await minio.kill('SIGTERM')));
+  // MinIO has a process group of its own, so no signal for this one reaches it.
+  process.once('exit', () => void minio.kill('SIGTERM'));
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(1));
   await startMinio(minio, port);
   const month = await storedMonth(dir, storeEnvOf(port), {
     days: Number(values.days),

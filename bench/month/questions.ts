@@ -69,7 +69,10 @@ export function questionsOf(month: Month, range: Range): Questions {
   });
   const steps = { start: range.start + step, end: range.end, step };
   const spanCount = (spans: string, matches: Matches): Question => ({
-    path: pathOf('/api/metrics/query_range', { q: `${spans} | count_over_time() by (resource.service.name)`, ...steps }),
+    path: pathOf('/api/metrics/query_range', {
+      q: `${spans} | count_over_time() by (resource.service.name)`,
+      ...steps,
+    }),
     seen: ({ series }) => sum(series.flatMap(({ samples }) => samples.map(({ value = 0 }) => value))),
     expected: () => sumOver(traces, range, matches),
   });

@@ -19,10 +19,13 @@ export async function withSystem<T>(dir: string, env: Env, use: (system: System)
     dir: join(dir, 'data'),
     env: { SIGNALDB_MEMORY_BYTES_MAX: '2GiB', ...keepFiles, ...env },
   });
+  const kill = () => void system.end('SIGKILL');
+  process.once('exit', kill);
   try {
     return await use(system);
   } finally {
     await system.end();
+    process.off('exit', kill);
   }
 }
 
@@ -61,7 +64,7 @@ export async function storedMonth(dir: string, store: Env, sizes: Omit<Month, 'e
   return month;
 }
 
-/** Lets maintenance sort the metrics and add the indexes. */
+/** Lets maintenance sort the metrics and add the indexes and bundles. */
 export function maintain(dir: string, store: Env): Promise<void> {
   console.error('maintaining …');
   const soon = { SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '2000', SIGNALDB_WRITER_ALL_TABLES_INTERVAL_MS: '2000' };

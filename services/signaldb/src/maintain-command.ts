@@ -75,6 +75,7 @@ const actions: Readonly<Record<MaintenanceStep, readonly [would: string, did: st
   compaction: ['would compact', 'compacted', 'small files'],
   snapshots: ['would expire', 'expired', 'snapshots'],
   'trace-index': ['would add', 'added', 'files to the trace index'],
+  bundles: ['would add', 'added', 'files to bundles'],
   orphans: ['would delete', 'will delete', 'files that the table does not refer to'],
 };
 

@@ -10,6 +10,7 @@ import type { ReadRange, SideFileKind } from '@signaldb/side-files';
 import { traceFilterKind } from '@signaldb/side-files/trace-index';
 import { sideFileOf, stampFileOf, stampText, wantedProperty, wantedSinceMs } from '@signaldb/tables';
 import { noteBytesRead } from '../query/query-stages.ts';
+import { type BundledFile, Bundles } from './bundles.ts';
 import type { Caches } from './caches.ts';
 import { type FileOrigins, isFileGone, readWhole } from './fetch-file.ts';
 import { fileId, type StoredSource, sideFileSource, type TableFile } from './table-file.ts';
@@ -40,10 +41,12 @@ const gapBytesMax = 64 << 10;
 
 /** Fetches side files, and keeps the most recently used ones in memory. */
 export class SideFiles {
+  readonly bundles: Bundles;
   readonly #options: SideFilesOptions;
 
   constructor(options: SideFilesOptions) {
     this.#options = options;
+    this.bundles = new Bundles(this.getOfIndex.bind(this), options.caches.traceFilters.bytesMax);
   }
 
   /**
@@ -71,20 +74,23 @@ export class SideFiles {
    * @param open calls `onDamaged` for a part that it can't decode, now or later
    */
   async getInParts<T extends { readonly bytes: number }>(
-    { source }: Pick<TableFile, 'source'>,
+    file: BundledFile,
     { name, key }: { readonly name: string; readonly key: string },
     open: (read: ReadRange, onDamaged: OnDamaged) => Promise<T | undefined>,
   ): Promise<T | undefined> {
+    const { source } = file;
     if (source.kind !== 'object') return undefined;
     if (source.stamp !== undefined && !(await this.#isStamped(source))) return undefined;
     return this.#cached(this.#options.caches.sideFiles, `${key} ${name}`, async () => {
-      const opened = await this.#openInParts({ ...source, uri: sideFileOf(source.uri, name) }, open);
+      const opened = await this.#openInParts({ ...source, uri: sideFileOf(source.uri, name) }, (read, onDamaged) =>
+        open(this.bundles.reader(file, name, read), onDamaged),
+      );
       return { opened, bytes: opened?.bytes ?? 0 };
     });
   }
 
   /**
-   * Like `get`, for a part of an object of a table's trace index.
+   * Like `get`, for a part of a bundle, or of an object of a table's trace index.
    * @param part identifies the result of `open` within the object
    */
   getOfIndex<T>(

@@ -13,6 +13,7 @@ import { ParquetError } from '@signaldb/parquet';
 import type { Cache } from '@signaldb/runtime/cache';
 import { isSortedFile } from '@signaldb/tables';
 import { fileId, type TableFile } from '../files/table-file.ts';
+import { isFetchedWhole } from '../row-groups/file-reader.ts';
 import { type StoredRows, sourceOf } from '../row-groups/row-groups.ts';
 import type { ScanContext } from '../row-groups/scan-tables.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
@@ -77,7 +78,8 @@ function indexedGroups(
 ): (ordinal: number, stored: PointGroup['stored']) => PointGroup {
   const { key } = sourceOf(file);
   const openGroup = async (ordinal: number) => {
-    if (footer?.fileBytes === file.bytes) return rowGroups.singleOfFile(file, columns, footer, ordinal);
+    if (footer?.fileBytes === file.bytes && !isFetchedWhole(file))
+      return rowGroups.singleOfFile(file, columns, footer, ordinal);
     const { groups } = await open();
     if (groups.length === count) return groups[ordinal]!;
     throw new ParquetError(

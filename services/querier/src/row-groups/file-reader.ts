@@ -2,11 +2,12 @@
 import { basename } from 'node:path';
 import { coalescingReader } from '@signaldb/columns';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { type ByteReader, bytesReader } from '@signaldb/parquet';
+import type { ByteReader } from '@signaldb/parquet';
 import { blockingReader } from '@signaldb/parquet/thread';
-import type { Cache } from '@signaldb/runtime/cache';
+import { dataKind } from '@signaldb/side-files/bundle';
+import type { Bundles } from '../files/bundles.ts';
 import { type FileOrigins, localPathOf, readWhole } from '../files/fetch-file.ts';
-import { fileId, type StoredSource, type TableFile } from '../files/table-file.ts';
+import type { StoredSource, TableFile } from '../files/table-file.ts';
 import { noteBytesRead } from '../query/query-stages.ts';
 
 /** If fewer bytes than this lie between two parts of a remote object, one request fetches both. */
@@ -16,36 +17,37 @@ const gapBytesMax = 128 << 10;
 export const isFetchedWhole = ({ source, bytes }: TableFile): boolean =>
   bytes <= 64 << 10 && source.kind === 'object' && localPathOf(source) === undefined;
 
-/**
- * `bytesInMemory` is set if the reader itself holds the whole file.
- * @param cache keeps the bytes of small remote files
- */
+type FileReader = ByteReader & { readonly bytesInMemory?: number };
+
+/** `bytesInMemory` is set if the whole file was fetched. */
 export async function fileReader(
   origins: FileOrigins,
   file: TableFile,
   source: StoredSource,
-  cache: Cache,
-): Promise<ByteReader & { readonly bytesInMemory?: number }> {
+  bundles: Bundles | undefined,
+): Promise<FileReader> {
   if (source.kind === 'hot') {
     const local = localReader(source.path, file.bytes);
     // The path that a writer on another machine names doesn't exist here.
-    if (await canRead(local)) return local;
-    const whole = await readWhole(origins, source);
-    const { size, read } = bytesReader(whole);
-    // Copied, so that columns in the cache don't keep the whole file in memory.
-    return { size, read: async (start, end) => new Uint8Array(await read(start, end)), bytesInMemory: size };
+    return (await canRead(local)) ? local : memoryReader(await readWhole(origins, source));
   }
   const { store } = origins;
-  const read = (start: number, end: number) => {
+  const readObject = (start: number, end: number) => {
     noteBytesRead(end - start);
     const range = { offset: start, length: end - start };
     return store.get(store.keyOf(source.uri), { range, version: source.stamp ?? '', gapBytesMax });
   };
-  if (!isFetchedWhole(file)) return coalescingReader({ size: file.bytes, read }, gapOf(source));
-  const key = `${fileId(source)}\0bytes`;
-  const whole = () => cache.load(key, () => read(0, file.bytes), ({ length }) => length);
-  return { size: file.bytes, read: async (start, end) => new Uint8Array((await whole()).subarray(start, end)) };
+  const read = bundles?.reader(file, dataKind, readObject) ?? readObject;
+  if (isFetchedWhole(file)) return memoryReader(await read(0, file.bytes));
+  return coalescingReader({ size: file.bytes, read }, gapOf(source));
 }
+
+const memoryReader = (whole: Uint8Array): FileReader => ({
+  size: whole.length,
+  // Copied, so that columns in the cache don't keep the whole file in memory.
+  read: async (start, end) => new Uint8Array(whole.subarray(start, end)),
+  bytesInMemory: whole.length,
+});
 
 /**
  * The greatest distance between two ranges of a file that are read together. Gaps in remote files are left to

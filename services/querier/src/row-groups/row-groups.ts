@@ -21,6 +21,7 @@ import type { TableColumn } from '../columns/table-columns.ts';
 import type { Caches } from '../files/caches.ts';
 import type { FileOrigins } from '../files/fetch-file.ts';
 import { type ReadBatchesOptions, readBatches } from '../files/read-batches.ts';
+import type { SideFiles } from '../files/side-files.ts';
 import { fileId, storedSource, type TableFile, unrestricted } from '../files/table-file.ts';
 import { fileReader, gapOf } from './file-reader.ts';
 import { withoutHiddenRows } from './hidden-rows.ts';
@@ -29,6 +30,8 @@ export interface RowGroupsOptions {
   /** The numbers of a file's deleted rows, in ascending order. */
   readonly deletedRows: (tenant: string, file: TableFile) => Promise<Uint32Array>;
   readonly origins: FileOrigins;
+  /** Without them, each file is opened with a request of its own. */
+  readonly sideFiles?: Pick<SideFiles, 'bundles'>;
   /** Default: `readBatches`. */
   readonly fetchBatches?: RowGroups['fetchBatches'] | undefined;
   readonly caches: Pick<Caches, 'columns' | 'results' | 'footers'>;
@@ -104,8 +107,7 @@ export class RowGroups {
   async singleOfFile(file: TableFile, columns: readonly TableColumn[], places: FooterPlaces, ordinal: number) {
     const { opened, constants } = await this.#options.caches.footers.load(
       `${idOf(file)} by row group`,
-      () =>
-        this.#open(file, columns, (reader, options) => openSingleRowGroups(reader, places, options)),
+      () => this.#open(file, columns, (reader, options) => openSingleRowGroups(reader, places, options)),
       () => 4096 + 8 * places.groups.length,
     );
     return withConstants(await opened(ordinal), constants);
@@ -118,7 +120,7 @@ export class RowGroups {
     open: (reader: ByteReader, options: OpenOptions) => Promise<T>,
   ) {
     const source = storedSource(file);
-    const reader = await fileReader(this.#options.origins, file, source, this.cache);
+    const reader = await fileReader(this.#options.origins, file, source, this.#options.sideFiles?.bundles);
     let constants: ReadonlyMap<string, Constant> = new Map();
     let isAltered = false;
     const rename = (stored: readonly SchemaElement[]) => {

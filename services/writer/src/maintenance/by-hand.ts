@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { allTables } from './all-tables.ts';
+import { bundleAllFiles } from './bundles/update-bundles.ts';
 import { CompactionNotes, compactTable, findFilesToCompact } from './compaction/compaction.ts';
 import { type ExpiredRows, expireRows } from './expire-rows.ts';
 import { findOrphans } from './orphans.ts';
@@ -12,7 +13,7 @@ import { countExpiring, expireOldSnapshots } from './snapshots.ts';
 import { type StoredData, withTools } from './tools.ts';
 import { indexAllFiles } from './trace-index/update-index.ts';
 
-export const maintenanceSteps = ['retention', 'compaction', 'trace-index', 'snapshots', 'orphans'] as const;
+export const maintenanceSteps = ['retention', 'compaction', 'trace-index', 'bundles', 'snapshots', 'orphans'] as const;
 export type MaintenanceStep = (typeof maintenanceSteps)[number];
 
 export interface MaintainOptions extends StoredData {
@@ -67,6 +68,7 @@ async function runSteps(options: MaintainOptions, context: MaintenanceContext): 
       return { count: small.length, bytes: small.reduce((sum, file) => sum + file['file-size-in-bytes'], 0) };
     },
     'trace-index': async (table) => ({ count: await indexAllFiles(context, table, isDryRun) }),
+    bundles: async (table) => ({ count: await bundleAllFiles(context, table, isDryRun) }),
     async snapshots(table) {
       const count = countExpiring(table.state.metadata, context.config, context.now());
       if (!isDryRun && count > 0) await expireOldSnapshots(context, table);

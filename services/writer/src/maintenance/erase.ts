@@ -7,6 +7,7 @@ import { ScratchFiles } from '../files/scratch-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
 import { commitTo, type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
+import { purgeBundles } from './bundles/update-bundles.ts';
 import { countIn } from './count-rows.ts';
 import { conditionOnFiles, FileEraser } from './erase-files.ts';
 import type { EraseScope } from './erase-scope.ts';
@@ -87,6 +88,7 @@ export async function eraseFromTable(options: EraseOptions): Promise<ErasureResu
     const timer = setInterval(report, waitReportMs);
     await deletions.finish(signal).finally(() => clearInterval(timer));
     await purgeTraceIndex(context, table);
+    await purgeBundles(context, table);
     const left = [
       ...(await setAsideRows(context, table)),
       ...(await unlistedRows(context, table, options.where, erasedMs)),

@@ -1,6 +1,7 @@
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import { forgetRestored } from '../table/restored-rows.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
+import { BundleNotes, updateBundles } from './bundles/update-bundles.ts';
 import { CompactionNotes, compactTable } from './compaction/compaction.ts';
 import { expireRows } from './expire-rows.ts';
 import type { StoredTimes } from './file-times.ts';
@@ -14,6 +15,7 @@ import { TraceIndexNotes, updateTraceIndex } from './trace-index/update-index.ts
 export class Visits {
   readonly compaction = new CompactionNotes();
   readonly traceIndex = new TraceIndexNotes();
+  readonly bundles = new BundleNotes();
   /** The table's metadata file after the last visit that found nothing more to do. */
   done: string | undefined;
   /** Whether the last visit stopped at a limit, so that there may be more files to compact or to index. */
@@ -71,7 +73,9 @@ export async function maintainTable(
   };
   const compaction = await settled(compactSome());
   const indexing = await settled(updateTraceIndex(context, table, visits.traceIndex, visits.compaction.isByHand));
-  visits.isBehind = groups === groupsMax || (indexing.status === 'fulfilled' && indexing.value);
+  const bundling = await settled(updateBundles(context, table, visits.bundles, groups < groupsMax));
+  visits.isBehind =
+    groups === groupsMax || [indexing, bundling].some((step) => step.status === 'fulfilled' && step.value);
   const warnOfDamage = (error: unknown) => {
     if (!(error instanceof MissingManifestsError)) throw error;
     warnRarely(context, table, visits, 'old data files of a damaged table cannot be deleted', error);
@@ -84,6 +88,7 @@ export async function maintainTable(
     await deleteOrphans(context, table, visits).catch(warnOfDamage);
   if (compaction.status === 'rejected') throw compaction.reason;
   if (indexing.status === 'rejected') throw indexing.reason;
+  if (bundling.status === 'rejected') throw bundling.reason;
   if (retention.status === 'rejected') {
     if (!(retention.reason instanceof RangeError)) throw retention.reason;
     warnRarely(context, table, visits, 'the retention of a table cannot be applied', retention.reason);

@@ -149,7 +149,8 @@ function readRepeatedList(type: ThriftList, c: ByteCursor, depth: number): reado
     return known.values;
   }
   const values = readList(type, c, depth);
-  if (c.at - start <= recentListBytesMax) recent.unshift({ bytes: new Uint8Array(c.bytes.subarray(start, c.at)), values });
+  if (c.at - start <= recentListBytesMax)
+    recent.unshift({ bytes: new Uint8Array(c.bytes.subarray(start, c.at)), values });
   recent.splice(recentListsMax);
   return values;
 }

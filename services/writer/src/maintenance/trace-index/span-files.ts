@@ -1,4 +1,4 @@
-// The data files of a table of spans, as far as its trace index needs them.
+// The data files of a signal's table, as far as its trace index and its bundles need them.
 
 import {
   currentSchema,
@@ -43,10 +43,11 @@ export async function listSpanFiles(
   reader: ManifestReader,
   metadata: TableMetadata,
   known: SpanFiles,
+  timeColumn = 'start_time',
 ): Promise<SpanFiles> {
   const snapshot = currentSnapshot(metadata);
   const manifests = (snapshot ? await reader.list(snapshot, metadata) : []).filter(({ content }) => content === 'data');
-  const [start, duration] = [fieldIdOf(metadata, 'start_time'), fieldIdOf(metadata, 'duration_ns')];
+  const [start, duration] = [fieldIdOf(metadata, timeColumn), fieldIdOf(metadata, 'duration_ns')];
   function describe(file: DataFile, stamp: string | undefined): SpanFile {
     const maxMs = msOf(file['upper-bounds']?.get(start), latest) + 1;
     return {

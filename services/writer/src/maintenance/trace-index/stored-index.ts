@@ -35,7 +35,8 @@ export const isUnreadable = (error: unknown): boolean =>
   isNotFound(error) ||
   (error instanceof ObjectStoreError && error.code === 'INVALID_RANGE');
 
-const unlessUnreadable = <T>(reading: Promise<T>): Promise<T | undefined> =>
+/** Resolves to undefined if an object is missing or damaged. */
+export const unlessUnreadable = <T>(reading: Promise<T>): Promise<T | undefined> =>
   reading.catch((error) => (isUnreadable(error) ? undefined : Promise.reject(error)));
 
 /** All methods throw ObjectStoreError. */

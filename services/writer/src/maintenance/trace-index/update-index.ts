@@ -163,7 +163,7 @@ async function publish(
   }
   const root = set.root();
   const rootName = root.segments.length > 0 ? await stored.writeRoot(root) : undefined;
-  await commitRoot(context, table, rootName);
+  await commitProperty(context, table, traceIndexProperty, rootName);
   const replaced = keysOf(notes.root?.segments.filter((segment) => !set.segments.has(segment)) ?? []);
   if (notes.rootName !== undefined) replaced.push(stored.keyOf(notes.rootName));
   deletions.add(replaced.map((key) => store.uri(key)));
@@ -171,17 +171,19 @@ async function publish(
   await store.delete(keysOf(set.written.filter((segment) => !set.segments.has(segment))), { signal });
 }
 
-async function commitRoot(
+/** Sets or removes a property of a table. */
+export async function commitProperty(
   context: MaintenanceContext,
   table: MaintainedTable,
-  name: string | undefined,
+  property: string,
+  value: string | undefined,
 ): Promise<void> {
   const update =
-    name === undefined
-      ? { action: 'remove-properties' as const, removals: [traceIndexProperty] }
-      : { action: 'set-properties' as const, updates: { [traceIndexProperty]: name } };
+    value === undefined
+      ? { action: 'remove-properties' as const, removals: [property] }
+      : { action: 'set-properties' as const, updates: { [property]: value } };
   const requirements = [{ type: 'assert-table-uuid' as const, uuid: table.state.metadata['table-uuid'] }];
-  const isCommitted = ({ properties }: TableMetadata): boolean => properties[traceIndexProperty] === name;
+  const isCommitted = ({ properties }: TableMetadata): boolean => properties[property] === value;
   const prepare = async (base: TableMetadata) =>
     isCommitted(base) ? undefined : { request: { requirements, updates: [update] }, isCommitted };
   await commitTo(context, table, (target) => commitWithRetry({ ...target, namespace: table.tenant, prepare }));
