@@ -45,11 +45,13 @@ collect:
   enabled: false
   clusterName: "" # the label `cluster` of all series, and `k8s.cluster.name` of all lines. Empty: none
   interval: 30s # between scrapes
+  dropMetrics: [] # regular expressions for whole names, such as go_gc_.*
   # Containers' logs. Pod Security has to allow privileged pods.
   logs:
     enabled: true
     excludeNamespaces: []
     excludePods: [] # NAMESPACE/POD or NAMESPACE/POD/CONTAINER, with * for any characters: shop/load-test-*
+    mask: [] # { pattern, replacement }: replaces what a regular expression matches, by default with ***
     serviceName: "" # what a pod's service is named after: workload (the default), or its Helm release: release
     joinStackTraces: true # a multi-line stack trace becomes one entry
     queueSize: 1Gi # on each node's disk, for each signal's data that SignalDB hasn't acknowledged

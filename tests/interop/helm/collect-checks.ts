@@ -42,6 +42,8 @@ export async function checkCollect(helm: Helm, chart: string, dir: string): Prom
   checkPipelines(manifests);
   checkPermissions(manifests);
 
+  await checkFilters((set) => render(`${on},${set}`));
+
   const nothing = manifestsIn(await render(only()));
   assert.deepEqual(
     podsOf(nothing).map(({ owner }) => owner),
@@ -101,6 +103,22 @@ export async function checkCollect(helm: Helm, chart: string, dir: string): Prom
 
   await writeFile(join(dir, 'collect.yaml'), all);
   return join(dir, 'collect.yaml');
+}
+
+/** Every pipeline drops and masks, also one whose processors the user has replaced. */
+async function checkFilters(render: (set: string) => Promise<string>): Promise<void> {
+  const own = 'collect.nodeCollector.config.service.pipelines.logs/pods.processors={memory_limiter}';
+  const manifests = manifestsIn(await render(`${own},collect.dropMetrics={a|b,c},collect.logs.mask[0].pattern="x$`));
+  checkPipelines(manifests);
+  for (const { service, processors } of filesOf(manifests, 'collector.yaml')) {
+    assert.deepEqual(processors['filter/drop-metrics'].metric_conditions, ['IsMatch(metric.name, "^(?:(?:a|b)|(?:c))$$")']);
+    for (const [name, pipeline] of Object.entries<{ processors: string[] }>(service.pipelines)) {
+      assert.equal(pipeline.processors.includes('filter/drop-metrics'), name.startsWith('metrics'));
+      if (!name.startsWith('logs')) continue;
+      assert.match(processors[pipeline.processors.at(-1)!].log_statements[0], /\(log.body, "\\"x\$\$", "\*\*\*"\)/);
+    }
+  }
+  await assert.rejects(render('collect.logs.mask[0].pattern=(x'), /missing closing \)/);
 }
 
 /** A Collector doesn't start if a component is used but not defined, and ignores one that isn't used. */

@@ -7,7 +7,7 @@ so they are read from a file.
 {{- $defaults := .Files.Get "files/collect-defaults.yaml" | fromYaml }}
 {{- $collect := deepCopy .Values.collect }}
 {{- /* If no part is missing, Helm has added the defaults, and has left out those that were set to null. */}}
-{{- if eq (len $collect) (len $defaults) }}
+{{- if eq (len (omit $collect "dropMetrics")) (len (omit $defaults "dropMetrics")) }}
 {{- /* A part may still lack a newer switch, number or string. */}}
 {{- range $name, $part := $defaults }}
 {{- range $key, $default := kindIs "map" $part | ternary $part dict }}

@@ -11,6 +11,14 @@
 {{- $config = mergeOverwrite $config (deepCopy .values.config) }}
 {{- /* Added last, because a list in the user's `config` replaces the chart's. */}}
 {{- if .root.Values.auth.enabled }}{{ $_ := set $config.service "extensions" (append $config.service.extensions "bearertokenauth/signaldb" | uniq) }}{{ end }}
+{{- $filters := include "signaldb.collectorFilters" $collect | fromYaml }}
+{{- with $filters.Error }}{{ fail . }}{{ end }}
+{{- range $name, $pipeline := $config.service.pipelines }}
+{{- range $id, $processor := and $pipeline (get $filters (splitList "/" $name | first)) | default dict }}
+{{- $_ := set $config.processors $id $processor }}
+{{- $_ := set $pipeline "processors" (append ($pipeline.processors | default list) $id) }}
+{{- end }}
+{{- end }}
 {{- toYaml $config }}
 {{- end }}
 
