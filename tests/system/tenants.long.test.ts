@@ -130,3 +130,25 @@ it('says what makes the series and the bytes, and what has grown', async () => {
   const url = `http://127.0.0.1:${cluster.ports.routerHttp}`;
   expect(await runSignaldb('usage', '--url', url, '--tenant', 'shop')).toMatch(/^logins +12 +2 +\+10$/m);
 });
+
+it('counts by namespace under each of its names, and lists metrics that nothing names', async () => {
+  const places = [{ namespace: 'pay' }, { k8s_namespace_name: 'pay' }, { k8s_namespace_name: 'pay', namespace: 'x' }, {}];
+  for (const place of places as Record<string, string>[]) {
+    const names = ['in_panel', 'in_rule', 'idle_jobs', 'kube_pod_info'];
+    await client('teams').write(names.map((name) => ({ labels: { __name__: name, ...place }, samples: [[nowMs, 1]] })));
+    const time = `${nowMs}000000`;
+    await call('/loki/api/v1/push', 'teams', { streams: [{ stream: { app: 'a', ...place }, values: [[time, '12345']] }] });
+    const attributes = Object.entries(place).map(([key, stringValue]) => ({ key: key.replaceAll('_', '.'), value: { stringValue } }));
+    const spans = [{ traceId: String(places.indexOf(place) + 1).repeat(32), spanId: '1'.repeat(16), startTimeUnixNano: time, endTimeUnixNano: time }];
+    await call('/v1/traces', 'teams', { resourceSpans: [{ resource: { attributes }, scopeSpans: [{ spans }] }] });
+  }
+  await call('/api/dashboards/db', 'teams', { dashboard: { title: 'a', panels: [{ targets: [{ expr: 'in_panel' }] }] } });
+  await call('/api/rules/a', 'teams', { name: 'a', rules: [{ alert: 'A', expr: 'in_rule > 5' }] });
+  const { lists } = (await (await call('/api/usage', 'teams')).json()) as UsageReport;
+  expect(Object.fromEntries(lists.map(({ id, entries }) => [id, entries]))).toMatchObject({
+    namespaceSeries: [{ name: 'pay', value: 12 }],
+    namespaceLogs: [{ name: 'pay', value: 15 }],
+    namespaceSpans: [{ name: 'pay', value: 3 }],
+    unusedMetrics: [{ name: 'idle_jobs', value: 4 }],
+  });
+});

@@ -92,7 +92,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     requests,
     onError,
   });
-  addUsageApi(api, { config, source });
+  addUsageApi(api, { config, source, controlPlane });
   addMcpApi(api, programVersion);
   addConsolePages(api);
   addConsoleApi(api, { access, controlPlane, cluster, source, version: programVersion });

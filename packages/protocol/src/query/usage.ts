@@ -28,7 +28,9 @@ type CardinalityList =
   | 'seriesCountByLabelValuePair';
 
 /** `isCut`: there are more series than a query may hold, and only a sample was counted. */
-type Cardinality = { readonly series: number; readonly labelPairs: number; readonly isCut: boolean } & Readonly<
+type Cardinality = { readonly series: number; readonly labelPairs: number; readonly isCut: boolean;
+/** Absent from earlier queriers. */
+readonly seriesCountByNamespace?: readonly NamedCount[] } & Readonly<
   Record<CardinalityList, readonly NamedCount[]>
 >;
 

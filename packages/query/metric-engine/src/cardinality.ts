@@ -18,6 +18,7 @@ export interface Cardinality {
   readonly isCut: boolean;
   readonly seriesCountByMetricName: readonly Count[];
   readonly seriesCountByJob: readonly Count[];
+  readonly seriesCountByNamespace: readonly Count[];
   readonly labelValueCountByLabelName: readonly Count[];
   readonly memoryInBytesByLabelName: readonly Count[];
   readonly seriesCountByLabelValuePair: readonly Count[];
@@ -41,6 +42,7 @@ function greatest(counts: Iterable<readonly [string, number]>, limit: number): C
 const countedPerSelected = 8;
 /** Each label has counts for this many values, even if other labels have used up the memory for them. */
 const valuesKeptMin = 256;
+const namespacesMax = 100_000;
 
 interface LabelCounts {
   /** The number of series, for the first values. */
@@ -52,6 +54,7 @@ interface LabelCounts {
 /** Counts one of each `weight` streams, chosen by their hashes. */
 class Census {
   readonly labels = new Map<string, LabelCounts>();
+  readonly namespaces = new Map<string, number>();
   readonly series = new PairIndex();
   readonly weight: number;
   readonly #streams = new PairIndex();
@@ -79,9 +82,13 @@ class Census {
     const { labelHashes, data } = index;
     const sumOf = (half: number) => labels.reduce((sum, label) => (sum + labelHashes[2 * label + half]!) | 0, 0);
     const [ofLow, ofHigh] = [sumOf(0), sumOf(1)];
+    const named = (wanted: string) => labels.find((label) => index.nameOf(label) === wanted);
+    const namespace = data.values[named('k8s_namespace_name') ?? named('namespace') ?? -1];
     for (const { name, bound, hash } of selected.outputs) {
       if (!addTo(this.series, ofLow + hash[0]!, ofHigh + hash[1]!)) continue;
       this.#count('__name__', name);
+      if (namespace && (this.namespaces.size < namespacesMax || this.namespaces.has(namespace)))
+        this.namespaces.set(namespace, (this.namespaces.get(namespace) ?? 0) + this.weight);
       if (bound !== '') this.#count(selected.boundLabel!, bound);
       for (const label of labels) this.#count(index.nameOf(label), data.values[label]!, labelHashes, 2 * label);
     }
@@ -133,7 +140,7 @@ export async function countSeries(
   }
 }
 
-function cardinalityOf({ labels, series, weight }: Census, limit: number): Cardinality {
+function cardinalityOf({ labels, namespaces, series, weight }: Census, limit: number): Cardinality {
   function* pairs() {
     for (const [name, counts] of labels)
       for (const [value, count] of counts.series) yield [`${name}=${value}`, count] as const;
@@ -150,6 +157,7 @@ function cardinalityOf({ labels, series, weight }: Census, limit: number): Cardi
     isCut: weight > 1,
     seriesCountByMetricName: greatest(labels.get('__name__')?.series ?? [], limit),
     seriesCountByJob: greatest(labels.get('job')?.series ?? [], limit),
+    seriesCountByNamespace: greatest(namespaces, limit),
     labelValueCountByLabelName: perLabel(valuesOf),
     memoryInBytesByLabelName: perLabel(({ bytes }) => bytes),
     seriesCountByLabelValuePair: greatest(pairs(), limit),
