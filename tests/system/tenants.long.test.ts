@@ -132,17 +132,36 @@ it('says what makes the series and the bytes, and what has grown', async () => {
 });
 
 it('counts by namespace under each of its names, and lists metrics that nothing names', async () => {
-  const places = [{ namespace: 'pay' }, { k8s_namespace_name: 'pay' }, { k8s_namespace_name: 'pay', namespace: 'x' }, {}];
+  const places = [
+    { namespace: 'pay' },
+    { k8s_namespace_name: 'pay' },
+    { k8s_namespace_name: 'pay', namespace: 'x' },
+    {},
+  ];
   for (const place of places as Record<string, string>[]) {
     const names = ['in_panel', 'in_rule', 'idle_jobs', 'kube_pod_info'];
     await client('teams').write(names.map((name) => ({ labels: { __name__: name, ...place }, samples: [[nowMs, 1]] })));
     const time = `${nowMs}000000`;
-    await call('/loki/api/v1/push', 'teams', { streams: [{ stream: { app: 'a', ...place }, values: [[time, '12345']] }] });
-    const attributes = Object.entries(place).map(([key, stringValue]) => ({ key: key.replaceAll('_', '.'), value: { stringValue } }));
-    const spans = [{ traceId: String(places.indexOf(place) + 1).repeat(32), spanId: '1'.repeat(16), startTimeUnixNano: time, endTimeUnixNano: time }];
+    await call('/loki/api/v1/push', 'teams', {
+      streams: [{ stream: { app: 'a', ...place }, values: [[time, '12345']] }],
+    });
+    const attributes = Object.entries(place).map(([key, stringValue]) => ({
+      key: key.replaceAll('_', '.'),
+      value: { stringValue },
+    }));
+    const spans = [
+      {
+        traceId: String(places.indexOf(place) + 1).repeat(32),
+        spanId: '1'.repeat(16),
+        startTimeUnixNano: time,
+        endTimeUnixNano: time,
+      },
+    ];
     await call('/v1/traces', 'teams', { resourceSpans: [{ resource: { attributes }, scopeSpans: [{ spans }] }] });
   }
-  await call('/api/dashboards/db', 'teams', { dashboard: { title: 'a', panels: [{ targets: [{ expr: 'in_panel' }] }] } });
+  await call('/api/dashboards/db', 'teams', {
+    dashboard: { title: 'a', panels: [{ targets: [{ expr: 'in_panel' }] }] },
+  });
   await call('/api/rules/a', 'teams', { name: 'a', rules: [{ alert: 'A', expr: 'in_rule > 5' }] });
   const { lists } = (await (await call('/api/usage', 'teams')).json()) as UsageReport;
   expect(Object.fromEntries(lists.map(({ id, entries }) => [id, entries]))).toMatchObject({
@@ -151,4 +170,43 @@ it('counts by namespace under each of its names, and lists metrics that nothing 
     namespaceSpans: [{ name: 'pay', value: 3 }],
     unusedMetrics: [{ name: 'idle_jobs', value: 4 }],
   });
+});
+
+it('searches traces that cross tenants as if one tenant had them, before and after their commit', async () => {
+  for (const [depth, team] of ['front', 'back', 'bank'].entries()) {
+    const spans = Array.from({ length: 60 }, (_, i) => ({
+      traceId: String(i + 1).padStart(32, 'a'),
+      spanId: String(depth + 1).repeat(16),
+      parentSpanId: depth > 0 ? String(depth).repeat(16) : '',
+      name: team,
+      startTimeUnixNano: `${nowMs - i * 1000 + depth}000000`,
+      endTimeUnixNano: `${nowMs - i * 990 + 5}000000`,
+      attributes: [{ key: team, value: { intValue: i % 4 } }],
+    })).filter((_, i) => i % (depth + 1) === 0);
+    for (const tenant of [team, 'whole'])
+      await call('/v1/traces', tenant, { resourceSpans: [{ scopeSpans: [{ spans }] }] });
+  }
+  const search = async (q: string, tenant: string) =>
+    ((await (await call(`/api/search?limit=7&q=${encodeURIComponent(q)}`, tenant)).json()) as { traces: object[] })
+      .traces;
+  async function compare(): Promise<void> {
+    for (const q of [
+      '{name="front"} >> {.bank=2}',
+      '{.front=0} && {.back=0}',
+      '{} | count() > 2',
+      '{.bank=1}',
+      '{name="back"} !< {name="front"}',
+      '{rootName="front" && .back=2}',
+    ]) {
+      const expected = await search(q, 'whole');
+      expect([q, await search(q, 'bank|nobody|front|back')]).toEqual([q, expected]);
+      expect(expected).not.toEqual([]);
+    }
+  }
+  await compare();
+  await until(
+    async () => (await (await call('/api/storage', 'whole')).json()) as { tables: { tenant: string; rows: number }[] },
+    ({ tables }) => tables.some(({ tenant, rows }) => tenant === 'bank' && rows === 20),
+  );
+  await compare();
 });

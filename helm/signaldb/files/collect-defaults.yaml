@@ -2,10 +2,12 @@
 enabled: false
 clusterName: ""
 interval: 30s
+dropMetrics: []
 logs:
   enabled: true
   excludeNamespaces: []
   excludePods: []
+  mask: []
   serviceName: ""
   joinStackTraces: true
   queueSize: 1Gi

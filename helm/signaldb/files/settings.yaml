@@ -109,6 +109,7 @@ router.flightPort: { default: 8082, isInteger: true, minimum: 0, maximum: 65535 
 router.stopDelayMs: { unit: milliseconds, default: 3000, isInteger: true, minimum: 0, maximum: 120000 }
 router.connectionAgeMsMax: { unit: milliseconds, default: 0, isInteger: true, minimum: 0 }
 router.queryTimeoutMs: { unit: milliseconds, default: 60000, isInteger: true, minimum: 1 }
+router.slowQueryMs: { unit: milliseconds, default: 10000, isInteger: true, minimum: 0 }
 router.splitAfterMs: { unit: milliseconds, default: 100, isInteger: true, minimum: 0 }
 router.searchLimitDefault: { default: 20, isInteger: true, minimum: 1 }
 router.searchLimitMax: { default: 10000, isInteger: true, minimum: 1 }

@@ -148,6 +148,14 @@ export {
   recentBatches,
 } from './query/read-barrier.ts';
 export { describeRestricted, listRestrictedTables, type Restricted, selectorsIn } from './query/restrictions.ts';
+export {
+  type DescribedTicket,
+  describeTicket,
+  listRunningQueries,
+  type QueryOrigin,
+  type RunningQuery,
+  type RunningQueryList,
+} from './query/running-queries.ts';
 export { type JsonOfRow, jsonOfColumn } from './query/sql/json-values.ts';
 export { type Ticket, type TicketOf, ticketKeyPurpose, ticketMessage } from './query/ticket.ts';
 export {

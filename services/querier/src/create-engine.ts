@@ -35,6 +35,7 @@ import type { QuerierService } from './serve/flight-service.ts';
 import { createFlightService, type FlightServiceOptions } from './serve/flight-service.ts';
 import { createQuerierProbes, type QuerierProbes } from './serve/health.ts';
 import { createLocalQuerier } from './serve/local-querier.ts';
+import { RunningQueries } from './serve/running-queries.ts';
 import { ArrowTypes } from './sql/metadata/arrow-types.ts';
 import { TableList } from './sql/metadata/table-list.ts';
 import { OverflowNumbers } from './sql/schemas/overflow-numbers.ts';
@@ -202,6 +203,7 @@ export function createEngine(
     config,
     guard,
     inFlight: queries,
+    running: new RunningQueries(),
     answer(ticket, run) {
       if (ticket.kind === 'promql' && promqlQueries++ === 0) firstPromql.abort();
       return threads.placement.answer(ticket, run);

@@ -13,6 +13,7 @@ export const routerConfig = defineConfig({
   stopDelayMs: stopDelay(3000),
   connectionAgeMsMax: connectionAge(),
   queryTimeoutMs: positive(60_000).describe('How long a query of the Tempo, Loki or Prometheus API may take'),
+  slowQueryMs: nonNegative(10_000).describe('A query that takes this long gets an audit record'),
   splitAfterMs: nonNegative(100).describe(
     'With several queriers, a search or range query that takes longer than this is divided among them',
   ),

@@ -67,6 +67,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     splitAfterMs: config.splitAfterMs,
     onFallback: reportFallbacks(deps),
     local: deps.querier,
+    recorder: { audit: access.audit, slowQueryMs: config.slowQueryMs },
   };
   const queries = createProbe(() => queryProblem(source), { intervalMs: 2000, timeoutMs: 10_000 });
   const removeCheck = readiness.add('router.queries', () => queries.check());

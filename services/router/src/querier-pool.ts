@@ -15,12 +15,13 @@ import {
 import type { OnFallback } from '@signaldb/runtime/fallbacks';
 import type { Answer } from '@signaldb/split';
 import type { RecordBatch, Schema } from 'apache-arrow';
+import { originOf, type Recording } from './audit/record-query.ts';
 
 /** A querier that can be asked. */
 export type Querier = Pick<FlightClient, 'location' | 'doGet' | 'doAction'>;
 
 /** Knows the available queriers. */
-export interface QuerierSource {
+export interface QuerierSource extends Recording {
   /** In the order in which to try them. Empty if there are none. */
   queriers(): readonly Querier[];
   /**
@@ -37,11 +38,16 @@ export interface QuerierSource {
   readonly account?: Account;
 }
 
-/** The queriers as a caller uses them: each ticket gets the selectors of its account. */
-export const sourceFor = (source: QuerierSource, account: Account): QuerierSource => ({ ...source, account });
+/** The queriers as a caller uses them: each ticket gets the selectors of its account, and its origin. */
+export const sourceFor = (source: QuerierSource, account: Account, dashboard?: string): QuerierSource => ({
+  ...source,
+  account,
+  origin: source.recorder && originOf(account, dashboard),
+});
 
-/** Adds the selectors of an account to a ticket. */
-export function ticketFor<T extends Ticket>(account: Account | undefined, ticket: T): T {
+/** Adds a caller's selectors and origin to a ticket. */
+export function ticketFor<T extends Ticket>({ account, origin }: QuerierSource, given: T): T {
+  const ticket = origin ? { ...given, origin } : given;
   if (!account?.bindings) return ticket;
   const { otherTenants = [] } = ticket as { readonly otherTenants?: readonly string[] };
   const restrictions = [ticket.tenant, ...otherTenants].flatMap((tenant) => {
@@ -65,7 +71,7 @@ interface Limits {
  */
 export async function* runTicket(source: QuerierSource, ticket: Ticket, limits: Limits): AsyncGenerator<FlightMessage> {
   const { timeoutMs } = limits;
-  const body = ticketMessage.encode(ticketFor(source.account, ticket));
+  const body = ticketMessage.encode(ticketFor(source, ticket));
   const attempts = new Attempts(source, limits);
   for (let querier = await attempts.next(); querier; querier = await attempts.next()) {
     const options = attempts.callOptions();

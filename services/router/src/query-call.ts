@@ -7,6 +7,7 @@ import {
   type Ticket,
 } from '@signaldb/protocol';
 import { type Answer, joinOutcomes } from '@signaldb/split';
+import { dashboardHeader, type Recording, recordQuery } from './audit/record-query.ts';
 import type { RouterConfig } from './config.ts';
 import { type QuerierSource, sourceFor, ticketFor, tooLong } from './querier-pool.ts';
 import { askQueriers } from './split/ask-queriers.ts';
@@ -18,7 +19,7 @@ export interface QueryRouteOptions {
 }
 
 /** A request by HTTP or gRPC. */
-export interface Caller {
+export interface Caller extends Pick<Recording, 'onFailure'> {
   readonly account: Account;
   /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
@@ -37,7 +38,11 @@ export class QueryCall {
 
   constructor({ config, source }: QueryRouteOptions, caller: Caller) {
     this.config = config;
-    this.#source = sourceFor(source, caller.account);
+    this.#source = sourceFor(
+      { ...source, onFailure: caller.onFailure },
+      caller.account,
+      caller.header(dashboardHeader),
+    );
     this.#caller = caller;
   }
 
@@ -54,13 +59,18 @@ export class QueryCall {
 
   /** Runs a ticket. The result may be partial: see `checkComplete`. */
   run(ticket: Ticket, timeoutMs = this.config.queryTimeoutMs): Promise<Answer> {
-    return askQueriers(this.#source, ticket, { signal: this.#caller.signal, timeoutMs });
+    const { signal } = this.#caller;
+    return recordQuery(this.#source, ticket, signal, () => askQueriers(this.#source, ticket, { signal, timeoutMs }));
   }
 
   /** Like `run`. Read the batches with `parseRows` or `parsePromqlResult`. */
   runOfMetrics(ticket: MetricTicket, timeoutMs: number): Promise<Answer> {
     const limits = { signal: this.#caller.signal, timeoutMs, tooLong: tooLong(timeoutMs) };
-    return this.#source.local?.answer(ticketFor(this.#caller.account, ticket), limits) ?? this.run(ticket, timeoutMs);
+    const { local } = this.#source;
+    if (!local) return this.run(ticket, timeoutMs);
+    return recordQuery(this.#source, ticket, limits.signal, () =>
+      local.answer(ticketFor(this.#source, ticket), limits),
+    );
   }
 
   /** Runs a ticket for each tenant, and concatenates the results. @param first the first tenant's, if it is known */

@@ -17,6 +17,7 @@ import { processorCommands } from './pipelines/processor-commands.ts';
 import { withPipelines } from './pipelines/status-command.ts';
 import { testCommand } from './pipelines/test-command.ts';
 import { translate } from './pipelines/translate-command.ts';
+import { queryCommands } from './query-commands.ts';
 import { ruleFileCommands } from './rules/file-commands.ts';
 import { ruleServerCommands } from './rules/server-commands.ts';
 import { discardSetAside, listSetAside } from './set-aside-commands.ts';
@@ -40,6 +41,7 @@ export const commands = [
   check,
   sql,
   usage,
+  ...queryCommands,
   ...hashCommands,
   maintain,
   ...walCommands({ shape: signaldbConfig.shape, folder: 'acceptor' }),

@@ -13,6 +13,7 @@ import {
 } from '@signaldb/operations';
 import { callAction } from '@signaldb/protocol';
 import { purgeCopiesAction } from '@signaldb/protocol/admin-actions';
+import { recordErasure } from '@signaldb/protocol/audit-actions';
 import { createLogger, defineCommand, defineConfig } from '@signaldb/runtime';
 import { signals } from '@signaldb/tables';
 import { eraseFromTable, surveyForErasure } from '@signaldb/writer';
@@ -64,6 +65,13 @@ export const erase = defineCommand({
       process.stderr.write(`${rows}. They stay, unless you test that column: COLUMN::VARCHAR LIKE '%value%'.\n`);
     const loss = `This erases ${counted.rows} rows of ${tenant}.${table} for good.`;
     await confirmLoss(config, loss, 'Erase them?');
+    const record = async (outcome: 'started' | 'done' | 'failed', rows = counted.rows) => {
+      const proof = ofCluster.key.authorization()?.replace(/^Bearer /, '');
+      await callAction(flight, recordErasure, { table, rows, outcome, proof }, { timeoutMs: 10_000 }).catch(
+        ({ message }: Error) => process.stderr.write(`The router has written no audit record: ${message}\n`),
+      );
+    };
+    await record('started');
     const erased = await withCluster(
       config,
       async (plane, catalog) => {
@@ -90,10 +98,11 @@ export const erase = defineCommand({
         });
       },
       ofOperator,
-    );
+    ).catch((error) => record('failed').then(() => Promise.reject(error)));
     process.stderr.write('Deleting the copies in write-ahead logs, hot files and caches.\n');
     const atServices = await purge();
     const left = [...undecided, ...(erased.left ?? []), ...atServices];
+    await record(left.length > 0 ? 'failed' : 'done', erased.rows);
     const summary = `Erased ${erased.rows} rows of ${tenant}.${table}, which were in ${erased.files} files.`;
     for (const location of left) process.stderr.write(`Not erased: ${location}.\n`);
     if (left.length > 0)

@@ -111,7 +111,9 @@ async function checkFilters(render: (set: string) => Promise<string>): Promise<v
   const manifests = manifestsIn(await render(`${own},collect.dropMetrics={a|b,c},collect.logs.mask[0].pattern="x$`));
   checkPipelines(manifests);
   for (const { service, processors } of filesOf(manifests, 'collector.yaml')) {
-    assert.deepEqual(processors['filter/drop-metrics'].metric_conditions, ['IsMatch(metric.name, "^(?:(?:a|b)|(?:c))$$")']);
+    assert.deepEqual(processors['filter/drop-metrics'].metric_conditions, [
+      'IsMatch(metric.name, "^(?:(?:a|b)|(?:c))$$")',
+    ]);
     for (const [name, pipeline] of Object.entries<{ processors: string[] }>(service.pipelines)) {
       assert.equal(pipeline.processors.includes('filter/drop-metrics'), name.startsWith('metrics'));
       if (!name.startsWith('logs')) continue;

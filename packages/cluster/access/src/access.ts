@@ -183,8 +183,14 @@ export function createAccess({ config, clusterKey, logger, metrics }: AccessOpti
       const credentials = credentialsOf(headers, apiKeyHeader);
       if (credentials?.kind === 'unreadable')
         throw unauthenticated(`the header "authorization" is invalid: ${credentials.problem}`);
-      const account = follow(await known(credentials, certificate), call, purpose);
-      if (account) return account;
+      const found = await known(credentials, certificate);
+      try {
+        const account = follow(found, call, purpose);
+        if (account) return account;
+      } catch (error) {
+        deniedAccounts.set(error as Error, found?.name);
+        throw error;
+      }
       throw unauthenticated(credentials ? refusals[credentials.kind] : 'the request has no credentials');
     },
     issue: signIn,
@@ -231,6 +237,11 @@ export function openAccess(
     close: () => audit.endWindow(),
   };
 }
+
+const deniedAccounts = new WeakMap<Error, string | undefined>();
+
+/** The name of the account, if `admit` has thrown this error although the credentials were valid. */
+export const deniedAccountOf = (error: Error): string | undefined => deniedAccounts.get(error);
 
 const apiKeyHeader = 'x-api-key';
 

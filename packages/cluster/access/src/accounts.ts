@@ -85,7 +85,7 @@ export class Accounts {
   /** Finds an account by the certificate's common name or one of its alternative names (DNS, URI, e-mail). */
   certificate(certificate: X509Certificate): Account | undefined {
     for (const name of certificateNames(certificate)) {
-      const account = grant(() => this.#file.certificates.get(name));
+      const account = grant(() => this.#file.certificates.get(name), 'certificate');
       if (account) return account;
     }
     return undefined;
@@ -101,7 +101,7 @@ export class Accounts {
     return grant(() => {
       const current = this.#file.users.get(user.name);
       return hasSamePassword(user, current) ? current : undefined;
-    });
+    }, 'user');
   }
 
   /**

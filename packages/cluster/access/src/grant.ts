@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Account, mayName, mayWrite, selectorsOf } from './account.ts';
@@ -17,12 +18,14 @@ interface Grant {
   hasWritten: boolean;
   /** The account as the call began, before a write has reduced its tenants. */
   readonly admitted: Entry;
+  /** Tells apart accounts of one name: the kind of credentials, or the subject at an OpenID provider. */
+  readonly realm: string;
 }
 
 const grants = new WeakMap<Account, Grant>();
 
 /** Creates the account of one call from an entry of the authentication file. `find` looks the entry up, now and later. */
-export function grant(find: () => Entry | undefined): Account | undefined {
+export function grant(find: () => Entry | undefined, realm = 'token'): Account | undefined {
   const entry = find();
   if (!entry) return undefined;
   const { name, expiresMs, tokenExpiresMs } = entry;
@@ -32,7 +35,7 @@ export function grant(find: () => Entry | undefined): Account | undefined {
     ...(expiresMs !== undefined && { expiresMs }),
     ...(tokenExpiresMs !== undefined && { tokenExpiresMs }),
   };
-  grants.set(account, { current: find, tenants: new Set(), hasWritten: false, admitted: entry });
+  grants.set(account, { current: find, tenants: new Set(), hasWritten: false, admitted: entry, realm });
   return account;
 }
 
@@ -49,6 +52,12 @@ const permissionsOf = ({ tenants, write, writeTenants, sendTenants, bindings }: 
 /** A call that writes can use only the tenants that its account may change. */
 const forWriting = (entry: Entry): Entry =>
   entry.writeTenants ? { name: entry.name, tenants: entry.writeTenants, write: true } : entry;
+
+/** The same for all calls of an account, as long as it may read the same rows. Another account has another. */
+export function identityOf(account: Account): string {
+  const { admitted = account, realm = '' } = grants.get(account) ?? {};
+  return hash('sha256', JSON.stringify([realm, admitted.name, admitted.tenants, admitted.bindings]), 'base64url');
+}
 
 export function noteTenant(account: Account, tenant: string): void {
   grants.get(account)?.tenants.add(tenant);
@@ -94,7 +103,7 @@ export function follow(
   const account = grant(() => {
     const now = current();
     return now && forPurpose(now, purpose);
-  });
+  }, grants.get(found)!.realm);
   if (account) call?.recheck?.(() => renew(account, grants.get(account)!));
   return account;
 }

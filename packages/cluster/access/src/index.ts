@@ -6,6 +6,7 @@ export {
   challenge,
   createAccess,
   credentialHeaders,
+  deniedAccountOf,
   openAccess,
   openRequest,
 } from './access.ts';
@@ -18,7 +19,7 @@ export {
   outcomeOfResponse,
 } from './audit/audit-log.ts';
 export { storeAuditRecords } from './audit/audit-store.ts';
-export type { OpenCall } from './grant.ts';
+export { identityOf, type OpenCall } from './grant.ts';
 export { hashCommands } from './hashes.ts';
 export { requireClusterKey } from './require-cluster-key.ts';
 export { forPurpose, unfilteredError } from './roles.ts';

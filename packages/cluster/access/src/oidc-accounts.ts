@@ -16,6 +16,8 @@ type Identity = {
   readonly name: string;
   readonly issuer: string;
   readonly claims: Claims;
+  /** Set for a session of the console, which keeps only some claims. */
+  readonly subject?: unknown;
   /** Unix time. */
   readonly expiresMs: number;
   /** Set for a session of the console: the client that it signed in to. Then the claims have no audience. */
@@ -62,7 +64,7 @@ export class OidcAccounts {
     const identity = claims
       ? { name: nameOf(claims), issuer: provider.issuer, claims, expiresMs: Number(claims.exp) * 1000 }
       : ((await this.#sessionTokens().bearer(token, undefined as never)) as Identity | undefined);
-    return identity && grant(() => this.#accountOf(identity));
+    return identity && grant(() => this.#accountOf(identity), `oidc ${claims?.sub ?? (identity as Identity).subject}`);
   }
 
   /** Undefined if the console has no client at the provider. */
@@ -72,7 +74,7 @@ export class OidcAccounts {
     const { issuer, clientId, mappings } = this.#configured.settings;
     const issue = async (claims: Claims, providerExpiresMs: number) => {
       const expiresMs = Math.min(providerExpiresMs, clusterKey.now() + sessionMsMax);
-      const identity = { name: nameOf(claims), issuer, clientId, claims, expiresMs };
+      const identity = { name: nameOf(claims), issuer, clientId, claims, subject: claims.sub, expiresMs };
       forPurpose(this.#accountOf(identity), 'filtered');
       const { token } = await this.#sessionTokens().issue({ ...identity, claims: decidingClaims(claims, mappings) });
       return { token, expires: new Date(expiresMs) };

@@ -28,11 +28,13 @@ type CardinalityList =
   | 'seriesCountByLabelValuePair';
 
 /** `isCut`: there are more series than a query may hold, and only a sample was counted. */
-type Cardinality = { readonly series: number; readonly labelPairs: number; readonly isCut: boolean;
-/** Absent from earlier queriers. */
-readonly seriesCountByNamespace?: readonly NamedCount[] } & Readonly<
-  Record<CardinalityList, readonly NamedCount[]>
->;
+type Cardinality = {
+  readonly series: number;
+  readonly labelPairs: number;
+  readonly isCut: boolean;
+  /** Absent from earlier queriers. */
+  readonly seriesCountByNamespace?: readonly NamedCount[];
+} & Readonly<Record<CardinalityList, readonly NamedCount[]>>;
 
 export const cardinalityRows = answerRows({ cardinality: jsonColumn<Cardinality>() });
 

@@ -1,5 +1,13 @@
 import { finished } from 'node:stream';
-import { type Access, type Account, admitRequest, challenge, mayWrite, theCluster } from '@signaldb/access';
+import {
+  type Access,
+  type Account,
+  admitRequest,
+  challenge,
+  deniedAccountOf,
+  mayWrite,
+  theCluster,
+} from '@signaldb/access';
 import type { RequestMetrics } from '@signaldb/cluster';
 import { createGrpcServer, GrpcError, RequestMemory, readBody, Status, youngGarbageCollector } from '@signaldb/grpc';
 import { type Catalog, createScanPlanner } from '@signaldb/iceberg';
@@ -176,6 +184,9 @@ async function admitted(access: Access, reply: FastifyReply): Promise<Account | 
   } catch (error) {
     if (!(error instanceof GrpcError)) throw error;
     const [code, type] = rejections[error.code] ?? [503, 'ServiceUnavailableException'];
+    const [account, { method, url }] = [deniedAccountOf(error), reply.request];
+    if (account && method !== 'GET' && method !== 'HEAD')
+      access.audit.record({ event: 'change', account, action: method, outcome: 'denied', target: url.split('?')[0] });
     if (code === 401) reply.header('www-authenticate', challenge);
     reply.code(code).send({ error: { message: error.details, type, code } });
     return undefined;

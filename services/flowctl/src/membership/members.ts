@@ -33,7 +33,7 @@ export function admitMembers(access: Access): Members {
   };
 }
 
-const unrecorded = /\/(Get|List|Watch|Discover|Validate|Heartbeat|Runs)\w*$/;
+const unrecorded = /\/(Get|List|Watch|Discover|Validate|Heartbeat|Runs|Folders|Archive|Annotations)\w*$/;
 const advice = 'A service of the cluster needs the same auth.clusterKey as flowctl';
 
 /** Methods for probes and for grpcurl, which need no credentials. */

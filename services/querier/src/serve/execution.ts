@@ -1,5 +1,5 @@
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
-import { busyHeader } from '@signaldb/protocol';
+import { busyHeader, type DescribedTicket } from '@signaldb/protocol';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { Logger, MemoryGuard } from '@signaldb/runtime';
 import type { InFlight } from '@signaldb/runtime/async';
@@ -7,11 +7,14 @@ import type { QuerierConfig } from '../config.ts';
 import type { QuerierMetrics, QueryEnd } from '../metrics.ts';
 import type { QueryRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
+import type { RunningQueries } from './running-queries.ts';
 
 export interface ExecutionOptions {
   readonly guard: Pick<MemoryGuard, 'admitQuery' | 'mayEnd' | 'growthFromNow'>;
   /** Counts the running queries, without live tails. */
   readonly inFlight?: InFlight | undefined;
+  /** Lists them, and cancels them. */
+  readonly running?: RunningQueries | undefined;
   readonly metrics: Pick<QuerierMetrics, 'started'>;
   readonly logger: Logger;
   /** Returns a text without what clients must not see, such as local folders. */
@@ -19,7 +22,7 @@ export interface ExecutionOptions {
 }
 
 /** For work that appears neither among the running queries nor in their metrics. */
-export const uncounted = { inFlight: undefined, metrics: { started: () => () => {} } };
+export const uncounted = { inFlight: undefined, running: undefined, metrics: { started: () => () => {} } };
 
 /** What every query has from its start to its end: its time limit, its memory and its metrics. */
 export class Execution {
@@ -30,6 +33,7 @@ export class Execution {
   readonly #callSignal: AbortSignal;
   readonly #timer: NodeJS.Timeout;
   readonly #inFlight: Disposable | undefined;
+  readonly #listed: Disposable | undefined;
   readonly #ended: (end: QueryEnd) => void;
   /** These give its memory back to the guard. */
   readonly #leave: (() => void)[] = [];
@@ -38,12 +42,7 @@ export class Execution {
   /** Called when the query is cancelled or has run out of time. Its work may continue for a moment. */
   onStop: (() => void) | undefined;
 
-  constructor(
-    options: ExecutionOptions,
-    ticket: { readonly kind: string; readonly tenant: string },
-    callSignal: AbortSignal,
-    limit: TimeLimit,
-  ) {
+  constructor(options: ExecutionOptions, ticket: DescribedTicket, callSignal: AbortSignal, limit: TimeLimit) {
     this.#options = options;
     this.#ticket = ticket;
     this.#callSignal = callSignal;
@@ -53,6 +52,7 @@ export class Execution {
     this.#timer = setTimeout(() => this.#abort(tooLong(limit)), limit.ms).unref();
     if (callSignal.aborted) this.#onCancel();
     callSignal.addEventListener('abort', this.#onCancel);
+    this.#listed = options.running?.enter(ticket, (reason) => this.#abort(reason));
     this.#ended = options.metrics.started(ticket.kind);
   }
 
@@ -104,6 +104,7 @@ export class Execution {
     this.#callSignal.removeEventListener('abort', this.#onCancel);
     for (const leave of this.#leave) leave();
     this.#ended(this.#end);
+    this.#listed?.[Symbol.dispose]();
     this.#inFlight?.[Symbol.dispose]();
   }
 }

@@ -10,6 +10,7 @@ import {
   describeStatement,
   divideTimes,
   listRestrictedTables,
+  listRunningQueries,
   listSqlTenants,
   listTenantTables,
   planStatement,
@@ -47,14 +48,16 @@ export interface FlightServiceOptions extends ExecutionOptions {
 export type QuerierService = Pick<FlightService, 'doGet' | 'doExchange' | 'doAction'> & Partial<FlightService>;
 
 /** The Flight service that routers call: `DoGet` with a ticket, and actions. */
-export function createFlightService(options: FlightServiceOptions): QuerierService {
+export function createFlightService(given: FlightServiceOptions): QuerierService {
+  const { running: queries = new RunningQueries() } = given;
+  const options = { ...given, running: queries };
   const { sql } = options;
-  const queries = new RunningQueries();
   return {
     doGet(bytes, { signal, transport }) {
       const ticket = ticketMessage.parse(bytes);
-      if (ticket.kind === 'log_tail') return follow(options, ticket, signal);
-      return queries.run(ticket, signal, (cancelled) => answer(options, ticket, cancelled, transport === 'inproc'));
+      if (ticket.kind === 'log_tail')
+        return queries.run(ticket, signal, (cancelled) => follow(options, ticket, cancelled));
+      return answer(options, ticket, signal, transport === 'inproc');
     },
     async *doExchange(messages, { signal }) {
       const iterator = messages[Symbol.asyncIterator]();
@@ -86,6 +89,9 @@ export function createFlightService(options: FlightServiceOptions): QuerierServi
         return undefined;
       }),
       actionHandler(purgeAction, (request) => options.purge(request).then(() => undefined)),
+      actionHandler(listRunningQueries, async function* (wanted) {
+        yield* queries.list(wanted);
+      }),
       actionHandler(cancelQuery, async (query) => ({ cancelled: queries.cancel(query) })),
     ]),
   };

@@ -5,6 +5,7 @@ import { createLogger, MemoryBudget } from '@signaldb/runtime';
 import { querierConfig, withMemory } from '../config.ts';
 import type { FlightServiceOptions } from './flight-service.ts';
 import { createLocalQuerier } from './local-querier.ts';
+import { RunningQueries } from './running-queries.ts';
 
 const ticket = { kind: 'promql', tenant: 'default', q: '1', startMs: 0, endMs: 0 } as const;
 const limits = { signal: new AbortController().signal, timeoutMs: 60_000, tooLong: 'the caller’s limit' };
@@ -13,15 +14,17 @@ const stuck = () => new Promise<never>(() => {});
 function querierOf(answer: FlightServiceOptions['answer'], queryTimeoutMs = 120_000) {
   const memory = new MemoryBudget({ services: ['querier'] });
   const ends: string[] = [];
+  const running = new RunningQueries();
   const querier = createLocalQuerier({
     config: withMemory(querierConfig.parse({ queryTimeoutMs }), memory),
     answer,
+    running,
     guard: memory.guard,
     metrics: { started: () => (end) => void ends.push(end) },
     logger: createLogger({ name: 'test', level: 'silent' }),
     forClients: (text) => text,
   });
-  return { querier, ends };
+  return { querier, ends, running };
 }
 
 it('passes the result by reference, with its outcome', async () => {
@@ -56,4 +59,17 @@ it('hides a fault of the program', async () => {
   const { querier, ends } = querierOf(() => Promise.reject(new TypeError('secret')));
   await expect(querier.answer(ticket, limits)).rejects.toThrow('the reason is in the log output');
   expect(ends).toEqual(['failed']);
+});
+
+it('lists queries by their owner, and cancels one of them with its later tickets', async () => {
+  const { querier, running } = querierOf(stuck);
+  const ofAda = { ...ticket, origin: { id: 'q', account: 'ada', owner: 'a' } };
+  const ends = [ofAda, ticket].map((one) => querier.answer(one, limits).catch(({ code }) => code));
+  expect(running.list({ owner: 'a' })).toMatchObject([{ id: 'q', account: 'ada', language: 'promql', text: '1' }]);
+  expect(running.cancel({ tenant: 'default', queryId: 'q' })).toBe(1);
+  await expect(querier.answer(ofAda, limits)).rejects.toMatchObject({ code: Status.CANCELLED });
+  const others = running.list({});
+  expect(others).toMatchObject([{ account: '' }]);
+  running.cancel({ tenant: 'default', queryId: others[0]!.id });
+  expect(await Promise.all(ends)).toEqual([Status.CANCELLED, Status.CANCELLED]);
 });

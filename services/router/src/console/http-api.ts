@@ -12,6 +12,7 @@ import { accountOf, clientGone, singleTenant } from '../http/request.ts';
 import { permit } from '../http/route-access.ts';
 import { sourceFor } from '../querier-pool.ts';
 import { addOidcApi } from './oidc-api.ts';
+import { addQueriesApi } from './queries-api.ts';
 
 export interface ConsoleApiOptions extends AdminOptions {
   readonly access: Access;
@@ -30,6 +31,7 @@ export function addConsoleApi(app: FastifyInstance, options: ConsoleApiOptions):
     api.addHook('onRequest', async (_request, reply) => void reply.header('cache-control', 'no-store'));
     addSession(api, options);
     addCluster(api, options);
+    addQueriesApi(api, options.source);
   });
 }
 
@@ -53,6 +55,9 @@ function addSession(api: FastifyInstance, { access, version }: ConsoleApiOptions
         access.required ? 'sign in with a password or a bearer token' : 'authentication is off: no token is needed',
       );
     const { token, expires } = await (given.kind === 'basic' ? access.issue(account) : access.renew(given.token));
+    // A new token has prolonged a session, or was recorded when it was issued.
+    if (given.kind === 'bearer' && given.token === token)
+      access.audit.record({ event: 'sign_in', account: account.name, action: 'token', outcome: 'done' });
     const expiresInSeconds = expires ? Math.floor((expires.getTime() - access.clusterKey.now()) / 1000) : null;
     return { token, expiresInSeconds };
   });

@@ -1,6 +1,6 @@
 // The console's sign-in at an OpenID provider: docs/run/oidc.md. Codes and tokens travel in bodies, which no proxy logs.
 
-import type { Access } from '@signaldb/access';
+import { type Access, credentialHeaders, outcomeOfError } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { FastifyInstance } from 'fastify';
 
@@ -30,7 +30,7 @@ export function addOidcApi(app: FastifyInstance, access: Access): void {
         if (!URL.canParse(field('redirectUri'))) throw invalid('redirectUri must be the URL of the console');
         return signIn.start(field('redirectUri'), body?.asksAgain === true);
       case 'finish':
-        return sessionJson(await signIn.finish(field('flow'), field('query')));
+        return sessionJson(await recorded(access, signIn.finish(field('flow'), field('query'))));
       case 'refresh':
         return sessionJson(await signIn.refresh(field('refresh')));
       case 'end':
@@ -40,4 +40,18 @@ export function addOidcApi(app: FastifyInstance, access: Access): void {
         return reply.callNotFound();
     }
   });
+}
+
+async function recorded<T extends { readonly token: string }>(access: Access, signingIn: Promise<T>): Promise<T> {
+  const record = { event: 'sign_in', action: 'oidc' } as const;
+  try {
+    const session = await signingIn;
+    const headers = credentialHeaders({ authorization: `Bearer ${session.token}` });
+    const { name } = await access.admit(headers, undefined, undefined, 'filtered');
+    access.audit.record({ ...record, account: name, outcome: 'done' });
+    return session;
+  } catch (error) {
+    access.audit.record({ ...record, account: '', ...outcomeOfError(error) });
+    throw error;
+  }
 }

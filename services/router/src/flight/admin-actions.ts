@@ -1,10 +1,12 @@
 // Actions for operators on the Flight endpoint for clients.
+
 import { accountOf, checkOperator, checkWrite, isOperator } from '@signaldb/access';
 import type { ClusterKey, ControlPlane, JoinedService } from '@signaldb/cluster';
 import type { CallContext } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type ActionHandler, actionHandler, callAction } from '@signaldb/protocol';
 import { maintenanceAction, purgeCopiesAction, statusAction } from '@signaldb/protocol/admin-actions';
+import { recordErasure } from '@signaldb/protocol/audit-actions';
 import type { QuerierSource } from '../querier-pool.ts';
 import { sealedQuerier } from '../sealed-querier.ts';
 import { purgeCopies } from './purge-copies.ts';
@@ -17,7 +19,7 @@ export interface AdminOptions {
   readonly version: string;
 }
 
-/** The actions `Status`, `Maintenance` and `PurgeCopies`, for the calls of one tenant. */
+/** The actions `Status`, `Maintenance`, `PurgeCopies` and `RecordErasure`, for the calls of one tenant. */
 export function adminActions(
   tenant: string,
   { controlPlane, cluster, clusterKey, source, version }: AdminOptions & { readonly clusterKey: ClusterKey },
@@ -71,6 +73,20 @@ export function adminActions(
           return { serviceId, role, client: role === 'querier' ? sealedQuerier(client, clusterKey) : client };
         });
       return { left: await purgeCopies({ ...request, tenant }, { services, signal: context.signal }) };
+    }),
+    actionHandler(recordErasure, async ({ table, rows, outcome, proof = '' }, context) => {
+      const account = accountOf(context);
+      if (!clusterKey.proves(proof)) checkOperator(account, 'erase rows');
+      source.recorder?.audit.record({
+        event: 'erasure',
+        account: account.name,
+        action: 'erase',
+        outcome,
+        tenant,
+        target: table,
+        rows,
+      });
+      return undefined;
     }),
   ];
 }

@@ -2,6 +2,7 @@ import { accountOf } from '@signaldb/access';
 import type { CallContext, FlightEndpoint } from '@signaldb/flight';
 import type { TicketSeal } from '@signaldb/flight-sql';
 import { type Ticket, ticketMessage } from '@signaldb/protocol';
+import { dashboardHeader } from '../audit/record-query.ts';
 import { type QuerierSource, sourceFor, ticketFor } from '../querier-pool.ts';
 import { allowsPartial } from '../query-call.ts';
 import { checkTicketTenant } from './call-tenant.ts';
@@ -17,7 +18,7 @@ export interface TenantFlights extends TenantBackend {
 
 /** The queriers, with the selectors of a call's account. */
 export const sourceOf = ({ source }: TenantBackend, context: CallContext): QuerierSource =>
-  sourceFor(source, accountOf(context));
+  sourceFor(source, accountOf(context), context.metadata.get(dashboardHeader));
 
 /** Options for fetching the rows of a call. */
 export const fetchOptions = (context: CallContext) => ({
@@ -42,7 +43,7 @@ export function sealedEndpoint(
   const seal = flights.seal(context);
   const expirationTime = seal.expirationTime?.();
   return {
-    ticket: seal.seal(ticketMessage.encode(ticketFor(accountOf(context), ticket))),
+    ticket: seal.seal(ticketMessage.encode(ticketFor(sourceOf(flights, context), ticket))),
     locations,
     ...(expirationTime && { expirationTime }),
   };

@@ -18,6 +18,7 @@ import {
   type Ticket,
 } from '@signaldb/protocol';
 import type { Schema } from 'apache-arrow';
+import { beginQuery, recordQuery } from '../audit/record-query.ts';
 import { type QuerierSource, runAction, runTicket } from '../querier-pool.ts';
 import { readSchema } from './row-batches.ts';
 
@@ -35,9 +36,11 @@ export async function describe(
   signal: AbortSignal,
 ): Promise<StatementDescription> {
   const selectors = source.account && selectorsOf(source.account, tenant);
-  const [found] = await (selectors
-    ? runAction(source, describeRestricted, { tenant, sql, selectors }, { signal })
-    : runAction(source, describeStatement, { tenant, sql }, { signal }));
+  const [found] = await recordQuery(source, { kind: 'describe', tenant, sql }, signal, () =>
+    selectors
+      ? runAction(source, describeRestricted, { tenant, sql, selectors }, { signal })
+      : runAction(source, describeStatement, { tenant, sql }, { signal }),
+  );
   if (!found) throw new GrpcError(Status.INTERNAL, 'the querier sent no description');
   return {
     ...(found.schema && { schema: schemaOfText(found.schema) }),
@@ -86,10 +89,19 @@ export async function rowsOf(
   options: { readonly signal: AbortSignal; readonly allowPartial: boolean },
 ): Promise<QueryResult> {
   async function* checked() {
-    for await (const message of runTicket(source, ticket, { signal: options.signal })) {
-      if (!options.allowPartial && message.appMetadata?.length)
-        requireComplete(queryOutcome.parse(message.appMetadata));
-      yield message;
+    const end = beginQuery(source, ticket, options.signal);
+    let failure: unknown;
+    try {
+      for await (const message of runTicket(source, ticket, { signal: options.signal })) {
+        if (!options.allowPartial && message.appMetadata?.length)
+          requireComplete(queryOutcome.parse(message.appMetadata));
+        yield message;
+      }
+    } catch (error) {
+      failure = error;
+      throw error;
+    } finally {
+      end(failure);
     }
   }
   const { schema, batches } = await readSchema(checked());

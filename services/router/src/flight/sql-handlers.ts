@@ -1,5 +1,6 @@
 import { accountOf, checkWrite } from '@signaldb/access';
 import type { FlightSqlHandlers } from '@signaldb/flight-sql';
+import { recordWrite } from '../audit/record-query.ts';
 import { callTenant, catalogName } from './call-tenant.ts';
 import { fetchOptions, openTicket, sealedEndpoint, sourceOf, type TenantFlights } from './client-tickets.ts';
 import { ingest } from './ingest.ts';
@@ -17,14 +18,17 @@ export function sqlHandlers(flights: TenantFlights, cookies: SessionCookies): Fl
     query: (statement, context) =>
       rowsOf(sourceOf(flights, context), sqlTicket(tenant, statement), fetchOptions(context)),
     plan: (statement, context) => splitQuery(flights, statement, context),
-    async update(statement, context) {
-      checkWrite(accountOf(context));
-      return update(flights, statement, context);
-    },
-    async ingest(request, messages, context) {
-      checkWrite(accountOf(context));
-      return ingest(flights, request, messages, context);
-    },
+    update: (statement, context) =>
+      update({ ...flights, source: sourceOf(flights, context) }, accountOf(context), statement, context),
+    ingest: (request, messages, context) =>
+      recordWrite(
+        sourceOf(flights, context),
+        { action: `ingest_${request.ifExists}`, tenant, target: request.table },
+        async () => {
+          checkWrite(accountOf(context));
+          return ingest(flights, request, messages, context);
+        },
+      ),
     metadata: tenantMetadata(flights),
     sessions: cookieSessions({ cookies, catalog: catalogName, tenantOf: (context) => callTenant(context, cookies) }),
     async cancel({ id, tickets }, context) {

@@ -1,9 +1,12 @@
 // Runs statements that write. A querier runs them on temporary tables and returns what has to be done. The router does
 // this through an acceptor.
+import { type Account, changedProperties, checkWrite } from '@signaldb/access';
 import type { CallContext } from '@signaldb/flight';
 import type { SqlStatement } from '@signaldb/flight-sql';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { createTable, createView, dropTable, dropView, rowsText, type WritePlan, writePlan } from '@signaldb/protocol';
+import { maskQuery } from '../audit/mask-query.ts';
+import { recordWrite } from '../audit/record-query.ts';
 import { runTicket } from '../querier-pool.ts';
 import { batchesOf, inSteps } from './row-batches.ts';
 import { TableWrites } from './table-writes.ts';
@@ -15,10 +18,33 @@ import type { TenantBackend } from './writes.ts';
  * More rows are written in several steps, each exactly once. Returns the number of written rows, which is 0 for
  * statements that create, change or drop a table or view.
  */
-export async function update(
+export function update(
+  backend: TenantBackend,
+  account: Account,
+  statement: SqlStatement,
+  context: Pick<CallContext, 'metadata' | 'signal'>,
+): Promise<number> {
+  const query = maskQuery(statement.sql, { isSql: true, isInvalid: true });
+  return recordWrite(backend.source, { action: 'sql', tenant: backend.tenant, query }, async (details) => {
+    checkWrite(account);
+    const rows = await write(backend, statement, context, ({ action, table, changes }) =>
+      Object.assign(details, {
+        action,
+        target: table,
+        query: maskQuery(statement.sql, { isSql: true }),
+        ...changedProperties(changes?.properties),
+      }),
+    );
+    Object.assign(details, { rows });
+    return rows;
+  });
+}
+
+async function write(
   backend: TenantBackend,
   { sql, parameters }: SqlStatement,
   context: Pick<CallContext, 'metadata' | 'signal'>,
+  onPlan: (plan: WritePlan) => void,
 ): Promise<number> {
   const writes = new TableWrites(backend, context);
   const ticket = {
@@ -32,6 +58,7 @@ export async function update(
     const encodedPlan = (await messages.next()).value?.appMetadata;
     if (!encodedPlan?.length) throw new GrpcError(Status.INTERNAL, 'the querier did not say what is to be written');
     const plan = writePlan.parse(encodedPlan);
+    onPlan(plan);
     await define(plan, writes);
     const { action, table, schemaId } = plan;
     if (action !== 'insert' && action !== 'create_table_as') return 0;

@@ -9,6 +9,7 @@ import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest }
 import { acceptBrowserCredentials } from './browser-credentials.ts';
 import { routedUrl } from './grafana-urls.ts';
 import { httpError } from './http-status.ts';
+import { recordRequests } from './record-requests.ts';
 import { admitAccounts } from './request.ts';
 import { noEndpoint, sendText } from './responses.ts';
 
@@ -48,6 +49,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
       seconds: reply.elapsedTime / 1000,
     }),
   );
+  recordRequests(app, options.access.audit);
   app.addHook('onSend', compressResponse);
   acceptBrowserCredentials(app);
   admitAccounts(app, options.access);

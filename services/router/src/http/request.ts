@@ -63,9 +63,13 @@ export function clientGone(reply: FastifyReply): AbortSignal {
   return controller.signal;
 }
 
+/** The requests whose failed query has its audit record. */
+export const recordedFailures = new WeakSet<FastifyRequest>();
+
 export const callerOf = (reply: FastifyReply): Caller => ({
   account: accountOf(reply.request),
   signal: clientGone(reply),
+  onFailure: () => recordedFailures.add(reply.request),
   header: (name) => one(reply.request.headers, name),
   setHeader: (name, value) => reply.header(name, value),
 });

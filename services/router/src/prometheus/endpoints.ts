@@ -156,7 +156,14 @@ const endpoints = {
     const endMs = Date.now();
     const ticket = { tenant: singleTenant(call.request), startMs: endMs - headMs, endMs, limit };
     const [row] = await call.rows({ kind: 'metric_cardinality', ...ticket }, cardinalityRows);
-    const { series: numSeries, labelPairs: numLabelPairs, isCut, seriesCountByJob: _, seriesCountByNamespace: __, ...lists } = row!.cardinality;
+    const {
+      series: numSeries,
+      labelPairs: numLabelPairs,
+      isCut,
+      seriesCountByJob: _,
+      seriesCountByNamespace: __,
+      ...lists
+    } = row!.cardinality;
     if (isCut) call.notes.warnings.push(cutWarning);
     const headStats = { numSeries, numLabelPairs, chunkCount: 0, minTime: ticket.startMs, maxTime: endMs };
     return [JSON.stringify({ headStats, ...lists })];

@@ -1,9 +1,11 @@
 // SignalDB's own API of rules, for its commands and its console. It takes whole files, and all four languages.
+
 import { GrpcError, Status } from '@signaldb/grpc';
 import { callAction, evaluatesRules, previewRule } from '@signaldb/protocol';
 import { entryOf, type GroupDefinition, parseDefinition, readRules } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { one, reject } from '../http/params.ts';
+import { noteChange } from '../http/record-requests.ts';
 import { clientGone, queryOf, singleTenant } from '../http/request.ts';
 import { sendText } from '../http/responses.ts';
 import { checkSql, groupInBody, groupsOf, namesIn, type RulesApiOptions, readBody } from './call.ts';
@@ -59,6 +61,7 @@ export async function load(request: FastifyRequest, _: FastifyReply, options: Ru
 export async function store(request: FastifyRequest, _: FastifyReply, options: RulesApiOptions) {
   const [tenant, definition] = [singleTenant(request), groupInBody(request)];
   const entry = entryOf(sourceOf(definition), namesIn(request).namespace!, definition);
+  noteChange(request, { target: `${namesIn(request).namespace}/${definition.written.name}` });
   await checkSql([definition], tenant, options);
   await options.controlPlane.rules.change({ tenant, remove: everywhere(entry.namespace, entry.name), put: [entry] });
   return { namespace: entry.namespace, name: entry.name };

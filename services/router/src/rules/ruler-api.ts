@@ -1,10 +1,12 @@
 // The ruler APIs of Mimir and Loki, which Grafana's editor, mimirtool, lokitool and Alloy use.
 // https://grafana.com/docs/mimir/latest/references/http-api/#ruler
+
 import { entryOf, parseDefinition } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { stringify } from 'yaml';
 import { tables } from '../flight/querier-sql.ts';
 import { reject } from '../http/params.ts';
+import { noteChange } from '../http/record-requests.ts';
 import { clientGone, singleTenant } from '../http/request.ts';
 import { sendText } from '../http/responses.ts';
 import { checkSql, groupInBody, groupsOf, namesIn, type RulesApiOptions } from './call.ts';
@@ -58,6 +60,7 @@ export async function store(request: FastifyRequest, reply: FastifyReply, option
   const tenant = singleTenant(request);
   const definition = groupInBody(request, { preferred: groupSource === 'loki' ? 'logql' : 'promql' });
   if (tenant === 'fake') await checkFakeTenant(request, reply, options);
+  noteChange(request, { target: `${namesIn(request).namespace}/${definition.written.name}` });
   await checkSql([definition], tenant, options);
   await controlPlane.rules.change({
     tenant,

@@ -1,13 +1,13 @@
 // SQL over HTTP, with the rights and limits of Flight SQL. docs/query/sql.md describes it.
 
 import { Readable } from 'node:stream';
-import { checkWrite } from '@signaldb/access';
 import { recordBatchOf } from '@signaldb/flight';
 import type { QueryResult } from '@signaldb/flight-sql';
 import { Metadata } from '@signaldb/grpc';
 import { hasMoreValues } from '@signaldb/protocol';
 import { Field, Int64, makeData, Schema } from 'apache-arrow';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { dashboardHeader } from '../audit/record-query.ts';
 import { describe, rowsOf, sqlTicket } from '../flight/querier-sql.ts';
 import { update } from '../flight/updates.ts';
 import type { TenantBackend } from '../flight/writes.ts';
@@ -107,16 +107,15 @@ function statementOf({ body }: FastifyRequest): string {
 }
 
 async function run(options: SqlApiOptions, request: FastifyRequest, signal: AbortSignal): Promise<QueryResult> {
-  const source = sourceFor(options.source, accountOf(request));
+  const source = sourceFor(options.source, accountOf(request), one(request.headers, dashboardHeader));
   const header = (name: string) => one(request.headers, name);
   const tenant = singleTenant(request);
   const sql = statementOf(request);
   if (await reads(source, tenant, sql, signal))
     return rowsOf(source, sqlTicket(tenant, { sql }), { signal, allowPartial: allowsPartial(header) });
-  checkWrite(accountOf(request));
   const metadata = new Metadata();
   for (const name in request.headers) if (name.startsWith('x-signaldb-')) metadata.set(name, header(name) ?? '');
-  return countOf(await update({ ...options, tenant }, { sql }, { metadata, signal }));
+  return countOf(await update({ ...options, source, tenant }, accountOf(request), { sql }, { metadata, signal }));
 }
 
 /** The result of a statement that writes. */

@@ -7,7 +7,10 @@ import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 import { entriesMax, usageReport } from './report.ts';
 
 /** Adds `GET /api/usage`: docs/run/usage.md. */
-export function addUsageApi(app: FastifyInstance, options: QueryRouteOptions & { readonly controlPlane: ControlPlane }): void {
+export function addUsageApi(
+  app: FastifyInstance,
+  options: QueryRouteOptions & { readonly controlPlane: ControlPlane },
+): void {
   app.get('/api/usage', (request, reply) => {
     const params = paramsOf(request);
     const limit = wholeNumber(params, 'limit', { min: 1, max: entriesMax, default: 10 });

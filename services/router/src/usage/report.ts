@@ -52,13 +52,20 @@ async function measure(call: QueryCall, tenant: string, endMs: number) {
   const columns = stored.flatMap((batch) => columnBytesRows.parse(batch)).map((row) => ({ ...row, value: row.bytes }));
   const day = { tenant, start: BigInt(endMs - dayMs) * nsPerMs, end: BigInt(endMs) * nsPerMs, limit };
   const logsBy = async (label: string, q = '') => {
-    const found = parsePromqlResult(await ask({ kind: 'log_volume', ...day, q, targetLabels: [label], aggregateBy: 'series' }));
-    return ('series' in found ? found.series : []).map(({ labels, values }) => ({ name: labels[1] ?? '', value: values[0] ?? 0 }));
+    const found = parsePromqlResult(
+      await ask({ kind: 'log_volume', ...day, q, targetLabels: [label], aggregateBy: 'series' }),
+    );
+    return ('series' in found ? found.series : []).map(({ labels, values }) => ({
+      name: labels[1] ?? '',
+      value: values[0] ?? 0,
+    }));
   };
   /** Each count is named by the first of the attributes that its spans have. */
   const spansBy = async (...attributes: string[]) => {
     const q = `{} | count_over_time() by (${attributes})`;
-    const found = (await ask({ kind: 'metrics', ...day, q, exemplars: 0 })).flatMap((batch) => metricsRows.parse(batch));
+    const found = (await ask({ kind: 'metrics', ...day, q, exemplars: 0 })).flatMap((batch) =>
+      metricsRows.parse(batch),
+    );
     return found.map(({ labels, samples }) => ({
       name: String(labels.map(({ value }) => value.stringValue).find((name) => name && name !== 'nil') ?? ''),
       value: samples.reduce<number>((sum, sample) => sum + (sample ?? 0), 0),
@@ -71,7 +78,10 @@ async function measure(call: QueryCall, tenant: string, endMs: number) {
     tables: sumsByName(columns.map(({ table, value }) => ({ name: table, value }))),
     columns: columns.map(({ table, column, value }) => ({ name: `${table}: ${column}`, value })),
     logs: await logsBy('service_name'),
-    spans: (await spansBy('resource.service.name')).map(({ name, value }) => ({ name: name || 'unknown_service', value })),
+    spans: (await spansBy('resource.service.name')).map(({ name, value }) => ({
+      name: name || 'unknown_service',
+      value,
+    })),
     namespaceSeries: cardinality.seriesCountByNamespace ?? [],
     namespaceLogs: sumsByName([
       ...(await logsBy('k8s_namespace_name')),
@@ -101,7 +111,9 @@ export async function usageReport(call: QueryCall, options: ReportOptions): Prom
   const named = await options.namedMetrics().catch(({ message }: Error) => {
     warnings.push(`unused metrics are not listed, because the dashboards and rules cannot be read: ${message}`);
   });
-  today.counts.unusedMetrics = named ? today.counts.metrics.slice(0, largeMetricsMax).filter(({ name }) => !named.has(name)) : [];
+  today.counts.unusedMetrics = named
+    ? today.counts.metrics.slice(0, largeMetricsMax).filter(({ name }) => !named.has(name))
+    : [];
   const rankOf = ({ value, before }: UsageList['entries'][number]) => (sort === 'size' ? value : value - (before ?? 0));
   const entriesOf = (id: keyof typeof today.counts) => {
     const before = new Map(yesterday.counts[id].map(({ name, value }) => [name, value]));

@@ -1,5 +1,5 @@
 import { endOidcSession, finishOidcSignIn, forgetTokens, hasOidcSession, renewOidcSession, tokenKey } from './oidc.ts';
-import { type Params, param, searchOf } from './view.ts';
+import { type Params, param, searchOf, view } from './view.ts';
 
 export interface Session {
   readonly version: string;
@@ -57,6 +57,7 @@ export async function request(path: string, params: Params, options: RequestOpti
   const headers = {
     'x-requested-with': 'console',
     'x-scope-orgid': encodeURIComponent(tenant()),
+    ...(view.path.startsWith('d/') && { 'x-dashboard-uid': view.path.split('/')[1]! }),
     ...(token && { authorization: `Bearer ${token}` }),
     ...options.headers,
   };

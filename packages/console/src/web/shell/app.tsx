@@ -120,6 +120,12 @@ const pages: readonly Page[] = [
     Content: lazy(async () => (await import('../pages/usage/usage-page.tsx')).UsagePage),
   },
   {
+    path: 'queries',
+    title: 'Queries',
+    icon: 'queries',
+    Content: lazy(async () => (await import('../pages/queries/queries-page.tsx')).QueriesPage),
+  },
+  {
     path: 'system',
     title: 'System',
     icon: 'system',

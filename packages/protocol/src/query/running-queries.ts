@@ -1,0 +1,64 @@
+// Who runs which query: docs/run/audit.md.
+import { z } from 'zod';
+import { defineAction } from '../action.ts';
+import { type Content, fields } from '../message.ts';
+
+/** The request that a ticket belongs to. */
+export const queryOrigin = fields({
+  /** All tickets of one query have the same. */
+  id: z.string(),
+  account: z.string(),
+  /** Tells apart accounts of the same name. */
+  owner: z.string(),
+  dashboard: z.string().optional(),
+});
+export type QueryOrigin = Readonly<z.output<typeof queryOrigin>>;
+
+/** What tickets of any kind say about their query. */
+export interface DescribedTicket {
+  readonly kind: string;
+  readonly tenant: string;
+  readonly otherTenants?: readonly string[] | undefined;
+  readonly origin?: QueryOrigin | undefined;
+  readonly queryId?: string | undefined;
+  readonly q?: string | undefined;
+  readonly sql?: string | undefined;
+  readonly match?: readonly string[] | undefined;
+}
+
+/** A ticket's query as people read it. Several tenants are joined as in the header X-Scope-OrgID. */
+export function describeTicket({ kind, tenant, otherTenants = [], q, sql, match }: DescribedTicket) {
+  const ofSignal = kind.startsWith('log_') ? 'logql' : /^(promql|metric_)/.test(kind) ? 'promql' : 'traceql';
+  return {
+    tenant: [tenant, ...otherTenants].join('|'),
+    language: sql !== undefined ? 'sql' : kind === 'column_bytes' ? '' : ofSignal,
+    text: sql ?? q ?? match?.join(' ') ?? '',
+  };
+}
+
+// Clients hold tickets that are sealed with the same key, so these requests need a field that no ticket has.
+
+/** Each result is one ticket, the oldest first. */
+export const listRunningQueries = defineAction({
+  type: 'running_queries',
+  description: 'lists the running queries, or those of one owner or id',
+  request: fields({ isListing: z.literal(true), owner: z.string().optional(), id: z.string().optional() }),
+  result: fields({
+    id: z.string(),
+    /** Empty for the queries of rules and pipelines. */
+    account: z.string(),
+    tenant: z.string(),
+    language: z.string(),
+    kind: z.string(),
+    text: z.string(),
+    ageMs: z.number(),
+    dashboard: z.string().optional(),
+  }),
+});
+export type RunningQuery = Content<typeof listRunningQueries.result>;
+
+/** The response of `GET /api/queries`. `warnings` says why queries may be missing. */
+export interface RunningQueryList {
+  readonly queries: readonly RunningQuery[];
+  readonly warnings: readonly string[];
+}
