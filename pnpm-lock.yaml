@@ -449,9 +449,12 @@ importers:
       '@lezer/lr':
         specifier: 1.4.14
         version: 1.4.14
+      '@prometheus-io/codemirror-promql':
+        specifier: 0.314.0
+        version: 0.314.0(@codemirror/autocomplete@6.20.4)(@codemirror/language@6.13.1)(@codemirror/lint@6.9.8)(@codemirror/state@6.7.6)(@codemirror/view@6.44.3)(@lezer/common@1.5.7)(@lezer/highlight@1.2.5)(@lezer/lr@1.4.14)
       '@prometheus-io/lezer-promql':
-        specifier: 0.315.0
-        version: 0.315.0(@lezer/highlight@1.2.5)(@lezer/lr@1.4.14)
+        specifier: 0.314.0
+        version: 0.314.0(@lezer/highlight@1.2.5)(@lezer/lr@1.4.14)
       '@signaldb/dashboards':
         specifier: workspace:*
         version: link:../dashboards
@@ -3040,8 +3043,19 @@ packages:
     resolution: {integrity: sha512-SEeaJLb3qBNF/OaXnaR1NmmBbFYk1zC0ZH/52fATcRPLFg/p791YrcyFFy44Bo9sLaGuSuLp5Q6axbb/O+v/RA==}
     engines: {node: ^14.18.0 || >=16.0.0}
 
-  '@prometheus-io/lezer-promql@0.315.0':
-    resolution: {integrity: sha512-aqLlU1aaoR7OA6ZXM0B6rC+IN6sVTiiWTxMYMmR1xANAF2UJ4aA5XYoveocsdZRMeWDZssPIkmohP0TStV2RVQ==}
+  '@prometheus-io/codemirror-promql@0.314.0':
+    resolution: {integrity: sha512-cAGR3RmohpkzeNPN6KGR6P1w8wtx06yoTELu45iufucn4LdhMAt+AZQYL7tvTuN3e2yDm2023FBx3LUFRSUCgg==}
+    engines: {node: '>=12.0.0'}
+    peerDependencies:
+      '@codemirror/autocomplete': ^6.4.0
+      '@codemirror/language': ^6.3.0
+      '@codemirror/lint': ^6.0.0
+      '@codemirror/state': ^6.1.1
+      '@codemirror/view': ^6.4.0
+      '@lezer/common': ^1.0.1
+
+  '@prometheus-io/lezer-promql@0.314.0':
+    resolution: {integrity: sha512-UAacz1+s6fY5Mh7LEFJ76Ywno/jFLwpuHgZPFi7QBKosHdolxqpybbK11LNd8OXDDQNdoSlcKsohz913GbFNWw==}
     peerDependencies:
       '@lezer/highlight': ^1.1.2
       '@lezer/lr': ^1.2.3
@@ -6538,7 +6552,21 @@ snapshots:
 
   '@pkgr/core@0.3.6': {}
 
-  '@prometheus-io/lezer-promql@0.315.0(@lezer/highlight@1.2.5)(@lezer/lr@1.4.14)':
+  '@prometheus-io/codemirror-promql@0.314.0(@codemirror/autocomplete@6.20.4)(@codemirror/language@6.13.1)(@codemirror/lint@6.9.8)(@codemirror/state@6.7.6)(@codemirror/view@6.44.3)(@lezer/common@1.5.7)(@lezer/highlight@1.2.5)(@lezer/lr@1.4.14)':
+    dependencies:
+      '@codemirror/autocomplete': 6.20.4
+      '@codemirror/language': 6.13.1
+      '@codemirror/lint': 6.9.8
+      '@codemirror/state': 6.7.6
+      '@codemirror/view': 6.44.3
+      '@lezer/common': 1.5.7
+      '@prometheus-io/lezer-promql': 0.314.0(@lezer/highlight@1.2.5)(@lezer/lr@1.4.14)
+      lru-cache: 11.5.3
+    transitivePeerDependencies:
+      - '@lezer/highlight'
+      - '@lezer/lr'
+
+  '@prometheus-io/lezer-promql@0.314.0(@lezer/highlight@1.2.5)(@lezer/lr@1.4.14)':
     dependencies:
       '@lezer/highlight': 1.2.5
       '@lezer/lr': 1.4.14
