@@ -9,7 +9,7 @@ import { grafanaData } from './web-build/grafana-data.ts';
 let bundled: Json;
 
 beforeAll(async () => {
-  const files = ['data/frames.ts', 'data/prepare.ts', 'data/theme.ts', 'panels/series-lines.ts'];
+  const files = ['data/frames.ts', 'data/prepare.ts', 'data/theme.ts', 'values/series-lines.ts'];
   const contents = files.map((file) => `export * from './${file}';`).join('');
   const stdin = { contents, resolveDir: join(import.meta.dirname, 'web/pages/dashboard') };
   const { outputFiles } = await build({

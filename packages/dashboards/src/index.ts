@@ -2,11 +2,12 @@ export { type Arrangement, arrange, copiesMax, type PlacedPanel, type PlacedSect
 export { BoundedRegExp, regExpOf } from './bounded-regexp.ts';
 export { durationMs, roundStepMs } from './durations.ts';
 export * from './json.ts';
-export { linkTarget } from './links.ts';
+export { linkTarget, queryPages } from './links.ts';
+export type { RangeMs } from './macros.ts';
 export type * from './model.ts';
 export { readDashboard } from './read/dashboard.ts';
 export { refIdAt } from './read/sources.ts';
-export { type RangeMs, type Request, requestsOf, withTimes } from './requests.ts';
+export { type Request, requestsOf, withTimes } from './requests.ts';
 export { dashboardLacks, panelTypes, transformationIds } from './support.ts';
 export type { Lookup } from './variables/choices.ts';
 export { matcherOf } from './variables/filters.ts';

@@ -13,6 +13,7 @@ export interface Dashboard {
   readonly to: string;
   /** A duration such as `30s`. */
   readonly refresh: string;
+  readonly timeSettings: TimeSettings;
   readonly variables: readonly Variable[];
   readonly annotations: readonly Annotation[];
   /** Grafana's `DashboardLink`s. */
@@ -20,6 +21,21 @@ export interface Dashboard {
   readonly layout: Layout;
   /** All panels of the layout, without rows. */
   readonly panels: readonly Panel[];
+}
+
+/** A dashboard's calendar, and what its time picker offers. */
+export interface TimeSettings {
+  /** `utc`, `browser` or a name of IANA. */
+  readonly zone: string;
+  /** Sunday is 0. */
+  readonly weekStartDay: number;
+  /** January is 0. */
+  readonly fiscalStartMonth: number;
+  /** A range that ends now ends this much earlier. */
+  readonly delayMs: number;
+  /** The choices for the refresh, such as `30s`. */
+  readonly pauses: readonly string[];
+  readonly ranges: readonly { readonly name: string; readonly from: string; readonly to: string }[];
 }
 
 export type Layout = Grid | { readonly kind: 'rows' | 'tabs'; readonly sections: readonly Section[] };
@@ -73,6 +89,8 @@ export interface Panel {
   readonly maxDataPoints: number | undefined;
   readonly timeFrom: string;
   readonly timeShift: string;
+  /** Whether its header leaves out `timeFrom` and `timeShift`. */
+  readonly hidesTime: boolean;
   readonly transformations: readonly Transformation[];
   readonly options: Json;
   readonly fieldConfig: FieldConfig;

@@ -1,15 +1,20 @@
 // Turns a panel's queries into what is sent, with the steps that Grafana would choose.
-import { durationMs, durationText, roundStepMs } from './durations.ts';
+
+import { durationMs, roundStepMs } from './durations.ts';
 import { clamp, numberOf, stringOf } from './json.ts';
+import {
+  assumedSampleMs,
+  expandMacros,
+  hasStepMacro,
+  leastWindowMs,
+  type RangeMs,
+  scrapeIntervalMs,
+  timeMacros,
+} from './macros.ts';
 import type { Language, Panel, Query } from './model.ts';
 import { matcherOf, withMatchers } from './variables/filters.ts';
 import { interpolate, type Scope, withValues } from './variables/interpolate.ts';
 import type { Selection } from './variables/resolve.ts';
-
-export interface RangeMs {
-  readonly fromMs: number;
-  readonly toMs: number;
-}
 
 /** A query without variables. */
 export interface Request extends RangeMs {
@@ -19,24 +24,15 @@ export interface Request extends RangeMs {
   readonly legend: string;
   readonly isInstant: boolean;
   readonly stepMs: number;
+  /** Whether its windows depend on the time between samples. */
+  readonly followsSamples?: boolean;
 }
 
-/** OpenTelemetry's SDKs export once a minute, so a window for a rate has to allow for that. */
-const sampleIntervalMs = 60_000;
-/** The least step of PromQL queries whose windows don't depend on it. */
-const scrapeIntervalMs = 15_000;
 const stepsMax = 11_000;
 
 /** Adds the built-in variables that depend on a range and a step. */
-export function withTimes(scope: Scope, { fromMs, toMs }: RangeMs, stepMs: number, sampleMs = sampleIntervalMs): Scope {
-  const rangeSeconds = Math.round((toMs - fromMs) / 1000);
-  const rateMs = Math.max(stepMs + sampleMs, 4 * sampleMs);
-  return withValues(scope, {
-    ...{ __from: fromMs, __to: toMs, __range: `${rangeSeconds}s`, __range_s: rangeSeconds, __range_ms: toMs - fromMs },
-    ...{ __interval: durationText(stepMs), __interval_ms: stepMs, __auto: durationText(stepMs) },
-    ...{ __rate_interval: durationText(rateMs), __rate_interval_ms: rateMs },
-  });
-}
+export const withTimes = (scope: Scope, range: RangeMs, stepMs: number): Scope =>
+  withValues(scope, timeMacros(range, stepMs));
 
 /** Loki rejects a selector that matches streams without labels, which is what choosing All often makes. */
 const selectsAnything = (content: string): boolean =>
@@ -69,23 +65,29 @@ export interface RequestOptions {
   readonly selections: readonly Selection[];
   readonly range: RangeMs;
   readonly widthPixels: number;
+  /** For each request: the measured time between its samples. 0 or missing if it is unknown. */
+  readonly samplesMs?: readonly number[];
 }
 
 /** The requests for the queries of a panel that are shown and that SignalDB can run. */
 export function requestsOf(
   panel: Pick<Panel, 'type' | 'queries' | 'interval' | 'maxDataPoints'>,
-  { scope, selections, range, widthPixels }: RequestOptions,
+  { scope, selections, range, widthPixels, samplesMs = [] }: RequestOptions,
 ): Request[] {
   const rangeMs = range.toMs - range.fromMs;
   const fittedMs = roundStepMs(rangeMs / clamp(panel.maxDataPoints ?? widthPixels, 1, stepsMax));
   const queries = panel.queries.filter(({ language, text, isHidden }) => language && text.trim() && !isHidden);
-  const usesStep = queries.some(({ text }) => /\$\{?__interval/.test(text));
-  return queries.map((query) => {
+  // The value of a variable may be `$__interval`.
+  const withVariables = (text: unknown) =>
+    interpolate(stringOf(text), (name, path) => (name.startsWith('__') ? undefined : scope(name, path)));
+  const usesStep = queries.some(({ text }) => /\$\{?__interval/.test(withVariables(text)));
+  const promqlMs = usesStep ? leastWindowMs(Math.max(0, ...samplesMs)) : scrapeIntervalMs;
+  return queries.map((query, index) => {
     const { target } = query;
     const language = query.language!;
-    const defaultMs = language !== 'promql' ? 0 : usesStep ? sampleIntervalMs : scrapeIntervalMs;
+    const defaultMs = language === 'promql' ? promqlMs : 0;
     const outer = withTimes(scope, range, Math.max(fittedMs, defaultMs));
-    const duration = (text: unknown) => durationMs(interpolate(stringOf(text), outer));
+    const duration = (text: unknown) => durationMs(interpolate(withVariables(text), outer));
     const ownMs = language === 'promql' ? duration(target.interval) : 0;
     const factor = clamp(numberOf(language === 'promql' ? target.intervalFactor : target.resolution) ?? 1, 1, 10);
     const leastMs = ownMs || duration(panel.interval) || defaultMs;
@@ -97,15 +99,14 @@ export function requestsOf(
       target.queryType === 'instant' || target.metricsQueryType === 'instant' || target.instant === true;
     const isInstant =
       asksInstant && target.queryType !== 'range' && !(target.range === true && panel.type === 'timeseries');
-    const timed = withTimes(
-      scope,
-      range,
-      stepMs,
-      /\$\{?__/.test(stringOf(target.interval)) ? undefined : ownMs || undefined,
-    );
+    const statedMs = /\$\{?__/.test(withVariables(target.interval)) ? 0 : ownMs;
+    const measuredMs = samplesMs[index];
+    const sampleMs = measuredMs ? Math.max(statedMs || scrapeIntervalMs, measuredMs) : statedMs || assumedSampleMs;
+    const macros = timeMacros(range, stepMs, sampleMs);
+    const timed = withValues(scope, macros);
     const inner = isInstant ? withValues(timed, { __auto: `${Math.round(rangeMs / 1000)}s` }) : timed;
     const written = language === 'sql' ? withoutMacros(query.text, stepMs) : query.text;
-    const text = withFilters(interpolate(written, inner, language), language, selections);
+    const text = withFilters(expandMacros(interpolate(written, inner, language), macros), language, selections);
     return {
       ...range,
       query,
@@ -114,6 +115,7 @@ export function requestsOf(
       legend: interpolate(stringOf(target.legendFormat), inner),
       isInstant,
       stepMs,
+      followsSamples: language === 'promql' && hasStepMacro(withVariables(query.text)),
     };
   });
 }

@@ -1,4 +1,5 @@
 import type { Dashboard, Panel } from './model.ts';
+import { unreadOptions } from './unread-options.ts';
 
 /** The panel types that the console draws, after old ones are replaced. */
 export const panelTypes = [
@@ -21,7 +22,8 @@ const matcherIds = [
 ];
 
 /** What a panel uses and the console doesn't have. */
-export function panelLacks({ type, queries, transformations, fieldConfig }: Omit<Panel, 'lacks'>): string[] {
+export function panelLacks(panel: Omit<Panel, 'lacks'>): string[] {
+  const { type, queries, transformations, fieldConfig } = panel;
   const unknown = (kind: string, names: readonly string[], known: readonly string[]) =>
     names.filter((name) => !known.includes(name)).map((name) => `${kind} "${name}"`);
   const sources = queries.filter(({ language, isHidden }) => !language && !isHidden).map(({ source }) => source);
@@ -33,6 +35,7 @@ export function panelLacks({ type, queries, transformations, fieldConfig }: Omit
       ...unknown('data source', sources, []),
       ...unknown('transformation', steps, transformationIds),
       ...unknown('override by', matchers, matcherIds),
+      ...unknown('option', unreadOptions(panel), []),
     ]),
   ];
 }

@@ -1,6 +1,9 @@
 import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Plugin } from 'esbuild';
+
+const clockPath = JSON.stringify(join(import.meta.dirname, '../web/model/clock.ts'));
 
 /** What @grafana/data imports, and the console doesn't need. */
 const standIns: readonly (readonly [RegExp, string])[] = [
@@ -10,6 +13,9 @@ const standIns: readonly (readonly [RegExp, string])[] = [
   [/import \* as z from 'zod';/, 'const z = new Proxy(() => {}, { get: () => z, apply: () => z });'],
   // The console makes its links itself.
   [/import \{ textUtil \} from '..\/text\/sanitize.mjs';/, "const textUtil = { sanitizeUrl: () => 'about:blank' };"],
+  // The browser has the rules of time zones.
+  [/^const toTz = /m, `import { offsetMs, zoneNamed } from ${clockPath};$&`],
+  [/return inUtc\.local\(\);/, 'return inUtc.utcOffset(offsetMs(+inUtc, zoneNamed(timeZone)) / 60000);'],
 ];
 
 /** These use names and values of the data as keys of objects. The key `__proto__` would change all objects of the page. */
@@ -27,7 +33,7 @@ export const grafanaData: Plugin = {
       const usesRegExp = text.includes('new RegExp(');
       return { contents: usesRegExp ? `import { BoundedRegExp as RegExp } from ${bounded};${text}` : text };
     });
-    // The console shows local time or UTC, so it needs no table of time zones.
+    // This leaves out the table of time zones.
     build.onResolve({ filter: /^moment-timezone$/ }, ({ kind, resolveDir }) =>
       build.resolve('moment-timezone/moment-timezone.js', { kind, resolveDir }),
     );

@@ -78,16 +78,33 @@ function fromOldPie(panel: Json, form: Form): Form {
   return { ...form, type: 'piechart', options, fieldConfig: { defaults, overrides: aliasOverrides(panel) } };
 }
 
+const bucketsOf = (size: unknown, count: unknown): Json =>
+  size ? { mode: 'size', value: size } : { mode: 'count', value: count };
+
 function fromOldHeatmap(panel: Json, form: Form): Form {
   const [color, yAxis] = [objectOf(panel.color), objectOf(panel.yAxis)];
   const options = {
     calculate: panel.dataFormat !== 'tsbuckets',
+    calculation: {
+      xBuckets: bucketsOf(panel.xBucketSize, panel.xBucketNumber),
+      yBuckets:
+        yAxis.logBase > 1
+          ? { scale: { type: 'log', log: yAxis.logBase }, value: yAxis.splitFactor }
+          : bucketsOf(panel.yBucketSize, panel.yBucketNumber),
+    },
+    rowsFrame: { layout: entryOf({ lower: 'ge', middle: 'unknown' }, panel.yBucketBound) },
     color: {
       mode: color.mode === 'opacity' ? 'opacity' : 'scheme',
       scheme: stringOf(color.colorScheme).replace('interpolate', ''),
       ...{ fill: color.cardColor, min: color.min, max: color.max },
     },
-    yAxis: { unit: yAxis.format, decimals: yAxis.decimals, reverse: panel.reverseYBuckets },
+    yAxis: {
+      unit: yAxis.format,
+      decimals: yAxis.decimals,
+      min: yAxis.min,
+      max: yAxis.max,
+      reverse: panel.reverseYBuckets,
+    },
     legend: { show: objectOf(panel.legend).show === true },
   };
   return { ...form, options };
@@ -104,6 +121,7 @@ function fromFieldOptions(form: Form): Form {
 }
 
 function writtenForm(panel: Json): Form {
+  const compareWith = stringOf(panel.compareWith ?? panel.timeCompare);
   const config = objectOf(panel.fieldConfig);
   const defaults = objectOf(config.defaults);
   const overrides = objectsOf(config.overrides).map(({ matcher, properties }) => ({
@@ -115,7 +133,7 @@ function writtenForm(panel: Json): Form {
   }));
   return {
     type: stringOf(panel.type),
-    options: objectOf(panel.options),
+    options: { ...objectOf(panel.options), ...(compareWith && { compareWith }) },
     fieldConfig: {
       defaults: { ...defaults, ...(defaults.mappings && { mappings: currentMappings(defaults.mappings) }) },
       overrides: overrides.filter(({ matcher }) => matcher.id),

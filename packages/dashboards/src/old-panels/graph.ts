@@ -48,11 +48,14 @@ export const aliasOverrides = (panel: Json): Override[] =>
   Object.entries(objectOf(panel.aliasColors)).map(([name, color]) => overrideOf(name, { color: fixed(color) }));
 
 function overridesOf(panel: Json, rightAxis: Json): Override[] {
+  // Null takes away the limits and the scale of the left axis.
+  const ofAxis = Object.entries(axisProperties(rightAxis)).map(([id, value]) => [id, value ?? null]);
+  const onRight = { ...Object.fromEntries(ofAxis), 'custom.axisPlacement': 'right' };
   const ofSeries = objectsOf(panel.seriesOverrides).map((series) => {
     const hideFrom = { legend: series.legend === false, tooltip: !!series.hideTooltip, viz: !!series.hiddenSeries };
     return overrideOf(stringOf(series.alias), {
       ...styleProperties(series),
-      ...(series.yaxis === 2 && { ...axisProperties(rightAxis), 'custom.axisPlacement': 'right' }),
+      ...(series.yaxis === 2 && onRight),
       color: fixed(series.color),
       'custom.hideFrom': Object.values(hideFrom).includes(true) ? hideFrom : undefined,
     });
@@ -106,6 +109,8 @@ export function fromGraph(panel: Json, form: Form): Form {
       sortBy: reducerOf(stringOf(legend.sort)),
       sortDesc: legend.sortDesc,
     },
+    timeRegions: panel.timeRegions,
+    bucketCount: numberOf(xAxis.buckets),
     tooltip: { mode: tooltip.shared === false ? 'single' : 'multi', sort: ['none', 'asc', 'desc'][tooltip.sort] },
   };
   const fieldConfig = { defaults, overrides: [...overridesOf(panel, right), ...form.fieldConfig.overrides] };

@@ -4,6 +4,7 @@ import { panelLacks } from '../support.ts';
 import { readSchema1 } from './schema-1.ts';
 import { readSchema2 } from './schema-2.ts';
 import { panelSource } from './sources.ts';
+import { readTimeSettings } from './time-settings.ts';
 
 const isDashboard = (json: unknown): json is Json =>
   isObject(json) && ['panels', 'rows', 'elements', 'title'].some((key) => key in json);
@@ -29,6 +30,7 @@ export function readDashboard(document: unknown): Dashboard {
     description: stringOf(json.description),
     tags: stringsOf(json.tags),
     links: objectsOf(json.links),
+    timeSettings: readTimeSettings(json),
     from: parts.from || 'now-6h',
     to: parts.to || 'now',
     variables: parts.variables.filter(({ name }) => name),
@@ -36,12 +38,14 @@ export function readDashboard(document: unknown): Dashboard {
   };
 }
 
-/** A panel that shows the results of another one gets its queries. */
+/** A panel that shows the results of another one gets its queries, with their steps and range. */
 function reuseQueries(panel: Panel, panels: readonly Panel[]): void {
   const target = panel.queries.find(({ source }) => source === panelSource)?.target;
   const other = target && panels.find(({ id }) => id === numberOf(target.panelId));
   if (!other) return;
   const earlier = target.withTransforms ? other.transformations.slice(0, 100) : [];
-  Object.assign(panel, { queries: other.queries, transformations: [...earlier, ...panel.transformations] });
+  const { queries, interval, maxDataPoints, timeFrom, timeShift } = other;
+  Object.assign(panel, { queries, interval, maxDataPoints, timeFrom, timeShift });
+  Object.assign(panel, { transformations: [...earlier, ...panel.transformations] });
   Object.assign(panel, { lacks: panelLacks(panel) });
 }

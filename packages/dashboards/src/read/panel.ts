@@ -46,6 +46,7 @@ export class PanelReader {
       maxDataPoints: numberOf(json.maxDataPoints) || undefined,
       timeFrom: stringOf(json.timeFrom),
       timeShift: stringOf(json.timeShift),
+      hidesTime: json.hideTimeOverride === true,
       links: objectsOf(json.links),
     };
     const library = objectOf(json.libraryPanel);

@@ -7,7 +7,7 @@ import { readVariable } from './variable.ts';
 type ReadPanel = (json: Json, path: JsonPath, box: Box) => Panel;
 
 /** The parts of a dashboard that differ between the schemas. */
-export type SchemaParts = Omit<Dashboard, 'path' | 'title' | 'description' | 'tags' | 'links'>;
+export type SchemaParts = Omit<Dashboard, 'path' | 'title' | 'description' | 'tags' | 'links' | 'timeSettings'>;
 
 /** Reads the schema that has `panels`, or `rows` in its old form. */
 export function readSchema1(json: Json, root: JsonPath): SchemaParts {

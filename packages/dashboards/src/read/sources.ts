@@ -1,6 +1,8 @@
 // Finds the language of a query. Only the type of its data source matters, because SignalDB serves them all.
+
 import { isObject, type Json, type JsonPath, stringOf } from '../json.ts';
 import type { Language, Query } from '../model.ts';
+import { traceSearchText } from './trace-search.ts';
 
 /** The types of data sources, by the names of the variables and inputs that stand for them. */
 export type SourceTypes = ReadonlyMap<string, string>;
@@ -42,6 +44,7 @@ const looksLikeLogql = (text: string): boolean =>
 
 function targetLanguage(target: Json, type: string): Language | undefined {
   if (type) return target.queryType === 'serviceMap' ? undefined : languageOf(type);
+  if (/^(traceql|traceqlSearch|nativeSearch)$/.test(stringOf(target.queryType))) return 'traceql';
   if (typeof target.expr === 'string') return looksLikeLogql(target.expr) ? 'logql' : 'promql';
   return ['rawSql', 'query', 'target', 'measurement'].some((key) => target[key]) ? undefined : 'promql';
 }
@@ -53,7 +56,8 @@ export function readQuery(target: Json, path: JsonPath, type: string, refId: str
   const textKey = keys.find((key) => target[key]) ?? keys[0]!;
   const kind = type === '__expr__' ? `expression: ${stringOf(target.type)}` : type || 'unknown';
   const source = target.queryType === 'serviceMap' ? `${kind}: service graph` : kind;
-  return { refId, language, source, text: stringOf(target[textKey]), isHidden, path, textKey, target };
+  const text = (language === 'traceql' && traceSearchText(target)) || stringOf(target[textKey]);
+  return { refId, language, source, text, isHidden, path, textKey, target };
 }
 
 /** The name that Grafana gives a panel's query at this position: A to Z, then AA. */

@@ -2,7 +2,7 @@ import { isObject, type Json, numberOf, objectOf, objectsOf, stringOf, stringsOf
 import type { Variable } from '../model.ts';
 import { sourceLanguage } from './sources.ts';
 
-const types = ['query', 'custom', 'interval', 'textbox', 'constant', 'datasource', 'adhoc', 'groupby', 'switch'];
+const types = ['query', 'custom', 'interval', 'textbox', 'constant', 'datasource', 'adhoc', 'switch'];
 
 /** The names of schema 2, in the order of the numbers of schema 1. */
 const sorts = [
@@ -17,11 +17,17 @@ function savedOf(spec: Json, type: string): string[] {
   );
 }
 
+function lacksOf(type: string, source: string): string[] {
+  const language = sourceLanguage(source);
+  if (!types.includes(type)) return [`variable type "${type}"`];
+  if (type === 'adhoc' && (language === 'traceql' || language === 'sql')) return [`ad hoc filter for "${source}"`];
+  return type === 'query' && !language ? [`data source "${source}"`] : [];
+}
+
 /** Reads a variable of either schema. `source` is the type of its data source. */
 export function readVariable(spec: Json, type: string, source: string, query: unknown): Variable {
   const language = sourceLanguage(source);
   const isHidden = type === 'constant' || spec.hide === 2 || spec.hide === 'hideVariable';
-  const lacksSource = type === 'query' && !language;
   return {
     name: stringOf(spec.name),
     type,
@@ -38,6 +44,6 @@ export function readVariable(spec: Json, type: string, source: string, query: un
     sort: numberOf(spec.sort) ?? Math.max(0, sorts.indexOf(spec.sort)),
     followsRange: spec.refresh === 2 || spec.refresh === 'onTimeRangeChanged',
     spec,
-    lacks: !types.includes(type) ? [`variable type "${type}"`] : lacksSource ? [`data source "${source}"`] : [],
+    lacks: lacksOf(type, source),
   };
 }

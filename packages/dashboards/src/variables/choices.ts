@@ -1,6 +1,8 @@
 // What a variable offers.
+
 import { regExpOf } from '../bounded-regexp.ts';
 import { isObject, numberOf, objectsOf, stringOf } from '../json.ts';
+import { hasStepMacro } from '../macros.ts';
 import type { Choice, Language, Variable } from '../model.ts';
 import { interpolate, type Scope } from './interpolate.ts';
 
@@ -87,7 +89,8 @@ export function writtenChoices({ type, query, spec }: Variable, scope: Scope): C
     const [on, off] = objectsOf(spec.options).map(({ value }) => value);
     return [spec.disabledValue ?? off ?? 'false', spec.enabledValue ?? on ?? 'true'].map(stringOf).map(choiceOf);
   }
-  const text = interpolate(stringOf(query), scope);
+  // Each panel has its own steps.
+  const text = interpolate(stringOf(query), (name, path) => (hasStepMacro(`$${name}`) ? undefined : scope(name, path)));
   if (type === 'textbox' || type === 'constant') return [choiceOf(text)];
   const items = (text.match(/(?:\\,|[^,])+/g) ?? []).map((item) => {
     const parts = item.replaceAll('\\,', ',').split(' : ');

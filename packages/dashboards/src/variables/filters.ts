@@ -32,3 +32,17 @@ export function withMatchers(
     return added.length === 0 ? whole : `${isMetric ? name : ''}{${[content, ...added].filter(Boolean).join(', ')}}`;
   });
 }
+
+/** The selectors of a PromQL query that have a window, each once. If only subqueries have one, all selectors. */
+export function windowSelectors(query: string): string[] {
+  const found: { selector: string; hasWindow: boolean }[] = [];
+  let metric = '';
+  for (const { 0: whole, 1: braces, 2: name, 3: next, index } of query.matchAll(tokens)) {
+    const isName = name && !keywords.test(name);
+    if (braces || (isName && next === undefined))
+      found.push({ selector: metric + whole, hasWindow: /^\s*\[/.test(query.slice(index + whole.length)) });
+    metric = isName && next === '{' ? name : '';
+  }
+  const withWindow = found.filter(({ hasWindow }) => hasWindow);
+  return [...new Set((withWindow.length > 0 ? withWindow : found).map(({ selector }) => selector))];
+}

@@ -1,5 +1,7 @@
 // What the console shows is in the URL's fragment, such as `#/traces?status=error&from=now-1h`. Browsers don't send it to
 // the server, so no view can hide an address of the APIs, and no query gets into a proxy's log through a link.
+import type { TimeSettings } from '@signaldb/dashboards';
+import { clock, zoneNamed } from '../model/clock.ts';
 import { defaultFrom, fittedStep, parseRange, type ViewRangeMs } from '../model/time-range.ts';
 
 /** An empty or undefined value removes its parameter. */
@@ -21,18 +23,30 @@ const stepsOf = (columns: number): number =>
 export const stepOf = (columns: number): number => fittedStep(view.range, stepsOf(columns));
 
 /** What a dashboard shows if its URL has no range or no refresh. */
-let defaults = { path: '', from: defaultFrom, to: 'now', refresh: '' };
+let defaults: { path: string; from: string; to: string; refresh: string; timeSettings: TimeSettings } | undefined;
+
+const zoneKey = 'signaldb.zone';
+
+/** The URL's zone comes first, then the dashboard's, and then the user's. */
+function setClock(inUrl: string | null, settings: TimeSettings | undefined): void {
+  clock.zone = zoneNamed(inUrl || zoneNamed(settings?.zone ?? '') || (localStorage.getItem(zoneKey) ?? ''));
+  clock.weekStartDay = settings?.weekStartDay ?? 1;
+  clock.fiscalStartMonth = settings?.fiscalStartMonth ?? 0;
+}
 
 function read(nowMs: number) {
   const [, path = '', query = ''] = /^#?\/?([^?]*)\??(.*)$/s.exec(location.hash) ?? [];
   const params = new URLSearchParams(query);
-  const own = defaults.path === path ? defaults : undefined;
+  const own = defaults?.path === path ? defaults : undefined;
   const from = params.get('from') ?? own?.from ?? defaultFrom;
   const to = params.get('to') ?? (params.has('from') ? undefined : own?.to) ?? 'now';
   const pause = params.get('refresh') ?? own?.refresh ?? '';
-  const named = parseRange(from, to, nowMs, stepsOf(1));
+  const timeSettings = own?.timeSettings;
+  setClock(params.get('timezone'), timeSettings);
+  const delayedTo = to === 'now' ? String(nowMs - (timeSettings?.delayMs ?? 0)) : to;
+  const named = parseRange(from, delayedTo, nowMs, stepsOf(1)) ?? parseRange(from, to, nowMs, stepsOf(1));
   const range: ViewRangeMs = named ?? parseRange(defaultFrom, 'now', nowMs, stepsOf(1))!;
-  return { path, params, nowMs, from, to, pause, range, isRangeValid: named !== undefined };
+  return { path, params, nowMs, from, to, pause, range, timeSettings, isRangeValid: named !== undefined };
 }
 
 export let view = read(Date.now());
@@ -69,9 +83,16 @@ function update(nowMs: number): void {
 }
 
 /** Sets the range and the refresh that the present page has where its URL names none. */
-export function setDefaults(own: Omit<typeof defaults, 'path'>): void {
+export function setDefaults(own: Omit<NonNullable<typeof defaults>, 'path'>): void {
   defaults = { ...own, path: view.path };
   update(view.nowMs);
+}
+
+/** Where the URL or the dashboard has a zone, the choice is for this view. Elsewhere, the browser keeps it. */
+export function chooseZone(zone: string): void {
+  const isForView = param('timezone') || zoneNamed(view.timeSettings?.zone ?? '');
+  if (!isForView) localStorage.setItem(zoneKey, zone.toLowerCase());
+  select({ timezone: isForView && (zone || 'browser') });
 }
 
 /** Loads everything again, up to the present. */

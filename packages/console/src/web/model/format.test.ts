@@ -1,10 +1,11 @@
 import { afterEach, expect, it } from '@jest/globals';
+import { clock } from './clock.ts';
 import * as exported from './format.ts';
 
 const format = { ...exported };
 
 afterEach(() => {
-  format.clock.isUtc = false;
+  clock.zone = '';
 });
 
 it.each([
@@ -38,7 +39,7 @@ it.each([
 ])('counts %d', (count, expected) => expect(format.formatCount(count, 'span')).toBe(expected));
 
 it('formats times in UTC', () => {
-  format.clock.isUtc = true;
+  clock.zone = 'UTC';
   expect(format.formatTime(format.msOfNs('1769868309123999999'))).toBe('2026-01-31 14:05:09.123');
   expect(format.formatSecond(0)).toBe('1970-01-01 00:00:00');
   expect(format.formatTime(Number.NaN)).toBe('–');

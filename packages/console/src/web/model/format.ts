@@ -1,4 +1,5 @@
-// Numbers and times as people read them. Times are in the browser's zone, or in UTC.
+// Numbers and times as people read them. Times are in the zone of `clock`.
+import { wallOf } from './clock.ts';
 
 type Units = readonly (readonly [size: number, name: string])[];
 
@@ -71,11 +72,9 @@ export function formatOfUnit(unit: string, isPerSecond = false): Format {
   return isPerSecond ? (value, digits) => `${format(value, digits)}/s` : format;
 }
 
-export const clock = { isUtc: false };
-
 /** `2026-01-31 14:05:09.123`. */
 export function formatTime(ms: number): string {
-  const local = new Date(clock.isUtc ? ms : ms - new Date(ms).getTimezoneOffset() * 60_000);
+  const local = new Date(wallOf(ms));
   return Number.isNaN(local.getTime()) ? '–' : local.toISOString().replace('T', ' ').slice(0, -1);
 }
 

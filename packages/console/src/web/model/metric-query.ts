@@ -23,8 +23,9 @@ export function selectorOf({ name, filters }: Pick<MetricChoice, 'name' | 'filte
 }
 
 /** The query for `intervalSeconds`, over the samples of this many seconds. */
-export function intervalQuery(selector: string, seconds: number): string {
-  const over = (call: string) => `${call}_over_time(${selector}[${seconds}s])`;
+export function intervalQuery(selector: string, seconds: number, offsetSeconds = 0): string {
+  const offset = offsetSeconds > 0 ? ` offset ${offsetSeconds}s` : '';
+  const over = (call: string) => `${call}_over_time(${selector}[${seconds}s]${offset})`;
   return `max((${over('ts_of_last')} - ${over('ts_of_first')}) / (${over('count')} - 1 > 0))`;
 }
 

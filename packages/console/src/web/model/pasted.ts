@@ -1,4 +1,5 @@
 // Reads ids, durations, numbers and times in the forms in which people paste them.
+import { instantOf } from './clock.ts';
 
 /** The id of a trace, or its beginning, as in a `traceparent`, a URL, a UUID, X-Ray's header or `trace_id="…"`. */
 export function traceIdIn(pasted: string): { readonly id: string; readonly span?: string } | undefined {
@@ -72,13 +73,14 @@ export function quantityOf(pasted: string): { readonly operator: string | undefi
   return { operator, value: +value.toPrecision(15) };
 }
 
-/** A time as the URL has it, from `now-2h`, Unix time in any unit, or a date. `zone` applies to a date without one. */
+/** A time as the URL has it, from `now-2h`, Unix time in any unit, or a date. A date without a zone is in UTC with `Z`, or else in that of `clock`. */
 export function timeParameter(pasted: string, zone: 'Z' | ''): string {
   const text = pasted.trim().replace(/^["'[]|["'\]]$/g, '');
   if (text.startsWith('now')) return text.replaceAll(' ', '');
   if (/^\d{10}(\.\d+)?$/.test(text)) return String(Math.round(Number(text) * 1000));
   if (/^\d{13,19}$/.test(text)) return text.slice(0, 13);
   const [, day, time = '00:00', own] = /^(\d{4}-\d\d-\d\d)(?:[T ]([\d:.,]+))?\s*(Z|UTC|[+-][\d:]+)?$/.exec(text) ?? [];
-  const ms = Date.parse(`${day}T${time.replace(',', '.')}${own?.replace('UTC', 'Z') ?? zone}`);
+  const parsedMs = Date.parse(`${day}T${time.replace(',', '.')}${own?.replace('UTC', 'Z') ?? 'Z'}`);
+  const ms = own || zone ? parsedMs : instantOf(parsedMs);
   return day && ms >= 0 ? String(ms) : '';
 }

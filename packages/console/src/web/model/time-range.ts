@@ -1,3 +1,5 @@
+import { clock, instantOf, wallOf } from './clock.ts';
+
 /** The times that a page shows, with the step of a chart that is as wide as the page. */
 export interface ViewRangeMs {
   readonly fromMs: number;
@@ -7,7 +9,9 @@ export interface ViewRangeMs {
 
 export const defaultFrom = 'now-15m';
 
-const unitsMs = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
+const dayMs = 86_400_000;
+const unitsMs: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: dayMs, w: 7 * dayMs };
+const unitsMonths: Readonly<Record<string, number>> = { M: 1, Q: 3, y: 12, fQ: 3, fy: 12 };
 const steps = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200, 86_400];
 
 /** The shortest round step, in seconds, that divides a range into at most this many. */
@@ -16,36 +20,47 @@ export function fittedStep({ fromMs, toMs }: Pick<ViewRangeMs, 'fromMs' | 'toMs'
   return steps.find((step) => step >= leastSeconds) ?? Math.ceil(leastSeconds / 86_400) * 86_400;
 }
 
-/** Moves a time by a number of units. Months and years are those of the browser's calendar. */
+/** Moves a time by a number of units. Days and longer units keep the time of day. */
 function moved(ms: number, count: number, unit: string): number {
-  if (unit in unitsMs) return ms + count * unitsMs[unit as keyof typeof unitsMs];
-  const date = new Date(ms);
-  const day = date.getDate();
-  date.setMonth(date.getMonth() + count * (unit === 'y' ? 12 : 1));
-  return date.getDate() === day ? date.getTime() : date.setDate(0);
+  if (count === 0) return ms;
+  const unitMs = unitsMs[unit];
+  if (unitMs) return unitMs < dayMs ? ms + count * unitMs : instantOf(wallOf(ms) + count * unitMs);
+  const date = new Date(wallOf(ms));
+  const day = date.getUTCDate();
+  date.setUTCMonth(date.getUTCMonth() + count * unitsMonths[unit]!);
+  return instantOf(date.getUTCDate() === day ? date.getTime() : date.setUTCDate(0));
 }
 
-/** The start of the unit that contains a time, or of the next one. A week starts on Monday. */
+/** The start of the unit that contains a time, or of the next one. */
 function startOf(ms: number, unit: string, isNext: boolean): number {
-  const date = new Date(ms);
-  const day = date.getDate() - (unit === 'w' ? (date.getDay() + 6) % 7 : 0);
-  const parts = [date.getFullYear(), date.getMonth(), day, date.getHours(), date.getMinutes(), date.getSeconds()];
-  const last = 'yMdhms'.indexOf(unit.replace('w', 'd'));
-  if (isNext) parts[last]! += unit === 'w' ? 7 : 1;
-  const [year = 0, month = 0, first = 1, ...time] = parts.slice(0, last + 1);
-  return new Date(year, month, first, ...time).getTime();
+  const date = new Date(wallOf(ms));
+  const months = unitsMonths[unit];
+  if (months) {
+    const monthsPast = (date.getUTCMonth() + 12 - (unit.startsWith('f') ? clock.fiscalStartMonth : 0)) % months;
+    return instantOf(Date.UTC(date.getUTCFullYear(), date.getUTCMonth() - monthsPast + (isNext ? months : 0)));
+  }
+  const unitMs = unitsMs[unit]!;
+  const daysPast = unit === 'w' ? (date.getUTCDay() + 7 - clock.weekStartDay) % 7 : 0;
+  const changeMs = (isNext ? unitMs : 0) - daysPast * dayMs - (+date % Math.min(unitMs, dayMs));
+  return unitMs < dayMs ? ms + changeMs : instantOf(+date + changeMs);
+}
+
+/** Applies steps such as `-1d/d` to a time. The end of a range is rounded up. NaN if they are malformed. */
+export function withDateMath(startMs: number, steps: string, isEnd: boolean): number {
+  if (!/^(?:[+-]\d{1,8}[smhdwMQy]|\/(?:[smhdwM]|f?[Qy])){0,8}$/.test(steps)) return Number.NaN;
+  let ms = startMs;
+  for (const [, count, unit] of steps.matchAll(/([+-]\d+|\/)(f?\w)/g))
+    ms = count === '/' ? startOf(ms, unit!, isEnd) - Number(isEnd) : moved(ms, Number(count), unit!);
+  return Math.max(0, ms);
 }
 
 /** Reads Grafana's relative times, such as `now-15m` and `now-1d/d`, Unix time in milliseconds or a date. NaN for anything else. */
 function timeOf(text: string, nowMs: number, isEnd: boolean): number {
-  const relative = /^now(?:[+-]\d{1,5}[smhdwMy]|\/[smhdwMy]){0,8}$/.test(text);
+  if (text.startsWith('now')) return withDateMath(nowMs, text.slice(3), isEnd);
   if (/^\d{1,13}$/.test(text)) return Number(text);
-  // Date.parse finds a date in nearly any string, such as the year 2001 in `now-1`.
-  if (!relative) return /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Number.NaN;
-  let ms = nowMs;
-  for (const [, count, unit] of text.matchAll(/([+-]\d+|\/)(\w)/g))
-    ms = count === '/' ? startOf(ms, unit!, isEnd) - Number(isEnd) : moved(ms, Number(count), unit!);
-  return Math.max(0, ms);
+  if (/^\d{4}-\d\d-\d\d[T ][\d:.]+$/.test(text)) return instantOf(Date.parse(`${text.replace(' ', 'T')}Z`));
+  // Date.parse finds a date in nearly any string, such as the year 2001 in `last 1`.
+  return /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : Number.NaN;
 }
 
 /** The range that a URL names. An invalid one gives undefined. */

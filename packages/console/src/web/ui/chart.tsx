@@ -2,8 +2,8 @@ import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import type { Period } from '../analysis/samples.ts';
 import { change, view } from '../client/view.ts';
+import { clock } from '../model/clock.ts';
 import {
-  clock,
   type Format,
   formatBytes,
   formatNumber,
@@ -177,7 +177,7 @@ export function Chart(props: ChartProps) {
         height,
         padding: [10, 18, 0, 0],
         legend: { show: false },
-        ...(clock.isUtc && { tzDate: (seconds: number) => uPlot.tzDate(new Date(seconds * 1000), 'Etc/UTC') }),
+        ...(clock.zone && { tzDate: (seconds: number) => uPlot.tzDate(new Date(seconds * 1000), clock.zone) }),
         cursor: {
           y: false,
           points: { show: !hasBars },
@@ -234,7 +234,7 @@ export function Chart(props: ChartProps) {
       resized.disconnect();
       created.destroy();
     };
-  }, [data, from, to, lowestMark, highestMark, clock.isUtc, document.documentElement.dataset.theme]);
+  }, [data, from, to, lowestMark, highestMark, clock.zone, document.documentElement.dataset.theme]);
 
   const pixels = (value: number, scale: string) => `${plot!.of.valToPos(value, scale, true) / uPlot.pxRatio}px`;
   const pointed = lines

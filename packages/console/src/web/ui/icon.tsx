@@ -32,6 +32,8 @@ const paths = {
   plus: 'M12 5v14M5 12h14',
   minus: 'M5 12h14',
   down: 'M6 9l6 6 6-6',
+  left: 'M15 6l-6 6 6 6',
+  zoomOut: 'M11 4a7 7 0 1 0 .1 0M16 16l5 5M8 11h6',
   right: 'M9 6l6 6-6 6',
   fit: 'M4 9V4h5M15 4h5v5M20 15v5h-5M9 20H4v-5',
   columns: 'M4 5h16v14H4zM9.500 5v14M14.500 5v14',

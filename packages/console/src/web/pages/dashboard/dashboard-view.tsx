@@ -37,12 +37,13 @@ interface ViewProps {
 }
 
 export function DashboardView({ dashboard, ...props }: ViewProps) {
-  const { from, to, refresh } = dashboard;
+  const { from, to, refresh, timeSettings } = dashboard;
   const [isReady, setReady] = useState(false);
   useLayoutEffect(() => {
-    setDefaults(parseRange(from, to, view.nowMs) ? { from, to, refresh } : { from: 'now-6h', to: 'now', refresh });
+    const range = parseRange(from, to, view.nowMs) ? { from, to } : { from: 'now-6h', to: 'now' };
+    setDefaults({ ...range, refresh, timeSettings });
     setReady(true);
-  }, [from, to, refresh]);
+  }, [from, to, refresh, JSON.stringify(timeSettings)]);
   document.title = `${dashboard.title} · SignalDB`;
   return isReady ? <Content dashboard={dashboard} {...props} /> : null;
 }

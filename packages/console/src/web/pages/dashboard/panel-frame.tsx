@@ -2,11 +2,12 @@ import { interpolate, listOf, type PlacedPanel, stringOf } from '@signaldb/dashb
 import type { ComponentChildren } from 'preact';
 import { useErrorBoundary, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { linkWith, view } from '../../client/view.ts';
-import { clock } from '../../model/format.ts';
+import { clock } from '../../model/clock.ts';
 import { Icon } from '../../ui/icon.tsx';
 import type { Board } from './board.ts';
 import type { Place } from './data/field-scope.ts';
 import { causeLinks, dataLinks, queryLink, writtenLinks } from './data/links.ts';
+import { panelRange } from './data/panel-range.ts';
 import { nameOf, prepare } from './data/prepare.ts';
 import { panelType } from './panels/by-type.ts';
 import { useSize } from './panels/drawing.ts';
@@ -87,10 +88,7 @@ function Header({
       links: [...writtenLinks(panel.links, scope), ...requests.map(queryLink), alone],
     });
   };
-  const own = [
-    panel.timeFrom && view.from.startsWith('now') && `last ${panel.timeFrom}`,
-    panel.timeShift && `${panel.timeShift} earlier`,
-  ].filter(Boolean);
+  const timeNote = panelRange(panel, scope, view).note;
   return (
     <header class={title ? '' : 'untitled'}>
       {title && (
@@ -98,7 +96,7 @@ function Header({
           {title}
         </h2>
       )}
-      {own.length > 0 && <small class="muted clip">{interpolate(own.join(', '), scope)}</small>}
+      {timeNote && <small class="muted clip">{timeNote}</small>}
       <span class="panel-tools">
         {isFirst && board.panelTools?.(panel)}
         <button
@@ -136,7 +134,7 @@ function LoadedPanel({ placed, board }: FrameProps) {
     width,
     isInView,
   );
-  const look = { theme: board.theme, timeZone: clock.isUtc ? 'utc' : 'browser', scope };
+  const look = { theme: board.theme, timeZone: clock.zone || 'browser', scope };
   const form = useMemo(
     () => JSON.stringify([panel.type, panel.options, panel.fieldConfig, panel.transformations]),
     [panel],

@@ -1,29 +1,12 @@
-import {
-  durationMs,
-  interpolate,
-  type Panel,
-  type RangeMs,
-  type Request,
-  requestsOf,
-  type Scope,
-} from '@signaldb/dashboards';
+import { type Panel, type RangeMs, type Request, requestsOf, type Scope } from '@signaldb/dashboards';
 import { useRef } from 'preact/hooks';
 import { useLoad } from '../../client/use-load.ts';
 import { view } from '../../client/view.ts';
-import { parseRange } from '../../model/time-range.ts';
 import type { Board } from './board.ts';
+import { panelRange } from './data/panel-range.ts';
 import { findExemplars, type Result, runRequest } from './data/run-request.ts';
 import { panelType } from './panels/by-type.ts';
-
-/** A panel may have a range of its own, and may shift it into the past. */
-function rangeOf({ timeFrom, timeShift }: Panel, scope: Scope): RangeMs {
-  const from = interpolate(timeFrom, scope);
-  const applies = from && view.from.startsWith('now');
-  const own = applies ? parseRange(from.startsWith('now') ? from : `now-${from}`, 'now', view.nowMs) : undefined;
-  const shiftMs = durationMs(interpolate(timeShift, scope));
-  const { fromMs, toMs } = own ?? view.range;
-  return { fromMs: fromMs - shiftMs, toMs: toMs - shiftMs };
-}
+import { useSampleIntervals } from './use-sample-intervals.ts';
 
 const requestsMax = 100;
 
@@ -51,17 +34,16 @@ export function usePanelData(panel: Panel, scope: Scope, board: Board, width: nu
   const measured = useRef({ nowMs: 0, widthPixels: 0 });
   if (measured.current.nowMs !== view.nowMs || !measured.current.widthPixels)
     measured.current = { nowMs: view.nowMs, widthPixels: width };
-  const range = rangeOf(panel, scope);
+  const { range } = panelRange(panel, scope, view);
   if (panel.queries.length > requestsMax) throw new RangeError(`it has more than ${requestsMax} queries`);
   // A page may have thousands of panels, so nothing is computed for those that were never in view.
   const wasSeen = useRef(false);
   wasSeen.current ||= isInView;
-  const requests = requestsOf(wasSeen.current ? panel : { ...panel, queries: [] }, {
-    scope,
-    selections: board.selections,
-    range,
-    widthPixels: measured.current.widthPixels || 1000,
-  });
+  const options = { scope, selections: board.selections, range, widthPixels: measured.current.widthPixels || 1000 };
+  const drafts = wasSeen.current ? requestsOf(panel, options) : [];
+  const mayLoad = isInView && width > 0 && !board.isWaiting;
+  const { samplesMs, isMeasuring } = useSampleIntervals(drafts, range, mayLoad);
+  const requests = samplesMs.some(Boolean) ? requestsOf(panel, { ...options, samplesMs }) : drafts;
   const asked = JSON.stringify(
     requests.map(({ text, legend, isInstant, stepMs, query }) => [
       text,
@@ -74,7 +56,7 @@ export function usePanelData(panel: Panel, scope: Scope, board: Board, width: nu
   );
   const wanted = JSON.stringify([asked, range, view.nowMs]);
   const started = useRef('');
-  if (isInView && width > 0 && !board.isWaiting) started.current = wanted;
+  if (mayLoad) started.current = wanted;
   const after = { isLoading: !wasSeen.current || (requests.length > 0 && started.current !== wanted) };
   // With the same queries as written, the previous result stays on the screen while the next one loads.
   const written = [panel.queries.map(({ text }) => text), panel.type];
@@ -94,7 +76,11 @@ export function usePanelData(panel: Panel, scope: Scope, board: Board, width: nu
     { isTimeless: true },
   );
   return {
-    ...{ data, requests, isLoading: load.isLoading, isRunning: load.isLoading && !after.isLoading },
+    // A window that is too short finds nothing.
+    data: isMeasuring && data?.frames.length === 0 ? undefined : data,
+    requests,
+    isLoading: load.isLoading || isMeasuring,
+    isRunning: (load.isLoading && !after.isLoading) || isMeasuring,
     errors: load.error ? [load.error] : (load.data?.errors ?? []),
     exemplars: [...(data?.exemplars ?? []), ...(found.data ?? [])],
   };

@@ -15,7 +15,7 @@ import { useMemo, useRef } from 'preact/hooks';
 import { session } from '../../client/http.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { go, select, view } from '../../client/view.ts';
-import { clock } from '../../model/format.ts';
+import { clock } from '../../model/clock.ts';
 import { findStrings } from './data/lookups.ts';
 
 const variablesMax = 200;
@@ -30,7 +30,7 @@ function builtInScope(dashboard: Dashboard, uid: string): Scope {
   const { range, from, to } = view;
   const verbatim = new Map([
     ['__url_time_range', () => String(new URLSearchParams({ from, to }))],
-    ['__timezone', () => (clock.isUtc ? 'utc' : Intl.DateTimeFormat().resolvedOptions().timeZone)],
+    ['__timezone', () => clock.zone.replace('UTC', 'utc') || Intl.DateTimeFormat().resolvedOptions().timeZone],
     ['__all_variables', variableParams],
   ]);
   const scope: Scope = (name, path) => {

@@ -58,3 +58,9 @@ export function checkOutput(id: string, input: readonly DataFrame[], output: rea
   if (output.some(({ fields }) => fields.length > columnsMax + 1)) refuse(id, columnsMax, 'columns');
   if (output.length > Math.max(input.length, columnsMax)) refuse(id, columnsMax, 'tables');
 }
+
+/** @throws RangeError if a table of this many cells is too large to be made */
+export function checkCells(count: number): void {
+  if (count > cellsMax)
+    throw new RangeError(`A transformation makes more than ${cellsMax} cells. Select fewer series.`);
+}

@@ -1,4 +1,5 @@
 // The transformations that Grafana has outside of @grafana/data.
+
 import {
   type DataFrame,
   type Field,
@@ -10,6 +11,7 @@ import {
 } from '@grafana/data';
 import { isObject, type Json, objectOf, objectsOf, regExpOf, stringOf, stringsOf } from '@signaldb/dashboards';
 import { fieldOf, frameOf, isNumber, isTime, named } from './frames.ts';
+import { checkCells } from './growth.ts';
 
 type Transform = (frames: DataFrame[], options: Json) => DataFrame[];
 
@@ -18,6 +20,7 @@ const columnsMax = 1000;
 /** A field for each key of the rows. Its type is that of its first value. */
 function fieldsOfRows(rows: readonly Json[]): Field[] {
   const names = [...new Set(rows.flatMap(Object.keys))].slice(0, columnsMax);
+  checkCells(rows.length * names.length);
   return names.map((name) => {
     const values = rows.map((row) => (Object.hasOwn(row, name) ? row[name] : null));
     const type = typeof values.find((value) => value !== null);
@@ -108,16 +111,21 @@ const timeSeriesTable: Transform = (frames, options) =>
     return frameOf([...labels, fieldOf(`Trend #${refId}`, FieldType.frame, trends)], { refId });
   });
 
-/** A column for each value of one label, and a row for each combination of the others. */
+/** A column for each value of one label. Each combination of the others has as many rows as its longest series. */
 const joinByLabels: Transform = (frames, { value, join }) => {
-  const rows = new Map<string, Json>();
-  for (const { labels = {}, values } of frames.flatMap(({ fields }) => fields.filter(isNumber))) {
-    const names = join ? stringsOf(join) : Object.keys(labels).filter((name) => name !== value);
-    const keys = Object.fromEntries(names.map((name) => [name, labels[name] ?? '']));
-    const key = JSON.stringify(keys);
-    rows.set(key, { ...keys, ...rows.get(key), [labels[value] ?? 'Value']: values.at(-1) });
-  }
-  return rows.size > 0 ? [frameOf(fieldsOfRows([...rows.values()]))] : frames;
+  const series = frames.flatMap(({ fields }) => fields.filter(isNumber));
+  const others = new Set(series.flatMap(({ labels = {} }) => Object.keys(labels)).filter((name) => name !== value));
+  const names = stringsOf(join).length > 0 ? stringsOf(join) : [...others];
+  const keysOf = ({ labels = {} }: Field) => names.map((name) => [name, labels[name] ?? '']);
+  const rows = [...Map.groupBy(series, (field) => JSON.stringify(keysOf(field))).values()].flatMap((group) =>
+    Array.from({ length: Math.max(...group.map(({ values }) => values.length)) }, (_, row) =>
+      Object.fromEntries([
+        ...keysOf(group[0]!),
+        ...group.map(({ labels = {}, values }) => [labels[value] ?? 'Value', values[row] ?? null]),
+      ]),
+    ),
+  );
+  return rows.length > 0 ? [frameOf(fieldsOfRows(rows))] : frames;
 };
 
 /** The options that a table's columns give to a field: those that are mapped, and those named like an option. */
@@ -125,20 +133,22 @@ function configFrom(frame: DataFrame, mappings: unknown, valueIn: (field: Field,
   const config: Json = {};
   for (const field of frame.fields) {
     const name = getFieldDisplayName(field, frame);
-    const { handlerKey: key = name.toLowerCase(), reducerId } =
-      objectsOf(mappings).find(({ fieldName }) => fieldName === name) ?? {};
+    const {
+      handlerKey: key = name.toLowerCase(),
+      reducerId,
+      handlerArguments,
+    } = objectsOf(mappings).find(({ fieldName }) => fieldName === name) ?? {};
     const value = valueIn(field, reducerId ?? 'lastNotNull');
     if (['min', 'max', 'decimals'].includes(key)) config[key] = Number(value);
     if (['unit', 'displayName'].includes(key)) config[key] = String(value);
     if (key === 'color') config.color = { mode: 'fixed', fixedColor: value };
-    if (key === 'threshold1')
-      config.thresholds = {
-        mode: 'absolute',
-        steps: [
-          { value: -Infinity, color: 'green' },
-          { value: Number(value), color: 'red' },
-        ],
-      };
+    if (key !== 'threshold1') continue;
+    config.thresholds ??= { mode: 'absolute', steps: [{ value: -Infinity, color: 'green' }] };
+    config.thresholds.steps.push({
+      value: Number(value),
+      color: stringOf(handlerArguments?.threshold?.color) || 'red',
+    });
+    config.thresholds.steps.sort((a: Json, b: Json) => a.value - b.value);
   }
   return config;
 }
@@ -150,8 +160,14 @@ const rowsToFields: Transform = (frames, { mappings }) =>
     const names = mapped('field.name') ?? frame.fields.find(({ type }) => type === FieldType.string);
     const numbers = mapped('field.value') ?? frame.fields.find(isNumber);
     if (!names || !numbers) return frame;
+    const isLabel = (field: Field) =>
+      objectsOf(mappings).some(
+        ({ fieldName, handlerKey }) => handlerKey === 'field.label' && named(frame, fieldName) === field,
+      );
+    const labelFields = frame.fields.filter(isLabel);
     const fields = names.values.slice(0, columnsMax).map((name, row) =>
       fieldOf(String(name), numbers.type, [numbers.values[row]], {
+        labels: Object.fromEntries(labelFields.map((field) => [field.name, String(field.values[row])])),
         config: configFrom(frame, mappings, ({ values }) => values[row]),
       }),
     );

@@ -167,3 +167,10 @@ export const nameOf = (field: Field): string => field.state?.displayName ?? fiel
 /** A value of a prepared field, with its unit or mapping. */
 export const textOf = (field: Field, value: unknown, decimals?: number): string =>
   formattedValueToString(field.display!(value, decimals));
+
+/** Whether a prepared field is left out of a part of its panel. */
+export const isHiddenFrom = (field: Field, part: 'viz' | 'legend' | 'tooltip'): boolean =>
+  !!field.config.custom?.hideFrom?.[part];
+
+/** Whether a field is drawn, or can be switched on in the legend. */
+export const mayBeDrawn = (field: Field): boolean => !isHiddenFrom(field, 'viz') || !isHiddenFrom(field, 'legend');

@@ -1,4 +1,5 @@
 // Sends a panel's requests to the APIs of Prometheus, Loki, Tempo and SQL.
+
 import { type DataFrame, FieldType } from '@grafana/data';
 import { clamp, numberOf, type Request } from '@signaldb/dashboards';
 import { type FoundTrace, labelsOf } from '../../../analysis/source.ts';
@@ -14,6 +15,8 @@ import { cellText, isNumeric } from '../../../model/sql-answer.ts';
 import { withRange } from '../../../model/sql-text.ts';
 import { secondsOf } from '../../../model/time-range.ts';
 import { fieldOf, frameOf, framesOf, type Samples, sampleValue } from './frames.ts';
+import { stepsOf } from './panel-range.ts';
+import { spansFrame, tracesFrame } from './trace-frames.ts';
 
 /** A sample that leads to its trace. */
 export interface Exemplar {
@@ -73,14 +76,6 @@ function samplesOf({
       all.map(({ point }) => point),
     ),
   );
-}
-
-/** Steps lie on multiples of their length, so that a chart keeps its shape when it is refreshed. */
-function stepsOf({ fromMs, toMs, stepMs, language }: Request): Params {
-  const step = stepMs / 1000;
-  // LogQL counts the lines before each step, so the last one has to lie after the newest line.
-  const last = language === 'logql' ? Math.ceil(toMs / stepMs) : Math.floor(toMs / stepMs);
-  return { start: Math.floor(fromMs / stepMs) * step, end: last * step, step };
 }
 
 /** Runs PromQL, or a metric query of LogQL. */
@@ -144,35 +139,8 @@ async function runTraceSearch(request: Request, signal: AbortSignal): Promise<Re
   const q = /^[\da-f]{1,32}$/i.test(request.text.trim()) ? `{ trace:id = "${request.text.trim()}" }` : request.text;
   const params = { q, limit: numberOf(target.limit) || 20, spss: numberOf(target.spss) || 3, ...secondsOf(request) };
   const { traces = [] } = await call<{ traces?: FoundTrace[] }>('api/search', params, signal);
-  const rows = traces.flatMap((trace) => {
-    const spans = target.tableType === 'spans' ? (trace.spanSets ?? []).flatMap((set) => set.spans ?? []) : [undefined];
-    return spans.map((span) => ({ trace, span }));
-  });
-  const column = (
-    name: string,
-    title: string,
-    type: FieldType,
-    cell: (row: (typeof rows)[number]) => unknown,
-    config = {},
-  ) => fieldOf(name, type, rows.map(cell), { config: { displayNameFromDS: title, ...config } });
-  const links = [{ title: 'Trace', url: '#/traces/$__value' }];
-  const fields = [
-    column('traceID', 'Trace ID', FieldType.string, ({ trace }) => trace.traceID.padStart(32, '0'), {
-      links,
-      unit: 'string',
-    }),
-    column('startTime', 'Start time', FieldType.time, ({ trace, span }) => msOfNs((span ?? trace).startTimeUnixNano)),
-    column('traceService', 'Service', FieldType.string, ({ trace }) => trace.rootServiceName),
-    column('traceName', 'Name', FieldType.string, ({ trace, span }) => span?.name ?? trace.rootTraceName),
-    column(
-      'traceDuration',
-      'Duration',
-      FieldType.number,
-      ({ trace, span }) => (span ? msOfNs(span.durationNanos ?? '0') : (trace.durationMs ?? 0)),
-      { unit: 'ms' },
-    ),
-  ];
-  return { frames: rows.length > 0 ? [frameOf(fields, { refId })] : [] };
+  const frame = (target.tableType === 'spans' ? spansFrame : tracesFrame)(traces);
+  return { frames: frame.length > 0 ? [{ ...frame, refId }] : [] };
 }
 
 async function runTraceMetrics(request: Request, signal: AbortSignal): Promise<Result> {

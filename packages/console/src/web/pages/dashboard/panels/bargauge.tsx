@@ -1,7 +1,8 @@
 import { numberOf, objectOf } from '@signaldb/dashboards';
+import { endsOf, type Reduced } from '../values/reduced-values.ts';
 import { faded, readable, share, widthOf } from './drawing.ts';
 import type { PanelProps } from './props.ts';
-import { bandsOf, endsOf, type Reduced, Tile, useReduced } from './reduced.tsx';
+import { bandsOf, Tile, useReduced } from './reduced.tsx';
 
 /** The colours along a whole bar, as the stops of a gradient. */
 function stopsOf(value: Reduced, of: PanelProps, isSmooth: boolean): string {

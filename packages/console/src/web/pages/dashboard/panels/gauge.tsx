@@ -1,8 +1,9 @@
 import { numberOf, objectOf } from '@signaldb/dashboards';
 import { textOf } from '../data/prepare.ts';
+import { endsOf, type Reduced } from '../values/reduced-values.ts';
 import { readable, share } from './drawing.ts';
 import type { PanelProps } from './props.ts';
-import { bandsOf, endsOf, type Reduced, Tile, tilesOf, useReduced } from './reduced.tsx';
+import { bandsOf, Tile, tilesOf, useReduced } from './reduced.tsx';
 import { bigWidthOf } from './stat.tsx';
 
 /** The dial spans this angle, with its middle at the top. */

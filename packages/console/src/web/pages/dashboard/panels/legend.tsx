@@ -1,7 +1,7 @@
 import { type Field, fieldReducers, reduceField } from '@grafana/data';
 import { type Json, numberOf, objectOf, stringOf, stringsOf } from '@signaldb/dashboards';
 import type { ComponentChildren } from 'preact';
-import { useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { Dot } from '../../../ui/panel.tsx';
 import { textOf } from '../data/prepare.ts';
 
@@ -33,8 +33,11 @@ export function figuresOf(field: Field, legend: unknown): NonNullable<LegendItem
 }
 
 /** Which names are hidden. A click shows one alone, and a click with a modifier key switches one. */
-export function useHidden(names: readonly string[]) {
-  const [hidden, setHidden] = useState<ReadonlySet<string>>(new Set());
+export function useHidden(items: readonly { readonly name: string; readonly startsHidden: boolean }[]) {
+  const names = items.map(({ name }) => name);
+  const saved = items.filter(({ startsHidden }) => startsHidden).map(({ name }) => name);
+  const atFirst = useMemo(() => new Set(saved), [JSON.stringify(saved)]);
+  const [hidden = atFirst, setHidden] = useState<ReadonlySet<string>>();
   const toggle = (name: string, event: MouseEvent) => {
     const others = names.filter((other) => other !== name);
     if (event.ctrlKey || event.metaKey || event.shiftKey)

@@ -69,17 +69,21 @@ export function AlertList({ panel: { options }, look }: PanelProps) {
   const [name, matchers] = [options.alertName, options.alertInstanceLabelFilter].map((text) =>
     interpolate(stringOf(text), look.scope, 'regex'),
   );
-  const { firing = true, pending = true, normal = false } = objectOf(options.stateFilter);
+  const { firing = true, pending = true, normal = false, error = false } = objectOf(options.stateFilter);
   const wanted: Json = { firing, pending, inactive: normal };
   const load = useLoad(
     async (signal) =>
       (await getRules({ type: 'alert' }, signal)).rules.filter(
         (rule) =>
-          wanted[rule.state ?? ''] &&
+          (wanted[rule.state ?? ''] || (error && rule.health === 'err')) &&
           hasAllWords(rule.name, name!) &&
           (rule.alerts?.length ? rule.alerts : [rule]).some(({ labels }) => meets(labels ?? {}, matchers!)),
       ),
-    [name, matchers, wanted],
+    [name, matchers, wanted, error],
+  );
+  const urgency = (state = '') => (options.sortOrder === 3 ? ['pending', 'firing'].indexOf(state) : 0);
+  load.data?.sort(
+    (a, b) => urgency(b.state) - urgency(a.state) || a.name.localeCompare(b.name) * (options.sortOrder === 2 ? -1 : 1),
   );
   return (
     <Loaded load={load}>

@@ -1,54 +1,18 @@
-import { FieldType } from '@grafana/data';
-import { objectOf } from '@signaldb/dashboards';
 import { useId, useMemo, useState } from 'preact/hooks';
 import { formatTime } from '../../../model/format.ts';
 import { idsOf, indented } from '../../../model/log-text.ts';
-import type { Labels } from '../../../model/series.ts';
 import { levelColors } from '../../../ui/log-level.tsx';
 import { Pairs } from '../../../ui/panel.tsx';
 import { useVisibleRows } from '../../../ui/use-visible-rows.ts';
-import { isTime } from '../data/frames.ts';
 import { traceLink } from '../data/links.ts';
+import { logRows } from '../values/log-rows.ts';
 import type { PanelProps } from './props.ts';
 
 const shownCharsMax = 5000;
 
-/** Neighbouring lines count as repetitions if they are the same without these parts. */
-const ignoredParts = new Map([
-  ['exact', /\d{4}-\d\d-\d\dT[\d:.,]+(Z|[+-][\d:]+)/g],
-  ['numbers', /\d/g],
-  ['signature', /\w/g],
-]);
-
-function rowsOf({ frames, panel }: PanelProps) {
-  const { sortOrder, dedupStrategy } = panel.options;
-  const all = frames.flatMap((frame) => {
-    const { fields } = frame;
-    const field =
-      fields.find(({ name }) => name === 'Line' || name === 'body') ??
-      fields.find(({ type }) => type === FieldType.string);
-    const [times, labels] = [fields.find(isTime), fields.find(({ name }) => name === 'labels')];
-    return (field?.values ?? []).map((text, rowIndex) => {
-      const own = objectOf(labels?.values[rowIndex]) as Labels;
-      const place = { frame, field: { ...field!, labels: own }, rowIndex };
-      return { text: String(text), timeMs: times?.values[rowIndex] ?? 0, labels: own, place, count: 1 };
-    });
-  });
-  all.sort((a, b) => b.timeMs - a.timeMs);
-  if (sortOrder === 'Ascending') all.reverse();
-  const ignored = ignoredParts.get(dedupStrategy);
-  const kept: typeof all = [];
-  for (const row of all) {
-    const last = kept.at(-1);
-    if (ignored && last?.text.replace(ignored, '') === row.text.replace(ignored, '')) last.count++;
-    else kept.push(row);
-  }
-  return kept;
-}
-
 export function Logs(props: PanelProps) {
   const { showTime, showLabels, wrapLogMessage, prettifyLogMessage, enableLogDetails = true } = props.panel.options;
-  const rows = useMemo(() => rowsOf(props), [props.frames]);
+  const rows = useMemo(() => logRows(props), [props.frames]);
   const [opened, setOpened] = useState('');
   const { ref, onScroll, first, end, above, below } = useVisibleRows(useId(), rows, 21);
   const differs = (name: string, value: string) =>

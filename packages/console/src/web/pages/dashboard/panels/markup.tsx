@@ -66,6 +66,7 @@ function elementOf(node: Node, depth: number): ComponentChildren {
   const span = (key: string) => Math.min(100, Number(entryOf(attribs, key))) || undefined;
   const own = {
     style,
+    title: name === 'a' && attribs.href ? `SignalDB has no page for this link: ${attribs.href}` : undefined,
     colSpan: span('colspan'),
     rowSpan: span('rowspan'),
     class: attribs.class?.includes('dashboard-header') ? 'heading h2' : undefined,

@@ -1,9 +1,9 @@
 import { objectOf, stringsOf } from '@signaldb/dashboards';
+import { isHiddenFrom, mayBeDrawn } from '../data/prepare.ts';
 import { textOn } from './drawing.ts';
 import { useHidden, WithLegend } from './legend.tsx';
 import type { PanelProps } from './props.ts';
 import { useReduced } from './reduced.tsx';
-import { isHiddenFrom } from './timeseries.tsx';
 
 const pointAt = (part: number, radius: number) => [
   radius * Math.sin(part * 2 * Math.PI),
@@ -21,9 +21,11 @@ export function PieChart(props: PanelProps) {
   const { pieType, displayLabels, sort = 'desc' } = props.panel.options;
   const legend = objectOf(props.panel.options.legend);
   const values = useReduced(props)
-    .filter(({ place }) => place && !isHiddenFrom(place.field, 'viz'))
+    .filter(({ place }) => place && mayBeDrawn(place.field))
     .sort((a, b) => (sort === 'none' ? 0 : (b.display.numeric - a.display.numeric || 0) * (sort === 'asc' ? -1 : 1)));
-  const { hidden, toggle } = useHidden(values.map(({ title }) => title));
+  const { hidden, toggle } = useHidden(
+    values.map(({ title, place }) => ({ name: title, startsHidden: isHiddenFrom(place!.field, 'viz') })),
+  );
   const sizeOf = ({ title, display }: (typeof values)[number]) =>
     hidden.has(title) || !Number.isFinite(display.numeric) ? 0 : Math.max(0, display.numeric);
   const total = values.reduce((sum, value) => sum + sizeOf(value), 0);

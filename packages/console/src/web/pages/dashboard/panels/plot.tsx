@@ -3,7 +3,8 @@ import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import { change } from '../../../client/view.ts';
-import { clock, formatSecond } from '../../../model/format.ts';
+import { clock } from '../../../model/clock.ts';
+import { formatSecond } from '../../../model/format.ts';
 import { Dot } from '../../../ui/panel.tsx';
 import { traceLink } from '../data/links.ts';
 import type { Exemplar } from '../data/run-request.ts';
@@ -141,7 +142,7 @@ export function Plot(props: PlotProps) {
     const { fromMs, toMs } = of.range;
     const options: uPlot.Options = {
       ...{ width, height, ms: 1, legend: { show: false }, padding: [8, null, 0, null], bands: chart.bands ?? [] },
-      ...(clock.isUtc && { tzDate: (ms) => uPlot.tzDate(new Date(ms), 'Etc/UTC') }),
+      ...(clock.zone && { tzDate: (ms) => uPlot.tzDate(new Date(ms), clock.zone) }),
       series: [{}, ...chart.series],
       scales: { x: { time: true, range: [fromMs, toMs] }, ...chart.scales },
       axes: [axisOf({ size: 22, space: toMs - fromMs > 864e5 ? 90 : 62, values: timeLabels }), ...chart.axes],

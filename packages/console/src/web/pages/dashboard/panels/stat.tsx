@@ -73,18 +73,17 @@ export function Stat(props: PanelProps) {
   const isWide = hasNames && wideLayout !== false && width / height > 2.5;
   const sizes = objectOf(options.text);
   const longestName = Math.max(...values.map(({ title }) => widthOf(title)));
+  const inner = width - (isWide ? 22 : 12);
   const nameSize =
     numberOf(sizes.titleSize) ??
-    Math.max(11, Math.min(isWide ? height * 0.45 : height * 0.18, (width * (isWide ? 0.55 : 0.9)) / longestName, 20));
+    Math.max(11, Math.min(isWide ? height * 0.45 : height * 0.18, (inner * (isWide ? 0.55 : 0.96)) / longestName, 20));
+  // Beside its name, a value takes the room that is left.
+  const valueWidth = isWide ? Math.max(inner * 0.3, inner - longestName * nameSize - 4) : inner;
   const room =
     (hasGraph ? height * 0.7 : height) -
     (hasNames && !isWide ? nameSize * 1.3 : 0) -
     (options.showPercentChange ? 16 : 0);
-  const fitted = Math.min(
-    room * 0.72,
-    ((width - 12) * (isWide ? 0.42 : 0.92)) / Math.max(...shown.map(bigWidthOf)),
-    72,
-  );
+  const fitted = Math.min(room * 0.72, (valueWidth * 0.92) / Math.max(...shown.map(bigWidthOf)), 72);
   const isNoData = !values[0]!.place && values[0]!.text === 'No data';
   const valueSize = !isNoData ? (numberOf(sizes.valueSize) ?? Math.max(9, fitted)) : Math.max(9, Math.min(fitted, 13));
   return (

@@ -1,66 +1,17 @@
 // `state-timeline` joins equal neighbours into periods. `status-history` has a box for each sample.
-import { formattedValueToString } from '@grafana/data';
 import { numberOf, objectOf } from '@signaldb/dashboards';
 import { useMemo } from 'preact/hooks';
 import type uPlot from 'uplot';
-import { isTime } from '../data/frames.ts';
-import { nameOf, textOf } from '../data/prepare.ts';
+import { nameOf } from '../data/prepare.ts';
+import { timelineRows } from '../values/timeline-rows.ts';
 import { faded, fontFamily, textOn, widthOf } from './drawing.ts';
 import { WithLegend } from './legend.tsx';
 import { axisOf, type Chart, Plot } from './plot.tsx';
 import type { PanelProps } from './props.ts';
-import { isHiddenFrom } from './timeseries.tsx';
 
-const [rowsMax, statesMax] = [200, 30];
+const statesMax = 30;
 
-function rowsOf({ frames, panel, range }: PanelProps) {
-  const isHistory = panel.type === 'status-history';
-  return frames
-    .flatMap((frame) => {
-      const time = frame.fields.find(isTime);
-      const fields = time ? frame.fields.filter((field) => field !== time && !isHiddenFrom(field, 'viz')) : [];
-      return fields.map((field) => {
-        const periods: {
-          fromMs: number;
-          toMs: number;
-          text: string;
-          color: string;
-          state: string;
-          rowIndex: number;
-        }[] = [];
-        const steps =
-          field.config.color?.mode === 'thresholds' && !field.config.mappings?.length
-            ? field.config.thresholds?.steps
-            : undefined;
-        for (const [rowIndex, value] of field.values.entries()) {
-          const fromMs = time!.values[rowIndex];
-          const nextMs = time!.values[rowIndex + 1] ?? range.toMs;
-          const toMs =
-            field.config.custom?.spanNulls === true
-              ? nextMs
-              : Math.min(nextMs, fromMs + (time!.config.interval ?? Infinity));
-          const display = field.display!(value);
-          const [text, color = '#808080'] = [formattedValueToString(display), display.color];
-          if (!text) continue;
-          const step = steps && steps.length > 1 ? steps.findLastIndex((one) => value >= one.value) : -1;
-          const state =
-            step < 0
-              ? text
-              : step === 0
-                ? `< ${textOf(field, steps![1]!.value)}`
-                : `${textOf(field, steps![step]!.value)}+`;
-          const last = periods.at(-1);
-          if (!isHistory && panel.options.mergeValues !== false && last?.state === state && last.toMs === fromMs)
-            Object.assign(last, { toMs, text: state });
-          else periods.push({ fromMs, toMs, text, color, state, rowIndex });
-        }
-        return { frame, field, periods };
-      });
-    })
-    .slice(0, rowsMax);
-}
-
-function chartOf({ panel, range }: PanelProps, rows: ReturnType<typeof rowsOf>): Chart {
+function chartOf({ panel, range }: PanelProps, rows: ReturnType<typeof timelineRows>): Chart {
   const { rowHeight, colWidth, showValue } = panel.options;
   const filled = panel.type === 'status-history' ? (numberOf(colWidth) ?? 0.9) : 1;
   const middles = (plot: uPlot) =>
@@ -96,7 +47,7 @@ function chartOf({ panel, range }: PanelProps, rows: ReturnType<typeof rowsOf>):
 
 export function Timeline(props: PanelProps) {
   const { rows, chart, items } = useMemo(() => {
-    const all = rowsOf(props);
+    const all = timelineRows(props);
     const states = new Map(all.flatMap(({ periods }) => periods.map(({ state, color }) => [state, color] as const)));
     const isByValue = new Set(states.values()).size > 1 || states.size === 1;
     const listed = isByValue && states.size <= statesMax ? [...states].map(([name, color]) => ({ name, color })) : [];

@@ -3,18 +3,16 @@ import { clamp, listOf, numberOf, objectOf } from '@signaldb/dashboards';
 import { useMemo } from 'preact/hooks';
 import uPlot from 'uplot';
 import { isNumber, isTime } from '../data/frames.ts';
-import { nameOf, textOf } from '../data/prepare.ts';
+import { isHiddenFrom, mayBeDrawn, nameOf, textOf } from '../data/prepare.ts';
+import { type Line, linesOf, type Values } from '../values/series-lines.ts';
 import { faded } from './drawing.ts';
 import { figuresOf, useHidden, WithLegend } from './legend.tsx';
 import { type Chart, Plot } from './plot.tsx';
 import type { PanelProps } from './props.ts';
-import { type Line, linesOf, type Values } from './series-lines.ts';
 import { axesOf, drawThresholds, scaleKey, scaleOf, schemeGradient } from './value-axes.ts';
 
 const seriesMax = 500;
 
-export const isHiddenFrom = (field: Field, part: 'viz' | 'legend' | 'tooltip'): boolean =>
-  !!field.config.custom?.hideFrom?.[part];
 export const colorOf = (field: Field, theme: GrafanaTheme2): string => getFieldSeriesColor(field, theme).color;
 
 function pathsOf({ custom, tops, bottoms }: Line): uPlot.Series.PathBuilder {
@@ -116,7 +114,7 @@ function nearestLine(plot: uPlot, lines: readonly Line[]): Line | undefined {
     );
     return upper! * lower! < 0 ? 0 : Math.abs(upper!);
   };
-  const present = lines.filter(({ tops }) => typeof tops[idx ?? -1] === 'number');
+  const present = lines.filter(({ values }) => typeof values[idx ?? -1] === 'number');
   return present.map((line) => ({ line, distance: distanceOf(line) })).sort((a, b) => a.distance - b.distance)[0]?.line;
 }
 
@@ -136,15 +134,16 @@ export function Timeseries(props: PanelProps) {
         .map((field) => ({
           name: nameOf(field),
           color: colorOf(field, theme),
+          startsHidden: isHiddenFrom(field, 'viz'),
           figures: figuresOf(field, panel.options.legend),
         })),
     [frames],
   );
-  const { hidden, toggle } = useHidden(items.map(({ name }) => name));
+  const { hidden, toggle } = useHidden(items);
   const { times, lines, chart } = useMemo(() => {
     const shown = frames
       .slice(0, seriesMax)
-      .filter(({ fields }) => !isHiddenFrom(fields[1]!, 'viz') && !hidden.has(nameOf(fields[1]!)));
+      .filter(({ fields }) => mayBeDrawn(fields[1]!) && !hidden.has(nameOf(fields[1]!)));
     const aligned = linesOf(shown, scaleKey);
     return { ...aligned, chart: chartOf(aligned.times, aligned.lines, theme) };
   }, [frames, hidden]);
@@ -160,7 +159,7 @@ export function Timeseries(props: PanelProps) {
     if (sort === 'asc' || sort === 'desc')
       listed.sort((a, b) => (a.values[row]! - b.values[row]!) * (sort === 'asc' ? 1 : -1));
     const rows = listed
-      .filter(({ field }) => !isHiddenFrom(field, 'tooltip'))
+      .filter(({ field }) => !isHiddenFrom(field, 'tooltip') || isHiddenFrom(field, 'viz'))
       .map(({ field, values }) => ({
         name: nameOf(field),
         color: colorOf(field, theme),

@@ -1,0 +1,40 @@
+// Grafana's built-in variables for ranges and steps. The query pages import this file without the rest of the package.
+import { durationText } from './durations.ts';
+
+export { windowSelectors } from './variables/filters.ts';
+
+export interface RangeMs {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** It applies while the time between samples is unknown. OpenTelemetry's SDKs export once a minute. */
+export const assumedSampleMs = 60_000;
+/** Grafana's default for the time between samples, and so the least step of PromQL. */
+export const scrapeIntervalMs = 15_000;
+
+type Macros = Readonly<Record<string, string | number>>;
+
+/** The values of the variables. `sampleMs` is the time between two samples of a series. */
+export function timeMacros({ fromMs, toMs }: RangeMs, stepMs: number, sampleMs: number = assumedSampleMs): Macros {
+  const rangeSeconds = Math.round((toMs - fromMs) / 1000);
+  const rateMs = Math.max(stepMs + sampleMs, 4 * sampleMs);
+  return {
+    ...{ __from: fromMs, __to: toMs, __range: `${rangeSeconds}s`, __range_s: rangeSeconds, __range_ms: toMs - fromMs },
+    ...{ __interval: durationText(stepMs), __interval_ms: stepMs, __auto: durationText(stepMs) },
+    ...{ __rate_interval: durationText(rateMs), __rate_interval_ms: rateMs },
+  };
+}
+
+/** The least `$__interval` of PromQL. A shorter window would have no rate. */
+export const leastWindowMs = (sampleMs = 0): number => Math.max(assumedSampleMs, 2 * sampleMs);
+
+/** Whether a query has a window that follows the step. */
+export const hasStepMacro = (query: string): boolean => /\$\{?__(rate_)?interval/.test(query);
+
+/** Replaces these variables outside of a query's strings. All others stay. */
+export const expandMacros = (query: string, macros: Macros): string =>
+  query.replace(
+    /"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|#.*|\$(__\w+)|\$\{(__\w+)\}/g,
+    (whole, plain, name = plain) => (Object.hasOwn(macros, name) ? String(macros[name]) : whole),
+  );
