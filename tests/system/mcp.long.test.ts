@@ -1,4 +1,5 @@
 // The official MCP client, as an assistant that knows nothing about the demo's shop.
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +9,7 @@ import { type CallFault, callFaults, type Naming } from './call-faults.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import { sendDemo } from './demo.ts';
 import { callingService, type Fault, faultyService, faultyServices } from './faulty-services.ts';
+import { type PartialFault, partialFault, type QueueFault, queueFault } from './partial-faults.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-mcp-'));
 const clients: Client[] = [];
@@ -221,6 +223,40 @@ async function sendCalls(...requests: ((toMs: number) => object)[]) {
   }
   return { from: String(toMs - 600_000), to: String(toMs) };
 }
+
+it.each<[PartialFault, string | undefined]>([
+  [{ symptom: 'errors', pods: [3] }, 'pod price-3'],
+  [{ symptom: 'delay', pods: [3] }, 'pod price-3'],
+  [{ symptom: 'delay', pods: [2, 3] }, 'node n1'],
+  [{ symptom: 'errors', pods: [0, 2, 4], isRollout: true }, 'version 2'],
+  [{ symptom: 'errors', pods: [1], isRollout: true }, 'version 2, pod price-1'],
+  [{ symptom: 'delay', pods: [0, 1, 2, 3, 4, 5], isRollout: true }, 'version 2'],
+  [{ symptom: 'errors', pods: [0, 1, 2, 3, 4, 5] }, undefined],
+  [{ symptom: 'errors', pods: [1, 4] }, undefined],
+])(
+  'confines the fault %j to %s',
+  async (fault, part) => {
+    const { changed, note } = await call('services', await sendCalls((toMs) => partialFault(fault, toMs)));
+    expect([changed[0].service, changed[0].changes[0].onlyIn, note]).toEqual(['price', part, undefined]);
+  },
+  120_000,
+);
+
+it.each<[string, QueueFault, boolean]>([
+  ['a growing wait', { by: 'parent', waitMs: (ms) => 20 + ms / 5 }, true],
+  ['a growing wait of linked spans', { by: 'link', waitMs: (ms) => 20 + ms / 5 }, true],
+  ['a wait that jumps to 3 s', { by: 'parent', waitMs: (ms) => (ms > 0 ? 3000 : 20) }, true],
+  ['a wait that is always long', { by: 'parent', waitMs: () => 5000 }, false],
+  ['messages whose senders have no spans', { by: 'lost', waitMs: () => 20 }, false],
+])(
+  'judges %s in a queue',
+  async (_, fault, isLag) => {
+    const { changed = [], note } = await call('services', await sendCalls((toMs) => queueFault(fault, toMs)));
+    const lag = { service: 'mailer', changes: [{ what: 'Wait in the queue mail' }] };
+    expect([changed, note]).toMatchObject([isLag ? [lag] : [], undefined]);
+  },
+  120_000,
+);
 
 it.each<[CallFault, Naming, string, string, object]>([
   ['stopped', 'current', 'stock', 'Failed calls from shop', { name: 'stock', errors: 120 }],

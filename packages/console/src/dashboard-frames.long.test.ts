@@ -1,38 +1,10 @@
-// Node can't import @grafana/data's modules, so these tests bundle the code as the console's build does.
-import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { beforeAll, expect, test } from '@jest/globals';
-import { type Json, readDashboard, requestsOf, transformationIds } from '@signaldb/dashboards';
-import { build, stop } from 'esbuild';
-import { grafanaData } from './web-build/grafana-data.ts';
+import { expect, test } from '@jest/globals';
+import { type Json, transformationIds } from '@signaldb/dashboards';
+import { bundled, dataFor, override, series } from './testing/panel-data.ts';
 
-let bundled: Json;
-
-beforeAll(async () => {
-  const files = ['data/frames.ts', 'data/prepare.ts', 'data/theme.ts', 'values/series-lines.ts'];
-  const contents = files.map((file) => `export * from './${file}';`).join('');
-  const stdin = { contents, resolveDir: join(import.meta.dirname, 'web/pages/dashboard') };
-  const { outputFiles } = await build({
-    stdin,
-    bundle: true,
-    write: false,
-    format: 'esm',
-    plugins: [grafanaData],
-  }).finally(stop);
-  bundled = await import(`data:text/javascript;base64,${Buffer.from(outputFiles[0]!.contents).toString('base64')}`);
-});
-
-const series = (labels: Json, ...values: number[]) => ({ labels, values, times: values.map((_, i) => i * 60_000) });
 const pods = [series({ pod: 'a' }, 1536), series({ pod: 'b' }, 3)];
-
-/** The frames that a panel draws if each of its queries finds these series. */
-function framesFor(json: Json, found: readonly Json[] = pods): Json[] {
-  const panel = readDashboard({ panels: [{ type: 'table', targets: [{ expr: 'x' }], ...json }] }).panels[0]!;
-  const scope = () => undefined;
-  const requests = requestsOf(panel, { scope, selections: [], range: { fromMs: 0, toMs: 6e5 }, widthPixels: 10 });
-  const raw = requests.flatMap((request) => bundled.framesOf(request, found, requests));
-  return bundled.prepare(panel, raw, { theme: bundled.themeOf(true), timeZone: 'utc', scope });
-}
+const framesFor = (json: Json, found: readonly Json[] = pods): Json[] => dataFor(json, found).frames;
 
 /** Each column other than times, as its name and its values. */
 const columnsFor = (json: Json, found?: readonly Json[]): string[] =>
@@ -46,11 +18,6 @@ const columnsFor = (json: Json, found?: readonly Json[]): string[] =>
 
 const table = { expr: 'x', format: 'table' };
 const steps = (...all: [string, Json?][]) => ({ transformations: all.map(([id, options]) => ({ id, options })) });
-const override = (id: string, options: unknown, properties: Json) => ({
-  matcher: { id, options },
-  properties: Object.entries(properties).map(([id, value]) => ({ id, value })),
-});
-
 test.each<[string, Json, string[]]>([
   ['names without a legend', {}, ['{pod="a"}: 1536', '{pod="b"}: 3']],
   ['automatic names', { targets: [{ expr: 'x', legendFormat: '__auto' }] }, ['a: 1536', 'b: 3']],

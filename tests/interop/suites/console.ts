@@ -15,6 +15,7 @@ import { longLogs, longRange, longTraces } from '../console/long-walks.ts';
 import { outages } from '../console/outage-walks.ts';
 import { withoutAlertmanager } from '../console/silence-walks.ts';
 import { manyTargets } from '../console/target-walks.ts';
+import { timesAndQueries } from '../console/time-walks.ts';
 import { hostileData, oddData, operations, queries, signIn, sql, tour } from '../console/walks.ts';
 import type { SuiteContext } from '../suite.ts';
 
@@ -62,6 +63,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
       const changes = () => whatChanged(tab, sender(originOf(ports.routerHttp), { 'x-scope-orgid': 'changes' }));
       const hiddenFaults = () => outages(tab, sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'outages' }));
       const viewDashboards = () => dashboards(tab, originOf(ports.routerHttp));
+      const times = () => timesAndQueries(tab, originOf(ports.routerHttp));
       const targets = () => manyTargets(tab, ports);
       await storeOddRules(originOf(ports.routerHttp));
       for (const walk of [
@@ -87,6 +89,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
         targets,
         hiddenFaults,
         viewDashboards,
+        times,
       ]) {
         await walk(tab).then(
           () => log(`${walk.name} passed`),

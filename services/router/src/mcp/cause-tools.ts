@@ -1,6 +1,7 @@
 // The tools that stand for the console's pages Services, Exceptions, "What is different?" and Alerts.
 import {
   changeKinds,
+  confinementText,
   exactSpansMax,
   exceptionLines,
   exceptionSpans,
@@ -58,6 +59,7 @@ const changeOf = (change: RankedChange) => {
   return {
     ...{ what: cut(title(change), 300), before: format(change.before), after: format(change.after) },
     ...{ since: timeOf(change.fromMs), until: change.toMs && timeOf(change.toMs), explainedBy: change.explainedBy },
+    onlyIn: cut(confinementText(change), 300) || undefined,
   };
 };
 

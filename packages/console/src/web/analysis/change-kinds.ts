@@ -58,6 +58,12 @@ const kinds = {
     format: formatSeconds,
     title: ({ name }) => `Duration of calls to ${name}`,
   },
+  queueWait: {
+    rule: { ...slower, ratioMin: 3, offset: 0.2 },
+    weight: 1,
+    format: formatSeconds,
+    title: ({ name }) => (name ? `Wait in the queue ${name}` : 'Wait in its queue'),
+  },
   duration: { rule: slower, weight: 0.25, format: formatSeconds, title: () => 'Mean duration' },
   skipped: {
     rule: { ...fewer, ratioMin: 1.5, offset: 0.05 },

@@ -1,13 +1,18 @@
 // Ranks the services that have changed. A fault spreads along calls, so a change that a neighbour explains weighs less.
+
 import { type ChangeKind, changeKinds } from './change-kinds.ts';
-import { loadCallChanges, loadServiceChanges } from './changes.ts';
+import { loadCallChanges, loadServiceChanges, sampledPeriods } from './changes.ts';
+import { type Confinement, loadConfinements } from './confinement.ts';
 import type { Change } from './measures.ts';
+import { loadQueueChanges } from './queue-waits.ts';
 import type { Source } from './source.ts';
 
 export interface RankedChange extends Change {
   /** The service whose own change explains this one. */
   readonly explainedBy: string | undefined;
   readonly score: number;
+  /** The version, pod or node that alone has the change. Only the likeliest causes are examined. */
+  confinedTo?: readonly Confinement[];
 }
 
 interface ChangedService {
@@ -25,6 +30,7 @@ interface Edge {
 
 /** A hundredfold change says no more about the cause than a thirtyfold one. */
 const sizeMax = 5;
+const examinedMax = { services: 3, ofEach: 2 };
 const [explainedWeight, endedWeight, furtherWeight] = [0.2, 0.5, 0.25];
 
 const responding: readonly ChangeKind[] = ['errors', 'rejected'];
@@ -46,6 +52,7 @@ const explanations: Partial<Record<ChangeKind, { of: 'callers' | 'dependencies';
   skipped: { of: 'dependencies', kinds: behaving },
   fewerLines: { of: 'dependencies', kinds: behaving },
   duration: { of: 'dependencies', kinds: [...slowing, 'failedCalls'] },
+  queueWait: { of: 'dependencies', kinds: slowing },
   fewerRequests: { of: 'callers', kinds: ['fewerRequests', 'skipped', ...failing] },
   moreRequests: { of: 'callers', kinds: ['moreRequests', 'repeated'] },
 };
@@ -169,11 +176,28 @@ export async function loadChangedServices(source: Source) {
   const { hasHistory, silentSinceMs } = found;
   if (!hasHistory) return { services: [], hasHistory, silentSinceMs, message: found.message };
   const around = rankChanges(found.changes)[0]?.changes[0] ?? found.changes.find(({ kind }) => kind !== 'recovery');
-  const { changes, calls, message } = await loadCallChanges(source, found, around);
-  return {
-    services: rankChanges([...found.changes, ...changes], calls),
-    hasHistory,
-    silentSinceMs,
-    message: found.message ?? message,
+  const [ofCalls, ofQueues] = await Promise.all([
+    loadCallChanges(source, found, around),
+    loadQueueChanges(source, found.period, found.consumed),
+  ]);
+  const services = rankChanges([...found.changes, ...ofCalls.changes, ...ofQueues.changes], ofCalls.calls);
+  let message = found.message ?? ofCalls.message ?? ofQueues.message;
+  const causes = services
+    .slice(0, examinedMax.services)
+    .flatMap(({ changes }) => changes.slice(0, examinedMax.ofEach))
+    .filter(({ explainedBy }) => explainedBy === undefined);
+  const examine = async (change: RankedChange) => {
+    const toMs = change.toMs ?? Math.min(source.toMs, found.period.end * 1000);
+    try {
+      change.confinedTo = await loadConfinements(source, change, sampledPeriods(found, { ...change, toMs }));
+    } catch (error) {
+      message ??= `versions, pods and nodes are left out: ${(error as Error).message}`;
+    }
   };
+  await Promise.all(causes.map(examine));
+  return { services, hasHistory, silentSinceMs, message };
 }
+
+/** Such as "version 1.5.0, pod cart-2". Empty if the change isn't confined. */
+export const confinementText = ({ confinedTo = [] }: RankedChange): string =>
+  confinedTo.map(({ name, value }) => `${name} ${value}`).join(', ');

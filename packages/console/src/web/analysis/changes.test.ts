@@ -3,6 +3,7 @@ import { type ChangeKind, changeKinds } from './change-kinds.ts';
 import { findChange } from './change-point.ts';
 import { rankChanges } from './change-ranking.ts';
 import { periodWithData, sampledPeriods } from './changes.ts';
+import { confinementsOf } from './confinement.ts';
 import type { Change } from './measures.ts';
 
 /** Each value is the mean of a step of one second. `-` is a step without requests. */
@@ -159,4 +160,39 @@ it.each([
   const points = new Map(stepsOf(counts, 1).map((step) => [step.end, step.sum]));
   const found = periodWithData({ start: 0, end: 6, step: 1 }, [points], 6000);
   expect(found).toEqual({ period: { start, end, step: 1 }, silentSinceMs });
+});
+
+it.each<[string, [errors: number, requests: number][], string[]]>([
+  [
+    'many errors in one pod',
+    [
+      [30, 100],
+      [1, 100],
+    ],
+    ['p0'],
+  ],
+  [
+    'three errors, which may be in one pod by chance',
+    [
+      [3, 100],
+      [0, 100],
+    ],
+    [],
+  ],
+  [
+    'the pod with nearly all requests',
+    [
+      [900, 9000],
+      [10, 100],
+    ],
+    [],
+  ],
+  ['the only pod', [[50, 100]], []],
+])('confines %s', (_, pods, expected) => {
+  const cohorts = pods.map(([sum, weight], i) => ({
+    values: ['1.0', `p${i}`],
+    before: { sum: 0, weight },
+    during: { sum, weight },
+  }));
+  expect(confinementsOf(cohorts, 'count').map(({ value }) => value)).toEqual(expected);
 });

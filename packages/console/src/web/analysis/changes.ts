@@ -18,6 +18,9 @@ const linesPerRequest = 10;
 const parentField = `parent.${serviceField}`;
 const isOutgoing = '(kind = client || kind = producer)';
 
+/** A label filter of LogQL. */
+export const isErrorLine = 'detected_level=~"error|critical|fatal"';
+
 /** A server's span has no error if the request is the client's fault: with HTTP's status 4xx, or one of gRPC's like it. */
 export const isRejected = `kind = server && status != error && (${[
   'span.http.response.status_code',
@@ -47,17 +50,19 @@ export async function loadServiceChanges(source: Source) {
   const step = fittedStep({ fromMs, toMs: source.toMs }, stepsMax);
   const [start, end] = [Math.floor(fromMs / 1000 / step) * step, Math.ceil(source.toMs / 1000 / step) * step];
   const measures = new Measures(source, [{ start, end, step }]);
-  const [requests, failures, rejections, seconds, calls, failedCalls, waited, lines, errorLines] = await Promise.all([
-    measures.spans(isRequest, 'count_over_time()', serviceField),
-    measures.spans(`${isRequest} && status = error`, 'count_over_time()', serviceField),
-    measures.spans(isRejected, 'count_over_time()', serviceField),
-    measures.spans(isRequest, 'sum_over_time(duration)', serviceField),
-    measures.spans(isOutgoing, 'count_over_time()', serviceField),
-    measures.spans(`${isOutgoing} && status = error`, 'count_over_time()', serviceField),
-    measures.spans('kind = client', 'sum_over_time(duration)', serviceField),
-    measures.lines(allLogs, 'service_name'),
-    measures.lines(`${allLogs} | detected_level=~"error|critical|fatal"`, 'service_name'),
-  ]);
+  const [requests, failures, rejections, seconds, calls, failedCalls, waited, lines, errorLines, consumed] =
+    await Promise.all([
+      measures.spans(isRequest, 'count_over_time()', serviceField),
+      measures.spans(`${isRequest} && status = error`, 'count_over_time()', serviceField),
+      measures.spans(isRejected, 'count_over_time()', serviceField),
+      measures.spans(isRequest, 'sum_over_time(duration)', serviceField),
+      measures.spans(isOutgoing, 'count_over_time()', serviceField),
+      measures.spans(`${isOutgoing} && status = error`, 'count_over_time()', serviceField),
+      measures.spans('kind = client', 'sum_over_time(duration)', serviceField),
+      measures.lines(allLogs, 'service_name'),
+      measures.lines(`${allLogs} | ${isErrorLine}`, 'service_name'),
+      measures.spans('kind = consumer', 'count_over_time()', serviceField),
+    ]);
   const allRequests = sumOf([...requests.values()].map((points) => ({ points })));
   const { period, silentSinceMs } = periodWithData({ start, end, step }, [allRequests, ...lines.values()], source.toMs);
   const lengths = measures.lengths(period);
@@ -89,7 +94,7 @@ export async function loadServiceChanges(source: Source) {
     measures.compare({ kind: 'errorLines', service: valuesOf(key)[0] }, counts, lengths);
   const { changes, message } = measures;
   const hasHistory = lengths.size > earlierStepsMin + 1;
-  return { changes, message, hasHistory, allRequests, period, silentSinceMs };
+  return { changes, message, hasHistory, allRequests, consumed, period, silentSinceMs };
 }
 
 type ServiceChanges = Awaited<ReturnType<typeof loadServiceChanges>>;

@@ -13,7 +13,7 @@ export { fittedStep, parseRange, secondsOf } from '../model/time-range.ts';
 export { loadAlerts } from './alerts.ts';
 export { loadNeighbours, type Neighbour } from './calls.ts';
 export { changeKinds } from './change-kinds.ts';
-export { loadChangedServices, type RankedChange } from './change-ranking.ts';
+export { confinementText, loadChangedServices, type RankedChange } from './change-ranking.ts';
 export { failedSpans, loadDifferences, slowSpans } from './differences.ts';
 export { exactSpansMax, loadRequestDurations } from './durations.ts';
 export { exceptionLines, exceptionSpans, loadExample, loadExceptions } from './exceptions.ts';

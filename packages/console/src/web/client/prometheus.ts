@@ -51,7 +51,10 @@ export const metricLabels = async (match: string, signal?: AbortSignal): Promise
 export const metricLabelValues = async (name: string, match: string, signal?: AbortSignal): Promise<string[]> =>
   (await get<string[]>(`label/${encodeURIComponent(name)}/values`, { 'match[]': match, limit: 40_000 }, signal)).data;
 
+type Metadata = Record<string, { type: string; help: string; unit: string }[]>;
+
+export const allMetricMetadata = async (): Promise<Metadata> => (await get<Metadata>('metadata', {})).data;
+
 export async function metricMetadata(name: string, signal: AbortSignal) {
-  type Metadata = Record<string, { type: string; help: string; unit: string }[]>;
   return Object.values((await get<Metadata>('metadata', { metric: name }, signal)).data)[0]?.[0];
 }

@@ -1,8 +1,7 @@
-// What the editor suggests in the three query languages. The names and values come from the server.
+// What the editor suggests in TraceQL and LogQL. The names and values come from the server.
 import { logFields, logFieldValues, logLabels } from '../client/loki.ts';
-import { metricLabels, metricLabelValues } from '../client/prometheus.ts';
 import { tagScopes, tagValues } from '../client/tempo.ts';
-import { allLogs, attributeName, labelName, quote } from '../model/queries.ts';
+import { allLogs, attributeName, quote } from '../model/queries.ts';
 
 /** The suggestions for the text before the cursor, and the end of that text which they replace. */
 export type Suggest = (before: string) => Promise<{ typed: string; options: readonly string[] }>;
@@ -10,6 +9,8 @@ export type Suggest = (before: string) => Promise<{ typed: string; options: read
 const words = (text: string) => text.split(' ');
 const overTime = words('avg min max sum count quantile').map((name) => `${name}_over_time`);
 const aggregates = words('sum avg min max count topk bottomk by rate');
+const calls = [...aggregates, ...overTime];
+const stages = words('json logfmt pattern regexp line_format label_format unwrap keep drop');
 
 function suggester(
   values: (name: string, before: string) => Promise<string[]>,
@@ -19,7 +20,12 @@ function suggester(
     const [, name, value] = /([\w.:]+)\s*(?:=~?|![=~])\s*"([^"]*)$/.exec(before.slice(-500)) ?? [];
     if (name) return { typed: value!, options: (await values(name, before)).map((text) => quote(text).slice(1, -1)) };
     const isInBraces = before.lastIndexOf('{') > before.lastIndexOf('}');
-    return { typed: /[\w.:]*$/.exec(before.slice(-500))![0], options: await names(isInBraces, before) };
+    const isInGrouping = /\b(by|without|select)\s*\([^()]*$/.test(before.slice(-500));
+    const options = await names(isInBraces, before);
+    return {
+      typed: /[\w.:]*$/.exec(before.slice(-500))![0],
+      options: isInGrouping ? options.filter((option) => !calls.includes(option) && !stages.includes(option)) : options,
+    };
   };
 }
 
@@ -41,34 +47,11 @@ export const suggesters = {
       ...(await tagScopes()).flatMap(({ name, tags = [] }) =>
         name === 'intrinsic' ? tags : tags.map((tag) => attributeName(name, tag)),
       ),
-      ...(isInBraces
-        ? words('error ok unset server client producer consumer internal nil')
-        : [...aggregates, ...overTime, 'select']),
+      ...(isInBraces ? words('error ok unset server client producer consumer internal nil') : [...calls, 'select']),
     ],
   ),
   logql: suggester(
     (name, before) => logFieldValues(name, selectorIn(before)),
-    async (isInBraces, before) => [
-      ...(await logNames(before)),
-      ...(isInBraces
-        ? []
-        : [
-            ...aggregates,
-            ...overTime,
-            ...words('json logfmt pattern regexp line_format label_format unwrap keep drop'),
-          ]),
-    ],
-  ),
-  promql: suggester(
-    (name) => metricLabelValues(name, ''),
-    async (isInBraces) =>
-      isInBraces
-        ? (await metricLabels('')).map(labelName)
-        : [
-            ...(await metricLabelValues('__name__', '')),
-            ...aggregates,
-            ...overTime,
-            ...words('increase irate delta histogram_quantile without offset absent'),
-          ],
+    async (isInBraces, before) => [...(await logNames(before)), ...(isInBraces ? [] : [...calls, ...stages])],
   ),
 };

@@ -8,15 +8,14 @@ import type { Table } from '../client/sql.ts';
 import { sqlName } from '../model/queries.ts';
 import { suggesters } from './completions.ts';
 
-export type Language = keyof typeof suggesters | 'sql';
+export type Language = keyof typeof suggesters | 'promql' | 'sql';
 
 const grammars: Record<keyof typeof suggesters, () => Promise<{ parser: LRParser }>> = {
   traceql: () => import('@grafana/lezer-traceql'),
   logql: () => import('@grafana/lezer-logql'),
-  promql: () => import('@prometheus-io/lezer-promql'),
 };
 
-/** For the nodes of the grammars of TraceQL and LogQL. That of PromQL has its own styles. */
+/** For the nodes of the grammars of TraceQL and LogQL. */
 const styles = styleTags({
   String: tags.string,
   'Number Integer Float Duration Bytes Static': tags.number,
@@ -27,6 +26,7 @@ const styles = styleTags({
 });
 
 export async function languageSupport(name: Language, tables: readonly Table[]): Promise<Extension> {
+  if (name === 'promql') return (await import('./promql.ts')).promqlSupport();
   if (name === 'sql') {
     const { sql, PostgreSQL } = await import('@codemirror/lang-sql');
     const schema = Object.fromEntries(tables.map(({ name, columns }) => [name, columns.map((column) => column.name)]));
@@ -51,7 +51,7 @@ export async function languageSupport(name: Language, tables: readonly Table[]):
   };
   const { parser } = await grammars[name]();
   return LRLanguage.define({
-    parser: name === 'promql' ? parser : parser.configure({ props: [styles] }),
+    parser: parser.configure({ props: [styles] }),
     languageData: { autocomplete },
   });
 }

@@ -1,4 +1,7 @@
-import { expect, it } from '@jest/globals';
+import { afterEach, expect, it } from '@jest/globals';
+import { clock, zoneNamed } from './clock.ts';
+import { timeParameter } from './pasted.ts';
+import { presetRanges, stepped, zoomedOut } from './range-choices.ts';
 import { fittedStep, parseRange, secondsOf } from './time-range.ts';
 
 const [hourMs, dayMs] = [3_600_000, 86_400_000];
@@ -41,3 +44,55 @@ it.each([
 ])('rounds the range from %s to %s by the calendar', (from, to, start, next) =>
   expect(parseRange(from, to, +new Date(2026, 2, 31, 12, 30))).toMatchObject({ fromMs: +start, toMs: +next - 1 }),
 );
+
+afterEach(() => void Object.assign(clock, { zone: '', weekStartDay: 1, fiscalStartMonth: 0 }));
+
+it.each([
+  [{ zone: 'UTC' }, 'now/d', '2026-11-01T00:00', 24],
+  [{ zone: 'America/New_York' }, 'now/d', '2026-11-01T04:00', 25],
+  // It is the second 01:30 of that night.
+  [{ zone: 'America/New_York' }, 'now/h', '2026-11-01T06:00', 1],
+  [{ zone: 'Asia/Kathmandu' }, 'now/h', '2026-11-01T06:15', 1],
+  // That day has no midnight.
+  [{ zone: 'America/Santiago' }, 'now-56d/d', '2026-09-06T04:00', 23],
+  [{ zone: 'UTC' }, 'now/w', '2026-10-26T00:00', 168],
+  [{ zone: 'UTC', weekStartDay: 0 }, 'now/w', '2026-11-01T00:00', 168],
+  [{ zone: 'UTC' }, 'now-1Q/Q', '2026-07-01T00:00', 92 * 24],
+  [{ zone: 'UTC', fiscalStartMonth: 11 }, 'now/fy', '2025-12-01T00:00', 365 * 24],
+])('with %j, rounds %s to %s and %d hours', (settings, text, start, hours) => {
+  Object.assign(clock, settings);
+  const fromMs = Date.parse(`${start}Z`);
+  expect(parseRange(text, text, Date.parse('2026-11-01T06:30Z'))).toMatchObject({
+    fromMs,
+    toMs: fromMs + hours * hourMs - 1,
+  });
+});
+
+it('reads a typed time in the chosen zone', () => {
+  expect(['utc', 'browser', 'Mars/Olympus'].map(zoneNamed)).toEqual(['UTC', '', '']);
+  clock.zone = zoneNamed('Asia/Tokyo');
+  expect(timeParameter('1970-01-02 09:00', '')).toBe(String(dayMs));
+});
+
+const hoursAgo = (...ends: number[]) => ends.map((hours) => nowMs - hours * hourMs).join(' ');
+
+it.each([
+  ['now-2h now', 'now-4h now', hoursAgo(3, 1), 'now-2h now'],
+  [hoursAgo(10, 8), hoursAgo(11, 7), hoursAgo(11, 9), hoursAgo(9, 7)],
+  [hoursAgo(5, 1), hoursAgo(8, 0), hoursAgo(7, 3), hoursAgo(4, 0)],
+  ['0 1000', '0 2000', '0 1000', '500 1500'],
+  ['now-1d/d now-1d/d', expect.any(String), 'now-2d/d now-2d/d', 'now/d now/d'],
+])('zooms out of %s, and steps to both sides', (written, ...expected) => {
+  const [from = '', to = ''] = written.split(' ');
+  const shown = { from, to, nowMs, range: parseRange(from, to, nowMs)! };
+  expect([zoomedOut(shown), stepped(shown, -1), stepped(shown, 1)].map(({ from, to }) => `${from} ${to}`)).toEqual(
+    expected,
+  );
+});
+
+it('names the presets', () =>
+  expect(
+    presetRanges()
+      .map(({ name }) => name)
+      .join(),
+  ).toMatch(/Last hour,Last 6 hours,.*Today so far,Today,Yesterday,This week,Previous week/));

@@ -1,9 +1,10 @@
+import { expandMacros, timeMacros } from '@signaldb/dashboards/macros';
 import { useMemo, useState } from 'preact/hooks';
 import { noPages, withOlderLines } from '../../client/log-pages.ts';
 import { type LogLine, logSeries, volumeQuery } from '../../client/loki.ts';
 import { withPeaks } from '../../client/peaks.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { change, param } from '../../client/view.ts';
+import { change, param, view } from '../../client/view.ts';
 import { formatCount, formatOfUnit } from '../../model/format.ts';
 import { logQuery, searchProblem, searchReading } from '../../model/log-search.ts';
 import { panelUnit } from '../../model/panel-units.ts';
@@ -33,7 +34,9 @@ const countOf = (lines: string) => `sum(count_over_time(${lines}\n| drop __error
 
 export function LogsPage() {
   const isMetric = /^(\(*\w|\(*[\d-])/.test(withoutStrings(param('q')));
-  const query = isMetric ? param('q') : logQuery(param('q'), param('text'), filters());
+  const query = isMetric
+    ? expandMacros(param('q'), timeMacros(view.range, view.range.stepSeconds * 1000))
+    : logQuery(param('q'), param('text'), filters());
   const isLive = param('live') !== '' && !isMetric;
   const found = useLoad(
     async (signal) => {
@@ -105,7 +108,11 @@ export function LogsPage() {
             <>
               <AlertLink language="logql" query={found.data && (isMetric ? query : countOf(query))} />
               {isMetric && (
-                <DashboardLink language="logql" query={found.data && query} unit={panelUnit(...unitOfCall(query))} />
+                <DashboardLink
+                  language="logql"
+                  query={found.data && param('q')}
+                  unit={panelUnit(...unitOfCall(query))}
+                />
               )}
             </>
           }

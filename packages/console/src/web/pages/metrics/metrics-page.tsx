@@ -1,11 +1,9 @@
 import { useMemo, useState } from 'preact/hooks';
-import { withPeaks, withSampledPeaks } from '../../client/peaks.ts';
 import {
   metricExemplars,
   metricLabels,
   metricLabelValues,
   metricMetadata,
-  metricSeries,
   sampleInterval,
 } from '../../client/prometheus.ts';
 import { useLoad } from '../../client/use-load.ts';
@@ -14,7 +12,7 @@ import { Editor } from '../../editor/editor.tsx';
 import { formatNumber, formatOfUnit } from '../../model/format.ts';
 import { isGauge, metricQuery, selectorOf } from '../../model/metric-query.ts';
 import { panelUnit } from '../../model/panel-units.ts';
-import { selectedMetric, unitOfQuery } from '../../model/promql-text.ts';
+import { unitOfQuery } from '../../model/promql-text.ts';
 import { hasAllWords, matcher } from '../../model/queries.ts';
 import { fittedStep } from '../../model/time-range.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
@@ -25,8 +23,10 @@ import { Badge, Panel } from '../../ui/panel.tsx';
 import { RecentQueries } from '../../ui/recent-queries.tsx';
 import { SeriesChart } from '../../ui/series-chart.tsx';
 import { Empty, Loaded, NothingFound, Notice, Progress } from '../../ui/states.tsx';
+import { lettered, useFurtherQueries } from './further-queries.tsx';
+import { loadPeaks, loadSeries, seriesMax } from './query-series.ts';
 
-const [seriesMax, exemplarsMax] = [100, 200];
+const exemplarsMax = 200;
 const aggregations = [
   ['avg', 'Mean'],
   ['sum', 'Sum'],
@@ -56,34 +56,34 @@ export function MetricsPage() {
   const times = { intervalSeconds: interval.data ?? 0, stepSeconds: fittedStep(view.range, 2500) };
   const built = name && !about.isLoading ? metricQuery({ ...choice, ...times }) : '';
   const query = param('q') || built;
-  const found = useLoad(
-    async (signal) => (query ? metricSeries(query, seriesMax, signal) : { series: [], warnings: [] }),
-    [query],
-  );
-  const peaks = useLoad(
-    async (signal) => {
-      if (!query || !found.data) return undefined;
-      const load = async (text: string, step: number) => (await metricSeries(text, seriesMax, signal, step)).series;
-      const [metric, { series }] = [selectedMetric(query), found.data];
-      const loading = metric ? withSampledPeaks(metric, query.trim(), series, load) : withPeaks(query, series, load);
-      return (await loading).slice(0, seriesMax);
-    },
-    [query],
-    { after: found },
-  );
+  const found = useLoad((signal) => loadSeries(query, signal), [query]);
+  const sent = found.data?.text ?? '';
+  const peaks = useLoad(async (signal) => (sent ? loadPeaks(found.data!, signal) : undefined), [query], {
+    after: found,
+  });
   // If series are left out, most exemplars would belong to those.
   const isWhole = found.data !== undefined && !found.data.warnings.some(isTruncation);
   const exemplars = useLoad(
     async (signal) => {
-      const all = query && isWhole ? await metricExemplars(query, signal) : [];
+      const all = sent && isWhole ? await metricExemplars(sent, signal) : [];
       const withTrace = all.filter(({ labels }) => labels.trace_id ?? labels.traceID);
       return withTrace.filter((_, i) => i % Math.ceil(withTrace.length / exemplarsMax) === 0);
     },
-    [query, isWhole],
+    [sent, isWhole],
   );
   const [draft, setDraft] = useDraft(query);
-  const run = (text: string) =>
-    change(text.trim() === built ? { q: '' } : { q: text.trim(), metric: '', by: '', filter: [] });
+  const further = useFurtherQueries((also) => run(draft, also));
+  function run(text: string, also: readonly string[] = further.drafts): void {
+    const first = text.trim() === built ? { q: '' } : { q: text.trim(), metric: '', by: '', filter: [] };
+    change({ ...first, also: also.map((one) => one.trim()) });
+  }
+  const others = further.load.data ?? [];
+  const own = peaks.data ?? found.data?.series;
+  const series = useMemo(
+    () => (others.length > 0 ? [...lettered('A', own ?? []), ...others.flatMap((one) => one.series)] : (own ?? [])),
+    [own, further.load.data],
+  );
+  const warnings = new Set([found.data, ...others].flatMap((one) => one?.warnings ?? []));
 
   // An exemplar is one measurement. It has a place on the chart's scale only if the chart doesn't show a rate.
   const unit = useLoad(async () => (query ? unitOfQuery(query) : undefined), [query], { isTimeless: true }).data;
@@ -94,7 +94,12 @@ export function MetricsPage() {
     title: `Open the trace of the exemplar ${formatNumber(Number(value))}`,
     href: linkTo(`traces/${encodeURIComponent(labels.trace_id ?? labels.traceID!)}`, { span: labels.span_id }),
   }));
-  const format = formatOfUnit(unit?.unit ?? '', unit?.isPerSecond);
+  const hasOneUnit = others.every(
+    (one) => !one.unit || (one.unit.unit === unit?.unit && one.unit.isPerSecond === unit.isPerSecond),
+  );
+  const format = hasOneUnit ? formatOfUnit(unit?.unit ?? '', unit?.isPerSecond) : formatNumber;
+  const hasFurther = further.queries.length > 0;
+  const isComplete = !(peaks.isLoading || interval.isLoading || further.load.isLoading);
   return (
     <div class="split">
       <Names />
@@ -110,12 +115,14 @@ export function MetricsPage() {
             onRun={run}
           />
           <RecentQueries kind="promql" succeeded={found.data && param('q')} onChoose={run} />
+          {further.add && <Button icon="plus" label="Add a query" onClick={further.add} />}
           <Button kind="primary" icon="play">
             Run
           </Button>
         </Form>
         {name && <LabelChoices key={name} name={name} isGauge={isGauge(choice)} />}
-        {found.data?.warnings.map((warning) => (
+        {further.editors}
+        {[...warnings].map((warning) => (
           <Notice key={warning}>
             {isTruncation(warning) ? `Only the first ${seriesMax} series are shown. Group or filter them.` : warning}
           </Notice>
@@ -131,7 +138,7 @@ export function MetricsPage() {
             <>
               {marks.length > 0 && <Badge>Click a dot for its trace</Badge>}
               {type && <Badge>{type}</Badge>}
-              <AlertLink language="promql" query={found.data && query} />
+              <AlertLink language="promql" query={sent} />
               <DashboardLink
                 language="promql"
                 query={found.data && (query === built ? query.replace(/\[120s\]/, () => '[$__rate_interval]') : query)}
@@ -142,13 +149,16 @@ export function MetricsPage() {
           }
           class="fill"
         >
-          {name || query ? (
+          {name || query || hasFurther ? (
             <Loaded load={found}>
-              {({ series }) => (
+              {() => (
                 <>
                   {peaks.isLoading && !found.isLoading && <Progress onCancel={peaks.cancel} />}
-                  {query && unit && (series.length > 0 || !(peaks.isLoading || interval.isLoading)) ? (
-                    <SeriesChart series={peaks.data ?? series} {...{ marks, format }} />
+                  {hasFurther && further.load.isLoading && !peaks.isLoading && (
+                    <Progress onCancel={further.load.cancel} />
+                  )}
+                  {(query ? unit : hasFurther) && (series.length > 0 || isComplete) ? (
+                    <SeriesChart series={series} {...{ marks, format }} />
                   ) : (
                     <div class="skeleton" />
                   )}

@@ -1,8 +1,8 @@
 // The panel "What changed": the services that differ from the time before, or all changes of one service.
 import { useState } from 'preact/hooks';
 import { changeKinds } from '../../analysis/change-kinds.ts';
-import { loadChangedServices, type RankedChange } from '../../analysis/change-ranking.ts';
-import { isRejected } from '../../analysis/changes.ts';
+import { confinementText, loadChangedServices, type RankedChange } from '../../analysis/change-ranking.ts';
+import { isErrorLine, isRejected } from '../../analysis/changes.ts';
 import { serviceField } from '../../analysis/services.ts';
 import { filteredLink } from '../../client/service-filter.ts';
 import { sourceOf } from '../../client/tempo.ts';
@@ -26,8 +26,14 @@ function evidenceOf(change: RankedChange): string {
   const { kind, service, parent = '', name = '', filter: clientSpans = 'kind = client' } = change;
   const period = periodOf(change);
   const filter = matcher('service_name', service);
-  const traces = (params: Parameters<typeof filteredLink>[1]) =>
-    filteredLink('traces', { ...period, service, ...params });
+  const ofPart = (change.confinedTo ?? []).map(({ attribute, value }) => `resource.${attribute} = ${quote(value)}`);
+  const traces = (params: Readonly<Record<string, string>>) =>
+    filteredLink('traces', {
+      ...period,
+      service,
+      ...params,
+      filter: [params.filter ?? '', ...(params.service ? [] : ofPart)],
+    });
   const callsBy = (caller: string) => ({ filter: `parent.${serviceField} = ${quote(caller)}`, order: 'duration' });
   switch (kind) {
     case 'errors':
@@ -44,12 +50,14 @@ function evidenceOf(change: RankedChange): string {
     case 'longerCalls':
       return traces({ filter: clientSpans, order: 'duration' });
     case 'errorLines':
-      return filteredLink('logs', { ...period, filter: [filter, 'detected_level=~"error|critical|fatal"'] });
+      return filteredLink('logs', { ...period, filter: [filter, isErrorLine] });
     case 'exceptions':
       return filteredLink('exceptions', { service, group: JSON.stringify([service, name]) });
     case 'ownTime':
     case 'duration':
       return traces({ order: 'duration' });
+    case 'queueWait':
+      return traces({ filter: 'kind = consumer', order: 'duration' });
     case 'transit':
       return traces(callsBy(parent));
     case 'transitOut':
@@ -81,6 +89,7 @@ function ChangeRow({ change }: { change: RankedChange }) {
     <a class="change" href={evidenceOf(change)}>
       <span class="what">
         {title(change)} {explainedBy !== undefined && <span class="muted">· follows {explainedBy}</span>}
+        {confinementText(change) && <strong>· only {confinementText(change)}</strong>}
       </span>
       <span class="values">
         {format(before, 2)} → <strong>{format(after, 2)}</strong>

@@ -39,7 +39,8 @@ export function spansFrame(traces: readonly FoundTrace[]): DataFrame {
   );
   const ofAttributes = [...attributes].map(([key, all]): Column<(typeof rows)[number]> => {
     const isNumeric = all.every(
-      ({ value }) => value?.doubleValue !== undefined || Number.isSafeInteger(Number(value?.intValue)),
+      ({ value = {} }) =>
+        'doubleValue' in value || ('intValue' in value && Number.isSafeInteger(Number(value.intValue))),
     );
     return isNumeric
       ? [key, key, FieldType.number, ({ values }) => (values.has(key) ? Number(values.get(key)) : null)]
