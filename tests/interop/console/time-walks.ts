@@ -15,7 +15,7 @@ async function sendBurst(origin: string, job: string, everySeconds: number): Pro
   const body = JSON.stringify({
     metric: { __name__: 'burst_total', job, every: String(everySeconds) },
     timestamps: seconds.map((second) => fromMs + second * 1000),
-    values: seconds.map((second) => 100 * Math.min(60, Math.max(0, second - 1800))),
+    values: seconds.map((second) => 1e6 + 100 * Math.min(60, Math.max(0, second - 1800))),
   });
   const response = await fetch(`${origin}/api/v1/import`, {
     method: 'POST',
