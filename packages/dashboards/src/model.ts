@@ -174,4 +174,6 @@ export interface Annotation {
   /** Grafana's `AnnotationPanelFilter`. */
   readonly filter: Json;
   readonly query: Query;
+  /** If set, it marks stored annotations instead: those with the tags, or without `tags` the dashboard's own. */
+  readonly stored?: { readonly tags?: readonly string[]; readonly matchesAny: boolean; readonly limit: number } | undefined;
 }

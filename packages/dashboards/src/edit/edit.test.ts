@@ -57,7 +57,7 @@ describe.each(Object.entries(forms))('%s', (name, original) => {
   const text = JSON.stringify(original);
 
   test.each([1, 2])('changes panel %d, and keeps what it does not know', (id) => {
-    let json = edit.withTitle(original, panelOf(original, id), 'New');
+    let json = edit.withTexts(original, panelOf(original, id), { title: 'New' });
     json = edit.withUnit(json, panelOf(json, id), 'bytes');
     expect(edit.unitOf(panelOf(json, id))).toBe('bytes');
     json = edit.withType(json, panelOf(json, id), 'gauge');
@@ -81,6 +81,66 @@ describe.each(Object.entries(forms))('%s', (name, original) => {
     expect(panelOf(edit.withBox(original, 3, { w: 30, h: 5 }), 3).box).toMatchObject({ x: 0, w: 24, h: 5 });
     const without = edit.withoutPanel(original, 1);
     expect([order(without), unknowns(without)]).toEqual([[[2], [3]], unknowns(original) - 2]);
+  });
+
+  test('fits the queries and colours to the type', () => {
+    const typed = (json: Json, type: string) => edit.withType(json, panelOf(json, 1), type);
+    const table = typed(original, 'table');
+    expect(panelOf(table, 1).queries[0]!.target).toMatchObject({ instant: true, range: false, format: 'table' });
+    expect(edit.columnsOf(panelOf(table, 1), ['Time'])).toMatchObject([{ isHidden: true }]);
+    const heatmap = typed(table, 'heatmap');
+    const ofSamples = panelOf(heatmap, 1);
+    expect(ofSamples).toMatchObject({ transformations: [], options: { calculate: true } });
+    expect(panelOf(edit.withQueryText(heatmap, ofSamples, ofSamples.queries[0]!, 'rate(a_bucket[5m])'), 1)).toMatchObject({
+      options: { calculate: false }, queries: [{ target: { instant: false, format: 'heatmap' } }] });
+    expect(panelOf(typed(heatmap, 'stat'), 1).fieldConfig.defaults.thresholds.steps).toEqual([{ color: 'green', value: null }]);
+  });
+
+  test('orders and renames columns, whose options follow', () => {
+    const columns = [{ name: 'Value', title: 'Size', isHidden: false }, { name: 'job', title: '', isHidden: true }];
+    const json = edit.withEdits(original, 1,
+      (before, one) => edit.withOverride(before, one, 'Value', 'unit', 'bytes'),
+      (before, one) => edit.withColumns(before, one, columns));
+    expect(edit.columnsOf(panelOf(json, 1), ['job', 'Value'])).toEqual(columns);
+    expect(edit.overrideOf(panelOf(json, 1), 'Size', 'unit')).toBe('bytes');
+  });
+
+  test('duplicates a panel within its row', () => {
+    const { json, id } = edit.withDuplicate(original, 3);
+    const changed = edit.withHiddenQuery(json, panelOf(json, id), panelOf(json, id).queries[0]!, true);
+    expect(order(changed)).toEqual([[1, 2], [3, id]]);
+    expect([3, id].map((one) => panelOf(changed, one).queries[0]!.isHidden)).toEqual([false, true]);
+  });
+
+  test('adds, moves and removes rows, and loses no panel', () => {
+    const members = { title: 'Last', isCollapsed: true, repeat: 'pod' };
+    let json = edit.withBox(edit.withNewRow(original, 'New'), 2, {}, 2);
+    json = edit.withSwappedRows(edit.withRow(json, 2, members), 1, 2);
+    expect(order(json)).toEqual([[1], [2], [3]]);
+    expect(edit.rowsOf(json)[1]!.section).toMatchObject(members);
+    expect(order(edit.withoutRow(json, 2))).toEqual([[1], [2, 3]]);
+    expect(order(edit.withoutRow(json, 1))).toEqual([[1, 2], [3]]);
+  });
+
+  test('defines a variable, and renames its uses', () => {
+    let { json } = edit.withNewVariable(edit.withNewVariable(original).json);
+    json = edit.withDefinition(json, 0, { type: 'custom', language: 'promql', text: 'a,b' });
+    json = edit.withDefinition(json, 1, { type: 'query', language: 'logql', text: '$variable1 [[variable1]] $variable10' });
+    json = edit.withRepeat(edit.withVariable(json, 0, { multi: true, hide: 2 }), panelOf(json, 1), 'variable1');
+    json = edit.withVariableName(json, 0, '$job');
+    expect(readDashboard(json).variables).toMatchObject([
+      { name: 'job', type: 'custom', query: 'a,b', isMulti: true, hide: 'variable' },
+      { type: 'query', language: 'logql', query: '$job [[job]] $variable10', sort: 7, followsRange: true },
+    ]);
+    expect(panelOf(json, 1).repeat?.variable).toBe('job');
+    for (const bad of ['job', '', 'a b', '1', '__from']) expect(() => edit.withVariableName(json, 1, bad)).toThrow(RangeError);
+  });
+
+  test('sets the default times and the marked tags', () => {
+    const times = { from: 'now-2d', refresh: '1m' };
+    let json = edit.withMarkedTags(edit.withDefaultTimes(original, times), ['a']);
+    json = edit.withMarkedTags(json, ['b'], readDashboard(json).annotations[0]);
+    expect(readDashboard(json)).toMatchObject({ ...times, annotations: [{ name: 'b', stored: { tags: ['b'] } }] });
   });
 
   test.each(['promql', 'logql', 'traceql', 'sql'] as const)('adds a panel in %s', (language) => {

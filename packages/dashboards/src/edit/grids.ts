@@ -53,7 +53,7 @@ const copiesIn = (list: unknown) =>
   listOf(list).filter((panel) => objectOf(panel).repeatPanelId || objectOf(panel).repeatRowId);
 
 /** Rows and panels are in one list, and their `y` counts from the top of the dashboard. */
-function withRows(json: Json, root: JsonPath, grids: readonly EditedGrid[]): Json {
+export function withRows(json: Json, root: JsonPath, grids: readonly EditedGrid[]): Json {
   let top = 0;
   const panels = grids.flatMap(({ section, items }) => {
     const rowY = section!.hasHeader ? top++ : top;

@@ -1,10 +1,7 @@
 // A dashboard's name. The server adds `id`, `uid` and `version` to the JSON of either schema.
 import { isObject, type Json } from '../json.ts';
 import { readDashboard } from '../read/dashboard.ts';
-import { withMembers, withValue } from './update.ts';
-
-export const withDashboardTitle = (json: Json, title: string): Json =>
-  withMembers(json, readDashboard(json).path, { title });
+import { withValue } from './update.ts';
 
 /** Makes the JSON that of this dashboard and version. */
 export function withIdentity(json: Json, uid: string, version: number): Json {

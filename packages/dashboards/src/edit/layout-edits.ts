@@ -4,13 +4,8 @@ import type { Box } from '../model.ts';
 import { readDashboard } from '../read/dashboard.ts';
 import { gridsOf, type Item, withGrids } from './grids.ts';
 import { newPanel, type PanelContent } from './panel-edits.ts';
+import { withEdits, withType } from './panel-types.ts';
 import { valueAt, withValue } from './update.ts';
-
-export const newDashboard = (title: string): Json => ({
-  ...{ title, schemaVersion: 39, editable: true, graphTooltip: 1 },
-  time: { from: 'now-1h', to: 'now' },
-  panels: [],
-});
 
 /** A panel with its grid. Its box counts from the top of that grid. @throws RangeError if there is no such panel */
 export function placeOf(json: Json, id: number) {
@@ -30,28 +25,51 @@ function atEnd(items: readonly Item[], { w, h }: Pick<Box, 'w' | 'h'>): Box {
   return isFree ? { x: last.x + last.w, y: last.y, w, h } : { x: 0, y: 100_000, w, h };
 }
 
-/** Adds a panel to the first row or tab that shows each of its panels once. */
-export function withNewPanel(given: Json, content: PanelContent): { json: Json; id: number } {
-  const { path, schema, panels, layout } = readDashboard(given);
-  const isEmpty = layout.kind !== 'grid' && layout.sections.length === 0;
-  let json = isEmpty ? withValue(given, [...path, 'layout'], { kind: 'GridLayout', spec: {} }) : given;
+/** An id that no panel and no row has. */
+export function freeId(json: Json): number {
   const dashboard = readDashboard(json);
-  const grids = gridsOf(json, dashboard);
+  const { path, panels } = dashboard;
   const elements = objectOf(valueAt(json, [...path, 'elements']));
-  const rowIds = grids.map(({ section }) => section && valueAt(json, [...section.path, 'id']));
+  const rowIds = gridsOf(json, dashboard).map(({ section }) => section && valueAt(json, [...section.path, 'id']));
   const taken = new Set([...panels.map((panel) => panel.id), ...rowIds]);
   let id = Math.max(0, ...panels.map((panel) => (panel.id < 1e6 ? panel.id : 0))) + 1;
   while (taken.has(id) || Object.hasOwn(elements, `panel-${id}`)) id++;
-  const panel = newPanel(schema, id, content);
-  if (schema === 2) json = withValue(json, [...path, 'elements', `panel-${id}`], panel);
-  const item = schema === 1 ? panel : { spec: { element: { kind: 'ElementReference', name: `panel-${id}` } } };
-  const index = Math.max(
-    0,
-    grids.findIndex(({ section }) => !section?.repeat && !section?.isCollapsed),
-  );
-  const { items } = grids[index]!;
-  const added = { id, json: item, box: atEnd(items, { w: 12, h: 8 }) };
-  return { json: withGrids(json, dashboard, new Map([[index, [...items, added]]])), id };
+  return id;
+}
+
+/** Adds a panel of schema 1, or an element of schema 2 with the layout item that `item.json` is the pattern for. */
+function withItem(json: Json, index: number, panel: Json, item: Item): Json {
+  const dashboard = readDashboard(json);
+  const { items } = gridsOf(json, dashboard)[index]!;
+  if (dashboard.schema === 1) return withGrids(json, dashboard, new Map([[index, [...items, { ...item, json: panel }]]]));
+  const name = `panel-${item.id}`;
+  const added = { ...item, json: withValue(item.json, ['spec', 'element'], { kind: 'ElementReference', name }) };
+  const withElement = withValue(json, [...dashboard.path, 'elements', name], withValue(panel, ['spec', 'id'], item.id));
+  return withGrids(withElement, dashboard, new Map([[index, [...items, added]]]));
+}
+
+/** Adds a panel to a grid. The default is the first row or tab that shows each of its panels once. */
+export function withNewPanel(given: Json, content: PanelContent, gridIndex?: number): { json: Json; id: number } {
+  const before = readDashboard(given);
+  const isEmpty = gridsOf(given, before).length === 0;
+  const json = isEmpty ? withValue(given, [...before.path, 'layout'], { kind: 'GridLayout', spec: {} }) : given;
+  const grids = gridsOf(json, readDashboard(json));
+  const id = freeId(json);
+  const index = gridIndex ?? Math.max(0, grids.findIndex(({ section }) => !section?.repeat && !section?.isCollapsed));
+  const box = atEnd(grids[index]!.items, { w: 12, h: 8 });
+  const added = withItem(json, index, newPanel(before.schema, id, content), { id, box, json: {} });
+  return { json: withEdits(added, id, (edited, panel) => withType(edited, panel, content.type)), id };
+}
+
+/** Adds a copy of a panel: beside it if there is room, and otherwise below it. */
+export function withDuplicate(json: Json, originalId: number): { json: Json; id: number } {
+  const { dashboard, index, item, others } = placeOf(json, originalId);
+  const { path } = dashboard.panels.find((panel) => panel.id === originalId)!;
+  const { x, y, w, h } = item.box;
+  const isTaken = others.some(({ box }) => box.x < x + 2 * w && box.x + box.w > x + w && box.y < y + h && box.y + box.h > y);
+  const box = x + 2 * w <= 24 && !isTaken ? { ...item.box, x: x + w } : { ...item.box, y: y + h - 0.5 };
+  const id = freeId(json);
+  return { json: withItem(json, index, objectOf(valueAt(json, path)), { ...item, id, box }), id };
 }
 
 export function withoutPanel(json: Json, id: number): Json {

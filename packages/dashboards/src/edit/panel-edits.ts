@@ -14,7 +14,7 @@ export interface PanelContent {
 }
 
 /** The types of Grafana's data sources that can query SignalDB. */
-const sourceTypes: Readonly<Record<Language, string>> = {
+export const sourceTypes: Readonly<Record<Language, string>> = {
   promql: 'prometheus',
   logql: 'loki',
   traceql: 'tempo',
@@ -24,7 +24,7 @@ const sourceTypes: Readonly<Record<Language, string>> = {
 function targetOf(language: Language, text: string): Json {
   if (language === 'sql') return { queryText: text, rawEditor: true, format: 'table' };
   if (language === 'traceql') return { query: text, queryType: 'traceql', limit: 20, tableType: 'traces' };
-  return { expr: text, editorMode: 'code' };
+  return { expr: text, editorMode: 'code', ...(language === 'promql' && { legendFormat: '__auto' }) };
 }
 
 function queryOf(schema: 1 | 2, language: Language, text: string, refId: string): Json {
@@ -37,8 +37,7 @@ function queryOf(schema: 1 | 2, language: Language, text: string, refId: string)
 /** A panel of schema 1 without its place, or an element of schema 2. */
 export function newPanel(schema: 1 | 2, id: number, { title, type, unit, language, query }: PanelContent): Json {
   const queries = [queryOf(schema, language, query, 'A')];
-  const options = type === 'logs' ? { showTime: true, wrapLogMessage: true, enableLogDetails: true } : {};
-  const view = { options, fieldConfig: { defaults: unit ? { unit } : {}, overrides: [] } };
+  const view = { options: {}, fieldConfig: { defaults: unit ? { unit } : {}, overrides: [] } };
   // Spans and lines are counted within each step, so a step for each pixel would show only noise.
   const queryOptions = type === 'timeseries' && /^(log|trace)ql$/.test(language) ? { maxDataPoints: 200 } : {};
   if (schema === 1)
@@ -48,7 +47,8 @@ export function newPanel(schema: 1 | 2, id: number, { title, type, unit, languag
   return { kind: 'Panel', spec: { id, title, description: '', links: [], data, vizConfig } };
 }
 
-const schemaOf = ({ path }: Panel): 1 | 2 => (path.at(-2) === 'elements' ? 2 : 1);
+/** The schema in which a panel is written. */
+export const schemaOf = ({ path }: Panel): 1 | 2 => (path.at(-2) === 'elements' ? 2 : 1);
 const vizPath = (panel: Panel): JsonPath => [...panel.path, 'spec', 'vizConfig'];
 const queriesPath = (panel: Panel): JsonPath =>
   schemaOf(panel) === 1 ? [...panel.path, 'targets'] : [...panel.path, 'spec', 'data', 'spec', 'queries'];
@@ -63,18 +63,40 @@ export function isEditable(json: Json, { path }: Panel): boolean {
 export const ownQueries = ({ queries, path }: Panel): Query[] =>
   queries.filter((query) => path.every((key, i) => query.path[i] === key));
 
-export const withTitle = (json: Json, panel: Panel, title: string): Json =>
-  withMembers(json, schemaOf(panel) === 1 ? panel.path : [...panel.path, 'spec'], { title });
+/** Sets a panel's title or description. */
+export const withTexts = (json: Json, panel: Panel, texts: Partial<Pick<Panel, 'title' | 'description'>>): Json =>
+  withMembers(json, schemaOf(panel) === 1 ? panel.path : [...panel.path, 'spec'], texts);
+
+/** Sets the least step of a panel's queries, or its own time range. */
+export const withQueryOptions = (json: Json, panel: Panel, options: Partial<Pick<Panel, 'interval' | 'timeFrom' | 'timeShift'>>): Json =>
+  withMembers(json, schemaOf(panel) === 1 ? panel.path : [...panel.path, 'spec', 'data', 'spec', 'queryOptions'], options);
+
+/** Shows a panel once for each value of a variable. An empty name ends that. */
+export function withRepeat(json: Json, panel: Panel, name: string): Json {
+  const path = [...panel.boxPath, 'repeat'];
+  if (!name || schemaOf(panel) === 1) return withValue(json, path, name || undefined);
+  return withMembers(json, path, { mode: 'variable', value: name });
+}
+
+/** Leads to the object that has a panel's `options` and `fieldConfig`. */
+export const viewPath = (panel: Panel): JsonPath => (schemaOf(panel) === 1 ? panel.path : [...vizPath(panel), 'spec']);
+
+/** Sets a value whose path begins with `options` or `fieldConfig`. `undefined` removes it. */
+export const withSetting = (json: Json, panel: Panel, path: JsonPath, value: unknown): Json =>
+  withValue(inCurrentForm(json, panel), [...viewPath(panel), ...path], value);
 
 /** An old panel gets the options of its successor beside its own, as when Grafana opens it. */
-function inCurrentForm(json: Json, panel: Panel): Json {
+export function inCurrentForm(json: Json, panel: Panel): Json {
+  if (schemaOf(panel) === 2) return json;
   const written = objectOf(valueAt(json, panel.path));
-  if (written.type === panel.type && (written.fieldConfig || !written.styles)) return json;
+  const isOldHeatmap = written.type === 'heatmap' && written.dataFormat && !objectOf(written.options).color;
+  if (written.type === panel.type && !isOldHeatmap && (written.fieldConfig || !written.styles)) return json;
   const { type, options, fieldConfig, transformations } = panel;
   return withMembers(json, panel.path, { type, options, fieldConfig, transformations });
 }
 
-export function withType(json: Json, panel: Panel, type: string): Json {
+/** Changes nothing but the type. */
+export function withTypeName(json: Json, panel: Panel, type: string): Json {
   if (schemaOf(panel) === 1) return withMembers(inCurrentForm(json, panel), panel.path, { type });
   // The first version of schema 2 has the type in `kind`.
   const { kind = 'VizConfig' } = objectOf(valueAt(json, vizPath(panel)));
@@ -89,10 +111,8 @@ export function withUnit(json: Json, panel: Panel, unit: string): Json {
   if (/singlestat|^grafana-piechart/.test(type)) return withMembers(json, panel.path, { format: unit || 'none' });
   if (type === 'heatmap' && written.dataFormat && !objectOf(written.options).color)
     return withValue(json, [...panel.path, 'yAxis', 'format'], unit || 'short');
-  const [current, owner] =
-    schemaOf(panel) === 1 ? [inCurrentForm(json, panel), panel.path] : [json, [...vizPath(panel), 'spec']];
   const place = panel.type === 'heatmap' ? ['options', 'yAxis'] : ['fieldConfig', 'defaults'];
-  return withValue(current, [...owner, ...place, 'unit'], unit || undefined);
+  return withSetting(json, panel, [...place, 'unit'], unit || undefined);
 }
 
 export const unitOf = ({ type, options, fieldConfig }: Panel): string =>
@@ -100,6 +120,10 @@ export const unitOf = ({ type, options, fieldConfig }: Panel): string =>
 
 /** Sets members of a query's target, such as its text or `legendFormat`. */
 export const withQuery = (json: Json, { path }: Query, members: Json): Json => withMembers(json, path, members);
+
+/** A hidden query stays in the panel, and isn't run. */
+export const withHiddenQuery = (json: Json, panel: Panel, { path }: Query, isHidden: boolean): Json =>
+  withValue(json, schemaOf(panel) === 1 ? [...path, 'hide'] : [...path.slice(0, -2), 'hidden'], isHidden);
 
 export const withoutQuery = (json: Json, panel: Panel, { path }: Query): Json =>
   withValue(json, path.slice(0, queriesPath(panel).length + 1), undefined);

@@ -1,4 +1,4 @@
-import { type Json, type JsonPath, objectOf } from '../json.ts';
+import { type Json, type JsonPath, listOf, objectOf } from '../json.ts';
 
 /** The value at a path, or undefined. */
 export const valueAt = (json: unknown, path: JsonPath): unknown =>
@@ -20,3 +20,7 @@ export function withValue(json: unknown, [key, ...rest]: JsonPath, value: unknow
 /** Returns a copy in which the object at a path has these members too. */
 export const withMembers = (json: Json, path: JsonPath, members: Json): Json =>
   withValue(json, path, { ...objectOf(valueAt(json, path)), ...members });
+
+/** Returns a copy in which the list at a path has one more item. */
+export const withAppended = (json: Json, path: JsonPath, item: unknown): Json =>
+  withValue(json, path, [...listOf(valueAt(json, path)), item]);

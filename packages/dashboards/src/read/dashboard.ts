@@ -34,7 +34,7 @@ export function readDashboard(document: unknown): Dashboard {
     from: parts.from || 'now-6h',
     to: parts.to || 'now',
     variables: parts.variables.filter(({ name }) => name),
-    annotations: parts.annotations.filter(({ query }) => query.language && query.text),
+    annotations: parts.annotations.filter(({ query, stored }) => stored || (query.language && query.text)),
   };
 }
 

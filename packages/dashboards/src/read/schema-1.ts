@@ -1,4 +1,4 @@
-import { type Json, type JsonPath, numberOf, objectOf, objectsOf, placedObjectsOf, stringOf } from '../json.ts';
+import { type Json, type JsonPath, numberOf, objectOf, objectsOf, placedObjectsOf, stringOf, stringsOf } from '../json.ts';
 import type { Annotation, Box, Dashboard, Panel, Section } from '../model.ts';
 import { boxOf, PanelReader } from './panel.ts';
 import { readQuery, refIdAt, type SourceTypes, sourceType } from './sources.ts';
@@ -47,6 +47,14 @@ export function readSchema1(json: Json, root: JsonPath): SchemaParts {
   };
 }
 
+/** Grafana's own data source has had several names. */
+function storedOf({ datasource, builtIn, query }: Json, target: Json, source: string): Annotation['stored'] {
+  const names = [source, datasource, datasource?.uid, query?.datasource?.name];
+  if (!builtIn && !names.some((name) => name === 'grafana' || name === '-- Grafana --')) return undefined;
+  const isByTags = target.type ? target.type === 'tags' : !builtIn;
+  return { ...(isByTags && { tags: stringsOf(target.tags) }), matchesAny: target.matchAny === true, limit: numberOf(target.limit) || 100 };
+}
+
 /** Reads an annotation of either schema. */
 export const annotationOf = (spec: Json, target: Json, path: JsonPath, source: string): Annotation => ({
   name: stringOf(spec.name),
@@ -55,6 +63,7 @@ export const annotationOf = (spec: Json, target: Json, path: JsonPath, source: s
   isHidden: spec.hide === true,
   filter: objectOf(spec.filter),
   query: readQuery(target, path, source, 'Anno', false),
+  stored: storedOf(spec, target, source),
 });
 
 function queriesOf(panel: Json, path: JsonPath, types: SourceTypes) {
@@ -87,7 +96,7 @@ function rows(json: Json, root: JsonPath, readPanel: ReadPanel): Section[] {
     const boxed = items.map(([panel, panelPath]) => {
       const grid = objectOf(panel.gridPos);
       y = numberOf(grid.y) ?? y;
-      return { panel, path: panelPath, box: boxOf(grid.x, y, grid.w, grid.h) };
+      return { panel, path: panelPath, box: boxOf(grid.x, y, grid.w ?? 6, grid.h ?? 3) };
     });
     return boxed.sort((a, b) => a.box.y - b.box.y || a.box.x - b.box.x);
   };

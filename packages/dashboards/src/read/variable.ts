@@ -5,7 +5,7 @@ import { sourceLanguage } from './sources.ts';
 const types = ['query', 'custom', 'interval', 'textbox', 'constant', 'datasource', 'adhoc', 'switch'];
 
 /** The names of schema 2, in the order of the numbers of schema 1. */
-const sorts = [
+export const sorts = [
   ...['disabled', 'alphabeticalAsc', 'alphabeticalDesc', 'numericalAsc', 'numericalDesc'],
   ...['alphabeticalCaseInsensitiveAsc', 'alphabeticalCaseInsensitiveDesc', 'naturalAsc', 'naturalDesc'],
 ];
