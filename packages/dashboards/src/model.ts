@@ -175,5 +175,7 @@ export interface Annotation {
   readonly filter: Json;
   readonly query: Query;
   /** If set, it marks stored annotations instead: those with the tags, or without `tags` the dashboard's own. */
-  readonly stored?: { readonly tags?: readonly string[]; readonly matchesAny: boolean; readonly limit: number } | undefined;
+  readonly stored?:
+    | { readonly tags?: readonly string[]; readonly matchesAny: boolean; readonly limit: number }
+    | undefined;
 }

@@ -84,8 +84,19 @@ export async function ownRule(tab: Tab): Promise<void> {
   await page.getByLabel('Interval').selectOption('10');
   await preview(tab, '10', '<img src=x');
   const draftUrl = page.url();
+  // What is typed is saved without another preview.
+  await page.getByLabel('Threshold', { exact: true }).fill('9.5');
+  await tab.click('button', 'Add a label');
+  await page.getByLabel('Label 1', { exact: true }).fill('team');
+  await page.getByLabel('Value of label 1').fill('pay, a&b');
+  await page.getByLabel('Runbook').fill('https://wiki.test/queue');
+  await tab.screenshot('rule-labels');
   await save();
-  await tab.sees(`Queue of ${hostile}`);
+  for (const text of [`Queue of ${hostile}`, '> 9.5', 'pay, a&b']) await tab.sees(text);
+  assert.equal(
+    await page.getByRole('link', { name: 'Runbook' }).first().getAttribute('href'),
+    'https://wiki.test/queue',
+  );
   await tab.click('link', 'Alerts');
   await tab.sees('1 firing');
   await check('hostile-alerts');

@@ -72,6 +72,9 @@ async function importLogs(ports: Ports, dir: string): Promise<void> {
 export async function checkFormats(ports: Ports): Promise<void> {
   const { api, loki, prometheus } = clientsOf(ports);
   assert.deepEqual((await api.json('GET', '/api/dashboards/uid/kept')).dashboard.panels, dashboard.panels);
+  await api.json('POST', '/api/dashboards/db', { dashboard: { ...dashboard, panels: [] }, overwrite: true });
+  await api.json('POST', '/api/dashboards/uid/kept/restore', { version: 1 });
+  assert.deepEqual((await api.json('GET', '/api/dashboards/uid/kept')).dashboard.panels, dashboard.panels);
   const [start, end] = [String(hourMs / 1000), String(hourMs / 1000 + 1200)];
   const query = 'sum(bytes_over_time({app=~".+"} [10m]))';
   const { result, stats } = (await loki.ask('query_range', { query, start, end, step: '10m' })).json.data;

@@ -6,6 +6,7 @@ import { type Cluster, type StartClusterOptions, startCluster } from '../../syst
 import { sendDemo } from '../../system/demo.ts';
 import { demoAlerts, failingRule, ownRule, quickTyping } from '../console/alert-walks.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
+import { buildDashboard } from '../console/building-walks.ts';
 import { causes, whatChanged } from '../console/cause-walks.ts';
 import { dashboards } from '../console/dashboard-walks.ts';
 import { applyPipeline, sender, sendHostileData, sendOddData, storeOddRules } from '../console/data.ts';
@@ -90,6 +91,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
         hiddenFaults,
         viewDashboards,
         times,
+        buildDashboard,
       ]) {
         await walk(tab).then(
           () => log(`${walk.name} passed`),

@@ -5,7 +5,7 @@ import './styles/parts.css';
 import './styles/pages.css';
 import './styles/causes.css';
 import './styles/dashboard.css';
-import './styles/dashboard-editor.css';
+import './styles/dashboard-list.css';
 import './styles/phone.css';
 import { App } from './shell/app.tsx';
 

@@ -130,6 +130,14 @@ export const labelVariable = (name: string, selector: string, hasAll = false): J
   ...(hasAll && { multi: true, includeAll: true, allValue: '.*', current: { text: 'All', value: '$__all' } }),
 });
 
+const deployments = {
+  name: 'Markers: deploy',
+  datasource: { type: 'grafana', uid: '-- Grafana --' },
+  enable: true,
+  iconColor: 'purple',
+  target: { type: 'tags', tags: ['deploy'] },
+};
+
 interface Description extends Omit<BuiltInDashboard, 'json'> {
   readonly variables: readonly JsonObject[];
   /** The panels of a line share its width. A string begins a row. */
@@ -148,6 +156,7 @@ export function dashboard({ variables, lines, needs, ...names }: Description): B
   });
   const json = {
     ...{ ...names, schemaVersion: 39, graphTooltip: 1, time: { from: 'now-1h', to: 'now' } },
+    annotations: { list: [deployments] },
     templating: { list: variables },
     panels: panels.map((one, i) => ({ id: i + 1, ...one })),
   };

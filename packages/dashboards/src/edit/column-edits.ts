@@ -2,7 +2,7 @@
 // or series are an override by its name.
 import { entryOf, type Json, objectOf, objectsOf, stringOf } from '../json.ts';
 import type { Override, Panel } from '../model.ts';
-import { inCurrentForm, schemaOf, viewPath } from './panel-edits.ts';
+import { inCurrentForm, schemaOf, viewPath, withSetting } from './panel-edits.ts';
 import { valueAt, withValue } from './update.ts';
 
 /** A column of a table. `title` is empty if it has its own name. */
@@ -13,7 +13,8 @@ export interface Column {
 }
 
 /** Empty for a transformation that is switched off. */
-const idOf = (step: Json): string => ((step.spec ?? step).disabled ? '' : stringOf(step.id ?? step.spec?.id ?? step.group ?? step.kind));
+const idOf = (step: Json): string =>
+  (step.spec ?? step).disabled ? '' : stringOf(step.id ?? step.spec?.id ?? step.group ?? step.kind);
 const stepOf = (panel: Panel, id: string, options: Json): Json =>
   schemaOf(panel) === 1 ? { id, options } : { kind: id, spec: { id, options } };
 
@@ -26,9 +27,11 @@ function withSteps(given: Json, panel: Panel, change: (steps: Json[]) => Json[])
 /** Adds or removes the transformations that make one table, without times, of the results of instant queries. */
 export const withTableSteps = (json: Json, panel: Panel, isTable: boolean): Json =>
   withSteps(json, panel, (steps) => {
-    if (!isTable) return steps.filter((step) => !['merge', 'organize'].includes(idOf(step)));
+    if (!isTable) return steps.filter((step) => !['labelsToFields', 'merge', 'organize'].includes(idOf(step)));
     if (steps.length > 0) return steps;
-    return [stepOf(panel, 'merge', {}), stepOf(panel, 'organize', { excludeByName: { Time: true } })];
+    // The other languages return labels as columns.
+    const first = panel.queries[0]?.language === 'traceql' ? [stepOf(panel, 'labelsToFields', {})] : [];
+    return [...first, stepOf(panel, 'merge', {}), stepOf(panel, 'organize', { excludeByName: { Time: true } })];
   });
 
 /** The panel whose fields have the names that `columnsOf` takes. */
@@ -38,7 +41,8 @@ export function beforeColumns(panel: Panel): Panel {
   return { ...panel, transformations, fieldConfig: { defaults: {}, overrides: [] } };
 }
 
-const organizeOf = ({ transformations }: Panel): Json => transformations.findLast(({ id }) => id === 'organize')?.options ?? {};
+const organizeOf = ({ transformations }: Panel): Json =>
+  transformations.findLast(({ id }) => id === 'organize')?.options ?? {};
 
 /** The columns with these names, in the table's order. */
 export function columnsOf(panel: Panel, names: readonly string[]): Column[] {
@@ -46,14 +50,21 @@ export function columnsOf(panel: Panel, names: readonly string[]): Column[] {
   const position = (name: string): number => option('indexByName', name) ?? Number.MAX_SAFE_INTEGER;
   return names
     .toSorted((a, b) => position(a) - position(b))
-    .map((name) => ({ name, title: stringOf(option('renameByName', name)), isHidden: !!option('excludeByName', name) }));
+    .map((name) => ({
+      name,
+      title: stringOf(option('renameByName', name)),
+      isHidden: !!option('excludeByName', name),
+    }));
 }
 
-/** Stores the columns' order, titles and visibility. The overrides of a renamed column follow it. */
+/** Stores the columns' order, titles and visibility. Overrides and sorting follow a renamed column. */
 export function withColumns(given: Json, panel: Panel, columns: readonly Column[]): Json {
   const before = organizeOf(panel);
   const byName = (key: string, read: (column: Column, index: number) => unknown): Json => ({
-    [key]: { ...objectOf(before[key]), ...Object.fromEntries(columns.map((column, i) => [column.name, read(column, i)])) },
+    [key]: {
+      ...objectOf(before[key]),
+      ...Object.fromEntries(columns.map((column, i) => [column.name, read(column, i)])),
+    },
   });
   const options = {
     ...before,
@@ -61,14 +72,25 @@ export function withColumns(given: Json, panel: Panel, columns: readonly Column[
     ...byName('renameByName', ({ title }) => title),
     ...byName('excludeByName', ({ isHidden }) => isHidden),
   };
-  const titles = new Map(columns.map(({ name, title }) => [entryOf(objectOf(before.renameByName), name) || name, title || name]));
-  const json = withOverrides(given, panel, (all) =>
-    all.map((one) => one.matcher?.id === 'byName' && titles.has(one.matcher.options) ? withValue(one, ['matcher', 'options'], titles.get(one.matcher.options)) : one),
+  const titles = new Map(
+    columns.map(({ name, title }) => [entryOf(objectOf(before.renameByName), name) || name, title || name]),
+  );
+  const sortedBy = ['options', 'sortBy', 0, 'displayName'];
+  const sortTitle = titles.get(valueAt(panel, sortedBy));
+  const json = withOverrides(sortTitle ? withSetting(given, panel, sortedBy, sortTitle) : given, panel, (all) =>
+    all.map((one) =>
+      one.matcher?.id === 'byName' && titles.has(one.matcher.options)
+        ? withValue(one, ['matcher', 'options'], titles.get(one.matcher.options))
+        : one,
+    ),
   );
   return withSteps(json, panel, (steps) => {
     const index = steps.findLastIndex((step) => idOf(step) === 'organize');
     if (index < 0) return [...steps, stepOf(panel, 'organize', options)];
-    return steps.with(index, withValue(steps[index], schemaOf(panel) === 1 ? ['options'] : ['spec', 'options'], options));
+    return steps.with(
+      index,
+      withValue(steps[index], schemaOf(panel) === 1 ? ['options'] : ['spec', 'options'], options),
+    );
   });
 }
 
@@ -78,11 +100,13 @@ function withOverrides(given: Json, panel: Panel, change: (overrides: Json[]) =>
   return withValue(json, path, change(objectsOf(valueAt(json, path))));
 }
 
-const isFor = ({ matcher }: Partial<Override>, name: string): boolean => matcher?.id === 'byName' && matcher.options === name;
+const isFor = ({ matcher }: Partial<Override>, name: string): boolean =>
+  matcher?.id === 'byName' && matcher.options === name;
 
 /** The value of an option, such as `custom.width`, that one column or series has for itself. */
 export const overrideOf = ({ fieldConfig }: Panel, name: string, id: string): unknown =>
-  fieldConfig.overrides.flatMap((one) => (isFor(one, name) ? one.properties : [])).findLast((one) => one.id === id)?.value;
+  fieldConfig.overrides.flatMap((one) => (isFor(one, name) ? one.properties : [])).findLast((one) => one.id === id)
+    ?.value;
 
 /** Sets such an option. `undefined` removes it. */
 export const withOverride = (json: Json, panel: Panel, name: string, id: string, value: unknown): Json =>
@@ -92,5 +116,7 @@ export const withOverride = (json: Json, panel: Panel, name: string, id: string,
       const properties = objectsOf(one.properties).filter((other) => other.id !== id);
       return properties.length > 0 ? { ...one, properties } : [];
     });
-    return value === undefined ? kept : [...kept, { matcher: { id: 'byName', options: name }, properties: [{ id, value }] }];
+    return value === undefined
+      ? kept
+      : [...kept, { matcher: { id: 'byName', options: name }, properties: [{ id, value }] }];
   });

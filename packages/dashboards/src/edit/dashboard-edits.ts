@@ -18,11 +18,17 @@ export function withDefaultTimes(json: Json, times: Partial<Pick<Dashboard, 'fro
 /** Marks the stored annotations that have these tags, in place of those of `annotation`. Without tags, it is removed. */
 export function withMarkedTags(json: Json, tags: readonly string[], annotation?: Annotation): Json {
   const { schema, path } = readDashboard(json);
-  const target = { type: 'tags', tags, matchAny: annotation?.stored?.matchesAny ?? false, limit: annotation?.stored?.limit ?? 100 };
+  const target = {
+    type: 'tags',
+    tags,
+    matchAny: annotation?.stored?.matchesAny ?? false,
+    limit: annotation?.stored?.limit ?? 100,
+  };
   if (tags.length === 0) return annotation ? withValue(json, annotation.query.path, undefined) : json;
-  const name = !annotation || annotation.name === annotation.stored?.tags?.join(', ') ? tags.join(', ') : annotation.name;
+  const name = annotation && !annotation.name.startsWith('Markers: ') ? annotation.name : `Markers: ${tags.join(', ')}`;
   const query = { kind: 'DataQuery', group: 'grafana', version: 'v0', spec: target };
-  const members = schema === 1 ? { name, datasource: { type: 'grafana', uid: '-- Grafana --' }, target } : { name, query };
+  const members =
+    schema === 1 ? { name, datasource: { type: 'grafana', uid: '-- Grafana --' }, target } : { name, query };
   if (annotation) return withMembers(json, [...annotation.query.path, ...(schema === 2 ? ['spec'] : [])], members);
   const spec = { ...members, enable: true, hide: false, iconColor: 'purple' };
   if (schema === 1) return withAppended(json, [...path, 'annotations', 'list'], spec);
@@ -31,4 +37,7 @@ export function withMarkedTags(json: Json, tags: readonly string[], annotation?:
 
 /** An empty dashboard that marks deployments. */
 export const newDashboard = (title: string): Json =>
-  withMarkedTags({ title, schemaVersion: 39, editable: true, graphTooltip: 1, time: { from: 'now-1h', to: 'now' }, panels: [] }, ['deploy']);
+  withMarkedTags(
+    { title, schemaVersion: 39, editable: true, graphTooltip: 1, time: { from: 'now-1h', to: 'now' }, panels: [] },
+    ['deploy'],
+  );

@@ -91,24 +91,41 @@ describe.each(Object.entries(forms))('%s', (name, original) => {
     const heatmap = typed(table, 'heatmap');
     const ofSamples = panelOf(heatmap, 1);
     expect(ofSamples).toMatchObject({ transformations: [], options: { calculate: true } });
-    expect(panelOf(edit.withQueryText(heatmap, ofSamples, ofSamples.queries[0]!, 'rate(a_bucket[5m])'), 1)).toMatchObject({
-      options: { calculate: false }, queries: [{ target: { instant: false, format: 'heatmap' } }] });
-    expect(panelOf(typed(heatmap, 'stat'), 1).fieldConfig.defaults.thresholds.steps).toEqual([{ color: 'green', value: null }]);
+    expect(
+      panelOf(edit.withQueryText(heatmap, ofSamples, ofSamples.queries[0]!, 'rate(a_bucket[5m])'), 1),
+    ).toMatchObject({
+      options: { calculate: false },
+      queries: [{ target: { instant: false, format: 'heatmap' } }],
+    });
+    expect(panelOf(typed(heatmap, 'stat'), 1).fieldConfig.defaults.thresholds.steps).toEqual([
+      { color: 'green', value: null },
+    ]);
   });
 
   test('orders and renames columns, whose options follow', () => {
-    const columns = [{ name: 'Value', title: 'Size', isHidden: false }, { name: 'job', title: '', isHidden: true }];
-    const json = edit.withEdits(original, 1,
+    const columns = [
+      { name: 'Value', title: 'Size', isHidden: false },
+      { name: 'job', title: '', isHidden: true },
+    ];
+    const json = edit.withEdits(
+      original,
+      1,
       (before, one) => edit.withOverride(before, one, 'Value', 'unit', 'bytes'),
-      (before, one) => edit.withColumns(before, one, columns));
+      (before, one) => edit.withSetting(before, one, ['options', 'sortBy'], [{ displayName: 'Value' }]),
+      (before, one) => edit.withColumns(before, one, columns),
+    );
     expect(edit.columnsOf(panelOf(json, 1), ['job', 'Value'])).toEqual(columns);
     expect(edit.overrideOf(panelOf(json, 1), 'Size', 'unit')).toBe('bytes');
+    expect(panelOf(json, 1).options.sortBy).toEqual([{ displayName: 'Size' }]);
   });
 
   test('duplicates a panel within its row', () => {
     const { json, id } = edit.withDuplicate(original, 3);
     const changed = edit.withHiddenQuery(json, panelOf(json, id), panelOf(json, id).queries[0]!, true);
-    expect(order(changed)).toEqual([[1, 2], [3, id]]);
+    expect(order(changed)).toEqual([
+      [1, 2],
+      [3, id],
+    ]);
     expect([3, id].map((one) => panelOf(changed, one).queries[0]!.isHidden)).toEqual([false, true]);
   });
 
@@ -125,7 +142,11 @@ describe.each(Object.entries(forms))('%s', (name, original) => {
   test('defines a variable, and renames its uses', () => {
     let { json } = edit.withNewVariable(edit.withNewVariable(original).json);
     json = edit.withDefinition(json, 0, { type: 'custom', language: 'promql', text: 'a,b' });
-    json = edit.withDefinition(json, 1, { type: 'query', language: 'logql', text: '$variable1 [[variable1]] $variable10' });
+    json = edit.withDefinition(json, 1, {
+      type: 'query',
+      language: 'logql',
+      text: '$variable1 [[variable1]] $variable10',
+    });
     json = edit.withRepeat(edit.withVariable(json, 0, { multi: true, hide: 2 }), panelOf(json, 1), 'variable1');
     json = edit.withVariableName(json, 0, '$job');
     expect(readDashboard(json).variables).toMatchObject([
@@ -133,14 +154,18 @@ describe.each(Object.entries(forms))('%s', (name, original) => {
       { type: 'query', language: 'logql', query: '$job [[job]] $variable10', sort: 7, followsRange: true },
     ]);
     expect(panelOf(json, 1).repeat?.variable).toBe('job');
-    for (const bad of ['job', '', 'a b', '1', '__from']) expect(() => edit.withVariableName(json, 1, bad)).toThrow(RangeError);
+    for (const bad of ['job', '', 'a b', '1', '__from'])
+      expect(() => edit.withVariableName(json, 1, bad)).toThrow(RangeError);
   });
 
   test('sets the default times and the marked tags', () => {
     const times = { from: 'now-2d', refresh: '1m' };
     let json = edit.withMarkedTags(edit.withDefaultTimes(original, times), ['a']);
     json = edit.withMarkedTags(json, ['b'], readDashboard(json).annotations[0]);
-    expect(readDashboard(json)).toMatchObject({ ...times, annotations: [{ name: 'b', stored: { tags: ['b'] } }] });
+    expect(readDashboard(json)).toMatchObject({
+      ...times,
+      annotations: [{ name: 'Markers: b', stored: { tags: ['b'] } }],
+    });
   });
 
   test.each(['promql', 'logql', 'traceql', 'sql'] as const)('adds a panel in %s', (language) => {
@@ -166,4 +191,16 @@ test('exports without the fields that the server has added', () => {
   const stored = (json: Json) => ({ ...edit.withIdentity(json, 'u', 2), id: 7 });
   expect(edit.exported(stored(forms['schema 2']!))).toEqual(forms['schema 2']);
   expect(edit.exported(stored({ title: 'a' }))).toEqual({ title: 'a', uid: 'u', version: 2, id: null });
+});
+
+test.each([
+  ['piechart', 'sql', 'SELECT 1', { options: { reduceOptions: { values: true } } }],
+  ['stat', 'logql', 'rate({a="b"}[$__auto])', { queries: [{ target: { queryType: 'instant' } }] }],
+  ['table', 'logql', '{a="b"}', { transformations: [], queries: [{ target: { queryType: 'range' } }] }],
+  ['table', 'traceql', '{} | rate()', { queries: [{ target: { metricsQueryType: 'instant' } }] }],
+] as const)('adapts a %s in %s, whether its query is typed before or after', (type, language, query, expected) => {
+  const added = (text: string) =>
+    edit.withNewPanel(edit.newDashboard(''), { title: '', unit: '', type, language, query: text }).json;
+  const typed = edit.withEdits(added(''), 1, (json, one) => edit.withQueryText(json, one, one.queries[0]!, query));
+  for (const json of [added(query), typed]) expect(panelOf(json, 1)).toMatchObject(expected);
 });

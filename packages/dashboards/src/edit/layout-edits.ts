@@ -41,7 +41,8 @@ export function freeId(json: Json): number {
 function withItem(json: Json, index: number, panel: Json, item: Item): Json {
   const dashboard = readDashboard(json);
   const { items } = gridsOf(json, dashboard)[index]!;
-  if (dashboard.schema === 1) return withGrids(json, dashboard, new Map([[index, [...items, { ...item, json: panel }]]]));
+  if (dashboard.schema === 1)
+    return withGrids(json, dashboard, new Map([[index, [...items, { ...item, json: panel }]]]));
   const name = `panel-${item.id}`;
   const added = { ...item, json: withValue(item.json, ['spec', 'element'], { kind: 'ElementReference', name }) };
   const withElement = withValue(json, [...dashboard.path, 'elements', name], withValue(panel, ['spec', 'id'], item.id));
@@ -55,7 +56,12 @@ export function withNewPanel(given: Json, content: PanelContent, gridIndex?: num
   const json = isEmpty ? withValue(given, [...before.path, 'layout'], { kind: 'GridLayout', spec: {} }) : given;
   const grids = gridsOf(json, readDashboard(json));
   const id = freeId(json);
-  const index = gridIndex ?? Math.max(0, grids.findIndex(({ section }) => !section?.repeat && !section?.isCollapsed));
+  const index =
+    gridIndex ??
+    Math.max(
+      0,
+      grids.findIndex(({ section }) => !section?.repeat && !section?.isCollapsed),
+    );
   const box = atEnd(grids[index]!.items, { w: 12, h: 8 });
   const added = withItem(json, index, newPanel(before.schema, id, content), { id, box, json: {} });
   return { json: withEdits(added, id, (edited, panel) => withType(edited, panel, content.type)), id };
@@ -66,7 +72,9 @@ export function withDuplicate(json: Json, originalId: number): { json: Json; id:
   const { dashboard, index, item, others } = placeOf(json, originalId);
   const { path } = dashboard.panels.find((panel) => panel.id === originalId)!;
   const { x, y, w, h } = item.box;
-  const isTaken = others.some(({ box }) => box.x < x + 2 * w && box.x + box.w > x + w && box.y < y + h && box.y + box.h > y);
+  const isTaken = others.some(
+    ({ box }) => box.x < x + 2 * w && box.x + box.w > x + w && box.y < y + h && box.y + box.h > y,
+  );
   const box = x + 2 * w <= 24 && !isTaken ? { ...item.box, x: x + w } : { ...item.box, y: y + h - 0.5 };
   const id = freeId(json);
   return { json: withItem(json, index, objectOf(valueAt(json, path)), { ...item, id, box }), id };

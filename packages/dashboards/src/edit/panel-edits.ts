@@ -68,8 +68,16 @@ export const withTexts = (json: Json, panel: Panel, texts: Partial<Pick<Panel, '
   withMembers(json, schemaOf(panel) === 1 ? panel.path : [...panel.path, 'spec'], texts);
 
 /** Sets the least step of a panel's queries, or its own time range. */
-export const withQueryOptions = (json: Json, panel: Panel, options: Partial<Pick<Panel, 'interval' | 'timeFrom' | 'timeShift'>>): Json =>
-  withMembers(json, schemaOf(panel) === 1 ? panel.path : [...panel.path, 'spec', 'data', 'spec', 'queryOptions'], options);
+export const withQueryOptions = (
+  json: Json,
+  panel: Panel,
+  options: Partial<Pick<Panel, 'interval' | 'timeFrom' | 'timeShift'>>,
+): Json =>
+  withMembers(
+    json,
+    schemaOf(panel) === 1 ? panel.path : [...panel.path, 'spec', 'data', 'spec', 'queryOptions'],
+    options,
+  );
 
 /** Shows a panel once for each value of a variable. An empty name ends that. */
 export function withRepeat(json: Json, panel: Panel, name: string): Json {
@@ -90,9 +98,14 @@ export function inCurrentForm(json: Json, panel: Panel): Json {
   if (schemaOf(panel) === 2) return json;
   const written = objectOf(valueAt(json, panel.path));
   const isOldHeatmap = written.type === 'heatmap' && written.dataFormat && !objectOf(written.options).color;
-  if (written.type === panel.type && !isOldHeatmap && (written.fieldConfig || !written.styles)) return json;
-  const { type, options, fieldConfig, transformations } = panel;
-  return withMembers(json, panel.path, { type, options, fieldConfig, transformations });
+  const isOldTable = written.type === 'table' && written.styles;
+  const isOld =
+    stringOf(written.type) !== panel.type || isOldHeatmap || isOldTable || objectOf(written.options).fieldOptions;
+  if (!isOld) return json;
+  const { type, fieldConfig, transformations } = panel;
+  // These two members would have the panel read in its old form again.
+  const options = { ...panel.options, fieldOptions: undefined };
+  return withMembers(json, panel.path, { type, options, fieldConfig, transformations, styles: undefined });
 }
 
 /** Changes nothing but the type. */

@@ -3,10 +3,11 @@ import { entryOf, type Json, objectOf, objectsOf } from '../json.ts';
 import type { Panel, Query } from '../model.ts';
 import { readDashboard } from '../read/dashboard.ts';
 import { withTableSteps } from './column-edits.ts';
-import { ownQueries, withLanguage, withQuery, withSetting, withTypeName } from './panel-edits.ts';
+import { ownQueries, viewPath, withLanguage, withQuery, withSetting, withTypeName } from './panel-edits.ts';
+import { valueAt } from './update.ts';
 
 /** These types show one value for each series. */
-export const reducingTypes: readonly string[] = ['stat', 'gauge', 'bargauge', 'piechart'];
+const reducingTypes: readonly string[] = ['stat', 'gauge', 'bargauge', 'piechart'];
 const tabularTypes = ['table', 'barchart'];
 
 const reduceOptions = { calcs: ['lastNotNull'], fields: '', values: false };
@@ -27,7 +28,8 @@ export const withEdits = (json: Json, id: number, ...edits: readonly Edit[]): Js
 
 /** Whether a query asks for one moment. */
 export const isInstant = ({ target }: Query): boolean =>
-  target.queryType !== 'range' && (target.instant === true || target.queryType === 'instant' || target.metricsQueryType === 'instant');
+  target.queryType !== 'range' &&
+  (target.instant === true || target.queryType === 'instant' || target.metricsQueryType === 'instant');
 
 /** The members of a target that ask for one moment or for a range. Each data source has its own. */
 export function timingOf({ language }: Query, instant: boolean): Json {
@@ -39,11 +41,17 @@ export function timingOf({ language }: Query, instant: boolean): Json {
 
 const hasBuckets = ({ text }: Query): boolean =>
   /_bucket\b|\ble\b|histogram_over_time/.test(text) && !/histogram_quantile/.test(text);
-const hasSeries = ({ language, text }: Query): boolean => language === 'promql' || (language === 'logql' && !/^\s*\{/.test(text));
+
+function hasSeries({ language, text }: Query): boolean {
+  if (language === 'traceql') return /\|\s*(rate|\w+_over_time)\s*\(/.test(text);
+  return language === 'promql' || (language === 'logql' && !/^\s*\{/.test(text));
+}
 
 function shapeOf(query: Query, type: string): Json {
   const isTabular = tabularTypes.includes(type) && hasSeries(query);
-  if (query.language !== 'promql') return timingOf(query, isTabular);
+  // One number for lines or spans should cover the whole range, and not its last step.
+  if (query.language !== 'promql')
+    return timingOf(query, isTabular || (reducingTypes.includes(type) && hasSeries(query)));
   const format = isTabular ? 'table' : type === 'heatmap' && hasBuckets(query) ? 'heatmap' : 'time_series';
   return { format, ...timingOf(query, isTabular || (reducingTypes.includes(type) && isInstant(query))) };
 }
@@ -51,12 +59,18 @@ function shapeOf(query: Query, type: string): Json {
 function withShapes(json: Json, panel: Panel, queries = ownQueries(panel)): Json {
   const known = queries.filter(({ language }) => language);
   const shaped = known.reduce((before, query) => withQuery(before, query, shapeOf(query, panel.type)), json);
+  const hasRows = known.some((query) => query.language === 'sql' || (query.language === 'logql' && hasSeries(query)));
+  if (reducingTypes.includes(panel.type) && known.length === panel.queries.length)
+    return withSetting(shaped, panel, ['options', 'reduceOptions', 'values'], hasRows);
   if (panel.type !== 'heatmap') return shaped;
   return withSetting(shaped, panel, ['options', 'calculate'], !panel.queries.some(hasBuckets));
 }
 
-const withColumnsIfTable: Edit = (json, panel) =>
-  panel.type === 'table' && panel.queries.some((query) => query.text && hasSeries(query)) ? withTableSteps(json, panel, true) : json;
+function withColumnsIfTable(json: Json, panel: Panel): Json {
+  const query = panel.queries.find((one) => one.text && hasSeries(one));
+  const needsSteps = panel.type === 'table' || (panel.type === 'barchart' && query?.language === 'traceql');
+  return query && needsSteps ? withTableSteps(json, panel, true) : json;
+}
 
 /** Grafana saves "red from 80" with every panel, also where it is never shown. That is no choice of the author. */
 function withColors(json: Json, panel: Panel, before: Panel): Json {
@@ -75,25 +89,39 @@ function withColors(json: Json, panel: Panel, before: Panel): Json {
 
 /** Changes a panel's type, and adapts its queries, colours and options. */
 export function withType(given: Json, before: Panel, type: string): Json {
+  const keepsShape = type !== before.type && reducingTypes.includes(type) && reducingTypes.includes(before.type);
   const isBlank = ({ queries }: Panel): boolean => queries.every(({ language, text }) => language && !text);
   return withEdits(
     withTypeName(given, before, type),
     before.id,
     (json, panel) => (type === 'logs' && isBlank(panel) ? withLanguage(json, panel, 'logql') : json),
-    (json, panel) => withSetting(json, panel, ['options'], { ...entryOf(defaultOptions, type), ...panel.options }),
+    (json, panel) =>
+      withSetting(json, panel, ['options'], {
+        ...entryOf(defaultOptions, type),
+        ...objectOf(valueAt(json, [...viewPath(panel), 'options'])),
+      }),
     (json, panel) => withColors(json, panel, before),
-    (json, panel) => before.type === 'table' && !tabularTypes.includes(type) && before.queries.some(hasSeries) ? withTableSteps(json, panel, false) : json,
-    withShapes,
+    (json, panel) =>
+      tabularTypes.includes(before.type) && !tabularTypes.includes(type) && before.queries.some(hasSeries)
+        ? withTableSteps(json, panel, false)
+        : json,
+    (json, panel) => (keepsShape ? json : withShapes(json, panel)),
     withColumnsIfTable,
   );
 }
 
 /** Sets a query's text. A new query, or one whose results are now of another kind, is adapted to the panel's type. */
 export function withQueryText(given: Json, { id, type }: Panel, query: Query, text: string): Json {
-  const changed = withQuery(given, query, { [query.textKey]: text });
+  // The filters of Tempo's Search tab would take precedence over the text.
+  const changed = withQuery(given, query, {
+    [query.textKey]: text,
+    ...(query.language === 'traceql' && { queryType: 'traceql' }),
+  });
   const after = { ...query, text };
-  const needsShape = type === 'heatmap' || tabularTypes.includes(type);
-  const isAlike = hasSeries(query) === hasSeries(after) && (type !== 'heatmap' || hasBuckets(query) === hasBuckets(after));
+  const needsShape =
+    type === 'heatmap' || tabularTypes.includes(type) || (reducingTypes.includes(type) && query.language !== 'promql');
+  const isAlike =
+    hasSeries(query) === hasSeries(after) && (type !== 'heatmap' || hasBuckets(query) === hasBuckets(after));
   if (!needsShape || (query.text && isAlike)) return changed;
   return withEdits(changed, id, (json, panel) => withShapes(json, panel, [after]), withColumnsIfTable);
 }

@@ -13,7 +13,7 @@ function layoutOf(json: Json) {
   const dashboard = readDashboard(json);
   const grids = gridsOf(json, dashboard);
   // Old rows, and those of schema 2, contain their panels. The others are in one list with them.
-  const isFlat = dashboard.schema === 1 && grids[0]?.section!.path[dashboard.path.length] !== 'rows';
+  const isFlat = dashboard.schema === 1 && grids[0]!.section!.path[dashboard.path.length] !== 'rows';
   return { dashboard, grids, isFlat };
 }
 
@@ -35,7 +35,11 @@ export function withNewRow(json: Json, title: string): Json {
 }
 
 /** Changes the given members of a row. */
-export function withRow(json: Json, index: number, { title, isCollapsed, repeat }: Partial<Pick<Section, 'title' | 'isCollapsed' | 'repeat'>>): Json {
+export function withRow(
+  json: Json,
+  index: number,
+  { title, isCollapsed, repeat }: Partial<Pick<Section, 'title' | 'isCollapsed' | 'repeat'>>,
+): Json {
   const { dashboard, grids, isFlat } = layoutOf(json);
   const written = dashboard.schema === 1 ? repeat : { mode: 'variable', value: repeat };
   const changed = withMembers(json, grids[index]!.section!.path, {
@@ -64,7 +68,14 @@ export function withoutRow(json: Json, index: number): Json {
       : withMembers(json, section!.path, { showTitle: false, collapse: false, repeat: undefined });
   const to = index > 0 ? index - 1 : 1;
   const below = items.map((item) => ({ ...item, box: { ...item.box, y: item.box.y + 100_000 } }));
-  const emptied = withGrids(json, dashboard, new Map([[index, []], [to, [...grids[to]!.items, ...below]]]));
+  const emptied = withGrids(
+    json,
+    dashboard,
+    new Map([
+      [index, []],
+      [to, [...grids[to]!.items, ...below]],
+    ]),
+  );
   const { path } = rowsOf(emptied)[index]!.section!;
   return withValue(emptied, dashboard.schema === 2 ? path.slice(0, -1) : path, undefined);
 }

@@ -103,4 +103,5 @@ export function withSwappedVariables(json: Json, a: number, b: number): Json {
 }
 
 /** Queries that use the variable stay as they are. */
-export const withoutVariable = (json: Json, index: number): Json => withValue(json, [...listPath(json), index], undefined);
+export const withoutVariable = (json: Json, index: number): Json =>
+  withValue(json, [...listPath(json), index], undefined);

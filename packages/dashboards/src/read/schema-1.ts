@@ -1,4 +1,13 @@
-import { type Json, type JsonPath, numberOf, objectOf, objectsOf, placedObjectsOf, stringOf, stringsOf } from '../json.ts';
+import {
+  type Json,
+  type JsonPath,
+  numberOf,
+  objectOf,
+  objectsOf,
+  placedObjectsOf,
+  stringOf,
+  stringsOf,
+} from '../json.ts';
 import type { Annotation, Box, Dashboard, Panel, Section } from '../model.ts';
 import { boxOf, PanelReader } from './panel.ts';
 import { readQuery, refIdAt, type SourceTypes, sourceType } from './sources.ts';
@@ -52,7 +61,11 @@ function storedOf({ datasource, builtIn, query }: Json, target: Json, source: st
   const names = [source, datasource, datasource?.uid, query?.datasource?.name];
   if (!builtIn && !names.some((name) => name === 'grafana' || name === '-- Grafana --')) return undefined;
   const isByTags = target.type ? target.type === 'tags' : !builtIn;
-  return { ...(isByTags && { tags: stringsOf(target.tags) }), matchesAny: target.matchAny === true, limit: numberOf(target.limit) || 100 };
+  return {
+    ...(isByTags && { tags: stringsOf(target.tags) }),
+    matchesAny: target.matchAny === true,
+    limit: numberOf(target.limit) || 100,
+  };
 }
 
 /** Reads an annotation of either schema. */

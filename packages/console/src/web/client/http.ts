@@ -44,7 +44,7 @@ export const mayEdit = (what: 'dashboards' | 'rules'): boolean =>
 interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
   /** Default: POST with a body, and GET without. */
-  readonly method?: 'DELETE';
+  readonly method?: 'DELETE' | 'PUT' | 'PATCH';
   readonly body?: string | URLSearchParams | Blob;
   readonly headers?: Readonly<Record<string, string>>;
 }

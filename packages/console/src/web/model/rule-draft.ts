@@ -12,6 +12,9 @@ export interface RuleDraft extends RuleQuery {
   readonly name: string;
   readonly severity: string;
   readonly summary: string;
+  /** Without `severity`. If they are absent, an edited rule keeps its own, and likewise its runbook. */
+  readonly labels?: Readonly<Record<string, string>> | undefined;
+  readonly runbook?: string | undefined;
 }
 
 /** A rule as rule files have it. It may have further fields. */
@@ -30,8 +33,10 @@ export const defaultSummary = 'The value is {{ $value | humanize }}';
 /** The draft as a rule. It keeps the fields, labels and annotations of an `earlier` rule that the form doesn't have. */
 export function ruleOfDraft(draft: RuleDraft, earlier?: WrittenRule): WrittenRule {
   const { name, language, severity } = draft;
-  const { severity: _, ...labels }: Record<string, string> = earlier?.labels ?? {};
-  const { summary: __, ...annotations } = earlier?.annotations ?? {};
+  const { severity: _, ...earlierLabels } = earlier?.labels ?? {};
+  const labels = { ...(draft.labels ?? earlierLabels) };
+  const { summary: __, runbook_url: earlierRunbook, ...annotations } = earlier?.annotations ?? {};
+  const runbook = draft.runbook ?? earlierRunbook;
   const summary = draft.summary || (annotations.description ? '' : defaultSummary);
   if (severity) labels.severity = severity;
   return {
@@ -42,7 +47,7 @@ export function ruleOfDraft(draft: RuleDraft, earlier?: WrittenRule): WrittenRul
     range: language === 'traceql' ? `${draft.rangeSeconds}s` : undefined,
     for: `${draft.forSeconds}s`,
     labels: Object.keys(labels).length > 0 ? labels : undefined,
-    annotations: { ...(summary && { summary }), ...annotations },
+    annotations: { ...(summary && { summary }), ...annotations, ...(runbook && { runbook_url: runbook }) },
   };
 }
 
@@ -56,10 +61,11 @@ export const groupOfDraft = (draft: RuleDraft) => ({
 /** `times` are as the server has read them. */
 export function draftOfRule(rule: WrittenRule, times: Pick<RuleDraft, 'forSeconds' | 'intervalSeconds'>): RuleDraft {
   const rangeSeconds = Math.ceil(quantityOf(rule.range ?? '5m').value);
+  const { severity = '', ...labels } = rule.labels ?? {};
   return {
     ...readExpression(rule.language, rule.expr.trim(), rangeSeconds),
     ...{ name: rule.alert ?? '', ...times },
-    ...{ severity: rule.labels?.severity ?? '', summary: rule.annotations?.summary ?? '' },
+    ...{ severity, labels, summary: rule.annotations?.summary ?? '', runbook: rule.annotations?.runbook_url ?? '' },
   };
 }
 

@@ -61,6 +61,10 @@ it('keeps what the form does not have when a rule is edited', () => {
   const read = draftOfRule(rule, { forSeconds: 60, intervalSeconds: 30 });
   expect(ruleOfDraft(read, rule)).toEqual(rule);
   expect(ruleOfDraft({ ...read, severity: '' }, rule).labels).toEqual({ team: 'a' });
+  const routed = ruleOfDraft({ ...read, labels: { env: 'prod' }, runbook: 'https://wiki.test/down' }, rule);
+  expect(routed.labels).toEqual({ env: 'prod', severity: 'page' });
+  expect(routed.annotations).toEqual({ description: 'down', runbook_url: 'https://wiki.test/down' });
+  expect(ruleOfDraft(read, routed)).toEqual(rule);
 });
 
 it('keeps a hint lookback and a range of weeks that were written by hand', () => {

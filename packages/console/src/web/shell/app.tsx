@@ -7,6 +7,7 @@ import { Button, CopyButton, Select } from '../ui/controls.tsx';
 import { Icon, type IconName } from '../ui/icon.tsx';
 import { type Lazy, lazy } from '../ui/lazy.tsx';
 import { Empty, Failure, Loaded, Notice } from '../ui/states.tsx';
+import { useEscape } from '../ui/use-escape.ts';
 import { RangePicker } from './range-picker.tsx';
 import { CopyToken, SignIn } from './sign-in.tsx';
 import { useRestoredScroll } from './use-scroll.ts';
@@ -152,7 +153,7 @@ function switchTheme(): void {
 
 /** `/` moves to the page's first field. */
 function focusSearch(event: KeyboardEvent): void {
-  const fields = 'input, [contenteditable]';
+  const fields = 'input, textarea, [contenteditable]';
   if (event.key !== '/' || (event.target as Element).closest(fields)) return;
   event.preventDefault();
   document.querySelector('main')?.querySelector<HTMLElement>(fields)?.focus();
@@ -178,12 +179,16 @@ function Shell({ session }: { session: Session }) {
   const isTrace = path === 'traces' && !!traceId;
   const title = isTrace ? 'Trace' : (page?.title ?? 'Not found');
   document.title = `${title} · SignalDB`;
+  const isKiosk = !['0', 'false'].includes(
+    view.params.get('kiosk') ?? new URLSearchParams(location.search).get('kiosk') ?? '0',
+  );
+  useEscape(isKiosk, () => change({ kiosk: location.search.includes('kiosk') ? 0 : '' }));
   const scrolling = useRestoredScroll();
   // Without a tenant in the URL, a colleague's console would choose one of their own.
   const lacksTenant = session.authentication && !param('tenant');
   useLayoutEffect(() => void (lacksTenant && select({ tenant: tenant() })), [lacksTenant, view]);
   return (
-    <div class="shell">
+    <div class={isKiosk ? 'shell kiosk' : 'shell'}>
       <nav aria-label="Pages">
         <a class="brand" href={linkTo('')}>
           <img src="console/icon.svg" alt="" /> SignalDB
@@ -234,9 +239,12 @@ function Content({ page, traceId }: { page: Page | undefined; traceId: string | 
 function TenantPicker() {
   const tenants = useLoad(getTenants, [], { isTimeless: true }).data?.tenants ?? [];
   if (tenant() === 'default' && tenants.every((name) => name === 'default')) return null;
+  // A dashboard that the other tenant lacks stays open, and shows that tenant's data.
+  const owner = view.path.startsWith('d/') ? param('owner') || tenant() : '';
   return (
     <span class="row muted">
-      Tenant <Select label="Tenant" value={tenant()} options={tenants} onChange={(name) => change({ tenant: name })} />
+      Tenant{' '}
+      <Select label="Tenant" value={tenant()} options={tenants} onChange={(name) => change({ tenant: name, owner })} />
     </span>
   );
 }

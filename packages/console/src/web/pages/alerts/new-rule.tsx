@@ -1,30 +1,29 @@
 // "Alert on this" and "Edit": the draft is in the URL, and only the button Save changes anything.
-import { useMemo, useState } from 'preact/hooks';
-import { mayEdit } from '../../client/http.ts';
+import { useMemo } from 'preact/hooks';
 import { logSeries } from '../../client/loki.ts';
 import { metricSeries } from '../../client/prometheus.ts';
-import { addRule, previewRule, type Rule, type RulePlace, replaceRule } from '../../client/rules.ts';
+import { previewRule, type Rule, type RulePlace } from '../../client/rules.ts';
 import { spanMetrics } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { change, go, linkTo, param, view } from '../../client/view.ts';
+import { change, linkTo, param, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
 import { formatCount, formatMs, formatSeconds } from '../../model/format.ts';
 import { quantityOf } from '../../model/pasted.ts';
-import { defaultSummary, groupOfDraft, languageNames, type RuleDraft } from '../../model/rule-draft.ts';
+import { languageNames, type RuleDraft } from '../../model/rule-draft.ts';
 import { needsRange, type RuleLanguage, stoppedChoices, stoppedLimit, valuesOf } from '../../model/rule-expression.ts';
 import { colorAt, errorColor, type Series, seriesName } from '../../model/series.ts';
 import { Chart } from '../../ui/chart.tsx';
-import { Button, CopyButton, Form, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';
+import { Button, Form, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';
 import { Panel } from '../../ui/panel.tsx';
-import { Empty, Loaded, NothingFound, Notice } from '../../ui/states.tsx';
+import { Empty, Loaded, NothingFound } from '../../ui/states.tsx';
 import { Timeline, TimelineLegend } from './rule-parts.tsx';
+import { Saving } from './save-rule.tsx';
 
 const operators = [
   ['>', 'is above'],
   ['<', 'is below'],
   ['any', 'exists'],
 ] as const;
-const severities = [['', 'No severity'], 'info', 'warning', 'critical'] as const;
 const stoppedOptions = stoppedChoices.map(
   (seconds) => [String(seconds), seconds ? `counts as 0 for ${formatSeconds(seconds)}` : 'is ignored'] as const,
 );
@@ -38,6 +37,7 @@ export function editLink({ group, name, twin }: Rule, draft: RuleDraft): string 
   const { language, query, condition, summary, severity } = draft;
   return linkTo('alerts/new', {
     ...{ namespace: group.file, group: group.name, name, twin: twin || '', summary, severity },
+    ...{ labels: String(new URLSearchParams(draft.labels)), runbook: draft.runbook },
     ...{ language, q: query, op: condition?.operator ?? 'any', threshold: condition?.threshold },
     ...{
       range: draft.rangeSeconds,
@@ -55,13 +55,16 @@ const editedPlace = (): RulePlace | undefined =>
     : undefined;
 
 /** `problem` says what is missing for a preview. */
-function readDraft(): { draft: RuleDraft; problem: string | undefined } {
+function readDraft(texts = { q: param('q'), op: param('op'), threshold: param('threshold') }): {
+  draft: RuleDraft;
+  problem: string | undefined;
+} {
   const language = Object.hasOwn(languageNames, param('language')) ? (param('language') as RuleLanguage) : 'promql';
-  const operator = operators.find(([one]) => one === param('op'))?.[0] ?? '>';
-  const { value: threshold, operator: typed } = quantityOf(param('threshold'));
+  const operator = operators.find(([one]) => one === texts.op)?.[0] ?? '>';
+  const { value: threshold, operator: typed } = quantityOf(texts.threshold);
   const draft: RuleDraft = {
     language,
-    query: param('q').trim(),
+    query: texts.q.trim(),
     condition: operator === 'any' ? undefined : { operator, threshold },
     rangeSeconds: secondsIn('range', Math.max(60, view.range.stepSeconds)),
     stoppedSeconds: stoppedChoices.find((one) => String(one) === param('stopped')) ?? stoppedChoices[0],
@@ -84,11 +87,10 @@ export function NewRule() {
   const [query, setQuery] = useDraft(draft.query);
   const [threshold, setThreshold] = useDraft(param('threshold'));
   const typed = quantityOf(threshold);
-  const apply = (more = {}) => {
-    // A pasted `>` or `<` chooses the condition.
-    const op = /^\s*([<>])(?!=)/.exec(threshold)?.[1];
-    change({ q: query, threshold: op ? threshold.replace(op, '').trim() : threshold, ...(op && { op }), ...more });
-  };
+  // A pasted `>` or `<` chooses the condition.
+  const op = /^\s*([<>])(?!=)/.exec(threshold)?.[1];
+  const unapplied = { q: query, threshold: op ? threshold.replace(op, '').trim() : threshold, op: op ?? param('op') };
+  const apply = (more = {}) => change({ ...unapplied, ...more });
   const preview = useLoad(async (signal) => (problem ? null : previewRule(draft, signal)), [draft]);
   const duration = (label: string, name: string, value: number, choices: readonly number[]) => (
     <Select
@@ -101,7 +103,6 @@ export function NewRule() {
   const fired = preview.data?.periods.filter(({ state }) => state === 'firing').length ?? 0;
   const note =
     preview.data && `would have fired ${formatCount(fired, 'time')}, evaluated every ${formatMs(preview.data.stepMs)}`;
-  const isApplied = query.trim() === draft.query && threshold === param('threshold');
   return (
     <>
       <Panel
@@ -165,7 +166,7 @@ export function NewRule() {
           }
         </Loaded>
       </Panel>
-      <Saving draft={draft} problem={isApplied ? problem : 'Preview your changes first'} />
+      <Saving {...readDraft(unapplied)} edited={editedPlace()} />
     </>
   );
 }
@@ -205,48 +206,6 @@ function Values({ draft }: { draft: RuleDraft }) {
           )
         }
       </Loaded>
-    </Panel>
-  );
-}
-
-function Saving({ draft, problem }: { draft: RuleDraft; problem: string | undefined }) {
-  const [name, setName] = useDraft(param('name'));
-  const [summary, setSummary] = useDraft(param('summary'));
-  const [severity, setSeverity] = useDraft(param('severity'));
-  const [failure, setFailure] = useState('');
-  const named = { ...draft, name: name.trim(), summary: summary.trim(), severity };
-  const edited = editedPlace();
-  const save = () => {
-    const missing = problem ?? (named.name ? undefined : 'Give the rule a name');
-    setFailure(missing ? `${missing}.` : '');
-    if (missing || !mayEdit('rules')) return;
-    (edited ? replaceRule(edited, named) : addRule(named)).then(
-      (place) => go(linkTo('alerts/rule', { ...place, twin: place.twin || '', source: 'signaldb' })),
-      (error: Error) => setFailure(error.message),
-    );
-  };
-  const file = JSON.stringify({ groups: [groupOfDraft({ ...named, name: named.name || 'NewAlert' })] }, null, 2);
-  return (
-    <Panel
-      title="Save"
-      note={
-        mayEdit('rules')
-          ? edited && `Replaces ${edited.name}. The interval applies to its whole group`
-          : 'Saving needs permission to write. You can copy the rule for someone who has it'
-      }
-      actions={!problem && <CopyButton text={file} label="Copy as a rule file" />}
-    >
-      {failure && <Notice tone="bad">{failure}</Notice>}
-      <Form class="row padded" onSubmit={save}>
-        <TextInput label="Name" hint="Name, such as PaymentsFail" value={name} onInput={setName} />
-        <TextInput label="Summary" hint={`Summary: ${defaultSummary}`} value={summary} onInput={setSummary} />
-        <Select label="Severity" value={severity} options={severities} onChange={setSeverity} />
-        {mayEdit('rules') && (
-          <Button kind="primary" icon="bell">
-            Save
-          </Button>
-        )}
-      </Form>
     </Panel>
   );
 }

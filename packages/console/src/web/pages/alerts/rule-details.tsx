@@ -161,6 +161,11 @@ function ActiveAlert({ alert, delivery }: { alert: Alert; delivery: Delivery | u
     <>
       <StateBadge state={alert.state} />
       <DeliveryBadges alert={alert} delivery={delivery} />
+      {/^https?:\/\//i.test(annotations.runbook_url ?? '') && (
+        <a class="button" href={annotations.runbook_url} target="_blank" rel="noopener noreferrer">
+          Runbook
+        </a>
+      )}
       {/^[0-9a-f]{1,32}$/.test(traceId) && (
         <a class="button" href={linkTo(`traces/${traceId.padStart(32, '0')}`)}>
           Example trace

@@ -1,8 +1,19 @@
 import type { GrafanaTheme2 } from '@grafana/data';
-import type { Panel, Selection } from '@signaldb/dashboards';
+import type { Panel, Section, Selection } from '@signaldb/dashboards';
 import type { ComponentChildren } from 'preact';
 import type { Mark } from './data/lookups.ts';
 import type { Menu } from './link-menu.tsx';
+
+/** What the editor adds to a dashboard. */
+export interface BoardEditor {
+  /** The panel that is being edited. */
+  readonly panelId: number | undefined;
+  /** Stands in the header of each panel, but not of its repetitions. */
+  panelTools(panel: Panel): ComponentChildren;
+  rowTools(section: Section): ComponentChildren;
+  /** Called when the edited panel has results. `fieldNames` applies a variant of the panel to them. */
+  onResults(results: { readonly id: number; fieldNames(panel: Panel): string[] }): void;
+}
 
 /** What all panels of a dashboard share. */
 export interface Board {
@@ -11,6 +22,8 @@ export interface Board {
   readonly isWaiting: boolean;
   readonly theme: GrafanaTheme2;
   readonly marks: readonly Mark[];
-  readonly panelTools?: ((panel: Panel) => ComponentChildren) | undefined;
+  readonly editor?: BoardEditor | undefined;
+  /** Which rows are open and which tabs are chosen. It outlasts the view of a single panel. */
+  readonly sectionStates: Map<string, number>;
   showMenu(menu: Menu): void;
 }

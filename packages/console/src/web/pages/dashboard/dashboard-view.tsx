@@ -1,21 +1,14 @@
-import {
-  type Arrangement,
-  arrange,
-  copiesMax,
-  type Dashboard,
-  type Panel,
-  type Scope,
-  stringOf,
-} from '@signaldb/dashboards';
+import { type Arrangement, arrange, copiesMax, type Dashboard, type Scope, stringOf } from '@signaldb/dashboards';
 import type { ComponentChildren } from 'preact';
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { listDashboards } from '../../client/dashboards.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { linkWith, param, setDefaults, view } from '../../client/view.ts';
+import { change, linkWith, param, setDefaults, view } from '../../client/view.ts';
 import { parseRange } from '../../model/time-range.ts';
 import { Icon } from '../../ui/icon.tsx';
 import { Empty, Notice } from '../../ui/states.tsx';
-import type { Board } from './board.ts';
+import { useEscape } from '../../ui/use-escape.ts';
+import type { Board, BoardEditor } from './board.ts';
 import { anchorOf, writtenLinks } from './data/links.ts';
 import { themeOf } from './data/theme.ts';
 import { LinkMenu, type Menu } from './link-menu.tsx';
@@ -32,8 +25,7 @@ interface ViewProps {
   readonly uid: string;
   /** Stands beside the title. */
   readonly toolbar?: ComponentChildren;
-  /** Stands in the header of each panel, but not of its repetitions. */
-  readonly panelTools?: ((panel: Panel) => ComponentChildren) | undefined;
+  readonly editor?: BoardEditor | undefined;
 }
 
 export function DashboardView({ dashboard, ...props }: ViewProps) {
@@ -92,22 +84,41 @@ function chosenPanel(root: Arrangement) {
     : undefined;
 }
 
-function Content({ dashboard, uid, toolbar, panelTools }: ViewProps) {
+/** Escape leaves the view of a single panel. The page then has its scroll position again, and the panel has the focus. */
+function useSinglePanel(id: number | undefined): void {
+  const left = useRef<{ id: number; top: number }>();
+  const page = document.querySelector('main')!;
+  // In an effect, the page would already have shrunk.
+  if (id !== undefined) left.current ??= { id, top: page.scrollTop };
+  useEscape(id !== undefined, () => change({ viewPanel: '' }));
+  useLayoutEffect(() => {
+    if (id !== undefined || !left.current) return;
+    page.scrollTop = left.current.top;
+    page
+      .querySelector<HTMLElement>(`[data-panel-id="${left.current.id}"] .panel-tools button`)
+      ?.focus({ preventScroll: true });
+    left.current = undefined;
+  }, [id]);
+}
+
+function Content({ dashboard, uid, toolbar, editor }: ViewProps) {
   const variables = useVariables(dashboard, uid);
   const { selections = [], scope } = variables;
   const [menu, showMenu] = useState<Menu>();
-  const { marks, switches } = useAnnotations(dashboard, variables);
+  const { marks, switches } = useAnnotations(dashboard, uid, variables);
   const theme = themeOf(document.documentElement.dataset.theme === 'dark');
   const board: Board = {
     selections,
     theme,
-    panelTools,
+    editor,
+    sectionStates: useRef(new Map<string, number>()).current,
     showMenu,
     isWaiting: variables.isLoading,
     marks,
   };
   const { root, isCut } = arrange(dashboard.layout, scope, view.range.toMs - view.range.fromMs);
   const alone = chosenPanel(root);
+  useSinglePanel(alone?.panel.id);
   const problems = [
     ...(variables.error ? [variables.error] : []),
     ...selections.flatMap(({ variable: { label, lacks }, error }) => [
@@ -118,27 +129,29 @@ function Content({ dashboard, uid, toolbar, panelTools }: ViewProps) {
   ];
   return (
     <>
-      <div class="row wrap board-head">
-        <h2 class="clip" title={dashboard.description || undefined}>
-          {dashboard.title}
-        </h2>
-        <Links {...{ dashboard, uid, scope, showMenu }} />
-        {alone && (
-          <a class="button" href={linkWith({ viewPanel: '' })}>
-            Show all panels
-          </a>
-        )}
-        {toolbar}
-      </div>
-      <div class="row wrap variables">
-        {selections.map((selection) => (
-          <VariableControl
-            key={selection.variable.name}
-            selection={selection}
-            onChoose={(values) => variables.choose(selection.variable, values)}
-          />
-        ))}
-        {switches}
+      <div class="board-top">
+        <div class="row wrap board-head">
+          <h2 class="clip" title={dashboard.description || undefined}>
+            {dashboard.title}
+          </h2>
+          <Links {...{ dashboard, uid, scope, showMenu }} />
+          {alone && (
+            <a class="button" href={linkWith({ viewPanel: '' })}>
+              Show all panels
+            </a>
+          )}
+          {toolbar}
+        </div>
+        <div class="row wrap variables">
+          {selections.map((selection) => (
+            <VariableControl
+              key={selection.variable.name}
+              selection={selection}
+              onChoose={(values) => variables.choose(selection.variable, values)}
+            />
+          ))}
+          {switches}
+        </div>
       </div>
       {variables.isLoading && (
         <div class="progress">

@@ -7,6 +7,16 @@ export interface Menu {
   readonly title: string;
   readonly links: readonly Link[];
   readonly content?: ComponentChildren;
+  readonly showData?: (() => void) | undefined;
+}
+
+/** The arrow keys move the focus among the entries of a menu. */
+export function moveFocus(event: KeyboardEvent): void {
+  if (event.key !== 'ArrowDown' && event.key !== 'ArrowUp') return;
+  event.preventDefault();
+  const entries = [...(event.currentTarget as Element).querySelectorAll<HTMLElement>('a, button, input')];
+  const next = entries.indexOf(event.target as HTMLElement) + (event.key === 'ArrowDown' ? 1 : -1);
+  entries.at(next % entries.length)?.focus();
 }
 
 /** Opens at the pointer, or below the button that a key has pressed. */
@@ -28,8 +38,19 @@ export function LinkMenu({ menu }: { menu: Menu }) {
     observer.observe(element);
     return () => observer.disconnect();
   }, [menu]);
+  function showData(): void {
+    ref.current!.hidePopover();
+    menu.showData!();
+  }
   return (
-    <div ref={ref} class="board-menu" popover="auto">
+    <div
+      ref={ref}
+      class="board-menu"
+      popover="auto"
+      role="dialog"
+      aria-label={menu.title || 'Links'}
+      onKeyDown={moveFocus}
+    >
       <strong class="clip">{menu.title}</strong>
       {menu.content}
       {menu.links.map(({ title, href }, i) => (
@@ -44,6 +65,11 @@ export function LinkMenu({ menu }: { menu: Menu }) {
           {title}
         </a>
       ))}
+      {menu.showData && (
+        <button type="button" onClick={showData}>
+          Show the data
+        </button>
+      )}
     </div>
   );
 }

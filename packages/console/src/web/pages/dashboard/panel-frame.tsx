@@ -4,6 +4,7 @@ import { useErrorBoundary, useLayoutEffect, useMemo, useState } from 'preact/hoo
 import { linkWith, view } from '../../client/view.ts';
 import { clock } from '../../model/clock.ts';
 import { Icon } from '../../ui/icon.tsx';
+import { lazy } from '../../ui/lazy.tsx';
 import type { Board } from './board.ts';
 import type { Place } from './data/field-scope.ts';
 import { causeLinks, dataLinks, queryLink, writtenLinks } from './data/links.ts';
@@ -14,6 +15,8 @@ import { useSize } from './panels/drawing.ts';
 import type { PanelProps } from './panels/props.ts';
 import { Markup } from './panels/text.tsx';
 import { usePanelData } from './use-panel-data.ts';
+
+const DataDialog = lazy(async () => (await import('./data-dialog.tsx')).DataDialog);
 
 interface FrameProps {
   readonly placed: PlacedPanel;
@@ -51,7 +54,7 @@ export function PanelFrame(props: FrameProps) {
     <Frame {...props} state="error">
       <header>
         <h2 class="clip">{panel.title}</h2>
-        {isFirst && props.board.panelTools?.(panel)}
+        {isFirst && props.board.editor?.panelTools(panel)}
       </header>
       <p class="board-note bad-text">This panel can't be drawn: {error.message}</p>
     </Frame>
@@ -64,9 +67,16 @@ function Header({
   requests,
   notes,
   hasFailed,
-}: FrameProps & Pick<ReturnType<typeof usePanelData>, 'requests'> & { notes: readonly string[]; hasFailed: boolean }) {
+  frames,
+}: FrameProps &
+  Pick<ReturnType<typeof usePanelData>, 'requests'> & {
+    notes: readonly string[];
+    hasFailed: boolean;
+    frames: PanelProps['frames'] | undefined;
+  }) {
   const { panel, scope, key, isFirst } = placed;
   const title = interpolate(panel.title.slice(0, titleCharsMax), scope, 'text').slice(0, titleCharsMax);
+  const [showsData, setShowsData] = useState(false);
   const showAll = (event: MouseEvent) => {
     const isAlone = view.params.has('viewPanel');
     const alone = {
@@ -85,6 +95,7 @@ function Header({
       event,
       title,
       content,
+      showData: frames?.some(({ length }) => length > 0) ? () => setShowsData(true) : undefined,
       links: [...writtenLinks(panel.links, scope), ...requests.map(queryLink), alone],
     });
   };
@@ -96,9 +107,20 @@ function Header({
           {title}
         </h2>
       )}
+      {title && (panel.description || panel.links.length > 0) && (
+        <button
+          type="button"
+          class="panel-hint"
+          aria-label={`${panel.description ? 'Description' : 'Links'} of ${title}`}
+          onClick={showAll}
+        >
+          {panel.description && <Icon name="info" />}
+          {panel.links.length > 0 && <Icon name="link" />}
+        </button>
+      )}
       {timeNote && <small class="muted clip">{timeNote}</small>}
       <span class="panel-tools">
-        {isFirst && board.panelTools?.(panel)}
+        {isFirst && board.editor?.panelTools(panel)}
         <button
           type="button"
           class={`button quiet ${notes.length === 0 ? 'more' : hasFailed ? 'failing' : 'warning'}`}
@@ -109,8 +131,17 @@ function Header({
           {notes.length > 0 ? <Icon name="alert" /> : '⋯'}
         </button>
       </span>
+      {showsData && <DataDialog title={title} frames={frames ?? []} onClose={() => setShowsData(false)} />}
     </header>
   );
+}
+
+function fieldNames(...input: Parameters<typeof prepare>): string[] {
+  try {
+    return [...new Set(prepare(...input).flatMap(({ fields }) => fields.map(nameOf)))];
+  } catch {
+    return []; // The panel shows the error.
+  }
 }
 
 function LoadedPanel({ placed, board }: FrameProps) {
@@ -140,6 +171,11 @@ function LoadedPanel({ placed, board }: FrameProps) {
     [panel],
   );
   const frames = useMemo(() => data && prepare(panel, data.frames, look), [data, form, look.theme, look.timeZone]);
+  const isEdited = placed.isFirst && board.editor?.panelId === panel.id;
+  useLayoutEffect(() => {
+    if (isEdited)
+      board.editor!.onResults({ id: panel.id, fieldNames: (variant) => fieldNames(variant, data?.frames ?? [], look) });
+  }, [isEdited, data]);
   const { Content, drawsEmpty } = panelType(panel.type);
   const hasRows = frames?.some(({ length, fields }) => length > 0 && fields.length > 0);
   const isEmpty = !hasRows && !['text', 'dashlist', 'alertlist'].includes(panel.type);
@@ -158,10 +194,13 @@ function LoadedPanel({ placed, board }: FrameProps) {
       board.showMenu({ event, title: nameOf(place.field), links: [...linksAt(place), ...asked.map(queryLink)] });
     };
     const marks = board.marks.filter(
-      ({ annotation: { filter } }) => !filter.ids || listOf(filter.ids).includes(panel.id) !== !!filter.exclude,
+      ({ panelId, annotation: { filter } }) =>
+        (!panelId || panelId === panel.id) &&
+        (!filter.ids || listOf(filter.ids).includes(panel.id) !== !!filter.exclude),
     );
     return (
       <Content
+        key={form}
         {...{ panel, frames, look, width, height, exemplars, marks, showLinks }}
         range={data.range}
         hasLinks={(place) => linksAt(place).length > 0}
@@ -177,7 +216,7 @@ function LoadedPanel({ placed, board }: FrameProps) {
         </div>
       )}
       <Header
-        {...{ placed, board, requests }}
+        {...{ placed, board, requests, frames }}
         notes={[...new Set([...errors, ...(data?.warnings ?? [])])]}
         hasFailed={errors.length > 0}
       />

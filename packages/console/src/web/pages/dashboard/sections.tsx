@@ -1,5 +1,5 @@
 import { type Arrangement, interpolate, type PlacedPanel, type PlacedSection } from '@signaldb/dashboards';
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { visit } from '../../client/view.ts';
 import { formatCount } from '../../model/format.ts';
 import { Tabs } from '../../ui/controls.tsx';
@@ -13,19 +13,44 @@ export const panelsIn = (part: Arrangement): readonly PlacedPanel[] =>
 const titleOf = ({ section, scope }: PlacedSection) =>
   interpolate(section.title.slice(0, titleCharsMax), scope, 'text').slice(0, titleCharsMax);
 
+/** The state of a row or of tabs. The back button finds it as it was. */
+function useSectionState({ sectionStates }: Board, key: string, initial: number): [number, (state: number) => void] {
+  const [, redraw] = useState({});
+  const state = sectionStates.get(key) ?? visit.get(key) ?? initial;
+  sectionStates.set(key, state);
+  visit.set(key, state);
+  function set(next: number): void {
+    sectionStates.set(key, next);
+    redraw({});
+  }
+  return [state, set];
+}
+
+const hasEditedPanel = ({ content }: PlacedSection, { editor }: Board): boolean =>
+  editor !== undefined && panelsIn(content).some(({ panel }) => panel.id === editor.panelId);
+
 function Row({ placed, board }: { placed: PlacedSection; board: Board }) {
   const { section, content, key } = placed;
-  const [isOpen, setOpen] = useState(Boolean(visit.get(`row ${key}`) ?? !section.isCollapsed));
-  // The back button finds the same rows open.
-  visit.set(`row ${key}`, Number(isOpen));
+  const [state, setState] = useSectionState(board, `row ${key} ${section.isCollapsed}`, Number(!section.isCollapsed));
+  const isOpen = state === 1 || !section.hasHeader;
+  const isEdited = hasEditedPanel(placed, board);
+  useLayoutEffect(() => void (isEdited && setState(1)), [isEdited]);
   return (
     <>
       {section.hasHeader && (
-        <button type="button" class="board-row" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
-          <Icon name={isOpen ? 'down' : 'right'} />
-          <strong class="clip">{titleOf(placed)}</strong>
-          {!isOpen && <span class="muted">{formatCount(panelsIn(content).length, 'panel')}</span>}
-        </button>
+        <div class="row">
+          <button
+            type="button"
+            class={`board-row ${board.editor ? '' : 'grow'}`}
+            aria-expanded={isOpen}
+            onClick={() => setState(Number(!isOpen))}
+          >
+            <Icon name={isOpen ? 'down' : 'right'} />
+            <strong class="clip">{titleOf(placed) || <span class="unseen">Row</span>}</strong>
+            {!isOpen && <span class="muted">{formatCount(panelsIn(content).length, 'panel')}</span>}
+          </button>
+          {placed.isFirst && board.editor?.rowTools(section)}
+        </div>
       )}
       {isOpen && <Sections part={content} board={board} />}
     </>
@@ -33,8 +58,10 @@ function Row({ placed, board }: { placed: PlacedSection; board: Board }) {
 }
 
 function TabbedSections({ sections, board }: { sections: readonly PlacedSection[]; board: Board }) {
-  const [key, setKey] = useState('');
-  const shown = sections.find((section) => section.key === key) ?? sections[0];
+  const [index, setIndex] = useSectionState(board, `tabs ${sections[0]?.key}`, 0);
+  const edited = sections.findIndex((section) => hasEditedPanel(section, board));
+  useLayoutEffect(() => void (edited >= 0 && setIndex(edited)), [edited]);
+  const shown = sections[index] ?? sections[0];
   if (!shown) return null;
   return (
     <>
@@ -42,8 +69,9 @@ function TabbedSections({ sections, board }: { sections: readonly PlacedSection[
         <Tabs
           value={shown.key}
           options={sections.map((section) => [section.key, titleOf(section) || 'Tab'])}
-          onChange={setKey}
+          onChange={(key) => setIndex(sections.findIndex((section) => section.key === key))}
         />
+        {board.editor?.rowTools(shown.section)}
       </div>
       <Sections key={shown.key} part={shown.content} board={board} />
     </>

@@ -7,6 +7,7 @@ import { hasAllWords } from '../../model/queries.ts';
 import { Button, Form, Select, TextInput, useDraft } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { findStrings } from './data/lookups.ts';
+import { moveFocus } from './link-menu.tsx';
 
 interface ControlProps {
   readonly selection: Selection;
@@ -72,7 +73,16 @@ function Picker({ selection, onChoose }: ControlProps) {
       <button type="button" class="button" popovertarget={id} aria-label={`${variable.label}: ${text || 'none'}`}>
         <span class={`clip ${text ? '' : 'muted'}`}>{text || 'None'}</span> <Icon name="down" />
       </button>
-      <div ref={popover} id={id} class="board-menu choices" popover="auto" onToggle={onToggle}>
+      <div
+        ref={popover}
+        id={id}
+        class="board-menu choices"
+        popover="auto"
+        role="dialog"
+        aria-label={`Values of ${variable.label}`}
+        onToggle={onToggle}
+        onKeyDown={moveFocus}
+      >
         <Form class="row" onSubmit={() => found[0] && pick(found[0])}>
           <TextInput label={`Search ${variable.label}`} value={search} onInput={setSearch} />
         </Form>

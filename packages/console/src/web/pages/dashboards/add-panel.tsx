@@ -9,7 +9,7 @@ import { languageNames } from '../../model/rule-draft.ts';
 import { Button, Form, Select, TextInput } from '../../ui/controls.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { Empty, Loaded, Notice } from '../../ui/states.tsx';
-import { Field } from './fields.tsx';
+import { Field } from '../dashboard-editor/fields.tsx';
 
 const lastKey = 'signaldb.dashboard';
 
@@ -48,7 +48,12 @@ export function AddPanel() {
               <Select
                 label="Dashboard"
                 value={uid}
-                options={[['', 'A new dashboard'], ...editable.map((one) => [one.uid, one.title] as const)]}
+                options={[
+                  ['', 'A new dashboard'],
+                  ...editable.map(
+                    (one) => [one.uid, [one.folderTitle, one.title].filter(Boolean).join(' / ')] as const,
+                  ),
+                ]}
                 onChange={setChosen}
               />
             </Field>

@@ -1,59 +1,166 @@
+import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { type ListedDashboard, listDashboards } from '../../client/dashboards.ts';
-import { mayEdit } from '../../client/http.ts';
+import {
+  type Folder,
+  getDashboard,
+  type ListedDashboard,
+  listDashboards,
+  listFolders,
+  saveDashboard,
+} from '../../client/dashboards.ts';
+import { mayEdit, request } from '../../client/http.ts';
+import { useAction } from '../../client/use-action.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select, view } from '../../client/view.ts';
+import { formatCount } from '../../model/format.ts';
 import { hasAllWords } from '../../model/queries.ts';
-import { Button, TextInput } from '../../ui/controls.tsx';
+import { Button, Select, TextInput } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { lazy } from '../../ui/lazy.tsx';
 import { Badge, Panel } from '../../ui/panel.tsx';
-import { Empty, Loaded } from '../../ui/states.tsx';
+import { Empty, Loaded, Notice } from '../../ui/states.tsx';
+import { Star, uidsIn } from './favourites.tsx';
 import { ImportPanel, useImports } from './import-panel.tsx';
 
 const AddPanel = lazy(async () => (await import('./add-panel.tsx')).AddPanel);
+const Bin = lazy(async () => (await import('./bin.tsx')).Bin);
 
-export const DashboardsPage = () => (view.path === 'dashboards/add' ? <AddPanel /> : <DashboardList />);
+export function DashboardsPage() {
+  if (view.path === 'dashboards/add') return <AddPanel />;
+  return view.path === 'dashboards/bin' ? <Bin /> : <DashboardList />;
+}
+
+const general: Folder = { uid: 'general', title: 'General', path: 'General', version: 0 };
+/** No saved folder can have this uid. */
+const builtIn: Folder = { uid: 'built.in', title: 'Built in', path: 'Built in', version: 0 };
+
+async function nameFolder(folder?: Folder): Promise<void> {
+  const title = prompt('Name of the folder', folder?.title);
+  if (!title) return;
+  const body = JSON.stringify({ title });
+  await (folder
+    ? request(`api/folders/${folder.uid}`, {}, { method: 'PUT', body })
+    : request('api/folders', {}, { body }));
+}
+
+async function deleteFolder({ uid, title }: Folder): Promise<void> {
+  if (!confirm(`Delete the folder “${title}”? Its dashboards, and those of its subfolders, move to the bin.`)) return;
+  await request(`api/folders/${uid}`, {}, { method: 'DELETE' });
+  select({ folder: '' });
+}
+
+async function move(dashboards: readonly ListedDashboard[], { uid: folderUid, path }: Folder): Promise<void> {
+  if (!confirm(`Move ${formatCount(dashboards.length, 'dashboard')} to “${path}”?`)) return;
+  for (const { uid } of dashboards)
+    await saveDashboard((await getDashboard(uid)).dashboard, { folderUid, message: `Moved to ${path}` });
+}
 
 function DashboardList() {
-  const load = useLoad(listDashboards, [], { isTimeless: true });
+  const load = useLoad((signal) => Promise.all([listDashboards(signal), listFolders(signal)]), [], {
+    isTimeless: true,
+  });
+  const [all = [], named = []] = load.data ?? [];
   const [isImporting, setImporting] = useState(false);
-  const imports = useImports(load.retry, () => setImporting(true));
-  const found = load.data?.filter(({ title, tags, folderTitle }) =>
-    hasAllWords([title, folderTitle, ...tags].join(' '), param('find')),
+  const [search, chosen] = [param('find'), param('folder')];
+  const target = named.find(({ uid }) => uid === chosen)?.uid;
+  const imports = useImports(load.retry, () => setImporting(true), target);
+  const { error, run } = useAction();
+  const change = (action: () => Promise<void>) => run(() => action().finally(load.retry));
+  const canEdit = mayEdit('dashboards');
+
+  const folders = [...named, general, builtIn];
+  const folderOf = ({ source, folderUid }: ListedDashboard): Folder =>
+    source === 'builtin' ? builtIn : (named.find(({ uid }) => uid === folderUid) ?? general);
+  const found = all.filter(
+    (one) =>
+      (!chosen || folderOf(one).uid === chosen) &&
+      hasAllWords([one.title, folderOf(one).path, ...one.tags].join(' '), search),
   );
-  // Built-in dashboards come last.
-  const folders = [
-    ...Map.groupBy(found ?? [], ({ source, folderTitle }) => `${+(source === 'builtin')}${folderTitle}`),
-  ];
+  const movable = found.filter(({ source }) => source === 'api');
+  const byFolder = Map.groupBy(found, folderOf);
+  const listed = folders.filter(
+    (folder) => byFolder.has(folder) || (folder.version > 0 && !search && (!chosen || chosen === folder.uid)),
+  );
+  const optionsOf = (some: readonly Folder[]) => some.map(({ uid, path }) => [uid, path] as const);
+
+  function shortcuts(title: string, uids: readonly string[]): ComponentChildren {
+    const dashboards = uids.flatMap((uid) => all.find((one) => one.uid === uid) ?? []);
+    return !search && !chosen && dashboards.length > 0 && <Group {...{ title, dashboards }} namesFolders />;
+  }
+  const actionsOf = (folder: Folder) =>
+    canEdit &&
+    folder.version > 0 && (
+      <>
+        <Button
+          kind="quiet"
+          icon="edit"
+          label={`Rename the folder ${folder.path}`}
+          onClick={() => change(() => nameFolder(folder))}
+        />
+        <Button
+          kind="quiet"
+          icon="trash"
+          label={`Delete the folder ${folder.path}`}
+          onClick={() => change(() => deleteFolder(folder))}
+        />
+      </>
+    );
   return (
     <>
-      <div class="toolbar">
+      <div class="toolbar wrap">
         <TextInput
           label="Find a dashboard"
           hint="Title, folder or tag"
-          value={param('find')}
+          value={search}
           onInput={(find) => select({ find })}
         />
-        {mayEdit('dashboards') && (
+        <Select
+          label="Folder"
+          value={chosen}
+          options={[['', 'All folders'], ...optionsOf(folders)]}
+          onChange={(folder) => select({ folder })}
+        />
+        {canEdit && (search || chosen) && movable.length > 0 && (
+          <Select
+            label="Move the listed dashboards"
+            value=""
+            options={[['', `Move ${movable.length} to…`], ...optionsOf([...named, general])]}
+            onChange={(to) => change(() => move(movable, folders.find(({ uid }) => uid === to)!))}
+          />
+        )}
+        <a class="button" href={linkTo('dashboards/bin')}>
+          <Icon name="trash" /> Bin
+        </a>
+        {canEdit && (
           <>
+            <Button onClick={() => change(nameFolder)}>New folder</Button>
             <Button icon="upload" isPressed={isImporting} onClick={() => setImporting(!isImporting)}>
               Import
             </Button>
-            <a class="button primary" href={linkTo('d')}>
+            <a class="button primary" href={linkTo('d', { folder: target })}>
               <Icon name="plus" /> New
             </a>
           </>
         )}
       </div>
+      {error && <Notice tone="bad">{error.message}</Notice>}
       {isImporting && <ImportPanel imports={imports} />}
+      {shortcuts('Starred', uidsIn('starred'))}
+      {shortcuts('Recent', uidsIn('recent'))}
       <Loaded load={load}>
-        {(all) =>
-          folders.length > 0 ? (
-            folders.sort(([a], [b]) => a.localeCompare(b)).map(([key, own]) => <Folder key={key} dashboards={own} />)
+        {() =>
+          listed.length > 0 ? (
+            listed.map((folder) => (
+              <Group
+                key={folder.uid}
+                title={folder.path}
+                dashboards={byFolder.get(folder) ?? []}
+                actions={actionsOf(folder)}
+              />
+            ))
           ) : (
             <Empty icon="dashboards" title={all.length > 0 ? 'No dashboard matches' : 'No dashboards yet'}>
-              {all.length === 0 && mayEdit('dashboards') && <p>Drop Grafana’s JSON files here. They open unchanged.</p>}
+              {all.length === 0 && canEdit && <p>Drop Grafana’s JSON files here. They open unchanged.</p>}
             </Empty>
           )
         }
@@ -64,21 +171,29 @@ function DashboardList() {
 
 const sourceNames = { file: 'file', kubernetes: 'ConfigMap' } as const;
 
-const Folder = ({ dashboards }: { dashboards: readonly ListedDashboard[] }) => (
-  <Panel title={dashboards[0]!.folderTitle || 'General'}>
+const Group = (props: {
+  title: string;
+  dashboards: readonly ListedDashboard[];
+  namesFolders?: boolean;
+  actions?: ComponentChildren;
+}) => (
+  <Panel title={props.title} note={formatCount(props.dashboards.length, 'dashboard')} actions={props.actions}>
     <div class="dashboard-list">
-      {dashboards.map(({ uid, title, tags, source, origin }) => (
-        <a key={uid} href={linkTo(`d/${uid}`)}>
-          <strong class="clip" title={title}>
-            {title}
-          </strong>
-          <small class="clip muted grow">{tags.join(', ')}</small>
-          {(source === 'file' || source === 'kubernetes') && (
-            <span title={origin}>
-              <Badge>{sourceNames[source]}</Badge>
-            </span>
-          )}
-        </a>
+      {props.dashboards.map(({ uid, title, tags, folderTitle, source, origin }) => (
+        <div key={uid} class="row">
+          <a class="row grow" href={linkTo(`d/${uid}`)}>
+            <strong class="clip" title={title}>
+              {title}
+            </strong>
+            <small class="clip muted grow">{props.namesFolders ? folderTitle : tags.join(', ')}</small>
+            {(source === 'file' || source === 'kubernetes') && (
+              <span title={origin}>
+                <Badge>{sourceNames[source]}</Badge>
+              </span>
+            )}
+          </a>
+          <Star {...{ uid, title }} />
+        </div>
       ))}
     </div>
   </Panel>

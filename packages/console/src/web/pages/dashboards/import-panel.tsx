@@ -15,10 +15,10 @@ interface Outcome {
   readonly error?: Error;
 }
 
-async function store(content: Content, overwrite: boolean): Promise<Outcome> {
+async function store(content: Content, overwrite: boolean, folderUid?: string): Promise<Outcome> {
   try {
     const { dashboardLacks, readDashboard } = await import('@signaldb/dashboards');
-    const { uid } = await importDashboard(content, overwrite);
+    const { uid } = await importDashboard(content, overwrite, folderUid);
     const dashboard = readDashboard((await getDashboard(uid)).dashboard);
     return { content, stored: { uid, title: dashboard.title, lacks: dashboardLacks(dashboard) } };
   } catch (error) {
@@ -27,7 +27,7 @@ async function store(content: Content, overwrite: boolean): Promise<Outcome> {
 }
 
 /** Imports files that are dropped anywhere on the page, and JSON that is pasted outside of its fields. */
-export function useImports(onStored: () => void, onStart: () => void) {
+export function useImports(onStored: () => void, onStart: () => void, folderUid?: string) {
   const [outcomes, setOutcomes] = useState<readonly Outcome[]>([]);
   const [rounds, setRounds] = useState(0);
   useEffect(() => void (rounds > 0 && onStored()), [rounds]);
@@ -35,7 +35,7 @@ export function useImports(onStored: () => void, onStart: () => void) {
     onStart();
     if (!overwrite) setOutcomes([]);
     for (const content of contents) {
-      const outcome = await store(content, overwrite);
+      const outcome = await store(content, overwrite, folderUid);
       setOutcomes((all) => [...all.filter((other) => other.content !== content), outcome]);
     }
     setRounds((count) => count + 1);
@@ -58,7 +58,7 @@ export function useImports(onStored: () => void, onStart: () => void) {
     addEventListener('drop', (event) => take(event, [...event.dataTransfer!.files]), { signal });
     document.addEventListener('paste', onPaste, { signal });
     return () => closed.abort();
-  }, []);
+  }, [folderUid]);
   return { outcomes, send };
 }
 

@@ -47,6 +47,8 @@ export interface Mark {
   readonly annotation: Annotation;
   readonly fromMs: number;
   toMs: number;
+  /** If it is above 0, only this panel has the mark. */
+  readonly panelId?: number;
   readonly text: string;
 }
 

@@ -1,0 +1,126 @@
+import { readDashboard } from '@signaldb/dashboards';
+import * as edit from '@signaldb/dashboards/edit';
+import { useLayoutEffect } from 'preact/hooks';
+import { deleteDashboard, isConflict, newUid, saveDashboard } from '../../client/dashboards.ts';
+import { useAction } from '../../client/use-action.ts';
+import { go, linkTo, searchOf, view } from '../../client/view.ts';
+import { Button } from '../../ui/controls.tsx';
+import { Notice } from '../../ui/states.tsx';
+import type { Draft, Editing } from './editing.ts';
+import { TextField } from './fields.tsx';
+
+const emptyPanel = { title: 'New panel', type: 'timeseries', unit: '', language: 'promql', query: '' } as const;
+
+/** Text with an error isn't in the draft, so saving would lose it. */
+function checkFields(): void {
+  if (document.querySelector('.panel-editor textarea[aria-invalid=true]'))
+    throw new Error('The JSON has an error. Correct it, or close its editor to discard it.');
+  const field = document.querySelector('.panel-editor [aria-invalid=true]');
+  if (field)
+    throw new Error(`The field “${field.ariaLabel}” has an error. Correct it, or close its editor to discard it.`);
+}
+
+/** The panel joins the row or the panel that is being edited, or else an empty row. */
+function addPanel({ json, opened, open, onChange }: Editing): void {
+  const rows = edit.rowsOf(json);
+  const edited = rows.findIndex(({ items }, i) =>
+    opened?.kind === 'row' ? i === opened.id : items.some(({ id }) => id === opened?.id),
+  );
+  const empty = rows.findIndex(({ items, section }) => section?.hasHeader && items.length === 0);
+  const added = edit.withNewPanel(
+    json,
+    emptyPanel,
+    [edited, empty].find((index) => index >= 0),
+  );
+  onChange(added.json);
+  open({ kind: 'panel', id: added.id });
+}
+
+function addRow({ json, open, onChange }: Editing): void {
+  const added = edit.withNewRow(json, 'New row');
+  onChange(added);
+  open({ kind: 'row', id: edit.rowsOf(added).length - 1 });
+}
+
+interface BarProps extends Editing {
+  /** Whether the stored dashboard can be replaced. */
+  readonly isOwn: boolean;
+  /** From the stored state to the present one. */
+  readonly steps: readonly Draft[];
+  /** `undefined` ends the editing. */
+  setSteps(steps: readonly Draft[] | undefined): void;
+}
+
+/** The title of the edited dashboard, and the buttons that add to it and save it. */
+export function EditBar(props: BarProps) {
+  const { uid, json, folderUid, dashboard, isOwn, steps, setSteps, opened, open } = props;
+  const { title } = dashboard;
+  const original = steps[0]!.json;
+  const { error, run, clear } = useAction();
+  useLayoutEffect(clear, [json]);
+
+  async function save(overwrite = false): Promise<void> {
+    checkFields();
+    // The version is the one on which the draft is based, whatever its JSON says.
+    const { version } = await saveDashboard(edit.withIdentity(json, uid, original.version), { overwrite, folderUid });
+    props.onSaved({ json: edit.withIdentity(json, uid, version), folderUid });
+  }
+  async function saveAsNew(): Promise<void> {
+    checkFields();
+    const isRenamed = !uid || title !== readDashboard(original).title;
+    const named = isRenamed ? json : edit.withDetails(json, { title: `${title} (copy)` });
+    const copy = await saveDashboard(edit.withIdentity(named, newUid(), 0), { folderUid });
+    setSteps(undefined);
+    go(`#/d/${copy.uid}?${searchOf({ folder: '', owner: '' }, new URLSearchParams(view.params))}`);
+  }
+  function discard(): void {
+    if (steps.length > 1 && !confirm('Discard your changes?')) return;
+    setSteps(undefined);
+    if (!uid) go(linkTo('dashboards'));
+  }
+  async function remove(): Promise<void> {
+    if (!confirm(`Move the dashboard “${title}” to the bin?`)) return;
+    await deleteDashboard(uid);
+    setSteps(undefined);
+    go(linkTo('dashboards'));
+  }
+  const toggle = (kind: 'variables' | 'settings' | 'versions' | 'json', name: string) => (
+    <Button isPressed={opened?.kind === kind} onClick={() => open(opened?.kind === kind ? undefined : { kind })}>
+      {name}
+    </Button>
+  );
+  return (
+    <div class="stack edit-bar">
+      <div class="row wrap">
+        <TextField
+          name="Title of the dashboard"
+          value={title}
+          onChange={(text) => props.onChange(edit.withDetails(json, { title: text }))}
+        />
+        <Button icon="plus" onClick={() => addPanel(props)}>
+          Add a panel
+        </Button>
+        <Button onClick={() => addRow(props)}>Add a row</Button>
+        {toggle('variables', 'Variables')}
+        {toggle('settings', 'Settings')}
+        {isOwn && toggle('versions', 'Versions')}
+        {toggle('json', 'JSON')}
+        <Button onClick={() => steps.length > 1 && setSteps(steps.slice(0, -1))}>Undo</Button>
+        {isOwn && <Button icon="trash" label="Delete the dashboard" onClick={() => run(remove)} />}
+        {isOwn && <Button onClick={() => run(saveAsNew)}>Save a copy</Button>}
+        <Button onClick={discard}>Cancel</Button>
+        <Button kind="primary" onClick={() => run(isOwn ? save : saveAsNew)}>
+          {isOwn || !uid ? 'Save' : 'Save a copy'}
+        </Button>
+      </div>
+      {error && isConflict(error) ? (
+        <Notice>
+          Somebody has saved this dashboard since you opened it. Save a copy, or{' '}
+          <Button onClick={() => run(() => save(true))}>Overwrite their changes</Button>
+        </Notice>
+      ) : (
+        error && <Notice tone="bad">{error.message}</Notice>
+      )}
+    </div>
+  );
+}
