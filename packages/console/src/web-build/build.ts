@@ -8,7 +8,7 @@ const web = join(import.meta.dirname, '..', 'web');
 
 const options = {
   absWorkingDir: web,
-  entryPoints: ['main.tsx', 'icon.svg', 'styles/dashboard-editor.css'],
+  entryPoints: ['main.tsx', 'icon.svg', 'styles/dashboard.css', 'styles/dashboard-editor.css'],
   loader: { '.svg': 'copy' },
   outdir: 'console',
   write: false,

@@ -5,7 +5,7 @@ import { useLoad } from '../client/use-load.ts';
 import { change, fixedUrl, linkTo, onViewChange, param, select, view } from '../client/view.ts';
 import { Button, CopyButton, Select } from '../ui/controls.tsx';
 import { Icon, type IconName } from '../ui/icon.tsx';
-import { type Lazy, lazy } from '../ui/lazy.tsx';
+import { type Lazy, lazy, loadStyles } from '../ui/lazy.tsx';
 import { Empty, Failure, Loaded, Notice } from '../ui/states.tsx';
 import { useEscape } from '../ui/use-escape.ts';
 import { RangePicker } from './range-picker.tsx';
@@ -85,7 +85,10 @@ const pages: readonly Page[] = [
     path: 'd',
     title: 'Dashboard',
     icon: 'dashboards',
-    Content: lazy(async () => (await import('../pages/dashboards/stored-dashboard.tsx')).StoredDashboardPage),
+    Content: lazy(async () => {
+      const [page] = await Promise.all([import('../pages/dashboards/stored-dashboard.tsx'), loadStyles('dashboard')]);
+      return page.StoredDashboardPage;
+    }),
     hasRange: true,
     under: 'dashboards',
   },

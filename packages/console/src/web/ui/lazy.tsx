@@ -9,8 +9,10 @@ const failure = 'A part of the console could not be loaded. SignalDB is unavaila
 /** A component whose script is loaded when it is first shown. */
 export function lazy<Props extends object>(load: () => Promise<FunctionComponent<Props>>): Lazy<Props> {
   let Loaded: FunctionComponent<Props> | undefined;
+  let loading: ReturnType<typeof load> | undefined;
   const start = async () => {
-    Loaded = await load();
+    loading ??= load();
+    Loaded = await loading;
   };
   function Component(props: Props) {
     const [outcome, setOutcome] = useState<'loaded' | 'failed'>();
@@ -32,3 +34,10 @@ export function lazy<Props extends object>(load: () => Promise<FunctionComponent
   }
   return Object.assign(Component, { preload: () => void start().catch(() => {}) });
 }
+
+/** Adds a style sheet that is an entry point of the build. */
+export const loadStyles = (name: string): Promise<unknown> =>
+  new Promise((onload, onerror) => {
+    const sheet = { rel: 'stylesheet', href: `console/${name}.css`, onload, onerror };
+    document.head.append(Object.assign(document.createElement('link'), sheet));
+  });

@@ -1,4 +1,4 @@
-// The editor of dashboards. It is loaded, with its styles, when a user first needs it.
+// The editor of dashboards. It is loaded when a user first needs it.
 import type { Panel as DashboardPanel, Section } from '@signaldb/dashboards';
 import * as edit from '@signaldb/dashboards/edit';
 import type { ComponentChildren } from 'preact';
@@ -15,11 +15,6 @@ import { Variables } from './variables.tsx';
 
 export { exported, newDashboard } from '@signaldb/dashboards/edit';
 export { EditBar } from './edit-bar.tsx';
-
-await new Promise((resolve) => {
-  const sheet = { rel: 'stylesheet', href: 'console/dashboard-editor.css', onload: resolve, onerror: resolve };
-  document.head.append(Object.assign(document.createElement('link'), sheet));
-});
 
 /** The buttons and handles on a panel. */
 export const panelTools = ({ json, opened, open, onChange }: Editing, { id }: DashboardPanel) => (

@@ -9,6 +9,7 @@ import { useLoad } from '../../client/use-load.ts';
 import { linkWith, param, view } from '../../client/view.ts';
 import { Button } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
+import { loadStyles } from '../../ui/lazy.tsx';
 import { Loaded, Notice } from '../../ui/states.tsx';
 import type { BoardEditor } from '../dashboard/board.ts';
 import { DashboardView } from '../dashboard/dashboard-view.tsx';
@@ -27,7 +28,8 @@ addEventListener('beforeunload', (event) => {
 let editor: typeof import('../dashboard-editor/index.tsx');
 
 async function loadEditor(): Promise<typeof editor> {
-  editor ??= await import('../dashboard-editor/index.tsx').catch(() => {
+  if (editor) return editor;
+  [editor] = await Promise.all([import('../dashboard-editor/index.tsx'), loadStyles('dashboard-editor')]).catch(() => {
     throw new Error('The editor could not be loaded. Reload the page.');
   });
   return editor;
