@@ -1,7 +1,6 @@
-import { fileFields, ParquetError, type SchemaElement, schemaLeaves } from '@signaldb/parquet/scan';
+import { type ColumnChunks, fileFields, ParquetError, type SchemaElement, schemaLeaves } from '@signaldb/parquet/scan';
 import { Cache } from '@signaldb/runtime/cache';
 import type { Values } from './column.ts';
-import type { ColumnChunks } from './column-chunks.ts';
 import { type Leaf, leafOf } from './leaf.ts';
 
 type Kinds = ReadonlyMap<string, Values['kind']>;
@@ -45,11 +44,14 @@ const layoutOfElements = (schema: readonly SchemaElement[]): FileLayout =>
       byPath,
       fieldIds: new Map(fileFields(schema).map(({ name, id }) => [name, id])),
       kindsIn(chunks) {
-        const present = leaves.map((_, i) => chunks.hasValue(i));
+        let absent = '';
+        for (let i = 0; i < leaves.length; i++) if (!chunks.hasValue(i)) absent += `${i} `;
         return kinds.memo(
-          present.map(Number).join(''),
+          absent,
           () =>
-            new Map(leaves.flatMap(({ path, type }, i) => (type && present[i] ? [[path, type.kind] as const] : []))),
+            new Map(
+              leaves.flatMap(({ path, type }, i) => (type && chunks.hasValue(i) ? [[path, type.kind] as const] : [])),
+            ),
         );
       },
     };

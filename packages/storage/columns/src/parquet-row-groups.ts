@@ -1,15 +1,14 @@
 import {
   type ByteReader,
-  distinctRowsKey,
-  distinctRowsVersion,
+  type ColumnChunks,
   type FooterPlaces,
   type PageLocation,
   ParquetError,
-  type RowGroup as ParquetRowGroup,
   parseOffsetIndex,
   readFooter,
   readRowGroupAt,
   readSchemaAt,
+  type ScannedRowGroup,
   type SchemaElement,
   scannedFooterType,
 } from '@signaldb/parquet/scan';
@@ -17,7 +16,6 @@ import { orAborted } from '@signaldb/runtime/async';
 import { Cache, type Charge } from '@signaldb/runtime/cache';
 import { ChunkColumn, type SharedDictionary } from './chunk-column.ts';
 import type { Column, Columns, RowGroup, Values } from './column.ts';
-import { ColumnChunks } from './column-chunks.ts';
 import { sliceColumn } from './decoded-column.ts';
 import { type FileLayout, layoutOf } from './file-layout.ts';
 import { unsupportedType } from './leaf.ts';
@@ -80,15 +78,13 @@ export async function openSingleRowGroups(
 
 const keyOf = ({ key }: OpenOptions, ordinal: number): string => `${key}\0${ordinal}`;
 
-function rowGroupOf(file: ByteReader, group: ParquetRowGroup, layout: FileLayout, options: OpenOptions): RowGroup {
+function rowGroupOf(file: ByteReader, group: ScannedRowGroup, layout: FileLayout, options: OpenOptions): RowGroup {
   if (group.columns?.length !== layout.leaves.length)
     throw new ParquetError(
       `a row group has ${group.columns?.length} column chunks, but the schema has ${layout.leaves.length} columns`,
     );
   if (!(group.num_rows >= 0 && group.num_rows <= rowsMax))
     throw new ParquetError(`a row group claims ${group.num_rows} rows`);
-  if (!group.columns.every(({ meta_data: meta }) => meta && meta.num_values >= 0))
-    throw new ParquetError('the footer lacks the metadata of a column chunk');
   return new FileRowGroup(file, group, layout, options);
 }
 
@@ -109,17 +105,14 @@ class FileRowGroup implements RowGroup {
 
   constructor(
     file: ByteReader,
-    { num_rows, columns }: ParquetRowGroup,
+    { num_rows, columns }: ScannedRowGroup,
     layout: FileLayout,
     { cache, key, gapBytesMax = 16 << 10 }: OpenOptions,
   ) {
     this.rows = num_rows;
-    this.hasDistinctRows = columns.some(({ meta_data }) => {
-      const mark = meta_data.key_value_metadata?.[0];
-      return mark?.key === distinctRowsKey && mark.value === distinctRowsVersion;
-    });
+    this.hasDistinctRows = columns.hasDistinctRows;
     this.#file = file;
-    this.#chunks = new ColumnChunks(columns);
+    this.#chunks = columns;
     this.#layout = layout;
     this.#cache = cache;
     this.#key = key;

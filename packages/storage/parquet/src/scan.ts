@@ -24,25 +24,21 @@ export { createShredder, type LeafValues } from './encode/shred.ts';
 export { putPlain, Scratch } from './encode/values.ts';
 export { chunkStart } from './files/concat.ts';
 export { getBit } from './format/bits.ts';
+export { type ColumnChunks, type ScannedRowGroup, scannedFooterType } from './format/column-chunks.ts';
 export { type LeafType as StoredLeafType, leafColumns, schemaElements } from './format/column-tree.ts';
 export { fileFields } from './format/file-fields.ts';
 export { type ByteReader, ParquetError, readFooter } from './format/footer.ts';
 export { type FooterPlaces, readFooterPlaces, readRowGroupAt, readSchemaAt } from './format/footer-places.ts';
 export {
   Codec,
-  type ColumnChunk,
   type ColumnMetaData,
   ConvertedType,
-  distinctRowsKey,
-  distinctRowsVersion,
   Encoding,
   type PageLocation,
   PageType,
   PhysicalType,
-  type RowGroup,
   type SchemaElement,
-  scannedFooterType,
 } from './format/format.ts';
 export { isLess } from './format/longs.ts';
-export { offsetIndexRange, parseOffsetIndex } from './format/offset-index.ts';
+export { parseOffsetIndex } from './format/offset-index.ts';
 export { ThriftError } from './format/thrift.ts';

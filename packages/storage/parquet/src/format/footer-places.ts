@@ -1,6 +1,8 @@
 // Reads the metadata of single row groups. A footer with hundreds of them takes longer to parse than a selective query.
+
+import { type ScannedRowGroup, scannedRowGroupType } from './column-chunks.ts';
 import { type ByteReader, orBrokenFooter, ParquetError, readFooterBytes } from './footer.ts';
-import { type RowGroup, type SchemaElement, scannedRowGroupType, schemaElementType } from './format.ts';
+import { type SchemaElement, schemaElementType } from './format.ts';
 import { listPositions, readThrift, type ThriftStruct } from './thrift.ts';
 
 /** Positions within a file. */
@@ -39,5 +41,9 @@ export const readSchemaAt = (file: ByteReader, { schema }: FooterPlaces): Promis
   readStructs(file, schemaElementType, ...schema);
 
 /** Reads the fields of a row group that `scannedFooterType` has. Throws ParquetError. */
-export const readRowGroupAt = async (file: ByteReader, { groups }: FooterPlaces, ordinal: number): Promise<RowGroup> =>
+export const readRowGroupAt = async (
+  file: ByteReader,
+  { groups }: FooterPlaces,
+  ordinal: number,
+): Promise<ScannedRowGroup> =>
   (await readStructs(file, scannedRowGroupType, groups[ordinal]!, groups[ordinal + 1]!))[0]!;

@@ -1,5 +1,5 @@
 import { type FileMetaData, fileMetaDataType } from './format.ts';
-import { readThrift, ThriftError, writeThrift } from './thrift.ts';
+import { readThrift, ThriftError, type ThriftStruct, writeThrift } from './thrift.ts';
 
 /** A source of a file's bytes. `read(start, end)` returns exactly this range or throws. */
 export interface ByteReader {
@@ -27,7 +27,10 @@ export function bytesReader(bytes: Uint8Array): ByteReader {
  * file.
  * @param type `scannedFooterType` leaves out most fields
  */
-export async function readFooter(source: Uint8Array | ByteReader, type = fileMetaDataType): Promise<FileMetaData> {
+export async function readFooter<T extends Record<'schema' | 'row_groups', unknown> = FileMetaData>(
+  source: Uint8Array | ByteReader,
+  type = fileMetaDataType as ThriftStruct as ThriftStruct<T>,
+): Promise<NoInfer<T>> {
   const reader = source instanceof Uint8Array ? bytesReader(source) : source;
   const { bytes } = await readFooterBytes(reader);
   const footer = orBrokenFooter(() => readThrift(type, bytes).value);

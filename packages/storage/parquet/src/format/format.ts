@@ -92,7 +92,7 @@ const statistics = struct({
   8: ['is_min_value_exact?', 'bool'],
 });
 
-const keyValue = struct({ 1: ['key', 'string'], 2: ['value?', 'string'] });
+export const keyValue = struct({ 1: ['key', 'string'], 2: ['value?', 'string'] });
 
 export type PageEncodingStats = ValueOf<typeof pageEncodingStats>;
 const pageEncodingStats = struct({ 1: ['page_type', 'i32'], 2: ['encoding', 'i32'], 3: ['count', 'i32'] });
@@ -157,16 +157,6 @@ const withFields = <T>(
   others: ThriftStruct['fields'] = {},
 ): ThriftStruct<T> => ({
   fields: { ...Object.fromEntries(ids.map((id) => [id, fields[id]!])), ...others },
-});
-const scannedMetaData = withFields(columnMetaData, [4, 5, 7, 8, 9, 11], {
-  12: ['statistics', withFields(statistics, [1, 2, 3, 5, 6])],
-});
-const scannedChunk = withFields(columnChunk, [4, 5], { 3: ['meta_data', scannedMetaData] });
-export const scannedRowGroupType = withFields(rowGroup, [3], { 1: ['columns', { list: scannedChunk }] });
-/** The fields of a footer that are needed to read columns. The others take most of the time to decode. */
-export const scannedFooterType = withFields(fileMetaDataType, [], {
-  2: ['schema', { list: schemaElementType, recent: [] }],
-  4: ['row_groups', { list: scannedRowGroupType }],
 });
 
 /** Reads only the schema of a footer. */

@@ -6,7 +6,7 @@ import { type ColumnChunk, offsetIndexType, type PageLocation, type RowGroup } f
 import { readThrift, ThriftError } from './thrift.ts';
 
 /** The position of a chunk's offset index, or undefined if it has none. */
-export function offsetIndexRange(chunk: ColumnChunk): { readonly start: number; readonly end: number } | undefined {
+function offsetIndexRange(chunk: ColumnChunk): { readonly start: number; readonly end: number } | undefined {
   const { offset_index_offset: start, offset_index_length: length } = chunk;
   return start !== undefined && length !== undefined && start > 0 && length > 0
     ? { start, end: start + length }

@@ -11,8 +11,10 @@ export interface ThriftList {
   readonly list: ThriftType;
   /** For a list of structs: which of them are read, by position. Default: all. */
   readonly kept?: readonly boolean[];
+  /** For a list of structs: reads all of them into one value. Such a list can't be written. */
+  readonly readAll?: (c: ByteCursor, size: number) => unknown;
   /** The lists that were read last. Equal bytes give the same array again, so nobody may change it. */
-  readonly recent?: { readonly bytes: Uint8Array; readonly values: readonly unknown[] }[];
+  readonly recent?: { readonly bytes: Uint8Array; readonly values: unknown }[];
 }
 type Fields = Readonly<Record<number, readonly [name: string, type: ThriftType]>>;
 
@@ -26,13 +28,15 @@ export interface ThriftStruct<Value = unknown> {
 }
 
 /** The JavaScript type of a Thrift type's values. */
-export type ValueOf<T> = T extends ThriftList
-  ? readonly ValueOf<T['list']>[]
-  : T extends ThriftStruct<infer Value>
-    ? Value
-    : T extends keyof Scalars
-      ? Scalars[T]
-      : number;
+export type ValueOf<T> = T extends { readonly readAll: (...input: never) => infer All }
+  ? All
+  : T extends ThriftList
+    ? readonly ValueOf<T['list']>[]
+    : T extends ThriftStruct<infer Value>
+      ? Value
+      : T extends keyof Scalars
+        ? Scalars[T]
+        : number;
 type Scalars = { bool: boolean; binary: Uint8Array; string: string };
 type Members<Field extends Fields[number]> = {
   readonly [F in Field as Exclude<F[0], `${string}?`>]: ValueOf<F[1]>;
@@ -49,7 +53,8 @@ export class ThriftError extends Error {
   override readonly name = 'ThriftError';
 }
 
-const wire = {
+/** The types in the lower four bits of a field's header. */
+export const wire = {
   true: 1,
   false: 2,
   i8: 3,
@@ -104,7 +109,8 @@ function readListHeader(c: ByteCursor): { size: number; element: number } {
 
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
-function readValue(type: ThriftType, wireType: number, c: ByteCursor, depth: number): unknown {
+/** Reads the value that follows a field's header. Throws ThriftError. */
+export function readValue(type: ThriftType, wireType: number, c: ByteCursor, depth: number): unknown {
   if (typeof type === 'object') {
     if ('list' in type) {
       if (wireType !== wire.list && wireType !== wire.set)
@@ -128,8 +134,9 @@ function readValue(type: ThriftType, wireType: number, c: ByteCursor, depth: num
   }
 }
 
-function readList(type: ThriftList, c: ByteCursor, depth: number): unknown[] {
+function readList(type: ThriftList, c: ByteCursor, depth: number): unknown {
   const { size, element } = readListHeader(c);
+  if (type.readAll && (size === 0 || element === wire.struct)) return type.readAll(c, size);
   const values = [];
   for (let i = 0; i < size; i++) {
     if (type.kept?.[i] === false) skip(element, c, depth + 1);
@@ -141,7 +148,7 @@ function readList(type: ThriftList, c: ByteCursor, depth: number): unknown[] {
 const [recentListsMax, recentListBytesMax] = [16, 64 << 10];
 
 /** A list's bytes determine its end. So if the input begins with those of a known list, it has that list. */
-function readRepeatedList(type: ThriftList, c: ByteCursor, depth: number): readonly unknown[] {
+function readRepeatedList(type: ThriftList, c: ByteCursor, depth: number): unknown {
   const [recent, start] = [type.recent!, c.at];
   const known = recent.find(({ bytes }) => Buffer.compare(bytes, c.bytes.subarray(start, start + bytes.length)) === 0);
   if (known) {
@@ -169,7 +176,8 @@ function readStruct(type: ThriftStruct, c: ByteCursor, depth: number): Record<st
   }
 }
 
-function skip(wireType: number, c: ByteCursor, depth: number): void {
+/** Skips the value that follows a field's header. Throws ThriftError. */
+export function skip(wireType: number, c: ByteCursor, depth: number): void {
   if (depth > depthMax) throw new ThriftError('metadata is nested too deep');
   if (wireType === wire.true || wireType === wire.false) return;
   if (wireType === wire.i8) c.skip(1);
