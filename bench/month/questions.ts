@@ -109,7 +109,7 @@ export function questionsOf(month: Month, range: Range): Questions {
         ...steps,
       }),
       seen: ({ series }) => series.length,
-      expected: () => services,
+      expected: () => newest(traces, range, services, () => true).length,
     },
     'the attributes of resources': {
       path: pathOf('/api/v2/search/tags', { scope: 'resource', ...range }),

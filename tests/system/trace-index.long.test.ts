@@ -114,6 +114,13 @@ it.each(['{ status = error }', '{} > { status = error }'])('reads only the newes
   expect(await ask({ kind: 'search', q, limit: 3 }, { engineThreadsMax: 1, engineThreadAfterMs: 0 })).toEqual(rows);
 });
 
+it('searches only the files of the traces that a condition names', async () => {
+  const q = `{ status = error && (trace:id = "a30" || trace:id = "${traceIdOf('a99')}") }`;
+  const rows = await ask({ kind: 'search', q });
+  expect([rows.map((row) => row.trace_id), filesRead('.parquet')]).toEqual([['a99', 'a30'].map(traceIdOf), 8]);
+  expect(await ask({ kind: 'search', q: '{ trace:id = "a30" || status = error }', limit: 3 })).toHaveLength(3);
+});
+
 it('finds a long span in a manifest of the day before, and names of attributes without all footers', async () => {
   const start = epochNs + 134n * hourNs;
   const rows = await ask({ kind: 'search', q: '{ name = "job" }', start, end: start + 1n });

@@ -40,7 +40,8 @@ interface Part extends BundlePart {
 const wantedFilesMin = 6;
 /** A scan that has passed from one part to the next fetches this many more. */
 const partsAhead = 2;
-const rootBytesMax = 16 << 20;
+/** A longer range would be divided into several requests. It is enough for a million files. */
+const rootBytesMax = 2 << 20;
 /** The memory of a part in the root, or of an excerpt without its bytes. */
 const itemBytes = 400;
 

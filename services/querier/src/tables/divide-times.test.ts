@@ -27,7 +27,7 @@ it('keeps a border at a whole hour while the range moves', () => {
 it('divides a month by its manifests, without reading them', async () => {
   const dayNs = 86_400_000_000_000n;
   const manifests = Array.from({ length: 30 }, (_, day) => ({
-    ...{ path: `${day}`, fileCount: 500, rows: day < 10 ? 2001 : 1000, sequenceNumber: day },
+    ...{ path: `${day}`, fileCount: 500, rows: day < 10 ? 1_001_000 : 0, sequenceNumber: day },
     times: { min: BigInt(day) * dayNs, max: BigInt(day + 1) * dayNs - 1n },
     files: () => Promise.reject(new Error('a manifest was read')),
   }));

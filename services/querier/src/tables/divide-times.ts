@@ -13,6 +13,8 @@ export interface DivisionRequest extends Omit<DivideRequest, 'parts'> {
 
 /** With more files, the rows and hours of their manifests are exact enough, and none of these is read. */
 const listedFilesMax = 4096;
+/** Opening one of them takes as long as scanning this many rows. */
+const rowsPerFile = 2000;
 
 /** Returns the times at which the parts after the first begin. Rows that aren't committed yet are few, and don't count. */
 export async function divideRange(
@@ -25,7 +27,8 @@ export async function divideRange(
   );
   const manifests = lists.flat().filter((manifest) => manifest.times.min !== undefined);
   const isMany = manifests.reduce((sum, { fileCount }) => sum + fileCount, 0) > listedFilesMax;
-  return divideRows(isMany ? manifests : await filesIn({ files: [], manifests: lists.flat() }, times), times, partsOf);
+  const weighted = manifests.map((one) => ({ times: one.times, rows: one.rows + rowsPerFile * one.fileCount }));
+  return divideRows(isMany ? weighted : await filesIn({ files: [], manifests: lists.flat() }, times), times, partsOf);
 }
 
 const hourNs = 3_600_000_000_000n;

@@ -16,6 +16,8 @@ export interface ListOptions {
   readonly columns?: readonly string[] | undefined;
   /** A metrics query needs all its files at once, but none with spans that started long before its times. */
   readonly isMetrics?: boolean;
+  /** If set, the query needs no spans of other traces. */
+  readonly traceIds?: readonly string[] | undefined;
 }
 
 /** A tenant's spans, before the uncommitted ones are opened. */
@@ -54,9 +56,14 @@ export async function listSpans(
   tables: TenantTables,
   options: ListOptions,
 ): Promise<ListedSpans> {
-  const { times, columns, isMetrics } = options;
-  const table = tables.tables.get('traces')!;
-  const index = new TraceIndex(context.sideFiles, table);
+  const { times, columns, isMetrics, traceIds } = options;
+  const whole = tables.tables.get('traces')!;
+  const index = new TraceIndex(context.sideFiles, whole);
+  const starts = longSpanTimes(widen(times, lookAroundOf(context)));
+  const table: LazyFiles =
+    traceIds && index.exists
+      ? { files: await filesIn(await index.narrowTo(traceIds, starts), starts), manifests: [] }
+      : whole;
   const around = fits(sizeOf(table), tinyTable) ? allTime : widen(times, lookAroundOf(context));
   const near = table.manifests.filter((manifest) => overlaps(manifest.times, around));
   const isLazy = !isMetrics && sizeOf({ files: [], manifests: near }).files > listedAtOnceMax;

@@ -1,5 +1,5 @@
 import type { TicketOf } from '@signaldb/protocol';
-import { parseSearch, type SearchQuery } from '@signaldb/traceql';
+import { type FieldExpression, parseSearch, type SearchQuery, valueOfLiteral } from '@signaldb/traceql';
 import { readQuery } from './read-query.ts';
 
 /** Parses the TraceQL of a search, or creates it from tags. @throws GrpcError INVALID_ARGUMENT with the position */
@@ -9,6 +9,20 @@ export function searchOf(ticket: TicketOf<'search'>): SearchQuery {
     () => parseSearch(text),
     ({ pipeline }) => [pipeline],
   );
+}
+
+/** The only traces whose spans can meet a condition. Undefined if it doesn't name them. */
+export function traceIdsOf(condition: FieldExpression | undefined): readonly string[] | undefined {
+  if (condition?.node === 'logical') {
+    const named = condition.operands.map(traceIdsOf).filter((ids) => ids !== undefined);
+    if (condition.operator === '&&') return named[0];
+    return named.length === condition.operands.length ? named.flat() : undefined;
+  }
+  if (condition?.node !== 'comparison' || condition.operator !== '=') return undefined;
+  const { left, right } = condition;
+  if (left.node !== 'intrinsic' || left.intrinsic !== 'trace:id' || right.node !== 'literal') return undefined;
+  const id = valueOfLiteral(right.literal);
+  return typeof id === 'string' && /^[0-9a-f]{32}$/.test(id) ? [id] : undefined;
 }
 
 const quote = (text: string): string => JSON.stringify(text);

@@ -6,7 +6,7 @@ import type { QueryRun } from '../query/answers.ts';
 import { tenantsOf } from '../row-groups/scan-tables.ts';
 import type { QueryContext } from './context.ts';
 import { joinTenants } from './join-tenants.ts';
-import { searchOf } from './search-query.ts';
+import { searchOf, traceIdsOf } from './search-query.ts';
 import { useSpansOf } from './use-spans.ts';
 
 /** Runs a search. The result and its order depend only on the rows. */
@@ -18,7 +18,7 @@ export async function searchTraces(
   const query = searchOf(ticket);
   const times = { min: ticket.start, max: ticket.end };
   const part = ticket.part && { min: ticket.part.start, max: ticket.part.end };
-  const wanted = { times, columns: columnsOfSearch(query) };
+  const wanted = { times, columns: columnsOfSearch(query), traceIds: traceIdsOf(query.plan.found) };
   if (ticket.otherTenants) run.outcome.joinsTenants = true;
   return useSpansOf(context, tenantsOf(ticket), wanted, run, async (tenants) => {
     const [limit, spansMax] = [Math.min(ticket.limit, context.config.searchLimitMax), ticket.spss];

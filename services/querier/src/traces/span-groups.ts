@@ -86,6 +86,7 @@ export class SpanGroups {
       times,
       listed: file,
       rows: file.rows,
+      showsAllRows: !file.deletes && !file.policy && file.source.kind === 'object' && file.source.stamp === undefined,
       bytes: file.bytes,
       longestNs: file.longestNs,
       summary: this.#summaryOf(tables, file),

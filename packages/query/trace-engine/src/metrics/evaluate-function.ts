@@ -10,6 +10,7 @@ import { type FunctionOptions, fill, needsOfScan, needsWholeTraces } from './fil
 import { FirstGroups } from './first-groups.ts';
 import { undefinedIfTooMany } from './groups.ts';
 import { exactMax } from './quantiles.ts';
+import { smallSteps } from './step-sizes.ts';
 import { needsOfMetrics } from './use-summaries.ts';
 
 /** At least this many groups may be aggregated although others then take their place among the first. */
@@ -118,9 +119,21 @@ async function exactSteps(metrics: Metrics, options: FunctionOptions): Promise<U
   const { at, field: _, ...rest } = metrics;
   const pipeline = { spansets: { node: 'filter', at }, stages: [] } as const;
   const count: Metrics = { ...rest, at, function: 'count_over_time', pipeline, by: [], quantiles: [] };
-  const [all] = await aggregate(count, { ...options, seriesMax: 1, exemplarsMax: 0 });
-  const totals = all?.samples.toArray() ?? new Array(options.steps.count).fill(0);
-  return Uint8Array.from(totals, (total) => (total > 0 && total <= exactMax ? 1 : 0));
+  const { isSmall, undecided } = smallSteps(options.tenants, options.steps, exactMax);
+  for (const { from, to } of undecided) {
+    const steps = {
+      ...options.steps,
+      first: options.steps.first + BigInt(from) * options.steps.stepNs,
+      count: to - from,
+    };
+    const [all] = await aggregate(count, { ...options, steps, seriesMax: 1, exemplarsMax: 0 });
+    const totals = all?.samples.toArray() ?? new Array(steps.count).fill(0);
+    isSmall.set(
+      Uint8Array.from(totals, (total) => (total > 0 && total <= exactMax ? 1 : 0)),
+      from,
+    );
+  }
+  return isSmall;
 }
 
 /** Fills a new aggregation. Undefined if it exceeds its limits. */

@@ -6,6 +6,8 @@ import type { SpanSummary } from './summary-format.ts';
 /** A file of spans that isn't opened unless its rows are needed. A summary or a cached result may make that unnecessary. */
 export interface SpanFile extends Source {
   readonly rows: number;
+  /** Whether it is known that each of them is a span that the query sees. */
+  readonly showsAllRows?: boolean;
   readonly bytes: number;
   /** The duration of its longest span, if it is known. */
   readonly longestNs?: bigint | undefined;

@@ -76,10 +76,12 @@ const sharesOfColumns = ({ rows }: SpanGroup): ReadonlyMap<string, number> | und
 
 /** Smaller columns count as this share. */
 const smallShare = 0.005;
+/** Such a group counts whole, because finding its shares would take as long as scanning it. */
+const smallGroupBytesMax = 64 << 10;
 
 /** The approximate stored size of some columns of a group. */
 export function bytesOfColumns(group: SpanGroup, paths: readonly string[]): number {
-  const shares = sharesOfColumns(group);
+  const shares = group.bytes > smallGroupBytesMax ? sharesOfColumns(group) : undefined;
   if (shares === undefined) return group.bytes;
   return group.bytes * topLevel(paths).reduce((sum, name) => sum + (shares.get(name) ?? smallShare), 0);
 }

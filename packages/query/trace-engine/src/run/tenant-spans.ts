@@ -63,6 +63,8 @@ export interface WindowOptions {
 }
 
 const [firstWindowFiles, windowGrowth] = [3, 8];
+/** Windows also grow by their rows, so a search that has passed many small files doesn't open as many large ones. */
+const firstWindowRows = 250_000;
 /** A long span may have children in any file of its hours. Only so many of these files are searched. */
 const [farFilesMax, farRowsMax] = [256, 32_000_000];
 /** Longer ranges come from wrong clocks, so only the times around their ends count. A merged file has up to a day. */
@@ -96,12 +98,15 @@ export class TenantSpans {
     const { filesMax } = this.windowSizes;
     let window = this.#open.filter((file) => overlaps(withLongSpans ? extentOfFile(file) : file.times, times));
     let [count, wanted] = [0, isComplete ? firstWindowFiles : filesMax];
+    let [rows, rowsWanted] = [0, isComplete ? firstWindowRows : Number.POSITIVE_INFINITY];
     for await (const file of this.#filesByTime(times, options)) {
       if (isComplete?.(file)) break;
       window.push(file);
-      if (++count < Math.min(wanted, filesMax)) continue;
+      rows += file.rows;
+      if (++count < Math.min(rows < rowsWanted ? wanted : firstWindowFiles, filesMax)) continue;
       yield window;
       [window, count, wanted] = [[], 0, windowGrowth * wanted];
+      rowsWanted = Math.max(rowsWanted, 2 * windowGrowth * rows);
     }
     if (window.length > 0) yield window;
   }
