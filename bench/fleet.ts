@@ -60,6 +60,7 @@ function flagsOf(args: string[]) {
     minutes: text,
     protocol: { type: 'string', default: 'remote-write' },
     connections: text,
+    senders: text,
     fast: option,
     'cross-hour': option,
     day: option,
@@ -76,6 +77,8 @@ function flagsOf(args: string[]) {
     acceptors: text,
     writers: text,
     queriers: text,
+    copies: { type: 'boolean', default: true },
+    'through-router': option,
     'write-url': text,
     'api-url': text,
     pid: { type: 'string', multiple: true },
@@ -124,6 +127,7 @@ function planOf(flags: Flags): Plan {
   return {
     isRealTime: !flags.fast && !flags.day,
     connections: integerOf(flags, 'connections', 8),
+    senders: integerOf(flags, 'senders', 50),
     settleMs: 1000 * integerOf(flags, 'settle', settleSeconds, 0),
     restart: flags.kill ? 'SIGKILL' : flags.restart || flags.day ? 'SIGTERM' : undefined,
     end: flags.dir || flags['node-flag'] ? 'SIGTERM' : 'SIGKILL',
@@ -148,7 +152,8 @@ function signaldbOf(flags: Flags): NamedStore {
       acceptors: integerOf(flags, 'acceptors', writers),
       queriers: integerOf(flags, 'queriers', 1),
     };
-    return { id: `cluster-${Object.values(counts).join('-')}`, name: 'SignalDB', start: processCluster(counts) };
+    const start = processCluster(counts, { hasCopies: flags.copies, isThroughRouter: flags['through-router'] });
+    return { id: `cluster-${Object.values(counts).join('-')}`, name: 'SignalDB', start };
   }
   const options = { nodeFlags: flags['node-flag'] ?? [], ...(checkout && { checkout: userPath(checkout) }) };
   return { id: 'signaldb', name: 'SignalDB', start: singleProcess(options) };

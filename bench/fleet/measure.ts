@@ -11,6 +11,7 @@ import { type StreamOptions, startOf } from './stream.ts';
 export interface Plan {
   readonly isRealTime: boolean;
   readonly connections: number;
+  readonly senders: number;
   /** The time after the stream in which the store's CPU time still counts as ingest. */
   readonly settleMs: number;
   /** The signal of a restart before the queries. */
@@ -25,6 +26,7 @@ export interface Ingest extends Sent {
   readonly seconds: number;
   readonly cpuSeconds: number;
   readonly senderCpuSeconds: number;
+  readonly writerSeries?: readonly number[] | undefined;
   readonly peakBytes: number;
 }
 
@@ -102,7 +104,7 @@ async function measureIngest(store: Store, stream: StreamOptions, plan: Plan): P
   const cpuSeconds = () => sumOf(store, (pid) => cpuOf(pid).total);
   const [startedAt, storeBefore, senderBefore] = [performance.now(), cpuSeconds(), cpuOf(process.pid).total];
   const urls = stream.protocol === 'otlp' ? store.otlpUrls : store.remoteWriteUrls;
-  const sent = await sendStream(stream, { urls, connections: plan.connections, isRealTime: plan.isRealTime });
+  const sent = await sendStream(stream, { ...plan, urls });
   const seconds = (performance.now() - startedAt) / 1000;
   const senderCpuSeconds = cpuOf(process.pid).total - senderBefore;
   await store.flush?.();
@@ -113,6 +115,7 @@ async function measureIngest(store: Store, stream: StreamOptions, plan: Plan): P
     cpuSeconds: cpuSeconds() - storeBefore,
     senderCpuSeconds,
     peakBytes: sumOf(store, peakMemoryOf),
+    writerSeries: await store.writerSeries?.(),
   };
 }
 

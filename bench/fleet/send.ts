@@ -5,8 +5,10 @@ import { protocols } from './protocols.ts';
 import { fleetStream, type StreamOptions } from './stream.ts';
 
 export interface SendOptions {
-  /** The samples of a series always go to the same one. */
+  /** They get the requests in turn, as behind a load balancer. */
   readonly urls: readonly string[];
+  /** The samples of a series always come from the same sender. */
+  readonly senders: number;
   readonly connections: number;
   /** Whether a request waits for the time of its samples. Otherwise it is sent as soon as a connection is free. */
   readonly isRealTime: boolean;
@@ -26,12 +28,12 @@ const retryMsMax = 120_000;
 
 /** @throws if a request is rejected as invalid, or keeps failing for two minutes */
 export async function sendStream(stream: StreamOptions, options: SendOptions): Promise<Sent> {
-  const { urls, connections, isRealTime } = options;
-  const { headers } = protocols[stream.protocol];
+  const { urls, senders, connections, isRealTime } = options;
+  let turn = 0;
   const agent = new Agent({ keepAlive: true });
   const sent: Sent = { samples: 0, bytes: 0, failedRequests: 0, delayMsMax: 0 };
   let isOver = false;
-  const post = (url: string, body: Buffer) =>
+  const post = (url: string, headers: Record<string, string>, body: Buffer) =>
     new Promise<{ status: number; text: string }>((resolve) => {
       const fail = (error: Error) => resolve({ status: 503, text: error.message });
       const call = request(url, { method: 'POST', agent, headers, timeout: retryMsMax }, (response) => {
@@ -42,9 +44,11 @@ export async function sendStream(stream: StreamOptions, options: SendOptions): P
       call.on('timeout', () => call.destroy(new Error('no response')));
       call.on('error', fail).end(body);
     });
-  const deliver = async (url: string, body: Buffer) => {
+  const deliver = async (shard: number, body: Buffer) => {
+    const url = urls[turn++ % urls.length]!;
+    const headers = { ...protocols[stream.protocol].headers, 'x-signaldb-sender': `sender-${shard % senders}` };
     for (const deadline = Date.now() + retryMsMax; ; await sleep(retryPauseMs)) {
-      const { status, text } = await post(url, body);
+      const { status, text } = await post(url, headers, body);
       if (status < 300) return;
       sent.failedRequests++;
       if ((status < 500 && status !== 429) || Date.now() > deadline || isOver)
@@ -60,7 +64,7 @@ export async function sendStream(stream: StreamOptions, options: SendOptions): P
           if (isOver) return;
           const bytes = await body();
           if (isRealTime && dueMs > Date.now()) await sleep(dueMs - Date.now());
-          await deliver(urls[shard % urls.length]!, bytes);
+          await deliver(shard, bytes);
           sent.samples += samples;
           sent.bytes += bytes.length;
           if (isRealTime && !isFirstRound) sent.delayMsMax = Math.max(sent.delayMsMax, Date.now() - dueMs);

@@ -1,4 +1,5 @@
 // The stores that take a fleet's stream: SignalDB as one process or as a cluster, a peer, or a server that already runs.
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type StartClusterOptions, startCluster } from '../../tests/system/cluster.ts';
 import { type PeerName, startPeer } from '../metrics/databases.ts';
 import { type SystemOptions, startSystem } from '../system.ts';
@@ -12,6 +13,8 @@ export interface Store {
   readonly apiUrl: string;
   /** Makes acknowledged samples visible to queries, where they aren't at once. */
   flush?(): Promise<void>;
+  /** The number of series in each writer's memory. */
+  writerSeries?(): Promise<number[]>;
   /** Stops it and keeps its data. */
   end(signal: NodeJS.Signals): Promise<void>;
 }
@@ -32,24 +35,34 @@ export const singleProcess =
     return { pids: [pid], ...urlsOf([otlpHttpUrl], tempoUrl), end };
   };
 
+const balanceMs = 2000;
+
+async function seriesOfWriter(opsPort: number): Promise<number> {
+  const metrics = await (await fetch(`http://127.0.0.1:${opsPort}/metrics`)).text();
+  return Number(/^signaldb_writer_series(?:\{.*\})? (\S+)/m.exec(metrics)?.[1]);
+}
+
 /** The processes of `npm run cluster`, without a runner, and with a directory as their object store. */
-export function processCluster(counts: Pick<StartClusterOptions, 'acceptors' | 'writers' | 'queriers'>): StartStore {
+export function processCluster(counts: Pick<StartClusterOptions, 'acceptors' | 'writers' | 'queriers'>, { hasCopies, isThroughRouter }: { readonly hasCopies: boolean; readonly isThroughRouter: boolean }): StartStore {
+  // Acceptors that start before the last writer move their WALs before the stream begins.
+  const flags = { acceptor: ['--acceptor-rebalance-delay-ms=100', ...(hasCopies ? [] : ['--acceptor-copies=0'])] };
   let stopped: Awaited<ReturnType<typeof startCluster>> | undefined;
   return async (dir) => {
     // After a restart, each process has the same address.
     for (const process of stopped?.processes.values() ?? []) process.start();
-    const cluster = stopped ?? (await startCluster({ ...counts, dir, ports: 'free' }));
+    const cluster = stopped ?? (await startCluster({ ...counts, dir, flags, ports: 'free' }));
     await cluster.ready().catch(async (error) => {
       await cluster.stop('SIGKILL');
       throw error;
     });
-    const acceptors = [...cluster.processes.keys()].filter((name) => name.startsWith('acceptor'));
+    await sleep(balanceMs);
+    const portsOf = (role: string) => [...cluster.processes.keys()].filter((name) => name.startsWith(role)).map(cluster.portsOf);
+    const acceptors = portsOf('acceptor').map(({ otlpHttp }) => `http://127.0.0.1:${otlpHttp}`);
+    const router = `http://127.0.0.1:${cluster.ports.routerHttp}`;
     return {
       pids: [...cluster.processes.values()].map(({ pid }) => pid!),
-      ...urlsOf(
-        acceptors.map((name) => `http://127.0.0.1:${cluster.portsOf(name).otlpHttp}`),
-        `http://127.0.0.1:${cluster.ports.routerHttp}`,
-      ),
+      ...urlsOf(isThroughRouter ? [router] : acceptors, router),
+      writerSeries: () => Promise.all(portsOf('writer').map(({ ops }) => seriesOfWriter(ops.writer))),
       async end(signal) {
         await cluster.stop(signal);
         stopped = cluster;

@@ -22,6 +22,7 @@ export function printIngest(all: readonly Measurement[], streamSeconds: number):
       row('ingest, cores at the real rate', ({ cpuSeconds }) => (cpuSeconds / streamSeconds).toFixed(3)),
       row('peak memory of ingest, MiB', ({ peakBytes }) => mebibytes(peakBytes)),
       ['peak memory with queries, MiB', ...all.map(({ peakBytes }) => mebibytes(peakBytes))],
+      row('series in each writer', ({ writerSeries = [] }) => writerSeries.join('; ')),
       row('failed requests', ({ failedRequests }) => String(failedRequests)),
       row('longest delay of a request, ms', ({ delayMsMax }) => (delayMsMax ? figure(delayMsMax) : '')),
       row('time to send, s', ({ seconds }) => figure(seconds)),
