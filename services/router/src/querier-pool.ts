@@ -16,6 +16,7 @@ import type { OnFallback } from '@signaldb/runtime/fallbacks';
 import type { Answer } from '@signaldb/split';
 import type { RecordBatch, Schema } from 'apache-arrow';
 import { originOf, type Recording } from './audit/record-query.ts';
+import type { QuerierAffinity } from './querier-affinity.ts';
 
 /** A querier that can be asked. */
 export type Querier = Pick<FlightClient, 'location' | 'doGet' | 'doAction'>;
@@ -29,6 +30,8 @@ export interface QuerierSource extends Recording {
    * try next. Default: requests don't wait.
    */
   readonly replacements?: (msMax: number, signal?: AbortSignal) => Promise<readonly Querier[]>;
+  /** Default: `askQueriers` tries them in the order of `queriers`. */
+  readonly affinity?: QuerierAffinity;
   /** After this time, `askQueriers` divides a query among the queriers. Default: never. */
   readonly splitAfterMs?: number;
   readonly onFallback?: OnFallback;

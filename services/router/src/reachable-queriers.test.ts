@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from '@jest/globals';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { cancelQuery, type ServiceEntry } from '@signaldb/protocol';
+import { orAborted } from '@signaldb/runtime/async';
 import { type Querier, runAction } from './querier-pool.ts';
 import { type ReachableQueriers, watchQueriers } from './reachable-queriers.ts';
 
@@ -20,8 +21,9 @@ async function setUp(first: Record<string, GrpcError | undefined>, waitMsMax = 6
   const querierAt = (location: string): Querier => ({
     location,
     async *doGet() {},
-    async *doAction() {
+    async *doAction(_, call) {
       asked.push(location);
+      if (location === 'hanging') await orAborted(new Promise(() => {}), call!.signal!);
       if (failures[location]) throw failures[location];
       yield cancelQuery.result.encode({ cancelled: 1 });
     },
@@ -35,7 +37,7 @@ async function setUp(first: Record<string, GrpcError | undefined>, waitMsMax = 6
       },
     },
     listed: { queriers: () => Object.keys(failures).map(querierAt) },
-    ping: async (location) => (failures[location] === refused ? Promise.reject(refused) : undefined),
+    ping: async (location) => (failures[location] === refused || !(location in failures) ? Promise.reject(refused) : undefined),
     check: async (location) => failures[location] && Promise.reject(failures[location]),
     togetherMs,
     waitMsMax,
@@ -58,6 +60,30 @@ describe('the queriers of a router', () => {
     await ask();
     await ask();
     expect(asked).toEqual(['stopping', 'other', 'other']);
+  });
+
+  it('take over the request of one that has vanished without closing its connection', async () => {
+    const { asked, ask, change } = await setUp({ hanging: undefined, other: undefined });
+    const result = ask();
+    await setImmediate();
+    change({ other: undefined });
+    expect([await result, asked]).toEqual([[{ cancelled: 1 }], ['hanging', 'other']]);
+  });
+
+  it('get the refreshes of their queries, unless they have far more than the others', async () => {
+    await setUp({ a: undefined, b: undefined, c: undefined });
+    const begin = (q: string, endMs: number, all = source.queriers()) =>
+      source.affinity!.choose(all, { kind: 'promql', tenant: 't', q, startMs: 0, endMs });
+    const panels = (endMs: number, all: readonly Querier[]) =>
+      Array.from({ length: 20 }, (_, i) => {
+        using choice = begin(`metric_${i}`, endMs, all);
+        return choice.queriers[0]!.location;
+      });
+    const first = panels(1, source.queriers());
+    expect(new Set(first).size).toBe(3);
+    expect(panels(2, source.queriers().toReversed())).toEqual(first);
+    const atOnce = Array.from({ length: 60 }, () => begin('up', 1).queriers[0]!.location);
+    expect(atOnce.filter((location) => location === atOnce[0]).length).toBeLessThan(30);
   });
 
   it.each([

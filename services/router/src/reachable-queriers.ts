@@ -1,8 +1,10 @@
 // The control plane lists a querier before every router can reach it, because DNS and network policies lag, and while
 // it finishes its last queries. So each router checks the listed queriers, and sends queries to those that respond.
 import type { Membership } from '@signaldb/cluster';
+import type { CallOptions } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { createBackoff, InFlight, pause, succeeds } from '@signaldb/runtime/async';
+import { QuerierAffinity } from './querier-affinity.ts';
 import { isGone, type Querier, type QuerierSource } from './querier-pool.ts';
 
 export interface ReachableQueriersOptions {
@@ -26,6 +28,7 @@ export interface ReachableQueriers extends QuerierSource {
 }
 
 const pollMs = 50;
+const silenceCheckMs = 1000;
 
 /** Leaves out the queriers that don't respond, unless none does. */
 export function watchQueriers(options: ReachableQueriersOptions): ReachableQueriers {
@@ -34,6 +37,9 @@ export function watchQueriers(options: ReachableQueriersOptions): ReachableQueri
   const closed = new AbortController();
   const reachable = new Set<string>();
   const pinged = new Set<string>();
+  /** The running calls, with the location of their querier. */
+  const calls = new Map<AbortController, string>();
+  const suspected = new Set<string>();
   let firstReachedMs = Number.POSITIVE_INFINITY;
   let lastLostMs = performance.now();
   const locations = () => membership.services('querier').map(({ location }) => location);
@@ -62,26 +68,52 @@ export function watchQueriers(options: ReachableQueriersOptions): ReachableQueri
     void pingUntilReachable(location);
   }
 
+  const callsTo = (location: string) => [...calls].flatMap(([call, to]) => (to === location ? call : []));
+
+  /**
+   * A machine that vanishes closes no connection, and SQL has no time limit. So the calls of a querier whose lease has
+   * expired are ended if it doesn't respond here either, and another one can take them.
+   */
+  async function endCallsIfSilent(location: string): Promise<void> {
+    if (suspected.has(location)) return;
+    suspected.add(location);
+    const isSuspect = () => !closed.signal.aborted && !locations().includes(location) && callsTo(location).length > 0;
+    while (isSuspect()) {
+      const isSilent = reachable.size > 0 && !(await ping(location).then(() => true, isResponse));
+      if (isSilent && isSuspect()) for (const call of callsTo(location)) call.abort();
+      await pause(silenceCheckMs, closed.signal);
+    }
+    suspected.delete(location);
+  }
+
   function update(): void {
     const current = locations();
     for (const location of reachable) if (!current.includes(location)) lose(location);
     for (const location of current) if (!reachable.has(location)) void pingUntilReachable(location);
+    for (const location of calls.values()) void endCallsIfSilent(location);
   }
 
   function watched(querier: Querier): Querier {
-    async function* watch<T>(call: () => AsyncIterable<T>): AsyncGenerator<T> {
+    const { location } = querier;
+    async function* watch<T>(options: CallOptions | undefined, call: (options: CallOptions) => AsyncIterable<T>): AsyncGenerator<T> {
       using _ = inFlight.enter();
+      const silence = new AbortController();
+      calls.set(silence, location);
+      void endCallsIfSilent(location);
       try {
-        yield* call();
+        yield* call({ ...options, signal: options?.signal ? AbortSignal.any([options.signal, silence.signal]) : silence.signal });
       } catch (error) {
-        if (isGone(error)) lose(querier.location);
+        if (silence.signal.aborted) throw new GrpcError(Status.UNAVAILABLE, 'Connection dropped: the querier does not respond');
+        if (isGone(error)) lose(location);
         throw error;
+      } finally {
+        calls.delete(silence);
       }
     }
     return {
-      location: querier.location,
-      doGet: (ticket, call) => watch(() => querier.doGet(ticket, call)),
-      doAction: (action, call) => watch(() => querier.doAction(action, call)),
+      location,
+      doGet: (ticket, options) => watch(options, (call) => querier.doGet(ticket, call)),
+      doAction: (action, options) => watch(options, (call) => querier.doAction(action, call)),
     };
   }
 
@@ -95,6 +127,7 @@ export function watchQueriers(options: ReachableQueriersOptions): ReachableQueri
   return {
     inFlight,
     queriers,
+    affinity: new QuerierAffinity(),
     async replacements(msMax, signal) {
       using _ = inFlight.enter();
       const deadlineMs = Math.min(performance.now() + msMax, lastLostMs + waitMsMax);

@@ -23,14 +23,15 @@ export async function askQueriers(
   { signal, timeoutMs }: { readonly signal: AbortSignal; readonly timeoutMs: number },
 ): Promise<Answer> {
   const { splitAfterMs } = source;
-  const queriers = source.queriers();
+  using choice = source.affinity?.choose(source.queriers(), ticket);
+  const queriers = choice?.queriers ?? source.queriers();
   const beganMs = performance.now();
   const run: Run = (candidates, query, ...signals) => {
     const spentMs = Math.floor(performance.now() - beganMs);
     const options = { timeoutMs, spentMs, signal: signals.length > 0 ? AbortSignal.any([signal, ...signals]) : signal };
     return abandonable(collect(runTicket({ ...source, queriers: () => candidates }, query, options)));
   };
-  if (queriers.length < 2 || splitAfterMs === undefined) return run(queriers, ticket);
+  if (queriers.length < 2 || splitAfterMs === undefined) return await run(queriers, ticket);
 
   const [cancelWhole, cancelSubqueries] = [new AbortController(), new AbortController()];
   const whole = splitAfterMs === 0 ? undefined : run(queriers, ticket, cancelWhole.signal);
@@ -43,7 +44,7 @@ export async function askQueriers(
     timeoutMs: whole ? Math.min(timeoutMs, planningMsMax) : timeoutMs,
   }).catch((error) => void (signal.aborted || source.onFallback?.('division_failed', String(error))));
   const planned = await (whole ? Promise.race([planning, whole.then(() => undefined)]) : planning);
-  if (!planned) return whole ?? run(queriers, ticket);
+  if (!planned) return await (whole ?? run(queriers, ticket));
   cancelWhole.abort();
   const results = planned.subqueries.map((subquery, index) =>
     abandonable(
