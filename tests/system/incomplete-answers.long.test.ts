@@ -7,6 +7,7 @@ import { SearchRequest, StreamingQuerierService } from '@signaldb/proto/tempopb/
 import { createSystemClient, type SystemClient } from './client.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import type { ServiceName } from './ports.ts';
+import { prometheusClientOf } from './prometheus-client.ts';
 import { shopTrace } from './shop-trace.ts';
 import { until } from './until.ts';
 
@@ -66,6 +67,17 @@ describe('while acknowledged rows can’t be read', () => {
     })();
     await expect(answered).rejects.toMatchObject({ code: 14, details: expect.stringContaining('incomplete') });
     client.close();
+  });
+
+  it('a query of the past succeeds, until a sample of that time waits for the writer', async () => {
+    const prometheus = prometheusClientOf(cluster.ports);
+    const write = (timeMs: number) => prometheus.write([{ labels: { __name__: 'up' }, samples: [[timeMs, 1]] }]);
+    const statusAt = async (timeMs: number) => (await prometheus.ask('query', { query: 'up', time: timeMs / 1000 })).code;
+    const pastMs = Date.now() - 3_600_000;
+    await write(Date.now());
+    expect(await statusAt(pastMs)).toBe(200);
+    await write(pastMs);
+    expect([await statusAt(pastMs), await statusAt(pastMs - 60_000)]).toEqual([503, 200]);
   });
 
   it('those who answer queries are not ready, and those who accept data are', async () => {

@@ -21,6 +21,7 @@ import { openLogCopies } from './copies/log-copies.ts';
 import { createWasDropped } from './dropped-tables.ts';
 import { createAcceptorFlight } from './flight/flight-service.ts';
 import { createWriteStream } from './flight/writes.ts';
+import { EarliestTimes } from './forward/earliest-times.ts';
 import { forwardLog, openCoverage } from './forward/forward-log.ts';
 import { createLiveBuffer } from './forward/live-buffer.ts';
 import { watchOverdueWaits } from './forward/overdue-waits.ts';
@@ -149,7 +150,11 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     const tenants = new TenantCount(deps.catalog, config.tenantsMax);
     const reserveOptions = { dataDir, log, sender, admitted: admission.admitted, hasWriter: Boolean(inproc), logger };
     const reserve = opened.add('reserve', await openDiskReserve(reserveOptions));
+    const earliest = inproc ? undefined : new EarliestTimes();
+    earliest?.committed(log.trimmedLsn);
+    progress.onChange(() => earliest?.committed(progress.reached('iceberg_committed')));
     const intake = createIntake({
+      earliest,
       reserve,
       tenants,
       limits: tenantLimits,
@@ -182,7 +187,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       arrow: metrics.arrow,
     });
     const { catalog } = deps;
-    const barrier = () => logEnds({ log, live, intake, sender, membership, copies });
+    const barrier = (tenant?: string) => logEnds({ log, live, intake, sender, membership, copies, earliest }, tenant);
     const trimmer = opened.add(
       'trimmer',
       startLogTrimmer({ sender, log, admitted: admission.admitted, copies, logger }),

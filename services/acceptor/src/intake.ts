@@ -8,6 +8,7 @@ import type { RecordBatch } from 'apache-arrow';
 import type { CopyGroup } from './copies/copy-group.ts';
 import type { WasDropped } from './dropped-tables.ts';
 import type { Coverage, WrittenRows } from './forward/coverage.ts';
+import type { EarliestTimes } from './forward/earliest-times.ts';
 import type { StagedRows } from './forward/gatherer.ts';
 import type { LiveBuffer } from './forward/live-buffer.ts';
 import { asRepeated, asStored, type StoredPart, withLimit } from './limits/partial-write.ts';
@@ -40,6 +41,8 @@ export interface IntakeOptions {
   readonly wasDropped: WasDropped;
   /** Absent if acceptor and writer share one process, because they fail and restart together. */
   readonly coverage?: Coverage | undefined;
+  /** Absent in the same case. */
+  readonly earliest?: Pick<EarliestTimes, 'add'> | undefined;
   /** Absent if there are no other acceptors. */
   readonly copies?: Pick<CopyGroup, 'whenCopied' | 'check'> | undefined;
   /** Default: there is always enough memory. */
@@ -191,7 +194,7 @@ export function createIntake(options: IntakeOptions): Intake {
     return refusal;
   }
 
-  function append(record: Append, written: () => WrittenRows): Appended {
+  function append(record: Append, written: () => WrittenRows, staged?: StagedRows): Appended {
     if (isClosed) throw new Refusal('closing', 'the acceptor is stopping');
     if (!isOpen)
       throw new Refusal('starting', 'the acceptor is starting, and is not registered with the control plane yet');
@@ -201,6 +204,7 @@ export function createIntake(options: IntakeOptions): Intake {
     const appended = log.append(record);
     appended.durable.catch(() => live.close()); // its rows may be on their way to the writer, and must not arrive there
     if (rows) coverage.logged(appended.lsn, rows);
+    options.earliest?.add(record.tenant, appended.lsn, staged?.earliestMs() ?? Number.NEGATIVE_INFINITY);
     return appended;
   }
 
@@ -235,7 +239,7 @@ export function createIntake(options: IntakeOptions): Intake {
     }
     let write: Appended;
     try {
-      write = append(record, written);
+      write = append(record, written, staged);
     } catch (error) {
       staged.rollback();
       throw error;

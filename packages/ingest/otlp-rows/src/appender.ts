@@ -2,6 +2,7 @@ import { OtlpDecodeError, pathAt, type RejectedItems, toProtobuf, WireError, Wir
 import type { Signal } from '@signaldb/tables';
 import { type SignalName, signals } from '@signaldb/tables';
 import type { RecordBatch } from 'apache-arrow';
+import type { WordsColumn } from './columns/words.ts';
 import { decoders } from './decode/decoders.ts';
 import { Envelope } from './decode/envelope.ts';
 import { MetricDecoder } from './decode/metric-decoder.ts';
@@ -172,6 +173,14 @@ export class SignalAppender {
       tables,
       rejected: { count: rejection.count, reason: `${this.#path(bytes, rejection.offset)}.${rejection.fault}` },
     };
+  }
+
+  /** A Unix time in milliseconds before which the pending append has no row. A row without a time counts as 0. */
+  earliestMs(): number {
+    const bounds = this.#counted.map((builder, i) =>
+      (builder.column(builder.table.timeColumn) as WordsColumn).lowerBound(this.#rowsBefore[i]!, builder.rows),
+    );
+    return Math.floor(Math.min(...bounds) / 1e6);
   }
 
   /**

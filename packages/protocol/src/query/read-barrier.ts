@@ -22,6 +22,8 @@ export const barrier = defineAction({
      * itself, and in older versions.
      */
     revision: count.optional(),
+    /** The tenant in the call's header has no uncommitted row before this Unix time. Absent if that isn't known. */
+    earliestMs: count.optional(),
   }),
 });
 export type LogEnd = Content<typeof barrier.result>;

@@ -17,6 +17,7 @@ import {
   listTables,
   logCopyHeader,
   relayHeader,
+  tenantHeader,
   writeSamples,
 } from '@signaldb/protocol';
 import { trimAction } from '@signaldb/protocol/admin-actions';
@@ -41,7 +42,7 @@ export interface AcceptorFlightOptions {
   readonly intake: SignalIntake;
   readonly tables: UserTables;
   /** The ends of this acceptor's log, and of those that it recovers. */
-  readonly barrier: () => AsyncIterable<LogEnd>;
+  readonly barrier: (tenant?: string) => AsyncIterable<LogEnd>;
   readonly trim: LogTrimmer['trim'];
   /** Absent if this acceptor keeps no copies of others' logs. */
   readonly copies?: Pick<KeptCopies, 'serve' | 'read'> | undefined;
@@ -134,7 +135,7 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
           .catch((error) => Promise.reject(toGrpcError(error, 0)));
         return {};
       }),
-      actionHandler(barrierAction, barrier),
+      actionHandler(barrierAction, (_, { metadata }) => barrier(metadata.get(tenantHeader))),
       actionHandler(trimAction, options.trim),
       ...limitActions,
       ...(copies ? [actionHandler(fetchLogCopy, (request) => copies.read(request))] : []),

@@ -64,6 +64,8 @@ export interface Forwarder {
   assigned(waitMs: number): Promise<Assignment | undefined>;
   /** Resolves when a writer has taken the WAL for the first time. */
   readonly opened: Promise<void>;
+  /** Whether that has happened. */
+  readonly wasOpened: boolean;
   /** Whether a stream to a writer is open. */
   readonly connected: boolean;
   /** Has the writer commit the rows up to an LSN soon. Otherwise, metrics wait for minutes. */
@@ -295,6 +297,9 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
       return assignment;
     },
     opened: firstOpening.promise,
+    get wasOpened() {
+      return wasOpened;
+    },
     askForCommit,
     commit,
     get connected() {

@@ -39,6 +39,7 @@ export type LoggedRecord = Pick<LogRecord, 'lsn' | 'timeMs'>;
 /** Decoded rows that don't have an LSN yet. Either `commit` or `rollback` has to be called immediately. */
 export interface StagedRows {
   readonly result: AppendResult;
+  earliestMs: SignalAppender['earliestMs'];
   commit(record: LoggedRecord, repeatKeys?: readonly string[]): void;
   rollback: SignalAppender['rollback'];
 }
@@ -129,7 +130,7 @@ export function createGatherer(options: GathererOptions, session?: SeriesSession
       accepted.set(lsn, timeMs);
       note(lsn, repeatKeys);
     };
-    return { result, commit, rollback: (how) => appender.rollback(how) };
+    return { result, commit, earliestMs: () => appender.earliestMs(), rollback: (how) => appender.rollback(how) };
   }
 
   return {

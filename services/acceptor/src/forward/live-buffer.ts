@@ -94,7 +94,7 @@ export function createLiveBuffer(
 
   function keep(into: Gatherer, staged: StagedRows, body: Uint8Array): StagedRows {
     return {
-      result: staged.result,
+      ...staged,
       commit: (...record) => {
         staged.commit(...record);
         if (into !== gatherer) return;
@@ -106,8 +106,8 @@ export function createLiveBuffer(
   }
 
   /** The WAL has the rows, so they are discarded after they were checked. */
-  function discard({ result, rollback }: StagedRows): StagedRows {
-    return { result, commit: () => rollback({ isAccepted: true }), rollback };
+  function discard(staged: StagedRows): StagedRows {
+    return { ...staged, commit: () => staged.rollback({ isAccepted: true }) };
   }
 
   function cut(): void {

@@ -99,6 +99,15 @@ describe('askLogs', () => {
     ]);
   });
 
+  it('does without a writer whose rows are later than the query, and then looks for rows that were set aside', async () => {
+    const withRowsSince = (earliestMs: number) =>
+      scene({ barrier: () => [{ logId: 'l1', epoch: 3, lsn: 7, writerId: 'w1', earliestMs }], hotFiles: refuse });
+    const findSetAside = jest.fn(async () => []);
+    expect((await ask(withRowsSince(1000), findSetAside)).gaps).toEqual([]);
+    expect(findSetAside).toHaveBeenCalledTimes(1);
+    expect((await ask(withRowsSince(0))).gaps).toHaveLength(1);
+  });
+
   it('takes no files of other tenants, epochs or logs', async () => {
     const files = [file({ tenant: 't2' }), file({ epoch: 2 }), file({ logId: 'l2' })];
     expect(await ask(scene({ hotFiles: () => [{ files }] }))).toEqual({ files: [], gaps: [], generations: [] });

@@ -11,8 +11,9 @@ import {
   type LogEnd,
   type LogEntry,
   type ServiceEntry,
+  tenantHeader,
 } from '@signaldb/protocol';
-import type { TimeRange } from '@signaldb/query-kit/time';
+import { nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import { createBackoff } from '@signaldb/runtime/async';
 import type { SetAsideSummary } from '@signaldb/tables/set-aside';
 import type { Gap } from './gap.ts';
@@ -68,6 +69,9 @@ export interface AskOptions {
   /** Looks in the object store for rows that were set aside, if not every writer has answered. */
   readonly findSetAside: (tenant: string) => Promise<readonly SetAsideSummary[]>;
 }
+
+/** How long a query waits for a writer that it can do without. */
+const spareWriterMsMax = 500;
 
 /** Among the ids of `movingLogs`: the wait for the control plane. */
 const controlPlaneKey = 'control plane';
@@ -132,7 +136,7 @@ function noteMissingAcceptors(
  */
 async function withSetAside({ findSetAside }: AskOptions, { tenant }: TailRequest, asked: Asked): Promise<Tail> {
   const { files, generations, gaps, answered, setAside: told } = asked;
-  const isWhole = answered.length > 0 && gaps.length === 0;
+  const isWhole = answered.length > 0 && gaps.length === 0 && !asked.lacksWriters;
   const setAside = await setAsideGaps({ tenant, told, find: isWhole ? undefined : findSetAside });
   return { files, generations, gaps: [...gaps, ...setAside] };
 }
@@ -143,6 +147,8 @@ interface Asked extends Tail {
   readonly answered: readonly string[];
   /** The other WALs. */
   readonly moving: readonly string[];
+  /** Whether a writer that the query doesn't need has failed. Its WALs are in neither list. */
+  readonly lacksWriters?: boolean;
 }
 
 /** Until the control plane has sent the cluster's state, no acceptor or writer is known that could be asked. */
@@ -174,6 +180,7 @@ class Round {
   readonly #request: TailRequest;
   readonly #known: KnownState;
   readonly #gaps: Gap[] = [];
+  readonly #leftOut = new Set<string>();
 
   constructor(options: AskOptions, request: TailRequest, known: KnownState) {
     this.#options = options;
@@ -186,10 +193,10 @@ class Round {
     const ends = (await Promise.all(acceptors.map((id) => this.#endsOf(id)))).flat();
     const wanted = ends.filter(({ lsn, isOnRecord }) => lsn > 0 || isOnRecord);
     const answers = await Promise.all(
-      [...Map.groupBy(wanted, ({ writerId }) => writerId)].map(([writerId, logs]) => this.#askWriter(writerId, logs)),
+      [...Map.groupBy(wanted, ({ writerId }) => writerId)].map(([writerId, logs]) => logs.every((log) => this.#isAfterQuery(log)) ? this.#askSpareWriter(writerId, logs) : this.#askWriter(writerId, logs)),
     );
     const moved = new Set(answers.flatMap((answer) => answer.moved));
-    const wantedIds = wanted.map(({ logId }) => logId);
+    const wantedIds = wanted.map(({ logId }) => logId).filter((logId) => !this.#leftOut.has(logId));
     return {
       files: answers.flatMap(({ files }) => files),
       generations: answers.flatMap(({ generations = [] }) => generations),
@@ -197,6 +204,7 @@ class Round {
       setAside: answers.flatMap(({ setAside }) => setAside),
       answered: wantedIds.filter((logId) => !moved.has(logId)),
       moving: wantedIds.filter((logId) => moved.has(logId)),
+      lacksWriters: this.#leftOut.size > 0,
     };
   }
 
@@ -211,7 +219,9 @@ class Round {
       return logs.flatMap((log) => this.#onRecord(log, 'it does not answer'));
     try {
       const client = this.#clientOf(entry, `acceptor ${acceptorId}`);
-      const ends = await callAction(client, byReference(client, barrier), {}, { timeoutMs: barrierTimeoutMs });
+      const isLocal = client.location.startsWith('inproc:');
+      const call = { timeoutMs: barrierTimeoutMs, ...(!isLocal && { metadata: { [tenantHeader]: tenant } }) };
+      const ends = await callAction(client, byReference(client, barrier), {}, call);
       silentAcceptors.delete(acceptorId);
       // An acceptor lists no WAL if another one has taken over its own.
       const isOutdated =
@@ -242,7 +252,25 @@ class Round {
     return !writerHasRows ? [] : [{ logId, epoch, lsn: 0, writerId, isOnRecord: true }];
   }
 
-  async #askWriter(writerId: string, logs: readonly KnownEnd[]): Promise<WriterAnswer> {
+  /** Whether all uncommitted rows of a WAL are later than the query's times. The margin is for rounded times. */
+  #isAfterQuery({ earliestMs }: KnownEnd): boolean {
+    const { max } = this.#request.times;
+    return earliestMs !== undefined && max !== undefined && max < BigInt(earliestMs - 2) * nsPerMs;
+  }
+
+  /**
+   * Asks a writer that has no uncommitted rows for the query. Its response only saves requests to the object store, for
+   * committed samples and for rows that were set aside. So it isn't awaited for long, and its failure is no gap.
+   */
+  async #askSpareWriter(writerId: string, logs: readonly KnownEnd[]): Promise<WriterAnswer> {
+    const isHealthy = this.#known.state.services.some(({ serviceId, healthy }) => serviceId === writerId && healthy);
+    const answer = isHealthy ? await this.#askWriter(writerId, logs, spareWriterMsMax) : undefined;
+    if (answer?.gaps.length === 0) return answer;
+    for (const { logId } of logs) this.#leftOut.add(logId);
+    return { files: [], gaps: [], moved: [], setAside: [] };
+  }
+
+  async #askWriter(writerId: string, logs: readonly KnownEnd[], msMax = Infinity): Promise<WriterAnswer> {
     const { tenant, tables, times, areMarksStale, batches } = this.#request;
     const lsnOf = ({ lsn, isOnRecord }: KnownEnd) => (isOnRecord ? unknownLsn : lsn);
     const none = (reason: string): WriterAnswer => ({
@@ -266,7 +294,7 @@ class Round {
       };
       const client = this.#clientOf(entry, `writer ${writerId}`);
       const [answer] = await callAction(client, byReference(client, hotFiles), request, {
-        timeoutMs: this.#options.hotFilesTimeoutMs,
+        timeoutMs: Math.min(this.#options.hotFilesTimeoutMs, msMax),
       });
       if (answer === undefined) return none(`writer ${writerId} answered nothing`);
       const { missing, setAside } = answer;

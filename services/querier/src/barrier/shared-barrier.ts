@@ -1,4 +1,4 @@
-import { hull } from '@signaldb/query-kit/time';
+import { hull, nsPerMs } from '@signaldb/query-kit/time';
 import type { Tail, TailRequest } from './ask-logs.ts';
 
 interface Busy {
@@ -23,18 +23,18 @@ export class SharedBarrier {
 
   /** The uncommitted rows as of some moment after the call. May include other tables and times than requested. */
   tail(request: TailRequest): Promise<Tail> {
-    const busy = this.#busy.get(keyOf(request));
-    if (busy === undefined) return this.#run(request);
-    const start = (): Promise<Tail> => this.#run(busy.next!.request);
+    const key = keyOf(request);
+    const busy = this.#busy.get(key);
+    if (busy === undefined) return this.#run(key, request);
+    const start = (): Promise<Tail> => this.#run(key, busy.next!.request);
     if (busy.next) busy.next.request = joined(busy.next.request, request);
     else busy.next = { request, tail: busy.running.then(start, start) };
     return busy.next.tail;
   }
 
-  #run(request: TailRequest): Promise<Tail> {
+  #run(key: string, request: TailRequest): Promise<Tail> {
     const running = this.#ask(request);
     const entry: Busy = { running };
-    const key = keyOf(request);
     this.#busy.set(key, entry);
     const done = (): void => {
       if (this.#busy.get(key) === entry && entry.next === undefined) this.#busy.delete(key);
@@ -44,7 +44,13 @@ export class SharedBarrier {
   }
 }
 
-const keyOf = ({ tenant, batches = false }: TailRequest): string => `${tenant} ${batches}`;
+/** Older rows are usually committed. Their queries must not wait with others for a writer that they don't need. */
+const pastMs = 600_000;
+
+function keyOf({ tenant, batches = false, times: { max } }: TailRequest): string {
+  const isPast = max !== undefined && max < BigInt(Date.now() - pastMs) * nsPerMs;
+  return `${tenant} ${batches} ${isPast}`;
+}
 
 /** A request for the rows of two requests with the same key. */
 const joined = (a: TailRequest, b: TailRequest): TailRequest => ({

@@ -35,6 +35,13 @@ export class WordsColumn extends NullableColumn implements Column {
     this.rows = Math.max(rows, row + 1);
   }
 
+  /** A lower bound of the signed integers of some rows, in steps of 2^32. Infinity if there are no rows. */
+  lowerBound(from: number, to: number): number {
+    let high = Number.POSITIVE_INFINITY;
+    for (let row = from; row < to; row++) high = Math.min(high, this.#words[row * 2 + 1] ?? 0);
+    return high * 2 ** 32;
+  }
+
   protected resizeValues(capacity: number): void {
     this.#words = resized(this.#words, capacity * 2);
   }
