@@ -51,12 +51,19 @@ describe('SharedBarrier', () => {
 
   it('asks for all times where one of them does', async () => {
     const { asked, barrier } = scripted();
-    void barrier.tail(of('a', ['traces']));
+    void barrier.tail(of('a', ['traces'], 1n, 2n));
     void barrier.tail(of('a', ['traces'], 1n, 2n));
     void barrier.tail(of('a', ['traces'], undefined, 1n));
     asked[0]!.answer();
     await turn();
     expect(asked[1]!.request.times).toEqual({ min: undefined, max: 2n });
+  });
+
+  it('lets no query of the past wait for one of the present', () => {
+    const { asked, barrier } = scripted();
+    void barrier.tail(of('a', ['traces']));
+    void barrier.tail(of('a', ['traces'], 1n, 2n));
+    expect(asked).toHaveLength(2);
   });
 
   it('keeps tenants apart, and failures from the next', async () => {
