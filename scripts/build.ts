@@ -30,7 +30,7 @@ const options: BuildOptions = {
   target: 'node24',
   format: 'esm',
   // Native libraries, and large packages that few installations load.
-  external: ['@duckdb/*', 'koffi', 'esbuild', '@aws-sdk/*', '@kubernetes/*'],
+  external: ['@duckdb/*', 'koffi', 'esbuild', '@aws-sdk/*', '@azure/*', '@kubernetes/*'],
   banner: { js: commonJs },
   minifyWhitespace: true,
   lineLimit: 200,

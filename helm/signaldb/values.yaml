@@ -18,12 +18,12 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# Where tables are stored. `distributed` needs a store that all pods reach: S3, or seaweedfs.enabled for a trial. By default, `single` stores them on its volume.
+# Where tables are stored. `distributed` needs a store that all pods reach: S3, Azure, or seaweedfs.enabled for a trial. By default, `single` stores them on its volume.
 store:
-  url: "" # s3://bucket/prefix
+  url: "" # s3://bucket/prefix, or abfss://container@account.dfs.core.windows.net/prefix
   endpoint: "" # for S3 services other than AWS
   region: ""
-  # Secret with the keys `access-key` and `secret-key`. Without it, credentials come from the pod's identity (see serviceAccount).
+  # Secret with the keys `access-key` and `secret-key`, for Azure only the latter. Without it, credentials come from the pod's identity (see serviceAccount).
   existingSecret: ""
 
 # How long traces, logs and metrics are kept. Empty: nothing ever expires, and the store keeps growing.
@@ -224,7 +224,7 @@ config: {}
 serviceAccount:
   create: true
   name: ""
-  annotations: {} # for example eks.amazonaws.com/role-arn
+  annotations: {} # for example eks.amazonaws.com/role-arn, or azure.workload.identity/client-id
 
 # For all pods of SignalDB, in addition to what the chart sets. An authority of your own for the object store, for example:
 # extraEnv: [{ name: NODE_EXTRA_CA_CERTS, value: /etc/company/ca.crt }]

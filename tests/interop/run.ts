@@ -12,6 +12,7 @@ import { notRunStatus, type Suite } from './suite.ts';
 const releaseSuites = [
   'adbc',
   'adbc-go',
+  'azure',
   'grpc',
   'iceberg-java',
   'iceberg-kit',

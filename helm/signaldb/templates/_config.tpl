@@ -88,8 +88,10 @@
   value: /etc/signaldb/auth/cluster-key
 {{- end }}
 {{- with and (not (has .component (list "acceptor" "router" "runner"))) (include "signaldb.storeSecret" .root) }}
+{{- if not (hasPrefix "abfss://" ($.root.Values.store.url | default "")) }}
 - name: SIGNALDB_STORE_ACCESS_KEY
   valueFrom: { secretKeyRef: { name: {{ . }}, key: access-key } }
+{{- end }}
 - name: SIGNALDB_STORE_SECRET_KEY
   valueFrom: { secretKeyRef: { name: {{ . }}, key: secret-key } }
 {{- end }}

@@ -5,8 +5,8 @@
 {{- if and (not .Values.store.url) (not $trialStore) }}
 {{- fail "mode distributed needs an object store that all pods reach: set store.url to s3://BUCKET/PREFIX, or seaweedfs.enabled=true for a trial" }}
 {{- end }}
-{{- if and .Values.store.url (not (hasPrefix "s3://" .Values.store.url)) }}
-{{- fail (printf "store.url is %q, but in mode distributed it has to begin with s3://, since pods share no folder" .Values.store.url) }}
+{{- if and .Values.store.url (not (regexMatch "^(s3|abfss)://" .Values.store.url)) }}
+{{- fail (printf "store.url is %q, but in mode distributed it has to begin with s3:// or abfss://, since pods share no folder" .Values.store.url) }}
 {{- end }}
 {{- end }}
 {{- if and .Values.flowctl.restore (gt (int .Values.flowctl.replicas) 1) }}

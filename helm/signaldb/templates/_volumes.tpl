@@ -80,7 +80,7 @@ tables, these get half of the rest.
 {{- if and $given (ternary (gt $givenBytes $volume) (le $room 0.0) (empty $defaults)) }}
 {{- fail (printf "%s: %.1f GiB don't fit on the %s's volume of %s beside its other files: lower the setting, or raise %s.persistence.size" (join " and " $given) (divf $givenBytes 1073741824) .component $size .component) }}
 {{- end }}
-{{- if and (eq .component "single") (not (include "signaldb.trialStore" .root)) (not (hasPrefix "s3://" (.root.Values.store.url | default (dig "store" "url" "" .settings)))) }}
+{{- if and (eq .component "single") (not (include "signaldb.trialStore" .root)) (not (regexMatch "^(s3|abfss)://" (.root.Values.store.url | default (dig "store" "url" "" .settings)))) }}
 {{- $room = divf $room 2 }}
 {{- end }}
 {{- if lt $room $defaultBytes }}

@@ -71,6 +71,10 @@ ready if all pods lack the same thing: writes go on without the object store, an
 {{- $config := include "signaldb.config" $root | fromYaml }}
 metadata:
   labels: {{- include "signaldb.podLabels" . | nindent 4 }}
+    {{- $usesAzure := and (hasPrefix "abfss://" (.root.Values.store.url | default "")) (not (has .component (list "acceptor" "router" "runner"))) }}
+    {{- if and $usesAzure (not .root.Values.store.existingSecret) (not (hasKey (.root.Values.podLabels | default dict) "azure.workload.identity/use")) }}
+    azure.workload.identity/use: "true"
+    {{- end }}
   annotations:
     checksum/config: {{ include "signaldb.configOf" (dict "config" $config "component" .component) | sha256sum }}
     {{- if include "signaldb.readsPipelineFiles" . }}

@@ -62,6 +62,18 @@ const platforms: readonly Platform[] = [
     lacks: /sizeLimit: 100Gi/,
   },
   {
+    name: 'AKS with workload identity',
+    set: ['store.url=abfss://tables@acme.dfs.core.windows.net/signaldb'],
+    has: ['azure.workload.identity/use: "true"\n'],
+    lacks: /SIGNALDB_STORE_SECRET_KEY/,
+  },
+  {
+    name: 'Azure with a key',
+    set: ['store.url=abfss://tables@acme.dfs.core.windows.net', 'store.existingSecret=store'],
+    has: ['SIGNALDB_STORE_SECRET_KEY'],
+    lacks: /SIGNALDB_STORE_ACCESS_KEY|azure\.workload/,
+  },
+  {
     name: 'ingress-nginx',
     set: ['minio.enabled=true', 'ingress.enabled=true', ...ingresses],
     has: [

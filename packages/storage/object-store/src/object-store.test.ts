@@ -5,6 +5,8 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from 'minio';
 import { createLocalStore } from './local-store.ts';
 import type { ListOptions, ObjectStore } from './object-store.ts';
+import { openStore } from './open-store.ts';
+import { type Azurite, startAzurite } from './testing/azurite.ts';
 import { createS3Store } from './s3-store.ts';
 import { installedS3Servers, type RunningS3Server, s3ServerKeys } from './testing/s3-servers.ts';
 
@@ -13,11 +15,14 @@ const hasMinio = servers.some(({ name }) => name === 'MinIO');
 const running = new Map<string, RunningS3Server>();
 
 let dir: string;
+let azurite: Azurite | undefined;
 beforeAll(async () => {
   dir = await mkdtemp(join(tmpdir(), 'objects-'));
   for (const { name, start } of servers) running.set(name, await start(join(dir, name)));
+  if (process.env.AZURITE) azurite = await startAzurite(process.env.AZURITE, dir);
 }, 300_000);
 afterAll(async () => {
+  await azurite?.[Symbol.asyncDispose]();
   for (const server of running.values()) await server.stop();
   await rm(dir, { recursive: true, force: true });
 });
@@ -40,6 +45,11 @@ const stores: [string, () => ObjectStore][] = [
     [`${name} under a prefix`, () => s3({ prefix: 'deep/er' }, name)],
   ]),
 ];
+if (process.env.AZURITE)
+  stores.push(
+    ['Azurite', () => openStore(azurite!.url, azurite)],
+    ['Azurite under a prefix, in blocks', () => openStore(`${azurite!.url}/deep/er`, { ...azurite, partBytesMax: 4 })],
+  );
 
 describe.each(stores)('an object store: %s', (name, create) => {
   const isSeaweedFs = name.startsWith('SeaweedFS');

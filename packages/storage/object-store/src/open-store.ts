@@ -1,3 +1,5 @@
+import { createAzureStore } from './azure/azure-store.ts';
+import { parseAzureUrl } from './azure/azure-url.ts';
 import { createLocalStore } from './local-store.ts';
 import { type ObjectStore, ObjectStoreError } from './object-store.ts';
 import { awsCredentials } from './s3-credentials.ts';
@@ -12,7 +14,7 @@ export type OpenStoreOptions = Omit<S3StoreOptions, 'endpoint' | 'bucket' | 'pre
 };
 
 /** The valid forms of a store's URL, for error messages. */
-export const storeUrlForms = 's3://bucket/prefix, file:///folder, /folder or ./folder';
+export const storeUrlForms = 's3://bucket/prefix, file:///folder, /folder or ./folder, or abfss://container@account.dfs.core.windows.net/prefix';
 
 const s3Url = /^s3:\/\/([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:\/(.*))?$/;
 const folderUrl = /^file:(?:\/\/)?(\/(?!\/).*)$/i;
@@ -25,11 +27,11 @@ const folderOf = (url: string) => folderUrl.exec(url)?.[1] ?? (folderPath.test(u
  * data would be stored in the wrong place.
  */
 export function isStoreUrl(url: string): boolean {
-  return s3Url.test(url) || folderOf(url) !== undefined;
+  return s3Url.test(url) || parseAzureUrl(url) !== undefined || folderOf(url) !== undefined;
 }
 
 /**
- * Creates the store for a URL: a folder, or `s3://bucket/prefix` with the endpoint and keys of `options`. Without keys,
+ * Creates the store for a URL: a folder, or S3 or Azure with the endpoint and keys of `options`. Without keys, S3's
  * credentials are found like the AWS tools do it (see {@link awsCredentials}). No connection is opened; call `ready` to
  * check that the store works.
  * @throws ObjectStoreError INVALID_CONFIGURATION for any other URL
@@ -44,6 +46,8 @@ export function openStore(url: string, options: OpenStoreOptions = {}): ObjectSt
     const tokenEndpoint = process.env.AWS_ENDPOINT_URL_STS;
     return createS3Store({ tokenEndpoint, ...s3, endpoint, region, bucket, credentials, ...(prefix && { prefix }) });
   }
+  const azure = parseAzureUrl(url);
+  if (azure) return createAzureStore(azure, options);
   const dir = folderOf(url);
   if (dir !== undefined) return createLocalStore({ dir, ...(fsync !== undefined && { fsync }) });
   throw new ObjectStoreError('INVALID_CONFIGURATION', `invalid URL of an object store: "${url}"; use ${storeUrlForms}`);

@@ -17,6 +17,9 @@ export interface RetryPolicy {
   readonly onRetry?: ((reason: 'THROTTLED' | 'UNAVAILABLE') => void) | undefined;
 }
 
+/** The policy of the stores in the network. */
+export const defaultRetryPolicy: RetryPolicy = { attemptsMax: 3, throttledAttemptsMax: 10, callMsMax: 120_000, pauseMs: 100 };
+
 const pauseMsMax = 5000;
 
 /**

@@ -11,7 +11,7 @@ import {
   type ObjectStore,
   ObjectStoreError,
 } from './object-store.ts';
-import { type RetryPolicy, withRetries } from './retry.ts';
+import { defaultRetryPolicy, type RetryPolicy, withRetries } from './retry.ts';
 import { checksumHeader, createS3Client, credentialError, parseEndpoint } from './s3-client.ts';
 import type { S3CredentialSource } from './s3-credentials.ts';
 import { deleteObjects } from './s3-delete.ts';
@@ -71,13 +71,7 @@ export function createS3Store(options: S3StoreOptions): ObjectStore {
   const endpoint = parseEndpoint(options.endpoint);
   const { bucket, accessKey = '', secretKey = '', sessionToken } = options;
   const prefix = options.prefix ? `${checkKey(options.prefix.replace(/\/+$/, ''))}/` : '';
-  const policy: RetryPolicy = {
-    attemptsMax: 3,
-    throttledAttemptsMax: 10,
-    callMsMax: 120_000,
-    pauseMs: 100,
-    ...options.retry,
-  };
+  const policy: RetryPolicy = { ...defaultRetryPolicy, ...options.retry };
   const partBytesMax = options.partBytesMax ?? 64 * 2 ** 20;
   const { region = 'us-east-1', pathStyle = true } = options;
   const transport = createS3Transport({

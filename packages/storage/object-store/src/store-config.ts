@@ -14,12 +14,12 @@ export const storeConfig = defineConfig({
     .describe(
       `${storeUrlForms}; default: the directory \`warehouse\` in the data directory of the single process, ./data/warehouse for a service by itself`,
     ),
-  endpoint: z.string().optional().describe('URL of an S3 service other than AWS, such as http://127.0.0.1:9000'),
+  endpoint: z.string().optional().describe('URL of an S3 service other than AWS, such as http://127.0.0.1:9000, or of Azurite'),
   region: z.string().optional().describe('S3 region; default: that of the variable `AWS_REGION`, else us-east-1'),
   accessKey: secret()
     .optional()
     .describe('S3 access key; without it, credentials are found as the AWS tools do (docs/run/object-store.md)'),
-  secretKey: secret().optional().describe('S3 secret key'),
+  secretKey: secret().optional().describe('S3 secret key, or the key of an Azure storage account'),
   sessionToken: secret().optional().describe('Session token of a temporary S3 access key'),
   clientRole: z
     .string()

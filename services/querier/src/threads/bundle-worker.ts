@@ -21,7 +21,7 @@ export async function bundleWorker(): Promise<{ code: Uint8Array; sources: strin
     format: 'esm',
     // Unused code can be removed only from ES modules.
     mainFields: ['module', 'main'],
-    external: ['koffi', 'minio', 'pino', 'prom-client', 'yaml', '@aws-sdk/*', '@grpc/*'],
+    external: ['koffi', 'minio', 'pino', 'prom-client', 'yaml', '@aws-sdk/*', '@azure/*', '@grpc/*'],
     logLevel: 'error',
     plugins: [
       {
