@@ -43,7 +43,10 @@ async function seriesOfWriter(opsPort: number): Promise<number> {
 }
 
 /** The processes of `npm run cluster`, without a runner, and with a directory as their object store. */
-export function processCluster(counts: Pick<StartClusterOptions, 'acceptors' | 'writers' | 'queriers'>, { hasCopies, isThroughRouter }: { readonly hasCopies: boolean; readonly isThroughRouter: boolean }): StartStore {
+export function processCluster(
+  counts: Pick<StartClusterOptions, 'acceptors' | 'writers' | 'queriers'>,
+  { hasCopies, isThroughRouter }: { readonly hasCopies: boolean; readonly isThroughRouter: boolean },
+): StartStore {
   // Acceptors that start before the last writer move their WALs before the stream begins.
   const flags = { acceptor: ['--acceptor-rebalance-delay-ms=100', ...(hasCopies ? [] : ['--acceptor-copies=0'])] };
   let stopped: Awaited<ReturnType<typeof startCluster>> | undefined;
@@ -56,7 +59,8 @@ export function processCluster(counts: Pick<StartClusterOptions, 'acceptors' | '
       throw error;
     });
     await sleep(balanceMs);
-    const portsOf = (role: string) => [...cluster.processes.keys()].filter((name) => name.startsWith(role)).map(cluster.portsOf);
+    const portsOf = (role: string) =>
+      [...cluster.processes.keys()].filter((name) => name.startsWith(role)).map(cluster.portsOf);
     const acceptors = portsOf('acceptor').map(({ otlpHttp }) => `http://127.0.0.1:${otlpHttp}`);
     const router = `http://127.0.0.1:${cluster.ports.routerHttp}`;
     return {

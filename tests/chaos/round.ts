@@ -58,6 +58,8 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
   const receiver = await startReceiver(network?.ownAddress);
   // The clients time out after 10 s, and try again within 6 s.
   const ruleFlags = [`--rules-webhooks=${receiver.url}/`, '--rules-sender-backoff-ms-max=16000'];
+  const repeats = createRepeats(options.processes === 'five' ? options.writers : 1);
+  const writeLine = logFiles(join(dir, 'logs'));
   const cluster = await startCluster({
     ...options,
     runners: 1,
@@ -65,7 +67,10 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
     ...(network && { network }),
     ports: 'free',
     flags: { ...shortIntervalFlags, runner: ruleFlags, signaldb: [...shortIntervalFlags.signaldb!, ...ruleFlags] },
-    onLine: logFiles(join(dir, 'logs')),
+    onLine(name, line) {
+      if (line.includes('take the metrics of an unavailable one')) repeats.noteRelayFailure();
+      writeLine(name, line);
+    },
   });
   const kill = () => {
     for (const process of cluster.processes.values()) process.signal('SIGKILL');
@@ -92,7 +97,6 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
       random: createRandom(options.seed + 9),
       onFailure: () => undefined,
     });
-    const repeats = createRepeats(options.processes === 'five' ? options.writers : 1);
     const crashes: Violation[] = [];
     const round = {
       crashes,

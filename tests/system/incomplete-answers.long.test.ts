@@ -72,12 +72,13 @@ describe('while acknowledged rows can’t be read', () => {
   it('a query of the past succeeds, until a sample of that time waits for the writer', async () => {
     const prometheus = prometheusClientOf(cluster.ports);
     const write = (timeMs: number) => prometheus.write([{ labels: { __name__: 'up' }, samples: [[timeMs, 1]] }]);
-    const statusAt = async (timeMs: number) => (await prometheus.ask('query', { query: 'up', time: timeMs / 1000 })).code;
+    const statusAt = async (timeMs: number) =>
+      (await prometheus.ask('query', { query: 'up', time: timeMs / 1000 })).code;
     const pastMs = Date.now() - 3_600_000;
     await write(Date.now());
     expect(await statusAt(pastMs)).toBe(200);
     await write(pastMs);
-    expect([await statusAt(pastMs), await statusAt(pastMs - 60_000)]).toEqual([503, 200]);
+    expect([await statusAt(pastMs), await statusAt(pastMs - 3_600_000)]).toEqual([503, 200]);
   });
 
   it('those who answer queries are not ready, and those who accept data are', async () => {

@@ -19,7 +19,10 @@ export class QuerierAffinity {
   readonly #running = new Set<{ readonly location: string | undefined }>();
 
   /** Returns the queriers in the order in which to try them. Dispose of the result when the query has ended. */
-  choose<Q extends { readonly location: string }>(all: readonly Q[], ticket: Ticket): Disposable & { readonly queriers: readonly Q[] } {
+  choose<Q extends { readonly location: string }>(
+    all: readonly Q[],
+    ticket: Ticket,
+  ): Disposable & { readonly queriers: readonly Q[] } {
     const key = all.length > 1 ? keyOf(ticket) : undefined;
     const loads = Map.groupBy(this.#running, ({ location }) => location);
     const loadMax = spareQueries + (loadFactor * this.#running.size) / all.length;

@@ -37,7 +37,8 @@ async function setUp(first: Record<string, GrpcError | undefined>, waitMsMax = 6
       },
     },
     listed: { queriers: () => Object.keys(failures).map(querierAt) },
-    ping: async (location) => (failures[location] === refused || !(location in failures) ? Promise.reject(refused) : undefined),
+    ping: async (location) =>
+      failures[location] === refused || !(location in failures) ? Promise.reject(refused) : undefined,
     check: async (location) => failures[location] && Promise.reject(failures[location]),
     togetherMs,
     waitMsMax,

@@ -95,15 +95,22 @@ export function watchQueriers(options: ReachableQueriersOptions): ReachableQueri
 
   function watched(querier: Querier): Querier {
     const { location } = querier;
-    async function* watch<T>(options: CallOptions | undefined, call: (options: CallOptions) => AsyncIterable<T>): AsyncGenerator<T> {
+    async function* watch<T>(
+      options: CallOptions | undefined,
+      call: (options: CallOptions) => AsyncIterable<T>,
+    ): AsyncGenerator<T> {
       using _ = inFlight.enter();
       const silence = new AbortController();
       calls.set(silence, location);
       void endCallsIfSilent(location);
       try {
-        yield* call({ ...options, signal: options?.signal ? AbortSignal.any([options.signal, silence.signal]) : silence.signal });
+        yield* call({
+          ...options,
+          signal: options?.signal ? AbortSignal.any([options.signal, silence.signal]) : silence.signal,
+        });
       } catch (error) {
-        if (silence.signal.aborted) throw new GrpcError(Status.UNAVAILABLE, 'Connection dropped: the querier does not respond');
+        if (silence.signal.aborted)
+          throw new GrpcError(Status.UNAVAILABLE, 'Connection dropped: the querier does not respond');
         if (isGone(error)) lose(location);
         throw error;
       } finally {

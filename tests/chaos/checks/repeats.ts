@@ -7,20 +7,32 @@ import type { SentRequest } from './ledger.ts';
 export interface Repeats {
   /** The notes of a writer are being lost. */
   noteLoss(): void;
+  /** An acceptor has got no response to a relayed request, and has repeated it without the client's knowledge. */
+  noteRelayFailure(): void;
   mayBeStoredTwice(request: SentRequest): boolean;
 }
+
+/** A failed relay is known from the acceptor's output. */
+const logDelayMsMax = 500;
 
 /** @param writers the number of writers; if there are several, queries see a repeated write twice until both have committed it */
 export function createRepeats(writers: number): Repeats {
   const losses: number[] = [];
+  const relayFailures: number[] = [];
+  const wasOpenAt = (times: readonly number[], { sentAt, answeredAt }: SentRequest, lateMs = 0) =>
+    times.some((at) => at >= sentAt && (answeredAt === 0 || at <= answeredAt + lateMs));
   return {
     noteLoss() {
       losses.push(Date.now());
     },
-    mayBeStoredTwice: ({ attempts, sentAt, answeredAt }) =>
-      attempts > 1 && (writers > 1 || losses.some((at) => at >= sentAt && (answeredAt === 0 || at <= answeredAt))),
+    noteRelayFailure() {
+      relayFailures.push(Date.now());
+    },
+    mayBeStoredTwice: (request) =>
+      (request.attempts > 1 || wasOpenAt(relayFailures, request, logDelayMsMax)) &&
+      (writers > 1 || wasOpenAt(losses, request)),
   };
 }
 
 /** For tests and clusters without such cases. */
-export const noRepeats: Repeats = { noteLoss: () => undefined, mayBeStoredTwice: () => false };
+export const noRepeats: Repeats = { ...createRepeats(1), mayBeStoredTwice: () => false };

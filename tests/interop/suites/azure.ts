@@ -24,7 +24,8 @@ const runScript = join(import.meta.dirname, '..', '..', '..', 'scripts', 'run.mj
 async function azuriteProgram(cacheDir: string): Promise<string> {
   const folder = join(cacheDir, azuritePackage);
   const program = join(folder, 'node_modules', '.bin', 'azurite-blob');
-  if (!existsSync(program)) await install('npm', ['install', '--prefix', folder, '--ignore-scripts', '--no-audit', azuritePackage]);
+  if (!existsSync(program))
+    await install('npm', ['install', '--prefix', folder, '--ignore-scripts', '--no-audit', azuritePackage]);
   return program;
 }
 
@@ -57,7 +58,10 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
   assert.equal((await user.tempo(`/api/traces/${traces[0]!.traceId}`)).status, 200);
   const connection = `DefaultEndpointsProtocol=http;AccountName=signaldb;AccountKey=${secretKey};BlobEndpoint=${endpoint}`;
   const script = join(import.meta.dirname, 'pyiceberg', 'read_azure.py');
-  assert.deepEqual(await python.run(script, [`http://127.0.0.1:${cluster.ports.flowctlHttp}`, connection]), { spans: 6, own_rows: 3 });
+  assert.deepEqual(await python.run(script, [`http://127.0.0.1:${cluster.ports.flowctlHttp}`, connection]), {
+    spans: 6,
+    own_rows: 3,
+  });
   assert.equal(Number((await user.sql('SELECT sum(n)::INT AS n FROM numbers'))[0]!.n), 6);
   log('SignalDB and PyIceberg read each other’s tables');
 }

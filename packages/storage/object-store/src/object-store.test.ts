@@ -6,8 +6,8 @@ import { Client } from 'minio';
 import { createLocalStore } from './local-store.ts';
 import type { ListOptions, ObjectStore } from './object-store.ts';
 import { openStore } from './open-store.ts';
-import { type Azurite, startAzurite } from './testing/azurite.ts';
 import { createS3Store } from './s3-store.ts';
+import { type Azurite, startAzurite } from './testing/azurite.ts';
 import { installedS3Servers, type RunningS3Server, s3ServerKeys } from './testing/s3-servers.ts';
 
 const servers = installedS3Servers();

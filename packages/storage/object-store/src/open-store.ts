@@ -14,7 +14,8 @@ export type OpenStoreOptions = Omit<S3StoreOptions, 'endpoint' | 'bucket' | 'pre
 };
 
 /** The valid forms of a store's URL, for error messages. */
-export const storeUrlForms = 's3://bucket/prefix, file:///folder, /folder or ./folder, or abfss://container@account.dfs.core.windows.net/prefix';
+export const storeUrlForms =
+  's3://bucket/prefix, file:///folder, /folder or ./folder, or abfss://container@account.dfs.core.windows.net/prefix';
 
 const s3Url = /^s3:\/\/([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:\/(.*))?$/;
 const folderUrl = /^file:(?:\/\/)?(\/(?!\/).*)$/i;

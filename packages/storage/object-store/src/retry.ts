@@ -18,7 +18,12 @@ export interface RetryPolicy {
 }
 
 /** The policy of the stores in the network. */
-export const defaultRetryPolicy: RetryPolicy = { attemptsMax: 3, throttledAttemptsMax: 10, callMsMax: 120_000, pauseMs: 100 };
+export const defaultRetryPolicy: RetryPolicy = {
+  attemptsMax: 3,
+  throttledAttemptsMax: 10,
+  callMsMax: 120_000,
+  pauseMs: 100,
+};
 
 const pauseMsMax = 5000;
 

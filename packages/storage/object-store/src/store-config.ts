@@ -14,7 +14,10 @@ export const storeConfig = defineConfig({
     .describe(
       `${storeUrlForms}; default: the directory \`warehouse\` in the data directory of the single process, ./data/warehouse for a service by itself`,
     ),
-  endpoint: z.string().optional().describe('URL of an S3 service other than AWS, such as http://127.0.0.1:9000, or of Azurite'),
+  endpoint: z
+    .string()
+    .optional()
+    .describe('URL of an S3 service other than AWS, such as http://127.0.0.1:9000, or of Azurite'),
   region: z.string().optional().describe('S3 region; default: that of the variable `AWS_REGION`, else us-east-1'),
   accessKey: secret()
     .optional()

@@ -193,7 +193,11 @@ class Round {
     const ends = (await Promise.all(acceptors.map((id) => this.#endsOf(id)))).flat();
     const wanted = ends.filter(({ lsn, isOnRecord }) => lsn > 0 || isOnRecord);
     const answers = await Promise.all(
-      [...Map.groupBy(wanted, ({ writerId }) => writerId)].map(([writerId, logs]) => logs.every((log) => this.#isAfterQuery(log)) ? this.#askSpareWriter(writerId, logs) : this.#askWriter(writerId, logs)),
+      [...Map.groupBy(wanted, ({ writerId }) => writerId)].map(([writerId, logs]) =>
+        logs.every((log) => this.#isAfterQuery(log))
+          ? this.#askSpareWriter(writerId, logs)
+          : this.#askWriter(writerId, logs),
+      ),
     );
     const moved = new Set(answers.flatMap((answer) => answer.moved));
     const wantedIds = wanted.map(({ logId }) => logId).filter((logId) => !this.#leftOut.has(logId));

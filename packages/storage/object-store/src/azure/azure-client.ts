@@ -17,10 +17,16 @@ const identityVariables = ['AZURE_CLIENT_ID', 'AZURE_TENANT_ID', 'AZURE_FEDERATE
  * Checks the settings, and returns a function that loads Microsoft's SDK at its first call.
  * @throws ObjectStoreError INVALID_CONFIGURATION
  */
-export function azureClient({ account, domain, container }: AzureUrl, access: AzureAccess): () => Promise<ContainerClient> {
+export function azureClient(
+  { account, domain, container }: AzureUrl,
+  access: AzureAccess,
+): () => Promise<ContainerClient> {
   const { endpoint = `https://${account}.blob.${domain}`, secretKey } = access;
   if (!/^https?:\/\/[^?@]+$/.test(endpoint) || !URL.canParse(endpoint))
-    throw new ObjectStoreError('INVALID_CONFIGURATION', 'store.endpoint has to be an HTTP URL without credentials, such as http://127.0.0.1:10000/ACCOUNT');
+    throw new ObjectStoreError(
+      'INVALID_CONFIGURATION',
+      'store.endpoint has to be an HTTP URL without credentials, such as http://127.0.0.1:10000/ACCOUNT',
+    );
   const missing = secretKey ? [] : identityVariables.filter((name) => !process.env[name]);
   if (missing.length > 0)
     throw new ObjectStoreError(

@@ -22,8 +22,12 @@ async function storeWith(responses: Respond[], silenceMsMax = 60_000) {
   return openStore(url, { endpoint, secretKey: btoa('key'), silenceMsMax, retry: { pauseMs: 1, attemptsMax: 20 } });
 }
 
-const xml = (status: number, body: string): Respond => (response) => response.writeHead(status, { 'content-type': 'application/xml' }).end(body);
-const failure = (status: number, code: string) => xml(status, `<Error><Code>${code}</Code><Message>no</Message></Error>`);
+const xml =
+  (status: number, body: string): Respond =>
+  (response) =>
+    response.writeHead(status, { 'content-type': 'application/xml' }).end(body);
+const failure = (status: number, code: string) =>
+  xml(status, `<Error><Code>${code}</Code><Message>no</Message></Error>`);
 const begin = (response: ServerResponse) => response.writeHead(200, { 'content-length': 5, etag: '"1"' });
 
 it.each<[string, Respond]>([
@@ -58,7 +62,8 @@ it('names the remedy for a rejected key, and no signature', async () => {
 it('lists no directories, and goes on after an empty page', async () => {
   const blob = (name: string, metadata = '') =>
     `<Blob><Name>tables/${name}</Name><Properties><Content-Length>0</Content-Length></Properties>${metadata}</Blob>`;
-  const page = (blobs: string, next: string) => xml(200, `<EnumerationResults><Blobs>${blobs}</Blobs><NextMarker>${next}</NextMarker></EnumerationResults>`);
+  const page = (blobs: string, next: string) =>
+    xml(200, `<EnumerationResults><Blobs>${blobs}</Blobs><NextMarker>${next}</NextMarker></EnumerationResults>`);
   const directory = blob('a', '<Metadata><hdi_isfolder>true</hdi_isfolder></Metadata>');
   const store = await storeWith([page(directory + blob('a/1'), 'x'), page('', 'y'), page(blob('a/2'), '')]);
   const keys: string[] = [];

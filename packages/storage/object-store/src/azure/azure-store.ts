@@ -6,7 +6,13 @@ import type { BlobItem, BlockBlobClient, ContainerClient } from '@azure/storage-
 import { orAborted } from '@signaldb/runtime/async';
 import { checkKey, checkPrefix, isValidKey, staysInStore } from '../keys.ts';
 import { localError } from '../local-errors.ts';
-import { type CallOptions, type GetOptions, type ObjectBody, type ObjectStore, ObjectStoreError } from '../object-store.ts';
+import {
+  type CallOptions,
+  type GetOptions,
+  type ObjectBody,
+  type ObjectStore,
+  ObjectStoreError,
+} from '../object-store.ts';
 import { defaultRetryPolicy, type RetryPolicy, withRetries } from '../retry.ts';
 import { writeThenRename } from '../write-then-rename.ts';
 import { type AzureAccess, type AzureError, azureClient, azureError } from './azure-client.ts';
@@ -48,7 +54,12 @@ export function createAzureStore(url: AzureUrl, options: AzureStoreOptions): Obj
   const uriOf = (path: string) => formatAzureUrl({ ...url, path });
   let isClosed = false;
 
-  async function call<T>(what: string, name: string, o: RequestOptions | undefined, send: (attempt: Attempt) => Promise<T>): Promise<T> {
+  async function call<T>(
+    what: string,
+    name: string,
+    o: RequestOptions | undefined,
+    send: (attempt: Attempt) => Promise<T>,
+  ): Promise<T> {
     const container = await client();
     const blob = container.getBlockBlobClient(name);
     const policy = { ...defaultRetryPolicy, ...options.retry, ...o?.retry };
@@ -74,7 +85,9 @@ export function createAzureStore(url: AzureUrl, options: AzureStoreOptions): Obj
     for await (const block of createReadStream(path, { highWaterMark: partBytesMax })) {
       const id = btoa(randomUUID());
       ids.push(id);
-      await call('put', name, { ...o, uploadBytes: block.length }, ({ blob, abortSignal }) => blob.stageBlock(id, block, block.length, { abortSignal }));
+      await call('put', name, { ...o, uploadBytes: block.length }, ({ blob, abortSignal }) =>
+        blob.stageBlock(id, block, block.length, { abortSignal }),
+      );
     }
     await call('put', name, o, ({ blob, abortSignal }) => blob.commitBlockList(ids, { abortSignal }));
   }
@@ -82,7 +95,9 @@ export function createAzureStore(url: AzureUrl, options: AzureStoreOptions): Obj
   async function put(name: string, body: ObjectBody, o: CallOptions | undefined): Promise<void> {
     if ('path' in body && (await stat(body.path)).size > partBytesMax) return putBlocks(name, body.path, o);
     const bytes = await bytesOf(body);
-    await call('put', name, { ...o, uploadBytes: bytes.length }, ({ blob, abortSignal }) => blob.upload(bytes, bytes.length, { abortSignal }));
+    await call('put', name, { ...o, uploadBytes: bytes.length }, ({ blob, abortSignal }) =>
+      blob.upload(bytes, bytes.length, { abortSignal }),
+    );
   }
 
   async function putIfAbsent(name: string, body: ObjectBody, o: CallOptions | undefined): Promise<boolean> {
@@ -91,7 +106,8 @@ export function createAzureStore(url: AzureUrl, options: AzureStoreOptions): Obj
     return call('put', name, { ...o, uploadBytes: bytes.length, retry: { attemptsMax: 1 } }, ({ blob, abortSignal }) =>
       blob.upload(bytes, bytes.length, { abortSignal, conditions: { ifNoneMatch: '*' } }).then(
         () => true,
-        (error: AzureError) => (error.code === 'BlobAlreadyExists' || error.statusCode === 412 ? false : Promise.reject(error)),
+        (error: AzureError) =>
+          error.code === 'BlobAlreadyExists' || error.statusCode === 412 ? false : Promise.reject(error),
       ),
     );
   }
@@ -151,7 +167,8 @@ export function createAzureStore(url: AzureUrl, options: AzureStoreOptions): Obj
 
     async delete(keys, o) {
       const names = keys.map((key) => (staysInStore(key) ? prefix + key : nameOf(key)));
-      const deleteOne = (name: string) => call('delete', name, o, ({ blob, abortSignal }) => blob.deleteIfExists({ abortSignal }));
+      const deleteOne = (name: string) =>
+        call('delete', name, o, ({ blob, abortSignal }) => blob.deleteIfExists({ abortSignal }));
       while (names.length > 0) await Promise.all(names.splice(0, deletesAtOnce).map(deleteOne));
     },
 
@@ -191,7 +208,10 @@ async function openBlob({ blob, abortSignal, onProgress }: Attempt, o?: GetOptio
   const response = await blob.download(o?.range?.offset ?? 0, o?.range?.length, { abortSignal, maxRetryRequests: 0 });
   const { contentLength: length = 0, contentRange, etag = '' } = response;
   // It may fail before it is read, which the loop below then reports.
-  const body = addAbortSignal(abortSignal, (response.readableStreamBody as Readable).on('error', () => {}));
+  const body = addAbortSignal(
+    abortSignal,
+    (response.readableStreamBody as Readable).on('error', () => {}),
+  );
   const object = { size: Number(contentRange?.split('/')[1] ?? length), etag };
   o?.onProgress?.(object);
   async function* chunks(): AsyncGenerator<Buffer> {

@@ -7,7 +7,8 @@ export interface AzureUrl {
   readonly path: string;
 }
 
-const pattern = /^(?:abfs|wasb)s?:\/\/([a-z0-9][a-z0-9-]{2,62})@([a-z0-9]{3,24})\.(?:dfs|blob)\.([a-z0-9.-]+)(?:\/(.*))?$/;
+const pattern =
+  /^(?:abfs|wasb)s?:\/\/([a-z0-9][a-z0-9-]{2,62})@([a-z0-9]{3,24})\.(?:dfs|blob)\.([a-z0-9.-]+)(?:\/(.*))?$/;
 
 /** Also takes the schemes `abfs`, `wasb` and `wasbs`. Undefined for any other text. */
 export function parseAzureUrl(url: string): AzureUrl | undefined {

@@ -29,8 +29,8 @@ export async function startAzurite(program: string, cwd: string): Promise<Azurit
   const url = 'abfss://test@signaldb.dfs.core.windows.net';
   const access = { endpoint: `http://127.0.0.1:${port}/signaldb`, secretKey };
   const store = openStore(url, { ...access, createBucket: true });
-  await retry(() => store.ready(), { when: () => server.exitCode === null, msMax: 120_000, backoff: {} }).catch((error) =>
-    stop().then(() => Promise.reject(error)),
+  await retry(() => store.ready(), { when: () => server.exitCode === null, msMax: 120_000, backoff: {} }).catch(
+    (error) => stop().then(() => Promise.reject(error)),
   );
   return { url, ...access, [Symbol.asyncDispose]: stop };
 }
