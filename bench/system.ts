@@ -1,5 +1,5 @@
 // Runs the single process for a benchmark, in its own folder and on free ports. Benchmarks use it over the network.
-import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { type ChildProcess, execFile, type PromiseWithChild, spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readdir, rm, stat } from 'node:fs/promises';
 import { createServer } from 'node:net';
@@ -19,6 +19,8 @@ export interface System {
   readonly catalogUrl: string;
   readonly opsUrl: string;
   readonly flightLocation: string;
+  /** Runs a command of `signaldb` with its settings. */
+  command(...args: string[]): PromiseWithChild<{ stdout: string; stderr: string }>;
   /** Restarts it with the same data. Use the returned object from then on. */
   restart(): Promise<System>;
   /** Stops it and keeps its folder. Default: SIGTERM. */
@@ -63,25 +65,26 @@ async function start(dir: string, options: SystemOptions): Promise<System> {
     10,
   )) as [number, number, number, number, number, number, number, number, number, number];
   const [program, ...before] = [...(options.launcher ?? []), process.execPath];
+  const env = {
+    ...process.env,
+    SIGNALDB_DATA_DIR: dir,
+    SIGNALDB_LOG_LEVEL: 'warn',
+    SIGNALDB_ACCEPTOR_OTLP_GRPC_PORT: String(otlpGrpc),
+    SIGNALDB_ACCEPTOR_OTLP_HTTP_PORT: String(otlpHttp),
+    SIGNALDB_ACCEPTOR_FLIGHT_PORT: String(acceptor),
+    SIGNALDB_WRITER_FLIGHT_PORT: String(writer),
+    SIGNALDB_QUERIER_FLIGHT_PORT: String(querier),
+    SIGNALDB_ROUTER_HTTP_PORT: String(http),
+    SIGNALDB_ROUTER_FLIGHT_PORT: String(flight),
+    SIGNALDB_FLOWCTL_GRPC_PORT: String(controlPlane),
+    SIGNALDB_FLOWCTL_HTTP_PORT: String(catalog),
+    SIGNALDB_OPS_PORT: String(ops),
+    ...options.env,
+  };
   const child = spawn(program!, [...before, ...serverFlags, ...(options.nodeFlags ?? []), main], {
     cwd: options.checkout ?? root,
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: {
-      ...process.env,
-      SIGNALDB_DATA_DIR: dir,
-      SIGNALDB_LOG_LEVEL: 'warn',
-      SIGNALDB_ACCEPTOR_OTLP_GRPC_PORT: String(otlpGrpc),
-      SIGNALDB_ACCEPTOR_OTLP_HTTP_PORT: String(otlpHttp),
-      SIGNALDB_ACCEPTOR_FLIGHT_PORT: String(acceptor),
-      SIGNALDB_WRITER_FLIGHT_PORT: String(writer),
-      SIGNALDB_QUERIER_FLIGHT_PORT: String(querier),
-      SIGNALDB_ROUTER_HTTP_PORT: String(http),
-      SIGNALDB_ROUTER_FLIGHT_PORT: String(flight),
-      SIGNALDB_FLOWCTL_GRPC_PORT: String(controlPlane),
-      SIGNALDB_FLOWCTL_HTTP_PORT: String(catalog),
-      SIGNALDB_OPS_PORT: String(ops),
-      ...options.env,
-    },
+    env,
   });
   let output = '';
   for (const stream of [child.stdout, child.stderr])
@@ -108,6 +111,8 @@ async function start(dir: string, options: SystemOptions): Promise<System> {
     catalogUrl: `http://127.0.0.1:${catalog}`,
     opsUrl: `http://127.0.0.1:${ops}`,
     flightLocation: `grpc://127.0.0.1:${flight}`,
+    command: (...args) =>
+      promisify(execFile)(process.execPath, [main, ...args], { cwd: options.checkout ?? root, env }),
     async restart() {
       await ended(child);
       return start(dir, options);

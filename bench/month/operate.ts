@@ -1,0 +1,76 @@
+// Measures the operations on a copy of the month.
+import { execFile } from 'node:child_process';
+import { cp, mkdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { minioProcess, startMinio } from '../../tests/system/minio.ts';
+import { cpuOf, peakMemoryOf, untilIdle } from '../process-usage.ts';
+import { figure } from '../report.ts';
+import { type SlowProxy, startSlowProxy } from '../slow-proxy.ts';
+import { emptyDiskCache, freePorts } from '../system.ts';
+import { type Operation, operations, type Place } from './operations.ts';
+import type { Month } from './rows.ts';
+import { withSystem } from './stored.ts';
+
+export interface OperateOptions {
+  /** The directory of the month, which stays as it is. */
+  readonly dir: string;
+  readonly month: Month;
+  /** MinIO's program. */
+  readonly binary: string;
+  readonly latencyMs: number;
+  readonly only: RegExp;
+}
+
+/** Returns a table. Each operation follows a start of its own, with an empty cache. */
+export async function operate({ dir: original, month, binary, latencyMs, only }: OperateOptions): Promise<string[][]> {
+  await using cleanUp = new AsyncDisposableStack();
+  const dir = join(original, 'copy');
+  const deleteCopy = (): Promise<unknown> => promisify(execFile)('rm', ['-rf', dir]);
+  await deleteCopy();
+  await mkdir(dir);
+  cleanUp.defer(async () => void (await deleteCopy()));
+  // MinIO replaces its files instead of changing them, so hard links will do.
+  await promisify(execFile)('cp', ['-al', join(original, 'minio'), dir]);
+  await rm(join(dir, 'minio', '.minio.sys', 'tmp'), { recursive: true, force: true });
+  await cp(join(original, 'data'), join(dir, 'data'), { recursive: true });
+  const [port] = (await freePorts(1)) as [number];
+  const minio = minioProcess({ binary, dir: join(dir, 'minio'), port });
+  cleanUp.defer(async () => void (await minio.kill('SIGTERM')));
+  await startMinio(minio, port);
+  const proxy = cleanUp.use(await startSlowProxy(port, latencyMs));
+  const rows = [['operation', 's', 'reads', 'MB', 'CPU of the server, s', 'its peak MiB', "the command's"]];
+  for (const [name, operation] of Object.entries(operations)) {
+    if (!only.test(name)) continue;
+    await emptyDiskCache(join(dir, 'data'));
+    const figures = await withSystem(dir, proxy.env, (system) => measure(operation, { system, month, dir }, proxy));
+    console.error(`${name}: ${figures.join(' | ')}`);
+    rows.push([name, ...figures]);
+  }
+  return rows;
+}
+
+async function measure(operation: Operation, place: Omit<Place, 'command'>, proxy: SlowProxy): Promise<string[]> {
+  const { system } = place;
+  let commandBytes = 0;
+  const command = async (...args: string[]): Promise<string> => {
+    const running = system.command(...args);
+    const watch = setInterval(() => (commandBytes = Math.max(commandBytes, peakMemoryOf(running.child.pid!))), 200);
+    running.child.once('exit', () => clearInterval(watch));
+    return (await running).stdout;
+  };
+  await untilIdle(system);
+  proxy.take();
+  const [beganMs, cpuBefore] = [performance.now(), cpuOf(system.pid).total];
+  const seconds = await operation({ ...place, command }).then(
+    () => figure((performance.now() - beganMs) / 1000),
+    (error: Error) => {
+      console.log(error.message);
+      process.exitCode = 1;
+      return 'failed';
+    },
+  );
+  const { requests, bytes } = proxy.take();
+  const memory = [peakMemoryOf(system.pid), commandBytes].map((count) => count / 2 ** 20);
+  return [seconds, `${requests}`, ...[bytes / 1e6, cpuOf(system.pid).total - cpuBefore, ...memory].map(figure)];
+}
