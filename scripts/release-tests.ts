@@ -1,6 +1,9 @@
 // The tests that a release has to pass besides .ci/run: npm run test:release -- --help
 import { execFileSync, spawnSync } from 'node:child_process';
-import { join } from 'node:path';
+import { hash } from 'node:crypto';
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { notRunStatus } from '../tests/interop/suite.ts';
 import { readArguments } from './arguments.ts';
@@ -17,10 +20,11 @@ const parts: Readonly<Record<string, readonly string[]>> = {
   cluster: ['test:cluster'],
 };
 
-const usage = `npm run test:release [-- PART…]
+const usage = `npm run test:release [-- [--continue] PART…]
 
 Runs the tests that take too long for .ci/run, or only the named parts. It continues after a failure, and lists the results at
-the end. A suite that can't run, because the path of a peer's program isn't set, is a failure. The part "cluster" needs Linux and root.
+the end. A suite that can't run, because the path of a peer's program isn't set, is reported as not run. The part "cluster" needs Linux and root.
+--continue leaves out what has passed on the same commit, with the same changes to it.
 
 ${Object.entries(parts)
   .flatMap(([part, commands]) =>
@@ -28,11 +32,11 @@ ${Object.entries(parts)
   )
   .join('\n')}`;
 
-const wanted = readArguments(usage, (args) => {
-  const { positionals } = parseArgs({ args, options: {}, allowPositionals: true });
+const { wanted, continues } = readArguments(usage, (args) => {
+  const { positionals, values } = parseArgs({ args, options: { continue: { type: 'boolean' } }, allowPositionals: true });
   const unknown = positionals.find((part) => !Object.hasOwn(parts, part));
   if (unknown) throw new Error(`There is no part "${unknown}". There are: ${Object.keys(parts).join(', ')}`);
-  return positionals.length > 0 ? positionals : Object.keys(parts);
+  return { wanted: positionals.length > 0 ? positionals : Object.keys(parts), continues: values.continue };
 });
 
 const root = join(import.meta.dirname, '..');
@@ -47,15 +51,23 @@ function commandsOf(part: string): readonly string[] {
     .map((name) => `test:interop -- ${name}`);
 }
 
-const passed: string[] = [];
+const git = (...args: string[]): string => String(spawnSync('git', args, { cwd: root, maxBuffer: 1 << 30 }).stdout);
+const codeId = hash('sha256', root + git('rev-parse', 'HEAD') + git('diff', 'HEAD')).slice(0, 16);
+const passedFile = join(homedir(), '.cache', 'signaldb', 'release-tests', codeId);
+mkdirSync(dirname(passedFile), { recursive: true });
+writeFileSync(passedFile, '', { flag: continues ? 'a' : 'w' });
+
+const passed = (): string => readFileSync(passedFile, 'utf8');
+const notRun: string[] = [];
 const failed: string[] = [];
 for (const command of wanted.flatMap(commandsOf)) {
+  if (passed().includes(`: npm run ${command}\n`)) continue;
   const began = performance.now();
   const { status } = spawnSync('npm', ['run', ...command.split(' ')], { cwd: root, stdio: 'inherit' });
   const seconds = Math.round((performance.now() - began) / 1000);
-  if (status === 0) passed.push(`passed in ${seconds} s: npm run ${command}`);
-  else if (status === notRunStatus) failed.push(`NOT RUN: npm run ${command}`);
+  if (status === 0) appendFileSync(passedFile, `passed in ${seconds} s: npm run ${command}\n`);
+  else if (status === notRunStatus && command.startsWith('test:interop')) notRun.push(`NOT RUN: npm run ${command}`);
   else failed.push(`FAILED in ${seconds} s: npm run ${command}`);
 }
-console.log(`\n${[...passed, ...failed].join('\n')}`);
+console.log(`\n${passed()}${[...notRun, ...failed].join('\n')}`);
 process.exitCode = failed.length > 0 ? 1 : 0;

@@ -31,6 +31,7 @@ const tasks = {
   gen: ['scripts/gen.ts'],
   // npm runs this when it packs the repository or installs it from git.
   prepare: ['scripts/build.ts', 'signaldb', 'dist/signaldb'],
+  release: ['scripts/release.ts'],
   pack: ['scripts/pack.ts'],
   cluster: ['scripts/cluster.ts'],
   demo: ['deploy/demo/main.ts'],

@@ -23,6 +23,7 @@ const releaseSuites = [
   'ipc-rust',
   'jdbc',
   'promql-random',
+  'release',
   'skaffold',
 ];
 
