@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { minioProgram } from '../tests/interop/conda-tool.ts';
 import { minioProcess, startMinio } from '../tests/system/minio.ts';
+import { operate } from './month/operate.ts';
 import { ask, type Questions, questionsOf, timelessQuestionsOf } from './month/questions.ts';
 import { day, hour } from './month/rows.ts';
 import { lastDayOf, maintain, storedMonth, withSystem } from './month/stored.ts';
@@ -25,7 +26,7 @@ export async function main(args: string[]): Promise<void> {
       traces: text('20000000'),
       lines: text('9000000'),
       latency: text('30'),
-      parts: text('maintain,recent,dense,month'),
+      parts: text('maintain,recent,dense,month,operations'),
       // Only the queries whose names match this regular expression.
       only: text(''),
     },
@@ -34,7 +35,8 @@ export async function main(args: string[]): Promise<void> {
   const parts = new Set(values.parts.split(','));
   await using cleanUp = new AsyncDisposableStack();
   const [port] = (await freePorts(1)) as [number];
-  const minio = minioProcess({ binary: await minioProgram(cacheDir, console.error), dir: join(dir, 'minio'), port });
+  const binary = await minioProgram(cacheDir, console.error);
+  const minio = minioProcess({ binary, dir: join(dir, 'minio'), port });
   cleanUp.defer(async () => void (await minio.kill('SIGTERM')));
   // MinIO has a process group of its own, so no signal for this one reaches it.
   process.once('exit', () => void minio.kill('SIGTERM'));
@@ -69,6 +71,10 @@ export async function main(args: string[]): Promise<void> {
   if (parts.has('month')) {
     const questions = { ...timelessQuestionsOf(month), ...questionsOf(month, { start: end - days * day, end }) };
     await report(`All ${days} days`, 'default', questions);
+  }
+  if (parts.has('operations')) {
+    await minio.kill('SIGTERM');
+    printTable(await operate({ dir, month, binary, latencyMs: Number(values.latency), only: new RegExp(values.only) }));
   }
 }
 

@@ -33,7 +33,11 @@ ${Object.entries(parts)
   .join('\n')}`;
 
 const { wanted, continues } = readArguments(usage, (args) => {
-  const { positionals, values } = parseArgs({ args, options: { continue: { type: 'boolean' } }, allowPositionals: true });
+  const { positionals, values } = parseArgs({
+    args,
+    options: { continue: { type: 'boolean' } },
+    allowPositionals: true,
+  });
   const unknown = positionals.find((part) => !Object.hasOwn(parts, part));
   if (unknown) throw new Error(`There is no part "${unknown}". There are: ${Object.keys(parts).join(', ')}`);
   return { wanted: positionals.length > 0 ? positionals : Object.keys(parts), continues: values.continue };

@@ -36,7 +36,10 @@ async function packChart(): Promise<void> {
   const values = await readFile(valuesPath, 'utf8');
   const emptyRegistry = /(?<=^image:\n(?: .*\n)* {2}registry: )""/m;
   if (!emptyRegistry.test(values)) throw new Error("the chart's values have no empty image.registry");
-  await writeFile(valuesPath, values.replace(emptyRegistry, () => JSON.stringify(registry)));
+  await writeFile(
+    valuesPath,
+    values.replace(emptyRegistry, () => JSON.stringify(registry)),
+  );
   const helm = await installHelm(cacheDir, console.log);
   await helm('package', work.path, '--version', version, '--app-version', version, '--destination', target);
   // npm gives the package the same name.

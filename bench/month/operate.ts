@@ -37,6 +37,7 @@ export async function operate({ dir: original, month, binary, latencyMs, only }:
   const [port] = (await freePorts(1)) as [number];
   const minio = minioProcess({ binary, dir: join(dir, 'minio'), port });
   cleanUp.defer(async () => void (await minio.kill('SIGTERM')));
+  process.once('exit', () => void minio.kill('SIGTERM'));
   await startMinio(minio, port);
   const proxy = cleanUp.use(await startSlowProxy(port, latencyMs));
   const rows = [['operation', 's', 'reads', 'MB', 'CPU of the server, s', 'its peak MiB', "the command's"]];

@@ -43,7 +43,7 @@ const tail: Operation = async ({ system }) => {
   try {
     for (let lines = 0; lines < 3; lines++) {
       const line = await sendLine(system);
-      while (!(await messages.next()).value[0].data.includes(line));
+      while (!(await messages.next()).value![0].data.includes(line));
     }
   } finally {
     await messages.return?.();

@@ -108,6 +108,7 @@ it('gives the same results in each language, with few requests', async () => {
     names,
     { kind: 'log_metrics', q, ...range, stepNs: hourNs, seriesMax: 9, isPartialAllowed: false },
     { kind: 'promql', q: 'queue', startMs, endMs, stepMs: 3_600_000 },
+    { kind: 'sql', sql: 'SELECT name FROM traces ORDER BY 1' },
   ];
   const expected = [];
   for (const ticket of tickets) {

@@ -48,6 +48,7 @@ export interface ExtractPlan {
 /** `groups` are those that the extract has. */
 export interface Extract extends ExtractPlan {
   readonly file: TableFile;
+  readonly original: ByteReader;
   /** The rows of the original that are needed. */
   readonly wanted?: readonly RowRange[] | undefined;
 }
@@ -80,13 +81,13 @@ function timesOf(chunk: ColumnChunk | undefined): TimeRange {
 
 /** Reads the footer of a committed file. @throws ObjectStoreError, ParquetError */
 export async function planExtract(
-  store: ObjectStore,
+  original: ByteReader,
   file: TableFile,
   choice: ColumnChoice,
   id: string,
 ): Promise<ExtractPlan> {
   let timeName: string | undefined;
-  const { footer, footerBytes } = await readSelectedFooter(objectReader(store, file), (stored) => {
+  const { footer, footerBytes } = await readSelectedFooter(original, (stored) => {
     timeName = choice.time && namesIn(stored, file, [choice.time])[0];
     return new Set(namesIn(stored, file, choice.columns));
   });

@@ -1,9 +1,8 @@
 import { type FileHandle, open } from 'node:fs/promises';
-import type { ObjectStore } from '@signaldb/object-store';
 import { type ExtractLayout, layOutExtract, readFooter } from '@signaldb/parquet';
 import { Turns } from '@signaldb/runtime/async';
 import pMap from 'p-map';
-import { type Extract, objectReader } from './extracts.ts';
+import type { Extract } from './extracts.ts';
 
 type Range = ExtractLayout['ranges'][number];
 
@@ -52,11 +51,10 @@ async function writeAt(file: FileHandle, bytes: Uint8Array, position: number): P
 }
 
 /** Writes an extract to a path, and returns its size in bytes. After a failure, the caller deletes the file. */
-export async function fetchExtract(store: ObjectStore, extract: Extract, path: string): Promise<number> {
+export async function fetchExtract(extract: Extract, path: string): Promise<number> {
   const footer = await readFooter(extract.footer);
   const groups = extract.groups.map(({ ordinal }) => footer.row_groups[ordinal]!);
   const { head, ranges, tail } = layOutExtract({ ...footer, row_groups: groups });
-  const original = objectReader(store, extract.file);
   await using file = await open(path, 'w');
   let size = head.length;
   const placed = planReads(ranges, extract.originalFooterBytes).map((parts) => {
@@ -66,7 +64,7 @@ export async function fetchExtract(store: ObjectStore, extract: Extract, path: s
   });
   async function copy(parts: readonly Range[], position: number): Promise<void> {
     const first = parts[0]!.start;
-    const bytes = await original.read(first, parts.at(-1)!.end);
+    const bytes = await extract.original.read(first, parts.at(-1)!.end);
     const hasGaps = bytes.length > lengthOf(parts);
     const wanted = hasGaps
       ? Buffer.concat(parts.map(({ start, end }) => bytes.subarray(start - first, end - first)))

@@ -5,10 +5,19 @@ import type { ByteReader } from '@signaldb/parquet';
 import { openDiskFile } from '@signaldb/parquet';
 import { orAborted } from '@signaldb/runtime/async';
 import type { SideFileKind } from '@signaldb/side-files';
+import { dataKind } from '@signaldb/side-files/bundle';
 import type { Needs } from '@signaldb/side-files/word-index';
 import pMap from 'p-map';
 import { type Caches, forgetFiles } from './caches.ts';
-import { type ColumnChoice, type Extract, type ExtractPlan, extractBytes, planExtract, wantedIn } from './extracts.ts';
+import {
+  type ColumnChoice,
+  type Extract,
+  type ExtractPlan,
+  extractBytes,
+  objectReader,
+  planExtract,
+  wantedIn,
+} from './extracts.ts';
 import { type FileInfo, readFileInfo } from './file-info.ts';
 import { findWords } from './find-words.ts';
 import type { LocalFiles, PinnedFile } from './local-files.ts';
@@ -35,6 +44,11 @@ export interface FileAccessOptions extends SideFilesOptions {
   readonly localFiles: LocalFiles;
   readonly caches: Caches;
 }
+
+/** Bundles take far fewer requests, but more bytes. */
+const unbundledFilesMax = 256;
+/** The plans of a larger scan would evict all others. */
+const cachedPlansMax = 2048;
 
 const infoBytesOf = ({ columns }: FileInfo): number => 256 + 64 * columns.size;
 const planBytesOf = ({ info, footer, groups }: ExtractPlan): number =>
@@ -66,11 +80,17 @@ export class FileAccess {
     return this.#caches.footers.load(`${fileId(source)} for SQL`, () => readFileInfo(path), infoBytesOf);
   }
 
-  /** Finds columns in a committed file. A scan of very many files shouldn't have its plans cached. */
-  plan(file: TableFile, choice: ColumnChoice, isCached: boolean): Promise<ExtractPlan> {
+  /** Finds columns in a committed file, which is one of `files` in its scan. */
+  async plan(file: TableFile, choice: ColumnChoice, files: number): Promise<Extract> {
+    const { size, read } = objectReader(this.#store, file);
+    const original = {
+      size,
+      read: files > unbundledFilesMax ? this.sideFiles.bundles.reader(file, dataKind, read) : read,
+    };
     const id = `${fileId(file.source)} ${file.projection?.revision ?? 'plain'} ${choice.id}`;
-    const plan = () => planExtract(this.#store, file, choice, id);
-    return isCached ? this.#caches.footers.load(id, plan, planBytesOf) : plan();
+    const plan = () => planExtract(original, file, choice, id);
+    const planned = files > cachedPlansMax ? plan() : this.#caches.footers.load(id, plan, planBytesOf);
+    return { ...(await planned), file, original };
   }
 
   /** Drops what is kept of some files, in memory and on disk. The keys begin with the ids of files. */
@@ -131,9 +151,9 @@ export class OpenFiles {
   }
 
   /** See {@link FileAccess.plan}. */
-  async plan(file: TableFile, choice: ColumnChoice, isCached: boolean): Promise<ExtractPlan> {
+  async plan(file: TableFile, choice: ColumnChoice, files: number): Promise<Extract> {
     this.#assertOpen();
-    return orAborted(this.#access.plan(file, choice, isCached), this.#user.signal);
+    return orAborted(this.#access.plan(file, choice, files), this.#user.signal);
   }
 
   /** Fetches extracts to this machine. Keeps the order. */

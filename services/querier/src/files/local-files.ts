@@ -167,7 +167,7 @@ export class LocalFiles {
     const name = localName('x', `${extract.id} ${extract.groups.map(({ ordinal }) => ordinal)}`);
     const path = join(this.folderOf(tenant), name);
     const fetch = (): Promise<number> =>
-      fetchExtract(this.#origins.store, extract, path).catch(async (error: unknown) => {
+      fetchExtract(extract, path).catch(async (error: unknown) => {
         await rm(path, { force: true });
         throw error;
       });

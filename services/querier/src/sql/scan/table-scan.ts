@@ -59,10 +59,9 @@ function choiceOf({ table, files, columns: read }: Scan): ColumnChoice {
 async function* extractsOf(open: OpenFiles, scan: Scan): AsyncGenerator<Extract> {
   const { files, times, ranges } = scan;
   const choice = choiceOf(scan);
-  const isCached = files.length <= directMax.files;
   const extracts = pMapIterable(
     files,
-    async (file) => pruned({ ...(await open.plan(file, choice, isCached)), file, wanted: ranges?.get(file) }, times),
+    async (file) => pruned({ ...(await open.plan(file, choice, files.length)), wanted: ranges?.get(file) }, times),
     { concurrency: footersAtOnce },
   );
   for await (const extract of extracts) if (extract.groups.length > 0) yield extract;
