@@ -21,6 +21,11 @@ export interface HttpServerOptions {
   readonly onError: (error: unknown, url: string) => void;
 }
 
+const routes = new WeakMap<FastifyInstance, readonly string[]>();
+
+/** The routes that a server has so far, such as `GET /api/echo`. */
+export const routesOf = (app: FastifyInstance): readonly string[] => routes.get(app) ?? [];
+
 /** Creates a server without routes. */
 export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   // Some clients append a path to an address that ends with a slash.
@@ -28,6 +33,11 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     rewriteUrl: routedUrl,
     exposeHeadRoutes: true,
     routerOptions: { maxParamLength: 4096, ignoreDuplicateSlashes: true },
+  });
+  const own: string[] = [];
+  routes.set(app, own);
+  app.addHook('onRoute', ({ method, url }) => {
+    for (const name of [method].flat()) if (name !== 'HEAD') own.push(`${name} ${url}`);
   });
   app.setErrorHandler((error, request, reply) => {
     const { status, message } = httpError(error, request.routeOptions.url);

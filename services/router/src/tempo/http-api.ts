@@ -9,8 +9,6 @@ import { addOperations, addStatus, type StatusRouteOptions } from './status-rout
 import { addTraces } from './trace-routes.ts';
 
 export function addTempoApi(app: FastifyInstance, options: QueryRouteOptions & StatusRouteOptions): void {
-  const routes: string[] = [];
-  app.addHook('onRoute', ({ method, url }) => void routes.push(`${method} ${url}`));
   addOperations(app, options);
   addTraces(app, options);
   addQueries(app, options);
@@ -18,5 +16,5 @@ export function addTempoApi(app: FastifyInstance, options: QueryRouteOptions & S
   app.all('/api/overrides', permit('reader', 'shared'), (_, reply) =>
     sendText(reply, 400, '/api/overrides is not supported yet'),
   );
-  addStatus(app, options, routes);
+  addStatus(app, options);
 }

@@ -1,3 +1,4 @@
+import { routesOf } from '../http/http-server.ts';
 import type { Access } from '@signaldb/access';
 import { healthPath } from '@signaldb/http-writes';
 import type { FastifyInstance } from 'fastify';
@@ -56,16 +57,15 @@ export function addOperations(
 export function addStatus(
   app: FastifyInstance,
   { config, notReady }: StatusRouteOptions,
-  routes: readonly string[],
 ): void {
   const services = async () => {
     const reasons = await notReady();
     return `router: ${reasons.length > 0 ? `not ready: ${reasons.join('; ')}` : 'running'}\n`;
   };
-  const endpoints = `${routes.filter((route) => route.startsWith('GET ')).join('\n')}\n`;
+  const endpoints = () => `${routesOf(app).join('\n')}\n`;
   const settings = `${JSON.stringify(config, undefined, 2)}\n`;
-  const pages = { services, endpoints: () => endpoints, config: () => settings };
+  const pages = { services, endpoints, config: () => settings };
   for (const [name, page] of Object.entries(pages))
     app.get(`/status/${name}`, async (_, reply) => sendText(reply, 200, await page()));
-  app.get('/status', async (_, reply) => sendText(reply, 200, [await services(), endpoints, settings].join('\n')));
+  app.get('/status', async (_, reply) => sendText(reply, 200, [await services(), endpoints(), settings].join('\n')));
 }
