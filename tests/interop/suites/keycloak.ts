@@ -1,3 +1,4 @@
+import { clusterSender, seesOwnNamespaces, sendPods, teamMappings, teams } from '../oidc/team-dashboards.ts';
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, randomUUID, sign } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -22,6 +23,7 @@ const mappings = [
   { claims: { groups: '/shop-developers' }, tenants: ['billing'] },
   { claims: { email: 'lead@example.org' }, tenants: ['shop'] },
   { claims: { azp: 'collector' }, tenants: ['shop'], write: true },
+  ...teamMappings,
 ];
 
 function realmOf(consoleUrl: string, logoutUrl: string): object {
@@ -40,8 +42,8 @@ function realmOf(consoleUrl: string, logoutUrl: string): object {
   const attributes = { 'backchannel.logout.url': logoutUrl };
   return {
     ...{ realm: 'company', enabled: true, revokeRefreshToken: true, eventsEnabled: true },
-    groups: [{ name: 'shop-developers' }, { name: 'guests' }],
-    users: [user('ada', 'ada@example.org', '/shop-developers'), user('eve', 'lead@example.org', '/guests')],
+    groups: [{ name: 'shop-developers' }, { name: 'guests' }, ...teams.map((name) => ({ name }))],
+    users: [user('ada', 'ada@example.org', '/shop-developers'), user('eve', 'lead@example.org', '/guests'), ...teams.map((team) => user(team, `${team}@example.org`, `/${team}`))],
     clients: [
       { clientId: 'signaldb', secret, redirectUris: [consoleUrl], protocolMappers: [groups], attributes },
       { clientId: 'collector', secret, serviceAccountsEnabled: true, protocolMappers: [audience] },
@@ -68,7 +70,7 @@ export async function run(context: SuiteContext): Promise<void> {
   const logoutUrl = await listen(receiver);
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-keycloak-'));
   const oidc = { issuer: keycloak.issuerOf('company'), clientId: 'signaldb', clientSecret: secret, mappings };
-  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth: { oidc } });
+  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth: { oidc, tokens: [clusterSender] } });
   try {
     const { ports } = cluster;
     const origin = `http://127.0.0.1:${ports.routerHttp}`;
@@ -76,7 +78,7 @@ export async function run(context: SuiteContext): Promise<void> {
     await keycloak.admin('POST', '', realmOf(`${origin}/`, logoutUrl));
     await cluster.ready(180_000);
     const tab = await Tab.open(browser, origin);
-    for (const step of [acceptsOnlyBearerTokens, signsIn, renewsInThreeTabs, signsOutAfterAFailure, rejectsAGuest]) {
+    for (const step of [acceptsOnlyBearerTokens, signsIn, renewsInThreeTabs, signsOutAfterAFailure, rejectsAGuest, keepsTeamsApart]) {
       await step({ keycloak, ports, tab, logoutTokens }).catch(async (error) => {
         await tab.screenshot(`failed-${step.name}`);
         throw error;
@@ -177,4 +179,16 @@ async function signsOutAfterAFailure({ keycloak, ports, tab, logoutTokens }: Sce
 async function rejectsAGuest({ tab }: Scene): Promise<void> {
   await signInAs(tab, 'eve');
   await tab.sees(/groups: "\/guests"; email: "lead@example.org", which is not verified/);
+}
+
+async function keepsTeamsApart({ ports, tab: first }: Scene): Promise<void> {
+  for (const team of teams) {
+    const tab = await Tab.open(first.page.context().browser()!, `http://127.0.0.1:${ports.routerHttp}`);
+    await sendPods(ports);
+    await tab.visit('dashboards');
+    await signInAs(tab, team);
+    await tab.sees('Kubernetes: cluster');
+    await seesOwnNamespaces(tab, team);
+    await tab.page.context().close();
+  }
 }
