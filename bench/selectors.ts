@@ -1,8 +1,10 @@
 // `npm run bench selectors [-- --rows 600000 --dir DIRECTORY --only PATTERN]`: measures what an account's selectors cost,
 // beside the same selection in the query of an account without any. The account sees one of 15 namespaces.
+
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { parseArgs } from 'node:util';
 import { connectFlight } from '@signaldb/flight';
 import { type Cluster, startCluster } from '../tests/system/cluster.ts';
@@ -17,7 +19,12 @@ const start = Math.floor(Date.now() / 86_400_000) * 86_400 - 3 * 3600;
 const pattern = 'team3|team3-.*';
 const tokens = [
   { name: 'written', token: 'token-of-written', tenants: '*', write: true },
-  { name: 'restricted', token: 'token-of-restricted', tenants: '*', selectors: [`{namespace=~"${pattern}"}`, '{__name__=~"node_.*"}'] },
+  {
+    name: 'restricted',
+    token: 'token-of-restricted',
+    tenants: '*',
+    selectors: [`{namespace=~"${pattern}"}`, '{__name__=~"node_.*"}'],
+  },
 ];
 const headers = { authorization: 'Bearer token-of-written' };
 
@@ -44,6 +51,7 @@ const queries: readonly (readonly [keyof typeof conditions, path: string, query:
   ['SQL', 'api/sql', 'SELECT name, avg(duration_ns) FROM traces WHERE @ GROUP BY 1'],
   ['SQL', 'api/sql', `SELECT time, body FROM logs WHERE @ AND body LIKE '%status=500%' ORDER BY time DESC LIMIT 100`],
   ['SQL', 'api/sql', `SELECT * FROM traces WHERE @ AND "span.user" = 'user77'`],
+  ['SQL', 'api/sql', 'SELECT name, count(*) FROM metrics_gauge WHERE @ GROUP BY 1'],
 ];
 
 async function send({ ports }: Cluster, request: number, rows: number): Promise<void> {
@@ -67,8 +75,18 @@ async function send({ ports }: Cluster, request: number, rows: number): Promise<
     return { resource: { attributes: attributesOf(labels) }, items };
   });
   await sendOtlp(ports, headers, {
-    traces: { resourceSpans: resources.map(({ resource, items }) => ({ resource, scopeSpans: [{ spans: items.map(({ span }) => span) }] })) },
-    logs: { resourceLogs: resources.map(({ resource, items }) => ({ resource, scopeLogs: [{ logRecords: items.map(({ record }) => record) }] })) },
+    traces: {
+      resourceSpans: resources.map(({ resource, items }) => ({
+        resource,
+        scopeSpans: [{ spans: items.map(({ span }) => span) }],
+      })),
+    },
+    logs: {
+      resourceLogs: resources.map(({ resource, items }) => ({
+        resource,
+        scopeLogs: [{ logRecords: items.map(({ record }) => record) }],
+      })),
+    },
   });
   await connectPrometheus(`http://127.0.0.1:${ports.otlpHttp}`, '', headers).write(
     Array.from({ length: rows / requests }, (_, i) => ({
@@ -80,18 +98,34 @@ async function send({ ports }: Cluster, request: number, rows: number): Promise<
 
 /** The CPU time and the read bytes of the server and its processes for SQL. */
 function usageOf(pid: number): { ms: number; bytes: number } {
-  const all = [pid, ...readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean).map(Number)];
+  const all = [
+    pid,
+    ...readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean).map(Number),
+  ];
   const bytesOf = (one: number) => Number(/rchar: (\d+)/.exec(readFileSync(`/proc/${one}/io`, 'utf8'))![1]);
-  return { ms: all.reduce((sum, one) => sum + runTimeMsOf(one), 0), bytes: all.reduce((sum, one) => sum + bytesOf(one), 0) };
+  return {
+    ms: all.reduce((sum, one) => sum + runTimeMsOf(one), 0),
+    bytes: all.reduce((sum, one) => sum + bytesOf(one), 0),
+  };
 }
 
 let serial = 0;
 
 async function measure(cluster: Cluster, account: string, [language, path, template]: (typeof queries)[number]) {
-  const [always, selection] = conditions[language];
-  const query = template.replaceAll('@', always.replaceAll('#', String(++serial)) + (account === 'written' ? selection : ''));
-  const url = language === 'SQL' ? path : `${path}=${encodeURIComponent(query)}&start=${start}&end=${start + 3600}&step=60`;
-  const options = { headers: { authorization: `Bearer token-of-${account}` }, ...(language === 'SQL' && { method: 'POST', body: query }) };
+  const [always, usual] = conditions[language];
+  const selection = template.includes('metrics_')
+    ? usual.replace('resource.k8s.namespace.name', 'metric.namespace')
+    : usual;
+  const query = template.replaceAll(
+    '@',
+    always.replaceAll('#', String(++serial)) + (account === 'written' ? selection : ''),
+  );
+  const url =
+    language === 'SQL' ? path : `${path}=${encodeURIComponent(query)}&start=${start}&end=${start + 3600}&step=60`;
+  const options = {
+    headers: { authorization: `Bearer token-of-${account}` },
+    ...(language === 'SQL' && { method: 'POST', body: query }),
+  };
   const pid = cluster.process('signaldb').pid!;
   const before = usageOf(pid);
   const response = await fetch(`http://127.0.0.1:${cluster.ports.routerHttp}/${url}`, options);
@@ -114,17 +148,25 @@ async function store(cluster: Cluster, rows: number): Promise<void> {
   for (const query of queries) await measure(cluster, 'written', query);
   const flight = connectFlight(`grpc://127.0.0.1:${cluster.ports.routerFlight}`);
   for (let run = 0; run < 3; run++)
-    await Array.fromAsync(flight.doAction({ type: 'Maintenance', body: Buffer.from('{}') }, { metadata: headers }));
+    await Readable.from(
+      flight.doAction({ type: 'Maintenance', body: Buffer.from('{}') }, { metadata: headers }),
+    ).toArray();
   await flight.close();
 }
 
 export async function main(args: string[]): Promise<void> {
-  const options = { rows: { type: 'string', default: '600000' }, dir: { type: 'string' }, only: { type: 'string' } } as const;
+  const options = {
+    rows: { type: 'string', default: '600000' },
+    dir: { type: 'string' },
+    only: { type: 'string' },
+  } as const;
   const { values } = parseArgs({ args, options });
   const dir = values.dir ?? mkdtempSync(join(tmpdir(), 'signaldb-bench-selectors-'));
   const hasRows = existsSync(join(dir, 'warehouse'));
   mkdirSync(dir, { recursive: true });
-  const flags = { signaldb: ['--writer-maintenance-interval-ms=0', '--writer-compact-files-min=2', '--querier-engine-threads-max=0'] };
+  const flags = {
+    signaldb: ['--writer-maintenance-interval-ms=0', '--writer-compact-files-min=2', '--querier-engine-threads-max=0'],
+  };
   const cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth: { tokens }, flags });
   try {
     await cluster.ready(120_000);
@@ -135,7 +177,8 @@ export async function main(args: string[]): Promise<void> {
       await restart(cluster);
       for (const [i, query] of chosen.entries()) first[i]!.push(await measure(cluster, name, query));
     }
-    const compared = ([written, restricted]: number[]) => `${figure(written!)} → ${figure(restricted!)} (${(restricted! / written!).toFixed(2)})`;
+    const compared = ([written, restricted]: number[]) =>
+      `${figure(written!)} → ${figure(restricted!)} (${(restricted! / written!).toFixed(2)})`;
     const table = [['written → restricted', 'first run, kB read', 'first run, CPU ms', 'later runs, median CPU ms']];
     for (const [i, query] of chosen.entries()) {
       const later = tokens.map((): number[] => []);

@@ -1,7 +1,9 @@
 // An account with selectors gets the responses of a second tenant, which has only the permitted rows. `SEED=n` varies them.
+
 import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { commandDescriptor, connectFlight, type FlightClient } from '@signaldb/flight';
 import { createSystemClient } from './client.ts';
@@ -25,11 +27,15 @@ type Name = keyof typeof accounts;
 const fileOf = (all: typeof accounts) => ({
   tokens: Object.entries(all).map(([name, rights]) => ({ name, token: `token-of-${name}`, ...rights })),
 });
+const allOf = <T>(items: AsyncIterable<T>): Promise<T[]> => Readable.from(items).toArray();
 const as = (name: Name) => ({ authorization: `Bearer token-of-${name}` });
 
 /** Leaves out statistics, and sorts the lists whose order follows from that of the table's columns or series. */
 function comparable(key: string, value: unknown): unknown {
   if (['metrics', 'stats', 'chunks', 'link'].includes(key)) return undefined;
+  // The exemplars of spans are a sample, so only hidden ones count.
+  if (key === 'exemplars' && !JSON.stringify(value).includes('"timestamp"'))
+    return JSON.stringify(value).match(/"ffff\w+"/g) ?? undefined;
   if (key === 'text') return parse(String(value));
   const isUnordered = ['attributes', 'resource', 'result'].includes(key) && Array.isArray(value);
   return isUnordered ? value.map((item) => JSON.stringify(item)).sort() : value;
@@ -40,13 +46,21 @@ function parse(text: string): unknown {
   return /^[[{]/.test(json) ? JSON.parse(json, comparable) : text;
 }
 
+/** The second tenant's responses depend only on its rows. */
+const ofTwin = new Map<string, object>();
+
 describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`, (processes) => {
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-selectors-'));
   let cluster: Cluster;
   let flight: FlightClient;
 
   async function send(name: Name, method: string, path: string, body?: string, more = {}) {
-    const headers = { ...as(name), accept: 'application/json, text/event-stream', ...(body && { 'content-type': 'application/json' }), ...more };
+    const headers = {
+      ...as(name),
+      accept: 'application/json, text/event-stream',
+      ...(body && { 'content-type': 'application/json' }),
+      ...more,
+    };
     const options = { method, headers, body: body ?? null, redirect: 'manual' } as const;
     const response = await fetch(`http://127.0.0.1:${cluster.ports.routerHttp}${path}`, options);
     return { status: response.status, text: await response.text() };
@@ -54,25 +68,23 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
 
   async function ask(name: Name, route: string, { path = '', body, ...own }: Request, headers = {}) {
     const times = { start: `${start}`, end: `${start + 7200}`, time: `${start + 7010}`, step: '600' };
-    const url = `${route.replace(/:\w+|\*/, path)}?${new URLSearchParams({ ...times, exemplars: '0', ...own })}`;
+    const url = `${route.replace(/:\w+|\*/, path)}?${new URLSearchParams({ ...times, ...own })}`;
     const { status, text } = await send(name, body ? 'POST' : 'GET', url, body, headers);
     return { status, body: parse(text) };
   }
 
-  async function compareAll(): Promise<void> {
+  async function compareAll(loads: number, ...others: Name[]): Promise<void> {
     for (const [route, requests] of Object.entries(filtered))
       for (const request of requests) {
         const responseFor = async (name: Name) => ({ route, request, ...(await ask(name, route, request)) });
-const t0=Date.now();
         // Other accounts fill the caches first.
-        const [whole, expected] = await Promise.all([responseFor('admin'), responseFor('twin'), responseFor('bank')]);
-        check(() => expect(whole).not.toEqual(expected));
-        const own = await responseFor('team');
-if (Date.now()-t0>700) process.stderr.write(`${Date.now()-t0} ${route} ${JSON.stringify(request).slice(0,70)}\n`);
-        check(() => expect(own).toEqual(expected));
+        const [whole] = await Promise.all([responseFor('admin'), ...others.map(responseFor)]);
+        const key = JSON.stringify([loads, route, request]);
+        const expected = ofTwin.get(key) ?? ofTwin.set(key, await responseFor('twin')).get(key);
+        expect(whole).not.toEqual(expected);
+        expect(await responseFor('team')).toEqual(expected);
       }
   }
-  function check(f: () => void) { try { f(); } catch (e) { process.stderr.write(`${expect.getState().currentTestName}\n${(e as Error).message.slice(0, 900)}\n`); } }
 
   async function load(load: number): Promise<void> {
     await sendRows(cluster.ports, as('admin'), { seed, load, hasHidden: true });
@@ -88,13 +100,23 @@ if (Date.now()-t0>700) process.stderr.write(`${Date.now()-t0} ${route} ${JSON.st
   }
 
   const stored = (table: string, suffix: string): string[] =>
-    readdirSync(cluster.storeFolder!, { recursive: true, encoding: 'utf8' }).filter((name) => name.includes(`default/${table}`) && name.endsWith(suffix));
-  const act = (name: Name, type: string) => Array.fromAsync(flight.doAction({ type, body: Buffer.from('{}') }, { metadata: as(name) }));
+    readdirSync(cluster.storeFolder!, { recursive: true, encoding: 'utf8' }).filter(
+      (name) => name.includes(`default/${table}`) && name.endsWith(suffix),
+    );
+  const tableUrl = (table: string): string =>
+    `http://127.0.0.1:${cluster.ports.flowctlHttp}/v1/namespaces/default/tables/${table}`;
+  const act = (name: Name, type: string) =>
+    allOf(flight.doAction({ type, body: Buffer.from('{}') }, { metadata: as(name) }));
 
   beforeAll(async () => {
-    const writer = ['--writer-commit-interval-ms=1h', '--writer-maintenance-interval-ms=0', '--writer-compact-files-min=2'];
-    // Each query is divided among two queriers, of which one runs it in a thread.
-    const flags = { signaldb: writer, writer, router: ['--router-split-after-ms=0'], 'querier-2': ['--querier-engine-thread-after-ms=0', '--querier-engine-threads-max=1'] };
+    const writer = ['--writer-commit-interval-ms=1h', '--writer-maintenance-interval-ms=0'];
+    // Each query is divided among two queriers, which run it in a thread.
+    const flags = {
+      signaldb: writer,
+      writer,
+      router: ['--router-split-after-ms=0'],
+      querier: ['--querier-engine-thread-after-ms=0', '--querier-engine-threads-max=1'],
+    };
     const counts = processes === 'five' && { queriers: 2, runners: 1 };
     cluster = await startCluster({ dir, processes, ports: 'free', auth: fileOf(accounts), flags, ...counts });
     flight = connectFlight(`grpc://127.0.0.1:${cluster.ports.routerFlight}`);
@@ -109,33 +131,47 @@ if (Date.now()-t0>700) process.stderr.write(`${Date.now()-t0} ${route} ${JSON.st
   }, 60_000);
 
   it('filters rows in the writer’s memory', async () => {
-    await compareAll();
+    await compareAll(1);
     expect(stored('traces', '.parquet')).toEqual([]);
   }, 180_000);
 
   it('filters committed rows', async () => {
     await restart('writer');
     for (const table of ['traces', 'logs', 'metrics_sum']) expect(stored(table, '.parquet')).toHaveLength(2);
-    await compareAll();
+    await compareAll(1);
   }, 180_000);
 
   it('filters compacted and summarized rows', async () => {
     await load(1);
     await restart('writer');
-    const query = 'sum(bytes_over_time({service_name=~".+"}[1h]))';
-    await until(async () => {
-      // Summaries are built when a query has missed them.
-      await ask('team', '/api/metrics/query', { q: '{} | rate()' });
-      await ask('team', '/loki/api/v1/query_range', { query });
-      await act('admin', 'Maintenance');
-      return ['traces', 'logs'].every((table) => stored(table, '.summaries').length >= 2 && stored(table, '.parquet').length > 4);
-    }, 'both hours are compacted and have summaries', 30_000);
-    process.stderr.write(stored('logs', '').filter((n) => n.includes('parquet')).map((n) => n.replace(/.*\/|[0-9a-f-]{30,}/g, '')).join(' '));
-    // A querier remembers that a file has no summary.
-    await restart('querier', 'querier-2');
-    const counted = await send('team', 'GET', `/loki/api/v1/query?${new URLSearchParams({ query, time: `${start + 3540}` })}`);
-    expect(JSON.parse(counted.text).data).toMatchObject({ result: [{}], stats: { summary: { totalBytesProcessed: 0 } } });
-    await compareAll();
+    const query = 'sum(bytes_over_time({service_name=~".+"}[10m]))';
+    for (const [table, name] of Object.entries({ traces: 'spanSummary', logs: 'logSummary' })) {
+      const updates = [{ action: 'set-properties', updates: { [`signaldb.wanted.${name}`]: 'true' } }];
+      const headers = { ...as('admin'), 'content-type': 'application/json' };
+      expect(
+        (await fetch(tableUrl(table), { method: 'POST', headers, body: JSON.stringify({ requirements: [], updates }) }))
+          .status,
+      ).toBe(200);
+    }
+    await until(
+      async () => {
+        await act('admin', 'Maintenance');
+        return ['traces', 'logs'].every((table) => stored(table, '.summaries').length >= 2);
+      },
+      'both hours are compacted and have summaries',
+      60_000,
+    );
+    expect(stored('metrics_sum', '.series')).not.toEqual([]);
+    const counted = await send(
+      'team',
+      'GET',
+      `/loki/api/v1/query_range?${new URLSearchParams({ query, start: `${start}`, end: `${start + 3000}`, step: '600' })}`,
+    );
+    expect(JSON.parse(counted.text).data).toMatchObject({
+      result: [{}],
+      stats: { summary: { totalBytesProcessed: 0 } },
+    });
+    await compareAll(2, 'bank');
   }, 180_000);
 
   it('filters each of several tenants', async () => {
@@ -146,29 +182,54 @@ if (Date.now()-t0>700) process.stderr.write(`${Date.now()-t0} ${route} ${JSON.st
     }
   });
 
+  it('ignores the filters that proxies of other systems take from a request', async () => {
+    const form = new URLSearchParams({ 'match[]': 'up', 'extra_filters[]': '{job!=""}', restrictions: '[]' });
+    const headers = { 'content-type': 'application/x-www-form-urlencoded', 'x-prom-label-policy': 'default:{job!=""}' };
+    const { text } = await send('team', 'POST', '/prometheus/api/v1/label/job/values', String(form), headers);
+    expect(JSON.parse(text).data).toEqual(['cart', 'mail']);
+  });
+
   it('knows every route, and denies those that it can’t filter', async () => {
-    const routes = (await send('admin', 'GET', '/status/endpoints')).text.trim().split('\n').map((line) => line.split(' ') as [string, string]);
+    const routes = (await send('admin', 'GET', '/status/endpoints')).text
+      .trim()
+      .split('\n')
+      .map((line) => line.split(' ') as [string, string]);
     const known = [...Object.keys(filtered), ...current, ...testedApart, ...shared, ...denied];
     expect([...new Set(routes.map(([, url]) => url))].sort()).toEqual(known.sort());
     for (const [method, url] of routes) {
       const changesRules = method !== 'GET' && /rules|silences/.test(url) && !current.includes(url);
       const response = async () => ({ method, url, ...(await send('team', method, url.replace(/:\w+|\*/g, '1'))) });
-      if (denied.includes(url) || changesRules) expect(await response()).toEqual({ method, url, status: 403, text: expect.stringContaining('has selectors') });
-      else if (method === 'GET' && shared.includes(url)) expect(JSON.stringify(await response())).not.toMatch(/secret|has selectors/);
+      if (denied.includes(url) || changesRules)
+        expect(await response()).toEqual({ method, url, status: 403, text: expect.stringContaining('has selectors') });
+      else if (method === 'GET' && shared.includes(url))
+        expect(JSON.stringify(await response())).not.toMatch(/secret|has selectors/);
     }
-    const catalog = await fetch(`http://127.0.0.1:${cluster.ports.flowctlHttp}/v1/namespaces/default/tables/logs`, { headers: as('team') });
+    const catalog = await fetch(tableUrl('logs'), { headers: as('team') });
     expect([catalog.status, await catalog.text()]).toEqual([403, expect.stringContaining('has selectors')]);
-    for (const type of ['Status', 'ListTables', 'DescribeTable']) await expect(act('team', type)).rejects.toThrow('has selectors');
+    for (const type of ['Status', 'ListTables', 'DescribeTable'])
+      await expect(act('team', type)).rejects.toThrow('has selectors');
   });
 
   it('denies copies of rows and plans, and filters views', async () => {
     const sql = (name: Name, text: string, path = '') => send(name, 'POST', `/api/sql${path}`, text);
-    for (const text of ['TABLE copied AS SELECT DISTINCT name FROM traces', 'VIEW of_copy AS FROM copied', 'VIEW names AS SELECT DISTINCT name FROM traces'])
+    for (const text of [
+      'TABLE copied AS SELECT DISTINCT name FROM traces',
+      'VIEW of_copy AS FROM copied',
+      'VIEW names AS SELECT DISTINCT name FROM traces',
+    ])
       expect(await sql('admin', `CREATE ${text}`)).toMatchObject({ status: 200 });
-    for (const text of ['SELECT * FROM copied', 'FROM of_copy', 'DESCRIBE copied', 'EXPLAIN ANALYZE FROM logs', 'DROP TABLE copied'])
+    for (const text of [
+      'SELECT * FROM copied',
+      'FROM of_copy',
+      'DESCRIBE copied',
+      'EXPLAIN ANALYZE FROM logs',
+      'DROP TABLE copied',
+    ])
       for (const path of text.startsWith('SELECT') ? [''] : ['', '/describe'])
         expect(await sql('team', text, path)).toEqual({ status: 403, text: expect.stringContaining('selectors') });
-    expect(await sql('team', 'FROM names ORDER BY 1')).toEqual(await sql('twin', 'SELECT DISTINCT name FROM traces ORDER BY 1'));
+    expect(await sql('team', 'FROM names ORDER BY 1')).toEqual(
+      await sql('twin', 'SELECT DISTINCT name FROM traces ORDER BY 1'),
+    );
     const { text } = await send('team', 'GET', '/api/tables');
     expect(text).toContain('"traces"');
     expect(text).not.toMatch(/copied|"(rows|bytes)":\d/);
@@ -177,18 +238,29 @@ if (Date.now()-t0>700) process.stderr.write(`${Date.now()-t0} ${route} ${JSON.st
 
   it('filters Flight, its tickets, and Tempo’s gRPC', async () => {
     const query = 'SELECT DISTINCT service_name FROM traces ORDER BY 1';
-    const [own, expected] = await Promise.all((['team', 'twin'] as const).map((name) => {
-      const client = createSystemClient({ ports: cluster.ports, ...as(name) });
-      return client.sql(query).finally(() => client.close());
-    }));
+    const [own, expected] = await Promise.all(
+      (['team', 'twin'] as const).map((name) => {
+        const client = createSystemClient({ ports: cluster.ports, ...as(name) });
+        return client.sql(query).finally(() => client.close());
+      }),
+    );
     expect(own).toEqual(expected);
     // The selectors of both the ticket and its bearer apply.
-    for (const [planner, reader] of [['team', 'admin'], ['admin', 'team']] as const) {
-      const { endpoints } = await flight.getFlightInfo(commandDescriptor(Buffer.from(query)), { metadata: as(planner) });
-      const messages = await Array.fromAsync(flight.doGet(endpoints[0]!.ticket, { metadata: as(reader) }));
+    for (const [planner, reader] of [
+      ['team', 'admin'],
+      ['admin', 'team'],
+    ] as const) {
+      const { endpoints } = await flight.getFlightInfo(commandDescriptor(Buffer.from(query)), {
+        metadata: as(planner),
+      });
+      const messages = await allOf(flight.doGet(endpoints[0]!.ticket, { metadata: as(reader) }));
       expect(messages.flatMap(({ batch }) => batch?.toArray().map((row) => row.toJSON()) ?? [])).toEqual(expected);
     }
-    const search = (name: Name) => searchByStream({ address: `127.0.0.1:${cluster.ports.routerHttp}`, tls: false, headers: as(name) }, '{} with (most_recent=true)');
+    const search = (name: Name) =>
+      searchByStream(
+        { address: `127.0.0.1:${cluster.ports.routerHttp}`, tls: false, headers: as(name) },
+        '{} with (most_recent=true)',
+      );
     expect(await search('team')).toEqual(await search('twin'));
   });
 
@@ -197,14 +269,28 @@ if (Date.now()-t0>700) process.stderr.write(`${Date.now()-t0} ${route} ${JSON.st
     expect((await send('bank', 'POST', '/api/dashboards/db', dashboard)).status).toBe(403);
     expect((await send('team', 'POST', '/api/dashboards/db', dashboard)).status).toBe(200);
     await connectPrometheus(`http://127.0.0.1:${cluster.ports.otlpHttp}`, '', as('admin')).write(
-      ['shop-now', 'secret'].map((namespace) => ({ labels: { __name__: 'up', namespace }, samples: [[Date.now() - 60_000, 0]] })),
+      ['shop-now', 'secret'].map((namespace) => ({
+        labels: { __name__: 'up', namespace },
+        samples: [[Date.now() - 60_000, 0]],
+      })),
     );
-    const rules = [{ alert: 'Down', expr: 'up == 0' }, { alert: 'Failing', expr: 'up + on () up' }];
+    const rules = [
+      { alert: 'Down', expr: 'up == 0' },
+      { alert: 'Failing', expr: 'up + on () up' },
+    ];
     const group = JSON.stringify({ name: 'targets', interval: '1s', rules });
     expect(await send('editor', 'POST', '/api/rules/all', group)).toMatchObject({ status: 200 });
-    await until(async () => (await send('admin', 'GET', '/prometheus/api/v1/rules')).text.includes('lastError'), 'a rule has failed', 90_000);
+    await until(
+      async () => (await send('admin', 'GET', '/prometheus/api/v1/rules')).text.includes('lastError'),
+      'a rule has failed',
+      90_000,
+    );
     for (const route of current) {
-      await until(async () => (await send('admin', 'GET', route)).text.includes('secret'), `${route} has all namespaces`, 60_000);
+      await until(
+        async () => (await send('admin', 'GET', route)).text.includes('secret'),
+        `${route} has all namespaces`,
+        60_000,
+      );
       const { text } = await send('team', 'GET', route);
       expect(text).toContain('shop-now');
       expect(text).not.toContain('secret');
@@ -214,13 +300,19 @@ if (Date.now()-t0>700) process.stderr.write(`${Date.now()-t0} ${route} ${JSON.st
   it('filters a tail, and ends it when the selectors change', async () => {
     const push = (line: string) =>
       lokiClient(cluster.ports, as('admin')).push(
-        ['secret', 'shop'].map((namespace) => ({ labels: { namespace, app: 'live' }, entries: [[BigInt(Date.now()) * 1_000_000n, `${line} ${namespace}`]] })),
+        ['secret', 'shop'].map((namespace) => ({
+          labels: { namespace, app: 'live' },
+          entries: [[BigInt(Date.now()) * 1_000_000n, `${line} ${namespace}`]],
+        })),
       );
     await push('before');
     const tail = await lokiClient(cluster.ports, as('team')).tail({ query: '{app="live"}' });
     await push('after');
     await until(async () => tail.lines.includes('after shop'), 'the new line has arrived');
-    writeFileSync(join(dir, 'next.json'), JSON.stringify(fileOf({ ...accounts, team: { ...accounts.team, selectors: ['{a="b"}'] } })));
+    writeFileSync(
+      join(dir, 'next.json'),
+      JSON.stringify(fileOf({ ...accounts, team: { ...accounts.team, selectors: ['{a="b"}'] } })),
+    );
     renameSync(join(dir, 'next.json'), join(dir, 'auth.json'));
     await tail.closed;
     expect(tail.lines).toEqual(['before shop', 'after shop']);

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
 import { busyHeader, type Ticket } from '@signaldb/protocol';
-import { type Querier, runTicket } from './querier-pool.ts';
+import { type Querier, runTicket, sourceFor } from './querier-pool.ts';
 
 const ended = (headers = {}) => new GrpcError(Status.UNAVAILABLE, 'the SQL process has ended', new Metadata(headers));
 const byAnother = ended({ [busyHeader]: 'true' });
@@ -25,4 +25,18 @@ it.each([
       () => 'fails',
     );
   expect([result, calls]).toEqual([outcome, attempts]);
+});
+
+it('gets no result for an account with selectors from a querier of an earlier release', async () => {
+  async function* doGet(bytes: Uint8Array) {
+    if (JSON.parse(String(bytes)).kind !== 'sql')
+      throw new GrpcError(Status.INVALID_ARGUMENT, 'invalid ticket: kind: must be one of sql');
+    yield {};
+  }
+  const source = { queriers: () => [{ location: 'grpc://querier', doGet } as unknown as Querier] };
+  const bindings = [{ role: 'reader', tenants: ['shared'], selectors: ['{a="b"}'] }] as const;
+  const restricted = sourceFor(source, { name: 'team', tenants: '*', write: false, bindings });
+  const run = (tenant: string) => runTicket(restricted, { kind: 'sql', tenant, sql: 'SELECT 1' }, {}).next();
+  await expect(run('shared')).rejects.toThrow('finish the upgrade');
+  expect(await run('own')).toEqual({ done: false, value: {} });
 });

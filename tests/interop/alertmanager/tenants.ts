@@ -12,6 +12,8 @@ export const auth = {
     account('a', ['a']),
     account('b', ['b']),
     account('reader', ['a'], false),
+    { ...account('down', ['a'], false), selectors: ['{alertname="Down"}'] },
+    { ...account('cause', ['a'], false), selectors: ['{alertname="Cause"}'] },
     account('operator', '*'),
   ],
 };
@@ -102,6 +104,10 @@ export async function silencesOfTenants(origin: string, { peers, secured }: Aler
     (await reader.active()).map(({ ids, createdBy }) => [ids.length, createdBy]),
     [[2, 'a']],
   );
+
+  assert.equal((await userOf(origin, 'down', 'a').active()).length, 1);
+  assert.deepEqual(await userOf(origin, 'cause', 'a').active(), []);
+  await userOf(origin, 'cause', 'a').sees({ Cause: 'delivered' });
 
   for (const other of [b, own, operator]) {
     assert.deepEqual(await other.active(), []);

@@ -39,7 +39,12 @@ export async function seesOwnNamespaces(tab: Tab, team: string): Promise<void> {
   tab.page.on('response', (response) => {
     // A page cancels the requests of the view that it leaves.
     if (response.url().includes('/api/'))
-      responses.push(response.text().then((text) => `${response.status()} ${response.url()} ${text}`, () => ''));
+      responses.push(
+        response.text().then(
+          (text) => `${response.status()} ${response.url()} ${text}`,
+          () => '',
+        ),
+      );
   });
   const views = {
     dashboards: 'Kubernetes: cluster',
@@ -57,5 +62,8 @@ export async function seesOwnNamespaces(tab: Tab, team: string): Promise<void> {
     assert.deepEqual(await tab.page.locator('.state.failed').allTextContents(), []);
   }
   const foreign = new RegExp(['^403', 'kube-system', ...teams.filter((other) => other !== team)].join('|'));
-  assert.deepEqual((await Promise.all(responses)).filter((text) => foreign.test(text)), []);
+  assert.deepEqual(
+    (await Promise.all(responses)).filter((text) => foreign.test(text)),
+    [],
+  );
 }

@@ -1,4 +1,3 @@
-import { clusterSender, seesOwnNamespaces, sendPods, teamMappings, teams } from '../oidc/team-dashboards.ts';
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, randomUUID, sign } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
@@ -11,6 +10,7 @@ import { until } from '../../system/until.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { installKeycloak, type Keycloak, startKeycloak, tokensOf } from '../oidc/keycloak.ts';
 import { listen } from '../oidc/provider.ts';
+import { clusterSender, seesOwnNamespaces, sendPods, teamMappings, teams } from '../oidc/team-dashboards.ts';
 import { sendLine } from '../oidc/token-checks.ts';
 import type { SuiteContext } from '../suite.ts';
 
@@ -43,7 +43,11 @@ function realmOf(consoleUrl: string, logoutUrl: string): object {
   return {
     ...{ realm: 'company', enabled: true, revokeRefreshToken: true, eventsEnabled: true },
     groups: [{ name: 'shop-developers' }, { name: 'guests' }, ...teams.map((name) => ({ name }))],
-    users: [user('ada', 'ada@example.org', '/shop-developers'), user('eve', 'lead@example.org', '/guests'), ...teams.map((team) => user(team, `${team}@example.org`, `/${team}`))],
+    users: [
+      user('ada', 'ada@example.org', '/shop-developers'),
+      user('eve', 'lead@example.org', '/guests'),
+      ...teams.map((team) => user(team, `${team}@example.org`, `/${team}`)),
+    ],
     clients: [
       { clientId: 'signaldb', secret, redirectUris: [consoleUrl], protocolMappers: [groups], attributes },
       { clientId: 'collector', secret, serviceAccountsEnabled: true, protocolMappers: [audience] },
@@ -78,7 +82,14 @@ export async function run(context: SuiteContext): Promise<void> {
     await keycloak.admin('POST', '', realmOf(`${origin}/`, logoutUrl));
     await cluster.ready(180_000);
     const tab = await Tab.open(browser, origin);
-    for (const step of [acceptsOnlyBearerTokens, signsIn, renewsInThreeTabs, signsOutAfterAFailure, rejectsAGuest, keepsTeamsApart]) {
+    for (const step of [
+      acceptsOnlyBearerTokens,
+      signsIn,
+      renewsInThreeTabs,
+      signsOutAfterAFailure,
+      rejectsAGuest,
+      keepsTeamsApart,
+    ]) {
       await step({ keycloak, ports, tab, logoutTokens }).catch(async (error) => {
         await tab.screenshot(`failed-${step.name}`);
         throw error;

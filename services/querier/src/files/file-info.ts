@@ -19,6 +19,8 @@ export interface FileColumn {
   readonly type: string;
   /** The column certainly contains only nulls. */
   readonly isEmpty: boolean;
+  /** The same, but it may have empty lists and structs of nulls. */
+  readonly hasNoValues: boolean;
   /** With all nested fields. */
   readonly field: FileField;
   /** The upper bound in the file's statistics may be too low. */
@@ -59,22 +61,27 @@ export function infoOf(footer: FileMetaData): FileInfo {
       if (isMarkColumn(field.element)) return [];
       const { name } = field;
       const about = { name, fieldId: field.id, type: duckTypeOf(field), field };
-      const column = { ...about, isEmpty: empty.has(name), isDoubtful: doubtful.has(name) };
+      const column = {
+        ...about,
+        isEmpty: empty.has(name) && field.children.length === 0,
+        hasNoValues: empty.has(name),
+        isDoubtful: doubtful.has(name),
+      };
       return [[name, sharedColumns.memo(JSON.stringify(column), () => column)] as const];
     });
   return { rows: footer.num_rows, columns: new Map(columns), versionTimes: versionTimesOf(footer) };
 }
 
 /**
- * The columns that contain only nulls, according to the statistics of all row groups. Nested columns aren't among them:
- * an empty list counts as a null there, and so does a struct of nulls.
+ * The columns that contain only nulls, according to the statistics of all row groups. In nested columns,
+ * an empty list counts as a null, and so does a struct of nulls.
  */
 function emptyColumns(footer: FileMetaData): Set<string> {
   const empty = new Map<string, boolean>();
   for (const group of footer.row_groups) {
     for (const chunk of group.columns) {
-      const [name, ...nested] = chunk.meta_data.path_in_schema;
-      empty.set(name!, (empty.get(name!) ?? true) && nested.length === 0 && isNullsOnly(chunk));
+      const [name] = chunk.meta_data.path_in_schema;
+      empty.set(name!, (empty.get(name!) ?? true) && isNullsOnly(chunk));
     }
   }
   return new Set([...empty].filter(([, isEmpty]) => isEmpty).map(([name]) => name));

@@ -6,6 +6,7 @@ import { type ShownColumn, selectList, shownColumns } from '../columns/shown-col
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { LocalFile } from '../files/file-access.ts';
 import { currentRowsSql, type TableRows } from '../tables/current-rows.ts';
+import { columnsWithValues } from '../tables/read-sql.ts';
 
 /** The columns of a table that a statement can use, and the stored columns from which they are computed. */
 export interface ReadColumns {
@@ -17,6 +18,32 @@ export interface ReadColumns {
 
 /** No file has this column. It comes first, because DuckDB reads the first column if it only needs to count rows. */
 export const rowColumn: TableColumn = { name: 'signaldb no column', fieldId: undefined, type: 'BOOLEAN' };
+
+/** Which rows of a table an account may see. */
+export interface Restriction {
+  /** The stored columns that decide. */
+  readonly columns: readonly TableColumn[];
+  /** The condition for files in which only some of these have values. */
+  conditionFor(columns: readonly TableColumn[]): string;
+}
+
+/** SQL that reads columns of the permitted rows in some files, which must also have the columns of the restriction. */
+export function permittedRowsSql(
+  rows: TableRows,
+  columns: readonly TableColumn[],
+  restriction: Restriction | undefined,
+): string {
+  if (!restriction) return currentRowsSql(rows, columns);
+  const names = columns.map(({ name }) => quoteIdentifier(name)).join(', ');
+  const condition = restriction.conditionFor(columnsWithValues(rows.files, restriction.columns));
+  return `SELECT ${names} FROM (${currentRowsSql(rows, withTested(columns, restriction))}) WHERE ${condition}`;
+}
+
+/** Adds the columns that a restriction tests. */
+export const withTested = (columns: readonly TableColumn[], restriction: Restriction | undefined): TableColumn[] => [
+  ...columns,
+  ...(restriction?.columns ?? []).filter(({ name }) => !columns.some((column) => column.name === name)),
+];
 
 /** A table as a session sees it. */
 export interface TableView {
@@ -38,8 +65,8 @@ export interface TableView {
   readonly rows?: Omit<TableRows, 'files'>;
   /** Rows with other times may be left out. */
   readonly times: TimeRange;
-  /** The condition on the stored columns that an account's selectors make. */
-  readonly permitted?: string | undefined;
+  /** Set for an account with selectors. */
+  readonly restriction?: Restriction | undefined;
   /** Conditions on the stored columns. Each is true, or fails the query. */
   readonly checks?: readonly string[];
 }
@@ -71,9 +98,9 @@ export function createDescribedView(view: TableView): string[] {
   ];
 }
 
-function rowsSql({ columns: all, files, read, windows, counted, rows }: TableView): string {
+function rowsSql({ columns: all, files, read, windows, counted, rows, restriction }: TableView): string {
   const columns = read ? [rowColumn, ...read.stored] : all;
-  const parts = [currentRowsSql({ deletes: new Map(), keys: undefined, ...rows, files }, columns)];
+  const parts = [permittedRowsSql({ deletes: new Map(), keys: undefined, ...rows, files }, columns, restriction)];
   if (windows) parts.push(`FROM ${quoteIdentifier(windows.name)}`);
   if (counted?.rows) {
     const values = columns.map((column) => `(${column === rowColumn ? 'NULL' : counted.time})::${column.type}`);
@@ -90,10 +117,9 @@ export function createView(view: TableView): string {
   const conditions = [...checks];
   if (time && times.max !== undefined) conditions.unshift(`${time} <= ${times.max}`);
   if (time && times.min !== undefined) conditions.unshift(`${time} >= ${times.min}`);
-  if (view.permitted !== undefined) conditions.push(`(${view.permitted})`);
   const where = conditions.length === 0 ? '' : ` WHERE ${conditions.join(' AND ')}`;
   const rows = `(${rowsSql(view)})${where}`;
   // DuckDB moves no condition past an OFFSET. Otherwise a user's cast could fail on a hidden row, and print its value.
-  const fenced = view.permitted === undefined ? rows : `(SELECT * FROM ${rows} OFFSET 0)`;
+  const fenced = view.restriction === undefined ? rows : `(SELECT * FROM ${rows} OFFSET 0)`;
   return `CREATE TEMP VIEW ${quoteIdentifier(name)} AS SELECT ${shown} FROM ${fenced}`;
 }

@@ -10,16 +10,17 @@ import type { MarkingQuery, RowMarker } from '../tables/row-marker.ts';
 import type { OpenTables } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { withAbsentAttributes } from './absent-attributes.ts';
-import { permittedSql } from './permitted-rows.ts';
-import { readColumnsOf } from './scan/read-columns.ts';
+import { namesIn, readColumnsOf } from './scan/read-columns.ts';
 import { withRows } from './scan/table-scan.ts';
 import type { WantedFiles } from './scan/wanted-files.ts';
 import { type AnnouncedTable, type Announcement, asAnnounced } from './schemas/announcement.ts';
 import { isNumberAttribute, widened, withOverflow, withType } from './schemas/mixed-numbers.ts';
 import type { NumbersRequest, OverflowNumbers } from './schemas/overflow-numbers.ts';
 import type { UsedColumns } from './schemas/used-columns.ts';
+import { permittedSql } from './selectors/permitted-rows.ts';
+import { safeConditions } from './selectors/safe-conditions.ts';
 import type { CheckedStatement } from './statement/checked-statement.ts';
-import type { ReadColumns, TableView } from './table-view.ts';
+import { type ReadColumns, type Restriction, shownOf, type TableView } from './table-view.ts';
 
 /** What a statement needs of its tables. */
 export interface ViewsRequest {
@@ -87,7 +88,8 @@ export class TableViews {
   async forRows(table: TableSnapshot, wanted: WantedFiles, request: ScanRequest): Promise<TableView> {
     const { keys } = table;
     const { files: open } = request.open;
-    const view = await this.#withoutRows(table, wanted, request);
+    const whole = await this.#withoutRows(table, wanted, request);
+    const view = { ...whole, restriction: this.#policy && restrictionOf(this.#policy, whole, request.statement) };
     if (keys === undefined) return withRows(open, view, wanted, columnsToRead(view, request));
     // Any file may replace rows of any other, and marks are written into whole copies.
     const files = await open.local(wanted.files);
@@ -111,8 +113,7 @@ export class TableViews {
     const { name, uuid } = table;
     const stored = allColumns(table.columns, await request.open.files.local(table.uncommitted));
     const columns = await this.withNumbers({ name, columns: stored }, request, async () => files);
-    const permitted = this.#policy && permittedSql(this.#policy, { name, columns });
-    const view = { name, uuid, columns, files: [], times, counted, permitted };
+    const view = { name, uuid, columns, files: [], times, counted };
     const announced = announcedIn(request, name);
     return { ...view, ...(announced && asAnnounced(view, announced)) };
   }
@@ -139,6 +140,14 @@ export class TableViews {
       return withOverflow(isFixed ? typed : widened(typed, found), overflow);
     });
   }
+}
+
+function restrictionOf(policy: Policy, view: TableView, statement: CheckedStatement): Restriction {
+  const safe = safeConditions(statement, shownOf(view));
+  const conditionFor = (columns: readonly TableColumn[]): string =>
+    [`(${permittedSql(policy, { name: view.name, columns })})`, ...safe].join(' AND ');
+  const names = new Set(namesIn(conditionFor(view.columns)));
+  return { columns: view.columns.filter(({ name }) => names.has(name)), conditionFor };
 }
 
 const announcedIn = ({ announcement }: RowsRequest, table: string): AnnouncedTable | undefined =>

@@ -84,6 +84,15 @@ function columnsIn({ file: { projection }, info }: LocalFile, columns: readonly 
   return { found, constants };
 }
 
+/** Those of some columns that may have a value in any of the files. */
+export const columnsWithValues = (files: readonly LocalFile[], columns: readonly TableColumn[]): TableColumn[] =>
+  columns.filter((column) =>
+    files.some((file) => {
+      const { found, constants } = columnsIn(file, [column]);
+      return constants.size > 0 || found.get(column.name)?.hasNoValues === false;
+    }),
+  );
+
 /** Uncommitted files and delete files without field ids are matched by column name. */
 function nameOnly(column: FileColumn | undefined): FileColumn | undefined {
   return column?.fieldId === undefined ? column : undefined;

@@ -3,7 +3,7 @@ import { createLocalStore, type ObjectStore } from '@signaldb/object-store';
 import { Cache } from '@signaldb/runtime/cache';
 import type { Channel } from '@signaldb/runtime/threads';
 import type { FileOrigins } from '../files/fetch-file.ts';
-import { fileId, type TableFile } from '../files/table-file.ts';
+import { fileId, type TableFile, unrestricted } from '../files/table-file.ts';
 import type { RowGroups } from '../row-groups/row-groups.ts';
 import type { TableLister } from '../row-groups/scan-tables.ts';
 import { readOnce } from '../tables/lazy-files.ts';
@@ -74,7 +74,8 @@ export function remoteBatches(main: Main, cache: Cache): RowGroups['fetchBatches
     let fetched: ReturnType<MainProcedures['batches']> | undefined;
     const entries = files.map(async (file) => {
       const copy = async () => {
-        const index = missing.push(file) - 1;
+        // A policy can't be sent to another thread. `scanTables` applies it to the copy.
+        const index = missing.push(unrestricted(file)) - 1;
         fetched ??= Promise.resolve().then(() => main.call('batches', { files: missing, columns, traceId }));
         const bytes = (await fetched).buffers[index]!;
         return { batch: decodeBatch(bytes), bytes: bytes.length };

@@ -1,8 +1,8 @@
-import { routesOf } from '../http/http-server.ts';
 import type { Access } from '@signaldb/access';
 import { healthPath } from '@signaldb/http-writes';
 import type { FastifyInstance } from 'fastify';
 import type { RouterConfig } from '../config.ts';
+import { routesOf } from '../http/http-server.ts';
 import { accountOf } from '../http/request.ts';
 import { buildInfo, sendText } from '../http/responses.ts';
 import { permit } from '../http/route-access.ts';
@@ -54,10 +54,7 @@ export function addOperations(
 }
 
 /** Pages for people, as Tempo has them. */
-export function addStatus(
-  app: FastifyInstance,
-  { config, notReady }: StatusRouteOptions,
-): void {
+export function addStatus(app: FastifyInstance, { config, notReady }: StatusRouteOptions): void {
   const services = async () => {
     const reasons = await notReady();
     return `router: ${reasons.length > 0 ? `not ready: ${reasons.join('; ')}` : 'running'}\n`;

@@ -4,12 +4,13 @@ import { readFileSync } from 'node:fs';
 import { beforeAll, expect, test } from '@jest/globals';
 import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
 import type { Stream } from '@signaldb/loki-streams/testing/push-request';
+import { policyOf } from '@signaldb/query-kit/policy';
 import { Cache } from '@signaldb/runtime/cache';
 import { openSummary } from '@signaldb/side-files/summary';
 import { countLogs, listLabels, listLabelValues, listStreams, measureVolume } from '../explore/index.ts';
 import { evaluateMetric } from '../metric/evaluate-metric.ts';
 import { searchLogs } from '../search/search-logs.ts';
-import type { LogGroup } from '../select/log-group.ts';
+import { type LogGroup, logGroup } from '../select/log-group.ts';
 import { logSummaries } from '../select/log-summary.ts';
 import { storeLines } from '../testing/store-lines.ts';
 
@@ -142,4 +143,19 @@ test('a group is scanned if its summary is damaged, or if it repeats its own lin
   const damaged = { ...(await stored[0]!.summary!())!, read: async () => undefined };
   expect(await count([{ ...stored[0]!, summary: async () => damaged }])).toBe(400);
   expect(await count(await storeLines([stream('a1', 0, 300), stream('a1', 200, 300)], 'summarized'))).toBe(150);
+});
+
+test.each<[string, Query]>([
+  ['lines', (groups) => searchLogs(all, { groups, ...between(3100, 7600), limit: 5000, direction: 'forward' })],
+  ['counts by cell', metric(levels, 120)],
+  ['counts by row', metric(levels, 90)],
+  ['counts by other metadata', metric('sum by (user) (count_over_time({app=~".+"} [1m]))', 60)],
+  ['streams', (groups) => listStreams([all], { groups, ...times })],
+])('a policy leaves the %s of the permitted streams in sorted files', async (_, query) => {
+  const policy = policyOf(['{pod=~".2"}', '{user="u1"}']);
+  const permitted: LogGroup[] = [];
+  for (const streams of files)
+    permitted.push(...(await storeLines(streams.filter(({ labels }) => /"[ab]2"/.test(JSON.stringify(labels))))));
+  const restricted = stored.map((group) => logGroup(`${group.key} restricted`, group.rows, { ...group, policy }));
+  expect(await query(restricted)).toEqual(await query(permitted));
 });

@@ -80,7 +80,7 @@ function conditionsByPlace(statement: CheckedStatement): Map<TreeNode, RowCondit
 }
 
 /** A name that WITH defines may stand for other rows. */
-function isKnown(node: TreeNode, { meanings, references }: CheckedStatement): boolean {
+export function isKnown(node: TreeNode, { meanings, references }: CheckedStatement): boolean {
   return meanings.has(node) && !references.withNames.has(String(node.table_name).toLowerCase());
 }
 
@@ -99,7 +99,8 @@ export function namesIn(from: TreeNode | undefined): TreeNode[] {
   return [...namesIn(from.left as TreeNode), ...namesIn(from.right as TreeNode)];
 }
 
-function conjuncts(condition: TreeNode): TreeNode[] {
+/** The operands of a condition's top-level ANDs. */
+export function conjuncts(condition: TreeNode): TreeNode[] {
   return condition.type === 'CONJUNCTION_AND' ? (condition.children ?? []).flatMap(conjuncts) : [condition];
 }
 

@@ -7,7 +7,7 @@ import type { CheckedStatement } from '../statement/checked-statement.ts';
 import { type ReadColumns, shownOf, type TableView } from '../table-view.ts';
 
 /** The words and quoted names in SignalDB's own SQL. */
-const namesIn = (sql: string): string[] =>
+export const namesIn = (sql: string): string[] =>
   [...tokensOf(sql)].flatMap(({ kind, text }) => {
     if (kind === 'quoted') return [text.slice(1, -1).replaceAll('""', '"')];
     return kind === 'word' ? [text] : [];
@@ -34,11 +34,7 @@ export function readColumnsOf(statement: CheckedStatement, used: UsedColumns, vi
     .flatMap(({ meanings }) => [...meanings.values()])
     .some((meaning) => meaning.kind === 'table' && meaning.name === view.name);
   const shown = all.filter(({ name }) => ofBuiltins.has(name) || (isNamed && used.has(name)));
-  const stored = new Set([
-    ...shown.flatMap(sourcesOf),
-    ...(view.checks ?? []).flatMap(namesIn),
-    ...namesIn(view.permitted ?? ''),
-  ]);
+  const stored = new Set([...shown.flatMap(sourcesOf), ...(view.checks ?? []).flatMap(namesIn)]);
   const time = signalTableOf(view.name)?.timeColumn;
   if (time !== undefined && (view.times.min ?? view.times.max) !== undefined) stored.add(time);
   return {

@@ -36,7 +36,8 @@ function linesOf(hour: number, count: number): object {
       ...(hour % 2 === 1 ? [{ key: 'odd', value: { stringValue: `hour ${hour}` } }] : []),
     ],
   }));
-  return { resourceLogs: [{ scopeLogs: [{ logRecords }] }] };
+  const resource = { attributes: [{ key: 'namespace', value: { stringValue: `team${hour % 3}` } }] };
+  return { resourceLogs: [{ resource, scopeLogs: [{ logRecords }] }] };
 }
 
 const cacheDir = (): string => join(world.dir, 'small', 'cache', 'default');
@@ -87,6 +88,13 @@ afterEach(() => {
 afterAll(async () => {
   await Promise.all([small.close(), large.close(), plain.close()]);
   await world.close();
+});
+
+it('applies an account’s selectors to each window', async () => {
+  const restrictions = [{ tenant: 'default', selectors: ['{namespace="team1"}'] }];
+  const sql = `SELECT count(*) AS lines, max(body) AS last FROM logs WHERE severity_text = 'INFO'`;
+  const expected = await plainRows(`${sql} AND "resource.namespace" = 'team1'`);
+  expect(textOf((await small.sql(sql, { restrictions })).rows)).toBe(textOf(expected));
 });
 
 describe('what is fetched', () => {

@@ -8,12 +8,12 @@ import { type ColumnChoice, divided, type Extract, extractBytes, pruned } from '
 import type { OpenFiles } from '../../files/file-access.ts';
 import { localDeletes } from '../../files/local-deletes.ts';
 import { CacheFullError } from '../../files/local-files.ts';
-import { currentRowsSql, type TableRows } from '../../tables/current-rows.ts';
-import { type ReadColumns, rowColumn, type TableView } from '../table-view.ts';
+import type { TableRows } from '../../tables/current-rows.ts';
+import { permittedRowsSql, type ReadColumns, rowColumn, type TableView, withTested } from '../table-view.ts';
 import type { WantedFiles } from './wanted-files.ts';
 
 /** Columns of some committed files. */
-interface Scan extends WantedFiles {
+interface Scan extends WantedFiles, Pick<TableView, 'restriction'> {
   readonly table: string;
   readonly columns: readonly TableColumn[];
 }
@@ -47,9 +47,11 @@ const empty: Size = { files: 0, bytes: 0, footerBytes: 0 };
 const fits = (size: Size, max: Size, share = 1): boolean =>
   size.files <= share * max.files && size.bytes <= share * max.bytes && size.footerBytes <= share * max.footerBytes;
 
-function choiceOf({ table, files, columns: read }: Scan): ColumnChoice {
+function choiceOf({ table, files, columns: read, restriction }: Scan): ColumnChoice {
   const compared = files.flatMap(({ deletes = [] }) => deletes.flatMap(({ equalColumns = [] }) => equalColumns));
-  const columns = [...new Set([...read, ...compared])].filter((column) => column !== rowColumn);
+  const columns = [...new Set([...withTested(read, restriction), ...compared])].filter(
+    (column) => column !== rowColumn,
+  );
   const names = JSON.stringify(columns.map(({ fieldId, name }) => [fieldId, name]));
   const time = columns.find(({ name }) => name === signalTableOf(table)?.timeColumn);
   return { id: createHash('sha256').update(names).digest('base64'), columns, time };
@@ -124,7 +126,7 @@ async function* scanWindows(all: OpenFiles, scan: Scan, signal: AbortSignal): As
   async function fetchWindow(extracts: readonly Extract[]) {
     const files = open.part();
     try {
-      return { files, sql: currentRowsSql(await fetchRows(files, extracts), scan.columns) };
+      return { files, sql: permittedRowsSql(await fetchRows(files, extracts), scan.columns, scan.restriction) };
     } catch (error) {
       files.close();
       throw error;
@@ -166,7 +168,7 @@ export async function withRows(
   // A writer deletes its files soon after their commit, so these can't wait for a window.
   const copies = await open.local(wanted.files.filter(({ source }) => source.kind !== 'object'));
   const hot = copies.map((copy) => ({ ...copy, wanted: wanted.ranges?.get(copy.file) }));
-  const scan = { ...wanted, files: committed, table: view.name, columns: read.stored };
+  const scan = { ...wanted, files: committed, table: view.name, columns: read.stored, restriction: view.restriction };
   const rows = await fetchAll(open, scan);
   if (rows !== undefined) return { ...view, read, rows, files: [...hot, ...rows.files] };
   const columns = [rowColumn, ...read.stored];

@@ -4,8 +4,8 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { metricNameSql } from '@signaldb/metric-engine/otlp-names';
 import { type LabelTest, metricNameLabel, type Policy, resourceColumnOf } from '@signaldb/query-kit/policy';
 import { remoteWriteScopes, signalTableOf } from '@signaldb/tables';
-import type { TableColumn } from '../columns/table-columns.ts';
-import type { CheckedStatement } from './statement/checked-statement.ts';
+import type { TableColumn } from '../../columns/table-columns.ts';
+import type { CheckedStatement } from '../statement/checked-statement.ts';
 
 interface StoredTable {
   readonly name: string;
@@ -25,7 +25,7 @@ export function checkFilterable({ tables, isExplain }: Pick<CheckedStatement, 't
 const isRemoteWrite = `scope_name IN (${Object.values(remoteWriteScopes).map(quoteLiteral).join(', ')})`;
 
 const firstOf = (texts: readonly string[]): string =>
-  `coalesce(${texts.map((text) => `nullif(${text}, '')`).join(', ')})`;
+  `coalesce(${texts.map((text) => `nullif(${text}, '')`).join(', ') || 'NULL::VARCHAR'})`;
 
 /** The strings that an attribute has in its own column and in the overflow column. */
 function attributeSql({ columns }: StoredTable, scope: 'resource' | 'metric', key: string): string[] {
@@ -37,7 +37,8 @@ function attributeSql({ columns }: StoredTable, scope: 'resource' | 'metric', ke
   // An error would quote the value of a row that may be hidden.
   const text = `CASE WHEN json_valid(entry.value) THEN coalesce(${scalars}, entry.value) ELSE entry.value END`;
   const ofOverflow = `CASE WHEN len(${scope}_overflow) > 0 THEN list_transform(${entries}, lambda entry: ${text})[1] END`;
-  return [...(column ? [`CAST(${stored} AS VARCHAR)`] : []), ofOverflow];
+  const hasOverflow = columns.some((one) => one.name === `${scope}_overflow`);
+  return [...(column ? [`CAST(${stored} AS VARCHAR)`] : []), ...(hasOverflow ? [ofOverflow] : [])];
 }
 
 /** The places in which a row may have a label. The first with a value counts. */
@@ -78,9 +79,11 @@ function nameSql(table: StoredTable, test: LabelTest): string {
 
 function testSql(table: StoredTable, test: LabelTest): string {
   if (test.name === metricNameLabel) return nameSql(table, test);
-  const [first, ...others] = labelSql(table, test) as [string, ...string[]];
-  const otherwise = others.length > 0 ? matchSql(test, firstOf(others)) : 'false';
-  return `CASE WHEN ${first} <> '' THEN ${matchSql(test, first)} ELSE ${otherwise} END`;
+  const [first, ...others] = labelSql(table, test);
+  if (first === undefined) return 'false';
+  // DuckDB tests a single column while it scans, once for each value of a dictionary.
+  if (others.length === 0) return `${first} <> '' AND ${matchSql(test, first)}`;
+  return `CASE WHEN ${first} <> '' THEN ${matchSql(test, first)} ELSE ${matchSql(test, firstOf(others))} END`;
 }
 
 /** The condition on the stored columns of a signal's table. */
