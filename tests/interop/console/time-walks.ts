@@ -76,7 +76,7 @@ async function picker(tab: Tab): Promise<void> {
   await panel(tab, 4).filter({ hasText: /^15$/ }).waitFor();
   await tab.visit('d/bursts', { tenant, from: '2025-01-30T00:00Z', to: '2025-01-31T00:00Z' });
   await tab.click('button', /^2025-01-30 09:00:00/);
-  await tab.click('button', '2025-01-29');
+  await tab.click('button', 'January 29, 2025');
   await page.keyboard.press('ArrowDown');
   await tab.sees('February 2025');
   await page.keyboard.press('Enter');
@@ -88,7 +88,7 @@ async function picker(tab: Tab): Promise<void> {
 async function severalQueries(tab: Tab): Promise<void> {
   const { page } = tab;
   await tab.visit('metrics', { ...inRange, q: rates[0]!.expr });
-  await page.getByRole('row', { name: /job="often".* 100 / }).waitFor();
+  await page.getByRole('row', { name: /job="often".* 100\/s / }).waitFor();
   await tab.click('button', 'Add a query');
   const editor = page.getByRole('textbox', { name: 'Query B' });
   await editor.fill('burst_total{every="60", job="');
@@ -99,7 +99,7 @@ async function severalQueries(tab: Tab): Promise<void> {
   assert.deepEqual(await page.locator('.cm-completionLabel').allTextContents(), ['seldom']);
   await editor.fill(rates[1]!.expr);
   await tab.click('button', 'Run');
-  await page.getByRole('row', { name: /^B .*job="seldom".* 33 / }).waitFor();
+  await page.getByRole('row', { name: /^B .*job="seldom".* 33\/s / }).waitFor();
   await tab.sees(/^A .*job="often"/);
   await tab.check('several-queries');
   await tab.visit('logs', {

@@ -43,7 +43,9 @@ function read(nowMs: number) {
   const pause = params.get('refresh') ?? own?.refresh ?? '';
   const timeSettings = own?.timeSettings;
   setClock(params.get('timezone'), timeSettings);
-  const delayedTo = to === 'now' ? String(nowMs - (timeSettings?.delayMs ?? 0)) : to;
+  // Other pages than dashboards divide counts by the range's length, so their "Today" ends now.
+  const endsNow = to === 'now' || (!own && /^now\/\w+$/.test(to));
+  const delayedTo = endsNow ? String(nowMs - (timeSettings?.delayMs ?? 0)) : to;
   const named = parseRange(from, delayedTo, nowMs, stepsOf(1)) ?? parseRange(from, to, nowMs, stepsOf(1));
   const range: ViewRangeMs = named ?? parseRange(defaultFrom, 'now', nowMs, stepsOf(1))!;
   return { path, params, nowMs, from, to, pause, range, timeSettings, isRangeValid: named !== undefined };

@@ -58,7 +58,7 @@ export function Calendar({ first, last, onChoose }: CalendarProps) {
           type="button"
           class={`button quiet ${day.startsWith(cursor.slice(0, 7)) ? 'in-month' : ''}`}
           tabIndex={day === cursor ? 0 : -1}
-          aria-label={day}
+          aria-label={nameOf(day, { dateStyle: 'long' })}
           aria-pressed={first <= day && day <= last}
           onClick={() => choose(day)}
           onKeyDown={(event) => move(event, i)}

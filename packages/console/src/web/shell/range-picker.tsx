@@ -58,11 +58,11 @@ export function RangePicker() {
   return (
     <>
       <span class="range-steps">
-        <Button kind="quiet" icon="left" label="Move the range back" onClick={() => apply(stepped(view, -1))} />
         <button type="button" class="button" popovertarget="range" onPointerEnter={RangeForm.preload}>
           <Icon name="clock" /> <span class="clip">{rangeText()}</span>{' '}
           {clock.zone && <span class="muted clip">{clock.zone}</span>} <Icon name="down" />
         </button>
+        <Button kind="quiet" icon="left" label="Move the range back" onClick={() => apply(stepped(view, -1))} />
         <Button kind="quiet" icon="right" label="Move the range forward" onClick={() => apply(stepped(view, 1))} />
         <Button kind="quiet" icon="zoomOut" label="Zoom out in time" onClick={() => apply(zoomedOut(view))} />
       </span>

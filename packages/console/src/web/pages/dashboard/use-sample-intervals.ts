@@ -24,6 +24,8 @@ export function useSampleIntervals(requests: readonly Request[], range: RangeMs,
   if (mayLoad && isNeeded) state.started = wanted;
   const load = useLoad(
     async (signal) => {
+      // The queries of all panels get the browser's few connections first.
+      await new Promise((resolve) => setTimeout(resolve));
       const samplesMs = await sampleIntervalsMs(queries, range, signal);
       if (samplesMs.some(Boolean)) localStorage.setItem(key, String(samplesMs.find(Boolean)));
       return samplesMs;

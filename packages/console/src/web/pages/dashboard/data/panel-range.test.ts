@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from '@jest/globals';
 import { clock } from '../../../model/clock.ts';
 import { parseRange } from '../../../model/time-range.ts';
-import { panelRange, stepsOf } from './panel-range.ts';
+import { instantMsOf, panelRange, stepsOf } from './panel-range.ts';
 
 afterEach(() => void Object.assign(clock, { zone: '' }));
 
@@ -49,4 +49,15 @@ it.each([
   clock.zone = 'Asia/Kolkata';
   const { start, end } = stepsOf({ ...parseRange('now-2d/d', 'now', nowMs)!, stepMs: 86_400_000, language });
   expect([minuteOf(start * 1000), minuteOf(end * 1000)]).toEqual(expected);
+});
+
+it.each([
+  ['now/d', 'up', '03-30T10:30'],
+  ['now/d', 'rate(x[5m])', '03-30T10:30'],
+  ['now/d', 'increase(x[86400s])', '03-30T23:59'],
+  ['now-1d/d', 'up', '03-29T23:59'],
+  ['now+1d/d', 'up', '03-31T23:59'],
+])('on the day %s, evaluates %s at %s', (day, text, expected) => {
+  clock.zone = 'UTC';
+  expect(minuteOf(instantMsOf({ ...parseRange(day, day, nowMs)!, text }, nowMs))).toBe(expected);
 });

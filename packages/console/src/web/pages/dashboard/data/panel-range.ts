@@ -1,4 +1,4 @@
-import { interpolate, type Panel, type RangeMs, type Request, type Scope } from '@signaldb/dashboards';
+import { durationMs, interpolate, type Panel, type RangeMs, type Request, type Scope } from '@signaldb/dashboards';
 import { offsetMs } from '../../../model/clock.ts';
 import { lengthName, rangeName, type ShownRange, type WrittenRange } from '../../../model/range-choices.ts';
 import { parseRange, withDateMath } from '../../../model/time-range.ts';
@@ -55,4 +55,13 @@ export function stepsOf({ fromMs, toMs, stepMs, language }: Pick<Request, 'fromM
   // LogQL counts the lines before each step, so its steps lie after the ends of the range.
   const [start, end] = language === 'logql' ? [first + 1, Math.ceil(last)] : [first, Math.floor(last)];
   return { start: secondsAt(start), end: secondsAt(end), step: stepMs / 1000 };
+}
+
+/**
+ * The time of an instant query. A range such as "Today" ends in the future, where no series has a value, so the present
+ * stands for its end. A window that spans about the whole range keeps that end, because it counts within the range.
+ */
+export function instantMsOf({ fromMs, toMs, text }: Pick<Request, 'fromMs' | 'toMs' | 'text'>, nowMs: number): number {
+  const windowsMs = [...text.matchAll(/\[(\d\w{0,20})[\]:]/g)].map(([, length]) => durationMs(length!));
+  return nowMs < fromMs || windowsMs.some((ms) => ms >= 0.9 * (toMs - fromMs)) ? toMs : Math.min(toMs, nowMs);
 }

@@ -6,7 +6,7 @@ import { type FoundTrace, labelsOf } from '../../../analysis/source.ts';
 import { request as send } from '../../../client/http.ts';
 import { logLines, nsOfMs, requestLinesMax } from '../../../client/loki.ts';
 import { runSql, writesData } from '../../../client/sql.ts';
-import { type Params, searchOf } from '../../../client/view.ts';
+import { type Params, searchOf, view } from '../../../client/view.ts';
 import { msOfNs } from '../../../model/format.ts';
 import { isTraceMetrics, withoutStrings } from '../../../model/queries.ts';
 import type { Labels } from '../../../model/series.ts';
@@ -15,7 +15,7 @@ import { cellText, isNumeric } from '../../../model/sql-answer.ts';
 import { withRange } from '../../../model/sql-text.ts';
 import { secondsOf } from '../../../model/time-range.ts';
 import { fieldOf, frameOf, framesOf, type Samples, sampleValue } from './frames.ts';
-import { stepsOf } from './panel-range.ts';
+import { instantMsOf, stepsOf } from './panel-range.ts';
 import { spansFrame, tracesFrame } from './trace-frames.ts';
 
 /** A sample that leads to its trace. */
@@ -83,11 +83,11 @@ export async function runSeries(
   request: Request,
   signal: AbortSignal,
 ): Promise<{ series: Samples[]; warnings: string[] }> {
-  const { language, isInstant, text: query, toMs } = request;
+  const { language, isInstant, text: query } = request;
   const path = `${language === 'logql' ? 'loki' : 'prometheus'}/api/v1/${isInstant ? 'query' : 'query_range'}`;
   const params = {
     query,
-    ...(isInstant ? { time: toMs / 1000 } : stepsOf(request)),
+    ...(isInstant ? { time: instantMsOf(request, view.nowMs) / 1000 } : stepsOf(request)),
     limit: language === 'promql' ? seriesMax : '',
   };
   type Response = { data: { resultType: string; result: SeriesJson[] }; warnings?: string[] };

@@ -96,6 +96,8 @@ export function axesOf(fields: readonly Field[]): uPlot.Axis[] {
       ...(isLinear &&
         field.config.decimals === 0 &&
         /^(none|short|)$/.test(field.config.unit ?? '') && { incrs: wholeSteps }),
+      // Every other tick would say "Yes" too.
+      ...(isLinear && field.config.unit?.startsWith('bool') && { splits: [0, 1] }),
     });
   });
   return axes.length > 0 ? axes : [{ show: false }];
