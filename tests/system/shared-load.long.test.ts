@@ -29,7 +29,7 @@ beforeAll(async () => {
   cluster = await startCluster({
     ...{ dir, ports: 'free', acceptors: 2, writers: 2 },
     auth: { tokens: [{ name: 'test', token, tenants: ['default'], write: true }] },
-    flags: { acceptor: ['--acceptor-rebalance-delay-ms', '200'], writer: ['--writer-commit-interval-ms', '500'] },
+    flags: { acceptor: ['--acceptor-rebalance-delay-ms', '200'] },
     onLine(name, line) {
       if (line.includes('sending the log to a writer')) writerOf.set(name, JSON.parse(line).writerId);
       if (line.includes('"stack"') && /^(acceptor|writer)/.test(name)) warnings.push(line);

@@ -153,7 +153,11 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     const earliest = inproc ? undefined : new EarliestTimes();
     earliest?.committed(log.trimmedLsn);
     progress.onChange(() => earliest?.committed(progress.reached('iceberg_committed')));
+    const commitIfShared = (tenants: string[]) =>
+      membership.services('writer').length > 1 && sender.commitTenants(tenants);
+    const onPossibleRepeat = opened.add('repeats', watchPossibleRepeats(commitIfShared)).note;
     const intake = createIntake({
+      onPossibleRepeat,
       earliest,
       reserve,
       tenants,
@@ -204,14 +208,12 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       limitActions: tenantLimits?.actions ?? [],
     });
     const requests = createRequestMetrics('acceptor', deps.metrics, logger);
-    const commitIfShared = () => membership.services('writer').length > 1 && sender.askForCommit(log.nextLsn - 1);
-    const onPossibleRepeat = opened.add('repeats', watchPossibleRepeats(commitIfShared)).note;
     // Without keys, a request whose owner fails to respond could be stored twice.
-    const relays = !inproc && repeatMsMax > 0;
+    const relays = !inproc && config.relayMetrics && repeatMsMax > 0;
     const listeners = await openListeners({
       config,
       intake: relays ? relayMetrics(intake, { ...cluster, onPossibleRepeat, metrics: deps.metrics, logger }) : intake,
-      onUnanswered: onPossibleRepeat,
+      onPossibleRepeat,
       isWriterBehind: () => !live.isOpen || live.waitingBytes > config.forwardBytesMax / 4,
       flight,
       access,

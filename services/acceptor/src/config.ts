@@ -140,6 +140,10 @@ const settings = defineConfig({
     .describe(
       'Whether writes are forced to disk (fsync) before they are acknowledged. Without it, a power failure can lose acknowledged data',
     ),
+  relayMetrics: z
+    .boolean()
+    .default(true)
+    .describe('Whether routers and acceptors pass each sender’s metrics to one acceptor. See docs/operations/scale.md'),
   repeatMsMax: milliseconds(600_000).describe(
     'An OTLP request with the same bytes as an earlier one within this time, counts as a retry and isn’t stored again. 0 stores every request',
   ),

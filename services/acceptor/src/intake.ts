@@ -41,6 +41,8 @@ export interface IntakeOptions {
   readonly wasDropped: WasDropped;
   /** Absent if acceptor and writer share one process, because they fail and restart together. */
   readonly coverage?: Coverage | undefined;
+  /** Called when a request is rejected although the WAL has it. */
+  readonly onPossibleRepeat?: (tenant: string) => void;
   /** Absent in the same case. */
   readonly earliest?: Pick<EarliestTimes, 'add'> | undefined;
   /** Absent if there are no other acceptors. */
@@ -331,7 +333,11 @@ export function createIntake(options: IntakeOptions): Intake {
     const answer = { ...result, ...(rejected && { rejected }) };
     const tables = () => tablesOf(result);
     if (first && (await areDropped(tables(), first))) return logRequest(request, remainder, started, first.lsn);
-    if (write && durability !== 'memory') await acknowledgeable(write, tables);
+    if (write && durability !== 'memory')
+      await acknowledgeable(write, tables).catch((error) => {
+        options.onPossibleRepeat?.(tenant);
+        throw error;
+      });
     else if (write) acknowledgedInMemory = Math.max(acknowledgedInMemory, write.lsn);
     if (first) {
       metrics.repeats.inc({ signal });

@@ -161,6 +161,7 @@ export async function startLoad(release: Release, mode: Mode): Promise<ClusterLo
     },
     async verify() {
       await Promise.all([...senders, queries, meter].map((load) => load.stop()));
+      await database.ids(table).catch(() => {}); // SQL ends the wait of a trickle.
       await sleep(committedMs);
       try {
         const ask = () => database.ids(table).catch((error: Error) => error);

@@ -1,22 +1,28 @@
-/** The write may still be on its way into the WAL. */
+/** The write may still be on its way to the writer. */
 const delayMs = 1000;
-/** A commit of all tables is expensive, and requests time out when the cluster is busy. */
-const intervalMsMin = 30_000;
+/** Requests time out when the cluster is busy, and commits add to its load. */
+const intervalMsMin = 10_000;
 
 /**
- * Has the WAL committed early after a write that another WAL may get too. If the two have different writers, queries count
+ * Has a tenant's rows committed early after a write that another WAL may get too. If the two have different writers, queries count
  * the write twice until one of them has committed it and the other has noticed that.
  */
-export function watchPossibleRepeats(commit: () => void): { note(): void; close(): void } {
+export function watchPossibleRepeats(commit: (tenants: string[]) => void): {
+  note(tenant: string): void;
+  close(): void;
+} {
+  const tenants = new Set<string>();
   let timer: NodeJS.Timeout | undefined;
   let allowedAtMs = 0;
   function onDue(): void {
     timer = undefined;
     allowedAtMs = performance.now() + intervalMsMin;
-    commit();
+    commit([...tenants]);
+    tenants.clear();
   }
   return {
-    note() {
+    note(tenant) {
+      tenants.add(tenant);
       timer ??= setTimeout(onDue, Math.max(delayMs, allowedAtMs - performance.now())).unref();
     },
     close: () => clearTimeout(timer),

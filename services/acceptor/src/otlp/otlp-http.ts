@@ -4,11 +4,13 @@ import type { AnsweredRequest } from '@signaldb/cluster';
 import { Status, trustClient } from '@signaldb/grpc';
 import {
   corsHeaders,
+  fullHeader,
   healthPath,
   httpSenderOf,
   otlpContentType,
   otlpEncodingOf,
   plainText,
+  repeatHeader,
   send,
   sendWriteError,
   signalsByPath,
@@ -33,8 +35,8 @@ export interface OtlpHttpOptions extends BodyLimits {
   readonly isReady: () => Promise<boolean>;
   readonly retryAfterMs: number;
   readonly corsOrigins: readonly string[];
-  /** Called when a client has left before the response to its write. It will probably send it again. */
-  readonly onUnanswered: () => void;
+  /** Called after a write that another acceptor may get too, such as one whose client has left. */
+  readonly onPossibleRepeat: (tenant: string) => void;
   readonly onRefused: (reason: RefusalReason) => void;
   /** Called with each request after it was answered. */
   readonly onAnswered?: (request: AnsweredRequest) => void;
@@ -80,7 +82,8 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
         const { rejected } = await bursts.serve(peer, body.length, write);
         return encodeExportResponse(signals[signal].service, encoding, rejected);
       });
-      if (isGone) return options.onUnanswered();
+      if (isGone || repeatHeader in request.headers) options.onPossibleRepeat(tenant);
+      if (isGone) return;
       send(response, 200, { ...cors, 'content-type': otlpContentType(encoding) }, answer);
     } catch (error) {
       if (response.destroyed || request.errored) return; // the client has gone
@@ -105,7 +108,8 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
         return bodies.read(request, { tenant, encoding }, (body) => write(tenant, body, () => isGone));
       };
       const headers = await (route.turns ? route.turns.run(tenant, store) : store());
-      if (isGone) return options.onUnanswered();
+      if (isGone || repeatHeader in request.headers) options.onPossibleRepeat(tenant);
+      if (isGone) return;
       send(response, 204, { ...cors, ...headers }, undefined);
     } catch (error) {
       if (response.destroyed || request.errored) return; // the client has gone
@@ -119,7 +123,9 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
     if (error instanceof Refusal) {
       onRefused(error.reason);
       const { httpStatus, grpcStatus: code, message } = error;
-      if (error.again) return { httpStatus, code, message, retryDelayMs: Math.max(retryAfterMs, error.retryAfterMs) };
+      const headers = error.reason === 'log_full' || error.reason === 'no_space' ? { [fullHeader]: 'true' } : {};
+      if (error.again)
+        return { httpStatus, code, message, headers, retryDelayMs: Math.max(retryAfterMs, error.retryAfterMs) };
       return { httpStatus, code, message, ...(httpStatus === 401 && { headers: { 'www-authenticate': challenge } }) };
     }
     onError(error);

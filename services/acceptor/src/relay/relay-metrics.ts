@@ -1,6 +1,7 @@
 // Passes each sender's metrics to one acceptor, its owner, so that a series lives in one writer. The request keeps its
 // bytes and its protocol, so it has the same key wherever it is stored: docs/design/scaling.md.
 import { type FlightClients, type Membership, rendezvous } from '@signaldb/cluster';
+import { type GrpcError, Status } from '@signaldb/grpc';
 import { senderKey } from '@signaldb/http-writes';
 import type { AppendResult } from '@signaldb/otlp-rows';
 import {
@@ -10,6 +11,7 @@ import {
   relayKey,
   relayResponse,
   type ServiceEntry,
+  tenantHeader,
 } from '@signaldb/protocol';
 import type { Logger, Metrics } from '@signaldb/runtime';
 import type { SignalIntake } from '../intake.ts';
@@ -20,7 +22,7 @@ export interface RelayOptions {
   readonly membership: Pick<Membership, 'services' | 'serviceId'>;
   readonly clients: Pick<FlightClients, 'get'>;
   /** Called when this acceptor has stored a request that its owner may have too. */
-  readonly onPossibleRepeat: () => void;
+  readonly onPossibleRepeat: (tenant: string) => void;
   readonly metrics: Metrics;
   readonly logger: Logger;
 }
@@ -33,6 +35,9 @@ const timeoutMsOf = (bytes: number) => Math.round(3000 + bytes / 1000);
 /** The owner has stored nothing, and another acceptor may be able to. */
 const unableReasons: readonly RefusalReason[] = ['starting', 'closing', 'log_full', 'no_space'];
 const isUnable = (error: unknown) => error instanceof Refusal && unableReasons.includes(error.reason);
+const silences: readonly number[] = [Status.UNAVAILABLE, Status.DEADLINE_EXCEEDED];
+/** Other failures may be those of one request, which must not move all senders. */
+const isOutage = (error: unknown) => error instanceof Refusal || silences.includes((error as GrpcError).code);
 /** Backpressure and limits are passed on to the client: another acceptor would only weaken them. */
 const isForClient = (error: unknown) => error instanceof Refusal && error.httpStatus < 500 && !isUnable(error);
 
@@ -66,7 +71,10 @@ export function relayMetrics(intake: SignalIntake, options: RelayOptions): Signa
       yield { appMetadata: relayedRequest.encode(request) };
       yield { appMetadata: body };
     }
-    const call = { metadata: { [relayHeader]: '1' }, timeoutMs: timeoutMsOf(body.length) };
+    const call = {
+      metadata: { [relayHeader]: '1', [tenantHeader]: request.tenant },
+      timeoutMs: timeoutMsOf(body.length),
+    };
     let response: Uint8Array | undefined;
     for await (const { appMetadata } of clients.get(location).doExchange(messages(), call)) response = appMetadata;
     const outcome = relayResponse.parse(response ?? new Uint8Array());
@@ -85,9 +93,9 @@ export function relayMetrics(intake: SignalIntake, options: RelayOptions): Signa
     } catch (error) {
       relayed.inc({ outcome: isForClient(error) ? 'answered' : 'failed' });
       if (isForClient(error)) throw error;
-      avoid(owner, error as Error);
+      if (isOutage(error)) avoid(owner, error as Error);
       const result = await storeRelayed(intake, request, body);
-      if (!isUnable(error)) options.onPossibleRepeat();
+      if (!isUnable(error)) options.onPossibleRepeat(request.tenant);
       return result;
     }
   }

@@ -3,6 +3,7 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach, describe, expect, it } from '@jest/globals';
+import { fullHeader } from '@signaldb/http-writes';
 import { busyHeader } from '@signaldb/protocol';
 import { type Acceptor, AcceptorPool } from './acceptor-pool.ts';
 
@@ -11,6 +12,7 @@ const behaviours = {
   rejects: (response: ServerResponse) => response.writeHead(400).end(),
   stops: (response: ServerResponse) => response.writeHead(503).end(),
   'is busy': (response: ServerResponse) => response.writeHead(503, { [busyHeader]: 'true' }).end(),
+  'is full': (response: ServerResponse) => response.writeHead(429, { [fullHeader]: 'true' }).end(),
   crashes: (response: ServerResponse) => response.destroy(),
   hangs: () => {},
   'is gone': () => {},
@@ -62,6 +64,8 @@ describe('the pool of acceptors', () => {
     [['accepts', 'rejects'], true, 204, ['accepts']],
     [['rejects', 'accepts'], true, 400, ['rejects']],
     [['is busy', 'accepts'], true, 503, ['is busy']],
+    [['is full', 'accepts'], true, 204, ['is full', 'accepts']],
+    [['is full', 'is full'], true, 429, ['is full', 'is full']],
     [['stops', 'accepts'], true, 204, ['stops', 'accepts']],
     [['crashes', 'accepts'], true, 204, ['crashes', 'accepts']],
     [['hangs', 'accepts'], true, 204, ['accepts']],

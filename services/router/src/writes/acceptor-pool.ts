@@ -7,13 +7,15 @@ import { buffer } from 'node:stream/consumers';
 import { crc32 } from 'node:zlib';
 import { dialTimeoutCode, limitDial, type OwnCertificate, rendezvous } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
-import type { WriteEndpoint } from '@signaldb/http-writes';
+import { fullHeader, repeatHeader, type WriteEndpoint } from '@signaldb/http-writes';
 import { busyHeader } from '@signaldb/protocol';
 import { createBackoff, orAfter } from '@signaldb/runtime/async';
 
 export interface Acceptor extends WriteEndpoint {
   readonly serviceId: string;
   readonly hasTls: boolean;
+  /** Whether it keeps each sender's metrics in one acceptor. */
+  readonly hasSenders?: boolean;
 }
 
 interface Write {
@@ -69,13 +71,15 @@ export class AcceptorPool {
     const backoff = createBackoff({ maxMs: 500 });
     const running = new Map<string, { readonly done: Promise<Attempt>; readonly cancel: () => void }>();
     const failed = new Set<string>();
+    let mayBeStored = false;
     let last: Attempt | undefined;
     try {
       while (!write.signal.aborted) {
         const next = this.#choose(write, ({ address }) => !failed.has(address) && !running.has(address));
-        if (next) running.set(next.address, this.#start(next, write));
+        const headers = mayBeStored || running.size > 0 ? { ...write.headers, [repeatHeader]: 'true' } : write.headers;
+        if (next) running.set(next.address, this.#start(next, { ...write, headers }));
         if (running.size === 0) {
-          if (performance.now() >= deadlineMs) break;
+          if (performance.now() >= deadlineMs || (last && isFull(last))) break;
           failed.clear();
           await backoff.wait(write.signal);
           continue;
@@ -90,6 +94,7 @@ export class AcceptorPool {
         last = attempt;
         const { acceptor } = attempt;
         if (write.signal.aborted || !mayTryAnother(attempt)) break;
+        mayBeStored ||= !isFull(attempt) && !isUnreached(attempt);
         running.delete(acceptor.address);
         failed.add(acceptor.address);
         this.#avoid(acceptor.address);
@@ -143,8 +148,13 @@ export class AcceptorPool {
   }
 }
 
+const isFull = ({ outcome }: Attempt): boolean => !(outcome instanceof Error) && fullHeader in outcome.headers;
+const isUnreached = ({ outcome }: Attempt): boolean => outcome instanceof Error && connectErrors.includes(outcome.code);
+
 /** Backpressure and limits are passed on to the client: another acceptor would only weaken them. */
-function mayTryAnother({ acceptor, outcome }: Attempt): boolean {
-  if (outcome instanceof Error) return acceptor.recognisesRepeats || connectErrors.includes(outcome.code);
+function mayTryAnother(attempt: Attempt): boolean {
+  const { acceptor, outcome } = attempt;
+  if (isFull(attempt) || isUnreached(attempt)) return true;
+  if (outcome instanceof Error) return acceptor.recognisesRepeats;
   return acceptor.recognisesRepeats && outcome.status === 503 && !(busyHeader in outcome.headers);
 }

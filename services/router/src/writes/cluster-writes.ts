@@ -1,6 +1,7 @@
 import { lookupIn, type Membership, ownCertificate } from '@signaldb/cluster';
 import { RequestMemory } from '@signaldb/grpc';
 import { endpointOf } from '@signaldb/http-writes';
+import { relayKey } from '@signaldb/protocol';
 import type { TlsMaterial } from '@signaldb/runtime';
 import { type Acceptor, AcceptorPool } from './acceptor-pool.ts';
 import { type ForwardOptions, forwardHttpWrites, type HttpWrites } from './forward-writes.ts';
@@ -15,13 +16,12 @@ interface ClusterWritesOptions extends Pick<ForwardOptions, 'access' | 'requests
 /** Forwards writes over HTTP to the acceptors that the control plane lists. */
 export function openClusterWrites({ membership, tls, bytesMax, ...options }: ClusterWritesOptions): HttpWrites {
   const healthy = (): Acceptor[] =>
-    membership
-      .services('acceptor')
-      .map((entry) => ({
-        ...endpointOf(entry),
-        serviceId: entry.serviceId,
-        hasTls: entry.location.startsWith('grpc+tls:'),
-      }));
+    membership.services('acceptor').map((entry) => ({
+      ...endpointOf(entry),
+      serviceId: entry.serviceId,
+      hasSenders: relayKey in entry.metadata,
+      hasTls: entry.location.startsWith('grpc+tls:'),
+    }));
   // While no acceptor is registered, the last known settings apply. So a web page gets 503, and not a CORS error.
   let known: readonly Acceptor[] = [];
   const acceptors = () => {

@@ -85,7 +85,7 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
     const limits = acceptors().map(({ requestBytesMax }) => requestBytesMax);
     const bytesMax = limits.length > 0 ? Math.max(...limits) : 64 * 2 ** 20;
     const hasSeries = path === pushPaths.remoteWrite || signalsByPath.get(path) === 'metrics';
-    const sender = hasSeries ? httpSenderOf(request) : undefined;
+    const sender = hasSeries && acceptors().some(({ hasSenders }) => hasSenders) ? httpSenderOf(request) : undefined;
     return readBody(request, { memory, tenant, bytesMax, limitName: 'acceptor.requestBytesMax' }, (body) => {
       const authorization = access.clusterKey.authorization();
       const headers = {

@@ -43,10 +43,12 @@ export function writerFlightService(
       ...[headAction, restrictedHeadAction].map((action) =>
         actionHandler(action, (query, call) => serveHead(parts.context.heads, query, call)),
       ),
-      actionHandler(commitMetrics, async ({ logId, allTables = false }) => {
+      actionHandler(commitMetrics, async ({ logId, allTables = false, tenants }) => {
         await flush(
           (table) =>
-            (allTables || waitsLong(parts.context, table)) && table.parts.some(({ log }) => log.logId === logId),
+            (tenants?.includes(table.tenant) ?? true) &&
+            (allTables || waitsLong(parts.context, table)) &&
+            table.parts.some(({ log }) => log.logId === logId),
         );
         return undefined;
       }),

@@ -29,6 +29,8 @@ it('lets a trickle of spans wait after a few commits, unless a client, the accep
   await send(7, true);
   await stream.acknowledged(7);
   await send(8);
+  await callAction(client, commitMetrics, { logId: 'a', tenants: ['other'] });
+  expect(await committed()).toBe(7);
   await callAction(client, commitMetrics, { logId: 'a' });
   expect(await committed()).toBe(8);
   await send(9);
