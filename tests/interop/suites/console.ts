@@ -14,6 +14,7 @@ import { addToDashboard, editDashboard } from '../console/editing-walks.ts';
 import { sendLongData } from '../console/long-data.ts';
 import { longLogs, longRange, longTraces } from '../console/long-walks.ts';
 import { outages } from '../console/outage-walks.ts';
+import { runningQueries } from '../console/running-walks.ts';
 import { withoutAlertmanager } from '../console/silence-walks.ts';
 import { manyTargets } from '../console/target-walks.ts';
 import { timesAndQueries } from '../console/time-walks.ts';
@@ -76,6 +77,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
         queries,
         sql,
         operations,
+        runningQueries,
         addToDashboard,
         editDashboard,
         hostileData,
