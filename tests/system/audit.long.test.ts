@@ -114,11 +114,18 @@ describe.each(['one', 'five'] as const)('as %s', (processes) => {
     );
   });
 
-  it('lets an account with selectors cancel its own Flight query and tail', async () => {
+  it('lets an account with selectors cancel its own queries by Flight and MCP, and its tail', async () => {
     const flight = connect(cluster.ports.routerFlight);
     const ended = (async () => {
       for await (const _ of await createFlightSqlClient(flight).query(endless, { metadata: { authorization: shop } }));
     })().catch(String);
+    const params = { name: 'sql', arguments: { query: endless } };
+    const tool = call(
+      shop,
+      'POST /api/mcp',
+      { jsonrpc: '2.0', id: 1, method: 'tools/call', params },
+      { accept: 'application/json, text/event-stream' },
+    );
     const token = Buffer.from(`${secret}-shop`).toString('base64url');
     const tail = new WebSocket(`ws://127.0.0.1:${cluster.ports.routerHttp}/loki/api/v1/tail?query={a="b"}`, [
       'signaldb',
@@ -128,10 +135,11 @@ describe.each(['one', 'five'] as const)('as %s', (processes) => {
     const closed = once(tail, 'close');
     for (const { id } of await until(
       () => running(shop),
-      (found) => found.length === 2,
+      (found) => found.length === 3,
     ))
       expect((await call(shop, `DELETE /api/queries/${id}`)).status).toBe(200);
     expect(await ended).toContain('the query was cancelled');
+    expect((await tool).text).toContain('the query was cancelled');
     await closed;
     expect(await running(admin)).toEqual([]);
   });
@@ -163,6 +171,7 @@ describe.each(['one', 'five'] as const)('as %s', (processes) => {
     await call(ada, 'POST /prometheus/config/v1/rules/team', { name: 'up', rules: [{ alert: 'A', expr: 'up' }] });
     await call(shop, 'DELETE /api/silences/1');
     await call(shop, 'DELETE /v1/namespaces/default');
+    await call(ada, 'DELETE /api/folders/none', undefined, { 'x-scope-orgid': secret });
     await call(shop, 'PUT /api/pipelines/copy', { password: secret });
     await sql(ada, `CREATE TABLE notes AS SELECT '${secret}' AS note`);
     await sql(ada, `ALTER TABLE notes SET TBLPROPERTIES ('signaldb.retention' = '1GB', 'comment' = '${secret}')`);

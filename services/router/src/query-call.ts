@@ -7,7 +7,7 @@ import {
   type Ticket,
 } from '@signaldb/protocol';
 import { type Answer, joinOutcomes } from '@signaldb/split';
-import { dashboardHeader, type Recording, recordQuery } from './audit/record-query.ts';
+import { beginQuery, dashboardHeader, type Recording, recordQuery } from './audit/record-query.ts';
 import type { RouterConfig } from './config.ts';
 import { type QuerierSource, sourceFor, ticketFor, tooLong } from './querier-pool.ts';
 import { askQueriers } from './split/ask-queriers.ts';
@@ -35,6 +35,8 @@ export class QueryCall {
   readonly config: RouterConfig;
   readonly #source: QuerierSource;
   readonly #caller: Caller;
+  /** Records the last query as failed. */
+  #onIncomplete: ((error: unknown) => void) | undefined;
 
   constructor({ config, source }: QueryRouteOptions, caller: Caller) {
     this.config = config;
@@ -60,7 +62,7 @@ export class QueryCall {
   /** Runs a ticket. The result may be partial: see `checkComplete`. */
   run(ticket: Ticket, timeoutMs = this.config.queryTimeoutMs): Promise<Answer> {
     const { signal } = this.#caller;
-    return recordQuery(this.#source, ticket, signal, () => askQueriers(this.#source, ticket, { signal, timeoutMs }));
+    return this.#recorded(ticket, () => askQueriers(this.#source, ticket, { signal, timeoutMs }));
   }
 
   /** Like `run`. Read the batches with `parseRows` or `parsePromqlResult`. */
@@ -68,9 +70,12 @@ export class QueryCall {
     const limits = { signal: this.#caller.signal, timeoutMs, tooLong: tooLong(timeoutMs) };
     const { local } = this.#source;
     if (!local) return this.run(ticket, timeoutMs);
-    return recordQuery(this.#source, ticket, limits.signal, () =>
-      local.answer(ticketFor(this.#source, ticket), limits),
-    );
+    return this.#recorded(ticket, () => local.answer(ticketFor(this.#source, ticket), limits));
+  }
+
+  #recorded(ticket: Ticket, run: () => Promise<Answer>): Promise<Answer> {
+    this.#onIncomplete = beginQuery(this.#source, ticket);
+    return recordQuery(this.#source, ticket, this.#caller.signal, run);
   }
 
   /** Runs a ticket for each tenant, and concatenates the results. @param first the first tenant's, if it is known */
@@ -91,7 +96,12 @@ export class QueryCall {
    */
   checkComplete(outcome: QueryOutcome): void {
     if (outcome.status === 'COMPLETE') return;
-    if (!allowsPartial(this.#caller.header)) requireComplete(outcome);
+    try {
+      if (!allowsPartial(this.#caller.header)) requireComplete(outcome);
+    } catch (error) {
+      this.#onIncomplete?.(error);
+      throw error;
+    }
     this.notePartial(outcome.reasons);
   }
 

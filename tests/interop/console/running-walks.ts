@@ -9,7 +9,11 @@ export async function runningQueries(tab: Tab): Promise<void> {
   await ofDashboard;
   await tab.visit('queries');
   const body = `SELECT sum(range) AS "<b>endless</b>" FROM range(10000000000000) -- ${'long '.repeat(200)}`;
-  const response = fetch(new URL('/api/sql', page.url()), { method: 'POST', body, headers: { 'x-dashboard-uid': 'sales' } });
+  const response = fetch(new URL('/api/sql', page.url()), {
+    method: 'POST',
+    body,
+    headers: { 'x-dashboard-uid': 'sales' },
+  });
   const row = page.getByRole('row').filter({ hasText: '<b>endless</b>' });
   await row.getByRole('link', { name: 'sales' }).waitFor();
   await tab.check('running-queries');

@@ -120,6 +120,7 @@ async function checkFilters(render: (set: string) => Promise<string>): Promise<v
       assert.match(processors[pipeline.processors.at(-1)!].log_statements[0], /\(log.body, "\\"x\$\$", "\*\*\*"\)/);
     }
   }
+  assert.match(await render('config.auth.auditTenant=audit'), /IsMatch\(log.body,\s+",\\"msg\\":\\"audit/);
   await assert.rejects(render('collect.logs.mask[0].pattern=(x'), /missing closing \)/);
 }
 

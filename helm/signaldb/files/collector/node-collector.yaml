@@ -166,7 +166,12 @@ processors:
   {{- if .collect.logs.enabled }}
   filter/excluded:
     error_mode: ignore
-    log_conditions: ['resource.attributes["signaldb.logs"] == "false"']
+    log_conditions:
+      - 'resource.attributes["signaldb.logs"] == "false"'
+      {{- if ((.root.Values.config).auth).auditTenant }}
+      # Audit records are about all tenants, and have a tenant of their own.
+      - 'resource.attributes["k8s.namespace.name"] == {{ quote .root.Release.Namespace }} and IsMatch(log.body, ",\"msg\":\"audit\"}")'
+      {{- end }}
   transform/lines:
     error_mode: ignore
     log_statements:

@@ -28,6 +28,8 @@ export interface Account {
   readonly expiresMs?: number;
   /** Set if the caller is another service of the cluster. */
   readonly internal?: boolean;
+  /** Set on a copy of an account: the `identityOf` the original. */
+  readonly identity?: string;
   readonly [claim: string]: unknown;
 }
 

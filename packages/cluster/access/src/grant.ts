@@ -55,6 +55,7 @@ const forWriting = (entry: Entry): Entry =>
 
 /** The same for all calls of an account, as long as it may read the same rows. Another account has another. */
 export function identityOf(account: Account): string {
+  if (account.identity) return account.identity;
   const { admitted = account, realm = '' } = grants.get(account) ?? {};
   return hash('sha256', JSON.stringify([realm, admitted.name, admitted.tenants, admitted.bindings]), 'base64url');
 }

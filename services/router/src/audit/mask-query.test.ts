@@ -19,10 +19,10 @@ it.each([
 ])('masks the values in SQL: %s', (sql, masked) => expect(maskQuery(sql, { isSql: true })).toBe(masked));
 
 it.each([
-  ["SELECT * FROM logs WHERE name = 'o'ada'", 'SELECT * FROM logs WHERE name …'],
-  ['INSERT INTO a b VALUES (ada)', 'INSERT INTO a b …'],
-  ['{user=ada}', '{user…'],
-  ['ada lovelace', '?'],
-])('ends an invalid query before its values: %s', (query, masked) =>
+  ["SELECT * FROM logs WHERE name = 'o'ada'", 'SELECT * FROM logs WHERE ? = ???'],
+  ['INSERT INTO a b VALUES (ada)', 'INSERT INTO ? ? VALUES (?)'],
+  ['rate({user: ada.l})', 'rate({?: ?})'],
+  ['Ada Lovelace (ACME)', '? ? (?)'],
+])('keeps only the keywords of an invalid query: %s', (query, masked) =>
   expect(maskQuery(query, { isInvalid: true })).toBe(masked),
 );

@@ -14,21 +14,19 @@ const otherTokens = new RegExp(
 );
 const name = /^[\p{L}_][\p{L}\p{N}_.:]*$/u;
 const duration = /^(\d{1,4}(ns|us|ms|[smhdwy]):?)+$/;
+const keyword =
+  /^(select|with|from|join|on|where|and|or|not|in|like|as|group|order|by|limit|insert|into|values|update|set|delete|merge|create|alter|drop|table|view|logs|traces|json|logfmt|unwrap|sum|count|avg|min|max|topk|rate|increase|histogram_quantile|(count|sum|avg|min|max|quantile|bytes)_over_time)$/i;
 const wildcard = /^["'`][.*+%]*["'`]$/;
 const attribute = /^"(resource|scope|span|log|metric)\.[\w.]+"$/;
 
 /**
  * Replaces strings, numbers and comments by `?`. Names, durations and patterns such as `.+` stay.
- * @param isInvalid then a value may lack its quotes, so the text ends where the first value could begin
+ * @param isInvalid then any word may be a value without its quotes, so only common keywords stay
  */
 export function maskQuery(text: string, { isSql = false, isInvalid = false } = {}): string {
-  const valueAt = isInvalid ? text.search(/[=<>~'"`‘“„]|\b(i?like|in|values|password)\b/i) : -1;
-  const kept = text.slice(0, valueAt < 0 ? lengthMax : Math.min(valueAt, lengthMax));
-  // Somebody has pasted a value in place of a query.
-  if (isInvalid && !/[({[]|^\s*(select|with|from|insert|update|delete|merge|create|alter|drop)\b/i.test(kept))
-    return '?';
-  const masked = kept.replace(isSql ? sqlTokens : otherTokens, (token) =>
-    name.test(token) || wildcard.test(token) || (isSql ? attribute : duration).test(token) ? token : '?',
-  );
-  return kept.length < text.length ? `${masked}…` : masked;
+  const kept = isInvalid ? [keyword] : [name, wildcard, isSql ? attribute : duration];
+  const masked = text
+    .slice(0, lengthMax)
+    .replace(isSql ? sqlTokens : otherTokens, (token) => (kept.some((pattern) => pattern.test(token)) ? token : '?'));
+  return text.length > lengthMax ? `${masked}…` : masked;
 }

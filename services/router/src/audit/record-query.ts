@@ -26,7 +26,13 @@ export const originOf = (account: Account, dashboard: string | undefined): Query
   dashboard: dashboard?.slice(0, 100) || undefined,
 });
 
-const codesOfValidQueries: readonly number[] = [Status.CANCELLED, Status.DEADLINE_EXCEEDED, Status.RESOURCE_EXHAUSTED];
+const codesOfValidQueries: readonly number[] = [
+  Status.CANCELLED,
+  Status.DEADLINE_EXCEEDED,
+  Status.RESOURCE_EXHAUSTED,
+  Status.UNAVAILABLE,
+  Status.INTERNAL,
+];
 
 /**
  * Starts to time a query. Call the result when it ends.

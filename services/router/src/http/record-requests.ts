@@ -73,10 +73,11 @@ const isChange = (request: FastifyRequest): boolean =>
 
 const targetOf = ({ params }: FastifyRequest): string | undefined => Object.values(params ?? {}).join('/') || undefined;
 
+/** A rejected header isn't recorded: it may be a token in the wrong field. */
 function tenantIn(request: FastifyRequest): string {
   const header = one(request.headers, tenantHeader);
   try {
-    return header ?? (accountOf(request) ? tenantsOf(accountOf(request), header).join() : '');
+    return accountOf(request) ? tenantsOf(accountOf(request), header).join('|') : '';
   } catch {
     return '';
   }

@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { tenantHeader } from '@signaldb/access';
+import { identityOf, tenantHeader } from '@signaldb/access';
 import { fittedStep, parseRange, type Source, timeParameter } from '@signaldb/console/analysis';
 import type { FastifyRequest } from 'fastify';
 import { sendInnerRequest } from '../http/inner-requests.ts';
@@ -52,7 +52,8 @@ export class ToolCall implements Source {
 
   /** Sends a GET request, or a POST request if there is a body. The caller's permission to write is left behind. */
   async send(path: string, body?: object): Promise<AsyncIterable<string>> {
-    const account = { ...accountOf(this.#request), write: false, writeTenants: undefined };
+    const caller = accountOf(this.#request);
+    const account = { ...caller, identity: identityOf(caller), write: false, writeTenants: undefined };
     const response = await sendInnerRequest(
       this.#request.server,
       { account, signal: this.#signal },

@@ -27,7 +27,7 @@ export function withRecordedActions(
         for await (const result of service.doAction!(action, context)) results.push(result);
         return results;
       } finally {
-        details.tenant = notedTenants(account)[0] ?? tenantInHeader(context.metadata);
+        details.tenant = account.internal ? tenantInHeader(context.metadata) : notedTenants(account)[0];
       }
     });
   }
