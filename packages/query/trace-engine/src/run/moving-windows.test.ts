@@ -164,6 +164,13 @@ it('a search joins the parts of traces that pause for longer than it looks aroun
     const expected = evaluateSearch(query, traces, { limit: 20 }).map(shownReference);
     expect([text, found.total, found.traces.map(shownResult)]).toEqual([text, total, expected]);
   }
+  // The first hits match only in parts, and others take their places.
+  const query = parseSearch('{} | count() = 1 with(ascending=true)');
+  const options = { ...tenant, times: {}, limit: 2, spansMax: 9 };
+  const expected = evaluateSearch(query, traces, { limit: 2 }).map(shownReference);
+  expect((await searchTraces({ ...options, query })).traces.map(shownResult)).toEqual(expected);
+  const all = { ...parseSearch('{} | count() > 0'), wantsTotal: true };
+  expect((await searchTraces({ ...options, query: all })).total).toBe(traces.length);
 });
 
 it('evaluates the whole traces of a few candidates in large row groups', async () => {

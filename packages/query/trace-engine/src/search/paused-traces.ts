@@ -24,6 +24,11 @@ const dayNs = 86_400_000_000_000n;
 
 /** Finds traces whose spans are further apart than the scan has looked. */
 export class PausedTraces {
+  /** The traces that were found so far, and all their places. */
+  ids: readonly string[] = [];
+  places: readonly TracePlace[] = [];
+  #found = tracesOfIds([]);
+  readonly #asked = new Set<string>();
   readonly #tenant: TenantSpans;
   readonly #countMax: number;
   /** The first traces with candidates, and the first ones among the others whose root wasn't found. */
@@ -50,14 +55,23 @@ export class PausedTraces {
     if (this.#first.length === this.#countMax) addFirst(this.#rootless, rootlessTraces(spans));
   }
 
-  /** Those of the noted traces and of the hits that may have distant spans around a range, with all their places. */
-  async find(
-    hits: readonly SeenTrace[],
-    range: TimeRange,
-    signal: AbortSignal | undefined,
-  ): Promise<{ readonly ids: readonly string[]; readonly places: readonly TracePlace[] }> {
+  /** Removes the spans of the traces that were found from a mask. */
+  removeFrom(spans: Spans, mask: Mask): void {
+    for (let i = 0; i < this.#found.count; i++) {
+      const { traces } = spans;
+      const trace = traces.find(this.#found, i);
+      if (trace >= 0)
+        for (const row of traces.rows.subarray(traces.starts[trace], traces.starts[trace + 1])) mask[row] = 0;
+    }
+  }
+
+  /** Looks for distant spans of the noted traces and the hits, around a range. Returns whether it has found further traces. */
+  async findMore(hits: readonly SeenTrace[], range: TimeRange, signal: AbortSignal | undefined): Promise<boolean> {
     const [tenant, distanceNs] = [this.#tenant, this.#tenant.listed.lookAroundNs!];
-    const all = [...this.#first, ...this.#rootless, ...hits.slice(0, tracesMax)];
+    const all = [...this.#first, ...this.#rootless, ...hits.slice(0, tracesMax)].filter(
+      ({ id }) => !this.#asked.has(id),
+    );
+    for (const { id } of all) this.#asked.add(id);
     const isFar = (file: SpanFile, { times }: SeenTrace): boolean => !overlaps(file.times, widen(times, distanceNs));
     const days = Map.groupBy(new Map(all.map((trace) => [trace.id, trace])).values(), ({ times }) => times.min / dayNs);
     const finding = [...days.values()].map(async (traces) => {
@@ -75,7 +89,10 @@ export class PausedTraces {
       return { ids, places: await lookUpTraces(tenant, [...distinct.values()], ids, signal) };
     });
     const found = await Promise.all(finding);
-    return { ids: found.flatMap(({ ids }) => ids), places: found.flatMap(({ places }) => places) };
+    this.ids = this.ids.concat(found.flatMap(({ ids }) => ids));
+    this.places = this.places.concat(found.flatMap(({ places }) => places));
+    this.#found = tracesOfIds(this.ids);
+    return found.some(({ ids }) => ids.length > 0);
   }
 }
 

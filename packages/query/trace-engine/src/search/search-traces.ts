@@ -9,7 +9,7 @@ import { type Inspected, inspectedOf, type SpanGroup } from '../run/span-group.t
 import { type SpansOfTenant, TenantSpans } from '../run/tenant-spans.ts';
 import { keepStartsIn, startsOfTrace } from '../run/times.ts';
 import { TraceLimit } from '../run/trace-limit.ts';
-import { openPlaces, type TracePlace } from '../run/trace-places.ts';
+import { openPlaces } from '../run/trace-places.ts';
 import { startReader } from '../spans/column-readers.ts';
 import { tracesOfIds } from '../spans/group-traces.ts';
 import { startOrder } from '../spans/span-order.ts';
@@ -60,7 +60,6 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
   const mayMissSpans =
     options.lookAroundNs !== undefined && (!query.plan.isOfSpanAlone || query.order.by === 'duration');
   const paused = mayMissSpans ? new PausedTraces(tenant, options.limit) : undefined;
-  let places: readonly TracePlace[] = [];
   const run = new PipelineRun({
     onWholeTraces: paused?.note.bind(paused),
     ...query,
@@ -71,9 +70,9 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
     limit: traceLimit,
     signal,
   });
-  const ranking = new Ranking(options);
+  let ranking = new Ranking(options);
   const inspected = new Map<string, Inspected>();
-  await inStage('find', async () => {
+  async function scan(): Promise<void> {
     const begin = (group: SpanGroup): Next => {
       if (ranking.isComplete(group)) return 'stop';
       inspected.set(group.key, inspectedOf(group));
@@ -89,16 +88,30 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
       direction,
       isComplete: (file) => ranking.isComplete(file),
     }))
-      for await (const found of run.findIn(ranking.order(groups), visits))
+      for await (const found of run.findIn(ranking.order(groups), visits)) {
+        paused?.removeFrom(found.spans, found.mask);
         ranking.add(found, query.wantsTotal && found.shared ? new Set(await found.shared()) : undefined);
-    if (paused) places = await rankPaused(paused, ranking, options);
+      }
+  }
+  await inStage('find', async () => {
+    await scan();
+    while (paused && (await paused.findMore(ranking.top.hits, options.times, signal))) {
+      const { least } = ranking.top;
+      await rankPaused(paused, ranking, options);
+      const hasLostHit = least !== undefined && (ranking.top.least ?? least - 1n) < least;
+      if (!hasLostHit && !query.wantsTotal) break;
+      // The scan has dropped the traces that follow a lost hit, and has counted each part of a paused trace.
+      ranking = new Ranking(options);
+      await rankPaused(paused, ranking, options);
+      await scan();
+    }
     if (ranking.isFull || options.part?.min !== undefined) return;
     const border = await borderGroups(tenant, options.times, signal);
     for (const group of border) inspected.set(group.key, inspectedOf(group));
     for await (const found of wholeTracesRun(options, tenant).findIn(border)) ranking.addOutside(found);
   });
   const traces = await inStage('describe', () =>
-    describeTraces({ ...options, hits: ranking.top.hits, places, tenant }),
+    describeTraces({ ...options, hits: ranking.top.hits, places: paused?.places ?? [], tenant }),
   );
   return {
     traces,
@@ -108,20 +121,13 @@ export async function searchTraces(options: SearchOptions): Promise<SearchResult
   };
 }
 
-/** Evaluates the traces again that the scan has seen only in part. Returns where they are. */
-async function rankPaused(
-  paused: PausedTraces,
-  ranking: Ranking,
-  options: SearchOptions,
-): Promise<readonly TracePlace[]> {
-  const { query, times, traceLimit: limit = new TraceLimit(), signal } = options;
-  const { ids, places } = await paused.find(ranking.top.hits, times, signal);
-  if (ids.length === 0) return [];
-  for (const id of ids) ranking.remove(id);
+/** Evaluates the traces again that the scan has seen only in part. */
+async function rankPaused({ ids, places }: PausedTraces, ranking: Ranking, options: SearchOptions): Promise<void> {
+  const { query, traceLimit: limit = new TraceLimit(), signal } = options;
+  for (const id of ids) ranking.top.remove(id);
   const gathering = { places: await openPlaces(places), paths: () => pathsOfSearch(query), limit, signal };
   for await (const spans of gatherTraces(tracesOfIds(ids), gathering))
     ranking.add({ spans, mask: evaluatePipeline(spans, query.pipeline).mask });
-  return places;
 }
 
 /** Selects spans together with the rest of their traces, whose first start and last end are then known. */
@@ -166,11 +172,6 @@ class Ranking {
 
   get total(): number {
     return this.#undivided + this.#divided.size;
-  }
-
-  remove(id: string): void {
-    const wasRanked = this.top.remove(id);
-    if (!this.#divided.delete(id) && wasRanked) this.#undivided--;
   }
 
   /** Puts the most relevant groups first. */

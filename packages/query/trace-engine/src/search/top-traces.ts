@@ -42,11 +42,10 @@ export class TopTraces {
     if (this.#ranked.length > this.#limit) this.ranks.delete(this.#ranked.pop()!.id);
   }
 
-  /** Returns whether the trace was kept. */
-  remove(id: string): boolean {
+  remove(id: string): void {
     const rank = this.ranks.get(id);
     if (rank !== undefined) this.#ranked.splice(this.#placeOf({ id, rank }), 1);
-    return this.ranks.delete(id);
+    this.ranks.delete(id);
   }
 
   /** The index at which a trace is, or has to be inserted. */
