@@ -63,11 +63,17 @@ const storedData = (settings: object = {}) => ({
 });
 
 /** Returns the step's count in all tables. */
-async function maintain(step: MaintenanceStep, settings: object = {}, now = () => endMs): Promise<number> {
+async function maintain(
+  step: MaintenanceStep,
+  settings: object = {},
+  now = () => endMs,
+  table?: string,
+): Promise<number> {
   const results: { count: number; error?: Error }[] = [];
   await maintainTables({
     ...storedData(settings),
     now,
+    table,
     steps: [step],
     isDryRun: false,
     report: (one) => results.push(one),
@@ -140,6 +146,26 @@ it('finds late rows, does without a damaged or missing bundle, and rebuilds it',
   expect([await maintain('bundles'), (await ask(names)).length]).toEqual([2 * 64 + 1, hours + 2]);
 }, 120_000);
 
+it('rebuilds the bundle of a side file that is built again', async () => {
+  const keys: string[] = [];
+  for await (const { key } of world.store.list('')) if (key.endsWith('.words')) keys.push(key);
+  // Whichever they are, one of them is in a bundle.
+  await world.store.delete(keys.slice(0, unbundled + 1));
+  await maintain('compaction', { compactFileBytesMax: 1, mergedHoursBytesMax: 0 }, () => endMs, 'logs');
+  expect(await maintain('bundles')).toBeGreaterThanOrEqual(64);
+}, 120_000);
+
+async function eraseHour(hour: number): Promise<void> {
+  const countRows = async () => (await ask({ kind: 'trace', traceId: traceIdOf(`a${hour}`) })).length;
+  await eraseFromTable({
+    ...storedData(),
+    where: `name = 'hour ${hour}.'`,
+    countRows,
+    tenant: 'default',
+    table: 'traces',
+  });
+}
+
 it('keeps no orphan, and nothing of erased or expired rows', async () => {
   const { all, found } = await bundlesWith('hour 150.');
   const leaveCopy = async () =>
@@ -152,10 +178,18 @@ it('keeps no orphan, and nothing of erased or expired rows', async () => {
   await maintain('orphans', { orphanAgeMsMin: 0 }, () => Date.now() + 1000);
   expect((await bundlesWith('hour 150.')).all).toEqual(all);
   await leaveCopy();
-  const countRows = async () => (await ask({ kind: 'trace', traceId: traceIdOf('a150') })).length;
-  await eraseFromTable({ ...storedData(), where: `name = 'hour 150.'`, countRows, tenant: 'default', table: 'traces' });
+  await eraseHour(150);
   await expectGone('hour 150.');
   await maintain('retention', { retention: '*=250h' });
   await maintain('bundles');
   await expectGone('hour 3.');
+
+  const [former] = (await bundlesWith('hour 100.')).found as [string];
+  const location = `${(await world.catalog.loadTable('default', 'traces')).metadata.location}-moved`;
+  await world.catalog.commitTable('default', 'traces', {
+    requirements: [],
+    updates: [{ action: 'set-location', location }],
+  });
+  await eraseHour(100);
+  await expect(world.store.stat(former)).rejects.toMatchObject({ code: 'NOT_FOUND' });
 }, 120_000);

@@ -36,6 +36,8 @@ export interface Bundle {
   readonly last: string;
   /** Changes if a file between these enters or leaves the table. */
   readonly digest: string;
+  /** The number of their side files that queries had asked for. */
+  readonly wanted: number;
   readonly parts: readonly BundlePart[];
 }
 

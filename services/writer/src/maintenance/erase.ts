@@ -88,7 +88,7 @@ export async function eraseFromTable(options: EraseOptions): Promise<ErasureResu
     const timer = setInterval(report, waitReportMs);
     await deletions.finish(signal).finally(() => clearInterval(timer));
     await purgeTraceIndex(context, table);
-    await purgeBundles(context, table);
+    await purgeBundles(context, table, filesToDelete);
     const left = [
       ...(await setAsideRows(context, table)),
       ...(await unlistedRows(context, table, options.where, erasedMs)),

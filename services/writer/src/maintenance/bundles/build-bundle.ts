@@ -11,7 +11,7 @@ import {
 import { sideFileOf } from '@signaldb/tables';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { unlessUnreadable } from '../trace-index/stored-index.ts';
-import { type BundledFile, digestOf } from './choose-bundles.ts';
+import { type BundledFile, countWanted, digestOf } from './choose-bundles.ts';
 
 type BuildContext = Pick<MaintenanceContext, 'store' | 'stopping'>;
 
@@ -46,7 +46,14 @@ export async function buildBundle(
       offset += bytes.length;
     }
   }
-  const bundle = { name: randomUUID(), first: files[0]!.key, last: files.at(-1)!.key, digest: digestOf(files), parts };
+  const bundle = {
+    name: randomUUID(),
+    first: files[0]!.key,
+    last: files.at(-1)!.key,
+    digest: digestOf(files),
+    wanted: countWanted(files),
+    parts,
+  };
   return { bundle, bytes: Buffer.concat(encoded) };
 }
 

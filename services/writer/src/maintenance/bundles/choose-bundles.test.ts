@@ -17,6 +17,7 @@ const bundles = chooseBundles(files, []).missing.map((own, i) => ({
   first: own[0]!.key,
   last: own.at(-1)!.key,
   digest: digestOf(own),
+  wanted: 0,
   parts: [],
 }));
 
@@ -25,7 +26,7 @@ it.each([
   ['new files, of which the last are not settled', filesUpTo(400), '012', [64]],
   ['a late file', files.toSpliced(71, 0, fileAt(70, 's3://bucket/late')), '02', [33, 32]],
   ['a rewritten file', files.with(70, fileAt(70, 's3://bucket/new')), '02', [64]],
-  ['summaries on demand', files.with(0, { ...files[0]!, wanted: ['logSummary'] }), '12', [64]],
+  ['summaries on demand', files.with(0, { ...files[0]!, wanted: ['logSummary'] }), '012', [64]],
   ['retention', files.slice(10), '12', [54]],
   ['retention that leaves few files of a bundle', files.slice(60), '12', []],
   ['the removal of all files', [], '', []],

@@ -18,11 +18,17 @@ export interface BundledFile {
 /** Fewer files between two bundles get none. After the last bundle, files wait until they fill one. */
 const [filesMin, filesMax] = [16, 64];
 
-/** See `Bundle.digest`. It also changes when the files get side files on demand. */
+/** See `Bundle.digest`. */
 export const digestOf = (files: readonly BundledFile[]): string =>
-  hash('sha256', files.map(({ uri, wanted }) => `${uri} ${wanted}`).join('\n')).slice(0, 16);
+  hash('sha256', files.map(({ uri }) => `${uri} `).join('\n')).slice(0, 16);
 
-/** Both lists have to be sorted. Returns the bundles that stay, and the files of each new one. */
+/** See `Bundle.wanted`. */
+export const countWanted = (files: readonly BundledFile[]): number => files.flatMap(({ wanted }) => wanted).length;
+
+/**
+ * Both lists have to be sorted. Returns the bundles that stay, and the files of each new one. A bundle that only lacks side
+ * files is in both, so that it serves queries until it is replaced.
+ */
 export function chooseBundles(
   files: readonly BundledFile[],
   bundles: readonly Bundle[],
@@ -36,6 +42,7 @@ export function chooseBundles(
     for (to = from; to < files.length && files[to]!.key <= bundle.last; ) to++;
     if (digestOf(files.slice(from, to)) !== bundle.digest) continue;
     if (from - covered >= filesMin) missing.push(...divided(files.slice(covered, from)));
+    if (countWanted(files.slice(from, to)) > bundle.wanted) missing.push(files.slice(from, to));
     current.push(bundle);
     covered = to;
   }

@@ -12,6 +12,7 @@ import {
   bundleRootOf,
   bundlesProperty,
   encodeBundleRoot,
+  parseBundlePart,
   parseBundleRoot,
   sortKeyOf,
 } from '@signaldb/side-files/bundle';
@@ -78,12 +79,40 @@ export async function bundleAllFiles(
   return missing.flat().length;
 }
 
-/** Removes all excerpts of files that have left the table from the object store, at once. */
-export async function purgeBundles(context: MaintenanceContext, table: MaintainedTable): Promise<void> {
+/** Call it before a side file is stored. It deletes a bundle that has the beginning of a former one of that name. */
+export async function forgetSideFile(
+  context: StoreContext,
+  metadata: TableMetadata,
+  { uri, minMs, kind }: { readonly uri: string; readonly minMs: number; readonly kind: string },
+): Promise<void> {
+  const { store, stopping: signal } = context;
+  const sortKey = sortKeyOf(uri, minMs);
+  if (sortKey > (bundleRootOf(metadata.properties)?.last ?? '')) return;
+  const bundle = (await listedBundles(context, metadata)).find(({ last }) => last >= sortKey);
+  const range = bundle?.parts.find((part) => part.kind === kind && part.last >= sortKey);
+  if (!bundle || !range) return;
+  const key = keyOf(context, metadata, bundle.name);
+  const excerpts = await unlessUnreadable(store.get(key, { range, signal }).then(parseBundlePart));
+  if (excerpts?.has(uri)) await store.delete([key], { signal });
+}
+
+/**
+ * Removes all excerpts of files that have left the table from the object store, at once.
+ * @param removed the URIs of these files. They may be in a former directory of the table
+ */
+export async function purgeBundles(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  removed: readonly string[],
+): Promise<void> {
   if (!table.state.signal) return;
   await table.catalogTurn.run(() => table.state.refresh());
   if (bundleRootOf(table.state.metadata.properties)) await update(context, table, new BundleNotes(), 0);
   const unused = await storedKeys(context, table.state.metadata);
+  const storeUri = context.store.uri('x').slice(0, -1);
+  for (const location of new Set(removed.flatMap((uri) => /^(.+)\/data\//.exec(uri)?.[1] ?? [])))
+    if (location.startsWith(storeUri) && location !== table.state.metadata.location)
+      for (const key of await storedKeys(context, { ...table.state.metadata, location })) unused.add(key);
   for (const key of await usedBundleKeys(context, table.state.metadata)) unused.delete(key);
   if (unused.size > 0) await context.store.delete([...unused], { signal: context.stopping });
 }
@@ -102,7 +131,7 @@ const keyOf = ({ store }: StoreContext, { location }: TableMetadata, name: strin
 async function storedKeys(context: StoreContext, metadata: TableMetadata): Promise<Set<string>> {
   const objects = context.store.list(keyOf(context, metadata, ''), { signal: context.stopping });
   const keys = new Set<string>();
-  for await (const { key } of objects) keys.add(key);
+  for await (const { key } of objects) if (/\/bundles\/[0-9a-f-]{36}$/.test(key)) keys.add(key);
   return keys;
 }
 
@@ -143,19 +172,19 @@ async function update(
 ): Promise<number> {
   const { store, deletions, stopping: signal } = context;
   const { metadata, listed, current, missing } = await plan(context, table, notes);
-  const bundles = [...current];
+  let bundles = current;
   // After a failure, the search for orphans finds what was stored.
   for (const untilMs = performance.now() + msMax; missing.length > 0 && performance.now() < untilMs; ) {
     const { bundle, bytes } = await buildBundle(context, missing.pop()!);
     await store.put(keyOf(context, metadata, bundle.name), bytes, { signal });
-    bundles.push(bundle);
+    bundles = [...bundles.filter(({ first }) => first !== bundle.first), bundle];
   }
-  if (bundles.length > current.length || current.length < listed.length) {
+  if (bundles !== current || current.length < listed.length) {
     bundles.sort((a, b) => (a.first < b.first ? -1 : 1));
     const [name, last] = [randomUUID(), bundles.at(-1)?.last];
     if (last) await store.put(keyOf(context, metadata, name), await encodeBundleRoot(bundles), { signal });
     await commitProperty(context, table, bundlesProperty, last && `${name} ${last}`);
-    const replaced = [bundleRootOf(metadata.properties), ...listed.filter((one) => !current.includes(one))];
+    const replaced = [bundleRootOf(metadata.properties), ...listed.filter((one) => !bundles.includes(one))];
     deletions.add(replaced.flatMap((one) => (one ? store.uri(keyOf(context, metadata, one.name)) : [])));
   }
   return missing.flat().length;

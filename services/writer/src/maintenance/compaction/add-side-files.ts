@@ -30,6 +30,8 @@ import { isTransient } from '../../pacing/retry-budget.ts';
 import { isBuiltFromFile, kinds } from '../../side-files/kinds.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
+import { forgetSideFile } from '../bundles/update-bundles.ts';
+import { fieldIdOf } from '../trace-index/span-files.ts';
 
 /** The data files whose side files were checked, by the manifests that list them. */
 export interface CheckedFiles {
@@ -67,9 +69,9 @@ function builtSinceMs(
   return isLarge ? Math.min(askedMs, (Math.floor(nowMs / lastHoursMs) - 1) * lastHoursMs) : askedMs;
 }
 
-/** The time of a file's last row. A file that doesn't state it counts as new. */
-function lastMsOf(file: DataFile, timeField: number | undefined): number {
-  const bound = timeField === undefined ? undefined : file['upper-bounds']?.get(timeField);
+/** The time of a file's first or last row. A file that doesn't state it counts as new. */
+function timeMsOf(bounds: DataFile['upper-bounds'], timeField: number | undefined): number {
+  const bound = timeField === undefined ? undefined : bounds?.get(timeField);
   return bound ? Number((deserializeValue('long', bound) as bigint) / 1_000_000n) : Number.MAX_VALUE;
 }
 
@@ -102,7 +104,7 @@ export async function addSideFiles(
   const wantedOf = (file: DataFile, stamp: string | undefined): string[] => {
     const getsAll = stamp !== undefined || isOfMergedHours(file, metadata);
     const possible = names.filter((name) => isBuiltFromFile(name, file['record-count']));
-    return possible.filter((name) => getsAll || lastMsOf(file, timeField) >= sinceMs.get(name)!);
+    return possible.filter((name) => getsAll || timeMsOf(file['upper-bounds'], timeField) >= sinceMs.get(name)!);
   };
   const needsThem = ({ 'file-path': uri, 'file-format': format, 'key-metadata': key }: DataFile) =>
     uri.startsWith(`${metadata.location}/data/`) &&
@@ -193,6 +195,9 @@ async function addSideFile(
   if (!bytes) return false;
   const former = formerSideFilesOf(key, name);
   if (former.length > 0) await store.delete(former, { signal });
+  const { metadata } = table.state;
+  const minMs = timeMsOf(file['lower-bounds'], fieldIdOf(metadata, table.state.signal!.timeColumn));
+  await forgetSideFile(context, metadata, { uri: file['file-path'], minMs, kind: name });
   await store.put(sideKey, bytes, { signal });
   // The data file may have been erased meanwhile.
   if (!(await isFound(store.stat(key, { signal })))) await store.delete([sideKey], { signal });
