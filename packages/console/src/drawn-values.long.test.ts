@@ -197,8 +197,9 @@ test.each([
   const {
     frames: [frame],
     requests,
-  } = dataFor({ targets: [{ expr }] }, [series({ pod: 'db-0', ...labels }, 1)]);
+  } = dataFor({ targets: [{ expr }] }, [series({ pod: 'db-0', cluster: 'pg-main', ...labels }, 1)]);
   const [{ logql, traceql }] = bundled.causeQueries({ frame, field: frame.fields[1] }, requests);
+  expect(logql + traceql).not.toContain('pg-main');
   expect([logql.includes('| namespace=~"prod|"'), traceql.includes('namespace.name = "prod"')]).toEqual([
     isNarrowed,
     isNarrowed,

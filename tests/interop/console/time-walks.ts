@@ -9,9 +9,9 @@ const [fromMs, toMs] = [2, 1].map((hours) => (Math.floor(Date.now() / 3_600_000)
 ];
 const inRange = { tenant, from: String(fromMs), to: String(toMs) };
 
-/** A counter that rises by 6,000 within the 31st minute of the range. */
+/** A counter that rises by 6,000 within the 31st minute of the range. The job `often` later has an outage. */
 async function sendBurst(origin: string, job: string, everySeconds: number): Promise<void> {
-  const seconds = Array.from({ length: 3600 / everySeconds + 1 }, (_, i) => i * everySeconds);
+  const seconds = Array.from({ length: 3600 / everySeconds + 1 }, (_, i) => i * everySeconds).filter((second) => job !== 'often' || second < 3030 || second > 3510);
   const body = JSON.stringify({
     metric: { __name__: 'burst_total', job, every: String(everySeconds) },
     timestamps: seconds.map((second) => fromMs + second * 1000),
@@ -73,6 +73,7 @@ async function picker(tab: Tab): Promise<void> {
   await tab.click('button', /Asia\/Tokyo/);
   await tab.click('button', 'Yesterday');
   await page.waitForURL(/from=now-1d/);
+  await page.locator('nav a[href^="#/logs"][href*="timezone=Asia"]').waitFor();
   await panel(tab, 4).filter({ hasText: /^15$/ }).waitFor();
   await tab.visit('d/bursts', { tenant, from: '2025-01-30T00:00Z', to: '2025-01-31T00:00Z' });
   await tab.click('button', /^2025-01-30 09:00:00/);
@@ -102,6 +103,11 @@ async function severalQueries(tab: Tab): Promise<void> {
   await page.getByRole('row', { name: /^B .*job="seldom".* 33\/s / }).waitFor();
   await tab.sees(/^A .*job="often"/);
   await tab.check('several-queries');
+  await tab.click('link', 'Add to dashboard');
+  await tab.click('button', 'Add');
+  for (const name of [/often/, /seldom/]) await page.locator('.board-legend').getByRole('button', { name }).waitFor();
+  await tab.visit('alerts/new', { ...inRange, q: rates[0]!.expr });
+  await page.getByRole('textbox', { name: 'Query' }).filter({ hasText: '[4m]' }).waitFor();
   await tab.visit('logs', {
     tenant,
     from: 'now-1h',

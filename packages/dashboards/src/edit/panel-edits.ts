@@ -11,6 +11,8 @@ export interface PanelContent {
   readonly unit: string;
   readonly language: Language;
   readonly query: string;
+  /** Further queries in the same language. */
+  readonly also?: readonly string[];
 }
 
 /** The types of Grafana's data sources that can query SignalDB. */
@@ -35,8 +37,8 @@ function queryOf(schema: 1 | 2, language: Language, text: string, refId: string)
 }
 
 /** A panel of schema 1 without its place, or an element of schema 2. */
-export function newPanel(schema: 1 | 2, id: number, { title, type, unit, language, query }: PanelContent): Json {
-  const queries = [queryOf(schema, language, query, 'A')];
+export function newPanel(schema: 1 | 2, id: number, { title, type, unit, language, query, also = [] }: PanelContent): Json {
+  const queries = [query, ...also].map((text, i) => queryOf(schema, language, text, refIdAt(i)));
   const view = { options: {}, fieldConfig: { defaults: unit ? { unit } : {}, overrides: [] } };
   // Spans and lines are counted within each step, so a step for each pixel would show only noise.
   const queryOptions = type === 'timeseries' && /^(log|trace)ql$/.test(language) ? { maxDataPoints: 200 } : {};

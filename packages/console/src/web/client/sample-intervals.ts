@@ -1,7 +1,7 @@
 // Measures how often series are sampled, for `$__rate_interval`. Grafana has a setting for that, but one tenant has both
 // scrapes and exports of SDKs.
 import { type RangeMs, windowSelectors } from '@signaldb/dashboards/macros';
-import { intervalQuery } from '../model/metric-query.ts';
+import { usualIntervalQuery } from '../model/metric-query.ts';
 import { secondsOf } from '../model/time-range.ts';
 import { request } from './http.ts';
 import { searchOf, view } from './view.ts';
@@ -33,7 +33,7 @@ export async function sampleIntervalsMs(
   async function measure(seconds: number, offsets: readonly number[]): Promise<void> {
     const parts = selectors
       .filter((selector) => !found.has(selector))
-      .flatMap((selector) => offsets.map((offset) => ({ selector, text: intervalQuery(selector, seconds, offset) })));
+      .flatMap((selector) => offsets.map((offset) => ({ selector, text: usualIntervalQuery(selector, seconds, offset) })));
     if (parts.length === 0) return;
     const query = parts.map(({ text }, i) => `label_replace(${text}, "part", "${i}", "", "")`).join(' or ');
     const response = await request('prometheus/api/v1/query', {}, { body: searchOf({ query, time: end }), signal });

@@ -90,11 +90,12 @@ export function setDefaults(own: Omit<NonNullable<typeof defaults>, 'path'>): vo
   update(view.nowMs);
 }
 
+const hasOwnZone = (): boolean => !!(param('timezone') || zoneNamed(view.timeSettings?.zone ?? ''));
+
 /** Where the URL or the dashboard has a zone, the choice is for this view. Elsewhere, the browser keeps it. */
 export function chooseZone(zone: string): void {
-  const isForView = param('timezone') || zoneNamed(view.timeSettings?.zone ?? '');
-  if (!isForView) localStorage.setItem(zoneKey, zone.toLowerCase());
-  select({ timezone: isForView && (zone || 'browser') });
+  if (!hasOwnZone()) localStorage.setItem(zoneKey, zone.toLowerCase());
+  select({ timezone: hasOwnZone() ? zone || 'browser' : '' });
 }
 
 /** Loads everything again, up to the present. */
@@ -119,8 +120,12 @@ export function searchOf(params: Params, search = new URLSearchParams()): URLSea
 const fragment = (path: string, search: URLSearchParams) => `#/${path}${search.size > 0 ? `?${search}` : ''}`;
 
 /** The link to another page, with the same time range and tenant. */
-export const linkTo = (path: string, params: Params = {}): string =>
-  fragment(path, searchOf(params, new URLSearchParams([...view.params].filter(([name]) => shared.includes(name)))));
+export function linkTo(path: string, params: Params = {}): string {
+  const kept = new URLSearchParams([...view.params].filter(([name]) => shared.includes(name)));
+  // "Yesterday" is the same day only in the same zone.
+  if (param('from').includes('/') && hasOwnZone()) kept.set('timezone', clock.zone || 'browser');
+  return fragment(path, searchOf(params, kept));
+}
 
 /** The link to this view with other parameters. */
 export const linkWith = (params: Params): string =>

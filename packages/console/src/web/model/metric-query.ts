@@ -22,11 +22,23 @@ export function selectorOf({ name, filters }: Pick<MetricChoice, 'name' | 'filte
   return `${isPlain ? name : ''}${inBraces.length > 0 ? `{${inBraces.join(', ')}}` : ''}`;
 }
 
+function meanIntervals(window: string): string {
+  const over = (call: string) => `${call}_over_time(${window})`;
+  return `(${over('ts_of_last')} - ${over('ts_of_first')}) / (${over('count')} - 1 > 0)`;
+}
+
 /** The query for `intervalSeconds`, over the samples of this many seconds. */
-export function intervalQuery(selector: string, seconds: number, offsetSeconds = 0): string {
+export const intervalQuery = (selector: string, seconds: number): string => `max(${meanIntervals(`${selector}[${seconds}s]`)})`;
+
+/**
+ * The same without the effect of outages: each series has the median of its short windows. Only one that is too sparse
+ * for those has its mean.
+ */
+export function usualIntervalQuery(selector: string, seconds: number, offsetSeconds: number): string {
   const offset = offsetSeconds > 0 ? ` offset ${offsetSeconds}s` : '';
-  const over = (call: string) => `${call}_over_time(${selector}[${seconds}s]${offset})`;
-  return `max((${over('ts_of_last')} - ${over('ts_of_first')}) / (${over('count')} - 1 > 0))`;
+  const stepSeconds = 60 * Math.ceil(seconds / 3600);
+  const windows = `(${meanIntervals(`${selector}[130s]`)})[${seconds}s:${stepSeconds}s]${offset}`;
+  return `max(quantile_over_time(0.5, ${windows}) or ${meanIntervals(`${selector}[${seconds}s]${offset}`)})`;
 }
 
 export const isGauge = ({ name, type }: Pick<MetricChoice, 'name' | 'type'>): boolean =>

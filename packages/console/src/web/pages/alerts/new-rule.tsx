@@ -1,4 +1,5 @@
 // "Alert on this" and "Edit": the draft is in the URL, and only the button Save changes anything.
+import { expandMacros } from '@signaldb/dashboards/macros';
 import { useMemo } from 'preact/hooks';
 import { logSeries } from '../../client/loki.ts';
 import { metricSeries } from '../../client/prometheus.ts';
@@ -28,6 +29,8 @@ const stoppedOptions = stoppedChoices.map(
   (seconds) => [String(seconds), seconds ? `counts as 0 for ${formatSeconds(seconds)}` : 'is ignored'] as const,
 );
 const linesMax = 50;
+/** A rule has neither steps nor a range. The form shows these in place of a pasted query's macros. */
+const fixedWindows = { __rate_interval: '4m', __interval: '4m', __auto: '4m', __range: '1h' };
 
 const secondsIn = (name: string, otherwise: number) =>
   /^\d{1,7}$/.test(param(name)) ? Number(param(name)) : otherwise;
@@ -64,7 +67,7 @@ function readDraft(texts = { q: param('q'), op: param('op'), threshold: param('t
   const { value: threshold, operator: typed } = quantityOf(texts.threshold);
   const draft: RuleDraft = {
     language,
-    query: texts.q.trim(),
+    query: language === 'sql' ? texts.q.trim() : expandMacros(texts.q.trim(), fixedWindows),
     condition: operator === 'any' ? undefined : { operator, threshold },
     rangeSeconds: secondsIn('range', Math.max(60, view.range.stepSeconds)),
     stoppedSeconds: stoppedChoices.find((one) => String(one) === param('stopped')) ?? stoppedChoices[0],

@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { getDashboard, listDashboards, newUid, saveDashboard } from '../../client/dashboards.ts';
 import { useAction } from '../../client/use-action.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { go, linkTo, param } from '../../client/view.ts';
+import { go, linkTo, param, view } from '../../client/view.ts';
 import { languageNames } from '../../model/rule-draft.ts';
 import { Button, Form, Select, TextInput } from '../../ui/controls.tsx';
 import { Panel } from '../../ui/panel.tsx';
@@ -17,6 +17,7 @@ const lastKey = 'signaldb.dashboard';
 export function AddPanel() {
   const load = useLoad(listDashboards, [], { isTimeless: true });
   const [language, query] = [param('language') as Language, param('q')];
+  const also = view.params.getAll('also');
   const [title, setTitle] = useState(param('title') || query.replace(/\s+/g, ' ').slice(0, 60));
   const [chosen, setChosen] = useState(localStorage.getItem(lastKey));
   const [name, setName] = useState('');
@@ -29,7 +30,7 @@ export function AddPanel() {
     const before = uid
       ? (await getDashboard(uid)).dashboard
       : { ...newDashboard(name.trim() || 'New dashboard'), uid: newUid() };
-    const content = { title, language, query, type: param('type') || 'timeseries', unit: param('unit') };
+    const content = { title, language, query, also, type: param('type') || 'timeseries', unit: param('unit') };
     const saved = await saveDashboard(withNewPanel(before, content).json);
     localStorage.setItem(lastKey, saved.uid);
     go(linkTo(`d/${saved.uid}`));
@@ -40,7 +41,7 @@ export function AddPanel() {
       <Loaded load={load}>
         {() => (
           <Form class="fields padded" onSubmit={() => run(add)}>
-            <pre>{query}</pre>
+            <pre>{[query, ...also].join('\n\n')}</pre>
             <Field name="Title of the panel">
               <TextInput label="Title of the panel" value={title} onInput={setTitle} />
             </Field>

@@ -143,7 +143,8 @@ export function MetricsPage() {
                 language="promql"
                 query={found.data && (query === built ? query.replace(/\[120s\]/, () => '[$__rate_interval]') : query)}
                 title={name}
-                unit={panelUnit(unit?.unit ?? '', unit?.isPerSecond)}
+                also={further.queries}
+unit={hasOneUnit ? panelUnit(unit?.unit ?? '', unit?.isPerSecond) : ''}
               />
             </>
           }

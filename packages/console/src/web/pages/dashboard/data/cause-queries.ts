@@ -7,7 +7,8 @@ import type { Place } from './field-scope.ts';
 /** The names of pods and services are unique only within these. */
 const surroundings = [
   { attribute: 'resource.k8s.namespace.name', labels: ['k8s_namespace_name', 'namespace', 'kubernetes_namespace'] },
-  { attribute: 'resource.k8s.cluster.name', labels: ['k8s_cluster_name', 'cluster'] },
+  // Exporters of databases use the label `cluster` for their own clusters.
+  { attribute: 'resource.k8s.cluster.name', labels: ['k8s_cluster_name'] },
   { attribute: 'resource.service.namespace', labels: ['service_namespace'] },
   { attribute: 'resource.deployment.environment.name', labels: ['deployment_environment_name'] },
   { attribute: 'resource.deployment.environment', labels: ['deployment_environment'] },

@@ -55,6 +55,7 @@ it.each([
   ['now/d', 'up', '03-30T10:30'],
   ['now/d', 'rate(x[5m])', '03-30T10:30'],
   ['now/d', 'increase(x[86400s])', '03-30T23:59'],
+  ['now/d', 'increase(x[7d])', '03-30T10:30'],
   ['now-1d/d', 'up', '03-29T23:59'],
   ['now+1d/d', 'up', '03-31T23:59'],
 ])('on the day %s, evaluates %s at %s', (day, text, expected) => {

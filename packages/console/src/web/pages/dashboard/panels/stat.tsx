@@ -70,9 +70,10 @@ export function Stat(props: PanelProps) {
   });
   const hasGraph =
     graphMode !== 'none' && height > 50 && values.some(({ sparkline }) => (sparkline?.y.values.length ?? 0) > 1);
-  const isWide = hasNames && wideLayout !== false && width / height > 2.5;
-  const sizes = objectOf(options.text);
   const longestName = Math.max(...values.map(({ title }) => widthOf(title)));
+  const fitsOneLine = 11 * (longestName + Math.max(...shown.map(bigWidthOf))) <= width - 22;
+  const isWide = hasNames && wideLayout !== false && width / height > 2.5 && (fitsOneLine || height < 26);
+  const sizes = objectOf(options.text);
   const inner = width - (isWide ? 22 : 12);
   const nameSize =
     numberOf(sizes.titleSize) ??
