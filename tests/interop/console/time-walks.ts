@@ -11,7 +11,9 @@ const inRange = { tenant, from: String(fromMs), to: String(toMs) };
 
 /** A counter that rises by 6,000 within the 31st minute of the range. The job `often` later has an outage. */
 async function sendBurst(origin: string, job: string, everySeconds: number): Promise<void> {
-  const seconds = Array.from({ length: 3600 / everySeconds + 1 }, (_, i) => i * everySeconds).filter((second) => job !== 'often' || second < 3030 || second > 3510);
+  const seconds = Array.from({ length: 3600 / everySeconds + 1 }, (_, i) => i * everySeconds).filter(
+    (second) => job !== 'often' || second < 3030 || second > 3510,
+  );
   const body = JSON.stringify({
     metric: { __name__: 'burst_total', job, every: String(everySeconds) },
     timestamps: seconds.map((second) => fromMs + second * 1000),

@@ -37,7 +37,11 @@ function queryOf(schema: 1 | 2, language: Language, text: string, refId: string)
 }
 
 /** A panel of schema 1 without its place, or an element of schema 2. */
-export function newPanel(schema: 1 | 2, id: number, { title, type, unit, language, query, also = [] }: PanelContent): Json {
+export function newPanel(
+  schema: 1 | 2,
+  id: number,
+  { title, type, unit, language, query, also = [] }: PanelContent,
+): Json {
   const queries = [query, ...also].map((text, i) => queryOf(schema, language, text, refIdAt(i)));
   const view = { options: {}, fieldConfig: { defaults: unit ? { unit } : {}, overrides: [] } };
   // Spans and lines are counted within each step, so a step for each pixel would show only noise.

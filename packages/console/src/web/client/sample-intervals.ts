@@ -33,7 +33,9 @@ export async function sampleIntervalsMs(
   async function measure(seconds: number, offsets: readonly number[]): Promise<void> {
     const parts = selectors
       .filter((selector) => !found.has(selector))
-      .flatMap((selector) => offsets.map((offset) => ({ selector, text: usualIntervalQuery(selector, seconds, offset) })));
+      .flatMap((selector) =>
+        offsets.map((offset) => ({ selector, text: usualIntervalQuery(selector, seconds, offset) })),
+      );
     if (parts.length === 0) return;
     const query = parts.map(({ text }, i) => `label_replace(${text}, "part", "${i}", "", "")`).join(' or ');
     const response = await request('prometheus/api/v1/query', {}, { body: searchOf({ query, time: end }), signal });

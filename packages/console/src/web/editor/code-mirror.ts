@@ -53,6 +53,11 @@ function replaceSelection({ inputType, data }: InputEvent, editor: EditorView): 
   return true;
 }
 
+/** Suggestions that are still loading would open after the user has left the editor. */
+function dropCompletion({ relatedTarget }: FocusEvent, editor: EditorView): void {
+  if (!editor.dom.contains(relatedTarget as Node | null)) closeCompletion(editor);
+}
+
 export function createEditor(
   parent: HTMLElement,
   { language, label, hint, onChange, onRun }: EditorOptions,
@@ -69,7 +74,7 @@ export function createEditor(
       EditorView.cspNonce.of(document.querySelector<HTMLElement>('link[nonce]')?.nonce ?? ''),
       EditorView.contentAttributes.of({ 'aria-label': label, tabindex: '0' }),
       EditorView.lineWrapping,
-      EditorView.domEventHandlers({ beforeinput: replaceSelection }),
+      EditorView.domEventHandlers({ beforeinput: replaceSelection, blur: dropCompletion }),
       EditorView.updateListener.of(({ docChanged, state }) => docChanged && onChange(state.doc.toString())),
       keymap.of([
         { key: 'Mod-Enter', run },

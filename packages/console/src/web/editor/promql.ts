@@ -44,10 +44,14 @@ const windows: CompletionSource = (context) => {
   return typed && !isInString ? { from: typed.from + 2, options } : null;
 };
 
+/** After a finished expression, Enter has to run the query, and not to accept a suggestion. */
+const unfinished = /(?:[a-zA-Z_][\w:]*|[{,]|[=~]\s*"[^"]*|(?:by|without|on|ignoring)\s*\()$/;
+
 /** Colours and completion for PromQL. */
 export function promqlSupport(): Extension {
   const ofLibrary = newCompleteStrategy({ remote: client, maxMetricsMetadata: 3000 });
-  const autocomplete: CompletionSource = (context) => windows(context) ?? ofLibrary.promQL(context);
+  const autocomplete: CompletionSource = (context) =>
+    windows(context) ?? (context.explicit || context.matchBefore(unfinished) ? ofLibrary.promQL(context) : null);
   const language = promQLLanguage(LanguageType.PromQL);
   return [language, language.data.of({ autocomplete })];
 }

@@ -28,7 +28,8 @@ function meanIntervals(window: string): string {
 }
 
 /** The query for `intervalSeconds`, over the samples of this many seconds. */
-export const intervalQuery = (selector: string, seconds: number): string => `max(${meanIntervals(`${selector}[${seconds}s]`)})`;
+export const intervalQuery = (selector: string, seconds: number): string =>
+  `max(${meanIntervals(`${selector}[${seconds}s]`)})`;
 
 /**
  * The same without the effect of outages: each series has the median of its short windows. Only one that is too sparse

@@ -3,7 +3,9 @@ import { mayEdit } from '../client/http.ts';
 import { linkTo } from '../client/view.ts';
 import { Icon } from './icon.tsx';
 
-interface Props extends Pick<PanelContent, 'language'>, Partial<Pick<PanelContent, 'title' | 'type' | 'unit' | 'also'>> {
+interface Props
+  extends Pick<PanelContent, 'language'>,
+    Partial<Pick<PanelContent, 'title' | 'type' | 'unit' | 'also'>> {
   readonly query: string | undefined;
 }
 

@@ -144,7 +144,7 @@ export function MetricsPage() {
                 query={found.data && (query === built ? query.replace(/\[120s\]/, () => '[$__rate_interval]') : query)}
                 title={name}
                 also={further.queries}
-unit={hasOneUnit ? panelUnit(unit?.unit ?? '', unit?.isPerSecond) : ''}
+                unit={hasOneUnit ? panelUnit(unit?.unit ?? '', unit?.isPerSecond) : ''}
               />
             </>
           }

@@ -63,5 +63,7 @@ export function stepsOf({ fromMs, toMs, stepMs, language }: Pick<Request, 'fromM
  */
 export function instantMsOf({ fromMs, toMs, text }: Pick<Request, 'fromMs' | 'toMs' | 'text'>, nowMs: number): number {
   const windowsMs = [...text.matchAll(/\[(\d\w{0,20})[\]:]/g)].map(([, length]) => durationMs(length!));
-  return nowMs < fromMs || windowsMs.some((ms) => Math.abs(ms / (toMs - fromMs) - 1) < 0.1) ? toMs : Math.min(toMs, nowMs);
+  return nowMs < fromMs || windowsMs.some((ms) => Math.abs(ms / (toMs - fromMs) - 1) < 0.1)
+    ? toMs
+    : Math.min(toMs, nowMs);
 }
