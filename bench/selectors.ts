@@ -114,7 +114,7 @@ let serial = 0;
 async function measure(cluster: Cluster, account: string, [language, path, template]: (typeof queries)[number]) {
   const [always, usual] = conditions[language];
   const selection = template.includes('metrics_')
-    ? usual.replace('resource.k8s.namespace.name', 'metric.namespace')
+    ? ` AND ("metric.namespace" ~ '${pattern}' OR name ~ 'node_.*')`
     : usual;
   const query = template.replaceAll(
     '@',

@@ -37,7 +37,7 @@ function comparable(key: string, value: unknown): unknown {
   if (key === 'exemplars' && !JSON.stringify(value).includes('"timestamp"'))
     return JSON.stringify(value).match(/"ffff\w+"/g) ?? undefined;
   if (key === 'text') return parse(String(value));
-  const isUnordered = ['attributes', 'resource', 'result'].includes(key) && Array.isArray(value);
+  const isUnordered = ['attributes', 'resource', 'result', 'series'].includes(key) && Array.isArray(value);
   return isUnordered ? value.map((item) => JSON.stringify(item)).sort() : value;
 }
 

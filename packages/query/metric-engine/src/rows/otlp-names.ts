@@ -36,12 +36,12 @@ export function metricNameSql(name: string, unit: string, last: string): string 
   function word(part: string, known: ReadonlyMap<string, string>): string {
     const cases = Array.from(known, ([short, long]) => `WHEN '${short}' THEN '${long}'`).join(' ');
     const spelled = `CASE trim(${part}) ${cases} ELSE regexp_replace(${part}, '.*[{}].*', '', 's') END`;
-    return `nullif(array_to_string(${tokens(spelled)}, '_'), '')`;
+    return `nullif(list_aggregate(${tokens(spelled)}, 'string_agg', '_'), '')`;
   }
   const words = `[${word(`split_part(${unit}, '/', 1)`, units)}, 'per_' || ${word(`regexp_extract(${unit}, '/(.*)', 1)`, divisors)}]`;
   const all = `${tokens(name)} || list_filter(${words}, lambda word: NOT list_contains(${tokens(name)}, word))`;
-  const ordered = `list_append(list_filter(${all}, lambda token: token IS DISTINCT FROM ${last}), ${last})`;
-  return String.raw`regexp_replace(coalesce(array_to_string(${ordered}, '_'), ''), '^\d|^$', '_\0')`;
+  const ordered = `list_filter(${all}, lambda token: token IS DISTINCT FROM ${last}) || [${last}]`;
+  return String.raw`regexp_replace(coalesce(list_aggregate(${ordered}, 'string_agg', '_'), ''), '^\d|^$', '_\0')`;
 }
 
 /** The label for an attribute's key. */

@@ -24,6 +24,8 @@ it.each([
   [`{"app.io/name"="it's"}`, 'traces', { 'resource.app.io/name': "it's" }, true],
   ['{service_name="cart"}', 'traces', { service_name: 'cart' }, true],
   ['{__name__!="up"}', 'traces', { name: 'GET' }, false],
+  ['{__name__=~"node_.*"}', 'metrics_sum', { name: 'node.io' }, true],
+  ['{__name__=~"node_.*"}', 'metrics_sum', { name: 'nodejs.heap' }, false],
   ['{job="shop/cart"}', 'metrics_sum', { service_name: 'cart', 'resource.service.namespace': 'shop' }, true],
   ['{job="mail"}', 'metrics_sum', { service_name: 'cart', 'metric.job': 'mail' }, false],
 ])('%s on a row of %s with %j: %s', async (selector, table, row, isPermitted) => {

@@ -32,10 +32,10 @@ function attributeSql({ columns }: StoredTable, scope: 'resource' | 'metric', ke
   const name = scope === 'resource' ? resourceColumnOf(key) : `${scope}.${key}`;
   const column = columns.find((one) => one.name === name);
   const stored = column?.type.endsWith('[]') ? `to_json(${quoteIdentifier(name)})` : quoteIdentifier(name);
-  const scalars = ['string', 'int', 'double', 'bool'].map((kind) => `entry.value ->> '$.${kind}Value'`).join(', ');
+  const scalars = ['string', 'int', 'double', 'bool'].map((kind) => `entry['value'] ->> '$.${kind}Value'`).join(', ');
   const entries = `list_filter(${scope}_overflow, lambda entry: entry.key = ${quoteLiteral(key)})`;
   // An error would quote the value of a row that may be hidden.
-  const text = `CASE WHEN json_valid(entry.value) THEN coalesce(${scalars}, entry.value) ELSE entry.value END`;
+  const text = `CASE WHEN json_valid(entry['value']) THEN coalesce(${scalars}, entry['value']) ELSE entry['value'] END`;
   const ofOverflow = `CASE WHEN len(${scope}_overflow) > 0 THEN list_transform(${entries}, lambda entry: ${text})[1] END`;
   const hasOverflow = columns.some((one) => one.name === `${scope}_overflow`);
   return [...(column ? [`CAST(${stored} AS VARCHAR)`] : []), ...(hasOverflow ? [ofOverflow] : [])];
@@ -71,10 +71,12 @@ const kindSuffixes: Readonly<Record<string, string>> = {
 function nameSql(table: StoredTable, test: LabelTest): string {
   if (!isOfMetrics(table)) return 'false';
   const translated = metricNameSql('name', 'unit', kindSuffixes[table.name] ?? 'NULL::VARCHAR');
-  // Translating is slow, so names without the first word of the wanted ones are ruled out before.
-  const word = test.operator.startsWith('=') && /^([a-zA-Z0-9]+)(?:_|\.[*+])[^|]*$/.exec(test.value)?.[1];
+  // Translating is slow to plan and to run. It keeps a name's first word, which often decides or rules the name out.
+  const word = test.operator.startsWith('=') && /^([a-zA-Z][a-zA-Z0-9]*)(?:_|\.[*+])[^|]*$/.exec(test.value)?.[1];
+  if (word && test.operator === '=~' && test.value === `${word}_.*`)
+    return `starts_with(name, '${word}') AND CASE WHEN ${isRemoteWrite} THEN starts_with(name, '${word}_') ELSE regexp_matches(name, '^${word}[^a-zA-Z0-9:]+[a-zA-Z0-9:]') END`;
   const mayMatch = word ? `contains(name, '${word}')` : 'true';
-  return `CASE WHEN ${isRemoteWrite} THEN ${matchSql(test, 'name')} WHEN ${mayMatch} THEN ${matchSql(test, translated)} END`;
+  return `CASE WHEN NOT ${mayMatch} THEN false WHEN ${isRemoteWrite} THEN ${matchSql(test, 'name')} ELSE ${matchSql(test, translated)} END`;
 }
 
 function testSql(table: StoredTable, test: LabelTest): string {
