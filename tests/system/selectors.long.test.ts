@@ -12,7 +12,7 @@ import { lokiClient } from './loki-client.ts';
 import { connectPrometheus } from './prometheus-client.ts';
 import { searchByStream } from './search-stream.ts';
 import { current, denied, filtered, type Request, shared, testedApart } from './teams/routes.ts';
-import { selectors, sendRows, start } from './teams/rows.ts';
+import { selectors, sendRows, start, traceIdOf } from './teams/rows.ts';
 import { until } from './until.ts';
 
 const seed = Number(process.env.SEED ?? 1);
@@ -163,7 +163,7 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
     );
     expect(stored('metrics_sum', '.series')).not.toEqual([]);
     const counted = await send(
-      'team',
+      'admin',
       'GET',
       `/loki/api/v1/query_range?${new URLSearchParams({ query, start: `${start}`, end: `${start + 3000}`, step: '600' })}`,
     );
@@ -173,6 +173,20 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
     });
     await compareAll(2, 'bank');
   }, 180_000);
+
+  it('reports no statistics that would tell a hidden value from an absent one', async () => {
+    const range = `start=${start}&end=${start + 7200}`;
+    const pathsFor = (word: string, trace: number) => [
+      `/api/search?${range}&explain=true&q={resource.service.name="${word}"}`,
+      `/loki/api/v1/query_range?${range}&query={service_name=~"c.*"} |= " by=${word} "`,
+      `/api/v2/traces/${traceIdOf(0, trace)}`,
+    ];
+    const withoutTimes = async (path: string) =>
+      (await send('team', 'GET', path)).text.replace(/"(ms|execTime)":[\d.e-]+/g, '');
+    const hidden = await Promise.all(pathsFor('secretbank', 1).map(withoutTimes));
+    expect(hidden).toEqual(await Promise.all(pathsFor('absentbank', 99_999).map(withoutTimes)));
+    expect(hidden.join()).toMatch(/"stages":\[\].*"totalLinesProcessed":0/);
+  });
 
   it('filters each of several tenants', async () => {
     for (const route of ['/api/search', '/api/metrics/query', '/loki/api/v1/series', '/prometheus/api/v1/query']) {

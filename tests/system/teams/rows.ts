@@ -11,8 +11,8 @@ export const selectors = [
   '{team=~"blue|7", tier!="vault"}',
 ];
 
-/** Unix time in seconds. The rows are in the two hours from here. */
-export const start = (Math.floor(Date.now() / 3_600_000) - 4) * 3600;
+/** Unix time in seconds. The rows are in the two hours from here. Midnight is between them, so they aren't merged. */
+export const start = Math.floor((Date.now() - 3 * 3_600_000) / 86_400_000) * 86_400 - 3600;
 
 type Labels = Readonly<Record<string, string | number>>;
 

@@ -18,6 +18,8 @@ export class Outcome {
   ranks: Readonly<Record<string, string>> | undefined;
   /** Whether rows were left out because they exceed the limit in the ticket. */
   isCut = false;
+  /** For accounts with selectors. Indexes cover all rows, so what a query reads would reveal what hidden ones contain. */
+  hidesCosts = false;
   /** Includes the stages of repeated attempts, since they took time too. */
   readonly stages = new QueryStages();
 
@@ -75,7 +77,13 @@ export class Outcome {
   }
 
   get summary(): QueryOutcome {
-    if (this.#replacement) return this.#replacement;
+    const whole = this.#replacement ?? this.#own;
+    if (!this.hidesCosts) return whole;
+    const metrics = { ...whole.metrics, inspectedBytes: 0, inspectedFiles: 0, inspectedSpans: 0 };
+    return { ...whole, metrics, stages: [] };
+  }
+
+  get #own(): QueryOutcome {
     const { inspectedBytes, inspectedFiles, inspectedSpans, inspectedTraces, matchedTraces } = this;
     return {
       status: this.#reasons.size === 0 ? 'COMPLETE' : 'PARTIAL',

@@ -48,6 +48,7 @@ export class Execution {
     this.#callSignal = callSignal;
     this.#inFlight = options.inFlight?.enter();
     this.run = { outcome: new Outcome(options.forClients), signal: this.#stop.signal };
+    this.run.outcome.hidesCosts = 'restrictions' in ticket && ticket.restrictions !== undefined;
     // `AbortSignal.any` and `timeout` would take a good part of a small query's time, most of it in the garbage collector.
     this.#timer = setTimeout(() => this.#abort(tooLong(limit)), limit.ms).unref();
     if (callSignal.aborted) this.#onCancel();

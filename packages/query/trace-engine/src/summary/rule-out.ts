@@ -38,8 +38,9 @@ export async function ruleOut(
       const operands = conjuncts
         .filter(({ needs }) => setsFor(summary, block, needs).includes(set))
         .map(({ conjunct }) => conjunct);
-      // The row groups have no hidden spans, so the policy isn't needed.
-      const { selected } = selectGroups({ block, set, policy: undefined }, part, joined('&&', operands));
+      // Then the set may also lack the attributes that the policy tests.
+      if (operands.length === 0) continue;
+      const { selected } = selectGroups({ block, set, policy: summary.policy }, part, joined('&&', operands));
       if (isEmpty(selected)) empty.push(block);
     }
     return own.filter((group) => isIn(empty, group));
