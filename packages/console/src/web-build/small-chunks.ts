@@ -16,9 +16,15 @@ export function mergeSmallChunks({ outputs }: Metafile, directory: string, main:
     outputs[name]!.imports.filter(({ kind }) => kind === 'import-statement').map(({ path }) => path);
   const names = Object.keys(outputs).filter((name) => name.endsWith('.js'));
   const ofMain = importsOf(names.find((name) => outputs[name]!.entryPoint === main)!);
+  // This package declares that it has no side effects, so importing its modules doesn't move them.
+  const isMovable = (name: string): boolean =>
+    !Object.keys(outputs[name]!.inputs).some((path) => path.includes('/dashboards/src/'));
   const isMerged = (name: string): boolean =>
     ofMain.includes(name) ||
-    (!outputs[name]!.entryPoint && outputs[name]!.bytes <= smallBytesMax && importsOf(name).every(isMerged));
+    (!outputs[name]!.entryPoint &&
+      outputs[name]!.bytes <= smallBytesMax &&
+      isMovable(name) &&
+      importsOf(name).every(isMerged));
   const modules = names.filter(isMerged).flatMap((name) => Object.keys(outputs[name]!.inputs).filter(isOwn));
   const imports = modules.map((path) => `import ${JSON.stringify(join(directory, path))};`).join('');
   const pages = names.flatMap((name) => outputs[name]!.entryPoint ?? []).filter((path) => !path.startsWith('..'));
