@@ -129,6 +129,16 @@ it('saves, reads and deletes as Grafana does, and rejects a stale version', asyn
   });
 });
 
+it('imports a shared dashboard with its constants', async () => {
+  const input = { name: 'VAR_JOB', type: 'constant', value: 'node' };
+  const body = { dashboard: { title: 'Shared', __inputs: [input] }, inputs: [{ ...input, value: 'mine' }] };
+  const { uid, importedUrl } = (await call('editor', 'POST', '/import', body)).json;
+  expect(importedUrl).toBe(`/d/${uid}/shared`);
+  expect((await read(`/api/dashboards/uid/${uid}`)).dashboard.__inputs).toEqual(body.inputs);
+  expect((await call('editor', 'POST', '/import', body)).json.status).toBe('name-exists');
+  await call('editor', 'DELETE', `/uid/${uid}`);
+});
+
 it('knows a dashboard without a uid by its title', async () => {
   const { uid } = (await save({ title: 'Script' })).json;
   expect((await save({ title: 'Script' })).json.status).toBe('name-exists');
@@ -226,6 +236,7 @@ it('leads Grafana’s links to the console, without an account', async () => {
     );
   }
   const target = async (path: string) => (await fetch(origin + path, { redirect: 'manual' })).headers.get('location');
+  expect(await target('/grafana/d/shop/a')).toBe('../../../#/d/shop');
   expect(await target('/d-solo/shop/a?panelId=2')).toBe('../../#/d/shop?kiosk&viewPanel=2');
   expect(await target('/dashboards/f/pay/a')).toBe('../../../#/dashboards?folder=pay');
 });

@@ -205,3 +205,9 @@ test.each([
     isNarrowed,
   ]);
 });
+
+test('a heatmap keeps the buckets of a native histogram, even if it is to calculate them', () => {
+  const panel = { type: 'heatmap', targets: [{ expr: 'x' }], options: { calculate: true } };
+  const { rows } = bundled.heatmapRows(dataFor(panel, [series({ __bucket: '0.5' }, 70), series({ __bucket: '2' }, 9)]));
+  expect(rows.map(({ bound }: Json) => bound)).toEqual([0.5, 2]);
+});

@@ -32,12 +32,7 @@ const byType: Readonly<Record<string, (options: Json, panel: Form) => Json>> = {
     sortOrder: sortOrder > 3,
     viewMode: viewMode === 'stat',
   }),
-  dashlist: ({ showStarred, showRecentlyViewed, folderUID, folderId }) => ({
-    showStarred,
-    showRecentlyViewed,
-    folderUID,
-    folderId,
-  }),
+  dashlist: ({ folderUID, folderId }) => ({ folderId: !folderUID && folderId }),
 };
 
 const handlers = /^(min|max|decimals|unit|displayName|color|threshold1|field\.(name|value|label)|__ignore|)$/;

@@ -209,6 +209,8 @@ async function restore(tab: Tab): Promise<void> {
   await tab.click('button', 'Star My service');
   await tab.click('button', 'Edit');
   await fill(tab, { 'Title of the dashboard': 'Spoiled' });
+  await add(tab, 'panel', { Title: 'Mine', Type: 'List of dashboards', Starred: true });
+  await shows(tab, 'Mine', /^Mine\W*My service$/);
   await save(tab);
   await tab.click('button', 'Edit');
   accept(tab);
@@ -244,6 +246,7 @@ async function elsewhere(tab: Tab): Promise<void> {
 }
 
 export async function buildDashboard(tab: Tab): Promise<void> {
+  await tab.page.setViewportSize({ width: 1440, height: 900 });
   await tab.visit('dashboards', { tenant });
   accept(tab, 'Team');
   await tab.click('button', 'New folder');

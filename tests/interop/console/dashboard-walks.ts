@@ -47,6 +47,8 @@ async function choose(tab: Tab, variable: string, name: string): Promise<void> {
 }
 
 async function variables(tab: Tab): Promise<void> {
+  // Only panels in view are loaded.
+  await tab.page.locator('main').evaluate((main) => main.scrollTo(0, 0));
   await choose(tab, 'pod: All', 'cart-2');
   await tab.page.keyboard.press('Escape');
   await shows(tab, 3, '2 MiB');

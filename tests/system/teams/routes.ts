@@ -145,7 +145,7 @@ export const shared = [
     'session session/oidc/:step echo overrides status/buildinfo tenants rules health frontend/settings',
   ),
   ...rulers.flatMap((base) => below(base, ' / /:namespace /:namespace/:group')),
-  ...below('/api/dashboards', ' /db /search /tags'),
+  ...below('/api/dashboards', ' /db /import /search /tags'),
   ...below('/api/dashboards/uid/:uid', ' /versions /versions/:version /restore /trash'),
   ...below('/api/folders', ' /id/:id /:uid /:uid/move'),
   ...below('/api/annotations', ' /graphite /:id'),

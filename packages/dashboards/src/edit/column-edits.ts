@@ -12,9 +12,9 @@ export interface Column {
   readonly isHidden: boolean;
 }
 
-/** Empty for a transformation that is switched off. */
-const idOf = (step: Json): string =>
-  (step.spec ?? step).disabled ? '' : stringOf(step.id ?? step.spec?.id ?? step.group ?? step.kind);
+const idOf = (step: Json): string => stringOf(step.id ?? step.spec?.id ?? step.group ?? step.kind);
+const isOn = (step: Json): boolean => !(step.spec ?? step).disabled;
+const makesTable = (step: Json): boolean => ['labelsToFields', 'merge', 'organize'].includes(idOf(step));
 const stepOf = (panel: Panel, id: string, options: Json): Json =>
   schemaOf(panel) === 1 ? { id, options } : { kind: id, spec: { id, options } };
 
@@ -24,11 +24,15 @@ function withSteps(given: Json, panel: Panel, change: (steps: Json[]) => Json[])
   return withValue(json, path, change(objectsOf(valueAt(json, path))));
 }
 
-/** Adds or removes the transformations that make one table, without times, of the results of instant queries. */
+/**
+ * Adds the transformations that make one table, without times, of the results of instant queries. For other types they
+ * are only switched off, because they have the user's titles and order of columns.
+ */
 export const withTableSteps = (json: Json, panel: Panel, isTable: boolean): Json =>
   withSteps(json, panel, (steps) => {
-    if (!isTable) return steps.filter((step) => !['labelsToFields', 'merge', 'organize'].includes(idOf(step)));
-    if (steps.length > 0) return steps;
+    if (isTable && steps.some((step) => makesTable(step) && isOn(step))) return steps;
+    const disabled = schemaOf(panel) === 1 ? ['disabled'] : ['spec', 'disabled'];
+    if (!isTable || steps.length > 0) return steps.map((step) => (makesTable(step) ? withValue(step, disabled, !isTable || undefined) : step));
     // The other languages return labels as columns.
     const first = panel.queries[0]?.language === 'traceql' ? [stepOf(panel, 'labelsToFields', {})] : [];
     return [...first, stepOf(panel, 'merge', {}), stepOf(panel, 'organize', { excludeByName: { Time: true } })];
@@ -85,7 +89,7 @@ export function withColumns(given: Json, panel: Panel, columns: readonly Column[
     ),
   );
   return withSteps(json, panel, (steps) => {
-    const index = steps.findLastIndex((step) => idOf(step) === 'organize');
+    const index = steps.findLastIndex((step) => isOn(step) && idOf(step) === 'organize');
     if (index < 0) return [...steps, stepOf(panel, 'organize', options)];
     return steps.with(
       index,

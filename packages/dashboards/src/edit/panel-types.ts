@@ -32,11 +32,20 @@ export const isInstant = ({ target }: Query): boolean =>
   (target.instant === true || target.queryType === 'instant' || target.metricsQueryType === 'instant');
 
 /** The members of a target that ask for one moment or for a range. Each data source has its own. */
-export function timingOf({ language }: Query, instant: boolean): Json {
+function timingOf({ language, text, textKey }: Query, instant: boolean): Json {
   const name = instant ? 'instant' : 'range';
   if (language === 'promql') return { instant, range: !instant, queryType: undefined };
-  if (language === 'logql') return { queryType: name, instant: undefined };
+  // In an instant query, only `$__auto` stands for the whole range.
+  const widened = instant && { [textKey]: text.replace(/\[\s*\$\{?__interval\}?\s*\]/g, '[$$__auto]') };
+  if (language === 'logql') return { queryType: name, instant: undefined, ...widened };
   return language === 'traceql' ? { metricsQueryType: name } : {};
+}
+
+/** Has a query ask for one moment or for a range. LogQL returns rows for the first, and series for the second. */
+export function withTiming(json: Json, panel: Panel, query: Query, instant: boolean): Json {
+  const changed = withQuery(json, query, timingOf(query, instant));
+  if (query.language !== 'logql' || !reducingTypes.includes(panel.type)) return changed;
+  return withSetting(changed, panel, ['options', 'reduceOptions', 'values'], instant);
 }
 
 const hasBuckets = ({ text }: Query): boolean =>
@@ -76,7 +85,7 @@ function withColumnsIfTable(json: Json, panel: Panel): Json {
 function withColors(json: Json, panel: Panel, before: Panel): Json {
   const { thresholds, color, ...others } = panel.fieldConfig.defaults;
   const steps = objectsOf(objectOf(thresholds).steps);
-  const wasShown = reducingTypes.includes(before.type) || (others.custom?.thresholdsStyle?.mode ?? 'off') !== 'off';
+  const wasShown = before.type !== 'timeseries' || color?.mode === 'thresholds' || (others.custom?.thresholdsStyle?.mode ?? 'off') !== 'off';
   const isChosen = steps.length > 0 && (wasShown || steps.length !== 2 || steps[1]!.value !== 80);
   const showsStates = /^stat(e|us)-/.test(panel.type) && !(isChosen && steps.length > 1);
   const isOfType = !color || ['palette-classic', 'thresholds', 'continuous-BlPu'].includes(color.mode);
@@ -118,6 +127,7 @@ export function withQueryText(given: Json, { id, type }: Panel, query: Query, te
     ...(query.language === 'traceql' && { queryType: 'traceql' }),
   });
   const after = { ...query, text };
+  if (query.language === 'logql' && isInstant(query) && query.text && hasSeries(after)) return withQuery(changed, after, timingOf(after, true));
   const needsShape =
     type === 'heatmap' || tabularTypes.includes(type) || (reducingTypes.includes(type) && query.language !== 'promql');
   const isAlike =

@@ -147,6 +147,7 @@ it('rejects a folder within itself, and moves the dashboards of subfolders to th
   for (const tenant of ['a', 'b']) await store.put(dashboard({ tenant, folderUid: 'inner' }));
   await change({ kind: 'remove-folder', uid: 'top' });
   expect([await library.folders({ tenant: 'a' }), await store.list('a'), await versions()]).toEqual([[], [], [1]]);
+  expect(await library.archive({ tenant: 'a' })).toMatchObject([{ folder: 'top / inner' }]);
   expect(await store.list('b')).toHaveLength(1);
 });
 

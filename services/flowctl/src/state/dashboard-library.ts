@@ -58,6 +58,12 @@ export function saveDashboard(
   return [withLibrary(stored, tenant, { archive: withVersionLimit(versions, uid) }), outcome];
 }
 
+/** The titles of a folder and its parents. In the bin, they tell apart subfolders that have one title. */
+function pathOf(folders: readonly DashboardFolder[], folderUid: string | undefined): string[] {
+  const folder = folders.find(({ uid }) => uid === folderUid);
+  return folder ? [...pathOf(folders, folder.parentUid), folder.title] : [];
+}
+
 function moveToBin(
   state: FlowState,
   tenant: string,
@@ -70,9 +76,10 @@ function moveToBin(
   if (chosen.length === 0) return [state, done(0)];
   const dashboards = new Map(state.dashboards);
   for (const one of chosen) dashboards.delete(dashboardId(one));
+  const library = libraryOf(state, tenant);
   const archive = [
-    ...unexpired(libraryOf(state, tenant).archive, atMs),
-    ...chosen.map((one) => ({ ...one, deletedAtMs: atMs })),
+    ...unexpired(library.archive, atMs),
+    ...chosen.map((one) => ({ ...one, folder: pathOf(library.folders, one.folderUid).join(' / ').slice(-255), deletedAtMs: atMs })),
   ];
   return [withLibrary({ ...state, dashboards }, tenant, { archive }), done(chosen.length)];
 }

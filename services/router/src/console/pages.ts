@@ -35,11 +35,12 @@ export function addConsolePages(app: FastifyInstance): void {
 
   // The redirects are relative, so that a proxy can add a path.
   for (const [prefix, fragmentOf] of Object.entries(grafanaPages))
-    app.get(`${prefix}/*`, ({ url }, reply) => {
+    app.get(`${prefix}/*`, ({ url, originalUrl }, reply) => {
       const [, path = '', query = ''] = /^([^?]*)(.*)$/s.exec(url)!;
       const segments = path.split('/');
       const uid = segments.slice(prefix.split('/').length).find((segment) => segment !== '') ?? '';
-      return reply.headers(commonHeaders).redirect(`${'../'.repeat(segments.length - 2)}#/${fragmentOf(uid, query)}`);
+      const depth = originalUrl.split('?')[0]!.split('/').length - 2;
+      return reply.headers(commonHeaders).redirect(`${'../'.repeat(depth)}#/${fragmentOf(uid, query)}`);
     });
 
   app.get<{ Params: { name: string } }>('/console/:name', async ({ params, headers }, reply) => {

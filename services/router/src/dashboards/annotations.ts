@@ -3,7 +3,7 @@ import { type DashboardAnnotation, libraryLimits } from '@signaldb/protocol';
 import { z } from 'zod';
 import { count, flag, one } from '../http/params.ts';
 import { builtInOf } from './built-in.ts';
-import { bodyOf, type Call, checked, notFound, valuesOf } from './call.ts';
+import { bodyOf, type Call, checked, noneIfUnimplemented, notFound, valuesOf } from './call.ts';
 
 const timeHint = 'expected Unix time in milliseconds';
 /** Ten digits are what `date +%s` prints, and not a time in 1970. */
@@ -97,7 +97,7 @@ export async function findAnnotations(call: Call) {
     ...{ tenant, dashboardUid: dashboardUid || undefined, panelId: count(query, 'panelId') || undefined },
     ...{ fromMs: count(query, 'from'), toMs: count(query, 'to') || undefined, limit: count(query, 'limit') || 100 },
     ...{ tags: valuesOf(query, 'tags').filter(Boolean), matchesAnyTag: flag(query, 'matchAny') },
-  });
+  }).catch(noneIfUnimplemented);
   return found.map(annotationJson);
 }
 

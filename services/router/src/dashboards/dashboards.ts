@@ -15,10 +15,11 @@ import { builtInDashboards } from '@signaldb/dashboard-files/built-in';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { DashboardEntry, DashboardRecord, DashboardStore } from '@signaldb/protocol';
 import { decodeText } from '@signaldb/runtime';
+import { z } from 'zod';
 import { one, reject } from '../http/params.ts';
 import { accountOf } from '../http/request.ts';
 import { builtInOf, entryOfBuiltIn } from './built-in.ts';
-import { type Call, notFound, slugOf } from './call.ts';
+import { bodyOf, type Call, notFound, slugOf } from './call.ts';
 import { folderOf, foldersOf, placeJson, wantedFolder } from './folders.ts';
 
 /** Where Grafana's links find a dashboard. */
@@ -124,6 +125,17 @@ export function save(call: Call) {
     return reject('the body has no "dashboard". Send {"dashboard": …}, or send the file to POST /api/dashboards');
   const file = dashboardOf(body.dashboard);
   return put(call, { file, expectedVersion: body.overwrite === true ? undefined : file.version, options: body });
+}
+
+/** Takes what `save` does, and `inputs`. Only those of constants matter, because SignalDB is the only data source. */
+export async function importShared(call: Call) {
+  const inputs = z.array(z.looseObject({ name: z.string() })).max(1000).nullish();
+  const body = bodyOf(call, z.looseObject({ dashboard: z.looseObject({ __inputs: inputs }), inputs }));
+  for (const input of body.dashboard.__inputs ?? [])
+    if (input.type === 'constant') input.value = body.inputs?.find(({ name }) => name === input.name)?.value ?? input.value;
+  const file = dashboardOf(body.dashboard);
+  const saved = await put(call, { file, expectedVersion: body.overwrite === true ? undefined : 0, options: body });
+  return saved && { ...saved, title: file.title, imported: true, importedUrl: saved.url, dashboardId: saved.id };
 }
 
 /** Takes a file as it is. Its version is that of another server, so only `?overwrite=true` replaces a dashboard. */

@@ -1,10 +1,9 @@
 // https://grafana.com/docs/grafana/latest/developers/http_api/folder/
 import { hash, randomBytes } from 'node:crypto';
-import { type GrpcError, Status } from '@signaldb/grpc';
 import type { DashboardEntry, DashboardFolder } from '@signaldb/protocol';
 import { z } from 'zod';
 import { count, one, reject } from '../http/params.ts';
-import { bodyOf, type Call, checked, notFound, pageOf, slugOf } from './call.ts';
+import { bodyOf, type Call, checked, noneIfUnimplemented, notFound, pageOf, slugOf } from './call.ts';
 
 /** Older scripts name a folder by a number. The top level has 0. */
 export const folderId = (uid: string): number => (uid ? hash('sha256', uid, 'buffer').readUIntBE(0, 6) : 0);
@@ -20,10 +19,7 @@ export async function foldersOf(
   { tenant, library, store }: Call,
   entries?: readonly DashboardEntry[],
 ): Promise<DashboardFolder[]> {
-  const saved = await library.folders({ tenant }).catch((error: GrpcError) => {
-    if (error.code === Status.UNIMPLEMENTED) return []; // The control plane isn't upgraded yet.
-    throw error;
-  });
+  const saved = await library.folders({ tenant }).catch(noneIfUnimplemented);
   const folders = [...saved];
   for (const entry of entries ?? (await store.list(tenant))) {
     if (!entry.folder || entry.source === 'api' || entry.source === 'builtin' || folderOf(entry, folders)) continue;

@@ -7,7 +7,7 @@ export {
   getAnnotation,
   removeAnnotation,
 } from './annotations.ts';
-export { get, load, remove, save } from './dashboards.ts';
+export { get, importShared, load, remove, save } from './dashboards.ts';
 export { createFolder, getFolder, listFolders, moveFolder, removeFolder, renameFolder } from './folders.ts';
 export { list, listTags, search } from './search.ts';
 export { getVersion, listVersions, purge, restoreDeleted, restoreVersion } from './versions.ts';

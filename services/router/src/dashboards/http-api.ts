@@ -21,6 +21,7 @@ const routes: readonly (readonly [HTTPMethods, string, keyof typeof handlers])[]
   ['GET', '/api/dashboards', 'list'],
   ['POST', '/api/dashboards', 'load'],
   ['POST', '/api/dashboards/db', 'save'],
+  ['POST', '/api/dashboards/import', 'importShared'],
   ['GET', '/api/dashboards/search', 'search'],
   ['GET', '/api/dashboards/tags', 'listTags'],
   ['GET', '/api/dashboards/uid/:uid', 'get'],

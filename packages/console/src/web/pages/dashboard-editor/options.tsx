@@ -27,6 +27,7 @@ const calculation: Option = [
   'options.reduceOptions.calcs.0',
   { ...reducers, firstNotNull: 'First', count: 'Count', diff: 'Difference' },
 ];
+const otherUnit: Option = ['Unit by name, or a suffix', `${defaults}.unit`, 'text'];
 const eachRow: Option = ['A value for each row', 'options.reduceOptions.values', false];
 const noValue: Option = ['Text without data', `${defaults}.noValue`, 'text'];
 const showValue: Option = [
@@ -45,7 +46,7 @@ export const displayOptions: Readonly<Record<string, readonly Option[]>> = {
     ['Line width', `${custom}.lineWidth`, 'number'],
     ['Scale', `${custom}.scaleDistribution.type`, { linear: 'Linear', log: 'Logarithmic' }],
     ['Label of the axis', `${custom}.axisLabel`, 'text'],
-    decimals,
+    decimals, otherUnit,
     ['Tooltip', 'options.tooltip.mode', { single: 'One series', multi: 'All series' }],
     [
       'Draw thresholds',
@@ -57,7 +58,7 @@ export const displayOptions: Readonly<Record<string, readonly Option[]>> = {
   stat: [
     calculation,
     eachRow,
-    decimals,
+    decimals, otherUnit,
     ['Colour', 'options.colorMode', { value: 'Of the value', background: 'Of the background', none: 'None' }],
     ['Sparkline', 'options.graphMode', { area: 'Shown', none: 'Hidden' }],
     [
@@ -67,15 +68,15 @@ export const displayOptions: Readonly<Record<string, readonly Option[]>> = {
     ],
     noValue,
   ],
-  gauge: [calculation, eachRow, decimals, ...limits, noValue],
-  bargauge: [calculation, eachRow, decimals, ...limits, orientation],
-  piechart: [calculation, eachRow, decimals, ['Style', 'options.pieType', { pie: 'Pie', donut: 'Donut' }]],
+  gauge: [calculation, eachRow, decimals, otherUnit, ...limits, noValue],
+  bargauge: [calculation, eachRow, decimals, otherUnit, ...limits, orientation],
+  piechart: [calculation, eachRow, decimals, otherUnit, ['Style', 'options.pieType', { pie: 'Pie', donut: 'Donut' }]],
   barchart: [orientation, ['Stacking', 'options.stacking', stackings], ...limits, showValue, decimals],
   histogram: [
     ['Size of a bucket', 'options.bucketSize', 'number'],
     ['Combine the series', 'options.combine', false],
   ],
-  table: [decimals, noValue],
+  table: [decimals, otherUnit, noValue],
   heatmap: [
     [
       'Colours',
@@ -94,7 +95,7 @@ export const displayOptions: Readonly<Record<string, readonly Option[]>> = {
   'state-timeline': [showValue, ['Merge equal values', 'options.mergeValues', true]],
   'status-history': [showValue],
   dashlist: [
-    ['Title contains', 'options.query', 'text'],
+    ['Starred', 'options.showStarred', false], ['Recent', 'options.showRecentlyViewed', false], ['Title contains', 'options.query', 'text'],
     ['At most', 'options.maxItems', 'number'],
   ],
   alertlist: [

@@ -83,7 +83,7 @@ function QueryEditor({ json, panel, query, onChange }: PanelEditing & { query: Q
               label={`Time of query ${refId}`}
               value={edit.isInstant(query) ? 'Instant' : 'Range'}
               options={['Range', 'Instant']}
-              onChange={(to) => set(edit.timingOf(query, to === 'Instant'))}
+              onChange={(to) => onChange(edit.withTiming(json, panel, query, to === 'Instant'))}
             />
             {language === 'promql' && (
               <Select

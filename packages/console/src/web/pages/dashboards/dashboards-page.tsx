@@ -19,7 +19,7 @@ import { Icon } from '../../ui/icon.tsx';
 import { lazy } from '../../ui/lazy.tsx';
 import { Badge, Panel } from '../../ui/panel.tsx';
 import { Empty, Loaded, Notice } from '../../ui/states.tsx';
-import { Star, uidsIn } from './favourites.tsx';
+import { Star, uidsIn } from '../../ui/favourites.tsx';
 import { ImportPanel, useImports } from './import-panel.tsx';
 
 const AddPanel = lazy(async () => (await import('./add-panel.tsx')).AddPanel);

@@ -14,14 +14,14 @@ import { Loaded, Notice } from '../../ui/states.tsx';
 import type { BoardEditor } from '../dashboard/board.ts';
 import { DashboardView } from '../dashboard/dashboard-view.tsx';
 import type { Draft, Editing, Opened } from '../dashboard-editor/editing.ts';
-import { addRecent, Star } from './favourites.tsx';
+import { addRecent, Star } from '../../ui/favourites.tsx';
 
-/** The steps of each draft, oldest first, by tenant and uid. They remain while the user looks at other pages. */
+/** The steps of each changed draft, oldest first, by tenant and uid. They remain while the user looks at other pages. */
 const drafts = new Map<string, readonly Draft[]>();
 const undoStepsMax = 100;
 
 addEventListener('beforeunload', (event) => {
-  if ([...drafts.values()].some(({ length }) => length > 1)) event.preventDefault();
+  if (drafts.size > 0) event.preventDefault();
 });
 
 /** It is loaded before the first draft is made. */
@@ -68,7 +68,7 @@ function useEditing(uid: string, stored: Draft) {
   const dashboard = useMemo(() => readDashboard(draft.json), [draft.json]);
 
   function setSteps(next: readonly Draft[] | undefined): void {
-    if (next) drafts.set(key, next);
+    if (next && next.length > 1) drafts.set(key, next);
     else drafts.delete(key);
     if (!next) open(undefined);
     setOwnSteps(next);
@@ -134,6 +134,7 @@ function Editable({ uid, dashboard: json, meta, owner }: Found & { uid: string }
   return (
     <>
       {error && <Notice tone="bad">{error.message}</Notice>}
+      {steps && steps[0]!.json.version < Number(json.version) && <Notice>This dashboard has been saved since you began these changes. Cancel shows the new version.</Notice>}
       {steps && <editor.EditBar {...editing} {...{ steps, setSteps }} isOwn={meta.canSave} />}
       <div class="edited">
         <div class="stack grow">

@@ -14,6 +14,7 @@ import { getRules } from '../../../client/rules.ts';
 import { useLoad } from '../../../client/use-load.ts';
 import { hasAllWords } from '../../../model/queries.ts';
 import type { Labels } from '../../../model/series.ts';
+import { uidsIn } from '../../../ui/favourites.tsx';
 import { Loaded } from '../../../ui/states.tsx';
 import { ruleLink, StateBadge } from '../../alerts/rule-parts.tsx';
 import { type Link, writtenLinks } from '../data/links.ts';
@@ -25,6 +26,14 @@ export const dashboardLinks = (all: readonly ListedDashboard[], options: Json, s
     .filter(({ tags }) => stringsOf(options.tags).every((tag) => tags.includes(tag)))
     .flatMap(({ uid, title }) => writtenLinks([{ ...options, title, url: `/d/${uid}` }], scope));
 
+/** Starred and recent dashboards come before those that the search finds. Its tags and folder apply only to it. */
+function listedDashboards(all: readonly ListedDashboard[], options: Json, search: string): ListedDashboard[] {
+  const { showStarred, showRecentlyViewed, showSearch = !showStarred && !showRecentlyViewed, folderUID } = options;
+  const uids = [...(showStarred ? uidsIn('starred') : []), ...(showRecentlyViewed ? uidsIn('recent') : [])];
+  const found = all.filter(({ title, tags, folderUid }) => showSearch && hasAllWords(title, search) && (!folderUID || folderUid === folderUID) && stringsOf(options.tags).every((tag) => tags.includes(tag)));
+  return [...new Set([...uids.flatMap((uid) => all.find((one) => one.uid === uid) ?? []), ...found])];
+}
+
 export function DashboardList({ panel: { options }, look }: PanelProps) {
   const load = useLoad(listDashboards, [], { isTimeless: true });
   const search = interpolate(stringOf(options.query), look.scope, 'text');
@@ -32,8 +41,8 @@ export function DashboardList({ panel: { options }, look }: PanelProps) {
     <Loaded load={load}>
       {(all) => {
         const links = dashboardLinks(
-          all.filter(({ title }) => hasAllWords(title, search)),
-          options,
+          listedDashboards(all, options, search),
+          { ...options, tags: [] },
           look.scope,
         );
         if (links.length === 0) return <p class="board-note">No dashboards match</p>;

@@ -85,8 +85,10 @@ function columnMs({ panel, range, look }: PanelData, sampleMs: number): number {
 
 /** The rows of a heatmap, from the bottom. `labelAt` is the height within a row at which its name or bound lies. */
 export function heatmapRows(data: PanelData): { rows: Row[]; stepMs: number; labelAt: 0 | 0.5 | 1 } {
-  const { calculate, calculation, rowsFrame, yAxis } = data.panel.options;
+  const { calculation, rowsFrame, yAxis } = data.panel.options;
   const series = asSeries(data.frames).map(({ fields }) => fields);
+  // A native histogram has its own buckets, which the text of its query doesn't reveal.
+  const calculate = data.panel.options.calculate && !series[0]?.[1]?.labels?.__bucket;
   const sampleMs = series[0]?.[0]?.config.interval ?? 60_000;
   const stepMs = calculate ? columnMs(data, sampleMs) : sampleMs;
   const limits = { min: numberOf(yAxis?.min), max: numberOf(yAxis?.max) };

@@ -1,7 +1,7 @@
 // Stars and recent dashboards. The browser keeps them, for each account and tenant.
-import { session, tenant } from '../../client/http.ts';
-import { select } from '../../client/view.ts';
-import { Button } from '../../ui/controls.tsx';
+import { session, tenant } from '../client/http.ts';
+import { select } from '../client/view.ts';
+import { Button } from './controls.tsx';
 
 const lengthsMax = { starred: 1000, recent: 5 };
 type List = keyof typeof lengthsMax;
