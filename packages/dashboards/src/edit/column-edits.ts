@@ -32,7 +32,8 @@ export const withTableSteps = (json: Json, panel: Panel, isTable: boolean): Json
   withSteps(json, panel, (steps) => {
     if (isTable && steps.some((step) => makesTable(step) && isOn(step))) return steps;
     const disabled = schemaOf(panel) === 1 ? ['disabled'] : ['spec', 'disabled'];
-    if (!isTable || steps.length > 0) return steps.map((step) => (makesTable(step) ? withValue(step, disabled, !isTable || undefined) : step));
+    if (!isTable || steps.length > 0)
+      return steps.map((step) => (makesTable(step) ? withValue(step, disabled, !isTable || undefined) : step));
     // The other languages return labels as columns.
     const first = panel.queries[0]?.language === 'traceql' ? [stepOf(panel, 'labelsToFields', {})] : [];
     return [...first, stepOf(panel, 'merge', {}), stepOf(panel, 'organize', { excludeByName: { Time: true } })];

@@ -117,7 +117,10 @@ describe.each(Object.entries(forms))('%s', (name, original) => {
     expect(edit.columnsOf(panelOf(json, 1), ['job', 'Value'])).toEqual(columns);
     expect(edit.overrideOf(panelOf(json, 1), 'Size', 'unit')).toBe('bytes');
     expect(panelOf(json, 1).options.sortBy).toEqual([{ displayName: 'Size' }]);
-    const back = ['stat', 'table'].reduce((before, type) => edit.withType(before, panelOf(before, 1), type), edit.withType(json, panelOf(json, 1), 'table'));
+    const back = ['stat', 'table'].reduce(
+      (before, type) => edit.withType(before, panelOf(before, 1), type),
+      edit.withType(json, panelOf(json, 1), 'table'),
+    );
     expect(edit.columnsOf(panelOf(back, 1), ['job', 'Value'])).toEqual(columns);
   });
 
@@ -209,7 +212,13 @@ test.each([
 
 test('a stat of LogQL counts the whole range, or reduces its series', () => {
   const query = 'count_over_time({a="b"}[$__interval])';
-  const { json } = edit.withNewPanel(edit.newDashboard(''), { title: '', unit: '', type: 'stat', language: 'logql', query });
+  const { json } = edit.withNewPanel(edit.newDashboard(''), {
+    title: '',
+    unit: '',
+    type: 'stat',
+    language: 'logql',
+    query,
+  });
   const stat = panelOf(json, 1);
   expect(stat.queries[0]!.text).toBe('count_over_time({a="b"}[$__auto])');
   expect(panelOf(edit.withTiming(json, stat, stat.queries[0]!, false), 1).options.reduceOptions.values).toBe(false);

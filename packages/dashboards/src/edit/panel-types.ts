@@ -85,7 +85,10 @@ function withColumnsIfTable(json: Json, panel: Panel): Json {
 function withColors(json: Json, panel: Panel, before: Panel): Json {
   const { thresholds, color, ...others } = panel.fieldConfig.defaults;
   const steps = objectsOf(objectOf(thresholds).steps);
-  const wasShown = before.type !== 'timeseries' || color?.mode === 'thresholds' || (others.custom?.thresholdsStyle?.mode ?? 'off') !== 'off';
+  const wasShown =
+    before.type !== 'timeseries' ||
+    color?.mode === 'thresholds' ||
+    (others.custom?.thresholdsStyle?.mode ?? 'off') !== 'off';
   const isChosen = steps.length > 0 && (wasShown || steps.length !== 2 || steps[1]!.value !== 80);
   const showsStates = /^stat(e|us)-/.test(panel.type) && !(isChosen && steps.length > 1);
   const isOfType = !color || ['palette-classic', 'thresholds', 'continuous-BlPu'].includes(color.mode);
@@ -127,7 +130,8 @@ export function withQueryText(given: Json, { id, type }: Panel, query: Query, te
     ...(query.language === 'traceql' && { queryType: 'traceql' }),
   });
   const after = { ...query, text };
-  if (query.language === 'logql' && isInstant(query) && query.text && hasSeries(after)) return withQuery(changed, after, timingOf(after, true));
+  if (query.language === 'logql' && isInstant(query) && query.text && hasSeries(after))
+    return withQuery(changed, after, timingOf(after, true));
   const needsShape =
     type === 'heatmap' || tabularTypes.includes(type) || (reducingTypes.includes(type) && query.language !== 'promql');
   const isAlike =

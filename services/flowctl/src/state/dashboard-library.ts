@@ -79,7 +79,11 @@ function moveToBin(
   const library = libraryOf(state, tenant);
   const archive = [
     ...unexpired(library.archive, atMs),
-    ...chosen.map((one) => ({ ...one, folder: pathOf(library.folders, one.folderUid).join(' / ').slice(-255), deletedAtMs: atMs })),
+    ...chosen.map((one) => ({
+      ...one,
+      folder: pathOf(library.folders, one.folderUid).join(' / ').slice(-255),
+      deletedAtMs: atMs,
+    })),
   ];
   return [withLibrary({ ...state, dashboards }, tenant, { archive }), done(chosen.length)];
 }

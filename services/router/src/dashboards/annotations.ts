@@ -93,11 +93,13 @@ export async function findAnnotations(call: Call) {
   const { library, tenant, query } = call;
   if (one(query, 'type') === 'alert' || count(query, 'alertId') > 0) return [];
   const dashboardUid = one(query, 'dashboardUID') ?? (await dashboardUidOf(call, '', count(query, 'dashboardId')));
-  const found = await library.annotations({
-    ...{ tenant, dashboardUid: dashboardUid || undefined, panelId: count(query, 'panelId') || undefined },
-    ...{ fromMs: count(query, 'from'), toMs: count(query, 'to') || undefined, limit: count(query, 'limit') || 100 },
-    ...{ tags: valuesOf(query, 'tags').filter(Boolean), matchesAnyTag: flag(query, 'matchAny') },
-  }).catch(noneIfUnimplemented);
+  const found = await library
+    .annotations({
+      ...{ tenant, dashboardUid: dashboardUid || undefined, panelId: count(query, 'panelId') || undefined },
+      ...{ fromMs: count(query, 'from'), toMs: count(query, 'to') || undefined, limit: count(query, 'limit') || 100 },
+      ...{ tags: valuesOf(query, 'tags').filter(Boolean), matchesAnyTag: flag(query, 'matchAny') },
+    })
+    .catch(noneIfUnimplemented);
   return found.map(annotationJson);
 }
 

@@ -129,10 +129,14 @@ export function save(call: Call) {
 
 /** Takes what `save` does, and `inputs`. Only those of constants matter, because SignalDB is the only data source. */
 export async function importShared(call: Call) {
-  const inputs = z.array(z.looseObject({ name: z.string() })).max(1000).nullish();
+  const inputs = z
+    .array(z.looseObject({ name: z.string() }))
+    .max(1000)
+    .nullish();
   const body = bodyOf(call, z.looseObject({ dashboard: z.looseObject({ __inputs: inputs }), inputs }));
   for (const input of body.dashboard.__inputs ?? [])
-    if (input.type === 'constant') input.value = body.inputs?.find(({ name }) => name === input.name)?.value ?? input.value;
+    if (input.type === 'constant')
+      input.value = body.inputs?.find(({ name }) => name === input.name)?.value ?? input.value;
   const file = dashboardOf(body.dashboard);
   const saved = await put(call, { file, expectedVersion: body.overwrite === true ? undefined : 0, options: body });
   return saved && { ...saved, title: file.title, imported: true, importedUrl: saved.url, dashboardId: saved.id };

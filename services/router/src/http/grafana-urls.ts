@@ -1,7 +1,8 @@
 // Tempo and Grafana both have the route /api/search.
 import type { IncomingMessage } from 'node:http';
 
-const prefix = /^\/grafana\/+(?=api\/(search\/?(\?|$)|dashboards|folders|annotations|health|frontend)|(d|d-solo|dashboards\/f)\/)/;
+const prefix =
+  /^\/grafana\/+(?=api\/(search\/?(\?|$)|dashboards|folders|annotations|health|frontend)|(d|d-solo|dashboards\/f)\/)/;
 const ofTempo = /[?&](q|tags|start|end|spss|minDuration|maxDuration)=/;
 const ofGrafana = /[?&](type=dash-|(query|tag|starred|deleted|page|(dashboard|folder)(Ids|UIDs?))(=|&|$))/;
 

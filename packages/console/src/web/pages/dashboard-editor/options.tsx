@@ -46,7 +46,8 @@ export const displayOptions: Readonly<Record<string, readonly Option[]>> = {
     ['Line width', `${custom}.lineWidth`, 'number'],
     ['Scale', `${custom}.scaleDistribution.type`, { linear: 'Linear', log: 'Logarithmic' }],
     ['Label of the axis', `${custom}.axisLabel`, 'text'],
-    decimals, otherUnit,
+    decimals,
+    otherUnit,
     ['Tooltip', 'options.tooltip.mode', { single: 'One series', multi: 'All series' }],
     [
       'Draw thresholds',
@@ -58,7 +59,8 @@ export const displayOptions: Readonly<Record<string, readonly Option[]>> = {
   stat: [
     calculation,
     eachRow,
-    decimals, otherUnit,
+    decimals,
+    otherUnit,
     ['Colour', 'options.colorMode', { value: 'Of the value', background: 'Of the background', none: 'None' }],
     ['Sparkline', 'options.graphMode', { area: 'Shown', none: 'Hidden' }],
     [
@@ -95,7 +97,9 @@ export const displayOptions: Readonly<Record<string, readonly Option[]>> = {
   'state-timeline': [showValue, ['Merge equal values', 'options.mergeValues', true]],
   'status-history': [showValue],
   dashlist: [
-    ['Starred', 'options.showStarred', false], ['Recent', 'options.showRecentlyViewed', false], ['Title contains', 'options.query', 'text'],
+    ['Starred', 'options.showStarred', false],
+    ['Recent', 'options.showRecentlyViewed', false],
+    ['Title contains', 'options.query', 'text'],
     ['At most', 'options.maxItems', 'number'],
   ],
   alertlist: [

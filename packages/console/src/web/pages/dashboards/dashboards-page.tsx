@@ -15,11 +15,11 @@ import { linkTo, param, select, view } from '../../client/view.ts';
 import { formatCount } from '../../model/format.ts';
 import { hasAllWords } from '../../model/queries.ts';
 import { Button, Select, TextInput } from '../../ui/controls.tsx';
+import { Star, uidsIn } from '../../ui/favourites.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { lazy } from '../../ui/lazy.tsx';
 import { Badge, Panel } from '../../ui/panel.tsx';
 import { Empty, Loaded, Notice } from '../../ui/states.tsx';
-import { Star, uidsIn } from '../../ui/favourites.tsx';
 import { ImportPanel, useImports } from './import-panel.tsx';
 
 const AddPanel = lazy(async () => (await import('./add-panel.tsx')).AddPanel);

@@ -8,13 +8,13 @@ import { useAction } from '../../client/use-action.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { linkWith, param, view } from '../../client/view.ts';
 import { Button } from '../../ui/controls.tsx';
+import { addRecent, Star } from '../../ui/favourites.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { loadStyles } from '../../ui/lazy.tsx';
 import { Loaded, Notice } from '../../ui/states.tsx';
 import type { BoardEditor } from '../dashboard/board.ts';
 import { DashboardView } from '../dashboard/dashboard-view.tsx';
 import type { Draft, Editing, Opened } from '../dashboard-editor/editing.ts';
-import { addRecent, Star } from '../../ui/favourites.tsx';
 
 /** The steps of each changed draft, oldest first, by tenant and uid. They remain while the user looks at other pages. */
 const drafts = new Map<string, readonly Draft[]>();
@@ -134,7 +134,9 @@ function Editable({ uid, dashboard: json, meta, owner }: Found & { uid: string }
   return (
     <>
       {error && <Notice tone="bad">{error.message}</Notice>}
-      {steps && steps[0]!.json.version < Number(json.version) && <Notice>This dashboard has been saved since you began these changes. Cancel shows the new version.</Notice>}
+      {steps && steps[0]!.json.version < Number(json.version) && (
+        <Notice>This dashboard has been saved since you began these changes. Cancel shows the new version.</Notice>
+      )}
       {steps && <editor.EditBar {...editing} {...{ steps, setSteps }} isOwn={meta.canSave} />}
       <div class="edited">
         <div class="stack grow">

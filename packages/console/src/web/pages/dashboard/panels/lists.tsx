@@ -30,7 +30,13 @@ export const dashboardLinks = (all: readonly ListedDashboard[], options: Json, s
 function listedDashboards(all: readonly ListedDashboard[], options: Json, search: string): ListedDashboard[] {
   const { showStarred, showRecentlyViewed, showSearch = !showStarred && !showRecentlyViewed, folderUID } = options;
   const uids = [...(showStarred ? uidsIn('starred') : []), ...(showRecentlyViewed ? uidsIn('recent') : [])];
-  const found = all.filter(({ title, tags, folderUid }) => showSearch && hasAllWords(title, search) && (!folderUID || folderUid === folderUID) && stringsOf(options.tags).every((tag) => tags.includes(tag)));
+  const found = all.filter(
+    ({ title, tags, folderUid }) =>
+      showSearch &&
+      hasAllWords(title, search) &&
+      (!folderUID || folderUid === folderUID) &&
+      stringsOf(options.tags).every((tag) => tags.includes(tag)),
+  );
   return [...new Set([...uids.flatMap((uid) => all.find((one) => one.uid === uid) ?? []), ...found])];
 }
 
@@ -40,11 +46,7 @@ export function DashboardList({ panel: { options }, look }: PanelProps) {
   return (
     <Loaded load={load}>
       {(all) => {
-        const links = dashboardLinks(
-          listedDashboards(all, options, search),
-          { ...options, tags: [] },
-          look.scope,
-        );
+        const links = dashboardLinks(listedDashboards(all, options, search), { ...options, tags: [] }, look.scope);
         if (links.length === 0) return <p class="board-note">No dashboards match</p>;
         return (
           <ul class="board-list">
