@@ -3,9 +3,8 @@
 import sys
 
 import pyarrow as pa
-from pyiceberg.catalog.rest import RestCatalog
-
 from connect import answer
+from pyiceberg.catalog.rest import RestCatalog
 
 
 def main(uri: str, connection: str) -> None:
