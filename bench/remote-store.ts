@@ -59,9 +59,9 @@ export async function main(args: string[]): Promise<void> {
   const copy = cleanUp.adopt(await mkdtemp(join(dir, 'copy-')), (path) => rm(path, { recursive: true }));
   const store = cleanUp.use(await startSlowStore(copy, Number(values.latency)));
   await copyData(dir, copy, store.folder);
-  // The first start after a move writes the tables' metadata anew, and maintenance then its indexes.
+  // The first start after a move writes the tables' metadata anew, and maintenance then the trace index.
   const moved = await startIn(copy, store.env);
-  await moved.command('maintain', '--writer-delete-grace-ms=0').finally(moved.stop);
+  await moved.command('maintain', '--steps=trace-index', '--writer-delete-grace-ms=0').finally(moved.stop);
   const rows = [
     [
       'query',
