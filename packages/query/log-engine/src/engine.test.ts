@@ -141,25 +141,6 @@ test('pages of lines end with their service, unless they would be short', async 
   expect(series.map(({ values }) => values[0])).toEqual([(3000 * 3001) / 2, (700 * 701) / 2]);
 });
 
-test('a long scan estimates its CPU time by the share of selected lines, and by its stages', async () => {
-  const groups = Array.from({ length: 8 }, (_, i) => ({
-    ...older!,
-    key: `${i}`,
-    times: { min: epochNs + BigInt(i), max: epochNs + BigInt(i) },
-  }));
-  const estimates: number[] = [];
-  for (const lines of [
-    '{app="c"} | logfmt',
-    '{app="a"}',
-    '{app="a"} | logfmt |= "x"',
-    '{app="a"} | logfmt',
-    '{app=~"a|b"} | logfmt',
-  ])
-    await metric(`sum by (level) (count_over_time(${lines} [2m]))`, { groups, onPlanned: (ms) => estimates.push(ms) });
-  expect(new Set(estimates).size).toBe(5);
-  expect(estimates).toEqual(estimates.toSorted((a, b) => a - b));
-});
-
 test('the lines of a result come from each of their pages', async () => {
   const [group] = await storeLines([linesOf('a', 1000, 9000)], 'file');
   const stats = new Stats();

@@ -19,8 +19,6 @@ import { mergeSpans } from './series-index/spans.ts';
 const targetIntervalMs = 60_000;
 /** So few series are garbage before V8 has to move their labels and arrays to its old generation. */
 const seriesPerYield = 512;
-/** Measured for `sum(rate(…))` over sorted files, where a sample is a time and a value. */
-const [cpuMsPerNumber, cpuMsPerSeries] = [12e-6, 3e-3];
 
 /** The state of one selector while its batches are read. */
 interface Scan extends Plan {
@@ -203,10 +201,6 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
   const plan = await planSelection({ ...store, groups: async () => groups }, selectorOf(), selection, withContext);
   const capacities = capacitiesOf(plan, plan.times);
   const batches = divide(plan, capacities, store.samplesMax);
-  store.onPlanned?.(
-    batches.reduce((ms, { size }) => ms + size * cpuMsPerNumber, 0),
-    plan.found.size * cpuMsPerSeries,
-  );
   const { found, reads, targets, times } = plan;
   const hasStarts = store.usesStartTimes || found.metrics.some((_, stream) => needsStarts(found, stream));
   const pathsIn = samplePaths([...new Set(found.metrics)], hasStarts);

@@ -38,7 +38,6 @@ export interface MetricsOptions {
   readonly hasOtherSpans?: boolean;
   readonly cache?: FunctionOptions['cache'];
   readonly signal?: AbortSignal | undefined;
-  readonly onPlanned?: FunctionOptions['onPlanned'];
 }
 
 export interface MetricsResult {
@@ -69,7 +68,6 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
     onCut,
     cache: options.cache,
     signal,
-    onPlanned: options.onPlanned,
   };
   const hasSpans = options.hasOtherSpans || tenants.some(({ groups, files }) => groups.length + files.length > 0);
   const found = new Map<Metrics | Compare, readonly SparseSeries[]>();

@@ -33,8 +33,6 @@ interface TaggedSpans extends SpansOfTenant {
   readonly condition: FieldExpression | undefined;
   readonly times: TimeRange;
   readonly signal?: AbortSignal | undefined;
-  /** Called with an estimate of the remaining CPU time, once a field turns out to have many values. */
-  readonly onPlanned?: ((cpuMs: number) => void) | undefined;
 }
 
 /** Without a condition, names are read from about this many of the newest files. */
@@ -205,15 +203,13 @@ async function addSummarizedValues(
 
 /** Of a row group with more different values than this, the list isn't kept. */
 const keptValuesMax = 1000;
-/** For a field that has another value in each row. */
-const cpuMsPerRow = 60e-6;
 
 /** Adds the values of a field in all spans of each group. Short lists are kept in the column cache. */
 async function addValuesOfGroups(
   found: FirstValues<FieldValue>,
   groups: readonly SpanGroup[],
   field: Field,
-  { signal, traceLimit, onPlanned }: TaggedSpans,
+  { signal, traceLimit }: TaggedSpans,
 ): Promise<void> {
   const [key, paths] = [`all values of ${formatExpression(field)}`, pathsOfField(field)];
   const known = ({ rows }: SpanGroup) => rows.known<readonly FieldValue[]>(key)?.value;
@@ -225,13 +221,10 @@ async function addValuesOfGroups(
     if (kept) continue;
     await slice.pause();
     const spans = await readSpans(group, paths, signal);
-    const hadFew = found.last === undefined;
     const value: FieldValue[] = [];
     addValues(found, spans, field, allRows(spans.rows), (one) => !found.last && value.push(one));
     const bytes = value.reduce((sum, { text }) => sum + 64 + 2 * text.length, 256);
     // Without a last value, none was left out.
     if (found.last === undefined && value.length <= keptValuesMax) spans.derived(key, () => ({ value, bytes }));
-    if (!hadFew || !found.last) continue;
-    onPlanned?.(cpuMsPerRow * groups.slice(groups.indexOf(group)).reduce((sum, { rows }) => sum + rows.rows, 0));
   }
 }

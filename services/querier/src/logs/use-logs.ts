@@ -32,10 +32,10 @@ export function useLogs<T>(
   const { times } = options;
   const requests = times ? tenantsOf(options).map((tenant) => ({ tenant, tables: ['logs'], times, isLazy: true })) : [];
   return scanTables(context, requests, run, async (tenants) => {
-    const { outcome, signal, onPlanned } = run;
+    const { outcome, signal } = run;
     const stats = new Stats();
     const result = await work({
-      rows: { windows: logWindows(context, tenants), signal, stats, onPlanned, memoryBytesMax: context.queryBytesMax },
+      rows: { windows: logWindows(context, tenants), signal, stats, memoryBytesMax: context.queryBytesMax },
       async sourcesIn(wanted) {
         const files = await Promise.all(tenants.map(({ tables }) => filesIn(tables.get('logs')!, wanted)));
         return files.flat().map(sourceOf);

@@ -36,8 +36,6 @@ import { type MetricContext, queryError, useMetrics } from './use-metrics.ts';
 export type MetricKind = MetricTicket['kind'];
 
 const rowsPerBatch = 2048;
-/** Rules run many instant queries at once, and a thread would index their recent rows again. */
-const reindexMs = 2300;
 /** Metadata is that of the metrics with points in this time before the newest point. */
 const metadataMs = 86_400_000;
 
@@ -83,8 +81,7 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
   const times = timesRead(expression, { startMs, endMs }, lookbackMs);
   const result = await useMetrics(context, { tenant, otherTenants, times, view }, run, (store, listed, stores) => {
     // A thread would first have to copy these samples from the writers, with the labels of all their series.
-    if (isMostlyInHeads(listed)) run.onPlanned?.(0, Infinity);
-    else if (stepMs === undefined) run.onPlanned?.(0, reindexMs);
+    if (isMostlyInHeads(listed)) run.stayOnMainThread?.();
     const options = {
       expression,
       source: sourceOfTenants(stores),

@@ -47,7 +47,7 @@ export function useMetrics<T>(
     promqlStartTimes: usesStartTimes,
   } = context.config;
   const options = { resourceLabels, hasScopeLabel, replicaLabels, usesStartTimes, samplesMax };
-  const { signal, onPlanned } = run;
+  const { signal } = run;
   const requests = tenantsOf(tenants).map((tenant) => ({ tenant, tables: metricTables, times: rangeOf(times), view }));
   return scanTables(context, requests, run, (listed) => {
     const slice = new TimeSlice(signal);
@@ -62,7 +62,6 @@ export function useMetrics<T>(
         parts: () => parts().map(inMs),
         slice,
         signal,
-        onPlanned,
       };
     };
     const stores = new Map(listed.map((tables) => [tables.tenant, storeOf(tables)]));

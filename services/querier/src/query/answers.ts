@@ -7,12 +7,8 @@ import type { Outcome } from './outcome.ts';
 export interface QueryRun extends Restricted {
   readonly outcome: Outcome;
   readonly signal: AbortSignal;
-  /**
-   * Takes the CPU time that a part of the query is about to need, if its plan shows that. `undividedMs` is needed in
-   * addition, and again by each thread that gets some of the query's times. Infinity keeps the query in its thread.
-   * If it returns a promise, the query is likely to move, and may wait for it instead of working in vain.
-   */
-  readonly onPlanned?: ((cpuMs: number, undividedMs?: number) => unknown) | undefined;
+  /** Keeps the query from moving to query threads, however long it takes. */
+  readonly stayOnMainThread?: (() => void) | undefined;
   /** Whether the result may be passed with `referTo`. */
   readonly isLocal?: boolean | undefined;
 }

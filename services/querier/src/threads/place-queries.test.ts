@@ -1,4 +1,4 @@
-import { setImmediate, setTimeout } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { encodePromqlResult } from '@signaldb/protocol';
 import type { AnsweredTicket, Answers, QueryRun } from '../query/answers.ts';
@@ -68,68 +68,71 @@ it.each([
   expect(events).toEqual([`main ${q}`, ...reports, 'thread 1']);
 });
 
-it.each([
-  [600, 0, ['main']],
-  [600, 5000, ['main']],
-  [1300, 0, ['main', 'thread']],
-  [1300, Infinity, ['main']],
-])('runs PromQL whose plan shows %d ms, and %d undivided, in %j', async (plannedMs, undividedMs, expected) => {
-  const places: string[] = [];
-  const planned = Promise.withResolvers<void>();
-  async function promql(_: unknown, { signal, onPlanned }: QueryRun) {
-    places.push('main');
-    onPlanned!(plannedMs, undividedMs);
-    if (undividedMs === Infinity) planned.resolve();
-    const isPlaced = planned.promise.then(() => setTimeout(60, true));
-    while (expected.length > 1 || !(await Promise.race([isPlaced, false]))) await setImmediate(undefined, { signal });
-    return [];
-  }
-  const pool: PlacementOptions['pool'] = {
-    size: 2,
-    isReady: () => false,
-    leastBusy() {
-      planned.resolve();
-      return 0;
-    },
-    start: async () => {},
-    async answer() {
-      places.push('thread');
-      return { batches: [], outcome: new Outcome().summary };
-    },
-  };
-  const answers = { promql } as unknown as Answers;
-  const placement = new QueryPlacement({ answers, pool, divide: async () => [], afterMs: undefined, onFallback() {} });
-  const ticket: AnsweredTicket = { kind: 'promql', tenant: 'a', q: 'up', startMs: 0, endMs: 0 };
-  await placement.answer(ticket, { outcome: new Outcome(), signal: new AbortController().signal });
-  expect(places).toEqual(expected);
-});
+interface Cost {
+  readonly cpuMs: number;
+  readonly idleMs?: number;
+  readonly stays?: boolean;
+}
 
-it('moves a query that waits after its estimate to warm threads before it continues', async () => {
-  const events: string[] = [];
-  async function log_metrics({ q }: { q: string }, { signal, onPlanned }: QueryRun) {
-    await onPlanned!(q.includes('first') ? 5000 : 600);
-    signal.throwIfAborted();
-    events.push('main');
+/** Returns a function that runs a new query with some cost, and returns the number of threads to which it has moved. */
+function withThreads(size: number): (cost: Cost) => Promise<number> {
+  let now = { cpuMs: 0, idleMs: 0 };
+  let current: Cost;
+  let [readings, parts, queries] = [0, 0, 0];
+  async function log_metrics(_: unknown, { signal, stayOnMainThread }: QueryRun) {
+    const { cpuMs, idleMs = 0, stays } = current;
+    if (stays) stayOnMainThread!();
+    now = { cpuMs: now.cpuMs + cpuMs, idleMs: now.idleMs + idleMs };
+    // A move takes three readings of the clock, and nothing reads it again for a query that has to stay.
+    for (readings = 0; readings < (stays ? 1 : 4); ) await setImmediate(undefined, { signal });
     return [];
   }
   const pool: PlacementOptions['pool'] = {
-    size: 2,
+    size,
     isReady: () => true,
     leastBusy: () => 0,
     start: async () => {},
-    async answer(index) {
-      events.push(`thread ${index}`);
-      return { batches: encodePromqlResult({ type: 'matrix', series: [], warnings: [], infos: [] }), outcome };
+    async answer() {
+      parts++;
+      const batches = encodePromqlResult({ type: 'matrix', series: [], warnings: [], infos: [] });
+      return { batches, outcome: new Outcome().summary };
     },
   };
-  const outcome = new Outcome().summary;
-  const answers = { log_metrics } as unknown as Answers;
-  const divide = () => setTimeout(20, [500_000_000_000n]);
-  const placement = new QueryPlacement({ answers, pool, divide, afterMs: undefined, onFallback() {} });
+  const placement = new QueryPlacement({
+    answers: { log_metrics } as unknown as Answers,
+    pool,
+    divide: async () => Array.from({ length: size - 1 }, (_, i) => BigInt(i + 1) * 100_000_000_000n),
+    afterMs: undefined,
+    onFallback() {},
+    times() {
+      readings++;
+      return now;
+    },
+  });
   const steps = { start: 0n, end: 1_000_000_000_000n, stepNs: 1_000_000_000n, seriesMax: 10, isPartialAllowed: false };
-  for (const app of ['first', 'second']) {
-    const ticket: AnsweredTicket = { kind: 'log_metrics', tenant: 'a', q: `rate({app="${app}"}[1s])`, ...steps };
+  return async (cost) => {
+    current = cost;
+    parts = 0;
+    const ticket: AnsweredTicket = { kind: 'log_metrics', tenant: 'a', q: `rate({app="${queries++}"}[1s])`, ...steps };
     await placement.answer(ticket, { outcome: new Outcome(), signal: new AbortController().signal });
-  }
-  expect(events).toEqual(['thread 1', 'thread 0', 'thread 1', 'thread 0']);
+    return parts;
+  };
+}
+
+it.each([
+  [1, { cpuMs: 2100 }, 1],
+  [2, { cpuMs: 1900 }, 0],
+  [2, { cpuMs: 2100 }, 2],
+  [8, { cpuMs: 600 }, 8],
+  [2, { cpuMs: 9000, idleMs: 9000 }, 0],
+])('with %d cold threads, moves a query that has taken %j to %d', async (size, cost, expected) => {
+  expect(await withThreads(size)(cost)).toBe(expected);
+});
+
+it('moves a query sooner to threads that have run its kind, unless it has to stay', async () => {
+  const ask = withThreads(2);
+  const moved: number[] = [];
+  for (const cpuMs of [600, 2100, 600, 400]) moved.push(await ask({ cpuMs }));
+  expect(moved).toEqual([0, 2, 2, 0]);
+  expect(await ask({ cpuMs: 9000, stays: true })).toBe(0);
 });

@@ -3,7 +3,6 @@
 // reasons.
 
 import { addAbortListener } from 'node:events';
-import { setImmediate } from 'node:timers/promises';
 import { Cache } from '@signaldb/runtime/cache';
 import type { OnFallback } from '@signaldb/runtime/fallbacks';
 import { type Answer, splitOf } from '@signaldb/split';
@@ -11,7 +10,7 @@ import type { RecordBatch } from 'apache-arrow';
 import { type AnsweredTicket, type Answers, answerTicket, type QueryRun } from '../query/answers.ts';
 import type { DivisionRequest } from '../tables/divide-times.ts';
 import { RestartError, restarting } from '../tables/restarts.ts';
-import { CpuForecast } from './cpu-forecast.ts';
+import { BusyClock, type ThreadTimes } from './busy-clock.ts';
 import type { ThreadPool } from './thread-pool.ts';
 
 export interface PlacementOptions {
@@ -19,18 +18,23 @@ export interface PlacementOptions {
   readonly answers: Answers;
   readonly pool: Pick<ThreadPool, 'size' | 'isReady' | 'leastBusy' | 'start' | 'answer'>;
   readonly divide: (request: DivisionRequest) => Promise<bigint[]>;
-  /** Replaces `moveCostMs` and the engines' estimates. With 0, every query runs in threads and is divided if it can be. */
+  /** Replaces `moveAfterMs`. With 0, every query runs in threads and is divided if it can be. */
   readonly afterMs: number | undefined;
   readonly onFallback: OnFallback;
   /** Called after a query that may have filled the main thread's caches. */
   readonly onQueryEnd?: () => void;
+  /** Replaces the main thread's clocks. */
+  readonly times?: () => ThreadTimes;
 }
 
 /**
- * A query moves if the CPU time that it still needs exceeds this. Threads are warm if they share the query, and have run
- * one of its kind. Cold ones first compile its code, and a single one only relieves the main thread.
+ * How long a query keeps the main thread busy before it moves. Moving discards its work, which more threads make up for
+ * sooner. Threads are warm if they share the query, and have run one of its kind. Cold ones each compile its code again.
  */
-const moveCostMs = { warm: 150, cold: 700 };
+function moveAfterMs(threads: number, warmth: 'warm' | 'cold'): number {
+  return { warm: 1000, cold: 4000 }[warmth] / Math.min(Math.max(threads, 2), 8);
+}
+
 const partRowsMin = 250_000;
 
 interface Plan {
@@ -69,26 +73,24 @@ export class QueryPlacement {
 
   /** @throws RestartError if the query should move. It continues here while its threads start */
   async #onMain(ticket: AnsweredTicket, run: QueryRun, plan: () => Promise<Plan>): Promise<readonly RecordBatch[]> {
-    const { answers, pool, afterMs } = this.#options;
+    const { answers, pool, afterMs, times } = this.#options;
     run.signal.throwIfAborted();
     const cancel = new AbortController();
     using _ = addAbortListener(run.signal, () => cancel.abort(run.signal.reason));
-    const forecast = new CpuForecast();
-    const isLong = Promise.withResolvers<undefined>();
-    const announce = (cpuMs: number, undividedMs?: number): Promise<void> | undefined => {
-      forecast.announce(cpuMs, undividedMs);
-      if (forecast.remainingMs <= moveCostMs.warm) return undefined;
-      isLong.resolve(undefined);
-      return plan().then(() => setImmediate());
+    const clock = new BusyClock(times);
+    let mayMove = true;
+    const stayOnMainThread = (): void => {
+      mayMove = false;
     };
-    const onPlanned = afterMs === undefined ? announce : undefined;
-    const work = answerTicket(answers, ticket, { ...run, signal: cancel.signal, onPlanned });
-    const early = await Promise.race([forecast.untilAbove(afterMs ?? moveCostMs.warm, work), isLong.promise]);
+    const work = answerTicket(answers, ticket, { ...run, signal: cancel.signal, stayOnMainThread });
+    /** The query's result, or undefined if it is time to move. */
+    const runFor = async (ms: number) => (await clock.until(afterMs ?? ms, work)) ?? (mayMove ? undefined : work);
+    const early = await runFor(moveAfterMs(pool.size, 'warm'));
     if (early) return early;
 
     const { threads } = await plan();
     const isWarm = threads.length > 1 && this.#kindsInThreads.has(ticket.kind) && threads.every((i) => pool.isReady(i));
-    const untilWorthMoving = () => forecast.untilAbove(afterMs ?? moveCostMs[isWarm ? 'warm' : 'cold'], work);
+    const untilWorthMoving = () => runFor(moveAfterMs(threads.length, isWarm ? 'warm' : 'cold'));
     const start = () => Promise.all(threads.map((index) => pool.start(index))).then(untilWorthMoving, () => work);
     const batches = (await untilWorthMoving()) ?? (await Promise.race([work, start()]));
     if (batches) return batches;

@@ -40,7 +40,6 @@ export async function queryMetrics(
         exemplarsMax: ticket.exemplars,
         cache: { results: context.rowGroups.results, scope: JSON.stringify(scopesOf(ticket)) },
         signal: run.signal,
-        onPlanned: run.onPlanned,
       }),
     );
     run.outcome.addGroups(inspected);

@@ -29,7 +29,7 @@ import { RowPipeline } from '../select/row-pipeline.ts';
 import type { Rows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { outside, Segments, WindowCursor } from '../select/segments.ts';
-import { needsLines, type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
+import { type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
 import { addSummaries } from '../summary/add-summaries.ts';
 import type { AddLines, SummarizedLabels } from '../summary/adders.ts';
 import { addByClass, addEachLine } from './add-samples.ts';
@@ -38,7 +38,6 @@ import { GroupResults } from './group-results.ts';
 import { LineSampler, noSeries } from './line-sampler.ts';
 import { PartialAggregates } from './partial-aggregates.ts';
 import { collectorOf } from './range-functions.ts';
-import { scanEstimator } from './scan-estimate.ts';
 
 export interface MetricOptions extends RunOptions, Omit<EvaluateOptions, 'samplesMax' | 'pause'> {
   /** Keeps the results of row groups for later queries. */
@@ -144,10 +143,7 @@ class RangeEvaluation {
     const { whole, cut } = this.#run.groupsIn(window, this.#segments.range);
     const unsummarized = await this.#addSummaries(whole, select);
     const groups = [...((await this.#groupResults?.addKept(unsummarized)) ?? unsummarized), ...cut];
-    const { readsLines, hasClassifier } = this.#pipeline;
-    const stages = hasClassifier ? 'classified' : readsLines ? 'staged' : undefined;
-    const afterGroup = scanEstimator(groups, { readsLines: needsLines(select), stages }, this.#run);
-    for await (const part of selectParts({ ...select, groups, afterGroup }, this.#run)) {
+    for await (const part of selectParts({ ...select, groups }, this.#run)) {
       await this.#addPart(part);
       if (isCut()) break;
     }

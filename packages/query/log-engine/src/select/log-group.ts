@@ -94,11 +94,6 @@ export interface RunOptions {
   readonly signal?: AbortSignal | undefined;
   /** The memory for the query's lines or series, without the columns that it reads. Default 256 MiB. */
   readonly memoryBytesMax?: number | undefined;
-  /**
-   * A long scan of a metric query calls it after its first groups, with an estimate of the CPU time for the others.
-   * `undividedMs` is time that another thread would need too.
-   */
-  readonly onPlanned?: ((cpuMs: number, undividedMs?: number) => void) | undefined;
   /** The query adds to it. */
   readonly stats?: Stats | undefined;
 }

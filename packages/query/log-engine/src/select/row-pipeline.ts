@@ -111,11 +111,6 @@ export class RowPipeline {
     this.#run = run;
   }
 
-  /** Whether the stages run once for each class of lines, although they read the lines. */
-  get hasClassifier(): boolean {
-    return this.#classify !== undefined;
-  }
-
   /** Reads the labels of a part. The result is valid until the next call. */
   async open({ slice, lines }: Selected): Promise<OpenRows> {
     this.#lines = lines;

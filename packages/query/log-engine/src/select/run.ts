@@ -19,9 +19,6 @@ export class Run {
   readonly nowNs = BigInt(Date.now()) * 1_000_000n;
   readonly #windows: RunOptions['windows'];
   readonly #slice: TimeSlice;
-  readonly #onPlanned: ((cpuMs: number, undividedMs?: number) => unknown) | undefined;
-  /** The caller's decision whether the query continues here. */
-  #decided: Promise<unknown> | undefined;
   /** Reads ahead may outlast their window, so its groups keep their numbers. */
   readonly #numbers = new WeakMap<LogGroup, number>();
   /** The bounds of each group's times, rounded. */
@@ -30,20 +27,12 @@ export class Run {
   readonly #pages = { scan: Buffer.alloc(0), lengths: Buffer.alloc(0) };
   #times: { readonly of: RowGroup; readonly times: Promise<Times> } | undefined;
 
-  constructor({
-    groups = [],
-    windows,
-    signal,
-    stats = new Stats(),
-    memoryBytesMax = 256 << 20,
-    onPlanned,
-  }: RunOptions) {
+  constructor({ groups = [], windows, signal, stats = new Stats(), memoryBytesMax = 256 << 20 }: RunOptions) {
     this.#enter(groups);
     this.#windows = windows;
     this.signal = signal;
     this.stats = stats;
     this.memoryBytesMax = memoryBytesMax;
-    this.#onPlanned = onPlanned;
     this.#slice = new TimeSlice(signal);
   }
 
@@ -99,17 +88,10 @@ export class Run {
     return this.#times.times;
   }
 
-  /** Tells the caller how much CPU time the query still needs. The next pause waits if the caller returns a promise. */
-  announce(cpuMs: number, undividedMs?: number): void {
-    this.#decided = Promise.resolve(this.#onPlanned?.(cpuMs, undividedMs));
-  }
-
   /** Lets other tasks run if the query has worked for long. Rejects if the query was cancelled. */
   pause(): Promise<void> {
     this.signal?.throwIfAborted();
-    const decided = this.#decided;
-    this.#decided = undefined;
-    return decided ? decided.then(() => this.pause()) : this.#slice.pause();
+    return this.#slice.pause();
   }
 
   /** Calls `work` for all numbers below `count`, in chunks of at most `chunkMax`, with pauses between them. */

@@ -66,8 +66,6 @@ export interface SelectOptions {
   readonly duplicates: Duplicates | undefined;
   /** Brings the other columns that the caller will read of a slice into the cache. */
   readonly readAhead?: (group: LogGroup, slice: RowGroup) => Promise<unknown>;
-  /** Called after each group, with the number of its rows that were yielded. */
-  readonly afterGroup?: (group: LogGroup, rows: number) => void;
 }
 
 /** Reads the lines of a part, and counts their bytes. */
@@ -134,7 +132,7 @@ async function* narrow(
 }
 
 /** Whether a selection reads the lines of its rows. */
-export const needsLines = ({ plan, readsLines }: SelectOptions): boolean => readsLines || plan.lineFilters.length > 0;
+const needsLines = ({ plan, readsLines }: SelectOptions): boolean => readsLines || plan.lineFilters.length > 0;
 
 /** How many groups a search opens ahead for each one in which it has found nothing. */
 const growthMax = 32;
@@ -157,12 +155,6 @@ export async function* selectParts(options: SelectOptions, run: Run): AsyncGener
   const ahead = { open, isEmpty, isNeeded, costOf: (group: LogGroup) => group, startsSlowly: !isRemote, expected };
   for await (const [group, parts] of openAhead(groups, ahead)) {
     done++;
-    let passed = 0;
-    for (const part of direction === 'backward' ? parts.reverse() : parts)
-      for await (const selected of narrow(group, part, options, run)) {
-        passed += selected.rows.length;
-        yield selected;
-      }
-    options.afterGroup?.(group, passed);
+    for (const part of direction === 'backward' ? parts.reverse() : parts) yield* narrow(group, part, options, run);
   }
 }

@@ -35,8 +35,6 @@ export interface SummaryQuery extends LabelQuery {
 const groupsAtOnce = 256;
 /** The sets of labels are forgotten beyond this number. */
 const setsMax = 200_000;
-/** A thread would fetch and decode the summaries again. Up to these limits, the time for them is no reason to move. */
-const [groupMs, undividedMsMax] = [4, 2000];
 
 /** Adds the lines of a group, and returns their number. */
 type Add = (adderOf: AdderOf) => number;
@@ -58,8 +56,6 @@ export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery
     const fetched = new Map(
       await Promise.all(groups.map(async (own) => [own, await fetchSummary(own, names, query, run)] as const)),
     );
-    const served = [...fetched.values()].filter(Boolean).length;
-    if (served > 0 && from * groupMs < undividedMsMax) run.announce(0, served * groupMs);
     const open = async (group: LogGroup) => {
       const own = fetched.get(group);
       return own && !(await query.duplicates?.of(group))?.length ? own.open() : undefined;

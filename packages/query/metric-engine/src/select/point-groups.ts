@@ -76,8 +76,6 @@ export interface MetricStore extends LabelRules {
   readonly samplesMax: number;
   readonly slice: TimeSlice;
   readonly signal?: AbortSignal | undefined;
-  /** Called before a selector reads its samples, with an estimate of the CPU time for its samples, and for its series. */
-  readonly onPlanned?: ((samplesMs: number, seriesMs: number) => void) | undefined;
 }
 
 const indexKey = 'series index';

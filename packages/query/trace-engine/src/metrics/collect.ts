@@ -26,26 +26,13 @@ export interface CollectedTenant {
 export interface CollectOptions {
   readonly tenants: readonly CollectedTenant[];
   readonly signal?: AbortSignal | undefined;
-  /** Called before a scan, with an estimate of its CPU time. */
-  readonly onPlanned?: ((cpuMs: number) => void) | undefined;
-}
-
-/** The CPU time of a scan for each row, and for each row and column. Measured with `rate()` and `compare()`. */
-const [cpuMsPerRow, cpuMsPerValue] = [60e-6, 6e-6];
-/** Ids and times have a value of their own in each row, and take longer than a column with a dictionary. */
-const cpuMsPerTraceRow = 100e-6;
-
-function cpuMsOf(groups: readonly SpanGroup[], paths: readonly string[], needsTraces: boolean): number {
-  const columns = new Set(paths.filter((path) => groups[0]!.rows.leaves.has(path))).size;
-  const eachMs = cpuMsPerRow + columns * cpuMsPerValue + (needsTraces ? cpuMsPerTraceRow : 0);
-  return groups.reduce((sum, { rows }) => sum + rows.rows, 0) * eachMs;
 }
 
 /** Gives a collector the spans that a function's pipeline selects. */
 export async function collect(
   { pipeline }: Metrics | Compare,
   collector: Collector,
-  { tenants, signal, onPlanned }: CollectOptions,
+  { tenants, signal }: CollectOptions,
 ): Promise<void> {
   const { paths, needsWholeTraces: wantsWholeTraces } = collector;
   for (const { tenant, windows } of tenants) {
@@ -60,8 +47,6 @@ export async function collect(
       },
     };
     for await (const inspected of windows()) {
-      const scanned = inspected.filter((group) => cached(group) === undefined);
-      if (scanned[0]) onPlanned?.(cpuMsOf(scanned, paths(scanned[0]), run.selection === undefined));
       for await (const found of run.findIn(inspected, visits)) await collector.add(found.spans, found.mask, found);
     }
   }

@@ -45,7 +45,7 @@ export async function fill(
   aggregation: Aggregation,
   metrics: Metrics,
   limits: AggregationOptions,
-  { tenants, steps, exemplarsMax, cache, signal, onPlanned }: FunctionOptions,
+  { tenants, steps, exemplarsMax, cache, signal }: FunctionOptions,
   isExact: Uint8Array | undefined,
 ): Promise<void> {
   const times = startsOfSteps(steps);
@@ -56,7 +56,7 @@ export async function fill(
     collect(
       metrics,
       { ...needsOfScan(metrics, exemplarsMax), ...adding },
-      { tenants: [{ tenant, windows: () => [inspected] }], signal, onPlanned },
+      { tenants: [{ tenant, windows: () => [inspected] }], signal },
     );
   const inAllSteps = cachingCollector(metrics, aggregation, limits, cache?.results);
   const scanBlocks = (tenant: TenantSpans, blocks: ReadonlyMap<SpanGroup, UsedBlock>, areScanned: boolean) =>

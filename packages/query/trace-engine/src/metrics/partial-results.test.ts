@@ -53,18 +53,6 @@ it.each([
   if (!q.includes('>>')) expect(read).not.toHaveBeenCalled();
 });
 
-it('estimates the time of a scan, but not for row groups whose results it has', async () => {
-  const query = parseMetricsQuery('{ duration > 7ns } | rate() by(name)');
-  async function plannedMs(from: bigint) {
-    const range = { startNs: epochNs + from * minuteNs, endNs: epochNs + (from + 5n) * minuteNs, stepNs: minuteNs };
-    const onPlanned = jest.fn<(ms: number) => void>();
-    await evaluateDense({ query, tenants, range, cache, seriesMax: 1000, exemplarsMax: 0, onPlanned });
-    return onPlanned.mock.calls.reduce((sum, [ms]) => sum + ms, 0);
-  }
-  expect(await plannedMs(0n)).toBeGreaterThan(0);
-  expect(await plannedMs(2n)).toBe(0);
-});
-
 it('does not use the partial results for a single sample, which can begin between their steps', async () => {
   const query = parseMetricsQuery('{} | count_over_time()');
   const ask = async (range: MetricsRange) => {
