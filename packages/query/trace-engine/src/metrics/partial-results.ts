@@ -12,6 +12,8 @@ import { undefinedIfTooMany } from './groups.ts';
 
 /** A partial result is kept if it has at most one group and step for this many spans. Otherwise, it saves no time. */
 const spansPerSampleMin = 16;
+/** Fewer spans are aggregated faster than their result is kept. */
+const spansMin = 64;
 /** The memory of an aggregation without groups. */
 const emptyBytes = 2000;
 
@@ -32,7 +34,8 @@ export function cachingCollector(
     results.find<Aggregation | null>(source, `${key} in ${selection}`);
   return {
     add(spans, mask, { group, selection } = {}) {
-      let partial: Aggregation | null | undefined = group && selection ? find(group.key, selection) : null;
+      let partial: Aggregation | null | undefined =
+        group && selection && spans.rows >= spansMin ? find(group.key, selection) : null;
       if (partial === undefined) {
         partial = aggregateRowGroup(metrics, spans, mask, { group: group!, stepNs, hasExemplars }) ?? null;
         results.keep(group!.key, `${key} in ${selection}`, partial, partial ? emptyBytes + partial.bytes : 0);
@@ -41,7 +44,7 @@ export function cachingCollector(
       else aggregation.addSpans(spans, mask, group);
     },
     cached(group, selection) {
-      const partial = find(group.key, selection);
+      const partial = group.rows.rows >= spansMin && find(group.key, selection);
       return partial ? () => aggregation.merge(partial) : undefined;
     },
   };

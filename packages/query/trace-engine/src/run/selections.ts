@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import type { RowGroup } from '@signaldb/columns';
 import { count, type Mask, noRows, rowsIn } from '@signaldb/query-kit';
 import type { Spans } from '../spans/spans.ts';
@@ -7,14 +8,14 @@ const keyLengthMax = 4096;
 /** The memory of a selection in the cache besides its rows and the query: objects, and the key of the row group. */
 const entryBytes = 512;
 
-/** A text that is equal for parts of queries with the same meaning. Undefined if it would be very long. */
+/** A short text that is equal for parts of queries with the same meaning. Undefined for very long ones. */
 export function keyOfQuery(part: object | undefined): string | undefined {
   const key = JSON.stringify(part ?? {}, (name, value) => {
     if (name === 'at') return undefined; // the position in the text
     if (typeof value === 'bigint') return `${value}n`;
     return typeof value === 'number' ? `${Object.is(value, -0) ? '-' : ''}${value}` : value;
   });
-  return key.length > keyLengthMax ? undefined : key;
+  return key.length > keyLengthMax ? undefined : hash('sha256', key, 'base64');
 }
 
 const nameOf = (key: string): string => `selected by ${key}`;
