@@ -89,9 +89,11 @@ const pagesOver =
     };
     const all: string[] = [];
     for (const [page, content] of Object.entries(contents)) {
-      const { completeMs, problems, requests } = await draw(tab, `#/${page}&${range}`, content);
+      const { contentMs, completeMs, problems, requests } = await draw(tab, `#/${page}&${range}`, content);
       const last = requests.toSorted((a, b) => a.endMs - b.endMs).at(-1);
-      console.error(`  ${page}: ${Math.round(completeMs)} ms, until ${last?.url}`);
+      console.error(
+        `  ${page}: content after ${Math.round(contentMs)} ms, all after ${Math.round(completeMs)} ms, until ${last?.url}`,
+      );
       all.push(...problems.map((problem) => `${page}: ${problem}`));
     }
     assert(all.length === 0, all.join('\n'));

@@ -136,9 +136,10 @@ it.each([
   [35_000, 20_000],
   [30_000, 10_000],
   [20_000, undefined],
-])('reads the calls of about 20,000 requests before %d ms', (toMs, fromMs) => {
+])('reads the calls of about 20,000 requests before %d ms', async (toMs, fromMs) => {
   const counts = new Map([10, 20, 30, 40].map((time) => [time, 10_000]));
-  expect(callsStartMs({ fromMs: 0, toMs } as Source, [{ counts } as unknown as RequestFigures])).toBe(fromMs);
+  const found = [{ counts } as unknown as RequestFigures];
+  expect(await callsStartMs({ fromMs: 0, toMs } as Source, { found, stepSeconds: 10 })).toBe(fromMs);
 });
 
 it.each<[string, number[], number[], [number, number] | undefined]>([

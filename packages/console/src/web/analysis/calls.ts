@@ -2,7 +2,7 @@
 import { quote } from '../model/queries.ts';
 import { totalOf } from '../model/series.ts';
 import { filterOf, loadPeerCalls, type Peer, type PeerCalls, type ReadSeries } from './peers.ts';
-import { callsStartMs, loadRequests, scopeOf, serviceField } from './services.ts';
+import { callsStartMs, lastRequestMs, loadRequests, scopeOf, serviceField } from './services.ts';
 import { type Source, spanTotals } from './source.ts';
 
 export interface Call {
@@ -109,9 +109,9 @@ export interface Neighbour extends Call {
  * tenant's calls are read only in a `period` around the service's last request.
  */
 export async function loadNeighbours(source: Source, service: string, stepSeconds: number, isWhole = false) {
-  const services = isWhole ? [] : (await loadRequests(source, scopeOf(), stepSeconds)).found;
-  const lastMs = services.find(({ name }) => name === service)?.lastMs ?? source.toMs;
-  const fromMs = callsStartMs({ ...source, toMs: lastMs }, services);
+  const all = isWhole ? { found: [], stepSeconds } : await loadRequests(source, scopeOf(), stepSeconds);
+  const lastMs = await lastRequestMs(source, all, service);
+  const fromMs = await callsStartMs({ ...source, toMs: lastMs }, all);
   // The calls to a service that has stopped fail after its last request.
   const afterMs = fromMs === undefined ? 0 : (lastMs - fromMs) / 2;
   const period = fromMs === undefined ? undefined : { fromMs, toMs: Math.min(source.toMs, lastMs + afterMs) };

@@ -1,6 +1,7 @@
 // Rates and errors of services, counted from their spans.
 import { isRequest, quote } from '../model/queries.ts';
 import { type Series, sumOf, totalOf } from '../model/series.ts';
+import { fittedStep } from '../model/time-range.ts';
 import { activePeriod, type Source, spanSteps } from './source.ts';
 
 export const serviceField = 'resource.service.name';
@@ -58,14 +59,48 @@ export async function loadVersions(source: Source, service: string, stepSeconds:
 /** Finding the parents of spans takes a second for a million, so calls are first read from about this many requests. */
 const mappedRequestsMax = 20_000;
 
+/** The requests of all services. */
+export interface AllRequests {
+  readonly found: readonly RequestFigures[];
+  readonly stepSeconds: number;
+}
+
+const countsOf = ({ found }: AllRequests): Series['points'] => sumOf(found.map(({ counts }) => ({ points: counts })));
+
+/** Whether a step has far too many requests to read their calls, and can be divided. */
+const isCrowded = (count: number, stepSeconds: number): boolean => count > 8 * mappedRequestsMax && stepSeconds > 1;
+
+/** The step that ends at `time`, and its requests by shorter steps. */
+async function zoomInto(source: Source, time: number, stepSeconds: number): Promise<[Source, AllRequests]> {
+  const fromMs = Math.max(source.fromMs, (time - stepSeconds) * 1000);
+  const step = { ...source, fromMs, toMs: Math.min(source.toMs, time * 1000) };
+  return [step, await loadRequests(step, scopeOf(), fittedStep(step, 60))];
+}
+
 /** When the newest requests of the source begin whose calls are read at first. Undefined if all of them are read. */
-export function callsStartMs(source: Source, services: readonly RequestFigures[]): number | undefined {
-  const steps = [...sumOf(services.map(({ counts }) => ({ points: counts })))].sort(([a], [b]) => b - a);
-  const lastStep = steps.findLast(([time]) => time * 1000 >= source.toMs)?.[0] ?? Infinity;
+export async function callsStartMs(
+  source: Source,
+  all: AllRequests,
+  wanted = mappedRequestsMax,
+): Promise<number | undefined> {
   let requests = 0;
-  for (const [time, count] of steps) {
-    if (requests >= mappedRequestsMax && count > 0) return Math.max(source.fromMs, time * 1000);
-    if (time <= lastStep) requests += count;
+  for (const [time, count] of [...countsOf(all)].sort(([a], [b]) => b - a)) {
+    if (time * 1000 <= source.fromMs || (time - all.stepSeconds) * 1000 >= source.toMs) continue;
+    if (requests >= wanted && count > 0) return time * 1000;
+    if (isCrowded(count, all.stepSeconds)) {
+      const startMs = await callsStartMs(...(await zoomInto(source, time, all.stepSeconds)), wanted - requests);
+      if (startMs !== undefined) return startMs;
+    }
+    requests += count;
   }
   return undefined;
+}
+
+/** The end of a step with the service's last request. The step is short enough for its calls to be read. */
+export async function lastRequestMs(source: Source, all: AllRequests, service: string): Promise<number> {
+  const lastMs = all.found.find(({ name }) => name === service)?.lastMs;
+  if (lastMs === undefined || lastMs <= source.fromMs) return source.toMs;
+  const time = Math.ceil(lastMs / 1000 / all.stepSeconds) * all.stepSeconds;
+  if (!isCrowded(countsOf(all).get(time) ?? 0, all.stepSeconds)) return lastMs;
+  return lastRequestMs(...(await zoomInto(source, time, all.stepSeconds)), service);
 }

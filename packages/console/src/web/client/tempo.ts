@@ -1,5 +1,6 @@
 // The Tempo API: docs/query/traceql.md.
 import { exactSpansMax } from '../analysis/durations.ts';
+import { countQueue } from '../analysis/long-ranges.ts';
 import { filteredSource } from '../analysis/service-filter.ts';
 import { type FoundTrace, type Source, spanSteps } from '../analysis/source.ts';
 import type { OtlpTrace } from '../model/span-tree.ts';
@@ -8,12 +9,15 @@ import { getJson } from './http.ts';
 import { serviceFilter } from './service-filter.ts';
 import { param, view } from './view.ts';
 
+const queued = countQueue();
+
 /** The current tenant's data in the view's range. */
-export const wholeSourceOf = (signal: AbortSignal): Source => ({
-  fromMs: view.range.fromMs,
-  toMs: view.range.toMs,
-  get: (path, params) => getJson(path, params, signal),
-});
+export const wholeSourceOf = (signal: AbortSignal): Source =>
+  queued({
+    fromMs: view.range.fromMs,
+    toMs: view.range.toMs,
+    get: (path, params) => getJson(path, params, signal),
+  });
 
 /** The same, in the view's environment and namespace. */
 export const sourceOf = (signal: AbortSignal): Source => filteredSource(wholeSourceOf(signal), serviceFilter());

@@ -3,21 +3,25 @@ import { useState } from 'preact/hooks';
 import { changeKinds } from '../../analysis/change-kinds.ts';
 import { confinementText, loadChangedServices, type RankedChange } from '../../analysis/change-ranking.ts';
 import { isErrorLine, isRejected } from '../../analysis/changes.ts';
+import { orLastDay } from '../../analysis/long-ranges.ts';
 import { serviceField } from '../../analysis/services.ts';
 import { filteredLink } from '../../client/service-filter.ts';
 import { sourceOf } from '../../client/tempo.ts';
 import { type Load, useLoad } from '../../client/use-load.ts';
-import { view } from '../../client/view.ts';
+import { param, view } from '../../client/view.ts';
 import { formatSecond } from '../../model/format.ts';
 import { matcher, quote } from '../../model/queries.ts';
 import { colorOf } from '../../model/series.ts';
 import { Sparkline } from '../../ui/chart.tsx';
 import { Button } from '../../ui/controls.tsx';
 import { Panel } from '../../ui/panel.tsx';
+import { SampleNotice } from '../../ui/sample-notice.tsx';
 import { Loaded, Notice } from '../../ui/states.tsx';
 import { ServiceLink } from './requests.tsx';
 
 const [servicesAtFirst, changesOfEach, changesOfOne] = [4, 2, 5];
+/** Finding changes takes ten counts over twice the range. After this time, a long range gives way to its last day. */
+const patienceMs = 10_000;
 
 const periodOf = ({ fromMs, toMs }: RankedChange) => ({ from: fromMs, to: toMs ?? view.params.get('to') ?? '' });
 
@@ -101,7 +105,15 @@ function ChangeRow({ change }: { change: RankedChange }) {
 }
 
 export function Changes({ service, after }: { service?: string; after: Load<unknown> }) {
-  const load = useLoad((signal) => loadChangedServices(sourceOf(signal)), [], { after });
+  const isWhole = param('whole') !== '';
+  const load = useLoad(
+    (signal) => {
+      const deadline = isWhole ? undefined : AbortSignal.timeout(patienceMs);
+      return orLastDay(sourceOf, loadChangedServices, { signal, deadline });
+    },
+    [isWhole],
+    { after },
+  );
   const [showsAll, setShowsAll] = useState(false);
   const services = load.data?.services ?? [];
   const own = services.find((one) => one.service === service)?.changes ?? [];
@@ -133,8 +145,9 @@ export function Changes({ service, after }: { service?: string; after: Load<unkn
       }
     >
       <Loaded load={load}>
-        {({ hasHistory, silentSinceMs, message }) => (
+        {({ hasHistory, silentSinceMs, message, sample }) => (
           <>
+            <SampleNotice what="the changes" periods={sample} />
             {silentSinceMs && (
               <Notice>No requests or log lines have a time after {formatSecond(silentSinceMs)}.</Notice>
             )}
@@ -142,7 +155,7 @@ export function Changes({ service, after }: { service?: string; after: Load<unkn
             {count === 0 && (
               <p class="padded muted">
                 {hasHistory
-                  ? 'No clear change in this time range.'
+                  ? `No clear change in this ${sample[0] ? 'sample' : 'time range'}.`
                   : 'The data covers too little of this time range to show a change. Choose a shorter one, or wait.'}
               </p>
             )}

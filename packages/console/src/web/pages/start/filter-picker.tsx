@@ -8,7 +8,8 @@ const labels = { environment: 'Environment', namespace: 'Namespace' };
 
 /** Chooses an environment and a namespace. Each is offered if there is a choice, or if the URL has one. */
 export function FilterPicker() {
-  const values = useLoad((signal) => loadFilterValues(wholeSourceOf(signal)), []).data;
+  // It starts after the page's main query, because counts over long ranges run one at a time.
+  const values = useLoad((signal) => Promise.resolve(wholeSourceOf(signal)).then(loadFilterValues), []).data;
   const offered = (['environment', 'namespace'] as const).filter((part) => param(part) || values?.[part][1]);
   if (offered.length === 0) return null;
   return (

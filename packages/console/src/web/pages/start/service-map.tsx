@@ -1,7 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import { type Call, loadCalls } from '../../analysis/calls.ts';
 import { filterOf } from '../../analysis/peers.ts';
-import { callsStartMs, type RequestFigures } from '../../analysis/services.ts';
+import { type AllRequests, callsStartMs, type RequestFigures } from '../../analysis/services.ts';
 import { filteredLink } from '../../client/service-filter.ts';
 import { sourceOf } from '../../client/tempo.ts';
 import { type Load, useLoad } from '../../client/use-load.ts';
@@ -18,12 +18,13 @@ const [servicesMax, callsMax] = [100, 300];
 /** From this share of errors on, a service or a call is marked. */
 const failingShare = 0.02;
 
-export function ServiceMap({ services, after }: { services: readonly RequestFigures[]; after: Load<unknown> }) {
+export function ServiceMap({ requests, after }: { requests: AllRequests; after: Load<unknown> }) {
+  const services = requests.found;
   const isWhole = param('map') !== '';
   const load = useLoad(
     async (signal) => {
       const source = sourceOf(signal);
-      const sinceMs = isWhole ? undefined : callsStartMs(source, services);
+      const sinceMs = isWhole ? undefined : await callsStartMs(source, requests);
       return { sinceMs, ...(await loadCalls({ ...source, fromMs: sinceMs ?? source.fromMs })) };
     },
     [isWhole],

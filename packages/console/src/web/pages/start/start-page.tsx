@@ -36,7 +36,7 @@ function Services() {
               {message && <Notice>Some services are missing: {message}</Notice>}
               <Changes after={services} />
               <Requests groups={found} stepSeconds={stepSeconds} after={services} />
-              <ServiceMap services={found} after={services} />
+              <ServiceMap requests={{ found, stepSeconds }} after={services} />
             </>
           );
         if (tables.length === 0) return <Welcome />;
