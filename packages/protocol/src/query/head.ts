@@ -24,6 +24,9 @@ export const headAction = defineAction({
     endMs: z.number().optional(),
     wanted: z.enum(['samples', 'exemplars', 'series', 'names', 'values', 'metadata']),
     usesLastOnly: z.boolean().optional(),
+    /** Writers of version 0.4 ignore these two, and return row groups with all labels. */
+    readsStreams: z.boolean().optional(),
+    usedLabels: z.array(z.string()).optional(),
     label: z.string().optional(),
     resourceLabels: z.array(z.string()).optional(),
     hasScopeLabel: z.boolean().optional(),

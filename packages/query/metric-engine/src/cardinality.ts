@@ -1,11 +1,11 @@
 // Counts which metrics and labels make the series, from the indexes.
 import { PairIndex } from '@signaldb/hash';
 import { type Listing, visitListed } from './lists.ts';
-import { streamHashOf } from './select/found-series.ts';
 import { type MetricStore, withHead } from './select/point-groups.ts';
 import type { SelectedMetric } from './select/selected-metric.ts';
 import { Selector } from './select/selector.ts';
-import { type LabelRules, labelsOf } from './select/stream-labels.ts';
+import type { LabelRules } from './select/stream-labels.ts';
+import { IndexStreams, StreamDescription } from './select/stream-source.ts';
 import type { GroupIndex } from './series-index/group-index.ts';
 
 type Count = { readonly name: string; readonly value: number };
@@ -61,6 +61,8 @@ class Census {
   readonly #otherValues = new PairIndex();
   readonly #rules: LabelRules;
   readonly #seriesMax: number;
+  readonly #description = new StreamDescription();
+  #source: IndexStreams | undefined;
   #valuesKept = 0;
 
   /** @param weight a power of 2 */
@@ -75,17 +77,18 @@ class Census {
   }
 
   add(index: GroupIndex, stream: number, selected: SelectedMetric): void {
-    const high = streamHashOf(index, stream, selected, 1);
+    if (this.#source?.texts !== index.data) this.#source = new IndexStreams(index, this.#rules);
+    const high = this.#source.hashOf(stream, 1) + selected.hash[1]!;
     if ((high >>> 0) * this.weight >= 2 ** 32) return;
-    if (!addTo(this.#streams, streamHashOf(index, stream, selected, 0), high)) return;
-    const labels = labelsOf(this.#rules, index, stream, selected.boundLabel);
+    if (!addTo(this.#streams, this.#source.hashOf(stream, 0) + selected.hash[0]!, high)) return;
+    this.#source.describe(stream, selected.metric, this.#description);
+    const { hashes, count } = this.#description;
+    const labels = this.#description.labels.subarray(0, count);
     const { labelHashes, data } = index;
-    const sumOf = (half: number) => labels.reduce((sum, label) => (sum + labelHashes[2 * label + half]!) | 0, 0);
-    const [ofLow, ofHigh] = [sumOf(0), sumOf(1)];
     const named = (wanted: string) => labels.find((label) => index.nameOf(label) === wanted);
     const namespace = data.values[named('k8s_namespace_name') ?? named('namespace') ?? -1];
     for (const { name, bound, hash } of selected.outputs) {
-      if (!addTo(this.series, ofLow + hash[0]!, ofHigh + hash[1]!)) continue;
+      if (!addTo(this.series, hashes[0]! + hash[0]!, hashes[1]! + hash[1]!)) continue;
       this.#count('__name__', name);
       if (namespace && (this.namespaces.size < namespacesMax || this.namespaces.has(namespace)))
         this.namespaces.set(namespace, (this.namespaces.get(namespace) ?? 0) + this.weight);

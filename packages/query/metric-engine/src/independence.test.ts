@@ -5,7 +5,7 @@ import { rangeQuery } from '@signaldb/promql';
 import type { MetricStore, PointGroup } from './select/point-groups.ts';
 import { seriesSourceOf } from './series-source.ts';
 import { inScope, otlpMetric, otlpRequest } from './testing/otlp-points.ts';
-import { TestHead } from './testing/test-head.ts';
+import { askEach, TestHead } from './testing/test-head.ts';
 import { batchesOf, inBatches, inFiles, storeOf, textOf } from './testing/test-store.ts';
 
 const t0 = Date.UTC(2026, 0, 1);
@@ -30,6 +30,13 @@ function randomRequests(random: RandomOtlp): object[] {
       const cumulative = { timeMs, startMs, asInt: total, flags: Number(random.next() < 0.05) };
       const delta = { timeMs, startMs: random.pick([previousMs, previousMs, timeMs - 900]), asInt: added };
       const own = [otlpMetric('gauge', 'g', [cumulative]), otlpMetric('counter', 'c', [cumulative])];
+      const buckets = {
+        count: total + i,
+        sum: i % 7 ? -total / 2 : undefined,
+        bucketCounts: [total, i],
+        explicitBounds: [1],
+      };
+      own.push(otlpMetric('histogram', 'h', [{ timeMs, startMs, flags: cumulative.flags, ...buckets }]));
       const shared = [
         otlpMetric('counter', 'pair', [{ ...cumulative, attributes: { replica: `${pid}` } }]),
         otlpMetric(pid % 3 === 0 ? 'counter' : 'deltaCounter', 'mixed', [delta]),
@@ -45,7 +52,13 @@ const queries = [
   ...['g', 'target_info', 'count_over_time(target_info[3m])', 'increase(c_total[4m])'],
   ...['pair_total', 'rate(pair_total[2m])', 'irate(pair_total[2m])', 'resets(pair_total[5m])'],
   ...['d_total', 'rate(d_total[15s])', 'rate(d_total[150s])', 'irate(d_total[1m])', 'increase(d_total[1m])'],
-  'rate(mixed_total[100s])',
+  ...[
+    'rate(mixed_total[100s])',
+    'count(g)',
+    'max by (instance) (rate(c_total[3m]))',
+    'h_bucket',
+    'increase(h_sum[4m])',
+  ],
   ...['g smoothed', 'rate(pair_total[1m] smoothed)', 'increase(c_total[1m] anchored)', 'rate(d_total[15s] smoothed)'],
 ];
 
@@ -74,15 +87,18 @@ describe.each(seeds)('random processes of SEED=%d', (seed) => {
       await inFiles(requests, { order: ['time'], rowGroupRowsMax: 40 }),
       await inFiles(requests, { ...compacted, rowGroupRowsMax: 90 }),
     ];
-    const head = new TestHead();
-    for (const [i, some] of shuffled.slice(1).entries())
-      for (const { table, batch } of batchesOf(some)) await head.add(table, [batch], i % 2 === 0);
-    const withHead = storeOf(inBatches(...shuffled[0]!), { ...options, head: head.ask });
+    const withHeads: MetricStore[] = [];
+    for (const stored of [0, 1]) {
+      const heads = [new TestHead(), new TestHead(), new TestHead()];
+      for (const [i, some] of shuffled.slice(stored).entries())
+        for (const { table, batch } of batchesOf(some)) await heads[i % (2 + stored)]!.add(table, [batch], i < 3);
+      withHeads.push(storeOf(inBatches(...shuffled.slice(0, stored).flat()), { ...options, head: askEach(heads) }));
+    }
     for (const query of queries) {
       const expected = await run(whole, query);
       expect(expected.samples).not.toEqual([]);
       for (const groups of layouts) expect(await run(storeOf(groups, options), query)).toEqual(expected);
-      expect(await run(withHead, query)).toEqual(expected);
+      for (const store of withHeads) expect(await run(store, query)).toEqual(expected);
     }
   });
 

@@ -23,7 +23,8 @@ import {
 import type { SelectedMetric } from './select/selected-metric.ts';
 import { choiceOf, Selector } from './select/selector.ts';
 import { groupsWithNewValues, type ValueList } from './select/stored-values.ts';
-import { LabelLookup, labelsOf, withRequiredReplicas } from './select/stream-labels.ts';
+import { LabelLookup, withRequiredReplicas } from './select/stream-labels.ts';
+import { IndexStreams, StreamDescription } from './select/stream-source.ts';
 import { possibleValues } from './series-index/column-values.ts';
 import { type FileLabels, type GroupIndex, type GroupSummary, noLabel } from './series-index/group-index.ts';
 import type { SeriesIndexFile } from './series-index/index-file.ts';
@@ -231,9 +232,12 @@ export async function listLabelNames(store: MetricStore, listing: Listing): Prom
       const { names, resources, attributes, setSizes } = index.data;
       if (names.every((name) => entries.has(name))) return undefined;
       const isSeen = new Uint8Array(setSizes.length);
-      return (stream, { boundLabel }) => {
+      const source = new IndexStreams(index, { ...store, replicaLabels: [] });
+      const described = new StreamDescription();
+      return (stream, { metric, boundLabel }) => {
         if (isSeen[resources[stream]!] && isSeen[attributes[stream]!]) return;
-        for (const label of labelsOf(store, index, stream, boundLabel)) entries.add(index.nameOf(label));
+        source.describe(stream, metric, described);
+        for (let i = 0; i < described.count; i++) entries.add(index.nameOf(described.labels[i]!));
         if (boundLabel === undefined || !names.includes(boundLabel))
           isSeen[resources[stream]!] = isSeen[attributes[stream]!] = 1;
       };

@@ -74,19 +74,15 @@ it.each(readdirSync(directory).filter((name) => name.endsWith('.txt')))('gives t
   for (const entry of entries) {
     const whole = await respond(entry.query, entry.when);
     const ofHead = await respond(entry.query, entry.when, storeOf([], { head: head.ask }));
-    const plain = await respond(
-      entry.query,
-      entry.when,
-      storeOf([], { head: head.ask, plainSeries: head.plainSeries }),
-    );
-    for (const response of new Set([whole, ofHead, plain, await respondInParts(entry, whole)])) {
+    const inPlace = await respond(entry.query, entry.when, storeOf([], { head: head.askInPlace }));
+    for (const response of new Set([whole, ofHead, inPlace, await respondInParts(entry, whole)])) {
       const lines = withRecordedRounding(showResponse(entry, response), entry.response);
       if (lines.join('\n') !== entry.response.join('\n'))
         differences.push({
           ...entry,
           lines,
           isOfHead: response === ofHead,
-          isPlain: response === plain,
+          isInPlace: response === inPlace,
           isWhole: response === whole,
         });
     }

@@ -6,25 +6,35 @@ import { mergeParts, orderOf, sortSamples } from './merge/merge-samples.ts';
 import { alternates, zerosAtStarts } from './merge/start-times.ts';
 import { contextMs } from './merge/times.ts';
 import { type Batch, divide } from './select/batches.ts';
-import { firstOutputSection, StreamSamples, samplePaths, timesSection } from './select/copy-samples.ts';
+import { samplePaths } from './select/copy-samples.ts';
+import type { CopyStream } from './select/head-request.ts';
+import { HeadRuns, hasSeveralReplicas } from './select/head-runs.ts';
 import { type Plan, planReads } from './select/plan.ts';
-import { type MetricStore, type Times, withHead } from './select/point-groups.ts';
+import { askHead, type MetricStore, type PointGroup, type Times } from './select/point-groups.ts';
 import { BatchReader } from './select/read-batches.ts';
-import { choiceOfOne, Selector } from './select/selector.ts';
+import { choiceOf, Selector } from './select/selector.ts';
 import { withRequiredReplicas } from './select/stream-labels.ts';
+import { firstOutputSection, StreamSamples, timesSection } from './select/stream-samples.ts';
 import { severalStarts } from './series-index/group-index.ts';
-import { mergeSpans } from './series-index/spans.ts';
+import { mergeIntervals } from './series-index/intervals.ts';
 
 /** `target_info` has a sample at each multiple of this, while its resource has points. */
 const targetIntervalMs = 60_000;
 /** So few series are garbage before V8 has to move their labels and arrays to its old generation. */
 const seriesPerYield = 512;
 
+/** What a selector reads of row groups and of heads. */
+interface SelectionPlan extends Plan {
+  readonly heads: HeadRuns;
+  readonly times: Times;
+}
+
 /** The state of one selector while its batches are read. */
 interface Scan extends Plan {
   readonly store: MetricStore;
   readonly times: Times;
   readonly warn: Selection['warn'];
+  readonly copyFromHeads: CopyStream;
   /** For each stream, the most samples that it may have, and its position in its batch. */
   readonly capacities: Float64Array;
   readonly places: Uint32Array;
@@ -35,12 +45,12 @@ interface Scan extends Plan {
 }
 
 /** The most samples that each stream of a plan may have. */
-function capacitiesOf({ found, reads, targets }: Plan, times: Times): Float64Array {
-  const capacities = new Float64Array(found.metrics.length);
+function capacitiesOf({ reads, targets, heads, times }: SelectionPlan): Float64Array {
+  const capacities = heads.capacities();
   for (const { streams, lengths } of reads)
     for (let run = 0; run < streams.length; run++) capacities[streams[run]!]! += lengths[run]!;
-  for (const [stream, spans] of targets)
-    for (const { startMs, endMs } of mergeSpans(spans)) {
+  for (const [stream, intervals] of targets)
+    for (const { startMs, endMs } of mergeIntervals(intervals)) {
       const lengthMs = Math.max(0, Math.min(endMs, times.endMs) - Math.max(startMs, times.startMs));
       capacities[stream]! += Math.floor(lengthMs / targetIntervalMs) + 3;
     }
@@ -58,14 +68,14 @@ function streamsOf({ found, capacities, places }: Scan, batch: Batch): StreamSam
   });
 }
 
-/** Writes the samples of `target_info`: at both ends of each span, and at the whole minutes between them. */
-function writeTarget({ numbers, times }: Scan, stream: StreamSamples, spans: readonly Times[]): void {
+/** Writes the samples of `target_info`: at both ends of each interval, and at the whole minutes between them. */
+function writeTarget({ numbers, times }: Scan, stream: StreamSamples, intervals: readonly Times[]): void {
   const add = (timeMs: number) => {
     numbers[stream.next(timesSection)] = timeMs;
     numbers[stream.next(firstOutputSection)] = 1;
     if (timeMs >= times.startMs && timeMs <= times.endMs) stream.length++;
   };
-  for (const { startMs, endMs } of mergeSpans(spans)) {
+  for (const { startMs, endMs } of mergeIntervals(intervals)) {
     add(startMs);
     const firstMs = Math.ceil(Math.max(startMs, times.startMs) / targetIntervalMs) * targetIntervalMs;
     for (let timeMs = firstMs; timeMs <= Math.min(endMs, times.endMs); timeMs += targetIntervalMs) add(timeMs);
@@ -153,6 +163,7 @@ function* seriesOf(scan: Scan, batch: Batch, streams: readonly StreamSamples[], 
     number = batch.streams[place]!;
     const samples = streams[place]!;
     if (samples.selected.metric.kind === 'target') writeTarget(scan, samples, targets.get(number)!);
+    else scan.copyFromHeads(number, samples);
     if (samples.length === 0) continue;
     // The series of one target usually have the same times. With the same array, the evaluator finds their windows once.
     if (!samples.hasTimes(numbers, timesMs)) {
@@ -171,35 +182,32 @@ function* seriesOf(scan: Scan, batch: Batch, streams: readonly StreamSamples[], 
 }
 
 /** Plans the reads for the selection's own times, or also for the context around them if its series need that. */
-async function planSelection(store: MetricStore, selector: Selector, selection: Selection, withContext: Times) {
+async function planSelection(store: MetricStore, selection: Selection): Promise<SelectionPlan> {
   const { matchers, startMs, endMs, seriesMax } = selection;
-  const storeAt = (times: Times, usesLastOnly = false) =>
-    withHead(store, { ...times, matchers, wanted: 'samples', usesLastOnly });
-  if (!store.usesStartTimes) {
-    const times = { startMs, endMs };
-    const plan = await planReads(storeAt(times, selection.usesLastOnly), selector, times, {
-      seriesMax,
-      context: withContext,
-    });
-    if (!plan.found.needsContext) return { ...plan, times };
+  const selector = new Selector(store, matchers);
+  const withContext = { startMs: startMs - contextMs, endMs: endMs + contextMs };
+  const stored = await store.groups(withContext, choiceOf([selector]));
+
+  /** With a context, it gives up as soon as it finds that the series need it. */
+  async function planFor(times: Times, context?: Times): Promise<SelectionPlan | undefined> {
+    const usesLastOnly = context && selection.usesLastOnly;
+    const recent = await askHead(store, { ...times, matchers, wanted: 'samples', usesLastOnly, readsStreams: true });
+    const groups: PointGroup[] = [...stored, ...recent.groups];
+    if (context && hasSeveralReplicas(recent.streams, groups.length > 0)) return undefined;
+    const plan = await planReads({ ...store, groups: async () => groups }, selector, times, { seriesMax, context });
+    if (context && plan.found.needsContext) return undefined;
+    const heads = new HeadRuns(recent.streams, plan.found);
+    await heads.plan(store, selector, seriesMax);
+    return context && plan.found.needsContext ? undefined : { ...plan, heads, times };
   }
-  return { ...(await planReads(storeAt(withContext), selector, withContext, { seriesMax })), times: withContext };
+
+  const narrow = store.usesStartTimes ? undefined : await planFor({ startMs, endMs }, withContext);
+  return narrow ?? (await planFor(withContext))!;
 }
 
 async function* select(store: MetricStore, selection: Selection): AsyncGenerator<StoredSeries[]> {
-  const { matchers, startMs, endMs } = selection;
-  const withContext = { startMs: startMs - contextMs, endMs: endMs + contextMs };
-  // Most selectors of recent times need none.
-  let selector: Selector | undefined;
-  const selectorOf = () => {
-    selector ??= new Selector(store, matchers);
-    return selector;
-  };
-  const groups = await store.groups(withContext, choiceOfOne(selectorOf));
-  const plain = groups.length === 0 && !store.usesStartTimes && (await store.plainSeries?.(selection, store));
-  if (plain) return yield* plain;
-  const plan = await planSelection({ ...store, groups: async () => groups }, selectorOf(), selection, withContext);
-  const capacities = capacitiesOf(plan, plan.times);
+  const plan = await planSelection(store, selection);
+  const capacities = capacitiesOf(plan);
   const batches = divide(plan, capacities, store.samplesMax);
   const { found, reads, targets, times } = plan;
   const hasStarts = store.usesStartTimes || found.metrics.some((_, stream) => needsStarts(found, stream));
@@ -217,6 +225,7 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
     places: new Uint32Array(capacities.length),
     buffer: numbers.buffer,
     warn: selection.warn,
+    copyFromHeads: plan.heads.copier({ numbers, times, hasStarts }),
   };
   for (const batch of batches) {
     const streams = streamsOf(scan, batch);
@@ -233,5 +242,6 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
 
 /** The series of a store, for one PromQL query. */
 export const seriesSourceOf = (store: MetricStore): SeriesSource => ({
-  select: (selection) => select(withRequiredReplicas(store, selection.matchers), selection),
+  select: (selection) =>
+    select(withRequiredReplicas({ ...store, usedLabels: selection.usedLabels }, selection.matchers), selection),
 });

@@ -1,11 +1,11 @@
 // The metrics in the writers' memory.
 import { isMainThread } from 'node:worker_threads';
 import type { HeadRequest, MetricStore } from '@signaldb/metric-engine';
-import { decodeHeadParts, type HeadTable, plainSeries, readHead } from '@signaldb/metric-engine/head';
+import { decodeHeadParts, type HeadPart, type HeadTable, readHead } from '@signaldb/metric-engine/head';
 import { headAction, restrictedHeadAction } from '@signaldb/protocol';
 import type { FileOrigins } from '../files/fetch-file.ts';
 import { fromWriter } from '../files/from-writer.ts';
-import type { ScanContext, TenantTables } from '../row-groups/scan-tables.ts';
+import type { TenantTables } from '../row-groups/scan-tables.ts';
 
 /** Finds listed generations in the writer of the single process. Throws NOT_FOUND if one is gone. */
 export type LocalHead = (tenant: string, generations: readonly string[]) => readonly HeadTable[];
@@ -16,10 +16,8 @@ export interface HeadOrigins {
   readonly localHead?: LocalHead | undefined;
 }
 
-type HeadReader = Pick<MetricStore, 'head' | 'plainSeries'>;
+type HeadReader = Pick<MetricStore, 'head'>;
 type Pacing = Pick<MetricStore, 'slice'> & { readonly signal: AbortSignal };
-
-type HeadQuery = Parameters<typeof plainSeries>[3];
 
 const timeoutMs = 60_000;
 
@@ -27,7 +25,7 @@ const finite = (timeMs: number): number | undefined => (Number.isFinite(timeMs) 
 
 /** Reads the generations among the listed files. Its functions fail if one is gone (`isFileGone`). */
 export function headReader(
-  { origins, localHead, rowGroups }: HeadOrigins & Pick<ScanContext, 'rowGroups'>,
+  { origins, localHead }: HeadOrigins,
   { tenant, tables }: TenantTables,
   pacing: Pacing,
 ): HeadReader {
@@ -44,7 +42,7 @@ export function headReader(
         tenant,
         [...byWriter.values()].flatMap((names) => [...names]),
       ),
-      { slice: pacing.slice, cache: rowGroups.cache },
+      pacing,
     );
   return {
     async head(request) {
@@ -56,14 +54,13 @@ export function headReader(
   };
 }
 
-function localReader(tables: readonly HeadTable[], query: HeadQuery): HeadReader {
+function localReader(tables: readonly HeadTable[], { slice }: Pacing): HeadReader {
   return {
-    plainSeries: (selection, rules) => plainSeries(tables, selection, rules, query),
     async head(request) {
-      const parts: Uint8Array[] = [];
+      const parts: HeadPart[] = [];
       for (const part of readHead(tables, request)) {
         if (part) parts.push(part);
-        await query.slice.pause();
+        await slice.pause();
       }
       return decodeHeadParts(parts);
     },

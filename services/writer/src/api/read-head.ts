@@ -2,7 +2,7 @@
 
 import type { CallContext } from '@signaldb/flight';
 import { metricTables } from '@signaldb/metric-engine';
-import { type Generation, readHead } from '@signaldb/metric-engine/head';
+import { encodeHeadParts, type Generation, readHead } from '@signaldb/metric-engine/head';
 import type { HeadQuery, HotFilesAnswer, HotFilesRequest } from '@signaldb/protocol';
 import { TimeSlice } from '@signaldb/query-kit';
 import { createMatcher } from '@signaldb/query-kit/patterns';
@@ -74,7 +74,7 @@ export async function* serveHead(heads: Heads, query: HeadQuery, { signal }: Cal
     resourceLabels: resourceLabels && new Set(resourceLabels),
   };
   const slice = new TimeSlice(signal);
-  for (const part of readHead(heads.tablesOf(tenant, generations), request)) {
+  for (const part of encodeHeadParts(readHead(heads.tablesOf(tenant, generations), request))) {
     if (part) yield part;
     await slice.pause();
   }

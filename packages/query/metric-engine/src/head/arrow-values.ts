@@ -106,6 +106,16 @@ export class ValueWriter {
   }
 }
 
+/** The upper half of a 64-bit integer. */
+export const highWordAt = (view: DataView, at: number): number => view.getInt32(at) ^ signBit;
+
+/** An unsigned 64-bit integer, as the nearest double. */
+export const unsignedAt = (view: DataView, at: number): number =>
+  (highWordAt(view, at) >>> 0) * 2 ** 32 + view.getUint32(at + 4);
+
+/** A double. It was written with the opposite sign. */
+export const doubleAt = (view: DataView, at: number): number => -view.getFloat64(at);
+
 /** The position after the value at `at`. */
 export function endOfValue({ kind, children }: Shape, view: DataView, at: number): number {
   if (kind === LONG) return at + 8;

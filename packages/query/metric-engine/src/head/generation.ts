@@ -1,8 +1,9 @@
 import type { SignalTable } from '@signaldb/tables';
 import type { Times } from '../select/point-groups.ts';
-import type { Span } from '../series-index/spans.ts';
+import type { StreamSamples } from '../select/stream-samples.ts';
+import type { Interval } from '../series-index/intervals.ts';
 import type { LabelIndex } from './label-index.ts';
-import type { SampleBuffer } from './sample-buffer.ts';
+import type { SampleCopier } from './sample-copier.ts';
 import type { RunWriter } from './sample-runs.ts';
 
 /** Points of one table, as queries read them. They never change. */
@@ -11,17 +12,19 @@ export interface Generation {
   readonly minTimeMs: number;
   readonly maxTimeMs: number;
   /** By the id of a `target_info`, the times in which its resource has points. */
-  readonly targets: ReadonlyMap<number, readonly Span[]>;
+  readonly targets: ReadonlyMap<number, readonly Interval[]>;
   has(id: number): boolean;
   /**
    * Appends the base time and the run of a series, if it has the series. Returns the number of samples.
    * @param fromMs earlier samples may be left out
    */
   write(id: number, writer: RunWriter, fromMs: number): number;
-  /** Appends the times and values of a series, if it has the series. */
-  read(id: number, samples: SampleBuffer): void;
-  /** The same, but it may leave out samples before the last time within the buffer's range. */
-  readLast(id: number, samples: SampleBuffer): void;
+  /** At least the number of a series' samples from a time on. */
+  samplesMaxOf(id: number, fromMs: number): number;
+  /** The last of a series' times within some times, or -Infinity. */
+  lastTimeOf(id: number, times: Times): number;
+  /** Appends the samples of a series that are within the copier's times. */
+  copy(id: number, stream: StreamSamples, copier: SampleCopier): void;
 }
 
 /** What a query reads of one table. It stays valid when the writer has dropped its parts. */
@@ -35,14 +38,6 @@ export interface HeadTable {
 /** The generations that may have points of some times. */
 export const generationsAt = ({ generations }: HeadTable, { startMs, endMs }: Times): Generation[] =>
   generations.filter(({ minTimeMs, maxTimeMs }) => minTimeMs <= endMs && maxTimeMs >= startMs);
-
-/** Appends the samples of a series that have its last time within the buffer's range. */
-export function readLastOf(generations: HeadTable['generations'], id: number, samples: SampleBuffer): void {
-  for (let i = generations.length - 1, lastMs = -Infinity; i >= 0 && lastMs <= generations[i]!.maxTimeMs; i--) {
-    generations[i]!.readLast(id, samples);
-    lastMs = samples.keepLast();
-  }
-}
 
 /** Appends the time from which the next run begins. */
 export function writeBase({ out }: RunWriter, baseMs: number): void {

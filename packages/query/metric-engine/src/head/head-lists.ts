@@ -95,7 +95,7 @@ export class HeadList {
     this.#tries++;
     const addsMetric = this.#needsMetrics && this.#hasMetric[metric] === 0;
     const addsNames = isExhausted[attributesOf[id]!] === 0 || isExhausted[resourceOf[id]!] === 0;
-    const label = this.#matching.labelOf(id, this.#name, this.#isPromoted);
+    const label = this.#labels.labelOf(id, this.#name, this.#isPromoted);
     const addsValue = label !== noLabel && this.#hasEntry[label] === 0;
     if (!(addsMetric || addsNames || addsValue) || !this.#matching.matches(id)) return;
     const bound = boundLabels[metrics[metric]!.kind];

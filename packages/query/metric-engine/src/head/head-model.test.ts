@@ -133,15 +133,14 @@ class Trial {
     this.#model = undefined;
   }
 
-  /** Reads as a querier of its own does, and as that of the single process. */
+  /** Reads in each way in which queriers do. */
   async checkSamples(selector: string, times: Times = always, usesLastOnly = false): Promise<void> {
     const matchers = parseSelector(selector);
     const selection = { matchers, ...times, usesLastOnly, seriesMax: 1e6, signal: undefined, warn() {} };
     const expected = selectFrom(this.model, matchers, times).map((one) => [keyOf(one), one.samples.flat()] as const);
-    const { ask: head, plainSeries } = this.#head;
     const from = usesLastOnly ? -2 : 0;
-    for (const options of [{ head }, { head, plainSeries }]) {
-      const found = await samplesIn(storeOf([], options), selection);
+    for (const head of this.#head.readers) {
+      const found = await samplesIn(storeOf([], { head }), selection);
       expect([selector, times, found.size]).toEqual([selector, times, expected.length]);
       for (const [key, samples] of expected) expectSame(key, found.get(key)?.slice(from) ?? [], samples.slice(from));
     }

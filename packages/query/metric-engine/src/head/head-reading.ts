@@ -1,15 +1,15 @@
 // What a writer does for a query: it finds the series of a selector that have points in some generations.
 import { rowsByKey } from '@signaldb/query-kit';
-import { contextMs } from '../merge/times.ts';
-import { isSpread, type Metric, mayHaveExemplars } from '../rows/metric.ts';
+import { type Metric, mayHaveExemplars } from '../rows/metric.ts';
 import type { HeadRequest } from '../select/head-request.ts';
-import type { Times } from '../select/point-groups.ts';
-import { mergeSpans, type Span } from '../series-index/spans.ts';
-import { type Generation, generationsAt, type HeadTable, readLastOf } from './generation.ts';
+import type { HeadTable } from './generation.ts';
+import { GroupWriter } from './group-parts.ts';
 import { HeadList } from './head-lists.ts';
-import { encodeList, GroupWriter } from './head-parts.ts';
-import { MatchingSeries, namedSeries } from './matching-series.ts';
-import { SampleBuffer } from './sample-buffer.ts';
+import type { HeadPart } from './head-parts.ts';
+import { cachedIds, MatchingSeries, namedSeries } from './matching-series.ts';
+import { encodePart } from './part-bytes.ts';
+import { RequestedPoints } from './requested-points.ts';
+import { TableStreams } from './table-streams.ts';
 
 const seriesPerPause = 2048;
 
@@ -18,8 +18,11 @@ const wantedMetrics: Partial<Record<HeadRequest['wanted'], (metric: Metric) => b
   metadata: () => true,
 };
 
+/** The other kinds need columns, which row groups have. */
+const fitsStreams = ({ kind }: Metric): boolean => kind === 'float' || kind === 'classic';
+
 /** Yields the parts of the answer, see `decodeHeadParts`. In between, it yields nothing when others may work. */
-export function* readHead(tables: readonly HeadTable[], request: HeadRequest): Generator<Uint8Array | undefined, void> {
+export function* readHead(tables: readonly HeadTable[], request: HeadRequest): Generator<HeadPart | undefined, void> {
   for (const table of tables)
     if (namedSeries(table.labels, request) !== 0) yield* new HeadReading(table, request).parts();
 }
@@ -27,39 +30,40 @@ export function* readHead(tables: readonly HeadTable[], request: HeadRequest): G
 class HeadReading {
   readonly #table: HeadTable;
   readonly #request: HeadRequest;
-  readonly #matching: MatchingSeries;
-  readonly #generations: readonly Generation[];
-  /** Deltas and `target_info` give samples at other times than those of their points. */
-  readonly #context: Times;
-  readonly #inContext: readonly Generation[];
-  readonly #scratch: SampleBuffer;
+  readonly #points: RequestedPoints;
 
   constructor(table: HeadTable, request: HeadRequest) {
-    const { startMs, endMs, wanted } = request;
-    const aroundMs = wanted === 'samples' ? contextMs : 0;
     this.#table = table;
     this.#request = request;
-    this.#matching = new MatchingSeries(table.labels, request, wantedMetrics[wanted]);
-    this.#context = { startMs: startMs - aroundMs, endMs: endMs + aroundMs };
-    this.#generations = generationsAt(table, request);
-    this.#inContext = generationsAt(table, this.#context);
-    this.#scratch = new SampleBuffer(request);
+    this.#points = new RequestedPoints(table, request);
   }
 
-  *parts(): Generator<Uint8Array | undefined, void> {
-    if (this.#inContext.length === 0) return;
-    if (['samples', 'exemplars', 'series'].includes(this.#request.wanted)) return yield* this.#groups();
-    const list = new HeadList(this.#table.labels, this.#request, this.#matching, (id) => this.#hasPoints(id));
-    yield encodeList(yield* list.collect());
+  *parts(): Generator<HeadPart | undefined, void> {
+    if (this.#points.inContext.length === 0) return;
+    const { labels } = this.#table;
+    const { wanted } = this.#request;
+    if (wanted === 'samples') return yield* this.#samples(yield* cachedIds(labels, this.#request));
+    const matching = new MatchingSeries(labels, this.#request, wantedMetrics[wanted]);
+    if (wanted === 'exemplars' || wanted === 'series') return yield* this.#groups(yield* matching.ids());
+    yield encodePart(yield* new HeadList(labels, this.#request, matching, (id) => this.#points.has(id)).collect());
   }
 
-  /** The matching series as row groups, with their samples unless only the series are wanted. */
-  *#groups(): Generator<Uint8Array | undefined, void> {
-    const ids = this.#byMetric(yield* this.#matching.ids());
-    if (ids.length === 0) return;
+  *#samples(ids: Int32Array): Generator<HeadPart | undefined, void> {
+    if (!this.#request.readsStreams) return yield* this.#groups(ids);
+    const fits = (id: number) => fitsStreams(this.#points.metricOf(id));
+    const fitting = ids.every(fits) ? ids : ids.filter(fits);
+    if (fitting.length > 0) yield new TableStreams(this.#table, fitting, this.#points, this.#request);
+    if (fitting.length < ids.length) yield* this.#groups(ids.filter((id) => !fits(id)));
+  }
+
+  /** Series as row groups, with their samples unless only the series are wanted. */
+  *#groups(matching: Int32Array): Generator<Uint8Array | undefined, void> {
+    if (matching.length === 0) return;
+    const ids = this.#byMetric(matching);
+    const { context, inContext } = this.#points;
     const group = new GroupWriter(this.#table.table.name, this.#table.labels, {
-      startMs: Math.max(this.#context.startMs, Math.min(...this.#inContext.map(({ minTimeMs }) => minTimeMs))),
-      endMs: Math.min(this.#context.endMs, Math.max(...this.#inContext.map(({ maxTimeMs }) => maxTimeMs))),
+      startMs: Math.max(context.startMs, Math.min(...inContext.map(({ minTimeMs }) => minTimeMs))),
+      endMs: Math.min(context.endMs, Math.max(...inContext.map(({ maxTimeMs }) => maxTimeMs))),
     });
     for (let first = 0; first < ids.length; first += seriesPerPause) {
       if (first > 0) yield;
@@ -70,18 +74,13 @@ class HeadReading {
 
   /** Returns the groups that have become full. */
   #addTo(group: GroupWriter, ids: Int32Array): Uint8Array[] {
+    const points = this.#points;
     const hasRows = this.#request.wanted !== 'series';
     const parts: Uint8Array[] = [];
     for (const id of ids) {
-      const metric = this.#metricOf(id);
-      if (metric.kind === 'target') group.addTarget(id, this.#spansOf(id));
-      else if (this.#request.usesLastOnly && metric.kind === 'float' && metric.isVerbatim) {
-        this.#scratch.clear();
-        readLastOf(this.#generations, id, this.#scratch);
-        group.addBuffered(id, this.#scratch);
-      } else if (hasRows && isSpread(metric)) group.addSamples(id, this.#inContext, this.#context.startMs);
-      else if (hasRows) group.addSamples(id, this.#generations, this.#request.startMs);
-      else if (this.#hasPoints(id)) group.addSeries(id);
+      if (points.metricOf(id).kind === 'target') group.addTarget(id, points.intervalsOf(id));
+      else if (hasRows) group.addSamples(id, points);
+      else if (points.has(id)) group.addSeries(id);
       if (group.isFull) parts.push(group.take());
     }
     return parts;
@@ -95,32 +94,5 @@ class HeadReading {
       metrics.length,
     );
     return ids.map((_, i) => ids[rows[i]!]!);
-  }
-
-  #metricOf(id: number): Metric {
-    const { metrics, metricOf } = this.#table.labels;
-    return metrics[metricOf[id]!]!;
-  }
-
-  #spansOf(target: number): Span[] {
-    const { startMs, endMs } = this.#context;
-    const spans = mergeSpans(this.#inContext.flatMap(({ targets }) => targets.get(target) ?? []));
-    return spans.filter((span) => span.startMs <= endMs && span.endMs >= startMs);
-  }
-
-  /** Whether a series has a point within the request's times. */
-  #hasPoints(id: number): boolean {
-    if (this.#metricOf(id).kind === 'target') return this.#spansOf(id).length > 0;
-    const { startMs, endMs } = this.#request;
-    const scratch = this.#scratch;
-    for (let i = this.#generations.length - 1; i >= 0; i--) {
-      const generation = this.#generations[i]!;
-      if (!generation.has(id)) continue;
-      if (generation.minTimeMs >= startMs && generation.maxTimeMs <= endMs) return true;
-      scratch.clear();
-      generation.readLast(id, scratch);
-      if (scratch.end > 0) return true;
-    }
-    return false;
   }
 }

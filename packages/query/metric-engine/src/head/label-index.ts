@@ -1,15 +1,26 @@
 // The labels of the series as PromQL shows them. As in the index of a row group, a series has a metric and two sets of
 // labels. Many series share each set, so the posting list of a label has sets, and each set has a list of its series.
+//
+// The series 0 = up{job="a",pod="x"}, 1 = cpu{job="a",pod="x"} and 2 = up{job="a",pod="y"} of remote write:
+//
+//   label     0: job="a"   1: pod="x"   2: pod="y"       id             0  1  2
+//   position    0  1   2  3                              metricOf       0  1  0
+//   setLabels [ 0  1 | 0  2 ]                            attributesOf   1  1  2
+//   #setAt      1  1   2  2                              resourceOf     0  0  0   (set 0 is empty)
+//
+//   job="a" ─#postings─▶ positions 2, 0 ─#setAt─▶ sets 2, 1 ─#byAttributes─▶ ids 2 and 1, 0
+//   up      ─#byMetric─▶ ids 2, 0
+//
+// `#byResource` does the same for the resources of OTLP. Links are stored plus 1, so that a new array has empty lists.
 import { withCapacity } from '@signaldb/hash';
 import type { Metric } from '../rows/metric.ts';
-import { noLabel } from '../series-index/group-index.ts';
+import type { HashedSets, LabelTexts } from '../select/stream-source.ts';
+import { noLabel, ranksOf } from '../series-index/group-index.ts';
+import { hashLabel } from '../series-index/hashes.ts';
 import { Interner } from './bytes.ts';
 
 /** Sets of labels with numbers of their own. Set `i` is `setLabels` from `startOf(i)` to `startOf(i + 1)`. */
-export interface SetSource {
-  readonly names: readonly string[];
-  readonly values: readonly string[];
-  readonly labelNames: ArrayLike<number>;
+export interface SetSource extends LabelTexts {
   readonly setLabels: ArrayLike<number>;
   startOf(set: number): number;
 }
@@ -55,24 +66,25 @@ class Chains {
 }
 
 /** What a label takes beside its characters: a string, and its entries in a map and in arrays. */
-const labelBytes = 96;
-/** A longer search for a series' twin is left to queries. */
-const twinSearchMax = 2048;
+const labelBytes = 104;
+
+/** A set is hashed when it is added. */
+const positionOfHash = (set: number): number => 2 * set;
+
+let lastSerial = 0;
 
 /** Finds series by their labels. It only grows. */
 export class LabelIndex implements SetSource {
+  /** Tells indexes apart in the keys of caches. */
+  readonly serial = ++lastSerial;
   readonly metrics: Metric[] = [];
   readonly names: string[] = [];
   readonly values: string[] = [];
   labelNames = new Int32Array(16);
   /** For each label, the number of earlier ones with its name. */
   positionInName = new Int32Array(16);
-  /** For each name, -1 if it sorts before `__name__`, and otherwise 1. */
-  sidesOfName = new Int32Array(16);
   /** The number of series. */
   size = 0;
-  /** Whether two series may have the same name and the same attributes. */
-  hasTwins = false;
   /** By id. */
   metricOf = new Int32Array(16);
   resourceOf = new Int32Array(16);
@@ -85,6 +97,11 @@ export class LabelIndex implements SetSource {
   /** For each name, its labels by their values. */
   readonly #labels: Map<string, number>[] = [];
   readonly #sets = new Interner();
+  /** These four are as in `GroupIndex`. */
+  #setStarts = new Uint32Array(16);
+  #setHashes = new Int32Array(16);
+  #labelHashes = new Int32Array(16);
+  #nameRanks: Uint32Array = new Uint32Array(0);
   /** By label, its positions in `setLabels`. */
   readonly #postings = new Chains();
   #setAt = new Int32Array(16);
@@ -111,12 +128,26 @@ export class LabelIndex implements SetSource {
 
   get bytes(): number {
     const parts = [this.#sets, this.#postings, this.#byMetric, this.#byResource, this.#byAttributes];
-    const arrays = 4 * this.metricOf.byteLength + this.#setAt.byteLength;
+    const arrays = 4 * this.metricOf.byteLength + this.#setAt.byteLength + 3 * this.#setStarts.byteLength;
     return parts.reduce((sum, { bytes }) => sum + bytes, arrays + this.#stringBytes);
   }
 
   startOf(set: number): number {
-    return this.#sets.starts[set]! >> 2;
+    return this.#setStarts[set]!;
+  }
+
+  /** The series that it has now, with their ids as the numbers of streams. */
+  hashedSets(): HashedSets {
+    const { names, values, labelNames, setLabels } = this;
+    if (this.#nameRanks.length < names.length) this.#nameRanks = ranksOf(names);
+    return {
+      data: { names, values, labelNames, setLabels, resources: this.resourceOf, attributes: this.attributesOf },
+      setStarts: this.#setStarts,
+      nameRanks: this.#nameRanks,
+      labelHashes: this.#labelHashes,
+      setHashes: this.#setHashes,
+      hashSet: positionOfHash,
+    };
   }
 
   metricNumber(metric: Metric): number {
@@ -163,7 +194,6 @@ export class LabelIndex implements SetSource {
     this.attributesOf[id] = attributes;
     this.targetOf[id] = target;
     this.size++;
-    this.hasTwins ||= this.metrics[metric]!.isVerbatim && this.#mayHaveTwin(metric, attributes);
     this.#byMetric.add(metric, id);
     this.#byAttributes.add(attributes, id);
     this.#count(attributes);
@@ -204,6 +234,13 @@ export class LabelIndex implements SetSource {
       return setLabels[at]!;
     }
     return noLabel;
+  }
+
+  /** The label of a series that has a name, or `noLabel`. */
+  labelOf(id: number, name: number, isPromotedName: boolean): number {
+    if (name < 0) return noLabel;
+    const label = this.labelIn(this.attributesOf[id]!, name);
+    return label === noLabel && isPromotedName ? this.labelIn(this.resourceOf[id]!, name) : label;
   }
 
   seriesOfLabel(label: number): number {
@@ -247,20 +284,6 @@ export class LabelIndex implements SetSource {
     return this.#byAttributes.some(set, visit);
   }
 
-  /** Searches the shorter of two lists. */
-  #mayHaveTwin(metric: number, attributes: number): boolean {
-    const { name, kind } = this.metrics[metric]!;
-    if (kind !== 'float') return false;
-    const named = this.#metricsByName.get(name)!;
-    if (named.length > twinSearchMax) return true;
-    const others = named.length === 1 ? named : named.filter((other) => this.metrics[other]!.kind === 'float');
-    const ofMetrics = others.reduce((sum, other) => sum + this.#byMetric.sizeOf(other), 0);
-    const ofSet = this.#byAttributes.sizeOf(attributes);
-    if (Math.min(ofMetrics, ofSet) > twinSearchMax) return true;
-    if (ofSet < ofMetrics) return this.#byAttributes.some(attributes, (id) => others.includes(this.metricOf[id]!));
-    return others.some((other) => this.#byMetric.some(other, (id) => this.attributesOf[id] === attributes));
-  }
-
   #count(set: number): void {
     const { setLabels } = this;
     for (let at = this.startOf(set), end = this.startOf(set + 1); at < end; at++) this.#seriesCounts[setLabels[at]!]!++;
@@ -270,11 +293,17 @@ export class LabelIndex implements SetSource {
     const known = this.#sets.size;
     const set = this.#sets.intern();
     if (set < known) return set;
-    const end = this.startOf(set + 1);
+    const end = this.#sets.buffer.length >> 2;
+    this.#setStarts = withCapacity(this.#setStarts, set + 2);
+    this.#setStarts[set + 1] = end;
+    this.#setHashes = withCapacity(this.#setHashes, 2 * set + 2);
     if (end > this.#setAt.length) this.#setAt = withCapacity(this.#setAt, end);
     for (let at = this.startOf(set); at < end; at++) {
       this.#setAt[at] = set;
-      this.#postings.add(this.setLabels[at]!, at);
+      const label = this.setLabels[at]!;
+      this.#postings.add(label, at);
+      this.#setHashes[2 * set]! += this.#labelHashes[2 * label]!;
+      this.#setHashes[2 * set + 1]! += this.#labelHashes[2 * label + 1]!;
     }
     return set;
   }
@@ -283,8 +312,6 @@ export class LabelIndex implements SetSource {
     if (!this.#nameNumbers.has(name)) {
       this.#nameNumbers.set(name, this.names.push(name) - 1);
       this.#labels.push(new Map());
-      this.sidesOfName = withCapacity(this.sidesOfName, this.names.length);
-      this.sidesOfName[this.names.length - 1] = name < '__name__' ? -1 : 1;
       this.#stringBytes += 4 * labelBytes + name.length;
     }
     const nameNumber = this.#nameNumbers.get(name)!;
@@ -296,6 +323,8 @@ export class LabelIndex implements SetSource {
     this.labelNames = withCapacity(this.labelNames, label + 1);
     this.#seriesCounts = withCapacity(this.#seriesCounts, label + 1);
     this.labelNames[label] = nameNumber;
+    this.#labelHashes = withCapacity(this.#labelHashes, 2 * label + 2);
+    hashLabel(name, value, this.#labelHashes, label);
     this.#stringBytes += labelBytes + value.length;
     return label;
   }

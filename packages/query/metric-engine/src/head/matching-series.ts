@@ -3,6 +3,7 @@
 
 import type { Matcher } from '@signaldb/promql';
 import type { Policy } from '@signaldb/query-kit/policy';
+import { Cache } from '@signaldb/runtime/cache';
 import { boundLabels, hasSamples, type Metric } from '../rows/metric.ts';
 import type { HeadRequest } from '../select/head-request.ts';
 import { permittedSeries, type SeriesTest, selectorsFor } from '../select/permitted-series.ts';
@@ -103,7 +104,7 @@ export class MatchingSeries {
     if (!this.hasMetric(metric)) return false;
     for (let i = 0; i < this.#tests.length; i++) {
       const test = this.#tests[i]!;
-      if (this.#accepts(test, this.labelOf(id, test.number, test.isPromoted))) continue;
+      if (this.#accepts(test, this.#labels.labelOf(id, test.number, test.isPromoted))) continue;
       // The bounds of histograms and summaries were tested with their metrics.
       if (test.name !== boundLabels[this.#labels.metrics[metric]!.kind]) return false;
     }
@@ -112,14 +113,6 @@ export class MatchingSeries {
     const labels = this.#labels;
     this.#permitted[metric] ??= permittedSeries(policy, labels, labels.metrics[metric]!);
     return this.#permitted[metric](labels.attributesOf[id]!, labels.resourceOf[id]!);
-  }
-
-  /** The label of a series that has a name, or `noLabel`. */
-  labelOf(id: number, name: number, isPromotedName: boolean): number {
-    const labels = this.#labels;
-    if (name < 0) return noLabel;
-    const label = labels.labelIn(labels.attributesOf[id]!, name);
-    return label === noLabel && isPromotedName ? labels.labelIn(labels.resourceOf[id]!, name) : label;
   }
 
   /** The ids of the matching series, in ascending order. It yields when others may work. */
@@ -221,4 +214,23 @@ export class MatchingSeries {
     }
     return results[at] === accepted;
   }
+}
+
+/** Rules and dashboards repeat their selectors. An index only grows, so ids stay right while `named` is the same. */
+const matched = new Cache<{ readonly ids: Int32Array; readonly named: number }>({
+  name: 'head-selectors',
+  bytesMax: 8 << 20,
+});
+
+/** `MatchingSeries.ids` for metrics with samples. The result must not be changed. */
+export function* cachedIds(labels: LabelIndex, request: HeadRequest): Generator<undefined, Int32Array> {
+  const named = namedSeries(labels, request);
+  if (named === undefined) return yield* new MatchingSeries(labels, request).ids();
+  const { matchers, replicaLabels, policy } = request;
+  const tests = matchers.map(({ name, operator, value }) => [name, operator, value, isPromoted(request, name)]);
+  const key = JSON.stringify([labels.serial, tests, replicaLabels, policy?.key]);
+  const known = matched.get(key);
+  if (known?.named === named) return known.ids;
+  const ids = (yield* new MatchingSeries(labels, request).ids()).slice();
+  return matched.set(key, { ids, named }, 512 + key.length + ids.byteLength).ids;
 }

@@ -4,12 +4,15 @@ import { withCapacity } from '@signaldb/hash';
 import { nullsOf, pointColumns, seriesColumn, zerosFor } from '@signaldb/tables';
 import type { RecordBatch } from 'apache-arrow';
 import { millisecondsOf } from '../rows/cells.ts';
-import { addSpan, mergeSpans, type Span } from '../series-index/spans.ts';
+import type { Times } from '../select/head-request.ts';
+import type { StreamSamples } from '../select/stream-samples.ts';
+import { addInterval, type Interval, mergeIntervals } from '../series-index/intervals.ts';
 import { gatherColumn, ValueWriter, wordsOf } from './arrow-values.ts';
+import { Bytes } from './bytes.ts';
 import { batchOf } from './definitions.ts';
 import { type Generation, writeBase } from './generation.ts';
-import type { SampleBuffer } from './sample-buffer.ts';
-import { type OtherColumn, otherFields, type RunWriter } from './sample-runs.ts';
+import type { SampleCopier } from './sample-copier.ts';
+import { type OtherColumn, otherFields, RunReader, RunWriter } from './sample-runs.ts';
 import type { SeriesTable } from './series-table.ts';
 
 /** One batch. A position is the number of a row among those of all batches. */
@@ -24,6 +27,7 @@ interface Segment {
   readonly values: Float64Array | undefined;
   /** 1 for the rows without a value or with the flag of a stale marker, if there are any. */
   readonly isStale: Uint8Array | undefined;
+  readonly startTimes: ValueWriter | undefined;
   readonly others: readonly OtherColumn[];
   /** In the order of `pointColumns`. */
   readonly columns: readonly (ValueWriter | undefined)[];
@@ -33,10 +37,14 @@ interface Segment {
 const blockBits = 5;
 /** The objects of a batch and of its segment, for each column. */
 const columnBytes = 1024;
-/** Points out of order add spans, which are merged at each multiple of this number. */
-const spansMergedAt = 256;
+/** Points out of order add intervals, which are merged at each multiple of this number. */
+const intervalsMergedAt = 256;
 /** The nanoseconds of earlier milliseconds aren't 64-bit numbers. */
 const timeMsMin = -9_223_372_036_854;
+const countMax = 255;
+
+/** Histograms are copied by way of a run. */
+const scratch = new RunWriter(new Bytes());
 
 function staleRows(value: ValueWriter, flags: ValueWriter | undefined, rows: number): Uint8Array | undefined {
   let isStale: Uint8Array | undefined;
@@ -51,7 +59,7 @@ function staleRows(value: ValueWriter, flags: ValueWriter | undefined, rows: num
 /** The uncommitted points of one table from one write-ahead log, or some of them. */
 export class OpenGeneration {
   readonly series: SeriesTable;
-  readonly targets = new Map<number, Span[]>();
+  readonly targets = new Map<number, Interval[]>();
   rows = 0;
   minTimeMs = Infinity;
   maxTimeMs = -Infinity;
@@ -64,6 +72,8 @@ export class OpenGeneration {
   #segmentOfBlock = new Int32Array(16);
   /** By id, the position of the newest point plus 1. */
   #newest = new Int32Array(0);
+  /** By id, the number of points, up to `countMax`. */
+  #counts = new Uint8ClampedArray(0);
   #segmentBytes = 0;
 
   constructor(series: SeriesTable) {
@@ -74,7 +84,7 @@ export class OpenGeneration {
 
   /** Its memory without the buffers of the batches. */
   get bytes(): number {
-    return this.#segmentBytes + this.#newest.byteLength + this.#segmentOfBlock.byteLength + 128 * this.targets.size;
+    return this.#segmentBytes + 5 * this.#newest.length + this.#segmentOfBlock.byteLength + 128 * this.targets.size;
   }
 
   /** Adds points whose column `series` has ids. The batch must not change. */
@@ -100,6 +110,7 @@ export class OpenGeneration {
       maxTimeMs: Infinity,
       values: value && (data.get('value')!.values as Float64Array),
       isStale: value && staleRows(value, writerOf('flags'), rows),
+      startTimes: writerOf('start_time'),
       others,
       columns,
     };
@@ -122,14 +133,19 @@ export class OpenGeneration {
       const grown = new Int32Array(idsEnd + (idsEnd >> 3));
       grown.set(this.#newest);
       this.#newest = grown;
+      const counts = new Uint8ClampedArray(grown.length);
+      counts.set(this.#counts);
+      this.#counts = counts;
     }
     const newest = this.#newest;
+    const counts = this.#counts;
     const { targetOf } = labels;
     let [lastTarget, lastMs] = [0, Number.NaN];
     for (let row = 0; row < links.length; row++) {
       const id = ids[row]!;
       links[row] = newest[id]!;
       newest[id] = start + row + 1;
+      counts[id]!++;
       const timeMs = millisecondsOf(times, row);
       const target = targetOf[id]!;
       if (timeMs === lastMs && target === lastTarget) continue;
@@ -142,10 +158,11 @@ export class OpenGeneration {
   }
 
   #noteTarget(target: number, timeMs: number): void {
-    const spans = this.targets.get(target) ?? this.targets.set(target, []).get(target)!;
-    const before = spans.length;
-    addSpan(spans, timeMs, timeMs);
-    if (spans.length > before && spans.length % spansMergedAt === 0) this.targets.set(target, mergeSpans(spans));
+    const intervals = this.targets.get(target) ?? this.targets.set(target, []).get(target)!;
+    const before = intervals.length;
+    addInterval(intervals, timeMs, timeMs);
+    if (intervals.length > before && intervals.length % intervalsMergedAt === 0)
+      this.targets.set(target, mergeIntervals(intervals));
   }
 
   /** All ids of its series are below this. */
@@ -198,30 +215,43 @@ export class OpenGeneration {
     }
   }
 
-  /**
-   * Appends the times and values of a series' points below `end`. It follows the links only as far as earlier batches
-   * have times that are wanted.
-   * @param isLastOnly whether the points before the last time within the buffer's range may be left out
-   */
-  read(id: number, end: number, samples: SampleBuffer, isLastOnly: boolean): void {
-    const { endMs } = samples;
-    let fromMs = samples.startMs;
-    const first = samples.end - samples.start;
+  /** See `Generation`. */
+  samplesMaxOf(id: number, fromMs: number): number {
+    if (!this.has(id) || this.#segmentAt(this.#newest[id]! - 1).maxTimeMs < fromMs) return 0;
+    return this.#counts[id]! < countMax ? this.#counts[id]! : this.find(id, this.rows, fromMs);
+  }
+
+  /** See `Generation`. Only the positions below `end` count. */
+  lastTimeOf(id: number, end: number, { startMs, endMs }: Times): number {
+    let lastMs = -Infinity;
     for (let next = id < this.#newest.length ? this.#newest[id]! : 0; next > 0; ) {
       const position = next - 1;
-      const segment = this.#segmentAt(position);
-      if (segment.maxTimeMs < fromMs) break;
-      const row = position - segment.start;
-      next = segment.links[row]!;
-      const timeMs = millisecondsOf(segment.times, row);
-      if (position >= end || timeMs < fromMs || timeMs > endMs) continue;
-      if (isLastOnly) fromMs = timeMs;
-      const { values, isStale } = segment;
-      const hasValue = values !== undefined && isStale?.[row] !== 1;
-      samples.reserve(1);
-      samples.add(timeMs, hasValue ? values[row]! : 0, hasValue);
+      const { start, links, times, maxTimeMs } = this.#segmentAt(position);
+      if (maxTimeMs < startMs || maxTimeMs <= lastMs) break;
+      const timeMs = millisecondsOf(times, position - start);
+      if (position < end && timeMs > lastMs && timeMs <= endMs) lastMs = timeMs;
+      next = links[position - start]!;
     }
-    samples.reverseFrom(first);
+    return lastMs >= startMs ? lastMs : -Infinity;
+  }
+
+  /** Appends the first points of `found`, which are floats. */
+  copyFound(count: number, stream: StreamSamples, copier: SampleCopier): void {
+    const { found } = this;
+    const { fromMs, endMs, hasStarts } = copier;
+    for (let i = 0; i < count; i++) {
+      const { start, times, values, isStale, startTimes } = this.#segmentAt(found[i]!);
+      const row = found[i]! - start;
+      const timeMs = millisecondsOf(times, row);
+      if (timeMs < fromMs || timeMs > endMs) continue;
+      if (hasStarts) stream.noteStart(0, startTimes?.hasValue(row) ? millisecondsOf(startTimes.words, row) : 0);
+      copier.addFloat(
+        stream,
+        timeMs,
+        values === undefined ? 0 : values[row]!,
+        values !== undefined && isStale?.[row] !== 1,
+      );
+    }
   }
 
   /** Its first rows, which stay the same while others are appended. */
@@ -288,11 +318,21 @@ class FirstRows implements Generation {
     return count;
   }
 
-  read(id: number, samples: SampleBuffer): void {
-    this.#open.read(id, this.#rows, samples, false);
+  samplesMaxOf(id: number, fromMs: number): number {
+    return this.#open.samplesMaxOf(id, fromMs);
   }
 
-  readLast(id: number, samples: SampleBuffer): void {
-    this.#open.read(id, this.#rows, samples, true);
+  lastTimeOf(id: number, times: Times): number {
+    return this.#open.lastTimeOf(id, this.#rows, times);
+  }
+
+  copy(id: number, stream: StreamSamples, copier: SampleCopier): void {
+    const count = this.#open.find(id, this.#rows, copier.fromMs);
+    if (stream.selected.metric.kind === 'float') this.#open.copyFound(count, stream, copier);
+    else {
+      scratch.out.length = 0;
+      this.#open.writeFound(count, this.minTimeMs, scratch);
+      copier.copyRun(stream, new RunReader(scratch.out.view, 0), this.minTimeMs);
+    }
   }
 }

@@ -1,10 +1,12 @@
 import { viewOf } from '@signaldb/query-kit';
-import { mergeSpans, type Span } from '../series-index/spans.ts';
+import type { Times } from '../select/head-request.ts';
+import type { StreamSamples } from '../select/stream-samples.ts';
+import { type Interval, mergeIntervals } from '../series-index/intervals.ts';
 import { Bytes } from './bytes.ts';
 import { type Generation, writeBase } from './generation.ts';
 import { hourOf, isOneHour } from './hours.ts';
 import type { OpenGeneration } from './open-generation.ts';
-import type { SampleBuffer } from './sample-buffer.ts';
+import type { SampleCopier } from './sample-copier.ts';
 import { RunReader, RunWriter } from './sample-runs.ts';
 
 const seriesPerPause = 4096;
@@ -13,7 +15,7 @@ const seriesPerPause = 4096;
 export class PackedGeneration implements Generation {
   minTimeMs = Infinity;
   maxTimeMs = -Infinity;
-  readonly targets: ReadonlyMap<number, readonly Span[]>;
+  readonly targets: ReadonlyMap<number, readonly Interval[]>;
   /** The run of a series is from `starts[id]` to `starts[id + 1]`. */
   readonly #starts: Uint32Array;
   readonly #baseMs: number;
@@ -21,7 +23,7 @@ export class PackedGeneration implements Generation {
   #reader = new RunReader(this.#view, 0);
 
   private constructor(open: OpenGeneration) {
-    this.targets = new Map(Array.from(open.targets, ([id, spans]) => [id, mergeSpans(spans)]));
+    this.targets = new Map(Array.from(open.targets, ([id, intervals]) => [id, mergeIntervals(intervals)]));
     this.#starts = new Uint32Array(Math.min(open.idsEnd, open.series.idsEnd) + 1);
     this.#baseMs = open.maxTimeMs;
   }
@@ -81,23 +83,30 @@ export class PackedGeneration implements Generation {
     const start = this.#starts[id]!;
     writeBase(writer, this.#baseMs);
     writer.out.add(this.#view, start, this.#starts[id + 1]!);
-    this.#reader.at = start;
-    return this.#reader.begin(0);
+    return this.samplesMaxOf(id);
   }
 
-  readLast(id: number, samples: SampleBuffer): void {
-    this.read(id, samples);
+  samplesMaxOf(id: number): number {
+    return this.has(id) ? this.#readerOf(id).begin(this.#baseMs) : 0;
   }
 
-  read(id: number, samples: SampleBuffer): void {
-    if (!this.has(id)) return;
-    const reader = this.#reader;
-    reader.at = this.#starts[id]!;
-    const count = reader.begin(this.#baseMs);
-    samples.reserve(count);
-    for (let i = 0; i < count; i++) {
+  lastTimeOf(id: number, { startMs, endMs }: Times): number {
+    if (!this.has(id)) return -Infinity;
+    const reader = this.#readerOf(id);
+    let lastMs = -Infinity;
+    for (let left = reader.begin(this.#baseMs); left > 0; left--) {
       reader.next();
-      samples.add(reader.timeMs, reader.value, reader.hasValue);
+      if (reader.timeMs > lastMs && reader.timeMs <= endMs) lastMs = reader.timeMs;
     }
+    return lastMs >= startMs ? lastMs : -Infinity;
+  }
+
+  copy(id: number, stream: StreamSamples, copier: SampleCopier): void {
+    if (this.has(id)) copier.copyRun(stream, this.#readerOf(id), this.#baseMs);
+  }
+
+  #readerOf(id: number): RunReader {
+    this.#reader.at = this.#starts[id]!;
+    return this.#reader;
   }
 }

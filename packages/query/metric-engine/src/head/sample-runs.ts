@@ -125,7 +125,7 @@ export class RunWriter {
 
 /** Reads the samples of runs. */
 export class RunReader {
-  readonly #view: DataView;
+  readonly view: DataView;
   at: number;
   timeMs = 0;
   value = 0;
@@ -136,15 +136,21 @@ export class RunReader {
   #lastOthersAt = -1;
 
   constructor(view: DataView, at: number) {
-    this.#view = view;
+    this.view = view;
     this.at = at;
+  }
+
+  /** Reads the base time that precedes a run in a head's answer. */
+  readBase(): number {
+    this.at += 8;
+    return this.view.getFloat64(this.at - 8, true);
   }
 
   /** Starts a run, and returns the number of its samples. */
   begin(baseMs: number): number {
     let samples = 0;
     for (let shift = 0, byte = 128; byte >= 128; shift += 7) {
-      byte = this.#view.getUint8(this.at++);
+      byte = this.view.getUint8(this.at++);
       samples |= (byte & 127) << shift;
     }
     this.timeMs = baseMs;
@@ -153,7 +159,7 @@ export class RunReader {
   }
 
   next(): void {
-    const view = this.#view;
+    const view = this.view;
     let at = this.at;
     const tag = view.getUint8(at++);
     const ofTime = tag & timeBits;
@@ -212,8 +218,7 @@ export function decodeRuns(table: SignalTable, view: DataView, rows: number): De
   let othersAt: Int32Array | undefined;
   const reader = new RunReader(view, 0);
   for (let code = 1; code <= rows; ) {
-    reader.at += 8;
-    for (const end = code + reader.begin(view.getFloat64(reader.at - 8, true)); code < end; code++) {
+    for (const end = code + reader.begin(reader.readBase()); code < end; code++) {
       reader.next();
       const low = Math.imul(reader.timeMs | 0, 1_000_000);
       words[2 * code] = low;

@@ -1,8 +1,9 @@
 // Divides the streams of a plan into batches, which are read one after the other into the same array. A batch has whole
 // families of streams, so each series is complete within its batch.
 import { rowsByKey } from '@signaldb/query-kit';
-import { firstOutputSection, isNative } from './copy-samples.ts';
+import { isNative } from './copy-samples.ts';
 import { type Plan, type PlannedRead, tooManySamples } from './plan.ts';
+import { firstOutputSection } from './stream-samples.ts';
 
 /** The least size of a batch, in numbers of 8 bytes. A small array stays in the processor's cache. */
 const batchSizeMin = 1 << 17;

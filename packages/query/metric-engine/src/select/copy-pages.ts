@@ -1,10 +1,11 @@
 // Copies the runs of sorted files straight from their pages, without decoding whole columns into the cache.
 import { type Column, type Columns, type ConvertNumbers, countBelow, NumberReader } from '@signaldb/columns';
 import { millisecondsOfWords, timeMsAt } from '../rows/cells.ts';
-import { firstOutputSection, isStaleCode, type StreamSamples, timesSection } from './copy-samples.ts';
+import { isStaleCode } from './copy-samples.ts';
 import type { PlannedRead } from './plan.ts';
 import type { Times } from './point-groups.ts';
 import type { SelectedMetric } from './selected-metric.ts';
+import { firstOutputSection, type StreamSamples, timesSection } from './stream-samples.ts';
 
 const toMilliseconds: ConvertNumbers = (view, start, count, into, at) => {
   for (let i = 0, byte = start; i < count; i++, byte += 8)

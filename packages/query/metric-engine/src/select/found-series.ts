@@ -5,7 +5,14 @@ import { PairIndex, withCapacity } from '@signaldb/hash';
 import type { Labels } from '@signaldb/promql';
 import { type GroupIndex, severalStarts } from '../series-index/group-index.ts';
 import type { SelectedMetric } from './selected-metric.ts';
-import { type LabelRules, labelsOf, stableLabelsOf } from './stream-labels.ts';
+import type { LabelRules } from './stream-labels.ts';
+import {
+  IndexStreams,
+  type LabelTexts,
+  mayHaveSiblings,
+  StreamDescription,
+  type StreamSource,
+} from './stream-source.ts';
 
 /** What merging needs to know about a stream. */
 export interface FoundStream {
@@ -16,26 +23,9 @@ export interface FoundStream {
   readonly siblings: number | undefined;
 }
 
-/** Any odd number. Multiplying by it makes a resource's label hash differently from the same label of a point. */
-const resourceFactor = 0x2c1b3c6d;
-
 /** Whether a name sorts after another. The first characters nearly always decide, and are compared faster than strings. */
 const isAfter = (name: string, other: string): boolean =>
   name.charCodeAt(0) === other.charCodeAt(0) ? name > other : name.charCodeAt(0) > other.charCodeAt(0);
-
-/** The labels must be those of a set whose hash is known. */
-function hashOfLabels({ labelHashes }: GroupIndex, labels: readonly number[]): [low: number, high: number] {
-  const sumOf = (half: number) => labels.reduce((sum, label) => (sum + labelHashes[2 * label + half]!) | 0, 0);
-  return [sumOf(0), sumOf(1)];
-}
-
-/** One half of the hash of a stream. It also computes the `labelHashes` of the stream's labels. */
-export function streamHashOf(index: GroupIndex, stream: number, { hash }: SelectedMetric, half: 0 | 1): number {
-  const { setHashes } = index;
-  const resource = index.hashSet(index.data.resources[stream]!);
-  const point = index.hashSet(index.data.attributes[stream]!);
-  return (Math.imul(setHashes[resource + half]!, resourceFactor) + setHashes[point + half]! + hash[half]!) | 0;
-}
 
 /** The distinct streams and series that selectors have found. Both are numbered from 0. */
 export class FoundSeries {
@@ -51,28 +41,26 @@ export class FoundSeries {
   /** For each stream, its labels in `#labels` and its outputs in `#seriesOfOutputs` begin here. */
   #labelStarts = new Int32Array(16);
   #outputStarts = new Int32Array(16);
-  /** Positions in `#texts`, sorted by name within a stream. The name and the bound aren't among them. */
+  /** Numbers in the `#texts` of their stream, sorted by name. The name and the bound aren't among them. */
   #labels = new Int32Array(16);
   #seriesOfOutputs = new Int32Array(16);
   /** For each series, the first stream that has it and the number of its output there. */
   #origins = new Int32Array(16);
-  /** Names and values in turn. They are copied, so that a plan doesn't hold indexes. */
-  readonly #texts = ['', ''];
+  /** By stream. */
+  readonly #texts: LabelTexts[] = [];
+  /** The labels of row groups are copied, so that a plan doesn't hold their indexes. */
+  readonly #copied = { names: [] as string[], values: [] as string[], labelNames: [] as number[] };
+  readonly #description = new StreamDescription();
   /** For each stream of a family with several: an earlier one, or the stream itself if it is the first. */
   readonly #parents = new Map<number, number>();
-  readonly #replicas = new Map<number, string>();
+  readonly #replicas: string[] = [];
   /** For each stream, `siblings` plus 1. */
   #siblings = new Int32Array(16);
-  readonly #resourceNumbers = new PairIndex();
-  /** By the number of the resource, the hash of its `stableLabelsOf`. */
-  readonly #processHashes: (readonly [low: number, high: number])[] = [];
   readonly #siblingNumbers = new PairIndex();
   readonly #firstSiblings: number[] = [];
-  #lastIndex: GroupIndex | undefined;
-  /** Whether that index has a replica label. */
-  #hasReplicas = false;
-  /** For each label of that index, its position in `#texts`, or 0. */
-  #textsOfIndex = new Int32Array(0);
+  #lastIndex: IndexStreams | undefined;
+  /** For each label of that index, its number in `#copied` plus 1, or 0. */
+  #copiesOfIndex: Int32Array | undefined;
 
   constructor(rules: LabelRules) {
     this.#rules = rules;
@@ -85,13 +73,26 @@ export class FoundSeries {
 
   /** Adds a stream of a row group, unless it is known. Returns its number. */
   add(index: GroupIndex, stream: number, selected: SelectedMetric): number {
-    const low = streamHashOf(index, stream, selected, 0);
-    const number = this.#streamNumbers.numberOf(low, streamHashOf(index, stream, selected, 1));
-    const startKey = index.data.startKeys[stream] ?? severalStarts;
-    if (number === this.metrics.length) {
-      this.#addStream(index, stream, selected);
-      this.startKeys.push(startKey);
-    } else if (this.startKeys[number] !== startKey) this.startKeys[number] = severalStarts;
+    if (this.#lastIndex?.texts !== index.data) {
+      this.#lastIndex = new IndexStreams(index, this.#rules);
+      this.#copiesOfIndex = undefined;
+    }
+    const number = this.#numberOf(this.#lastIndex, stream, selected, index.data.startKeys[stream] ?? severalStarts);
+    if (number < this.metrics.length) return number;
+    this.#lastIndex.describe(stream, selected.metric, this.#description);
+    this.needsContext ||= this.#description.replica !== '';
+    this.#copyLabels(index);
+    this.#addDescribed(selected, this.#copied);
+    return number;
+  }
+
+  /** The same for a stream of a head. The caller decides whether replicas need the context. */
+  addOfHead(source: StreamSource, stream: number, selected: SelectedMetric): number {
+    const number = this.#numberOf(source, stream, selected, severalStarts);
+    if (number < this.metrics.length) return number;
+    source.describe(stream, selected.metric, this.#description);
+    this.needsContext ||= selected.metric.isDelta;
+    this.#addDescribed(selected, source.texts);
     return number;
   }
 
@@ -105,21 +106,21 @@ export class FoundSeries {
     const stream = this.#origins[2 * series]!;
     const { outputs, boundLabel } = this.metrics[stream]!;
     const { name, bound } = outputs[this.#origins[2 * series + 1]!]!;
-    const texts = this.#texts;
+    const { names, values, labelNames } = this.#texts[stream]!;
     const numbers = this.#labels;
     const end = this.#labelStarts[stream + 1]!;
     let from = this.#labelStarts[stream]!;
     const labels: string[] = new Array(2 * (end - from) + (bound === '' ? 2 : 4));
     for (let at = 0, added: string | undefined = '__name__'; at < labels.length; at += 2) {
-      if (added !== undefined && (from === end || isAfter(texts[numbers[from]!]!, added))) {
+      if (added !== undefined && (from === end || isAfter(names[labelNames[numbers[from]!]!]!, added))) {
         const isName: boolean = added === '__name__';
         labels[at] = added;
         labels[at + 1] = isName ? name : bound;
         // `le` and `quantile` sort after `__name__`.
         added = isName && bound !== '' ? boundLabel : undefined;
       } else {
-        labels[at] = texts[numbers[from]!]!;
-        labels[at + 1] = texts[numbers[from++]! + 1]!;
+        labels[at] = names[labelNames[numbers[from]!]!]!;
+        labels[at + 1] = values[numbers[from++]!]!;
       }
     }
     return labels;
@@ -137,7 +138,7 @@ export class FoundSeries {
 
   describe(stream: number): FoundStream {
     const siblings = this.#siblings[stream] ? this.#siblings[stream] - 1 : undefined;
-    return { selected: this.metrics[stream]!, replica: this.#replicas.get(stream) ?? '', siblings };
+    return { selected: this.metrics[stream]!, replica: this.#replicas[stream]!, siblings };
   }
 
   /** The first stream of a stream's family. */
@@ -155,20 +156,33 @@ export class FoundSeries {
     for (const family of families) this.#parents.set(family, Math.min(...families));
   }
 
-  #addToSiblings(index: GroupIndex, stream: number, number: number): void {
-    const { metric, hash } = this.metrics[number]!;
-    if (metric.type !== 'gauge' || metric.isVerbatim || metric.isDelta) return;
-    const { setHashes } = index;
-    const { resources, attributes } = index.data;
-    // The resource of `target_info` is stored as the attributes of its points.
-    const resource = (metric.kind === 'target' ? attributes : resources)[stream]!;
-    const point = (metric.kind === 'target' ? resources : attributes)[stream]!;
-    const resourceNumber = this.#resourceNumbers.numberOf(setHashes[2 * resource]!, setHashes[2 * resource + 1]!);
-    this.#processHashes[resourceNumber] ??= hashOfLabels(index, stableLabelsOf(index, resource));
-    const process = this.#processHashes[resourceNumber];
-    const low = Math.imul(process[0], resourceFactor) + setHashes[2 * point]! + hash[0]!;
-    const high = Math.imul(process[1], resourceFactor) + setHashes[2 * point + 1]! + hash[1]!;
-    const siblings = this.#siblingNumbers.numberOf(low | 0, high | 0);
+  #numberOf(source: StreamSource, stream: number, { hash }: SelectedMetric, startKey: number): number {
+    const low = (source.hashOf(stream, 0) + hash[0]!) | 0;
+    const number = this.#streamNumbers.numberOf(low, (source.hashOf(stream, 1) + hash[1]!) | 0);
+    if (number === this.startKeys.length) this.startKeys.push(startKey);
+    else if (this.startKeys[number] !== startKey) this.startKeys[number] = severalStarts;
+    return number;
+  }
+
+  /** Replaces the labels of the description by their copies. */
+  #copyLabels(index: GroupIndex): void {
+    const { labels, count } = this.#description;
+    const { names, values, labelNames } = this.#copied;
+    this.#copiesOfIndex ??= new Int32Array(index.data.values.length);
+    const copies = this.#copiesOfIndex;
+    for (let i = 0; i < count; i++) {
+      const label = labels[i]!;
+      if (copies[label] === 0) {
+        labelNames.push(names.push(index.nameOf(label)) - 1);
+        copies[label] = values.push(index.data.values[label]!);
+      }
+      labels[i] = copies[label]! - 1;
+    }
+  }
+
+  #addToSiblings(number: number, { hash }: SelectedMetric): void {
+    const { hashes } = this.#description;
+    const siblings = this.#siblingNumbers.numberOf((hashes[2]! + hash[0]!) | 0, (hashes[3]! + hash[1]!) | 0);
     this.#siblings = withCapacity(this.#siblings, number + 1);
     this.#siblings[number] = siblings + 1;
     if (siblings === this.#firstSiblings.length) this.#firstSiblings.push(number);
@@ -178,50 +192,26 @@ export class FoundSeries {
     }
   }
 
-  /** Returns the labels that aren't replica labels. */
-  #setReplicaAside(index: GroupIndex, labels: readonly number[], number: number): number[] {
-    const isReplica = (label: number) => this.#rules.replicaLabels!.includes(index.nameOf(label));
-    const values = labels.filter(isReplica).map((label) => `${index.data.values[label]}\0`);
-    if (values.length > 0) this.#replicas.set(number, values.join(''));
-    this.needsContext ||= values.length > 0;
-    return labels.filter((label) => !isReplica(label));
-  }
-
-  #addStream(index: GroupIndex, stream: number, selected: SelectedMetric): void {
-    const { outputs, boundLabel } = selected;
+  #addDescribed(selected: SelectedMetric, texts: LabelTexts): void {
+    const { outputs } = selected;
+    const { hashes, labels, count, replica } = this.#description;
     const number = this.metrics.push(selected) - 1;
-    this.#addToSiblings(index, stream, number);
-    const { names, values } = index.data;
-    if (index !== this.#lastIndex) {
-      this.#lastIndex = index;
-      this.#hasReplicas = names.some((name) => this.#rules.replicaLabels?.includes(name));
-      this.#textsOfIndex = new Int32Array(values.length);
-    }
-    let labels = labelsOf(this.#rules, index, stream, boundLabel);
-    if (this.#hasReplicas) labels = this.#setReplicaAside(index, labels, number);
+    this.#texts.push(texts);
+    this.#replicas.push(replica);
+    if (mayHaveSiblings(selected.metric)) this.#addToSiblings(number, selected);
     const firstLabel = this.#labelStarts[number]!;
     const firstOutput = this.#outputStarts[number]!;
     this.#labelStarts = withCapacity(this.#labelStarts, number + 2);
     this.#outputStarts = withCapacity(this.#outputStarts, number + 2);
-    this.#labelStarts[number + 1] = firstLabel + labels.length;
+    this.#labelStarts[number + 1] = firstLabel + count;
     this.#outputStarts[number + 1] = firstOutput + outputs.length;
-    this.#labels = withCapacity(this.#labels, firstLabel + labels.length);
+    this.#labels = withCapacity(this.#labels, firstLabel + count);
     this.#seriesOfOutputs = withCapacity(this.#seriesOfOutputs, firstOutput + outputs.length);
-    const { labelHashes } = index;
-    const positions = this.#textsOfIndex;
-    let low = 0;
-    let high = 0;
-    for (let i = 0; i < labels.length; i++) {
-      const label = labels[i]!;
-      if (positions[label] === 0) positions[label] = this.#texts.push(index.nameOf(label), values[label]!) - 2;
-      this.#labels[firstLabel + i] = positions[label]!;
-      low = (low + labelHashes[2 * label]!) | 0;
-      high = (high + labelHashes[2 * label + 1]!) | 0;
-    }
+    for (let i = 0; i < count; i++) this.#labels[firstLabel + i] = labels[i]!;
     for (let output = 0; output < outputs.length; output++) {
       const { hash } = outputs[output]!;
       const { size } = this.#seriesNumbers;
-      const series = this.#seriesNumbers.numberOf((low + hash[0]!) | 0, (high + hash[1]!) | 0);
+      const series = this.#seriesNumbers.numberOf((hashes[0]! + hash[0]!) | 0, (hashes[1]! + hash[1]!) | 0);
       this.#seriesOfOutputs[firstOutput + output] = series;
       if (series < size) this.#join(number, this.#origins[2 * series]!);
       else {

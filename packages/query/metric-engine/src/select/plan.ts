@@ -40,7 +40,7 @@ export interface Plan {
   readonly found: FoundSeries;
   /** In the order of their ranks. */
   readonly reads: readonly PlannedRead[];
-  /** For each stream of `target_info`, the spans of time in which its resource has points, in each row group. */
+  /** For each stream of `target_info`, the intervals in which its resource has points, in each row group. */
   readonly targets: ReadonlyMap<number, readonly Times[]>;
 }
 
@@ -51,7 +51,8 @@ export const tooManySamples = (samplesMax: number): QueryError =>
     'samplesMax',
   );
 
-const tooManySeries = (seriesMax: number): QueryError =>
+/** The error of a selector with more series than a query may have. */
+export const tooManySeries = (seriesMax: number): QueryError =>
   new QueryError('LIMIT', `the query selects more than ${seriesMax} series; add label matchers`, 'seriesMax');
 
 /** Beyond this share of a group's rows, whole columns are read, which other queries can use too. */
@@ -91,7 +92,7 @@ function rowsOf(
 export interface PlanOptions {
   readonly seriesMax: number;
   /** Wider times. If the selector turns out to need them, the plan stays incomplete, and says so in `found.needsContext`. */
-  readonly context?: Times;
+  readonly context?: Times | undefined;
   /** Whether runs keep their rows of other times, even if the index knows the times. */
   readonly keepsAllRows?: boolean;
 }

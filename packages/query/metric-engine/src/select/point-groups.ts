@@ -1,7 +1,6 @@
 // The row groups that a query reads, and their indexes.
 
 import type { RowGroup } from '@signaldb/columns';
-import type { Selection, StoredSeries } from '@signaldb/promql';
 import type { TimeSlice } from '@signaldb/query-kit';
 import { readAhead } from '@signaldb/query-kit';
 import { type Metric, namingPaths } from '../rows/metric.ts';
@@ -9,7 +8,7 @@ import { buildIndex, sourcePaths } from '../series-index/build-index.ts';
 import { bytesOfSummary, type GroupIndex, type GroupSummary } from '../series-index/group-index.ts';
 import type { SeriesIndexFile, StoredIndex } from '../series-index/index-file.ts';
 import { metricNamesOf } from '../series-index/metric-names.ts';
-import type { HeadRequest, Times } from './head-request.ts';
+import type { HeadRequest, HeadStreams, Times } from './head-request.ts';
 import type { LabelRules } from './stream-labels.ts';
 
 /** Rows of a table of metrics. */
@@ -37,6 +36,7 @@ export type { Times };
 export interface HeadAnswer {
   /** They may have more series and times than were asked for. */
   readonly groups: readonly PointGroup[];
+  readonly streams: readonly HeadStreams[];
   readonly metrics: readonly Metric[];
   readonly entries: readonly string[];
 }
@@ -62,14 +62,6 @@ export interface MetricStore extends LabelRules {
   readonly parts?: () => Iterable<MetricStore['groups']>;
   /** Asks for the points that writers have in memory, which are in none of the groups. */
   readonly head?: ((request: HeadRequest) => Promise<HeadAnswer>) | undefined;
-  /**
-   * The same as series, if the head is in this thread and none of them has to be merged with another. Otherwise it
-   * resolves to nothing.
-   */
-  readonly plainSeries?: (
-    selection: Selection,
-    rules: LabelRules,
-  ) => Promise<AsyncIterable<StoredSeries[]> | undefined>;
   /** Whether a counter gets a sample with the value 0 at its start time. */
   readonly usesStartTimes?: boolean | undefined;
   /** The number of samples that may be in memory at one time. */
@@ -98,12 +90,12 @@ export function indexedGroup(table: string, index: GroupIndex, rows: RowGroup): 
   return { table, open: async () => rows, cache: { known, derived: (_, make) => make().value } };
 }
 
-const noAnswer: HeadAnswer = { groups: [], metrics: [], entries: [] };
+const noAnswer: HeadAnswer = { groups: [], streams: [], metrics: [], entries: [] };
 
 /** Asks the heads with a store's rules of labels. */
 export async function askHead(
-  { head, resourceLabels, hasScopeLabel, replicaLabels, policy }: MetricStore,
-  { matchers, startMs, endMs, wanted, usesLastOnly, label }: HeadRequest,
+  { head, resourceLabels, hasScopeLabel, replicaLabels, usedLabels, policy }: MetricStore,
+  { matchers, startMs, endMs, wanted, usesLastOnly, readsStreams, label }: HeadRequest,
 ): Promise<HeadAnswer> {
   return (
     head?.({
@@ -112,7 +104,9 @@ export async function askHead(
       endMs,
       wanted,
       usesLastOnly,
+      readsStreams,
       label,
+      usedLabels,
       resourceLabels,
       hasScopeLabel,
       replicaLabels,

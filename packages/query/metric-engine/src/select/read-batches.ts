@@ -2,9 +2,10 @@
 import type { RowGroup } from '@signaldb/columns';
 import { type Batch, keptCopiersMax } from './batches.ts';
 import { PageCopier } from './copy-pages.ts';
-import { RunCopier, type StreamSamples } from './copy-samples.ts';
+import { RunCopier } from './copy-samples.ts';
 import { type FetchedRows, fetchRows, type PlannedRead } from './plan.ts';
 import { aheadMax, type MetricStore, smallAheadMax, type Times } from './point-groups.ts';
+import type { StreamSamples } from './stream-samples.ts';
 
 /** Whether the runs of a read can be copied from their pages. */
 const isPaged = ({ group, isIndirect, isAscending }: PlannedRead): boolean =>

@@ -1,4 +1,4 @@
-// The labels of a stream come from two sorted sets, the resource's and the point's. The point's label takes precedence.
+// The rules that give a stream its labels.
 
 import type { Matcher } from '@signaldb/promql';
 import type { Policy } from '@signaldb/query-kit/policy';
@@ -15,6 +15,8 @@ export interface LabelRules {
   readonly hasScopeLabel?: boolean | undefined;
   /** Series that differ only in these labels are copies from replicas of one server, and are merged. */
   readonly replicaLabels?: readonly string[] | undefined;
+  /** If set, other labels may be left out of series. They still tell series apart. */
+  readonly usedLabels?: readonly string[] | undefined;
 }
 
 /** Whether a resource's label is a label of its series. */
@@ -30,41 +32,6 @@ export const withRequiredReplicas = <Store extends LabelRules>(store: Store, mat
     (label) => !matchers.some(({ name, matches }) => name === label && !matches('')),
   ),
 });
-
-/** Attributes that a restart may change, as labels. */
-const volatileName = /^(process_|telemetry_|container_id$|service_version$)/;
-
-/** What the resources of a process and of its successor have in common: `job` and `instance`, or else all that is stable. */
-export function stableLabelsOf(index: GroupIndex, set: number): number[] {
-  const labels: number[] = [];
-  for (let i = index.setStarts[set]!; i < index.setStarts[set + 1]!; i++) labels.push(index.data.setLabels[i]!);
-  const hasInstance = labels.some((label) => index.nameOf(label) === 'instance');
-  const isStable = (name: string) => (hasInstance ? name === 'job' || name === 'instance' : !volatileName.test(name));
-  return labels.filter((label) => isStable(index.nameOf(label)));
-}
-
-/** The labels of a stream except `omitted`, as their numbers in the index, sorted by name. */
-export function labelsOf(rules: LabelRules, index: GroupIndex, stream: number, omitted: string | undefined): number[] {
-  const { setStarts, nameRanks } = index;
-  const { resources, attributes, names, labelNames, setLabels } = index.data;
-  const resourceEnd = setStarts[resources[stream]! + 1]!;
-  const pointEnd = setStarts[attributes[stream]! + 1]!;
-  const pastLastRank = nameRanks.length;
-  const labels: number[] = [];
-  let inResource = setStarts[resources[stream]!]!;
-  let inPoint = setStarts[attributes[stream]!]!;
-  while (inResource < resourceEnd || inPoint < pointEnd) {
-    const resourceRank = inResource < resourceEnd ? nameRanks[labelNames[setLabels[inResource]!]!]! : pastLastRank;
-    const pointRank = inPoint < pointEnd ? nameRanks[labelNames[setLabels[inPoint]!]!]! : pastLastRank;
-    const isOfPoint = pointRank <= resourceRank;
-    const label = setLabels[isOfPoint ? inPoint++ : inResource]!;
-    if (resourceRank <= pointRank) inResource++;
-    const name = names[labelNames[label]!]!;
-    if (omitted !== undefined && name === omitted) continue;
-    if (isOfPoint || isPromoted(rules, name)) labels.push(label);
-  }
-  return labels;
-}
 
 const notLookedUp = -2;
 

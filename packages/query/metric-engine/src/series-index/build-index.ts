@@ -9,8 +9,8 @@ import { boundLabels, type Metric, metricAt, metricColumns, metricPaths, targetI
 import { type DistinctRows, distinctRows } from './distinct-rows.ts';
 import { firstRowsOf } from './first-rows.ts';
 import { GroupIndex, type GroupSummary, narrow, severalStarts, tickOf } from './group-index.ts';
+import { addInterval, type Interval, mergeIntervals } from './intervals.ts';
 import { isAttributePath, LabelSets } from './label-sets.ts';
-import { addSpan, mergeSpans, type Span } from './spans.ts';
 
 /** The columns of a group from which its index is built. */
 export const sourcePaths = (table: string, group: RowGroup): string[] => [...indexedPaths(table, group), 'start_time'];
@@ -159,25 +159,26 @@ function startKeysOf(streams: Streams, streamOfRow: Uint32Array, firstRows: Uint
   return keys;
 }
 
-/** For each resource, the spans of time in which it has points. */
-function spansOf({ numbers, firstRows }: DistinctRows, starts: Uint32Array, timesMs: Float64Array): Span[][] {
-  const spans = firstRows.map((): Span[] => []);
+/** For each resource, the intervals in which it has points. */
+function intervalsOf({ numbers, firstRows }: DistinctRows, starts: Uint32Array, timesMs: Float64Array): Interval[][] {
+  const intervals = firstRows.map((): Interval[] => []);
   for (let i = 0, row = 0; i < numbers.length; i++)
-    for (const own = spans[numbers[i]!]!; row < starts[i + 1]!; row++) addSpan(own, timesMs[row]!, timesMs[row]!);
-  return spans.map(mergeSpans);
+    for (const own = intervals[numbers[i]!]!; row < starts[i + 1]!; row++)
+      addInterval(own, timesMs[row]!, timesMs[row]!);
+  return intervals.map(mergeIntervals);
 }
 
-/** Adds a stream of `target_info` for each span of a resource, after `count` others. Returns their times. */
+/** Adds a stream of `target_info` for each interval of a resource, after `count` others. Returns their times. */
 function addTargets(
   streams: Streams,
   count: number,
   metric: number,
   targets: ReadonlyMap<number, number>,
-  spans: readonly Span[][],
+  intervals: readonly Interval[][],
 ): number[] {
   const timesMs: number[] = [];
   for (const [resource, target] of targets)
-    for (const { startMs, endMs } of spans[resource]!) {
+    for (const { startMs, endMs } of intervals[resource]!) {
       const position = timesMs.length / 2;
       streams.metrics[count + position] = metric;
       streams.attributes[count + position] = target;
@@ -225,15 +226,17 @@ export function buildIndex(
   const metrics = parts.metrics.firstRows.map((row) => metricAt(table, columns, row));
   const { streamOfRow, firstRows, runs } = numberStreams(parts, rows);
   const count = firstRows.length;
-  const spans = metrics.every(({ isVerbatim }) => isVerbatim) ? [] : spansOf(parts.resources, rowStarts, timesMs);
-  const streams = new Streams(count + spans.flat().length);
+  const intervals = metrics.every(({ isVerbatim }) => isVerbatim)
+    ? []
+    : intervalsOf(parts.resources, rowStarts, timesMs);
+  const streams = new Streams(count + intervals.flat().length);
   const sets = new LabelSets(columns);
   const targets = addLabels(streams, firstRows, parts, metrics, sets);
   const labels = sets.finish();
   const isAscending = addRows(streams, streamOfRow, rowStarts, timesMs);
   const byStream = runs > count ? rowsByStream(streamOfRow, rowStarts, count) : undefined;
   if (byStream) streams.rowStarts.set(byStream.starts.subarray(0, count));
-  const targetTimesMs = addTargets(streams, count, metrics.length, targets, spans);
+  const targetTimesMs = addTargets(streams, count, metrics.length, targets, intervals);
   const summary = { metrics: targetTimesMs.length > 0 ? [...metrics, targetInfo] : metrics, ...streams.times };
   const { rows: order, starts } = rowsByKey(
     streams.metrics.subarray(0, count + targetTimesMs.length / 2),

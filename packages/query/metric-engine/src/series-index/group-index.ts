@@ -73,6 +73,14 @@ export function narrow(numbers: Uint32Array): Codes {
   return new (bits >>> 16 ? Uint32Array : bits >>> 8 ? Uint16Array : Uint8Array)(numbers);
 }
 
+/** For each name, its position among the sorted names. */
+export function ranksOf(names: readonly string[]): Uint32Array {
+  const ranks = new Uint32Array(names.length);
+  for (const [rank, name] of [...names.keys()].sort((a, b) => (names[a]! < names[b]! ? -1 : 1)).entries())
+    ranks[name] = rank;
+  return ranks;
+}
+
 /**
  * The streams of a row group. Those of metric `m` have the numbers from `metricStarts[m]` to `metricStarts[m + 1]`. A stream
  * has two sets of labels, `resources[s]` and `attributes[s]`, and `rowCounts[s]` rows from `rowStarts[s]` on. If `order`
@@ -103,9 +111,7 @@ export class GroupIndex {
     this.rows = rows;
     this.setStarts = new Uint32Array(setSizes.length + 1);
     for (let set = 0; set < setSizes.length; set++) this.setStarts[set + 1] = this.setStarts[set]! + setSizes[set]!;
-    this.nameRanks = new Uint32Array(names.length);
-    for (const [rank, name] of [...names.keys()].sort((a, b) => (names[a]! < names[b]! ? -1 : 1)).entries())
-      this.nameRanks[name] = rank;
+    this.nameRanks = ranksOf(names);
     this.labelHashes = new Int32Array(2 * values.length);
     this.setHashes = new Int32Array(2 * setSizes.length);
   }

@@ -1,22 +1,22 @@
 // A head in the same process, for tests.
 
-import { TimeSlice } from '@signaldb/query-kit';
-import { Cache } from '@signaldb/runtime/cache';
 import { seriesColumn, signalTableOf } from '@signaldb/tables';
 import { Field, Int32, makeData, type RecordBatch } from 'apache-arrow';
 import {
   batchOf,
   decodeHeadParts,
+  encodeHeadParts,
   type Generation,
   type HeadTable,
   hourOf,
   OpenGeneration,
   PackedGeneration,
-  plainSeries,
   readHead,
   SeriesTable,
 } from '../head/index.ts';
 import type { MetricStore } from '../select/point-groups.ts';
+
+type AskHead = NonNullable<MetricStore['head']>;
 
 /** Runs work that yields for pauses, without them. */
 export function finish<T>(work: Generator<unknown, T>): T {
@@ -46,13 +46,18 @@ export class TestHead {
     open.append(batchOf([...schema.fields, new Field(seriesColumn, new Int32())], [...data.children, ids], numRows));
   }
 
-  readonly ask: NonNullable<MetricStore['head']> = async (request) =>
+  /** Reads as a querier in another process does. */
+  readonly ask: AskHead = async (request) =>
+    decodeHeadParts([...encodeHeadParts(readHead(this.#listed(), request))].filter((part) => part !== undefined));
+
+  /** Reads as the querier of the single process does. */
+  readonly askInPlace: AskHead = async (request) =>
     decodeHeadParts([...readHead(this.#listed(), request)].filter((part) => part !== undefined));
 
-  readonly cache = new Cache({});
+  /** Reads as if the writer or the querier had version 0.4. */
+  readonly askForGroups: AskHead = (request) => this.ask({ ...request, readsStreams: false });
 
-  readonly plainSeries: NonNullable<MetricStore['plainSeries']> = (selection, rules) =>
-    plainSeries(this.#listed(), selection, rules, { slice: new TimeSlice(undefined), cache: this.cache });
+  readonly readers = [this.ask, this.askInPlace, this.askForGroups];
 
   #listed(): HeadTable[] {
     return Array.from(this.tables.values(), ({ series: { table, labels }, generations }) => ({
@@ -62,3 +67,12 @@ export class TestHead {
     }));
   }
 }
+
+/** Asks the heads of up to three writers for samples, each in another way. */
+export const askEach =
+  (heads: readonly TestHead[]): AskHead =>
+  async (request) => {
+    const answers = await Promise.all(heads.map(({ readers }, i) => readers[i]!(request)));
+    const groups = answers.flatMap((answer) => answer.groups);
+    return { groups, streams: answers.flatMap(({ streams }) => streams), metrics: [], entries: [] };
+  };

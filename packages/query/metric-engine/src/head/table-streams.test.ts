@@ -1,10 +1,11 @@
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
+import { rowGroupOfBatch } from '@signaldb/columns';
 import { createSignalAppender, remoteWritePayload } from '@signaldb/otlp-rows';
 import { remoteWriteProtobuf, type SentSeries } from '@signaldb/otlp-rows/testing/remote-write';
 import { instantQuery, parseQuery } from '@signaldb/promql';
-import type { HeadRequest } from '../select/head-request.ts';
+import { type PointGroup, pointGroupOf } from '../select/point-groups.ts';
 import { seriesSourceOf } from '../series-source.ts';
-import { TestHead } from '../testing/test-head.ts';
+import { askEach, TestHead } from '../testing/test-head.ts';
 import { ask, storeOf, warningsOf } from '../testing/test-store.ts';
 
 const t0 = Date.UTC(2026, 0, 1);
@@ -18,7 +19,7 @@ const series = (labels: object, samples: Sample[], more = {}): SentSeries => ({
 const typed = (type: string, help = '') => ({ metadata: { type, help } });
 
 /** Each case has the series of some generations. */
-const cases: [string, isPlain: boolean, SentSeries[][]][] = [
+const cases: [string, isAskedOnce: boolean, SentSeries[][]][] = [
   [
     'labels around the name',
     true,
@@ -93,63 +94,71 @@ const cases: [string, isPlain: boolean, SentSeries[][]][] = [
   ['one replica', true, [[series({ replica: 'a', z: '1' }, [[0, 1]]), series({ replica: 'a' }, [[0, 2]])]]],
   ['other series with another help', true, [[series({ a: '1' }, [[0, 1]], typed('gauge', 'x')), series({}, [[0, 2]])]]],
   ['two replicas', false, [[series({ replica: 'a' }, [[0, 1]]), series({ replica: 'b' }, [[5, 2]])]]],
+  [
+    'a replica with only earlier samples',
+    false,
+    [[series({ replica: 'a' }, [[-5, 1]])], [series({ replica: 'b' }, [[5, 2]]), series({ replica: 'b' }, [[35, 3]])]],
+  ],
   ['a replica label that was added', false, [[series({}, [[0, 1]]), series({ replica: 'b' }, [[5, 2]])]]],
   [
     'a help that has changed',
-    false,
+    true,
     [[series({}, [[0, 1]], typed('gauge', 'x'))], [series({}, [[5, 2]], typed('gauge', 'y'))]],
   ],
-  ['a series in two tables', false, [[series({}, [[0, 1]])], [series({}, [[5, 2]], typed('counter'))]]],
+  ['a series in two tables', true, [[series({}, [[0, 1]])], [series({}, [[5, 2]], typed('counter'))]]],
 ];
 
-it.each(cases)('gives the same results as row groups for %s', async (_, isPlain, generations) => {
+function rowsOf(sent: SentSeries[]) {
+  const appender = createSignalAppender({ signal: 'metrics' });
+  const payload = remoteWritePayload(remoteWriteProtobuf(sent, 2), { arrivalMs: t0 + 900_000, isSnappy: false });
+  appender.append(payload, 'remote-write-2');
+  appender.commit(1);
+  return appender.seal();
+}
+
+const queries = ['m', 'm[1m]', 'timestamp(m)', 'sum by (A, z, replica) (m)', 'max by (a) (sum_over_time(m[1m]))'];
+
+it.each(cases)('gives the same results as row groups for %s', async (_, isAskedOnce, generations) => {
   const head = new TestHead();
-  for (const [i, sent] of generations.entries()) {
-    const appender = createSignalAppender({ signal: 'metrics' });
-    const payload = remoteWritePayload(remoteWriteProtobuf(sent, 2), { arrivalMs: t0 + 60_000, isSnappy: false });
-    appender.append(payload, 'remote-write-2');
-    appender.commit(1);
-    for (const { table, batch } of appender.seal()) await head.add(table, [batch], i % 2 === 0);
+  const writers = [new TestHead(), new TestHead()];
+  const groups: PointGroup[] = [];
+  for (const [i, sent] of generations.entries())
+    for (const { table, batch } of rowsOf(sent)) {
+      for (const one of [head, writers[i % 2]!]) await one.add(table, [batch], i % 2 === 0);
+      groups.push(pointGroupOf(table, rowGroupOfBatch(batch)));
+    }
+  const rules = { replicaLabels: ['replica'] };
+  const stored = storeOf(groups, rules);
+  for (const reader of [...head.readers, askEach(writers)]) {
+    const counted = jest.fn(reader);
+    const store = storeOf([], { ...rules, head: counted });
+    expect(await ask(store, 'm[1m]', t0 + 59_000)).not.toEqual({});
+    if (reader !== head.askForGroups) expect(counted).toHaveBeenCalledTimes(isAskedOnce ? 1 : 2);
+    for (const timeMs of [t0 + 7000, t0 + 30_000, t0 + 60_000])
+      for (const query of queries) expect(await ask(store, query, timeMs)).toEqual(await ask(stored, query, timeMs));
+    for (const query of ['m[1m]', 'sum(sum_over_time(m[1m]))'])
+      expect(await warningsOf(store, query, t0 + 59_000)).toEqual(await warningsOf(stored, query, t0 + 59_000));
   }
-  let groupsAsked = 0;
-  const general = storeOf([], { head: head.ask, replicaLabels: ['replica'] });
-  const counted: typeof head.ask = (request) => {
-    groupsAsked++;
-    return head.ask(request);
-  };
-  const plain = { ...general, head: counted, plainSeries: head.plainSeries };
-  for (const seconds of [7, 30, 60])
-    for (const query of [
-      'm',
-      'm[1m]',
-      'timestamp(m)',
-      'sum by (A, z, replica) (m)',
-      'max by (a) (sum_over_time(m[1m]))',
-    ])
-      expect(await ask(plain, query, t0 + 1000 * seconds)).toEqual(await ask(general, query, t0 + 1000 * seconds));
-  expect(await ask(plain, 'm[1m]', t0 + 59_000)).not.toEqual({});
-  for (const query of ['m[1m]', 'sum(sum_over_time(m[1m]))'])
-    expect(await warningsOf(plain, query, t0 + 59_000)).toEqual(await warningsOf(general, query, t0 + 59_000));
-  const whole = { ...general, head: (request: HeadRequest) => head.ask({ ...request, usesLastOnly: false }) };
-  for (const seconds of [7, 30, 60])
-    expect(await ask(general, 'm', t0 + 1000 * seconds)).toEqual(await ask(whole, 'm', t0 + 1000 * seconds));
-  expect(groupsAsked === 0).toBe(isPlain);
+});
+
+it('sends only the labels that a query uses, with the hashes that queriers of this head version compute', async () => {
+  const head = new TestHead();
+  for (const { table, batch } of rowsOf([series({ a: 'used', b: 'unused' }, [[0, 1]])])) await head.add(table, [batch]);
+  const counted = jest.fn(head.ask);
+  expect(await ask(storeOf([], { head: counted }), 'sum by (a) (m)', t0)).toEqual({ '{a=used}': [1] });
+  const { source } = (await head.ask(counted.mock.calls[0]![0])).streams[0]!;
+  expect(source.texts.values).toEqual(['used']);
+  expect([source.hashOf(0, 0), source.hashOf(0, 1)]).toEqual([1_784_216_575, 1_092_982_413]);
 });
 
 it('finds samples behind batches with earlier and with later times', async () => {
   const head = new TestHead();
-  const batches = [400, 10, 900, 20, 500, 30].flatMap((seconds) => {
-    const appender = createSignalAppender({ signal: 'metrics' });
-    const sent = remoteWriteProtobuf([series({}, [[seconds, seconds]])], 2);
-    appender.append(remoteWritePayload(sent, { arrivalMs: t0 + 900_000, isSnappy: false }), 'remote-write-2');
-    appender.commit(1);
-    return appender.seal();
-  });
+  const batches = [400, 10, 900, 20, 500, 30].flatMap((seconds) => rowsOf([series({}, [[seconds, seconds]])]));
   await head.add(
     batches[0]!.table,
     batches.map(({ batch }) => batch),
   );
-  const store = storeOf([], { head: head.ask, plainSeries: head.plainSeries });
+  const store = storeOf([], { head: head.askInPlace });
   const valueAt = async (query: string, seconds: number) => Object.values(await ask(store, query, t0 + 1000 * seconds));
   for (const [seconds, last, sum] of [
     [25, 20, 30],
@@ -164,19 +173,13 @@ it('finds samples behind batches with earlier and with later times', async () =>
 
 it('finds a series that was added since the same selector was last used', async () => {
   const head = new TestHead();
-  const source = seriesSourceOf(storeOf([], { head: head.ask, plainSeries: head.plainSeries }));
+  const source = seriesSourceOf(storeOf([], { head: head.askInPlace }));
   const expression = parseQuery('count(m{a!="2"})');
   const counts: unknown[] = [];
   for (const a of ['1', '1', '2', '3']) {
-    const appender = createSignalAppender({ signal: 'metrics' });
-    const sent = remoteWriteProtobuf([series({ a }, [[counts.length, 1]])], 2);
-    appender.append(remoteWritePayload(sent, { arrivalMs: t0 + 60_000, isSnappy: false }), 'remote-write-2');
-    appender.commit(1);
-    for (const { table, batch } of appender.seal()) await head.add(table, [batch]);
+    for (const { table, batch } of rowsOf([series({ a }, [[counts.length, 1]])])) await head.add(table, [batch]);
     const result = await instantQuery('', t0 + 10_000, { source, expression });
     counts.push('series' in result && result.series[0]!.values[0]);
   }
   expect(counts).toEqual([1, 1, 1, 2]);
-  await instantQuery('m', t0 + 10_000, { source });
-  expect([head.cache.size, head.cache.bytes > 0]).toEqual([1, true]); // Only the repeated selector is kept.
 });

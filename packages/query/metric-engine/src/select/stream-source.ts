@@ -1,0 +1,164 @@
+// The identity and the labels of a stream, from the index of a row group or of a head. Its labels come from two sorted
+// sets, the resource's and the point's, and the point's label takes precedence. Hashes cover all labels, so a query
+// needs only the strings that it uses.
+import { withCapacity } from '@signaldb/hash';
+import { boundLabels, type Metric } from '../rows/metric.ts';
+import type { GroupIndex } from '../series-index/group-index.ts';
+import { isPromoted, type LabelRules } from './stream-labels.ts';
+
+/** Label `i` has the name `names[labelNames[i]]` and the value `values[i]`. */
+export interface LabelTexts {
+  readonly names: readonly string[];
+  readonly values: readonly string[];
+  readonly labelNames: ArrayLike<number>;
+}
+
+/** What the index of a row group and that of a head have in common. */
+export interface HashedSets
+  extends Pick<GroupIndex, 'setStarts' | 'nameRanks' | 'labelHashes' | 'setHashes' | 'hashSet'> {
+  readonly data: LabelTexts & Readonly<Record<'setLabels' | 'resources' | 'attributes', ArrayLike<number>>>;
+}
+
+/** Describes one stream after the other. */
+export class StreamDescription {
+  /** The hash of the labels of its series, without name and bound, and then the hash that it shares with its siblings. */
+  readonly hashes = new Int32Array(4);
+  /** The values of its replica labels, or "". */
+  replica = '';
+  /** The first `count` are the labels that the query uses, sorted by name. */
+  labels = new Int32Array(16);
+  count = 0;
+}
+
+/** Streams with numbers of their own. */
+export interface StreamSource {
+  readonly texts: LabelTexts;
+  /** One half of the hash of a stream's stored labels. */
+  hashOf(stream: number, half: 0 | 1): number;
+  /** The hashes are valid only after `hashOf` for this stream. */
+  describe(stream: number, metric: Metric, into: StreamDescription): void;
+}
+
+/** Siblings are OTLP's gauges that differ only in what a restart changes. */
+export const mayHaveSiblings = (metric: Metric): boolean =>
+  !metric.isVerbatim && !metric.isDelta && metric.type === 'gauge';
+
+/** Any odd number. Multiplying by it makes a resource's label hash differently from the same label of a point. */
+const resourceFactor = 0x2c1b3c6d;
+
+/** Attributes that a restart may change, as labels. */
+const volatileName = /^(process_|telemetry_|container_id$|service_version$)/;
+
+/** What the rules say about the name of a label. */
+const [knownFlag, usedFlag, promotedFlag, replicaFlag, boundFlag] = [1, 2, 4, 8, 16];
+const boundNames = Object.values(boundLabels);
+
+/** The streams of an index, with the labels that some rules give them. */
+export class IndexStreams implements StreamSource {
+  readonly texts: LabelTexts;
+  readonly #index: HashedSets;
+  readonly #rules: LabelRules;
+  /** By name. */
+  readonly #flags: Uint8Array;
+  /** By the set of a resource. */
+  readonly #processHashes = new Map<number, readonly [low: number, high: number]>();
+
+  constructor(index: HashedSets, rules: LabelRules) {
+    this.texts = index.data;
+    this.#index = index;
+    this.#rules = rules;
+    this.#flags = new Uint8Array(index.nameRanks.length);
+  }
+
+  hashOf(stream: number, half: 0 | 1): number {
+    const index = this.#index;
+    const resource = index.hashSet(index.data.resources[stream]!);
+    const point = index.hashSet(index.data.attributes[stream]!);
+    return (Math.imul(index.setHashes[resource + half]!, resourceFactor) + index.setHashes[point + half]!) | 0;
+  }
+
+  describe(stream: number, metric: Metric, into: StreamDescription): void {
+    const { setHashes, data } = this.#index;
+    const resource = data.resources[stream]!;
+    const point = data.attributes[stream]!;
+    into.hashes[0] = setHashes[2 * resource]! + setHashes[2 * point]!;
+    into.hashes[1] = setHashes[2 * resource + 1]! + setHashes[2 * point + 1]!;
+    into.replica = '';
+    this.#mergeSets(resource, point, metric, into);
+    if (!mayHaveSiblings(metric)) return;
+    // The resource of `target_info` is stored as the attributes of its points.
+    const process = this.#processHashOf(metric.kind === 'target' ? point : resource);
+    const own = metric.kind === 'target' ? resource : point;
+    into.hashes[2] = Math.imul(process[0], resourceFactor) + setHashes[2 * own]!;
+    into.hashes[3] = Math.imul(process[1], resourceFactor) + setHashes[2 * own + 1]!;
+  }
+
+  #mergeSets(resource: number, point: number, metric: Metric, into: StreamDescription): void {
+    const { setStarts, nameRanks } = this.#index;
+    const { names, values, labelNames, setLabels } = this.#index.data;
+    const resourceEnd = setStarts[resource + 1]!;
+    const pointEnd = setStarts[point + 1]!;
+    let inResource = setStarts[resource]!;
+    let inPoint = setStarts[point]!;
+    const labels = withCapacity(into.labels, resourceEnd - inResource + pointEnd - inPoint);
+    let count = 0;
+    while (inPoint < pointEnd || inResource < resourceEnd) {
+      let isOfPoint = inPoint < pointEnd;
+      if (isOfPoint && inResource < resourceEnd) {
+        const order = nameRanks[labelNames[setLabels[inPoint]!]!]! - nameRanks[labelNames[setLabels[inResource]!]!]!;
+        if (order === 0) this.#omit(setLabels[inResource++]!, into);
+        isOfPoint = order <= 0;
+      }
+      const label = setLabels[isOfPoint ? inPoint++ : inResource++]!;
+      const name = labelNames[label]!;
+      const flags = this.#flags[name] || this.#flagsOf(name);
+      if (!isOfPoint && !(flags & promotedFlag)) this.#omit(label, into);
+      else if (flags & boundFlag && names[name] === boundLabels[metric.kind]) this.#omit(label, into);
+      else if (flags & replicaFlag) {
+        this.#omit(label, into);
+        into.replica = into.replica === '' ? values[label]! : `${into.replica}\0${values[label]}`;
+      } else if (flags & usedFlag) labels[count++] = label;
+    }
+    into.labels = labels;
+    into.count = count;
+  }
+
+  #omit(label: number, { hashes }: StreamDescription): void {
+    hashes[0]! -= this.#index.labelHashes[2 * label]!;
+    hashes[1]! -= this.#index.labelHashes[2 * label + 1]!;
+  }
+
+  #flagsOf(number: number): number {
+    const name = this.texts.names[number]!;
+    const { usedLabels, replicaLabels } = this.#rules;
+    let flags = knownFlag;
+    // `zerosAtStarts` reads `quantile`.
+    if (!usedLabels || usedLabels.includes(name) || name === 'quantile') flags |= usedFlag;
+    if (isPromoted(this.#rules, name)) flags |= promotedFlag;
+    if (replicaLabels?.includes(name)) flags |= replicaFlag;
+    if (boundNames.includes(name)) flags |= boundFlag;
+    this.#flags[number] = flags;
+    return flags;
+  }
+
+  /** Hashes what the resources of a process and of its successor share: `job` and `instance`, or else all that is stable. */
+  #processHashOf(set: number): readonly [low: number, high: number] {
+    const known = this.#processHashes.get(set);
+    if (known) return known;
+    const { setStarts, labelHashes } = this.#index;
+    const { names, labelNames, setLabels } = this.#index.data;
+    const nameAt = (at: number) => names[labelNames[setLabels[at]!]!]!;
+    const end = setStarts[set + 1]!;
+    let hasInstance = false;
+    for (let at = setStarts[set]!; at < end; at++) hasInstance ||= nameAt(at) === 'instance';
+    const hash: [number, number] = [0, 0];
+    for (let at = setStarts[set]!; at < end; at++) {
+      const name = nameAt(at);
+      if (hasInstance ? name !== 'job' && name !== 'instance' : volatileName.test(name)) continue;
+      hash[0] = (hash[0] + labelHashes[2 * setLabels[at]!]!) | 0;
+      hash[1] = (hash[1] + labelHashes[2 * setLabels[at]! + 1]!) | 0;
+    }
+    this.#processHashes.set(set, hash);
+    return hash;
+  }
+}
