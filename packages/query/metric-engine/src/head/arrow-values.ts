@@ -94,9 +94,26 @@ export class ValueWriter {
       out.addByte((this.#view.getUint8(bit >> 3) >> (bit & 7)) & 1);
     } else if (kind === LIST) {
       out.addInt(words[row + 1]! - words[row]!);
-      for (let element = words[row]!; element < words[row + 1]!; element++)
-        this.#children[0]!.#writeField(element, out);
+      this.#children[0]!.#writeElements(words[row]!, words[row + 1]!, out);
     } else for (const child of this.#children) child.#writeField(row, out);
+  }
+
+  #writeElements(from: number, to: number, out: Bytes): void {
+    if (this.#kind !== LONG || this.hasNulls) {
+      for (let row = from; row < to; row++) this.#writeField(row, out);
+      return;
+    }
+    // These are the buckets of histograms.
+    out.reserve(9 * (to - from));
+    const { words } = this;
+    const { view } = out;
+    let at = out.length;
+    for (let row = from; row < to; row++, at += 8) {
+      if (this.#isNullable) view.setUint8(at++, 1);
+      view.setInt32(at, words[2 * row + 1]! ^ signBit);
+      view.setInt32(at + 4, words[2 * row]!);
+    }
+    out.length = at;
   }
 
   #writeField(row: number, out: Bytes): void {

@@ -48,12 +48,14 @@ class HeadReading {
     yield encodePart(yield* new HeadList(labels, this.#request, matching, (id) => this.#points.has(id)).collect());
   }
 
-  *#samples(ids: Int32Array): Generator<HeadPart | undefined, void> {
-    if (!this.#request.readsStreams) return yield* this.#groups(ids);
+  *#samples(ids: Int32Array): Generator<HeadPart | undefined, void, undefined> {
+    if (!this.#request.readsStreams || ids.length === 0) return yield* this.#groups(ids);
+    const all = new TableStreams(this.#table, ids, this.#points, this.#request);
+    if (all.usedMetrics.every((metric) => fitsStreams(all.metrics[metric]!))) return yield all;
     const fits = (id: number) => fitsStreams(this.#points.metricOf(id));
-    const fitting = ids.every(fits) ? ids : ids.filter(fits);
+    const fitting = ids.filter(fits);
     if (fitting.length > 0) yield new TableStreams(this.#table, fitting, this.#points, this.#request);
-    if (fitting.length < ids.length) yield* this.#groups(ids.filter((id) => !fits(id)));
+    yield* this.#groups(ids.filter((id) => !fits(id)));
   }
 
   /** Series as row groups, with their samples unless only the series are wanted. */

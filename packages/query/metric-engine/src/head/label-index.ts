@@ -147,6 +147,7 @@ export class LabelIndex implements SetSource {
       labelHashes: this.#labelHashes,
       setHashes: this.#setHashes,
       hashSet: positionOfHash,
+      labelIn: (set, name) => this.labelIn(set, name),
     };
   }
 

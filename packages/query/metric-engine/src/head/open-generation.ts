@@ -43,6 +43,8 @@ const intervalsMergedAt = 256;
 const timeMsMin = -9_223_372_036_854;
 const countMax = 255;
 
+/** The points for `SampleCopier.addReversed`. */
+let stack = new Float64Array(0);
 /** Histograms are copied by way of a run. */
 const scratch = new RunWriter(new Bytes());
 
@@ -235,23 +237,29 @@ export class OpenGeneration {
     return lastMs >= startMs ? lastMs : -Infinity;
   }
 
-  /** Appends the first points of `found`, which are floats. */
-  copyFound(count: number, stream: StreamSamples, copier: SampleCopier): void {
-    const { found } = this;
+  /** Appends the floats of a series that are below `end`. It reads them while it follows the links, so the loads overlap. */
+  copyFloats(id: number, end: number, stream: StreamSamples, copier: SampleCopier): void {
     const { fromMs, endMs, hasStarts } = copier;
-    for (let i = 0; i < count; i++) {
-      const { start, times, values, isStale, startTimes } = this.#segmentAt(found[i]!);
-      const row = found[i]! - start;
-      const timeMs = millisecondsOf(times, row);
-      if (timeMs < fromMs || timeMs > endMs) continue;
-      if (hasStarts) stream.noteStart(0, startTimes?.hasValue(row) ? millisecondsOf(startTimes.words, row) : 0);
-      copier.addFloat(
-        stream,
-        timeMs,
-        values === undefined ? 0 : values[row]!,
-        values !== undefined && isStale?.[row] !== 1,
-      );
+    if (stack.length < 4 * stream.capacity) stack = new Float64Array(8 * stream.capacity);
+    const points = stack;
+    let at = 0;
+    for (let next = id < this.#newest.length ? this.#newest[id]! : 0; next > 0; ) {
+      const position = next - 1;
+      const segment = this.#segmentAt(position);
+      if (segment.maxTimeMs < fromMs) break;
+      const row = position - segment.start;
+      next = segment.links[row]!;
+      const timeMs = millisecondsOf(segment.times, row);
+      if (position >= end || timeMs < fromMs || timeMs > endMs) continue;
+      const { values, isStale, startTimes } = segment;
+      const hasValue = values !== undefined && isStale?.[row] !== 1;
+      points[at] = timeMs;
+      points[at + 1] = hasValue ? values[row]! : 0;
+      points[at + 2] = hasValue ? 0 : 1;
+      if (hasStarts) points[at + 3] = startTimes?.hasValue(row) ? millisecondsOf(startTimes.words, row) : 0;
+      at += 4;
     }
+    copier.addReversed(stream, points, at);
   }
 
   /** Its first rows, which stay the same while others are appended. */
@@ -327,9 +335,9 @@ class FirstRows implements Generation {
   }
 
   copy(id: number, stream: StreamSamples, copier: SampleCopier): void {
-    const count = this.#open.find(id, this.#rows, copier.fromMs);
-    if (stream.selected.metric.kind === 'float') this.#open.copyFound(count, stream, copier);
+    if (stream.selected.metric.kind === 'float') this.#open.copyFloats(id, this.#rows, stream, copier);
     else {
+      const count = this.#open.find(id, this.#rows, copier.fromMs);
       scratch.out.length = 0;
       this.#open.writeFound(count, this.minTimeMs, scratch);
       copier.copyRun(stream, new RunReader(scratch.out.view, 0), this.minTimeMs);

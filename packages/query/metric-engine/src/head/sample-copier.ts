@@ -44,12 +44,19 @@ export class SampleCopier {
     this.#layout = layoutOf(table);
   }
 
-  /** Appends a float, or a stale marker. */
-  addFloat(stream: StreamSamples, timeMs: number, value: number, hasValue: boolean): void {
-    this.#numbers[stream.next(timesSection)] = timeMs;
-    this.#numbers[stream.next(firstOutputSection)] = hasValue ? value : 0;
-    if (!hasValue) stream.markStale(0);
-    stream.length++;
+  /** Appends floats from the last to the first. Each is its time, its value, 1 for a stale marker, and its start time. */
+  addReversed(stream: StreamSamples, points: Float64Array, end: number): void {
+    const { hasStarts } = this;
+    const numbers = this.#numbers;
+    const times = stream.next(timesSection);
+    const values = stream.next(firstOutputSection);
+    for (let i = 0, at = end - 4; at >= 0; i++, at -= 4) {
+      numbers[times + i] = points[at]!;
+      numbers[values + i] = points[at + 1]!;
+      if (points[at + 2] === 1) stream.markStale(i);
+      if (hasStarts && (i === 0 || points[at + 3] !== points[at + 7])) stream.noteStart(i, points[at + 3]!);
+    }
+    stream.length += end >> 2;
   }
 
   /** Appends the samples of the run at the reader's position. */
@@ -65,9 +72,17 @@ export class SampleCopier {
       else {
         if (hasStarts && othersAt !== lastOthersAt) this.#copyOthers(stream, reader);
         lastOthersAt = othersAt;
-        this.addFloat(stream, timeMs, reader.value, reader.hasValue);
+        this.#addFloat(stream, reader);
       }
     }
+  }
+
+  /** Appends a float, or a stale marker. */
+  #addFloat(stream: StreamSamples, { timeMs, value, hasValue }: RunReader): void {
+    this.#numbers[stream.next(timesSection)] = timeMs;
+    this.#numbers[stream.next(firstOutputSection)] = hasValue ? value : 0;
+    if (!hasValue) stream.markStale(0);
+    stream.length++;
   }
 
   #addHistogram(stream: StreamSamples, reader: RunReader): void {

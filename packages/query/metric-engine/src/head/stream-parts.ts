@@ -13,7 +13,9 @@ import { RunReader, RunWriter } from './sample-runs.ts';
 import type { TableStreams } from './table-streams.ts';
 
 /** The JSON object of such a part. */
-export interface StreamsHeader extends Pick<HeadStreams, 'metrics' | 'replicas'>, Omit<LabelTexts, 'labelNames'> {
+export interface StreamsHeader
+  extends Pick<HeadStreams, 'metrics' | 'replicas' | 'minTimeMs'>,
+    Omit<LabelTexts, 'labelNames'> {
   readonly table: string;
   /** The distinct values of `StreamDescription.replica`. */
   readonly replicaKeys: readonly string[];
@@ -79,7 +81,7 @@ class StreamsWriter {
   }
 
   finish(): Uint8Array {
-    const { table, metrics, replicas, source } = this.#streams;
+    const { table, metrics, replicas, minTimeMs, source } = this.#streams;
     const metricOf = metricNumbers.renumber(this.#metrics.subarray(0, this.#count));
     const labels = labelNumbers.renumber(this.#labels.subarray(0, this.#labelCount));
     const { names, values, labelNames } = usedTexts(source.texts);
@@ -87,6 +89,7 @@ class StreamsWriter {
       table,
       metrics: metricNumbers.used.map((metric) => ({ ...metrics[metric]!, help: '' })),
       replicas,
+      minTimeMs,
       replicaKeys: [...this.#replicaKeys.keys()],
       names,
       values,
@@ -114,6 +117,8 @@ export class ReceivedStreams implements HeadStreams, StreamSource {
   readonly ids: Int32Array;
   readonly metrics: readonly Metric[];
   readonly metricOf: Int32Array;
+  readonly usedMetrics: readonly number[];
+  readonly minTimeMs: number;
   readonly source: StreamSource = this;
   readonly replicas: HeadStreams['replicas'];
   readonly texts: LabelTexts;
@@ -132,6 +137,8 @@ export class ReceivedStreams implements HeadStreams, StreamSource {
     };
     this.#header = header;
     this.metrics = header.metrics;
+    this.usedMetrics = [...header.metrics.keys()];
+    this.minTimeMs = header.minTimeMs;
     this.replicas = header.replicas;
     this.metricOf = nextInts(streams);
     this.#records = nextInts(recordSize * streams);
@@ -146,13 +153,17 @@ export class ReceivedStreams implements HeadStreams, StreamSource {
     return this.#field(id, half);
   }
 
-  describe(id: number, _: Metric, into: StreamDescription): void {
+  describe(id: number, metric: Metric, into: StreamDescription): void {
     const first = this.#field(id - 1, labelsEndAt);
     into.count = this.#field(id, labelsEndAt) - first;
-    into.labels = withCapacity(into.labels, into.count);
+    into.reserve(into.count);
     for (let i = 0; i < into.count; i++) into.labels[i] = this.#labels[first + i]!;
-    for (let i = 0; i < into.hashes.length; i++) into.hashes[i] = this.#field(id, hashesAt + i);
+    this.identify(id, metric, into);
     into.replica = this.#header.replicaKeys[this.#field(id, replicaAt)]!;
+  }
+
+  identify(id: number, _: Metric, into: StreamDescription): void {
+    for (let i = 0; i < into.hashes.length; i++) into.hashes[i] = this.#field(id, hashesAt + i);
   }
 
   samplesMaxOf(id: number): number {

@@ -7,12 +7,24 @@ import type { HeadTable } from './generation.ts';
 import type { LabelIndex } from './label-index.ts';
 import type { RequestedPoints } from './requested-points.ts';
 
+function metricsOf({ metricOf }: LabelIndex, ids: Int32Array): number[] {
+  const metrics = new Set<number>();
+  for (let i = 0, last = -1; i < ids.length; i++) {
+    const metric = metricOf[ids[i]!]!;
+    if (metric !== last) metrics.add(metric);
+    last = metric;
+  }
+  return [...metrics];
+}
+
 /** The matching streams of one table, read in place. `encodeStreams` copies them for another thread or process. */
 export class TableStreams implements HeadStreams {
   readonly table: string;
   readonly ids: Int32Array;
   readonly metrics: readonly Metric[];
   readonly metricOf: Int32Array;
+  readonly usedMetrics: readonly number[];
+  readonly minTimeMs: number;
   readonly source: StreamSource;
   readonly replicas: readonly (readonly string[])[];
   readonly points: RequestedPoints;
@@ -22,6 +34,8 @@ export class TableStreams implements HeadStreams {
     this.ids = ids;
     this.metrics = labels.metrics;
     this.metricOf = labels.metricOf;
+    this.usedMetrics = metricsOf(labels, ids);
+    this.minTimeMs = Math.min(...points.inContext.map(({ minTimeMs }) => minTimeMs));
     this.source = new IndexStreams(labels.hashedSets(), rules);
     this.points = points;
     this.replicas = (rules.replicaLabels ?? []).map((name) => this.#twoValuesOf(labels, name, rules));

@@ -7,6 +7,7 @@ import { type GroupIndex, severalStarts } from '../series-index/group-index.ts';
 import type { SelectedMetric } from './selected-metric.ts';
 import type { LabelRules } from './stream-labels.ts';
 import {
+  assembleLabels,
   IndexStreams,
   type LabelTexts,
   mayHaveSiblings,
@@ -22,10 +23,6 @@ export interface FoundStream {
   /** Equal for OTLP's gauges that differ only in what a restart changes. Other streams have no such number. */
   readonly siblings: number | undefined;
 }
-
-/** Whether a name sorts after another. The first characters nearly always decide, and are compared faster than strings. */
-const isAfter = (name: string, other: string): boolean =>
-  name.charCodeAt(0) === other.charCodeAt(0) ? name > other : name.charCodeAt(0) > other.charCodeAt(0);
 
 /** The distinct streams and series that selectors have found. Both are numbered from 0. */
 export class FoundSeries {
@@ -86,12 +83,11 @@ export class FoundSeries {
     return number;
   }
 
-  /** The same for a stream of a head. The caller decides whether replicas need the context. */
+  /** The same for a stream of a head. The caller decides whether replicas and deltas need the context. */
   addOfHead(source: StreamSource, stream: number, selected: SelectedMetric): number {
     const number = this.#numberOf(source, stream, selected, severalStarts);
     if (number < this.metrics.length) return number;
     source.describe(stream, selected.metric, this.#description);
-    this.needsContext ||= selected.metric.isDelta;
     this.#addDescribed(selected, source.texts);
     return number;
   }
@@ -104,26 +100,16 @@ export class FoundSeries {
   /** Assembles the labels of a series. */
   labelsOf(series: number): Labels {
     const stream = this.#origins[2 * series]!;
-    const { outputs, boundLabel } = this.metrics[stream]!;
-    const { name, bound } = outputs[this.#origins[2 * series + 1]!]!;
-    const { names, values, labelNames } = this.#texts[stream]!;
-    const numbers = this.#labels;
+    const output = this.#origins[2 * series + 1]!;
     const end = this.#labelStarts[stream + 1]!;
-    let from = this.#labelStarts[stream]!;
-    const labels: string[] = new Array(2 * (end - from) + (bound === '' ? 2 : 4));
-    for (let at = 0, added: string | undefined = '__name__'; at < labels.length; at += 2) {
-      if (added !== undefined && (from === end || isAfter(names[labelNames[numbers[from]!]!]!, added))) {
-        const isName: boolean = added === '__name__';
-        labels[at] = added;
-        labels[at + 1] = isName ? name : bound;
-        // `le` and `quantile` sort after `__name__`.
-        added = isName && bound !== '' ? boundLabel : undefined;
-      } else {
-        labels[at] = names[labelNames[numbers[from]!]!]!;
-        labels[at + 1] = values[numbers[from++]!]!;
-      }
-    }
-    return labels;
+    return assembleLabels(
+      this.#texts[stream]!,
+      this.#labels,
+      this.#labelStarts[stream]!,
+      end,
+      this.metrics[stream]!,
+      output,
+    );
   }
 
   /** The labels of all series. */

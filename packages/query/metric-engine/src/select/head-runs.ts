@@ -1,27 +1,17 @@
 // The part of a selector's plan that heads have. Their streams are numbered with those of files, so a series that is in
 // several writers, or in files too, is merged like any other.
 import type { FoundSeries } from './found-series.ts';
-import type { CopyStream, CopyTarget, HeadStreams } from './head-request.ts';
+import type { CopyStream, CopyTarget } from './head-request.ts';
+import { type HeadShare, streamsPerPause } from './lone-streams.ts';
 import { tooManySeries } from './plan.ts';
 import type { MetricStore } from './point-groups.ts';
-import type { SelectedMetric } from './selected-metric.ts';
-import type { Selector } from './selector.ts';
 
-const streamsPerPause = 4096;
 /** The integers of a run: its head, its id there, the most samples that it may have, and its stream's next run. */
 const [headAt, idAt, samplesAt, nextAt, runSize] = [0, 1, 2, 3, 4];
 
-/** Whether the heads' streams may have to be merged with those of another replica. Row groups may have any replica. */
-export function hasSeveralReplicas(heads: readonly HeadStreams[], hasGroups: boolean): boolean {
-  return (heads[0]?.replicas ?? []).some((_, label) => {
-    const values = new Set(heads.flatMap(({ replicas }) => replicas[label]!));
-    return (hasGroups ? values.add('') : values).size > 1;
-  });
-}
-
 /** A run is the samples of one stream in one head. The runs of a stream are a linked list, which ends with 0. */
 export class HeadRuns {
-  readonly #heads: readonly HeadStreams[];
+  readonly #heads: readonly HeadShare[];
   readonly #found: FoundSeries;
   /** By stream, the position of its first run. */
   readonly #firstRuns: Int32Array;
@@ -29,7 +19,7 @@ export class HeadRuns {
   #end = runSize;
 
   /** @param found has the streams of the row groups already */
-  constructor(heads: readonly HeadStreams[], found: FoundSeries) {
+  constructor(heads: readonly HeadShare[], found: FoundSeries) {
     const count = heads.reduce((sum, { ids }) => sum + ids.length, 0);
     this.#heads = heads;
     this.#found = found;
@@ -37,29 +27,31 @@ export class HeadRuns {
     this.#runs = new Int32Array(runSize * (count + 1));
   }
 
+  /** None of the heads' samples is earlier. Infinity if there are none. */
+  get firstTimeMs(): number {
+    return Math.min(...this.#heads.map(({ head }) => head.minTimeMs));
+  }
+
   /** Adds the heads' streams to the found ones. @throws QueryError if there are too many series */
-  async plan({ slice }: MetricStore, selector: Selector, seriesMax: number): Promise<void> {
+  async plan({ slice }: MetricStore, seriesMax: number): Promise<void> {
     for (const [head, { ids }] of this.#heads.entries()) {
-      const selected = new Map<number, SelectedMetric>();
       for (let first = 0; first < ids.length; first += streamsPerPause) {
-        this.#add(head, ids.subarray(first, first + streamsPerPause), selector, selected);
+        this.#add(head, ids.subarray(first, first + streamsPerPause));
         if (this.#found.size > seriesMax) throw tooManySeries(seriesMax);
         await slice.pause();
       }
     }
   }
 
-  #add(head: number, ids: Int32Array, selector: Selector, byMetric: Map<number, SelectedMetric>): void {
-    const streams = this.#heads[head]!;
-    const { source, metrics, metricOf } = streams;
+  #add(head: number, ids: Int32Array): void {
+    const { head: streams, selected } = this.#heads[head]!;
+    const { source, metricOf } = streams;
     const runs = this.#runs;
     for (let i = 0; i < ids.length; i++) {
       const id = ids[i]!;
       const samples = streams.samplesMaxOf(id);
       if (samples === 0) continue;
-      const metric = metricOf[id]!;
-      const selected = byMetric.get(metric) ?? byMetric.set(metric, selector.selected(metrics[metric]!)!).get(metric)!;
-      const stream = this.#found.addOfHead(source, id, selected);
+      const stream = this.#found.addOfHead(source, id, selected[metricOf[id]!]!);
       const run = this.#end;
       runs[run + headAt] = head;
       runs[run + idAt] = id;
@@ -83,7 +75,7 @@ export class HeadRuns {
   /** Returns a function that appends the heads' samples of a found stream. */
   copier(target: CopyTarget): CopyStream {
     const runs = this.#runs;
-    const copiers = this.#heads.map((head) => head.copier(target));
+    const copiers = this.#heads.map(({ head }) => head.copier(target));
     return (stream, samples) => {
       for (let run = this.#firstRuns[stream]!; run > 0; run = runs[run + nextAt]!)
         copiers[runs[run + headAt]!]!(runs[run + idAt]!, samples);

@@ -60,3 +60,9 @@ export function selectOutputs(
   const listPositions = outputs.map(({ source }) => source).filter((source) => typeof source === 'number');
   return { metric, boundLabel, outputs, listPositions, hash };
 }
+
+const floats = new WeakMap<Metric, SelectedMetric>();
+
+/** A metric of floats with its only output. */
+export const selectedFloat = (metric: Metric): SelectedMetric =>
+  floats.get(metric) ?? floats.set(metric, selectOutputs(metric, () => true)!).get(metric)!;

@@ -225,10 +225,13 @@ export class Selector {
 
 /** Chooses the row groups in which any of the selectors can match. */
 export function choiceOf(selectors: readonly Selector[]): GroupChoice {
-  const only = selectors.length === 1 && selectors[0];
-  if (only) return Object.assign((file: SeriesIndexFile) => only.groupsIn(file), { metricNames: () => only.names });
+  if (selectors.length === 1) return choiceOfOne(() => selectors[0]!);
   return async (file) => {
     const chosen = await Promise.all(selectors.map((selector) => selector.groupsIn(file)));
     return [...new Set(chosen.flat())].sort((a, b) => a - b);
   };
 }
+
+/** The same for a selector that is created when a file needs it. */
+export const choiceOfOne = (selector: () => Selector): GroupChoice =>
+  Object.assign((file: SeriesIndexFile) => selector().groupsIn(file), { metricNames: () => selector().names });

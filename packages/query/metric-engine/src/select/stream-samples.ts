@@ -4,6 +4,12 @@ import type { SelectedMetric } from './selected-metric.ts';
 export const timesSection = 0;
 export const firstOutputSection = 1;
 
+/** Whether each time is after the one before. */
+export function isIncreasing(timesMs: Float64Array): boolean {
+  for (let i = 1; i < timesMs.length; i++) if (timesMs[i]! <= timesMs[i - 1]!) return false;
+  return true;
+}
+
 /** From this many times on, native code compares them faster than a loop. */
 const comparedAsBytesMin = 512;
 

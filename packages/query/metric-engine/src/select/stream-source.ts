@@ -1,9 +1,10 @@
 // The identity and the labels of a stream, from the index of a row group or of a head. Its labels come from two sorted
 // sets, the resource's and the point's, and the point's label takes precedence. Hashes cover all labels, so a query
 // needs only the strings that it uses.
-import { withCapacity } from '@signaldb/hash';
+import type { Labels } from '@signaldb/promql';
 import { boundLabels, type Metric } from '../rows/metric.ts';
-import type { GroupIndex } from '../series-index/group-index.ts';
+import { type GroupIndex, noLabel } from '../series-index/group-index.ts';
+import type { SelectedMetric } from './selected-metric.ts';
 import { isPromoted, type LabelRules } from './stream-labels.ts';
 
 /** Label `i` has the name `names[labelNames[i]]` and the value `values[i]`. */
@@ -15,7 +16,7 @@ export interface LabelTexts {
 
 /** What the index of a row group and that of a head have in common. */
 export interface HashedSets
-  extends Pick<GroupIndex, 'setStarts' | 'nameRanks' | 'labelHashes' | 'setHashes' | 'hashSet'> {
+  extends Pick<GroupIndex, 'setStarts' | 'nameRanks' | 'labelHashes' | 'setHashes' | 'hashSet' | 'labelIn'> {
   readonly data: LabelTexts & Readonly<Record<'setLabels' | 'resources' | 'attributes', ArrayLike<number>>>;
 }
 
@@ -28,6 +29,12 @@ export class StreamDescription {
   /** The first `count` are the labels that the query uses, sorted by name. */
   labels = new Int32Array(16);
   count = 0;
+
+  /** Returns `labels` with room for this many. */
+  reserve(count: number): Int32Array {
+    if (count > this.labels.length) this.labels = new Int32Array(2 * count);
+    return this.labels;
+  }
 }
 
 /** Streams with numbers of their own. */
@@ -35,8 +42,41 @@ export interface StreamSource {
   readonly texts: LabelTexts;
   /** One half of the hash of a stream's stored labels. */
   hashOf(stream: number, half: 0 | 1): number;
-  /** The hashes are valid only after `hashOf` for this stream. */
+  /** In a row group, the hashes are valid only after `hashOf` for this stream. */
   describe(stream: number, metric: Metric, into: StreamDescription): void;
+  /** The same, but it may set only the hashes. */
+  identify(stream: number, metric: Metric, into: StreamDescription): void;
+}
+
+/** Whether a name sorts after another. The first characters nearly always decide, and are compared faster than strings. */
+const isAfter = (name: string, other: string): boolean =>
+  name.charCodeAt(0) === other.charCodeAt(0) ? name > other : name.charCodeAt(0) > other.charCodeAt(0);
+
+/** The labels of a series: `numbers` from `start` to `end`, with the name and the bound of an output in their places. */
+export function assembleLabels(
+  { names, values, labelNames }: LabelTexts,
+  numbers: Int32Array,
+  start: number,
+  end: number,
+  { outputs, boundLabel }: SelectedMetric,
+  output: number,
+): Labels {
+  const { name, bound } = outputs[output]!;
+  let from = start;
+  const labels: string[] = new Array(2 * (end - from) + (bound === '' ? 2 : 4));
+  for (let at = 0, added: string | undefined = '__name__'; at < labels.length; at += 2) {
+    if (added !== undefined && (from === end || isAfter(names[labelNames[numbers[from]!]!]!, added))) {
+      const isName: boolean = added === '__name__';
+      labels[at] = added;
+      labels[at + 1] = isName ? name : bound;
+      // `le` and `quantile` sort after `__name__`.
+      added = isName && bound !== '' ? boundLabel : undefined;
+    } else {
+      labels[at] = names[labelNames[numbers[from]!]!]!;
+      labels[at + 1] = values[numbers[from++]!]!;
+    }
+  }
+  return labels;
 }
 
 /** Siblings are OTLP's gauges that differ only in what a restart changes. */
@@ -51,6 +91,7 @@ const volatileName = /^(process_|telemetry_|container_id$|service_version$)/;
 
 /** What the rules say about the name of a label. */
 const [knownFlag, usedFlag, promotedFlag, replicaFlag, boundFlag] = [1, 2, 4, 8, 16];
+const unusedFlags = knownFlag | promotedFlag;
 const boundNames = Object.values(boundLabels);
 
 /** The streams of an index, with the labels that some rules give them. */
@@ -60,6 +101,7 @@ export class IndexStreams implements StreamSource {
   readonly #rules: LabelRules;
   /** By name. */
   readonly #flags: Uint8Array;
+  readonly #replicaNames: readonly number[];
   /** By the set of a resource. */
   readonly #processHashes = new Map<number, readonly [low: number, high: number]>();
 
@@ -68,6 +110,8 @@ export class IndexStreams implements StreamSource {
     this.#index = index;
     this.#rules = rules;
     this.#flags = new Uint8Array(index.nameRanks.length);
+    const replicaNames = Array.from(new Set(rules.replicaLabels), (name) => index.data.names.indexOf(name));
+    this.#replicaNames = replicaNames.filter((name) => name >= 0);
   }
 
   hashOf(stream: number, half: 0 | 1): number {
@@ -93,6 +137,21 @@ export class IndexStreams implements StreamSource {
     into.hashes[3] = Math.imul(process[1], resourceFactor) + setHashes[2 * own + 1]!;
   }
 
+  identify(stream: number, metric: Metric, into: StreamDescription): void {
+    if (metric.isVerbatim) this.#identifySet(this.#index.data.attributes[stream]!, into);
+    else this.describe(stream, metric, into);
+  }
+
+  /** A series of remote write has no resource, bound or siblings. */
+  #identifySet(set: number, into: StreamDescription): void {
+    into.hashes[0] = this.#index.setHashes[2 * set]!;
+    into.hashes[1] = this.#index.setHashes[2 * set + 1]!;
+    for (let i = 0; i < this.#replicaNames.length; i++) {
+      const label = this.#index.labelIn(set, this.#replicaNames[i]!);
+      if (label !== noLabel) this.#omit(label, into);
+    }
+  }
+
   #mergeSets(resource: number, point: number, metric: Metric, into: StreamDescription): void {
     const { setStarts, nameRanks } = this.#index;
     const { names, values, labelNames, setLabels } = this.#index.data;
@@ -100,7 +159,8 @@ export class IndexStreams implements StreamSource {
     const pointEnd = setStarts[point + 1]!;
     let inResource = setStarts[resource]!;
     let inPoint = setStarts[point]!;
-    const labels = withCapacity(into.labels, resourceEnd - inResource + pointEnd - inPoint);
+    const labels = into.reserve(resourceEnd - inResource + pointEnd - inPoint);
+    const flagsOfNames = this.#flags;
     let count = 0;
     while (inPoint < pointEnd || inResource < resourceEnd) {
       let isOfPoint = inPoint < pointEnd;
@@ -111,7 +171,8 @@ export class IndexStreams implements StreamSource {
       }
       const label = setLabels[isOfPoint ? inPoint++ : inResource++]!;
       const name = labelNames[label]!;
-      const flags = this.#flags[name] || this.#flagsOf(name);
+      const flags = flagsOfNames[name] || this.#flagsOf(name);
+      if (flags === unusedFlags) continue;
       if (!isOfPoint && !(flags & promotedFlag)) this.#omit(label, into);
       else if (flags & boundFlag && names[name] === boundLabels[metric.kind]) this.#omit(label, into);
       else if (flags & replicaFlag) {
@@ -119,7 +180,6 @@ export class IndexStreams implements StreamSource {
         into.replica = into.replica === '' ? values[label]! : `${into.replica}\0${values[label]}`;
       } else if (flags & usedFlag) labels[count++] = label;
     }
-    into.labels = labels;
     into.count = count;
   }
 

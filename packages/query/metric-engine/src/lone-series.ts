@@ -1,0 +1,73 @@
+import type { Labels, StoredSeries } from '@signaldb/promql';
+import type { CopyStream, Times } from './select/head-request.ts';
+import type { HeadShare } from './select/lone-streams.ts';
+import type { SelectedMetric } from './select/selected-metric.ts';
+import { StreamSamples } from './select/stream-samples.ts';
+import { assembleLabels, StreamDescription } from './select/stream-source.ts';
+import { type OutputOptions, StreamOutputs, seriesPerYield } from './stream-outputs.ts';
+
+/** The numbers of a batch, unless one stream needs more. */
+const batchSizeMax = 1 << 16;
+
+/** Reads lone streams one after the other. */
+export class LoneSeries {
+  readonly #share: HeadShare;
+  readonly #times: Times;
+  readonly #options: OutputOptions;
+  readonly #description = new StreamDescription();
+  #numbers = new Float64Array(0);
+  #copy: CopyStream | undefined;
+  #selected: SelectedMetric | undefined;
+  #next = 0;
+
+  constructor(share: HeadShare, times: Times, options: OutputOptions) {
+    this.#share = share;
+    this.#times = times;
+    this.#options = options;
+  }
+
+  get isDone(): boolean {
+    return this.#next === this.#share.ids.length;
+  }
+
+  /** Overwrites the samples of the batch before. A batch may be empty. */
+  nextBatch(): StoredSeries[] {
+    const { head, ids, selected } = this.#share;
+    const { source, metricOf } = head;
+    const batch: StoredSeries[] = [];
+    const end = Math.min(ids.length, this.#next + seriesPerYield);
+    let outputs: StreamOutputs | undefined;
+    for (let start = 0; this.#next < end && batch.length < seriesPerYield; this.#next++) {
+      const id = ids[this.#next]!;
+      this.#selected = selected[metricOf[id]!]!;
+      const stream = new StreamSamples(this.#selected, start, head.samplesMaxOf(id));
+      if (stream.capacity === 0) continue;
+      outputs ??= this.#begin(stream.size, end - this.#next);
+      start += stream.size;
+      if (start > this.#numbers.length) break;
+      this.#copy!(id, stream);
+      if (stream.length === 0) continue;
+      source.describe(id, stream.selected.metric, this.#description);
+      outputs.add(stream, this.#labelsOf, batch);
+    }
+    return batch;
+  }
+
+  readonly #labelsOf = (output: number): Labels => {
+    const { labels, count } = this.#description;
+    return assembleLabels(this.#share.head.source.texts, labels, 0, count, this.#selected!, output);
+  };
+
+  /** Makes room for a batch, whose streams are probably as large as its first. */
+  #begin(size: number, streams: number): StreamOutputs {
+    const { samplesMax, usesStartTimes } = this.#options.store;
+    const length = Math.max(size, Math.min(size * streams, batchSizeMax, Math.floor(samplesMax / 4)));
+    if (length > this.#numbers.length) {
+      const { head } = this.#share;
+      const hasStarts = usesStartTimes || head.usedMetrics.some((metric) => !head.metrics[metric]!.isVerbatim);
+      this.#numbers = new Float64Array(length);
+      this.#copy = head.copier({ numbers: this.#numbers, times: this.#times, hasStarts });
+    }
+    return new StreamOutputs(this.#numbers, this.#options);
+  }
+}
