@@ -143,7 +143,7 @@ function leafColumn(leaf: Leaf, stored: StoredLeafType, shredded: LeafValues): D
   if (sink) {
     const end = putPlain(stored, column, positions, scratch, 0);
     const bytes = scratch.bytes.subarray(0, end);
-    sink.add(Encoding.PLAIN, new PageBytes(sink.keepsPages ? bytes.slice() : bytes), present);
+    sink.add(Encoding.PLAIN, new PageBytes(sink.memory === 'scratch' ? bytes : bytes.slice()), present);
   }
   const values = sink?.finish() ?? truthValues;
   return new DecodedColumn(values, elementsOf(leaf, shredded, values.count), depthsOf(leaf));

@@ -1,25 +1,12 @@
-import {
-  countOf,
-  openDictionaryPage,
-  PageType,
-  ParquetError,
-  placePages,
-  type SchemaLeaf,
-  ThriftError,
-} from '@signaldb/parquet/scan';
+import { PageReader, ParquetError, type SchemaLeaf, type StoredPages, ThriftError } from '@signaldb/parquet/scan';
 import type { Charge } from '@signaldb/runtime/cache';
 import { bytesOf, type Codes, type Column, type EncodedPages, truthValues, type Values } from './column.ts';
-import { decodeElements, type Elements, identityCodes, valuesInPages } from './elements.ts';
+import { decodeElements, type Elements, identityCodes } from './elements.ts';
 import { depthsOf, type Leaf } from './leaf.ts';
 import type { ValueSink } from './value-sink.ts';
 
 /** Some pages of a column chunk. */
-export interface ChunkPages {
-  readonly codec: number;
-  /** Each element has complete pages, in order. The dictionary page comes first, if there is one. */
-  readonly bytes: readonly Uint8Array[];
-  /** The number of rows in the pages. */
-  readonly rows: number;
+export interface ChunkPages extends StoredPages {
   /** The first element of `bytes`, if several columns share it. */
   readonly dictionary?: SharedDictionary | undefined;
 }
@@ -64,7 +51,7 @@ export class ChunkColumn implements Column {
   get isIdentity(): boolean {
     if (this.#leaf.type!.kind === 'bool') return false;
     if (!this.#elements) this.#guard(() => this.#place());
-    return this.#placed && valuesInPages(this.#placed.data) === 0 ? false : this.#decoded().codes === undefined;
+    return this.#placed?.uncodedLevels === 0 ? false : this.#decoded().codes === undefined;
   }
 
   /** Whether everything is decoded. */
@@ -99,9 +86,9 @@ export class ChunkColumn implements Column {
 
   /** Decodes only the dictionary, if all values come from it. */
   #decodeValues(): void {
-    const { data } = this.#place();
+    const { uncodedLevels } = this.#place();
     if (this.#leaf.type!.kind === 'bool') this.#values = truthValues;
-    else if (valuesInPages(data) > 0) this.#decodeElements();
+    else if (uncodedLevels > 0) this.#decodeElements();
     else this.#values = this.#sharedValues() ?? this.#charged(this.#dictionary(0).finish());
   }
 
@@ -119,16 +106,13 @@ export class ChunkColumn implements Column {
   }
 
   #decodeElements(): void {
-    const { codec, rows } = this.#pages!;
-    const { data } = this.#place();
-    const inPages = valuesInPages(data);
-    const needsSink = this.#leaf.type!.kind !== 'bool' && inPages > 0;
-    const sink = needsSink ? this.#dictionary(inPages) : undefined;
+    const pages = this.#place();
+    const needsSink = this.#leaf.type!.kind !== 'bool' && pages.uncodedLevels > 0;
+    const sink = needsSink ? this.#dictionary(pages.uncodedLevels) : undefined;
     if (!sink && !this.#values) this.#decodeValues();
     const distinct = sink?.count ?? this.#values!.count;
-    sink?.reserve?.(data.reduce((sum, { header }) => sum + header.uncompressed_page_size, 0));
-    const elements = decodeElements(this.#leaf, codec, data, distinct, sink);
-    if (elements.rows !== rows) throw new ParquetError(`it has ${elements.rows} rows instead of ${rows}`);
+    sink?.reserve?.(pages.rawBytes);
+    const elements = decodeElements(pages, distinct, sink, sink?.memory ?? 'scratch');
     if (sink) this.#values = this.#charged(sink.finish());
     this.#elements = elements;
     const size = [elements.codes, ...elements.lists].reduce((sum, array) => sum + (array?.byteLength ?? 0), 0);
@@ -138,25 +122,15 @@ export class ChunkColumn implements Column {
 
   /** A sink that contains the dictionary's values and has room for `more`. */
   #dictionary(more: number): ValueSink {
-    const { dictionary } = this.#place();
-    const count = dictionary?.header.dictionary_page_header?.num_values ?? 0;
-    if (!(count >= 0 && count <= (dictionary?.header.uncompressed_page_size ?? 0)))
-      throw new ParquetError(`a dictionary claims ${count} values, more than it has bytes`);
+    const pages = this.#place();
+    const count = pages.dictionarySize;
     const sink = this.#leaf.type!.sink!(count + more);
-    if (dictionary) sink.add(0, openDictionaryPage(dictionary, this.#pages!.codec, sink.keepsPages), count);
+    if (pages.dictionary) sink.add(0, pages.openDictionary(sink.memory), count);
     return sink;
   }
 
   #place(): EncodedPages {
-    if (this.#placed) return this.#placed;
-    const pages = this.#pages!.bytes.flatMap((bytes) => placePages(bytes));
-    const dictionary = pages.find(({ header }) => header.type === PageType.DICTIONARY_PAGE);
-    const data = pages.filter(({ header }) => header.type !== PageType.DICTIONARY_PAGE);
-    const firstRows = [0];
-    if (this.#leaf.maxRepetition === 0)
-      for (const { header } of data) firstRows.push(firstRows.at(-1)! + countOf(header));
-    const { codec, rows } = this.#pages!;
-    this.#placed = { leaf: this.#leaf, codec, rows, dictionary, data, firstRows };
+    this.#placed ??= new PageReader(this.#leaf, this.#pages!);
     return this.#placed;
   }
 

@@ -1,4 +1,4 @@
-import type { PlacedPage, SchemaLeaf } from '@signaldb/parquet/scan';
+import type { PageReader, SchemaLeaf } from '@signaldb/parquet/scan';
 
 /** For each element, the number of its value in `Values`; 0 is null. */
 export type Codes = Uint8Array | Uint16Array | Uint32Array;
@@ -63,15 +63,7 @@ export interface Column {
 }
 
 /** The pages of a column, for readers that decode them one at a time. */
-export interface EncodedPages {
-  readonly leaf: SchemaLeaf & { readonly type: { readonly kind: Values['kind'] } | undefined };
-  readonly codec: number;
-  readonly rows: number;
-  readonly dictionary: PlacedPage | undefined;
-  readonly data: readonly PlacedPage[];
-  /** The first row of each data page, as far as it is known. Readers append to it. */
-  readonly firstRows: number[];
-}
+export type EncodedPages = PageReader<SchemaLeaf & { readonly type: { readonly kind: Values['kind'] } | undefined }>;
 
 /** The key of a column: the names that lead to it, without the extra levels that Parquet has for lists and maps. */
 export const pathOf = (...names: readonly string[]): string => names.join('\0');

@@ -9,7 +9,7 @@ export function converting(sink: ValueSink, convert: (values: Values) => Values)
     get count() {
       return sink.count;
     },
-    keepsPages: sink.keepsPages,
+    memory: sink.memory,
     add: (encoding, page, count) => sink.add(encoding, page, count),
     finish: () => convert(sink.finish()),
   };

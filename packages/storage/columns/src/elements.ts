@@ -1,14 +1,14 @@
 // Converts the levels and codes of data pages to elements and lists
 // (https://parquet.apache.org/docs/file-format/nestedencoding/).
 import {
-  countOf,
   type DataPage,
   decodeHybrid,
   Encoding,
-  encodingOf,
-  openDataPage,
+  isCoded,
+  levelsMax,
+  type PageMemory,
+  type PageReader,
   ParquetError,
-  type PlacedPage,
   type SchemaLeaf,
   ScratchInts,
   unpack,
@@ -25,41 +25,31 @@ export interface Elements {
   readonly codes?: Codes;
 }
 
-/** Whether values are given as numbers in the dictionary. */
-export const isCoded = (encoding: number): boolean =>
-  encoding === Encoding.RLE_DICTIONARY || encoding === Encoding.PLAIN_DICTIONARY;
-
-/** The greatest number of values that the pages contain themselves. */
-export const valuesInPages = (pages: readonly PlacedPage[]): number =>
-  pages.reduce((sum, { header }) => sum + (isCoded(encodingOf(header)) ? 0 : countOf(header)), 0);
-
-/** Far more than any row group has. The header of a damaged file may claim more. */
-export const elementsMax = 1 << 26;
-
 /**
  * Decodes data pages. Codes for the dictionary are at most `distinct`. Values that the pages contain themselves are
  * added to `sink` and numbered after the existing ones. Booleans are codes already and need no sink.
  */
 export function decodeElements(
-  leaf: SchemaLeaf,
-  codec: number,
-  pages: readonly PlacedPage[],
+  pages: PageReader<SchemaLeaf>,
   distinct: number,
   sink: ValueSink | undefined,
+  memory: PageMemory,
 ): Elements {
-  const total = pages.reduce((sum, { header }) => sum + countOf(header), 0);
-  if (total > elementsMax) throw new ParquetError(`a column chunk claims ${total} values, more than can be read`);
-  const codeMax = distinct + (sink ? valuesInPages(pages) : 0);
-  const chunk = { leaf, codec, pages, distinct, sink, codeMax, total };
+  const { leaf, levels: total } = pages;
+  if (total > levelsMax) throw new ParquetError(`a column chunk claims ${total} values, more than can be read`);
+  const codeMax = distinct + (sink ? pages.uncodedLevels : 0);
+  const chunk = { leaf, pages, memory, distinct, sink, codeMax, total };
   if (leaf.maxRepetition === 0) return decodeFlat(chunk);
-  return leaf.maxRepetition === 1 ? decodeLists(chunk) : decodeNested(chunk);
+  const elements = leaf.maxRepetition === 1 ? decodeLists(chunk) : decodeNested(chunk);
+  pages.checkRows(elements.rows);
+  return elements;
 }
 
 /** The data pages of a column chunk, with everything that is needed to decode them. */
 interface EncodedChunk {
   readonly leaf: SchemaLeaf;
-  readonly codec: number;
-  readonly pages: readonly PlacedPage[];
+  readonly pages: PageReader;
+  readonly memory: PageMemory;
   /** The number of values in the dictionary. */
   readonly distinct: number;
   readonly sink: ValueSink | undefined;
@@ -69,12 +59,11 @@ interface EncodedChunk {
   readonly total: number;
 }
 
-function decodeFlat({ leaf, codec, pages, distinct, sink, codeMax, total }: EncodedChunk): Elements {
+function decodeFlat({ leaf, pages, memory, distinct, sink, codeMax, total }: EncodedChunk): Elements {
   let codes: Codes | undefined;
   let at = 0;
-  const levels = { maxDefinition: leaf.maxDefinition, maxRepetition: 0, wantsValueRows: leaf.maxDefinition === 1 };
-  for (const placed of pages) {
-    const page = openDataPage(placed, codec, levels, sink?.keepsPages ?? false);
+  for (let i = 0; i < pages.count; i++) {
+    const page = pages.openPositions(i, memory);
     const first = takeValues(page, sink);
     if (!codes && (first !== at + 1 || page.present < page.count)) codes = identityCodes(codeMax, total, at);
     if (codes) {
@@ -146,15 +135,14 @@ export function spread(present: Int32Array, definition: Int32Array, maxDefinitio
 }
 
 /** Decodes a column within one list, such as the buckets of histograms. It needs no levels of the whole chunk. */
-function decodeLists({ leaf, codec, pages, distinct, sink, codeMax, total }: EncodedChunk): Elements {
+function decodeLists({ leaf, pages, memory, distinct, sink, codeMax, total }: EncodedChunk): Elements {
   const offsets = rowOffsets.take(total + 1);
-  const levels = { maxDefinition: leaf.maxDefinition, maxRepetition: 1, wantsRowStarts: true };
   const codes = identityCodes(codeMax, total, 0);
   const inList = leaf.lists[0]!.definition;
   let [rows, length] = [0, 0];
-  for (const placed of pages) {
-    const page = openDataPage(placed, codec, levels, sink?.keepsPages ?? false);
-    if (rows === 0 && page.count > 0 && page.repetition![0] !== 0) throw new ParquetError('a page begins within a row');
+  for (let i = 0; i < pages.count; i++) {
+    const page = pages.openPositions(i, memory);
+    if (rows === 0 && page.count > 0 && page.rowStarts![0] !== 0) throw new ParquetError('a page begins within a row');
     const first = takeValues(page, sink);
     const present = first === undefined ? readCodes(page, distinct) : numbersFrom(first, page.present);
     rows = addRowStarts(page, inList, offsets, rows, length);
@@ -176,7 +164,7 @@ export function addRowStarts(
   element: number,
 ): number {
   const { definition } = page;
-  const starts = page.repetition!;
+  const starts = page.rowStarts!;
   // A row whose list is null or empty has one level, and no element.
   for (let i = 0, empty = 0; i < starts.length; i++) {
     offsets[rows + i] = element + starts[i]! - empty;
@@ -196,13 +184,13 @@ function elementCodes(present: Int32Array, definition: Int32Array, inList: numbe
 
 const [chunkDefinitions, chunkRepetitions, chunkCodes] = [new ScratchInts(), new ScratchInts(), new ScratchInts()];
 
-function decodeNested({ leaf, codec, pages, distinct, sink, codeMax, total }: EncodedChunk): Elements {
+function decodeNested({ leaf, pages, memory, distinct, sink, codeMax, total }: EncodedChunk): Elements {
   const definition = chunkDefinitions.take(total).fill(leaf.maxDefinition);
   const repetition = chunkRepetitions.take(total);
   const present = chunkCodes.take(total);
   let [at, count] = [0, 0];
-  for (const placed of pages) {
-    const page = openDataPage(placed, codec, leaf, sink?.keepsPages ?? false);
+  for (let i = 0; i < pages.count; i++) {
+    const page = pages.open(i, memory);
     if (page.definition) definition.set(page.definition, at);
     repetition.set(page.repetition!, at);
     const first = takeValues(page, sink);

@@ -1,21 +1,11 @@
 // Copies numbers from the pages of a column straight into an array of the caller. For a scan that needs each number once,
 // that is several times faster than decoding the column: only the wanted rows are unpacked, and each is written once.
-import {
-  Codec,
-  type DataPage,
-  decompress,
-  Encoding,
-  encodingOf,
-  openDataPage,
-  openDictionaryPage,
-  ParquetError,
-  PhysicalType,
-} from '@signaldb/parquet/scan';
+import { Encoding, encodingOf, isCoded, ParquetError, PhysicalType } from '@signaldb/parquet/scan';
 import { errorInColumn } from './chunk-column.ts';
 import { CodedNumbers } from './coded-numbers.ts';
 import type { Column, EncodedPages } from './column.ts';
 import { SlicedColumn } from './decoded-column.ts';
-import { addRowStarts, elementsMax, isCoded } from './elements.ts';
+import { addRowStarts } from './elements.ts';
 
 /** Converts `count` numbers of 8 bytes from the byte `start` on, and writes them to `into` from `at` on. */
 export type ConvertNumbers = (view: DataView, start: number, count: number, into: Float64Array, at: number) => void;
@@ -24,12 +14,13 @@ const copyDoubles: ConvertNumbers = (view, start, count, into, at) => {
   for (let i = 0; i < count; i++) into[at + i] = view.getFloat64(start + 8 * i, true);
 };
 
-function isReadable({ leaf: { element, type, maxRepetition }, data }: EncodedPages): boolean {
+function isReadable(pages: EncodedPages): boolean {
+  const { element, type, maxRepetition } = pages.leaf;
   const isLong = element.type === PhysicalType.INT64 && type?.kind === 'long';
   return (
     (isLong || element.type === PhysicalType.DOUBLE) &&
     maxRepetition <= 1 &&
-    data.every(({ header }) => encodingOf(header) === Encoding.PLAIN || isCoded(encodingOf(header)))
+    pages.every((header) => encodingOf(header) === Encoding.PLAIN || isCoded(encodingOf(header)))
   );
 }
 
@@ -63,8 +54,12 @@ export class NumberReader {
   #pages: EncodedPages | undefined;
   /** The rows of the pages before the column's first one. */
   #skipped = 0;
-  /** The decompressed page. */
-  #memory = Buffer.alloc(0);
+  /** The decompressed page. It stays valid while other readers open theirs. */
+  #buffer = Buffer.alloc(0);
+  readonly #memory = (size: number): Buffer => {
+    if (this.#buffer.length < size) this.#buffer = Buffer.allocUnsafeSlow(size + (size >> 2));
+    return this.#buffer;
+  };
   /** The current page, unless it has codes. */
   #plain: { readonly view: DataView; readonly start: number } | undefined;
   #dictionary: Float64Array = new Float64Array(0);
@@ -125,66 +120,47 @@ export class NumberReader {
   }
 
   #seekPage(row: number): void {
-    const { leaf, data, firstRows } = this.#pages!;
+    const pages = this.#pages!;
     const skipped = this.#skipped;
     try {
       // The rows of a page of lists are known only after it was opened.
-      let page = firstRows.findLastIndex((first) => first <= row + skipped);
-      for (; row < this.from || row >= this.to; page++) {
-        if (page >= data.length) throw new ParquetError(`it has only ${firstRows[page]} rows`);
-        firstRows[page + 1] = firstRows[page]! + this.#openPage(page);
-        this.from = firstRows[page]! - skipped;
-        this.to = firstRows[page + 1]! - skipped;
+      for (let page = pages.pageOf(row + skipped); row < this.from || row >= this.to; page++) {
+        if (page >= pages.count) throw new ParquetError(`it has only ${pages.firstRow(page)} rows`);
+        this.#openPage(page);
+        this.from = pages.firstRow(page) - skipped;
+        this.to = pages.firstRow(page + 1) - skipped;
       }
     } catch (error) {
       this.from = this.to = 0;
-      throw errorInColumn(leaf, error);
+      throw errorInColumn(pages.leaf, error);
     }
   }
 
-  /** Returns the number of rows. */
-  #openPage(number: number): number {
-    const { maxDefinition, lists } = this.#pages!.leaf;
-    const page = this.#decompress(number);
-    const { bytes, count, definition, repetition } = page;
-    if (count > elementsMax) throw new ParquetError(`a page claims ${count} values, more than can be read`);
+  #openPage(number: number): void {
+    const pages = this.#pages!;
+    const { maxDefinition, lists } = pages.leaf;
+    const page = this.isList ? pages.openPositions(number, this.#memory) : pages.open(number, this.#memory);
+    const { bytes, count, definition, rowStarts } = page;
     this.#plain = isCoded(page.encoding) ? undefined : { view: bytes.view, start: bytes.skip(8 * page.present) };
     if (!this.#plain) this.#coded.open(bytes, this.#decodeDictionary());
     const inList = lists[0]?.definition ?? 0;
     this.nulls = definition ? nullsOf(definition, inList, maxDefinition) : [];
-    if (!repetition) return count;
-    if (count > 0 && repetition[0] !== 0) throw new ParquetError('a page begins within a row');
-    if (this.offsets.length <= repetition.length) this.offsets = new Int32Array(repetition.length + 1);
+    if (!rowStarts) return;
+    if (count > 0 && rowStarts[0] !== 0) throw new ParquetError('a page begins within a row');
+    if (this.offsets.length <= rowStarts.length) this.offsets = new Int32Array(rowStarts.length + 1);
     const rows = addRowStarts(page, inList, this.offsets, 0, 0);
     this.offsets[rows] = page.present + this.nulls.length;
-    return rows;
-  }
-
-  /** The page stays valid while other readers open theirs. */
-  #decompress(number: number): DataPage {
-    const { leaf, codec, data } = this.#pages!;
-    const { header, body } = data[number]!;
-    const levels = {
-      maxDefinition: leaf.maxDefinition,
-      maxRepetition: leaf.maxRepetition,
-      wantsRowStarts: this.isList,
-    };
-    if (header.data_page_header_v2) return openDataPage({ header, body }, codec, levels, true);
-    const { bytes } = decompress(codec, body, header.uncompressed_page_size, (size) => {
-      if (this.#memory.length < size) this.#memory = Buffer.allocUnsafeSlow(size + (size >> 2));
-      return this.#memory;
-    });
-    return openDataPage({ header, body: bytes }, Codec.UNCOMPRESSED, levels, true);
   }
 
   #decodeDictionary(): Float64Array {
-    const { codec, dictionary } = this.#pages!;
+    const pages = this.#pages!;
+    const { dictionary } = pages;
     if (!dictionary) return new Float64Array(0);
     if (isSameMemory(dictionary.body, this.#dictionaryBody)) return this.#dictionary;
     this.#dictionaryBody = undefined;
-    const count = dictionary.header.dictionary_page_header?.num_values ?? 0;
-    const bytes = openDictionaryPage(dictionary, codec, false);
-    if (!(count >= 0 && 8 * count <= bytes.remaining))
+    const count = pages.dictionarySize;
+    const bytes = pages.openDictionary('scratch');
+    if (8 * count > bytes.remaining)
       throw new ParquetError(`a dictionary claims ${count} values, more than it has bytes`);
     const { buffer } = this.#dictionary;
     this.#dictionary = new Float64Array(

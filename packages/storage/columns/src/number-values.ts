@@ -4,7 +4,7 @@ import { fixedWidthBytes, trimmed, type ValueSink } from './value-sink.ts';
 
 /** Integers of 4 or 8 bytes. */
 export class LongSink implements ValueSink {
-  readonly keepsPages = false;
+  readonly memory = 'scratch';
   readonly #width: 4 | 8;
   readonly #isSigned: boolean;
   readonly #longs: BigInt64Array<ArrayBuffer>;
@@ -43,7 +43,7 @@ export class LongSink implements ValueSink {
 
 /** Floating-point numbers of 4 or 8 bytes. */
 export class DoubleSink implements ValueSink {
-  readonly keepsPages = false;
+  readonly memory = 'scratch';
   readonly #width: 4 | 8;
   readonly #doubles: Float64Array<ArrayBuffer>;
   count = 0;

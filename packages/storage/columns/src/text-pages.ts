@@ -1,15 +1,15 @@
 // Decodes a column of text one page at a time, always into the same memory. Decoding a whole column of log lines takes
 // about twice as long, because the system has to supply new memory for it.
-import { Codec, decompress, type PageLocation, ParquetError, placePages } from '@signaldb/parquet/scan';
+import { type PageLocation, PageReader, ParquetError } from '@signaldb/parquet/scan';
 import { errorInColumn } from './chunk-column.ts';
 import type { Column, TextPage } from './column.ts';
 import { DecodedColumn } from './decoded-column.ts';
-import { decodeElements, valuesInPages } from './elements.ts';
+import { decodeElements } from './elements.ts';
 import type { Leaf } from './leaf.ts';
 import { countBelow } from './remaining-rows.ts';
 
 /** Consecutive data pages of a column chunk that has no dictionary and isn't within a list. */
-export interface StoredPages {
+export interface StoredTextPages {
   readonly leaf: Leaf;
   readonly codec: number;
   readonly locations: readonly PageLocation[];
@@ -32,7 +32,7 @@ export function runsOfPages(all: readonly PageLocation[], groupRows: number, fir
   return runs;
 }
 
-export function textPagesOf({ leaf, codec, locations, bytes, endRow }: StoredPages): TextPage[] {
+export function textPagesOf({ leaf, codec, locations, bytes, endRow }: StoredTextPages): TextPage[] {
   return locations.map(({ offset, compressed_page_size: size, first_row_index: from }, i) => {
     const to = locations[i + 1]?.first_row_index ?? endRow;
     const start = offset - locations[0]!.offset;
@@ -52,15 +52,10 @@ function decodePage(
   memory: (size: number) => Buffer,
 ): Column {
   try {
-    const [stored, ...others] = placePages(bytes);
-    if (!stored || others.length > 0) throw new ParquetError('an offset index does not name its pages');
-    const { header, body } = stored;
-    // Pages of version 2 are compressed only in part.
-    const plain = header.data_page_header && decompress(codec, body, header.uncompressed_page_size, memory).bytes;
-    const pages = [plain ? { header, body: plain } : stored];
-    const sink = leaf.type!.sink!(valuesInPages(pages));
-    const elements = decodeElements(leaf, plain ? Codec.UNCOMPRESSED : codec, pages, 0, sink);
-    if (elements.rows !== rows) throw new ParquetError(`a page has ${elements.rows} rows instead of ${rows}`);
+    const pages = new PageReader(leaf, { codec, bytes: [bytes], rows });
+    if (pages.count !== 1 || pages.dictionary) throw new ParquetError('an offset index does not name its pages');
+    const sink = leaf.type!.sink!(pages.uncodedLevels);
+    const elements = decodeElements(pages, 0, sink, memory);
     return new DecodedColumn(sink.finish(), elements, []);
   } catch (error) {
     throw errorInColumn(leaf, error);

@@ -11,7 +11,7 @@ const slackBytes = 8;
 
 /** Collects byte arrays. They stay in the memory of the decompressed pages. */
 export class TextSink implements ValueSink {
-  keepsPages: ValueSink['keepsPages'] = true;
+  memory: ValueSink['memory'] = 'new';
   readonly #width: number | undefined;
   readonly #starts: Uint32Array;
   readonly #ends: Uint32Array;
@@ -32,7 +32,7 @@ export class TextSink implements ValueSink {
   reserve(bytes: number): void {
     if (this.#parts.length > 0 || !(bytes >= 0 && bytes <= reservedBytesMax)) return;
     let memory: Buffer | undefined;
-    this.keepsPages = (size) => {
+    this.memory = (size) => {
       memory ??= Buffer.allocUnsafeSlow(bytes + slackBytes);
       const end = this.#used + size;
       if (end > memory.length) return Buffer.allocUnsafeSlow(size);

@@ -1,13 +1,13 @@
-import { Encoding, type PageBytes, ParquetError } from '@signaldb/parquet/scan';
+import { Encoding, type PageBytes, type PageMemory, ParquetError } from '@signaldb/parquet/scan';
 import type { Values } from './column.ts';
 
 /** Collects the values of successive pages (https://parquet.apache.org/docs/file-format/data-pages/encodings/). */
 export interface ValueSink {
   /** The number of values so far. */
   readonly count: number;
-  /** Whether the pages must not be changed, because the values stay in their memory. */
-  readonly keepsPages: boolean | ((size: number) => Buffer);
-  /** Announces the size of the pages that follow. `keepsPages` may then supply their memory. */
+  /** Where its pages are decompressed. Values that refer to their page need more than `scratch`. */
+  readonly memory: PageMemory;
+  /** Announces the size of the pages that follow. `memory` may then supply their memory. */
   reserve?(bytes: number): void;
   /** Adds `count` values, beginning at the page's position. Throws ParquetError. */
   add(encoding: number, page: PageBytes, count: number): void;

@@ -1,9 +1,9 @@
 // Reads the codes of a column page by page, without an array for all rows. Most attributes are missing in most rows, so
 // the time follows the number of values.
-import { openDataPage, ParquetError, ScratchInts } from '@signaldb/parquet/scan';
+import { isFlat, ScratchInts } from '@signaldb/parquet/scan';
 import { errorInColumn } from './chunk-column.ts';
 import type { Column, EncodedPages } from './column.ts';
-import { elementsMax, readCodes, valuesInPages } from './elements.ts';
+import { readCodes } from './elements.ts';
 
 /**
  * Receives some rows. `codes[i]` belongs to the row `from + rows[i]`, or `from + i` without `rows`. Rows that are null are
@@ -30,19 +30,16 @@ export function visitCodes(column: CodedRows, visit: CodesVisitor): void {
   visit(codes, 0, undefined);
 }
 
-const hasOnlyCodes = ({ leaf, data }: EncodedPages): boolean =>
-  leaf.maxDefinition <= 1 && leaf.maxRepetition === 0 && (leaf.type?.kind === 'bool' || valuesInPages(data) === 0);
+const hasOnlyCodes = ({ leaf, uncodedLevels }: EncodedPages): boolean =>
+  isFlat(leaf) && (leaf.type?.kind === 'bool' || uncodedLevels === 0);
 
-function visitPages({ leaf, codec, data, firstRows, rows }: EncodedPages, distinct: number, visit: CodesVisitor): void {
-  const levels = { maxDefinition: leaf.maxDefinition, maxRepetition: 0, wantsValueRows: leaf.maxDefinition === 1 };
+function visitPages(pages: EncodedPages, distinct: number, visit: CodesVisitor): void {
   try {
-    if (firstRows.at(-1) !== rows || rows > elementsMax)
-      throw new ParquetError(`it has ${firstRows.at(-1)} rows instead of ${rows}`);
-    for (const [i, placed] of data.entries()) {
-      const page = openDataPage(placed, codec, levels, false);
-      visit(readCodes(page, distinct), firstRows[i]!, page.valueRows);
+    for (let i = 0; i < pages.count; i++) {
+      const page = pages.openPositions(i, 'scratch');
+      visit(readCodes(page, distinct), pages.firstRow(i), page.valueRows);
     }
   } catch (error) {
-    throw errorInColumn(leaf, error);
+    throw errorInColumn(pages.leaf, error);
   }
 }

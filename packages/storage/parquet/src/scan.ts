@@ -1,22 +1,15 @@
 // The functions on which @signaldb/columns is built: reading pages of column chunks, and converting Arrow columns to
 // such pages.
 
-export { decompress } from './decode/decompress.ts';
+export type { PageMemory } from './decode/decompress.ts';
 export { decodeDelta } from './decode/delta.ts';
 export { decodeHybrid, unpack } from './decode/hybrid.ts';
 export { type ListLevel, type SchemaLeaf, schemaLeaves } from './decode/leaves.ts';
 export { PageBytes } from './decode/page-bytes.ts';
-export {
-  countOf,
-  type DataPage,
-  encodingOf,
-  openDataPage,
-  openDictionaryPage,
-  type PlacedPage,
-  placePages,
-} from './decode/pages.ts';
+export { levelsMax, PageReader, type StoredPages } from './decode/page-reader.ts';
+export { type DataPage, encodingOf, isCoded, isFlat } from './decode/pages.ts';
 export { ScratchInts } from './decode/scratch.ts';
-export { decodeStretches, hasCodedStretches, isFlat, Stretches } from './decode/stretches.ts';
+export { hasCodedStretches, Stretches } from './decode/stretches.ts';
 export { decompressZstdFrame } from './decode/zstd.ts';
 export { columnsOfArrow } from './encode/arrow-columns.ts';
 export { packBatches } from './encode/pack.ts';
@@ -30,12 +23,10 @@ export { fileFields } from './format/file-fields.ts';
 export { type ByteReader, ParquetError, readFooter } from './format/footer.ts';
 export { type FooterPlaces, readFooterPlaces, readRowGroupAt, readSchemaAt } from './format/footer-places.ts';
 export {
-  Codec,
   type ColumnMetaData,
   ConvertedType,
   Encoding,
   type PageLocation,
-  PageType,
   PhysicalType,
   type SchemaElement,
 } from './format/format.ts';

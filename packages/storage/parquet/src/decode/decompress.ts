@@ -11,21 +11,19 @@ const scratchBytesMax = 4 << 20;
 let scratch = Buffer.alloc(0);
 
 /**
- * Decompresses the body of a page to exactly `size` bytes. Unless `isKept` is set, the result is only valid until the
- * next call. A function in its place may be asked for the result's memory. Throws ParquetError.
+ * Where a page is decompressed. `scratch` is valid until the next page is opened, and `new` for good. A function may be
+ * asked for a buffer of at least some size.
  */
-export function decompress(
-  codec: number,
-  body: Uint8Array,
-  size: number,
-  isKept: boolean | ((size: number) => Buffer),
-): PageBytes {
+export type PageMemory = 'scratch' | 'new' | ((size: number) => Buffer);
+
+/** Decompresses the body of a page to exactly `size` bytes. Throws ParquetError. */
+export function decompress(codec: number, body: Uint8Array, size: number, memory: PageMemory): PageBytes {
   if (!(size >= 0 && size <= pageBytesMax)) throw new ParquetError(`a page has ${size} bytes, which exceeds the limit`);
   switch (codec) {
     case Codec.UNCOMPRESSED:
       return ofSize(body, size);
     case Codec.ZSTD: {
-      const output = (isKept === true ? Buffer.allocUnsafeSlow : isKept || scratchFor)(size + 8);
+      const output = (memory === 'scratch' ? scratchFor : memory === 'new' ? Buffer.allocUnsafeSlow : memory)(size + 8);
       if (!decompressZstd(body, output, size)) throw new ParquetError('a page compressed with zstd is damaged');
       return new PageBytes(output.subarray(0, size));
     }

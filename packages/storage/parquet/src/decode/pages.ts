@@ -3,7 +3,7 @@ import { ParquetError } from '../format/footer.ts';
 import { Codec, Encoding, type PageHeader, PageType, pageHeaderType } from '../format/format.ts';
 import { bitWidthOf } from '../format/hybrid.ts';
 import { readThrift } from '../format/thrift.ts';
-import { decompress } from './decompress.ts';
+import { decompress, type PageMemory } from './decompress.ts';
 import { decodeHybrid, decodePositions, repeatsOf } from './hybrid.ts';
 import { PageBytes } from './page-bytes.ts';
 import { ScratchInts } from './scratch.ts';
@@ -22,12 +22,14 @@ export interface DataPage {
   readonly count: number;
   /** The number of values. */
   readonly present: number;
-  /** Absent if there are only values. */
-  readonly definition?: Int32Array;
-  /** In place of `definition`, see `LeafLevels`: the positions of the values among the levels. */
-  readonly valueRows?: Int32Array;
-  /** Absent outside of lists. With `wantsRowStarts`, it has the positions of the levels that begin a row instead. */
-  readonly repetition?: Int32Array;
+  /** Undefined if there are only values. */
+  readonly definition: Int32Array | undefined;
+  /** May replace `definition`: the positions of the values among the levels. */
+  readonly valueRows: Int32Array | undefined;
+  /** Undefined outside of lists. */
+  readonly repetition: Int32Array | undefined;
+  /** May replace `repetition`: the positions of the levels that begin a row. */
+  readonly rowStarts: Int32Array | undefined;
   readonly encoding: number;
   /** The position is at the first value, and the values extend to the end. */
   readonly bytes: PageBytes;
@@ -36,14 +38,7 @@ export interface DataPage {
 export interface LeafLevels {
   readonly maxDefinition: number;
   readonly maxRepetition: number;
-  /** Asks for `valueRows`, which is much faster for columns with many nulls. Only if `maxDefinition` is 1. */
-  readonly wantsValueRows?: boolean;
-  /** See `DataPage.repetition`. Only if `maxRepetition` is 1. */
-  readonly wantsRowStarts?: boolean;
 }
-
-/** See `decompress`. */
-type Keeping = Parameters<typeof decompress>[3];
 
 const definitions = new ScratchInts();
 const repetitions = new ScratchInts();
@@ -72,103 +67,118 @@ export function countOf({ data_page_header: v1, data_page_header_v2: v2 }: PageH
 export const encodingOf = ({ data_page_header: v1, data_page_header_v2: v2 }: PageHeader): number =>
   (v1 ?? v2)?.encoding ?? -1;
 
-/**
- * Decompresses a data page and decodes its levels. Unless `isKept` is set, its bytes are only valid until the next page
- * is opened.
- */
-export function openDataPage(page: PlacedPage, codec: number, levels: LeafLevels, isKept: Keeping): DataPage {
-  const { header, body } = page;
-  return header.data_page_header_v2
-    ? openVersion2(header, header.data_page_header_v2, body, codec, levels, isKept)
-    : openVersion1(header, body, codec, levels, isKept);
+/** Whether values are given as indices into the dictionary. */
+export const isCoded = (encoding: number): boolean =>
+  encoding === Encoding.RLE_DICTIONARY || encoding === Encoding.PLAIN_DICTIONARY;
+
+/** Levels of one kind, as they are encoded. */
+export interface EncodedLevels {
+  readonly bytes: PageBytes;
+  readonly start: number;
+  readonly end: number;
 }
 
-function openVersion1(
-  header: PageHeader,
-  body: Uint8Array,
-  codec: number,
-  leaf: LeafLevels,
-  isKept: Keeping,
-): DataPage {
-  const { maxDefinition, maxRepetition } = leaf;
-  const { definition_level_encoding, repetition_level_encoding, encoding } = header.data_page_header!;
-  if (
-    (maxDefinition > 0 && definition_level_encoding !== Encoding.RLE) ||
-    (maxRepetition > 0 && repetition_level_encoding !== Encoding.RLE)
-  )
-    throw new ParquetError('levels in the encoding BIT_PACKED are not supported');
-  const bytes = decompress(codec, body, header.uncompressed_page_size, isKept);
-  const count = countOf(header);
-  const rangeOfLevels = (): readonly [start: number, end: number] => {
-    const end = bytes.bytes.length;
-    const size = bytes.view.getUint32(bytes.skip(4, end), true);
-    const start = bytes.skip(size, end);
-    return [start, start + size];
-  };
-  const repetition = maxRepetition > 0 ? repetitionsAt(bytes, ...rangeOfLevels(), leaf, count) : undefined;
-  const definition = maxDefinition > 0 ? definitionsAt(bytes, ...rangeOfLevels(), leaf, count) : undefined;
-  return pageOf(count, encoding, bytes, leaf, definition, repetition);
+/** The three parts of a data page. Reading its levels may move the position of `values`. */
+export interface PageParts {
+  readonly repetition: EncodedLevels | undefined;
+  readonly definition: EncodedLevels | undefined;
+  readonly values: PageBytes;
+  readonly valuesStart: number;
+}
+
+/** Decompresses a data page, and finds its parts. */
+export function splitPage(page: PlacedPage, codec: number, leaf: LeafLevels, memory: PageMemory): PageParts {
+  return (page.header.data_page_header_v2 ? splitVersion2 : splitVersion1)(page, codec, leaf, memory);
+}
+
+function splitVersion1({ header, body }: PlacedPage, codec: number, leaf: LeafLevels, memory: PageMemory): PageParts {
+  const own = header.data_page_header!;
+  const values = decompress(codec, body, header.uncompressed_page_size, memory);
+  const repetition = leaf.maxRepetition > 0 ? skipLevels(values, own.repetition_level_encoding) : undefined;
+  const definition = leaf.maxDefinition > 0 ? skipLevels(values, own.definition_level_encoding) : undefined;
+  return { repetition, definition, values, valuesStart: values.at };
+}
+
+function skipLevels(bytes: PageBytes, encoding: number): EncodedLevels {
+  if (encoding !== Encoding.RLE) throw new ParquetError('levels in the encoding BIT_PACKED are not supported');
+  const start = bytes.skip(bytes.view.getUint32(bytes.skip(4), true));
+  return { bytes, start, end: bytes.at };
 }
 
 /** In version 2, the levels precede the compressed part. */
-function openVersion2(
-  header: PageHeader,
-  own: NonNullable<PageHeader['data_page_header_v2']>,
-  body: Uint8Array,
-  codec: number,
-  leaf: LeafLevels,
-  isKept: Keeping,
-): DataPage {
-  const { maxDefinition, maxRepetition } = leaf;
-  const count = countOf(header);
+function splitVersion2({ header, body }: PlacedPage, codec: number, leaf: LeafLevels, memory: PageMemory): PageParts {
+  const own = header.data_page_header_v2!;
   const middle = own.repetition_levels_byte_length;
   const end = middle + own.definition_levels_byte_length;
   if (!(middle >= 0 && end >= middle && end <= body.length))
     throw new ParquetError('the levels of a page reach beyond it');
-  const levels = new PageBytes(body.subarray(0, end));
-  const repetition = maxRepetition > 0 ? repetitionsAt(levels, 0, middle, leaf, count) : undefined;
-  const definition = maxDefinition > 0 ? definitionsAt(levels, middle, end, leaf, count) : undefined;
-  const values = body.subarray(end);
-  const isCompressed = own.is_compressed !== false && values.length > 0;
-  const size = header.uncompressed_page_size - end;
-  const bytes = decompress(isCompressed ? codec : Codec.UNCOMPRESSED, values, size, isKept);
-  return pageOf(count, own.encoding, bytes, leaf, definition, repetition);
+  const bytes = new PageBytes(body.subarray(0, end));
+  const ownCodec = own.is_compressed !== false && end < body.length ? codec : Codec.UNCOMPRESSED;
+  return {
+    repetition: leaf.maxRepetition > 0 ? { bytes, start: 0, end: middle } : undefined,
+    definition: leaf.maxDefinition > 0 ? { bytes, start: middle, end } : undefined,
+    values: decompress(ownCodec, body.subarray(end), header.uncompressed_page_size - end, memory),
+    valuesStart: 0,
+  };
 }
 
-/** Decodes levels and moves the position after them. */
-function levelsAt(bytes: PageBytes, start: number, end: number, max: number, levels: Int32Array): Int32Array {
+/** Decompresses a data page and decodes its levels. With `positions`, levels of one bit are given as positions. */
+export function openDataPage(
+  page: PlacedPage,
+  codec: number,
+  leaf: LeafLevels,
+  form: 'levels' | 'positions',
+  memory: PageMemory,
+): DataPage {
+  const { maxDefinition, maxRepetition } = leaf;
+  const count = countOf(page.header);
+  const parts = splitPage(page, codec, leaf, memory);
+  let repetition: Int32Array | undefined;
+  let rowStarts: Int32Array | undefined;
+  if (parts.repetition) {
+    if (form === 'positions' && maxRepetition === 1) rowStarts = positionsOf(parts.repetition, 0, count, repetitions);
+    else repetition = levelsOf(parts.repetition, maxRepetition, count, repetitions);
+  }
+  let definition: Int32Array | undefined;
+  let valueRows: Int32Array | undefined;
+  if (parts.definition && !isOneRun(parts.definition, maxDefinition, count)) {
+    if (form === 'positions' && isFlat(leaf)) valueRows = positionsOf(parts.definition, 1, count, definitions);
+    else definition = levelsOf(parts.definition, maxDefinition, count, definitions);
+  }
+  const present = definition ? countEqual(definition, maxDefinition) : (valueRows?.length ?? count);
+  if (present === count) definition = valueRows = undefined;
+  const bytes = parts.values;
+  bytes.at = parts.valuesStart;
+  return { count, present, definition, valueRows, repetition, rowStarts, encoding: encodingOf(page.header), bytes };
+}
+
+/** Whether a leaf is outside of lists and structs, so that it is either null or has a value. */
+export const isFlat = ({ maxDefinition, maxRepetition }: LeafLevels): boolean =>
+  maxDefinition <= 1 && maxRepetition === 0;
+
+function levelsOf({ bytes, start, end }: EncodedLevels, max: number, count: number, scratch: ScratchInts): Int32Array {
+  const levels = scratch.take(count);
   bytes.at = start;
   if (decodeHybrid(bytes, end, bitWidthOf(max), levels) > max)
     throw new ParquetError(`a level of a page is greater than ${max}`);
-  bytes.at = end;
   return levels;
 }
 
-function repetitionsAt(bytes: PageBytes, start: number, end: number, leaf: LeafLevels, count: number): Int32Array {
-  if (!leaf.wantsRowStarts) return levelsAt(bytes, start, end, leaf.maxRepetition, repetitions.take(count));
+function positionsOf(
+  { bytes, start, end }: EncodedLevels,
+  bit: 0 | 1,
+  count: number,
+  scratch: ScratchInts,
+): Int32Array {
+  const room = scratch.take(count + 8);
   bytes.at = start;
-  const room = repetitions.take(count + 8);
-  const rowStarts = room.subarray(0, decodePositions(bytes, end, count, 0, room));
-  bytes.at = end;
-  return rowStarts;
+  return room.subarray(0, decodePositions(bytes, end, count, bit, room));
 }
 
-/** Definition levels or the rows of the values. Undefined if one run says that no value is null, as in most pages. */
-function definitionsAt(
-  bytes: PageBytes,
-  start: number,
-  end: number,
-  { maxDefinition: max, wantsValueRows }: LeafLevels,
-  count: number,
-): Int32Array | undefined {
+/** Whether the first run says that all levels are `max`, as the definition levels of most pages do. */
+function isOneRun({ bytes, start, end }: EncodedLevels, max: number, count: number): boolean {
   bytes.at = start;
-  const hasNulls = count === 0 || repeatsOf(bytes, end, bitWidthOf(max), max) < count;
-  if (hasNulls && !wantsValueRows) return levelsAt(bytes, start, end, max, definitions.take(count));
-  bytes.at = start;
-  const room = hasNulls ? definitions.take(count + 8) : undefined;
-  const rows = room?.subarray(0, decodePositions(bytes, end, count, 1, room));
-  bytes.at = end;
-  return rows;
+  return count === 0 || repeatsOf(bytes, end, bitWidthOf(max), max) >= count;
 }
 
 /**
@@ -179,34 +189,4 @@ function countEqual(levels: Int32Array, max: number): number {
   let count = levels.length;
   for (let i = 0; i < levels.length; i++) count += (levels[i]! - max) >> 31;
   return count;
-}
-
-function pageOf(
-  count: number,
-  encoding: number,
-  bytes: PageBytes,
-  { maxDefinition, wantsValueRows }: LeafLevels,
-  definition: Int32Array | undefined,
-  repetition: Int32Array | undefined,
-): DataPage {
-  if (wantsValueRows && definition && definition.length < count)
-    return { count, present: definition.length, valueRows: definition, encoding, bytes };
-  if (wantsValueRows) return { count, present: count, encoding, bytes };
-  const present = definition ? countEqual(definition, maxDefinition) : count;
-  return {
-    count,
-    present,
-    ...(definition && present < count && { definition }),
-    ...(repetition && { repetition }),
-    encoding,
-    bytes,
-  };
-}
-
-/**
- * Decompresses a dictionary page, whose values have the encoding PLAIN. Unless `isKept` is set, its bytes are only
- * valid until the next page is opened.
- */
-export function openDictionaryPage({ header, body }: PlacedPage, codec: number, isKept: Keeping): PageBytes {
-  return decompress(codec, body, header.uncompressed_page_size, isKept);
 }

@@ -2,10 +2,9 @@
 // each series, so the work doesn't depend on the number of rows.
 import { ParquetError } from '../format/footer.ts';
 import { Encoding, type PageHeader } from '../format/format.ts';
-import { decompress } from './decompress.ts';
 import { maskOf, unpack } from './hybrid.ts';
 import type { PageBytes } from './page-bytes.ts';
-import { countOf, type LeafLevels, type PlacedPage } from './pages.ts';
+import { countOf, type EncodedLevels, type LeafLevels, type PlacedPage, splitPage } from './pages.ts';
 import { ScratchInts } from './scratch.ts';
 
 /** The value of a stretch of nulls. */
@@ -71,10 +70,6 @@ function decodeHybridStretches(page: PageBytes, end: number, width: number, coun
   }
 }
 
-/** Whether a leaf is outside of lists and structs, so that it is either null or has a value. */
-export const isFlat = ({ maxDefinition, maxRepetition }: LeafLevels): boolean =>
-  maxDefinition <= 1 && maxRepetition === 0;
-
 /** Whether a data page of a flat leaf has a form that `decodeStretches` reads, with indices into the dictionary. */
 export const hasCodedStretches = ({ data_page_header: own }: PageHeader): boolean =>
   own?.encoding === Encoding.RLE_DICTIONARY && own.definition_level_encoding === Encoding.RLE;
@@ -90,13 +85,14 @@ export interface PageStretches {
 const [levels, indices, combined] = [new Stretches(), new Stretches(), new Stretches()];
 
 /** Decodes a data page of version 1 of a flat leaf. Throws ParquetError. */
-export function decodeStretches({ header, body }: PlacedPage, codec: number, leaf: LeafLevels): PageStretches {
-  const encoding = header.data_page_header?.encoding;
+export function decodeStretches(page: PlacedPage, codec: number, leaf: LeafLevels): PageStretches {
+  const encoding = page.header.data_page_header?.encoding;
   if (encoding !== Encoding.PLAIN && encoding !== Encoding.RLE_DICTIONARY)
     throw new ParquetError('a page has an unknown encoding');
-  const bytes = decompress(codec, body, header.uncompressed_page_size, false);
+  const { definition, values: bytes, valuesStart } = splitPage(page, codec, leaf, 'scratch');
   const end = bytes.bytes.length;
-  const count = decodeLevels(bytes, countOf(header), leaf);
+  const count = decodeLevels(definition, countOf(page.header));
+  bytes.at = valuesStart;
   indices.clear();
   if (encoding === Encoding.PLAIN) for (let value = 0; value < count; value++) indices.add(value, 1);
   else if (count > 0) decodeHybridStretches(bytes, end, bytes.bytes[bytes.skip(1, end)]!, count, indices);
@@ -104,17 +100,13 @@ export function decodeStretches({ header, body }: PlacedPage, codec: number, lea
   return encoding === Encoding.PLAIN ? { stretches, plain: { bytes, count } } : { stretches };
 }
 
-/** Fills `levels`, and moves the position after them. Returns the number of values. */
-function decodeLevels(bytes: PageBytes, rows: number, { maxDefinition }: LeafLevels): number {
+/** Fills `levels`. Returns the number of values. */
+function decodeLevels(definition: EncodedLevels | undefined, rows: number): number {
   levels.clear();
-  if (maxDefinition === 0) levels.add(1, rows);
-  else {
-    const size = bytes.view.getUint32(bytes.skip(4, bytes.bytes.length), true);
-    const start = bytes.skip(size, bytes.bytes.length);
-    bytes.at = start;
-    decodeHybridStretches(bytes, start + size, 1, rows, levels);
-    bytes.at = start + size;
-  }
+  if (definition) {
+    definition.bytes.at = definition.start;
+    decodeHybridStretches(definition.bytes, definition.end, 1, rows, levels);
+  } else levels.add(1, rows);
   let count = 0;
   for (let i = 0, from = 0; i < levels.count; from = levels.ends[i++]!)
     count += levels.values[i]! * (levels.ends[i]! - from);

@@ -1,13 +1,14 @@
 // Reads one leaf of some rows as levels and values, and rearranges them. The levels are copied, not interpreted, so null
 // lists, empty lists and null elements stay what they are.
 import { decodeHybrid } from '../decode/hybrid.ts';
-import { countOf, type DataPage, openDataPage, placePages } from '../decode/pages.ts';
+import { PageReader } from '../decode/page-reader.ts';
+import type { DataPage } from '../decode/pages.ts';
 import { ScratchInts } from '../decode/scratch.ts';
 import { nullChunk } from '../encode/column-chunk.ts';
 import type { LeafValues } from '../encode/shred.ts';
 import type { LeafColumn } from '../format/column-tree.ts';
 import { ParquetError } from '../format/footer.ts';
-import { Encoding, PageType } from '../format/format.ts';
+import { Encoding } from '../format/format.ts';
 import { type Piece, type Run, rowsOf, type StoredChunk } from './runs.ts';
 import { type Entries, positionOf, ValuePool, withRoom } from './value-pool.ts';
 
@@ -157,18 +158,19 @@ export class LeafReader {
 
   #addPiece({ group, from, to }: Piece, chunk: StoredChunk, bytes: Uint8Array): void {
     const leaf = this.#leaf;
-    const { pages, entries } = this.#pool.openChunk(bytes, chunk.codec);
-    let row = 0;
-    for (const [i, placed] of pages.entries()) {
-      // Without an offset index, a list may continue in the next page.
-      const isCut = leaf.maxRepetition === 0 || chunk.pages !== undefined;
-      if (row >= to && isCut) break;
-      const end = leaf.maxRepetition === 0 ? row + countOf(placed.header) : chunk.pages?.[i + 1]?.first_row_index;
-      if (end !== undefined && end <= from) {
-        row = end;
-        continue;
-      }
-      const page = openDataPage(placed, chunk.codec, leaf, false);
+    const pages = new PageReader(leaf, {
+      codec: chunk.codec,
+      bytes: [bytes],
+      rows: group.rows,
+      locations: chunk.pages,
+    });
+    const entries = this.#pool.entriesOf(pages);
+    // Without an offset index, a list may continue in the next page.
+    const mayContinue = leaf.maxRepetition > 0 && chunk.pages === undefined;
+    const firstPage = pages.pageOf(from);
+    let row = pages.firstRow(firstPage);
+    for (let i = firstPage; i < pages.count && (row < to || mayContinue); i++) {
+      const page = pages.open(i, 'scratch');
       const { first, last, rows } = levelsOfRows(page, from - row, to - row);
       this.#addPage(page, first, last, entries);
       row += rows;
@@ -253,11 +255,13 @@ function countValues(definition: Int32Array | undefined, maxDefinition: number, 
 async function hasOnlyNulls(leaf: LeafColumn, { group }: Piece, chunk: StoredChunk): Promise<boolean> {
   const bytes = await group.file.read(chunk.start, chunk.end);
   if (Buffer.concat(nullChunk(leaf, group.rows).parts).equals(bytes)) return true;
-  return placePages(bytes).every((page) => {
-    if (page.header.type === PageType.DICTIONARY_PAGE) return false;
-    const { definition } = openDataPage(page, chunk.codec, leaf, false);
-    return definition !== undefined && areZero(definition);
-  });
+  const pages = new PageReader(leaf, { codec: chunk.codec, bytes: [bytes], rows: group.rows });
+  if (pages.dictionary) return false;
+  for (let page = 0; page < pages.count; page++) {
+    const { definition } = pages.open(page, 'scratch');
+    if (!definition || !areZero(definition)) return false;
+  }
+  return true;
 }
 
 function areZero(levels: Int32Array): boolean {

@@ -1,6 +1,7 @@
 // One step of `sortFiles`: sorts as many rows as fit into memory, and encodes them. It works column by column. Labels
 // are read, sorted and written as stretches of equal values, so only times and values cost something for each row.
-import { isFlat, nullValue, Stretches } from '../decode/stretches.ts';
+import { isFlat } from '../decode/pages.ts';
+import { nullValue, Stretches } from '../decode/stretches.ts';
 import { type Compression, type EncodedChunk, encodeChunk, nullChunk } from '../encode/column-chunk.ts';
 import { buildDictionary, releaseDictionary } from '../encode/dictionary.ts';
 import { assembleFile } from '../encode/encode.ts';

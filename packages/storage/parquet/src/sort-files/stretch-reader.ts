@@ -1,10 +1,9 @@
 // Reads one flat leaf of some rows as stretches of equal values, and rearranges them. Nothing is done for each row.
-import { countOf } from '../decode/pages.ts';
-import { decodeStretches, nullValue, Stretches } from '../decode/stretches.ts';
+import { PageReader } from '../decode/page-reader.ts';
+import { nullValue, Stretches } from '../decode/stretches.ts';
 import { buildDictionary, releaseDictionary } from '../encode/dictionary.ts';
 import type { PackedColumn } from '../encode/pack.ts';
 import type { LeafColumn } from '../format/column-tree.ts';
-import { ParquetError } from '../format/footer.ts';
 import type { Piece, Run, StoredChunk } from './runs.ts';
 import { positionOf, ValuePool } from './value-pool.ts';
 
@@ -47,18 +46,14 @@ export class StretchReader {
   }
 
   #addPiece(leaf: LeafColumn, { group, from, to }: Piece, chunk: StoredChunk, bytes: Uint8Array): void {
-    const { pages, entries } = this.#pool.openChunk(bytes, chunk.codec);
-    let first = 0;
-    for (const page of pages) {
-      const end = first + countOf(page.header);
-      if (end > from && first < to) {
-        const { stretches, plain } = decodeStretches(page, chunk.codec, leaf);
-        const add = plain ? this.#pool.open(plain.bytes, plain.count) : (entry: number) => positionOf(entries, entry);
-        this.#addRows(stretches, Math.max(from, first) - first, Math.min(to, end) - first, add);
-      }
-      first = end;
+    const pages = new PageReader(leaf, { codec: chunk.codec, bytes: [bytes], rows: group.rows });
+    const entries = this.#pool.entriesOf(pages);
+    for (let page = pages.pageOf(from); pages.firstRow(page) < to; page++) {
+      const first = pages.firstRow(page);
+      const { stretches, plain } = pages.openStretches(page);
+      const add = plain ? this.#pool.open(plain.bytes, plain.count) : (entry: number) => positionOf(entries, entry);
+      this.#addRows(stretches, Math.max(from, first) - first, Math.min(to, pages.firstRow(page + 1)) - first, add);
     }
-    if (first !== group.rows) throw new ParquetError(`the column ${leaf.path[0]} has a wrong number of rows`);
   }
 
   #addRows({ values, ends }: Stretches, from: number, to: number, add: (value: number) => number): void {

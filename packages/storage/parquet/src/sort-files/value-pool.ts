@@ -1,8 +1,8 @@
 import type { PageBytes } from '../decode/page-bytes.ts';
-import { openDictionaryPage, type PlacedPage, placePages } from '../decode/pages.ts';
+import type { PageReader } from '../decode/page-reader.ts';
 import type { PackedColumn } from '../encode/pack.ts';
 import { ParquetError } from '../format/footer.ts';
-import { PageType, PhysicalType } from '../format/format.ts';
+import { PhysicalType } from '../format/format.ts';
 
 /** A longer array with the same content. Returns `array` if it is long enough. */
 export function withRoom<T extends Uint8Array | Int32Array>(array: T, length: number): T {
@@ -42,13 +42,10 @@ export class ValuePool {
     this.#count = 0;
   }
 
-  /** The data pages of a column chunk, and its dictionary, which may be empty. Throws ParquetError. */
-  openChunk(bytes: Uint8Array, codec: number): { pages: PlacedPage[]; entries: Entries } {
-    const pages = placePages(bytes);
-    const dictionary = pages[0]?.header.type === PageType.DICTIONARY_PAGE ? pages.shift() : undefined;
-    const size = dictionary?.header.dictionary_page_header?.num_values ?? 0;
-    const add = dictionary ? this.open(openDictionaryPage(dictionary, codec, true), size) : () => -1;
-    return { pages, entries: { add, positions: new Int32Array(size).fill(-1) } };
+  /** The dictionary of a column chunk, which may be empty. Throws ParquetError. */
+  entriesOf(pages: PageReader): Entries {
+    const size = pages.dictionarySize;
+    return { add: this.open(pages.openDictionary('new'), size), positions: new Int32Array(size).fill(-1) };
   }
 
   /**
