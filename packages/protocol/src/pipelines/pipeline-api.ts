@@ -57,7 +57,7 @@ export interface PipelineCheck {
 /** Rows in the JSON forms of docs/query/sql.md, except that a number which JavaScript would round is a text. */
 export type JsonRows = readonly Readonly<Record<string, unknown>>[];
 
-/** Its result is the body of the HTTP answer: see docs/process/pipelines.md. */
+/** Its result is the body of the HTTP response: see services/router/openapi.yaml. */
 export const managePipelines = defineAction({
   type: 'pipelines',
   description: 'lists, checks and changes the pipelines of a tenant',

@@ -1,4 +1,4 @@
-// Sign-in, tenants, tables and the cluster's state as JSON, for the console and for scripts: docs/explore/console.md.
+// Sign-in, tenants, tables and the cluster's state as JSON, for the console and for scripts: openapi.yaml.
 
 import { type Access, type Account, admitRequest, credentialHeaders, isOperator } from '@signaldb/access';
 import { credentialsOf } from '@signaldb/flight';
