@@ -63,3 +63,12 @@ it('lists every page of the manual in docs/README.md', () => {
     [],
   );
 });
+
+it.each([
+  ['docs/', 82_000],
+  ['ARCHITECTURE.md', 2500],
+])('keeps %s under %d words', (path, wordsMax) => {
+  const words = pages.filter((page) => page.startsWith(path)).flatMap((page) => read(page).match(/\S+/g) ?? []);
+  expect(words.length).toBeGreaterThan(0);
+  expect(words.length).toBeLessThan(wordsMax);
+});

@@ -13,7 +13,7 @@ const nonce = Buffer.alloc(12);
  * different requests have the same identity with a probability below 2^-100. Large requests are identified by their
  * AES-GCM authentication code. For 250 kB, this takes 14 µs of CPU, which is 0.3 % of what the request costs. SHA-256
  * takes 144 µs. A sender could construct two requests with the same code and lose one of them. Both would have to be
- * its own, because it has to know every byte.
+ * its own, because it has to know every byte. CRC-32 is no faster, and its collisions would lose data.
  */
 export function requestIdentity(kind: number, body: Uint8Array): string {
   return `${kind}:${body.length <= hashedBytesMax ? hash('sha256', body, 'base64url').slice(0, length) : authenticationCode(body)}`;
