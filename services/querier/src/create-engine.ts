@@ -186,7 +186,6 @@ export function createEngine(
     views,
     reader,
     sandboxes,
-    duck,
     numbers: new OverflowNumbers(store),
     keyBytesMax: memory.part('querier.keys'),
   });

@@ -74,4 +74,5 @@ async function run({ connection: address, sql, sqlBytesMax, params, gate: shared
   }
 }
 
+parentPort?.postMessage('loaded');
 flushCompileCache(); // As in sql-process.ts.

@@ -1,4 +1,5 @@
 import { type ChildProcess, fork } from 'node:child_process';
+import { getCompileCacheDir } from 'node:module';
 import type { DatabaseSettings, Parameter, StatementDescription, SyntaxTree } from '@signaldb/duckdb';
 import { decodeSchemaBytes, FlightDataDecoder, IpcError } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
@@ -85,7 +86,7 @@ export class Sandbox {
       cwd: settings.allowedDirectories?.[0],
       execArgv: [],
       // The environment has only settings of Node, because SQL must not be able to read it.
-      env: { UV_THREADPOOL_SIZE: '8', NODE_NO_WARNINGS: '1', NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE },
+      env: { UV_THREADPOOL_SIZE: '8', NODE_NO_WARNINGS: '1', NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? getCompileCacheDir() },
       stdio: ['ignore', 'ignore', 'pipe', 'ipc', this.#rows.fd],
     });
     this.#child.stderr?.on('data', (data: Buffer) => {

@@ -197,7 +197,7 @@ async function sendRows(
   signal.addEventListener('abort', stop, { once: true });
   try {
     const job = { connection: loan.address, sql, sqlBytesMax, params, gate: gate.shared, lane };
-    await runInThread(job, (news) => send({ ...news, id }));
+    await runInThread(job, signal, (news) => send({ ...news, id }));
   } finally {
     signal.removeEventListener('abort', stop);
     clearInterval(repeated);

@@ -14,7 +14,7 @@ import { isFileGone } from '../files/fetch-file.ts';
 import { Outcome } from '../query/outcome.ts';
 import { allColumns } from '../tables/read-sql.ts';
 import { readError } from '../tables/table-reader.ts';
-import { factsFor } from './bounds/constants.ts';
+import { factsFor, functionFacts } from './bounds/constants.ts';
 import { type StatementAtHand, sqlError } from './errors/sql-errors.ts';
 import type { TableList } from './metadata/table-list.ts';
 import { decodeParameters } from './parameter-values.ts';
@@ -169,7 +169,7 @@ export class SqlService {
     return this.#lent(tenant, at, signal, async (sandbox) => {
       const statement = await this.#statements.readQuery(sandbox, tenant, sql);
       at.statement = statement;
-      const table = splitTableOf(statement, await factsFor(statement.tree, () => this.#tables.functionFacts()));
+      const table = splitTableOf(statement, await factsFor(statement.tree, () => functionFacts(sandbox)));
       if (table === undefined) return undefined;
       const query = {
         sandbox,

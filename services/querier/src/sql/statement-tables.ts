@@ -2,15 +2,13 @@ import type { Parameter } from '@signaldb/duckdb';
 import type { Policy } from '@signaldb/query-kit/policy';
 import { allTime } from '@signaldb/query-kit/time';
 import type { TableColumn } from '../columns/table-columns.ts';
-import type { OwnDatabase } from '../duckdb/own-database.ts';
-import { rowsOf } from '../duckdb/rows.ts';
 import { Outcome } from '../query/outcome.ts';
 import { KeyIndexes } from '../tables/key-indexes.ts';
 import { restarting } from '../tables/restarts.ts';
 import { type MarkingQuery, RowMarker } from '../tables/row-marker.ts';
 import type { OpenTables, ReadRequest, TableReader } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
-import { type FunctionFacts, factsFor, factsOf, functionFactsSql } from './bounds/constants.ts';
+import { factsFor, functionFacts } from './bounds/constants.ts';
 import { allRows, endingAt, type RowBounds, rowBoundsOf } from './bounds/row-bounds.ts';
 import { rowConditionsOf } from './bounds/row-conditions.ts';
 import type { StatementAtHand } from './errors/sql-errors.ts';
@@ -30,7 +28,6 @@ import { type RowsRequest, type ScanRequest, TableViews, type ViewsRequest } fro
 export interface StatementTablesOptions {
   readonly tables: TableList;
   readonly reader: TableReader;
-  readonly duck: OwnDatabase;
   readonly numbers: OverflowNumbers;
   /** Memory for the keys and current rows of primary-key tables, in bytes. */
   readonly keyBytesMax: number;
@@ -67,20 +64,11 @@ export interface DescribedTables {
 export class StatementTables {
   readonly #options: StatementTablesOptions;
   readonly views: TableViews;
-  #facts: Promise<FunctionFacts> | undefined;
 
   constructor(options: StatementTablesOptions) {
     this.#options = options;
     const third = options.keyBytesMax / 3;
     this.views = new TableViews(options.numbers, new RowMarker(new KeyIndexes(2 * third), third), options.policy);
-  }
-
-  functionFacts(): Promise<FunctionFacts> {
-    this.#facts ??= this.#options.duck.rows(functionFactsSql, {}).then((batches) => factsOf(rowsOf(batches)));
-    this.#facts.catch(() => {
-      this.#facts = undefined; // The next statement tries again.
-    });
-    return this.#facts;
   }
 
   /** Which rows of each table the statement can use, by the conditions in it. */
@@ -92,7 +80,7 @@ export class StatementTables {
   }: Omit<RowQuery, 'tenant' | 'outcome'>): Promise<ReadonlyMap<string, RowBounds>> {
     if (params === undefined) return new Map();
     const conditions = rowConditionsOf(statement);
-    const facts = await factsFor([...conditions.values()], () => this.functionFacts());
+    const facts = await factsFor([...conditions.values()], () => functionFacts(sandbox));
     const bounds = await rowBoundsOf(conditions, {
       facts,
       sandbox,
@@ -143,7 +131,7 @@ export class StatementTables {
     if (used?.length === 0) return countedRows(table, bounds.times, bounds.times);
     if (used?.length === 1 && bounds.certainTimes && countsRangeOfTime(statement))
       return countedRows(table, bounds.times, bounds.certainTimes);
-    const first = query.at && (await firstRowsOf(statement, table, bounds.times, () => this.functionFacts()));
+    const first = query.at && (await firstRowsOf(statement, table, bounds.times, () => functionFacts(query.sandbox)));
     const found = first && (await findFirstRows(table, bounds.times, first, (part) => this.#try(table, part, query)));
     return found ?? wantedFiles(open, table, bounds);
   }

@@ -1,4 +1,6 @@
 import { isNode, nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
+import type { Sandbox } from '@signaldb/sql-sandbox';
+import { rowsOfResult } from '../../duckdb/rows.ts';
 import { scalarFunctionOf } from '../builtins/builtins.ts';
 
 /** What is known about DuckDB’s functions. */
@@ -12,7 +14,7 @@ export interface FunctionFacts {
 /** Enough for expressions that call none of DuckDB's functions. */
 const noFacts: FunctionFacts = { consistent: new Set(), ofNow: new Set() };
 
-/** The facts that some expressions need. Loading them starts a second DuckDB, which would delay a first query. */
+/** The facts that some expressions need. Loading them would delay a first query. */
 export async function factsFor(expressions: unknown, load: () => Promise<FunctionFacts>): Promise<FunctionFacts> {
   const isOfDuckDb = (node: TreeNode) => node.class === 'FUNCTION' && !scalarFunctionOf(String(node.function_name));
   return [...nodesOf(expressions)].some(isOfDuckDb) ? load() : noFacts;
@@ -32,6 +34,18 @@ export function factsOf(rows: Iterable<(column: string) => unknown>): FunctionFa
     else if (row('of_now')) ofNow.add(String(row('name')));
   }
   return { consistent, ofNow };
+}
+
+const factsByProcess = new WeakMap<object, Promise<FunctionFacts>>();
+
+/** Asks a tenant's process once. Its response serves no other tenant, because SQL may have taken control of it. */
+export function functionFacts(sandbox: Pick<Sandbox, 'query'>): Promise<FunctionFacts> {
+  const known = factsByProcess.get(sandbox);
+  if (known) return known;
+  const facts = sandbox.query([], functionFactsSql, [], new AbortController().signal).then(rowsOfResult).then(factsOf);
+  factsByProcess.set(sandbox, facts);
+  facts.catch(() => factsByProcess.delete(sandbox)); // The next statement tries again.
+  return facts;
 }
 
 const classes = new Set(['CONSTANT', 'CAST', 'FUNCTION', 'PARAMETER', 'OPERATOR', 'COMPARISON', 'CONJUNCTION', 'CASE']);
