@@ -8,6 +8,7 @@ import { type ReachableQueriers, watchQueriers } from './reachable-queriers.ts';
 
 const refused = new GrpcError(Status.UNAVAILABLE, 'No connection established. Last error: connect ECONNREFUSED');
 const closing = new GrpcError(Status.UNAVAILABLE, 'The server is closing');
+const silent = new GrpcError(Status.DEADLINE_EXCEEDED, 'no response');
 const noStore = new GrpcError(Status.UNAVAILABLE, 'the tables can’t be read now');
 
 let source: ReachableQueriers;
@@ -37,8 +38,11 @@ async function setUp(first: Record<string, GrpcError | undefined>, waitMsMax = 6
       },
     },
     listed: { queriers: () => Object.keys(failures).map(querierAt) },
-    ping: async (location) =>
-      failures[location] === refused || !(location in failures) ? Promise.reject(refused) : undefined,
+    async ping(location) {
+      if (failures[location] === silent) throw silent;
+      if (failures[location] === refused || !(location in failures)) throw refused;
+    },
+    silenceCheckMs: 1,
     check: async (location) => failures[location] && Promise.reject(failures[location]),
     togetherMs,
     waitMsMax,
@@ -69,6 +73,14 @@ describe('the queriers of a router', () => {
     await setImmediate();
     change({ other: undefined });
     expect([await result, asked]).toEqual([[{ cancelled: 1 }], ['hanging', 'other']]);
+  });
+
+  it('take over from one that hangs, before its lease has expired', async () => {
+    const { asked, ask, change } = await setUp({ hanging: undefined, other: undefined });
+    change({ hanging: silent, other: undefined });
+    await ask();
+    await ask();
+    expect(asked).toEqual(['hanging', 'other', 'other']);
   });
 
   it('get the refreshes of their queries, unless they have far more than the others', async () => {

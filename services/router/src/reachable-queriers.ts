@@ -19,6 +19,8 @@ export interface ReachableQueriersOptions {
   readonly togetherMs?: number;
   /** Requests wait for a querier until none has been reachable for this long. Afterwards they fail at once. */
   readonly waitMsMax?: number;
+  /** The time between the pings of a querier whose calls take long. */
+  readonly silenceCheckMs?: number;
 }
 
 export interface ReachableQueriers extends QuerierSource {
@@ -27,19 +29,24 @@ export interface ReachableQueriers extends QuerierSource {
   close(): void;
 }
 
+interface RunningCall {
+  readonly location: string;
+  readonly silence: AbortController;
+  /** Whether a message has arrived. */
+  hasBegun: boolean;
+}
+
 const pollMs = 50;
-const silenceCheckMs = 1000;
 
 /** Leaves out the queriers that don't respond, unless none does. */
 export function watchQueriers(options: ReachableQueriersOptions): ReachableQueriers {
-  const { membership, listed, ping, check, togetherMs = 3000, waitMsMax = 30_000 } = options;
+  const { membership, listed, ping, check, togetherMs = 3000, waitMsMax = 30_000, silenceCheckMs = 500 } = options;
   const inFlight = new InFlight();
   const closed = new AbortController();
   const reachable = new Set<string>();
   const pinged = new Set<string>();
-  /** The running calls, with the location of their querier. */
-  const calls = new Map<AbortController, string>();
-  const suspected = new Set<string>();
+  const calls = new Set<RunningCall>();
+  const watching = new Set<string>();
   let firstReachedMs = Number.POSITIVE_INFINITY;
   let lastLostMs = performance.now();
   const locations = () => membership.services('querier').map(({ location }) => location);
@@ -68,29 +75,36 @@ export function watchQueriers(options: ReachableQueriersOptions): ReachableQueri
     void pingUntilReachable(location);
   }
 
-  const callsTo = (location: string) => [...calls].flatMap(([call, to]) => (to === location ? call : []));
+  const callsTo = (location: string) => [...calls].filter((call) => call.location === location);
 
   /**
-   * A machine that vanishes closes no connection, and SQL has no time limit. So the calls of a querier whose lease has
-   * expired are ended if it doesn't respond here either, and another one can take them.
+   * A process that hangs or a machine that vanishes closes no connection, and SQL has no time limit. So a querier is
+   * pinged while its calls take long. If it is silent, new calls avoid it. If it stays so, another one takes the calls
+   * without a message. The others can't be repeated, so they are ended only when its lease has expired too.
    */
-  async function endCallsIfSilent(location: string): Promise<void> {
-    if (suspected.has(location)) return;
-    suspected.add(location);
-    const isSuspect = () => !closed.signal.aborted && !locations().includes(location) && callsTo(location).length > 0;
-    while (isSuspect()) {
-      const isSilent = reachable.size > 0 && !(await ping(location).then(() => true, isResponse));
-      if (isSilent && isSuspect()) for (const call of callsTo(location)) call.abort();
+  async function watchForSilence(location: string): Promise<void> {
+    if (watching.has(location)) return;
+    watching.add(location);
+    let silences = 0;
+    while (!closed.signal.aborted && callsTo(location).length > 0) {
+      const earlier = callsTo(location);
       await pause(silenceCheckMs, closed.signal);
+      const isSlow = !closed.signal.aborted && earlier.some((call) => calls.has(call));
+      const failure = isSlow ? await ping(location).then(() => undefined, silenceOf) : undefined;
+      // A querier that is stopping rejects pings, but it finishes its calls.
+      silences = failure === 'timeout' ? silences + 1 : 0;
+      if (!failure || ![...reachable].some((other) => other !== location)) continue;
+      lose(location);
+      const isListed = locations().includes(location);
+      for (const { silence, hasBegun } of callsTo(location)) if (!isListed || (silences > 1 && !hasBegun)) silence.abort();
     }
-    suspected.delete(location);
+    watching.delete(location);
   }
 
   function update(): void {
     const current = locations();
     for (const location of reachable) if (!current.includes(location)) lose(location);
     for (const location of current) if (!reachable.has(location)) void pingUntilReachable(location);
-    for (const location of calls.values()) void endCallsIfSilent(location);
   }
 
   function watched(querier: Querier): Querier {
@@ -101,20 +115,22 @@ export function watchQueriers(options: ReachableQueriersOptions): ReachableQueri
     ): AsyncGenerator<T> {
       using _ = inFlight.enter();
       const silence = new AbortController();
-      calls.set(silence, location);
-      void endCallsIfSilent(location);
+      const running = { location, silence, hasBegun: false };
+      calls.add(running);
+      void watchForSilence(location);
       try {
-        yield* call({
-          ...options,
-          signal: options?.signal ? AbortSignal.any([options.signal, silence.signal]) : silence.signal,
-        });
+        const signal = options?.signal ? AbortSignal.any([options.signal, silence.signal]) : silence.signal;
+        for await (const message of call({ ...options, signal })) {
+          running.hasBegun = true;
+          yield message;
+        }
       } catch (error) {
         if (silence.signal.aborted)
           throw new GrpcError(Status.UNAVAILABLE, 'Connection dropped: the querier does not respond');
         if (isGone(error)) lose(location);
         throw error;
       } finally {
-        calls.delete(silence);
+        calls.delete(running);
       }
     }
     return {
@@ -150,3 +166,8 @@ export function watchQueriers(options: ReachableQueriersOptions): ReachableQueri
 
 const isResponse = (error: unknown): boolean =>
   error instanceof GrpcError && error.code !== Status.UNAVAILABLE && error.code !== Status.DEADLINE_EXCEEDED;
+
+function silenceOf(error: unknown): 'timeout' | 'rejected' | undefined {
+  if (isResponse(error)) return undefined;
+  return (error as GrpcError).code === Status.DEADLINE_EXCEEDED ? 'timeout' : 'rejected';
+}
