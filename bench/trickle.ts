@@ -1,5 +1,6 @@
 // `npm run bench trickle`: counts the requests to S3 of a cluster whose tenants send five spans, lines and samples a second.
 // With `--idle`, they send only once. Expiry begins after an hour, so the default run measures the second one.
+// Exits with 1 if a tenant costs more than its aim.
 import { randomBytes } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -13,6 +14,9 @@ import { startSlowStore } from './slow-store.ts';
 
 /** Dollars for a million requests to S3 Standard. A POST that deletes is counted, although AWS doesn't charge for it. */
 const prices: Readonly<Record<string, number>> = { PUT: 5, POST: 5, LIST: 5, GET: 0.4, HEAD: 0.4, DELETE: 0 };
+/** What a tenant may cost in a month, with 20 that trickle or 500 idle ones. */
+const dollarsMax = { trickling: 3, idle: 0.02 };
+const sendersAtOnce = 20;
 const minutesPerMonth = 30 * 24 * 60;
 
 function requestsOfSecond(): Record<string, object> {
@@ -61,7 +65,10 @@ export async function main(args: string[]): Promise<void> {
     for (const [signal, request] of Object.entries(requestsOfSecond()))
       await postUntilAccepted(url + signal, headers, Buffer.from(JSON.stringify(request)));
   }
-  const sendAll = () => Promise.all(Array.from({ length: tenants }, (_, i) => sendAs(`tenant_${i}`)));
+  async function sendAll(): Promise<void> {
+    const names = Array.from({ length: tenants }, (_, i) => `tenant_${i}`);
+    while (names.length > 0) await Promise.all(names.splice(0, sendersAtOnce).map(sendAs));
+  }
   async function run(runMinutes: number): Promise<void> {
     for (const endMs = performance.now() + runMinutes * 60_000; performance.now() < endMs; )
       await Promise.all([sleep(1000), values.idle || sendAll()]);
@@ -75,10 +82,13 @@ export async function main(args: string[]): Promise<void> {
     const perMinute = count / minutes;
     return { kind, perMinute, dollars: (perMinute * minutesPerMonth * prices[kind]!) / 1e6 };
   });
-  console.log(`\n${tenants} ${values.idle ? 'idle' : 'trickling'} tenants, ${writers} writers, ${minutes} minutes.`);
+  const mode = values.idle ? 'idle' : 'trickling';
+  const total = costs.reduce((sum, { dollars }) => sum + dollars, 0);
+  console.log(`\n${tenants} ${mode} tenants, ${writers} writers, ${minutes} minutes.`);
   printTable([
     ['request', 'a minute', '$ a month'],
     ...costs.map(({ kind, perMinute, dollars }) => [kind, figure(perMinute), dollars.toFixed(2)]),
-    ['all', '', costs.reduce((sum, { dollars }) => sum + dollars, 0).toFixed(2)],
+    ['all', '', total.toFixed(2)],
   ]);
+  if (total > tenants * dollarsMax[mode]) process.exitCode = 1;
 }

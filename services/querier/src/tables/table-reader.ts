@@ -94,7 +94,9 @@ export class TableReader {
   async problem(): Promise<string | undefined> {
     const times = { min: (BigInt(Date.now()) - probedMs) * nsPerMs };
     try {
-      const open = await this.open({ tenant: this.#lastTenant, tables: ['traces'], times }, new Outcome());
+      // A probe that asked for files would have a trickle of spans committed every few seconds.
+      const request = { tenant: this.#lastTenant, tables: ['traces'], times, batches: true };
+      const open = await this.open(request, new Outcome());
       open.close();
       return open.tables.get('traces')?.reasons[0];
     } catch (error) {

@@ -1,5 +1,6 @@
 // A commit costs four PUTs however few rows it has. So a trickle of spans or log lines waits in memory, where queries read it.
 import { logsOfSnapshot, type TableMetadata } from '@signaldb/iceberg';
+import { isRemote } from '@signaldb/object-store';
 import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
 import { waitsLong } from './generation-ends.ts';
@@ -20,10 +21,14 @@ export const mayTrickle = (context: WriterContext, table: TableWriter): boolean 
 const latestLogs = new WeakMap<TableMetadata, readonly string[]>();
 const latestCommits = 12;
 /** So rows wait no longer than those of metrics. */
-const writersMax = 5;
+const intervalsMax = 5;
 
-/** How long a trickle waits. The writers of a table share one commit in each `config.trickleMs`. */
-export function trickleMsOf({ config, otherWriterOf }: WriterContext, { state }: TableWriter): number {
+/**
+ * How long a trickle waits. The writers of a table share one commit in each `config.trickleMs`. In a bucket, a cluster's
+ * writers share one in twice that time. The single process doesn't, because its WAL has no copy.
+ */
+export function trickleMsOf(context: WriterContext, { state }: TableWriter): number {
+  const { config, store, hasAcceptor, otherWriterOf } = context;
   if (!state.isOpen) return config.trickleMs;
   const { metadata } = state;
   const logIds = latestLogs.get(metadata) ?? [
@@ -31,5 +36,6 @@ export function trickleMsOf({ config, otherWriterOf }: WriterContext, { state }:
   ];
   latestLogs.set(metadata, logIds);
   const otherWriters = new Set(logIds.flatMap((logId) => otherWriterOf(logId) ?? []));
-  return Math.min(1 + otherWriters.size, writersMax) * config.trickleMs;
+  const intervalsPerWriter = !hasAcceptor && isRemote(store) ? 2 : 1;
+  return Math.min((1 + otherWriters.size) * intervalsPerWriter, intervalsMax) * config.trickleMs;
 }
