@@ -118,6 +118,11 @@ export const valueFiles: readonly ChartValues[] = [
     file: 'values-production.yaml',
     set: ['image.registry=registry.example.com', 'store.url=s3://my-bucket/signaldb', 'store.existingSecret=store'],
   },
+  {
+    name: 'large',
+    file: 'values-large.yaml',
+    set: ['store.url=s3://my-bucket/signaldb', 'store.existingSecret=store'],
+  },
 ];
 
 /** Values that the chart must refuse, each with a part of the expected error message. */
