@@ -1,5 +1,6 @@
 // `npm run bench stops [-- writer writer+leader …] [--series 20000] [--log FILE]`: what clients that never retry notice
 // when one or two processes stop gracefully and start again. Exits with 1 if a request fails or takes over two seconds.
+import { execFileSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -45,6 +46,7 @@ export async function main(args: string[]): Promise<void> {
   if (logFile) writeFileSync(logFile, '');
   const log = (name: string, line: string) => logFile && appendFileSync(logFile, `${name} ${line}\n`);
 
+  process.env.TEST_PROGRAMS ??= compilePrograms();
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-stops-'));
   const runners = cases.flat().includes('runner') ? 2 : 0;
   const system = await startRedundant({ dir, runners, series: Number(values.series), onLine: log });
@@ -55,11 +57,11 @@ export async function main(args: string[]): Promise<void> {
     await system.settled();
     console.log(`${hardware()}; ${values.series} series. The longest request of each kind, in milliseconds:\n`);
     console.log(markdown([['stopped', 'requests', 'failed', ...kinds, 'CPU pressure']]));
-    await measure(system, 'nothing', () => sleep(3000));
-    for (const stopped of cases) {
-      const name = stopped.join('+');
+    for (const stopped of [[], ...cases]) {
+      const name = stopped.join('+') || 'nothing';
+      const restart = () => system.restart(system.choose(stopped)).then(system.settled);
       log('bench', JSON.stringify({ time: new Date().toISOString(), msg: name }));
-      const outcomes = await measure(system, name, () => system.restart(system.choose(stopped)).then(system.settled));
+      const outcomes = await measure(system, name, stopped.length > 0 ? restart : () => sleep(3000));
       failures.push(...new Set(outcomes.flatMap(({ failure }) => (failure ? [`${name}: ${failure}`] : []))));
       longestMs = Math.max(longestMs, longest(outcomes));
     }
@@ -69,6 +71,15 @@ export async function main(args: string[]): Promise<void> {
   }
   console.log(['', ...failures, `The longest request took ${longestMs} ms.`].join('\n'));
   if (failures.length > 0 || longestMs > delayMsMax) process.exitCode = 1;
+}
+
+/** Images have compiled programs. Starting the sources would take the cores from the other processes for seconds. */
+function compilePrograms(): string {
+  const root = join(import.meta.dirname, '..');
+  const dir = join(root, 'node_modules', '.cache', 'stops-programs');
+  rmSync(dir, { recursive: true, force: true });
+  execFileSync(process.execPath, [join(root, 'scripts', 'build.ts'), 'tests', dir]);
+  return dir;
 }
 
 const longest = (outcomes: readonly QueryOutcome[]): number =>

@@ -35,8 +35,8 @@ const questionsMax = 3;
 /** After this time, the end of an outage isn't awaited any more. */
 const endMsMax = 120_000;
 
-/** Above this pressure, the machine is too busy to blame the database for a long time. */
-const cpuPressureMax = 0.7;
+/** Above this pressure, the machine is overloaded, and an outage may be several times as long. */
+const [cpuPressureMax, overloadFactor] = [0.7, 4];
 
 /** Sends `count(*)` continuously, and measures how long there is no answer. */
 export function startOutageMeter(database: Database, table: CheckedTable, options: MeterOptions = {}): OutageMeter {
@@ -79,7 +79,8 @@ export function startOutageMeter(database: Database, table: CheckedTable, option
         const outageMs = Math.max(...ends.slice(1).map((end, i) => end - ends[i]!));
         const stalled = (await cpuStall()) - (await pressure);
         const cpuPressure = stalled / ((performance.now() - from) * 1000);
-        outages.push({ fault, at, outageMs, outageMsMax, cpuPressure });
+        const factor = cpuPressure > cpuPressureMax ? overloadFactor : 1;
+        outages.push({ fault, at, outageMs, outageMsMax: factor * outageMsMax, cpuPressure });
       };
     },
     async stop() {
@@ -98,10 +99,10 @@ export async function cpuStall(): Promise<number> {
   return Number(/^some .*total=(\d+)/.exec(text)?.[1] ?? 0);
 }
 
-/** Outages that lasted too long, unless the machine was overloaded. */
+/** Outages that lasted too long. */
 export function tooLong(outages: readonly Outage[]): Violation[] {
   return outages
-    .filter(({ outageMs, outageMsMax, cpuPressure }) => outageMs > outageMsMax && cpuPressure <= cpuPressureMax)
+    .filter(({ outageMs, outageMsMax }) => outageMs > outageMsMax)
     .map(
       ({ fault, at, outageMs, outageMsMax }) =>
         `SQL didn't answer for ${seconds(outageMs)} after "${fault}" at ${clock(at)}; expected: ${seconds(outageMsMax)} at most`,

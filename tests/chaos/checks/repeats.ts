@@ -15,7 +15,7 @@ export interface Repeats {
 /** A failed relay is known from the acceptor's output. */
 const logDelayMsMax = 500;
 
-/** @param writers the number of writers; if there are several, queries see a repeated write twice until both have committed it */
+/** @param writers the number of writers; several count a repeated write twice while they can't commit, or if its snapshot has expired */
 export function createRepeats(writers: number): Repeats {
   const losses: number[] = [];
   const relayFailures: number[] = [];
