@@ -135,10 +135,9 @@ describe('a write that is repeated after an acceptor died', () => {
       }
       await Promise.all(clients.map((client) => client.close()));
       await Promise.all(acceptors.map((name) => writeRows(name, 'refunds')));
-      // Until both writers have committed, a query may see a write twice.
       const spans = "FROM traces WHERE service_name = 'twice'";
       const counts = () => Promise.all([`SELECT count(*) ${spans}`, 'SELECT count(*) FROM refunds'].map(count));
-      await until(counts, ([stored, refunds]) => stored === 120 && refunds === 4, 60_000);
+      expect(await counts()).toEqual([120, 4]);
       expect(await count(`SELECT count(DISTINCT span_id) ${spans}`)).toBe(120);
     });
 

@@ -135,8 +135,5 @@ it('stores the deltas of an acceptor that hangs once, although it gets them too'
     () => send('acceptor-2', timeMs),
     (statuses) => statuses.every((status) => status === 200),
   );
-  await until(
-    () => resultOf('sum(increase(orders_total[1h]))'),
-    (sum) => sum === 61,
-  );
+  expect(await resultOf('sum(increase(orders_total[1h]))')).toBe(61);
 });

@@ -139,6 +139,7 @@ export {
 } from './query/query-outcome.ts';
 export {
   barrier,
+  commitRows,
   fetchHotFile,
   type HotFilesAnswer,
   type HotFilesRequest,
@@ -146,6 +147,7 @@ export {
   type LogEnd,
   type RecentBatchesTicket,
   recentBatches,
+  type TableWrites,
 } from './query/read-barrier.ts';
 export { describeRestricted, listRestrictedTables, type Restricted, selectorsIn } from './query/restrictions.ts';
 export {
@@ -234,7 +236,9 @@ export {
 export {
   type AdmitRequest,
   admitSeries,
+  agreeOnCut,
   type CardinalityLimit,
+  type ProposedCut,
   shareUsage,
   tenantLimitsKey,
   type UsageRecord,

@@ -25,9 +25,9 @@ import { EarliestTimes } from './forward/earliest-times.ts';
 import { forwardLog, openCoverage } from './forward/forward-log.ts';
 import { createLiveBuffer } from './forward/live-buffer.ts';
 import { watchOverdueWaits } from './forward/overdue-waits.ts';
-import { watchPossibleRepeats } from './forward/possible-repeats.ts';
 import { createProgress } from './forward/progress.ts';
 import { createIntake } from './intake.ts';
+import { AgreedCuts } from './limits/agreed-cuts.ts';
 import { Rejections } from './limits/rejections.ts';
 import { openSeriesLimit, type SeriesLimit } from './limits/series-limit.ts';
 import { TenantCount } from './limits/tenant-count.ts';
@@ -153,11 +153,12 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     const earliest = inproc ? undefined : new EarliestTimes();
     earliest?.committed(log.trimmedLsn);
     progress.onChange(() => earliest?.committed(progress.reached('iceberg_committed')));
-    const commitIfShared = (tenants: string[]) =>
-      membership.services('writer').length > 1 && sender.commitTenants(tenants);
-    const onPossibleRepeat = opened.add('repeats', watchPossibleRepeats(commitIfShared)).note;
+    const cuts =
+      inproc || repeatMsMax === 0
+        ? undefined
+        : new AgreedCuts({ ...cluster, log, repeatMsMax, seriesMax: config.seriesMax });
     const intake = createIntake({
-      onPossibleRepeat,
+      cuts,
       earliest,
       reserve,
       tenants,
@@ -205,15 +206,14 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       trim: trimmer.trim,
       copies: copies?.kept,
       tenants,
-      limitActions: tenantLimits?.actions ?? [],
+      limitActions: [...(tenantLimits?.actions ?? []), ...(cuts ? [cuts.action] : [])],
     });
     const requests = createRequestMetrics('acceptor', deps.metrics, logger);
     // Without keys, a request whose owner fails to respond could be stored twice.
     const relays = !inproc && config.relayMetrics && repeatMsMax > 0;
     const listeners = await openListeners({
       config,
-      intake: relays ? relayMetrics(intake, { ...cluster, onPossibleRepeat, metrics: deps.metrics, logger }) : intake,
-      onPossibleRepeat,
+      intake: relays ? relayMetrics(intake, { ...cluster, metrics: deps.metrics, logger }) : intake,
       isWriterBehind: () => !live.isOpen || live.waitingBytes > config.forwardBytesMax / 4,
       flight,
       access,

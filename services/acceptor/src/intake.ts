@@ -1,5 +1,5 @@
 import { type ReadRequest, readRequest, snappySize } from '@signaldb/otlp';
-import { type AppendResult, type RemoteWriteEncoding, remoteWritePayload } from '@signaldb/otlp-rows';
+import { type AppendResult, hasDeltas, type RemoteWriteEncoding, remoteWritePayload } from '@signaldb/otlp-rows';
 import type { DurabilityLevel, LogTable } from '@signaldb/protocol';
 import type { MemoryGuard } from '@signaldb/runtime';
 import { type SignalName, signals } from '@signaldb/tables';
@@ -11,8 +11,10 @@ import type { Coverage, WrittenRows } from './forward/coverage.ts';
 import type { EarliestTimes } from './forward/earliest-times.ts';
 import type { StagedRows } from './forward/gatherer.ts';
 import type { LiveBuffer } from './forward/live-buffer.ts';
+import type { AgreedCuts, SeriesCut } from './limits/agreed-cuts.ts';
 import { asRepeated, asStored, type StoredPart, withLimit } from './limits/partial-write.ts';
 import type { SeriesLimit } from './limits/series-limit.ts';
+import { stageRest } from './limits/stage-rest.ts';
 import type { TenantCount } from './limits/tenant-count.ts';
 import type { LimitedRequest, Remainder, TenantLimits } from './limits/tenant-limits.ts';
 import type { AcceptorMetrics } from './metrics.ts';
@@ -41,8 +43,6 @@ export interface IntakeOptions {
   readonly wasDropped: WasDropped;
   /** Absent if acceptor and writer share one process, because they fail and restart together. */
   readonly coverage?: Coverage | undefined;
-  /** Called when a request is rejected although the WAL has it. */
-  readonly onPossibleRepeat?: (tenant: string) => void;
   /** Absent in the same case. */
   readonly earliest?: Pick<EarliestTimes, 'add'> | undefined;
   /** Absent if there are no other acceptors. */
@@ -54,7 +54,9 @@ export interface IntakeOptions {
   /** Absent if tenants have no limits. */
   readonly limits?: Pick<TenantLimits, 'checkRate' | 'takeBytes' | 'admitSeries'> | undefined;
   /** Absent if the live buffer's series have no limit. */
-  readonly seriesLimit?: Pick<SeriesLimit, 'cut'>;
+  readonly seriesLimit?: Pick<SeriesLimit, 'cut' | 'registry'>;
+  /** Absent if no retry can come from another acceptor. */
+  readonly cuts?: AgreedCuts | undefined;
   readonly reserve?: Pick<DiskReserve, 'take'>;
   readonly metrics: AcceptorMetrics;
 }
@@ -170,6 +172,8 @@ interface LoggedRequest {
   /** Present if only a part was logged. */
   readonly part?: StoredPart;
   readonly write?: Appended | undefined;
+  /** Present if nothing was logged yet, because the other acceptors have to agree to this cut. */
+  readonly proposed?: SeriesCut;
   /** Present if the request is a retry. */
   readonly first?: KnownWrite | undefined;
 }
@@ -274,25 +278,6 @@ export function createIntake(options: IntakeOptions): Intake {
     return logRequest(request, limits && (await limits.admitSeries(request)), started);
   }
 
-  /** Decodes what the limits leave of a request, in place of its staged rows. */
-  function stageRest(request: SignalWrite, staged: StagedRows, remainder: Remainder | undefined) {
-    const { tenant, signal, encoding } = request;
-    const counts: (() => void)[] = [];
-    const nextCut = ({ result }: StagedRows, earlier?: Remainder) =>
-      result.excess && options.seriesLimit!.cut(request, result.excess, earlier);
-    for (let rest = staged, cut = remainder ?? nextCut(staged)!; ; ) {
-      const { countRejected } = cut;
-      const rowsBefore = rest.result.rows;
-      rest.rollback();
-      rest = live.stage(tenant, signal, cut.payload, encoding);
-      const rows = rowsBefore - rest.result.rows;
-      counts.push(() => countRejected(rows));
-      const next = nextCut(rest, cut);
-      if (!next) return { rest, cut, counts };
-      cut = next;
-    }
-  }
-
   /**
    * @param remainder what is logged in place of the request, if a limit has rejected a part of it
    * @param after the LSN of an identical request whose rows were removed when their table was dropped
@@ -305,6 +290,16 @@ export function createIntake(options: IntakeOptions): Intake {
   ): Promise<AppendResult> {
     const { tenant, signal, kind, payload, encoding } = request;
     const tablesOf = ({ tables }: AppendResult) => tables.map(({ table }) => ({ tenant, table }));
+    const { seriesLimit } = options;
+    const cuts = signal === 'metrics' && encoding === 'protobuf' ? options.cuts : undefined;
+    const nameOf = () => ({ tenant, key: request.bodyIdentity(), earlier: remainder?.digest });
+    let agreed = cuts && !cuts.isEmpty ? cuts.find(nameOf()) : undefined;
+    const stage = (bytes: Uint8Array): StagedRows => {
+      // Series that are about to be cut must not get numbers.
+      const isKept = agreed !== undefined && (bytes !== payload || (agreed.length === 0 && !remainder));
+      const decode = () => live.stage(tenant, signal, bytes, encoding);
+      return isKept ? seriesLimit!.registry.withoutLimit(decode) : decode();
+    };
     const writeRows = (staged: StagedRows): LoggedRequest => {
       metrics.arrow.deserialized(performance.now() - started);
       const { result } = staged;
@@ -312,19 +307,28 @@ export function createIntake(options: IntakeOptions): Intake {
       const record = { kind, tenant, ...(key && { idempotencyKey: key }), payload, isAwaited: durability !== 'memory' };
       const logRows = (rows: StagedRows, of: Append) =>
         logOnce(rows, of, () => ({ tables: tablesOf(rows.result), rows: rows.result.rows, bytes: payload.length }));
-      const isWhole = !remainder && !result.excess;
+      const isWhole = !remainder && !result.excess && !agreed?.length;
       if (isWhole || log.findWrite(record)) return { whole: result, ...logRows(staged, record) };
-      const { rest, cut, counts } = stageRest(request, staged, remainder);
-      const part = asStored(rest.result, cut);
+      const { rest, cut, count, ...left } = stageRest(staged, { request, stage, seriesLimit, remainder, agreed });
+      if (!agreed && cut.length > 0 && rest.result.rows > 0 && cuts?.isNeeded && hasDeltas(payload)) {
+        rest.rollback();
+        return { whole: result, proposed: cut };
+      }
+      const part = asStored(rest.result, left.remainder);
       const fingerprint = key ? part.fingerprint : undefined;
-      const logged = logRows(rest, { ...record, payload: cut.payload, fingerprint });
-      for (const count of counts) count();
+      const logged = logRows(rest, { ...record, payload: left.remainder.payload, fingerprint });
+      count();
       return { whole: result, part, ...logged };
     };
     // A repeated request is decoded too, because its answer has to name the same rejected items as the first one.
-    const { whole, part, write, first } = decoding
+    let logged = decoding
       ? await decoding.run(live.stageInParts(tenant, signal, payload, encoding), writeRows, tenant)
-      : writeRows(live.stage(tenant, signal, payload, encoding));
+      : writeRows(stage(payload));
+    if (logged.proposed) {
+      agreed = await cuts!.agree({ ...nameOf(), cut: logged.proposed });
+      logged = writeRows(stage(payload));
+    }
+    const { whole, part, write, first } = logged;
     if (whole.rejected && !first) metrics.rejectedItems.inc({ signal }, whole.rejected.count);
     const stored = part ?? asRepeated(whole, first?.fingerprint, remainder);
     const result = stored?.result ?? whole;
@@ -333,11 +337,7 @@ export function createIntake(options: IntakeOptions): Intake {
     const answer = { ...result, ...(rejected && { rejected }) };
     const tables = () => tablesOf(result);
     if (first && (await areDropped(tables(), first))) return logRequest(request, remainder, started, first.lsn);
-    if (write && durability !== 'memory')
-      await acknowledgeable(write, tables).catch((error) => {
-        options.onPossibleRepeat?.(tenant);
-        throw error;
-      });
+    if (write && durability !== 'memory') await acknowledgeable(write, tables);
     else if (write) acknowledgedInMemory = Math.max(acknowledgedInMemory, write.lsn);
     if (first) {
       metrics.repeats.inc({ signal });

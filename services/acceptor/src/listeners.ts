@@ -24,8 +24,6 @@ export interface ListenersOptions {
   readonly tls: TlsMaterial | undefined;
   readonly logger: Logger;
   readonly requests: RequestMetrics;
-  /** Called after a write that another acceptor may get too, such as one whose client has left. */
-  readonly onPossibleRepeat: (tenant: string) => void;
   readonly onRefused: (reason: RefusalReason) => void;
   /** Closes the open listeners, also if a later one can't be opened. */
   readonly opened: Shutdown;
@@ -51,7 +49,7 @@ export interface Listeners {
 
 /** Opens the ports for OTLP and Flight. */
 export async function openListeners(options: ListenersOptions): Promise<Listeners> {
-  const { config, intake, access, readiness, tls, logger, requests, onRefused, onPossibleRepeat, opened } = options;
+  const { config, intake, access, readiness, tls, logger, requests, onRefused, opened } = options;
   const { retryAfterMs, requestBytesMax, inflightBytesMax, requestStallMsMax, flightMessageBytesMax } = config;
   const common = {
     logger,
@@ -79,7 +77,6 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
     isReady: async () => (await readiness.report(['writer', 'querier', 'router', 'flowctl'])).ready,
     retryAfterMs,
     onRefused,
-    onPossibleRepeat,
     onAnswered: requests.answered,
     corsOrigins: config.corsOrigins,
     requestBytesMax,
@@ -109,7 +106,7 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
       requestStallMsMax,
     },
   });
-  addOtlpServices(otlpGrpc, { intake, access, retryAfterMs, onRefused, onPossibleRepeat });
+  addOtlpServices(otlpGrpc, { intake, access, retryAfterMs, onRefused });
   addFlightService(flight, access.flight(options.flight), {
     actionBytesMax,
     interceptors: [(call) => call.setTenant(call.metadata.get(tenantHeader) ?? defaultTenant)],

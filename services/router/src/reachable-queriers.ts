@@ -96,7 +96,8 @@ export function watchQueriers(options: ReachableQueriersOptions): ReachableQueri
       if (!failure || ![...reachable].some((other) => other !== location)) continue;
       lose(location);
       const isListed = locations().includes(location);
-      for (const { silence, hasBegun } of callsTo(location)) if (!isListed || (silences > 1 && !hasBegun)) silence.abort();
+      for (const { silence, hasBegun } of callsTo(location))
+        if (!isListed || (silences > 1 && !hasBegun)) silence.abort();
     }
     watching.delete(location);
   }

@@ -8,8 +8,6 @@ export const plainText = 'text/plain; charset=utf-8';
 
 /** In a rejection: this acceptor's WAL or disk is full, so a router tries another one. */
 export const fullHeader = 'x-signaldb-acceptor-full';
-/** In a router's request: another acceptor may have stored it already. */
-export const repeatHeader = 'x-signaldb-repeat';
 
 /** How long a client may continue to send a body that was already rejected. */
 const lingerMs = 1000;

@@ -49,8 +49,6 @@ export const commitMetrics = defineAction({
     logId: text,
     /** Commits the WAL's rows of all tables, because the WAL ends or moves. Earlier writers ignore it. */
     allTables: z.boolean().optional(),
-    /** Commits only these tenants' tables. Earlier writers ignore it. */
-    tenants: z.array(text).optional(),
   }),
   result: answerMessage('response to commit_metrics', z.never()),
 });

@@ -1,7 +1,7 @@
 // What a query asks before it reads: how far each write-ahead log (WAL) was acknowledged, and which of its rows aren't committed yet.
 import { z } from 'zod';
 import { defineAction } from '../action.ts';
-import { bytesMessage, type Content, emptyRequest, fields, requestMessage } from '../message.ts';
+import { answerMessage, bytesMessage, type Content, emptyRequest, fields, requestMessage } from '../message.ts';
 import { count, nanoseconds, tenantName, text } from '../values.ts';
 
 /** Asks an acceptor for the end of its WAL. */
@@ -51,6 +51,21 @@ const uncommittedRows = {
   name: z.string().regex(/^[A-Za-z0-9_.-]+$/, 'must be a file name'),
 };
 
+/** Writes by WAL. `hashes` has those of their repeat keys, in the order of `lsns`. */
+const tableWrites = fields({
+  table: z.string(),
+  cursor: z.string(),
+  logs: z.array(fields({ logId: z.string(), hashes: z.array(count), lsns: z.array(count) })),
+});
+
+/** Ends when a writer has no uncommitted rows of a table and WAL up to an LSN. */
+export const commitRows = defineAction({
+  type: 'commit_rows',
+  description: 'commits a table if it lacks rows of a write-ahead log: {"tenant", "table", "log_id", "lsn"}',
+  request: fields({ tenant: tenantName, table: text, logId: text, lsn: count }),
+  result: answerMessage('response to commit_rows', z.never()),
+});
+
 /** Asks a writer for the hot files that hold the rows of some WALs, up to the LSNs that were acknowledged. */
 export const hotFiles = defineAction({
   type: 'hot_files',
@@ -73,6 +88,8 @@ export const hotFiles = defineAction({
     batches: z.boolean().optional(),
     /** Metrics in memory are listed as generations, if the writer's head has this version. Otherwise files are cut. */
     headVersion: count.optional(),
+    /** Asks for the `writes` of these tables, after the cursor of an earlier response or ''. */
+    writesAfter: z.array(z.tuple([z.string(), z.string()])).optional(),
   }),
   result: fields({
     files: z.array(
@@ -108,6 +125,8 @@ export const hotFiles = defineAction({
         }),
       )
       .default([]),
+    /** The writes that tables have got since their cursors, committed or not. Earlier writers send none. */
+    writes: z.array(tableWrites).optional(),
     /** WALs whose files may be missing. `moved`: the writer doesn't receive the WAL any more, or not yet. */
     missing: z.array(fields({ logId: z.string(), reason: z.string(), moved: z.boolean().default(false) })).default([]),
     /** Rows that the tenant's tables lack because they were set aside, of all WALs. */
@@ -127,6 +146,7 @@ export const hotFiles = defineAction({
 });
 export type HotFilesRequest = Content<typeof hotFiles.request>;
 export type HotFilesAnswer = Content<typeof hotFiles.result>;
+export type TableWrites = NonNullable<HotFilesAnswer['writes']>[number];
 
 /** Fetches a hot file, or one of the files beside it, from a writer. The results are its bytes, in order. */
 export const fetchHotFile = defineAction({

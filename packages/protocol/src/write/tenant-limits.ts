@@ -46,3 +46,19 @@ export const admitSeries = defineAction({
   result: answerMessage('admitted series', fields({ admitted: z.string() })),
 });
 export type AdmitRequest = Content<typeof admitSeries.request>;
+
+/** For each pass over a request, the positions of the fields that it removes. Empty if the request stays whole. */
+const cut = z.array(z.array(count));
+
+/** Proposes how the limit of live series cuts a request. The result is the cut that the other acceptor applies to it. */
+export const agreeOnCut = defineAction({
+  type: 'agree_on_cut',
+  description: 'decides which deltas of a request all acceptors reject',
+  request: requestMessage(
+    'proposed cut',
+    // `earlier` is the digest of what a tenant's limit has removed before.
+    fields({ tenant: tenantName, key: z.string(), earlier: z.string().optional(), cut }),
+  ),
+  result: answerMessage('agreed cut', fields({ cut, isLogged: z.boolean() })),
+});
+export type ProposedCut = Content<typeof agreeOnCut.request>;

@@ -86,7 +86,11 @@ export class Sandbox {
       cwd: settings.allowedDirectories?.[0],
       execArgv: [],
       // The environment has only settings of Node, because SQL must not be able to read it.
-      env: { UV_THREADPOOL_SIZE: '8', NODE_NO_WARNINGS: '1', NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? getCompileCacheDir() },
+      env: {
+        UV_THREADPOOL_SIZE: '8',
+        NODE_NO_WARNINGS: '1',
+        NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE ?? getCompileCacheDir(),
+      },
       stdio: ['ignore', 'ignore', 'pipe', 'ipc', this.#rows.fd],
     });
     this.#child.stderr?.on('data', (data: Buffer) => {

@@ -50,5 +50,9 @@ it('goes on after a cancelled query and a failed start', async () => {
   starts[1]!.reject('no memory');
   await jest.runAllTimersAsync();
   starts[2]!.resolve(thread('second'));
-  expect(await outcomes).toMatchObject([{ reason: 'cancelled' }, { reason: 'no memory' }, { value: { name: 'second' } }]);
+  expect(await outcomes).toMatchObject([
+    { reason: 'cancelled' },
+    { reason: 'no memory' },
+    { value: { name: 'second' } },
+  ]);
 });

@@ -70,8 +70,6 @@ export interface Forwarder {
   readonly connected: boolean;
   /** Has the writer commit the rows up to an LSN soon. Otherwise, metrics wait for minutes. */
   askForCommit(lsn: number): void;
-  /** Asks the writer once to commit what it has of some tenants. */
-  commitTenants(tenants: readonly string[]): void;
   /** Has the writer commit the rows of all tables up to an LSN now. Resolves with whether it has within this time. */
   commit(lsn: number, waitMsMax: number): Promise<boolean>;
   /** Ends the stream. If everything is committed, queries no longer need to ask for this WAL. May be called twice. */
@@ -303,12 +301,6 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
       return wasOpened;
     },
     askForCommit,
-    commitTenants(tenants) {
-      if (!connected) return;
-      callAction(o.clients.get(location), commitMetrics, { logId: log.id, tenants }, { signal: stop.signal }).catch(
-        (err) => logger.debug({ err }, 'the writer was not asked to commit'),
-      );
-    },
     commit,
     get connected() {
       return connected;

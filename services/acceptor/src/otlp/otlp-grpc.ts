@@ -12,8 +12,6 @@ export interface OtlpGrpcOptions {
   readonly intake: SignalIntake;
   readonly access: Access;
   readonly retryAfterMs: number;
-  /** Called after a write that another acceptor may get too, such as one whose client has left. */
-  readonly onPossibleRepeat: (tenant: string) => void;
   readonly onRefused: (reason: RefusalReason) => void;
 }
 
@@ -23,7 +21,7 @@ export interface OtlpGrpcOptions {
  */
 export function addOtlpServices(
   server: GrpcServer,
-  { intake, access, retryAfterMs, onRefused, onPossibleRepeat }: OtlpGrpcOptions,
+  { intake, access, retryAfterMs, onRefused }: OtlpGrpcOptions,
 ): void {
   const tenants = new WeakMap<ServerCall, string>();
   const bursts = new Bursts();
@@ -59,7 +57,6 @@ export function addOtlpServices(
           const sender = senderOf((name) => call.metadata.get(name), call.peer.replace(/:\d+$/, ''));
           const write = () => intake.otlp({ tenant, protocol: 'grpc', signal, encoding: 'protobuf', body, sender });
           const { rejected } = await bursts.serve(call.peer, body.length, write);
-          if (call.signal.aborted) onPossibleRepeat(tenant);
           return encodeExportResponse(service, 'protobuf', rejected);
         } catch (error) {
           throw refused(error);

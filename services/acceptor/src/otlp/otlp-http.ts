@@ -10,7 +10,6 @@ import {
   otlpContentType,
   otlpEncodingOf,
   plainText,
-  repeatHeader,
   send,
   sendWriteError,
   signalsByPath,
@@ -35,8 +34,6 @@ export interface OtlpHttpOptions extends BodyLimits {
   readonly isReady: () => Promise<boolean>;
   readonly retryAfterMs: number;
   readonly corsOrigins: readonly string[];
-  /** Called after a write that another acceptor may get too, such as one whose client has left. */
-  readonly onPossibleRepeat: (tenant: string) => void;
   readonly onRefused: (reason: RefusalReason) => void;
   /** Called with each request after it was answered. */
   readonly onAnswered?: (request: AnsweredRequest) => void;
@@ -82,7 +79,6 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
         const { rejected } = await bursts.serve(peer, body.length, write);
         return encodeExportResponse(signals[signal].service, encoding, rejected);
       });
-      if (isGone || repeatHeader in request.headers) options.onPossibleRepeat(tenant);
       if (isGone) return;
       send(response, 200, { ...cors, 'content-type': otlpContentType(encoding) }, answer);
     } catch (error) {
@@ -108,7 +104,6 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
         return bodies.read(request, { tenant, encoding }, (body) => write(tenant, body, () => isGone));
       };
       const headers = await (route.turns ? route.turns.run(tenant, store) : store());
-      if (isGone || repeatHeader in request.headers) options.onPossibleRepeat(tenant);
       if (isGone) return;
       send(response, 204, { ...cors, ...headers }, undefined);
     } catch (error) {

@@ -21,8 +21,6 @@ import { storeRelayed } from './serve-relay.ts';
 export interface RelayOptions {
   readonly membership: Pick<Membership, 'services' | 'serviceId'>;
   readonly clients: Pick<FlightClients, 'get'>;
-  /** Called when this acceptor has stored a request that its owner may have too. */
-  readonly onPossibleRepeat: (tenant: string) => void;
   readonly metrics: Metrics;
   readonly logger: Logger;
 }
@@ -94,9 +92,7 @@ export function relayMetrics(intake: SignalIntake, options: RelayOptions): Signa
       relayed.inc({ outcome: isForClient(error) ? 'answered' : 'failed' });
       if (isForClient(error)) throw error;
       if (isOutage(error)) avoid(owner, error as Error);
-      const result = await storeRelayed(intake, request, body);
-      if (!isUnable(error)) options.onPossibleRepeat(request.tenant);
-      return result;
+      return storeRelayed(intake, request, body);
     }
   }
 

@@ -19,6 +19,7 @@ import type { SetAsideSummary } from '@signaldb/tables/set-aside';
 import type { Gap } from './gap.ts';
 import type { CommittedGeneration, HotFile, RecentBatch } from './hot-file.ts';
 import { RecentFailures } from './recent-failures.ts';
+import type { RepeatedWrites } from './repeated-writes.ts';
 import { setAsideGaps } from './set-aside-gaps.ts';
 
 /** The rows that writers have beyond the tables' snapshots, and the gaps: what couldn't be found out. */
@@ -66,6 +67,8 @@ export interface AskOptions {
   readonly silentAcceptors: RecentFailures;
   /** WALs whose writer couldn't say which rows it has. */
   readonly movingLogs: RecentFailures;
+  /** Absent if writes that two writers have received may count twice. */
+  readonly repeats?: RepeatedWrites;
   /** Looks in the object store for rows that were set aside, if not every writer has answered. */
   readonly findSetAside: (tenant: string) => Promise<readonly SetAsideSummary[]>;
 }
@@ -181,6 +184,10 @@ class Round {
   readonly #known: KnownState;
   readonly #gaps: Gap[] = [];
   readonly #leftOut = new Set<string>();
+  /** By WAL, the writers that were asked. */
+  readonly #writers = new Map<string, FlightClient>();
+  /** Set if there are several writers. */
+  #repeats: RepeatedWrites | undefined;
 
   constructor(options: AskOptions, request: TailRequest, known: KnownState) {
     this.#options = options;
@@ -192,6 +199,7 @@ class Round {
     const acceptors = acceptorsOf(this.#known.state);
     const ends = (await Promise.all(acceptors.map((id) => this.#endsOf(id)))).flat();
     const wanted = ends.filter(({ lsn, isOnRecord }) => lsn > 0 || isOnRecord);
+    if (wanted.some(({ writerId }) => writerId !== wanted[0]!.writerId)) this.#repeats = this.#options.repeats;
     const answers = await Promise.all(
       [...Map.groupBy(wanted, ({ writerId }) => writerId)].map(([writerId, logs]) =>
         logs.every((log) => this.#isAfterQuery(log))
@@ -201,8 +209,10 @@ class Round {
     );
     const moved = new Set(answers.flatMap((answer) => answer.moved));
     const wantedIds = wanted.map(({ logId }) => logId).filter((logId) => !this.#leftOut.has(logId));
+    const files = answers.flatMap((answer) => answer.files);
+    if (this.#repeats && moved.size === 0) await this.#settleRepeats(this.#repeats, files);
     return {
-      files: answers.flatMap(({ files }) => files),
+      files,
       generations: answers.flatMap(({ generations = [] }) => generations),
       gaps: [...this.#gaps, ...answers.flatMap(({ gaps }) => gaps)],
       setAside: answers.flatMap(({ setAside }) => setAside),
@@ -210,6 +220,14 @@ class Round {
       moving: wantedIds.filter((logId) => moved.has(logId)),
       lacksWriters: this.#leftOut.size > 0,
     };
+  }
+
+  async #settleRepeats(repeats: RepeatedWrites, files: Tail['files']): Promise<void> {
+    const tables = [...new Set(files.map(({ table }) => table))];
+    const writerOf = (logId: string) => this.#writers.get(logId);
+    await Promise.all(
+      tables.map((table) => repeats.settle(this.#request.tenant, table, writerOf, this.#options.hotFilesTimeoutMs)),
+    );
   }
 
   async #endsOf(acceptorId: string): Promise<KnownEnd[]> {
@@ -295,13 +313,16 @@ class Round {
         staleMarks: areMarksStale,
         batches,
         headVersion: batches ? headVersion : undefined,
+        writesAfter: this.#repeats?.cursors(tenant, tables, writerId),
       };
       const client = this.#clientOf(entry, `writer ${writerId}`);
+      for (const { logId } of logs) this.#writers.set(logId, client);
       const [answer] = await callAction(client, byReference(client, hotFiles), request, {
         timeoutMs: Math.min(this.#options.hotFilesTimeoutMs, msMax),
       });
       if (answer === undefined) return none(`writer ${writerId} answered nothing`);
-      const { missing, setAside } = answer;
+      const { missing, setAside, writes = [] } = answer;
+      for (const ofTable of writes) this.#repeats?.add(tenant, writerId, ofTable);
       const asked = new Map(logs.map((log) => [log.logId, log]));
       return {
         files: [...answer.files, ...answer.batches]

@@ -4,6 +4,7 @@ import { SetAsideFiles } from '@signaldb/tables/set-aside';
 import { askLogs, type TailRequest } from '../barrier/ask-logs.ts';
 import type { Peers } from '../barrier/peers.ts';
 import { RecentFailures } from '../barrier/recent-failures.ts';
+import { RepeatedWrites } from '../barrier/repeated-writes.ts';
 import { SharedBarrier } from '../barrier/shared-barrier.ts';
 import type { QuerierConfig } from '../config.ts';
 import { PlannedFiles } from './planned-files.ts';
@@ -52,6 +53,7 @@ export function createTableReader(deps: TableReaderDeps): TableReader {
     silentAcceptors: new RecentFailures(silentMs),
     // Failures in successive rounds have to belong to one series. Otherwise, queries would wait forever.
     movingLogs: new RecentFailures(Math.max(2 * logMoveWaitMsMax, barrierTimeoutMs + hotFilesTimeoutMs + roundMsMax)),
+    repeats: new RepeatedWrites(),
     findSetAside,
   };
   const ask = async (request: TailRequest) => {

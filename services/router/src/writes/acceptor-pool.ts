@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import { crc32 } from 'node:zlib';
 import { dialTimeoutCode, limitDial, type OwnCertificate, rendezvous } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { fullHeader, repeatHeader, type WriteEndpoint } from '@signaldb/http-writes';
+import { fullHeader, type WriteEndpoint } from '@signaldb/http-writes';
 import { busyHeader } from '@signaldb/protocol';
 import { createBackoff, orAfter } from '@signaldb/runtime/async';
 
@@ -71,13 +71,11 @@ export class AcceptorPool {
     const backoff = createBackoff({ maxMs: 500 });
     const running = new Map<string, { readonly done: Promise<Attempt>; readonly cancel: () => void }>();
     const failed = new Set<string>();
-    let mayBeStored = false;
     let last: Attempt | undefined;
     try {
       while (!write.signal.aborted) {
         const next = this.#choose(write, ({ address }) => !failed.has(address) && !running.has(address));
-        const headers = mayBeStored || running.size > 0 ? { ...write.headers, [repeatHeader]: 'true' } : write.headers;
-        if (next) running.set(next.address, this.#start(next, { ...write, headers }));
+        if (next) running.set(next.address, this.#start(next, write));
         if (running.size === 0) {
           if (performance.now() >= deadlineMs || (last && isFull(last))) break;
           failed.clear();
@@ -94,7 +92,6 @@ export class AcceptorPool {
         last = attempt;
         const { acceptor } = attempt;
         if (write.signal.aborted || !mayTryAnother(attempt)) break;
-        mayBeStored ||= !isFull(attempt) && !isUnreached(attempt);
         running.delete(acceptor.address);
         failed.add(acceptor.address);
         this.#avoid(acceptor.address);

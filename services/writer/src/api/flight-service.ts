@@ -3,6 +3,7 @@ import {
   actionHandler,
   actionService,
   commitMetrics,
+  commitRows,
   fetchHotFile,
   headAction,
   hotFiles,
@@ -43,12 +44,17 @@ export function writerFlightService(
       ...[headAction, restrictedHeadAction].map((action) =>
         actionHandler(action, (query, call) => serveHead(parts.context.heads, query, call)),
       ),
-      actionHandler(commitMetrics, async ({ logId, allTables = false, tenants }) => {
+      actionHandler(commitMetrics, async ({ logId, allTables = false }) => {
         await flush(
           (table) =>
-            (tenants?.includes(table.tenant) ?? true) &&
-            (allTables || waitsLong(parts.context, table)) &&
-            table.parts.some(({ log }) => log.logId === logId),
+            (allTables || waitsLong(parts.context, table)) && table.parts.some(({ log }) => log.logId === logId),
+        );
+        return undefined;
+      }),
+      actionHandler(commitRows, async ({ tenant, table: name, logId, lsn }) => {
+        const named = parts.tables.of(tenant, [name]);
+        await flush(
+          (table) => named.includes(table) && table.parts.some((part) => part.log.logId === logId && part.holds(lsn)),
         );
         return undefined;
       }),

@@ -10,6 +10,7 @@ import { BoundedWait } from '../pacing/bounded-wait.ts';
 import type { LogRegistry } from '../receive/log-registry.ts';
 import type { LogTable, RowTimeBounds } from '../rows/log-table.ts';
 import { awaitSetAside, setAsideRows } from '../set-aside/set-aside-answer.ts';
+import { tableKey } from '../table/table-key.ts';
 import type { TableSet } from '../table/table-set.ts';
 import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
@@ -104,6 +105,11 @@ export async function listHotFiles(
       ...parts.flatMap(listUncommitted),
     ].filter(isWanted),
     generations: readsHead ? listCommitted(barrier.context.heads, request) : [],
+    writes: request.writesAfter?.flatMap(([table, cursor]) => {
+      const key = tableKey(request.tenant, table, tables.findLast(({ name }) => name === table)?.uuid);
+      const writes = barrier.context.repeats.writesAfter(key, cursor);
+      return writes ? [{ table, ...writes }] : [];
+    }),
     missing: wanted.flatMap(({ logId }) => {
       const reason = reasons.get(logId);
       return reason === undefined ? [] : [{ logId, reason, moved: moved.has(logId) }];

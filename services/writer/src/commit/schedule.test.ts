@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
-import { callAction, commitMetrics, readerPropertyPrefix } from '@signaldb/protocol';
+import { callAction, commitMetrics, commitRows, readerPropertyPrefix } from '@signaldb/protocol';
 import { sideFileOf } from '@signaldb/tables';
 import { openStream, spansOf } from '../testing/acceptor.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
@@ -29,7 +29,8 @@ it('lets a trickle of spans wait after a few commits, unless a client, the accep
   await send(7, true);
   await stream.acknowledged(7);
   await send(8);
-  await callAction(client, commitMetrics, { logId: 'a', tenants: ['other'] });
+  await callAction(client, commitRows, { logId: 'a', tenant: 'other', table: 'traces', lsn: 8 });
+  await callAction(client, commitRows, { logId: 'a', tenant: 'default', table: 'traces', lsn: 7 });
   expect(await committed()).toBe(7);
   await callAction(client, commitMetrics, { logId: 'a' });
   expect(await committed()).toBe(8);

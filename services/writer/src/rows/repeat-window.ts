@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { LsnRange } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
 import { rangeWith } from './lsn-range.ts';
+import { WriteJournal } from './write-journal.ts';
 
 /** The WAL that first brought the rows of a write to a table. */
 export interface FirstBrought {
@@ -28,6 +29,8 @@ export interface RepeatWindow {
   forget(table: string, key: string): void;
   /** The keys of writes that a WAL brought with LSNs in some ranges, by their tables. */
   among(logId: string, ranges: readonly LsnRange[]): Map<string, string[]>;
+  /** See {@link WriteJournal.after}. */
+  writesAfter: WriteJournal['after'];
   /** Resolves when all notes are in the file. If they can't be written, a restart forgets them. */
   written(): Promise<void>;
 }
@@ -47,6 +50,8 @@ const fileName = /^\d{16}\.jsonl$/;
 export async function openRepeatWindow({ dir, notesMax, logger }: RepeatWindowOptions): Promise<RepeatWindow> {
   const notes = new Map<string, FirstBrought>(); // The oldest note is first.
   const nameOf = (table: string, key: string) => `${key} ${table}`;
+  /** Only the queriers of a cluster with several writers ask for it. */
+  let journal: WriteJournal | undefined;
   let files: string[] = [];
   let lines = 0;
   let waiting: string[] = [];
@@ -120,7 +125,15 @@ export async function openRepeatWindow({ dir, notesMax, logger }: RepeatWindowOp
       if (notesMax === 0) return;
       const name = nameOf(table, key);
       remember(name, first);
+      journal?.add(table, key, first);
       save(lineOf(name, first));
+    },
+    writesAfter: (table, cursor) => {
+      if (!journal) {
+        journal = new WriteJournal(notesMax);
+        for (const [name, first] of notes) journal.add(...partsOf(name), first);
+      }
+      return journal.after(table, cursor);
     },
     forget: (table, key) => {
       const name = nameOf(table, key);
@@ -131,10 +144,9 @@ export async function openRepeatWindow({ dir, notesMax, logger }: RepeatWindowOp
       if (ranges.length === 0) return found;
       for (const [name, first] of notes) {
         if (first.logId !== logId || !rangeWith(ranges, first.lsn)) continue;
-        const end = name.lastIndexOf(' '); // A key may contain spaces. A table's key can't.
-        const table = name.slice(end + 1);
+        const [table, key] = partsOf(name);
         const keys = found.get(table) ?? [];
-        keys.push(name.slice(0, end));
+        keys.push(key);
         found.set(table, keys);
       }
       return found;
@@ -143,6 +155,11 @@ export async function openRepeatWindow({ dir, notesMax, logger }: RepeatWindowOp
       while (writing) await writing;
     },
   };
+}
+
+function partsOf(name: string): [table: string, key: string] {
+  const end = name.lastIndexOf(' '); // A key may contain spaces. A table's key can't.
+  return [name.slice(end + 1), name.slice(0, end)];
 }
 
 function lineOf(name: string, first?: FirstBrought): string {

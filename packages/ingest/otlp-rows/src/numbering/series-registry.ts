@@ -55,6 +55,7 @@ export class SeriesRegistry {
   readonly #shares: FairShares;
   readonly #exemptName: Buffer | undefined;
   #exempted = 0;
+  #isLifted = false;
   readonly #startMs: number;
   readonly #tenants = new Map<string, TenantSeries>();
   #live = 0;
@@ -127,9 +128,20 @@ export class SeriesRegistry {
 
   /** Whether one more series of a tenant may become live. */
   hasRoom({ name }: TenantSeries): boolean {
+    if (this.#isLifted) return true;
     if (this.isFull(name)) return false;
     if (this.#live < this.seriesMax) return true;
     return this.#shares.hasRoom(name, this.#tenants.size, this.#live) && this.#live < ceiling * this.seriesMax;
+  }
+
+  /** Admits every series while the synchronous function `decode` runs. */
+  withoutLimit<T>(decode: () => T): T {
+    this.#isLifted = true;
+    try {
+      return decode();
+    } finally {
+      this.#isLifted = false;
+    }
   }
 
   /** Takes room beyond the limit for a series of a metric, if that is exempt. Returns whether it has. */

@@ -21,7 +21,7 @@ export async function factsFor(expressions: unknown, load: () => Promise<Functio
 }
 
 /** SQL for the rows from which {@link factsOf} creates the facts. */
-export const functionFactsSql = `SELECT lower(function_name) AS name,
+const functionFactsSql = `SELECT lower(function_name) AS name,
     bool_and(function_type = 'scalar' AND stability = 'CONSISTENT') AS consistent,
     bool_and(function_type = 'scalar' AND stability IN ('CONSISTENT', 'CONSISTENT_WITHIN_QUERY')) AS of_now
   FROM duckdb_functions() GROUP BY ALL`;

@@ -1,0 +1,136 @@
+// Writers recognise a retry only if it has the rows of the first attempt. Otherwise its deltas would count twice for
+// good. So acceptors agree before the limit of live series cuts a request with deltas: docs/design/series-limit.md.
+import type { FlightClients, Membership } from '@signaldb/cluster';
+import { type GrpcError, Status } from '@signaldb/grpc';
+import {
+  type ActionHandler,
+  actionHandler,
+  agreeOnCut,
+  callAction,
+  type ProposedCut,
+  type ServiceEntry,
+} from '@signaldb/protocol';
+import { Cache } from '@signaldb/runtime/cache';
+import type { Log } from '@signaldb/wal';
+import { otlpKind } from '../wal/log-record.ts';
+
+/** For each pass over a request, the positions of the fields that it removes. */
+export type SeriesCut = ProposedCut['cut'];
+type RequestName = Omit<ProposedCut, 'cut'>;
+
+interface Opinion {
+  readonly cut: SeriesCut;
+  /** Whether a WAL has the request with this cut. */
+  readonly isLogged: boolean;
+}
+
+export interface AgreedCutsOptions {
+  readonly membership: Pick<Membership, 'state' | 'serviceId'>;
+  readonly clients: Pick<FlightClients, 'get'>;
+  readonly log: Pick<Log, 'findWrite'>;
+  readonly repeatMsMax: number;
+  readonly seriesMax: number;
+}
+
+const timeoutMs = 2000;
+/** A silent acceptor isn't asked for this long. */
+const silentMs = 5000;
+const bytesMax = 8 << 20;
+/** How many points beyond the limit are accepted within `repeatMsMax` because an acceptor is silent. */
+const [spareShare, spareMin] = [0.05, 10_000];
+
+const whole: Opinion = { cut: [], isLogged: false };
+const idOf = ({ tenant, key, earlier = '' }: RequestName): string => `${tenant} ${key} ${earlier}`;
+const sizeOf = (cut: SeriesCut): number => cut.reduce((sum, { length }) => sum + length, 0);
+
+/** All acceptors prefer the same of two cuts: a logged one, and else the smaller one. */
+function preferred(a: Opinion, b: Opinion): Opinion {
+  const order = Number(b.isLogged) - Number(a.isLogged) || sizeOf(a.cut) - sizeOf(b.cut);
+  return order < 0 || (order === 0 && JSON.stringify(a.cut) <= JSON.stringify(b.cut)) ? a : b;
+}
+
+/** The cuts of recent requests, as all acceptors apply them. */
+export class AgreedCuts {
+  /** For the other acceptors. */
+  readonly action: ActionHandler = actionHandler(agreeOnCut, async (proposed) => this.#consider(proposed));
+  readonly #options: AgreedCutsOptions;
+  readonly #cuts: Cache<SeriesCut>;
+  readonly #silent = new Cache<true>({ entriesMax: 1000, ageMsMax: silentMs });
+  #spare = { points: 0, untilMs: Number.NEGATIVE_INFINITY };
+
+  constructor(options: AgreedCutsOptions) {
+    this.#options = options;
+    this.#cuts = new Cache({ bytesMax, ageMsMax: options.repeatMsMax });
+  }
+
+  get isEmpty(): boolean {
+    return this.#cuts.size === 0;
+  }
+
+  /** Whether there are other acceptors. */
+  get isNeeded(): boolean {
+    return this.#others().length > 0;
+  }
+
+  /** The cut that an acceptor has proposed for a request. */
+  find(name: RequestName): SeriesCut | undefined {
+    return this.#cuts.get(idOf(name));
+  }
+
+  /** Returns the cut to apply, whatever this acceptor's limit says. Never rejects. */
+  async agree(proposed: ProposedCut): Promise<SeriesCut> {
+    const askAll = (cut: SeriesCut) =>
+      Promise.all(this.#others().map((other) => this.#ask(other, { ...proposed, cut })));
+    const first = this.#consider(proposed).cut;
+    const opinions = await askAll(first);
+    // A silent acceptor may have stored the whole request. It would have announced a cut.
+    if (opinions.includes(undefined) && this.#takeSpare(sizeOf(first))) opinions.push(whole);
+    const { cut } = opinions.filter((opinion) => opinion !== undefined).reduce(preferred, this.#consider(proposed));
+    this.#keep(proposed, cut);
+    if (cut !== first) void askAll(cut);
+    return cut;
+  }
+
+  #consider(proposed: ProposedCut): Opinion {
+    const { tenant, key, earlier, cut } = proposed;
+    const logged = this.#options.log.findWrite({ kind: otlpKind('metrics', 'protobuf'), tenant, idempotencyKey: key });
+    if (logged && logged.fingerprint?.split(':')[0] === earlier) return { cut: [], isLogged: true };
+    const known = this.find(proposed);
+    const offered = { cut, isLogged: false };
+    const opinion = known ? preferred({ cut: known, isLogged: logged !== undefined }, offered) : offered;
+    this.#keep(proposed, opinion.cut);
+    return opinion;
+  }
+
+  #keep(name: RequestName, cut: SeriesCut): void {
+    this.#cuts.set(idOf(name), cut, 256 + 8 * sizeOf(cut));
+  }
+
+  /** Undefined if the acceptor is silent. One of an earlier release has no opinion of its own. */
+  async #ask({ serviceId, location, healthy }: ServiceEntry, proposed: ProposedCut): Promise<Opinion | undefined> {
+    if (!healthy || this.#silent.get(serviceId)) return undefined;
+    try {
+      return (await callAction(this.#options.clients.get(location), agreeOnCut, proposed, { timeoutMs }))[0];
+    } catch (error) {
+      const { code } = error as GrpcError;
+      if (code === Status.DEADLINE_EXCEEDED) this.#silent.set(serviceId, true);
+      const isSilent = code === Status.DEADLINE_EXCEEDED || code === Status.UNAVAILABLE;
+      return isSilent ? undefined : { cut: proposed.cut, isLogged: false };
+    }
+  }
+
+  #takeSpare(points: number): boolean {
+    const { seriesMax, repeatMsMax } = this.#options;
+    const nowMs = performance.now();
+    if (nowMs >= this.#spare.untilMs)
+      this.#spare = { points: Math.max(spareMin, spareShare * seriesMax), untilMs: nowMs + repeatMsMax };
+    if (points > this.#spare.points) return false;
+    this.#spare.points -= points;
+    return true;
+  }
+
+  #others(): ServiceEntry[] {
+    const { state, serviceId } = this.#options.membership;
+    return state.services.filter((entry) => entry.role === 'acceptor' && entry.serviceId !== serviceId);
+  }
+}
