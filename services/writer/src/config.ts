@@ -69,7 +69,7 @@ export const writerConfig = defineConfig({
   commitIntervalMs: milliseconds()
     .optional()
     .describe(
-      'Rows are committed to their table when the first of them has waited this long. Default: 5 seconds. If no pipeline reads the table, metrics wait up to 5 minutes, and a trickle of spans or logs up to a minute for each writer that receives it',
+      'Rows are committed to their table when the first of them has waited this long. Default: 5 seconds. If no pipeline reads the table, metrics and a trickle of spans or logs wait up to 5 minutes',
     ),
   awaitedCommitIntervalMs: milliseconds()
     .default(500)
