@@ -12,7 +12,7 @@ import { type Measurement, measure, type Plan } from './fleet/measure.ts';
 import { type ProtocolName, protocols } from './fleet/protocols.ts';
 import { peer, processCluster, runningServer, type StartStore, singleProcess } from './fleet/stores.ts';
 import type { StreamOptions } from './fleet/stream.ts';
-import { printComparison, printIngest, printQueries } from './fleet/tables.ts';
+import { printAgainstSingle, printComparison, printIngest, printQueries } from './fleet/tables.ts';
 import { peerNames, titleOf } from './metrics/databases.ts';
 import { programAt, userPath } from './program.ts';
 import { figure, hardware } from './report.ts';
@@ -25,14 +25,16 @@ export async function main(args: string[]): Promise<void> {
   const shape = shapeOf(flags);
   const plan = planOf(flags);
   const stores = storesOf(flags);
-  const fileOf = (dir: string, id: string) =>
-    join(userPath(dir), `${id}-${shape.pods}-pods-${shape.rounds}-rounds-${shape.protocol}.json`);
+  const fileOf = (dir: string, id: string, protocol = shape.protocol) =>
+    join(userPath(dir), `${id}-${shape.pods}-pods-${shape.rounds}-rounds-${protocol}.json`);
   const saved: Measurement[] = [];
   for (const id of peerNames) {
     if (!flags.load || flags[id]) continue;
     if (existsSync(fileOf(flags.load, id))) saved.push(JSON.parse(await readFile(fileOf(flags.load, id), 'utf8')));
     else console.error(`There is no ${fileOf(flags.load, id)}, so ${titleOf(id)} is left out.`);
   }
+  const singleFile = flags.load && flags.signaldb && fileOf(flags.load, 'signaldb', 'remote-write');
+  const single: Measurement | undefined = singleFile && existsSync(singleFile) ? JSON.parse(await readFile(singleFile, 'utf8')) : undefined;
   const measured: Measurement[] = [];
   for (const store of stores) {
     const measurement = await run(store, flags, plan);
@@ -50,6 +52,7 @@ export async function main(args: string[]): Promise<void> {
   printIngest(all, seconds);
   printQueries(all);
   if (!printComparison(all)) process.exitCode = 1;
+  if (single && !printAgainstSingle(all[0]!, single, shape.protocol === 'remote-write')) process.exitCode = 1;
 }
 
 function flagsOf(args: string[]) {

@@ -1,5 +1,8 @@
 // The stores that take a fleet's stream: SignalDB as one process or as a cluster, a peer, or a server that already runs.
 import { setTimeout as sleep } from 'node:timers/promises';
+import { execFileSync } from 'node:child_process';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { type StartClusterOptions, startCluster } from '../../tests/system/cluster.ts';
 import { type PeerName, startPeer } from '../metrics/databases.ts';
 import { type SystemOptions, startSystem } from '../system.ts';
@@ -42,6 +45,16 @@ async function seriesOfWriter(opsPort: number): Promise<number> {
   return Number(/^signaldb_writer_series(?:\{.*\})? (\S+)/m.exec(metrics)?.[1]);
 }
 
+/** Has clusters run compiled services, like the single process and the images. Sources cost CPU time when they load. */
+function compileServices(): void {
+  if (process.env.TEST_PROGRAMS) return;
+  const root = join(import.meta.dirname, '..', '..');
+  const folder = join(root, 'node_modules', '.cache', 'fleet-programs');
+  rmSync(folder, { recursive: true, force: true });
+  execFileSync(process.execPath, [join(root, 'scripts', 'build.ts'), 'tests', folder], { stdio: [0, 2, 2] });
+  process.env.TEST_PROGRAMS = folder;
+}
+
 /** The processes of `npm run cluster`, without a runner, and with a directory as their object store. */
 export function processCluster(
   counts: Pick<StartClusterOptions, 'acceptors' | 'writers' | 'queriers'>,
@@ -51,6 +64,7 @@ export function processCluster(
   const flags = { acceptor: ['--acceptor-rebalance-delay-ms=100', ...(hasCopies ? [] : ['--acceptor-copies=0'])] };
   let stopped: Awaited<ReturnType<typeof startCluster>> | undefined;
   return async (dir) => {
+    compileServices();
     // After a restart, each process has the same address.
     for (const process of stopped?.processes.values() ?? []) process.start();
     const cluster = stopped ?? (await startCluster({ ...counts, dir, flags, ports: 'free' }));

@@ -112,15 +112,40 @@ it('returns the rejections of a sender’s acceptor', async () => {
   }
 });
 
-it('balances the WALs again after a writer’s restart, without a stack trace', async () => {
+it('balances the WALs and the senders again after a rolling restart, without a stack trace', async () => {
+  /** Sends a new series for each sender, and returns how many of them each acceptor has got. */
+  let round = 0;
+  async function shares(): Promise<number[]> {
+    const before = await liveSeries();
+    round++;
+    for (const sender of senders) {
+      const series = [{ labels: { __name__: 'probe', sender, round: `${round}` }, samples: [[Date.now(), 1] as const] }];
+      const response = await sendRemoteWrite(originOf('acceptor'), series, 2, { ...login, 'x-forwarded-for': sender });
+      expect(response.status).toBe(204);
+    }
+    return (await liveSeries()).map((count, i) => count - before[i]!);
+  }
+  const first = await shares();
+  expect(Math.min(...first)).toBeGreaterThan(0);
   warnings.length = 0;
-  await cluster.process('writer').kill('SIGTERM');
-  await until(
-    async () => new Set(writerOf.values()).size,
-    (writers) => writers === 1,
-  );
-  await cluster.process('writer').restart();
+  for (const name of ['writer', 'writer-2'] as const) {
+    await cluster.process(name).kill('SIGTERM');
+    await until(
+      async () => new Set(writerOf.values()).size,
+      (writers) => writers === 1,
+    );
+    await cluster.process(name).restart();
+    await balanced();
+  }
+  for (const name of acceptors) {
+    await cluster.process(name).kill('SIGTERM');
+    writerOf.delete(name);
+    await cluster.process(name).restart();
+    await cluster.ready();
+  }
+  await until(shares, (now) => `${now}` === `${first}`);
   await balanced();
+  expect(await resultOf('count(probe)')).toBe(round * senders.length);
   expect(warnings).toEqual([]);
 });
 
