@@ -60,7 +60,7 @@ export function grpcClient(location: string, link: Http2Link, settings: GrpcClie
     calls.add(call);
     const responses = new ResponseStream(call, options, bufferBytesMax, map, () => {
       calls.delete(call);
-      over.abort();
+      over.abort('ended'); // The default reason is an exception, whose stack trace is costly.
     });
     sendRequests(call, requests, bufferBytesMax, over.signal).catch((error) => responses.fail(error));
     return responses;

@@ -43,8 +43,13 @@ const intervalsMergedAt = 256;
 const timeMsMin = -9_223_372_036_854;
 const countMax = 255;
 
-/** The points for `SampleCopier.addReversed`. */
-let stack = new Float64Array(0);
+const gathered = new Float64Array(4096);
+
+/** An array for the points of one series. Each is in another batch, and a short loop overlaps these cache misses. */
+function gatherArray(length: number): Float64Array {
+  return length <= gathered.length ? gathered : new Float64Array(length);
+}
+
 /** Histograms are copied by way of a run. */
 const scratch = new RunWriter(new Bytes());
 
@@ -207,12 +212,17 @@ export class OpenGeneration {
   /** Writes the first points of `found` as a run. */
   writeFound(count: number, baseMs: number, writer: RunWriter): void {
     const { found } = this;
+    const points = gatherArray(2 * count);
+    for (let i = 0; i < count; i++) {
+      const { start, times, values } = this.#segmentAt(found[i]!);
+      points[2 * i] = millisecondsOf(times, found[i]! - start);
+      points[2 * i + 1] = values === undefined ? 0 : values[found[i]! - start]!;
+    }
     writer.begin(count, baseMs);
     for (let i = 0; i < count; i++) {
-      const { start, times, values, isStale, others } = this.#segmentAt(found[i]!);
+      const { start, values, isStale, others } = this.#segmentAt(found[i]!);
       const row = found[i]! - start;
-      const timeMs = Math.max(millisecondsOf(times, row), timeMsMin);
-      writer.add(timeMs, values === undefined ? 0 : values[row]!, values !== undefined && isStale?.[row] !== 1);
+      writer.add(Math.max(points[2 * i]!, timeMsMin), points[2 * i + 1]!, values !== undefined && isStale?.[row] !== 1);
       if (others.length > 0) writer.addOthers(others, row);
     }
   }
@@ -237,11 +247,11 @@ export class OpenGeneration {
     return lastMs >= startMs ? lastMs : -Infinity;
   }
 
-  /** Appends the floats of a series that are below `end`. It reads them while it follows the links, so the loads overlap. */
+  /** Appends the floats of a series that are below `end`. */
   copyFloats(id: number, end: number, stream: StreamSamples, copier: SampleCopier): void {
-    const { fromMs, endMs, hasStarts } = copier;
-    if (stack.length < 4 * stream.capacity) stack = new Float64Array(8 * stream.capacity);
-    const points = stack;
+    const { endMs, hasStarts, isLastOnly } = copier;
+    let { fromMs } = copier;
+    const points = gatherArray(4 * (stream.capacity < countMax ? stream.capacity : this.samplesMaxOf(id, fromMs)));
     let at = 0;
     for (let next = id < this.#newest.length ? this.#newest[id]! : 0; next > 0; ) {
       const position = next - 1;
@@ -251,6 +261,7 @@ export class OpenGeneration {
       next = segment.links[row]!;
       const timeMs = millisecondsOf(segment.times, row);
       if (position >= end || timeMs < fromMs || timeMs > endMs) continue;
+      if (isLastOnly) fromMs = timeMs;
       const { values, isStale, startTimes } = segment;
       const hasValue = values !== undefined && isStale?.[row] !== 1;
       points[at] = timeMs;
@@ -259,6 +270,7 @@ export class OpenGeneration {
       if (hasStarts) points[at + 3] = startTimes?.hasValue(row) ? millisecondsOf(startTimes.words, row) : 0;
       at += 4;
     }
+    copier.fromMs = fromMs;
     copier.addReversed(stream, points, at);
   }
 

@@ -77,15 +77,22 @@ export class RequestedPoints {
     const copier = new SampleCopier(this.#table.table, target);
     const generations = this.#generations;
     return (id, stream) => {
-      copier.fromMs = this.#firstNeededMs(id, stream.selected.metric);
-      for (let i = 0; i < generations.length; i++)
-        if (generations[i]!.maxTimeMs >= copier.fromMs) generations[i]!.copy(id, stream, copier);
+      copier.fromMs = this.#times.startMs;
+      copier.isLastOnly = this.#isLastOnly(stream.selected.metric);
+      if (copier.isLastOnly)
+        for (let i = generations.length - 1; i >= 0 && generations[i]!.maxTimeMs >= copier.fromMs; i--)
+          generations[i]!.copy(id, stream, copier);
+      else for (let i = 0; i < generations.length; i++) generations[i]!.copy(id, stream, copier);
     };
   }
 
   /** The earlier points of OTLP are always needed, because their start times show whether senders are mixed. */
+  #isLastOnly({ isVerbatim, kind }: Metric): boolean {
+    return this.#usesLastOnly && isVerbatim && kind === 'float';
+  }
+
   #firstNeededMs(id: number, metric: Metric): number {
-    if (!this.#usesLastOnly || !metric.isVerbatim || metric.kind !== 'float') return this.#times.startMs;
+    if (!this.#isLastOnly(metric)) return this.#times.startMs;
     const generations = this.#generations;
     let lastMs = -Infinity;
     for (let i = generations.length - 1; i >= 0 && lastMs < generations[i]!.maxTimeMs; i--)

@@ -33,6 +33,8 @@ export class SampleCopier {
   /** Samples outside these times are left out. */
   fromMs: number;
   readonly endMs: number;
+  /** Whether only the stream's last sample is needed. Then `fromMs` rises with the copied samples. */
+  isLastOnly = false;
   readonly #numbers: Float64Array;
   readonly #layout: Layout;
 
@@ -68,6 +70,7 @@ export class SampleCopier {
       reader.next();
       const { timeMs, othersAt } = reader;
       if (timeMs < fromMs || timeMs > endMs) continue;
+      if (this.isLastOnly && timeMs > this.fromMs) this.fromMs = timeMs;
       if (!isFloat) this.#addHistogram(stream, reader);
       else {
         if (hasStarts && othersAt !== lastOthersAt) this.#copyOthers(stream, reader);

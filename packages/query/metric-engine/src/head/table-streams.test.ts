@@ -1,4 +1,5 @@
 import { expect, it, jest } from '@jest/globals';
+import { policyOf } from '@signaldb/query-kit/policy';
 import { rowGroupOfBatch } from '@signaldb/columns';
 import { createSignalAppender, remoteWritePayload } from '@signaldb/otlp-rows';
 import { remoteWriteProtobuf, type SentSeries } from '@signaldb/otlp-rows/testing/remote-write';
@@ -99,6 +100,7 @@ const cases: [string, isAskedOnce: boolean, SentSeries[][]][] = [
     false,
     [[series({ replica: 'a' }, [[-5, 1]])], [series({ replica: 'b' }, [[5, 2]]), series({ replica: 'b' }, [[35, 3]])]],
   ],
+  ['two replica labels', false, [[series({ replica: 'a', site: 'x' }, [[0, 1]])], [series({ replica: 'a', site: 'y' }, [[5, 2]])]]],
   ['a replica label that was added', false, [[series({}, [[0, 1]]), series({ replica: 'b' }, [[5, 2]])]]],
   [
     'a help that has changed',
@@ -127,7 +129,7 @@ it.each(cases)('gives the same results as row groups for %s', async (_, isAskedO
       for (const one of [head, writers[i % 2]!]) await one.add(table, [batch], i % 2 === 0);
       groups.push(pointGroupOf(table, rowGroupOfBatch(batch)));
     }
-  const rules = { replicaLabels: ['replica'] };
+  const rules = { replicaLabels: ['replica', 'site'] };
   const stored = storeOf(groups, rules);
   for (const reader of [...head.readers, askEach(writers)]) {
     const counted = jest.fn(reader);
@@ -182,4 +184,24 @@ it('finds a series that was added since the same selector was last used', async 
     counts.push('series' in result && result.series[0]!.values[0]);
   }
   expect(counts).toEqual([1, 1, 1, 2]);
+});
+
+it('counts a series once if two writers have parts of it', async () => {
+  const writers = [new TestHead(), new TestHead()];
+  for (const [i, writer] of writers.entries()) {
+    const sent = Array.from({ length: 4300 }, (_, id) => series({ id: `${id + 100 * i}` }, [[i, 1]]));
+    for (const { table, batch } of rowsOf(sent)) await writer.add(table, [batch]);
+  }
+  const store = storeOf([], { head: askEach(writers) });
+  expect(await ask(store, 'count_values("parts", count_over_time(m[1m]))', t0 + 5000)).toEqual({ '{parts=1}': [200], '{parts=2}': [4200] });
+});
+
+it('keeps the matches of accounts apart, and notices series that become equal without their names', async () => {
+  const head = new TestHead();
+  const sent = [{ a: '1' }, { a: '2' }, { a: '2', __name__: 'n' }].map((labels) => series(labels, [[0, 1]]));
+  for (const { table, batch } of rowsOf(sent)) await head.add(table, [batch]);
+  const storeFor = (selectors?: string[]) => storeOf([], { head: head.ask, policy: policyOf(selectors) });
+  expect(await ask(storeFor(), 'count(m)', t0)).toEqual({ '{}': [2] });
+  for (const a of ['1', '2']) expect(await ask(storeFor([`{a="${a}"}`]), 'm', t0)).toEqual({ [`m{a=${a}}`]: [1] });
+  await expect(ask(storeFor(), 'count_over_time({a="2"}[1m])', t0)).rejects.toThrow('same label');
 });

@@ -7,14 +7,15 @@ import type { HeadTable } from './generation.ts';
 import type { LabelIndex } from './label-index.ts';
 import type { RequestedPoints } from './requested-points.ts';
 
-function metricsOf({ metricOf }: LabelIndex, ids: Int32Array): number[] {
-  const metrics = new Set<number>();
-  for (let i = 0, last = -1; i < ids.length; i++) {
+function metricsOf({ metrics, metricOf }: LabelIndex, ids: Int32Array): number[] {
+  const used: number[] = [];
+  const isUsed = new Uint8Array(metrics.length);
+  for (let i = 0; i < ids.length; i++) {
     const metric = metricOf[ids[i]!]!;
-    if (metric !== last) metrics.add(metric);
-    last = metric;
+    if (isUsed[metric] === 0) used.push(metric);
+    isUsed[metric] = 1;
   }
-  return [...metrics];
+  return used;
 }
 
 /** The matching streams of one table, read in place. `encodeStreams` copies them for another thread or process. */
