@@ -34,7 +34,8 @@ export async function main(args: string[]): Promise<void> {
     else console.error(`There is no ${fileOf(flags.load, id)}, so ${titleOf(id)} is left out.`);
   }
   const singleFile = flags.load && flags.signaldb && fileOf(flags.load, 'signaldb', 'remote-write');
-  const single: Measurement | undefined = singleFile && existsSync(singleFile) ? JSON.parse(await readFile(singleFile, 'utf8')) : undefined;
+  const single: Measurement | undefined =
+    singleFile && existsSync(singleFile) ? JSON.parse(await readFile(singleFile, 'utf8')) : undefined;
   const measured: Measurement[] = [];
   for (const store of stores) {
     const measurement = await run(store, flags, plan);

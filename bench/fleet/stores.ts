@@ -1,8 +1,9 @@
 // The stores that take a fleet's stream: SignalDB as one process or as a cluster, a peer, or a server that already runs.
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type StartClusterOptions, startCluster } from '../../tests/system/cluster.ts';
 import { type PeerName, startPeer } from '../metrics/databases.ts';
 import { type SystemOptions, startSystem } from '../system.ts';

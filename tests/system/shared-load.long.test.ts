@@ -119,7 +119,9 @@ it('balances the WALs and the senders again after a rolling restart, without a s
     const before = await liveSeries();
     round++;
     for (const sender of senders) {
-      const series = [{ labels: { __name__: 'probe', sender, round: `${round}` }, samples: [[Date.now(), 1] as const] }];
+      const series = [
+        { labels: { __name__: 'probe', sender, round: `${round}` }, samples: [[Date.now(), 1] as const] },
+      ];
       const response = await sendRemoteWrite(originOf('acceptor'), series, 2, { ...login, 'x-forwarded-for': sender });
       expect(response.status).toBe(204);
     }

@@ -1,9 +1,9 @@
 import { expect, it, jest } from '@jest/globals';
-import { policyOf } from '@signaldb/query-kit/policy';
 import { rowGroupOfBatch } from '@signaldb/columns';
 import { createSignalAppender, remoteWritePayload } from '@signaldb/otlp-rows';
 import { remoteWriteProtobuf, type SentSeries } from '@signaldb/otlp-rows/testing/remote-write';
 import { instantQuery, parseQuery } from '@signaldb/promql';
+import { policyOf } from '@signaldb/query-kit/policy';
 import { type PointGroup, pointGroupOf } from '../select/point-groups.ts';
 import { seriesSourceOf } from '../series-source.ts';
 import { askEach, TestHead } from '../testing/test-head.ts';
@@ -100,7 +100,11 @@ const cases: [string, isAskedOnce: boolean, SentSeries[][]][] = [
     false,
     [[series({ replica: 'a' }, [[-5, 1]])], [series({ replica: 'b' }, [[5, 2]]), series({ replica: 'b' }, [[35, 3]])]],
   ],
-  ['two replica labels', false, [[series({ replica: 'a', site: 'x' }, [[0, 1]])], [series({ replica: 'a', site: 'y' }, [[5, 2]])]]],
+  [
+    'two replica labels',
+    false,
+    [[series({ replica: 'a', site: 'x' }, [[0, 1]])], [series({ replica: 'a', site: 'y' }, [[5, 2]])]],
+  ],
   ['a replica label that was added', false, [[series({}, [[0, 1]]), series({ replica: 'b' }, [[5, 2]])]]],
   [
     'a help that has changed',
@@ -193,7 +197,10 @@ it('counts a series once if two writers have parts of it', async () => {
     for (const { table, batch } of rowsOf(sent)) await writer.add(table, [batch]);
   }
   const store = storeOf([], { head: askEach(writers) });
-  expect(await ask(store, 'count_values("parts", count_over_time(m[1m]))', t0 + 5000)).toEqual({ '{parts=1}': [200], '{parts=2}': [4200] });
+  expect(await ask(store, 'count_values("parts", count_over_time(m[1m]))', t0 + 5000)).toEqual({
+    '{parts=1}': [200],
+    '{parts=2}': [4200],
+  });
 });
 
 it('keeps the matches of accounts apart, and notices series that become equal without their names', async () => {
