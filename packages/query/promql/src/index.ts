@@ -4,6 +4,7 @@ export { instantQuery, type QueryResult, rangeQuery } from './engine/query.ts';
 export { selectorsOf } from './engine/selected-times.ts';
 export type { Usage } from './engine/session.ts';
 export type { Selection, SeriesSource, StoredSeries } from './engine/source.ts';
+export type { UsedSamples } from './engine/used-samples.ts';
 export { formatDecimal } from './format-number.ts';
 export { deltaSpreadMsMax } from './functions/deltas.ts';
 export { isCounterReset } from './functions/rate.ts';

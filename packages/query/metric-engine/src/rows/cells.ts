@@ -1,5 +1,5 @@
 // Single values of columns. A column that is absent, or has another type, reads as null.
-import { type Column, type Columns, pathOf } from '@signaldb/columns';
+import { type Column, type Columns, pathOf, type RowGroup, type Values } from '@signaldb/columns';
 import { textOf } from '@signaldb/query-kit';
 import { textOfJson } from '@signaldb/query-kit/label-values';
 
@@ -13,6 +13,19 @@ export const millisecondsOf = (words: Int32Array, code: number): number =>
 /** An unsigned 64-bit number, as the nearest double. */
 export const countOf = (words: Int32Array, code: number): number =>
   (words[2 * code + 1]! >>> 0) * 2 ** 32 + (words[2 * code]! >>> 0);
+
+/** OTLP's flag "no recorded value". */
+const staleFlag = 1;
+
+/** Whether a code of the column `flags` marks its sample as stale. */
+export const isStaleCode = (flags: Values, code: number): boolean =>
+  flags.kind === 'long' && (flags.words[2 * code]! & staleFlag) !== 0;
+
+/** Adds the column `flags`, unless no row of the group has one. */
+export function withFlags(rows: RowGroup, paths: string[]): string[] {
+  const flags = rows.range('flags');
+  return flags?.min === 0n && flags.max === 0n ? paths : [...paths, 'flags'];
+}
 
 /** The number in a row or element. Integers are read as unsigned. */
 export function numberAt(column: Column | undefined, at: number): number | undefined {

@@ -1,11 +1,12 @@
 // Copies the runs of sorted files straight from their pages, without decoding whole columns into the cache.
 import { type Column, type Columns, type ConvertNumbers, countBelow, NumberReader } from '@signaldb/columns';
-import { millisecondsOfWords, timeMsAt } from '../rows/cells.ts';
-import { isStaleCode } from './copy-samples.ts';
+import type { UsedSamples } from '@signaldb/promql';
+import { isStaleCode, millisecondsOfWords, timeMsAt } from '../rows/cells.ts';
+import { copyUsedBuckets, copyUsedNumbers } from './copy-used-rows.ts';
 import type { PlannedRead } from './plan.ts';
 import type { Times } from './point-groups.ts';
 import type { SelectedMetric } from './selected-metric.ts';
-import { firstOutputSection, type StreamSamples, timesSection } from './stream-samples.ts';
+import { firstOutputSection, isIncreasing, type StreamSamples, timesSection } from './stream-samples.ts';
 
 const toMilliseconds: ConvertNumbers = (view, start, count, into, at) => {
   for (let i = 0, byte = start; i < count; i++, byte += 8)
@@ -90,6 +91,20 @@ function copyBuckets(
   }
 }
 
+/** The samples of a run that a query uses. */
+interface Choice {
+  readonly positions: Int32Array;
+  readonly timesMs: Float64Array;
+}
+
+function choose(used: UsedSamples, all: Float64Array): Choice | undefined {
+  const positions = used.among(all)?.slice();
+  if (!positions) return undefined;
+  const timesMs = new Float64Array(positions.length);
+  for (let i = 0; i < positions.length; i++) timesMs[i] = all[positions[i]!]!;
+  return { positions, timesMs };
+}
+
 /** Copies the runs of one read at a time. */
 export class PageCopier {
   #numbers: Float64Array = new Float64Array(0);
@@ -98,6 +113,8 @@ export class PageCopier {
   /** For the paths that the current read has needed, their readers if these can read them. */
   readonly #opened = new Map<string, NumberReader | undefined>();
   #columns: Columns = new Map();
+  /** For the last list of times. The series of one target follow each other, and have the same. */
+  #chosen: { readonly list: number; readonly choice: Choice | undefined } | undefined;
 
   /** Changes to the columns of a read whose runs are consecutive rows in the order of time. */
   open(columns: Columns, numbers: Float64Array, times: Times): void {
@@ -105,10 +122,14 @@ export class PageCopier {
     this.#times = times;
     this.#columns = columns;
     this.#opened.clear();
+    this.#chosen = undefined;
   }
 
-  /** Appends the rows of a run that are within the query's times. Returns false if it can't, and then does nothing. */
-  copy(read: PlannedRead, run: number, stream: StreamSamples): boolean {
+  /**
+   * Appends the rows of a run that are within the query's times. Returns false if it can't, and then does nothing.
+   * @param used set if the run may be thinned
+   */
+  copy(read: PlannedRead, run: number, stream: StreamSamples, used: UsedSamples | undefined): boolean {
     if (!this.#canRead(stream.selected)) return false;
     const numbers = this.#numbers;
     const row = read.starts[run]! - read.fromRow;
@@ -116,8 +137,17 @@ export class PageCopier {
     // The stream has room for the whole run.
     const first = stream.next(timesSection);
     if (read.times) {
-      read.times.write(read.timeLists[run]!, this.#times.startMs, length, numbers, first);
-      this.#copyValues(row, row + length, stream);
+      const list = read.timeLists[run]!;
+      let choice = used && this.#chosen?.list === list ? this.#chosen.choice : undefined;
+      if (!choice) {
+        const isOrdered = read.times.write(list, this.#times.startMs, length, numbers, first);
+        if (used && isOrdered && this.#chosen?.list !== list) {
+          choice = choose(used, numbers.subarray(first, first + length));
+          this.#chosen = { list, choice };
+        }
+      }
+      if (choice) this.#copyChosen(row, choice, stream);
+      else this.#copyValues(row, row + length, stream);
       return true;
     }
     const time = this.#reader('time');
@@ -127,8 +157,27 @@ export class PageCopier {
     const from = firstAfter(numbers, first, end, this.#times.startMs - 1);
     const to = firstAfter(numbers, from, end, this.#times.endMs);
     if (from > first) numbers.copyWithin(first, from, to);
-    if (from < to) this.#copyValues(row + from - first, row + to - first, stream);
+    if (from === to) return true;
+    const timesMs = used && numbers.subarray(first, first + to - from);
+    const choice = timesMs && isIncreasing(timesMs) && choose(used, timesMs);
+    if (choice) this.#copyChosen(row + from - first, choice, stream);
+    else this.#copyValues(row + from - first, row + to - first, stream);
     return true;
+  }
+
+  /** Copies the times and values of some rows of a run. */
+  #copyChosen(firstRow: number, { positions, timesMs }: Choice, stream: StreamSamples): void {
+    const { outputs, listPositions } = stream.selected;
+    const rows = { firstRow, positions, stream, into: this.#numbers };
+    this.#numbers.set(timesMs, stream.next(timesSection));
+    this.#copyStarts(firstRow, firstRow + 1, stream);
+    const flags = this.#columns.get('flags');
+    for (let i = 0; flags && i < positions.length; i++)
+      if (isStaleCode(flags.values, flags.codes[firstRow + positions[i]!]!)) stream.markStale(i);
+    if (listPositions.length > 0) copyUsedBuckets(this.#reader('bucket_counts')!, rows);
+    for (let output = listPositions.length; output < outputs.length; output++)
+      copyUsedNumbers(this.#reader(outputs[output]!.source as string)!, rows, firstOutputSection + output);
+    stream.length += positions.length;
   }
 
   #reader(path: string): NumberReader | undefined {

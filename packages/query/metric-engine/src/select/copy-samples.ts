@@ -1,7 +1,7 @@
 // Copies the rows of streams into one flat array, a column at a time: first the times of up to 1,024 rows, which selects
 // the rows within the query's times, and then each column of values for the selected rows.
 import { type Codes, type Column, type Columns, pathOf, type RowGroup, type Values } from '@signaldb/columns';
-import { countOf, millisecondsOf, numberAt, timeMsAt } from '../rows/cells.ts';
+import { countOf, isStaleCode, millisecondsOf, numberAt, timeMsAt, withFlags } from '../rows/cells.ts';
 import type { Metric } from '../rows/metric.ts';
 import { histogramAt, histogramPaths } from '../rows/native-histogram.ts';
 import type { FetchedRows, PlannedRead } from './plan.ts';
@@ -10,12 +10,7 @@ import type { SelectedMetric } from './selected-metric.ts';
 import { firstOutputSection, type StreamSamples, timesSection } from './stream-samples.ts';
 
 const quantileValuePath = pathOf('quantiles', 'value');
-/** OTLP's flag "no recorded value". */
-const staleFlag = 1;
 const nullCode = 0;
-
-export const isStaleCode = (flags: Values, code: number): boolean =>
-  flags.kind === 'long' && (flags.words[2 * code]! & staleFlag) !== 0;
 
 export const isNative = ({ kind }: Metric): boolean => kind === 'exponential' || kind === 'custom';
 
@@ -29,10 +24,7 @@ function pathsOf({ metric: { kind }, outputs }: SelectedMetric): string[] {
 export function samplePaths(metrics: readonly SelectedMetric[], hasStarts: boolean): (rows: RowGroup) => string[] {
   const paths = [...new Set(metrics.flatMap(pathsOf))];
   if (hasStarts) paths.push('start_time');
-  return (rows) => {
-    const flags = rows.range('flags');
-    return flags?.min === 0n && flags.max === 0n ? paths : [...paths, 'flags'];
-  };
+  return (rows) => withFlags(rows, paths);
 }
 
 /** The selection vector: the rows whose values are being copied. */

@@ -17,10 +17,14 @@ interface Runs {
   readonly lengths: Uint32Array;
   /** With `PlannedRead.times`, their lists there. */
   readonly timeLists: Uint32Array;
+  /** The ticks of their first times in the upper 16 bits, and of their last times in the lower ones. */
+  readonly ticks: Uint32Array;
+  /** 1 where the index has `isRising`. */
+  readonly rising: Uint32Array;
 }
 
 /** A row group, or a range of its rows, that has rows of selected streams. */
-export interface PlannedRead extends Runs {
+export interface PlannedRead extends Runs, Pick<GroupSummary, 'minTimeMs' | 'maxTimeMs'> {
   readonly group: PointGroup;
   /** Whether the rows of a stream are scattered, as in files that aren't sorted by series. */
   readonly isIndirect: boolean;
@@ -65,13 +69,15 @@ const partialShareMax = 0.5;
 const rankOf = ({ stored }: PointGroup, { minTimeMs }: GroupSummary): number => stored?.fileStartMs ?? minTimeMs;
 
 const mapRuns = (
-  { streams, starts, lengths, timeLists }: Runs,
+  { streams, starts, lengths, timeLists, ticks, rising }: Runs,
   convert: (numbers: Uint32Array) => Uint32Array,
 ): Runs => ({
   streams: convert(streams),
   starts: convert(starts),
   lengths: convert(lengths),
   timeLists: convert(timeLists),
+  ticks: convert(ticks),
+  rising: convert(rising),
 });
 
 /** The rows to fetch for some runs: those from the first to the last, if that saves enough. */
@@ -109,7 +115,7 @@ export async function planReads(
   const targets = new Map<number, Times[]>();
   let runCount = 0;
   const none = new Uint32Array();
-  let scratch: Runs = { streams: none, starts: none, lengths: none, timeLists: none };
+  let scratch: Runs = { streams: none, starts: none, lengths: none, timeLists: none, ticks: none, rising: none };
   const needsIndex = (summary: GroupSummary): boolean => {
     if (context) found.needsContext ||= summary.metrics.some((metric) => isSpread(metric) && selector.selected(metric));
     return !(context && found.needsContext) && overlaps(summary, times) && selector.mayMatch(summary);
@@ -120,13 +126,13 @@ export async function planReads(
     needsIndex,
     (index, group) => {
       const { summary, data } = index;
-      const { rowStarts, rowCounts, order, isAscending } = data;
+      const { rowStarts, rowCounts, order, isAscending, firstTicks, lastTicks, isRising } = data;
       const lists = data.timeSteps && !keepsAllRows ? new TimeLists(data.timeSteps, summary.minTimeMs) : undefined;
       const cutsStart = lists !== undefined && summary.minTimeMs < times.startMs;
       const cutsEnd = lists !== undefined && summary.maxTimeMs > times.endMs;
       if (scratch.streams.length < rowStarts.length)
         scratch = mapRuns(scratch, () => new Uint32Array(rowStarts.length));
-      const { streams, starts, lengths, timeLists } = scratch;
+      const { streams, starts, lengths, timeLists, ticks, rising } = scratch;
       let count = 0;
       selector.visitStreams(index, times, (stream, selected) => {
         const number = found.add(index, stream, selected);
@@ -144,6 +150,8 @@ export async function planReads(
         if (from >= to) return;
         streams[count] = number;
         timeLists[count] = list;
+        ticks[count] = (firstTicks[stream]! << 16) | lastTicks[stream]!;
+        rising[count] = isRising?.[stream] === '1' ? 1 : 0;
         starts[count] = rowStarts[stream]! + from;
         lengths[count++] = to - from;
       });
@@ -156,6 +164,8 @@ export async function planReads(
         isAscending,
         times: lists,
         rank,
+        minTimeMs: summary.minTimeMs,
+        maxTimeMs: summary.maxTimeMs,
         ...rowsOf(runs, index),
         ...runs,
       });

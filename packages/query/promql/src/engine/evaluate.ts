@@ -35,11 +35,13 @@ import {
   lastTimeMs,
   readSeries,
   type Scope,
+  type SeriesUse,
   selectInstant,
   shiftedGrid,
   windowsOf,
   withoutStale,
 } from './select.ts';
+import { usedSamplesOf, type WindowUse } from './used-samples.ts';
 
 const subqueryStepMsDefault = 60_000;
 /** The times of a subquery's series take memory, so they are made in batches of about this many. */
@@ -182,6 +184,8 @@ export function modifiedRanges(scope: Scope, node: RangeSelector | Subquery): Mo
   return { modifier: node.modifier, ends: shiftedGrid(scope, node), rangeMs: node.rangeMs };
 }
 
+const windowUses: Partial<Record<RangeFunctionName, WindowUse>> = { rate: 'edges', increase: 'edges', irate: 'lastTwo' };
+
 async function evaluateRangeCall(
   scope: Scope,
   frame: Frame,
@@ -198,7 +202,8 @@ async function evaluateRangeCall(
   const checkedNames = new Set(['']);
   const aheadMs = modified ? 0 : Math.max(0, deltaSpreadMsMax - range.rangeMs);
   const hasConstantCost = !modified && constantTimeFunctions.has(name);
-  for await (const batch of evaluateRange(scope, range, fold?.usedLabels)) {
+  const usedSamples = usedSamplesOf(windows, ranges ? undefined : windowUses[name]);
+  for await (const batch of evaluateRange(scope, range, { usedLabels: fold?.usedLabels, usedSamples })) {
     for (const input of batch) {
       // The rate of a window may come from a delta that ends after it.
       windows.locate(input.timesMs, input.deltaStartsMs && name === 'rate' ? aheadMs : 0);
@@ -232,12 +237,12 @@ function checkCounterName(frame: Frame, series: Series, checked: Set<string>): v
 export async function* evaluateRange(
   scope: Scope,
   node: RangeSelector | Subquery,
-  usedLabels?: readonly string[],
+  use?: SeriesUse,
 ): AsyncGenerator<SampledSeries[]> {
   const { session } = scope;
   const ends = shiftedGrid(scope, node);
   if (node.kind === 'range') {
-    for await (const batch of readSeries(scope, node, usedLabels)) yield batch.map(withoutStale);
+    for await (const batch of readSeries(scope, node, use)) yield batch.map(withoutStale);
     return;
   }
   // The steps of a subquery are multiples of their length, so they don't depend on the time of the query.

@@ -11,7 +11,8 @@ import type { Frame, Grid } from '../vector/frame.ts';
 import { type Labels, metricName } from '../vector/labels.ts';
 import { hasSamples, type Series, sizeOf, type Vector } from '../vector/series.ts';
 import type { Session } from './session.ts';
-import type { StoredSeries } from './source.ts';
+import type { Selection, StoredSeries } from './source.ts';
+import { usedSamplesOf } from './used-samples.ts';
 
 /** What the operators above an expression use of its histograms: only counts and sums, or also buckets. */
 export type HistogramUse = 'totals' | 'buckets' | undefined;
@@ -69,11 +70,14 @@ function withTotalsOnly(series: StoredSeries, firstHint: ResetHint): StoredSerie
   return { ...series, histograms };
 }
 
+/** What the operators above a selector use of its series. Default: everything. */
+export type SeriesUse = Pick<Selection, 'usedLabels' | 'usedSamples'>;
+
 /** Reads the series of a selector for all steps. */
 export async function* readSeries(
   scope: Scope,
   node: InstantSelector | RangeSelector,
-  usedLabels?: readonly string[],
+  { usedLabels, usedSamples }: SeriesUse = {},
 ): AsyncGenerator<readonly StoredSeries[]> {
   const { session, histogramUse } = scope;
   const { kind, matchers, start } = node;
@@ -83,7 +87,7 @@ export async function* readSeries(
   const times = { startMs: ends.startMs - beforeMs + 1, endMs: lastTimeMs(ends) + afterMs };
   const usesLastOnly =
     kind === 'selector' && !node.modifier && !histogramUse && (ends.steps === 1 || ends.stepMs === 0);
-  const selection = { matchers, ...times, usesLastOnly, usedLabels, seriesMax: session.seriesAvailable, signal };
+  const selection = { matchers, ...times, usesLastOnly, usedLabels, usedSamples, seriesMax: session.seriesAvailable, signal };
   const warn = (message: string) => session.frame(ends, start).annotate(`PromQL warning: ${message}`);
   // A range usually begins in the middle of a counter. Prometheus knows that from its storage, and warns accordingly.
   const firstHint = kind === 'range' ? 'not_reset' : 'unknown';
@@ -139,7 +143,8 @@ export async function selectInstant(scope: Scope, node: InstantSelector, wanted:
   const isSmoothed = node.modifier === 'smoothed' && wanted === 'values';
   const windows = isSmoothed ? windowsOf(scope, node) : new Windows(ends, lookbackOf(scope));
   const vector: Vector = [];
-  for await (const batch of readSeries(scope, node, fold?.usedLabels)) {
+  const usedSamples = usedSamplesOf(windows, isSmoothed ? undefined : 'last');
+  for await (const batch of readSeries(scope, node, { usedLabels: fold?.usedLabels, usedSamples })) {
     for (const input of batch) {
       if (input.deltaStartsMs && wanted === 'values') frame.annotate(annotations.rawDeltas(metricName(input.labels)));
       if (isSmoothed) addSmoothed(frame, withoutStale(input), windows, ends);

@@ -1,6 +1,7 @@
 // The interface through which a query reads its samples.
 import type { Matcher } from '@signaldb/query-kit/patterns';
 import type { SampledSeries } from '../functions/range.ts';
+import type { UsedSamples } from './used-samples.ts';
 
 /** A series as it is stored. The evaluator never changes it, so its arrays may be views into a cache. */
 export interface StoredSeries extends SampledSeries {
@@ -19,6 +20,8 @@ export interface Selection {
   readonly usesLastOnly?: boolean;
   /** If set, a source may leave out all other labels but `__name__`, even if series then look equal. */
   readonly usedLabels?: readonly string[] | undefined;
+  /** If set, a source may leave out the samples that it doesn't choose. */
+  readonly usedSamples?: UsedSamples | undefined;
   /** The query fails if it gets more series than this, so a source may stop after one more. */
   readonly seriesMax: number;
   readonly signal: AbortSignal | undefined;

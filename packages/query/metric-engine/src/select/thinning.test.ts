@@ -1,0 +1,97 @@
+import { beforeAll, expect, it } from '@jest/globals';
+import { rangeQuery, type SeriesSource } from '@signaldb/promql';
+import { seriesSourceOf } from '../series-source.ts';
+import { otlpMetric, otlpRequest } from '../testing/otlp-points.ts';
+import { inFiles, storeOf, textOf } from '../testing/test-store.ts';
+import type { PointGroup } from './point-groups.ts';
+
+const t0 = Date.UTC(2026, 0, 1);
+const points = 600;
+
+interface Point {
+  readonly timeMs: number;
+  readonly total: number;
+  readonly flags?: number;
+}
+
+/** How the points of each job differ from a regular counter. */
+const jobs: Record<string, (point: Point, i: number) => Point[]> = {
+  regular: (point) => [point],
+  gaps: (point, i) => (i % 170 > 160 ? [] : [point]),
+  // The counter is above its old value again at the next step.
+  reset: (point, i) => [i === 130 ? { ...point, total: 0 } : point],
+  resetBetweenFiles: (point, i) => [i >= points / 2 ? { ...point, total: i } : point],
+  stale: (point, i) => [{ ...point, flags: Number(i === 80) }],
+  absent: (point, i) => [i === 80 ? { ...point, total: NaN } : point],
+  repeated: (point, i) => (i === 130 ? [point, { ...point, total: point.total + 1 }] : [point]),
+  late: (point, i) => [i === points / 2 ? { timeMs: t0 + 130_500, total: 120 ** 2 } : point],
+};
+
+function requestsOf(from: number, to: number, jitterMs: number): object[] {
+  return Object.entries(jobs).map(([job, change]) => {
+    const all = Array.from({ length: to - from }, (_, i) => from + i)
+      .flatMap((i) => change({ timeMs: t0 + 1000 * i - ((i * i) % (jitterMs + 1)), total: i * i }, i))
+      .map((point) => ({ ...point, startMs: t0 - 5000 }));
+    const floats = all.map(({ total, ...point }) => (Number.isNaN(total) ? point : { ...point, asDouble: total }));
+    const histograms = all.map(({ total, ...point }) => {
+      const count = 1000 * (point.timeMs - point.startMs) + 3;
+      return { ...point, explicitBounds: [1, 2], bucketCounts: [3, total, count - total - 3], count, sum: count / 3 };
+    });
+    const hasHistogram = job === 'regular' || job === 'reset';
+    const others = hasHistogram ? [otlpMetric('histogram', 'h', histograms)] : [];
+    return otlpRequest({ 'service.name': job }, otlpMetric('counter', 'c', floats), ...others);
+  });
+}
+
+/** With their times in the index, and without. */
+const stores: PointGroup[][] = [];
+beforeAll(async () => {
+  const layout = { order: ['name', 'service_name', 'time'], rowGroupRowsMax: 10_000, sideFile: (bytes: Uint8Array) => bytes };
+  for (const jitterMs of [0, 30])
+    stores.push([
+      ...(await inFiles(requestsOf(0, points / 2, jitterMs), layout)),
+      ...(await inFiles(requestsOf(points / 2, points, jitterMs), layout)),
+    ]);
+});
+
+async function run(groups: readonly PointGroup[], query: string, mayThin: boolean) {
+  let copied = 0;
+  const source: SeriesSource = {
+    async *select(selection) {
+      const usedSamples = mayThin ? selection.usedSamples : undefined;
+      for await (const batch of seriesSourceOf(storeOf(groups)).select({ ...selection, usedSamples })) {
+        for (const { labels, values } of batch) if (labels.includes('regular')) copied += values.length;
+        yield batch;
+      }
+    },
+  };
+  const result = await rangeQuery(query, { startMs: t0 + 20_400, endMs: t0 + 640_000, stepMs: 20_000 }, { source });
+  const series = 'series' in result ? result.series : [];
+  const samples = series.map(({ labels, timesMs, values }) => `${textOf(labels)} ${timesMs} ${values}`);
+  return { copied, lines: [...samples, ...result.warnings] };
+}
+
+it.each([
+  'c_total',
+  'timestamp(c_total offset 7s)',
+  'rate(c_total[21s])',
+  'increase(c_total[7s] offset 10s)',
+  'increase(c_total[33s] offset 14s)',
+  'irate(c_total[1m])',
+  'max_over_time(rate(c_total[15s])[1m:17s])',
+  '{__name__=~"h_.*"}',
+  'rate(h_bucket[21s])',
+  'rate(h_bucket{le="2"}[21s])',
+  'rate(h_sum[21s])',
+])('%s has exactly the same result from a third of the samples', async (query) => {
+  for (const groups of stores) {
+    const whole = await run(groups, query, false);
+    const thinned = await run(groups, query, true);
+    expect(thinned.lines).toEqual(whole.lines);
+    expect(thinned.copied).toBeLessThan(whole.copied / 3);
+  }
+});
+
+it.each(['changes(c_total[1m])', 'rate(c_total[21s] anchored)', 'c_total smoothed'])('%s gets all samples', async (query) => {
+  expect(await run(stores[0]!, query, true)).toEqual(await run(stores[0]!, query, false));
+});
