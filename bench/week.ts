@@ -8,7 +8,7 @@ import { peakMemoryOf, untilIdle } from './process-usage.ts';
 import { type PeerProcess, programAt } from './program.ts';
 import { figure, hardware, printTable } from './report.ts';
 import { logqlPanels } from './week/logql.ts';
-import { askAll, firstAndRefreshed, scanTimes, spansOfTime } from './week/measure.ts';
+import { askAll, firstAndRefreshed, scanTimes, showRecentHours, spansOfTime } from './week/measure.ts';
 import { onCopy } from './week/on-copy.ts';
 import { promqlPanels } from './week/promql.ts';
 import { signals as allSignals, type Signal, sparseTenant } from './week/requests.ts';
@@ -33,6 +33,8 @@ export async function main(args: string[]): Promise<void> {
       parts: text('maintain,hour,day,all,sparse,store,cores'),
       // Only the panels whose names match this regular expression.
       panels: text(''),
+      // Whether the systems first show the panels over recent hours, as servers that have run for a while.
+      running: { type: 'boolean', default: false },
       // Of the part `store`, in milliseconds.
       latency: text('20'),
     },
@@ -79,11 +81,10 @@ export async function main(args: string[]): Promise<void> {
           await cp(join(dir, name), join(copy, name), { recursive: true });
           running[peers[name].signal] = await peers[name].start(program, join(copy, name));
         }
+        const dashboard = { week, panels, seconds, system, peers: running };
+        if (values.running) await showRecentHours(dashboard);
         for (const one of [...Object.values(running), system]) await untilIdle(one);
-        const rows = await firstAndRefreshed(
-          { week, panels, seconds, system, peers: running },
-          Number(values.refreshes),
-        );
+        const rows = await firstAndRefreshed(dashboard, Number(values.refreshes));
         report(`Range: ${name}; peak memory ${figure(peakMemoryOf(system.pid) / 2 ** 20)} MiB`, rows);
       } finally {
         await Promise.all(Object.values(running).map((peer) => peer.end()));

@@ -77,6 +77,20 @@ export async function askAll(dashboard: Dashboard): Promise<number[][]> {
   return timed.map(({ times }) => times);
 }
 
+const earlierRounds = 12;
+
+/** Makes each system a running one: it shows the panels over the last one to four hours. No result has a later query's step. */
+export async function showRecentHours({ week, panels, system, peers }: Dashboard): Promise<void> {
+  for (let round = 0; round < earlierRounds; round++) {
+    const range = { start: week.end - 3600 * (1 + (round % 4)), end: week.end - round, step: 16 + 15 * round };
+    for (const panel of panels) {
+      const peer = peers?.[panel.signal];
+      await ask(system.tempoUrl + panel.own(range));
+      if (peer && panel.peer) await ask(peer.apiUrl + panel.peer(range));
+    }
+  }
+}
+
 /** Sends the data of one more step, and waits until each system shows it. */
 async function advance(dashboard: Dashboard, signal: Signal, refresh: number): Promise<void> {
   const { week, system, peers } = dashboard;
