@@ -12,6 +12,7 @@ import type { MetricStore, Times } from './select/point-groups.ts';
 import { BatchReader } from './select/read-batches.ts';
 import { withRequiredReplicas } from './select/stream-labels.ts';
 import { firstOutputSection, StreamSamples, timesSection } from './select/stream-samples.ts';
+import { thinningOf } from './select/thinning.ts';
 import { severalStarts } from './series-index/group-index.ts';
 import { mergeIntervals } from './series-index/intervals.ts';
 import { StreamOutputs, seriesPerYield } from './stream-outputs.ts';
@@ -116,8 +117,9 @@ async function* readBatches(store: MetricStore, selection: Selection, plan: Batc
   const batches = divide(plan, capacities, store.samplesMax);
   const { found, reads, targets, times } = plan;
   const hasStarts = store.usesStartTimes || found.metrics.some((_, stream) => needsStarts(found, stream));
-  const pathsIn = samplePaths([...new Set(found.metrics)], hasStarts);
-  const reader = new BatchReader({ slice: store.slice, signal: store.signal, batches, times, pathsIn });
+  const pathsIn = samplePaths([...new Set(found.metrics)], store.usesStartTimes ?? false);
+  const thinning = store.usesStartTimes ? undefined : thinningOf(plan, plan.heads.firstTimeMs, selection.usedSamples);
+  const reader = new BatchReader({ slice: store.slice, signal: store.signal, batches, times, pathsIn, thinning });
   const { numbers } = reader;
   const scan: Scan = {
     found,

@@ -5,6 +5,7 @@ import { mergeParts, orderOf, sortSamples } from './merge/merge-samples.ts';
 import { alternates, zerosAtStarts } from './merge/start-times.ts';
 import type { MetricStore } from './select/point-groups.ts';
 import { firstOutputSection, isIncreasing, type StreamSamples, timesSection } from './select/stream-samples.ts';
+import { startKeyOf } from './series-index/group-index.ts';
 
 /** So few series are garbage before V8 has to move their labels and arrays to its old generation. */
 export const seriesPerYield = 512;
@@ -30,13 +31,13 @@ function refine(
   const { labels, timesMs } = outputs[0]!;
   const onConflict = () => warn(mixedSenders(labels));
   if (stream.isOrdered && !store.usesStartTimes) {
-    const senders = [stream.firstStartMs, ...(stream.startChanges?.startsMs ?? [])];
-    if (!metric.isVerbatim && new Set(senders).size < senders.length) onConflict();
+    const senders = [stream.firstStartMs, ...(stream.startChanges?.startsMs ?? [])].map(startKeyOf);
+    if (!metric.isVerbatim && alternates(senders, Uint32Array.from(senders.keys()))) onConflict();
     return [...outputs];
   }
   const order = orderOf(timesMs);
   const startsMs = metric.isDelta ? undefined : startsOf(stream, timesMs);
-  if (startsMs && !metric.isVerbatim && alternates(startsMs, order)) onConflict();
+  if (startsMs && !metric.isVerbatim && alternates(startsMs.map(startKeyOf), order)) onConflict();
   return outputs.map((copied) => {
     const sorted = stream.isOrdered ? copied : sortSamples(copied, order, onConflict);
     const zeros = startsMs && store.usesStartTimes ? zerosAtStarts(metric, copied, startsMs, order) : undefined;

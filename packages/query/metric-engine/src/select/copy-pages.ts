@@ -2,6 +2,7 @@
 import { type Column, type Columns, type ConvertNumbers, countBelow, NumberReader } from '@signaldb/columns';
 import type { UsedSamples } from '@signaldb/promql';
 import { isStaleCode, millisecondsOfWords, timeMsAt } from '../rows/cells.ts';
+import { startOfRun } from './copy-samples.ts';
 import { copyUsedBuckets, copyUsedNumbers } from './copy-used-rows.ts';
 import type { PlannedRead } from './plan.ts';
 import type { Times } from './point-groups.ts';
@@ -113,6 +114,8 @@ export class PageCopier {
   /** For the paths that the current read has needed, their readers if these can read them. */
   readonly #opened = new Map<string, NumberReader | undefined>();
   #columns: Columns = new Map();
+  /** Of the current run, if the column of start times wasn't read. */
+  #startMs = 0;
   /** For the last list of times. The series of one target follow each other, and have the same. */
   #chosen: { readonly list: number; readonly choice: Choice | undefined } | undefined;
 
@@ -134,6 +137,7 @@ export class PageCopier {
     const numbers = this.#numbers;
     const row = read.starts[run]! - read.fromRow;
     const length = read.lengths[run]!;
+    this.#startMs = startOfRun(read, run);
     // The stream has room for the whole run.
     const first = stream.next(timesSection);
     if (read.times) {
@@ -232,7 +236,7 @@ export class PageCopier {
   #copyStarts(from: number, to: number, stream: StreamSamples): void {
     const starts = this.#columns.get('start_time');
     for (let row = from; row < to; row = starts ? endOfCode(starts, row, to) : to)
-      stream.noteStart(row - from, timeMsAt(starts, row) ?? 0);
+      stream.noteStart(row - from, starts ? (timeMsAt(starts, row) ?? 0) : this.#startMs);
   }
 
   #copyColumn(page: NumberReader, from: number, to: number, stream: StreamSamples, section: number): void {

@@ -4,6 +4,7 @@ import { type Codes, type Column, type Columns, pathOf, type RowGroup, type Valu
 import { countOf, isStaleCode, millisecondsOf, numberAt, timeMsAt, withFlags } from '../rows/cells.ts';
 import type { Metric } from '../rows/metric.ts';
 import { histogramAt, histogramPaths } from '../rows/native-histogram.ts';
+import { severalStarts, startWithKey } from '../series-index/group-index.ts';
 import type { FetchedRows, PlannedRead } from './plan.ts';
 import type { Times } from './point-groups.ts';
 import type { SelectedMetric } from './selected-metric.ts';
@@ -20,12 +21,26 @@ function pathsOf({ metric: { kind }, outputs }: SelectedMetric): string[] {
   return outputs.map(({ source }) => (typeof source === 'number' ? listPath : source));
 }
 
-/** Returns the columns of a row group that have the samples of these metrics, except for `time`. */
-export function samplePaths(metrics: readonly SelectedMetric[], hasStarts: boolean): (rows: RowGroup) => string[] {
-  const paths = [...new Set(metrics.flatMap(pathsOf))];
-  if (hasStarts) paths.push('start_time');
-  return (rows) => withFlags(rows, paths);
+/**
+ * Returns the columns that have the samples of these metrics in a read.
+ * @param usesStarts whether start times count, and not only their changes, which the index mostly rules out
+ */
+export function samplePaths(
+  metrics: readonly SelectedMetric[],
+  usesStarts: boolean,
+): (read: PlannedRead, rows: RowGroup) => string[] {
+  const ofValues = [...new Set(metrics.flatMap(pathsOf))];
+  const hasDeltas = metrics.some(({ metric }) => metric.isDelta);
+  return ({ times, startKeys }, rows) => {
+    const paths = times ? [...ofValues] : ['time', ...ofValues];
+    if (usesStarts || hasDeltas || startKeys.includes(severalStarts)) paths.push('start_time');
+    return withFlags(rows, paths);
+  };
 }
+
+/** What stands for the start time of a run if the column isn't read. */
+export const startOfRun = ({ startKeys, maxTimeMs }: PlannedRead, run: number): number =>
+  startWithKey(startKeys[run]!, maxTimeMs);
 
 /** The selection vector: the rows whose values are being copied. */
 const selectedRows = new Uint32Array(1024);
@@ -116,8 +131,7 @@ export class RunCopier {
       const end = Math.min(from + selectedRows.length, to);
       const count = times ? this.#selectAll(from, end) : this.#copyTimes(stream, from, end);
       if (this.#flags) this.#copyFlags(this.#flags, stream, count);
-      if (count > 0 && (this.#starts || stream.startChanges || stream.firstStartMs !== 0))
-        this.#copyStarts(stream, count);
+      if (count > 0) this.#copyStarts(run, stream, count);
       if (metric.kind === 'float') this.#copyNumbers(this.#value, stream, firstOutputSection, count);
       else if (isNative(metric)) this.#copyHistograms(stream, count);
       else this.#copyOutputs(stream, count);
@@ -173,9 +187,9 @@ export class RunCopier {
     for (let i = 0; i < count; i++) if (isStaleCode(values, codes[selectedRows[i]!]!)) stream.markStale(i);
   }
 
-  #copyStarts(stream: StreamSamples, count: number): void {
+  #copyStarts(run: number, stream: StreamSamples, count: number): void {
     const column = this.#starts;
-    stream.noteStart(0, timeMsAt(column, selectedRows[0]!) ?? 0);
+    stream.noteStart(0, column ? (timeMsAt(column, selectedRows[0]!) ?? 0) : startOfRun(this.#read, run));
     if (!column) return;
     const { codes } = column;
     for (let i = 1; i < count; i++)

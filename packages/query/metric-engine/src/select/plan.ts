@@ -2,7 +2,7 @@
 import type { Codes, Columns, RowGroup } from '@signaldb/columns';
 import { QueryError } from '@signaldb/query-kit/errors';
 import { isSpread } from '../rows/metric.ts';
-import type { GroupIndex, GroupSummary } from '../series-index/group-index.ts';
+import { type GroupIndex, type GroupSummary, severalStarts, startKeyOf } from '../series-index/group-index.ts';
 import { TimeLists } from '../series-index/time-lists.ts';
 import { FoundSeries } from './found-series.ts';
 import { indexOf, type MetricStore, overlaps, type PointGroup, type Times, visitIndexes } from './point-groups.ts';
@@ -21,6 +21,8 @@ interface Runs {
   readonly ticks: Uint32Array;
   /** 1 where the index has `isRising`. */
   readonly rising: Uint32Array;
+  /** As in the index. Those of remote write, whose senders aren't told apart, are all equal. */
+  readonly startKeys: Uint32Array;
 }
 
 /** A row group, or a range of its rows, that has rows of selected streams. */
@@ -69,7 +71,7 @@ const partialShareMax = 0.5;
 const rankOf = ({ stored }: PointGroup, { minTimeMs }: GroupSummary): number => stored?.fileStartMs ?? minTimeMs;
 
 const mapRuns = (
-  { streams, starts, lengths, timeLists, ticks, rising }: Runs,
+  { streams, starts, lengths, timeLists, ticks, rising, startKeys }: Runs,
   convert: (numbers: Uint32Array) => Uint32Array,
 ): Runs => ({
   streams: convert(streams),
@@ -78,6 +80,7 @@ const mapRuns = (
   timeLists: convert(timeLists),
   ticks: convert(ticks),
   rising: convert(rising),
+  startKeys: convert(startKeys),
 });
 
 /** The rows to fetch for some runs: those from the first to the last, if that saves enough. */
@@ -115,7 +118,7 @@ export async function planReads(
   const targets = new Map<number, Times[]>();
   let runCount = 0;
   const none = new Uint32Array();
-  let scratch: Runs = { streams: none, starts: none, lengths: none, timeLists: none, ticks: none, rising: none };
+  let scratch: Runs = { streams: none, starts: none, lengths: none, timeLists: none, ticks: none, rising: none, startKeys: none };
   const needsIndex = (summary: GroupSummary): boolean => {
     if (context) found.needsContext ||= summary.metrics.some((metric) => isSpread(metric) && selector.selected(metric));
     return !(context && found.needsContext) && overlaps(summary, times) && selector.mayMatch(summary);
@@ -132,7 +135,7 @@ export async function planReads(
       const cutsEnd = lists !== undefined && summary.maxTimeMs > times.endMs;
       if (scratch.streams.length < rowStarts.length)
         scratch = mapRuns(scratch, () => new Uint32Array(rowStarts.length));
-      const { streams, starts, lengths, timeLists, ticks, rising } = scratch;
+      const { streams, starts, lengths, timeLists, ticks, rising, startKeys } = scratch;
       let count = 0;
       selector.visitStreams(index, times, (stream, selected) => {
         const number = found.add(index, stream, selected);
@@ -152,6 +155,7 @@ export async function planReads(
         timeLists[count] = list;
         ticks[count] = (firstTicks[stream]! << 16) | lastTicks[stream]!;
         rising[count] = isRising?.[stream] === '1' ? 1 : 0;
+        startKeys[count] = selected.metric.isVerbatim ? startKeyOf(0) : (data.startKeys[stream] ?? severalStarts);
         starts[count] = rowStarts[stream]! + from;
         lengths[count++] = to - from;
       });

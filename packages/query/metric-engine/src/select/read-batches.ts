@@ -26,8 +26,8 @@ let spare: WeakRef<Memory> | undefined;
 export interface BatchReaderOptions extends Pick<MetricStore, 'slice' | 'signal'> {
   readonly batches: readonly Batch[];
   readonly times: Times;
-  /** The columns of a row group that have samples, except for `time`. */
-  readonly pathsIn: (rows: RowGroup) => string[];
+  /** The columns that a read needs. */
+  readonly pathsIn: (read: PlannedRead, rows: RowGroup) => string[];
   readonly thinning: Thinning | undefined;
 }
 
@@ -106,8 +106,7 @@ export class BatchReader {
 
   #fetch(read: PlannedRead): Promise<FetchedRows> {
     const { pathsIn, signal } = this.#options;
-    const withTime = (rows: RowGroup) => ['time', ...pathsIn(rows)];
-    const fetching = this.#fetching.get(read) ?? fetchRows(read, read.times ? pathsIn : withTime, signal);
+    const fetching = this.#fetching.get(read) ?? fetchRows(read, (rows) => pathsIn(read, rows), signal);
     this.#fetching.set(read, fetching);
     return fetching;
   }

@@ -8,7 +8,7 @@ import { millisecondsOf, timeMsAt } from '../rows/cells.ts';
 import { boundLabels, type Metric, metricAt, metricColumns, metricPaths, targetInfo } from '../rows/metric.ts';
 import { type DistinctRows, distinctRows } from './distinct-rows.ts';
 import { firstRowsOf } from './first-rows.ts';
-import { GroupIndex, type GroupSummary, narrow, severalStarts, tickOf } from './group-index.ts';
+import { GroupIndex, type GroupSummary, narrow, severalStarts, startKeyOf, tickOf } from './group-index.ts';
 import { addInterval, type Interval, mergeIntervals } from './intervals.ts';
 import { isAttributePath, LabelSets } from './label-sets.ts';
 
@@ -149,7 +149,7 @@ function rowsByStream(streamOfRow: Uint32Array, starts: Uint32Array, count: numb
 /** For each stream, a hash of its start time, or `severalStarts`. */
 function startKeysOf(streams: Streams, streamOfRow: Uint32Array, firstRows: Uint32Array, column: Column | undefined) {
   const keys = new Uint32Array(streams.metrics.length);
-  const keyAt = (row: number) => ((timeMsAt(column, row) ?? 0) % 0xffff_fffb) >>> 0 || 1;
+  const keyAt = (row: number) => startKeyOf(timeMsAt(column, row) ?? 0);
   for (let stream = 0; stream < firstRows.length; stream++) keys[stream] = keyAt(firstRows[stream]!);
   for (let row = 0; column && row < streamOfRow.length; row++) {
     const stream = streamOfRow[row]!;

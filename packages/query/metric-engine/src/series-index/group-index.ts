@@ -40,6 +40,16 @@ export const arrayNames = [
 /** In `startKeys`: the rows of the stream have several start times. Equal start times have equal keys. */
 export const severalStarts = 0;
 
+/** About 50 days, in milliseconds. */
+const startKeyModulus = 0xffff_fffb;
+
+/** The key of a start time. That of an unknown one is 1. */
+export const startKeyOf = (startMs: number): number => (startMs % startKeyModulus) >>> 0 || 1;
+
+/** The last start time up to `timeMs` that has this key, or 0. It tells senders apart, but may not be the stored one. */
+export const startWithKey = (key: number, timeMs: number): number =>
+  key <= 1 ? 0 : timeMs - ((timeMs - key) % startKeyModulus);
+
 /** An index as plain data. */
 export interface IndexData
   extends Readonly<Record<Exclude<(typeof arrayNames)[number], 'timeLists' | 'timeSteps'>, Codes>> {
