@@ -44,19 +44,17 @@ const [roundMsMax, passesMax] = [3000, 20];
 /** The first passes select the series of this many targets, so that loops are compiled. The others select one. */
 const [widePasses, wideTargets] = [3, 50];
 
-/** Typical panels. `targets` are matchers, and `names` the metrics of one of the targets. */
-function sampleQueries(names: readonly string[], label: string, targets: string): string[] {
+/**
+ * One query for each type of metric. They pass through the code that all queries share, and are no dashboard's queries.
+ * `targets` are matchers, and `names` the metrics of one of the targets.
+ */
+function sampleQueries(names: readonly string[], targets: string): string[] {
   const selectorOf = (pattern: RegExp) =>
     `{${JSON.stringify(names.find((name) => pattern.test(name)) ?? names[0])},${targets}}`;
-  const gauge = selectorOf(/(?<!_total|_bucket|_count|_sum)$/);
-  const rate = `rate(${selectorOf(/_total$/)}[5m])`;
   return [
-    gauge,
-    `${gauge} > 0 or absent(${gauge})`,
-    `topk(3, sum without (job) (${rate}))`,
-    `histogram_quantile(0.9, sum by (le) (rate(${selectorOf(/_bucket$/)}[5m])))`,
-    `sum by (job) (${rate} * on (${label}) group_left (node) max by (${label}, node) (${gauge})) / 2`,
-    `count(max_over_time(avg_over_time(${gauge}[2m])[5m:1m]))`,
+    `${selectorOf(/(?<!_total|_bucket|_count|_sum)$/)} - 1`,
+    `avg without (job) (increase(${selectorOf(/_total$/)}[4m]))`,
+    `min by (job) (increase(${selectorOf(/_bucket$/)}[4m]))`,
   ];
 }
 
@@ -102,7 +100,7 @@ export async function querySamples(
       querier = deps.scratchQuerier();
       const times = pass % 2 === 0 ? { stepMs } : { startMs: endMs };
       const targets = label === '__name__' ? 'job=""' : pass < widePasses ? several : one;
-      for (const q of sampleQueries(names, label, targets))
+      for (const q of sampleQueries(names, targets))
         await ask({ kind: 'promql', ...range, ...times, q }).catch(deps.onError);
       await valuesOf('job');
       await ask({ kind: pass % 2 === 0 ? 'metric_labels' : 'metric_series', ...listing });

@@ -123,7 +123,6 @@ export async function runService<S extends ConfigSchema>(definition: ServiceDefi
     if (preload) {
       const stop = new AbortController();
       shutdown.add('preloading', { close: () => stop.abort() });
-      // A forced collection drops optimized code, so none follows the warm-up.
       preloadWhenIdle(preload, freeGarbage, stop.signal)
         .then(() => warmUp?.(stop.signal))
         .catch((err) => logger.debug({ err }, 'preloading has ended early'));

@@ -28,11 +28,10 @@ export function processMemory(): ProcessMemory {
   };
 }
 
-/** Collects all garbage, and returns its memory to the operating system. */
-export function freeGarbage(): void {
-  const own = processMemory();
-  own.collectGarbage();
-  own.releaseFreed();
+/** Collects garbage without dropping optimized code, and returns its memory to the operating system. */
+export async function freeGarbage(): Promise<void> {
+  await collectInSteps();
+  processMemory().releaseFreed();
 }
 
 /** Koffi's settings can't change once a library is loaded. `@signaldb/duckdb` needs stacks of this size. */
