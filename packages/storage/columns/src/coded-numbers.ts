@@ -39,6 +39,9 @@ function lookUpPacked(
   return margins;
 }
 
+const unknownCode = ({ length }: Float64Array): ParquetError =>
+  new ParquetError(`a value is not among the ${length} of its dictionary`);
+
 /** A cursor over the codes of one data page. It is fastest if it moves forwards. */
 export class CodedNumbers {
   #page = new PageBytes(new Uint8Array(0));
@@ -67,10 +70,7 @@ export class CodedNumbers {
     const { view } = this.#page;
     const dictionary = this.#dictionary;
     const width = this.#width;
-    if (from < this.#from) {
-      this.#page.at = this.#start;
-      this.#from = this.#to = 0;
-    }
+    this.#rewindFor(from);
     const shift = at - from;
     let margins = 0;
     for (let next = from; next < to; ) {
@@ -88,7 +88,30 @@ export class CodedNumbers {
       }
       next = end;
     }
-    if (margins < 0) throw new ParquetError(`a value is not among the ${dictionary.length} of its dictionary`);
+    if (margins < 0) throw unknownCode(dictionary);
+  }
+
+  /** Writes the numbers of the values at ascending positions, to which `shift` is added. @throws ParquetError */
+  gather(positions: Int32Array, shift: number, into: Float64Array, at: number): void {
+    const { view } = this.#page;
+    const dictionary = this.#dictionary;
+    const width = this.#width;
+    const mask = ~(-1 << width);
+    this.#rewindFor(positions[0]! + shift);
+    for (let i = 0; i < positions.length; i++) {
+      const position = positions[i]! + shift;
+      while (this.#to <= position) this.#nextRun();
+      const bit = 8 * this.#runAt + (this.#isPacked ? (position - this.#from) * width : 0);
+      const code = (view.getInt32(bit >> 3, true) >> (bit & 7)) & mask;
+      if (code >= dictionary.length) throw unknownCode(dictionary);
+      into[at + i] = dictionary[code]!;
+    }
+  }
+
+  #rewindFor(position: number): void {
+    if (position >= this.#from) return;
+    this.#page.at = this.#start;
+    this.#from = this.#to = 0;
   }
 
   #nextRun(): void {

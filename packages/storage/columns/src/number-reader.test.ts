@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { bytesReader } from '@signaldb/parquet';
+import { PageReader } from '@signaldb/parquet/scan';
 import { batchOf, encode } from '@signaldb/parquet/testing/batches';
 import { Cache } from '@signaldb/runtime/cache';
 import { Field, Float64, Int64, List, Utf8 } from 'apache-arrow';
@@ -75,7 +76,34 @@ it.each(['plain', 'coded', 'sparse', 'runs', 'wide'])('copies many rows at once 
   expect([...numbers]).toEqual(Array.from(numbers, (_, row) => decodedRow(slice, row)[0] ?? NaN));
 });
 
-it('does so for files of pyarrow, and leaves other types and encodings to the decoder', async () => {
+it.each(['plain', 'coded', 'sparse', 'runs', 'wide'])('gathers single rows of %s, also backwards', async (path) => {
+  const [group] = await openRowGroups(bytesReader(ownFile));
+  const column = (await group!.read([path])).get(path)!;
+  const reader = signed();
+  reader.open(column);
+  const positions = Int32Array.of(0, 1, 2, 90, 91, 400, 979);
+  for (const first of [6000, 4100]) {
+    reader.seek(first);
+    const numbers = new Float64Array(1 + positions.length);
+    reader.gather(positions, first - reader.from, numbers, 1);
+    expect([...numbers]).toEqual([0, ...Array.from(positions, (i) => decodedRow(column, first + i)[0] ?? NaN)]);
+  }
+});
+
+it.each([0, 5000])('skips the pages of lists that are read from row %i on', async (from) => {
+  const type = new List(new Field('element', new Int64(), true));
+  const [file] = encode([batchOf({ lists: [type, rows.map((i) => [BigInt(i), 7n])] })]);
+  const [group] = await openRowGroups(bytesReader(file!.bytes));
+  const [column] = (await group!.readRows([...group!.leaves.keys()], from, rows.length)).values();
+  const opened = jest.spyOn(PageReader.prototype, 'openPositions');
+  const reader = signed();
+  reader.open(column);
+  expect(pagedRow(reader, 9000 - from)).toEqual([9000, 7]);
+  expect(opened).toHaveBeenCalledTimes(1);
+  opened.mockRestore();
+});
+
+it('reads files of pyarrow, and leaves other types and encodings to the decoder', async () => {
   const dir = join(import.meta.dirname, 'testdata');
   const readable = new Set<string>();
   for (const name of readdirSync(dir).filter((one) => one.endsWith('.parquet')))

@@ -10,8 +10,15 @@ import { addRowStarts } from './elements.ts';
 /** Converts `count` numbers of 8 bytes from the byte `start` on, and writes them to `into` from `at` on. */
 export type ConvertNumbers = (view: DataView, start: number, count: number, into: Float64Array, at: number) => void;
 
+/** From this many doubles on, native code copies them faster than a loop. */
+const copiedAsBytesMin = 256;
+
 const copyDoubles: ConvertNumbers = (view, start, count, into, at) => {
-  for (let i = 0; i < count; i++) into[at + i] = view.getFloat64(start + 8 * i, true);
+  if (count >= copiedAsBytesMin)
+    new Uint8Array(into.buffer, into.byteOffset + 8 * at).set(
+      new Uint8Array(view.buffer, view.byteOffset + start, 8 * count),
+    );
+  else for (let i = 0; i < count; i++) into[at + i] = view.getFloat64(start + 8 * i, true);
 };
 
 function isReadable(pages: EncodedPages): boolean {
@@ -109,6 +116,26 @@ export class NumberReader {
     }
   }
 
+  /** Like `copy`, for the elements at ascending positions, to which `shift` is added. */
+  gather(positions: Int32Array, shift: number, into: Float64Array, at: number): void {
+    const plain = this.#plain;
+    if (this.nulls.length > 0)
+      for (let i = 0; i < positions.length; i++)
+        this.copy(positions[i]! + shift, positions[i]! + shift + 1, into, at + i);
+    else if (plain) {
+      const { view } = plain;
+      const start = plain.start + 8 * shift;
+      for (let i = 0; i < positions.length; i++)
+        if (this.hasDoubles) into[at + i] = view.getFloat64(start + 8 * positions[i]!, true);
+        else this.#convertLongs(view, start + 8 * positions[i]!, 1, into, at + i);
+    } else
+      try {
+        this.#coded.gather(positions, shift, into, at);
+      } catch (error) {
+        throw errorInColumn(this.#pages!.leaf, error);
+      }
+  }
+
   get #convert(): ConvertNumbers {
     return this.hasDoubles ? copyDoubles : this.#convertLongs;
   }
@@ -149,6 +176,8 @@ export class NumberReader {
     if (count > 0 && rowStarts[0] !== 0) throw new ParquetError('a page begins within a row');
     if (this.offsets.length <= rowStarts.length) this.offsets = new Int32Array(rowStarts.length + 1);
     const rows = addRowStarts(page, inList, this.offsets, 0, 0);
+    if (rows !== pages.firstRow(number + 1) - pages.firstRow(number))
+      throw new ParquetError(`a page has ${rows} rows, which differs from the offset index`);
     this.offsets[rows] = page.present + this.nulls.length;
   }
 

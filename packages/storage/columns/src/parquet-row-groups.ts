@@ -268,10 +268,18 @@ class FileRowGroup implements RowGroup {
     const bytes = await readRanges(this.#file, ranges, this.#gapBytesMax);
     return new Map(
       cuts.map((cut, i) => {
-        const { place, fromRow, toRow } = cut;
+        const { place, fromRow, toRow, all } = cut;
         const codec = this.#chunks.codec(place);
         const dictionary = known[i] ?? this.#shareDictionary(place, bytes[2 * i]!);
-        const pages = { codec, bytes: [dictionary.bytes, bytes[2 * i + 1]!], rows: toRow - fromRow, dictionary };
+        const isInList = this.#layout.leaves[place]!.maxRepetition > 0;
+        const locations = isInList ? locationsWithin(all, fromRow, toRow) : undefined;
+        const pages = {
+          codec,
+          bytes: [dictionary.bytes, bytes[2 * i + 1]!],
+          rows: toRow - fromRow,
+          dictionary,
+          locations,
+        };
         const make = (charge: Charge) => new ChunkColumn(this.#layout.leaves[place]!, pages, charge);
         return [place, this.#cache.add(this.#pagesKey(cut), make)];
       }),
@@ -347,7 +355,15 @@ interface PageCut {
   readonly first: number;
   readonly fromRow: number;
   readonly toRow: number;
+  /** All pages of the column. */
+  readonly all: readonly PageLocation[];
 }
+
+/** The pages of a cut, with their rows counted from its first. */
+const locationsWithin = (all: readonly PageLocation[], fromRow: number, toRow: number): PageLocation[] =>
+  all
+    .filter(({ first_row_index: row }) => row >= fromRow && row < toRow)
+    .map((page) => ({ ...page, first_row_index: page.first_row_index - fromRow }));
 
 /** The pages that contain the rows from `from` to `to`. */
 function cutPages(pages: readonly PageLocation[], from: number, to: number, rows: number): Omit<PageCut, 'place'> {
@@ -355,6 +371,7 @@ function cutPages(pages: readonly PageLocation[], from: number, to: number, rows
   const next = pages.find((page) => page.first_row_index >= to && page !== start);
   const last = pages.findLast((page) => page === start || page.first_row_index < to)!;
   return {
+    all: pages,
     start: start.offset,
     end: last.offset + last.compressed_page_size,
     first: pages[0]!.offset,

@@ -12,15 +12,21 @@ export interface UsedRows {
 }
 
 /** Copies a column of numbers. A gauge or sum without a value is a stale marker. */
-export function copyUsedNumbers(page: NumberReader, { firstRow, positions, stream, into }: UsedRows, section: number): void {
+export function copyUsedNumbers(
+  page: NumberReader,
+  { firstRow, positions, stream, into }: UsedRows,
+  section: number,
+): void {
   const at = stream.next(section);
   const isNullStale = stream.selected.metric.kind === 'float';
-  for (let i = 0; i < positions.length; i++) {
-    page.seek(firstRow + positions[i]!);
-    const element = firstRow + positions[i]! - page.from;
-    page.copy(element, element + 1, into, at + i);
+  for (let from = 0, to = 0; from < positions.length; from = to) {
+    page.seek(firstRow + positions[from]!);
+    to = countBelow(positions, page.to - firstRow);
+    const shift = firstRow - page.from;
+    page.gather(positions.subarray(from, to), shift, into, at + from);
     const { nulls } = page;
-    if (nulls.length > 0 && isNullStale && nulls[countBelow(nulls, element)] === element) stream.markStale(i);
+    for (let i = from; isNullStale && nulls.length > 0 && i < to; i++)
+      if (nulls[countBelow(nulls, positions[i]! + shift)] === positions[i]! + shift) stream.markStale(i);
   }
 }
 

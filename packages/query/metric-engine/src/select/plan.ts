@@ -118,7 +118,15 @@ export async function planReads(
   const targets = new Map<number, Times[]>();
   let runCount = 0;
   const none = new Uint32Array();
-  let scratch: Runs = { streams: none, starts: none, lengths: none, timeLists: none, ticks: none, rising: none, startKeys: none };
+  let scratch: Runs = {
+    streams: none,
+    starts: none,
+    lengths: none,
+    timeLists: none,
+    ticks: none,
+    rising: none,
+    startKeys: none,
+  };
   const needsIndex = (summary: GroupSummary): boolean => {
     if (context) found.needsContext ||= summary.metrics.some((metric) => isSpread(metric) && selector.selected(metric));
     return !(context && found.needsContext) && overlaps(summary, times) && selector.mayMatch(summary);
@@ -195,6 +203,9 @@ export async function fetchRows(
   const order = read.isIndirect ? (await indexOf(group, signal)).data.order : undefined;
   const rows = await group.open();
   const paths = pathsIn(rows);
-  const columns = isWhole ? rows.read(paths, signal) : rows.readRows(paths, fromRow, toRow, signal);
+  // Pages of lists can be skipped only with their offset index, which `readRows` reads.
+  const selected = read.lengths.reduce((sum, length) => sum + length, 0);
+  const skipsLists = group.stored && !order && paths.includes('bucket_counts') && selected <= toRow * partialShareMax;
+  const columns = isWhole && !skipsLists ? rows.read(paths, signal) : rows.readRows(paths, fromRow, toRow, signal);
   return { columns: await columns, order };
 }

@@ -46,7 +46,11 @@ function requestsOf(from: number, to: number, jitterMs: number): object[] {
 /** With their times in the index, and without. */
 const stores: PointGroup[][] = [];
 beforeAll(async () => {
-  const layout = { order: ['name', 'service_name', 'time'], rowGroupRowsMax: 10_000, sideFile: (bytes: Uint8Array) => bytes };
+  const layout = {
+    order: ['name', 'service_name', 'time'],
+    rowGroupRowsMax: 10_000,
+    sideFile: (bytes: Uint8Array) => bytes,
+  };
   for (const jitterMs of [0, 30])
     stores.push([
       ...(await inFiles(requestsOf(0, points / 2, jitterMs), layout)),
@@ -92,6 +96,9 @@ it.each([
   }
 });
 
-it.each(['changes(c_total[1m])', 'rate(c_total[21s] anchored)', 'c_total smoothed'])('%s gets all samples', async (query) => {
-  expect(await run(stores[0]!, query, true)).toEqual(await run(stores[0]!, query, false));
-});
+it.each(['changes(c_total[1m])', 'rate(c_total[21s] anchored)', 'c_total smoothed'])(
+  '%s gets all samples',
+  async (query) => {
+    expect(await run(stores[0]!, query, true)).toEqual(await run(stores[0]!, query, false));
+  },
+);

@@ -25,7 +25,11 @@ function isSuitable(found: Plan['found'], read: PlannedRead, run: number, { need
  * A run qualifies only if its stream has no other samples within its times, as it may after late or repeated writes.
  * @param headsStartMs no sample of a head is earlier
  */
-export function thinningOf({ found, reads }: Plan, headsStartMs: number, used: UsedSamples | undefined): Thinning | undefined {
+export function thinningOf(
+  { found, reads }: Plan,
+  headsStartMs: number,
+  used: UsedSamples | undefined,
+): Thinning | undefined {
   if (!used || !reads.some(({ group, lengths }) => group.stored && lengths.some((rows) => rows >= thinnedRowsMin)))
     return undefined;
   const runs = new Map<PlannedRead, Uint8Array>();

@@ -79,8 +79,10 @@ export const tickOf = ({ minTimeMs, maxTimeMs }: GroupSummary, timeMs: number): 
   Math.floor(((timeMs - minTimeMs) / (maxTimeMs - minTimeMs + 1)) * ticks);
 
 /** The time at which a tick begins, except for rounding. */
-export const startOfTick = ({ minTimeMs, maxTimeMs }: Pick<GroupSummary, 'minTimeMs' | 'maxTimeMs'>, tick: number): number =>
-  minTimeMs + ((maxTimeMs - minTimeMs + 1) * tick) / ticks;
+export const startOfTick = (
+  { minTimeMs, maxTimeMs }: Pick<GroupSummary, 'minTimeMs' | 'maxTimeMs'>,
+  tick: number,
+): number => minTimeMs + ((maxTimeMs - minTimeMs + 1) * tick) / ticks;
 
 /** Copies numbers into the smallest array that holds them. */
 export function narrow(numbers: Uint32Array): Codes {

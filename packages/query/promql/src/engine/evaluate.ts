@@ -184,7 +184,11 @@ export function modifiedRanges(scope: Scope, node: RangeSelector | Subquery): Mo
   return { modifier: node.modifier, ends: shiftedGrid(scope, node), rangeMs: node.rangeMs };
 }
 
-const windowUses: Partial<Record<RangeFunctionName, WindowUse>> = { rate: 'edges', increase: 'edges', irate: 'lastTwo' };
+const windowUses: Partial<Record<RangeFunctionName, WindowUse>> = {
+  rate: 'edges',
+  increase: 'edges',
+  irate: 'lastTwo',
+};
 
 async function evaluateRangeCall(
   scope: Scope,

@@ -87,7 +87,15 @@ export async function* readSeries(
   const times = { startMs: ends.startMs - beforeMs + 1, endMs: lastTimeMs(ends) + afterMs };
   const usesLastOnly =
     kind === 'selector' && !node.modifier && !histogramUse && (ends.steps === 1 || ends.stepMs === 0);
-  const selection = { matchers, ...times, usesLastOnly, usedLabels, usedSamples, seriesMax: session.seriesAvailable, signal };
+  const selection = {
+    matchers,
+    ...times,
+    usesLastOnly,
+    usedLabels,
+    usedSamples,
+    seriesMax: session.seriesAvailable,
+    signal,
+  };
   const warn = (message: string) => session.frame(ends, start).annotate(`PromQL warning: ${message}`);
   // A range usually begins in the middle of a counter. Prometheus knows that from its storage, and warns accordingly.
   const firstHint = kind === 'range' ? 'not_reset' : 'unknown';

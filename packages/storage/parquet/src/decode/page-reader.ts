@@ -26,7 +26,7 @@ export interface StoredPages {
   readonly bytes: readonly Uint8Array[];
   /** The number of rows in the pages. */
   readonly rows: number;
-  /** The offset index of a whole chunk. Within lists, the headers don't say how many rows a page has. */
+  /** The offset index of these pages. Within lists, the headers don't say how many rows a page has. */
   readonly locations?: readonly PageLocation[] | undefined;
 }
 

@@ -118,6 +118,8 @@ export interface Compression {
   readonly variedColumns?: ReadonlyMap<string, VariedColumn> | undefined;
   /** The greatest number of rows in a data page, a power of two. Default 4096. */
   readonly pageRows?: number;
+  /** In a sorted row group whose series have this many rows on average, each begins its own pages of numbers. */
+  readonly seriesPageRowsMin?: number;
 }
 
 function levelFor(

@@ -97,6 +97,24 @@ it.each(seeds)('sorts random files in portions, and merges them with an earlier 
   expect([...files.bytes.keys()]).toEqual([...given, ...first, ...result]);
 });
 
+it.each([
+  [6000, [0, 6000, 12_000, 16_384]],
+  [1000, [0, 16_384]],
+])('begins the pages of series with %i values at the rows %j', async (length, firstRows) => {
+  const rows = Array.from({ length: 18_000 }, (_, i) => i);
+  const batch = batchOf({
+    label: [new Int32(), rows.map((i) => Math.floor(i / length))],
+    time: [new Int64(), rows.map(BigInt)],
+    value: [new Float64(), rows],
+  });
+  const files = new Files([batch]);
+  const [sorted] = await files.sort([], [await files.add(batch)], 1e9);
+  const [, time, value] = (await readConcatPart(await files.open(sorted!))).pages![0]!;
+  expect(value!.map((page) => page.first_row_index)).toEqual(firstRows);
+  expect(time).toHaveLength(2);
+  expect(await files.rows([sorted!], 'SELECT count(*)::INT FROM FILE WHERE value = time')).toEqual([[rows.length]]);
+});
+
 it('keeps each row once if files are not in the order that they claim', async () => {
   const batches = randomPoints(2);
   const files = new Files(batches);

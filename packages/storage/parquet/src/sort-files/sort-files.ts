@@ -35,7 +35,7 @@ const runsAtOnce = { min: 16, max: 64 };
 
 const temporary: Compression = { zstdLevel: 1, randomColumns: [] };
 /** Longer pages let zstd find the times that series share. */
-const final: Compression = { zstdLevel: 3, randomColumns: [], pageRows: 16_384 };
+const final: Compression = { zstdLevel: 3, randomColumns: [], pageRows: 16_384, seriesPageRowsMin: 2048 };
 
 /** A run, and the temporary files that it is in. */
 interface StoredRun {

@@ -120,20 +120,26 @@ export class RowSorter {
     if (!values) return undefined;
     const { physical } = leaf.node.leaf!;
     const isWide = physical === PhysicalType.DOUBLE || physical === PhysicalType.INT64;
+    const varied = compression.variedColumns?.get(leaf.path[0]!);
+    const bordersIn = (rows: Int32Array): number[] | undefined => {
+      if (varied?.hasPagesByKey) return bordersOf(rows, this.#series);
+      // Neighbouring series often have the same times, which compress only within a page.
+      if (!isWide || leaf === this.#timeLeaf || compression.seriesPageRowsMin === undefined) return undefined;
+      const borders = bordersOf(rows, this.#series);
+      return rows.length >= compression.seriesPageRowsMin * borders.length ? borders : undefined;
+    };
     // A dictionary of many numbers is built for each row group, so that it stays in the processor's cache.
     if (isWide && values.column.length > values.positions.length * sharedDictionaryShareMax)
       return rowGroups.map((rows) => {
         const own = this.#rowReader.gatherNumbers(rows);
         const dictionary = buildDictionary(own.column, physical, false, probationValues);
-        const chunk = encodeChunk(leaf, own, rows.length, dictionary, compression);
+        const chunk = encodeChunk(leaf, own, rows.length, dictionary, compression, bordersIn(rows));
         if (dictionary) releaseDictionary(dictionary);
         return chunk;
       });
-    const varied = compression.variedColumns?.get(leaf.path[0]!);
     const dictionary = buildDictionary(values.column, physical, !varied, probationValues);
     const chunks = rowGroups.map((own) => {
-      const borders = varied?.hasPagesByKey ? bordersOf(own, this.#series) : undefined;
-      return encodeChunk(leaf, this.#rowReader.gather(own), own.length, dictionary, compression, borders);
+      return encodeChunk(leaf, this.#rowReader.gather(own), own.length, dictionary, compression, bordersIn(own));
     });
     if (dictionary) releaseDictionary(dictionary);
     return chunks;
