@@ -1,0 +1,60 @@
+// Most uses of Node's internals fall back silently. These tests fail instead when a new version of Node changes one.
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { globSync, readFileSync } from 'node:fs';
+import { createServer, get, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { expect, it } from '@jest/globals';
+import { serverFlags } from './server-flags.ts';
+
+const root = join(import.meta.dirname, '..');
+const read = (path: string): string => readFileSync(join(root, path), 'utf8');
+
+it('finds no use of internals that the manual does not list', () => {
+  const internals =
+    /\b(_handle|_writeState|_(read|writ)ableState|_httpMessage|setFlagsFromString|measureMemory)\b|process\.binding/;
+  const sources = globSync('{packages,packages/*,services}/*/src/**/*.ts', { cwd: root });
+  const users = sources.filter(
+    (path) => !/\.test\.ts$|\/(testing|node_modules)\//.test(path) && internals.test(read(path)),
+  );
+  const manual = read('docs/design/dependencies.md');
+  expect(users).not.toEqual([]);
+  expect(users.filter((path) => !manual.includes(`(../../${path})`))).toEqual([]);
+});
+
+it("finds a socket's handle and its current response", async () => {
+  await using server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const request = get({ host: '127.0.0.1', port: (server.address() as AddressInfo).port, agent: false });
+  const [{ socket }, response] = (await once(server, 'request')) as [IncomingMessage, ServerResponse];
+  const { writeQueueSize, readStart, readStop } = Reflect.get(socket, '_handle') ?? {};
+  const isCurrent = Reflect.get(socket, '_httpMessage') === response;
+  response.end();
+  await once(request, 'close');
+  expect([writeQueueSize, typeof readStart, typeof readStop, isCurrent]).toEqual([0, 'function', 'function', true]);
+});
+
+it.each(['collectGarbage', 'collectInSteps'])(
+  "%s frees old objects under the server's flags, without a warning",
+  (name) => {
+    const program = `
+    import * as garbage from './packages/platform/runtime/src/memory/garbage.ts';
+    process.on('warning', ({ message }) => console.log(message));
+    const kept = [{}];
+    const weak = new WeakRef(kept[0]);
+    garbage.collectGarbage();
+    kept.length = 0;
+    await new Promise(setImmediate);
+    const alive = setInterval(() => {}, 1);
+    await garbage.${name}();
+    clearInterval(alive);
+    console.log(weak.deref() ? 'kept' : 'freed');`;
+    const args = [...serverFlags, '--input-type=module', '--eval', program];
+    expect(execFileSync(process.execPath, args, { cwd: root, encoding: 'utf8' })).toBe('freed\n');
+  },
+);
+
+it("loads modules with Node, and not in Jest's sandbox", () => {
+  expect(globSync('package.json', { cwd: root })).toBeInstanceOf(Array);
+});
