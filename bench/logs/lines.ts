@@ -123,12 +123,14 @@ export interface LogRequestsOptions {
   readonly linesPerSecond?: number;
   /** Default 2000. */
   readonly linesPerRequest?: number;
+  /** Leaves out the severity and the ids, as an agent does that reads files. */
+  readonly isBare?: boolean;
 }
 
 type TimedLine = LogLine & { readonly timeNs: bigint };
 
 /** Writes an ExportLogsServiceRequest with a resource for each pod. The generated encoder is slower than the databases. */
-function encodeRequest(lines: readonly TimedLine[]): Uint8Array {
+function encodeRequest(lines: readonly TimedLine[], isBare = false): Uint8Array {
   const wire = new WireWriter(400 * lines.length);
   const scratch = Buffer.alloc(4096);
   const text = (field: number, value: string, encoding: BufferEncoding = 'utf8') =>
@@ -146,6 +148,7 @@ function encodeRequest(lines: readonly TimedLine[]): Uint8Array {
   const record = ({ timeNs, level, body, traceId, spanId }: TimedLine) => {
     wire.tag(1, 1);
     wire.fixed64(Number(BigInt.asIntN(32, timeNs)), Number(timeNs >> 32n));
+    if (isBare) return message(5, () => text(1, body));
     wire.tag(2, 0);
     wire.varint32(severityNumbers[level]);
     text(3, level);
@@ -177,6 +180,6 @@ export function* logRequests(options: LogRequestsOptions): Generator<Uint8Array>
       const timeNs = startNs + BigInt(offsetUs) * 1000n + 1n;
       return { timeNs, ...logLine(first + i, Number(timeNs / 1_000_000n)) };
     });
-    yield encodeRequest(own);
+    yield encodeRequest(own, options.isBare);
   }
 }
