@@ -65,7 +65,9 @@ export class Segments {
   cutsIn(range: BoundedRange): string {
     const [first, last] = this.#intervalsOf(range);
     const cuts = this.#extents.subarray(extentWidth * first + lastHighAt, extentWidth * last + lastHighAt);
-    return `${cuts} ${this.#segmentOfInterval.slice(first, last + 1).map((segment) => Number(segment !== outside))}`;
+    const isSegment = Buffer.allocUnsafe(last + 1 - first);
+    for (let i = first; i <= last; i++) isSegment[i - first] = Number(this.#segmentOfInterval[i] !== outside);
+    return Buffer.concat([new Uint8Array(cuts.buffer, cuts.byteOffset, cuts.byteLength), isSegment]).toString('base64');
   }
 
   /** The first segment within a range, or `outside`. */

@@ -110,7 +110,6 @@ export interface StreamRows {
 
 /** A stream with fewer lines is read whole. It has about one page of each column. */
 const trimmedLinesMin = 8192;
-const minuteUs = Number(unitsNs.minutes / 1000n);
 
 /** The rows that have some lines. Undefined for a summary of version 1. */
 export async function rowsOfStreams(
@@ -125,16 +124,19 @@ export async function rowsOfStreams(
     lines[stream]! >= trimmedLinesMin &&
     part.numbers('isOrdered')[stream] === 1 &&
     (minUs > baseUs + part.numbers('firsts')[stream]! || maxUs < baseUs + part.numbers('lasts')[stream]!);
-  const minutes = summary.has('minutes') && wanted.some(isTrimmed) ? await summary.read('minutes') : undefined;
+  // A sorted day may have too few lines for cells of minutes.
+  const unit = summary.has('minutes') ? 'minutes' : 'hours';
+  const unitUs = Number(unitsNs[unit] / 1000n);
+  const cells = summary.has(unit) && wanted.some(isTrimmed) ? await summary.read(unit) : undefined;
   const all: RowRange[] = [];
   let ownRows = 0;
   for (const times of wanted) {
     const { stream, minUs, maxUs } = times;
     let from = starts[stream]!;
     let to = from + lines[stream]! + gaps[stream]!;
-    if (minutes && isTrimmed(times)) {
-      to = from + linesBefore(part, minutes, stream, Math.floor((maxUs - baseUs) / minuteUs) + 1);
-      from += linesBefore(part, minutes, stream, Math.floor((minUs - baseUs) / minuteUs));
+    if (cells && isTrimmed(times)) {
+      to = from + linesBefore(part, cells, stream, Math.floor((maxUs - baseUs) / unitUs) + 1);
+      from += linesBefore(part, cells, stream, Math.floor((minUs - baseUs) / unitUs));
     }
     ownRows += to - from - gaps[stream]!;
     if (from < to) all.push({ from, to });
@@ -148,8 +150,8 @@ export async function rowsOfStreams(
   return { ranges, isExact: ownRows === ranges.reduce((sum, { from, to }) => sum + to - from, 0) };
 }
 
-/** The number of a stream's lines before the start of a minute. */
-function linesBefore(groups: Part, cells: Part, stream: number, minute: number): number {
+/** The number of a stream's lines before the start of a minute or hour. */
+function linesBefore(groups: Part, cells: Part, stream: number, unit: number): number {
   const streamNumbers = groups.numbers('streamNumbers');
   const [lengths, distances, counts] = [cells.numbers('lengths'), cells.numbers('distances'), cells.numbers('counts')];
   let lines = 0;
@@ -157,7 +159,7 @@ function linesBefore(groups: Part, cells: Part, stream: number, minute: number):
     if (streamNumbers[group] !== stream) continue;
     for (let cell = first, slot = 0; cell < first + lengths[group]!; cell++) {
       slot += distances[cell]!;
-      if (slot < 2 * minute) lines += counts[cell]!;
+      if (slot < 2 * unit) lines += counts[cell]!;
     }
   }
   return lines;

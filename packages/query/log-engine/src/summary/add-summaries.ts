@@ -103,8 +103,7 @@ async function fetchSummary(
     return { selection, open: () => (adderOf) => addTotals(selected, whole!, adderOf) };
   if (!byUnit) return mayUseRows ? fetchRows(selected, segments, run) : undefined;
   const cells = await summary.read(byUnit.unit);
-  const buckets = Int32Array.from(byUnit.buckets);
-  return cells && { selection, open: () => (adderOf) => addCells(selected, cells, buckets, adderOf) };
+  return cells && { selection, open: () => (adderOf) => addCells(selected, cells, byUnit.buckets, adderOf) };
 }
 
 /** Shows the labels of some streams to the query, and adds no lines. */
@@ -151,21 +150,36 @@ function coarsestUnit(times: BoundedRange, summary: LogSummary, query: SummaryQu
   return undefined;
 }
 
+/** The buckets of whole slots, by their base and unit. The row groups of a sorted day have the same 2,880 slots. */
+const slotBuckets = new WeakMap<SummaryQuery, Map<string, (number | undefined)[]>>();
+
 /** Undefined if a slot isn't within one bucket. */
 function bucketsOf(
   times: BoundedRange,
   { info }: LogSummary,
   unitNs: bigint,
   query: SummaryQuery,
-): number[] | undefined {
-  const buckets: number[] = [];
+): Int32Array | undefined {
+  const baseNs = BigInt(info.baseNs);
+  const slotOf = (ns: bigint) => 2 * Number((ns - baseNs) / unitNs) + Number((ns - baseNs) % unitNs > 0n);
+  const startOf = (slot: number) => baseNs + BigInt(slot >> 1) * unitNs + BigInt(slot & 1);
+  const [first, last] = [Math.max(0, slotOf(times.min)), slotOf(times.max)];
   const whole = query.bucketOf(times);
-  const add = (first: bigint, last: bigint): boolean => {
-    const [min, max] = [first < times.min ? times.min : first, last > times.max ? times.max : last];
-    const bucket = min > max ? -1 : (whole ?? query.bucketOf({ min, max }));
-    return bucket !== undefined && buckets.push(bucket) > 0;
-  };
-  for (let start = BigInt(info.baseNs); start <= times.max; start += unitNs)
-    if (!add(start, start) || !add(start + 1n, start + unitNs - 1n)) return undefined;
+  const buckets = new Int32Array((last | 1) + 1).fill(-1);
+  if (whole !== undefined) return buckets.fill(whole, first, last + 1);
+  const ofQuery = slotBuckets.get(query) ?? slotBuckets.set(query, new Map()).get(query)!;
+  const key = `${baseNs} ${unitNs}`;
+  const known = ofQuery.get(key) ?? ofQuery.set(key, []).get(key)!;
+  for (let slot = first; slot <= last; slot++) {
+    const bucket =
+      known[slot] ??
+      query.bucketOf({
+        min: slot === first ? times.min : startOf(slot),
+        max: slot === last ? times.max : startOf(slot + 1) - 1n,
+      });
+    if (bucket === undefined) return undefined;
+    if (slot !== first && slot !== last) known[slot] = bucket;
+    buckets[slot] = bucket;
+  }
   return buckets;
 }

@@ -159,3 +159,18 @@ test.each<[string, Query]>([
   const restricted = stored.map((group) => logGroup(`${group.key} restricted`, group.rows, { ...group, policy }));
   expect(await query(restricted)).toEqual(await query(permitted));
 });
+
+test('reads only the hours of a range from a day that has too few lines for cells of minutes', async () => {
+  const entries = Array.from({ length: 8640 }, (_, i) => [at(10 * i), `${i}`, { level: `l${i % 4}` }] as const);
+  const groups = await storeLines([{ labels: { app: 'a' }, entries }], 'summarized');
+  const { rows, summary } = groups[0]!;
+  expect((await summary!())!.has('minutes')).toBe(false);
+  const [readRows, read] = [rows.readRows.bind(rows), new Set<string>()];
+  rows.readRows = (paths, from, to) => {
+    read.add(`${from} to ${to}`);
+    return readRows(paths, from, to);
+  };
+  const found = await searchLogs(all, { groups, ...between(3600, 10_790), limit: 5000, direction: 'forward' });
+  expect(found.map(({ line }) => line)).toEqual(entries.slice(360, 1079).map(([, line]) => line));
+  expect([...read]).toEqual(['360 to 1080']);
+});

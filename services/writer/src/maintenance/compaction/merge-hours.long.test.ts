@@ -186,3 +186,34 @@ it('merges hours only when their rows have reached the age of a condition', asyn
   expect(await maintainAfter(3)).toEqual(['hour=20-00', 'hour=20-01']);
   expect(await maintainAfter(24 * 60)).toEqual(['day=20']);
 });
+
+it('sorts merged hours of logs by stream, and keeps the order of lines with one time', async () => {
+  const streams = ['shop b', 'cart a', 'shop a'];
+  const resourceLogs = (hour: number) =>
+    streams.map((stream) => ({
+      resource: {
+        attributes: ['service.name', 'k8s.pod.name'].map((key, i) => ({
+          key,
+          value: { stringValue: stream.split(' ')[i] },
+        })),
+      },
+      scopeLogs: [
+        {
+          logRecords: bodies(stream, hour).map((stringValue, i) => ({
+            timeUnixNano: timeOf(hour, i >> 2),
+            body: { stringValue },
+          })),
+        },
+      ],
+    }));
+  const bodies = (stream: string, hour: number) => Array.from({ length: 700 }, (_, i) => `${stream} ${hour} ${i}`);
+  const rowsOf = (hour: number, lsn: number) => sealed('logs', [lsn], () => ({ resourceLogs: resourceLogs(hour) }))[0]!;
+  const { write, maintainAfter, files } = await start('logs', {}, rowsOf);
+  await write(0, 5, 13);
+  await maintainAfter(3);
+  await write(3);
+  expect(await maintainAfter(12 * 60)).toEqual(['day=20']);
+  const expected = streams.toSorted().flatMap((stream) => [0, 3, 5, 13].flatMap((hour) => bodies(stream, hour)));
+  expect((await reader.query(await files(), 'SELECT body FROM FILES')).flat()).toEqual(expected);
+  expect(existsSync(sideFileOf((await files())[0]!, 'logSummary'))).toBe(true);
+});

@@ -25,7 +25,7 @@ import { commitReplacement } from '../rewrite/commit-replacement.ts';
 import { builtSideFiles } from './add-side-files.ts';
 import { chooseMerges, filesOf, type Hours, hourMs, hoursPerDay, type Merge } from './choose-hours.ts';
 import { download, sourcesToJoin } from './combine-files.ts';
-import { seriesOrderOf, sortSeries } from './sort-series.ts';
+import { FormerEncodingError, seriesOrderOf, sortSeries, streamOrderOf } from './sort-series.ts';
 import { retentionOf } from './table-retention.ts';
 
 /**
@@ -78,8 +78,13 @@ function hoursOfFile(file: DataFile, metadata: TableMetadata): Hours {
 /** Replaces the runs with one, in a single commit. Throws like `sortSeries`, and ParquetError. */
 export async function mergeHours(context: MaintenanceContext, table: MaintainedTable, merge: Merge): Promise<void> {
   const target = { specId: await daySpecId(context, table), partition: [merge.day] };
-  if (seriesOrderOf(table)) await sortSeries(context, table, merge.runs, target);
-  else await concatenate(context, table, merge, target);
+  if (seriesOrderOf(table)) return sortSeries(context, table, merge.runs, target);
+  if (!streamOrderOf(table)) return concatenate(context, table, merge, target);
+  await sortSeries(context, table, merge.runs, target).catch((error) => {
+    // Row groups with former encodings or types can still be copied.
+    if (!(error instanceof FormerEncodingError || error instanceof NotRewritableError)) throw error;
+    return concatenate(context, table, merge, target);
+  });
 }
 
 /** Adds the partition spec to the table if it is missing. */

@@ -21,6 +21,7 @@ import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { commitReplacement } from '../rewrite/commit-replacement.ts';
 import { builtSideFiles } from './add-side-files.ts';
+import { filesOf } from './choose-hours.ts';
 import type { FileRun } from './choose-runs.ts';
 
 /** The order of a table's rows, if compaction sorts them by series. */
@@ -66,7 +67,7 @@ export async function sortSeries(
   const { stopping: signal } = context;
   const { metadata } = table.state;
   const order = (seriesOrderOf(table) ?? streamOrderOf(table))!;
-  const remove = runs.flatMap(({ files }) => files);
+  const remove = filesOf({ runs });
   const columns = columnsOfIceberg([...currentSchema(metadata).fields, ...versionFields]);
   const timeId = currentSchema(metadata).fields.find(({ name }) => name === order.time)?.id;
   const endOf = (file: DataFile) => {
@@ -88,11 +89,17 @@ export async function sortSeries(
     const paths = await (seriesOrderOf(table)
       ? context.jobs.run('sort', { ...job, sorted, unsorted }, signal)
       : // Lines are in memory twice: as they were read, and in their pages.
-        context.jobs.run('regroup', { ...job, bytesMax: job.bytesMax / 2, files: unsorted, compression }, signal));
+        context.jobs.run(
+          'regroup',
+          { ...job, bytesMax: job.bytesMax / 2, files: filesOf({ runs: byTime }).map(pathOf), compression },
+          signal,
+        ));
     const { 'spec-id': specId, partition } = remove[0]!;
     const sources = await sourcesOf(paths, target ?? { specId, partition });
     const addSideFiles = builtSideFiles(context, table, Object.keys(table.state.signal!.sideFiles));
-    stored.push(...(await storeRun(context, metadata, sources, { fileBytesMax: sortedFileBytesMax, addSideFiles })));
+    // Merged hours of logs stay in one file, because a later merge would take only the small files of their run.
+    const fileBytesMax = target && streamOrderOf(table) ? Infinity : sortedFileBytesMax;
+    stored.push(...(await storeRun(context, metadata, sources, { fileBytesMax, addSideFiles })));
     const [before, after] = [remove, stored.map(({ dataFile }) => dataFile)].map(totalRows);
     if (before !== after) throw new ParquetError(`files that list ${before} rows have ${after}`);
   }).finally(() => rm(folder, { recursive: true, force: true }));
