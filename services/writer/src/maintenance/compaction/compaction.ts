@@ -27,7 +27,7 @@ import { addSideFiles, type CheckedFiles } from './add-side-files.ts';
 import { besideFirst, chooseMisnamedFiles, chooseSmallFiles } from './choose-files.ts';
 import { filesOf, WaitingMerges } from './choose-hours.ts';
 import { chooseRuns, type FileRun, freeBytesPerSortedByte, type RunPolicy, shortLivedFiles } from './choose-runs.ts';
-import { chooseStreamSorts } from './choose-streams.ts';
+import { chooseStreamSorts, type StreamPolicy } from './choose-streams.ts';
 import { combineFiles, type LocalFile } from './combine-files.ts';
 import { compactKeys } from './compact-keys.ts';
 import { HourStates } from './hour-states.ts';
@@ -100,8 +100,7 @@ export async function compactTable(
   const lines = small.filter((file) => mayBeSortedByStream(table, file) && !unsortable.has(file));
   const policy = runPolicy(context, table, [...sortable, ...lines], notes);
   const isQuiet = notes.hasBurstEnded || isIdleTable(context, metadata);
-  const isFinished = (file: DataFile) => isQuiet || policy.stateOf(file) === 'finished';
-  const streams = chooseStreamSorts(lines, metadata, isFinished, retentionOf(context.config, table)?.bytesMax);
+  const streams = chooseStreamSorts(lines, metadata, streamPolicy(context, table, isQuiet ? allFinished : policy));
   const trickled = findTrickledFiles(context, table, notes.isByHand ? [] : small);
   const waiting = new Set([...streams.waiting, ...trickled.waiting]);
   const combinable = small.filter((file) => !isSortable(file) && isCombinable(table, file) && !waiting.has(file));
@@ -152,6 +151,16 @@ function sortableTest(table: MaintainedTable, unsortable?: ExcludedFiles): (file
 }
 
 const allFinished: RunPolicy = { stateOf: () => 'finished', unsortedMin: 1 };
+
+const streamPolicy = (
+  { config }: Pick<MaintenanceContext, 'config'>,
+  table: MaintainedTable,
+  { stateOf }: RunPolicy,
+): StreamPolicy => ({
+  stateOf,
+  smallBytesMax: config.compactFileBytesMax,
+  tableBytesMax: retentionOf(config, table)?.bytesMax,
+});
 
 function runPolicy(
   context: MaintenanceContext,
@@ -359,16 +368,15 @@ export async function findFilesToCompact(
 ): Promise<DataFile[]> {
   const files = takesRows(table.state.metadata) ? await findSmallFiles(context, table, new Map()) : [];
   const found = new Set<DataFile>();
-  const bytesMax = retentionOf(context.config, table)?.bytesMax;
+  const ofStreams = streamPolicy(context, table, allFinished);
   const isSortable = sortableTest(table);
   for (;;) {
     const { sortable = [], other = [] } = Object.groupBy(
       files.filter((file) => !found.has(file) && isCombinable(table, file)),
       (file) => (isSortable(file) ? 'sortable' : 'other'),
     );
-    const lines = other.filter((file) => mayBeSortedByStream(table, file));
-    const runs =
-      chooseRuns(sortable, allFinished) ?? chooseStreamSorts(lines, table.state.metadata, () => true, bytesMax).due;
+    const lines = files.filter((file) => !found.has(file) && mayBeSortedByStream(table, file));
+    const runs = chooseRuns(sortable, allFinished) ?? chooseStreamSorts(lines, table.state.metadata, ofStreams).due;
     const group = runs?.flatMap((run) => run.files) ?? chooseSmallFiles(context, table, other);
     if (!group) break;
     for (const file of group) found.add(file);
