@@ -93,3 +93,22 @@ test.each([
   );
   expect(found).toBe(expected);
 });
+
+test.each(['topk(3', 'bottomk(2', 'topk(300'])('%s, …) is the same if it drops samples early', async (call) => {
+  const entries = Array.from(
+    { length: 600 },
+    (_, i) => [epochNs + BigInt(i), `id=${(7 * i) % 200} v=${i % 50 > 0 ? i % 23 : 'NaN'}`] as const,
+  );
+  const options = {
+    groups: await storeLines([{ labels: { app: 'a' }, entries }]),
+    startNs: epochNs,
+    endNs: epochNs + 600n,
+    stepNs: 150n,
+  };
+  const sums = 'sum by (id) (sum_over_time({app="a"} | logfmt | unwrap v [1s]))';
+  const [early, late] = await Promise.all(
+    [sums, `${sums} * 1`].map((operand) => evaluateMetric(parseQuery(`${call}, ${operand})`) as MetricQuery, options)),
+  );
+  expect(early!.series.length).toBeGreaterThan(2);
+  expect(early).toEqual(late);
+});

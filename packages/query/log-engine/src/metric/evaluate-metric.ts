@@ -129,7 +129,7 @@ class RangeEvaluation {
 
   /** Reads the lines until the end, or until there are more than `seriesMax` series. */
   async scan(seriesMax: number): Promise<void> {
-    const isCut = () => this.#sampler.series.labels.length > seriesMax;
+    const isCut = () => this.#sampler.count > seriesMax;
     // The newest rows come first, because their files are the first to be replaced.
     const request = { times: this.#segments.range, direction: 'backward', needs: this.#select.plan.textNeeds } as const;
     for await (const window of this.#run.windows(request)) {
@@ -196,17 +196,22 @@ class RangeEvaluation {
 
   /** Computes the windows of all series. */
   async vector(): Promise<Vector> {
-    const { frame } = this.#request;
+    const { frame, leaders } = this.#request;
     const pauseEvery = this.#collector.isCostly ? 1 : windowsBetweenPauses;
     const vector: Vector = [];
     let windows = 0;
-    for (const [series, labels] of this.#sampler.series.labels.entries()) {
+    for (let series = 0; series < this.#sampler.count; series++) {
+      let isKept = !leaders;
       const { segments, valueIn } = this.#collector.read(series);
       for (const cursor = new WindowCursor(this.#segments, segments); cursor.next(); ) {
-        frame.add(cursor.step, valueIn(cursor.from, cursor.to, this.#segments.windows[cursor.step]!.endNs));
+        const value = valueIn(cursor.from, cursor.to, this.#segments.windows[cursor.step]!.endNs);
+        if (!leaders || leaders.admit(cursor.step, value)) {
+          frame.add(cursor.step, value);
+          isKept = true;
+        }
         if (++windows % pauseEvery === 0) await this.#run.pause();
       }
-      vector.push(frame.take(labels));
+      if (isKept) vector.push(frame.take(this.#sampler.labelsOf(series)));
     }
     return vector;
   }

@@ -63,11 +63,12 @@ export class GroupResults {
   /** The collector for a group's samples. All of them must be added before those of the next group. */
   collectorOf(group: LogGroup): PartialAggregates {
     const { sampler, total, create } = this.#options;
-    if (this.#current?.group !== group) {
+    // A group that has brought too many series adds its further samples to the total.
+    if (this.#current?.group !== group || sampler.count >= seriesMax) {
       this.endGroup();
       this.#current = {
         group,
-        collector: this.#missing.has(group) && sampler.series.labels.length < seriesMax ? create() : total,
+        collector: this.#missing.has(group) && sampler.count < seriesMax ? create() : total,
       };
     }
     return this.#current.collector;
@@ -81,10 +82,13 @@ export class GroupResults {
     this.#current = undefined;
     if (collector !== total) {
       const first = segments.firstIn(group.times);
-      const all = sampler.series.labels.map((labels, series) => ({ labels, cells: collector.take(series, first) }));
-      const kept = all.filter(({ cells }) => cells.length > 0);
-      this.#add(group, kept);
-      if (!sampler.isFull && kept.length < seriesMax) this.#keep(group, kept);
+      const kept: Kept[] | undefined = !sampler.isFull && sampler.count < seriesMax ? [] : undefined;
+      for (let series = 0; series < sampler.count; series++) {
+        const cells = collector.take(series, first);
+        total.addTaken(series, cells, first);
+        if (cells.length > 0) kept?.push({ labels: sampler.labelsOf(series), cells });
+      }
+      if (kept) this.#keep(group, kept);
     }
     this.#missing.delete(group);
   }

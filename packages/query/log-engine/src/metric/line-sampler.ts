@@ -9,6 +9,7 @@ export const noSeries = -1;
 /** The memory of a series and of each of its names and values, besides their characters. */
 const seriesBytes = 300;
 const stringBytes = 60;
+const absentBytes = 8;
 
 interface SamplerOptions {
   /** The samples of further series are dropped. */
@@ -17,9 +18,11 @@ interface SamplerOptions {
 }
 
 export class LineSampler {
-  readonly series = new SeriesTable<Labels>();
   /** The value of the last sample. */
   value = 0;
+  readonly #series = new SeriesTable<Labels | undefined>();
+  /** For `by`, the keys of all series, one after the other. Labels are made of them when they are asked for. */
+  readonly #keys: (string | undefined)[] = [];
   readonly #line: Line;
   readonly #sample: () => number | undefined;
   readonly #grouping: Sampling['grouping'];
@@ -57,12 +60,7 @@ export class LineSampler {
     const [by, key] = [this.#by, this.#key];
     if (by) for (let i = 0; i < by.length; i++) key[i] = by[i]!.value;
     else key[0] = JSON.stringify(seriesLabels(this.#line, this.#grouping));
-    const known = this.series.find(key);
-    if (known >= 0) return known;
-    if (!by) return this.#addSeries(seriesLabels(this.#line, this.#grouping));
-    const labels: string[] = [];
-    for (const { name, value } of by) if (value !== undefined) labels.push(name, value);
-    return this.#addSeries(labels);
+    return this.#seriesOfKey();
   }
 
   /** The series with these labels, or `noSeries`. */
@@ -71,18 +69,44 @@ export class LineSampler {
     const valueNamed = (name: string) => labels.find((_, i) => i % 2 === 1 && labels[i - 1] === name);
     if (by) for (let i = 0; i < by.length; i++) key[i] = valueNamed(by[i]!.name);
     else key[0] = JSON.stringify(labels);
-    const known = this.series.find(key);
-    return known >= 0 ? known : this.#addSeries(labels);
+    return this.#seriesOfKey();
+  }
+
+  /** The number of series. */
+  get count(): number {
+    return this.#series.labels.length;
   }
 
   /** Whether the samples of further series are dropped. */
   get isFull(): boolean {
-    return this.series.labels.length >= this.#options.seriesMax;
+    return this.count >= this.#options.seriesMax;
   }
 
-  #addSeries(labels: Labels): number {
+  labelsOf(series: number): Labels {
+    const by = this.#by;
+    if (!by) return this.#series.labels[series]!;
+    const labels: string[] = [];
+    for (let i = 0; i < by.length; i++) {
+      const value = this.#keys[series * by.length + i];
+      if (value !== undefined) labels.push(by[i]!.name, value);
+    }
+    return labels;
+  }
+
+  #seriesOfKey(): number {
+    const key = this.#key;
+    const known = this.#series.find(key);
+    if (known >= 0) return known;
     if (this.isFull) return noSeries;
-    this.#options.reserve(labels.reduce((bytes, { length }) => bytes + stringBytes + 2 * length, seriesBytes));
-    return this.series.add(this.#key, labels);
+    const labels: Labels | undefined = this.#by ? undefined : JSON.parse(key[0]!);
+    let bytes = seriesBytes;
+    if (labels) for (const text of labels) bytes += stringBytes + 2 * text.length;
+    else
+      for (const value of key) {
+        this.#keys.push(value);
+        bytes += value === undefined ? absentBytes : 2 * (stringBytes + value.length);
+      }
+    this.#options.reserve(bytes);
+    return this.#series.add(key, labels);
   }
 }

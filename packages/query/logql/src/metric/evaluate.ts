@@ -37,6 +37,7 @@ import type {
   VectorAggregation,
 } from '../ast.ts';
 import { templatesOf } from '../pipeline/usage.ts';
+import { Leaders } from './leaders.ts';
 
 /** The times of evaluation, from `startNs` up to and including `endNs`. An instant query has the step 0. */
 export interface Steps {
@@ -53,6 +54,8 @@ export interface RangeRequest {
   readonly frame: Frame;
   /** Whether the series are the result of the query. Then it is enough to return one more than `seriesMax`. */
   readonly isResult: boolean;
+  /** Set below `topk` and `bottomk`. Samples that it doesn't admit may be left out. */
+  readonly leaders?: Leaders | undefined;
 }
 
 /** Evaluates a range aggregation. For `absent_over_time`, it counts the samples. */
@@ -114,34 +117,36 @@ const withoutEmpty = (labels: Labels): Labels =>
 const withoutEmptyLabels = (vector: Vector): Vector =>
   vector.map((series) => ({ ...series, labels: withoutEmpty(series.labels) }));
 
+type EvaluateRange = (range: RangeAggregation, leaders?: Leaders) => Promise<Vector>;
+
 class Evaluation {
   readonly #frame: Frame;
-  readonly #source: (range: RangeAggregation) => Promise<Vector>;
+  readonly #source: EvaluateRange;
   readonly #options: EvaluateOptions;
 
-  constructor(frame: Frame, source: (range: RangeAggregation) => Promise<Vector>, options: EvaluateOptions) {
+  constructor(frame: Frame, source: EvaluateRange, options: EvaluateOptions) {
     this.#frame = frame;
     this.#source = source;
     this.#options = options;
   }
 
-  async vector(query: MetricQuery): Promise<Vector> {
+  async vector(query: MetricQuery, leaders?: Leaders): Promise<Vector> {
     const { budget, steps } = this.#frame;
     const used = budget.used;
-    const vector = await this.#evaluate(withExtremeInRange(withSumInRange(query)));
+    const vector = await this.#evaluate(withExtremeInRange(withSumInRange(query)), leaders);
     // The operands are no longer in memory.
     budget.used = used + sizeOf(vector, steps);
     await budget.pause();
     return vector;
   }
 
-  async #evaluate(query: MetricQuery): Promise<Vector> {
+  async #evaluate(query: MetricQuery, leaders: Leaders | undefined): Promise<Vector> {
     switch (query.type) {
       case 'number':
       case 'vector':
         return [this.#constant([], query.value)];
       case 'range':
-        return query.operator === 'absent_over_time' ? this.#absent(query) : this.#source(query);
+        return query.operator === 'absent_over_time' ? this.#absent(query) : this.#source(query, leaders);
       case 'aggregation':
         return this.#aggregation(query);
       case 'binary':
@@ -172,13 +177,15 @@ class Evaluation {
   async #aggregation({ operator, parameter, grouping = allTogether, operand }: VectorAggregation): Promise<Vector> {
     if (operator === 'approx_topk' && this.#options.stepNs > 0n)
       throw new QueryError('BAD_QUERY', 'approx_topk is only supported for instant queries; use topk');
-    let vector = await this.vector(operand);
+    const isTop = operator === 'topk' || operator === 'bottomk' || operator === 'approx_topk';
+    const isOneGroup = !grouping.without && grouping.names.length === 0;
+    const sign = operator === 'bottomk' ? -1 : 1;
+    let vector = await this.vector(operand, isTop && isOneGroup ? Leaders.of(parameter!, sign) : undefined);
     if (operator === 'sort' || operator === 'sort_desc')
       return vector.sort((a, b) => compareFloats(a.values[0]!, b.values[0]!, operator === 'sort' ? 1 : -1));
-    if (operator !== 'topk' && operator !== 'bottomk' && operator !== 'approx_topk')
+    if (!isTop)
       return aggregate(this.#frame, operator, grouping, grouping.without ? withoutEmptyLabels(vector) : vector);
-    if (this.#frame.steps === 1 && !grouping.without && grouping.names.length === 0)
-      vector = candidatesOf(vector, parameter!, operator === 'bottomk' ? -1 : 1);
+    if (this.#frame.steps === 1 && isOneGroup) vector = candidatesOf(vector, parameter!, sign);
     // Of equal values, those with the first labels are taken.
     vector.sort((a, b) => compareLabels(a.labels, b.labels));
     return aggregateTop(
@@ -270,7 +277,7 @@ export async function evaluateQuery(
   const root = withSumInRange(query);
   const evaluation = new Evaluation(
     frame,
-    (range) => source({ range, timesNs, frame, isResult: range === root }),
+    (range, leaders) => source({ range, leaders, timesNs, frame, isResult: range === root }),
     options,
   );
   const vector = await evaluation
