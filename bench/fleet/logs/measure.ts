@@ -1,5 +1,5 @@
 // `npm run bench -- fleet --logs [--victoria-logs PATH]`: sends a cluster's log lines to SignalDB and VictoriaLogs at
-// once, queries both, and compares the results. With `--dir`, a later run only queries.
+// once, queries both meanwhile and afterwards, and compares the results. With `--dir`, a later run only queries.
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -11,9 +11,9 @@ import { cpuOf, peakMemoryOf, untilIdle } from '../../process-usage.ts';
 import { programAt, userPath } from '../../program.ts';
 import { figure, hardware, printTable, summaryRows } from '../../report.ts';
 import { pause, startSystem } from '../../system.ts';
-import { linesBySecond, linesPerSecond } from './lines.ts';
+import { sendAndQuery } from './during.ts';
+import { linesPerSecond } from './lines.ts';
 import { queriesOf } from './queries.ts';
-import { sendLines } from './send.ts';
 import { measureTail } from './tail.ts';
 
 type Server = LogServer & { readonly otlpUrl: string };
@@ -24,6 +24,8 @@ interface Stored {
   readonly hasPeer: boolean;
   /** The table of its ingest. */
   readonly ingest: string[][];
+  /** The table of the queries during it. */
+  readonly during?: string[][] | undefined;
 }
 
 const flagError = (message: string): Error =>
@@ -38,6 +40,8 @@ function flagsOf(args: string[]) {
     // Seconds after the last line. SignalDB maintains its tables each minute.
     settle: text('65'),
     rounds: text('3'),
+    // Rounds of queries during ingest in real time. Their CPU time counts as that of ingest, so measure this with 0.
+    during: text('7'),
     // Only the queries whose names match this regular expression. The tail's name is `tail`.
     only: text(''),
     // The server's CPU time instead of the client's waiting time, for a busy machine.
@@ -47,7 +51,7 @@ function flagsOf(args: string[]) {
     dir: { type: 'string' },
   } as const;
   const { values } = parseArgs({ args, options });
-  const integerOf = (name: 'minutes' | 'settle' | 'rounds', min: number): number => {
+  const integerOf = (name: 'minutes' | 'settle' | 'rounds' | 'during', min: number): number => {
     if (Number.isSafeInteger(Number(values[name])) && Number(values[name]) >= min) return Number(values[name]);
     throw flagError(`--${name} must be an integer of at least ${min}, not "${values[name]}"`);
   };
@@ -56,6 +60,7 @@ function flagsOf(args: string[]) {
     minutes: integerOf('minutes', 1),
     settle: integerOf('settle', 0),
     rounds: integerOf('rounds', 1),
+    during: integerOf('during', 0),
   };
 }
 
@@ -92,19 +97,27 @@ export async function measureLogs(args: string[]): Promise<void> {
     `\n${figure(linesPerSecond)} lines a second for ${(range.end - range.start) / 60} minutes; ${hardware()}.`,
   );
   printTable(stored.ingest);
+  if (stored.during) printTable(stored.during);
   const queries = await query(servers, range, flags, when);
   if (queries) printTable(queries);
   if (new RegExp(flags.only).test('tail')) printTable(await measureTail(servers));
 }
 
-async function ingest(servers: readonly Server[], { minutes, fast, settle }: Flags): Promise<Stored> {
+const namesOf = (only: string): string[] => Object.keys(queriesOf(0)).filter((name) => new RegExp(only).test(name));
+
+async function ingest(servers: readonly Server[], flags: Flags): Promise<Stored> {
+  const { minutes, fast, settle, only, rounds, during, cpu } = flags;
   const seconds = 60 * minutes;
   const start = 60 * Math.floor(Date.now() / 60_000) + (fast ? -seconds : 60);
   const cpuSince = (before?: number[]) => servers.map(({ pid }, i) => cpuOf(pid).total - (before?.[i] ?? 0));
   const idle = cpuSince();
   console.error('writing …');
   const urls = servers.map(({ otlpUrl }) => otlpUrl);
-  const requests = await sendLines(urls, linesBySecond(start, seconds), !fast);
+  const { requests, table } = await sendAndQuery(
+    servers,
+    { urls, start, seconds, isRealTime: !fast },
+    { names: namesOf(only), first: rounds + 1, count: fast ? 0 : during, unit: cpu ? 'cpuMs' : 'ms' },
+  );
   const writing = cpuSince(idle);
   await pause(1000 * settle);
   for (const server of servers) await untilIdle(server, 2000);
@@ -113,8 +126,12 @@ async function ingest(servers: readonly Server[], { minutes, fast, settle }: Fla
   return {
     range: { start, end: start + seconds, step: 60 },
     hasPeer: servers.length > 1,
+    during: table,
     ingest: [
-      [`${figure(lines)} lines in ${figure(requests)} requests`, ...servers.map(({ name }) => name)],
+      [
+        `${figure(lines)} lines in ${figure(requests)} requests${table ? ', with queries' : ''}`,
+        ...servers.map(({ name }) => name),
+      ],
       ['CPU seconds until the last acknowledgement', ...writing.map(figure)],
       ['CPU seconds with all maintenance', ...all.map(figure)],
       ['lines per CPU-second', ...all.map((cpu) => figure(lines / cpu))],
@@ -123,9 +140,9 @@ async function ingest(servers: readonly Server[], { minutes, fast, settle }: Fla
   };
 }
 
-/** No query precedes the first round. */
+/** Only the queries during ingest precede the first round. */
 async function query(servers: readonly Server[], range: Range, { rounds, only, cpu }: Flags, when: string) {
-  const names = Object.keys(queriesOf(0)).filter((name) => new RegExp(only).test(name));
+  const names = namesOf(only);
   if (names.length === 0) return undefined;
   const timings = names.map((): Timing[][] => []);
   for (let round = 0; round <= rounds; round++)

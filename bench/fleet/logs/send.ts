@@ -33,14 +33,24 @@ function* scheduled(seconds: Iterable<Line[]>): Generator<{ node: string; body: 
 /**
  * Sends each request to all URLs, compressed as the Collector does. Returns the number of requests.
  * @param isRealTime whether the requests of a second are spread over the next one. Otherwise none waits
+ * @param onProgress gets a Unix time in milliseconds, before which all lines are acknowledged
  */
-export async function sendLines(urls: readonly string[], seconds: Iterable<Line[]>, isRealTime: boolean) {
+export async function sendLines(
+  urls: readonly string[],
+  seconds: Iterable<Line[]>,
+  isRealTime: boolean,
+  onProgress?: (ms: number) => void,
+) {
   // Each node's Collector has its own connections.
   const agents = new Map<string, Agent>();
   const queue = scheduled(seconds);
   let requests = 0;
-  const sendEach = async () => {
+  const pendingMs: number[] = [];
+  const sendEach = async (_: unknown, sender: number) => {
     for (const { node, body, dueMs } of queue) {
+      pendingMs[sender] = dueMs;
+      // A request is due within two seconds of its lines.
+      onProgress?.(Math.min(...pendingMs) - 2000);
       const agent = agents.get(node) ?? new Agent({ keepAlive: true });
       agents.set(node, agent);
       const bytes = gzipSync(body, { level: 1 });
