@@ -124,6 +124,23 @@ export const jsonColumn = <T>(): ColumnForm<T> => ({
   },
 });
 
+/** As `jsonColumn`, for objects that many rows share. Each is converted once in a batch, and nobody may change it. */
+export function sharedJsonColumn<T extends object>(): ColumnForm<T> {
+  const parsed = new WeakMap<Vector, Map<string, T>>();
+  return {
+    ...jsonColumn<T>(),
+    write(values) {
+      const texts = new Map(Array.from(new Set(values), (value) => [value, JSON.stringify(value)]));
+      return textData(values.map((value) => texts.get(value)));
+    },
+    read(column, row) {
+      const known = parsed.get(column) ?? parsed.set(column, new Map()).get(column)!;
+      const text = textAt(column, row)!;
+      return known.get(text) ?? known.set(text, JSON.parse(text)).get(text)!;
+    },
+  };
+}
+
 /** Defines the rows of an answer. Fields are in camel case in the code, and columns in snake case (`traceId`, `trace_id`). */
 export function answerRows<C extends Readonly<Record<string, ColumnForm<unknown>>>>(forms: C): AnswerRows<RowOf<C>> {
   const columns = Object.entries(forms).map(([key, form]) => ({

@@ -27,8 +27,10 @@ export const lengthOfPairs = (pairs: readonly (readonly [string, string])[]): nu
   pairs.reduce((sum, [name, value]) => sum + name.length + value.length + 8, 0);
 
 export function entryBatches(entries: readonly LogEntry[]): RecordBatch[] {
+  const streams = new Set(entries.map(({ stream }) => stream));
+  const pairs = new Map(Array.from(streams, (stream) => [stream, [...stream]]));
   const rows = entries.map(({ timeNs, line, stream, metadata, parsed }) => {
-    return { timeNs, line, stream: [...stream], metadata: [...metadata], parsed: [...parsed] };
+    return { timeNs, line, stream: pairs.get(stream)!, metadata: [...metadata], parsed: [...parsed] };
   });
   return inBatches(logEntryRows, rows, ({ line, stream, metadata, parsed }) => {
     return line.length + lengthOfPairs(stream) + lengthOfPairs(metadata) + lengthOfPairs(parsed);

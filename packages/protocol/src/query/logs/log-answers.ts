@@ -1,5 +1,5 @@
 // The rows of the answers to `logTickets`.
-import { answerRows, floatsColumn, integerColumn, jsonColumn, textColumn } from '../answer-rows.ts';
+import { answerRows, floatsColumn, integerColumn, jsonColumn, sharedJsonColumn, textColumn } from '../answer-rows.ts';
 
 /** Pairs of name and value, sorted by name. */
 export type LabelPairs = readonly (readonly [string, string])[];
@@ -7,7 +7,7 @@ export type LabelPairs = readonly (readonly [string, string])[];
 export const logEntryRows = answerRows({
   timeNs: integerColumn,
   line: textColumn,
-  stream: jsonColumn<LabelPairs>(),
+  stream: sharedJsonColumn<LabelPairs>(),
   metadata: jsonColumn<LabelPairs>(),
   parsed: jsonColumn<LabelPairs>(),
 });

@@ -4,6 +4,7 @@ import type { RowGroup } from '@signaldb/columns';
 import type { LogQuery } from '@signaldb/logql';
 import { type LabelSet, readStreamLabel, readStreams, streamKey } from '../labels/index.ts';
 import type { ScanOptions } from '../search/search-logs.ts';
+import { gatheredRows } from '../select/gathered-rows.ts';
 import { codesIn } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { scanUnsummarized } from './summarized.ts';
@@ -34,9 +35,10 @@ function scanStreams(
 }
 
 async function forEachStream(query: LogQuery, options: ScanOptions, run: Run, visit: (stream: LabelSet) => void) {
-  for await (const { slice, rows } of scanStreams(query, options, run, visit)) {
-    const { codes, labels } = await readStreams(slice, run.signal);
-    for (const code of codesIn(codes, labels.length, rows)) visit(labels[code]!);
+  for await (const part of scanStreams(query, options, run, visit)) {
+    // In a file that isn't sorted by stream, hundreds of other streams lie between the selected rows.
+    const selected = part.rows.length === part.slice.rows ? part.slice : gatheredRows([part]);
+    for (const stream of (await readStreams(selected, run.signal)).labels) visit(stream);
   }
 }
 

@@ -5,6 +5,6 @@ export { type Combinations, combinationsOf } from './combinations.ts';
 export { type LabelColumn, type LabelSet, streamKey } from './label-column.ts';
 export { type Lines, readLines } from './lines.ts';
 export { distinctLabel, readLabel, readMetadata, readNames } from './read-label.ts';
-export { readRowLabels, readStreams } from './row-labels.ts';
+export { readLabelColumns, readRowLabels, readStreams } from './row-labels.ts';
 export { readStreamLabel } from './stored-labels.ts';
 export { withTenantLabel } from './tenant.ts';

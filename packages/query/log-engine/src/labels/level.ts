@@ -26,8 +26,11 @@ import { readOverflow } from './overflow.ts';
 import { isPushedRow, readDerivedRows, readPushed, scopes, sourcesOf } from './sources.ts';
 import { readSentMetadata, readStreamLabel } from './stored-labels.ts';
 
-/** The level of every row. Equal levels have equal codes. */
-export function readLevels(rows: RowGroup, signal?: AbortSignal): Promise<LabelColumn> {
+/**
+ * The level of every row. Equal levels have equal codes.
+ * @param lines those of the rows, if the caller has them
+ */
+export function readLevels(rows: RowGroup, signal?: AbortSignal, lines?: readonly string[]): Promise<LabelColumn> {
   return cached(rows, 'levels', async () => {
     const overflows = await Promise.all(scopes.map((scope) => readOverflow(rows, scope, signal)));
     const stored = new Set(sourcesOf(rows).map(({ name }) => name));
@@ -43,7 +46,8 @@ export function readLevels(rows: RowGroup, signal?: AbortSignal): Promise<LabelC
     for (const read of [readStreamLabel, readSentMetadata])
       for (const name of names) if (!found.isComplete) found.addNamed(await read(rows, name, signal));
     if (!found.isComplete) await addSeverities(found, rows, signal);
-    if (!found.isComplete) await addLines(found, rows, signal);
+    if (lines) addKnownLines(found, lines);
+    else if (!found.isComplete) await addLines(found, rows, signal);
     const { texts } = found.numbers;
     const codes = newCodes(rows.rows, texts.length);
     codes.set(found.codes);
@@ -108,6 +112,14 @@ async function addSeverities({ codes, numbers }: FoundLevels, rows: RowGroup, si
     const code = severities[row]!;
     const severity = code === 0 ? 0 : Math.min(words[2 * code]! >>> 0, severityMax + 1);
     codes[row] = (isPushedRow(pushed, row) || isDerived?.(row) ? ofPush : ofOtlp)![severity]!;
+  }
+}
+
+function addKnownLines({ codes, numbers }: FoundLevels, lines: readonly string[]): void {
+  for (let row = 0; row < codes.length; row++) {
+    if (codes[row] !== 0) continue;
+    const bytes = Buffer.from(lines[row]!);
+    codes[row] = numbers.numberOf(levelOfLine(bytes, 0, bytes.length));
   }
 }
 

@@ -1,13 +1,13 @@
 // All labels of single rows. A group may have as many names as rows, so this goes by row and not by name.
 
-import type { RowGroup } from '@signaldb/columns';
+import type { Columns, RowGroup } from '@signaldb/columns';
 import { PairIndex } from '@signaldb/hash';
 import { derivedColumn, levelLabel, unknownService } from '@signaldb/loki-streams';
 import { cached } from './cached.ts';
 import { combinationsOf } from './combinations.ts';
 import { bytesOfTexts, distinct, type LabelColumn, type LabelSet, streamKey } from './label-column.ts';
 import { readLevels } from './level.ts';
-import { type Overflow, readOverflow, type Scope } from './overflow.ts';
+import { type Overflow, overflowPaths, readOverflow, type Scope } from './overflow.ts';
 import { clashSuffix } from './read-label.ts';
 import { isPushedRow, readPushed, readSource, readSourceIf, type Source, scopes, sourcesOf } from './sources.ts';
 
@@ -117,8 +117,15 @@ export function readStreams(rows: RowGroup, signal?: AbortSignal): Promise<Strea
   });
 }
 
-/** Reads all labels of a group's rows. Rows of one stream share the object `stream`. */
-export async function readRowLabels(group: RowGroup, signal?: AbortSignal): Promise<(row: number) => RowLabels> {
+/**
+ * Reads all labels of a group's rows. Rows of one stream share the object `stream`.
+ * @param lines those of the rows, if the caller has them
+ */
+export async function readRowLabels(
+  group: RowGroup,
+  signal?: AbortSignal,
+  lines?: readonly string[],
+): Promise<(row: number) => RowLabels> {
   const rows = await withLabelColumns(group, signal);
   const read = (source: Source) => {
     if (source.scope !== 'resource') return readSource(rows, source, signal);
@@ -127,7 +134,7 @@ export async function readRowLabels(group: RowGroup, signal?: AbortSignal): Prom
   const [streams, pushed, levels, ...all] = await Promise.all([
     readStreams(rows, signal),
     readPushed(rows, signal),
-    readLevels(rows, signal),
+    readLevels(rows, signal, lines),
     ...(['field', ...scopes] as const).map((scope) => readScope(rows, scope, read, signal)),
   ]);
   const resource = all.pop()!;
@@ -148,11 +155,17 @@ function renameClashes(metadata: Map<string, string>, stream: LabelSet): void {
   for (const [name, value] of clashes) if (!stream.has(name + clashSuffix)) metadata.set(name + clashSuffix, value);
 }
 
+const otherLabelPaths = [derivedColumn, 'time_is_observed', ...scopes.flatMap(overflowPaths)];
+
 /** Fetches the columns of all labels together, which takes fewer requests. */
+export const readLabelColumns = (group: RowGroup, signal?: AbortSignal): Promise<Columns> =>
+  group.read(
+    [...sourcesOf(group).map(({ path }) => path), ...otherLabelPaths.filter((path) => group.leaves.has(path))],
+    signal,
+  );
+
 async function withLabelColumns(group: RowGroup, signal?: AbortSignal): Promise<RowGroup> {
-  const paths = sourcesOf(group).map(({ path }) => path);
-  if (group.leaves.has(derivedColumn)) paths.push(derivedColumn);
-  const fetched = await group.read(paths, signal);
+  const fetched = await readLabelColumns(group, signal);
   return {
     rows: group.rows,
     leaves: group.leaves,

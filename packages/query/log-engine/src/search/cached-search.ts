@@ -5,7 +5,8 @@ import { formatQuery, type LogEntry, type LogQuery, readsClock } from '@signaldb
 import type { PartialResults, Source } from '@signaldb/query-kit/partial-results';
 import { type BoundedRange, earliest, intersection, latest, type TimeRange } from '@signaldb/query-kit/time';
 import { Run } from '../select/run.ts';
-import { bytesOfEntry, type SearchOptions } from './search-logs.ts';
+import { bytesOfEntry } from './read-entries.ts';
+import type { SearchOptions } from './search-logs.ts';
 
 /** The part of a search that is left to do. */
 export type SearchPart = Pick<SearchOptions, 'startNs' | 'endNs' | 'limit'>;

@@ -2,21 +2,20 @@
 // of these rows, and runs the whole pipeline on them.
 
 import type { RowGroup } from '@signaldb/columns';
-import { compileEntries, type LogEntry, type LogQuery } from '@signaldb/logql';
+import type { LogEntry, LogQuery } from '@signaldb/logql';
 import { textOf } from '@signaldb/query-kit';
 import { type BoundedRange, intersection, type TimeRange } from '@signaldb/query-kit/time';
-import { type Lines, readRowLabels } from '../labels/index.ts';
+import type { Lines } from '../labels/index.ts';
 import { Duplicates } from '../select/duplicates.ts';
 import { orderColumnsOf, readOrders } from '../select/line-order.ts';
-import { type Portion, portionsOf, readLinePages } from '../select/line-pages.ts';
 import type { LogGroup, RunOptions } from '../select/log-group.ts';
-import { openAhead } from '../select/open-ahead.ts';
 import { type Plan, planOf } from '../select/plan.ts';
-import { narrowed, type Part, rowsMarked } from '../select/rows.ts';
+import { type Part, rowsMarked } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
-import { readLinesOf, type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
+import { type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
 import { highOf, lowOf } from '../select/times.ts';
 import { FirstRows, type Hit } from './first-rows.ts';
+import { bytesOfEntry, readEntries } from './read-entries.ts';
 import { RowFilter } from './row-filter.ts';
 
 export interface ScanOptions extends RunOptions {
@@ -39,10 +38,6 @@ export interface SearchOptions extends ScanOptions {
 type Search = Pick<SearchOptions, 'limit' | 'direction'> &
   Pick<SelectOptions, 'isLong'> & { readonly range: BoundedRange };
 
-/** The memory of an entry or a label, besides its texts. */
-const objectBytes = 100;
-/** The pages of a result are decoded when they are read ahead. */
-const decodedPerStoredByte = 8;
 /** With an interval, this many rows are searched at a time. */
 const intervalBatch = 5000;
 
@@ -130,76 +125,6 @@ async function findSpacedRows(query: LogQuery, search: Search, intervalNs: bigin
     if (hits.length < intervalBatch) break;
   }
   return kept.slice(0, search.limit);
-}
-
-/** The memory of an entry. */
-export function bytesOfEntry({ line, stream, metadata, parsed }: LogEntry): number {
-  let bytes = objectBytes + 2 * line.length;
-  // Entries share their stream here, but an answer repeats its labels for each of them.
-  for (const [name, value] of stream) bytes += name.length + value.length;
-  for (const labels of [metadata, parsed])
-    for (const [name, value] of labels) bytes += objectBytes + name.length + value.length;
-  return bytes;
-}
-
-/** The hits in some consecutive pages, in the order of the part's rows. */
-interface HitPages extends Part {
-  readonly hits: readonly Hit[];
-}
-
-function inPages(all: readonly Hit[]): HitPages[] {
-  return [...Map.groupBy(all, ({ part }) => part)].flatMap(([found, hits]) => {
-    hits.sort((a, b) => a.row - b.row);
-    const parts = narrowed({ ...found, rows: Uint32Array.from(hits, ({ row }) => row) });
-    return parts.map((part) => ({ ...part, hits: hits.splice(0, part.rows.length) }));
-  });
-}
-
-/** Returns a function that gives the lines of the rows, in their order. Their pages don't enter the cache. */
-async function openLines(part: HitPages, run: Run): Promise<(row: number) => string> {
-  const pages = await readLinePages(part.hits[0]!.group.rows, part.first, part.rows, run.signal);
-  const portions = pages ? portionsOf(part, pages, run).reverse() : [];
-  let lines = pages ? undefined : await readLinesOf(part, run);
-  return (row) => {
-    let portion: Portion | undefined;
-    while (portions.length > 0 && portions.at(-1)!.rows[0]! <= row) portion = portions.pop();
-    lines = portion?.decode() ?? lines!;
-    const code = lines.codes[row]!;
-    if (pages) run.stats.bytes += lines.values.ends[code]! - lines.values.starts[code]!;
-    return textOf(lines.values, code);
-  };
-}
-
-/** Reads all labels of the rows, and runs the whole pipeline. @throws QueryError if they exceed the query's memory */
-export async function readEntries(query: LogQuery, hits: readonly Hit[], run: Run, usedBytes = 0): Promise<LogEntry[]> {
-  // The rows have met the plan's conditions, perhaps by a derived id, which isn't among their labels.
-  const met = new Set<unknown>(planOf(query.matchers, query.stages).conditions);
-  const stages = query.stages.filter((stage) => stage.type !== 'label-filter' || !met.has(stage.filter));
-  const entryOf = compileEntries(stages, run.nowNs);
-  const entries = new Map<Hit, LogEntry | undefined>();
-  const open = (part: HitPages) =>
-    Promise.all([
-      part.hits.every(({ line }) => line !== undefined) ? undefined : openLines(part, run),
-      readRowLabels(part.slice, run.signal),
-    ]);
-  const costOf = ({ slice, hits }: HitPages) => {
-    const { isRemote, bytes, rows } = hits[0]!.group;
-    return { isRemote, bytes: (decodedPerStoredByte * bytes * slice.rows) / rows.rows };
-  };
-  let bytes = usedBytes;
-  for await (const [part, [lineOf, labelsOf]] of openAhead(inPages(hits), { open, costOf }))
-    await run.inChunks(part.rows.length, 64, (from, to) => {
-      for (let i = from; i < to; i++) {
-        const hit = part.hits[i]!;
-        const row = part.rows[i]!;
-        const line = hit.line ?? lineOf!(row);
-        const entry = entryOf({ timeNs: hit.timeNs, line, ...labelsOf(row) });
-        bytes += entry ? bytesOfEntry(entry) : 0;
-        run.checkMemory(bytes, 'ask for fewer lines');
-        entries.set(hit, entry);
-      }
-    });
-  return hits.flatMap((hit) => entries.get(hit) ?? []);
 }
 
 /**
