@@ -75,3 +75,50 @@ describe('the limit of time', () => {
     },
   );
 });
+
+describe.each([
+  '{ name =~ "(ab)+[0-4]" } | count_over_time()',
+  '{ rootName =~ "(ab)+[0-4]" } | count_over_time()',
+  '{ (name =~ "(ab)+[0-4]") = true } | count_over_time()',
+  '{} | compare({ name =~ "(ab)+[0-4]" })',
+])('a slow expression in %s', (q) => {
+  afterEach(() => {
+    jest.restoreAllMocks();
+  });
+
+  function evaluate(signal?: AbortSignal) {
+    const traces = Array.from({ length: 60 }, (_, i) => ({
+      traceId: `${i + 10}`.repeat(16),
+      spans: [plainSpan(i + 1, { name: `${'ab'.repeat(i + 1)}${i % 10}` })],
+    }));
+    const tenants = [{ groups: storeTraces(traces, { groups: 1, random: seededRandom(1) }) }];
+    const range = { startNs: epochNs, endNs: epochNs + 1000n };
+    return evaluateDense({ query: parseMetricsQuery(q), tenants, range, seriesMax: 10, exemplarsMax: 0, signal });
+  }
+
+  /** The date is read after each match, which then seems to have taken 30 ms. */
+  function slowDown(onMatch = () => {}) {
+    let nowMs = performance.now();
+    jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+    return jest.spyOn(Date, 'now').mockImplementation(() => {
+      onMatch();
+      nowMs += 30;
+      return nowMs;
+    });
+  }
+
+  it('has the same result with pauses', async () => {
+    const { series } = await evaluate();
+    const clock = slowDown();
+    expect((await evaluate()).series).toEqual(series);
+    expect(clock.mock.calls.length).toBeGreaterThan(60);
+  });
+
+  it('can be cancelled within a row group', async () => {
+    const cancel = new AbortController();
+    const answer = evaluate(cancel.signal);
+    const clock = slowDown(() => void setImmediate(() => cancel.abort(new Error('cancelled'))));
+    await expect(answer).rejects.toThrow('cancelled');
+    expect(clock.mock.calls.length).toBeLessThan(20);
+  });
+});

@@ -1,6 +1,7 @@
 import { allRows, isEmpty, type Mask, TimeSlice } from '@signaldb/query-kit';
 import { Turns } from '@signaldb/runtime/async';
 import { type FieldExpression, isOfSpanAlone, type Pipeline, planOf } from '@signaldb/traceql';
+import { withPauses } from '../fields/bounded-pattern.ts';
 import { mayMatch } from '../filter/may-match.ts';
 import { selectSpans } from '../filter/select-spans.ts';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
@@ -153,7 +154,7 @@ export class PipelineRun {
       await this.#slice.pause();
       if (!waiting.has(group) || !willRead(group)) return;
       const spans = await readSpans(group, this.#tested!, signal);
-      if (!isEmpty(this.#select(spans))) group.rows.read(paths(group), signal).catch(() => {});
+      if (!isEmpty(await this.#select(spans))) group.rows.read(paths(group), signal).catch(() => {});
     };
     const ahead = groupsAhead(groups, {
       pathsOf: (group) => (!willRead(group) ? undefined : this.#isMatching ? paths(group) : this.#tested),
@@ -177,17 +178,16 @@ export class PipelineRun {
     const { paths, signal } = this.#options;
     const readsAll = this.#isMatching;
     const spans = await readSpans(group, readsAll ? paths(group) : this.#tested!, signal);
-    const mask = this.#select(spans);
+    const mask = await this.#select(spans);
     const hasMatch = !isEmpty(mask);
     this.#noteMatch(hasMatch);
     if (!hasMatch) return undefined;
     return { spans: readsAll ? spans : await readSpans(group, paths(group), signal), mask, selection: this.#foundKey };
   }
 
-  #select(spans: Spans): Mask {
-    return this.#found
-      ? keptSelection(spans, this.#foundKey, () => selectSpans(spans, this.#found))
-      : allRows(spans.rows);
+  async #select(spans: Spans): Promise<Mask> {
+    if (this.#found === undefined) return allRows(spans.rows);
+    return withPauses(this.#slice, () => keptSelection(spans, this.#foundKey, () => selectSpans(spans, this.#found)));
   }
 
   #noteMatch(hasMatch: boolean): void {
@@ -217,7 +217,7 @@ export class PipelineRun {
     const without = () => deferred.map((trace) => traces.fingerprints[trace]);
     const key =
       this.#pipelineKey && deferred.length <= sharedMax ? `${this.#pipelineKey} without ${without()}` : undefined;
-    const mask = keptSelection(found.spans, key, select);
+    const mask = await withPauses(this.#slice, () => keptSelection(found.spans, key, select));
     return isEmpty(mask) ? undefined : { spans: found.spans, mask, selection: key };
   }
 
@@ -229,7 +229,7 @@ export class PipelineRun {
     const isBeside = (group: SpanGroup): boolean => !window.has(group);
     for await (const spans of gatherTraces(traces, { places, paths, limit, isBeside, signal })) {
       this.#options.onWholeTraces?.(spans, allRows(spans.rows));
-      const { mask } = evaluatePipeline(spans, pipeline);
+      const { mask } = await withPauses(this.#slice, () => evaluatePipeline(spans, pipeline));
       yield { spans, mask: isSearch ? mask : withoutBeside(spans, mask) };
     }
   }

@@ -1,7 +1,8 @@
-import { rowsIn } from '@signaldb/query-kit';
+import { rowsIn, TimeSlice } from '@signaldb/query-kit';
 import { type BoundedRange, earliest, isWithin, latest } from '@signaldb/query-kit/time';
 import { Turns } from '@signaldb/runtime/async';
 import { type Field, labelOf, type SearchQuery, type Value } from '@signaldb/traceql';
+import { withPauses } from '../fields/bounded-pattern.ts';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
 import { gatherTraces } from '../run/gather-traces.ts';
 import { pathsOfDescription } from '../run/paths.ts';
@@ -78,7 +79,7 @@ export async function describeTraces(options: DescribeOptions): Promise<FoundTra
   const traces: FoundTrace[] = [];
   const gathered = gatherTraces(wanted, { places: await placesOfHits(options), paths: () => paths, limit, signal });
   for await (const spans of gathered) {
-    const spansets = spansetsByTrace(spans, options);
+    const spansets = await withPauses(new TimeSlice(signal), () => spansetsByTrace(spans, options));
     for (let trace = 0; trace < spans.traces.count; trace++) {
       const summary = summaryOf(spans, trace);
       traces.push({ ...summary, isCut: limit.exceeded.has(summary.traceId), spansets: spansets.get(trace) ?? [] });

@@ -1,6 +1,7 @@
-import { andNot, type Mask, rowsIn } from '@signaldb/query-kit';
+import { andNot, type Mask, rowsIn, TimeSlice } from '@signaldb/query-kit';
 import { earliest, isWithin, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { SearchQuery } from '@signaldb/traceql';
+import { withPauses } from '../fields/bounded-pattern.ts';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
 import { gatherTraces } from '../run/gather-traces.ts';
 import { pathsOfSearch } from '../run/paths.ts';
@@ -126,8 +127,10 @@ async function rankPaused({ ids, places }: PausedTraces, ranking: Ranking, optio
   const { query, traceLimit: limit = new TraceLimit(), signal } = options;
   for (const id of ids) ranking.top.remove(id);
   const gathering = { places: await openPlaces(places), paths: () => pathsOfSearch(query), limit, signal };
-  for await (const spans of gatherTraces(tracesOfIds(ids), gathering))
-    ranking.add({ spans, mask: evaluatePipeline(spans, query.pipeline).mask });
+  for await (const spans of gatherTraces(tracesOfIds(ids), gathering)) {
+    const { mask } = await withPauses(new TimeSlice(signal), () => evaluatePipeline(spans, query.pipeline));
+    ranking.add({ spans, mask });
+  }
 }
 
 /** Selects spans together with the rest of their traces, whose first start and last end are then known. */
