@@ -105,7 +105,10 @@ function watched(rows: RowGroup, ordinal: number): RowGroup {
     rows: rows.rows,
     leaves: rows.leaves,
     range: (path) => rows.range(path),
-    readRows: (...args) => rows.readRows(...args),
+    readRows(...args) {
+      read.push(`pages ${ordinal}`);
+      return rows.readRows(...args);
+    },
     derived: (key, make) => rows.derived(key, make),
     known: (key) => rows.known(key),
     read(paths) {
@@ -162,6 +165,35 @@ it('lists the most frequent values with exact counts, and counts again only an a
   expect(of('resource.flag')).toEqual(expectedSeries('resource.flag', ({ flag }) => flag));
   expect(of('name')).toEqual(expectedSeries('name', ({ name }) => name));
   expect([of('span.unique').length, of('span.late').length]).toEqual([4, 5]);
+});
+
+it('counts the attributes of few spans among many', async () => {
+  const found = await compare('{ status = error } | compare({ status = error }, 2)', groups);
+  expect(found).toEqual((await compare(errors, groups)).filter((line) => line.includes('selection')));
+});
+
+it('takes the exemplars of counts from one page for all series', async () => {
+  read.length = 0;
+  const query = parseMetricsQuery('{} | count_over_time() by (name, resource.flag)');
+  const range = { startNs: startNs + 5n * second, endNs: startNs + 40n * second, stepNs: 5n * second };
+  const { series } = await evaluateDense({ query, tenants: [{ groups }], range, seriesMax: 99, exemplarsMax: 8 });
+  expect(series).toHaveLength(9);
+  for (const { labels, samples, exemplars } of series) {
+    const own = spans.filter(({ name, flag }) => name === labels[0]![1] && flag === (labels[1]?.[1] ?? null));
+    const byStep = Map.groupBy(own, ({ start }) => Number((start - startNs - 1n) / range.stepNs));
+    const steps = Array.from({ length: 8 }, (_, step) => byStep.get(step)!);
+    expect(samples).toEqual(steps.map(({ length }) => length));
+    expect(exemplars).toEqual(
+      steps.map((all) => ({ traceId: all[0]!.trace, spanId: all[0]!.id, startNs: all[0]!.start, value: all.length })),
+    );
+  }
+  expect(['pages', 'span_id', 'duration_ns'].map((path) => timesRead(path, 1))).toEqual([1, 0, 0]);
+});
+
+it('reads no start times of groups that lie within one step', async () => {
+  const [series] = await compare('{} | count_over_time()', groups, 30n * second);
+  expect(series!.split(' ').at(-1)).toBe(`0,${3 * rowsPerGroup},${rowsPerGroup}`);
+  expect(read).toEqual([]);
 });
 
 it('reads only the rows of shared traces from other groups', async () => {

@@ -20,7 +20,7 @@ import type { Spans } from '../spans/spans.ts';
 import { MergedSketch } from '../summary/merged-sketch.ts';
 import { type Runs, totalsOfRuns } from '../summary/runs.ts';
 import { Accumulators } from './accumulators.ts';
-import { Exemplars } from './exemplars.ts';
+import { Exemplars, ranksByDuration } from './exemplars.ts';
 import { Groups } from './groups.ts';
 import { numbersAt, observe } from './observations.ts';
 import { scratchOf } from './scratch.ts';
@@ -85,6 +85,13 @@ export class Aggregation {
     const { field } = this.#metrics;
     const observed = observe(spans, selected, this.#steps, field);
     if (observed === undefined) return;
+    if (field === undefined && !ranksByDuration(spans.rows)) {
+      const { rows, steps, groups, counts } = this.#groups.tally(spans, selected, observed, this.#steps.count);
+      const values = numbersAt(undefined, rows, 0);
+      this.#accumulators.add({ series: groups, steps, values, weights: counts });
+      if (this.#exemplars.windows > 0) this.#exemplars.offerRows(spans, { rows, groups, steps, values }, group?.key);
+      return;
+    }
     const { rows, steps, values } = observed;
     const groups = this.#groups.ofRows(spans, selected, rows);
     this.#accumulators.add({ series: this.#seriesOfAll(groups, values), steps, values });

@@ -5,6 +5,15 @@ import type { TenantSpans } from '../run/tenant-spans.ts';
 import { spanReader } from '../spans/column-readers.ts';
 import { Spans } from '../spans/spans.ts';
 
+/** The usual number of rows in a page of a file. */
+const pageRows = 4096;
+
+/**
+ * Whether the exemplars of a count are the longest spans of a row group. In a group with several pages, they are the first
+ * ones instead. Then those of all series share a few pages of ids, and no durations are read.
+ */
+export const ranksByDuration = (rows: number): boolean => rows <= pageRows;
+
 /** Element i of each array describes one span. */
 export interface Candidates {
   readonly rows: Uint32Array;
@@ -119,8 +128,6 @@ function nextBetter(
 type Candidate = Exemplar & { readonly place?: { readonly source: string; readonly row: number } };
 
 const idPaths = ['trace_id', 'span_id', 'start_time'];
-/** With more than one exemplar for this many rows, most pages are needed, so whole columns are read. */
-const rowsPerExemplarMin = 4096;
 const groupsAtOnce = 64;
 
 /** Reads the ids of the exemplars that remain. Ids are a third of a file, so a scan doesn't read them. */
@@ -133,17 +140,18 @@ export async function withIds(
   const read = new Map<Exemplar, Exemplar>();
   const readGroup = async (source: string, own: readonly Candidate[]): Promise<void> => {
     const { rows } = (await Promise.all(tenants.map((tenant) => tenant.groupOf(source)))).find(Boolean)!;
-    const whole = own.length * rowsPerExemplarMin > rows.rows ? await rows.read(idPaths, signal) : undefined;
-    // One after the other, so that they find the dictionary and the pages of the earlier ones.
-    for (const candidate of own) {
-      const { row } = candidate.place!;
-      const columns = whole ?? (await rows.readRows(idPaths, row, row + 1, signal));
-      const spans = new Spans({
-        rows: 0,
-        epoch: 0n,
-        columns: (path) => (columns.has(path) ? [columns.get(path)!] : []),
-      });
-      read.set(candidate, { ...spanReader(spans)(whole ? row : 0), value: candidate.value });
+    const byPage = Map.groupBy(own, ({ place }) => Math.floor(place!.row / pageRows));
+    const readsAll = 2 * byPage.size * pageRows > rows.rows;
+    const reads: (readonly Candidate[])[] = readsAll ? [own] : [...byPage.values()];
+    // One after the other, so that they find the dictionary of the first.
+    for (const some of reads) {
+      const from = readsAll ? 0 : some.reduce((least, { place }) => Math.min(least, place!.row), rows.rows);
+      const to = some.reduce((end, { place }) => Math.max(end, place!.row + 1), 0);
+      const columns = await (readsAll ? rows.read(idPaths, signal) : rows.readRows(idPaths, from, to, signal));
+      const describe = spanReader(
+        new Spans({ rows: 0, epoch: 0n, columns: (path) => (columns.has(path) ? [columns.get(path)!] : []) }),
+      );
+      for (const one of some) read.set(one, { ...describe(one.place!.row - from), value: one.value });
     }
   };
   const turns = new Turns({ atOnce: groupsAtOnce });

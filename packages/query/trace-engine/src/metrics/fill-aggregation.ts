@@ -2,7 +2,7 @@
 import type { PartialResults } from '@signaldb/query-kit/partial-results';
 import { earliest, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { Part } from '@signaldb/side-files/summary';
-import { isOfSpanAlone, type Metrics, type TimeSteps } from '@signaldb/traceql';
+import { isOfSpanAlone, type Metrics, stepOf, type TimeSteps } from '@signaldb/traceql';
 import { pathsOfMetrics } from '../run/paths.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import type { SpanSummary } from '../run/summary-format.ts';
@@ -11,6 +11,7 @@ import { findBlocks, visitBlocks } from '../summary/find-blocks.ts';
 import { type SpanBlock, timesOf } from '../summary/read-summary.ts';
 import type { Aggregation, AggregationOptions } from './aggregation.ts';
 import { type CollectOptions, type Collector, collect, startsOfSteps } from './collect.ts';
+import { ranksByDuration } from './exemplars.ts';
 import { cachingCollector } from './partial-results.ts';
 import {
   groupsToScan,
@@ -35,9 +36,20 @@ export interface FunctionOptions extends Omit<CollectOptions, 'tenants'> {
 
 export const needsWholeTraces = ({ field, by }: Metrics): boolean => ![field, ...by].every(isOfSpanAlone);
 
-export function needsOfScan(metrics: Metrics, exemplarsMax: number): Pick<Collector, 'paths' | 'needsWholeTraces'> {
-  const paths = pathsOfMetrics(metrics, exemplarsMax > 0);
-  return { paths: () => paths, needsWholeTraces: needsWholeTraces(metrics) };
+/** @param steps with these, the start times of a large group aren't read if it lies within one step */
+export function needsOfScan(
+  metrics: Metrics,
+  exemplarsMax: number,
+  steps?: TimeSteps,
+): Pick<Collector, 'paths' | 'needsWholeTraces'> {
+  const ofSmall = pathsOfMetrics(metrics, { hasExemplars: exemplarsMax > 0 });
+  const ofLarge = pathsOfMetrics(metrics, { hasExemplars: false });
+  const inOneStep = pathsOfMetrics(metrics, { hasExemplars: false, hasSteps: false });
+  function paths({ rows, times }: SpanGroup): readonly string[] {
+    if (ranksByDuration(rows.rows)) return ofSmall;
+    return steps && stepOf(steps, times.min) === stepOf(steps, times.max) ? inOneStep : ofLarge;
+  }
+  return { paths, needsWholeTraces: needsWholeTraces(metrics) };
 }
 
 /** @param isExact for quantiles: 1 for the steps that must be scanned */
@@ -58,7 +70,10 @@ export async function fill(
       { ...needsOfScan(metrics, exemplarsMax), ...adding },
       { tenants: [{ tenant, windows: () => [inspected] }], signal },
     );
-  const inAllSteps = cachingCollector(metrics, aggregation, limits, cache?.results);
+  const inAllSteps = {
+    ...needsOfScan(metrics, exemplarsMax, steps),
+    ...cachingCollector(metrics, aggregation, limits, cache?.results),
+  };
   const scanBlocks = (tenant: TenantSpans, blocks: ReadonlyMap<SpanGroup, UsedBlock>, areScanned: boolean) =>
     scan(tenant, [...blocks.keys()], {
       add(spans, selected, origin) {

@@ -4,15 +4,31 @@ import type { Codes } from '@signaldb/columns';
 import { PairIndex } from '@signaldb/hash';
 import type { Mask } from '@signaldb/query-kit';
 import { SeriesTable } from '@signaldb/query-kit/series';
-import { type Field, keyOf, type Labels, labelOf } from '@signaldb/traceql';
+import { type Field, keyOf, type Labels, labelOf, type Value } from '@signaldb/traceql';
 import { codesOfRows } from '../pipeline/group-rows.ts';
 import type { Spans } from '../spans/spans.ts';
 import { scratchOf } from './scratch.ts';
+import type { SteppedRows } from './steps-of-rows.ts';
 
 /** Up to this many combinations of codes, an array has room for all of them. With more, those that occur are hashed. */
 const combinationsMax = 2 ** 20;
 
 const [takeGroups, takeKnown] = [scratchOf(Uint32Array), scratchOf(Int32Array)];
+const takeFirsts = scratchOf(Uint32Array);
+
+interface GroupedColumn {
+  readonly name: string;
+  readonly codes: Codes;
+  /** The greatest code plus 1. */
+  readonly count: number;
+  readonly valueAt: (code: number) => Value;
+}
+
+/** Rows with their groups, and how many rows each stands for. Default: one. */
+interface Tally extends SteppedRows {
+  readonly groups: Uint32Array;
+  readonly counts: Uint32Array | undefined;
+}
 
 /** An aggregation has exceeded its limits. The engine then aggregates fewer groups, so users never see it. */
 export class TooManySeriesError extends Error {}
@@ -48,12 +64,38 @@ export class Groups {
 
   /** The group of each of `rows`, which are in the mask. The result is valid until the next call. @throws TooManySeriesError */
   ofRows(spans: Spans, mask: Mask, rows: Uint32Array): Uint32Array {
-    const groups = takeGroups(rows.length);
-    if (this.#fields.length === 0) return groups.fill(this.numberOf([]));
-    const columns = this.#fields.map((field) => {
+    return this.#ofRows(this.#columnsOf(spans, mask), rows);
+  }
+
+  /**
+   * Counts the rows of each step and combination of codes, and keeps only the first of them. If there may be nearly as
+   * many combinations as rows, all rows are kept. The result is valid until the next call. @throws TooManySeriesError
+   */
+  tally(spans: Spans, mask: Mask, { rows, steps }: SteppedRows, stepCount: number): Tally {
+    const columns = this.#columnsOf(spans, mask);
+    const combinations = columns.reduce((product, { count }) => product * count, stepCount);
+    if (combinations > rows.length) return { rows, steps, groups: this.#ofRows(columns, rows), counts: undefined };
+    const keys = takeGroups(rows.length);
+    keys.set(steps);
+    columns.reduce((count, column) => addColumn(keys, count, column, rows), stepCount);
+    const byKey = takeKnown(combinations).fill(0);
+    const room = takeFirsts(combinations);
+    const firsts = room.subarray(0, countKeys(keys, byKey, room));
+    const counts = firsts.map((i) => byKey[keys[i]!]!);
+    const kept = firsts.map((i) => rows[i]!);
+    return { rows: kept, steps: firsts.map((i) => steps[i]!), groups: this.#ofRows(columns, kept), counts };
+  }
+
+  #columnsOf(spans: Spans, mask: Mask): GroupedColumn[] {
+    return this.#fields.map((field) => {
       const { codes = new Uint8Array(mask.length), codeMax, valueAt } = codesOfRows(spans, field, mask);
       return { name: labelOf(field), codes, count: codeMax + 1, valueAt };
     });
+  }
+
+  #ofRows(columns: readonly GroupedColumn[], rows: Uint32Array): Uint32Array {
+    const groups = takeGroups(rows.length);
+    if (this.#fields.length === 0) return groups.fill(this.numberOf([]));
     // Each row first gets the number of its combination of codes, which is then replaced by its group.
     groups.fill(0);
     const combinations = columns.reduce((count, column) => addColumn(groups, count, column, rows), 1);
@@ -62,6 +104,13 @@ export class Groups {
       known[groups[i]!] = this.numberOf(columns.map(({ name, codes, valueAt }) => [name, valueAt(codes[rows[i]!]!)]));
     return groups;
   }
+}
+
+/** Counts each key, and writes the positions at which keys first occur. Returns the number of different keys. */
+function countKeys(keys: Uint32Array, counts: Int32Array, firsts: Uint32Array): number {
+  let size = 0;
+  for (let i = 0; i < keys.length; i++) if (counts[keys[i]!]!++ === 0) firsts[size++] = i;
+  return size;
 }
 
 /** Replaces combinations by their groups, beginning at `from`. Returns the position of the first one that has none yet. */
@@ -75,7 +124,7 @@ function replaceKnown(groups: Uint32Array, known: Int32Array, from: number): num
 function addColumn(
   ofRows: Uint32Array,
   combinations: number,
-  { codes, count }: { readonly codes: Codes; readonly count: number },
+  { codes, count }: GroupedColumn,
   rows: Uint32Array,
 ): number {
   if (combinations * count < combinationsMax) {

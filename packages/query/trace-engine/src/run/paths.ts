@@ -72,15 +72,15 @@ export function pathsOfDescription({
 }
 
 /** The columns that a metrics function needs. The ids of its exemplars are read afterwards. */
-export function pathsOfMetrics({ pipeline, field, by }: Metrics, hasExemplars = true): readonly string[] {
+export function pathsOfMetrics(
+  { pipeline, field, by }: Metrics,
+  { hasExemplars = true, hasSteps = true } = {},
+): readonly string[] {
   const fields = [...fieldsOfPipeline(pipeline), ...fieldsOf(field), ...by];
   const isOfSpansAlone = planOf(pipeline).isOfSpanAlone && fields.every(isOfSpanAlone);
   const ofExemplars = hasExemplars ? ['duration_ns'] : [];
-  return [
-    ...(isOfSpansAlone ? ['start_time'] : pathsOfPipeline(pipeline)),
-    ...fields.flatMap(pathsOfField),
-    ...ofExemplars,
-  ];
+  const ofSteps = hasSteps ? ['start_time'] : [];
+  return [...(isOfSpansAlone ? ofSteps : pathsOfPipeline(pipeline)), ...fields.flatMap(pathsOfField), ...ofExemplars];
 }
 
 /** The columns that contain some paths. */
