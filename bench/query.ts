@@ -3,6 +3,7 @@
 // request follows a restart of its own. SignalDB's results are compared with SQL, and the peers' with SignalDB's.
 // Without a peer, the repeated requests also run during ingest at full rate.
 // `-- --scan [--spans 10000000 --dir DIR --cold]` measures scans without summaries instead: see query/scan.ts.
+// `-- --sampled [--spans 10000000 --dir DIR]` compares sampled and exact `compare()` of the same data: see query/sampled.ts.
 import { parseArgs } from 'node:util';
 import { ExportTraceServiceRequest } from '@signaldb/proto/opentelemetry/proto/collector/trace/v1/trace_service';
 import { keepSending } from './load.ts';
@@ -11,6 +12,7 @@ import { peakMemoryOf, untilIdle } from './process-usage.ts';
 import { differences, type Summary } from './query/answers.ts';
 import { ask, type Measurement, measure, measureRepeated, type Response } from './query/measure.ts';
 import { type Question, questionsOf, stepSeconds } from './query/questions.ts';
+import { measureSamples } from './query/sampled.ts';
 import { measureScans } from './query/scan.ts';
 import { measureSmallSql } from './query/small-sql.ts';
 import { type Range, sqlOf } from './query/sql-checks.ts';
@@ -41,6 +43,7 @@ export async function main(args: string[]): Promise<void> {
       spans: { type: 'string' },
       rounds: { type: 'string', default: roundsUsual },
       scan: { type: 'boolean' },
+      sampled: { type: 'boolean' },
       dir: { type: 'string' },
       cold: { type: 'boolean', default: false },
       ...peerFlags,
@@ -48,8 +51,11 @@ export async function main(args: string[]): Promise<void> {
   });
   const rounds = Number(values.rounds);
   const peers = chosenPeers(values);
-  const { load, range } = planLoad(Math.ceil(Number(values.spans ?? (values.scan ? 1e7 : 1e6)) / spansPerRequest));
+  const { load, range } = planLoad(
+    Math.ceil(Number(values.spans ?? (values.scan || values.sampled ? 1e7 : 1e6)) / spansPerRequest),
+  );
   if (values.scan) return report(await measureScans({ load, range, dir: values.dir, isCold: values.cold }));
+  if (values.sampled) return report(await measureSamples({ load, range, dir: values.dir }));
   const data = { ...range, traceIds: traceIdsOf(load, rounds + 1) };
   const questions = questionsOf(data, rounds);
   const columns: Column[] = [];

@@ -1,5 +1,9 @@
 import { ExportTraceServiceRequest } from '@signaldb/proto/opentelemetry/proto/collector/trace/v1/trace_service';
-import type { ResourceSpans } from '@signaldb/proto/opentelemetry/proto/trace/v1/trace';
+import {
+  type ResourceSpans,
+  Span_SpanKind,
+  Status_StatusCode,
+} from '@signaldb/proto/opentelemetry/proto/trace/v1/trace';
 import { type Places, placesOf } from './shop/places.ts';
 import { createRandom, type Random } from './shop/random.ts';
 import { podsOf, type Service, services } from './shop/services.ts';
@@ -23,7 +27,17 @@ export interface TraceRequestsOptions {
    * `app.session.id` don't repeat.
    */
   readonly hasUsers?: boolean;
+  /** In one stretch with 4 % of the requests, client spans fail with `burstMessage`, and later server spans too. */
+  readonly hasBurst?: boolean;
 }
+
+/** The status message that only the spans of the burst have. */
+export const burstMessage = 'connection pool exhausted';
+/** Its phases, as shares of all requests. */
+const burstPhases = [
+  { from: 0.61, to: 0.637, failing: [Span_SpanKind.SPAN_KIND_CLIENT] },
+  { from: 0.637, to: 0.65, failing: [Span_SpanKind.SPAN_KIND_CLIENT, Span_SpanKind.SPAN_KIND_SERVER] },
+];
 
 interface Template {
   readonly bytes: Uint8Array;
@@ -48,10 +62,14 @@ export function* makeTraceRequests(options: TraceRequestsOptions): Generator<Uin
   const random = createRandom(seed);
   const requestNs = Math.floor((spansPerRequest * 1e9) / spansPerSecond);
   const pods = new Map(services.map((service) => [service, podsOf(service, random)]));
-  const templates = Array.from({ length: Math.min(requests, options.templates ?? 40) }, () =>
-    makeTemplate(random, { spansPerRequest, requestNs, hasUsers: options.hasUsers ?? false }, pods),
-  );
+  const templatesOf = (failing: readonly Span_SpanKind[]) =>
+    Array.from({ length: Math.min(requests, options.templates ?? 40) }, () =>
+      makeTemplate(random, { spansPerRequest, requestNs, hasUsers: options.hasUsers ?? false, failing }, pods),
+    );
+  const usual = templatesOf([]);
+  const phases = options.hasBurst ? burstPhases.map((one) => ({ ...one, templates: templatesOf(one.failing) })) : [];
   for (let i = 0; i < requests; i++) {
+    const templates = phases.find(({ from, to }) => i >= from * requests && i < to * requests)?.templates ?? usual;
     const template = templates[i % templates.length]!;
     yield instantiate(template, startTimeNs + BigInt(i) * BigInt(requestNs), random);
   }
@@ -66,12 +84,15 @@ function makeTemplate(
     spansPerRequest: spanCount,
     requestNs,
     hasUsers,
-  }: { spansPerRequest: number; requestNs: number; hasUsers: boolean },
+    failing,
+  }: { spansPerRequest: number; requestNs: number; hasUsers: boolean; failing: readonly Span_SpanKind[] },
   pods: Pods,
 ): Template {
   const spans: ShopSpan[] = [];
   while (spans.length < spanCount) spans.push(...makeTrace(random, BigInt(random.between(0, requestNs))));
   if (hasUsers) for (const { span } of spans) span.attributes.push(user);
+  for (const { span } of spans)
+    if (failing.includes(span.kind)) span.status = { code: Status_StatusCode.STATUS_CODE_ERROR, message: burstMessage };
   const resourceSpans = groupByPod(spans.slice(0, spanCount), pods, random);
   const bytes = ExportTraceServiceRequest.encode({ resourceSpans }).finish();
   const endsOf = (pattern: RegExp, digits: number) =>

@@ -60,25 +60,35 @@ const queries: readonly (readonly [text: string, check: Check])[] = [
   ],
 ];
 
-interface ScanOptions {
+export interface ScanOptions {
   readonly load: TraceRequestsOptions;
   readonly range: Range;
   /** Keeps the data. If it has data already, that is used. */
   readonly dir: string | undefined;
-  /** Whether each query is also asked as the first request after a restart. */
-  readonly isCold: boolean;
 }
 
-/** Returns what is wrong with the results. */
-export async function measureScans({ load, dir, isCold, ...planned }: ScanOptions): Promise<string[]> {
+/** Starts SignalDB with the spans. `isKept` says that the directory already had them. */
+export async function startWithSpans({ load, dir, ...planned }: ScanOptions) {
   const description = dir && join(dir, 'range.json');
   const isKept = description !== undefined && existsSync(description);
   const range: Range = isKept ? JSON.parse(await readFile(description, 'utf8')) : planned.range;
   if (dir) await mkdir(dir, { recursive: true });
-  let system = await startSystem({ ...(dir && { dir }), env: { SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '0' } });
+  const system = await startSystem({ ...(dir && { dir }), env: { SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '0' } });
   try {
     if (!isKept) await store(system, load);
     if (description) await writeFile(description, JSON.stringify(range));
+    return { system, range, isKept };
+  } catch (error) {
+    await (dir ? system.end() : system.stop());
+    throw error;
+  }
+}
+
+/** Returns what is wrong with the results. With `isCold`, each query is also asked as the first one after a restart. */
+export async function measureScans(options: ScanOptions & { readonly isCold: boolean }): Promise<string[]> {
+  const { dir, isCold } = options;
+  let { system, range, isKept } = await startWithSpans(options);
+  try {
     const rounds: (Response & { cpuMs: number })[][] = [[]];
     for (const [text] of queries) rounds[0]!.push(await askOnce(system, text, range));
     const peakMiB = figure(peakMemoryOf(system.pid) / 2 ** 20);
@@ -113,13 +123,14 @@ export async function measureScans({ load, dir, isCold, ...planned }: ScanOption
 async function store(system: System, load: TraceRequestsOptions): Promise<void> {
   const spans = load.requests * load.spansPerRequest!;
   console.error(`storing ${spans} spans …`);
-  const requests = makeTraceRequests({ ...load, hasUsers: true });
+  const requests = makeTraceRequests({ ...load, hasUsers: true, hasBurst: true });
   const { refused } = await sendAll(requests, { url: system.otlpGrpcUrl, concurrency: 8 });
   if (refused > 0) throw new Error(`SignalDB rejected ${refused} requests`);
   await waitFor(`the commit of ${spans} spans`, async () => (await committed(system, 'traces')).rows >= spans);
 }
 
-async function askOnce({ pid, tempoUrl }: System, text: string, { start, end, step }: Range) {
+/** Asks for the values of a tag, or runs a metrics query. */
+export async function askOnce({ pid, tempoUrl }: System, text: string, { start, end, step }: Range) {
   const path = text.startsWith('{')
     ? `/api/metrics/query_range?step=${step}s&q=${encodeURIComponent(text)}&`
     : `/api/v2/search/tag/${text}/values?`;

@@ -43,7 +43,8 @@ const ones = (names: readonly string[]): Summary => Object.fromEntries(names.map
 const compared = (expected: Summary, actual: Summary, tolerance = 1e-9): readonly string[] =>
   Object.keys(expected).length === 0 ? ['SQL finds nothing'] : differences(expected, actual, tolerance);
 
-interface Series {
+/** A series in a response of the Tempo API. */
+export interface Series {
   readonly labels: readonly { readonly key: string; readonly value: Record<string, unknown> }[];
   readonly samples?: readonly { readonly timestampMs: string; readonly value?: number }[];
 }

@@ -144,6 +144,38 @@ it.each<[string, Record<string, string>]>([
   expect(await ask('router', path, params)).toEqual(whole);
 });
 
+it('samples compare() in three queriers as in one, and says so', async () => {
+  const many = Array.from({ length: 24_000 }, (_, i) => ({
+    traceId: (i + 1).toString(16).padStart(32, '0'),
+    spanId: '1'.repeat(16),
+    name: `step ${i % 3}`,
+    status: { code: i % 100 === 0 ? 2 : 0 },
+    startTimeUnixNano: String(ns(start + 2001 + Math.floor(i / 100))),
+    endTimeUnixNano: String(ns(start + 2300)),
+  }));
+  await fetch(`http://127.0.0.1:${cluster.ports.otlpHttp}/v1/traces`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ resourceSpans: [{ scopeSpans: [{ spans: many }] }] }),
+  });
+  await until(
+    async () =>
+      (await fetch(`http://127.0.0.1:${cluster.ports.flowctlHttp}/v1/namespaces/default/tables/traces`)).text(),
+    (text) => /"total-records":"2\d{4}"/.test(text),
+  );
+  const q = '{} | compare({ status = error }) with(sample=0.1)';
+  const params = { q, start: String(start + 2000), end: String(start + 2300), step: '300' };
+  const whole = await ask('router-2', spans, params);
+  expect(whole.message).toMatch(/^sampled 240 spans of the selection and 1000\d of the baseline/);
+  expect(whole.series).toContainEqual(expect.stringMatching(/baseline_total.*"status".*"value":23760/));
+  const before = await queriesOf('metrics');
+  expect(await ask('router', spans, params)).toEqual(whole);
+  await until(
+    () => queriesOf('metrics'),
+    (counts) => counts.every((count, i) => count > before[i]!),
+  );
+});
+
 it('applies the limit of series to all parts together', async () => {
   const params = { query: `sum by (service_name) (rate(${all} [15s]))` };
   expect(await ask('router', logs, params)).toMatch(/series/);

@@ -3,7 +3,7 @@ import { expect, it } from '@jest/globals';
 import { parseMetricsQuery } from '@signaldb/traceql';
 import { isOfService } from './web/analysis/alerts.ts';
 import { conditionOf, typedCondition } from './web/analysis/conditions.ts';
-import { durationsBetween, rankDifferences } from './web/analysis/differences.ts';
+import { durationsBetween, loadDifferences, rankDifferences } from './web/analysis/differences.ts';
 import { typeInSpans, typesIn, variantsOf } from './web/analysis/exceptions.ts';
 import { samplePeriod } from './web/analysis/samples.ts';
 import { callsStartMs, type RequestFigures } from './web/analysis/services.ts';
@@ -92,6 +92,22 @@ it('ranks values by the difference of their shares, and drops what is trivial or
     ['span.user = "ann"', 0.5, 0.02, true],
     ['span.sparse = "a"', 0.3, 0, false],
   ]);
+});
+
+it('asks for a sample, and judges chance by its size', async () => {
+  const counts = { selection: { a: 5800, total: 10_000 }, baseline: { a: 50_000, total: 100_000 } };
+  const series = compared('name', counts).map(({ typed, value }) => ({ labels: typed, value }));
+  const message = 'sampled 100 spans of the selection and 1000 of the baseline, so the counts are estimates; too many';
+  const get = async (_: string, { q }: { q: string }) =>
+    parseMetricsQuery(q).sampleShareMin === 0 ? { series, message } : { series };
+  const load = (isWhole: boolean) =>
+    loadDifferences({ fromMs: 0, toMs: 1, get } as Source, '{}', { condition: '' }, isWhole);
+  expect(await load(true)).toMatchObject({ sample: undefined, message: undefined, differences: [{ value: 'a' }] });
+  expect(await load(false)).toMatchObject({
+    sample: { selected: 100, others: 1000 },
+    message: 'too many',
+    differences: [],
+  });
 });
 
 it('finds no difference without other spans', () =>

@@ -12,10 +12,13 @@ export interface Answer {
 export function joinOutcomes(outcomes: readonly QueryOutcome[]): QueryOutcome {
   const total = (name: keyof QueryOutcome['metrics']) =>
     outcomes.reduce((sum, { metrics }) => sum + (metrics[name] ?? 0), 0);
+  // The parts of compare() have different attributes of the same sample.
+  const sampled = outcomes.find((outcome) => outcome.sampled)?.sampled;
   return {
     status: outcomes.some(({ status }) => status === 'PARTIAL') ? 'PARTIAL' : 'COMPLETE',
     reasons: outcomes.flatMap(({ reasons }) => reasons),
     isCut: outcomes.some(({ isCut }) => isCut),
+    ...(sampled && { sampled }),
     ...(outcomes.some(({ joinsTenants }) => joinsTenants !== undefined) && {
       joinsTenants: outcomes.every(({ joinsTenants }) => joinsTenants),
     }),

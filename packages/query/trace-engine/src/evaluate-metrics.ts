@@ -12,6 +12,7 @@ import {
   timeSteps,
 } from '@signaldb/traceql';
 import { evaluateCompare } from './compare/compare-spans.ts';
+import { type SampledSpans, sampleCompare } from './compare/sample-spans.ts';
 import { startsOfSteps } from './metrics/collect.ts';
 import { evaluateFunction, scanOfAll } from './metrics/evaluate-function.ts';
 import type { FunctionOptions } from './metrics/fill-aggregation.ts';
@@ -27,7 +28,7 @@ const operandStepsMax = 2 ** 25;
 
 export interface MetricsOptions {
   readonly query: MetricsQuery;
-  /** Their spans are aggregated together. Traces with the same id in different tenants remain different traces. */
+  /** Their spans are aggregated together. Traces with the same id in different tenants remain different traces. Several aren't sampled. */
   readonly tenants: readonly SpansOfTenant[];
   readonly range: MetricsRange;
   /** Of more series, or of series with more than `samplesMax` samples, the first ones in the order of their labels are returned. */
@@ -44,6 +45,8 @@ export interface MetricsResult {
   readonly series: readonly SparseSeries[];
   /** Whether series were left out. `topk()` and other operators have then seen only the first ones. */
   readonly isCut: boolean;
+  /** Set if the series are estimates from a sample. */
+  readonly sampled: SampledSpans | undefined;
   readonly steps: TimeSteps;
   /** The groups and files that may have spans of the time range. Those with summaries or cached results aren't read. */
   readonly inspected: readonly Inspected[];
@@ -70,9 +73,14 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
     signal,
   };
   const hasSpans = options.hasOtherSpans || tenants.some(({ groups, files }) => groups.length + files.length > 0);
+  const { sampleShareMin: shareMin } = query;
+  const sample =
+    query.series.node === 'compare' && shareMin !== undefined && tenants.length === 1
+      ? await sampleCompare(query.series, { tenant: tenants[0]!, steps, shareMin, onCut, signal })
+      : undefined;
   const found = new Map<Metrics | Compare, readonly SparseSeries[]>();
   for (const node of spanNodes(query.series))
-    found.set(node, await seriesOf(node, functionOptions, hasSpans, query.lookbackNs));
+    found.set(node, sample?.series ?? (await seriesOf(node, functionOptions, hasSpans, query.lookbackNs)));
   const series = firstSeries(
     evaluateSeries(query.series, (node) => found.get(node)!, onCut),
     onCut,
@@ -82,7 +90,13 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
     },
   );
   const listed = tenants.flatMap(({ groups, files }) => [...groups, ...files.map((file) => ({ ...file, rows: file }))]);
-  return { series, isCut, steps, inspected: listed.filter(({ times }) => overlaps(times, startsOfSteps(steps))) };
+  return {
+    series,
+    isCut,
+    sampled: sample?.sampled,
+    steps,
+    inspected: listed.filter(({ times }) => overlaps(times, startsOfSteps(steps))),
+  };
 }
 
 async function seriesOf(

@@ -44,6 +44,8 @@ export interface MetricsQuery {
   readonly exemplarsMax: number | undefined;
   /** `with(lookback=1h)`: counts and rates also have the series that had spans in this time before the range. */
   readonly lookbackNs?: bigint;
+  /** `with(sample=0.1)`: `compare()` may count only this share of the spans. It is 0 for `sample=true`. */
+  readonly sampleShareMin?: number;
 }
 
 /** Parses and checks a query for traces. @throws ParseError with the position and the reason */
@@ -68,11 +70,20 @@ export function parseMetricsQuery(text: string): MetricsQuery {
       'this is a query for traces: a metrics query ends in a metrics function, as in {} | rate()',
     );
   const { exemplars, lookback } = query.hints;
+  const sampleShareMin = query.series.node === 'compare' ? sampleShareOf(query.hints) : undefined;
   return {
     series: new QueryChecker().series(query.series),
     exemplarsMax: exemplarsOf(exemplars),
     ...(lookback && { lookbackNs: lookbackOf(lookback, text) }),
+    ...(sampleShareMin !== undefined && { sampleShareMin }),
   };
+}
+
+/** A value that is neither `true` nor between 0 and 1 leaves the result exact. */
+function sampleShareOf(hints: Hints): number | undefined {
+  const hint = hints.sample ?? hints.span_sample ?? hints.trace_sample;
+  if (hint?.type === 'float') return hint.value > 0 && hint.value < 1 ? hint.value : undefined;
+  return isTrue(hint) ? 0 : undefined;
 }
 
 const lookbackNsMax = 744n * 3_600_000_000_000n;

@@ -18,6 +18,8 @@ export class Outcome {
   ranks: Readonly<Record<string, string>> | undefined;
   /** Whether rows were left out because they exceed the limit in the ticket. */
   isCut = false;
+  /** Set if the result is an estimate. */
+  sampled: QueryOutcome['sampled'];
   /** For accounts with selectors. Indexes cover all rows, so what a query reads would reveal what hidden ones contain. */
   hidesCosts = false;
   /** Includes the stages of repeated attempts, since they took time too. */
@@ -42,6 +44,7 @@ export class Outcome {
     this.inspectedTraces = 0;
     this.matchedTraces = undefined;
     this.isCut = false;
+    this.sampled = undefined;
   }
 
   get reasons(): readonly string[] {
@@ -89,6 +92,7 @@ export class Outcome {
       status: this.#reasons.size === 0 ? 'COMPLETE' : 'PARTIAL',
       reasons: [...this.#reasons],
       ...(this.isCut && { isCut: true }),
+      ...(this.sampled && { sampled: this.sampled }),
       ...(this.joinsTenants && { joinsTenants: true }),
       metrics: { inspectedBytes, inspectedFiles, inspectedSpans, inspectedTraces, matchedTraces },
       ranks: this.ranks,

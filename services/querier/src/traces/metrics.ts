@@ -1,5 +1,5 @@
 import { type KeyValueJson, metricsRows, type TicketOf } from '@signaldb/protocol';
-import { widen } from '@signaldb/query-kit/time';
+import { overlaps, widen } from '@signaldb/query-kit/time';
 import { anyValueOf, columnsOfMetrics, evaluateMetrics, spanNodes } from '@signaldb/trace-engine';
 import { type Labels, parseMetricsQuery, type SparseSeries } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
@@ -9,6 +9,12 @@ import type { QueryContext } from './context.ts';
 import { joinTenants } from './join-tenants.ts';
 import { readQuery } from './read-query.ts';
 import { useSpansOf } from './use-spans.ts';
+
+/**
+ * Threads divide the attributes of compare(), and each repeats the rest of its work. That doesn't pay for up to this many
+ * spans, or for the smallest sample.
+ */
+const undividedRowsMax = 2_000_000;
 
 /** Answers a metrics query. */
 export async function queryMetrics(
@@ -27,7 +33,10 @@ export async function queryMetrics(
   const options = { times, columns: columnsOfMetrics(query), isMetrics: true };
   const names = tenantsOf(ticket);
   return useSpansOf(context, names, options, run, async (tenants) => {
-    const { series, isCut, steps, inspected } = await run.outcome.stages.run('measure', () =>
+    const files = tenants.flatMap(({ files = [] }) => files).filter((file) => overlaps(file.times, times));
+    const isSmall = query.sampleShareMin === 0 || files.reduce((sum, { rows }) => sum + rows, 0) <= undividedRowsMax;
+    if (query.series.node === 'compare' && isSmall) run.stayOnMainThread?.();
+    const { series, isCut, sampled, steps, inspected } = await run.outcome.stages.run('measure', () =>
       evaluateMetrics({
         query:
           ticket.share && query.series.node === 'compare'
@@ -44,6 +53,7 @@ export async function queryMetrics(
     );
     run.outcome.addGroups(inspected);
     run.outcome.isCut = isCut;
+    run.outcome.sampled = sampled;
     return toBatch(series, steps.first, steps.stepNs);
   });
 }

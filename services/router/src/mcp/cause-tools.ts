@@ -202,7 +202,8 @@ const differences = defineTool(
     const { selected, others, differences, message, sample } = await loadDifferences(call, spans, { condition }, false);
     return {
       ...{ link: call.link('traces', { q: spans, show: 'differences', select: condition }), note: message },
-      ...{ selection: condition, selectedSpans: selected, otherSpans: others, sampledIn: periodsOf(sample) },
+      ...{ selection: condition, selectedSpans: selected, otherSpans: others },
+      ...(sample && { sampledSpans: sample, sampledIn: periodsOf([call]) }),
       differences: differences.slice(0, 30).map(({ filter, selectedShare, otherShare, isBound }) => ({
         ...{ filter, selectedShare: rounded(selectedShare) },
         [isBound ? 'otherShareAtMost' : 'otherShare']: rounded(otherShare),

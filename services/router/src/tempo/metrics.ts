@@ -87,9 +87,14 @@ async function evaluate(
     batches.flatMap((batch) => seriesOf(batch, q)),
     seriesWanted,
   );
-  if (!outcome.isCut) return { ...list, outcome };
-  const message = `the query has too many series, so only the first ones in the order of their labels were calculated (at most ${limit} in a response, setting router.seriesMax); group by fields with fewer values, add conditions, or choose a longer step`;
-  return { ...list, status: 'PARTIAL', message, outcome };
+  const tooMany = `the query has too many series, so only the first ones in the order of their labels were calculated (at most ${limit} in a response, setting router.seriesMax); group by fields with fewer values, add conditions, or choose a longer step`;
+  const { sampled, isCut } = outcome;
+  // Grafana rejects unknown fields, so the console reads the size of the sample from this message.
+  const estimated =
+    sampled &&
+    `sampled ${sampled.selection} spans of the selection and ${sampled.baseline} of the baseline, so the counts are estimates`;
+  const message = [estimated, isCut ? tooMany : list.message].filter(Boolean).join('; ');
+  return { ...list, ...(isCut && { status: 'PARTIAL' }), ...(message && { message }), outcome };
 }
 
 /** The first series in the order of their labels, so that the same query always gets the same ones. */

@@ -1,11 +1,9 @@
 // "What is different?": ranks the values that TraceQL's compare() counts in a selection of spans and in the others.
 import { withoutStrings } from '../model/queries.ts';
-import { sumOf as sumByTime } from '../model/series.ts';
 import { type AnyValue, type Attributes, valueText } from '../model/span-tree.ts';
-import { fittedStep } from '../model/time-range.ts';
 import { conditionOf } from './conditions.ts';
-import { type Period, samplePeriod } from './samples.ts';
-import { type Source, spanSteps, spanTotals, unixNs } from './source.ts';
+import type { Period } from './samples.ts';
+import { type Source, spanTotals, unixNs } from './source.ts';
 
 export interface Selection {
   /** A condition of TraceQL, without braces. Empty for all spans. */
@@ -51,11 +49,21 @@ function unlistedMax(own: readonly Count[]): number {
   return Math.max(0, Math.min(least, total - sumOf(listed)));
 }
 
+/** How many of the selected and of the other spans a sample has. */
+export interface SampledSpans {
+  readonly selected: number;
+  readonly others: number;
+}
+
 /**
  * Ranks values by how much greater their share is in the selection than among the others. A two-proportion z-test drops
  * what chance explains. The fields in `ignored` define the selection, so they differ trivially.
  */
-export function rankDifferences(totals: readonly { typed: Attributes; value: number }[], ignored: readonly string[]) {
+export function rankDifferences(
+  totals: readonly { typed: Attributes; value: number }[],
+  ignored: readonly string[],
+  sample?: SampledSpans,
+) {
   const counts = totals.flatMap(({ typed, value: count }): Count[] => {
     const cohort = valueText(typed.find(({ key }) => key === '__meta_type')?.value);
     return typed.flatMap(({ key, value = {} }) =>
@@ -66,9 +74,11 @@ export function rankDifferences(totals: readonly { typed: Attributes; value: num
   const sizeOf = (name: string) => counts.reduce((most, one) => Math.max(most, one.cohort === name ? one.count : 0), 0);
   const [selected, others] = [sizeOf('selection_total'), sizeOf('baseline_total')];
   const gapOf = ({ selectedShare, otherShare }: Difference) => selectedShare - otherShare;
+  const seen = sample ?? { selected, others };
   const isSignificant = (difference: Difference) => {
-    const pooled = (difference.selectedShare * selected + difference.otherShare * others) / (selected + others);
-    const standardError = Math.sqrt(pooled * (1 - pooled) * (1 / selected + 1 / others));
+    const withValue = difference.selectedShare * seen.selected + difference.otherShare * seen.others;
+    const pooled = withValue / (seen.selected + seen.others);
+    const standardError = Math.sqrt(pooled * (1 - pooled) * (1 / seen.selected + 1 / seen.others));
     return gapOf(difference) >= Math.max(differenceMin, zScoreMin * standardError);
   };
   const ofAttribute = (attribute: string, own: readonly Count[]) => {
@@ -97,58 +107,23 @@ export function rankDifferences(totals: readonly { typed: Attributes; value: num
   return { selected, others, differences };
 }
 
-/** compare() takes about 3 s of CPU time for a million spans. */
-const sampledSpansMax = 80_000;
-const sampleSteps = 360;
+/** How the message of a response begins if compare() has sampled. */
+const sampledNote = /^sampled (\d+) spans of the selection and (\d+) [^;]*(?:; )?/;
 
-/** The spans that meet a condition, by step. Durations come from a histogram, which needs no scan. */
-async function countSelected(source: Source, spans: string, condition: string, stepSeconds: number) {
-  const bounds = /^(?:duration >=? ([\d.]+)ms)?(?: && )?(?:duration <= ([\d.]+)ms)?$/.exec(condition);
-  const [lowMs, highMs] = [Number(bounds?.[1] ?? 0), Number(bounds?.[2] ?? Infinity)];
-  const call = bounds ? 'histogram_over_time(duration)' : `{ ${condition} }\n| count_over_time()`;
-  const { series } = await spanSteps(source, `${spans}\n| ${call}`, stepSeconds);
-  const overlaps = (boundMs: number) => boundMs >= lowMs && boundMs / 2 <= highMs;
-  return sumByTime(series.filter(({ labels }) => !bounds || overlaps(1000 * Number(labels.__bucket))));
-}
-
-/**
- * If the range has many spans, the period with most of the selected ones. If it has no other spans, because all of a
- * dragged period are selected, a second period is for those.
- */
-async function sampleOf(source: Source, spans: string, { condition, period }: Selection): Promise<Period[]> {
-  const stepSeconds = fittedStep(source, sampleSteps);
-  const rows = sumByTime((await spanSteps(source, '{} | count_over_time()', stepSeconds)).series);
-  const options = { rows, wanted: rows, stepSeconds, rowsMax: sampledSpansMax };
-  if (samplePeriod(source, options) === undefined) return [];
-  const wanted = await countSelected(source, spans, condition, stepSeconds);
-  if (period === undefined) return [samplePeriod(source, { ...options, wanted }) ?? []].flat();
-  const within = (from: number, to: number) => {
-    const range = { fromMs: Math.max(from, source.fromMs), toMs: Math.min(to, source.toMs) };
-    return range.fromMs < range.toMs ? [samplePeriod(range, { ...options, wanted }) ?? range] : [];
-  };
-  const selected = within(period.fromMs, period.toMs);
-  if (selected.length === 0 || !/^(true)?$/.test(condition)) return selected;
-  const hasEarlier = [...wanted].some(([time, count]) => count > 0 && time * 1000 <= period.fromMs);
-  return [...selected, ...(hasEarlier ? within(0, period.fromMs) : within(period.toMs, Infinity))];
-}
-
-/**
- * Compares a selection of the spans that a query finds with the rest of them. Unless `isWhole`, a range with many spans
- * is read only in the periods of `sample`.
- */
+/** Compares a selection of the spans that a query finds with the rest of them. Unless `isWhole`, many spans are sampled. */
 export async function loadDifferences(source: Source, spans: string, selection: Selection, isWhole = true) {
   const { condition, period } = selection;
-  const sample = isWhole ? [] : await sampleOf(source, spans, selection);
   const times = period ? `, ${unixNs(period.fromMs)}, ${unixNs(period.toMs)}` : '';
-  const query = `${spans}\n| compare({ ${condition} }, ${listedMax}${times})`;
-  const [first, second] = await Promise.all(
-    (sample.length > 0 ? sample : [{}]).map((own) => spanTotals({ ...source, ...own }, query)),
-  );
-  const cohort = ({ totals }: typeof first & {}, name: string) =>
-    totals.filter(({ labels }) => labels.__meta_type?.startsWith(name));
-  const totals = [...cohort(first!, 'selection'), ...cohort(second ?? first!, 'baseline')];
+  const query = `${spans}\n| compare({ ${condition} }, ${listedMax}${times}) with(sample=${!isWhole})`;
+  const { totals, message = '' } = await spanTotals(source, query);
+  const note = sampledNote.exec(message);
+  const sample: SampledSpans | undefined = note ? { selected: Number(note[1]), others: Number(note[2]) } : undefined;
   const ignored = withoutStrings(condition).match(/[\w.]+/g) ?? [];
-  return { ...rankDifferences(totals, ignored), message: first!.message ?? second?.message, sample };
+  return {
+    ...rankDifferences(totals, ignored, sample),
+    message: message.replace(sampledNote, '') || undefined,
+    sample,
+  };
 }
 
 export const failedSpans = 'status = error';

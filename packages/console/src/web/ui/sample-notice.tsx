@@ -5,13 +5,13 @@ import { Button } from './controls.tsx';
 
 const timeOf = (ms: number) => formatSecond(ms).slice(5);
 
-/** Says that only some periods were read, and sets the URL's `whole` to read all. */
-export const SampleNotice = ({ what, periods }: { what: string; periods: readonly Period[] }) =>
-  periods.length === 0 ? null : (
+/** Says that only some rows or periods were read, and sets the URL's `whole` to read all. Empty `periods` hide it. */
+export const SampleNotice = ({ what, periods }: { what: string; periods?: readonly Period[] }) =>
+  periods?.length === 0 ? null : (
     <div class="row wrap padded">
       <span class="muted">
-        This is a sample: {what}{' '}
-        {periods.map(({ fromMs, toMs }) => `from ${timeOf(fromMs)} to ${timeOf(toMs)}`).join(' and ')}.
+        This is a sample: {what}
+        {periods?.map(({ fromMs, toMs }) => ` from ${timeOf(fromMs)} to ${timeOf(toMs)}`).join(' and')}.
       </span>
       <Button onClick={() => select({ whole: 1 })}>Read the whole range</Button>
     </div>

@@ -1,6 +1,6 @@
 // compare(): for each attribute, a count of its values by step, in the selection and in the baseline.
 import { fnv1a } from '@signaldb/hash';
-import { type Mask, noRows, TimeSlice } from '@signaldb/query-kit';
+import { TimeSlice } from '@signaldb/query-kit';
 import {
   type Compare,
   type Field,
@@ -8,21 +8,21 @@ import {
   isOfSpanAlone,
   labelOf,
   planOf,
-  type SampleRuns,
+  SampleRuns,
   type SparseSeries,
   samplesMax,
   type TimeSteps,
   type Value,
 } from '@signaldb/traceql';
-import { selectSpans } from '../filter/select-spans.ts';
+import { withPauses } from '../fields/bounded-pattern.ts';
 import { type CollectOptions, type Collector, collect } from '../metrics/collect.ts';
-import { type SteppedRows, stepsOfRows } from '../metrics/steps-of-rows.ts';
+import { stepsOfRows } from '../metrics/steps-of-rows.ts';
 import { pathsOfExpression, pathsOfField, pathsOfPipeline } from '../run/paths.ts';
-import { keepStartsIn } from '../run/times.ts';
+import type { SpanGroup } from '../run/span-group.ts';
 import type { Spans } from '../spans/spans.ts';
+import { type BinnedRows, binRows, selectionOf } from './binned-rows.ts';
 import {
-  attributesIn,
-  type BinnedRows,
+  attributeAt,
   type Cohorts,
   checkAttributeCount,
   countField,
@@ -66,13 +66,31 @@ export async function evaluateCompare(
   return comparer.finish(options.onCut);
 }
 
+/** What a pass counts: the spans' own fields and attributes, the fields of their roots, or both. */
+export interface Counted {
+  readonly spans?: boolean;
+  readonly roots?: boolean;
+}
+
+interface ComparedField {
+  readonly field: Field;
+  readonly label: string;
+  readonly paths: readonly string[];
+}
+
+/** Makes the samples of a series from its counts. */
+type ToSamples = (counts: Float64Array, cohort: number) => SampleRuns;
+
 /** Compares how often each value of each attribute occurs in selected spans and in the others. */
 export class SpanComparer {
   readonly #compare: Compare;
   readonly #steps: TimeSteps;
   readonly #counts = new Map<string, Cohorts>();
-  /** The attributes that have a column in any row group, by their labels. */
-  readonly #inColumns = new Map<string, Field>();
+  /** The fields in the share. Those of spans include the attributes that have a column in any row group so far. */
+  readonly #fields: { readonly spans: ComparedField[]; readonly roots: readonly ComparedField[] };
+  /** The paths of all columns so far, and the labels of the attributes among them. */
+  readonly #knownPaths = new Set<string>();
+  readonly #inColumns = new Set<string>();
   /** If only some attributes are counted: their labels. */
   #only: ReadonlySet<string> | undefined;
   readonly #timeSlice: TimeSlice;
@@ -83,6 +101,17 @@ export class SpanComparer {
     this.#steps = steps;
     this.#valueBytesMax = valueBytesMax;
     this.#timeSlice = new TimeSlice(signal);
+    this.#fields = { spans: this.#inShare(spanFields), roots: this.#inShare(rootFields) };
+  }
+
+  /** Whether the pipeline or the selection depends on other spans of a trace. */
+  get needsWholeTraces(): boolean {
+    return !planOf(this.#compare.pipeline).isOfSpanAlone || !isOfSpanAlone(this.#compare.selection);
+  }
+
+  /** Whether the fields of the root are to be counted. */
+  get wantsRoots(): boolean {
+    return this.#fieldsOf({ roots: true }).length > 0;
   }
 
   /**
@@ -90,45 +119,66 @@ export class SpanComparer {
    * groups. So they get a pass of their own that reads few columns, unless the query needs whole traces anyway.
    */
   get passes(): readonly Collector[] {
-    const { pipeline, selection } = this.#compare;
-    if (!planOf(pipeline).isOfSpanAlone || !isOfSpanAlone(selection)) return [this.#pass({ spans: true, roots: true })];
+    if (this.needsWholeTraces) return [this.#pass({ spans: true, roots: true })];
     const passes: Collector[] = [];
     if (this.#only === undefined || [...this.#only].some((label) => !rootLabels.includes(label)))
       passes.push(this.#pass({ spans: true }));
-    if (rootLabels.some((label) => this.#wants(label))) passes.push(this.#pass({ roots: true }));
+    if (this.wantsRoots) passes.push(this.#pass({ roots: true }));
     return passes;
   }
 
-  /** Counts the spans' own fields and attributes, the fields of their roots, or both. */
-  #pass({ spans: ofSpans = false, roots = false }): Collector {
+  /** The columns that a pass reads. It has to be called for each group that is counted. */
+  pathsOf({ rows }: SpanGroup, what: Counted): string[] {
     const { pipeline, selection } = this.#compare;
+    if (what.spans) for (const path of rows.leaves.keys()) if (!this.#knownPaths.has(path)) this.#addColumn(path);
     // Only whole traces need the ids, which are a third of a file.
-    const ofPipeline = roots
-      ? pathsOfPipeline(pipeline)
-      : ['start_time', ...fieldsOfPipeline(pipeline).flatMap(pathsOfField)];
-    const fields = () =>
-      [...(ofSpans ? [...spanFields, ...this.#inColumns.values()] : []), ...(roots ? rootFields : [])].filter((field) =>
-        this.#wants(labelOf(field)),
-      );
+    const ofPipeline = what.roots ? pathsOfPipeline(pipeline) : fieldsOfPipeline(pipeline).flatMap(pathsOfField);
+    const paths = new Set(['start_time', ...ofPipeline, ...pathsOfExpression(selection)]);
+    for (const field of this.#fieldsOf(what)) for (const path of field.paths) paths.add(path);
+    return what.spans ? [...paths, ...overflowPaths] : [...paths];
+  }
+
+  /** Adds the values of some rows. */
+  async count(spans: Spans, rows: BinnedRows, what: Counted): Promise<void> {
+    // This comes first, because groups that are read ahead during a pause may add columns.
+    const isUncounted = (label: string) => this.#wants(label) && !this.#inColumns.has(label);
+    if (what.spans) countOverflow(spans, rows, (label) => (isUncounted(label) ? this.#countsOf(label) : undefined));
+    for (const { field, label } of this.#fieldsOf(what)) {
+      await this.#timeSlice.pause();
+      countField(spans, field, rows, () => this.#countsOf(label));
+    }
+    this.#forgetRareValues();
+  }
+
+  #pass(what: Counted): Collector {
     return {
-      needsWholeTraces: roots,
-      paths: (group) => {
-        if (ofSpans) for (const field of attributesIn(group.rows)) this.#inColumns.set(labelOf(field), field);
-        const paths = [...ofPipeline, ...pathsOfExpression(selection), ...fields().flatMap(pathsOfField)];
-        return ofSpans ? [...paths, ...overflowPaths] : paths;
-      },
+      needsWholeTraces: what.roots ?? false,
+      paths: (group) => this.pathsOf(group, what),
       add: async (spans, mask) => {
-        const rows = this.#binRows(spans, mask);
-        if (rows === undefined) return;
-        for (const field of fields()) {
-          await this.#timeSlice.pause();
-          countField(spans, field, rows, () => this.#countsOf(labelOf(field)));
-        }
-        const isUncounted = (label: string) => this.#wants(label) && !this.#inColumns.has(label);
-        if (ofSpans) countOverflow(spans, rows, (label) => (isUncounted(label) ? this.#countsOf(label) : undefined));
-        this.#forgetRareValues();
+        const selected = await withPauses(this.#timeSlice, () => selectionOf(spans, this.#compare));
+        const stepped = stepsOfRows(spans, mask, this.#steps);
+        if (stepped) await this.count(spans, binRows(stepped, selected), what);
       },
     };
+  }
+
+  #addColumn(path: string): void {
+    this.#knownPaths.add(path);
+    const field = attributeAt(path);
+    if (field === undefined || this.#inColumns.has(labelOf(field))) return;
+    this.#inColumns.add(labelOf(field));
+    this.#fields.spans.push(...this.#inShare([field]));
+  }
+
+  #inShare(fields: readonly Field[]): ComparedField[] {
+    return fields
+      .map((field) => ({ field, label: labelOf(field), paths: pathsOfField(field) }))
+      .filter(({ label }) => isInShare(label, this.#compare.share));
+  }
+
+  #fieldsOf({ spans, roots }: Counted): ComparedField[] {
+    const fields = [...(spans ? this.#fields.spans : []), ...(roots ? this.#fields.roots : [])];
+    return fields.filter(({ label }) => this.#only?.has(label) ?? true);
   }
 
   /**
@@ -145,11 +195,11 @@ export class SpanComparer {
   }
 
   /** If the series have too many samples, those of the last attributes are left out, and `onCut` is called. */
-  finish(onCut: () => void): SparseSeries[] {
+  finish(onCut: () => void, toSamples: ToSamples = (counts) => SampleRuns.of(counts)): SparseSeries[] {
     const series: SparseSeries[] = [];
     for (const label of [...this.#counts.keys()].sort()) {
-      const own = this.#seriesOf(label);
-      if ((series.length + own.length) * this.#steps.count > samplesMax) {
+      const own = this.#seriesOf(label, toSamples);
+      if ((series.length + own.length) * (own[0]?.samples.length ?? 0) > samplesMax) {
         onCut();
         break;
       }
@@ -158,13 +208,13 @@ export class SpanComparer {
     return series;
   }
 
-  #seriesOf(label: string): SparseSeries[] {
+  #seriesOf(label: string, toSamples: ToSamples): SparseSeries[] {
     const series = (metaType: string, value: Value, samples: SampleRuns): SparseSeries => {
       const labels = [['__meta_type', metaType] as const, [label, value] as const];
       return { labels, samples, exemplars: [] };
     };
     return this.#counts.get(label)!.flatMap((counts, cohort) => {
-      const result = counts.result(this.#compare.top);
+      const result = counts.result(this.#compare.top, (own) => toSamples(own, cohort));
       if (result === undefined) return [];
       const listed = result.listed.map(({ value, samples }) => series(cohortNames[cohort]!, value, samples));
       return [...listed, series(`${cohortNames[cohort]}_total`, undefined, result.total)];
@@ -173,15 +223,6 @@ export class SpanComparer {
 
   #wants(label: string): boolean {
     return (this.#only?.has(label) ?? true) && isInShare(label, this.#compare.share);
-  }
-
-  #binRows(spans: Spans, found: Mask): BinnedRows | undefined {
-    const { selection, within } = this.#compare;
-    const stepped = stepsOfRows(spans, found, this.#steps);
-    if (stepped === undefined) return undefined;
-    const selected = selectSpans(spans, selection);
-    if (within !== undefined) keepStartsIn(spans, { min: within.from + 1n, max: within.to }, selected);
-    return binRows(stepped, selected);
   }
 
   #countsOf(label: string): Cohorts {
@@ -201,21 +242,4 @@ export class SpanComparer {
       bytes += largest.bytes;
     }
   }
-}
-
-function binRows({ rows, steps }: SteppedRows, selected: Mask): BinnedRows {
-  let [firstStep, lastStep] = [steps[0]!, steps[0]!];
-  for (let i = 0; i < steps.length; i++) {
-    if (steps[i]! < firstStep) firstStep = steps[i]!;
-    if (steps[i]! > lastStep) lastStep = steps[i]!;
-  }
-  const sizes = new Int32Array(2 * (lastStep - firstStep + 1));
-  const [mask, bins] = [noRows(selected.length), new Int32Array(selected.length).fill(sizes.length)];
-  for (let i = 0; i < rows.length; i++) {
-    const row = rows[i]!;
-    mask[row] = 1;
-    bins[row] = 2 * (steps[i]! - firstStep) + selected[row]!;
-    sizes[bins[row]!]!++;
-  }
-  return { mask, bins, firstStep, sizes };
 }

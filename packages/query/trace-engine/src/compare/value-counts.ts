@@ -4,7 +4,7 @@
 // could be listed, its earlier spans are missing, and the attribute has to be counted again.
 import { withCapacity } from '@signaldb/hash';
 import { StepCells } from '@signaldb/query-kit/series';
-import { listedCountMin, SampleRuns, type Value } from '@signaldb/traceql';
+import { listedCountMin, type SampleRuns, type Value } from '@signaldb/traceql';
 import { ValueDictionary } from './value-dictionary.ts';
 import type { ValueKey } from './value-key.ts';
 
@@ -165,14 +165,17 @@ export class ValueCounts {
   }
 
   /** The `top` values and the total of all values, by step. Undefined if no span has a value. */
-  result(top: number): { listed: { value: Value; samples: SampleRuns }[]; total: SampleRuns } | undefined {
+  result(
+    top: number,
+    toSamples: (counts: Float64Array) => SampleRuns,
+  ): { listed: { value: Value; samples: SampleRuns }[]; total: SampleRuns } | undefined {
     if (this.#total === 0) return undefined;
     const samplesOf = (counts: StepCounts, value: number): SampleRuns => {
       const samples = new Float64Array(this.#steps);
       counts.forEach(value, (step, count) => {
         samples[step] = count;
       });
-      return SampleRuns.of(samples);
+      return toSamples(samples);
     };
     const listed = this.#mostFrequent(top).map((value) => ({
       value: this.#values.valueAt(value),

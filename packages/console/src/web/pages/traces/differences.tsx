@@ -67,7 +67,11 @@ export function Differences({ spans }: { spans: string }) {
       <Loaded load={load}>
         {({ differences, message, sample }) => (
           <>
-            <SampleNotice what="the spans" periods={sample} />
+            {sample && (
+              <SampleNotice
+                what={`${formatCount(sample.selected, 'selected span')} and ${formatCount(sample.others, 'other')}`}
+              />
+            )}
             {message && <Notice>Some attributes are missing: {message}</Notice>}
             {differences.length > 0 ? (
               <ul class="differences" aria-label="Differences">
