@@ -25,3 +25,28 @@ it.each([
   await expect(askQueriers(source, ticket, options)).rejects.toThrow('whole');
   expect(onFallback.mock.calls).toEqual(reports);
 });
+
+it('plans the parts of a slow PromQL query only if its range is over half an hour', async () => {
+  const planned = Promise.withResolvers<void>();
+  const doAction = jest.fn(failing('no borders'));
+  async function* doGet() {
+    await planned.promise;
+    yield* failing('whole')();
+  }
+  const querier = { location: 'grpc://a', doAction, doGet } as unknown as Querier;
+  const source = { queriers: () => [querier, querier], splitAfterMs: 1 };
+  const options = { signal: new AbortController().signal, timeoutMs: 60_000 };
+  const over = (minutes: number): Ticket => ({
+    kind: 'promql',
+    tenant: 'a',
+    q: 'up',
+    startMs: 0,
+    endMs: minutes * 60_000,
+    stepMs: 15_000,
+  });
+  await Promise.allSettled([
+    askQueriers(source, over(30), options),
+    askQueriers({ ...source, onFallback: () => planned.resolve() }, over(31), options),
+  ]);
+  expect(doAction).toHaveBeenCalledTimes(1);
+});

@@ -13,6 +13,12 @@ const planningMsMax = 1000;
 /** How often a sub-query checks that its querier is still in the cluster. */
 const membershipCheckMs = 1000;
 
+/** Up to this range, PromQL's time goes into its series rather than their samples. Each part would read all series again. */
+const undividedRangeMsMax = 30 * 60_000;
+
+const hasShortSeries = (ticket: Ticket): boolean =>
+  ticket.kind === 'promql' && ticket.stepMs !== undefined && ticket.endMs - ticket.startMs <= undividedRangeMsMax;
+
 /** Runs a ticket on the first available of these queriers, within the time that is left of the query's. */
 type Run = (queriers: readonly Querier[], ticket: Ticket, ...signals: AbortSignal[]) => Promise<Answer>;
 
@@ -32,6 +38,7 @@ export async function askQueriers(
     return abandonable(collect(runTicket({ ...source, queriers: () => candidates }, query, options)));
   };
   if (queriers.length < 2 || splitAfterMs === undefined) return await run(queriers, ticket);
+  if (splitAfterMs > 0 && hasShortSeries(ticket)) return await run(queriers, ticket);
 
   const [cancelWhole, cancelSubqueries] = [new AbortController(), new AbortController()];
   const whole = splitAfterMs === 0 ? undefined : run(queriers, ticket, cancelWhole.signal);
