@@ -122,9 +122,8 @@ paths:
               type: object
               required: [metric, values, timestamps]
               properties:
-                metric: { $ref: '#/components/schemas/Labels' }
-                values: { type: array, items: { type: number } }
-                timestamps: { type: array, items: { type: integer }, description: Unix times in milliseconds. }
+                { metric: { $ref: '#/components/schemas/Labels' }, values: { type: array, items: { type: number } },
+                  timestamps: { type: array, items: { type: integer }, description: Unix times in milliseconds. } }
             example: { metric: { __name__: up, app: shop }, values: [1], timestamps: [1767225660000] }
       responses: { '204': { $ref: '#/components/responses/Empty' }, default: { $ref: '#/components/responses/WriteError' } }
   /prometheus/api/v1/import: { $ref: '#/paths/~1api~1v1~1import' }
@@ -147,11 +146,9 @@ paths:
       responses: { '204': { $ref: '#/components/responses/Empty' }, default: { $ref: '#/components/responses/WriteError' } }
   /api/traces/{id}:
     parameters:
-      - { $ref: '#/components/parameters/traceId' }
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
+      [ { $ref: '#/components/parameters/traceId' }, { $ref: '#/components/parameters/tenant' },
+        { $ref: '#/components/parameters/partial' }, { $ref: '#/components/parameters/start' },
+        { $ref: '#/components/parameters/end' } ]
     get:
       tags: [tempo]
       summary: Get a trace
@@ -170,11 +167,9 @@ paths:
         default: { $ref: '#/components/responses/Error' }
   /api/v2/traces/{id}:
     parameters:
-      - { $ref: '#/components/parameters/traceId' }
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
+      [ { $ref: '#/components/parameters/traceId' }, { $ref: '#/components/parameters/tenant' },
+        { $ref: '#/components/parameters/partial' }, { $ref: '#/components/parameters/start' },
+        { $ref: '#/components/parameters/end' } ]
     get:
       tags: [tempo]
       summary: Get a trace, or as much of it as possible
@@ -198,17 +193,13 @@ paths:
         default: { $ref: '#/components/responses/Error' }
   /api/search:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/traceql' }
-      - { $ref: '#/components/parameters/limit' }
-      - { $ref: '#/components/parameters/explain' }
-      - { name: tags, in: query, schema: { type: string }, description: 'Attributes in logfmt, in place of `q`.' }
-      - { name: minDuration, in: query, schema: { type: string } }
-      - { name: maxDuration, in: query, schema: { type: string } }
-      - { name: spss, in: query, schema: { type: integer, default: 3 }, description: Spans for each spanset; 0 for all. }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/traceql' }, { $ref: '#/components/parameters/limit' },
+        { $ref: '#/components/parameters/explain' },
+        { name: tags, in: query, schema: { type: string }, description: 'Attributes in logfmt, in place of `q`.' },
+        { name: minDuration, in: query, schema: { type: string } }, { name: maxDuration, in: query, schema: { type: string } },
+        { name: spss, in: query, schema: { type: integer, default: 3 }, description: Spans for each spanset; 0 for all. } ]
     get:
       tags: [tempo]
       summary: Search for traces
@@ -229,24 +220,18 @@ paths:
                       type: object
                       required: [traceID]
                       properties:
-                        traceID: { type: string }
-                        rootServiceName: { type: string }
-                        rootTraceName: { type: string }
-                        startTimeUnixNano: { type: string }
-                        durationMs: { type: number }
-                        spanSets: { type: array, items: { $ref: '#/components/schemas/SpanSet' } }
+                        { traceID: { type: string }, rootServiceName: { type: string }, rootTraceName: { type: string },
+                          startTimeUnixNano: { type: string }, durationMs: { type: number },
+                          spanSets: { type: array, items: { $ref: '#/components/schemas/SpanSet' } } }
                   metrics: { type: object }
             application/protobuf: {}
         default: { $ref: '#/components/responses/Error' }
   /api/search/tags:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/traceql' }
-      - { $ref: '#/components/parameters/limit' }
-      - { $ref: '#/components/parameters/scope' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/traceql' }, { $ref: '#/components/parameters/limit' },
+        { $ref: '#/components/parameters/scope' } ]
     get:
       tags: [tempo]
       summary: List tag names
@@ -261,13 +246,10 @@ paths:
         default: { $ref: '#/components/responses/Error' }
   /api/v2/search/tags:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/traceql' }
-      - { $ref: '#/components/parameters/limit' }
-      - { $ref: '#/components/parameters/scope' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/traceql' }, { $ref: '#/components/parameters/limit' },
+        { $ref: '#/components/parameters/scope' } ]
     get:
       tags: [tempo]
       summary: List tag names by scope
@@ -291,13 +273,10 @@ paths:
         default: { $ref: '#/components/responses/Error' }
   /api/search/tag/{tag}/values:
     parameters:
-      - { name: tag, in: path, required: true, schema: { type: string }, example: name }
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/traceql' }
-      - { $ref: '#/components/parameters/limit' }
+      [ { name: tag, in: path, required: true, schema: { type: string }, example: name },
+        { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/traceql' }, { $ref: '#/components/parameters/limit' } ]
     get:
       tags: [tempo]
       summary: List the values of a tag without a scope
@@ -312,13 +291,10 @@ paths:
         default: { $ref: '#/components/responses/Error' }
   /api/v2/search/tag/{tag}/values:
     parameters:
-      - { name: tag, in: path, required: true, schema: { type: string }, example: name }
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/traceql' }
-      - { $ref: '#/components/parameters/limit' }
+      [ { name: tag, in: path, required: true, schema: { type: string }, example: name },
+        { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/traceql' }, { $ref: '#/components/parameters/limit' } ]
     get:
       tags: [tempo]
       summary: List the values of a TraceQL field
@@ -339,16 +315,11 @@ paths:
         default: { $ref: '#/components/responses/Error' }
   /api/metrics/query_range:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/traceqlMetrics' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/step' }
-      - { $ref: '#/components/parameters/explain' }
-      - { name: maxSeries, in: query, schema: { type: integer } }
-      - { name: exemplars, in: query, schema: { type: integer } }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/traceqlMetrics' }, { $ref: '#/components/parameters/since' },
+        { $ref: '#/components/parameters/step' }, { $ref: '#/components/parameters/explain' },
+        { name: maxSeries, in: query, schema: { type: integer } }, { name: exemplars, in: query, schema: { type: integer } } ]
     get:
       tags: [tempo]
       summary: Compute series from spans
@@ -381,14 +352,10 @@ paths:
         default: { $ref: '#/components/responses/Error' }
   /api/metrics/query:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/traceqlMetrics' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/explain' }
-      - { name: maxSeries, in: query, schema: { type: integer } }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/traceqlMetrics' }, { $ref: '#/components/parameters/since' },
+        { $ref: '#/components/parameters/explain' }, { name: maxSeries, in: query, schema: { type: integer } } ]
     get:
       tags: [tempo]
       summary: Compute one value for each series
@@ -441,17 +408,13 @@ paths:
     trace: *unsupported
   /loki/api/v1/query_range:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/logql' }
-      - { $ref: '#/components/parameters/step' }
-      - { $ref: '#/components/parameters/limit' }
-      - { name: direction, in: query, schema: { type: string, enum: [backward, forward] } }
-      - { name: interval, in: query, schema: { type: string }, description: The least time between two lines. }
-      - { name: X-Loki-Response-Encoding-Flags, in: header, schema: { type: string, enum: [categorize-labels] } }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/since' }, { $ref: '#/components/parameters/logql' },
+        { $ref: '#/components/parameters/step' }, { $ref: '#/components/parameters/limit' },
+        { name: direction, in: query, schema: { type: string, enum: [backward, forward] } },
+        { name: interval, in: query, schema: { type: string }, description: The least time between two lines. },
+        { name: X-Loki-Response-Encoding-Flags, in: header, schema: { type: string, enum: [categorize-labels] } } ]
     get:
       tags: [loki]
       summary: Find lines, or compute series
@@ -465,10 +428,9 @@ paths:
       responses: { '200': { $ref: '#/components/responses/LogResult' }, default: { $ref: '#/components/responses/Error' } }
   /loki/api/v1/query:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/time' }
-      - { name: query, in: query, required: true, schema: { type: string }, example: 'count_over_time({app="shop"}[5m])' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/time' },
+        { name: query, in: query, required: true, schema: { type: string }, example: 'count_over_time({app="shop"}[5m])' } ]
     get:
       tags: [loki]
       summary: Evaluate a metric query at one time
@@ -482,12 +444,9 @@ paths:
       responses: { '200': { $ref: '#/components/responses/LogResult' }, default: { $ref: '#/components/responses/Error' } }
   /loki/api/v1/labels:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/streams' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/since' }, { $ref: '#/components/parameters/streams' } ]
     get:
       tags: [loki]
       summary: List label names
@@ -502,13 +461,10 @@ paths:
   /loki/api/v1/label: { $ref: '#/paths/~1loki~1api~1v1~1labels' }
   /loki/api/v1/label/{name}/values:
     parameters:
-      - { $ref: '#/components/parameters/label' }
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/streams' }
+      [ { $ref: '#/components/parameters/label' }, { $ref: '#/components/parameters/tenant' },
+        { $ref: '#/components/parameters/partial' }, { $ref: '#/components/parameters/start' },
+        { $ref: '#/components/parameters/end' }, { $ref: '#/components/parameters/since' },
+        { $ref: '#/components/parameters/streams' } ]
     get:
       tags: [loki]
       summary: List a label's values
@@ -522,12 +478,9 @@ paths:
       responses: { '200': { $ref: '#/components/responses/Names' }, default: { $ref: '#/components/responses/Error' } }
   /loki/api/v1/series:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/match' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/since' }, { $ref: '#/components/parameters/match' } ]
     get:
       tags: [loki]
       summary: List streams
@@ -541,12 +494,9 @@ paths:
       responses: { '200': { $ref: '#/components/responses/LabelSets' }, default: { $ref: '#/components/responses/Error' } }
   /loki/api/v1/index/stats:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/logql' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/since' }, { $ref: '#/components/parameters/logql' } ]
     get:
       tags: [loki]
       summary: Count streams, lines and bytes
@@ -560,15 +510,11 @@ paths:
       responses: { '200': { $ref: '#/components/responses/LogStats' }, default: { $ref: '#/components/responses/Error' } }
   /loki/api/v1/index/volume:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/logql' }
-      - { $ref: '#/components/parameters/limit' }
-      - { $ref: '#/components/parameters/targetLabels' }
-      - { $ref: '#/components/parameters/aggregateBy' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/since' }, { $ref: '#/components/parameters/logql' },
+        { $ref: '#/components/parameters/limit' }, { $ref: '#/components/parameters/targetLabels' },
+        { $ref: '#/components/parameters/aggregateBy' } ]
     get:
       tags: [loki]
       summary: Count bytes by label
@@ -582,16 +528,11 @@ paths:
       responses: { '200': { $ref: '#/components/responses/LogResult' }, default: { $ref: '#/components/responses/Error' } }
   /loki/api/v1/index/volume_range:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/logql' }
-      - { $ref: '#/components/parameters/limit' }
-      - { $ref: '#/components/parameters/targetLabels' }
-      - { $ref: '#/components/parameters/aggregateBy' }
-      - { $ref: '#/components/parameters/step' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/since' }, { $ref: '#/components/parameters/logql' },
+        { $ref: '#/components/parameters/limit' }, { $ref: '#/components/parameters/targetLabels' },
+        { $ref: '#/components/parameters/aggregateBy' }, { $ref: '#/components/parameters/step' } ]
     get:
       tags: [loki]
       summary: Count bytes by label and step
@@ -605,14 +546,10 @@ paths:
       responses: { '200': { $ref: '#/components/responses/LogResult' }, default: { $ref: '#/components/responses/Error' } }
   /loki/api/v1/patterns:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/logql' }
-      - { $ref: '#/components/parameters/step' }
-      - { $ref: '#/components/parameters/limit' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/since' }, { $ref: '#/components/parameters/logql' },
+        { $ref: '#/components/parameters/step' }, { $ref: '#/components/parameters/limit' } ]
     get:
       tags: [loki]
       summary: Count lines by pattern
@@ -626,12 +563,9 @@ paths:
       responses: { '200': { $ref: '#/components/responses/Patterns' }, default: { $ref: '#/components/responses/Error' } }
   /loki/api/v1/detected_labels:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/streams' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/since' }, { $ref: '#/components/parameters/streams' } ]
     get:
       tags: [loki]
       summary: Count each label's values
@@ -645,14 +579,10 @@ paths:
       responses: { '200': { $ref: '#/components/responses/DetectedLabels' }, default: { $ref: '#/components/responses/Error' } }
   /loki/api/v1/detected_fields:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/logql' }
-      - { $ref: '#/components/parameters/limit' }
-      - { $ref: '#/components/parameters/lineLimit' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/since' }, { $ref: '#/components/parameters/logql' },
+        { $ref: '#/components/parameters/limit' }, { $ref: '#/components/parameters/lineLimit' } ]
     get:
       tags: [loki]
       summary: List the fields of lines
@@ -666,15 +596,11 @@ paths:
       responses: { '200': { $ref: '#/components/responses/DetectedFields' }, default: { $ref: '#/components/responses/Error' } }
   /loki/api/v1/detected_field/{name}/values:
     parameters:
-      - { name: name, in: path, required: true, schema: { type: string }, example: msg }
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/logql' }
-      - { $ref: '#/components/parameters/limit' }
-      - { $ref: '#/components/parameters/lineLimit' }
+      [ { name: name, in: path, required: true, schema: { type: string }, example: msg },
+        { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/since' }, { $ref: '#/components/parameters/logql' },
+        { $ref: '#/components/parameters/limit' }, { $ref: '#/components/parameters/lineLimit' } ]
     get:
       tags: [loki]
       summary: List a field's values
@@ -707,11 +633,9 @@ paths:
         default: { $ref: '#/components/responses/Error' }
   /loki/api/v1/tail:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/logql' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/since' }
-      - { $ref: '#/components/parameters/limit' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/logql' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/since' },
+        { $ref: '#/components/parameters/limit' } ]
     get:
       tags: [loki]
       summary: Follow new lines
@@ -744,13 +668,10 @@ paths:
         default: { $ref: '#/components/responses/Error' }
   /prometheus/api/v1/query:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/promql' }
-      - { $ref: '#/components/parameters/time' }
-      - { $ref: '#/components/parameters/limit' }
-      - { $ref: '#/components/parameters/timeout' }
-      - { $ref: '#/components/parameters/lookback' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/promql' }, { $ref: '#/components/parameters/time' },
+        { $ref: '#/components/parameters/limit' }, { $ref: '#/components/parameters/timeout' },
+        { $ref: '#/components/parameters/lookback' } ]
     get:
       tags: [prometheus]
       summary: Evaluate PromQL at one time
@@ -768,15 +689,13 @@ paths:
         default: { $ref: '#/components/responses/PrometheusError' }
   /prometheus/api/v1/query_range:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/promql' }
-      - { name: start, in: query, required: true, schema: { type: string }, example: '2026-01-01T00:00:00Z' }
-      - { name: end, in: query, required: true, schema: { type: string }, example: '1767225900' }
-      - { name: step, in: query, required: true, schema: { type: string }, example: 1m }
-      - { $ref: '#/components/parameters/limit' }
-      - { $ref: '#/components/parameters/timeout' }
-      - { $ref: '#/components/parameters/lookback' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/promql' },
+        { name: start, in: query, required: true, schema: { type: string }, example: '2026-01-01T00:00:00Z' },
+        { name: end, in: query, required: true, schema: { type: string }, example: '1767225900' },
+        { name: step, in: query, required: true, schema: { type: string }, example: 1m },
+        { $ref: '#/components/parameters/limit' }, { $ref: '#/components/parameters/timeout' },
+        { $ref: '#/components/parameters/lookback' } ]
     get:
       tags: [prometheus]
       summary: Evaluate PromQL at each step
@@ -794,12 +713,10 @@ paths:
         default: { $ref: '#/components/responses/PrometheusError' }
   /prometheus/api/v1/series:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { name: 'match[]', in: query, required: true, schema: { type: array, items: { type: string } }, example: [up] }
-      - { $ref: '#/components/parameters/limit' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { name: 'match[]', in: query, required: true, schema: { type: array, items: { type: string } }, example: [up] },
+        { $ref: '#/components/parameters/limit' } ]
     get:
       tags: [prometheus]
       summary: List series
@@ -817,12 +734,9 @@ paths:
         default: { $ref: '#/components/responses/PrometheusError' }
   /prometheus/api/v1/labels:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/match' }
-      - { $ref: '#/components/parameters/limit' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/match' }, { $ref: '#/components/parameters/limit' } ]
     get:
       tags: [prometheus]
       summary: List label names
@@ -836,13 +750,10 @@ paths:
       responses: { '200': { $ref: '#/components/responses/Names' }, default: { $ref: '#/components/responses/PrometheusError' } }
   /prometheus/api/v1/label/{name}/values:
     parameters:
-      - { $ref: '#/components/parameters/label' }
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/match' }
-      - { $ref: '#/components/parameters/limit' }
+      [ { $ref: '#/components/parameters/label' }, { $ref: '#/components/parameters/tenant' },
+        { $ref: '#/components/parameters/partial' }, { $ref: '#/components/parameters/start' },
+        { $ref: '#/components/parameters/end' }, { $ref: '#/components/parameters/match' },
+        { $ref: '#/components/parameters/limit' } ]
     get:
       tags: [prometheus]
       summary: List a label's values
@@ -856,10 +767,8 @@ paths:
       responses: { '200': { $ref: '#/components/responses/Names' }, default: { $ref: '#/components/responses/PrometheusError' } }
   /prometheus/api/v1/metadata:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/limit' }
-      - { name: metric, in: query, schema: { type: string } }
-      - { name: limit_per_metric, in: query, schema: { type: integer } }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/limit' },
+        { name: metric, in: query, schema: { type: string } }, { name: limit_per_metric, in: query, schema: { type: integer } } ]
     get:
       tags: [prometheus]
       summary: Describe metrics
@@ -873,11 +782,9 @@ paths:
       responses: { '200': { $ref: '#/components/responses/Metadata' }, default: { $ref: '#/components/responses/PrometheusError' } }
   /prometheus/api/v1/query_exemplars:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/partial' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
-      - { $ref: '#/components/parameters/promql' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { $ref: '#/components/parameters/start' }, { $ref: '#/components/parameters/end' },
+        { $ref: '#/components/parameters/promql' } ]
     get:
       tags: [prometheus]
       summary: List exemplars
@@ -978,16 +885,14 @@ paths:
         default: { $ref: '#/components/responses/PrometheusError' }
   /prometheus/api/v1/rules:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/ruleKind' }
-      - { $ref: '#/components/parameters/match' }
-      - { name: type, in: query, schema: { type: string, enum: [alert, record] } }
-      - { name: 'rule_name[]', in: query, schema: { type: array, items: { type: string } } }
-      - { name: 'rule_group[]', in: query, schema: { type: array, items: { type: string } } }
-      - { name: 'file[]', in: query, schema: { type: array, items: { type: string } } }
-      - { name: exclude_alerts, in: query, schema: { type: boolean } }
-      - { name: group_limit, in: query, schema: { type: integer } }
-      - { name: group_next_token, in: query, schema: { type: string } }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/ruleKind' },
+        { $ref: '#/components/parameters/match' }, { name: type, in: query, schema: { type: string, enum: [alert, record] } },
+        { name: 'rule_name[]', in: query, schema: { type: array, items: { type: string } } },
+        { name: 'rule_group[]', in: query, schema: { type: array, items: { type: string } } },
+        { name: 'file[]', in: query, schema: { type: array, items: { type: string } } },
+        { name: exclude_alerts, in: query, schema: { type: boolean } },
+        { name: group_limit, in: query, schema: { type: integer } },
+        { name: group_next_token, in: query, schema: { type: string } } ]
     get:
       tags: [prometheus]
       summary: List rules with their state
@@ -1100,11 +1005,8 @@ paths:
                       type: object
                       required: [name, columns]
                       properties:
-                        name: { type: string }
-                        type: { type: string }
-                        rows: { type: [integer, 'null'] }
-                        bytes: { type: [integer, 'null'] }
-                        columns: { $ref: '#/components/schemas/Columns' }
+                        { name: { type: string }, type: { type: string }, rows: { type: [integer, 'null'] },
+                          bytes: { type: [integer, 'null'] }, columns: { $ref: '#/components/schemas/Columns' } }
         default: { $ref: '#/components/responses/Error' }
   /api/rules:
     parameters: [{ $ref: '#/components/parameters/tenant' }]
@@ -1127,12 +1029,9 @@ paths:
                       type: object
                       required: [namespace, name, group]
                       properties:
-                        namespace: { type: string }
-                        name: { type: string }
-                        source: { type: string }
-                        isEditable: { type: boolean }
-                        group: { $ref: '#/components/schemas/RuleGroup' }
-                        languages: { type: array, items: { $ref: '#/components/schemas/Language' } }
+                        { namespace: { type: string }, name: { type: string }, source: { type: string },
+                          isEditable: { type: boolean }, group: { $ref: '#/components/schemas/RuleGroup' },
+                          languages: { type: array, items: { $ref: '#/components/schemas/Language' } } }
         default: { $ref: '#/components/responses/Error' }
     post:
       tags: [rules]
@@ -1183,9 +1082,8 @@ paths:
       responses: { '200': { $ref: '#/components/responses/Removed' }, default: { $ref: '#/components/responses/Error' } }
   /api/rules/{namespace}/{group}:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/namespace' }
-      - { $ref: '#/components/parameters/group' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/namespace' },
+        { $ref: '#/components/parameters/group' } ]
     delete:
       tags: [rules]
       summary: Delete a group
@@ -1193,9 +1091,8 @@ paths:
       responses: { '200': { $ref: '#/components/responses/Removed' }, default: { $ref: '#/components/responses/Error' } }
   /api/rule-preview:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/start' }
-      - { $ref: '#/components/parameters/end' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/start' },
+        { $ref: '#/components/parameters/end' } ]
     post:
       tags: [rules]
       summary: Say when a group's only rule would have fired
@@ -1218,10 +1115,8 @@ paths:
                       type: object
                       required: [labels, activeAtMs]
                       properties:
-                        labels: { $ref: '#/components/schemas/Labels' }
-                        activeAtMs: { type: number }
-                        firedAtMs: { type: number }
-                        endedAtMs: { type: number }
+                        { labels: { $ref: '#/components/schemas/Labels' }, activeAtMs: { type: number },
+                          firedAtMs: { type: number }, endedAtMs: { type: number } }
         default: { $ref: '#/components/responses/Error' }
   /prometheus/config/v1/rules:
     parameters: [{ $ref: '#/components/parameters/tenant' }]
@@ -1259,9 +1154,8 @@ paths:
   /api/prom/rules/{namespace}: { $ref: '#/paths/~1prometheus~1config~1v1~1rules~1%7Bnamespace%7D' }
   /prometheus/config/v1/rules/{namespace}/{group}:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/namespace' }
-      - { $ref: '#/components/parameters/group' }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/namespace' },
+        { $ref: '#/components/parameters/group' } ]
     get:
       tags: [rules]
       summary: Get a group
@@ -1331,13 +1225,9 @@ paths:
                       type: object
                       required: [id]
                       properties:
-                        id: { type: string }
-                        matchers: { $ref: '#/components/schemas/Matchers' }
-                        state: { type: string, enum: [active, pending, expired] }
-                        startsAt: { type: string }
-                        endsAt: { type: string }
-                        createdBy: { type: string }
-                        comment: { type: string }
+                        { id: { type: string }, matchers: { $ref: '#/components/schemas/Matchers' },
+                          state: { type: string, enum: [active, pending, expired] }, startsAt: { type: string },
+                          endsAt: { type: string }, createdBy: { type: string }, comment: { type: string } }
                   isConfigured: { type: boolean }
                   warnings: { type: array, items: { type: string } }
         default: { $ref: '#/components/responses/Error' }
@@ -1353,17 +1243,14 @@ paths:
               type: object
               required: [matchers]
               properties:
-                matchers: { $ref: '#/components/schemas/Matchers' }
-                duration: { type: string, description: Either this or `endsAt` is required. }
-                startsAt: { type: string, description: RFC 3339. }
-                endsAt: { type: string }
-                comment: { type: string }
+                { matchers: { $ref: '#/components/schemas/Matchers' },
+                  duration: { type: string, description: Either this or `endsAt` is required. },
+                  startsAt: { type: string, description: RFC 3339. }, endsAt: { type: string }, comment: { type: string } }
             example: { matchers: [{ name: job, value: shop }], duration: 2h }
       responses: { '200': { $ref: '#/components/responses/SilenceId' }, default: { $ref: '#/components/responses/Error' } }
   /api/silences/{id}:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { name: id, in: path, required: true, schema: { type: string }, example: a1 }
+      [ { $ref: '#/components/parameters/tenant' }, { name: id, in: path, required: true, schema: { type: string }, example: a1 } ]
     delete:
       tags: [rules]
       summary: End a silence
@@ -1396,13 +1283,24 @@ paths:
           description: OK
           content:
             application/json:
-              schema: { type: object, required: [runs], properties: { runs: { type: array, items: { type: object } } } }
+              schema:
+                type: object
+                required: [runs]
+                properties:
+                  runs:
+                    type: array
+                    items:
+                      type: object
+                      required: [runId, pipelineName]
+                      properties:
+                        { runId: { type: string }, pipelineName: { type: string }, status: { type: string },
+                          startedAtMs: { type: number }, endedAtMs: { type: number, description: '0 while it runs.' },
+                          error: { type: string } }
         default: { $ref: '#/components/responses/Error' }
   /api/pipeline-check:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/baseDir' }
-      - { name: name, in: query, schema: { type: string } }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/baseDir' },
+        { name: name, in: query, schema: { type: string } } ]
     post:
       tags: [pipelines]
       summary: Check a file
@@ -1449,10 +1347,9 @@ paths:
         default: { $ref: '#/components/responses/Error' }
   /api/pipelines/{name}/tap:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/pipeline' }
-      - { $ref: '#/components/parameters/limit' }
-      - { name: step, in: query, required: true, schema: { type: string }, example: spans }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/pipeline' },
+        { $ref: '#/components/parameters/limit' },
+        { name: step, in: query, required: true, schema: { type: string }, example: spans } ]
     get:
       tags: [pipelines]
       summary: Wait up to 10 seconds for a step's next batch
@@ -1466,9 +1363,7 @@ paths:
                 type: object
                 required: [rows, batchRows]
                 properties:
-                  rows: { type: array, items: { type: object } }
-                  batchRows: { type: integer }
-                  eventType: { type: string }
+                  { rows: { type: array, items: { type: object } }, batchRows: { type: integer }, eventType: { type: string } }
         default: { $ref: '#/components/responses/Error' }
   /api/pipelines/{name}/replay:
     parameters: [{ $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/pipeline' }]
@@ -1510,8 +1405,7 @@ paths:
       summary: Load a file of Grafana's JSON
       x-access: editor
       parameters:
-        - { name: overwrite, in: query, schema: { type: boolean } }
-        - { name: folderUid, in: query, schema: { type: string } }
+        [ { name: overwrite, in: query, schema: { type: boolean } }, { name: folderUid, in: query, schema: { type: string } } ]
       requestBody:
         required: true
         content: { application/json: { schema: { type: object }, example: { uid: shop, title: Shop, tags: [team], panels: [] } } }
@@ -1530,10 +1424,9 @@ paths:
               type: object
               required: [dashboard]
               properties:
-                dashboard: { type: object }
-                overwrite: { type: boolean, description: 'Without it, a stale `version` gets 412.' }
-                folderUid: { type: string }
-                message: { type: string }
+                { dashboard: { type: object },
+                  overwrite: { type: boolean, description: 'Without it, a stale `version` gets 412.' },
+                  folderUid: { type: string }, message: { type: string } }
             example: { dashboard: { uid: shop, title: Shop, tags: [team], panels: [] }, overwrite: true }
       responses: { '200': { $ref: '#/components/responses/Saved' }, default: { $ref: '#/components/responses/GrafanaError' } }
   /api/dashboards/import:
@@ -1560,16 +1453,15 @@ paths:
       responses: { '200': { $ref: '#/components/responses/Saved' }, default: { $ref: '#/components/responses/GrafanaError' } }
   /api/dashboards/search:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/limit' }
-      - { $ref: '#/components/parameters/page' }
-      - { name: query, in: query, schema: { type: string }, description: Words of the title. }
-      - { name: tag, in: query, schema: { type: array, items: { type: string } } }
-      - { name: type, in: query, schema: { type: string, enum: [dash-db, dash-folder] } }
-      - { name: dashboardUIDs, in: query, schema: { type: array, items: { type: string } } }
-      - { name: folderUIDs, in: query, schema: { type: array, items: { type: string } } }
-      - { name: deleted, in: query, schema: { type: boolean }, description: List the bin. }
-      - { name: sort, in: query, schema: { type: string, enum: [alpha-asc, alpha-desc] } }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/limit' },
+        { $ref: '#/components/parameters/page' },
+        { name: query, in: query, schema: { type: string }, description: Words of the title. },
+        { name: tag, in: query, schema: { type: array, items: { type: string } } },
+        { name: type, in: query, schema: { type: string, enum: [dash-db, dash-folder] } },
+        { name: dashboardUIDs, in: query, schema: { type: array, items: { type: string } } },
+        { name: folderUIDs, in: query, schema: { type: array, items: { type: string } } },
+        { name: deleted, in: query, schema: { type: boolean }, description: List the bin. },
+        { name: sort, in: query, schema: { type: string, enum: [alpha-asc, alpha-desc] } } ]
     get:
       tags: [dashboards]
       summary: Find dashboards and folders
@@ -1609,13 +1501,9 @@ paths:
                   meta:
                     type: object
                     properties:
-                      version: { type: integer }
-                      url: { type: string }
-                      folderUid: { type: string }
-                      canSave: { type: boolean }
-                      provisioned: { type: boolean }
-                      updated: { type: string }
-                      updatedBy: { type: string }
+                      { version: { type: integer }, url: { type: string }, folderUid: { type: string },
+                        canSave: { type: boolean }, provisioned: { type: boolean }, updated: { type: string },
+                        updatedBy: { type: string } }
         default: { $ref: '#/components/responses/GrafanaError' }
     delete:
       tags: [dashboards]
@@ -1624,10 +1512,9 @@ paths:
       responses: { '200': { $ref: '#/components/responses/Message' }, default: { $ref: '#/components/responses/GrafanaError' } }
   /api/dashboards/uid/{uid}/versions:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/uid' }
-      - { $ref: '#/components/parameters/limit' }
-      - { name: start, in: query, schema: { type: integer }, description: How many to skip. }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/uid' },
+        { $ref: '#/components/parameters/limit' },
+        { name: start, in: query, schema: { type: integer }, description: How many to skip. } ]
     get:
       tags: [dashboards]
       summary: List versions, the newest first
@@ -1639,9 +1526,8 @@ paths:
         default: { $ref: '#/components/responses/GrafanaError' }
   /api/dashboards/uid/{uid}/versions/{version}:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/uid' }
-      - { name: version, in: path, required: true, schema: { type: integer }, example: 1 }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/uid' },
+        { name: version, in: path, required: true, schema: { type: integer }, example: 1 } ]
     get:
       tags: [dashboards]
       summary: Get a version
@@ -1676,10 +1562,8 @@ paths:
       responses: { '200': { $ref: '#/components/responses/Message' }, default: { $ref: '#/components/responses/GrafanaError' } }
   /api/folders:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/limit' }
-      - { $ref: '#/components/parameters/page' }
-      - { name: parentUid, in: query, schema: { type: string } }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/limit' },
+        { $ref: '#/components/parameters/page' }, { name: parentUid, in: query, schema: { type: string } } ]
     get:
       tags: [dashboards]
       summary: List the folders of one level
@@ -1756,13 +1640,12 @@ paths:
       summary: Find annotations, the latest first
       x-access: reader
       parameters:
-        - { $ref: '#/components/parameters/limit' }
-        - { name: from, in: query, schema: { type: integer }, description: Unix time in milliseconds. }
-        - { name: to, in: query, schema: { type: integer } }
-        - { name: dashboardUID, in: query, schema: { type: string } }
-        - { name: panelId, in: query, schema: { type: integer } }
-        - { name: tags, in: query, schema: { type: array, items: { type: string } } }
-        - { name: matchAny, in: query, schema: { type: boolean }, description: One of the tags is enough. }
+        [ { $ref: '#/components/parameters/limit' },
+          { name: from, in: query, schema: { type: integer }, description: Unix time in milliseconds. },
+          { name: to, in: query, schema: { type: integer } }, { name: dashboardUID, in: query, schema: { type: string } },
+          { name: panelId, in: query, schema: { type: integer } },
+          { name: tags, in: query, schema: { type: array, items: { type: string } } },
+          { name: matchAny, in: query, schema: { type: boolean }, description: One of the tags is enough. } ]
       responses:
         '200':
           description: OK
@@ -1780,12 +1663,9 @@ paths:
               type: object
               required: [text]
               properties:
-                text: { type: string }
-                tags: { type: array, items: { type: string } }
-                time: { type: number, description: 'Unix time in milliseconds. Default: now.' }
-                timeEnd: { type: number }
-                dashboardUID: { type: string }
-                panelId: { type: integer }
+                { text: { type: string }, tags: { type: array, items: { type: string } },
+                  time: { type: number, description: 'Unix time in milliseconds. Default: now.' }, timeEnd: { type: number },
+                  dashboardUID: { type: string }, panelId: { type: integer } }
             example: { text: cart 1.4, tags: [deploy] }
       responses: { '200': { $ref: '#/components/responses/Message' }, default: { $ref: '#/components/responses/GrafanaError' } }
   /api/annotations/graphite:
@@ -1802,16 +1682,13 @@ paths:
               type: object
               required: [what]
               properties:
-                what: { type: string }
-                data: { type: string }
-                when: { type: number }
-                tags: { anyOf: [{ type: array, items: { type: string } }, { type: string }] }
+                { what: { type: string }, data: { type: string }, when: { type: number },
+                  tags: { anyOf: [{ type: array, items: { type: string } }, { type: string }] } }
             example: { what: cart 1.4 }
       responses: { '200': { $ref: '#/components/responses/Message' }, default: { $ref: '#/components/responses/GrafanaError' } }
   /api/annotations/{id}:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { name: id, in: path, required: true, schema: { type: integer }, example: 1 }
+      [ { $ref: '#/components/parameters/tenant' }, { name: id, in: path, required: true, schema: { type: integer }, example: 1 } ]
     get:
       tags: [dashboards]
       summary: Get an annotation
@@ -1883,10 +1760,8 @@ paths:
                     type: [object, 'null']
                     required: [name]
                     properties:
-                      name: { type: string }
-                      tenants: { anyOf: [{ type: array, items: { type: string } }, { type: string }] }
-                      write: { type: boolean }
-                      operator: { type: boolean }
+                      { name: { type: string }, tenants: { anyOf: [{ type: array, items: { type: string } }, { type: string }] },
+                        write: { type: boolean }, operator: { type: boolean } }
         default: { $ref: '#/components/responses/Error' }
     post:
       tags: [accounts]
@@ -1916,10 +1791,9 @@ paths:
             schema:
               type: object
               properties:
-                redirectUri: { type: string, description: For `start`. }
-                flow: { type: string, description: For `finish`. }
-                query: { type: string, description: 'For `finish`: the query string of the redirect.' }
-                refresh: { type: string, description: For `refresh` and `end`. }
+                { redirectUri: { type: string, description: For `start`. }, flow: { type: string, description: For `finish`. },
+                  query: { type: string, description: 'For `finish`: the query string of the redirect.' },
+                  refresh: { type: string, description: For `refresh` and `end`. } }
             example: { redirectUri: https://signaldb.example.org/ }
       responses:
         '200':
@@ -1929,11 +1803,8 @@ paths:
               schema:
                 type: object
                 properties:
-                  url: { type: string }
-                  flow: { type: string }
-                  token: { type: string }
-                  refresh: { type: string }
-                  expiresInSeconds: { type: integer }
+                  { url: { type: string }, flow: { type: string }, token: { type: string }, refresh: { type: string },
+                    expiresInSeconds: { type: integer } }
         default: { $ref: '#/components/responses/Error' }
   /api/tenants:
     get:
@@ -1967,13 +1838,8 @@ paths:
                       type: object
                       required: [id]
                       properties:
-                        id: { type: string }
-                        account: { type: string }
-                        tenant: { type: string }
-                        language: { type: string }
-                        text: { type: string }
-                        ageMs: { type: number }
-                        dashboard: { type: string }
+                        { id: { type: string }, account: { type: string }, tenant: { type: string }, language: { type: string },
+                          text: { type: string }, ageMs: { type: number }, dashboard: { type: string } }
                   warnings: { type: array, items: { type: string } }
         default: { $ref: '#/components/responses/Error' }
   /api/queries/{id}:
@@ -1990,9 +1856,8 @@ paths:
         default: { $ref: '#/components/responses/Error' }
   /api/usage:
     parameters:
-      - { $ref: '#/components/parameters/tenant' }
-      - { $ref: '#/components/parameters/limit' }
-      - { name: sort, in: query, schema: { type: string, enum: [size, growth] } }
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/limit' },
+        { name: sort, in: query, schema: { type: string, enum: [size, growth] } } ]
     get:
       tags: [operations]
       summary: Show what makes a tenant's series and bytes
@@ -2025,9 +1890,8 @@ paths:
                             type: object
                             required: [name, value]
                             properties:
-                              name: { type: string }
-                              value: { type: number }
-                              before: { type: [number, 'null'], description: A day earlier. }
+                              { name: { type: string }, value: { type: number },
+                                before: { type: [number, 'null'], description: A day earlier. } }
                   warnings: { type: array, items: { type: string } }
         default: { $ref: '#/components/responses/Error' }
   /api/retention:
@@ -2078,14 +1942,9 @@ paths:
                       type: object
                       required: [tenant, table]
                       properties:
-                        tenant: { type: string }
-                        table: { type: string }
-                        rows: { type: number }
-                        files: { type: number }
-                        bytes: { type: number }
-                        lastCommit: { type: [string, 'null'] }
-                        retention: { type: object }
-                        problem: { type: string }
+                        { tenant: { type: string }, table: { type: string }, rows: { type: number }, files: { type: number },
+                          bytes: { type: number }, lastCommit: { type: [string, 'null'] }, retention: { type: object },
+                          problem: { type: string } }
         default: { $ref: '#/components/responses/Error' }
   /api/cluster:
     get:
@@ -2107,20 +1966,14 @@ paths:
                       type: object
                       required: [serviceId, healthy]
                       properties:
-                        serviceId: { type: string }
-                        role: { type: string }
-                        version: { type: [string, 'null'] }
-                        healthy: { type: boolean }
-                        lastHeartbeat: { type: string }
-                        location: { type: string }
+                        { serviceId: { type: string }, role: { type: string }, version: { type: [string, 'null'] },
+                          healthy: { type: boolean }, lastHeartbeat: { type: string }, location: { type: string } }
                   writeAheadLogs:
                     type: array
                     items:
                       type: object
                       properties:
-                        acceptorId: { type: string }
-                        state: { type: string }
-                        waitingBytes: { type: [number, 'null'] }
+                        { acceptorId: { type: string }, state: { type: string }, waitingBytes: { type: [number, 'null'] } }
                   refusedWrites:
                     type: array
                     items:
@@ -2141,8 +1994,7 @@ paths:
                 type: object
                 required: [versions, connections]
                 properties:
-                  versions: { type: array, items: { type: object } }
-                  connections: { type: array, items: { type: object } }
+                  { versions: { type: array, items: { type: object } }, connections: { type: array, items: { type: object } } }
         default: { $ref: '#/components/responses/Error' }
   /metrics:
     get:
@@ -2197,10 +2049,8 @@ paths:
               type: object
               required: [jsonrpc, method]
               properties:
-                jsonrpc: { type: string }
-                id: { anyOf: [{ type: integer }, { type: string }] }
-                method: { type: string }
-                params: { type: object }
+                { jsonrpc: { type: string }, id: { anyOf: [{ type: integer }, { type: string }] }, method: { type: string },
+                  params: { type: object } }
             example: { jsonrpc: '2.0', id: 1, method: tools/list }
       responses:
         '200':
@@ -2362,10 +2212,8 @@ components:
           schema:
             type: object
             properties:
-              text: { type: string }
-              tags: { type: array, items: { type: string } }
-              time: { type: number }
-              timeEnd: { type: number }
+              { text: { type: string }, tags: { type: array, items: { type: string } }, time: { type: number },
+                timeEnd: { type: number } }
           example: { text: cart 1.5 }
   responses:
     Text: { description: OK, content: { text/plain: { schema: { type: string } } } }
@@ -2424,9 +2272,8 @@ components:
             type: object
             required: [status, data]
             properties:
-              status: { type: string, enum: [success] }
-              data: { type: array, items: { type: string } }
-              warnings: { type: array, items: { type: string } }
+              { status: { type: string, enum: [success] }, data: { type: array, items: { type: string } },
+                warnings: { type: array, items: { type: string } } }
     LabelSets:
       description: OK
       content:
@@ -2435,9 +2282,8 @@ components:
             type: object
             required: [status, data]
             properties:
-              status: { type: string, enum: [success] }
-              data: { type: array, items: { $ref: '#/components/schemas/Labels' } }
-              warnings: { type: array, items: { type: string } }
+              { status: { type: string, enum: [success] }, data: { type: array, items: { $ref: '#/components/schemas/Labels' } },
+                warnings: { type: array, items: { type: string } } }
     LogStats:
       description: OK
       content:
@@ -2446,10 +2292,7 @@ components:
             type: object
             required: [streams, entries, bytes]
             properties:
-              streams: { type: integer }
-              chunks: { type: integer }
-              entries: { type: integer }
-              bytes: { type: integer }
+              { streams: { type: integer }, chunks: { type: integer }, entries: { type: integer }, bytes: { type: integer } }
     Patterns:
       description: OK
       content:
@@ -2465,9 +2308,8 @@ components:
                   type: object
                   required: [pattern, samples]
                   properties:
-                    pattern: { type: string }
-                    level: { type: string }
-                    samples: { type: array, items: { type: array, items: { type: number } } }
+                    { pattern: { type: string }, level: { type: string },
+                      samples: { type: array, items: { type: array, items: { type: number } } } }
               warnings: { type: array, items: { type: string } }
     DetectedLabels:
       description: OK
@@ -2497,10 +2339,8 @@ components:
                   type: object
                   required: [label]
                   properties:
-                    label: { type: string }
-                    type: { type: string }
-                    cardinality: { type: integer }
-                    parsers: { type: [array, 'null'], items: { type: string } }
+                    { label: { type: string }, type: { type: string }, cardinality: { type: integer },
+                      parsers: { type: [array, 'null'], items: { type: string } } }
     FieldValues:
       description: OK
       content:
@@ -2514,9 +2354,8 @@ components:
             type: object
             required: [status, data]
             properties:
-              status: { type: string, enum: [success] }
-              data: { type: string }
-              warnings: { type: array, items: { type: string } }
+              { status: { type: string, enum: [success] }, data: { type: string },
+                warnings: { type: array, items: { type: string } } }
     InvalidQuery:
       description: The query is invalid.
       content:
@@ -2578,9 +2417,7 @@ components:
                       items:
                         type: object
                         properties:
-                          labels: { $ref: '#/components/schemas/Labels' }
-                          value: { type: string }
-                          timestamp: { type: number }
+                          { labels: { $ref: '#/components/schemas/Labels' }, value: { type: string }, timestamp: { type: number } }
               warnings: { type: array, items: { type: string } }
     SyntaxTree:
       description: OK
@@ -2611,10 +2448,8 @@ components:
                     items:
                       type: object
                       properties:
-                        labels: { $ref: '#/components/schemas/Labels' }
-                        scrapePool: { type: string }
-                        health: { type: string }
-                        lastScrape: { type: string }
+                        { labels: { $ref: '#/components/schemas/Labels' }, scrapePool: { type: string }, health: { type: string },
+                          lastScrape: { type: string } }
               warnings: { type: array, items: { type: string } }
     Cardinality:
       description: OK
@@ -2642,9 +2477,8 @@ components:
             type: object
             required: [status, data]
             properties:
-              status: { type: string, enum: [success] }
-              data: { $ref: '#/components/schemas/BuildInfo' }
-              warnings: { type: array, items: { type: string } }
+              { status: { type: string, enum: [success] }, data: { $ref: '#/components/schemas/BuildInfo' },
+                warnings: { type: array, items: { type: string } } }
     RuleStates:
       description: OK
       content:
@@ -2672,12 +2506,10 @@ components:
                             type: object
                             required: [name, query]
                             properties:
-                              name: { type: string }
-                              query: { type: string }
-                              type: { type: string, enum: [alerting, recording] }
-                              health: { type: string }
-                              lastError: { type: string }
-                              alerts: { type: array, items: { $ref: '#/components/schemas/Alert' } }
+                              { name: { type: string }, query: { type: string },
+                                type: { type: string, enum: [alerting, recording] }, health: { type: string },
+                                lastError: { type: string },
+                                alerts: { type: array, items: { $ref: '#/components/schemas/Alert' } } }
                   groupNextToken: { type: string }
               warnings: { type: array, items: { type: string } }
     Alerts:
@@ -2756,11 +2588,8 @@ components:
             type: object
             required: [uid, version]
             properties:
-              id: { type: integer }
-              uid: { type: string }
-              url: { type: string }
-              version: { type: integer }
-              folderUid: { type: string }
+              { id: { type: integer }, uid: { type: string }, url: { type: string }, version: { type: integer },
+                folderUid: { type: string } }
     Hits:
       description: OK
       content:
@@ -2771,15 +2600,10 @@ components:
               type: object
               required: [uid, title, type]
               properties:
-                id: { type: integer }
-                uid: { type: string }
-                title: { type: string }
-                type: { type: string, enum: [dash-db, dash-folder] }
-                url: { type: string }
-                tags: { type: array, items: { type: string } }
-                folderUid: { type: string }
-                folderTitle: { type: string }
-                source: { type: string }
+                { id: { type: integer }, uid: { type: string }, title: { type: string },
+                  type: { type: string, enum: [dash-db, dash-folder] }, url: { type: string },
+                  tags: { type: array, items: { type: string } }, folderUid: { type: string }, folderTitle: { type: string },
+                  source: { type: string } }
     Message:
       description: OK
       content:
@@ -2792,11 +2616,9 @@ components:
       type: object
       required: [metric]
       properties:
-        metric: { $ref: '#/components/schemas/Labels' }
-        value: { $ref: '#/components/schemas/Sample' }
-        values: { type: array, items: { $ref: '#/components/schemas/Sample' } }
-        histogram: { type: array, items: {} }
-        histograms: { type: array, items: { type: array, items: {} } }
+        { metric: { $ref: '#/components/schemas/Labels' }, value: { $ref: '#/components/schemas/Sample' },
+          values: { type: array, items: { $ref: '#/components/schemas/Sample' } }, histogram: { type: array, items: {} },
+          histograms: { type: array, items: { type: array, items: {} } } }
     Stream:
       type: object
       required: [stream, values]
@@ -2823,11 +2645,8 @@ components:
             type: object
             required: [spanID]
             properties:
-              spanID: { type: string }
-              name: { type: string }
-              startTimeUnixNano: { type: string }
-              durationNanos: { type: string }
-              attributes: { $ref: '#/components/schemas/Attributes' }
+              { spanID: { type: string }, name: { type: string }, startTimeUnixNano: { type: string },
+                durationNanos: { type: string }, attributes: { $ref: '#/components/schemas/Attributes' } }
     BuildInfo:
       type: object
       required: [version]
@@ -2836,11 +2655,8 @@ components:
       type: object
       required: [labels, state]
       properties:
-        labels: { $ref: '#/components/schemas/Labels' }
-        annotations: { $ref: '#/components/schemas/Labels' }
-        state: { type: string, enum: [pending, firing] }
-        activeAt: { type: string }
-        value: { type: string }
+        { labels: { $ref: '#/components/schemas/Labels' }, annotations: { $ref: '#/components/schemas/Labels' },
+          state: { type: string, enum: [pending, firing] }, activeAt: { type: string }, value: { type: string } }
     RuleGroup:
       type: object
       required: [name, rules]
@@ -2857,15 +2673,9 @@ components:
             type: object
             required: [expr]
             properties:
-              alert: { type: string }
-              record: { type: string }
-              expr: { type: string }
-              for: { type: string }
-              keep_firing_for: { type: string }
-              range: { type: string }
-              language: { $ref: '#/components/schemas/Language' }
-              labels: { $ref: '#/components/schemas/Labels' }
-              annotations: { $ref: '#/components/schemas/Labels' }
+              { alert: { type: string }, record: { type: string }, expr: { type: string }, for: { type: string },
+                keep_firing_for: { type: string }, range: { type: string }, language: { $ref: '#/components/schemas/Language' },
+                labels: { $ref: '#/components/schemas/Labels' }, annotations: { $ref: '#/components/schemas/Labels' } }
     Language: { type: string, enum: [promql, logql, traceql, sql] }
     Matchers:
       type: array
@@ -2893,47 +2703,29 @@ components:
             type: object
             required: [id]
             properties:
-              id: { type: string }
-              role: { type: string, enum: [source, processor, sink] }
-              type: { type: string }
-              inputs: { type: array, items: { type: string } }
-              delivery: { type: string }
-              rowsIn: { type: integer }
-              rowsOut: { type: integer }
-              rowsRejected: { type: integer }
+              { id: { type: string }, role: { type: string, enum: [source, processor, sink] }, type: { type: string },
+                inputs: { type: array, items: { type: string } }, delivery: { type: string }, rowsIn: { type: integer },
+                rowsOut: { type: integer }, rowsRejected: { type: integer } }
     Folder:
       type: object
       required: [uid, title]
       properties:
-        id: { type: integer }
-        uid: { type: string }
-        title: { type: string }
-        url: { type: string }
-        version: { type: integer }
-        parentUid: { type: string }
+        { id: { type: integer }, uid: { type: string }, title: { type: string }, url: { type: string },
+          version: { type: integer }, parentUid: { type: string } }
     Version:
       type: object
       required: [uid, version]
       properties:
-        uid: { type: string }
-        version: { type: integer }
-        title: { type: string }
-        created: { type: string }
-        createdBy: { type: string }
-        message: { type: string }
-        data: { type: object, description: The dashboard. Lists leave it out. }
+        { uid: { type: string }, version: { type: integer }, title: { type: string }, created: { type: string },
+          createdBy: { type: string }, message: { type: string },
+          data: { type: object, description: The dashboard. Lists leave it out. } }
     Annotation:
       type: object
       required: [id, time, text]
       properties:
-        id: { type: integer }
-        dashboardUID: { type: string }
-        panelId: { type: integer }
-        time: { type: number }
-        timeEnd: { type: number }
-        text: { type: string }
-        tags: { type: array, items: { type: string } }
-        login: { type: string }
+        { id: { type: integer }, dashboardUID: { type: string }, panelId: { type: integer }, time: { type: number },
+          timeEnd: { type: number }, text: { type: string }, tags: { type: array, items: { type: string } },
+          login: { type: string } }
     Sample:
       type: array
       description: Unix time in seconds, and the value as a string.

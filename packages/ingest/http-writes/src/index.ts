@@ -1,6 +1,6 @@
 export { corsHeaders } from './cors.ts';
 export { endpointMetadata, endpointOf, type WriteEndpoint } from './endpoint.ts';
 export { mediaType, otlpContentType, otlpEncodingOf } from './media-types.ts';
-export { healthPath, pushPaths, signalsByPath, writePathOf } from './paths.ts';
+export { healthPath, mainPaths, pushPaths, signalsByPath, writePathOf } from './paths.ts';
 export { fullHeader, plainText, send, sendWriteError, type WriteError } from './responses.ts';
 export { anySender, httpSenderOf, senderHeader, senderKey, senderOf } from './sender.ts';

@@ -24,8 +24,11 @@ const aliases: readonly (readonly [alias: string, main: string])[] = [
   ['/api/prom/push', pushPaths.remoteWrite],
 ];
 
-/** Grafana appends Prometheus' paths to the URL of its data source, which ends with `/prometheus`. */
-const mainPaths = new Map([
+/**
+ * Each path that takes writes, with its main path. Grafana appends Prometheus' paths to the URL of its data source, which
+ * ends with `/prometheus`.
+ */
+export const mainPaths: ReadonlyMap<string, string> = new Map([
   ...aliases,
   ...aliases
     .filter(([path]) => path.startsWith('/api/v1/'))
