@@ -1,8 +1,9 @@
-import { beforeAll, expect, it } from '@jest/globals';
+import { beforeAll, expect, it, jest } from '@jest/globals';
 import { rangeQuery, type SeriesSource } from '@signaldb/promql';
 import { seriesSourceOf } from '../series-source.ts';
 import { otlpMetric, otlpRequest } from '../testing/otlp-points.ts';
-import { inFiles, storeOf, textOf } from '../testing/test-store.ts';
+import { TestHead } from '../testing/test-head.ts';
+import { batchesOf, inFiles, storeOf, textOf } from '../testing/test-store.ts';
 import type { PointGroup } from './point-groups.ts';
 
 const t0 = Date.UTC(2026, 0, 1);
@@ -27,11 +28,14 @@ const jobs: Record<string, (point: Point, i: number) => Point[]> = {
   late: (point, i) => [i === points / 2 ? { timeMs: t0 + 130_500, total: 120 ** 2 } : point],
 };
 
+/** Longer ago than the keys of start times can tell. */
+const startMs = t0 - 60 * 86_400_000;
+
 function requestsOf(from: number, to: number, jitterMs: number): object[] {
   return Object.entries(jobs).map(([job, change]) => {
     const all = Array.from({ length: to - from }, (_, i) => from + i)
       .flatMap((i) => change({ timeMs: t0 + 1000 * i - ((i * i) % (jitterMs + 1)), total: i * i }, i))
-      .map((point) => ({ ...point, startMs: t0 - 5000 }));
+      .map((point) => ({ ...point, startMs }));
     const floats = all.map(({ total, ...point }) => (Number.isNaN(total) ? point : { ...point, asDouble: total }));
     const histograms = all.map(({ total, ...point }) => {
       const count = 1000 * (point.timeMs - point.startMs) + 3;
@@ -58,12 +62,15 @@ beforeAll(async () => {
     ]);
 });
 
-async function run(groups: readonly PointGroup[], query: string, mayThin: boolean) {
+async function run(groups: readonly PointGroup[], query: string, mayThin: boolean, head?: TestHead) {
   let copied = 0;
   const source: SeriesSource = {
     async *select(selection) {
       const usedSamples = mayThin ? selection.usedSamples : undefined;
-      for await (const batch of seriesSourceOf(storeOf(groups)).select({ ...selection, usedSamples })) {
+      for await (const batch of seriesSourceOf(storeOf(groups, { head: head?.ask })).select({
+        ...selection,
+        usedSamples,
+      })) {
         for (const { labels, values } of batch) if (labels.includes('regular')) copied += values.length;
         yield batch;
       }
@@ -102,3 +109,39 @@ it.each(['changes(c_total[1m])', 'rate(c_total[21s] anchored)', 'c_total smoothe
     expect(await run(stores[0]!, query, true)).toEqual(await run(stores[0]!, query, false));
   },
 );
+
+async function headWith(...added: { timeMs: number; startMs: number }[]): Promise<TestHead> {
+  const head = new TestHead();
+  const metric = otlpMetric(
+    'counter',
+    'c',
+    added.map((point) => ({ ...point, asDouble: 425 ** 2 })),
+  );
+  const [sealed] = batchesOf([otlpRequest({ 'service.name': 'regular' }, metric)]);
+  await head.add(sealed!.table, [sealed!.batch]);
+  return head;
+}
+
+const regularRate = 'rate(c_total{job="regular"}[21s])';
+
+it.each([
+  ['follows the files', 601_000, 1 / 3],
+  ['is late', 430_500, 2 / 3],
+])('thins the runs before a sample of a head that %s', async (_, afterMs, shareMax) => {
+  const head = await headWith({ timeMs: t0 + afterMs, startMs });
+  const whole = await run(stores[0]!, regularRate, false, head);
+  const thinned = await run(stores[0]!, regularRate, true, head);
+  expect(whole.lines).toHaveLength(1);
+  expect(thinned.lines).toEqual(whole.lines);
+  expect(thinned.copied).toBeLessThan(whole.copied * shareMax);
+});
+
+it('warns of a sender that returns in a head, without reading start times from files', async () => {
+  const head = await headWith({ timeMs: t0 + 601_000, startMs: t0 }, { timeMs: t0 + 602_000, startMs });
+  const opened = await Promise.all(stores[0]!.map(({ open }) => open()));
+  const reads = opened.flatMap((rows) => [jest.spyOn(rows, 'read'), jest.spyOn(rows, 'readRows')]);
+  expect((await run(stores[0]!, regularRate, true, head)).lines[1]).toContain('PromQL warning');
+  expect(new Set(reads.flatMap(({ mock }) => mock.calls.flatMap(([paths]) => paths)))).toEqual(
+    new Set(['value', 'flags']),
+  );
+});
