@@ -128,7 +128,8 @@ export class IndexStreams implements StreamSource {
     into.hashes[0] = setHashes[2 * resource]! + setHashes[2 * point]!;
     into.hashes[1] = setHashes[2 * resource + 1]! + setHashes[2 * point + 1]!;
     into.replica = '';
-    this.#mergeSets(resource, point, metric, into);
+    if (resource === 0 && metric.kind === 'float' && this.#replicaNames.length === 0) this.#takeUsed(point, into);
+    else this.#mergeSets(resource, point, metric, into);
     if (!mayHaveSiblings(metric)) return;
     // The resource of `target_info` is stored as the attributes of its points.
     const process = this.#processHashOf(metric.kind === 'target' ? point : resource);
@@ -150,6 +151,21 @@ export class IndexStreams implements StreamSource {
       const label = this.#index.labelIn(set, this.#replicaNames[i]!);
       if (label !== noLabel) this.#omit(label, into);
     }
+  }
+
+  /** For a stream whose series has exactly the labels of one set. */
+  #takeUsed(set: number, into: StreamDescription): void {
+    const { labelNames, setLabels } = this.#index.data;
+    const start = this.#index.setStarts[set]!;
+    const end = this.#index.setStarts[set + 1]!;
+    const labels = into.reserve(end - start);
+    const flags = this.#flags;
+    let count = 0;
+    for (let at = start; at < end; at++) {
+      const name = labelNames[setLabels[at]!]!;
+      if ((flags[name] || this.#flagsOf(name)) & usedFlag) labels[count++] = setLabels[at]!;
+    }
+    into.count = count;
   }
 
   #mergeSets(resource: number, point: number, metric: Metric, into: StreamDescription): void {
