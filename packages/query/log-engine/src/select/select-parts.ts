@@ -150,8 +150,11 @@ export async function* selectParts(options: SelectOptions, run: Run): AsyncGener
   const { foundShare, isLong } = options;
   let done = 0;
   // Each step of a slow start takes several requests in sequence, so a search extrapolates from what it has found.
-  const expected = () =>
-    isRemote && foundShare && !isLong ? done * Math.min(growthMax, Math.max(1, 1 / foundShare() - 1)) : Infinity;
+  // With enough rows, it still needs the groups that overlap them, such as the other services of a sorted day.
+  function expected(): number {
+    const share = isRemote && foundShare && !isLong ? foundShare() : 1;
+    return share < 1 ? done * Math.min(growthMax, Math.max(1, 1 / share - 1)) : Infinity;
+  }
   const ahead = { open, isEmpty, isNeeded, costOf: (group: LogGroup) => group, startsSlowly: !isRemote, expected };
   for await (const [group, parts] of openAhead(groups, ahead)) {
     done++;

@@ -217,3 +217,11 @@ it('sorts merged hours of logs by stream, and keeps the order of lines with one 
   expect((await reader.query(await files(), 'SELECT body FROM FILES')).flat()).toEqual(expected);
   expect(existsSync(sideFileOf((await files())[0]!, 'logSummary'))).toBe(true);
 });
+
+it('removes the rows of a condition from a day that is sorted by stream', async () => {
+  const { write, maintainAfter, files } = await start('logs', { retention: "*=90d, */logs=20d where body = 'a'" });
+  await write(0, 7);
+  expect(await maintainAfter(24 * 60)).toEqual(['day=20']);
+  await maintainAfter(21 * 24 * 60);
+  expect((await reader.query(await files(), 'SELECT body FROM FILES')).flat()).toEqual(['b', 'b']);
+});
