@@ -402,6 +402,8 @@ describe('Loki’s API', () => {
     await push([at(1), 'too old'], [at(2), 'before 1'], [at(3), 'before 2']);
     const tail = await live.tail({ query: '{app="live"} != "hidden"', limit: '2' });
     const pinged = once(tail.socket, 'ping');
+    const closes: string[] = [];
+    tail.socket.on('close', (code, reason) => closes.push(`${code} ${reason}`));
     const sent = ['before 1', 'before 2'];
     for (let round = 0; round < 6; round++) {
       if (round === 2) tail.socket.pause();
@@ -415,8 +417,8 @@ describe('Loki’s API', () => {
       if (round === 3) tail.socket.resume();
       if (round !== 2)
         await until(
-          async () => tail.lines.length,
-          (count) => count >= sent.length,
+          async () => ({ count: tail.lines.length, closes }),
+          ({ count }) => count >= sent.length,
         );
     }
     expect(tail.lines.slice(0, 2)).toEqual(sent.slice(0, 2));
