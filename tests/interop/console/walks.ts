@@ -92,6 +92,10 @@ export async function sql(tab: Tab): Promise<void> {
   await tab.sees('the first 10,000 rows');
   await tab.page.getByRole('cell', { name: '9007199254740993' }).first().waitFor();
   await type(tab, 'SQL', 'SELECT sum(hash(range)) FROM range(1000000000000)', 'Control+Enter');
+  await tab.page.emulateMedia({ reducedMotion: 'reduce' });
+  await tab.page.locator('.fill .progress-bar').waitFor();
+  const animation = "getComputedStyle(document.querySelector('.progress-bar')).animationDuration";
+  assert.equal(await tab.page.evaluate(animation), '0s');
   await tab.page.locator('.fill').getByRole('button', { name: 'Cancel' }).click();
   await tab.sees('Cancelled');
   await tab.visit('sql', { q: "-- drop\nSELECT 'update' AS word" });
