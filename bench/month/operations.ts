@@ -65,38 +65,44 @@ const pipeline: Operation = async ({ system, dir, command }) => {
   await command('pipelines', 'delete', 'lines', '--yes');
 };
 
+const [row, option] = ['tbody tr', '[role=option]'];
+
+/** Links of pages, each with the selector of its main content. */
+type Pages = (month: Month) => Readonly<Record<string, string>>;
+
+const servicePages: Pages = () => ({ '?': row, 'service?name=service-3': row, 'exceptions?': '.state' });
+
+const otherPages: Pages = (month) => ({
+  'traces?': row,
+  'traces?service=service-3&status=error': row,
+  'traces?service=service-3&show=differences': '.differences, .state',
+  [`traces/${idOf(gridsOf(month, 'traces')[0], 1000)}?`]: option,
+  'logs?': option,
+  'logs?shape=patterns': option,
+  'metrics?metric=queue_length&by=job': row,
+  'sql?': 'summary',
+  'usage?': row,
+  'system?': row,
+});
+
 const pagesOver =
-  (seconds: number): Operation =>
+  (secondsMax: number, ...pages: Pages[]): Operation =>
   async ({ system, month }) => {
     await using browser = await startBrowser();
     const tab = await Tab.open(browser, system.tempoUrl);
-    const range = `from=${1000 * (month.end - seconds)}&to=${1000 * month.end}`;
-    const [row, option] = ['tbody tr', '[role=option]'];
-    const contents = {
-      '?': row,
-      'service?name=service-3': row,
-      'exceptions?': '.state',
-      'traces?': row,
-      'traces?service=service-3&status=error': row,
-      'traces?service=service-3&show=differences': '.differences, .state',
-      [`traces/${idOf(gridsOf(month, 'traces')[0], 1000)}?`]: option,
-      'logs?': option,
-      'logs?shape=patterns': option,
-      'metrics?metric=queue_length&by=job': row,
-      'sql?': 'summary',
-      'usage?': row,
-      'system?': row,
-    };
-    const all: string[] = [];
-    for (const [page, content] of Object.entries(contents)) {
-      const { contentMs, completeMs, problems, requests } = await draw(tab, `#/${page}&${range}`, content);
-      const last = requests.toSorted((a, b) => a.endMs - b.endMs).at(-1);
+    // Without a GPU, animations take most of a core from the server.
+    await tab.page.emulateMedia({ reducedMotion: 'reduce' });
+    const range = `from=${1000 * (month.end - Math.min(secondsMax, month.days * day))}&to=${1000 * month.end}`;
+    let failures = 0;
+    for (const [page, content] of pages.flatMap((of) => Object.entries(of(month)))) {
+      const { contentMs, completeMs, problems } = await draw(tab, `#/${page}&${range}`, content);
       console.error(
-        `  ${page}: content after ${Math.round(contentMs)} ms, all after ${Math.round(completeMs)} ms, until ${last?.url}`,
+        `  ${page}: content after ${Math.round(contentMs)} ms, all after ${Math.round(completeMs)} ms`,
+        ...problems,
       );
-      all.push(...problems.map((problem) => `${page}: ${problem}`));
+      failures += problems.length;
     }
-    assert(all.length === 0, all.join('\n'));
+    assert(failures === 0, `${failures} panels have failed`);
   };
 
 const backUp = ({ dir, command }: Place): Promise<string> =>
@@ -140,8 +146,9 @@ const retentionBySize: Operation = async ({ system, command }) => {
 
 /** In the order in which they run. */
 export const operations: Readonly<Record<string, Operation>> = {
-  "the console's pages over two hours": pagesOver(2 * hour),
-  "the console's pages over the month": (place) => pagesOver(place.month.days * day)(place),
+  "the console's pages over two hours": pagesOver(2 * hour, servicePages, otherPages),
+  'its pages of services over the month': pagesOver(Infinity, servicePages),
+  'its other pages over the month': pagesOver(Infinity, otherPages),
   'a tail of three lines': tail,
   "a pipeline's first row": pipeline,
   'the first backup': async (place) => assert.match(await backUp(place), /Backed up/),
