@@ -107,6 +107,13 @@ it.each(['{} | compare({ rootName = "root 1" })', '{} | count() > 1 | compare({ 
   async (q) => expect(wrongIn((await sample(compareOf(q)))!.series, (await evaluate(q)).series)).toEqual([]),
 );
 
+it.each([
+  '{} | compare({ rootName = "root 1" && statusMessage = "burst 70" })',
+  '{ rootName = "root 1" && statusMessage =~ "burst.*" } | compare({ name = "child" })',
+])('counts %s exactly, because few groups have its spans', async (q) =>
+  expect(await sample(compareOf(q))).toBeUndefined(),
+);
+
 it('weights the rows that it picks within a group', async () => {
   const { series, sampled } = (await sample(compareOf(errors), {
     sizes: { ...small, strataMin: 999, spansMax: 7000 },

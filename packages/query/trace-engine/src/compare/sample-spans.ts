@@ -39,6 +39,7 @@ const lookAroundNsMax = 60n * nsPerSecond;
 const rootlessShareMax = 0.005;
 /** If more of a group's rows are wanted, all are taken. */
 const thinnedShareMax = 0.5;
+const selectedStrataMin = 8;
 const groupsAtOnce = 4;
 const groupsAhead = 16;
 const goldenRatio = (1 + Math.sqrt(5)) / 2;
@@ -83,6 +84,7 @@ export async function sampleCompare(
 
   const sample = new Sample(compare, { ...options, cohorts, chosen, totals, shares });
   await sample.count();
+  if (sample.isTooThin) return undefined;
   return { series: sample.finish(), sampled: sample.spans };
 }
 
@@ -105,6 +107,8 @@ class Sample {
   readonly #compare: Compare;
   readonly #plan: SamplePlan;
   readonly #comparer: SpanComparer;
+  /** The strata in which whole traces had selected spans. */
+  readonly #withSelected = new Set<number>();
 
   constructor(compare: Compare, plan: SamplePlan) {
     const { tenant, steps, chosen, signal } = plan;
@@ -118,6 +122,13 @@ class Sample {
     if (this.#comparer.needsWholeTraces)
       await this.#countInTraces([...this.#plan.chosen.keys()], { spans: true, roots: true });
     else await this.#countInTraces(await this.#countInGroups(), { roots: true });
+  }
+
+  /** Groups are chosen without the conditions that need whole traces, so they may miss the few spans that meet these. */
+  get isTooThin(): boolean {
+    const { chosen } = this.#plan;
+    const skipsGroups = chosen.some(({ weights }) => Math.max(...weights) > 1);
+    return this.#comparer.needsWholeTraces && skipsGroups && this.#withSelected.size < selectedStrataMin;
   }
 
   finish(): SparseSeries[] {
@@ -197,6 +208,7 @@ class Sample {
           add: async (spans, mask) => {
             const { cohorts, chosen } = this.#plan;
             const all = await this.#rowsOf(spans, () => cohorts.inRange(spans, mask));
+            if (all.rows[1].length > 0) this.#withSelected.add(stratum);
             const rows = this.#pickRows(
               all,
               stratum,
