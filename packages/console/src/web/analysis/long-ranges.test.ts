@@ -41,10 +41,10 @@ it.each([
   expect(await loading).toEqual({ fromMs, sample: firstDay ? [{ fromMs, toMs }] : [] });
 });
 
-it.each(['web', 'stopped'] as const)(
+it.each(['web', 'stopped', 'early'] as const)(
   'reads the calls of a busy month within a minute of the last request of %s',
   async (name) => {
-    const lastSeconds = { web: 30 * day, stopped: 20 * day + 12_345 };
+    const lastSeconds = { web: 30 * day, stopped: 20 * day + 12_345, early: 10 * day + 1 };
     // Each service has 1,000 requests a second.
     const get = async (path: string, { start, end, step }: Record<string, unknown>) => {
       if (!path.endsWith('query_range')) return {};
@@ -63,5 +63,6 @@ it.each(['web', 'stopped'] as const)(
     expect(period!.fromMs).toBeLessThan(lastSeconds[name] * 1000);
     expect(period!.toMs).toBeGreaterThanOrEqual(lastSeconds[name] * 1000);
     expect(period!.toMs - period!.fromMs).toBeLessThanOrEqual(60_000);
+    expect(period!.toMs - period!.fromMs).toBeGreaterThanOrEqual(10_000);
   },
 );

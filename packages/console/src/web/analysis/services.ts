@@ -74,7 +74,7 @@ const isCrowded = (count: number, stepSeconds: number): boolean => count > 8 * m
 async function zoomInto(source: Source, time: number, stepSeconds: number): Promise<[Source, AllRequests]> {
   const fromMs = Math.max(source.fromMs, (time - stepSeconds) * 1000);
   const step = { ...source, fromMs, toMs: Math.min(source.toMs, time * 1000) };
-  return [step, await loadRequests(step, scopeOf(), fittedStep(step, 60))];
+  return [step, await loadRequests(step, scopeOf(), fittedStep({ fromMs: 0, toMs: stepSeconds * 1000 }, 60))];
 }
 
 /** When the newest requests of the source begin whose calls are read at first. Undefined if all of them are read. */
@@ -88,10 +88,11 @@ export async function callsStartMs(
     if (time * 1000 <= source.fromMs || (time - all.stepSeconds) * 1000 >= source.toMs) continue;
     if (requests >= wanted && count > 0) return time * 1000;
     if (isCrowded(count, all.stepSeconds)) {
-      const startMs = await callsStartMs(...(await zoomInto(source, time, all.stepSeconds)), wanted - requests);
+      const [step, inStep] = await zoomInto(source, time, all.stepSeconds);
+      const startMs = await callsStartMs(step, inStep, wanted - requests);
       if (startMs !== undefined) return startMs;
-    }
-    requests += count;
+      for (const [end, own] of countsOf(inStep)) if (end * 1000 > step.fromMs) requests += own;
+    } else requests += count;
   }
   return undefined;
 }
