@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
-import { expect, it } from '@jest/globals';
+import { expect, it, jest } from '@jest/globals';
 import { commitRows } from '@signaldb/protocol';
 import { RepeatedWrites, type WriterOf } from './repeated-writes.ts';
 
@@ -47,4 +47,17 @@ it('delays only one query while commits fail', async () => {
   expect(writer.commits).toHaveLength(2);
   add('c', 1, 30);
   await expect(settle()).resolves.toBeUndefined();
+});
+
+it('waits again if the last failure was long ago', async () => {
+  const { writer, add, settle } = setUp();
+  add('a', 1, 10);
+  add('b', 1, 20);
+  writer.isFailing = true;
+  await settle();
+  const laterMs = performance.now() + 60_000;
+  const clock = jest.spyOn(performance, 'now').mockReturnValue(laterMs);
+  const settling = settle();
+  clock.mockRestore();
+  await expect(settling).resolves.toBeUndefined();
 });

@@ -19,8 +19,8 @@ interface KnownTable {
   readonly writes: Map<number, Logged>;
   /** By WAL, the LSN up to which it has to be committed. */
   readonly due: Map<string, number>;
-  /** Whether the last commit has failed. Queries then don't wait for the next one. */
-  isStuck: boolean;
+  /** Set after a commit has failed. Until then, queries don't wait for the next one. */
+  stuckUntilMs: number;
   commits: number;
 }
 
@@ -28,6 +28,7 @@ interface KnownTable {
 export type WriterOf = (logId: string) => Pick<FlightClient, 'doAction'> | undefined;
 
 const writesMax = 65_536;
+const stuckMs = 30_000;
 const keptMs = 900_000;
 const [tableBytes, writeBytes, bytesMax] = [1024, 128, 32 << 20];
 
@@ -62,7 +63,9 @@ export class RepeatedWrites {
   /** Resolves when a table's repeated writes are committed, or if they can't be. Undefined if there is nothing to wait for. */
   settle(tenant: string, table: string, writerOf: WriterOf, timeoutMs: number): Promise<void> | undefined {
     const known = this.#tables.peek(`${tenant}/${table}`);
-    if (!known || known.due.size === 0 || (known.isStuck && known.commits > 0)) return undefined;
+    if (!known || known.due.size === 0) return undefined;
+    const isStuck = performance.now() < known.stuckUntilMs;
+    if (isStuck && known.commits > 0) return undefined;
     const commit = async ([logId, lsn]: [string, number]) => {
       // A WAL without a writer is committed, or its next writer reports the write again.
       const writer = writerOf(logId);
@@ -72,9 +75,9 @@ export class RepeatedWrites {
     known.commits++;
     const committing = Promise.all([...known.due].map((each) => succeeds(commit(each)))).then((outcomes) => {
       known.commits--;
-      known.isStuck = outcomes.includes(false) && known.due.size > 0;
+      known.stuckUntilMs = outcomes.includes(false) && known.due.size > 0 ? performance.now() + stuckMs : 0;
     });
-    return known.isStuck ? undefined : committing;
+    return isStuck ? undefined : committing;
   }
 }
 
@@ -82,7 +85,7 @@ const newTable = (): KnownTable => ({
   cursors: new Map(),
   writes: new Map(),
   due: new Map(),
-  isStuck: false,
+  stuckUntilMs: 0,
   commits: 0,
 });
 
