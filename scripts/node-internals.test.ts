@@ -55,6 +55,21 @@ it.each(['collectGarbage', 'collectInSteps'])(
   },
 );
 
+it('creates no context during an incremental collection, which would never end', () => {
+  const program = `
+    import v8 from 'node:v8';
+    import { v8Collector } from './packages/grpc/src/connections/young-garbage.ts';
+    import { collectInSteps } from './packages/platform/runtime/src/memory/garbage.ts';
+    const contexts = () => v8.getHeapStatistics().number_of_native_contexts;
+    collectInSteps();
+    const before = contexts();
+    v8Collector();
+    process.stdout.write(String(contexts() - before));
+    process.exit();`;
+  const args = ['--input-type=module', '--eval', program];
+  expect(execFileSync(process.execPath, args, { cwd: root, encoding: 'utf8' })).toBe('0');
+});
+
 it("loads modules with Node, and not in Jest's sandbox", () => {
   expect(globSync('package.json', { cwd: root })).toBeInstanceOf(Array);
 });

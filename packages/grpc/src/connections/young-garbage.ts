@@ -30,10 +30,15 @@ function noticeWholeCollection(): void {
   wholeCollections.register({}, undefined);
 }
 
+/** Getting it creates a context, which must not happen during `vm.measureMemory`. So each thread gets it once. */
+let collector: ReturnType<typeof v8Collector> | undefined;
+
 /** Returns V8's function that collects the garbage of the calling thread: all of it, or only the young generation. */
 export function v8Collector(): (options?: { type: 'minor' }) => void {
+  if (collector) return collector;
   v8.setFlagsFromString('--expose-gc');
-  return vm.runInNewContext('gc');
+  collector = vm.runInNewContext('gc');
+  return collector!;
 }
 
 function createCollector(): () => void {

@@ -66,11 +66,9 @@ export class Tidier {
   }
 }
 
-let collector: ReturnType<typeof v8Collector> | undefined;
-
 /** Collects all garbage of the calling thread at once. */
 export function collectGarbage(): void {
-  collector ??= v8Collector();
+  const collector = v8Collector();
   collector();
   // Another thread frees the buffers of a collection. The next collection waits for it.
   collector({ type: 'minor' });
@@ -81,13 +79,14 @@ export function collectGarbage(): void {
  * with them most optimized code. An incremental one keeps them.
  */
 export async function collectInSteps(): Promise<void> {
+  // This comes first: if a context is created during a measurement, V8 never finishes marking, and the thread hangs.
+  const collector = v8Collector();
   // Measuring is the only way to start an incremental collection. Node would warn that it is experimental.
   const { emitWarning } = process;
   process.emitWarning = () => {};
   const marked = vm.measureMemory({ execution: 'eager' });
   process.emitWarning = emitWarning;
   await marked;
-  collector ??= v8Collector();
   collector({ type: 'minor' });
 }
 
