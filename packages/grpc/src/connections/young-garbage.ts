@@ -31,14 +31,14 @@ function noticeWholeCollection(): void {
 }
 
 /** Getting it creates a context, which must not happen during `vm.measureMemory`. So each thread gets it once. */
-let collector: ReturnType<typeof v8Collector> | undefined;
+let gc: ReturnType<typeof v8Collector> | undefined;
 
 /** Returns V8's function that collects the garbage of the calling thread: all of it, or only the young generation. */
 export function v8Collector(): (options?: { type: 'minor' }) => void {
-  if (collector) return collector;
+  if (gc) return gc;
   v8.setFlagsFromString('--expose-gc');
-  collector = vm.runInNewContext('gc');
-  return collector!;
+  gc = vm.runInNewContext('gc');
+  return gc!;
 }
 
 function createCollector(): () => void {
