@@ -21,6 +21,7 @@ export function countQueue(): (source: Source) => Source {
     get<T>(...request: Parameters<Source['get']>): Promise<T> {
       if (!isLongCount(...request)) return source.get(...request);
       const response = last.then(() => source.get<T>(...request));
+      // The caller gets the failure from `response`. The next count only waits for its end.
       last = response.catch(() => {});
       return response;
     },

@@ -21,7 +21,7 @@ export interface Generation {
   write(id: number, writer: RunWriter, fromMs: number): number;
   /** At least the number of a series' samples from a time on. */
   samplesMaxOf(id: number, fromMs: number): number;
-  /** The last of a series' times within some times, or -Infinity. */
+  /** The time of a series' last sample within a range, or -Infinity if it has none there. */
   lastTimeOf(id: number, times: Times): number;
   /** Appends the samples of a series that are within the copier's times. */
   copy(id: number, stream: StreamSamples, copier: SampleCopier): void;
