@@ -146,7 +146,11 @@ export class TableState {
       this.#layout = undefined;
       return;
     }
-    const hasSameColumns = wasConfirmed && before['current-schema-id'] === metadata['current-schema-id'];
+    // Dropping a column that was just added restores the former schema with its id, but rows may have that column.
+    const hasSameColumns =
+      wasConfirmed &&
+      before['current-schema-id'] === metadata['current-schema-id'] &&
+      before['last-column-id'] === metadata['last-column-id'];
     if (!hasSameColumns) this.#planned = this.#planned?.onto(metadata);
     // The column by which the table is partitioned may have another name or type.
     if (!hasSameColumns || before['default-spec-id'] !== metadata['default-spec-id']) this.#layout = undefined;
