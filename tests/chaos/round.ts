@@ -28,7 +28,7 @@ import { runPlan } from './faults/run-plan.ts';
 import { createShim, type Shim } from './faults/shim/shim.ts';
 import { superviseProcesses } from './faults/supervise.ts';
 import type { ChaosOptions } from './options.ts';
-import { shortIntervalFlags } from './short-intervals.ts';
+import { severalWritersFlags, shortIntervalFlags } from './short-intervals.ts';
 
 export interface RoundOptions extends Omit<ChaosOptions, 'target' | 'dir' | 'kinds' | 'store'> {
   readonly store: 'local' | 's3';
@@ -59,6 +59,7 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
   // The clients time out after 10 s, and try again within 6 s.
   const ruleFlags = [`--rules-webhooks=${receiver.url}/`, '--rules-sender-backoff-ms-max=16000'];
   const repeats = createRepeats(options.processes === 'five' ? options.writers : 1);
+  const flags = options.writers > 1 ? severalWritersFlags : shortIntervalFlags;
   const writeLine = logFiles(join(dir, 'logs'));
   const cluster = await startCluster({
     ...options,
@@ -66,7 +67,7 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
     ...(shim && { environment: shim.environment }),
     ...(network && { network }),
     ports: 'free',
-    flags: { ...shortIntervalFlags, runner: ruleFlags, signaldb: [...shortIntervalFlags.signaldb!, ...ruleFlags] },
+    flags: { ...flags, runner: ruleFlags, signaldb: [...flags.signaldb!, ...ruleFlags] },
     onLine(name, line) {
       if (line.includes('take the metrics of an unavailable one')) repeats.noteRelayFailure();
       writeLine(name, line);
@@ -114,6 +115,7 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
       deltas,
     };
     const violations = await disturb(round);
+    repeats.noteEnd();
     const found = await verify({ repeats, cluster, database, tables: [spans, rows, ...pushed], settleMsMax, log });
     found.push(...(await deltas.verify(repeats, settleMsMax, log)));
     return [...crashes, ...violations, ...found, ...(await pages.verify(settleMsMax, log))];

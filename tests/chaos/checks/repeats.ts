@@ -9,14 +9,17 @@ export interface Repeats {
   noteLoss(): void;
   /** An acceptor has got no response to a relayed request, and has repeated it without the client's knowledge. */
   noteRelayFailure(): void;
+  /** The faults are over, so all writers can commit. */
+  noteEnd(): void;
   mayBeStoredTwice(request: SentRequest): boolean;
 }
 
 /** A failed relay is known from the acceptor's output. */
 const logDelayMsMax = 500;
 
-/** @param writers the number of writers; several count a repeated write twice while they can't commit, or if its snapshot has expired */
+/** @param writers the number of writers; several count a repeated write twice while they can't commit */
 export function createRepeats(writers: number): Repeats {
+  let mayCommitsFail = true;
   const losses: number[] = [];
   const relayFailures: number[] = [];
   const wasOpenAt = (times: readonly number[], { sentAt, answeredAt }: SentRequest, lateMs = 0) =>
@@ -28,9 +31,12 @@ export function createRepeats(writers: number): Repeats {
     noteRelayFailure() {
       relayFailures.push(Date.now());
     },
+    noteEnd() {
+      mayCommitsFail = false;
+    },
     mayBeStoredTwice: (request) =>
       (request.attempts > 1 || wasOpenAt(relayFailures, request, logDelayMsMax)) &&
-      (writers > 1 || wasOpenAt(losses, request)),
+      ((writers > 1 && mayCommitsFail) || wasOpenAt(losses, request)),
   };
 }
 
