@@ -1,10 +1,10 @@
 import { type ReadRequest, readRequest, snappySize } from '@signaldb/otlp';
 import { type AppendResult, hasDeltas, type RemoteWriteEncoding, remoteWritePayload } from '@signaldb/otlp-rows';
-import type { DurabilityLevel, LogTable } from '@signaldb/protocol';
+import type { LogTable } from '@signaldb/protocol';
 import type { MemoryGuard } from '@signaldb/runtime';
 import { type SignalName, signals } from '@signaldb/tables';
 import type { Append, Appended, KnownWrite, Log } from '@signaldb/wal';
-import type { RecordBatch } from 'apache-arrow';
+import { type BatchIntake, createBatchIntake } from './batch-intake.ts';
 import type { CopyGroup } from './copies/copy-group.ts';
 import type { WasDropped } from './dropped-tables.ts';
 import type { Coverage, WrittenRows } from './forward/coverage.ts';
@@ -21,14 +21,7 @@ import type { AcceptorMetrics } from './metrics.ts';
 import { Refusal, toRefusal } from './refusal.ts';
 import { TurnBudget } from './turn-budget.ts';
 import type { DiskReserve } from './wal/disk-reserve.ts';
-import {
-  arrowKind,
-  encodeArrowPayload,
-  type OtlpEncoding,
-  otlpKind,
-  remoteWriteKinds,
-  repeatKeys,
-} from './wal/log-record.ts';
+import { type OtlpEncoding, otlpKind, remoteWriteKinds, repeatKeys } from './wal/log-record.ts';
 import { requestIdentity } from './wal/request-identity.ts';
 
 export interface IntakeOptions {
@@ -61,33 +54,6 @@ export interface IntakeOptions {
   readonly metrics: AcceptorMetrics;
 }
 
-/** A user table. The UUID distinguishes it from earlier and later tables with the same name. */
-export interface TableRef {
-  readonly tenant: string;
-  readonly table: string;
-  readonly tableUuid: string;
-}
-
-/** Identifies a batch, so that it is stored only once even if it is sent again. */
-export interface BatchKey {
-  /** The client's idempotency key. */
-  readonly name: string;
-  /** The batch's number among those that the client has sent to the table under this key. */
-  readonly number: number;
-  /** A checksum of the rows. */
-  readonly fingerprint: string;
-  /** The checksum that an acceptor of the previous version computes for the same rows. */
-  readonly formerFingerprint: string;
-  /** The table's name, if the first release may have recorded the key under it in place of the UUID. */
-  readonly formerTable?: string | undefined;
-}
-
-/** A batch that is in the WAL or on its way to the disk. A repeated batch has the LSN of the first write. */
-export interface AdmittedBatch {
-  readonly lsn: number;
-  readonly durable: Promise<void>;
-}
-
 /**
  * All data enters the WAL here: it is decoded first, so that invalid data is rejected, then written to the WAL, then
  * sent to the writer.
@@ -100,12 +66,7 @@ export interface Intake {
   otlp(request: OtlpRequest): Promise<AppendResult>;
   /** Does the same for a request of Prometheus' remote write. */
   remoteWrite(request: RemoteWriteRequest): Promise<AppendResult>;
-  /**
-   * Accepts a batch that has its table's schema. If it throws a Refusal, nothing was accepted. It also refuses a key
-   * that was used for other rows.
-   * @param durability the level that the client waits for
-   */
-  batch(table: TableRef, batch: RecordBatch, durability: DurabilityLevel, key?: BatchKey): AdmittedBatch;
+  readonly batch: BatchIntake;
   /** Throws a Refusal if the tenant is beyond its rate limit. Call it before a request is converted. */
   checkRate(tenant: string): void;
   /** The highest LSN that was returned to a client while its data was only in memory. */
@@ -126,8 +87,6 @@ const decodingMsMax = 1;
 
 /** On their way into a file, rows are copied this often: to columns, to a batch, and for the encoder. */
 const copiesOfRows = 3;
-
-type RecordName = Omit<Append, 'payload'>;
 
 /** An OTLP request as the client sent it. */
 export interface OtlpRequest {
@@ -252,19 +211,6 @@ export function createIntake(options: IntakeOptions): Intake {
     }
     staged.commit(write, repeatKeys(record));
     return { write };
-  }
-
-  /** What was written under this key before. Throws a Refusal if that was something else. */
-  function firstWrite(name: RecordName, key: BatchKey): KnownWrite | undefined {
-    const byName = key.formerTable && { ...name, idempotencyKey: `${key.formerTable}/${key.name}/${key.number}` };
-    const known = log.findWrite(name) ?? (byName ? log.findWrite(byName) : undefined);
-    if (known?.fingerprint === undefined || known.fingerprint === key.fingerprint) return known;
-    if (known.fingerprint === key.formerFingerprint) return known;
-    throw new Refusal(
-      'key_reused',
-      `batch ${key.number + 1} under the idempotency key ${JSON.stringify(key.name)} has other rows than the first time ` +
-        `(LSN ${known.lsn}): to repeat a write, send the same batches in the same order; for a new write use a new key`,
-    );
   }
 
   async function areDropped(tables: readonly LogTable[], first: KnownWrite): Promise<boolean> {
@@ -398,41 +344,14 @@ export function createIntake(options: IntakeOptions): Intake {
     remoteWrite: takeRemoteWrite,
     checkRate,
 
-    batch: (table, batch, durability, key) => {
-      const { tenant, tableUuid } = table;
-      const name: RecordName = {
-        kind: arrowKind,
-        tenant,
-        ...(key && { idempotencyKey: `${tableUuid}/${key.name}/${key.number}`, fingerprint: key.fingerprint }),
-      };
-      const known = key && firstWrite(name, key);
-      if (known) {
-        metrics.duplicates.inc();
-        return { lsn: known.lsn, durable: orRefusal(safe(known, () => [table])) };
-      }
-      try {
-        const plainBytes = batch.data.byteLength;
-        checkMemory(plainBytes);
-        limits?.takeBytes(tenant, plainBytes);
-        const beganMs = performance.now();
-        const payload = encodeArrowPayload(table, batch);
-        const bytes = payload.reduce((sum, part) => sum + part.length, 0);
-        metrics.arrow.serialized(performance.now() - beganMs);
-        const isAwaited = durability !== 'memory';
-        const write = append({ ...name, payload, isAwaited }, () => ({ tables: [table], rows: batch.numRows, bytes }));
-        const { lsn } = write;
-        live.add(table, batch, write, repeatKeys(name, key?.formerFingerprint));
+    batch: createBatchIntake(options, {
+      checkMemory,
+      append,
+      safe,
+      onAdded(lsn) {
         acknowledgedInMemory = lsn;
-        metrics.acceptedRequests.inc({ signal: 'arrow' });
-        metrics.acceptedRows.inc({ table: 'user' }, batch.numRows);
-        metrics.arrow.batch(batch, plainBytes);
-        metrics.arrow.compressed({ encodedBytes: bytes, plainBytes });
-        metrics.arrow.columns(tableUuid, batch.schema.fields);
-        return { lsn, durable: orRefusal(safe(write, () => [table])) };
-      } catch (error) {
-        throw toRefusal(error);
-      }
-    },
+      },
+    }),
 
     get acknowledgedInMemory() {
       return acknowledgedInMemory;
@@ -450,11 +369,4 @@ export function createIntake(options: IntakeOptions): Intake {
       isClosed = true;
     },
   };
-}
-
-/** Converts a failure to a Refusal. Nobody has to wait for the promise. */
-function orRefusal(durable: Promise<void>): Promise<void> {
-  const refused = durable.catch((error) => Promise.reject(toRefusal(error)));
-  refused.catch(() => {});
-  return refused;
 }

@@ -5,9 +5,10 @@ import { type CallContext, decodingMsOf, type FlightDescriptor, type FlightMessa
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type DurabilityLevel, type WriteAck, writeRequest } from '@signaldb/protocol';
 import type { RecordBatch } from 'apache-arrow';
+import type { AdmittedBatch, BatchKey } from '../batch-intake.ts';
 import type { CopyGroup } from '../copies/copy-group.ts';
 import type { Progress } from '../forward/progress.ts';
-import type { AdmittedBatch, BatchKey, Intake } from '../intake.ts';
+import type { Intake } from '../intake.ts';
 import { Refusal, type RefusalReason, toGrpcError, toRefusal } from '../refusal.ts';
 import { plainName, type UserTable, type UserTables } from '../user-tables/user-tables.ts';
 import { batchFingerprint, formerFingerprint } from '../wal/batch-fingerprint.ts';
