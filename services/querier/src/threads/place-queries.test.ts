@@ -132,7 +132,7 @@ it.each([
 it('moves a query sooner to threads that have run its kind, unless it has to stay', async () => {
   const ask = withThreads(2);
   const moved: number[] = [];
-  for (const cpuMs of [600, 2100, 200, 100]) moved.push(await ask({ cpuMs }));
+  for (const cpuMs of [600, 2100, 600, 400]) moved.push(await ask({ cpuMs }));
   expect(moved).toEqual([0, 2, 2, 0]);
   expect(await ask({ cpuMs: 9000, stays: true })).toBe(0);
 });

@@ -18,7 +18,7 @@ export interface PlacementOptions {
   readonly answers: Answers;
   readonly pool: Pick<ThreadPool, 'size' | 'isReady' | 'leastBusy' | 'start' | 'answer'>;
   readonly divide: (request: DivisionRequest) => Promise<bigint[]>;
-  /** Replaces `warmAfterMs` and `coldAfterMs`. With 0, every query runs in threads and is divided if it can be. */
+  /** Replaces `moveAfterMs`. With 0, every query runs in threads and is divided if it can be. */
   readonly afterMs: number | undefined;
   readonly onFallback: OnFallback;
   /** Called after a query that may have filled the main thread's caches. */
@@ -28,13 +28,12 @@ export interface PlacementOptions {
 }
 
 /**
- * How long a query keeps the main thread busy before it moves to warm threads: those that share it, and have run one of
- * its kind. Moving discards its work, so every longer query loses this time.
+ * How long a query keeps the main thread busy before it moves. Moving discards its work, which more threads make up for
+ * sooner. Threads are warm if they share the query, and have run one of its kind. Cold ones each compile its code again.
  */
-const warmAfterMs = 150;
-
-/** Cold threads each compile the query's code again. Many of them make up for that sooner than two. */
-const coldAfterMs = (threads: number): number => 4000 / Math.min(Math.max(threads, 2), 8);
+function moveAfterMs(threads: number, warmth: 'warm' | 'cold'): number {
+  return { warm: 1000, cold: 4000 }[warmth] / Math.min(Math.max(threads, 2), 8);
+}
 
 const partRowsMin = 250_000;
 
@@ -86,12 +85,12 @@ export class QueryPlacement {
     const work = answerTicket(answers, ticket, { ...run, signal: cancel.signal, stayOnMainThread });
     /** The query's result, or undefined if it is time to move. */
     const runFor = async (ms: number) => (await clock.until(afterMs ?? ms, work)) ?? (mayMove ? undefined : work);
-    const early = await runFor(warmAfterMs);
+    const early = await runFor(moveAfterMs(pool.size, 'warm'));
     if (early) return early;
 
     const { threads } = await plan();
     const isWarm = threads.length > 1 && this.#kindsInThreads.has(ticket.kind) && threads.every((i) => pool.isReady(i));
-    const untilWorthMoving = () => runFor(isWarm ? warmAfterMs : coldAfterMs(threads.length));
+    const untilWorthMoving = () => runFor(moveAfterMs(threads.length, isWarm ? 'warm' : 'cold'));
     const start = () => Promise.all(threads.map((index) => pool.start(index))).then(untilWorthMoving, () => work);
     const batches = (await untilWorthMoving()) ?? (await Promise.race([work, start()]));
     if (batches) return batches;
