@@ -59,6 +59,7 @@ interface BatchIntakeOptions {
 interface WriteSteps {
   checkMemory(bytes: number): void;
   append(record: Append, written: () => WrittenRows): Appended;
+  /** Resolves when the write is on disk, and queries can find it without this acceptor. */
   safe(write: Appended, tables: () => readonly LogTable[]): Promise<void>;
   /** Called before a new batch's LSN is returned to its client. */
   onAdded(lsn: number): void;
@@ -66,6 +67,7 @@ interface WriteSteps {
 
 type RecordName = Omit<Append, 'payload'>;
 
+/** Returns the function that appends a batch to the WAL and passes it on to the writer. */
 export function createBatchIntake(
   { log, live, limits, metrics }: BatchIntakeOptions,
   { checkMemory, append, safe, onAdded }: WriteSteps,
@@ -123,6 +125,6 @@ export function createBatchIntake(
 /** Converts a failure to a Refusal. Nobody has to wait for the promise. */
 function orRefusal(durable: Promise<void>): Promise<void> {
   const refused = durable.catch((error) => Promise.reject(toRefusal(error)));
-  refused.catch(() => {});
+  refused.catch(() => {}); // Prevents an unhandled rejection. A caller that waits still gets the error.
   return refused;
 }

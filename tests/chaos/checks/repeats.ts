@@ -9,7 +9,7 @@ export interface Repeats {
   noteLoss(): void;
   /** An acceptor has got no response to a relayed request, and has repeated it without the client's knowledge. */
   noteRelayFailure(): void;
-  /** The faults are over, so all writers can commit. */
+  /** Call this after the last fault. From then on, a retry at another writer has to count once. */
   noteEnd(): void;
   mayBeStoredTwice(request: SentRequest): boolean;
 }
