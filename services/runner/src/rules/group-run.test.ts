@@ -3,7 +3,7 @@ import { rulesConfig } from './config.ts';
 import { RulesCluster } from './testing/rules-cluster.ts';
 
 const down = { alert: 'Down', expr: 'down' };
-const { removalGraceMs } = rulesConfig.parse({});
+const { removalGraceMs, senderBackoffMsMax } = rulesConfig.parse({});
 
 /** A group that has run for half a minute. */
 async function running(rule: object = down) {
@@ -32,6 +32,15 @@ it('makes up the evaluations that were due while the process stood still, and co
   expect(cluster.missedEvaluations).toBe(5);
   await cluster.pass(120_000);
   expect(gapsOf(cluster.timesOf('down'))).toEqual(Array(20).fill(10_000));
+});
+
+it.each([10, 54])('fires a pending alert although the clock was %i minutes ahead for a moment', async (minutes) => {
+  const { cluster } = await running({ ...down, for: '1m' });
+  cluster.stepClock(minutes * 60_000);
+  await cluster.pass(6000);
+  cluster.stepClock(-minutes * 60_000);
+  await cluster.pass(senderBackoffMsMax + 30_000);
+  expect(cluster.notifications).toEqual(['Down firing']);
 });
 
 it('evaluates a changed definition, and keeps the alerts of the rules that stay', async () => {

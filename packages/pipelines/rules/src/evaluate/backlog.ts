@@ -27,7 +27,8 @@ function nextDueMs({ dueMs, evaluatedAtMs }: ActiveRule, { latestMs, intervalMs 
 function resumeAt(active: ActiveRule, timeMs: number, { intervalMs }: Schedule): void {
   const droppedMs = timeMs - (active.dueMs ?? (active.evaluatedAtMs ?? timeMs) + intervalMs);
   active.dueMs = timeMs;
-  if (droppedMs < intervalMs) return;
+  // It is negative if the clock has been set back.
+  if (Math.abs(droppedMs) < intervalMs) return;
   const alerts = new Map<string, Alert>();
   for (const [key, alert] of active.alerts) {
     const shifted = droppedMs > droppedMsMax ? alert.previous : { ...alert, activeAtMs: alert.activeAtMs + droppedMs };

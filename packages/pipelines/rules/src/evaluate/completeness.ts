@@ -39,6 +39,10 @@ export function recover(state: Completeness, timeMs: number, backoffMsMax = stan
   return { sinceMs, untilMs: timeMs + catchUpMs };
 }
 
+/** A recovery can only end later than any sender's backoff if the clock has been set back. */
+export const limitRecovery = (state: Completeness, nowMs: number, backoffMsMax = standardBackoffMsMax): Completeness =>
+  state?.untilMs === undefined ? state : { ...state, untilMs: Math.min(state.untilMs, nowMs + backoffMsMax) };
+
 /** Data is missing from `timeMs` on, and that stops mattering at `untilMs`. */
 export const expectBy = (state: Completeness, timeMs: number, untilMs: number): Completeness => ({
   ...interrupt(state, timeMs),

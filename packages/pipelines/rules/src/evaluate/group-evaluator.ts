@@ -3,7 +3,7 @@ import type { RuleGroup } from '../files/rule-group.ts';
 import { type ActiveRule, activeRuleOf, queryHashOf, takeStates } from './active-rule.ts';
 import { type Alert, isUndelivered, nextAlerts, stateOf } from './alerts.ts';
 import { dueRules, noteMissed, type Schedule } from './backlog.ts';
-import { type Completeness, expectBy, interrupt, phaseAt, recover } from './completeness.ts';
+import { type Completeness, expectBy, interrupt, limitRecovery, phaseAt, recover } from './completeness.ts';
 import { type Bounds, type EvaluatedGroup, Evaluation, type GroupOptions, lookbackMs } from './evaluation.ts';
 import { failureMatches, failureRuleId, failureRuleOf, ruleOfHistory } from './failure-alert.ts';
 import { type Neighbour, type Neighbours, nameOf, neighboursIn } from './neighbours.ts';
@@ -220,6 +220,7 @@ export class GroupEvaluator implements EvaluatedGroup {
     const rules = this.rules.slice(0, -1);
     const isNew = timeMs !== this.#latestMs;
     this.#latestMs = timeMs;
+    this.ingestion = limitRecovery(this.ingestion, now(), this.options.senderBackoffMsMax);
     if (isNew) for (const active of rules) noteMissed(active, this.schedule);
     const ending = isNew ? this.#ending.splice(0) : [];
     let isOnTime = isNew;

@@ -104,6 +104,12 @@ export class RulesCluster {
     }
   }
 
+  /** Sets the clock. Timers keep their remaining time. */
+  stepClock(ms: number): void {
+    this.nowMs += ms;
+    for (const timer of this.#timers) timer.atMs += ms;
+  }
+
   /** The times of the evaluations of a query. */
   timesOf(expr: string): number[] {
     return this.queries.filter((query) => query.expr === expr).map(({ timeMs }) => timeMs);
