@@ -82,7 +82,7 @@ export class Checkpoints {
     const hasAlerts = allRulesOf(this.#evaluator.state).some(([, { alerts }]) =>
       [...alerts.values()].some((one) => stateOf(one) !== 'resolved'),
     );
-    const mustConfirm = this.#mustConfirm || (hasAlerts && aliveAtMs - this.#aliveAtMs >= aliveEveryMs);
+    const mustConfirm = this.#mustConfirm || (hasAlerts && Math.abs(aliveAtMs - this.#aliveAtMs) >= aliveEveryMs);
     this.#mustConfirm = false;
     if (digest === this.#saved && !mustConfirm) return;
     const encoded = digest === this.#saved ? undefined : encodeState(this.#evaluator.state, ruleLimits.checkpointChars);

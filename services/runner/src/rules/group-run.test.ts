@@ -34,13 +34,34 @@ it('makes up the evaluations that were due while the process stood still, and co
   expect(gapsOf(cluster.timesOf('down'))).toEqual(Array(20).fill(10_000));
 });
 
-it.each([10, 54])('fires a pending alert although the clock was %i minutes ahead for a moment', async (minutes) => {
+it.each([10, 54, 120])('fires a pending alert after the clock was %i minutes ahead for a moment', async (minutes) => {
   const { cluster } = await running({ ...down, for: '1m' });
   cluster.stepClock(minutes * 60_000);
   await cluster.pass(6000);
   cluster.stepClock(-minutes * 60_000);
   await cluster.pass(senderBackoffMsMax + 30_000);
   expect(cluster.notifications).toEqual(['Down firing']);
+});
+
+it('keeps a pending alert waiting if the last runner had a clock that was ahead', async () => {
+  const { cluster, supervisor } = await running({ ...down, for: '20m' });
+  await supervisor.stopGroups();
+  cluster.edit('shop', { aliveAtMs: cluster.nowMs + 3_600_000 });
+  cluster.members.delete('a');
+  cluster.startRunner('b');
+  await cluster.pass(18 * 60_000);
+  expect(cluster.notifications).toEqual([]);
+  await cluster.pass(3 * 60_000);
+  expect(cluster.notifications).toEqual(['Down firing']);
+});
+
+it('keeps confirming that it is alive after the clock was set back', async () => {
+  const { cluster } = await running();
+  cluster.put('other', down);
+  await cluster.pass(30_000);
+  cluster.stepClock(-3_600_000);
+  await cluster.pass(30_000);
+  for (const { aliveAtMs } of cluster.records.values()) expect(aliveAtMs).toBeLessThanOrEqual(cluster.nowMs);
 });
 
 it('evaluates a changed definition, and keeps the alerts of the rules that stay', async () => {

@@ -31,7 +31,8 @@ function resumeAt(active: ActiveRule, timeMs: number, { intervalMs }: Schedule):
   if (Math.abs(droppedMs) < intervalMs) return;
   const alerts = new Map<string, Alert>();
   for (const [key, alert] of active.alerts) {
-    const shifted = droppedMs > droppedMsMax ? alert.previous : { ...alert, activeAtMs: alert.activeAtMs + droppedMs };
+    const activeAtMs = droppedMs < 0 ? Math.min(alert.activeAtMs, timeMs) : alert.activeAtMs + droppedMs;
+    const shifted = droppedMs > droppedMsMax ? alert.previous : { ...alert, activeAtMs };
     const kept = stateOf(alert) === 'pending' ? shifted : alert;
     if (kept) alerts.set(key, kept);
   }
