@@ -262,7 +262,8 @@ export class Evaluation {
       isInGap(input.output, this.#sampleTimeMs) && maySelectSeries(evaluator.rule, input);
     const mayBeLost =
       isInGap(this.#owner.ingestion, this.#timeMs) || hasInput(evaluator, this.#bounds.neighbours, hasGap);
-    return mayBeLost && evaluator.readsData ? 'incomplete' : 'complete';
+    const wasClockSetBack = this.#timeMs > this.#owner.schedule.latestMs;
+    return (mayBeLost || wasClockSetBack) && evaluator.readsData ? 'incomplete' : 'complete';
   }
 
   /** Undefined if the data is awaited. That is checked before and after the query, because others write meanwhile. */

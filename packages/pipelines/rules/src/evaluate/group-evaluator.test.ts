@@ -56,6 +56,17 @@ describe('alerts', () => {
     expect(world.evaluator.rules[0]!.error).toMatch(error);
   });
 
+  test('are not resolved by a query of the future, when the clock is set back while it runs', async () => {
+    const world = simulate([high], ['load 1']);
+    await world.run(1);
+    const { evaluator, storage, nowMs } = world;
+    await evaluator.evaluate(nowMs + minute, {
+      ...storage,
+      query: () => evaluator.evaluate(nowMs, storage).then(() => []),
+    });
+    expect(statesOf(evaluator)).toEqual(['firing']);
+  });
+
   test('keep their state through an update, unless name or labels change', async () => {
     const world = simulate([high], ['load 1x9']);
     await world.run(1);
