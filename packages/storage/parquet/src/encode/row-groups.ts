@@ -24,6 +24,16 @@ function bytesIn({ offsets, values, children, length }: PackedColumn, from: numb
   return bytes;
 }
 
+/** Adds the size of each row's value. Strings and empty lists are most values, so they take no call. */
+function addBytes(sizes: Float64Array, column: PackedColumn): void {
+  const { offsets, values } = column;
+  for (let row = 0; row < sizes.length; row++) {
+    const length = offsets ? offsets[row + 1]! - offsets[row]! : 1;
+    if (offsets && values) sizes[row]! += length;
+    else if (length > 0) sizes[row]! += bytesIn(column, row, row + 1);
+  }
+}
+
 /** Counts strings, bytes and nested values. The number of rows limits the other columns, and shared ones are small. */
 export function sizesOfRows({ rows, data, shared }: PackedRows): RowSizes {
   const columns = data
@@ -33,7 +43,7 @@ export function sizesOfRows({ rows, data, shared }: PackedRows): RowSizes {
     totalBytes: columns.reduce((sum, column) => sum + bytesIn(column, 0, rows), 0),
     eachRow() {
       const sizes = new Float64Array(rows);
-      for (const column of columns) for (let row = 0; row < rows; row++) sizes[row]! += bytesIn(column, row, row + 1);
+      for (const column of columns) addBytes(sizes, column);
       return sizes;
     },
   };
