@@ -63,14 +63,15 @@ export function* dueRules(
   }
 }
 
-/** Moves a rule past the evaluation that it is running. */
-export function advance(active: ActiveRule, { latestMs, intervalMs }: Schedule, nowMs: number): void {
+/** Moves a rule past the evaluation that it is running. Returns whether that drops a backlog. */
+export function advance(active: ActiveRule, { latestMs, intervalMs }: Schedule, nowMs: number): boolean {
   const running = active.running!;
   const { timeMs, beganMs } = running;
   running.missed ||= Math.floor((nowMs - beganMs) / intervalMs);
   active.slowRuns = running.missed > 0 ? (active.slowRuns ?? 0) + 1 : 0;
   if (active.slowRuns >= slowRunsMax) active.dueMs = latestMs + intervalMs;
   else active.dueMs = timeMs < latestMs ? timeMs + intervalMs : undefined;
+  return active.slowRuns >= slowRunsMax && beganMs - timeMs >= intervalMs;
 }
 
 /** Notes that a new interval has begun, if the rule is still running. */

@@ -188,7 +188,10 @@ export class Evaluation {
     else {
       if (!this.#isAwaited(active)) active.waitingSinceMs = undefined;
       active.evaluatedAtMs = this.#timeMs;
-      advance(active, this.#owner.schedule, this.#bounds.now());
+      const { schedule } = this.#owner;
+      const leavesGap = advance(active, schedule, this.#bounds.now());
+      if (leavesGap && active.evaluator.rule.type === 'recording')
+        active.output = interrupt(active.output, this.#sampleTimeMs + schedule.intervalMs);
     }
     this.#end(active, error);
   }

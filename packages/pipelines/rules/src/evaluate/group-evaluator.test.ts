@@ -67,6 +67,29 @@ describe('alerts', () => {
     expect(statesOf(evaluator)).toEqual(['firing']);
   });
 
+  test('outlast the evaluations that a slow recording rule drops after an outage', async () => {
+    const rules = [
+      { record: 'copy', expr: 'load' },
+      { ...high, expr: 'copy > 0' },
+    ];
+    const world = simulate(rules, ['load 1x13 0']);
+    await world.run(1);
+    world.failing = /load/;
+    await world.run(11);
+    world.failing = /copy/;
+    const { query } = world.storage;
+    let lateMs = 0;
+    world.storage.query = (one) => {
+      if (one.expr === 'load') lateMs += minute;
+      return query(one);
+    };
+    await world.run(1, 1, { now: () => world.nowMs + lateMs });
+    expect(await world.read('copy')).toEqual([]);
+    world.failing = undefined;
+    expect(await world.run(2, 1)).toBe('fr');
+    expect([...world.evaluator.rules[1]!.alerts.values()]).toMatchObject([{ activeAtMs: world.startMs }]);
+  });
+
   test('keep their state through an update, unless name or labels change', async () => {
     const world = simulate([high], ['load 1x9']);
     await world.run(1);
