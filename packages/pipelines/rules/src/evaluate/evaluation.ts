@@ -189,8 +189,9 @@ export class Evaluation {
       if (!this.#isAwaited(active)) active.waitingSinceMs = undefined;
       active.evaluatedAtMs = this.#timeMs;
       const { schedule } = this.#owner;
-      const leavesGap = advance(active, schedule, this.#bounds.now());
-      if (leavesGap && active.evaluator.rule.type === 'recording')
+      const dropsBacklog = advance(active, schedule, this.#bounds.now());
+      const leavesGap = dropsBacklog && active.dueMs! - this.#timeMs > lookbackMs;
+      if (leavesGap && active.evaluator.rule.type === 'recording' && active.written.size > 0)
         active.output = interrupt(active.output, this.#sampleTimeMs + schedule.intervalMs);
     }
     this.#end(active, error);

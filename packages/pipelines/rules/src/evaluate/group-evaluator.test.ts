@@ -67,27 +67,32 @@ describe('alerts', () => {
     expect(statesOf(evaluator)).toEqual(['firing']);
   });
 
-  test('outlast the evaluations that a slow recording rule drops after an outage', async () => {
+  test.each([
+    ['are held over the backlog that a slow recording rule drops', 'load', 11, true],
+    ['are not held if its last samples cover that time', 'load', 3, false],
+    ['are not held if it has no series', 'load > 1', 11, false],
+  ])('%s', async (_, expr, outageMinutes, isHeld) => {
     const rules = [
-      { record: 'copy', expr: 'load' },
-      { ...high, expr: 'copy > 0' },
+      { record: 'copy', expr },
+      { ...high, expr: 'copy > 1 or other > 0' },
     ];
-    const world = simulate(rules, ['load 1x13 0']);
+    // The condition pauses in the last minute of the outage.
+    const world = simulate(rules, ['load 1x20', `other 1x${outageMinutes - 1} 0 1 1 0`]);
     await world.run(1);
     world.failing = /load/;
-    await world.run(11);
+    await world.run(outageMinutes);
     world.failing = /copy/;
     const { query } = world.storage;
     let lateMs = 0;
     world.storage.query = (one) => {
-      if (one.expr === 'load') lateMs += minute;
+      if (one.expr === expr) lateMs += minute;
       return query(one);
     };
     await world.run(1, 1, { now: () => world.nowMs + lateMs });
-    expect(await world.read('copy')).toEqual([]);
     world.failing = undefined;
     expect(await world.run(2, 1)).toBe('fr');
-    expect([...world.evaluator.rules[1]!.alerts.values()]).toMatchObject([{ activeAtMs: world.startMs }]);
+    const [alert] = world.evaluator.rules[1]!.alerts.values();
+    expect(alert!.activeAtMs === world.startMs).toBe(isHeld);
   });
 
   test('keep their state through an update, unless name or labels change', async () => {
