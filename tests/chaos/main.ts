@@ -12,7 +12,8 @@ import { type RoundOptions, runRound } from './round.ts';
 
 const options = readArguments(usage, parseOptions);
 // The services have process groups of their own, so only the handlers of `exit` end them.
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(1));
+// npm passes Ctrl-C on, so it arrives twice.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1));
 
 const { faults, minutes, seed, spansPerSecond } = options;
 const impossible = (options.kinds ?? faultKinds).flatMap((kind) => {
