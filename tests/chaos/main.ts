@@ -12,7 +12,7 @@ import { type RoundOptions, runRound } from './round.ts';
 
 const options = readArguments(usage, parseOptions);
 // The services have process groups of their own, so only the handlers of `exit` end them.
-// npm passes Ctrl-C on, so it arrives twice.
+// The handlers stay installed: npm forwards Ctrl-C, and that second signal would otherwise abort the cleanup.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => process.exit(1));
 
 const { faults, minutes, seed, spansPerSecond } = options;

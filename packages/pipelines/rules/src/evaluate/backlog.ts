@@ -63,7 +63,7 @@ export function* dueRules(
   }
 }
 
-/** Moves a rule past the evaluation that it is running. Returns whether that drops a backlog. */
+/** Schedules a rule's next evaluation. Returns true if the rule was already late and is too slow to catch up. */
 export function advance(active: ActiveRule, { latestMs, intervalMs }: Schedule, nowMs: number): boolean {
   const running = active.running!;
   const { timeMs, beganMs } = running;

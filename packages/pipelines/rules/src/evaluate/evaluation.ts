@@ -162,8 +162,7 @@ export class Evaluation {
       active.durationMs = performance.now() - beganMs;
       if (error instanceof UnavailableError || this.#bounds.signal?.aborted) this.#postpone(active, error as Error);
       else {
-        if (evaluator.rule.type === 'recording' && active.written.size > 0)
-          active.output = interrupt(active.output, this.#sampleTimeMs);
+        interruptOutput(active, this.#sampleTimeMs);
         this.#finish(active, (error as Error).message);
       }
     }
@@ -191,8 +190,7 @@ export class Evaluation {
       const { schedule } = this.#owner;
       const dropsBacklog = advance(active, schedule, this.#bounds.now());
       const leavesGap = dropsBacklog && active.dueMs! - this.#timeMs > lookbackMs;
-      if (leavesGap && active.evaluator.rule.type === 'recording' && active.written.size > 0)
-        active.output = interrupt(active.output, this.#sampleTimeMs + schedule.intervalMs);
+      if (leavesGap) interruptOutput(active, this.#sampleTimeMs + schedule.intervalMs);
     }
     this.#end(active, error);
   }
@@ -351,6 +349,12 @@ export class Evaluation {
     };
     return { series: seriesOfAlerts(next), onWritten };
   }
+}
+
+/** Notes that a recording rule's series lack samples from this time on, so that alerts on them don't resolve. */
+function interruptOutput(active: ActiveRule, timeMs: number): void {
+  if (active.evaluator.rule.type === 'recording' && active.written.size > 0)
+    active.output = interrupt(active.output, timeMs);
 }
 
 /** Those of the metrics that a rule's query names or selects by a pattern. */

@@ -24,7 +24,7 @@ function bytesIn({ offsets, values, children, length }: PackedColumn, from: numb
   return bytes;
 }
 
-/** Adds the size of each row's value. Strings and empty lists are most values, so they take no call. */
+/** Adds a column's bytes to each row's size. For speed, strings and empty lists bypass `bytesIn`. */
 function addBytes(sizes: Float64Array, column: PackedColumn): void {
   const { offsets, values } = column;
   for (let row = 0; row < sizes.length; row++) {
