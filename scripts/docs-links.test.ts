@@ -64,11 +64,14 @@ it('lists every page of the manual in docs/README.md', () => {
   );
 });
 
-it.each([
-  ['docs/', 82_000],
-  ['ARCHITECTURE.md', 2500],
-])('keeps %s under %d words', (path, wordsMax) => {
-  const words = pages.filter((page) => page.startsWith(path)).flatMap((page) => read(page).match(/\S+/g) ?? []);
-  expect(words.length).toBeGreaterThan(0);
-  expect(words.length).toBeLessThan(wordsMax);
+const wordsIn = (text: string) => text.match(/\S+/g)!.length;
+
+it('keeps ARCHITECTURE.md under 2,500 words', () => {
+  expect(wordsIn(read('ARCHITECTURE.md'))).toBeLessThan(2500);
+});
+
+it('keeps each page of the manual within 1,500 words, apart from examples and tables', () => {
+  const manual = pages.filter((page) => page.startsWith('docs/'));
+  expect(manual).not.toEqual([]);
+  expect(manual.filter((page) => wordsIn(proseOf(page).replace(/^\s*\|.*/gm, '')) > 1500)).toEqual([]);
 });
