@@ -27,6 +27,8 @@ export const headAction = defineAction({
     /** Writers of version 0.4 ignore these two, and return row groups with all labels. */
     readsStreams: z.boolean().optional(),
     usedLabels: z.array(z.string()).optional(),
+    /** Whether matchers accept both spellings of `le` and `quantile`. Version 0.5 neither sends nor reads it. */
+    joinsSpellings: z.boolean().optional(),
     label: z.string().optional(),
     resourceLabels: z.array(z.string()).optional(),
     hasScopeLabel: z.boolean().optional(),

@@ -159,6 +159,9 @@ async function* select(store: MetricStore, selection: Selection): AsyncGenerator
 
 /** The series of a store, for one PromQL query. */
 export const seriesSourceOf = (store: MetricStore): SeriesSource => ({
-  select: (selection) =>
-    select(withRequiredReplicas({ ...store, usedLabels: selection.usedLabels }, selection.matchers), selection),
+  select(selection) {
+    // Heads send only these labels and `quantile`, and `hashPlainBound` needs the bounds.
+    const usedLabels = selection.usedLabels?.concat('le');
+    return select(withRequiredReplicas({ ...store, usedLabels }, selection.matchers), selection);
+  },
 });

@@ -1,4 +1,6 @@
 export type { Matcher } from '@signaldb/query-kit/patterns';
+export { createSeriesMatcher, isBoundName, plainBound } from './bounds.ts';
+export { alignSpellings, withOneSpelling } from './engine/bound-spellings.ts';
 export { joinSteps } from './engine/join-steps.ts';
 export { instantQuery, type QueryResult, rangeQuery } from './engine/query.ts';
 export { selectorsOf } from './engine/selected-times.ts';

@@ -1,6 +1,6 @@
 // Range queries, split by their steps. Each step is evaluated independently, so merging concatenates the samples of
 // series with equal labels.
-import { compareLabels, dependsOnRange, parseQuery } from '@signaldb/promql';
+import { alignSpellings, compareLabels, dependsOnRange, parseQuery } from '@signaldb/promql';
 import {
   encodePromqlResult,
   joinSeries,
@@ -27,7 +27,7 @@ export function splitPromql(ticket: TicketOf<'promql'>): Split | undefined {
         startMs: Number(from / nsPerMs),
         endMs: Number(to / nsPerMs),
       })),
-    merge: (results) => mergeMatrices(results, () => true),
+    merge: (results) => mergeMatrices(results, () => true, alignSpellings),
   };
 }
 
@@ -48,15 +48,13 @@ type Matrix = Extract<PromqlResult, { series: unknown }>;
 async function mergeMatrices(
   pending: readonly Promise<Answer>[],
   isValid: (merged: Matrix) => boolean,
+  align = (parts: readonly Matrix['series'][]) => parts,
 ): Promise<Answer | undefined> {
   const results = await Promise.all(pending);
   if (results.some(({ outcome }) => outcome.dependsOnStart)) return undefined;
   const parts = results.map(({ batches }) => parsePromqlResult(batches));
   if (!parts.every((part): part is Matrix => part.type === 'matrix')) return undefined;
-  const byLabels = Map.groupBy(
-    parts.flatMap(({ series }) => series),
-    ({ labels }) => JSON.stringify(labels),
-  );
+  const byLabels = Map.groupBy(align(parts.map(({ series }) => series)).flat(), ({ labels }) => JSON.stringify(labels));
   const merged: Matrix = {
     type: 'matrix',
     warnings: [...new Set(parts.flatMap(({ warnings }) => warnings))],

@@ -11,7 +11,15 @@ import {
   sourceOfTenants,
   type TenantStores,
 } from '@signaldb/metric-engine';
-import { dependsOnRange, type Expression, instantQuery, parseQuery, parseSelector, rangeQuery } from '@signaldb/promql';
+import {
+  dependsOnRange,
+  type Expression,
+  instantQuery,
+  parseQuery,
+  parseSelector,
+  rangeQuery,
+  withOneSpelling,
+} from '@signaldb/promql';
 import {
   cardinalityRows,
   encodePromqlResult,
@@ -84,15 +92,19 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
     if (isMostlyInHeads(listed)) run.stayOnMainThread?.();
     const options = {
       expression,
-      source: sourceOfTenants(stores),
+      keepsSampleTimes: ticket.keepsSampleTimes,
       limits: { samplesMax, seriesMax, stepsMax },
       signal: run.signal,
       pause: () => store.slice.pause(),
       ...(lookbackMs !== undefined && { lookbackMs }),
     };
-    if (stepMs === undefined) return instantQuery(q, endMs, options);
+    const stored = sourceOfTenants(stores);
+    if (stepMs === undefined)
+      return withOneSpelling(stored, (source) => instantQuery(q, endMs, { ...options, source }));
     const whole: EvaluateSteps = (steps, onUsage) =>
-      rangeQuery(q, { ...steps, stepMs }, { ...options, ...(onUsage && { onUsage }) });
+      withOneSpelling(stored, (source) =>
+        rangeQuery(q, { ...steps, stepMs }, { ...options, source, ...(onUsage && { onUsage }) }),
+      );
     const ofSteps = dependsOnRange(expression) ? whole : inFittingParts(whole, { stepMs, seriesMax, samplesMax });
     // The cache knows the files of one tenant.
     if (stores.size > 1) return ofSteps({ startMs, endMs });

@@ -76,6 +76,7 @@ async function askWriter(
   const body = headAction.request.encode({
     ...{ ...rest, ...listed, startMs: finite(startMs), endMs: finite(endMs) },
     matchers: matchers.map(({ name, operator, value }) => [name, operator, value] as const),
+    joinsSpellings: true,
     selectors: policy?.texts,
     resourceLabels: resourceLabels && [...resourceLabels],
   });

@@ -2,7 +2,7 @@
 
 import type { CallContext } from '@signaldb/flight';
 import { metricTables } from '@signaldb/metric-engine';
-import { encodeHeadParts, type Generation, readHead } from '@signaldb/metric-engine/head';
+import { createSeriesMatcher, encodeHeadParts, type Generation, readHead } from '@signaldb/metric-engine/head';
 import type { HeadQuery, HotFilesAnswer, HotFilesRequest } from '@signaldb/protocol';
 import { TimeSlice } from '@signaldb/query-kit';
 import { createMatcher } from '@signaldb/query-kit/patterns';
@@ -67,9 +67,11 @@ export function listCommitted(heads: Heads, request: HotFilesRequest): HotFilesA
  */
 export async function* serveHead(heads: Heads, query: HeadQuery, { signal }: CallContext): AsyncGenerator<Uint8Array> {
   const { tenant, generations, matchers, resourceLabels, startMs = -Infinity, endMs = Infinity, ...rest } = query;
+  const create = query.joinsSpellings ? createSeriesMatcher : createMatcher;
   const request = {
     ...{ ...rest, startMs, endMs },
-    matchers: matchers.map(([name, operator, value]) => createMatcher(name, operator, value)),
+    hasLiteralBounds: !query.joinsSpellings,
+    matchers: matchers.map(([name, operator, value]) => create(name, operator, value)),
     policy: policyOf(query.selectors),
     resourceLabels: resourceLabels && new Set(resourceLabels),
   };

@@ -1,3 +1,4 @@
+export { createSeriesMatcher } from '@signaldb/promql';
 export { batchOf } from './definitions.ts';
 export type { Generation, HeadTable } from './generation.ts';
 export { decodeHeadParts, encodeHeadParts, type HeadPart } from './head-parts.ts';

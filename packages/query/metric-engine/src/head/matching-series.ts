@@ -1,7 +1,7 @@
 // Finds the series of a selector. Candidates come from the shortest posting list that the selector implies, and each
 // is tested against all matchers.
 
-import type { Matcher } from '@signaldb/promql';
+import { isBoundName, type Matcher } from '@signaldb/promql';
 import type { Policy } from '@signaldb/query-kit/policy';
 import { Cache } from '@signaldb/runtime/cache';
 import { boundLabels, hasSamples, type Metric } from '../rows/metric.ts';
@@ -34,8 +34,6 @@ interface Candidates {
   readonly numbers: readonly number[];
   readonly series: number;
 }
-
-const isBoundLabel = (name: string): boolean => Object.values(boundLabels).includes(name);
 
 function matchesAll(matchers: readonly Matcher[], value: string): boolean {
   for (let i = 0; i < matchers.length; i++) if (!matchers[i]!.matches(value)) return false;
@@ -150,7 +148,7 @@ export class MatchingSeries {
 
   *#shortestList(): Generator<undefined, Candidates> {
     const labels = this.#labels;
-    const required = this.#tests.filter((test) => !isBoundLabel(test.name) && !this.#accepts(test, noLabel));
+    const required = this.#tests.filter((test) => !isBoundName(test.name) && !this.#accepts(test, noLabel));
     const ofLabels = (numbers: readonly number[]): Candidates => {
       return { of: 'labels', numbers, series: numbers.reduce((sum, label) => sum + labels.seriesOfLabel(label), 0) };
     };
@@ -228,7 +226,7 @@ export function* cachedIds(labels: LabelIndex, request: HeadRequest): Generator<
   if (named === undefined) return yield* new MatchingSeries(labels, request).ids();
   const { matchers, replicaLabels, policy } = request;
   const tests = matchers.map(({ name, operator, value }) => [name, operator, value, isPromoted(request, name)]);
-  const key = JSON.stringify([labels.serial, tests, replicaLabels, policy?.key]);
+  const key = JSON.stringify([labels.serial, tests, replicaLabels, policy?.key, request.hasLiteralBounds]);
   const known = matched.get(key);
   if (known?.named === named) return known.ids;
   const ids = (yield* new MatchingSeries(labels, request).ids()).slice();

@@ -1,11 +1,13 @@
 // `HeadStreams` as parts of an answer. The integers are the metric of each stream, a record for each stream, the labels
 // of all streams, and the name of each label. The samples follow as runs, each after its base time.
 import { withCapacity } from '@signaldb/hash';
+import { isBoundName } from '@signaldb/promql';
 import { viewOf } from '@signaldb/query-kit';
 import { signalTableOf } from '@signaldb/tables';
 import type { Metric } from '../rows/metric.ts';
 import type { CopyStream, CopyTarget, HeadStreams } from '../select/head-request.ts';
 import { type LabelTexts, StreamDescription, type StreamSource } from '../select/stream-source.ts';
+import { noLabel } from '../series-index/group-index.ts';
 import { Bytes } from './bytes.ts';
 import { encodePart, labelNumbers, metricNumbers, sampleBytesMax, streamsMax, usedTexts } from './part-bytes.ts';
 import { SampleCopier } from './sample-copier.ts';
@@ -164,6 +166,13 @@ export class ReceivedStreams implements HeadStreams, StreamSource {
 
   identify(id: number, _: Metric, into: StreamDescription): void {
     for (let i = 0; i < into.hashes.length; i++) into.hashes[i] = this.#field(id, hashesAt + i);
+  }
+
+  boundOf(id: number): number {
+    const { names, labelNames } = this.texts;
+    for (let at = this.#field(id - 1, labelsEndAt), end = this.#field(id, labelsEndAt); at < end; at++)
+      if (isBoundName(names[labelNames[this.#labels[at]!]!]!)) return this.#labels[at]!;
+    return noLabel;
   }
 
   samplesMaxOf(id: number): number {

@@ -4,6 +4,7 @@
 import { PairIndex, withCapacity } from '@signaldb/hash';
 import type { Labels } from '@signaldb/promql';
 import { type GroupIndex, severalStarts } from '../series-index/group-index.ts';
+import { hashPlainBound } from './bound-hashes.ts';
 import type { SelectedMetric } from './selected-metric.ts';
 import type { LabelRules } from './stream-labels.ts';
 import {
@@ -41,7 +42,7 @@ export class FoundSeries {
   /** Numbers in the `#texts` of their stream, sorted by name. The name and the bound aren't among them. */
   #labels = new Int32Array(16);
   #seriesOfOutputs = new Int32Array(16);
-  /** For each series, the first stream that has it and the number of its output there. */
+  /** For each series, a stream that has it, if possible with a plain bound, and the number of its output there. */
   #origins = new Int32Array(16);
   /** By stream. */
   readonly #texts: LabelTexts[] = [];
@@ -79,7 +80,7 @@ export class FoundSeries {
     this.#lastIndex.describe(stream, selected.metric, this.#description);
     this.needsContext ||= this.#description.replica !== '';
     this.#copyLabels(index);
-    this.#addDescribed(selected, this.#copied);
+    this.#addDescribed(this.#lastIndex, stream, selected, this.#copied);
     return number;
   }
 
@@ -88,7 +89,7 @@ export class FoundSeries {
     const number = this.#numberOf(source, stream, selected, severalStarts);
     if (number < this.metrics.length) return number;
     source.describe(stream, selected.metric, this.#description);
-    this.#addDescribed(selected, source.texts);
+    this.#addDescribed(source, stream, selected, source.texts);
     return number;
   }
 
@@ -178,7 +179,8 @@ export class FoundSeries {
     }
   }
 
-  #addDescribed(selected: SelectedMetric, texts: LabelTexts): void {
+  #addDescribed(source: StreamSource, stream: number, selected: SelectedMetric, texts: LabelTexts): void {
+    const isPlain = selected.metric.kind !== 'float' || !hashPlainBound(source, stream, this.#description);
     const { outputs } = selected;
     const { hashes, labels, count, replica } = this.#description;
     const number = this.metrics.push(selected) - 1;
@@ -200,7 +202,7 @@ export class FoundSeries {
       const series = this.#seriesNumbers.numberOf((hashes[0]! + hash[0]!) | 0, (hashes[1]! + hash[1]!) | 0);
       this.#seriesOfOutputs[firstOutput + output] = series;
       if (series < size) this.#join(number, this.#origins[2 * series]!);
-      else {
+      if (series === size || isPlain) {
         this.#origins = withCapacity(this.#origins, 2 * series + 2);
         this.#origins[2 * series] = number;
         this.#origins[2 * series + 1] = output;

@@ -24,6 +24,8 @@ export interface HeadRequest extends Times, LabelRules {
   readonly usesLastOnly?: boolean | undefined;
   /** Whether samples may be returned as `HeadStreams`. Version 0.4 knows only row groups. */
   readonly readsStreams?: boolean | undefined;
+  /** Whether the matchers accept only one spelling of a bound, as a querier of version 0.5 expects. */
+  readonly hasLiteralBounds?: boolean;
   readonly label?: string | undefined;
 }
 

@@ -1,5 +1,6 @@
 // A stream of a head is lone if nothing has to be merged with it: no other stream gives one of its series or is its
 // sibling. Most recent streams are lone, and numbering them in a plan would cost more than reading them.
+import { hashPlainBound } from './bound-hashes.ts';
 import type { HeadStreams } from './head-request.ts';
 import type { MetricStore } from './point-groups.ts';
 import type { SelectedMetric } from './selected-metric.ts';
@@ -59,6 +60,7 @@ function addKeys({ head, ids, selected }: HeadShare, first: number, repeats: Rep
   for (let i = first, end = Math.min(ids.length, first + streamsPerPause); i < end; i++) {
     const { metric, outputs, hash } = selected[metricOf[ids[i]!]!]!;
     source.identify(ids[i]!, metric, description);
+    if (metric.kind === 'float') hashPlainBound(source, ids[i]!, description);
     noted[2 * i] = hashes[0]!;
     for (let output = 0; output < outputs.length; output++) repeats.add(keyOf(hashes[0]!, outputs[output]!.hash));
     if (!mayHaveSiblings(metric)) continue;

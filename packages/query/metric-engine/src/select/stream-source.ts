@@ -46,6 +46,8 @@ export interface StreamSource {
   describe(stream: number, metric: Metric, into: StreamDescription): void;
   /** The same, but it may set only the hashes. */
   identify(stream: number, metric: Metric, into: StreamDescription): void;
+  /** The number of its label `le`, or else `quantile`, or `noLabel`. */
+  boundOf(stream: number): number;
 }
 
 /** Whether a name sorts after another. The first characters nearly always decide, and are compared faster than strings. */
@@ -102,6 +104,7 @@ export class IndexStreams implements StreamSource {
   /** By name. */
   readonly #flags: Uint8Array;
   readonly #replicaNames: readonly number[];
+  readonly #boundNames: readonly number[];
   /** By the set of a resource. */
   readonly #processHashes = new Map<number, readonly [low: number, high: number]>();
 
@@ -112,6 +115,14 @@ export class IndexStreams implements StreamSource {
     this.#flags = new Uint8Array(index.nameRanks.length);
     const replicaNames = Array.from(new Set(rules.replicaLabels), (name) => index.data.names.indexOf(name));
     this.#replicaNames = replicaNames.filter((name) => name >= 0);
+    this.#boundNames = boundNames.map((name) => index.data.names.indexOf(name)).filter((name) => name >= 0);
+  }
+
+  boundOf(stream: number): number {
+    let label = noLabel;
+    for (let i = 0; i < this.#boundNames.length && label === noLabel; i++)
+      label = this.#index.labelIn(this.#index.data.attributes[stream]!, this.#boundNames[i]!);
+    return label;
   }
 
   hashOf(stream: number, half: 0 | 1): number {

@@ -1,6 +1,7 @@
 // Joins the results of a range query over consecutive steps.
 import type { SampledSeries } from '../functions/range.ts';
 import { compareLabels } from '../vector/labels.ts';
+import { alignSpellings } from './bound-spellings.ts';
 import type { QueryResult } from './query.ts';
 
 /** The steps of a result from `startMs` to `endMs`, both included. The result may have further steps. */
@@ -12,6 +13,7 @@ export interface ResultPart {
 
 /** The samples of a series from `from` to `to - 1`. */
 interface Piece {
+  readonly labels: SampledSeries['labels'];
   readonly series: SampledSeries;
   readonly from: number;
   readonly to: number;
@@ -21,7 +23,7 @@ function piecesOf({ result, startMs, endMs }: ResultPart): Piece[] {
   return ('series' in result ? result.series : []).flatMap((series) => {
     const from = series.timesMs.findIndex((timeMs) => timeMs >= startMs);
     const to = series.timesMs.findLastIndex((timeMs) => timeMs <= endMs) + 1;
-    return from >= 0 && from < to ? [{ series, from, to }] : [];
+    return from >= 0 && from < to ? [{ labels: series.labels, series, from, to }] : [];
   });
 }
 
@@ -40,17 +42,19 @@ function joinPieces(pieces: readonly Piece[]): SampledSeries {
     }
     at += to - from;
   }
-  const { labels } = pieces[0]!.series;
+  const { labels } = pieces[0]!;
   return { labels, timesMs: numbers.subarray(0, length), values: numbers.subarray(length), histograms };
 }
 
 /** The matrix of all steps, with the annotations of all parts. The parts are in the order of time, and stay unchanged. */
 export function joinSteps(parts: readonly ResultPart[]): QueryResult {
   // The sort is stable, and fast because each part is sorted.
-  const pieces = parts.flatMap(piecesOf).sort((a, b) => compareLabels(a.series.labels, b.series.labels));
+  const pieces = alignSpellings(parts.map(piecesOf))
+    .flat()
+    .sort((a, b) => compareLabels(a.labels, b.labels));
   const series: SampledSeries[] = [];
   for (let from = 0, to = 1; from < pieces.length; to++) {
-    if (to < pieces.length && compareLabels(pieces[from]!.series.labels, pieces[to]!.series.labels) === 0) continue;
+    if (to < pieces.length && compareLabels(pieces[from]!.labels, pieces[to]!.labels) === 0) continue;
     series.push(joinPieces(pieces.slice(from, to)));
     from = to;
   }

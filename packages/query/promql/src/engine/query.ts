@@ -2,12 +2,12 @@
 import { QueryError } from '@signaldb/query-kit/errors';
 import { filterSamples, type SampledSeries } from '../functions/range.ts';
 import { withBoundaries } from '../functions/range-modifiers.ts';
-import type { Expression, RangeSelector, Subquery } from '../parse/ast.ts';
+import type { Expression, InstantSelector, RangeSelector, Subquery } from '../parse/ast.ts';
 import { parseQuery } from '../parse/parse.ts';
 import { compareLabels } from '../vector/labels.ts';
 import { sizeOf } from '../vector/series.ts';
 import { evaluateRange, evaluateScalar, evaluateVector, modifiedRanges, withTimes } from './evaluate.ts';
-import { type Scope, windowsOf } from './select.ts';
+import { readSeries, type Scope, windowsOf } from './select.ts';
 import { type QueryOptions, Session } from './session.ts';
 
 /** The times of a range query, in whole milliseconds. The steps begin at `startMs`, and none is after `endMs`. */
@@ -68,7 +68,24 @@ async function samplesInRange(scope: Scope, node: RangeSelector | Subquery): Pro
   return result;
 }
 
+/** What a selector gives, but with the time of each sample. */
+async function latestSamples(scope: Scope, node: InstantSelector): Promise<SampledSeries[]> {
+  const { ends, rangeMs } = windowsOf(scope, node);
+  const result: SampledSeries[] = [];
+  for await (const batch of readSeries(scope, node))
+    for (const input of batch) {
+      const latest = input.timesMs.findLastIndex((timeMs) => timeMs <= ends.startMs);
+      if (latest < 0 || input.timesMs[latest]! <= ends.startMs - rangeMs || input.stale?.[latest]) continue;
+      const series = filterSamples(input, (i) => i === latest);
+      scope.session.budget.reserve(sizeOf([series]));
+      result.push(series);
+    }
+  return result;
+}
+
 async function instantValue(scope: Scope, expression: Expression): Promise<QueryValue> {
+  if (expression.kind === 'selector' && scope.session.options.keepsSampleTimes)
+    return matrixOf(await latestSamples(scope, expression));
   if (expression.type === 'string') return { type: 'string', value: expression.value };
   if (expression.type === 'matrix') return matrixOf(await samplesInRange(scope, expression));
   const series = await seriesOf(scope, expression);

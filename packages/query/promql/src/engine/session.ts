@@ -29,6 +29,8 @@ export interface Usage {
 /** How a query is run. */
 export interface QueryOptions {
   readonly source: SeriesSource;
+  /** Whether an instant query that is only a selector returns a matrix, with each sample at its own time. */
+  readonly keepsSampleTimes?: boolean | undefined;
   /** The query's syntax tree, if the caller has parsed it. */
   readonly expression?: Expression;
   readonly limits?: Partial<Limits>;

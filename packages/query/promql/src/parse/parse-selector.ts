@@ -1,5 +1,6 @@
 // Selectors, and the modifiers that follow an expression: a range, a subquery, `anchored`, `smoothed`, `offset` and `@`.
 import { createMatcher, type Matcher } from '@signaldb/query-kit/patterns';
+import { createSeriesMatcher } from '../bounds.ts';
 import type { Expression, InstantSelector, RangeModifier, TimeShift } from './ast.ts';
 import { parseOffsetMs, parseRangeMs } from './parse-duration.ts';
 import type { Tokens } from './tokens.ts';
@@ -36,7 +37,7 @@ function parseMatcher(tokens: Tokens): Matcher {
   if (!operator) tokens.unexpected('"=", "!=", "=~" or "!~"');
   if (tokens.peek().kind !== 'string') tokens.unexpected('a string in quotes');
   const value = tokens.next();
-  return tokens.compiledAt(value, () => createMatcher(name.text, operator, value.text, tokens.spend));
+  return tokens.compiledAt(value, () => createSeriesMatcher(name.text, operator, value.text, tokens.spend));
 }
 
 /** Reads the modifiers after an operand. An operand in parentheses can only become a subquery. */
