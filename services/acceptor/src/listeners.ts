@@ -11,6 +11,7 @@ import { addOtlpServices } from './otlp/otlp-grpc.ts';
 import { createOtlpHttpHandler } from './otlp/otlp-http.ts';
 import { remoteWriteRoute } from './otlp/remote-write-route.ts';
 import { sampleImportRoute } from './otlp/sample-import-route.ts';
+import { sharedPushRoute } from './otlp/shared-push-route.ts';
 import { type RefusalReason, retryHint } from './refusal.ts';
 
 export interface ListenersOptions {
@@ -65,11 +66,14 @@ export async function openListeners(options: ListenersOptions): Promise<Listener
     names: { receiveMessageBytesMax: 'acceptor.requestBytesMax', requestBytesMax: 'acceptor.inflightBytesMax' },
     requestStallMsMax,
   };
+  const remoteWrite = remoteWriteRoute(intake, requestBytesMax);
+  const lokiPush = lokiPushRoute(intake, requestBytesMax);
   const httpHandler = createOtlpHttpHandler({
     intake,
     pushRoutes: [
-      remoteWriteRoute(intake, requestBytesMax),
-      lokiPushRoute(intake, requestBytesMax),
+      remoteWrite,
+      lokiPush,
+      sharedPushRoute(remoteWrite, lokiPush),
       sampleImportRoute({ intake, isWriterBehind: options.isWriterBehind, waitingBytesMax: requestBytesMax }),
     ],
     access,

@@ -10,6 +10,8 @@ export const signalsByPath: ReadonlyMap<string, SignalName> = new Map(
 export const pushPaths = {
   remoteWrite: '/api/v1/write',
   loki: '/loki/api/v1/push',
+  /** Cortex takes remote write here, and Loki takes logs. */
+  remoteWriteOrLoki: '/api/prom/push',
   sampleImport: '/api/v1/import',
 } as const;
 
@@ -21,7 +23,6 @@ const aliases: readonly (readonly [alias: string, main: string])[] = [
   ...[...signalsByPath.keys()].map((path) => [`/otlp${path}`, path] as const),
   ['/api/v1/otlp/v1/metrics', signals.metrics.service.httpPath],
   ['/api/v1/push', pushPaths.remoteWrite],
-  ['/api/prom/push', pushPaths.remoteWrite],
 ];
 
 /**

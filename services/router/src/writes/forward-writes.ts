@@ -84,7 +84,8 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
     signal.throwIfAborted();
     const limits = acceptors().map(({ requestBytesMax }) => requestBytesMax);
     const bytesMax = limits.length > 0 ? Math.max(...limits) : 64 * 2 ** 20;
-    const hasSeries = path === pushPaths.remoteWrite || signalsByPath.get(path) === 'metrics';
+    const hasSeries =
+      path === pushPaths.remoteWrite || path === pushPaths.remoteWriteOrLoki || signalsByPath.get(path) === 'metrics';
     const sender = hasSeries && acceptors().some(({ hasSenders }) => hasSenders) ? httpSenderOf(request) : undefined;
     return readBody(request, { memory, tenant, bytesMax, limitName: 'acceptor.requestBytesMax' }, (body) => {
       const authorization = access.clusterKey.authorization();

@@ -29,6 +29,16 @@ export class EntryTime {
     this.seconds = Number(fitting / nsPerSecond);
     this.nanoseconds = Number(fitting % nsPerSecond);
   }
+
+  /** Takes a time of RFC 3339. @throws OtlpDecodeError */
+  setDate(text: string): void {
+    const [, whole, fraction = '', zone] = /^([\d-]{10}T[\d:]{8})(?:\.(\d+))?(Z|[-+]\d\d:\d\d)$/.exec(text) ?? [];
+    this.seconds = Date.parse(`${whole}${zone}`) / 1000;
+    this.nanoseconds = Number(fraction.slice(0, 9).padEnd(9, '0'));
+    if (this.seconds >= secondsMin && this.seconds <= secondsMax) return;
+    const shown = JSON.stringify(text.slice(0, 40));
+    throw new OtlpDecodeError(`invalid time ${shown}; send a date from 1973 to 2262, such as 2026-01-31T12:00:00Z`);
+  }
 }
 
 const isInRange = (ns: bigint): boolean => ns / nsPerSecond >= secondsMin && ns / nsPerSecond <= secondsMax;

@@ -2,6 +2,7 @@
 
 import { EntryTime } from './entry-time.ts';
 import { JsonCursor, JsonText } from './json-cursor.ts';
+import { parseLabelText } from './label-text.ts';
 import type { LogRequestWriter } from './log-request-writer.ts';
 import type { Rejections } from './rejections.ts';
 
@@ -33,19 +34,26 @@ export function readJsonPush(body: Buffer, out: LogRequestWriter, rejections: Re
     let labels: Map<string, string> | undefined;
     /** Where the entries are, if they come before the labels. */
     const deferred: number[] = [];
+    /** Where the members of the old API are. */
+    const old: { labels?: number; entries?: number } = {};
     for (let more = json.open('{', 'a stream'); more; more = json.next('}')) {
       const key = json.key(name).toString();
       if (key === 'stream') labels = readLabels();
       else if (key === 'values' && labels) readEntries(labels);
       else if (key === 'values') deferred.push(json.skip());
-      else if (key === 'entries')
-        json.fail(`"entries" belongs to an API that Loki has removed; send ${requestForm}. It is`);
+      else if (key === 'labels' || key === 'entries') old[key] = json.skip();
       else json.skip();
     }
     const end = json.at;
     for (const at of deferred) {
       json.at = at;
       readEntries(labels ?? json.fail('expected "stream" with the labels beside the "values"'));
+    }
+    if (old.entries !== undefined) {
+      json.at = old.labels ?? json.fail('expected "labels" beside the "entries"');
+      labels = parseLabelText(json.text(value, 'the labels as a string').toString());
+      json.at = old.entries;
+      readEntries(labels, readOldEntry);
     }
     json.at = end;
   }
@@ -59,10 +67,10 @@ export function readJsonPush(body: Buffer, out: LogRequestWriter, rejections: Re
     return labels;
   }
 
-  function readEntries(labels: ReadonlyMap<string, string>): void {
+  function readEntries(labels: ReadonlyMap<string, string>, read = readEntry): void {
     if (!json.open('[', 'an array of entries')) return;
     out.beginStream(labels);
-    do readOrReject(readEntry);
+    do readOrReject(read);
     while (json.next(']'));
     out.endStream();
   }
@@ -98,6 +106,22 @@ export function readJsonPush(body: Buffer, out: LogRequestWriter, rejections: Re
           out.addMetadata(json.key(name), json.valueAsText(value));
       json.expect(']');
     }
+    out.endEntry(time, line);
+  }
+
+  /** An entry of `/api/prom/push`: `{"ts":"2026-01-31T12:00:00Z","line":"…"}`. */
+  function readOldEntry(): void {
+    let hasLine = false;
+    time.set(0, 0);
+    for (let more = json.open('{', 'an entry with "ts" and "line"'); more; more = json.next('}')) {
+      const key = json.key(name).toString();
+      hasLine ||= key === 'line';
+      if (key === 'line') json.text(line, 'the line as a string');
+      else if (key === 'ts' || key === 'timestamp') time.setDate(json.text(value, 'a date in quotes').toString());
+      else json.skip();
+    }
+    if (!hasLine) json.fail('expected "line" in the entry');
+    out.beginEntry();
     out.endEntry(time, line);
   }
 
