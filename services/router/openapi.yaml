@@ -25,7 +25,7 @@ servers: [{ url: 'http://localhost:3200' }]
 security: [{ token: [] }, { password: [] }, { apiKey: [] }]
 tags:
   - { name: writes, description: See docs/send/sending-data.md. }
-  - { name: tempo, description: See docs/query/traceql.md. }
+  - { name: tempo, description: These are also served below /tempo in Tempo's own JSON. See docs/query/traceql.md. }
   - { name: loki, description: See docs/query/loki-api.md. }
   - { name: prometheus, description: See docs/query/promql.md. }
   - { name: sql, description: See docs/query/sql.md. }
@@ -99,7 +99,7 @@ paths:
       summary: Send samples by Prometheus' remote write
       x-access: sender
       requestBody:
-        description: Version 1.0 or 2.0, compressed with Snappy.
+        description: Version 1.0 or 2.0, compressed with Snappy. `/api/prom/push` also takes the logs of Loki's old push API.
         required: true
         content: { application/x-protobuf: {} }
       responses: { '204': { $ref: '#/components/responses/Empty' }, default: { $ref: '#/components/responses/WriteError' } }
@@ -883,6 +883,41 @@ paths:
       responses:
         '200': { $ref: '#/components/responses/PrometheusBuild' }
         default: { $ref: '#/components/responses/PrometheusError' }
+  /prometheus/api/v1/status/config:
+    parameters: [{ $ref: '#/components/parameters/tenant' }]
+    get:
+      tags: [prometheus]
+      summary: Get the scrape intervals, the flags or the start time
+      x-access: reader
+      responses:
+        '200': { $ref: '#/components/responses/PrometheusStatus' }
+        default: { $ref: '#/components/responses/PrometheusError' }
+    post:
+      tags: [prometheus]
+      summary: The same as GET
+      x-access: reader
+      requestBody: { $ref: '#/components/requestBodies/Form' }
+      responses:
+        '200': { $ref: '#/components/responses/PrometheusStatus' }
+        default: { $ref: '#/components/responses/PrometheusError' }
+  /prometheus/api/v1/status/flags: { $ref: '#/paths/~1prometheus~1api~1v1~1status~1config' }
+  /prometheus/api/v1/status/runtimeinfo: { $ref: '#/paths/~1prometheus~1api~1v1~1status~1config' }
+  /prometheus:
+    get:
+      tags: [prometheus]
+      summary: Test the connection and the credentials
+      x-access: reader
+      responses: { '200': { $ref: '#/components/responses/Text' }, default: { $ref: '#/components/responses/Error' } }
+  /prometheus/: { $ref: '#/paths/~1prometheus' }
+  /prometheus/federate:
+    parameters:
+      [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/partial' },
+        { name: 'match[]', in: query, schema: { type: array, items: { type: string } }, example: [up] } ]
+    get:
+      tags: [prometheus]
+      summary: Get the newest sample of each series, in the text format
+      x-access: reader
+      responses: { '200': { $ref: '#/components/responses/Text' }, default: { $ref: '#/components/responses/Error' } }
   /prometheus/api/v1/rules:
     parameters:
       [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/ruleKind' },
@@ -2469,6 +2504,14 @@ components:
                   labelValueCountByLabelName: { $ref: '#/components/schemas/Counts' }
                   seriesCountByLabelValuePair: { $ref: '#/components/schemas/Counts' }
               warnings: { type: array, items: { type: string } }
+    PrometheusStatus:
+      description: See docs/query/prometheus-tools.md.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [status, data]
+            properties: { status: { const: success }, data: { type: object, additionalProperties: { type: string } } }
     PrometheusBuild:
       description: OK
       content:

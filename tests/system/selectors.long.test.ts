@@ -284,7 +284,7 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
     expect((await send('team', 'POST', '/api/dashboards/db', dashboard)).status).toBe(200);
     await connectPrometheus(`http://127.0.0.1:${cluster.ports.otlpHttp}`, '', as('admin')).write(
       ['shop-now', 'secret'].map((namespace) => ({
-        labels: { __name__: 'up', namespace },
+        labels: { __name__: 'up', namespace, job: namespace },
         samples: [[Date.now() - 60_000, 0]],
       })),
     );
@@ -299,7 +299,8 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
       'a rule has failed',
       90_000,
     );
-    for (const route of current) {
+    for (const path of current) {
+      const route = path.endsWith('/federate') ? `${path}?match[]=up` : path;
       await until(
         async () => (await send('admin', 'GET', route)).text.includes('secret'),
         `${route} has all namespaces`,

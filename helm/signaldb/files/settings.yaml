@@ -106,6 +106,7 @@ querier.promqlSeriesMax: { isInteger: true, minimum: 1 }
 querier.promqlStepsMax: { default: 11000, isInteger: true, minimum: 1 }
 router.httpPort: { default: 3200, isInteger: true, minimum: 0, maximum: 65535 }
 router.flightPort: { default: 8082, isInteger: true, minimum: 0, maximum: 65535 }
+router.anonymousMetricsPort: { isInteger: true, minimum: 0, maximum: 65535 }
 router.stopDelayMs: { unit: milliseconds, default: 3000, isInteger: true, minimum: 0, maximum: 120000 }
 router.connectionAgeMsMax: { unit: milliseconds, default: 0, isInteger: true, minimum: 0 }
 router.queryTimeoutMs: { unit: milliseconds, default: 60000, isInteger: true, minimum: 1 }

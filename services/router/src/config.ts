@@ -1,3 +1,4 @@
+import { tenantPattern } from '@signaldb/protocol';
 import { connectionAge, defineConfig, host, port, stopDelay, z } from '@signaldb/runtime';
 
 const positive = (value: number) => z.number().int().positive().default(value);
@@ -10,6 +11,14 @@ export const routerConfig = defineConfig({
     .default(3200)
     .describe('The console, the HTTP APIs for queries and writes, and Tempo’s streaming gRPC'),
   flightPort: port().default(8082).describe('Arrow Flight and Flight SQL'),
+  anonymousMetricsPort: port()
+    .optional()
+    .describe('Serves PromQL for one tenant at /api/v1, without credentials and without TLS. Default: off'),
+  anonymousMetricsTenant: z
+    .string()
+    .regex(tenantPattern, 'must be the name of one tenant')
+    .default('default')
+    .describe('The tenant whose metrics that port serves'),
   stopDelayMs: stopDelay(3000),
   connectionAgeMsMax: connectionAge(),
   queryTimeoutMs: positive(60_000).describe('How long a query of the Tempo, Loki or Prometheus API may take'),

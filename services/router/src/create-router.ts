@@ -5,7 +5,14 @@ import { createGrpcServer, GrpcError, youngGarbageCollector } from '@signaldb/gr
 import { writePathOf } from '@signaldb/http-writes';
 import { fileDescriptorSet } from '@signaldb/proto/descriptors';
 import { checkReady, type LocalQuerier } from '@signaldb/protocol';
-import { createProbe, keepAliveOf, MemoryBudget, programVersion, toStartupError } from '@signaldb/runtime';
+import {
+  browserGuardOf,
+  createProbe,
+  keepAliveOf,
+  MemoryBudget,
+  programVersion,
+  toStartupError,
+} from '@signaldb/runtime';
 import { reportFallbacks } from '@signaldb/runtime/fallbacks';
 import { acceptorsOf, queriersOf, remoteQueriersOf } from './cluster-view.ts';
 import type { RouterConfig } from './config.ts';
@@ -14,11 +21,12 @@ import { addConsolePages } from './console/pages.ts';
 import { addDashboardsApi } from './dashboards/http-api.ts';
 import { adminActions } from './flight/admin-actions.ts';
 import { createPublicFlight } from './flight/public-flight.ts';
-import { parameterBytesMax } from './http/forms.ts';
+import { isQueryUrl, parameterBytesMax } from './http/forms.ts';
 import { createHttpServer } from './http/http-server.ts';
 import { addLokiApi } from './loki/http-api.ts';
 import { addMcpApi } from './mcp/http-api.ts';
 import { addPipelineApi } from './pipelines/http-api.ts';
+import { createAnonymousApi } from './prometheus/anonymous-api.ts';
 import { addPrometheusApi } from './prometheus/http-api.ts';
 import { type QuerierSource, runAction } from './querier-pool.ts';
 import { addRulesApi } from './rules/http-api.ts';
@@ -33,6 +41,8 @@ export interface RouterDeps extends ServiceDeps {
   readonly config: RouterConfig;
   /** Authenticates callers. Its cluster key seals tickets. */
   readonly access: Access;
+  /** The setting `auth.allowedHosts`, for the listener without credentials. */
+  readonly allowedHosts?: string[] | undefined;
   /** The acceptor of the same process. Without it, writes over HTTP are forwarded to the cluster's acceptors. */
   readonly writes?: HttpWrites;
   /** The querier of the same process. */
@@ -80,7 +90,8 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   };
   const api = createHttpServer({ access, requests, onError });
   const rules = { controlPlane, cluster, source };
-  addPrometheusApi(api, { config, source, rules, requests, onError, notReady, version: programVersion });
+  const prometheus = { config, source, rules, requests, onError, notReady, version: programVersion };
+  addPrometheusApi(api, prometheus);
   const acceptorFor = acceptorsOf(cluster);
   addSqlApi(api, { source, acceptorFor });
   const loki = addLokiApi(api, { config, source, metrics, onError, version: programVersion });
@@ -110,22 +121,28 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     });
   const originsFor = (url: string) =>
     writePathOf(url) ? { allowed: writes.corsOrigins(), setting: 'acceptor.corsOrigins' } : undefined;
-  const common = {
+  const plain = {
     logger,
     onCallEnd: requests.callEnded,
     collectGarbage: youngGarbageCollector(),
     keepAlive: keepAliveOf(config),
-    ...(tls && { tls }),
+  };
+  const common = { ...plain, ...(tls && { tls }) };
+  const httpLimits = {
+    http1HeaderBytesMax: parameterBytesMax,
+    receiveMessageBytesMax: parameterBytesMax,
+    requestBytesMax: 64 * parameterBytesMax,
   };
   let keepsAlive = true;
   const httpServer = createGrpcServer({
     ...common,
-    limits: {
-      http1HeaderBytesMax: parameterBytesMax,
-      receiveMessageBytesMax: parameterBytesMax,
-      requestBytesMax: 64 * parameterBytesMax,
+    limits: httpLimits,
+    browserGuard: {
+      ...access.browserGuard,
+      originsFor,
+      isQuery: isQueryUrl,
+      guardsReadsOf: (url) => url.startsWith('/api/mcp'),
     },
-    browserGuard: { ...access.browserGuard, originsFor, guardsReadsOf: (url) => url.startsWith('/api/mcp') },
     webSockets: true,
     http1(request, response) {
       if (!keepsAlive && request.httpVersionMajor === 1) response.setHeader('connection', 'close');
@@ -137,6 +154,19 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     },
   });
   addStreamingQuerier(httpServer, { config, source, access });
+  const { anonymousMetricsPort } = config;
+  const anonymousApi = anonymousMetricsPort === undefined ? undefined : await createAnonymousApi(access, prometheus);
+  const anonymousServer =
+    anonymousApi &&
+    createGrpcServer({
+      ...plain,
+      limits: httpLimits,
+      browserGuard: { ...browserGuardOf({ allowedHosts: deps.allowedHosts ?? [] }), isQuery: () => true },
+      http1(request, response) {
+        if (!keepsAlive && request.httpVersionMajor === 1) response.setHeader('connection', 'close');
+        anonymousApi.routing(request, response);
+      },
+    });
   const flightServer = createGrpcServer({
     ...common,
     limits: {
@@ -163,16 +193,17 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     removeCheck();
     await loki.close();
     const graceAfter = remote?.inFlight.drained(config.queryTimeoutMs);
-    await Promise.all([httpServer.close({ graceAfter }), flightServer.close({ graceAfter })]);
+    await Promise.all([httpServer, flightServer, anonymousServer].map((server) => server?.close({ graceAfter })));
     remote?.close();
     writes.close?.();
     await cluster.close();
-    await api.close();
+    await Promise.all([api.close(), anonymousApi?.close()]);
   };
   try {
     const { port: httpPort } = await httpServer.listen({ host: config.host, port: config.httpPort });
     const { port: flightPort } = await flightServer.listen({ host: config.host, port: config.flightPort });
-    logger.info({ httpPort, flightPort }, 'the router is listening');
+    const anonymous = await anonymousServer?.listen({ host: config.host, port: anonymousMetricsPort! });
+    logger.info({ httpPort, flightPort, anonymousMetricsPort: anonymous?.port }, 'the router is listening');
     const endKeepAlive = () => {
       keepsAlive = false;
     };

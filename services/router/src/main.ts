@@ -12,7 +12,8 @@ await runService({
   shutdownMs: ({ router }) => router.stopDelayMs + router.queryTimeoutMs + 9000,
   async start(context) {
     const { shutdown, config } = context;
-    const router = shutdown.add('router', await createRouter({ ...enterCluster(context), config: config.router }));
+    const deps = { ...enterCluster(context), config: config.router, allowedHosts: config.auth.allowedHosts };
+    const router = shutdown.add('router', await createRouter(deps));
     shutdown.addDelay(config.router.stopDelayMs);
     shutdown.add('keep-alive', { close: router.endKeepAlive });
     context.whenIdle(() => preloadRouter(), router.warmUp);

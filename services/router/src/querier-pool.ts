@@ -205,6 +205,10 @@ function asUnreachable(error: GrpcError, location: string): GrpcError {
   );
 }
 
+/** The error for an answer without an outcome. */
+export const endedEarly = (): GrpcError =>
+  new GrpcError(Status.UNAVAILABLE, 'the querier’s answer ended early; try again in a moment');
+
 /**
  * Collects an answer in memory.
  * @throws GrpcError UNAVAILABLE if the answer ended early, without an outcome
@@ -218,7 +222,6 @@ export async function collect(messages: AsyncIterable<FlightMessage>): Promise<A
     if (message.batch && message.batch.numRows > 0) batches.push(message.batch);
     if (message.appMetadata?.length) outcome = queryOutcome.parse(message.appMetadata);
   }
-  if (outcome === undefined)
-    throw new GrpcError(Status.UNAVAILABLE, 'the querier’s answer ended early; try again in a moment');
+  if (outcome === undefined) throw endedEarly();
   return { schema, batches, outcome };
 }

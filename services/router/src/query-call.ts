@@ -3,13 +3,14 @@ import {
   allowPartialHeader,
   type MetricTicket,
   type QueryOutcome,
+  queryOutcome,
   requireComplete,
   type Ticket,
 } from '@signaldb/protocol';
 import { type Answer, joinOutcomes } from '@signaldb/split';
 import { beginQuery, dashboardHeader, type Recording, recordQuery } from './audit/record-query.ts';
 import type { RouterConfig } from './config.ts';
-import { type QuerierSource, sourceFor, ticketFor, tooLong } from './querier-pool.ts';
+import { endedEarly, type QuerierSource, runTicket, sourceFor, ticketFor, tooLong } from './querier-pool.ts';
 import { askQueriers } from './split/ask-queriers.ts';
 
 /** The settings and queriers that the endpoints of queries use. */
@@ -71,6 +72,39 @@ export class QueryCall {
     const { local } = this.#source;
     if (!local) return this.run(ticket, timeoutMs);
     return this.#recorded(ticket, () => local.answer(ticketFor(this.#source, ticket), limits));
+  }
+
+  /** Like `runOfMetrics`, but yields the batches as they arrive. An error of `onOutcome` fails the query. */
+  async *streamOfMetrics(
+    ticket: MetricTicket,
+    timeoutMs: number,
+    onOutcome: (outcome: QueryOutcome) => void,
+  ): AsyncGenerator<Answer['batches'], void> {
+    const source = this.#source;
+    if (source.local) {
+      const { batches, outcome } = await this.runOfMetrics(ticket, timeoutMs);
+      onOutcome(outcome);
+      return yield batches;
+    }
+    const { signal } = this.#caller;
+    const end = beginQuery(source, ticket, signal);
+    using choice = source.affinity?.choose(source.queriers(), ticket);
+    const queriers = () => choice?.queriers ?? source.queriers();
+    let failure: unknown;
+    try {
+      let outcome: QueryOutcome | undefined;
+      for await (const { batch, appMetadata } of runTicket({ ...source, queriers }, ticket, { signal, timeoutMs })) {
+        if (batch) yield [batch];
+        if (appMetadata?.length) outcome = queryOutcome.parse(appMetadata);
+      }
+      if (!outcome) throw endedEarly();
+      onOutcome(outcome);
+    } catch (error) {
+      failure = error;
+      throw error;
+    } finally {
+      end(failure);
+    }
   }
 
   #recorded(ticket: Ticket, run: () => Promise<Answer>): Promise<Answer> {

@@ -22,6 +22,16 @@ export const runnerConfig = defineConfig({
     .array(z.enum(permissions))
     .default([])
     .describe('What pipelines that are sent over the network may use: commands, images, files, network'),
+  kubernetesChecks: z
+    .array(z.enum(['AlertmanagerConfig', 'PodMonitor', 'Probe', 'PrometheusRule', 'ScrapeConfig', 'ServiceMonitor']))
+    .default([])
+    .describe(
+      'Kinds of Kubernetes objects, such as ServiceMonitor, of which `status` lists those that nothing acts on',
+    ),
+  kubernetesSecretNamespaces: z
+    .array(z.string())
+    .default([])
+    .describe('For these checks: the namespaces in which the scraper can read the Secrets and ConfigMaps of monitors'),
   spanMetrics: z
     .boolean()
     .default(false)

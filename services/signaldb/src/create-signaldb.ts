@@ -124,6 +124,7 @@ export async function createSignaldb({ config, ...common }: SignaldbDeps): Promi
         controlPlane,
         inproc,
         config: config.router,
+        allowedHosts: auth.allowedHosts,
         querier: querier.local,
         writes: { handle: acceptor.httpHandler, corsOrigins: () => config.acceptor.corsOrigins },
       }),

@@ -116,6 +116,8 @@ export const filtered: Readonly<Record<string, readonly Request[]>> = {
 export const current = [
   '/prometheus/api/v1/targets',
   '/prometheus/api/v1/status/tsdb',
+  '/prometheus/api/v1/status/config',
+  '/prometheus/federate',
   '/prometheus/api/v1/alerts',
   '/prometheus/api/v1/rules',
   '/api/alert-deliveries',
@@ -137,8 +139,11 @@ const rulers = ['/prometheus/config/v1/rules', '/api/v1/rules', '/loki/api/v1/ru
 /** Nothing in their responses comes from rows. */
 export const shared = [
   ...below('/', ' console/:name d/* d-solo/* dashboards/f/* ready health status/version -/healthy -/ready'),
-  ...below('/prometheus/', 'health -/healthy -/ready'),
-  ...below('/prometheus/api/v1/', 'format_query parse_query status/buildinfo alertmanagers'),
+  ...below('/prometheus', ' / /health /-/healthy /-/ready'),
+  ...below(
+    '/prometheus/api/v1/',
+    'format_query parse_query status/buildinfo status/flags status/runtimeinfo alertmanagers',
+  ),
   ...below('/loki/api/v1/', 'format_query status/buildinfo drilldown-limits'),
   ...below(
     '/api/',

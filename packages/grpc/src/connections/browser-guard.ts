@@ -14,6 +14,8 @@ export interface BrowserGuard {
   readonly originsFor?: ((url: string) => AllowList | undefined) | undefined;
   /** The URLs for which reading requests of other origins are rejected too. */
   readonly guardsReadsOf?: ((url: string) => boolean) | undefined;
+  /** The URLs at which a POST request changes nothing, and so is treated like a GET request. */
+  readonly isQuery?: ((url: string) => boolean) | undefined;
   /** If set, a port on a loopback address answers only to IP addresses, to names of this machine, and to these patterns. */
   readonly hosts?: AllowList | undefined;
 }
@@ -52,7 +54,7 @@ export function browserRefusal(
   const { origin } = headers;
   // Browsers hide the answers to a foreign page's requests from it, but not the messages of a WebSocket.
   const isWebSocket = asksForWebSocket(headers);
-  const isRead = readMethods.includes(method) && !isWebSocket;
+  const isRead = (readMethods.includes(method) || (method === 'POST' && guard.isQuery?.(url))) && !isWebSocket;
   if (origin === undefined || (isRead && !guard.guardsReadsOf?.(url))) return undefined;
   // Behind a proxy that changes `Host`, only the browser knows that the page has the same origin.
   if (headers['sec-fetch-site'] === 'same-origin' || origin.split('://')[1] === authority) return undefined;

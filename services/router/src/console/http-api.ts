@@ -3,11 +3,11 @@
 import { type Access, type Account, admitRequest, credentialHeaders, isOperator } from '@signaldb/access';
 import { credentialsOf } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { type Action, callAction } from '@signaldb/protocol';
 import { retentionAction, storageAction, tenantsAction } from '@signaldb/protocol/admin-actions';
-import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { FastifyInstance } from 'fastify';
 import type { AdminOptions } from '../flight/admin-actions.ts';
 import { tables } from '../flight/querier-sql.ts';
+import { askWriter } from '../http/ask-writer.ts';
 import { accountOf, clientGone, singleTenant } from '../http/request.ts';
 import { permit } from '../http/route-access.ts';
 import { sourceFor } from '../querier-pool.ts';
@@ -18,7 +18,6 @@ export interface ConsoleApiOptions extends AdminOptions {
   readonly access: Access;
 }
 
-const writerTimeoutMs = 60_000;
 /** The second is for a user of the OpenID provider who has lost all tenants. */
 const signedOutCodes: readonly number[] = [Status.UNAUTHENTICATED, Status.PERMISSION_DENIED];
 
@@ -73,16 +72,9 @@ const accountJson = (account: Account) => ({
 });
 
 function addCluster(api: FastifyInstance, { controlPlane, cluster, source }: ConsoleApiOptions): void {
-  function askWriter<Q, R>(action: Action<Q, R>, request: Q, reply: FastifyReply): Promise<R[]> {
-    const writer = cluster.membership.pick('writer', action.type);
-    if (!writer) throw new GrpcError(Status.UNAVAILABLE, 'no writer is registered; try again in a moment');
-    const call = { signal: clientGone(reply), timeoutMs: writerTimeoutMs };
-    return callAction(cluster.clients.get(writer.location), action, request, call);
-  }
-
   api.get('/api/tenants', permit('reader', 'shared'), async (request, reply) => {
     const { tenants } = accountOf(request);
-    return { tenants: tenants === '*' ? await askWriter(tenantsAction, {}, reply) : tenants };
+    return { tenants: tenants === '*' ? await askWriter(cluster, tenantsAction, {}, reply) : tenants };
   });
 
   api.get('/api/tables', permit('reader', 'filtered'), async (request, reply) => {
@@ -100,7 +92,7 @@ function addCluster(api: FastifyInstance, { controlPlane, cluster, source }: Con
   });
 
   api.get('/api/retention', async (request, reply) => ({
-    tables: await askWriter(retentionAction, { tenant: singleTenant(request) }, reply),
+    tables: await askWriter(cluster, retentionAction, { tenant: singleTenant(request) }, reply),
   }));
 
   const forOperators = permit('operator', 'denied');
@@ -108,5 +100,7 @@ function addCluster(api: FastifyInstance, { controlPlane, cluster, source }: Con
     (await import('@signaldb/operations')).servicesStatus(controlPlane),
   );
   api.get('/api/schemas', forOperators, () => controlPlane.listSchemas());
-  api.get('/api/storage', forOperators, async (_, reply) => ({ tables: await askWriter(storageAction, {}, reply) }));
+  api.get('/api/storage', forOperators, async (_, reply) => ({
+    tables: await askWriter(cluster, storageAction, {}, reply),
+  }));
 }

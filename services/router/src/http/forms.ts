@@ -47,3 +47,12 @@ export function paramsOf({ query, body }: FastifyRequest): Record<string, string
   for (const [name, values] of Object.entries(query as object)) params[name] = (params[name] ?? []).concat(values);
   return params;
 }
+
+const queryPaths = [
+  'query(_range|_exemplars)?|series|labels?|metadata|(format|parse)_query|targets|status/\\w+',
+  '(label|detected_field)/[^/?#]+/values|index/\\w+|patterns|detected_(labels|fields)',
+].join('|');
+const queryUrl = new RegExp(`^/+(prometheus|loki)/+api/v1/(${queryPaths})(\\?|$)`);
+
+/** Whether a URL is that of a query whose parameters may be in a form. SQL isn't among them, because it can write. */
+export const isQueryUrl = (url: string): boolean => queryUrl.test(url);

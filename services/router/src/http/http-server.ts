@@ -12,6 +12,7 @@ import { httpError } from './http-status.ts';
 import { recordRequests } from './record-requests.ts';
 import { admitAccounts } from './request.ts';
 import { noEndpoint, sendText } from './responses.ts';
+import { withoutTempoPrefix } from './tempo-urls.ts';
 
 export interface HttpServerOptions {
   readonly access: Access;
@@ -19,7 +20,11 @@ export interface HttpServerOptions {
   readonly requests: Pick<RequestMetrics, 'answered' | 'failed'>;
   /** Called with internal errors, whose messages clients don't get. */
   readonly onError: (error: unknown, url: string) => void;
+  /** The end of the message for an unknown path. */
+  readonly notFoundAdvice?: string;
 }
+
+const usualAdvice = "Prometheus' API is below /prometheus, and docs/query/traceql.md lists Tempo's endpoints";
 
 const routes = new WeakMap<FastifyInstance, readonly string[]>();
 
@@ -30,7 +35,7 @@ export const routesOf = (app: FastifyInstance): readonly string[] => routes.get(
 export function createHttpServer(options: HttpServerOptions): FastifyInstance {
   // Some clients append a path to an address that ends with a slash.
   const app = fastify({
-    rewriteUrl: routedUrl,
+    rewriteUrl: (request) => withoutTempoPrefix(request.url) ?? routedUrl(request),
     exposeHeadRoutes: true,
     routerOptions: { maxParamLength: 4096, ignoreDuplicateSlashes: true },
   });
@@ -45,11 +50,7 @@ export function createHttpServer(options: HttpServerOptions): FastifyInstance {
     return sendText(reply, status, message);
   });
   app.setNotFoundHandler((request, reply) =>
-    sendText(
-      reply,
-      404,
-      noEndpoint(request, "Prometheus' API is below /prometheus, and docs/query/traceql.md lists Tempo's endpoints"),
-    ),
+    sendText(reply, 404, noEndpoint(request, options.notFoundAdvice ?? usualAdvice)),
   );
   app.addHook('onResponse', async (request, reply) =>
     options.requests.answered({

@@ -1,72 +1,37 @@
 // The endpoints of Prometheus' API that have parameters.
 
-import { GrpcError, Status } from '@signaldb/grpc';
+import { Readable } from 'node:stream';
+import { GrpcError } from '@signaldb/grpc';
 import { formatQuery, selectorsIn, syntaxTreeOf } from '@signaldb/promql';
 import {
   cardinalityRows,
-  type MetricTicket,
   metricExemplarRows,
   metricLabelRows,
   metricMetadataRows,
   metricSeriesRows,
   parsePromqlResult,
-  parseRows,
   type TicketOf,
 } from '@signaldb/protocol';
 import { QueryError } from '@signaldb/query-kit/errors';
-import type { RecordBatch } from 'apache-arrow';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { paramsOf } from '../http/forms.ts';
 import { one, reject } from '../http/params.ts';
-import { callerOf, singleTenant } from '../http/request.ts';
+import { singleTenant } from '../http/request.ts';
 import { bodyOf } from '../http/responses.ts';
-import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
+import type { QueryRouteOptions } from '../query-call.ts';
 import { cutWarning, entriesMax } from '../usage/report.ts';
+import { Call } from './call.ts';
 import { durationMs, integer, invalid, limitOf, listedRange, timeMs, unescapeName } from './params.ts';
-import { answerParts, labelsWriter, listParts, partLengthMin, resultParts, valueText } from './result-json.ts';
-import { activeTargets } from './targets.ts';
-
-/** One request. */
-class Call extends QueryCall {
-  readonly params: ReturnType<typeof paramsOf>;
-  readonly notes = { warnings: [] as string[], infos: [] as string[] };
-  readonly request: FastifyRequest;
-
-  constructor(request: FastifyRequest, reply: FastifyReply, options: QueryRouteOptions) {
-    super(options, callerOf(reply));
-    this.params = paramsOf(request);
-    this.request = request;
-  }
-
-  /** Returns the rows of a complete result. */
-  async ask(ticket: MetricTicket): Promise<readonly RecordBatch[]> {
-    const { config } = this;
-    const wantedMs = durationMs(this.params, 'timeout') ?? Infinity;
-    const timeoutMs = Math.max(1, Math.min(wantedMs, config.queryTimeoutMs));
-    const { batches, outcome } = await this.runOfMetrics(ticket, timeoutMs).catch((error) => {
-      if (error?.code !== Status.DEADLINE_EXCEEDED || wantedMs >= config.queryTimeoutMs) throw error;
-      throw new GrpcError(error.code, `the query took longer than ${timeoutMs} ms (parameter "timeout")`);
-    });
-    this.checkComplete(outcome);
-    if (outcome.status === 'PARTIAL') this.notes.warnings.push(`samples may be missing: ${outcome.reasons.join('; ')}`);
-    if (outcome.isCut && ticket.kind !== 'metric_metadata') this.notes.warnings.push('results truncated due to limit');
-    return batches;
-  }
-
-  async rows<Row>(ticket: MetricTicket, rows: { parse(batch: RecordBatch): Row[] }): Promise<readonly Row[]> {
-    return parseRows(rows, await this.ask(ticket));
-  }
-
-  get query(): string {
-    return one(this.params, 'query') ?? invalid('query', 'it is missing; send it in the URL or in a form');
-  }
-
-  /** What the lists of series and labels share. */
-  get listing() {
-    const { ofTenants, params } = this;
-    return { ...ofTenants, match: params['match[]'] ?? [], ...listedRange(params), limit: limitOf(params) };
-  }
-}
+import {
+  answerParts,
+  labelsWriter,
+  listParts,
+  pagedListParts,
+  partLengthMin,
+  resultParts,
+  streamedAnswerParts,
+  valueText,
+} from './result-json.ts';
+import { activeTargets, scrapeConfigOf } from './targets.ts';
 
 type Times = Pick<TicketOf<'promql'>, 'startMs' | 'endMs' | 'stepMs'>;
 
@@ -107,9 +72,9 @@ const endpoints = {
   async series(call) {
     const { listing } = call;
     if (listing.match.length === 0) reject('no match[] parameter provided; send a selector such as match[]=up');
-    const rows = await call.rows({ kind: 'metric_series', ...listing }, metricSeriesRows);
+    const pages = await call.pages({ kind: 'metric_series', ...listing }, metricSeriesRows);
     const labelsJson = labelsWriter();
-    return listParts(rows, ({ labels }) => labelsJson(labels));
+    return pagedListParts(pages, ({ labels }) => labelsJson(labels));
   },
 
   labels: async (call) => texts(await call.rows({ kind: 'metric_labels', ...call.listing }, metricLabelRows)),
@@ -169,6 +134,12 @@ const endpoints = {
     return [JSON.stringify({ headStats, ...lists })];
   },
 
+  async 'status/config'(call) {
+    const ms = Date.now();
+    const result = await resultOf(call, 'up[5m]', { startMs: ms, endMs: ms });
+    return [JSON.stringify({ yaml: scrapeConfigOf('series' in result ? result.series : []) })];
+  },
+
   async targets(call) {
     const ms = Date.now();
     async function select(query: string) {
@@ -183,11 +154,14 @@ const endpoints = {
 
   format_query: async (call) => [JSON.stringify(formatQuery(call.query))],
   parse_query: async (call) => [JSON.stringify(syntaxTreeOf(call.query))],
-} satisfies Record<string, (call: Call) => Promise<Iterable<string>>>;
+} satisfies Record<string, (call: Call) => Promise<Iterable<string> | AsyncIterable<string>>>;
 
 export type EndpointName = keyof typeof endpoints;
 
-/** Answers a request. Nothing is sent before the whole result is known, so a failure never looks like a short result. */
+/**
+ * Answers a request. A failure never looks like a short result: nothing is sent before the whole result is known, except
+ * for a long list of series, whose failure breaks the connection.
+ */
 export async function answer(
   name: EndpointName,
   request: FastifyRequest,
@@ -200,5 +174,9 @@ export async function answer(
     if (!isParseError && !(error instanceof QueryError)) throw error;
     return invalid(one(call.params, 'query') ? 'query' : 'match[]', isParseError ? error.details : error.message);
   });
-  return reply.type('application/json').send(bodyOf(answerParts(data, call.notes), partLengthMin));
+  const body =
+    Symbol.asyncIterator in data
+      ? Readable.from(streamedAnswerParts(data, call.notes), { highWaterMark: 2 })
+      : bodyOf(answerParts(data, call.notes), partLengthMin);
+  return reply.type('application/json').send(body);
 }

@@ -4,12 +4,13 @@ import type { FastifyInstance } from 'fastify';
 import { readForms } from '../http/forms.ts';
 import { type HttpServerOptions, reportError } from '../http/http-server.ts';
 import { httpError } from '../http/http-status.ts';
-import { buildInfo, noEndpoint, sendText } from '../http/responses.ts';
+import { noEndpoint, sendText } from '../http/responses.ts';
 import { permit } from '../http/route-access.ts';
 import type { QueryRouteOptions } from '../query-call.ts';
 import type { RulesApiOptions } from '../rules/call.ts';
 import { stateHandlers } from '../rules/http-api.ts';
 import type { EndpointName } from './endpoints.ts';
+import { statusPages } from './status-pages.ts';
 
 export interface PrometheusApiOptions extends QueryRouteOptions, Pick<HttpServerOptions, 'requests' | 'onError'> {
   /** The checks that fail. Empty if the router is ready. */
@@ -18,12 +19,9 @@ export interface PrometheusApiOptions extends QueryRouteOptions, Pick<HttpServer
   readonly rules: RulesApiOptions;
 }
 
-/** Clients enable features by Prometheus' version. This is the one whose language and API the router supports. */
-const prometheusVersion = '3.16.0';
-
 const paths: readonly EndpointName[] = [
   ...(['query', 'query_range', 'series', 'labels', 'label/:name/values', 'metadata'] as const),
-  ...(['query_exemplars', 'format_query', 'parse_query', 'status/tsdb', 'targets'] as const),
+  ...(['format_query', 'parse_query', 'status/config', 'status/tsdb', 'targets'] as const),
 ];
 
 /** Prometheus' status and `errorType` for a status. Grafana shows an error's message only with 400, 422 and 503. */
@@ -38,20 +36,67 @@ const errorKinds: Readonly<Record<number, readonly [number, string]>> = {
   504: [503, 'timeout'],
 };
 
+const method = ['GET', 'POST'];
+
 /** Adds the API under `/prometheus`, and the health checks there and at the root. */
 export function addPrometheusApi(app: FastifyInstance, options: PrometheusApiOptions): void {
-  for (const prefix of ['', '/prometheus']) {
-    app.get(`${prefix}/-/healthy`, (_, reply) => sendText(reply, 200, 'SignalDB is healthy.\n'));
-    app.get(`${prefix}/-/ready`, async (_, reply) =>
-      (await options.notReady()).length === 0
-        ? sendText(reply, 200, 'SignalDB is ready.\n')
-        : sendText(reply, 503, 'SignalDB is not ready; /ready says why.\n'),
-    );
-  }
-  void app.register(async (api) => addRoutes(api, options), { prefix: '/prometheus/api/v1' });
+  addHealthChecks(app, '', options);
+  // Exemplars, rules and alerts can have data of traces and logs.
+  addMetricReads(app, '/prometheus', options, (api) => {
+    addEndpoint(api, 'query_exemplars', options);
+    for (const what of ['rules', 'alerts', 'alertmanagers'] as const)
+      api.route({
+        method,
+        url: `/${what}`,
+        ...permit('reader', 'filtered'),
+        handler: stateHandlers(options.rules)(what),
+      });
+  });
 }
 
-const method = ['GET', 'POST'];
+/**
+ * Adds the routes that show nothing but metrics. The listener without credentials serves all of them.
+ * @param addOthers adds further routes below `/api/v1`
+ */
+export function addMetricReads(
+  app: FastifyInstance,
+  prefix: string,
+  options: PrometheusApiOptions,
+  addOthers?: (api: FastifyInstance) => void,
+): void {
+  addHealthChecks(app, prefix, options);
+  // Clients test their connection with the base URL.
+  for (const url of [prefix, `${prefix}/`].filter(Boolean))
+    app.get(url, permit('reader', 'shared'), (_, reply) =>
+      sendText(reply, 200, `SignalDB serves Prometheus' API below ${prefix}/api/v1.\n`),
+    );
+  app.get(`${prefix}/federate`, permit('reader', 'filtered'), async (request, reply) =>
+    (await import('./federate.ts')).federate(request, reply, options),
+  );
+  void app.register(
+    async (api) => {
+      addQueryRoutes(api, options);
+      for (const [name, dataOf] of Object.entries(statusPages({ ...options, cluster: options.rules.cluster })))
+        api.route({
+          method,
+          url: `/status/${name}`,
+          ...permit('reader', 'shared'),
+          handler: async (_, reply) => ({ status: 'success', data: await dataOf(reply) }),
+        });
+      addOthers?.(api);
+    },
+    { prefix: `${prefix}/api/v1` },
+  );
+}
+
+function addHealthChecks(app: FastifyInstance, prefix: string, { notReady }: PrometheusApiOptions): void {
+  app.get(`${prefix}/-/healthy`, (_, reply) => sendText(reply, 200, 'SignalDB is healthy.\n'));
+  app.get(`${prefix}/-/ready`, async (_, reply) =>
+    (await notReady()).length === 0
+      ? sendText(reply, 200, 'SignalDB is ready.\n')
+      : sendText(reply, 503, 'SignalDB is not ready; /ready says why.\n'),
+  );
+}
 
 /** Adds the endpoints that queriers answer, and Prometheus' form of errors. */
 export function addQueryRoutes(
@@ -70,36 +115,19 @@ export function addQueryRoutes(
     return reply.code(404).send({ status: 'error', errorType: 'not_found', error });
   });
 
-  // The parser is loaded with the first request, because many installations have no metrics.
-  let endpoints: typeof import('./endpoints.ts') | undefined;
-  for (const path of paths) {
-    api.route({
-      method,
-      url: `/${path}`,
-      ...permit('reader', 'filtered'),
-      async handler(request, reply) {
-        endpoints ??= await import('./endpoints.ts');
-        return endpoints.answer(path, request, reply, options);
-      },
-    });
-  }
+  for (const path of paths) addEndpoint(api, path, options);
 }
 
-function addRoutes(api: FastifyInstance, options: PrometheusApiOptions): void {
-  addQueryRoutes(api, options);
-  for (const what of ['rules', 'alerts', 'alertmanagers'] as const)
-    api.route({
-      method,
-      url: `/${what}`,
-      ...permit('reader', 'filtered'),
-      handler: stateHandlers(options.rules)(what),
-    });
-  // Grafana edits the rules of a server that has this feature, through Mimir's API.
-  const data = { ...buildInfo(prometheusVersion, options.version), features: { ruler_config_api: 'true' } };
+function addEndpoint(api: FastifyInstance, path: EndpointName, options: QueryRouteOptions): void {
+  // The parser is loaded with the first request, because many installations have no metrics.
+  let endpoints: typeof import('./endpoints.ts') | undefined;
   api.route({
     method,
-    url: '/status/buildinfo',
-    ...permit('reader', 'shared'),
-    handler: async () => ({ status: 'success', data }),
+    url: `/${path}`,
+    ...permit('reader', 'filtered'),
+    async handler(request, reply) {
+      endpoints ??= await import('./endpoints.ts');
+      return endpoints.answer(path, request, reply, options);
+    },
   });
 }

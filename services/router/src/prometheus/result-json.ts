@@ -1,4 +1,5 @@
 // Results of queries in Prometheus' JSON. It is written as text in parts, because a matrix can have millions of samples.
+import { setImmediate } from 'node:timers/promises';
 import { bucketsOf, formatDecimal } from '@signaldb/promql';
 import type { PromqlResult, ResultHistogram, ResultSeries } from '@signaldb/protocol';
 
@@ -107,6 +108,24 @@ export function* listParts<T>(items: readonly T[], json: (item: T) => string): G
   yield `${text}]`;
 }
 
+/** The same for items that arrive in pages. Other requests run between the parts. */
+export async function* pagedListParts<T>(
+  pages: AsyncIterable<readonly T[]>,
+  json: (item: T) => string,
+): AsyncGenerator<string> {
+  let [text, separator] = ['[', ''];
+  for await (const page of pages)
+    for (const item of page) {
+      text += separator + json(item);
+      separator = ',';
+      if (text.length < partLengthMin) continue;
+      yield text;
+      text = '';
+      await setImmediate();
+    }
+  yield `${text}]`;
+}
+
 /** Writes `data` of the answer to a query. A scalar or a string has the time `timeMs`. */
 export function* resultParts(result: PromqlResult, timeMs: number): Generator<string> {
   yield `{"resultType":"${result.type}","result":`;
@@ -121,13 +140,25 @@ export function* resultParts(result: PromqlResult, timeMs: number): Generator<st
   yield '}';
 }
 
-/** Writes a successful answer in parts. */
-export function* answerParts(
-  data: Iterable<string>,
-  notes: { readonly warnings: readonly string[]; readonly infos: readonly string[] },
-): Generator<string> {
-  yield '{"status":"success","data":';
-  yield* data;
+type Notes = Readonly<Record<'warnings' | 'infos', readonly string[]>>;
+
+const answerStart = '{"status":"success","data":';
+
+function* answerEnd(notes: Notes): Generator<string> {
   for (const [name, texts] of Object.entries(notes)) if (texts.length > 0) yield `,"${name}":${JSON.stringify(texts)}`;
   yield '}';
+}
+
+/** Writes a successful answer in parts. */
+export function* answerParts(data: Iterable<string>, notes: Notes): Generator<string> {
+  yield answerStart;
+  yield* data;
+  yield* answerEnd(notes);
+}
+
+/** The same for data that is still arriving. `notes` may grow until it ends. */
+export async function* streamedAnswerParts(data: AsyncIterable<string>, notes: Notes): AsyncGenerator<string> {
+  yield answerStart;
+  yield* data;
+  yield* answerEnd(notes);
 }

@@ -1,6 +1,8 @@
 // https://prometheus.io/docs/prometheus/latest/querying/api/#targets, from the series that scrapers add to each scrape.
 // They have neither the target's URL nor its error.
 import type { ResultSeries } from '@signaldb/protocol';
+import { stringify } from 'yaml';
+import { durationText } from './params.ts';
 
 function labelsOf({ labels }: ResultSeries): Record<string, string> {
   const pairs = labels.flatMap((name, i) => (i % 2 === 0 && name !== '__name__' ? [[name, labels[i + 1]!]] : []));
@@ -35,5 +37,25 @@ export async function activeTargets(select: (query: string) => Promise<readonly 
       lastScrapeSamples: samples.get(key),
       health: ['down', 'up'][series.values[0]!] ?? 'unknown',
     };
+  });
+}
+
+const median = (numbers: readonly number[]): number => numbers.toSorted((a, b) => a - b)[numbers.length >> 1]!;
+
+/** The usual time between the scrapes of some targets, in whole seconds. */
+function intervalOf(targets: readonly ResultSeries[]): string | undefined {
+  const intervals = targets
+    .filter(({ timesMs }) => timesMs.length > 1)
+    .map(({ timesMs }) => median(Array.from(timesMs.subarray(1), (timeMs, i) => timeMs - timesMs[i]!)));
+  return intervals.length > 0 ? durationText(1000 * Math.max(1, Math.round(median(intervals) / 1000))) : undefined;
+}
+
+/** A configuration of Prometheus in YAML, with the jobs and the intervals that recent samples of `up` have. */
+export function scrapeConfigOf(up: readonly ResultSeries[]): string {
+  const jobs = Map.groupBy(up, (series) => labelsOf(series).job ?? '');
+  return stringify({
+    // The default is that of Prometheus, and of OpenTelemetry's SDKs.
+    global: { scrape_interval: intervalOf(up) ?? '1m' },
+    scrape_configs: Array.from(jobs, ([job, targets]) => ({ job_name: job, scrape_interval: intervalOf(targets) })),
   });
 }

@@ -16,7 +16,15 @@ import { permit } from '../http/route-access.ts';
 import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 import { type MetricsQuery, queryInstant, queryRange } from './metrics.ts';
 import { checkTagRange, searchTags, tagName, timeRange } from './params.ts';
-import { type Message, protobufType, searchMetrics, type TempoResult, wantsProtobuf } from './responses.ts';
+import {
+  type Message,
+  protobufType,
+  searchMetrics,
+  sendTempoJson,
+  type TempoResult,
+  wantsProtobuf,
+  wantsTempoJson,
+} from './responses.ts';
 import { type SearchQuery, search } from './search.ts';
 import { type TagQuery, tagNames, tagNamesByScope, typedTagValues, unscopedTagValues } from './tags.ts';
 
@@ -36,8 +44,12 @@ export function addQueries(app: FastifyInstance, options: QueryRouteOptions): vo
         explain: { ms: Math.round((performance.now() - began) * 1000) / 1000, stages: outcome.stages ?? [] },
       }),
     };
-    if (!wantsProtobuf(reply.request)) return reply.send(json);
-    return reply.type(protobufType).send(Buffer.from(message.encode(message.fromJSON(json)).finish()));
+    if (wantsProtobuf(reply.request))
+      return reply.type(protobufType).send(Buffer.from(message.encode(message.fromJSON(json)).finish()));
+    if (!wantsTempoJson(reply.request)) return reply.send(json);
+    // Tempo writes the response's main list even if it is empty.
+    const lists = Object.entries(result).filter(([, value]) => Array.isArray(value));
+    return sendTempoJson(reply, Object.assign(Object.fromEntries(lists), message.toJSON(message.fromJSON(json))));
   }
 
   app.get('/api/search', permit('reader', 'filtered'), (_, reply) =>

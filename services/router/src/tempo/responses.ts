@@ -1,6 +1,7 @@
 // What the responses of Tempo's API share, by HTTP and by gRPC.
 import type { QueryOutcome } from '@signaldb/protocol';
-import type { FastifyRequest } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { withoutTempoPrefix } from '../http/tempo-urls.ts';
 
 export const protobufType = 'application/protobuf';
 
@@ -8,9 +9,24 @@ export const protobufType = 'application/protobuf';
 export const wantsProtobuf = (request: FastifyRequest): boolean =>
   (request.headers.accept ?? '').includes(protobufType);
 
+/** Whether the client gets exactly Tempo's JSON: base64 for bytes, names for enums, and no default values or own fields. */
+export const wantsTempoJson = (request: FastifyRequest): boolean =>
+  withoutTempoPrefix(request.originalUrl) !== undefined;
+
+/** Sends what `toJSON` of a message returns. In protobuf's JSON, NaN and the infinities are strings. */
+export const sendTempoJson = (reply: FastifyReply, json: object): FastifyReply =>
+  reply
+    .type('application/json')
+    .send(
+      JSON.stringify(json, (_, value) =>
+        typeof value === 'number' && !Number.isFinite(value) ? String(value) : value,
+      ),
+    );
+
 /** A message type of Tempo's API. */
 export interface Message<T = unknown> {
   fromJSON(json: unknown): T;
+  toJSON(message: T): unknown;
   encode(message: T): { finish(): Uint8Array };
 }
 

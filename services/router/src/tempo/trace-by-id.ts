@@ -1,6 +1,8 @@
 import { requests, WireWriter, writeJson } from '@signaldb/otlp';
 import { encodeTraces } from '@signaldb/otlp-rows';
-import { TraceByIDResponse } from '@signaldb/proto/tempopb/tempo';
+import { InstrumentationScope } from '@signaldb/proto/opentelemetry/proto/common/v1/common';
+import { Resource } from '@signaldb/proto/opentelemetry/proto/resource/v1/resource';
+import { Trace, TraceByIDResponse } from '@signaldb/proto/tempopb/tempo';
 import type { Answer } from '@signaldb/split';
 import { hasRepeatedIds, resolveRepeatedIds } from './repeated-spans.ts';
 
@@ -17,6 +19,19 @@ export function traceBytes(found: Answer): Uint8Array {
   const out = new WireWriter();
   writeJson(out, requests.traces, traceJson(found));
   return out.finish();
+}
+
+/** Converts a trace to protobuf's JSON. Tempo writes a resource, a scope and a status even if they are empty. */
+export function tempoTraceJson(found: Answer): { resourceSpans: unknown[] } {
+  const trace = Trace.decode(traceBytes(found));
+  for (const ofResource of trace.resourceSpans) {
+    ofResource.resource ??= Resource.fromJSON({});
+    for (const ofScope of ofResource.scopeSpans) {
+      ofScope.scope ??= InstrumentationScope.fromJSON({});
+      for (const span of ofScope.spans) span.status ??= { code: 0, message: '' };
+    }
+  }
+  return Trace.toJSON(trace) as { resourceSpans: unknown[] };
 }
 
 /** A TraceByIDResponse. Its first field is the trace, which is encoded once. */

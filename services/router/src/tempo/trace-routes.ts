@@ -5,8 +5,8 @@ import { sendText } from '../http/responses.ts';
 import { permit } from '../http/route-access.ts';
 import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 import { timeRange, traceId } from './params.ts';
-import { protobufType, wantsProtobuf } from './responses.ts';
-import { traceBytes, traceJson, traceResponse } from './trace-by-id.ts';
+import { protobufType, sendTempoJson, wantsProtobuf, wantsTempoJson } from './responses.ts';
+import { tempoTraceJson, traceBytes, traceJson, traceResponse } from './trace-by-id.ts';
 
 /** Traces by id. */
 export function addTraces(app: FastifyInstance, options: QueryRouteOptions): void {
@@ -32,6 +32,7 @@ export function addTraces(app: FastifyInstance, options: QueryRouteOptions): voi
     call.checkComplete(found.outcome);
     if (found.batches.length === 0) return reply.code(404).send();
     if (wantsProtobuf(request)) return reply.type(protobufType).send(Buffer.from(traceBytes(found)));
+    if (wantsTempoJson(request)) return sendTempoJson(reply, { batches: tempoTraceJson(found).resourceSpans });
     return reply.send({ batches: traceJson(found).resourceSpans });
   });
 
@@ -51,10 +52,12 @@ export function addTraces(app: FastifyInstance, options: QueryRouteOptions): voi
       });
       return reply.type(protobufType).send(Buffer.from(body));
     }
-    return reply.send({
-      trace: found.batches.length > 0 ? traceJson(found) : {},
+    const others = {
       metrics: inspectedBytes > 0 ? { inspectedBytes: String(inspectedBytes) } : {},
       ...(partial && { status: 'PARTIAL', message }),
-    });
+    };
+    if (found.batches.length === 0) return reply.send({ trace: {}, ...others });
+    if (wantsTempoJson(request)) return sendTempoJson(reply, { trace: tempoTraceJson(found), ...others });
+    return reply.send({ trace: traceJson(found), ...others });
   });
 }

@@ -1,0 +1,87 @@
+import { GrpcError, Status } from '@signaldb/grpc';
+import { type MetricTicket, parseRows, type QueryOutcome } from '@signaldb/protocol';
+import type { RecordBatch } from 'apache-arrow';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { paramsOf } from '../http/forms.ts';
+import { one } from '../http/params.ts';
+import { callerOf } from '../http/request.ts';
+import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
+import { durationMs, invalid, limitOf, listedRange } from './params.ts';
+
+/** A result with fewer batches, about 20,000 series, is known whole before the response's status is sent. */
+const heldBatchesMax = 11;
+
+/** One request. */
+export class Call extends QueryCall {
+  readonly params: ReturnType<typeof paramsOf>;
+  readonly notes = { warnings: [] as string[], infos: [] as string[] };
+  readonly request: FastifyRequest;
+  readonly #reply: FastifyReply;
+
+  constructor(request: FastifyRequest, reply: FastifyReply, options: QueryRouteOptions) {
+    super(options, callerOf(reply));
+    this.params = paramsOf(request);
+    this.request = request;
+    this.#reply = reply;
+  }
+
+  /** Returns the rows of a complete result. */
+  async ask(ticket: MetricTicket): Promise<readonly RecordBatch[]> {
+    const { batches, outcome } = await this.#withTimeout((timeoutMs) => this.runOfMetrics(ticket, timeoutMs));
+    this.#accept(ticket, outcome);
+    return batches;
+  }
+
+  /** Returns the rows in pages. A long result is still arriving, so its iterator may throw what `ask` does. */
+  async pages<Row>(
+    ticket: MetricTicket,
+    rows: { parse(batch: RecordBatch): Row[] },
+  ): Promise<AsyncIterable<readonly Row[]>> {
+    const first: (readonly RecordBatch[])[] = [];
+    const rest = await this.#withTimeout(async (timeoutMs) => {
+      const stream = this.streamOfMetrics(ticket, timeoutMs, (outcome) => this.#accept(ticket, outcome));
+      while (first.length < heldBatchesMax) {
+        const { done, value } = await stream.next();
+        if (done) break;
+        first.push(value);
+      }
+      return stream;
+    });
+    // If the client leaves, nothing else may end the stream.
+    this.#reply.raw.once('close', () => void rest.return().catch(() => {}));
+    return (async function* () {
+      while (first.length > 0) yield parseRows(rows, first.shift()!);
+      for await (const batches of rest) yield parseRows(rows, batches);
+    })();
+  }
+
+  #withTimeout<T>(run: (timeoutMs: number) => Promise<T>): Promise<T> {
+    const { config } = this;
+    const wantedMs = durationMs(this.params, 'timeout') ?? Infinity;
+    const timeoutMs = Math.max(1, Math.min(wantedMs, config.queryTimeoutMs));
+    return run(timeoutMs).catch((error) => {
+      if (error?.code !== Status.DEADLINE_EXCEEDED || wantedMs >= config.queryTimeoutMs) throw error;
+      throw new GrpcError(error.code, `the query took longer than ${timeoutMs} ms (parameter "timeout")`);
+    });
+  }
+
+  #accept({ kind }: MetricTicket, outcome: QueryOutcome): void {
+    this.checkComplete(outcome);
+    if (outcome.status === 'PARTIAL') this.notes.warnings.push(`samples may be missing: ${outcome.reasons.join('; ')}`);
+    if (outcome.isCut && kind !== 'metric_metadata') this.notes.warnings.push('results truncated due to limit');
+  }
+
+  async rows<Row>(ticket: MetricTicket, rows: { parse(batch: RecordBatch): Row[] }): Promise<readonly Row[]> {
+    return parseRows(rows, await this.ask(ticket));
+  }
+
+  get query(): string {
+    return one(this.params, 'query') ?? invalid('query', 'it is missing; send it in the URL or in a form');
+  }
+
+  /** What the lists of series and labels share. */
+  get listing() {
+    const { ofTenants, params } = this;
+    return { ...ofTenants, match: params['match[]'] ?? [], ...listedRange(params), limit: limitOf(params) };
+  }
+}
