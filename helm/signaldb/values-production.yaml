@@ -19,6 +19,8 @@ querier:
 router:
   replicas: 3
   autoscaling: { enabled: true, minReplicas: 3, maxReplicas: 12 }
+# Kubernetes doesn't replace a runner or an Alertmanager while its node is unreachable.
+runner: { replicas: 2, separateNodes: true }
 flowctl:
   replicas: 3
   persistence: { size: 20Gi }
@@ -35,7 +37,7 @@ collect:
   monitorCollector:
     replicas: 2
     resources: { requests: { cpu: 250m, memory: 1Gi }, limits: { memory: 2Gi } }
-  alertmanager: { replicas: 2 }
+  alertmanager: { replicas: 2, separateNodes: true }
 monitoring:
   serviceMonitor: { enabled: true }
   prometheusRule: { enabled: true }

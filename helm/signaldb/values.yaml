@@ -103,6 +103,7 @@ collect:
     enabled: true
     image: quay.io/prometheus/alertmanager:v0.34.1
     replicas: 1
+    separateNodes: false # true: a pod waits rather than share a node with another one
     # Alertmanager's configuration, as YAML or as text. Without it, nobody is notified.
     # config: { route: { receiver: team }, receivers: [{ name: team, webhook_configs: [{ url: "https://example.com/alerts" }] }] }
     existingSecret: "" # with the key `alertmanager.yaml`, instead of `config`
@@ -153,6 +154,8 @@ rules:
   alertmanagersSecret: ""
   # Secret with the key `webhooks`: URLs that are notified without an Alertmanager, such as Slack's. It has a URL in each line.
   webhooksSecret: ""
+  # Secret with the key `url`, of a service that pages when SignalDB stops calling it: docs/operations/heartbeat.md.
+  heartbeatSecret: ""
   # The console's URL in the links of alerts. Default: the host `tempo` of the ingress or the gateway.
   externalUrl: ""
   # Loads PrometheusRule objects. The runner gets permission to list and watch them.
@@ -294,6 +297,7 @@ router:
 # Runs pipelines and rules. Each pipeline or group of rules runs in one of the pods, and moves to another if that is lost.
 runner:
   replicas: 1
+  separateNodes: false # true: a pod waits rather than share a node with another one
   # Temporary files. By default, they have 5Gi on the node's disk.
   persistence: { size: "", storageClass: "" }
   resources: { requests: { cpu: 100m, memory: 256Mi }, limits: { memory: 1Gi } }

@@ -21,6 +21,8 @@ let version = 1;
 /** While it is set, every request gets this status and body. */
 let fault: readonly [number, string] | undefined;
 let faultsSent = 0;
+/** The responses for other kinds, by path. */
+const others = new Map<string, object>();
 
 const server = createServer((request, response) => {
   const { pathname, searchParams } = new URL(request.url!, 'http://api');
@@ -32,6 +34,8 @@ const server = createServer((request, response) => {
     faultsSent++;
     return void response.writeHead(fault[0]).end(fault[1]);
   }
+  if (!pathname.endsWith('/prometheusrules'))
+    return void response.writeHead(others.has(pathname) ? 200 : 404).end(JSON.stringify(others.get(pathname) ?? {}));
   if (!searchParams.has('watch')) {
     const items = [...objects].filter(([key]) => !namespace || key.startsWith(`${namespace}/`)).map(([, one]) => one);
     return void response.end(JSON.stringify({ metadata: { resourceVersion: String(version) }, items }));
@@ -176,6 +180,31 @@ it(
     await hasRules('team');
     await start();
     await hasRules('default');
+  },
+  timeoutMs,
+);
+
+it(
+  'leaves rules to a Prometheus until its pods are gone, although its status stays',
+  async () => {
+    const prometheus = {
+      metadata: { namespace: 'team', name: 'main' },
+      spec: { ruleSelector: {} },
+      status: { availableReplicas: 1 },
+    };
+    const scale = '/apis/apps/v1/namespaces/team/statefulsets/prometheus-main/scale';
+    others.set('/apis/monitoring.coreos.com/v1/prometheuses', {
+      metadata: { resourceVersion: '1' },
+      items: [prometheus],
+    });
+    others.set(scale, { status: { replicas: 1 } });
+    objects.clear();
+    set('team/a', 'vector(1)');
+    set('shop/a', 'vector(2)');
+    await start('--rules-kubernetes-namespaces=*', '--rules-kubernetes-skip-evaluated=true');
+    await hasRules('default', 'shop/a vector(2)');
+    others.set(scale, { status: { replicas: 0 } });
+    await hasRules('default', 'shop/a vector(2)', 'team/a vector(1)');
   },
   timeoutMs,
 );

@@ -56,6 +56,7 @@ alertmanager:
   enabled: true
   image: quay.io/prometheus/alertmanager:v0.34.1
   replicas: 1
+  separateNodes: false
   existingSecret: ""
   secrets: []
   extraArgs: []

@@ -116,6 +116,10 @@
   valueFrom: { secretKeyRef: { name: {{ quote . }}, key: {{ $key }} } }
 {{- end }}
 {{- end }}
+{{- with .root.Values.rules.heartbeatSecret }}
+- name: SIGNALDB_RULES_HEARTBEAT_URL
+  valueFrom: { secretKeyRef: { name: {{ quote . }}, key: url } }
+{{- end }}
 {{- end }}
 {{- if include "signaldb.startsWorkloads" . }}
 {{- range $name, $field := dict "NAME" "metadata.name" "NAMESPACE" "metadata.namespace" "UID" "metadata.uid" "IP" "status.podIP" }}

@@ -1,5 +1,17 @@
 {{- define "signaldb.hasRuleFiles" -}}
-{{- if or .Values.rules.files (include "signaldb.collects" (dict "root" . "part" "rules")) }}true{{ end }}
+{{- if or .Values.rules.files .Values.rules.heartbeatSecret (include "signaldb.collects" (dict "root" . "part" "rules")) }}true{{ end }}
+{{- end }}
+
+{{/* The rule file of the heartbeat. If the release has Collectors, it also needs a recent sample from one of them. */}}
+{{- define "signaldb.watchdogRules" -}}
+{{- $file := .Files.Get "files/watchdog.yaml" | fromYaml }}
+{{- $collect := include "signaldb.collect" . | fromYaml }}
+{{- if and $collect (include "signaldb.collectors" $collect) }}
+{{- $seconds := div (include "signaldb.milliseconds" $collect.interval | float64 | int) 1000 | mul 3 | max 90 }}
+{{- $alert := last (first $file.groups).rules }}
+{{- $_ := set $alert "expr" (printf `%s and on () count_over_time(up{job="signaldb-collector", cluster=%q}[%ds])` $alert.expr ($collect.clusterName | default "") $seconds) }}
+{{- end }}
+{{- toYaml $file }}
 {{- end }}
 
 {{/* { root, component }: whether its pods mount the files of `rules`. */}}
@@ -60,11 +72,14 @@ externalUrl: {{ quote . }}
 {{- define "signaldb.validateRules" -}}
 {{- $rules := .Values.rules }}
 {{- $settings := (.Values.config).rules | default dict }}
-{{- if and (not .Values.pipelines.enabled) (or $rules.files $rules.alertmanagers $rules.alertmanagersSecret $rules.webhooksSecret $rules.prometheusRules.enabled) }}
+{{- if and (not .Values.pipelines.enabled) (or $rules.files $rules.alertmanagers $rules.alertmanagersSecret $rules.webhooksSecret $rules.heartbeatSecret $rules.prometheusRules.enabled) }}
 {{- fail "rules are configured, but pipelines.enabled=false turns off the runner, which evaluates them: set pipelines.enabled=true" }}
 {{- end }}
 {{- if $settings.webhooks }}
 {{- fail "config.rules.webhooks would put a secret into a ConfigMap: use rules.webhooksSecret" }}
+{{- end }}
+{{- if $settings.heartbeatUrl }}
+{{- fail "config.rules.heartbeatUrl would put a secret into a ConfigMap: use rules.heartbeatSecret" }}
 {{- end }}
 {{- $alertmanagers := $rules.alertmanagers | default $settings.alertmanagers }}
 {{- if regexMatch "@|(#|&|u0026)(bearer_token|header)=" (toJson $alertmanagers) }}

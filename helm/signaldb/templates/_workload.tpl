@@ -64,6 +64,18 @@ ready if all pods lack the same thing: writes go on without the object store, an
 /readyz{{ with $excluded }}?exclude={{ join "&exclude=" . }}{{ end }}
 {{- end }}
 
+{{/* { values, selector }: a component's affinity, if it has one. With `separateNodes`, no node gets two of its pods. */}}
+{{- define "signaldb.affinity" -}}
+{{- $affinity := deepCopy (.values.affinity | default dict) }}
+{{- if .values.separateNodes }}
+{{- $required := "requiredDuringSchedulingIgnoredDuringExecution" }}
+{{- $term := dict "topologyKey" "kubernetes.io/hostname" "labelSelector" (dict "matchLabels" (fromYaml .selector)) }}
+{{- $anti := $affinity.podAntiAffinity | default dict }}
+{{- $_ := set $affinity "podAntiAffinity" (set $anti $required (append (get $anti $required | default list) $term)) }}
+{{- end }}
+{{- with $affinity }}{{ toYaml . }}{{ end }}
+{{- end }}
+
 {{/* { root, component, image }: the pod template of a workload. */}}
 {{- define "signaldb.pod" -}}
 {{- $root := .root }}
@@ -196,7 +208,10 @@ spec:
       labelSelector:
         matchLabels: {{- include "signaldb.selector" $ | nindent 10 }}
     {{- end }}
-  {{- range $name := list "nodeSelector" "tolerations" "affinity" }}
+  {{- with include "signaldb.affinity" (dict "values" $values "selector" (include "signaldb.selector" .)) }}
+  affinity: {{- nindent 4 . }}
+  {{- end }}
+  {{- range $name := list "nodeSelector" "tolerations" }}
   {{- with index $values $name }}
   {{ $name }}: {{- toYaml . | nindent 4 }}
   {{- end }}

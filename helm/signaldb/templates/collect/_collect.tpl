@@ -29,6 +29,13 @@ so they are read from a file.
 {{- if dig .part "enabled" false (include "signaldb.collect" .root | fromYaml) }}true{{ end }}
 {{- end }}
 
+{{/* The values of `collect`: the Collectors that its parts need, separated by spaces. */}}
+{{- define "signaldb.collectors" -}}
+{{- if or .logs.enabled .otlp.enabled .kubelet.enabled .nodeExporter.enabled .annotatedPods.enabled }} node{{ end }}
+{{- if or .events.enabled .apiServer.enabled .kubeStateMetrics.enabled .signaldb.enabled .alertmanager.enabled }} cluster{{ end }}
+{{- if .monitors.enabled }} monitor{{ end }}
+{{- end }}
+
 {{/* { root, kind }: whether the chart is about to define a kind. Helm can't create objects of it in the same step. */}}
 {{- define "signaldb.introducesKind" -}}
 {{- with (include "signaldb.collect" .root | fromYaml).monitors }}
@@ -105,7 +112,10 @@ spec:
   imagePullSecrets: {{- toYaml . | nindent 4 }}
   {{- end }}
   securityContext: {{- .security | default (include "signaldb.podSecurity" .root) | nindent 4 }}
-  {{- range $name := list "nodeSelector" "tolerations" "affinity" "priorityClassName" }}
+  {{- with include "signaldb.affinity" (dict "values" .values "selector" (include "signaldb.collectSelector" .)) }}
+  affinity: {{- nindent 4 . }}
+  {{- end }}
+  {{- range $name := list "nodeSelector" "tolerations" "priorityClassName" }}
   {{- with get $.values $name }}
   {{ $name }}: {{ toJson . }}
   {{- end }}

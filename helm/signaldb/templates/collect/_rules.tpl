@@ -11,6 +11,7 @@
 {{- $files := dict
   "kubernetes-alerts.yaml" (fromYaml $alerts)
   "kubernetes-series.yaml" (.Files.Get "files/recording-rules.yaml" | fromYaml)
+  "signaldb-watchdog.yaml" (include "signaldb.watchdogRules" . | fromYaml)
   "signaldb-alerts.yaml" (dict "groups" (list (dict "name" "signaldb" "rules" (.Files.Get "files/alerts.yaml" | fromYamlArray)))) }}
 {{- /* This one also fires when a busy hour ends. */}}
 {{- $disabled := append ($collect.rules.disabled | default list) "SignalDBThroughputDegradation" }}

@@ -35,6 +35,16 @@ spec:
   selector: {{- include "signaldb.collectSelector" $part | nindent 4 }}
   ports: [{ name: http-alerts, port: 9093, targetPort: http-alerts }]
 {{- if $isReplicated }}
+{{- if $.Values.podDisruptionBudget.enabled }}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {{- include "signaldb.collectMetadata" $part | nindent 2 }}
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {{- include "signaldb.collectSelector" $part | nindent 6 }}
+{{- end }}
 {{- /* Each pod has to get all alerts, and to find the others before it is ready. */}}
 {{- range until (int .replicas) }}
 ---

@@ -8,7 +8,7 @@
 {{- end }}
 
 {{- with $collect := include "signaldb.collect" . | fromYaml }}
-{{- if or .events.enabled .apiServer.enabled .kubeStateMetrics.enabled .signaldb.enabled .alertmanager.enabled }}
+{{- if contains "cluster" (include "signaldb.collectors" .) }}
 {{- $part := dict "root" $ "component" "cluster-collector" "values" .clusterCollector "hasToken" true "rules" (include "signaldb.clusterCollectorRules" . | default "[]") }}
 {{- $_ := set $part "config" (include "signaldb.collectorConfig" $part) }}
 {{ include "signaldb.collectorObjects" $part }}

@@ -6,7 +6,7 @@
 {{- end }}
 
 {{- with $collect := include "signaldb.collect" . | fromYaml }}
-{{- if or .logs.enabled .otlp.enabled .kubelet.enabled .nodeExporter.enabled .annotatedPods.enabled }}
+{{- if contains "node" (include "signaldb.collectors" .) }}
 {{- $part := dict "root" $ "component" "node-collector" "values" .nodeCollector "hasToken" true "rules" (include "signaldb.nodeCollectorRules" .) }}
 {{- $_ := set $part "config" (include "signaldb.collectorConfig" $part) }}
 {{- if .logs.enabled }}

@@ -11,5 +11,12 @@ spec:
   groups:
     - name: signaldb
       rules: {{- $.Files.Get "files/alerts.yaml" | nindent 8 }}
+    - name: signaldb-absence
+      rules:
+        {{- range $component := splitList " " (include "signaldb.components" $) }}
+        {{- $workload := include "signaldb.name" (dict "root" $ "component" $component) }}
+        {{- $pods := print $workload (eq $component "router" | ternary "-.+" "-[0-9]+") }}
+        {{- $.Files.Get "files/absence-alerts.yaml" | replace "NAMESPACE" $.Release.Namespace | replace "PODS" $pods | replace "COMPONENT" $component | replace "WORKLOAD" $workload | fromYamlArray | toYaml | nindent 8 }}
+        {{- end }}
 {{- end }}
 {{- end }}

@@ -3,6 +3,8 @@
 {{- if include "signaldb.collects" (dict "root" . "part" "rules") }}
 {{- /* A file of `rules.files` with the same name replaces one of these. */}}
 {{- $files = merge $files (include "signaldb.collectRules" . | fromJson) }}
+{{- else if .Values.rules.heartbeatSecret }}
+{{- $files = merge $files (dict "signaldb-watchdog.yaml" (include "signaldb.watchdogRules" .)) }}
 {{- end }}
 apiVersion: v1
 kind: ConfigMap

@@ -25,6 +25,10 @@ export const rulesConfig = defineConfig({
     .string()
     .optional()
     .describe('A label selector for PrometheusRule objects, such as role=alert-rules'),
+  kubernetesSkipEvaluated: z
+    .boolean()
+    .default(false)
+    .describe('Leaves out the PrometheusRule objects that a running Prometheus or ThanosRuler of the cluster selects'),
   kubernetesTenants: kubernetesTenants(),
   kubeconfig: path()
     .optional()
@@ -42,6 +46,12 @@ export const rulesConfig = defineConfig({
     .meta({ secret: true })
     .describe(
       'URLs that are notified without an Alertmanager. Those of hooks.slack.com, and those with slack+ in front, get Slack’s format. Tokens and headers are given as for Alertmanagers',
+    ),
+  heartbeatUrl: receiverUrl(/^https?:\/\//i, 'https://example.org/ping')
+    .optional()
+    .meta({ secret: true })
+    .describe(
+      'The URL of a service that pages when it isn’t called. It is called every 30 s while the alert Watchdog with the label heartbeat=signaldb fires',
     ),
   repeatIntervalMs: z
     .number()

@@ -13,6 +13,7 @@ import {
   stateOf,
 } from '@signaldb/rules';
 import { WakeUp } from '@signaldb/runtime';
+import { deliverable, heartbeatName } from './heartbeat.ts';
 import { type Receiver, RejectedError } from './receivers.ts';
 
 export interface NotifierOptions {
@@ -136,7 +137,18 @@ class Outbox {
     this.#requests++;
     if (isRetry) this.#runningRetries++;
     for (const { key } of message) this.#sending.add(key);
-    const send = async () => receiver.send(bodyOf(receiver.kind, message, occasion), tenant, signal);
+    let isSkipped = false;
+    async function send(): Promise<void> {
+      const sent = message.some(({ rule }) => rule.name === heartbeatName)
+        ? await deliverable(
+            receiver,
+            message.map((due) => ({ ...due, labels: labelsOf(due.alert) })),
+            { tenant, signal },
+          )
+        : message;
+      if (sent.length > 0) await receiver.send(bodyOf(receiver.kind, sent, occasion), tenant, signal);
+      else isSkipped = true;
+    }
     const error = (await send().catch((failure: Error) => failure)) ?? undefined;
     for (const due of message) {
       this.#sending.delete(due.key);
@@ -152,7 +164,7 @@ class Outbox {
       this.#failedRetries = error ? this.#failedRetries + 1 : 0;
     }
     if (signal.aborted) this.close();
-    else onSent(receiver, error);
+    else if (!isSkipped) onSent(receiver, error);
     // During a burst, the periodic checkpoint has the receipts.
     if (!error && this.#fresh.length === 0) this.#options.onReceipts();
     // A delivery can make the next message due, such as the end of an alert that was delivered late.

@@ -33,7 +33,8 @@ export class RejectedError extends Error {}
 const sendMsMax = 10_000;
 const rejections = [400, 413, 422, 500];
 
-function createReceiver(kind: ReceiverKind, address: string, ids: Set<string>): Receiver {
+/** Creates a receiver whose id isn't among `ids`, and adds the id to them. */
+export function createReceiver(kind: ReceiverKind, address: string, ids: Set<string> = new Set()): Receiver {
   const url = new URL(address);
   const credentials = url.username || url.password ? decodePercents(`${url.username}:${url.password}`) : undefined;
   url.username = url.password = url.hash = '';

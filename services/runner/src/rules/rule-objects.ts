@@ -3,6 +3,7 @@ import type { RuleGroupRecord, RuleGroupsChange, RuleStore } from '@signaldb/pro
 import { problemText, YamlFileError } from '@signaldb/runtime/typed-yaml';
 import type { KubernetesObject } from '../sources/kubernetes-api.ts';
 import { isBeyondLimits } from '../sources/rejection.ts';
+import { findRuleEvaluators } from '../sources/rule-evaluators.ts';
 import { keyOf, type ObjectWatch, tenantOf, watchObjects } from '../sources/watch-objects.ts';
 import type { RulesHost } from './rules-host.ts';
 
@@ -86,6 +87,7 @@ export function watchRuleObjects(rules: RulesHost, closing: AbortSignal): Promis
     logger,
     failureMessage: 'cannot follow PrometheusRule objects, will keep trying; their rules go on',
     failures: metrics.watchFailures,
+    ...(config.kubernetesSkipEvaluated && { findSkipped: findRuleEvaluators }),
     stored: async () => (await store.list()).filter((group) => group.source === source),
     // The namespace of a stored group is the object's `namespace/name`.
     originOf: ({ namespace }) => namespace,

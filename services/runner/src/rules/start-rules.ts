@@ -1,5 +1,6 @@
 // Many installations have no rules, so the files here load @signaldb/rules, with its parsers, only when they need it.
 import { setMaxListeners } from 'node:events';
+import { defaultTenant } from '@signaldb/access';
 import {
   type ActionHandler,
   actionHandler,
@@ -12,6 +13,7 @@ import {
 import type { Metrics } from '@signaldb/runtime';
 import { orAfter } from '@signaldb/runtime/async';
 import { systemClock } from './clock.ts';
+import { heartbeatName, keepHeartbeat } from './heartbeat.ts';
 import { createRuleMetrics } from './metrics.ts';
 import { type Receiver, receiversOf } from './receivers.ts';
 import { watchRuleFiles } from './rule-files.ts';
@@ -60,7 +62,16 @@ export function startRules(deps: Pick<RulesHost, 'host' | 'config' | 'logger'> &
     ]);
     return (tenant) => new TenantRules(tenant, rules, (options) => new ClusterStorage({ ...deps, tenant, ...options }));
   });
-  const watching = Promise.all([watchRuleFiles(rules, closing.signal), watchRuleObjects(rules, closing.signal)]);
+  const heartbeats = () =>
+    [...supervisor.runs.values()]
+      .filter(({ record, isFenced }) => record.tenant === defaultTenant && !isFenced)
+      .filter(({ evaluator }) => evaluator.group.rules.some(({ name }) => name === heartbeatName))
+      .flatMap(({ deliveries }) => deliveries);
+  const watching = Promise.all([
+    watchRuleFiles(rules, closing.signal),
+    watchRuleObjects(rules, closing.signal),
+    keepHeartbeat(rules, heartbeats, closing.signal),
+  ]);
   return {
     handlers: [
       actionHandler(previewRule, async (request, { signal }) =>

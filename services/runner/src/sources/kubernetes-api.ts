@@ -1,5 +1,5 @@
 // Lists and watches objects. The client library is large, so this file is loaded only if the watch is on.
-import { ApiException, CoreV1Api, CustomObjectsApi, KubeConfig, Watch } from '@kubernetes/client-node';
+import { ApiException, AppsV1Api, CoreV1Api, CustomObjectsApi, KubeConfig, Watch } from '@kubernetes/client-node';
 import { aborted, within } from '@signaldb/runtime/async';
 
 export interface KubernetesObject {
@@ -7,9 +7,12 @@ export interface KubernetesObject {
     readonly namespace: string;
     readonly name: string;
     readonly resourceVersion: string;
+    readonly deletionTimestamp?: string;
+    readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;
   };
   readonly spec?: unknown;
+  readonly status?: unknown;
   readonly data?: Readonly<Record<string, string>>;
   readonly binaryData?: Readonly<Record<string, string>>;
 }
@@ -21,10 +24,6 @@ type Page =
       readonly metadata?: { readonly resourceVersion?: string; readonly continue?: string };
     }
   | undefined;
-
-export type ObjectKind = 'PrometheusRule' | 'ConfigMap';
-
-const ruleResource = { group: 'monitoring.coreos.com', version: 'v1', plural: 'prometheusrules' };
 
 interface ListRequest {
   readonly labelSelector?: string;
@@ -42,19 +41,47 @@ interface Resource {
   list(config: KubeConfig, namespace: string, request: ListRequest): Promise<unknown>;
 }
 
-const resources: Readonly<Record<ObjectKind, Resource>> = {
-  PrometheusRule: {
-    base: `/apis/${ruleResource.group}/${ruleResource.version}`,
-    plural: ruleResource.plural,
+/** A kind of the Prometheus operator. */
+function operatorResource(kind: string, plural: string, version = 'v1'): Resource {
+  const names = { group: 'monitoring.coreos.com', version, plural };
+  return {
+    base: `/apis/${names.group}/${version}`,
+    plural,
     section: 'rules',
     pageObjectsMax: 100,
-    remedyOf404: 'install the CustomResourceDefinition of PrometheusRule',
+    remedyOf404: `install the CustomResourceDefinition of ${kind}`,
     list(config, namespace, request) {
       const client = config.makeApiClient(CustomObjectsApi);
       return namespace === '*'
-        ? client.listClusterCustomObject({ ...ruleResource, ...request })
-        : client.listNamespacedCustomObject({ ...ruleResource, ...request, namespace });
+        ? client.listClusterCustomObject({ ...names, ...request })
+        : client.listNamespacedCustomObject({ ...names, ...request, namespace });
     },
+  };
+}
+
+/** The library renames a field in typed responses. */
+const pageOf = ({ items, metadata }: { items: unknown; metadata?: { _continue?: string } }) => ({
+  items,
+  metadata: { ...metadata, continue: metadata?._continue },
+});
+
+const resources = {
+  PrometheusRule: operatorResource('PrometheusRule', 'prometheusrules'),
+  Prometheus: operatorResource('Prometheus', 'prometheuses'),
+  ThanosRuler: operatorResource('ThanosRuler', 'thanosrulers'),
+  ServiceMonitor: operatorResource('ServiceMonitor', 'servicemonitors'),
+  PodMonitor: operatorResource('PodMonitor', 'podmonitors'),
+  Probe: operatorResource('Probe', 'probes'),
+  ScrapeConfig: operatorResource('ScrapeConfig', 'scrapeconfigs', 'v1alpha1'),
+  Alertmanager: operatorResource('Alertmanager', 'alertmanagers'),
+  AlertmanagerConfig: operatorResource('AlertmanagerConfig', 'alertmanagerconfigs', 'v1alpha1'),
+  Namespace: {
+    base: '/api/v1',
+    plural: 'namespaces',
+    section: 'rules',
+    pageObjectsMax: 500,
+    remedyOf404: 'check the address of the server',
+    list: async (config, _, request) => pageOf(await config.makeApiClient(CoreV1Api).listNamespace(request)),
   },
   ConfigMap: {
     base: '/api/v1',
@@ -64,14 +91,16 @@ const resources: Readonly<Record<ObjectKind, Resource>> = {
     remedyOf404: 'check the address of the server',
     async list(config, namespace, request) {
       const client = config.makeApiClient(CoreV1Api);
-      const { items, metadata } = await (namespace === '*'
+      const list = await (namespace === '*'
         ? client.listConfigMapForAllNamespaces(request)
         : client.listNamespacedConfigMap({ ...request, namespace }));
-      // The library renames this field in typed responses.
-      return { items, metadata: { ...metadata, continue: metadata?._continue } };
+      return pageOf(list);
     },
   },
-};
+} satisfies Record<string, Resource>;
+
+/** The kinds that the runner can read. */
+export type ObjectKind = keyof typeof resources;
 
 const listMsMax = 60_000;
 const pagesMax = 1000;
@@ -81,14 +110,17 @@ const gone = 410;
 const statusOf = (error: unknown): number | undefined =>
   error instanceof ApiException ? error.code : (error as { statusCode?: number }).statusCode;
 
-function explained(error: unknown, { plural, remedyOf404 }: Resource): Error {
+function explained(error: unknown, { plural, remedyOf404 }: Resource, permission = `list and watch ${plural}`): Error {
   const remedies: Readonly<Record<number, string>> = {
     401: 'it rejects the credentials',
-    403: `allow the runner to list and watch ${plural}`,
+    403: `allow the runner to ${permission}`,
     404: remedyOf404,
   };
   const status = statusOf(error);
-  if (status) return new Error(`the Kubernetes API responded with ${status}: ${remedies[status] ?? 'see its log'}`);
+  if (status) {
+    const message = `the Kubernetes API responded with ${status}: ${remedies[status] ?? 'see its log'}`;
+    return Object.assign(new Error(message), { statusCode: status });
+  }
   const { message, cause } = error as Error;
   return new Error(`the Kubernetes API is unavailable: ${(cause as Error | undefined)?.message ?? message}`);
 }
@@ -116,7 +148,7 @@ export function objectsApi(
   namespace: string,
   labelSelector: string | undefined,
 ) {
-  const resource = resources[kind];
+  const resource: Resource = resources[kind];
   const { pageObjectsMax } = resource;
   const config = configOf(kubeconfig, resource);
   const path = `${resource.base}${namespace === '*' ? '' : `/namespaces/${namespace}`}/${resource.plural}`;
@@ -185,4 +217,31 @@ export function objectsApi(
       for (let from: string | undefined = resourceVersion; from !== undefined; ) from = await watchOnce(from, signal);
     },
   };
+}
+
+/** Returns the objects of all namespaces, and none if the cluster doesn't define their kind. */
+export async function listAll(kind: ObjectKind, kubeconfig: string | undefined): Promise<readonly KubernetesObject[]> {
+  try {
+    return (await objectsApi(kind, kubeconfig, '*', undefined).list()).items;
+  } catch (error) {
+    if (statusOf(error) === 404) return [];
+    throw error;
+  }
+}
+
+/** Whether a StatefulSet exists and has pods. Only its scale is read, because its pods' variables may have secrets. */
+export async function hasPods(
+  statefulSet: { namespace: string; name: string },
+  kubeconfig: string | undefined,
+): Promise<boolean> {
+  const client = configOf(kubeconfig, resources.Prometheus).makeApiClient(AppsV1Api);
+  try {
+    const { status } = await within(listMsMax, 'the scale of a StatefulSet', () =>
+      client.readNamespacedStatefulSetScale(statefulSet),
+    );
+    return Boolean(status?.replicas);
+  } catch (error) {
+    if (statusOf(error) === 404) return false;
+    throw explained(error, resources.Prometheus, 'get statefulsets/scale');
+  }
 }

@@ -23,6 +23,8 @@ export interface ObjectWatch<Stored> {
   /** Logged when attempts begin to fail, or fail for another reason. */
   readonly failureMessage: string;
   readonly failures: ReturnType<Metrics['counter']>;
+  /** Returns a test for the objects to leave out. Its result may change without an event of these objects. */
+  readonly findSkipped?: (kubeconfig: string | undefined) => Promise<(object: KubernetesObject) => boolean>;
   stored(): Promise<readonly Stored[]>;
   /** A name that begins with the key of the entry's object. */
   originOf(entry: Stored): string;
@@ -36,6 +38,7 @@ const tenantAnnotation = 'signaldb/tenant';
 const gatherMs = 1000;
 /** Objects are listed this often without an event, in case a watch hangs or the state was restored from a backup. */
 const listEveryMs = 300_000;
+const findSkippedEveryMs = 20_000;
 
 export const keyOf = ({ metadata }: KubernetesObject): string => `${metadata.namespace}/${metadata.name}`;
 
@@ -70,8 +73,13 @@ async function follow<Stored>(scope: string, watch: ObjectWatch<Stored>, closing
     // The state is read first, so that an entry that another runner adds meanwhile doesn't seem deleted.
     const stored = (await watch.stored()).filter((entry) => isInScope(scope, watch.originOf(entry)));
     const { items, resourceVersion } = await api.list();
-    await store(stored, items);
-    await api.changed(resourceVersion, AbortSignal.any([closing, AbortSignal.timeout(listEveryMs)]));
+    const isSkipped = await watch.findSkipped?.(kubeconfig);
+    await store(
+      stored,
+      items.filter((object) => !isSkipped?.(object)),
+    );
+    const timeout = AbortSignal.timeout(isSkipped ? findSkippedEveryMs : listEveryMs);
+    await api.changed(resourceVersion, AbortSignal.any([closing, timeout]));
   }
 
   while (!closing.aborted) {

@@ -82,3 +82,10 @@ export async function askEach<T>(managers: readonly Receiver[], ask: (manager: R
 
 export const alertmanagersIn = (receivers: readonly Receiver[]): Receiver[] =>
   receivers.filter(({ kind }) => kind === 'alertmanager');
+
+const statusJson = z.object({ config: z.object({ original: z.string() }) });
+
+/** Returns an Alertmanager's configuration as YAML. @throws AlertmanagerError */
+export async function configTextOf(manager: Receiver, caller: Caller): Promise<string> {
+  return (await callAlertmanager(manager, { method: 'GET', path: 'status' }, statusJson, caller)).config.original;
+}

@@ -4,9 +4,10 @@ import type { ListPart } from '@signaldb/protocol';
 import { tenantLabel, withClassicKeys } from '@signaldb/rules';
 import { operatorYamlLimits, parseYaml, plainYaml } from '@signaldb/runtime';
 import { z } from 'zod';
+import { isHeartbeat } from '../heartbeat.ts';
 import type { AlertDelivery } from '../notifier.ts';
 import type { Receiver } from '../receivers.ts';
-import { alertmanagersIn, askEach, type Caller, callAlertmanager } from './api.ts';
+import { alertmanagersIn, askEach, type Caller, callAlertmanager, configTextOf } from './api.ts';
 
 const ids = z.array(z.string()).nullish();
 const alertJson = z.object({
@@ -17,14 +18,13 @@ const alertJson = z.object({
 /** `isDropped` says that its routes end at receivers without a channel, such as the usual `null`. */
 type KnownAlert = z.output<typeof alertJson> & { readonly isDropped: boolean };
 
-const statusJson = z.object({ config: z.object({ original: z.string() }) });
 const configYaml = z.object({ receivers: z.array(z.looseObject({ name: z.string() })) });
 /** A configuration rarely changes, and may be long. */
 const lastConfigs = new WeakMap<Receiver, { readonly text: string; readonly idle: readonly string[] }>();
 
 /** The names of Alertmanager's receivers that have no channel. */
 async function idleReceiversOf(manager: Receiver, caller: Caller): Promise<readonly string[]> {
-  const text = (await callAlertmanager(manager, { method: 'GET', path: 'status' }, statusJson, caller)).config.original;
+  const text = await configTextOf(manager, caller);
   const last = lastConfigs.get(manager);
   if (last?.text === text) return last.idle;
   const tree = parseYaml(text, { limits: operatorYamlLimits, isForeign: true });
@@ -70,7 +70,9 @@ export async function describeDeliveries(
   const managers = alerts.length > 0 ? alertmanagersIn(receivers) : [];
   const { results, warnings } = await askEach(managers, (manager) => alertsOf(manager, caller));
   const hooks = receivers.filter(({ kind }) => kind !== 'alertmanager');
-  const items = alerts.map(({ labels, sentLabels, outcomes }) => {
+  // Most receivers don't get the heartbeat, although it has their receipts.
+  const pages = alerts.filter((alert) => !isHeartbeat(alert));
+  const items = pages.map(({ labels, sentLabels, outcomes }) => {
     const keys = [keyOf(sentLabels), keyOf(withClassicKeys(sentLabels))];
     const knownAt = (receiver: Receiver) => keys.map((key) => results.get(receiver)?.get(key)).find(Boolean);
     const { [tenantLabel]: _, ...matchable } = managers.map(knownAt).find(Boolean)?.labels ?? sentLabels;
