@@ -1,26 +1,12 @@
 // The simulated senders, and what queries find of their data.
 import type { RuleQuery, Sample, WrittenSample } from '../../packages/pipelines/rules/src/index.ts';
 import { gaugeRules, scrapesAt } from './gauges.ts';
-import { isDuring, minute, type Scenario, type Span, second, stopsIngestion } from './scenario.ts';
+import { cutsOffSenders, isDuring, minute, type Scenario, type Span } from './scenario.ts';
+import { batchMs, silencesOf } from './senders.ts';
 
-const batchMs = 30 * second;
 const lookbackMs = 5 * minute;
 export const recordedMetric = 'host:busy';
 export const recordingExpr = 'max_over_time(busy[30s]) > 0';
-
-/** The times in which a sender with a doubling backoff delivers nothing. */
-function silencesOf({ faults }: Scenario): Span[] {
-  const outages = faults.filter(stopsIngestion);
-  const silences: Span[] = [];
-  for (const { fromMs } of outages) {
-    if (silences.some((silence) => isDuring(silence, fromMs))) continue;
-    let toMs = fromMs;
-    for (let backoffMs = second; outages.some((outage) => isDuring(outage, toMs)); backoffMs *= 2)
-      toMs += Math.min(backoffMs, 5 * minute);
-    silences.push({ fromMs, toMs });
-  }
-  return silences;
-}
 
 export class SimulatedData {
   readonly #scenario: Scenario;
@@ -49,7 +35,7 @@ export class SimulatedData {
     }
   }
 
-  query({ expr, timeMs, view }: RuleQuery, askedMs: number): Sample[] {
+  query({ expr, timeMs, view, lookbackMs: freshMs = lookbackMs }: RuleQuery, askedMs: number): Sample[] {
     const seen = this.#views.get(view ?? '') ?? { nowMs: askedMs, writes: this.#writes };
     if (view) this.#views.set(view, seen);
     const { nowMs, writes } = seen;
@@ -71,7 +57,7 @@ export class SimulatedData {
       if (!this.firstMs.has(gauge.group)) this.firstMs.set(gauge.group, timeMs);
       return byHost((host) =>
         gauge.evaluate({
-          scrape: scrapesAt(this.#scenario, host, timeMs, sentMs),
+          scrape: scrapesAt(this.#scenario, host, timeMs, { sentMs, freshMs }),
           recorded: (metric) => lastOf(metric, host)?.value as number | undefined,
         }),
       );
@@ -85,7 +71,7 @@ export class SimulatedData {
     const seenFromMs = timeMs - rule.rangeMs;
     const isHole =
       dropsHeartbeats &&
-      faults.some((fault) => stopsIngestion(fault) && fault.fromMs <= seenFromMs && timeMs < fault.toMs);
+      faults.some((fault) => cutsOffSenders(fault) && fault.fromMs <= seenFromMs && timeMs < fault.toMs);
     const matches = conditions.filter(({ alert, problem }) => {
       if (alert !== rule.alert) return false;
       if (rule.kind === 'absent') return isHole || Math.min(seenUntilMs, problem?.fromMs ?? Infinity) <= seenFromMs;

@@ -1,10 +1,11 @@
 // Judges what the receivers got by the scenario alone. It uses no code of the product.
 import type { SimulatedData } from './data.ts';
-import { type GaugeRule, gaugeRules, rejectedMetric } from './gauges.ts';
+import { type GaugeRule, gaugeIntervalsMs, gaugeRules, rejectedMetric } from './gauges.ts';
 import { type Page, prometheusOn } from './prometheus.ts';
 import {
   type AlertRule,
   type Condition,
+  cutsOffSenders,
   endMs,
   type Fault,
   isDuring,
@@ -14,8 +15,8 @@ import {
   type Span,
   second,
   startMs,
-  stopsIngestion,
 } from './scenario.ts';
+import { silencesOf } from './senders.ts';
 
 export interface Delivery {
   readonly receiver: 'webhook' | 'alertmanager';
@@ -38,10 +39,15 @@ export interface Observations {
   readonly data: Pick<SimulatedData, 'firstMs' | 'recorded'>;
 }
 
-/** The manual's figures: the default offset of rules on logs, the grace period, and the longest wait for senders. */
+/** The manual's figures: the default offset of rules on logs, and the grace period. */
 const logOffsetMs = 45 * second;
 const graceMs = 45 * second;
-const catchUpMs = 5 * minute;
+/** After an outage, a page comes at most this long after its samples. */
+const catchUpMs = 30 * second;
+/** If a sender has dropped rows or stays away, resolutions and alerts on missing data wait this long after the others. */
+const holeMs = 45 * second;
+/** SignalDB says within this time that its senders are silent. */
+const silenceMsMax = 3 * minute;
 /** For queries, checkpoints and requests, and for the first trial of new slow rules. */
 const slackMs = 15 * second;
 
@@ -55,48 +61,58 @@ interface Case {
 }
 
 /** What the deadlines of a case depend on. */
-type Timing = Pick<Case, 'scenario' | 'receiver'> & { readonly rule: Omit<AlertRule, 'expr' | 'forMs'> };
+type Timing = Pick<Case, 'scenario' | 'receiver'> & {
+  /** How long complete data takes through the recording rules. */
+  readonly chainMs?: number;
+  readonly rule: Omit<AlertRule, 'expr' | 'forMs'>;
+};
 
 const clockText = (timeMs: number): string => `${((timeMs - startMs) / second).toFixed(1)} s`;
 
-/** The times in which faults may delay a case. Slow neighbours and other alerts' failures aren't among them. */
+/** The outages whose data stays incomplete. */
+function holesOf(scenario: Scenario): Span[] {
+  const { dropsHeartbeats, bystanderDiesAtMs = 0 } = scenario;
+  return silencesOf(scenario)
+    .filter(
+      ({ fromMs, toMs }) =>
+        dropsHeartbeats || isDuring({ fromMs: fromMs - holeMs, toMs: toMs + holeMs }, bystanderDiesAtMs),
+    )
+    .map(({ fromMs, toMs }) => ({ fromMs: fromMs - slackMs, toMs: toMs + holeMs }));
+}
+
+/** The times in which other faults may delay a case. Slow neighbours and other alerts' failures aren't among them. */
 function excusesOf({ scenario, rule, receiver }: Timing): Span[] {
   const { faults, conditions, recordingIntervalMs } = scenario;
   const excuses = faults.flatMap((fault): Span[] => {
-    if (fault.kind === 'series-limit') return [];
+    if (fault.kind === 'series-limit' || cutsOffSenders(fault)) return [];
     if (fault.kind === 'receiver-down' && fault.receiver !== receiver) return [];
     const isInput = rule.kind === 'recorded' && 'group' in fault && fault.group === 'record';
     if ('group' in fault && fault.group !== rule.group && !isInput) return [];
-    // A runner that starts beside another can't tell that from a short outage, which continues an earlier one.
-    const followsOutage =
-      fault.kind === 'runner-kill' &&
-      faults.some((other) => stopsIngestion(other) && other.fromMs < fault.toMs + minute);
-    const afterMs =
-      stopsIngestion(fault) || followsOutage
-        ? catchUpMs
-        : isInput
-          ? graceMs
-          : fault.kind === 'runner-kill'
-            ? 30 * second
-            : 10 * second;
+    const afterMs = isInput ? graceMs : 10 * second;
     return [
       { fromMs: fault.fromMs, toMs: fault.toMs + afterMs + (rule.kind === 'recorded' ? recordingIntervalMs : 0) },
     ];
   });
   const excess = rule.group === 'limited' && conditions.filter(({ alert }) => alert === rule.alert)[limit]?.problem;
   if (excess) excuses.push({ fromMs: excess.fromMs, toMs: excess.toMs + rule.rangeMs });
-  return excuses.sort((a, b) => a.fromMs - b.fromMs);
+  return excuses;
 }
 
-/** When a receiver has to know of a change in the data at `changeMs`. */
-function deadlineOf(one: Timing, changeMs: number, forMs: number): number {
+/** When a receiver has to know of a change in the data at `changeMs`. A hole delays only what `needsAllData`. */
+function deadlineOf(one: Timing, changeMs: number, forMs: number, needsAllData = true): number {
   const { rule, scenario } = one;
   const offsetMs = rule.kind === 'log' ? logOffsetMs : 0;
   const recordingMs = rule.kind === 'recorded' ? scenario.recordingIntervalMs : 0;
   const delayMs = offsetMs + recordingMs + rule.intervalMs + forMs + slackMs;
   let deadlineMs = changeMs + delayMs;
-  for (const { fromMs, toMs } of excusesOf(one))
-    if (fromMs <= deadlineMs) deadlineMs = Math.max(deadlineMs, toMs + delayMs);
+  const after = (ms: number) => (span: Span) => ({ ...span, toMs: span.toMs + ms });
+  const excuses = [
+    ...excusesOf(one).map(after(delayMs)),
+    ...(needsAllData ? holesOf(scenario) : []).map(after(delayMs + (one.chainMs ?? 0))),
+    ...silencesOf(scenario).map(after(catchUpMs)),
+  ];
+  for (const { fromMs, toMs } of excuses.sort((a, b) => a.fromMs - b.fromMs))
+    if (fromMs <= deadlineMs) deadlineMs = Math.max(deadlineMs, toMs);
   return deadlineMs;
 }
 
@@ -155,7 +171,7 @@ function lostPage(one: Case): string | undefined {
   const { rule, got, scenario } = one;
   const holding = holdingOf(one);
   if (!holding || (one.condition.host === `h${limit}` && rule.group === 'limited')) return undefined;
-  const deadlineMs = deadlineOf(one, holding.fromMs, rule.forMs);
+  const deadlineMs = deadlineOf(one, holding.fromMs, rule.forMs, rule.kind === 'absent');
   // Missed evaluations are made up for rules without `for` that read no recorded series, while the rule exists.
   const isEdited = scenario.faults.some(
     (fault) =>
@@ -187,15 +203,11 @@ function differenceFrom(pages: readonly Page[], rule: GaugeRule, one: Omit<Case,
   const { got, scenario } = one;
   const timing: Timing = {
     ...one,
+    chainMs: gaugeIntervalsMs.inputs + gaugeIntervalsMs.flaps,
     rule: { alert: rule.alert!, group: rule.group, kind: 'metric', rangeMs: 0, intervalMs: 0 },
   };
-  const isInOutage = (timeMs: number) =>
-    scenario.faults.some(
-      (fault) =>
-        (stopsIngestion(fault) || fault.kind === 'runner-kill') &&
-        isDuring({ fromMs: fault.fromMs - slackMs, toMs: fault.toMs + catchUpMs + minute }, timeMs),
-    );
-  const mayWait = (page: Page) => rule.matchesHole && isInOutage(page.fromMs);
+  const mayWait = (page: Page) =>
+    rule.matchesHole && holesOf(scenario).some((hole) => isDuring({ ...hole, toMs: hole.toMs + minute }, page.fromMs));
   for (const { isFiring, startsAtMs, endsAtMs, atMs } of got) {
     const isTrue = pages.some((page) => (mayWait(page) ? isDuring(page, startsAtMs) : page.fromMs === startsAtMs));
     if (!isTrue) return `false page at ${clockText(atMs)}, since ${clockText(startsAtMs)}`;
@@ -203,7 +215,7 @@ function differenceFrom(pages: readonly Page[], rule: GaugeRule, one: Omit<Case,
   }
   for (const [i, page] of pages.entries()) {
     // Pages that are delivered late may merge with the previous or the next one.
-    const dueMs = deadlineOf(timing, page.fromMs, 0) + (mayWait(page) ? minute : 0);
+    const dueMs = deadlineOf(timing, page.fromMs, 0, Boolean(rule.matchesHole)) + (mayWait(page) ? minute : 0);
     const isPaged = got.some(
       ({ isFiring, atMs }, j) => isFiring && atMs <= dueMs && (got[j + 1]?.atMs ?? Infinity) > page.fromMs,
     );
@@ -216,7 +228,7 @@ function differenceFrom(pages: readonly Page[], rule: GaugeRule, one: Omit<Case,
   return undefined;
 }
 
-/** Pages are those of Prometheus, perhaps later, and no others. Each recorded sample is Prometheus' too, once. */
+/** Pages are those of Prometheus, and no others. Each recorded sample is Prometheus' too, once. */
 function* differencesFromPrometheus(scenario: Scenario, { deliveries, data }: Observations): Generator<string> {
   for (const host of Object.keys(scenario.spikes)) {
     const { pages, samples } = prometheusOn(scenario, host, data.firstMs);
@@ -240,6 +252,17 @@ function* differencesFromPrometheus(scenario: Scenario, { deliveries, data }: Ob
   }
 }
 
+/** A long silence of all senders raises SignalDB's own alert, and nothing short does. */
+function* wrongAlarms({ faults }: Scenario, { deliveries }: Observations): Generator<string> {
+  const alarms = deliveries.filter(({ alert, isFiring }) => alert === 'SignalDBRulesWaiting' && isFiring);
+  const outage = faults.find(({ kind }) => kind === 'ingress-down');
+  if (!outage || faults.some(({ kind }) => kind === 'receiver-down' || kind === 'queriers-down')) return;
+  const lengthMs = outage.toMs - outage.fromMs;
+  if (lengthMs > silenceMsMax && !alarms.some(({ atMs }) => atMs <= outage.fromMs + silenceMsMax))
+    yield 'no alert says that the senders are silent';
+  if (lengthMs < 30 * second && alarms.length > 0) yield 'false alert about silent senders';
+}
+
 /** The ways in which a history breaks the promise. */
 export function violationsOf(scenario: Scenario, seen: Observations): string[] {
   const violations = [...seen.errors, ...seen.healthySlowRules.map((name) => `${name} misses evaluations silently`)];
@@ -258,7 +281,7 @@ export function violationsOf(scenario: Scenario, seen: Observations): string[] {
       }
     }
   }
-  return [...violations, ...differencesFromPrometheus(scenario, seen)];
+  return [...violations, ...wrongAlarms(scenario, seen), ...differencesFromPrometheus(scenario, seen)];
 }
 
 /** A scenario and its deliveries, for a person who looks for the cause of a violation. */

@@ -33,6 +33,8 @@ export interface AlertRule {
 export type Fault = Span &
   (
     | { readonly kind: 'kill' | 'restart' | 'runner-kill' | 'acceptors-down' | 'queriers-down' | 'series-limit' }
+    /** SignalDB works, but no sender reaches it. */
+    | { readonly kind: 'ingress-down' }
     | { readonly kind: 'receiver-down'; readonly receiver: 'webhook' | 'alertmanager' }
     /** The group is missing for the span. It returns with another name, in another file, or as it was. */
     | { readonly kind: 'rename' | 'move' | 'empty-file'; readonly group: string }
@@ -56,6 +58,9 @@ export interface Scenario {
   readonly spikes: Readonly<Record<string, readonly Span[]>>;
   /** Whether the sender of `heartbeat` drops what it can't deliver. */
   readonly dropsHeartbeats: boolean;
+  /** No rule reads these two senders. The eager one returns first after an outage. */
+  readonly bystanderDiesAtMs: number | undefined;
+  readonly hasEagerSender: boolean;
 }
 
 /** The group `limited` allows this many alerts, and has one host more. */
@@ -97,6 +102,19 @@ function spikesOf(random: Random, secondsMax: number): Span[] {
 }
 
 const stopsRunners = ({ kind }: Fault): boolean => ['kill', 'restart', 'runner-kill'].includes(kind);
+
+/** An outage of the ingress, a crash loop, or nothing. */
+function badHourOf(random: Random): Fault[] {
+  if (random.chance(0.4)) return [{ kind: 'ingress-down', ...spanOf(random, [2, 9], [10, 240]) }];
+  if (random.chance(0.5)) return [];
+  const { fromMs, toMs } = spanOf(random, [2, 6], [5, 30]);
+  const periodMs = toMs - fromMs + random.between(10, 40) * second;
+  return Array.from({ length: 5 }, (_, i) => ({
+    kind: 'kill',
+    fromMs: fromMs + i * periodMs,
+    toMs: toMs + i * periodMs,
+  }));
+}
 
 export function scenarioOf(seed: number): Scenario {
   const random = createRandom(seed);
@@ -157,9 +175,14 @@ export function scenarioOf(seed: number): Scenario {
   if (random.chance(0.3)) faults.push({ kind: 'series-limit', ...spanOf(random, [1, 6], [100, 400]) });
   const spikes = { h0: spikesOf(random, 40), h1: spikesOf(random, 180) };
   const dropsHeartbeats = random.chance(0.5);
-  return { seed, runners, rules, conditions, recordingIntervalMs, slowRules, poison, faults, spikes, dropsHeartbeats };
+  if (!faults.some((fault) => stopsRunners(fault) || stopsIngestion(fault))) faults.push(...badHourOf(random));
+  const bystanderDiesAtMs = random.chance(0.3) ? spanOf(random, [1, 10], [0, 0]).fromMs : undefined;
+  const senders = { dropsHeartbeats, bystanderDiesAtMs, hasEagerSender: random.chance(0.5) };
+  return { seed, runners, rules, conditions, recordingIntervalMs, slowRules, poison, faults, spikes, ...senders };
 }
 
 export const isDuring = ({ fromMs, toMs }: Span, timeMs: number): boolean => fromMs <= timeMs && timeMs < toMs;
 
 export const stopsIngestion = ({ kind }: Fault): boolean => ['kill', 'restart', 'acceptors-down'].includes(kind);
+
+export const cutsOffSenders = (fault: Fault): boolean => stopsIngestion(fault) || fault.kind === 'ingress-down';

@@ -23,6 +23,7 @@ import { recordedMetric, recordingExpr, SimulatedData } from './data.ts';
 import { gaugeIntervalsMs, gaugeRules, rejectedMetric } from './gauges.ts';
 import type { Delivery, Observations } from './oracle.ts';
 import { endMs, type Fault, isDuring, limit, type Scenario, second, startMs, stopsIngestion } from './scenario.ts';
+import { SimulatedAcceptor } from './senders.ts';
 
 const tenant = 'default';
 const leaseMs = 6 * second;
@@ -75,6 +76,7 @@ class World {
   readonly #timeline = new Timeline();
   readonly #random: Random;
   readonly #data: SimulatedData;
+  readonly #acceptor: SimulatedAcceptor;
   readonly #store: RuleStore;
   readonly #groups: ReadonlyMap<string, object>;
   /** Where each group is now. */
@@ -89,6 +91,7 @@ class World {
     this.#scenario = scenario;
     this.#random = createRandom(scenario.seed + 1);
     this.#data = new SimulatedData(scenario);
+    this.#acceptor = new SimulatedAcceptor(scenario);
     this.seen = { deliveries: [], errors: [], healthySlowRules: [], deletedGroups: 0, data: this.#data };
     this.#groups = groupsOf(scenario);
     this.#timeline.now = startMs;
@@ -207,6 +210,7 @@ class World {
       clock,
       receivers,
       onSent: ignore,
+      readArrivals: async (_: unknown, { cursor }: { cursor?: string }) => this.#acceptor.read(cursor, clock.now()),
     };
     const host = parts as unknown as RulesHost;
     const { signal } = new AbortController();

@@ -15,6 +15,7 @@ import { relayKey } from '@signaldb/protocol';
 import { createShutdown, MemoryBudget, StartupError } from '@signaldb/runtime';
 import { orAfter } from '@signaldb/runtime/async';
 import { createAdmission } from './admission.ts';
+import { Arrivals } from './arrivals.ts';
 import { logEnds } from './barrier.ts';
 import { type AcceptorConfig, type AcceptorSettings, withMemory } from './config.ts';
 import { openLogCopies } from './copies/log-copies.ts';
@@ -157,7 +158,9 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       inproc || repeatMsMax === 0
         ? undefined
         : new AgreedCuts({ ...cluster, log, repeatMsMax, seriesMax: config.seriesMax });
+    const arrivals = new Arrivals();
     const intake = createIntake({
+      arrivals,
       cuts,
       earliest,
       reserve,
@@ -203,6 +206,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       tables,
       catalog,
       barrier,
+      arrivals,
       trim: trimmer.trim,
       copies: copies?.kept,
       tenants,

@@ -4,6 +4,7 @@ import type { LogTable } from '@signaldb/protocol';
 import type { MemoryGuard } from '@signaldb/runtime';
 import { type SignalName, signals } from '@signaldb/tables';
 import type { Append, Appended, KnownWrite, Log } from '@signaldb/wal';
+import type { Arrivals } from './arrivals.ts';
 import { type BatchIntake, createBatchIntake } from './batch-intake.ts';
 import type { CopyGroup } from './copies/copy-group.ts';
 import type { WasDropped } from './dropped-tables.ts';
@@ -51,6 +52,7 @@ export interface IntakeOptions {
   /** Absent if no retry can come from another acceptor. */
   readonly cuts?: AgreedCuts | undefined;
   readonly reserve?: Pick<DiskReserve, 'take'>;
+  readonly arrivals?: Pick<Arrivals, 'add'>;
   readonly metrics: AcceptorMetrics;
 }
 
@@ -101,10 +103,12 @@ export interface OtlpRequest {
   readonly body: Uint8Array;
   /** If present, metrics go to this sender's acceptor. */
   readonly sender?: string | undefined;
+  /** Names the sender for the watermarks of rules. Absent for SignalDB's own rows. */
+  readonly origin?: string | undefined;
 }
 
 /** A request of Prometheus' remote write as the client sent it. */
-interface RemoteWriteRequest extends Pick<OtlpRequest, 'sender'> {
+interface RemoteWriteRequest extends Pick<OtlpRequest, 'sender' | 'origin'> {
   readonly tenant: string;
   readonly encoding: RemoteWriteEncoding;
   readonly body: Uint8Array;
@@ -113,7 +117,7 @@ interface RemoteWriteRequest extends Pick<OtlpRequest, 'sender'> {
 }
 
 /** A request of a signal, ready to be decoded and logged. */
-interface SignalWrite extends LimitedRequest {
+interface SignalWrite extends LimitedRequest, Pick<OtlpRequest, 'origin'> {
   /** The kind of its WAL record, which has the payload. */
   readonly kind: number;
   /** The size of the uncompressed request. */
@@ -234,7 +238,7 @@ export function createIntake(options: IntakeOptions): Intake {
     started: number,
     after?: number,
   ): Promise<AppendResult> {
-    const { tenant, signal, kind, payload, encoding } = request;
+    const { tenant, signal, kind, payload, encoding, origin } = request;
     const tablesOf = ({ tables }: AppendResult) => tables.map(({ table }) => ({ tenant, table }));
     const { seriesLimit } = options;
     const cuts = signal === 'metrics' && encoding === 'protobuf' ? options.cuts : undefined;
@@ -246,9 +250,11 @@ export function createIntake(options: IntakeOptions): Intake {
       const decode = () => live.stage(tenant, signal, bytes, encoding);
       return isKept ? seriesLimit!.registry.withoutLimit(decode) : decode();
     };
+    let newestMs = 0;
     const writeRows = (staged: StagedRows): LoggedRequest => {
       metrics.arrow.deserialized(performance.now() - started);
       const { result } = staged;
+      newestMs = staged.newestMs();
       const key = recognisesRepeats && `${request.identity(result)}${after === undefined ? '' : `/${after}`}`;
       const record = { kind, tenant, ...(key && { idempotencyKey: key }), payload, isAwaited: durability !== 'memory' };
       const logRows = (rows: StagedRows, of: Append) =>
@@ -285,6 +291,7 @@ export function createIntake(options: IntakeOptions): Intake {
     if (first && (await areDropped(tables(), first))) return logRequest(request, remainder, started, first.lsn);
     if (write && durability !== 'memory') await acknowledgeable(write, tables);
     else if (write) acknowledgedInMemory = Math.max(acknowledgedInMemory, write.lsn);
+    if (write && origin !== undefined) options.arrivals?.add({ tenant, signal, origin, rows: result.rows, newestMs });
     if (first) {
       metrics.repeats.inc({ signal });
       return answer;
@@ -304,7 +311,7 @@ export function createIntake(options: IntakeOptions): Intake {
     if (durability === 'replicated') copies?.check();
   }
 
-  async function takeOtlp({ tenant, protocol, signal, encoding, body }: OtlpRequest): Promise<AppendResult> {
+  async function takeOtlp({ tenant, protocol, signal, encoding, body, origin }: OtlpRequest): Promise<AppendResult> {
     const started = performance.now();
     let read: ReadRequest | undefined;
     try {
@@ -312,7 +319,7 @@ export function createIntake(options: IntakeOptions): Intake {
       admit(encoding === 'json' ? 2 * body.length : body.length); // JSON is parsed into objects first
       read = readRequest(signals[signal].service.request, body, encoding);
       const identity = () => `${protocol}:${requestIdentity(otlpKind(signal, encoding), body)}`;
-      const about = { tenant, signal, bytes: body.length, identity, bodyIdentity: identity };
+      const about = { tenant, origin, signal, bytes: body.length, identity, bodyIdentity: identity };
       // JSON is converted before it is written, so that every release reads the same rows from the record.
       const logged = { kind: otlpKind(signal, 'protobuf'), payload: read.protobuf, encoding: 'protobuf' } as const;
       return await takeRequest({ ...about, ...logged, check: read.check }, started);
@@ -321,7 +328,13 @@ export function createIntake(options: IntakeOptions): Intake {
     }
   }
 
-  async function takeRemoteWrite({ tenant, encoding, body, isSnappy }: RemoteWriteRequest): Promise<AppendResult> {
+  async function takeRemoteWrite({
+    tenant,
+    encoding,
+    body,
+    isSnappy,
+    origin,
+  }: RemoteWriteRequest): Promise<AppendResult> {
     const started = performance.now();
     try {
       const bytes = isSnappy ? snappySize(body) : body.length;
@@ -333,7 +346,7 @@ export function createIntake(options: IntakeOptions): Intake {
       const identity = ({ rows }: AppendResult) => `${bodyIdentity()}:${rows}`;
       const check = ({ rejected }: AppendResult) => rejected;
       const logged = { signal: 'metrics', kind, payload, encoding } as const;
-      return await takeRequest({ tenant, ...logged, bytes, identity, bodyIdentity, check }, started);
+      return await takeRequest({ tenant, origin, ...logged, bytes, identity, bodyIdentity, check }, started);
     } catch (error) {
       throw countedRefusal(error);
     }

@@ -1,4 +1,4 @@
-// Who has sent a request with metrics. Routers and acceptors have to agree on it: docs/design/scaling.md.
+// Who has sent a request. Routers and acceptors have to agree on it: docs/design/scaling.md.
 import type { IncomingMessage } from 'node:http';
 
 /** Names a sender whose address changes, or is shared with others. */
@@ -7,12 +7,12 @@ export const senderHeader = 'x-signaldb-sender';
 export const anySender = 'any';
 
 /**
- * The sender of a request: its header, else the address that a proxy has forwarded, else the peer's address. Clients can
- * forge it, which only chooses their acceptor. Undefined if any acceptor may take the request.
+ * Who has sent a request: its header, else the address that a proxy has forwarded, else the peer's address. Clients can
+ * forge it, which only affects their own tenant.
  */
-export function senderOf(header: (name: string) => unknown, peerAddress = ''): string | undefined {
+function originOf(header: (name: string) => unknown, peerAddress = ''): string {
   const named = String(header(senderHeader) ?? '');
-  if (named !== '') return named === anySender ? undefined : named;
+  if (named !== '' && named !== anySender) return named;
   const [client] = String(header('x-forwarded-for') ?? '').split(',', 1);
   const address = client!.trim() || peerAddress;
   // Some proxies add the port, which changes with each connection.
@@ -20,9 +20,23 @@ export function senderOf(header: (name: string) => unknown, peerAddress = ''): s
   return host.replace(/^::ffff:/i, '');
 }
 
+/** Where a request comes from. */
+export interface RequestSource {
+  /** Names the sender for the watermarks of rules. */
+  readonly origin: string;
+  /** The same name, by which the sender's acceptor is chosen. Undefined if any acceptor may take the request. */
+  readonly sender: string | undefined;
+}
+
+/** Identifies the sender of a request. */
+export function sourceOf(header: (name: string) => unknown, peerAddress?: string): RequestSource {
+  const origin = originOf(header, peerAddress);
+  return { origin, sender: header(senderHeader) === anySender ? undefined : origin };
+}
+
 /** The same for a request over HTTP. */
-export const httpSenderOf = ({ headers, socket }: IncomingMessage): string | undefined =>
-  senderOf((name) => headers[name], socket.remoteAddress);
+export const httpSourceOf = ({ headers, socket }: IncomingMessage): RequestSource =>
+  sourceOf((name) => headers[name], socket.remoteAddress);
 
 /** The key by which rendezvous hashing chooses among the acceptors' ids. */
 export const senderKey = (tenant: string, sender: string): string => `${tenant}/${sender}`;

@@ -177,10 +177,18 @@ export class SignalAppender {
 
   /** A Unix time in milliseconds before which the pending append has no row. A row without a time counts as 0. */
   earliestMs(): number {
-    const bounds = this.#counted.map((builder, i) =>
-      (builder.column(builder.table.timeColumn) as WordsColumn).lowerBound(this.#rowsBefore[i]!, builder.rows),
+    return Math.floor(Math.min(...this.#pendingTimes('lowerBound')) / 1e6);
+  }
+
+  /** The Unix time in milliseconds of the pending append's newest row. 0 if no row has a time. */
+  newestMs(): number {
+    return Math.round(Math.max(...this.#pendingTimes('max')) / 1e6);
+  }
+
+  #pendingTimes(aggregate: 'lowerBound' | 'max'): number[] {
+    return this.#counted.map((builder, i) =>
+      (builder.column(builder.table.timeColumn) as WordsColumn)[aggregate](this.#rowsBefore[i]!, builder.rows),
     );
-    return Math.floor(Math.min(...bounds) / 1e6);
   }
 
   /**

@@ -1,5 +1,5 @@
 export { type Alert, stateOf } from './evaluate/alerts.ts';
-export { aliveEveryMs, GroupEvaluator, type Outage } from './evaluate/group-evaluator.ts';
+export { aliveEveryMs, GroupEvaluator } from './evaluate/group-evaluator.ts';
 export { type Neighbours, neighboursIn } from './evaluate/neighbours.ts';
 export { previewAlerts } from './evaluate/preview.ts';
 export { allRulesOf, decodeState, encodeState, type GroupState } from './evaluate/rule-state.ts';
@@ -44,3 +44,5 @@ export {
 export type { Sample } from './templates/alert-template.ts';
 export { runTestCase } from './unit-tests/run-tests.ts';
 export { readTestFile } from './unit-tests/test-file.ts';
+export { type Interval, observeEveryMs } from './watermark/signal-watermark.ts';
+export { type ArrivalReport, type StoredWatermarks, TenantWatermarks } from './watermark/tenant-watermarks.ts';

@@ -47,3 +47,23 @@ export const writeSamples: Action<Uint8Array, object> = {
   request: bytesMessage,
   result: emptyRequest,
 };
+
+/** Runners derive a tenant's watermarks from this. Times are milliseconds before the response, so clocks may differ. */
+export const recentArrivals = defineAction({
+  type: 'recent_arrivals',
+  description: 'lists what the senders of a tenant have delivered to this acceptor in the last minutes',
+  request: requestMessage('request for recent arrivals', fields({ tenant: tenantName, cursor: z.string().optional() })),
+  result: answerMessage(
+    'recent arrivals',
+    fields({
+      /** With it, the next request gets only later arrivals. */
+      cursor: z.string(),
+      uptimeMs: count,
+      /** Older arrivals have been discarded. */
+      keptMs: count,
+      /** The signal, a hash of the sender, the number of rows, and the ages of the arrival and of its newest row. */
+      arrivals: z.array(z.tuple([z.string(), count, count, count, count])),
+    }),
+  ),
+});
+export type RecentArrivals = Content<typeof recentArrivals.result>;

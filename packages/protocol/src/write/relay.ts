@@ -9,12 +9,14 @@ export const relayHeader = 'x-signaldb-relay';
 /** In the metadata of an acceptor that takes such calls. */
 export const relayKey = 'takes_relays';
 
+const source = { tenant: tenantName, origin: z.string().optional() };
+
 /** What the listener knew of a request of OTLP or remote write. */
 export const relayedRequest = requestMessage(
   'relayed request',
   z.union([
-    fields({ tenant: tenantName, encoding: z.enum(['protobuf', 'json']), protocol: z.enum(['grpc', 'http']) }),
-    fields({ tenant: tenantName, encoding: z.enum(['remote-write-1', 'remote-write-2']), isSnappy: z.boolean() }),
+    fields({ ...source, encoding: z.enum(['protobuf', 'json']), protocol: z.enum(['grpc', 'http']) }),
+    fields({ ...source, encoding: z.enum(['remote-write-1', 'remote-write-2']), isSnappy: z.boolean() }),
   ]),
 );
 export type RelayedRequest = Content<typeof relayedRequest>;

@@ -16,6 +16,7 @@ import {
   type LogEnd,
   listTables,
   logCopyHeader,
+  recentArrivals,
   relayHeader,
   tenantHeader,
   writeSamples,
@@ -23,6 +24,7 @@ import {
 import { trimAction } from '@signaldb/protocol/admin-actions';
 import { writeAuditRecords } from '@signaldb/protocol/audit-actions';
 import { writeAckFor } from '@signaldb/protocol/write-stream';
+import type { Arrivals } from '../arrivals.ts';
 import type { KeptCopies } from '../copies/kept-copies.ts';
 import type { SignalIntake } from '../intake.ts';
 import type { TenantCount } from '../limits/tenant-count.ts';
@@ -43,6 +45,7 @@ export interface AcceptorFlightOptions {
   readonly tables: UserTables;
   /** The ends of this acceptor's log, and of those that it recovers. */
   readonly barrier: (tenant?: string) => AsyncIterable<LogEnd>;
+  readonly arrivals: Pick<Arrivals, 'read'>;
   readonly trim: LogTrimmer['trim'];
   /** Absent if this acceptor keeps no copies of others' logs. */
   readonly copies?: Pick<KeptCopies, 'serve' | 'read'> | undefined;
@@ -136,6 +139,7 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
         return {};
       }),
       actionHandler(barrierAction, (_, { metadata }) => barrier(metadata.get(tenantHeader))),
+      actionHandler(recentArrivals, async ({ tenant, cursor }) => options.arrivals.read(tenant, cursor)),
       actionHandler(trimAction, options.trim),
       ...limitActions,
       ...(copies ? [actionHandler(fetchLogCopy, (request) => copies.read(request))] : []),

@@ -40,6 +40,7 @@ export type LoggedRecord = Pick<LogRecord, 'lsn' | 'timeMs'>;
 export interface StagedRows {
   readonly result: AppendResult;
   earliestMs: SignalAppender['earliestMs'];
+  newestMs: SignalAppender['newestMs'];
   commit(record: LoggedRecord, repeatKeys?: readonly string[]): void;
   rollback: SignalAppender['rollback'];
 }
@@ -130,7 +131,13 @@ export function createGatherer(options: GathererOptions, session?: SeriesSession
       accepted.set(lsn, timeMs);
       note(lsn, repeatKeys);
     };
-    return { result, commit, earliestMs: () => appender.earliestMs(), rollback: (how) => appender.rollback(how) };
+    return {
+      result,
+      commit,
+      earliestMs: () => appender.earliestMs(),
+      newestMs: () => appender.newestMs(),
+      rollback: (how) => appender.rollback(how),
+    };
   }
 
   return {

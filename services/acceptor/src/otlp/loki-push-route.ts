@@ -19,7 +19,7 @@ export function lokiPushRoute(intake: SignalIntake, requestBytesMax: number): Pu
 
   return {
     path: pushPaths.loki,
-    open(headers) {
+    open(headers, _url, source) {
       const type = mediaType(headers['content-type']);
       const format = type === 'application/json' ? 'json' : 'protobuf';
       const named = bodyEncodingOf(headers, ['gzip', 'deflate', 'zstd', 'snappy']);
@@ -39,6 +39,7 @@ export function lokiPushRoute(intake: SignalIntake, requestBytesMax: number): Pu
             signal: 'logs',
             encoding: 'protobuf',
             body: otlp,
+            ...source,
           });
           if (!rejected && !limited) return undefined;
           const reasons = [limited, rejected].flatMap((each) => each?.reason ?? []).join('; ');

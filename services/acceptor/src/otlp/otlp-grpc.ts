@@ -1,6 +1,6 @@
 import { type Access, tenantInHeader } from '@signaldb/access';
 import type { GrpcServer, ServerCall } from '@signaldb/grpc';
-import { senderOf } from '@signaldb/http-writes';
+import { sourceOf } from '@signaldb/http-writes';
 import { encodeExportResponse } from '@signaldb/otlp';
 import { signalNames, signals } from '@signaldb/tables';
 import type { SignalIntake } from '../intake.ts';
@@ -54,8 +54,8 @@ export function addOtlpServices(
       export: async (body: Buffer, call: ServerCall) => {
         try {
           const tenant = tenants.get(call)!;
-          const sender = senderOf((name) => call.metadata.get(name), call.peer.replace(/:\d+$/, ''));
-          const write = () => intake.otlp({ tenant, protocol: 'grpc', signal, encoding: 'protobuf', body, sender });
+          const source = sourceOf((name) => call.metadata.get(name), call.peer.replace(/:\d+$/, ''));
+          const write = () => intake.otlp({ tenant, protocol: 'grpc', signal, encoding: 'protobuf', body, ...source });
           const { rejected } = await bursts.serve(call.peer, body.length, write);
           return encodeExportResponse(service, 'protobuf', rejected);
         } catch (error) {

@@ -6,7 +6,7 @@ import {
   corsHeaders,
   fullHeader,
   healthPath,
-  httpSenderOf,
+  httpSourceOf,
   otlpContentType,
   otlpEncodingOf,
   plainText,
@@ -71,11 +71,11 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
       if (encoding === undefined) throw unsupportedType(request.headers['content-type']);
       const tenant = await tenantOfRequest(access, response);
       const peer = `${request.socket.remoteAddress} ${request.socket.remotePort}`;
-      const sender = httpSenderOf(request);
+      const source = httpSourceOf(request);
       let isGone = false;
       response.once('close', () => (isGone = true));
       const answer = await bodies.read(request, { tenant, encoding: bodyEncodingOf(request.headers) }, async (body) => {
-        const write = () => intake.otlp({ tenant, protocol: 'http', signal, encoding, body, sender });
+        const write = () => intake.otlp({ tenant, protocol: 'http', signal, encoding, body, ...source });
         const { rejected } = await bursts.serve(peer, body.length, write);
         return encodeExportResponse(signals[signal].service, encoding, rejected);
       });
@@ -96,7 +96,7 @@ export function createOtlpHttpHandler(options: OtlpHttpOptions): (req: IncomingM
     try {
       requirePost(request);
       const tenant = await tenantOfRequest(access, response);
-      const { encoding, write } = route.open(request.headers, request.url ?? '', httpSenderOf(request));
+      const { encoding, write } = route.open(request.headers, request.url ?? '', httpSourceOf(request));
       let isGone = request.socket.destroyed;
       response.once('close', () => (isGone = true));
       const store = async () => {

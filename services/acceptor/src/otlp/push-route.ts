@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import type { RequestSource } from '@signaldb/http-writes';
 import type { KeyedTurns } from '@signaldb/runtime/async';
 import type { BodyEncoding } from './http-body.ts';
 
@@ -15,7 +16,7 @@ export interface PushRoute {
    * Checks the headers of a request before its body is read.
    * @throws HttpError
    */
-  open(headers: IncomingHttpHeaders, url: string, sender?: string): Push;
+  open(headers: IncomingHttpHeaders, url: string, source?: RequestSource): Push;
 }
 
 /** One request of a {@link PushRoute}. */

@@ -15,7 +15,7 @@ const versions = new Map<string, RemoteWriteEncoding>([
 export function remoteWriteRoute(intake: SignalIntake, requestBytesMax: number): PushRoute {
   return {
     path: pushPaths.remoteWrite,
-    open(headers, _url, sender) {
+    open(headers, _url, source) {
       const encoding = versionOf(headers['content-type']);
       // Like Prometheus, expect snappy from a sender that names nothing. VictoriaMetrics' agent tries zstd first.
       const compression = headers['content-encoding'] ? bodyEncodingOf(headers, ['snappy', 'zstd']) : 'snappy';
@@ -25,7 +25,7 @@ export function remoteWriteRoute(intake: SignalIntake, requestBytesMax: number):
         encoding: isSnappy ? 'identity' : compression,
         async write(tenant, body) {
           if (isSnappy) checkSnappySize(body, requestBytesMax);
-          return responseOf(await intake.remoteWrite({ tenant, encoding, body, isSnappy, sender }));
+          return responseOf(await intake.remoteWrite({ tenant, encoding, body, isSnappy, ...source }));
         },
       };
     },

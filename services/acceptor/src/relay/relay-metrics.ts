@@ -100,8 +100,8 @@ export function relayMetrics(intake: SignalIntake, options: RelayOptions): Signa
     checkRate: intake.checkRate,
     remoteWrite: ({ body, sender, ...request }) => take(request, body, sender),
     otlp(request) {
-      const { tenant, protocol, encoding, signal, body, sender } = request;
-      return signal === 'metrics' ? take({ tenant, protocol, encoding }, body, sender) : intake.otlp(request);
+      const { tenant, protocol, encoding, signal, body, sender, origin } = request;
+      return signal === 'metrics' ? take({ tenant, protocol, encoding, origin }, body, sender) : intake.otlp(request);
     },
   };
 }

@@ -7,7 +7,7 @@ import { GrpcError, type HttpHandler, type RequestMemory, readBody, Status } fro
 import {
   anySender,
   corsHeaders,
-  httpSenderOf,
+  httpSourceOf,
   pushPaths,
   send,
   senderHeader,
@@ -86,7 +86,8 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
     const bytesMax = limits.length > 0 ? Math.max(...limits) : 64 * 2 ** 20;
     const hasSeries =
       path === pushPaths.remoteWrite || path === pushPaths.remoteWriteOrLoki || signalsByPath.get(path) === 'metrics';
-    const sender = hasSeries && acceptors().some(({ hasSenders }) => hasSenders) ? httpSenderOf(request) : undefined;
+    const source = httpSourceOf(request);
+    const sender = hasSeries && acceptors().some(({ hasSenders }) => hasSenders) ? source.sender : undefined;
     return readBody(request, { memory, tenant, bytesMax, limitName: 'acceptor.requestBytesMax' }, (body) => {
       const authorization = access.clusterKey.authorization();
       const headers = {
@@ -94,6 +95,7 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
         ...(authorization && { authorization }),
         [tenantHeader]: tenant,
         [senderHeader]: anySender, // The acceptor is chosen here.
+        'x-forwarded-for': source.origin,
       };
       const url = path + new URL(request.url!.replace(/^[^?]*/, ''), 'http://router').search;
       return pool.send({

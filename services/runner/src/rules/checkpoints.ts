@@ -2,7 +2,16 @@
 import { hash } from 'node:crypto';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { type RuleGroupRecord, type RuleStore, ruleLimits } from '@signaldb/protocol';
-import { type Alert, aliveEveryMs, allRulesOf, encodeState, type GroupEvaluator, stateOf } from '@signaldb/rules';
+import {
+  type Alert,
+  aliveEveryMs,
+  allRulesOf,
+  encodeState,
+  type GroupEvaluator,
+  observeEveryMs,
+  type StoredWatermarks,
+  stateOf,
+} from '@signaldb/rules';
 import type { Logger } from '@signaldb/runtime';
 import { Turns } from '@signaldb/runtime/async';
 
@@ -11,6 +20,8 @@ export interface CheckpointOptions {
   readonly record: RuleGroupRecord;
   /** The receivers whose receipts have to survive a failover. Alertmanager doesn't mind repeats. */
   readonly webhookIds: readonly string[];
+  /** The tenant's watermarks, if this group stores them. */
+  readonly watermarks?: () => StoredWatermarks | undefined;
   readonly logger: Logger;
   readonly now: () => number;
   /** Called if another runner has the group, or if it was deleted. */
@@ -58,7 +69,10 @@ export class Checkpoints {
       [id, rule.queryHash, rule.output, rule.removedAtMs, rule.dueMs],
       Array.from(rule.alerts, ([key, alert]) => [key, factsOf(alert)]),
     ]);
-    return hash('sha256', JSON.stringify([rules, state.ingestion]));
+    // Senders change all the time, so they count once for each period.
+    const { atMs = 0, signals = {} } = this.#options.watermarks?.() ?? {};
+    const stalls = Object.values(signals).map(({ stall }) => [stall?.sinceMs, stall?.returnedMs]);
+    return hash('sha256', JSON.stringify([rules, state.ingestion, Math.floor(atMs / observeEveryMs), stalls]));
   }
 
   /** Lets the control plane remove a deleted group. Returns whether the run may end. */
@@ -85,7 +99,8 @@ export class Checkpoints {
     const mustConfirm = this.#mustConfirm || (hasAlerts && Math.abs(aliveAtMs - this.#aliveAtMs) >= aliveEveryMs);
     this.#mustConfirm = false;
     if (digest === this.#saved && !mustConfirm) return;
-    const encoded = digest === this.#saved ? undefined : encodeState(this.#evaluator.state, ruleLimits.checkpointChars);
+    const state = { ...this.#evaluator.state, watermarks: this.#options.watermarks?.() };
+    const encoded = digest === this.#saved ? undefined : encodeState(state, ruleLimits.checkpointChars);
     let problem = encoded?.isComplete === false ? 'the group has too many alerts; aggregate its rules' : undefined;
     try {
       await store.save({ tenant, source, namespace, name, epoch, checkpoint: encoded?.text, aliveAtMs });

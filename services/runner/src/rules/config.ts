@@ -82,7 +82,7 @@ export const rulesConfig = defineConfig({
     .max(300_000)
     .default(300_000)
     .describe(
-      'The longest time between two attempts of your senders. After an outage, rules wait at most this long for their data',
+      'The longest time between two attempts of your senders. Rules wait at most this long while most senders are silent',
     ),
   removalGraceMs: z
     .number()

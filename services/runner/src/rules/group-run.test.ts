@@ -3,7 +3,7 @@ import { rulesConfig } from './config.ts';
 import { RulesCluster } from './testing/rules-cluster.ts';
 
 const down = { alert: 'Down', expr: 'down' };
-const { removalGraceMs, senderBackoffMsMax } = rulesConfig.parse({});
+const { removalGraceMs } = rulesConfig.parse({});
 
 /** A group that has run for half a minute. */
 async function running(rule: object = down) {
@@ -25,7 +25,7 @@ it('evaluates at the interval of the group, and notifies once', async () => {
 });
 
 it('makes up the evaluations that were due while the process stood still, and counts them', async () => {
-  const { cluster } = await running();
+  const { cluster } = await running({ record: 'copy', expr: 'down' });
   cluster.nowMs += 60_000;
   await cluster.pass(0);
   expect(gapsOf(cluster.timesOf('down'))).toEqual([10_000, 10_000]);
@@ -39,7 +39,7 @@ it.each([10, 54, 120])('fires a pending alert after the clock was %i minutes ahe
   cluster.stepClock(minutes * 60_000);
   await cluster.pass(6000);
   cluster.stepClock(-minutes * 60_000);
-  await cluster.pass(senderBackoffMsMax + 30_000);
+  await cluster.pass(90_000);
   expect(cluster.notifications).toEqual(['Down firing']);
 });
 

@@ -6,13 +6,14 @@ import {
   decodeState,
   encodeState,
   GroupEvaluator,
-  type GroupState,
   groupOf,
+  type Interval,
   type Neighbours,
-  type Outage,
+  observeEveryMs,
   parseDefinition,
   type RuleGroup,
   type RuleStorage,
+  type StoredWatermarks,
   stateOf,
 } from '@signaldb/rules';
 import { type Logger, WakeUp } from '@signaldb/runtime';
@@ -20,6 +21,7 @@ import { Checkpoints } from './checkpoints.ts';
 import { waitAtMost } from './clock.ts';
 import { type AlertDelivery, Notifier } from './notifier.ts';
 import { type RulesHost, siteOf } from './rules-host.ts';
+import type { WatermarkPoller } from './watermark-poller.ts';
 
 /** What the groups of one tenant share on this runner. */
 export interface TenantShare {
@@ -27,8 +29,9 @@ export interface TenantShare {
   /** How many series the other groups leave for this one. */
   seriesRoom(run: GroupRun): number;
   readonly neighbours: Neighbours;
-  /** The latest gap in ingestion that the groups have stored. Another runner may have started first after an outage. */
-  lastGap(): GroupState['ingestion'];
+  readonly poller: WatermarkPoller;
+  /** The watermarks, if this group has to store them. */
+  watermarksFor(run: GroupRun): StoredWatermarks | undefined;
   /** Reads the other groups from the control plane. Resolves to false if that fails. */
   refresh(): Promise<boolean>;
   /** Called when a run has other rules than before, or needs the supervisor's attention. */
@@ -39,17 +42,15 @@ export interface TenantShare {
 export interface Claim {
   readonly record: RuleGroupRecord;
   /** The last time in which no runner ran. */
-  readonly outage: Outage | undefined;
+  readonly outage: Interval | undefined;
 }
 
 /** How often notifications and postponed evaluations are tried again, and removed rules expire. */
 const upkeepEveryMs = 5000;
-/** A timer that is this late means that the process stood still. */
-const stallMsMin = 10_000;
+/** How often rules that wait for senders look at the watermark. */
+const waitingEveryMs = 1000;
 /** Rules wait at most this long for the rules before them, unless they read their results. */
 const inOrderMsMax = 1000;
-/** An outage that has ended longer ago doesn't concern a group that starts. */
-const outageAgeMsMax = 300_000;
 /** The state of a group has to fit into one message to the router. */
 const stateCharsMax = 3 << 20;
 const retryMsMax = 30_000;
@@ -92,27 +93,25 @@ export class GroupRun {
     this.#logger = logger;
     const site = { ...siteOf(config, tenant), repeatMs: config.repeatIntervalMs };
     const group = groupOf(parseDefinition(record.definition), config);
-    const { alertsMax, removalGraceMs, senderBackoffMsMax } = config;
+    const { alertsMax, removalGraceMs } = config;
     const receiverIds = receivers.map(({ id }) => id);
     const evaluator = new GroupEvaluator(group, {
       ...site,
       namespace,
       alertsMax,
       removalGraceMs,
-      senderBackoffMsMax,
       receiverIds,
     });
     this.evaluator = evaluator;
     const webhookIds = receivers.filter(({ kind }) => kind !== 'alertmanager').map(({ id }) => id);
     const onFenced = () => this.#onFenced();
     const store = host.controlPlane.rules;
-    this.#checkpoints = new Checkpoints(evaluator, { store, record, webhookIds, logger, now, onFenced });
+    const watermarks = () => share.watermarksFor(this);
+    this.#checkpoints = new Checkpoints(evaluator, { store, watermarks, record, webhookIds, logger, now, onFenced });
 
     const nowMs = now();
-    const isRecent = outage !== undefined && nowMs - outage.untilMs < outageAgeMsMax;
     const aliveAtMs = record.aliveAtMs || nowMs;
-    const restart = { nowMs, aliveAtMs, outage: isRecent ? outage : undefined, neighbours: share.neighbours };
-    evaluator.restore(decodeState(record.checkpoint), { ...restart, ingestion: share.lastGap() });
+    evaluator.restore(decodeState(record.checkpoint), { nowMs, aliveAtMs, outage, neighbours: share.neighbours });
     this.#lastMs = nowMs;
 
     const onReceipts = () => void this.#checkpoints?.save();
@@ -171,6 +170,11 @@ export class GroupRun {
     await this.#checkpoints?.save({ mustConfirm: true });
   }
 
+  /** Whether a rule waits for its data. Failed queries and writes are repeated less often. */
+  get #isWaiting(): boolean {
+    return this.evaluator.rules.some(({ phase, hasFailed }) => phase === 'waiting' && !hasFailed);
+  }
+
   #onFenced(): void {
     if (this.isFenced || !this.#checkpoints) return;
     this.isFenced = true;
@@ -178,7 +182,7 @@ export class GroupRun {
   }
 
   async #run(): Promise<void> {
-    const { clock, host } = this.#rules;
+    const { clock } = this.#rules;
     let upkeepAtMs = clock.now();
     while (!this.#isStopping) {
       const changed = this.#changed.next;
@@ -187,16 +191,14 @@ export class GroupRun {
         upkeepAtMs = clock.now();
       }
       const nowMs = clock.now();
-      this.evaluator.noteAcceptors(host.membership.services('acceptor').length > 0, nowMs);
       const dueMs = this.isFenced ? Infinity : this.#evaluateIfDue(nowMs);
       if (nowMs >= upkeepAtMs || upkeepAtMs > nowMs + upkeepEveryMs) {
         upkeepAtMs = nowMs + upkeepEveryMs;
         this.#catchUp();
         void this.#keepUp();
-      }
-      const wakeAtMs = Math.min(dueMs, upkeepAtMs);
+      } else if (this.#isWaiting && this.#evaluations.size === 0) this.#catchUp();
+      const wakeAtMs = Math.min(dueMs, upkeepAtMs, this.#isWaiting ? nowMs + waitingEveryMs : Infinity);
       await waitAtMost(clock, wakeAtMs - nowMs, changed);
-      if (clock.now() - wakeAtMs >= stallMsMin) this.evaluator.noteOutage({ sinceMs: nowMs, untilMs: clock.now() });
     }
     // The next runner shouldn't repeat what receivers are accepting right now.
     const saved = Promise.all([this.#notifier.idle(), ...this.#evaluations]).then(() => this.#checkpoints?.save());
@@ -252,6 +254,9 @@ export class GroupRun {
     const { clock, metrics } = this.#rules;
     const { signal } = this.#evaluating;
     const { intervalMs } = evaluator.group;
+    const { poller } = this.#share;
+    await poller.refresh(waitingEveryMs);
+    const wasWaiting = this.#isWaiting;
     const beganMs = clock.now();
     const isRepeated = timeMs === evaluator.schedule.latestMs;
     const errorsBefore = evaluator.rules.map(({ error }) => error);
@@ -262,12 +267,14 @@ export class GroupRun {
       seriesRoom: this.#share.seriesRoom(this),
       signal,
       neighbours: this.#share.neighbours,
+      watermarks: poller.watermarks,
       now: clock.now,
       overdue: overdue.promise,
       onResults: () => void this.#publish(),
     });
     cancelTimer();
     if (signal.aborted) return;
+    if (this.#isWaiting && !wasWaiting) this.#changed.wake();
     if (!isRepeated) metrics.evaluated(this.record.tenant, evaluator, clock.now() - beganMs);
     const failed = evaluator.rules.filter(({ error }, i) => error && !errorsBefore[i]);
     if (failed[0])
@@ -296,6 +303,7 @@ export class GroupRun {
   async #keepUp(): Promise<void> {
     const { evaluator } = this;
     const { now } = this.#rules.clock;
+    await this.#share.poller.refresh(observeEveryMs / 2);
     void this.#publish();
     if (this.#isKeepingUp) return;
     this.#isKeepingUp = true;

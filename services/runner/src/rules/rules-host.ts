@@ -1,5 +1,6 @@
 import { defaultTenant } from '@signaldb/access';
 import { labelsFrom } from '@signaldb/promql';
+import type { RecentArrivals, ServiceEntry } from '@signaldb/protocol';
 import { traceLink } from '@signaldb/rules';
 import type { Logger } from '@signaldb/runtime';
 import type { RunnerHost } from '../host.ts';
@@ -15,6 +16,10 @@ export interface RulesHost {
   readonly logger: Logger;
   readonly metrics: RuleMetrics;
   readonly clock: Clock;
+  readonly readArrivals: (
+    acceptor: ServiceEntry,
+    request: { tenant: string; cursor: string | undefined },
+  ) => Promise<RecentArrivals>;
   readonly receivers: readonly Receiver[];
   readonly onSent: (receiver: Receiver, error?: Error) => void;
 }

@@ -5,9 +5,11 @@ import {
   type ActionHandler,
   actionHandler,
   alertDeliveries,
+  callAction,
   type ListPart,
   manageSilences,
   previewRule,
+  recentArrivals,
   ruleStates,
 } from '@signaldb/protocol';
 import type { Metrics } from '@signaldb/runtime';
@@ -32,6 +34,8 @@ export interface Rules {
 /** How long notifications that are on their way may delay the stop. */
 const closeMsMax = 3000;
 
+/** A frozen acceptor delays evaluations by this much, until its lease ends. */
+const arrivalsTimeoutMs = 3000;
 const itemsInPartMax = 100;
 
 function* inParts({ items, warnings }: ListPart): Generator<ListPart> {
@@ -54,7 +58,16 @@ export function startRules(deps: Pick<RulesHost, 'host' | 'config' | 'logger'> &
     failing.add(receiver);
     logger.error({ kind, host, reason: error.message }, 'cannot deliver a notification, will keep trying');
   }
-  const rules: RulesHost = { ...deps, metrics, receivers: receiversOf(deps.config), onSent, clock: systemClock };
+  const readArrivals: RulesHost['readArrivals'] = async ({ location }, request) =>
+    (await callAction(deps.host.clients.get(location), recentArrivals, request, { timeoutMs: arrivalsTimeoutMs }))[0]!;
+  const rules: RulesHost = {
+    ...deps,
+    readArrivals,
+    metrics,
+    receivers: receiversOf(deps.config),
+    onSent,
+    clock: systemClock,
+  };
   const supervisor = new RuleSupervisor(rules, closing.signal, async () => {
     const [{ TenantRules }, { ClusterStorage }] = await Promise.all([
       import('./tenant-rules.ts'),

@@ -1,7 +1,7 @@
 // Evaluates the groups that fall to this runner by rendezvous hashing, and stops the others.
 import { rendezvous } from '@signaldb/cluster';
 import { evaluatesRules, type RuleGroupRecord, ruleGroupId } from '@signaldb/protocol';
-import type { Outage } from '@signaldb/rules';
+import type { Interval } from '@signaldb/rules';
 import { WakeUp } from '@signaldb/runtime';
 import { aborted, orAborted } from '@signaldb/runtime/async';
 import { waitAtMost } from './clock.ts';
@@ -29,7 +29,7 @@ export class RuleSupervisor {
   /** The versions that this release can't read, so that they aren't claimed again and again. */
   readonly #unreadable = new Map<string, number>();
   /** From the last sign of life of any runner until the start of this one. */
-  #outage: Outage | undefined;
+  #outage: Interval | undefined;
   #hasLooked = false;
   #confirmedAtMs = -Infinity;
   #isStopping = false;

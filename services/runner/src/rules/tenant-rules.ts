@@ -5,16 +5,19 @@ import {
   decodeState,
   type GroupState,
   groupOf,
+  type Interval,
   type Neighbours,
   neighboursIn,
   parseDefinition,
   type Rule,
   type RuleStorage,
+  TenantWatermarks,
 } from '@signaldb/rules';
 import { succeeds } from '@signaldb/runtime/async';
 import { type Claim, GroupRun, type TenantShare } from './group-run.ts';
 import { QueryScheduler } from './query-scheduler.ts';
 import type { RulesHost } from './rules-host.ts';
+import { WatermarkPoller } from './watermark-poller.ts';
 
 /** Creates the storage of one evaluation. */
 export type StorageFactory = (options: {
@@ -32,6 +35,8 @@ interface StoredGroup {
 
 /** Rules with a backlog may be waiting for those of another runner. */
 const waitingEveryMs = 2000;
+/** An outage that has ended longer ago doesn't concern a group that starts. */
+const outageAgeMsMax = 60_000;
 
 export class TenantRules {
   readonly runs = new Set<GroupRun>();
@@ -44,6 +49,7 @@ export class TenantRules {
   #index: Neighbours | undefined;
   #refreshing: Promise<boolean> | undefined;
   #refreshedAtMs = -Infinity;
+  #poller: WatermarkPoller | undefined;
 
   constructor(tenant: string, rules: RulesHost, storage: StorageFactory) {
     this.#tenant = tenant;
@@ -54,6 +60,9 @@ export class TenantRules {
 
   /** Starts a group. @throws Error if this release can't read it */
   start(claim: Claim, closing: AbortSignal, onChange: () => void): GroupRun {
+    const outage = this.#recentOutage(claim.outage);
+    this.#poller ??= this.#resumeWatermarks(outage);
+    const poller = this.#poller;
     const share: TenantShare = {
       storage: (options) => this.#storage({ ...options, scheduler: this.#scheduler }),
       seriesRoom: (own) =>
@@ -65,18 +74,15 @@ export class TenantRules {
         this.#index ??= neighboursIn(this.#groups());
         return this.#index(name);
       },
-      lastGap: () =>
-        Array.from(this.#stored.values(), (stored) => stateOf(stored).ingestion).reduce(
-          (last, gap) => ((gap?.untilMs ?? 0) > (last?.untilMs ?? 0) ? gap : last),
-          undefined,
-        ),
+      poller,
+      watermarksFor: (own) => (own === this.runs.values().find(hasCheckpoints) ? poller.watermarks.stored : undefined),
       refresh: () => this.#refresh(),
       onChange: () => {
         this.#index = undefined;
         if (run.isFenced) onChange();
       },
     };
-    const run: GroupRun = new GroupRun(claim, share, this.#rules, closing);
+    const run: GroupRun = new GroupRun({ ...claim, outage }, share, this.#rules, closing);
     this.runs.add(run);
     this.#index = undefined;
     void run.ended.then(() => {
@@ -85,6 +91,23 @@ export class TenantRules {
       this.#refreshedAtMs = -Infinity;
     });
     return run;
+  }
+
+  /** Another runner may have started first after an outage, so the outages that groups have stored count too. */
+  #recentOutage(own: Interval | undefined): Interval | undefined {
+    const nowMs = this.#rules.clock.now();
+    return [own, ...Array.from(this.#stored.values(), (stored) => stateOf(stored).ingestion)]
+      .flatMap((gap) => (gap ? [{ sinceMs: gap.sinceMs, untilMs: gap.untilMs ?? nowMs }] : []))
+      .filter(({ untilMs }) => nowMs - untilMs < outageAgeMsMax)
+      .sort((a, b) => a.sinceMs - b.sinceMs)[0];
+  }
+
+  #resumeWatermarks(outage: Interval | undefined): WatermarkPoller {
+    const { config, clock } = this.#rules;
+    const [newest = { atMs: outage?.sinceMs ?? clock.now(), signals: {} }] = [...this.#stored.values()]
+      .flatMap((stored) => stateOf(stored).watermarks ?? [])
+      .sort((a, b) => b.atMs - a.atMs);
+    return new WatermarkPoller(this.#tenant, this.#rules, new TenantWatermarks(config.senderBackoffMsMax, newest));
   }
 
   /** Reads the tenant's groups. @throws GrpcError if the control plane is unavailable */
@@ -134,6 +157,8 @@ export class TenantRules {
     for (const stored of elsewhere.values()) yield { rules: rulesOf(stored), state: stateOf(stored) };
   }
 }
+
+const hasCheckpoints = ({ isFenced, record }: GroupRun): boolean => !isFenced && record.deletedAtMs === undefined;
 
 /** A later release may have written a group. The runner that claims it reports that. */
 function orIfUnreadable<T>(read: () => T, fallback: T): T {

@@ -63,10 +63,12 @@ export async function getRules(filter: Params, signal?: AbortSignal): Promise<{ 
   return { rules, warnings };
 }
 
-/** The alerts that SignalDB raises for groups that keep failing. They belong to no rule. */
+/** The alerts that SignalDB raises for groups that keep failing or waiting. They belong to no rule. */
 export async function getFailureAlerts(signal: AbortSignal): Promise<Alert[]> {
   const { data } = await getJson<{ data: { alerts: Alert[] } }>('prometheus/api/v1/alerts', {}, signal);
-  return data.alerts.filter(({ labels }) => labels.alertname === 'SignalDBRuleFailing');
+  return data.alerts.filter(({ labels }) =>
+    ['SignalDBRuleFailing', 'SignalDBRulesWaiting'].includes(labels.alertname!),
+  );
 }
 
 export async function getHistory(rule: Rule, signal: AbortSignal) {

@@ -42,6 +42,17 @@ export class WordsColumn extends NullableColumn implements Column {
     return high * 2 ** 32;
   }
 
+  /** The greatest of the signed integers of some rows, as a double. 0 if none is positive. */
+  max(from: number, to: number): number {
+    const words = this.#words;
+    let max = 0;
+    for (let row = from; row < to; row++) {
+      const value = words[row * 2 + 1]! * 2 ** 32 + (words[row * 2]! >>> 0);
+      if (value > max) max = value;
+    }
+    return max;
+  }
+
   protected resizeValues(capacity: number): void {
     this.#words = resized(this.#words, capacity * 2);
   }

@@ -1,22 +1,20 @@
 import { hash } from 'node:crypto';
 import type { Rule } from '../files/rule-group.ts';
+import type { Alerts } from './alerts.ts';
+import type { Progress } from './progress.ts';
 import { RuleEvaluator } from './rule-evaluator.ts';
 import type { RuleState } from './rule-state.ts';
 import type { Producer } from './write-batch.ts';
 
 /** A rule with its state. */
-export interface ActiveRule extends RuleState, Producer {
+export interface ActiveRule extends Omit<RuleState, keyof Progress>, Progress, Producer {
   evaluator: RuleEvaluator;
   /** Whether an earlier evaluator may have written series that `written` lacks. */
   hasUnknownSeries?: boolean;
-  /** The time of the evaluation that is running, when it began, and how many later ones the rule has missed since. */
-  running?: { readonly timeMs: number; readonly beganMs: number; missed: number } | undefined;
-  /** How many evaluations in a row have taken longer than the interval. */
-  slowRuns?: number;
-  /** Since when the rule has been waiting for data. */
-  waitingSinceMs?: number | undefined;
-  /** Since when the rule has missed evaluations because it is slow. */
-  lateSinceMs?: number | undefined;
+  /** Whether its last query or write has failed. */
+  hasFailed?: boolean;
+  /** The cursor that runs ahead while the rule waits, and the alerts that it has found. */
+  early?: { dueMs: number; alerts: Alerts; isRunning?: boolean } | undefined;
 }
 
 export const queryHashOf = ({ type, name, labels, expr }: Rule): string =>
@@ -46,6 +44,7 @@ export function takeStates<State extends RuleState>(
 }
 
 export const activeRuleOf = (rule: Rule): ActiveRule => ({
+  phase: 'current',
   name: rule.name,
   queryHash: queryHashOf(rule),
   evaluator: new RuleEvaluator(rule),

@@ -96,7 +96,9 @@ export function ended(alert: Alert, timeMs: number): Alert | undefined {
   return { ...alert, resolvedAtMs: alert.resolvedAtMs ?? timeMs };
 }
 
-function afterMiss(alert: Alert, { timeMs, keepFiringForMs, isIncomplete }: Step): Alert | undefined {
+function afterMiss(alert: Alert, { timeMs, keepFiringForMs, isIncomplete, isReplayed }: Step): Alert | undefined {
+  // It has fired ahead of the watermark.
+  if (isReplayed && timeMs < (alert.firedAtMs ?? 0)) return alert;
   if (isIncomplete && stateOf(alert) === 'firing') return alert;
   if (stateOf(alert) !== 'firing' || keepFiringForMs === 0) return ended(alert, timeMs);
   const kept = { ...alert, keepFiringSinceMs: alert.keepFiringSinceMs ?? timeMs };

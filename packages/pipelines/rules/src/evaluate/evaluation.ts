@@ -2,33 +2,23 @@
 // at the same time, and each waits only for the earlier rules whose metrics it names.
 // A rule whose data is still on its way isn't evaluated. It gets the same time again later.
 
-import { matchesMissingData } from '../files/missing-data.ts';
+import { matchesMissingData, readsLastSamples } from '../files/missing-data.ts';
+import type { Rule } from '../files/rule-group.ts';
+import type { Sample } from '../templates/alert-template.ts';
+import { lagMsMax } from '../watermark/senders.ts';
+import type { Watermark } from '../watermark/signal-watermark.ts';
+import type { Watermarks } from '../watermark/tenant-watermarks.ts';
 import type { ActiveRule } from './active-rule.ts';
-import { nextAlerts } from './alerts.ts';
-import { advance, missedText, type Schedule } from './backlog.ts';
-import {
-  type Completeness,
-  confirm,
-  type DataState,
-  expectBy,
-  interrupt,
-  isInGap,
-  phaseAt,
-  recover,
-} from './completeness.ts';
-import { failureRuleOf } from './failure-alert.ts';
+import { type Match, nextAlerts } from './alerts.ts';
 import { chainOf, hasInput, maySelectSeries, type Neighbour, type Neighbours } from './neighbours.ts';
+import { closeGap, isInGap, openGap } from './output-gap.ts';
+import { failureMsMin, waitingText } from './own-alerts.ts';
 import { leftSeries, type ScheduledGroup } from './own-series.ts';
+import { dispatch, type Schedule } from './progress.ts';
 import { type SeriesMap, type Site, seriesOfAlerts } from './rule-evaluator.ts';
 import type { RuleState } from './rule-state.ts';
-import {
-  NoCapacityError,
-  RejectedSamplesError,
-  type RuleStorage,
-  UnavailableError,
-  type WrittenSample,
-} from './storage.ts';
-import { Views } from './views.ts';
+import { NoCapacityError, RejectedSamplesError, type RuleStorage, UnavailableError } from './storage.ts';
+import { type DataState, Views } from './views.ts';
 import { labelsOf, WriteBatch } from './write-batch.ts';
 
 export interface GroupOptions extends Site {
@@ -39,8 +29,6 @@ export interface GroupOptions extends Site {
   readonly receiverIds?: readonly string[];
   /** How long the alerts of a removed rule wait for its return. Default: 0. */
   readonly removalGraceMs?: number;
-  /** The longest time between two attempts of a sender. Default: 5 minutes. */
-  readonly senderBackoffMsMax?: number;
 }
 
 /** What the caller of an evaluation supplies. Without a clock, the rules run in order however long they take. */
@@ -51,6 +39,8 @@ export interface Bounds {
   readonly signal?: AbortSignal;
   /** The rules of the tenant, the group's own included. */
   readonly neighbours?: Neighbours;
+  /** Without them, all data counts as complete. */
+  readonly watermarks?: Watermarks;
   readonly now?: () => number;
   /** Resolves when rules shouldn't wait for each other any longer. */
   readonly overdue?: Promise<void>;
@@ -63,11 +53,6 @@ export interface EvaluatedGroup {
   readonly group: ScheduledGroup;
   readonly options: GroupOptions;
   readonly schedule: Schedule;
-  ingestion: Completeness;
-  /** Why the last write has failed. */
-  writeError: string | undefined;
-  /** The beginning of the last gap in ingestion that a lack of capacity has caused. */
-  shortageSinceMs?: number | undefined;
 }
 
 /** What a rule writes, and how its state changes afterwards. */
@@ -78,14 +63,15 @@ interface Outcome {
 
 /** PromQL finds a sample for this long. */
 export const lookbackMs = 300_000;
-/** A rule reports a wait for data that outlasts any sender's backoff. */
-const quietWaitMsMax = 6 * 60_000;
+/** A rule reports a wait for data after this time. After an outage of SignalDB, senders first get time for a retry. */
+const quietWaitMsMax = 120_000;
+const retryMsMax = 45_000;
 /** After this time it goes on without the data, so that a lasting failure can't suppress alerts. */
 const waitMsMax = 15 * 60_000;
 const errorCharsMax = 1000;
 
 export class Evaluation {
-  readonly batch = new WriteBatch((samples) => this.#write(samples));
+  readonly batch = new WriteBatch((samples) => this.#storage.write(samples, this.#sampleTimeMs));
   readonly #owner: EvaluatedGroup;
   readonly #timeMs: number;
   /** The time of the queries and of the written samples. */
@@ -115,7 +101,7 @@ export class Evaluation {
 
   /** Evaluates rules that aren't running. The last results wait in `batch`. */
   async run(due: readonly ActiveRule[], beganMs: number): Promise<void> {
-    for (const active of due) active.running = { timeMs: this.#timeMs, beganMs, missed: 0 };
+    for (const active of due) dispatch(active, { type: 'start', timeMs: this.#timeMs, beganMs });
     this.#open = new Set(due);
     this.#views = new Views(due, (active) => this.#dataOf(active));
     const overdue = this.#bounds.overdue?.then(() => {
@@ -147,94 +133,70 @@ export class Evaluation {
     try {
       this.#bounds.signal?.throwIfAborted();
       const results = await (evaluator.rule.type === 'recording' ? this.#record(active) : this.#alert(active));
-      if (!results) return this.#postpone(active);
+      if (!results) return this.#end(active, 'postpone', this.#waitError(active), true);
       active.durationMs = performance.now() - beganMs;
       this.#seriesRoom -= results.series.size;
       const onWritten = (error?: Error) => {
         const hasFailed = error !== undefined && !(error instanceof RejectedSamplesError);
         if (!this.#bounds.signal?.aborted) results.onWritten(hasFailed);
-        if (hasFailed && this.#dataOf(active) === 'awaited') this.#postpone(active);
-        else this.#finish(active, error && `cannot write the results: ${error.message}`);
+        active.hasFailed = hasFailed;
+        // A page doesn't wait for the series ALERTS. A lack of capacity can last, so recordings soon go on too.
+        const limitMs = error instanceof NoCapacityError ? failureMsMin(this.#owner.group) : waitMsMax;
+        const isRepeated = hasFailed && evaluator.rule.type === 'recording' && this.#waitedMs(active) < limitMs;
+        if (hasFailed && !isRepeated) interruptOutput(active, this.#sampleTimeMs);
+        this.#end(
+          active,
+          isRepeated ? 'postpone' : 'finish',
+          error && `cannot write the results: ${error.message}`,
+          hasFailed,
+        );
       };
       if (results.series.size + active.written.size > 0) this.#views?.noteResults(active);
       await this.batch.add(active, { series: results.series, metrics: evaluator.outputs, onWritten });
     } catch (error) {
       active.durationMs = performance.now() - beganMs;
-      if (error instanceof UnavailableError || this.#bounds.signal?.aborted) this.#postpone(active, error as Error);
-      else {
-        interruptOutput(active, this.#sampleTimeMs);
-        this.#finish(active, (error as Error).message);
-      }
+      active.hasFailed = true;
+      const isRepeated = error instanceof UnavailableError || this.#bounds.signal?.aborted;
+      if (!isRepeated) interruptOutput(active, this.#sampleTimeMs);
+      this.#end(active, isRepeated ? 'postpone' : 'finish', (error as Error).message);
     }
     if (this.#isOverdue) await this.#publish();
   }
 
-  /** The rule has to make this evaluation again. */
-  #postpone(active: ActiveRule, failure?: Error): void {
-    const { ingestion, writeError = 'no acceptor is available' } = this.#owner;
-    const nowMs = this.#bounds.now();
-    active.dueMs = this.#timeMs;
-    if (!failure) active.waitingSinceMs ??= nowMs;
-    let error = failure?.message;
-    if (phaseAt(ingestion, nowMs) === 'interrupted') error ??= `cannot write the results: ${writeError}`;
-    else if (this.#waitedMs(active) > quietWaitMsMax)
-      error ??= 'the rule is waiting for its data; check the acceptors and the recording rules that it reads';
-    this.#end(active, error);
-  }
-
-  #finish(active: ActiveRule, error: string | undefined): void {
-    if (this.#bounds.signal?.aborted) active.dueMs = this.#timeMs;
-    else {
-      if (!this.#isAwaited(active)) active.waitingSinceMs = undefined;
-      active.evaluatedAtMs = this.#timeMs;
-      const { schedule } = this.#owner;
-      const dropsBacklog = advance(active, schedule, this.#bounds.now());
-      const leavesGap = dropsBacklog && active.dueMs! - this.#timeMs > lookbackMs;
-      if (leavesGap) interruptOutput(active, this.#sampleTimeMs + schedule.intervalMs);
-    }
-    this.#end(active, error);
-  }
-
-  #end(active: ActiveRule, error: string | undefined): void {
-    const { missed } = active.running!;
-    active.running = undefined;
+  #end(active: ActiveRule, type: 'postpone' | 'finish', failure?: string, mustWait = false): void {
+    const { schedule } = this.#owner;
+    const { signal, now } = this.#bounds;
+    const wasLate = active.running!.beganMs - this.#timeMs >= schedule.intervalMs;
+    const isBlocked = mustWait || this.#isAwaited(active);
+    const error = failure?.slice(0, errorCharsMax);
     this.#open.delete(active);
-    if (this.#bounds.signal?.aborted) return;
-    if (error !== undefined || missed === 0) active.lateSinceMs = undefined;
-    else active.lateSinceMs ??= this.#bounds.now();
-    active.error = error?.slice(0, errorCharsMax) ?? (missed > 0 ? missedText(missed) : undefined);
+    dispatch(active, signal?.aborted ? { type: 'abort' } : { type, schedule, nowMs: now(), isBlocked, error });
+    if (active.phase !== 'waiting') active.early = undefined;
+    if (active.phase === 'too-slow' && wasLate && active.dueMs! - this.#timeMs > lookbackMs)
+      interruptOutput(active, this.#sampleTimeMs + schedule.intervalMs);
   }
 
-  /** If SignalDB can't take the results of rules, it can't take the data of senders either. */
-  async #write(samples: readonly WrittenSample[]): Promise<void> {
-    const owner = this.#owner;
-    const { now, signal } = this.#bounds;
-    let hasFailed = false;
-    try {
-      await this.#storage.write(samples, this.#sampleTimeMs);
-    } catch (error) {
-      hasFailed = !(error instanceof RejectedSamplesError);
-      owner.writeError = (error as Error).message;
-      if (error instanceof NoCapacityError) owner.shortageSinceMs = interrupt(owner.ingestion, this.#timeMs).sinceMs;
-      throw error;
-    } finally {
-      if (!hasFailed) owner.writeError = undefined;
-      if (!signal?.aborted)
-        owner.ingestion = hasFailed
-          ? interrupt(owner.ingestion, this.#timeMs)
-          : recover(owner.ingestion, now(), owner.options.senderBackoffMsMax);
+  /** Undefined while the wait is ordinary. */
+  #waitError(active: ActiveRule): string | undefined {
+    const { watermarks, now } = this.#bounds;
+    if (watermarks?.isUnreachable) return 'cannot write the results: no acceptor is available';
+    for (const signal of active.evaluator.signals) {
+      const stall = watermarks?.of(signal).stall;
+      if (!stall) continue;
+      if (now() - stall.silentSinceMs <= quietWaitMsMax || now() - stall.resumedMs <= retryMsMax) return undefined;
+      return `${waitingText}: most senders of ${signal} have been silent since ${new Date(stall.silentSinceMs).toISOString()}; check them, the ingress and the routers`;
     }
+    return this.#waitedMs(active) > quietWaitMsMax
+      ? `${waitingText}; check the recording rules that it reads`
+      : undefined;
   }
 
   get #isReplayed(): boolean {
     return this.#timeMs < this.#owner.schedule.latestMs;
   }
 
-  /** A lack of capacity often comes with an incident, so rules wait only until it is reported as a failure. */
-  get #waitMsMax(): number {
-    const { ingestion, shortageSinceMs, group } = this.#owner;
-    const isShortage = isInGap(ingestion, this.#timeMs) && ingestion!.sinceMs === shortageSinceMs;
-    return isShortage ? failureRuleOf(group).forMs : waitMsMax;
+  #watermarksOf({ evaluator }: ActiveRule): Watermark[] {
+    return evaluator.signals.flatMap((signal) => this.#bounds.watermarks?.of(signal) ?? []);
   }
 
   #waitedMs({ waitingSinceMs }: ActiveRule): number {
@@ -242,10 +204,10 @@ export class Evaluation {
   }
 
   /** Whether senders or recording rules have yet to deliver data of this time. */
-  #isAwaited({ evaluator, dueMs }: ActiveRule): boolean {
-    const { ingestion } = this.#owner;
-    const { now, neighbours } = this.#bounds;
-    if (isInGap(ingestion, this.#timeMs) && isInGap(ingestion, now())) return evaluator.readsData;
+  #isAwaited(active: ActiveRule): boolean {
+    const { evaluator, dueMs } = active;
+    const { neighbours } = this.#bounds;
+    if (this.#watermarksOf(active).some(({ timeMs }) => timeMs < this.#timeMs)) return true;
     // A rule that catches up may reach the present while its input is running on time.
     const openMs = (input: Pick<ActiveRule, 'dueMs' | 'running'>) =>
       input.dueMs ?? (dueMs === undefined ? undefined : input.running?.timeMs);
@@ -258,20 +220,27 @@ export class Evaluation {
   }
 
   #dataOf(active: ActiveRule): DataState {
-    if (this.#isAwaited(active)) return this.#waitedMs(active) < this.#waitMsMax ? 'awaited' : 'incomplete';
+    if (this.#isAwaited(active)) return this.#waitedMs(active) < waitMsMax ? 'awaited' : 'incomplete';
     const { evaluator } = active;
     const hasGap = (input: Neighbour['state']) =>
       isInGap(input.output, this.#sampleTimeMs) && maySelectSeries(evaluator.rule, input);
-    const mayBeLost =
-      isInGap(this.#owner.ingestion, this.#timeMs) || hasInput(evaluator, this.#bounds.neighbours, hasGap);
+    const mayBeLost = this.#isInHole(active) || hasInput(evaluator, this.#bounds.neighbours, hasGap);
     const wasClockSetBack = this.#timeMs > this.#owner.schedule.latestMs;
-    return (mayBeLost || wasClockSetBack) && evaluator.readsData ? 'incomplete' : 'complete';
+    return mayBeLost || wasClockSetBack ? 'incomplete' : 'complete';
+  }
+
+  /** Whether senders have dropped data that the query would read. */
+  #isInHole(active: ActiveRule): boolean {
+    const holes = this.#watermarksOf(active).flatMap((watermark) => watermark.holes);
+    if (holes.length === 0) return false;
+    // A hole begins up to one interval after the last sample.
+    const bridgedMs = readsLastSamples(active.evaluator.rule) ? lookbackMs - lagMsMax : 0;
+    return holes.some(({ sinceMs, untilMs }) => this.#timeMs >= sinceMs + bridgedMs && this.#sampleTimeMs < untilMs);
   }
 
   /** Undefined if the data is awaited. That is checked before and after the query, because others write meanwhile. */
   async #query(active: ActiveRule) {
     const { rule } = active.evaluator;
-    const { limit } = this.#owner.group;
     const before = this.#dataOf(active);
     if (before === 'awaited') return undefined;
     const { language, expr, rangeMs } = rule;
@@ -284,11 +253,7 @@ export class Evaluation {
     const { length } = samples;
     if (length > Math.max(0, this.#seriesRoom))
       throw new Error(`with these ${length} series, the tenant's rules exceed rules.seriesMax; aggregate the query`);
-    const { alertsMax } = this.#owner.options;
-    if (rule.type === 'alerting' && length > alertsMax)
-      throw new Error(`${length} alerts exceed the limit of ${alertsMax} (rules.alertsMax); aggregate the query`);
-    if (limit > 0 && length > limit)
-      throw new Error(`exceeded limit of ${limit} with ${length} ${rule.type === 'alerting' ? 'alerts' : 'series'}`);
+    checkResultSize(rule, length, this.#owner);
     return { samples, isComplete: before === 'complete' && after === 'complete' };
   }
 
@@ -299,7 +264,7 @@ export class Evaluation {
     if (!result) return undefined;
     const series = active.evaluator.record(result.samples);
     const timeMs = this.#sampleTimeMs;
-    if (!result.isComplete) active.output = expectBy(active.output, timeMs, timeMs + lookbackMs);
+    if (!result.isComplete) active.output = openGap(active.output, timeMs, timeMs + lookbackMs);
     // If an earlier evaluator has written this evaluation, a second write would duplicate its rows.
     const isWritten =
       left?.size === series.size && [...series.keys()].every((key) => left.get(key)?.evaluatedAtMs === this.#timeMs);
@@ -307,7 +272,7 @@ export class Evaluation {
     if (isWritten) active.written = new Map();
     const onWritten = (hasFailed: boolean) => {
       if (isWritten) active.written = labelsOf(series);
-      if (!hasFailed && result.isComplete) active.output = confirm(active.output, timeMs);
+      if (!hasFailed && result.isComplete) active.output = closeGap(active.output, timeMs);
     };
     return { series: isWritten ? new Map() : series, onWritten };
   }
@@ -330,9 +295,7 @@ export class Evaluation {
     const { rule } = active.evaluator;
     const { options } = this.#owner;
     const timeMs = this.#timeMs;
-    const language = rule.language === 'logql' ? 'logql' : 'promql';
-    const query = (expr: string) => this.#storage.query({ language, expr, rangeMs: 0, timeMs });
-    const matches = await active.evaluator.match(result.samples, { ...options, timeMs, query }, this.#storage.pause);
+    const matches = await matchesOf(active, result.samples, { ...options, timeMs }, this.#storage);
     const isReplayed = this.#isReplayed;
     const step = { ...rule, timeMs, matches, isReplayed, receiverIds: options.receiverIds ?? [] };
     const alertsIf = (isIncomplete: boolean) => {
@@ -342,19 +305,39 @@ export class Evaluation {
       return nextAlerts(active.alerts, { ...step, forMs, isIncomplete });
     };
     const next = alertsIf(!result.isComplete);
+    // If SignalDB can't take the results of rules, it can't take the data of senders either.
     const onWritten = (hasFailed: boolean) => {
-      if (!hasFailed || this.#dataOf(active) !== 'awaited') active.alerts = next;
-      // The evaluation will be repeated. The last data before a failure may show its cause, so that doesn't wait.
-      else if (rule.forMs === 0) active.alerts = alertsIf(true);
+      active.alerts = hasFailed && active.evaluator.signals.length > 0 ? alertsIf(true) : next;
     };
     return { series: seriesOfAlerts(next), onWritten };
   }
 }
 
+/** @throws Error if a result has more series than the rule's limits allow */
+export function checkResultSize({ type }: Rule, length: number, { group, options }: EvaluatedGroup): void {
+  const { limit } = group;
+  if (type === 'alerting' && length > options.alertsMax)
+    throw new Error(`${length} alerts exceed the limit of ${options.alertsMax} (rules.alertsMax); aggregate the query`);
+  if (limit > 0 && length > limit)
+    throw new Error(`exceeded limit of ${limit} with ${length} ${type === 'alerting' ? 'alerts' : 'series'}`);
+}
+
+/** Expands the templates of an alerting rule for each sample. */
+export function matchesOf(
+  { evaluator }: ActiveRule,
+  samples: readonly Sample[],
+  scope: Site & { readonly timeMs: number },
+  storage: RuleStorage,
+): Promise<Map<string, Match>> {
+  const language = evaluator.rule.language === 'logql' ? 'logql' : 'promql';
+  const query = (expr: string) => storage.query({ language, expr, rangeMs: 0, timeMs: scope.timeMs });
+  return evaluator.match(samples, { ...scope, query }, storage.pause);
+}
+
 /** Notes that a recording rule's series lack samples from this time on, so that alerts on them don't resolve. */
 function interruptOutput(active: ActiveRule, timeMs: number): void {
   if (active.evaluator.rule.type === 'recording' && active.written.size > 0)
-    active.output = interrupt(active.output, timeMs);
+    active.output = openGap(active.output, timeMs);
 }
 
 /** Those of the metrics that a rule's query names or selects by a pattern. */

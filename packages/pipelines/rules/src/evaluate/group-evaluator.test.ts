@@ -160,6 +160,7 @@ describe('recordings', () => {
       undefined,
       expect.stringContaining('rules.seriesMax'),
       undefined,
+      undefined,
     ]);
   });
 
@@ -199,19 +200,19 @@ describe('a failure of SignalDB resolves no alert', () => {
     const world = simulate(rules, ['load 1 0x9']);
     await world.run(1);
     world.failing = failing;
-    expect(await world.run(4, -2)).toBe(during);
+    expect(await world.run(4, rules.length - 1)).toBe(during);
     world.failing = undefined;
-    expect(await world.run(2, -2)).toBe(after);
+    expect(await world.run(2, rules.length - 1)).toBe(after);
   });
 
-  test('writes, until senders have had time to catch up', async () => {
+  test('writes', async () => {
     const world = simulate([high], ['load 1 1 0x9']);
     await world.run(1);
     world.failing = /write/;
     expect(await world.run(4)).toBe('ffff');
     expect(world.evaluator.rules[0]!.error).toBe('cannot write the results: no acceptor');
     world.failing = undefined;
-    expect(await world.run(6)).toBe('fffffr');
+    expect(await world.run(1)).toBe('r');
   });
 
   test('but not a tenant’s limit that rejects some of the results', async () => {
@@ -222,21 +223,18 @@ describe('a failure of SignalDB resolves no alert', () => {
     expect([...world.evaluator.rules[1]!.alerts.values()].map(stateOf)).toEqual(['firing']);
   });
 
-  test.each([
-    ['a firing alert', {}, 'f', 'r'],
-    ['a pending alert', { for: '9m' }, 'p', '-'],
-  ])('a write that fails just when the data of %s is missing', async (_, fields, held, ended) => {
-    const world = simulate([{ ...high, ...fields }], ['load 1 stale']);
+  test('a write that fails just when its data is missing', async () => {
+    const world = simulate([high], ['load 1 stale']);
     await world.run(1);
     world.failing = /write/;
-    expect(await world.run(1)).toBe(held);
+    expect(await world.run(1)).toBe('f');
     world.failing = undefined;
-    expect(await world.run(3)).toBe(held + held + ended);
+    expect(await world.run(1)).toBe('r');
   });
 
   test.each([
-    ['queries and writes together, until senders have caught up', 'load', /load|write/, 1, 'ffrr'],
-    ['but failed queries delay nothing', 'job:load', /load/, 4, 'rrrr'],
+    ['queries and writes together', 'load', /load|write/, 1, 'rrrr'],
+    ['queries alone', 'job:load', /load/, 4, 'rrrr'],
   ])('%s', async (_, metric, failing, failures, after) => {
     const world = simulate([{ alert: 'A', expr: metric }], [`${metric} 1 stale`]);
     await world.run(1);
@@ -274,11 +272,11 @@ describe('a failure of SignalDB resolves no alert', () => {
   test('and raises an alert that names the cause', async () => {
     const world = simulate([high], []);
     world.failing = /load/;
-    expect(await world.run(2, -1)).toBe('pf');
+    expect(await world.run(2, 1)).toBe('pf');
     expect([...world.evaluator.rules[1]!.alerts.values()][0]!.annotations.description).toBe('High: no querier');
     expect(await world.read('ALERTS')).toEqual(['ALERTS SignalDBRuleFailing firing shop file critical 1']);
     world.failing = undefined;
-    expect(await world.run(1, -1)).toBe('r');
+    expect(await world.run(1, 1)).toBe('r');
   });
 });
 
@@ -286,7 +284,7 @@ describe('while writes fail', () => {
   test.each([
     ['the last data still fires an alert', high, 'ff'],
     ['a rule without data goes on', { alert: 'A', expr: 'vector(1)', for: '1m' }, 'pf'],
-    ['other rules wait for 15 minutes', { ...high, for: '1m' }, `${'-'.repeat(15)}ff`],
+    ['a page does not wait for its series', { ...high, for: '1m' }, 'pf'],
   ])('%s', async (_, rule, states) => {
     const world = simulate([rule], ['load 1x30']);
     world.failing = /write/;
@@ -296,10 +294,14 @@ describe('while writes fail', () => {
 });
 
 test('on a full disk or beyond the rate limit, rules go on after a minute, and resolve nothing', async () => {
-  const world = simulate([{ ...high, for: '1m' }], ['load 1 1 1 0']);
+  const rules = [
+    { record: 'copy', expr: 'load' },
+    { ...high, expr: 'load > 0 or copy > 9', for: '1m' },
+  ];
+  const world = simulate(rules, ['load 1 1 1 0']);
   await world.run(1);
   world.storage.write = () => Promise.reject(new NoCapacityError('the disk is full'));
-  expect(await world.run(4)).toBe('pfff');
+  expect(await world.run(4, 1)).toBe('pfff');
 });
 
 test('a rejected series holds back no alert', async () => {
@@ -327,31 +329,32 @@ test.each([
 });
 
 describe('another evaluator', () => {
-  function failOver(world: ReturnType<typeof simulate>, skippedMinutes: number): void {
+  function failOver(world: ReturnType<typeof simulate>, skippedMinutes: number, hasHole = false): void {
     const [state, aliveAtMs] = [decodeState(encodeState(world.evaluator.state).text), world.nowMs];
     world.nowMs += skippedMinutes * minute;
     world.evaluator = world.create();
     const nowMs = world.nowMs + 1000;
-    world.evaluator.restore(state, { aliveAtMs, nowMs, outage: { sinceMs: aliveAtMs, untilMs: nowMs } });
+    const outage = { sinceMs: aliveAtMs, untilMs: nowMs };
+    world.evaluator.restore(state, { aliveAtMs, nowMs, outage });
+    if (hasHole) world.watermark = { timeMs: Infinity, holes: [{ ...outage, untilMs: nowMs + minute }] };
   }
 
   test.each([
     ['counts a failover for a pending alert', { for: '4m' }, '1x9', 1, 'pf'],
-    ['counts an outage in which the condition has held', { for: '15m' }, '1x30', 10, 'pppppf'],
-    ['does not count the evaluations that it drops', { for: '25m' }, '1x60', 30, 'ppppppppf'],
-    ['lets no spikes add up', { for: '3m' }, '0 1 0 1 0 1 0 1 0', 2, 'pppp-'],
-    ['starts a pending alert over after hours', { for: '22m' }, '1x300', 200, '-----ppf'],
+    ['counts an outage in which the condition has held', { for: '15m' }, '1x30', 10, 'pppf'],
+    ['does not count the evaluations that it drops', { for: '25m' }, '1x60', 30, 'pppf'],
+    ['lets no spikes add up', { for: '3m' }, '0 1 0 1 0 1 0 1 0', 2, '-p-p-'],
+    ['starts a pending alert over after hours', { for: '22m' }, '1x300', 200, 'ppf'],
     ['keeps a firing alert after hours', { for: '1m' }, '1x300', 200, 'f'],
     ['resolves an alert that has ended during a failover', {}, '1 1 0', 0, 'r'],
-    ['waits for the senders after an outage', {}, '1 1', 10, 'fffffr'],
-    ['raises no alert for data that a sender has dropped', { expr: 'absent(load)' }, '1 1 _x7 1x9', 6, '------'],
-    ['raises an alert for data that stays absent', { expr: 'absent(load)' }, '1 1', 6, '-----f'],
-    ['makes up the evaluations of an outage', {}, '0 0 1 0x9', 2, '---rr'],
+    ['raises no alert for data that a sender has dropped', { expr: 'absent(load)' }, '1 1 _x7 1x9', 6, 'p-----'],
+    ['raises an alert for data that stays absent', { expr: 'absent(load)' }, '1 1', 6, 'pf'],
+    ['makes up the evaluations of an outage', {}, '0 0 1 0x9', 2, 'r'],
     ['continues keep_firing_for', { keep_firing_for: '2m' }, '1 0x9', 0, 'fr'],
   ])('%s', async (_, fields, values, skipped, states) => {
     const world = simulate([{ ...high, ...fields }], [`load ${values}`]);
     await world.run(2);
-    failOver(world, skipped);
+    failOver(world, skipped, 'expr' in fields);
     expect(await world.run(states.length)).toBe(states);
   });
 
@@ -376,19 +379,11 @@ describe('another evaluator', () => {
       ];
       const world = simulate(rules, ['orders 1 2 _x4 7+1x20', 'shops 1x30']);
       await world.run(2);
-      failOver(world, 4);
-      expect(await world.run(7, 1)).toBe('-------');
+      failOver(world, 4, true);
+      expect(await world.run(7, 1)).toBe('p------');
       expect(await world.read(`count_over_time(${name}[1h])`)).toEqual(['13']);
     },
   );
-
-  test('waits no longer than the senders’ longest backoff', async () => {
-    const world = simulate([high], ['load 0 0 1x30']);
-    Object.assign(world.options, { senderBackoffMsMax: minute });
-    await world.run(2);
-    failOver(world, 10);
-    expect(await world.run(2)).toBe('-f');
-  });
 
   test('does not write an evaluation twice', async () => {
     const world = simulate([{ record: 'a', expr: 'load' }], ['load 1']);

@@ -1,33 +1,29 @@
 // The state of one group, through its evaluations, changes and restarts. The caller supplies the times and the storage.
 import type { RuleGroup } from '../files/rule-group.ts';
+import type { Interval } from '../watermark/signal-watermark.ts';
 import { type ActiveRule, activeRuleOf, queryHashOf, takeStates } from './active-rule.ts';
-import { type Alert, isUndelivered, nextAlerts, stateOf } from './alerts.ts';
-import { dueRules, noteMissed, type Schedule } from './backlog.ts';
-import { type Completeness, expectBy, interrupt, limitRecovery, phaseAt, recover } from './completeness.ts';
+import { type Alert, ended, isUndelivered, nextAlerts, stateOf } from './alerts.ts';
+import { dueRules } from './backlog.ts';
+import { fireEarly } from './early-alerts.ts';
 import { type Bounds, type EvaluatedGroup, Evaluation, type GroupOptions, lookbackMs } from './evaluation.ts';
-import { failureMatches, failureRuleId, failureRuleOf, ruleOfHistory } from './failure-alert.ts';
 import { type Neighbour, type Neighbours, nameOf, neighboursIn } from './neighbours.ts';
+import { openGap } from './output-gap.ts';
+import { isHeartbeat, isOwnRule, ownMatches, ownRulesOf, ruleOfHistory } from './own-alerts.ts';
 import { nextTimeMs, ownSeries, type ScheduledGroup, scheduled } from './own-series.ts';
+import { dispatch, type Schedule } from './progress.ts';
 import { expire, inherit, type RemovedRule } from './removed-rules.ts';
 import { RuleEvaluator, seriesOfAlerts } from './rule-evaluator.ts';
 import type { GroupState } from './rule-state.ts';
 import type { RuleStorage } from './storage.ts';
 import { labelsOf, type Producer } from './write-batch.ts';
 
-/** A time in which SignalDB may have been down, in Unix milliseconds. */
-export interface Outage {
-  readonly sinceMs: number;
-  readonly untilMs: number;
-}
-
 /** What is known when a runner starts a group. */
 export interface Restart {
   readonly nowMs: number;
   /** When the group's last evaluator was last known to run. */
   readonly aliveAtMs: number;
-  readonly outage?: Outage | undefined;
-  /** The latest gap in ingestion that other groups have stored. */
-  readonly ingestion?: Completeness;
+  /** The last time in which no runner ran. */
+  readonly outage?: Interval | undefined;
   readonly neighbours?: Neighbours;
 }
 
@@ -35,8 +31,8 @@ export interface Restart {
 export const aliveEveryMs = 15_000;
 /** Another runner takes a group over within this time. */
 const failoverMsMax = 60_000;
-/** A rule that is only slow raises `SignalDBRuleFailing` after this time. */
-const lateMsMax = 60_000;
+/** A heartbeat ends when an evaluation of its rule is this late. */
+const heartbeatLateMsMax = 60_000;
 
 const noNeighbours: Neighbours = () => [];
 const seriesCountOf = (rules: readonly Producer[]): number => rules.reduce((sum, { written }) => sum + written.size, 0);
@@ -44,17 +40,15 @@ const seriesCountOf = (rules: readonly Producer[]): number => rules.reduce((sum,
 /** Evaluations may overlap each other, but not `update` or `restore`. */
 export class GroupEvaluator implements EvaluatedGroup {
   group!: ScheduledGroup;
-  /** The rules in their order, followed by the alert about their failures. */
+  /** The rules in their order, followed by SignalDB's own alerts about them. */
   rules: readonly ActiveRule[] = [];
-  ingestion: Completeness;
-  writeError: string | undefined;
   readonly options: GroupOptions;
   readonly #removed = new Map<string, RemovedRule>();
   /** The series of removed rules, which end at the next evaluation. */
   readonly #ending: Producer[] = [];
   /** The metrics of a group that has lost all rules. They end later, so that a renamed group can continue them. */
   #abandoned: { readonly metrics: readonly string[]; readonly atMs: number } | undefined;
-  #hasAcceptors = true;
+  #outage: Interval | undefined;
   #latestMs = -Infinity;
   #last: Pick<GroupState, 'evaluatedAtMs' | 'durationMs'> = {};
 
@@ -67,7 +61,7 @@ export class GroupEvaluator implements EvaluatedGroup {
   get state(): GroupState {
     const rules = new Map(this.rules.map((active) => [active.evaluator.rule.id, active]));
     const removed = new Map(Array.from(this.#removed, ([id, { active }]) => [id, active]));
-    return { ...this.#last, ingestion: this.ingestion, rules, removed };
+    return { ...this.#last, ingestion: this.#outage, rules, removed };
   }
 
   /** The rules whose alerts are sent. */
@@ -102,12 +96,13 @@ export class GroupEvaluator implements EvaluatedGroup {
     const before = new Map(this.rules.map((active) => [active.evaluator.rule.id, active]));
     const isRescheduled = group.intervalMs !== this.group?.intervalMs;
     this.group = scheduled(group, this.options.namespace);
-    const rules = [...group.rules, failureRuleOf(group)];
+    const rules = [...group.rules, ...ownRulesOf(group)];
     const staying = takeStates(rules, before);
     this.rules = rules.map((rule, i) => {
       const known = staying[i] ?? this.#removed.get(rule.id)?.active;
       const active = known ?? activeRuleOf(rule);
-      if (known) Object.assign(active, { evaluator: new RuleEvaluator(rule), queryHash: queryHashOf(rule) });
+      if (known)
+        Object.assign(active, { evaluator: new RuleEvaluator(rule), queryHash: queryHashOf(rule), early: undefined });
       if (staying[i] && isRescheduled) this.#resume(active, nowMs);
       if (staying[i]) return active;
       active.removedAtMs = undefined;
@@ -126,23 +121,20 @@ export class GroupEvaluator implements EvaluatedGroup {
 
   /** The evaluations after this time may be lost if a rule changes its runner or its group now. */
   #handedOverMs(nowMs: number): number {
-    const isRecent = phaseAt(this.ingestion, nowMs - failoverMsMax) !== 'complete';
-    const stoppedMs = Math.min(nowMs - failoverMsMax, isRecent ? this.ingestion!.sinceMs : nowMs);
+    const { sinceMs = nowMs, untilMs = 0 } = this.#outage ?? {};
+    const stoppedMs = Math.min(nowMs - failoverMsMax, untilMs > nowMs - failoverMsMax ? sinceMs : nowMs);
     return stoppedMs - Math.min(this.group.intervalMs, lookbackMs);
   }
 
   /** Continues a rule's backlog, or begins one after `afterMs`. */
   #resume(active: ActiveRule, afterMs: number): void {
-    const { dueMs, evaluatedAtMs = -Infinity, evaluator } = active;
-    if (evaluator.rule.id === failureRuleId) return;
-    active.dueMs = this.nextTimeMs(
-      Math.max(evaluatedAtMs, dueMs === undefined ? afterMs : dueMs - this.group.intervalMs),
-    );
+    const { dueMs, evaluatedAtMs = -Infinity } = active;
+    const lastMs = Math.max(evaluatedAtMs, dueMs === undefined ? afterMs : dueMs - this.group.intervalMs);
+    if (!isOwnRule(active)) dispatch(active, { type: 'resume', dueMs: this.nextTimeMs(lastMs) });
   }
 
   #inherit(active: ActiveRule, neighbours: Neighbours): boolean {
-    const isOwnAlert = active.evaluator.rule.id === failureRuleId;
-    if (isOwnAlert || !inherit(active, neighbours)) return false;
+    if (isOwnRule(active) || !inherit(active, neighbours)) return false;
     active.written = labelsOf(seriesOfAlerts(active.alerts));
     return true;
   }
@@ -150,7 +142,7 @@ export class GroupEvaluator implements EvaluatedGroup {
   #remove(id: string, active: ActiveRule, nowMs: number): void {
     const graceEndsAtMs = nowMs + (this.options.removalGraceMs ?? 0);
     active.removedAtMs ??= nowMs;
-    if (active.evaluator.rule.type === 'recording') active.output = expectBy(active.output, nowMs, graceEndsAtMs);
+    if (active.evaluator.rule.type === 'recording') active.output = openGap(active.output, nowMs, graceEndsAtMs);
     this.#removed.set(id, { active, graceEndsAtMs });
   }
 
@@ -162,10 +154,8 @@ export class GroupEvaluator implements EvaluatedGroup {
   }
 
   /** Continues from the state of an earlier evaluator. */
-  restore(state: GroupState, { nowMs, aliveAtMs, outage, ingestion, neighbours = noNeighbours }: Restart): void {
-    const isLater = (ingestion?.untilMs ?? 0) > (state.ingestion ? (state.ingestion.untilMs ?? Infinity) : 0);
-    this.ingestion = isLater ? ingestion : state.ingestion;
-    if (outage) this.noteOutage(outage);
+  restore(state: GroupState, { nowMs, aliveAtMs, outage, neighbours = noNeighbours }: Restart): void {
+    this.#outage = outage;
     const handedOverMs = this.#handedOverMs(nowMs);
     const stored = new Map([...(state.removed ?? []), ...state.rules]);
     const earlier = takeStates(
@@ -187,26 +177,11 @@ export class GroupEvaluator implements EvaluatedGroup {
     for (const [id, rule] of stored) {
       // The rule was removed while nobody evaluated the group. Its definition is unknown.
       const written = labelsOf(seriesOfAlerts(rule.alerts));
-      const output = rule.output && expectBy(rule.output, nowMs, nowMs + (this.options.removalGraceMs ?? 0));
+      const output = rule.output && openGap(rule.output, nowMs, nowMs + (this.options.removalGraceMs ?? 0));
       const active = { ...activeRuleOf(ruleOfHistory(nameOf(rule))), queryHash: undefined, ...rule, written, output };
       this.#remove(id, active, nowMs);
     }
     this.#endRemovedSeries();
-  }
-
-  /** Rules wait until senders have had time to deliver what they have queued during the outage. */
-  noteOutage({ sinceMs, untilMs }: Outage): void {
-    const known = this.ingestion;
-    const noted = recover(interrupt(known, sinceMs), untilMs, this.options.senderBackoffMsMax);
-    // Another runner may have seen this outage already, or a later one.
-    if (!known || (known.sinceMs <= untilMs && (known.untilMs ?? 0) < noted!.untilMs!)) this.ingestion = noted;
-  }
-
-  /** Without an acceptor, ingestion is interrupted even for a group that has nothing to write. */
-  noteAcceptors(hasAcceptors: boolean, nowMs: number): void {
-    if (!hasAcceptors) this.ingestion = interrupt(this.ingestion, nowMs);
-    else if (!this.#hasAcceptors) this.ingestion = recover(this.ingestion, nowMs, this.options.senderBackoffMsMax);
-    this.#hasAcceptors = hasAcceptors;
   }
 
   /**
@@ -217,11 +192,10 @@ export class GroupEvaluator implements EvaluatedGroup {
     const beganMs = performance.now();
     const { signal, now = () => this.#latestMs, seriesRoom = Infinity } = bounds;
     const neighbours = bounds.neighbours ?? neighboursIn([{ rules: this.group.rules, state: this.state }]);
-    const rules = this.rules.slice(0, -1);
+    const rules = this.rules.slice(0, this.group.rules.length);
     const isNew = timeMs !== this.#latestMs;
     this.#latestMs = timeMs;
-    this.ingestion = limitRecovery(this.ingestion, now(), this.options.senderBackoffMsMax);
-    if (isNew) for (const active of rules) noteMissed(active, this.schedule);
+    if (isNew) for (const active of rules) dispatch(active, { type: 'tick', schedule: this.schedule });
     const ending = isNew ? this.#ending.splice(0) : [];
     let isOnTime = isNew;
     let present: Evaluation | undefined;
@@ -241,17 +215,18 @@ export class GroupEvaluator implements EvaluatedGroup {
     }
     const { batch } = present ?? new Evaluation(this, timeMs, storage, { ...bounds, neighbours, now });
     for (const producer of ending) await batch.add(producer, { series: new Map() });
-    const isInterrupted = phaseAt(this.ingestion, timeMs) === 'interrupted';
-    if ((isNew || isInterrupted) && !this.#isOvertaken(timeMs)) {
-      const own = this.#reportFailures(timeMs);
-      this.#last = { evaluatedAtMs: timeMs, durationMs: performance.now() - beganMs };
-      // While rules wait or fail, only this write shows whether senders can deliver.
-      const series = seriesOfAlerts(own.alerts);
-      await batch.add(own, { series });
-      if (series.size === 0 && this.#hasAcceptors)
-        this.ingestion = recover(this.ingestion, now(), this.options.senderBackoffMsMax);
+    if (!this.#isOvertaken(timeMs)) {
+      for (const active of rules) this.#endStaleHeartbeat(active, now());
+      for (const own of this.rules.filter(isOwnRule)) {
+        this.#evaluateOwn(own, timeMs);
+        if (isNew) await batch.add(own, { series: seriesOfAlerts(own.alerts) });
+      }
+      if (isNew) this.#last = { evaluatedAtMs: timeMs, durationMs: performance.now() - beganMs };
     }
-    await batch.flush();
+    await Promise.all([
+      batch.flush(),
+      ...rules.map((active) => fireEarly(active, this, storage, { ...bounds, neighbours })),
+    ]);
     await this.#endAbandonedSeries(timeMs, storage, neighbours).catch(() => {});
   }
 
@@ -261,16 +236,19 @@ export class GroupEvaluator implements EvaluatedGroup {
     return evaluatedAtMs > timeMs && evaluatedAtMs <= this.#latestMs;
   }
 
-  #reportFailures(timeMs: number): ActiveRule {
-    const own = this.rules.at(-1)!;
-    const failures = this.rules.flatMap(({ evaluator, error, lateSinceMs = -Infinity }) =>
-      error && timeMs - lateSinceMs >= lateMsMax ? [{ rule: evaluator.rule.name, error }] : [],
-    );
-    const matches = failureMatches({ namespace: this.options.namespace, group: this.group.name }, failures);
+  #endStaleHeartbeat(active: ActiveRule, nowMs: number): void {
+    if (!isHeartbeat(active.evaluator.rule)) return;
+    const hasFailed = active.phase !== 'waiting' && active.hasFailed;
+    if (!hasFailed && nowMs - (active.dueMs ?? nowMs) <= heartbeatLateMsMax) return;
+    active.alerts = new Map(Array.from(active.alerts, ([key, alert]) => [key, ended(alert, nowMs) ?? alert]));
+  }
+
+  #evaluateOwn(own: ActiveRule, timeMs: number): void {
+    const where = { namespace: this.options.namespace, group: this.group.name, timeMs };
+    const matches = ownMatches(own.evaluator.rule, this.rules, where);
     const isIncomplete = [...this.#removed.values()].some(({ active, isGone }) => active.error && !isGone);
     const receiverIds = this.options.receiverIds ?? [];
     own.alerts = nextAlerts(own.alerts, { ...own.evaluator.rule, timeMs, matches, isIncomplete, receiverIds });
-    return own;
   }
 
   /** Ends the series that no other group has continued within two intervals. If that fails, they end by their age. */
@@ -308,10 +286,10 @@ export class GroupEvaluator implements EvaluatedGroup {
     const isOpen = (alert: Alert) => stateOf(alert) !== 'resolved' || isUndelivered(alert, receiverIds);
     const hasSeries = this.#abandoned !== undefined && nowMs < this.#abandoned.atMs + lookbackMs;
     return (
-      this.rules.length === 1 &&
+      this.group.rules.length === 0 &&
       this.#removed.size === 0 &&
       !hasSeries &&
-      ![...this.rules[0]!.alerts.values()].some(isOpen)
+      !this.rules.some(({ alerts }) => alerts.values().some(isOpen))
     );
   }
 }

@@ -33,8 +33,7 @@ export function inherit(active: ActiveRule, neighbours: Neighbours): boolean {
   const predecessors = twin ? [twin] : others.filter((other) => other.id === id && !other.rule);
   const last = predecessors.at(-1);
   if (!last) return false;
-  active.evaluatedAtMs = last.state.evaluatedAtMs;
-  active.dueMs = last.state.dueMs;
+  Object.assign(active, { evaluatedAtMs: last.state.evaluatedAtMs, dueMs: last.state.dueMs });
   // A predecessor that still runs delivers its own alerts, so the two can't share receipts.
   active.alerts = last.rule
     ? structuredClone(last.state.alerts)

@@ -1,6 +1,6 @@
 // One rule: from the result of its query to its alerts and the series that it writes.
 import { type Labels, labelsFrom, type Matcher, withLabel } from '@signaldb/promql';
-import { nameMatchersOf } from '../files/languages.ts';
+import { nameMatchersOf, signalsOf } from '../files/languages.ts';
 import type { Rule, StringMap } from '../files/rule-group.ts';
 import {
   type AlertTemplate,
@@ -40,8 +40,8 @@ export class RuleEvaluator {
   readonly outputs: readonly string[];
   /** The metrics that its query names. */
   readonly inputs: readonly string[];
-  /** False for a query such as `vector(1)`. */
-  readonly readsData: boolean;
+  /** The signals that its query reads. None for `vector(1)`, or for SQL on users' own tables. */
+  readonly signals: readonly string[];
   readonly #labels: readonly (readonly [string, AlertTemplate])[];
   readonly #annotations: readonly (readonly [string, AlertTemplate])[];
   /** Undefined if the rule may read any metric. */
@@ -63,7 +63,7 @@ export class RuleEvaluator {
     );
     const selectors = rule.language === 'promql' ? nameMatchersOf(rule.expr) : [];
     this.inputs = selectors.flat().flatMap(({ operator, value }) => (operator === '=' ? [value] : []));
-    this.readsData = rule.language !== 'promql' || selectors.length > 0;
+    this.signals = rule.language === 'promql' && selectors.length === 0 ? [] : signalsOf(rule);
     if (rule.language !== 'sql' && !mayQuery) this.#selectors = selectors;
   }
 

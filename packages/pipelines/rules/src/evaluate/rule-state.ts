@@ -1,7 +1,8 @@
 // What is known about a rule after an evaluation, and the JSON in which it is stored and sent. See docs/formats/rules.md.
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
+import type { StoredWatermarks } from '../watermark/tenant-watermarks.ts';
 import { type Alert, type Alerts, keyOf } from './alerts.ts';
-import type { Completeness } from './completeness.ts';
+import type { Gap } from './output-gap.ts';
 
 export interface RuleState {
   /** The name of the metric or of the alert. */
@@ -15,7 +16,7 @@ export interface RuleState {
   /** Why the last evaluation has failed, or was missed. */
   error?: string | undefined;
   /** Whether the series of a recording rule are complete. */
-  output?: Completeness;
+  output?: Gap;
   /** The time of the first evaluation that is still to be made. Undefined while the rule keeps up. */
   dueMs?: number | undefined;
   /** When the rule was removed from its group. */
@@ -27,8 +28,10 @@ export interface GroupState {
   readonly rules: ReadonlyMap<string, RuleState>;
   /** The rules that the group had, until they return or their alerts have ended. */
   readonly removed?: ReadonlyMap<string, RuleState>;
-  /** Whether senders can deliver their data. */
-  readonly ingestion?: Completeness;
+  /** The last time in which no runner ran. */
+  readonly ingestion?: Gap;
+  /** One group of each tenant and runner stores them. */
+  readonly watermarks?: StoredWatermarks | undefined;
   readonly evaluatedAtMs?: number | undefined;
   readonly durationMs?: number | undefined;
 }
@@ -62,7 +65,7 @@ function alertFromJson({ value, previous, ...alert }: AlertJson): Alert {
 }
 
 function encode(state: GroupState, shorten: (alerts: Alert[]) => Alert[]): string {
-  const { ingestion, evaluatedAtMs, durationMs } = state;
+  const { ingestion, watermarks, evaluatedAtMs, durationMs } = state;
   const rulesToJson = (rules: GroupState['removed'] = new Map()): RuleJson[] =>
     Array.from(rules, ([id, rule]) => {
       const { name, queryHash, evaluatedAtMs, durationMs, error, output, removedAtMs, dueMs } = rule;
@@ -70,7 +73,7 @@ function encode(state: GroupState, shorten: (alerts: Alert[]) => Alert[]): strin
       return { id, name, queryHash, evaluatedAtMs, durationMs, error, output, removedAtMs, dueMs, alerts };
     });
   const rules = { rules: rulesToJson(state.rules), removed: rulesToJson(state.removed) };
-  const json: StateJson = { version: 1, evaluatedAtMs, durationMs, ingestion, ...rules };
+  const json: StateJson = { version: 1, evaluatedAtMs, durationMs, ingestion, watermarks, ...rules };
   return deflateRawSync(JSON.stringify(json), { level: 3 }).toString('base64');
 }
 

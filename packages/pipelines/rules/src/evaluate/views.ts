@@ -1,7 +1,9 @@
 // Decides which rules of an evaluation may read the data of the same moment, and so share a read barrier.
 import { randomUUID } from 'node:crypto';
 import type { ActiveRule } from './active-rule.ts';
-import type { DataState } from './completeness.ts';
+
+/** The data of one evaluation. `awaited`: more is on its way. `incomplete`: no more will come, but some may be lost. */
+export type DataState = 'complete' | 'awaited' | 'incomplete';
 
 /** The completeness of this many rules is checked when a view begins. */
 const rulesPerViewMax = 64;

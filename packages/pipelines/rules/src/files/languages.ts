@@ -79,6 +79,14 @@ export function languagesOf(expr: string): Language[] {
   return namesNoMetric && isValid('logql') ? ['promql', 'logql'] : ['promql'];
 }
 
+const signalTables = { metrics: /\bmetrics/i, logs: /\blogs/i, traces: /\b(?:trace|span)s?\b/i };
+
+/** The signals that a query may read. SQL reads those whose tables it names. */
+export function signalsOf({ language, expr }: { readonly language: Language; readonly expr: string }): string[] {
+  if (language !== 'sql') return [{ promql: 'metrics', logql: 'logs', traceql: 'traces' }[language]];
+  return Object.entries(signalTables).flatMap(([signal, name]) => (name.test(expr) ? [signal] : []));
+}
+
 /** The language that an invalid query was most likely meant to be in, so that its author gets a useful message. */
 export function likelyLanguage(expr: string): Language {
   if (/^\s*with\s+\S+\s+as\b/i.test(expr)) return 'sql';

@@ -42,3 +42,14 @@ export function matchesMissingData(...chain: { readonly language: string; readon
   const has = (pattern: RegExp) => codes.some((code) => pattern.test(code));
   return has(absence) || (has(aggregate) && has(shortfall));
 }
+
+/** Ratios, averages and extremes can change either way when more rows arrive. */
+const relative =
+  /\/|\b(?:avg|mean|min|median|\w*quantile|std|var|last|first|arg_|topk|bottomk|predict|deriv)\w*\s*(?:\(|by\b|without\b)|\blimit\b/i;
+
+/** For a query that doesn't match missing data: whether further rows can only add to its matches, as with a count. */
+export const growsWithData = ({ expr }: { readonly expr: string }): boolean => !relative.test(codeOf(expr));
+
+/** Whether a query reads only the last sample of each series, so that a short hole changes nothing. */
+export const readsLastSamples = ({ language, expr }: { readonly language: string; readonly expr: string }): boolean =>
+  language === 'promql' && !/\[|\btime(?:stamp)?\s*\(/.test(codeOf(expr));

@@ -1,5 +1,5 @@
 // Addresses in the console. Everything that a user has chosen is a parameter in the fragment, so it stays a string.
-import { ruleOfHistory } from '../evaluate/failure-alert.ts';
+import { ruleOfHistory } from '../evaluate/own-alerts.ts';
 import { sqlAt } from '../files/languages.ts';
 import type { Language, Rule } from '../files/rule-group.ts';
 

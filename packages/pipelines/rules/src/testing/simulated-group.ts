@@ -6,6 +6,7 @@ import { RejectedSamplesError, type RuleStorage, UnavailableError } from '../eva
 import { readRuleGroup } from '../files/read-rules.ts';
 import { groupOf } from '../files/rule-group.ts';
 import { MemoryStorage } from '../unit-tests/memory-storage.ts';
+import type { Watermark } from '../watermark/signal-watermark.ts';
 
 export const minute = 60_000;
 
@@ -45,6 +46,8 @@ export function simulate(rules: readonly object[], input: readonly string[], mor
     /** The time of the last evaluation. */
     nowMs: startMs - minute,
     writes: 0,
+    /** That of all signals. */
+    watermark: { timeMs: Infinity, holes: [] } as Watermark,
     /** Matches the queries that fail, `write`, or `some samples`. */
     failing: undefined as RegExp | undefined,
     /** Evaluates several times. Returns a letter for the first alert of a rule after each: pending, firing, resolved or `-`. */
@@ -53,7 +56,8 @@ export function simulate(rules: readonly object[], input: readonly string[], mor
       for (let i = 0; i < times; i++) {
         world.nowMs += minute;
         memory.nowMs = world.nowMs;
-        await world.evaluator.evaluate(world.nowMs, storage, bounds);
+        const watermarks = { of: () => world.watermark, isUnreachable: false };
+        await world.evaluator.evaluate(world.nowMs, storage, { watermarks, ...bounds });
         const [alert] = world.evaluator.rules.at(rule)!.alerts.values();
         states += alert ? stateOf(alert)[0] : '-';
       }

@@ -73,8 +73,9 @@ export class MemoryStorage implements RuleStorage, SeriesSource {
     for (const { labels, value } of samples) this.load(labels, [value], timeMs, 0);
   }
 
-  async query({ expr, timeMs }: RuleQuery): Promise<Sample[]> {
-    return samplesOf(await instantQuery(expr, timeMs, { source: this, subqueryStepMs: this.#subqueryStepMs }));
+  async query({ expr, timeMs, lookbackMs }: RuleQuery): Promise<Sample[]> {
+    const options = { source: this, subqueryStepMs: this.#subqueryStepMs, ...(lookbackMs && { lookbackMs }) };
+    return samplesOf(await instantQuery(expr, timeMs, options));
   }
 
   async *select({ matchers, startMs, endMs }: Selection): AsyncGenerator<StoredSeries[]> {

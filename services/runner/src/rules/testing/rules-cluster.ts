@@ -79,6 +79,7 @@ export class RulesCluster {
       clock: this.#clock,
       receivers: [{ kind: 'webhook', id: 'hook', host: 'hook', send }],
       onSent: ignore,
+      readArrivals: async () => ({ cursor: '', uptimeMs: 1e9, keptMs: 1e9, arrivals: [] }),
     } as unknown as RulesHost;
     const storage: RuleStorage = {
       query: async ({ expr, timeMs }) => {

@@ -1,0 +1,61 @@
+// The alerts that SignalDB raises by itself while the rules of a group fail or wait.
+import { labelsFrom } from '@signaldb/promql';
+import type { Rule, RuleGroup } from '../files/rule-group.ts';
+import type { ActiveRule } from './active-rule.ts';
+import { keyOf, type Match } from './alerts.ts';
+
+/** Stands for a rule that has alerts but no query. Their links show their history. */
+export const ruleOfHistory = (alertName: string): Rule => ({
+  id: '',
+  type: 'alerting',
+  name: alertName,
+  language: 'promql',
+  expr: `ALERTS{alertname=${JSON.stringify(alertName.toWellFormed())}}`,
+  rangeMs: 0,
+  forMs: 0,
+  keepFiringForMs: 0,
+  labels: {},
+  annotations: {},
+});
+
+/** A failure that ends within a minute, or within three short intervals, notifies nobody. */
+export const failureMsMin = ({ intervalMs }: RuleGroup): number => Math.min(3 * intervalMs, 60_000);
+
+/** The rules that each group has in addition to its own. */
+export const ownRulesOf = (group: RuleGroup): Rule[] => [
+  { ...ruleOfHistory('SignalDBRuleFailing'), id: 'failure', forMs: failureMsMin(group) },
+  { ...ruleOfHistory('SignalDBRulesWaiting'), id: 'waiting' },
+];
+
+export const isOwnRule = ({ evaluator }: ActiveRule): boolean => ['failure', 'waiting'].includes(evaluator.rule.id);
+
+/** An alert with this name proves that rules run, so it isn't held while its rule waits or fails. */
+export const isHeartbeat = ({ type, name }: Rule): boolean => type === 'alerting' && name === 'Watchdog';
+
+/** The error of a rule that has waited for long begins with this. */
+export const waitingText = 'the rule is waiting for its data';
+/** A rule that is only slow counts as failing after this time. */
+const lateMsMax = 60_000;
+
+/** One match of an own rule, if any rule of the group has its kind of error. */
+export function ownMatches(
+  own: Rule,
+  rules: readonly ActiveRule[],
+  { namespace, group, timeMs }: { readonly namespace: string; readonly group: string; readonly timeMs: number },
+): Map<string, Match> {
+  const affected = rules.filter(
+    ({ error, lateSinceMs = -Infinity }) =>
+      error?.startsWith(waitingText) === (own.id === 'waiting') && timeMs - lateSinceMs >= lateMsMax,
+  );
+  const [first] = affected;
+  if (!first) return new Map();
+  const labels = labelsFrom(
+    Object.entries({ alertname: own.name, severity: 'critical', rule_namespace: namespace, rule_group: group }),
+  );
+  const problem = own.id === 'waiting' ? 'lacks the data for' : 'cannot evaluate';
+  const annotations = {
+    summary: `SignalDB ${problem} ${affected.length} of the rules in the group ${group}. Their alerts keep their last state.`,
+    description: `${first.evaluator.rule.name}: ${first.error}`,
+  };
+  return new Map([[keyOf(labels), { labels, annotations, value: affected.length }]]);
+}

@@ -1,0 +1,124 @@
+import { expect, test } from '@jest/globals';
+import { TenantWatermarks } from './tenant-watermarks.ts';
+
+type Seconds = readonly [from: number, to: number];
+
+interface Sender {
+  readonly every?: number;
+  readonly rows?: number;
+  readonly lives?: Seconds;
+  readonly cutOff?: Seconds;
+  readonly drops?: boolean;
+  /** How many seconds its clock is behind. */
+  readonly behind?: number;
+  readonly id?: number;
+}
+
+interface Faults {
+  readonly signal?: string;
+  readonly down?: Seconds;
+  readonly frozen?: Seconds;
+  readonly noRunner?: Seconds;
+  readonly waitMsMax?: number;
+}
+
+const startMs = 1e12;
+const msOf = (second: number) => startMs + second * 1000;
+const isIn = (range: Seconds | undefined, second: number) =>
+  range !== undefined && second >= range[0] && second < range[1];
+
+/** Plays 1,000 seconds. Returns the seconds in which rules wait, and the holes. */
+function play(senders: readonly Sender[], { signal = 'metrics', down, frozen, noRunner, waitMsMax = 300_000 }: Faults) {
+  let watermarks = new TenantWatermarks(waitMsMax, { atMs: startMs, signals: {} });
+  const sent = senders.map(({ lives }) => lives?.[0] ?? 0);
+  const arrivals = [];
+  const waits: number[][] = [];
+  for (let second = 1; second < 1000; second++) {
+    if (isIn(down, second) || isIn(frozen, second)) continue;
+    const atMs = msOf(second);
+    for (const [i, { every = 5, rows = 10, lives, cutOff, drops, behind = 0, id = i }] of senders.entries()) {
+      const newest = second - (second % every);
+      if (newest <= sent[i]! || isIn(cutOff, second) || (lives && !isIn(lives, second))) continue;
+      const batches = drops ? 1 : (newest - sent[i]!) / every;
+      arrivals.push({ signal, sender: id, atMs, rows: rows * batches, newestMs: msOf(newest - behind) });
+      sent[i] = newest;
+    }
+    if (isIn(noRunner, second)) continue;
+    const restart = [down, noRunner].find((range) => range?.[1] === second);
+    if (restart) {
+      const stored = watermarks.stored ?? { atMs: msOf(restart[0]), signals: {} };
+      watermarks = new TenantWatermarks(waitMsMax, JSON.parse(JSON.stringify(stored)));
+    }
+    const keptSinceMs = atMs - 180_000;
+    const startedMs = down && second >= down[1] ? msOf(down[1]) : 0;
+    const kept = arrivals.splice(0).filter((one) => one.atMs >= keptSinceMs);
+    watermarks.observe([{ startedMs, keptSinceMs, arrivals: kept }], atMs);
+    if (watermarks.of(signal).timeMs >= atMs) continue;
+    if (waits.at(-1)?.[1] === second) waits.at(-1)![1]!++;
+    else waits.push([second, second + 1]);
+  }
+  const holes = watermarks
+    .of(signal)
+    .holes.map(({ sinceMs, untilMs }) => [sinceMs, untilMs].map((ms) => (ms - startMs) / 1000));
+  return [...waits.map((one) => `wait ${one.join('-')}`), ...holes.map((one) => `hole ${one.join('-')}`)].join(', ');
+}
+
+const times = (count: number, sender: Sender): Sender[] => Array(count).fill(sender);
+const dies: Sender = { lives: [0, 300] };
+const cutOff: Sender = { cutOff: [300, 400] };
+const down: Faults = { down: [300, 400] };
+
+test.each<[string, Sender[], Faults, string]>([
+  ['steady senders', [{}, { every: 60 }, { every: 1 }], {}, ''],
+  ['a sender whose clock is behind', [{ behind: 40 }], {}, ''],
+  ['an import of old rows that ends', [{ ...dies, behind: 9000 }], {}, ''],
+  ['two of five senders die', [dies, dies, {}, {}, {}], {}, ''],
+  ['60 of 200 senders die', [...times(60, dies), ...times(140, {})], {}, ''],
+  [
+    'one of a pair dies',
+    [
+      { ...dies, rows: 12 },
+      { every: 1, rows: 2 },
+    ],
+    {},
+    '',
+  ],
+  ['the largest sender dies', [{ ...dies, rows: 1e6 }, ...times(2, { every: 1 })], {}, ''],
+  ['many small senders end', [...times(9, dies), { rows: 1e6 }], {}, ''],
+  ['all pods are replaced', [...times(3, dies), ...times(3, { lives: [300, 1000] })], {}, 'wait 301-305'],
+  ['a few writes by hand', [{ every: 20, lives: [0, 70] }], {}, ''],
+  ['rows come now and then', [{ ...dies, every: 100 }], { signal: 'logs' }, ''],
+  ['a burst of lines ends', [{ every: 1, lives: [0, 11] }], { signal: 'logs' }, 'wait 12-41'],
+  ['the ingress is down', [cutOff], {}, 'wait 301-400'],
+  ['most senders are cut off', [cutOff, cutOff, {}], {}, 'wait 301-400'],
+  ['a large sender is cut off beside a small one', [{ ...cutOff, rows: 1000 }, {}], {}, 'wait 301-400'],
+  ['a minority returns first', [cutOff, cutOff, { cutOff: [300, 330] }], {}, 'wait 301-400'],
+  ['a minority returns a little later', [cutOff, cutOff, { cutOff: [300, 412] }], {}, 'wait 301-412'],
+  [
+    'one of two senders with the same address returns later',
+    [cutOff, { cutOff: [300, 412], id: 0 }],
+    {},
+    'wait 301-412',
+  ],
+  ['a minority stays away', [cutOff, cutOff, dies], {}, 'wait 301-420, hole 300-440'],
+  ['the only sender pauses', [{ ...cutOff, drops: true }], {}, 'wait 301-420'],
+  ['all senders die', [dies, dies], {}, 'wait 301-600'],
+  ['all senders die, with a lower bound', [dies], { waitMsMax: 60_000 }, 'wait 301-360'],
+  ['SignalDB is down, and the sender returns at once', [{}], down, ''],
+  ['SignalDB is down, and the sender returns later', [{ cutOff: [300, 650] }], down, 'wait 400-650'],
+  ['SignalDB is down, and the sender drops its rows', [{ drops: true }], down, 'wait 400-420, hole 299-440'],
+  ['SignalDB is down between two deliveries', [{ every: 60 }], { down: [310, 320] }, ''],
+  ['SignalDB is down without steady senders', [], down, 'wait 400-420, hole 300-420'],
+  ['SignalDB stands still', [{ drops: true }], { frozen: [300, 400] }, 'wait 400-420, hole 299-440'],
+  ['the runner restarts', [{}], { noRunner: [300, 400] }, ''],
+  ['the runner is away for long', [{}], { noRunner: [300, 800] }, ''],
+  ['the runner restarts while the ingress is down', [cutOff], { noRunner: [290, 350] }, 'wait 350-400'],
+])('%s', (_, senders, faults, wanted) => {
+  expect(play(senders, faults)).toBe(wanted);
+});
+
+test('stands still while no acceptor responds', () => {
+  const watermarks = new TenantWatermarks(0, { atMs: startMs, signals: {} });
+  watermarks.observe([], msOf(60));
+  expect([watermarks.isUnreachable, watermarks.of('logs').timeMs]).toEqual([true, msOf(1)]);
+});

@@ -1,0 +1,69 @@
+// Keeps a tenant's watermarks current by asking all acceptors what has arrived.
+import { type GrpcError, Status } from '@signaldb/grpc';
+import type { RecentArrivals, ServiceEntry } from '@signaldb/protocol';
+import type { ArrivalReport, TenantWatermarks } from '@signaldb/rules';
+import type { RulesHost } from './rules-host.ts';
+
+function reportOf({ uptimeMs, keptMs, arrivals }: RecentArrivals, nowMs: number): ArrivalReport {
+  return {
+    startedMs: nowMs - uptimeMs,
+    keptSinceMs: nowMs - keptMs,
+    arrivals: arrivals.map(([signal, sender, rows, ageMs, newestAgeMs]) => ({
+      signal,
+      sender,
+      rows,
+      atMs: nowMs - ageMs,
+      newestMs: nowMs - newestAgeMs,
+    })),
+  };
+}
+
+/** An acceptor of release 0.5 takes writes, but can't say from whom. */
+const unknownArrivals: ArrivalReport = { startedMs: 0, keptSinceMs: Infinity, arrivals: [] };
+
+/** All groups of a tenant share its requests. */
+export class WatermarkPoller {
+  readonly watermarks: TenantWatermarks;
+  readonly #tenant: string;
+  readonly #rules: RulesHost;
+  /** By the id of the acceptor. */
+  readonly #cursors = new Map<string, string>();
+  #polling: Promise<void> | undefined;
+  #polledAtMs = -Infinity;
+
+  constructor(tenant: string, rules: RulesHost, watermarks: TenantWatermarks) {
+    this.#tenant = tenant;
+    this.#rules = rules;
+    this.watermarks = watermarks;
+  }
+
+  /** Asks the acceptors, unless the last request is younger than `ageMsMax`. Never rejects. */
+  async refresh(ageMsMax: number): Promise<void> {
+    if (Math.abs(this.#rules.clock.now() - this.#polledAtMs) >= ageMsMax)
+      this.#polling ??= this.#poll().finally(() => {
+        this.#polling = undefined;
+      });
+    await this.#polling;
+  }
+
+  async #poll(): Promise<void> {
+    const { host, clock } = this.#rules;
+    this.#polledAtMs = clock.now();
+    const reports = await Promise.all(host.membership.services('acceptor').map((acceptor) => this.#ask(acceptor)));
+    this.watermarks.observe(reports.flat(), this.#polledAtMs);
+  }
+
+  async #ask(acceptor: ServiceEntry): Promise<ArrivalReport[]> {
+    const { readArrivals, clock, logger } = this.#rules;
+    const { serviceId } = acceptor;
+    try {
+      const recent = await readArrivals(acceptor, { tenant: this.#tenant, cursor: this.#cursors.get(serviceId) });
+      this.#cursors.set(serviceId, recent.cursor);
+      return [reportOf(recent, clock.now())];
+    } catch (err) {
+      if ((err as GrpcError).code === Status.UNIMPLEMENTED) return [unknownArrivals];
+      logger.debug({ err, acceptor: serviceId }, 'cannot ask an acceptor what has arrived');
+      return [];
+    }
+  }
+}
