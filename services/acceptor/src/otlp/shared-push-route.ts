@@ -21,17 +21,17 @@ function hasLogs(block: Buffer): boolean {
 export function sharedPushRoute(remoteWrite: PushRoute, loki: PushRoute): PushRoute {
   return {
     path: pushPaths.remoteWriteOrLoki,
-    open(headers, url, sender) {
+    open(headers, url, source) {
       const encoding = headers['content-encoding']?.toLowerCase() ?? 'snappy';
       if (mediaType(headers['content-type']) === 'application/json' || ['gzip', 'deflate'].includes(encoding))
-        return loki.open(headers, url, sender);
+        return loki.open(headers, url, source);
       if (headers['x-prometheus-remote-write-version'] || encoding !== 'snappy')
-        return remoteWrite.open(headers, url, sender);
+        return remoteWrite.open(headers, url, source);
       return {
         encoding: 'identity',
         write(tenant, block, isGone) {
           // Without headers, Loki's route takes the block as it was sent.
-          const opened = hasLogs(block) ? loki.open({}, url, sender) : remoteWrite.open(headers, url, sender);
+          const opened = hasLogs(block) ? loki.open({}, url, source) : remoteWrite.open(headers, url, source);
           return opened.write(tenant, block, isGone);
         },
       };
