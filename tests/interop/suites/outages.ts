@@ -90,7 +90,7 @@ async function violationsOf(processes: 'one' | 'five', programs: Programs, { log
       await situation.run();
       endMs = Date.now();
       const isMissing = ([page, atMs]: [string, number]) => atMs <= endMs && !pagesOf(receiver, undefined).has(page);
-      for (let i = 0; i < 45 && (i < 15 || pagesOf(receiver, 'prometheus').entries().some(isMissing)); i++)
+      for (let i = 0; i < 45 && (i < 15 || [...pagesOf(receiver, 'prometheus')].some(isMissing)); i++)
         await sleep(1000);
     }
   });

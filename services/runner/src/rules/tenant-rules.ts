@@ -75,7 +75,7 @@ export class TenantRules {
         return this.#index(name);
       },
       poller,
-      watermarksFor: (own) => (own === this.runs.values().find(hasCheckpoints) ? poller.watermarks.stored : undefined),
+      watermarksFor: (own) => (own === [...this.runs].find(hasCheckpoints) ? poller.watermarks.stored : undefined),
       refresh: () => this.#refresh(),
       onChange: () => {
         this.#index = undefined;

@@ -289,7 +289,7 @@ export class GroupEvaluator implements EvaluatedGroup {
       this.group.rules.length === 0 &&
       this.#removed.size === 0 &&
       !hasSeries &&
-      !this.rules.some(({ alerts }) => alerts.values().some(isOpen))
+      !this.rules.some(({ alerts }) => [...alerts.values()].some(isOpen))
     );
   }
 }
