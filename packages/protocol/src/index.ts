@@ -172,6 +172,7 @@ export {
   tagValueRows,
 } from './query/traces/trace-answers.ts';
 export { cardinalityRows, columnBytesRows, type NamedCount, type UsageList, type UsageReport } from './query/usage.ts';
+export { fetchCopy, findCopy, setAsideNoteKey } from './query/writer-copies.ts';
 export { alertDeliveries, type ListPart, manageSilences, type SilenceRequest } from './rules/alertmanager-actions.ts';
 export {
   evaluatesRules,

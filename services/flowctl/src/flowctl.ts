@@ -1,4 +1,5 @@
 import { StartupError } from '@signaldb/runtime';
+import { keepMetadataCopies } from './catalog/metadata-copies.ts';
 import { openEmbeddedMachine } from './journal/embedded-machine.ts';
 import { finishRestore } from './journal/replace-state.ts';
 import { isOfNode } from './journal/state-files.ts';
@@ -35,5 +36,12 @@ export async function createFlowctl(deps: FlowctlDeps): Promise<Flowctl> {
     onFatal: fail,
   });
   flowctlMetrics(metrics, machine);
-  return serveControlPlane({ ...deps, machine });
+  const copies = await keepMetadataCopies(deps, machine);
+  try {
+    const flowctl = await serveControlPlane({ ...deps, machine, catalogStore: copies.store });
+    return { ...flowctl, close: () => flowctl.close().finally(copies.close) };
+  } catch (error) {
+    copies.close();
+    throw error;
+  }
 }

@@ -49,6 +49,8 @@ export interface ServeOptions extends Pick<DashboardStoreOptions, 'olderNodes'> 
   readonly machine: DurableMachine;
   /** The object store in which the catalog keeps metadata files. */
   readonly store: ObjectStore;
+  /** The same with this node's copies of these files. */
+  readonly catalogStore?: ObjectStore;
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly readiness: Readiness;
@@ -131,7 +133,7 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
     const repairAdvice = `Restore the file from a backup of the object store, or go back to the newest metadata that is there with: ${restoreCommand}`;
     const pointers = createPointerStore(machine);
     const catalogOptions: CatalogOptions = {
-      store,
+      store: deps.catalogStore ?? store,
       pointers,
       beforeWrite: (location) => machine.announceFile(basename(location)),
       beforeDrop: noteDrops(store),

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type ArrowMeter, createArrowMeter } from '@signaldb/cluster';
 import { openDatabase } from '@signaldb/duckdb';
 import type { Catalog } from '@signaldb/iceberg';
-import { localFolders, type ObjectStore } from '@signaldb/object-store';
+import { localFolders, type ObjectStore, withFallback } from '@signaldb/object-store';
 import type { LocalQuerier } from '@signaldb/protocol';
 import {
   diskSpace,
@@ -86,7 +86,7 @@ export interface Engine {
  */
 export function createEngine(
   { config: settings, memory, dataDir, logger, metrics, catalog, store: warehouse, localHead }: EngineDeps,
-  peers: Pick<Peers, 'currentState' | 'get'>,
+  peers: Pick<Peers, 'currentState' | 'get'> & Partial<Pick<Peers, 'copies'>>,
 ): Engine {
   const config = withMemory(settings, memory);
   const { guard } = memory;
@@ -105,7 +105,8 @@ export function createEngine(
       })
     : undefined;
   watchRanges(metrics, ranges);
-  const store = ranges?.store ?? warehouse;
+  const cached = ranges?.store ?? warehouse;
+  const store = peers.copies ? withFallback(cached, peers.copies) : cached;
   const origins = { store, clients: peers };
   const localFiles = new LocalFiles({
     dir: join(dataDir, 'cache'),

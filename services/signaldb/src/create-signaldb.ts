@@ -71,6 +71,7 @@ export async function createSignaldb({ config, ...common }: SignaldbDeps): Promi
       ...common,
       config: config.store,
       defaultDir: folder.path('warehouse'),
+      isWatched: true,
     });
     opened.add('object store', store);
     const inproc = createInprocNetwork();

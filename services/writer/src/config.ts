@@ -43,7 +43,9 @@ export const writerConfig = defineConfig({
     ),
   hotBytesMax: bytes()
     .default(8 * 2 ** 30)
-    .describe('Disk space for hot files. Beyond it, the writer accepts no more rows until some are committed'),
+    .describe(
+      'Disk space for hot files. Beyond it, the writer accepts no more rows until some are committed. With a remote store, copies of recent files use what hot files leave',
+    ),
   cutRowsMin: z
     .number()
     .int()

@@ -2,18 +2,20 @@ import { join } from 'node:path';
 import type { Access } from '@signaldb/access';
 import {
   deletionTime,
+  type FlightClients,
   joinAsService,
   type Membership,
   type ServiceDeps,
   serveFlight,
   signalEvents,
+  WriterCopies,
 } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Catalog, createManifestReader } from '@signaldb/iceberg';
 import { createStoredCatalog } from '@signaldb/iceberg-catalog';
 import type { ObjectStore } from '@signaldb/object-store';
 import { createEncoder } from '@signaldb/parquet';
-import { backupRole, writerStopping } from '@signaldb/protocol';
+import { backupRole, type ServiceEntry, writerStopping } from '@signaldb/protocol';
 import { createProbe, createShutdown, diskProblem, MemoryBudget } from '@signaldb/runtime';
 import { orAfter, succeeds } from '@signaldb/runtime/async';
 import { signalSideFiles } from '@signaldb/side-files';
@@ -21,6 +23,7 @@ import { SetAsideFiles } from '@signaldb/tables/set-aside';
 import { writerFlightService } from './api/flight-service.ts';
 import { startSchedule } from './commit/schedule.ts';
 import { type WriterSettings, withMemory } from './config.ts';
+import { RecentCopies } from './copies/recent-copies.ts';
 import { openHotFiles } from './files/hot-files.ts';
 import { Heads } from './head/heads.ts';
 import { writerIdentity } from './identity.ts';
@@ -85,7 +88,7 @@ export const writerStopMs = 25_000;
 export async function createWriter(deps: WriterDeps): Promise<Writer> {
   const { memory = new MemoryBudget({ services: ['writer'] }) } = deps;
   const config = withMemory(deps.config, memory);
-  const { dataDir, metrics, readiness, controlPlane, catalog, store, inproc, access, fail = () => {} } = deps;
+  const { dataDir, metrics, readiness, controlPlane, catalog, inproc, access, fail = () => {} } = deps;
   const logger = deps.logger.child({ component: 'writer' });
   const opened = createShutdown({ logger, timeoutMs: writerStopMs });
   const stop = new AbortController();
@@ -97,7 +100,28 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     logger,
   });
   let membership: Membership | undefined;
+  let clients: FlightClients | undefined;
+  const isOther = ({ serviceId }: ServiceEntry) => serviceId !== membership?.serviceId;
+  const writers = () => membership?.services('writer') ?? [];
+  const copies =
+    deps.store.health &&
+    new RecentCopies({
+      store: deps.store,
+      catalog,
+      dir: join(dataDir, 'copies'),
+      bytesMax: () => config.hotBytesMax - disk.used,
+      otherWriters: new WriterCopies(() =>
+        writers()
+          .filter(isOther)
+          .map(({ location }) => clients!.get(location)),
+      ),
+      isHolder,
+      logger,
+      now: deps.now ?? Date.now,
+    });
+  const store = copies?.local.store ?? deps.store;
   try {
+    if (copies) await opened.add('copies', copies).local.open();
     const encoder = opened.add(
       'encoder',
       createEncoder({ workers: config.encoderThreads, sideFiles: signalSideFiles }),
@@ -123,13 +147,14 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
       encoder,
       repeats: await openRepeatWindow({ dir: join(dataDir, 'repeats'), notesMax: config.repeatsMax, logger }),
       hotFiles,
+      copies,
       recentBatches: new RecentBatches(config.recentBytesMax),
       heads: new Heads({
         seriesBytesMax: memory.part('writer.series'),
         uncommittedBytesMax: memory.part('writer.samples'),
         committedBytesMax: memory.part('writer.head'),
       }),
-      setAsideFiles: new SetAsideFiles(store),
+      setAsideFiles: new SetAsideFiles(store, (hasAny) => copies?.noteSetAside(hasAny)),
       memory: new ByteBudget(config.memoryBytesMax),
       guard: memory.guard,
       hasAcceptor: inproc !== undefined,
@@ -225,6 +250,8 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     opened.add('cluster', cluster);
     const joined = cluster.membership;
     membership = joined;
+    clients = cluster.clients;
+    void joined.ready.then(() => copies?.start());
     learnSetAsideOfDrained(context, joined);
     const moves = watchHandOver({ controlPlane, membership: joined, logs });
     handOver = moves;
@@ -254,6 +281,18 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
   } catch (error) {
     await opened.run();
     throw error;
+  }
+
+  /** Two writers have copies of all recent files of a table: its maintainer, and the one that would succeed it. */
+  function isHolder(tenant: string, table: string): boolean {
+    const all = writers();
+    const first = maintainerOf(all, tenant, table);
+    const second = maintainerOf(
+      all.filter((writer) => writer !== first),
+      tenant,
+      table,
+    );
+    return !first || !second || !isOther(first) || !isOther(second);
   }
 
   /** Each table is maintained by one of the healthy writers. All of them know by which one. */

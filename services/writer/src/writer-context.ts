@@ -4,6 +4,7 @@ import type { Encoder } from '@signaldb/parquet';
 import type { Logger, MemoryGuard, Probe } from '@signaldb/runtime';
 import type { SetAsideFiles } from '@signaldb/tables/set-aside';
 import type { WriterConfig } from './config.ts';
+import type { RecentCopies } from './copies/recent-copies.ts';
 import type { Deletions } from './files/deletions.ts';
 import type { HotFiles } from './files/hot-files.ts';
 import type { SortDatabase } from './files/sort-database.ts';
@@ -36,6 +37,8 @@ export interface WriterContext {
   readonly encoder: Encoder;
   readonly repeats: RepeatWindow;
   readonly hotFiles: HotFiles;
+  /** Only with a remote store: what queries read while it fails. */
+  readonly copies?: RecentCopies | undefined;
   /** Rows in memory that queries have listed. */
   readonly recentBatches: RecentBatches;
   /** The metrics in memory. */

@@ -3,6 +3,7 @@ import type { Logger } from './logging/logger.ts';
 import type { Metrics } from './monitoring/metrics.ts';
 
 const messages = {
+  side_file_unavailable: 'the object store failed for a side file; queries read its data file, which takes longer',
   side_file_damaged: 'a side file is damaged or of another version; queries read its data file, which takes longer',
   range_cache_failed:
     'the disk cache is damaged or its disk is full; queries read the object store, which takes longer',

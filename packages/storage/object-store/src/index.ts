@@ -6,6 +6,7 @@ export {
   ifPresent,
   isNotFound,
   isRemote,
+  isStoreFailure,
   keyInStore,
   type ObjectBody,
   type ObjectIdentity,
@@ -15,6 +16,8 @@ export {
   readString,
 } from './object-store.ts';
 export { openStore } from './open-store.ts';
+export { LocalCopies } from './outages/local-copies.ts';
+export { type CopySource, withFallback } from './outages/with-fallback.ts';
 export type { RequestSigner } from './request-signer.ts';
 export { createS3Store } from './s3-store.ts';
 export { defaultWarehouse, openConfiguredStore, openWarehouse, type StoreConfig, storeConfig } from './store-config.ts';

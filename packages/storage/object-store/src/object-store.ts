@@ -31,6 +31,8 @@ export interface GetOptions extends CallOptions {
   readonly version?: string | undefined;
   /** A `RangeReader` may fetch this many unwanted bytes to join the range with the one before it. Default: 0. */
   readonly gapBytesMax?: number | undefined;
+  /** The caller can do without the object, so `withFallback` doesn't wait for a store that fails. */
+  readonly isOptional?: boolean | undefined;
   /** A remote store calls this when the response begins, and whenever more of it arrives. */
   readonly onProgress?: ((object: ObjectIdentity) => void) | undefined;
 }
@@ -98,6 +100,16 @@ export interface ObjectStore {
   close(): Promise<void>;
   /** Signs requests of others; absent if the store isn't S3, or has no keys. */
   readonly signer?: RequestSigner | undefined;
+  /** Only for the remote store of a service. See `watchStore`. */
+  readonly health?: StoreHealth | undefined;
+}
+
+/** What a process knows about an outage of its store. */
+export interface StoreHealth {
+  /** Whether the last call found the store unavailable, or the store has been silent for a second. */
+  readonly isFailing: boolean;
+  /** Waits for work that needs the store. Rejects with UNAVAILABLE once the store is failing, while the work goes on. */
+  unlessFailing<T>(work: Promise<T>): Promise<T>;
 }
 
 export type ObjectStoreErrorCode =
@@ -141,6 +153,10 @@ export class ObjectStoreError extends Error {
 
 /** Whether an error says that an object doesn't exist. */
 export const isNotFound = (error: unknown): boolean => error instanceof ObjectStoreError && error.code === 'NOT_FOUND';
+
+/** Whether an error is about the store, and says nothing about the requested object. */
+export const isStoreFailure = (error: unknown): error is ObjectStoreError =>
+  error instanceof ObjectStoreError && !['NOT_FOUND', 'INVALID_RANGE', 'INVALID_KEY'].includes(error.code);
 
 /** The result of a request, or undefined if its object doesn't exist. */
 export const ifPresent = <T>(request: Promise<T>): Promise<T | undefined> =>

@@ -3,6 +3,7 @@ import { callerDir, defineConfig, type Logger, type Metrics, type ServiceContext
 import { countRetries, measureStore } from './measured-store.ts';
 import type { ObjectStore } from './object-store.ts';
 import { isStoreUrl, openStore, storeUrlForms } from './open-store.ts';
+import { watchStore } from './outages/watch-store.ts';
 
 /** The settings of the object store. */
 export const storeConfig = defineConfig({
@@ -42,17 +43,20 @@ export interface ConfiguredStoreOptions {
   readonly logger?: Pick<Logger, 'warn'> | undefined;
   /** Counts requests and errors, and measures durations, by operation. */
   readonly metrics?: Metrics | undefined;
+  /** For services, which have to go on during an outage. See `watchStore`. */
+  readonly isWatched?: boolean;
 }
 
 /** Creates the configured store. No connection is opened. @throws ObjectStoreError INVALID_CONFIGURATION */
 export function openConfiguredStore(options: ConfiguredStoreOptions): { url: string; store: ObjectStore } {
   const { config, defaultDir, logger, metrics } = options;
   const { url = defaultDir, ...settings } = config;
-  const store = openStore(url, {
+  const opened = openStore(url, {
     ...settings,
     ...(metrics && { retry: { onRetry: countRetries(metrics) } }),
     ...(logger && { warn: (reason) => logger.warn({ reason }, 'credentials of the object store') }),
   });
+  const store = options.isWatched ? watchStore(opened) : opened;
   return { url, store: metrics ? measureStore(store, metrics) : store };
 }
 
@@ -62,6 +66,12 @@ export const defaultWarehouse = (): string => resolve(callerDir(), 'data', 'ware
 /** Opens the object store that all services of a cluster share, until the service shuts down. */
 export function openWarehouse(context: ServiceContext<{ readonly store: StoreConfig }>): { store: ObjectStore } {
   const { config, logger, metrics, shutdown } = context;
-  const { store } = openConfiguredStore({ config: config.store, defaultDir: defaultWarehouse(), logger, metrics });
+  const { store } = openConfiguredStore({
+    config: config.store,
+    defaultDir: defaultWarehouse(),
+    logger,
+    metrics,
+    isWatched: true,
+  });
   return { store: shutdown.add('object store', store) };
 }

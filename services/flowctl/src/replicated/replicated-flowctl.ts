@@ -4,6 +4,7 @@ import { ClusterKey, ownCertificate } from '@signaldb/cluster';
 import { createGrpcServer, type GrpcServer } from '@signaldb/grpc';
 import { createArrowFlightTransport, createRaftServer, type RaftServer, type RaftTransport } from '@signaldb/raft';
 import { createShutdown, type Logger, StartupError, type TlsMaterial } from '@signaldb/runtime';
+import { keepMetadataCopies } from '../catalog/metadata-copies.ts';
 import { dashboardFeatures } from '../dashboards/dashboard-store.ts';
 import type { FlowctlDeps } from '../flowctl.ts';
 import { keepFormerFiles } from '../journal/keep-former-files.ts';
@@ -109,17 +110,23 @@ export async function createReplicatedFlowctl(deps: ReplicatedFlowctlDeps): Prom
     if (isOnly) await listen();
     logger.info({ node: id, start: identity.start, endpoint }, 'this node replicates the state of the control plane');
 
-    const leading = { fail: (error: unknown) => void failUnlessRemoved(error), id, nodes, server, state };
-    const olderNodes = (feature: string) => nodesWithout(feature, server, transport);
-    const turn = opened.add('services', await serveInTurn({ ...deps, logger, access, olderNodes, ...leading }));
-    onStatus = turn.check;
-    turn.check();
-    opened.add('lost nodes', forgetNodes({ server, transport, nodes, logger, forgetAfterMs: config.forgetAfterMs }));
-    flowctlMetrics(metrics, {
+    const replica = {
       get state() {
         return state.flow;
       },
-    });
+      onChange: state.onChange.bind(state),
+    };
+    const { store: catalogStore } = opened.add('copies of metadata', await keepMetadataCopies(deps, replica));
+    const leading = { fail: (error: unknown) => void failUnlessRemoved(error), id, nodes, server, state };
+    const olderNodes = (feature: string) => nodesWithout(feature, server, transport);
+    const turn = opened.add(
+      'services',
+      await serveInTurn({ ...deps, logger, access, olderNodes, catalogStore, ...leading }),
+    );
+    onStatus = turn.check;
+    turn.check();
+    opened.add('lost nodes', forgetNodes({ server, transport, nodes, logger, forgetAfterMs: config.forgetAfterMs }));
+    flowctlMetrics(metrics, replica);
     replicationMetrics(metrics, server);
     readiness.add('flowctl.nodes', () => {
       const { leader, members, diskFull } = server.status;

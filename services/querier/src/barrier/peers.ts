@@ -1,4 +1,10 @@
-import type { ControlPlane, FlightClients, JoinedService, Membership } from '@signaldb/cluster';
+import {
+  type ControlPlane,
+  type FlightClients,
+  type JoinedService,
+  type Membership,
+  WriterCopies,
+} from '@signaldb/cluster';
 import type { FlightClient } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { emptyClusterState } from '@signaldb/protocol';
@@ -13,6 +19,10 @@ const stateWaitMsMax = 1000;
  * queries.
  */
 export class Peers {
+  /** What the writers have of the object store. */
+  readonly copies = new WriterCopies(() =>
+    (this.#membership?.services('writer') ?? []).map(({ location }) => this.get(location)),
+  );
   #membership: Membership | undefined;
   #clients: FlightClients | undefined;
   #controlPlane: Pick<ControlPlane, 'currentState'> | undefined;

@@ -43,15 +43,19 @@ export function isFileGone(error: unknown): boolean {
 }
 
 /** Reads all bytes of a small file. */
-export async function readWhole(origins: FileOrigins, source: StoredSource): Promise<Uint8Array> {
-  const bytes = await wholeOf(origins, source);
+export async function readWhole(
+  origins: FileOrigins,
+  source: StoredSource,
+  { isOptional = false } = {},
+): Promise<Uint8Array> {
+  const bytes = await wholeOf(origins, source, isOptional);
   noteBytesRead(bytes.length);
   return bytes;
 }
 
-async function wholeOf(origins: FileOrigins, source: StoredSource): Promise<Uint8Array> {
+async function wholeOf(origins: FileOrigins, source: StoredSource, isOptional: boolean): Promise<Uint8Array> {
   if (source.kind === 'object')
-    return origins.store.get(origins.store.keyOf(source.uri), { version: source.stamp ?? '' });
+    return origins.store.get(origins.store.keyOf(source.uri), { version: source.stamp ?? '', isOptional });
   try {
     return readFileSync(source.path); // It is still in memory: see `localReader` in row-groups/file-reader.ts.
   } catch {

@@ -1,7 +1,7 @@
-// The one way in which queries get side files. A side file only saves work: if it is missing, damaged or of an unknown
-// version, the query reads the data file instead.
+// The one way in which queries get side files. A side file only saves work: if it is missing, unavailable, damaged or
+// of an unknown version, the query reads the data file instead.
 
-import { ObjectStoreError } from '@signaldb/object-store';
+import { isStoreFailure, ObjectStoreError } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
 import { nsPerMs } from '@signaldb/query-kit/time';
 import type { Cache } from '@signaldb/runtime/cache';
@@ -33,8 +33,13 @@ interface Entry {
   readonly bytes: number;
 }
 
+/** Says that the store has failed for a side file, when it was opened or for a later part. */
+type OnUnavailable = (error: Error) => void;
+
 /** Compaction may add a side file later, so its absence is remembered only this long. */
 const missingMsMax = 60_000;
+/** After a failure of the store, a side file is requested again this soon. */
+const unavailableMsMax = 2000;
 const entryBytes = 512;
 /** Parts of a side file that are this close are fetched together. */
 const gapBytesMax = 64 << 10;
@@ -51,7 +56,7 @@ export class SideFiles {
 
   /**
    * Fetches and opens a whole side file. Undefined if there is none that can be used, as for a batch in memory.
-   * @throws ObjectStoreError, or the writer's GrpcError
+   * @throws the writer's GrpcError
    */
   async get<T>({ source }: Pick<TableFile, 'source'>, kind: SideFileKind<T>): Promise<T | undefined> {
     if (source.kind === 'batch') return undefined;
@@ -59,7 +64,7 @@ export class SideFiles {
     const { origins, caches } = this.#options;
     const key = sideFileOf(fileId(source), kind.name);
     return this.#cached(kind.name === traceFilterKind.name ? caches.traceFilters : caches.sideFiles, key, async () => {
-      const bytes = await readWhole(origins, sideFileSource(source, kind.name));
+      const bytes = await readWhole(origins, sideFileSource(source, kind.name), { isOptional: true });
       const opened = await unlessDamaged(
         async () => kind.open(bytes),
         (error) => this.#noteDamage(key, error),
@@ -81,9 +86,11 @@ export class SideFiles {
     const { source } = file;
     if (source.kind !== 'object') return undefined;
     if (source.stamp !== undefined && !(await this.#isStamped(source))) return undefined;
-    return this.#cached(this.#options.caches.sideFiles, `${key} ${name}`, async () => {
-      const opened = await this.#openInParts({ ...source, uri: sideFileOf(source.uri, name) }, (read, onDamaged) =>
-        open(this.bundles.reader(file, name, read), onDamaged),
+    return this.#cached(this.#options.caches.sideFiles, `${key} ${name}`, async (onUnavailable) => {
+      const opened = await this.#openInParts(
+        { ...source, uri: sideFileOf(source.uri, name) },
+        onUnavailable,
+        (read, onDamaged) => open(this.bundles.reader(file, name, read), onDamaged),
       );
       return { opened, bytes: opened?.bytes ?? 0 };
     });
@@ -99,20 +106,22 @@ export class SideFiles {
     open: (read: ReadRange) => Promise<T>,
     bytesOf: (opened: T) => number,
   ): Promise<T | undefined> {
-    return this.#cached(this.#options.caches.traceFilters, `${uri} ${part}`, async () => {
-      const opened = await this.#openInParts({ kind: 'object', uri }, open);
+    return this.#cached(this.#options.caches.traceFilters, `${uri} ${part}`, async (onUnavailable) => {
+      const opened = await this.#openInParts({ kind: 'object', uri }, onUnavailable, open);
       return { opened, bytes: opened === undefined ? 0 : bytesOf(opened) };
     });
   }
 
   #openInParts<T>(
     source: StoredSource & { readonly kind: 'object' },
+    onUnavailable: OnUnavailable,
     open: (read: ReadRange, onDamaged: OnDamaged) => Promise<T>,
   ): Promise<T | undefined> {
     let isGone = false;
     const read: ReadRange = (start, end) =>
       readRange(this.#options.origins, source, start, end).catch((error) => {
-        isGone = isFileGone(error);
+        if (isStoreFailure(error)) onUnavailable(error);
+        isGone = isFileGone(error) || isStoreFailure(error);
         if (isGone || (error instanceof ObjectStoreError && error.code === 'INVALID_RANGE')) return new Uint8Array(0);
         throw error;
       });
@@ -142,25 +151,37 @@ export class SideFiles {
     return this.#cached(this.#options.caches.sideFiles, stampFileOf(fileId(source)), async () => {
       // Without a version, because maintenance overwrites it.
       const { store } = this.#options.origins;
-      const bytes = await store.get(store.keyOf(stampFileOf(source.uri)));
+      const bytes = await store.get(store.keyOf(stampFileOf(source.uri)), { isOptional: true });
       return { opened: Buffer.from(bytes).toString() === stampText(source.stamp!) || undefined, bytes: 0 };
     });
   }
 
-  async #cached<T>(cache: Cache, key: string, load: () => Promise<Entry>): Promise<T | undefined> {
+  async #cached<T>(
+    cache: Cache,
+    key: string,
+    load: (onUnavailable: OnUnavailable) => Promise<Entry>,
+  ): Promise<T | undefined> {
     const { now = () => performance.now() } = this.#options;
-    const read = async () => ({ ...(await load().catch(asMissing)), readMs: now() });
+    const read = async () => {
+      const expiry = { atMs: Infinity };
+      const onUnavailable: OnUnavailable = ({ message }) => {
+        expiry.atMs = Math.min(expiry.atMs, now() + unavailableMsMax);
+        this.#options.onFallback?.('side_file_unavailable', message);
+      };
+      const entry = await load(onUnavailable).catch((error): Entry => {
+        if (isStoreFailure(error)) onUnavailable(error);
+        else if (!isFileGone(error)) throw error;
+        return { bytes: 0 };
+      });
+      if (entry.opened === undefined) expiry.atMs = Math.min(expiry.atMs, now() + missingMsMax);
+      return { ...entry, expiry };
+    };
     const get = () => cache.load(key, read, ({ bytes }) => entryBytes + bytes);
-    const { opened, readMs } = await get();
-    if (opened !== undefined || now() - readMs <= missingMsMax) return opened as T | undefined;
+    const { opened, expiry } = await get();
+    if (now() <= expiry.atMs) return opened as T | undefined;
     cache.delete(key);
     return (await get()).opened as T | undefined;
   }
-}
-
-function asMissing(error: unknown): Entry {
-  if (!isFileGone(error)) throw error;
-  return { bytes: 0 };
 }
 
 const unlessDamaged = <T>(open: () => Promise<T>, onDamaged: OnDamaged): Promise<T | undefined> =>
@@ -176,6 +197,7 @@ async function readRange(
     range: { offset: start, length: end - start },
     version: stamp ?? '',
     gapBytesMax,
+    isOptional: true,
   });
   noteBytesRead(bytes.length);
   return bytes;

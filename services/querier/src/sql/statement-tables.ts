@@ -4,7 +4,7 @@ import { allTime } from '@signaldb/query-kit/time';
 import type { TableColumn } from '../columns/table-columns.ts';
 import { Outcome } from '../query/outcome.ts';
 import { KeyIndexes } from '../tables/key-indexes.ts';
-import { restarting } from '../tables/restarts.ts';
+import { reading } from '../tables/restarts.ts';
 import { type MarkingQuery, RowMarker } from '../tables/row-marker.ts';
 import type { OpenTables, ReadRequest, TableReader } from '../tables/table-reader.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
@@ -95,16 +95,20 @@ export class StatementTables {
   open(
     { tenant, statement: { tables }, part, outcome, signal }: RowQuery,
     bounds: ReadonlyMap<string, RowBounds>,
+    storeFailure?: string,
   ): Promise<OpenTables> {
     const timesOf = new Map([...bounds].map(([table, { times }]) => [table, times]));
-    return this.#options.reader.open({ tenant, tables, times: allTime, timesOf, part, signal, isLazy: true }, outcome);
+    return this.#options.reader.open(
+      { tenant, tables, times: allTime, timesOf, part, signal, storeFailure, isLazy: true },
+      outcome,
+    );
   }
 
   /** Calls `run` with the rows that a query can use. If a file was replaced after it was listed, it does so again. */
   async start<T>(query: RowQuery, run: (views: readonly TableView[]) => Promise<T>): Promise<Started<T>> {
     const bounds = await this.boundsOf(query);
-    return restarting(['fileGone'], async () => {
-      const open = await this.open(query, bounds);
+    return reading(async (storeFailure) => {
+      const open = await this.open(query, bounds, storeFailure);
       try {
         const request = { ...query, open, used: usedColumns(query.statement) };
         const views = await Promise.all(

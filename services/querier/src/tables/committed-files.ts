@@ -44,6 +44,8 @@ export interface ReadTable {
   readonly name: string;
   readonly times: TimeRange;
   readonly isLazy?: boolean | undefined;
+  /** See `ReadRequest`. */
+  readonly storeFailure?: string | undefined;
 }
 
 interface LoadedTable extends ReadTable {

@@ -1,5 +1,6 @@
 import { createManifestReader } from '@signaldb/iceberg';
-import { orAfter } from '@signaldb/runtime/async';
+import { setAsideNoteKey } from '@signaldb/protocol';
+import { orAfter, succeeds } from '@signaldb/runtime/async';
 import { SetAsideFiles } from '@signaldb/tables/set-aside';
 import { askLogs, type TailRequest } from '../barrier/ask-logs.ts';
 import type { Peers } from '../barrier/peers.ts';
@@ -15,7 +16,7 @@ export interface TableReaderDeps
   extends Pick<TableReaderOptions, 'catalog' | 'store' | 'access' | 'onTable' | 'onFilesGone'> {
   readonly config: Pick<QuerierConfig, 'barrierTimeoutMs' | 'hotFilesTimeoutMs' | 'logMoveWaitMsMax'>;
   /** The acceptors and writers. */
-  readonly peers: Pick<Peers, 'currentState' | 'get'>;
+  readonly peers: Pick<Peers, 'currentState' | 'get'> & Partial<Pick<Peers, 'copies'>>;
   /** Memory for Iceberg manifests, in bytes. */
   readonly manifestBytesMax: number;
   /** Called after each barrier with its duration and the number of WALs and services that didn't answer. */
@@ -40,6 +41,9 @@ export function createTableReader(deps: TableReaderDeps): TableReader {
   const setAside = new SetAsideFiles(store);
   const findSetAside = async (tenant: string) => {
     const listing = setAside.refreshAfter(setAsideMsMax).then(() => true);
+    const isFailing =
+      store.health && !(await orAfter(succeeds(store.health.unlessFailing(listing)), hotFilesTimeoutMs));
+    if (isFailing && (await peers.copies?.find(setAsideNoteKey))?.size === 0) return [];
     const isListed = await orAfter(listing, hotFilesTimeoutMs);
     if (!isListed) throw new Error('the object store does not answer');
     return setAside.missingFor(tenant);

@@ -1,7 +1,7 @@
 // Why a query starts again within a querier. docs/design/read-path.md#restarts has the whole picture.
 
 import { GrpcError, Status } from '@signaldb/grpc';
-import { ObjectStoreError } from '@signaldb/object-store';
+import { isStoreFailure, ObjectStoreError } from '@signaldb/object-store';
 import { retry } from '@signaldb/runtime/async';
 import { isFileGone } from '../files/fetch-file.ts';
 
@@ -45,9 +45,24 @@ export function restarting<T>(
   return retry(() => attempt(reason), { when });
 }
 
-export const unreadable = (cause: string): GrpcError =>
-  new GrpcError(Status.UNAVAILABLE, `the tables can’t be read now: ${cause}`);
+/**
+ * Runs the part of a query that reads tables. It starts again if a file is gone, and once more if the object store fails.
+ * @param attempt gets the value for `ReadRequest.storeFailure`
+ */
+export function reading<T>(attempt: (storeFailure?: string) => Promise<T>): Promise<T> {
+  return restarting(['fileGone'], () => attempt()).catch((thrown) => {
+    // An error of a manifest, or from another thread, is converted already.
+    const error = isStoreFailure(thrown) ? storeError(thrown) : thrown;
+    if (!(error instanceof GrpcError && error.details.startsWith(unreadablePrefix + storePrefix))) throw thrown;
+    return restarting(['fileGone'], () => attempt(error.details.slice(unreadablePrefix.length)));
+  });
+}
+
+const unreadablePrefix = 'the tables can’t be read now: ';
+const storePrefix = 'the object store failed: ';
+
+export const unreadable = (cause: string): GrpcError => new GrpcError(Status.UNAVAILABLE, unreadablePrefix + cause);
 
 /** Converts an error of the object store for callers, and returns other errors unchanged. */
 export const storeError = (error: unknown): unknown =>
-  error instanceof ObjectStoreError ? unreadable(`the object store failed: ${error.message}`) : error;
+  error instanceof ObjectStoreError ? unreadable(storePrefix + error.message) : error;

@@ -16,7 +16,7 @@ import { readOnce } from './lazy-files.ts';
 import { ListedFiles, type ListedFilesOptions } from './listed-files.ts';
 import { listedRowsOf, TailMovedError } from './listed-rows.ts';
 import { ReadViews } from './read-views.ts';
-import { restarting, storeError, unreadable } from './restarts.ts';
+import { reading, storeError, unreadable } from './restarts.ts';
 import { type TableOverview, tableOverview } from './table-overview.ts';
 import { type TableSnapshot, takePart, takeSnapshot } from './table-snapshot.ts';
 
@@ -38,6 +38,8 @@ export interface ReadRequest {
   readonly part?: TablePart | undefined;
   /** Requests with the same view may get the rows of the first one's moment. Only without `part` and `timesOf`. */
   readonly view?: string | undefined;
+  /** Why the last attempt has failed. This one lists only the committed files of the last hour, which writers have too. */
+  readonly storeFailure?: string | undefined;
   /** When it aborts, no further file is fetched. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -136,10 +138,11 @@ export class TableReader {
     outcome: Outcome,
     work: (open: readonly OpenTables[]) => Promise<T>,
   ): Promise<T> {
-    return restarting(['fileGone'], async () => {
+    return reading(async (storeFailure) => {
       outcome.restart();
       // If one request fails, the others needn't be closed: they hold nothing until a file is used.
-      const openOne = (request: ReadRequest) => this.#openSettled(request, outcome);
+      const openOne = (request: ReadRequest) =>
+        this.#openSettled(storeFailure ? { ...request, storeFailure } : request, outcome);
       const open =
         requests.length === 1
           ? [await openOne(requests[0]!)]
@@ -209,11 +212,11 @@ export class TableReader {
   }
 
   #snapshots(request: ReadRequest & TailRequest): Promise<(TableSnapshot | undefined)[]> {
-    const { tenant, tables: names, times, timesOf, part, isLazy } = request;
+    const { tenant, tables: names, times, timesOf, part, isLazy, storeFailure } = request;
     let tail: ReturnType<SharedBarrier['tail']> | undefined;
     return Promise.all(
       names.map(async (name) => {
-        const table = { tenant, name, times: timesOf?.get(name) ?? times, isLazy };
+        const table = { tenant, name, times: timesOf?.get(name) ?? times, isLazy, storeFailure };
         if (name === part?.table) return takePart(this.#options, table, part);
         tail ??= this.#options.barrier.tail(request);
         return takeSnapshot(this.#options, table, await tail);
@@ -222,8 +225,10 @@ export class TableReader {
   }
 
   async #open(request: ReadRequest & TailRequest, outcome: Outcome): Promise<OpenTables> {
-    const { tenant, view, areMarksStale } = request;
-    const shared = view === undefined || areMarksStale ? undefined : await this.#views.snapshots(request);
+    const { tenant, view, areMarksStale, storeFailure } = request;
+    if (storeFailure && !this.#options.store.health) throw unreadable(storeFailure); // A directory has no copies.
+    const shared =
+      view === undefined || areMarksStale || storeFailure ? undefined : await this.#views.snapshots(request);
     const taken = shared ?? (await this.#snapshots(request));
     const tables = new Map<string, TableSnapshot>();
     for (const snapshot of taken) {

@@ -1,7 +1,7 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { currentSchema, identifierFields, loadTable, markedLogs, markOf, type TableMetadata } from '@signaldb/iceberg';
 import { isBehind, orderedFilesMax, type TablePart } from '@signaldb/protocol';
-import { overlaps } from '@signaldb/query-kit/time';
+import { nsPerMs, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import { isKeyedTable, signalTableOf } from '@signaldb/tables';
 import type { Tail } from '../barrier/ask-logs.ts';
 import type { Gap } from '../barrier/gap.ts';
@@ -68,11 +68,13 @@ export async function takeSnapshot(
   if (metadata === undefined && signal === undefined) return undefined;
   const hot = await listedRowsOf(tail, table, metadata, options.store);
   const uncommitted = hot.filter((file) => !metadata || !isCommitted(file, metadata));
-  const loaded = metadata && { ...table, metadata, signal };
+  const recent = metadata && signal && lastHourOf(table);
+  const loaded = metadata && { ...table, times: recent?.times ?? table.times, metadata, signal };
   const cold = loaded && !table.isLazy ? await committedFiles(options, loaded) : [];
   const wanted = uncommitted.filter((file) => overlaps(file.times, table.times));
   const isKeyed = hasKeys(metadata, signal);
   const gaps = gapsOf(tail.gaps, table, metadata);
+  if (recent) gaps.push({ reason: recent.reason });
   return {
     name: table.name,
     metadata,
@@ -101,6 +103,14 @@ export async function takePart(options: SnapshotOptions, table: ReadTable, part:
   const files = own.map((file) => ({ ...file, keepsPlace: own.length <= orderedFilesMax }));
   const columns = columnsOf(metadata, signal);
   return { name, columns, keys: undefined, files, ...noManifests, uncommitted: [], reasons: [], setAside: [] };
+}
+
+/** What is read after a failure of the object store. Undefined if that leaves nothing out. */
+function lastHourOf({ times, storeFailure }: ReadTable): { times: TimeRange; reason: string } | undefined {
+  if (storeFailure === undefined) return undefined;
+  const min = BigInt(Date.now() - 3_600_000) * nsPerMs;
+  if (times.min !== undefined && times.min >= min) return undefined;
+  return { times: { ...times, min }, reason: `data before the last hour may be missing, because ${storeFailure}` };
 }
 
 function keysOf(metadata: TableMetadata, uncommitted: readonly (HotFile | RecentBatch)[]): TableKeys | undefined {

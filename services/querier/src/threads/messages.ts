@@ -60,7 +60,9 @@ export interface MainProcedures {
   deletedRows(request: { tenant: string; file: SentFile; metadata: TableMetadata | undefined }): Promise<Uint32Array>;
   wantSideFile(request: WantedSideFile): void;
   fallback(report: Parameters<OnFallback>): void;
-  getObject(request: { uri: string } & Pick<GetOptions, 'range' | 'version' | 'gapBytesMax'>): Promise<Buffers>;
+  getObject(
+    request: { uri: string } & Pick<GetOptions, 'range' | 'version' | 'gapBytesMax' | 'isOptional'>,
+  ): Promise<Buffers>;
   askWriter(request: { location: string; type: string; body: Uint8Array; timeoutMs?: number }): Promise<Buffers>;
 }
 

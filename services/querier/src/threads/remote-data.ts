@@ -7,7 +7,7 @@ import { fileId, type TableFile, unrestricted } from '../files/table-file.ts';
 import type { RowGroups } from '../row-groups/row-groups.ts';
 import type { TableLister } from '../row-groups/scan-tables.ts';
 import { readOnce } from '../tables/lazy-files.ts';
-import { restarting, storeError } from '../tables/restarts.ts';
+import { reading, storeError } from '../tables/restarts.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 import { decodeBatch, decodeFile, type MainProcedures, type SentFile, type TableDefinition } from './messages.ts';
 
@@ -19,12 +19,12 @@ export function remoteLister(main: Main): TableLister {
   const definitions = new Cache<readonly [number, TableDefinition], number>({ entriesMax: definitionsMax });
   return {
     use: (all, outcome, work) =>
-      restarting(['fileGone'], async () => {
+      reading(async (storeFailure) => {
         outcome.restart();
         // Other queries may evict definitions during the call.
         const known = new Map(definitions.values());
         const requests = all.map(({ tenant, tables, times, timesOf, isLazy, batches = false }) => {
-          return { tenant, tables, times, isLazy, batches, ...(timesOf && { timesOf }) };
+          return { tenant, tables, times, isLazy, batches, storeFailure, ...(timesOf && { timesOf }) };
         });
         const listing = await main.call('list', { requests, known: [...known.keys()] });
         for (const reason of listing.reasons) outcome.addReason(reason);
@@ -52,8 +52,8 @@ export function remoteLister(main: Main): TableLister {
 export function remoteOrigins(main: Main, storeDir: string | undefined): FileOrigins {
   const remoteStore: Pick<ObjectStore, 'keyOf' | 'get'> = {
     keyOf: (uri) => uri,
-    get: async (uri, { range, version, gapBytesMax } = {}) =>
-      (await main.call('getObject', { uri, range, version, gapBytesMax })).buffers[0]!,
+    get: async (uri, { range, version, gapBytesMax, isOptional } = {}) =>
+      (await main.call('getObject', { uri, range, version, gapBytesMax, isOptional })).buffers[0]!,
   };
   const writerAt = (location: string): Pick<ReturnType<FileOrigins['clients']['get']>, 'doAction'> => ({
     async *doAction(action, options) {

@@ -45,11 +45,14 @@ export class TraceFilters {
   async fingerprints(file: TableFile): Promise<readonly Uint32Array[] | undefined> {
     // A scan has this file's ids anyway, so the filter would double its requests.
     if (isFetchedWhole(file)) return undefined;
-    return this.#options.cache.load(
-      `${fileId(file.source)} fingerprints`,
+    const key = `${fileId(file.source)} fingerprints`;
+    const found = await this.#options.cache.load(
+      key,
       () => this.#use(file, async (filter) => filter.fingerprints()),
       (groups = []) => groups.reduce((sum, { byteLength }) => sum + byteLength + 256, 512),
     );
+    if (!found) this.#options.cache.delete(key); // `SideFiles` decides when to look again.
+    return found;
   }
 
   async #use<T>(
@@ -82,13 +85,17 @@ export class TraceFilters {
 
   /** Reads short ranges by way of the aligned blocks around them, which serve the look-ups of other traces too. */
   #inBlocks(key: string, read: ReadRange): ReadRange {
-    const readBlock = (start: number) =>
-      this.#options.cache.load(
-        `${key} filter at ${start}`,
+    const readBlock = async (start: number) => {
+      const blockKey = `${key} filter at ${start}`;
+      const block = await this.#options.cache.load(
+        blockKey,
         // Copied, because it may be a view of a longer read.
         async () => new Uint8Array(await read(start, start + blockBytes)),
         ({ length }) => length + 512,
       );
+      if (block.length === 0) this.#options.cache.delete(blockKey); // The store may have failed.
+      return block;
+    };
     return async (start, end) => {
       if (end - start > blockBytes) return read(start, end);
       const first = start - (start % blockBytes);

@@ -1,10 +1,13 @@
 import type { FlightService } from '@signaldb/flight';
+import { GrpcError, Status } from '@signaldb/grpc';
 import {
   actionHandler,
   actionService,
   commitMetrics,
   commitRows,
+  fetchCopy,
   fetchHotFile,
+  findCopy,
   headAction,
   hotFiles,
   recentBatches,
@@ -41,6 +44,15 @@ export function writerFlightService(
     ...actionService([
       actionHandler(hotFiles, (request, call) => listHotFiles(parts, request, call)),
       actionHandler(fetchHotFile, ({ name }) => readHotFile(parts.context, name)),
+      actionHandler(findCopy, async function* ({ key }) {
+        const copy = await parts.context.copies?.local.find(key);
+        if (copy) yield { size: copy.size };
+      }),
+      actionHandler(fetchCopy, async function* ({ key, ...range }) {
+        const copy = await parts.context.copies?.local.find(key);
+        if (!copy) throw new GrpcError(Status.NOT_FOUND, `this writer has no copy of ${key}`);
+        yield* copy.read(range);
+      }),
       ...[headAction, restrictedHeadAction].map((action) =>
         actionHandler(action, (query, call) => serveHead(parts.context.heads, query, call)),
       ),
@@ -64,7 +76,12 @@ export function writerFlightService(
         return { status: 'done' as const, writers: [] };
       }),
       actionHandler(purgeAction, async ({ tenant, table, graceMs }) => {
-        await Promise.all([parts.context.hotFiles.purge(graceMs), parts.context.heads.purge(tenant, table)]);
+        const { context } = parts;
+        await Promise.all([
+          context.hotFiles.purge(graceMs),
+          context.heads.purge(tenant, table),
+          context.copies?.purge(tenant),
+        ]);
         return undefined;
       }),
       actionHandler(tenantsAction, async function* () {

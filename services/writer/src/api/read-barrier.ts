@@ -44,13 +44,15 @@ export async function listHotFiles(
   // The querier asks for these WALs again. They include those that are only late: after a move, a writer has to catch up
   // with all uncommitted rows.
   const moved = new Set<string>();
-  const { config, probes, hotFiles } = barrier.context;
+  const { config, probes, hotFiles, copies } = barrier.context;
+  // With copies, rows become readable without the object store, so its failure doesn't end a wait.
+  const store = copies ? [] : [probes.store];
   const bounded = async (uses: readonly Probe[], wait: (until: BoundedWait) => Promise<void>) => {
     const until = new BoundedWait(call.signal, config.barrierTimeoutMs, uses);
     await wait(until).finally(() => until.end());
   };
   if (!wanted.every((log) => hasCome(barrier, log)))
-    await bounded([probes.disk, probes.store], (until) => awaitLogs(barrier, wanted, until, reasons, moved));
+    await bounded([probes.disk, ...store], (until) => awaitLogs(barrier, wanted, until, reasons, moved));
   const received = new Map(wanted.map(({ logId }) => [logId, barrier.logs.get(logId)?.received ?? 0]));
   await barrier.tables.followRenames(request.tenant, request.tables);
   const tables = barrier.tables.of(request.tenant, request.tables);
@@ -61,14 +63,14 @@ export async function listHotFiles(
   if (!tables.every((table) => table.parts.every((part) => reading.isReadable(table, part, request)))) {
     // If the table of some rows isn't open yet, they also wait for the object store.
     const areOpen = tables.every(({ parts }) => parts.every(({ state }) => state === 'open'));
-    const uses = areOpen ? [probes.disk] : [probes.disk, probes.store];
+    const uses = areOpen ? [probes.disk] : [probes.disk, ...store];
     await bounded(uses, (until) => awaitReadable(reading, tables, request, until, reasons, moved));
   }
   const unlisted = wanted.flatMap(({ logId }) => {
     const log = barrier.logs.get(logId);
     return log?.isLive && log.earlierSetAside === undefined && !reasons.has(logId) ? [log] : [];
   });
-  if (unlisted.length > 0) await bounded([probes.store], (until) => awaitSetAside(unlisted, until, reasons));
+  if (unlisted.length > 0) await bounded(store, (until) => awaitSetAside(unlisted, until, reasons));
 
   // From here on, nothing is awaited, so that each row is listed in one place.
   const epochs = new Map<string, number>();

@@ -68,6 +68,11 @@ async function commitShares(commit: Commit): Promise<boolean> {
   const { context, table, shares } = commit;
   const startedAt = performance.now();
   try {
+    for (const { log } of shares.map(({ part }) => part)) {
+      if (!log.unconfirmed) continue;
+      await commit.slot.pause(async () => log.unconfirmed);
+      if (!log.isLive) throw new ResendError('a stream of the same commit has ended');
+    }
     await context.repeats.written(); // After a restart, it has to be known which rows these were.
     const cold = await storeAndAppend(commit);
     if (!cold) return false;

@@ -41,7 +41,7 @@ export async function* serveWriteStream(
   const opening = await readOpening(input);
   await keepLostRows(streams, opening, call.signal);
   const log = streams.logs.open(opening);
-  learnSetAside(streams.context, log);
+  learnSetAside(streams.context, log, () => streams.tables.wereRowsRestored(log));
   const { logger, repeats } = streams.context;
   log.lostWrites = repeats.among(log.logId, log.lostLsns);
   logger.info({ logId: log.logId, epoch: log.epoch, acceptorId: log.acceptorId }, 'log stream opened');

@@ -65,6 +65,11 @@ export class LogStream {
   earlierSetAside: readonly SetAsideFile[] | undefined;
   /** Resolves when `earlierSetAside` is known. Rejects if the stream ends before. */
   setAsideListed: Promise<void> = Promise.resolve();
+  /**
+   * Set while `earlierSetAside` is only assumed, because the object store fails. Queries can read the stream's rows, but
+   * none may be stored. Resolves when the assumption is confirmed, or the stream has ended.
+   */
+  unconfirmed: Promise<void> | undefined;
   /** Whether the acceptor numbers its series. It then asks for a commit before it stops. */
   isNumbered = false;
   /** Grows with the time that it would take to send the received rows again: by 1 for a row and for 128 bytes. */

@@ -32,6 +32,7 @@ export async function setAside(context: WriterContext, options: SetAsideOptions)
     batches,
     runs.map((run) => [run.lsn, run.rows]),
   );
+  if (log.unconfirmed) await log.unconfirmed.then(() => log.ended.throwIfAborted());
   log.setAsideKeys.add(key);
   await keepTrying(() => store.put(key, bytes), {
     what: 'setting rows aside',
@@ -40,6 +41,7 @@ export async function setAside(context: WriterContext, options: SetAsideOptions)
     onFailure: () => metrics.failed('upload'),
   });
   setAsideFiles.add({ ...file, key, bytes: bytes.length, writtenMs: Date.now() });
+  await context.copies?.noteSetAside(true);
   metrics.setAside(table, rows);
   logger.error(
     { err: reason, tenant, table, tableUuid, logId: log.logId, firstLsn, lastLsn, rows, isUncertain, key },

@@ -1,5 +1,8 @@
+import { loadTable } from '@signaldb/iceberg';
 import { signalTableOf } from '@signaldb/tables';
+import type { LogStream } from '../rows/log-stream.ts';
 import type { WriterContext } from '../writer-context.ts';
+import { restoredRows } from './restored-rows.ts';
 import { tableKey } from './table-key.ts';
 import { TableWriter } from './table-writer.ts';
 
@@ -76,6 +79,18 @@ export class TableSet {
         logger.debug({ err: error, tenant, table: name }, 'a table that was asked for cannot be loaded');
       }
     }
+  }
+
+  /** Whether a table may have got rows of a WAL from set-aside files since the stream opened it. Throws CatalogError. */
+  async wereRowsRestored(log: LogStream): Promise<boolean> {
+    for (const { tenant, name, uuid, parts } of this.#tables.values()) {
+      const part = parts.find((one) => one.log === log);
+      if (!part) continue;
+      const metadata = await loadTable(this.#context.catalog, tenant, name);
+      if (uuid !== undefined && metadata?.['table-uuid'] !== uuid) return true;
+      if (metadata && String(restoredRows(metadata, log.logId)) !== String(part.restored)) return true;
+    }
+    return false;
   }
 
   /** The watermarks of a WAL in the known tables, by `<tenant>/<table>` (and the UUID of a user's table). */

@@ -13,7 +13,7 @@ import {
   SchemaError,
   type TableMetadata,
 } from '@signaldb/iceberg';
-import type { ObjectStore } from '@signaldb/object-store';
+import { isStoreFailure, type ObjectStore } from '@signaldb/object-store';
 import type { Logger } from '@signaldb/runtime';
 import {
   acceptedAfterProperty,
@@ -176,10 +176,16 @@ export class TableState {
    */
   async open(rows: ReceivedRows): Promise<void> {
     try {
-      await this.refresh();
+      await this.refresh().catch((error) => {
+        if (this.uuid !== undefined || !isMissing(error)) throw error;
+        return this.#create(rows);
+      });
     } catch (error) {
-      if (this.uuid !== undefined || !isMissing(error)) throw error;
-      await this.#create(rows);
+      // A table can't be created without the object store, but queries need its rows. The commit creates it.
+      const canWait = this.signal && this.#deps.store.health && (!this.isOpen || this.#source === 'expected');
+      if (!canWait || !isStoreFailure(error)) throw error;
+      if (!this.isOpen) this.update({ metadata: checkNewTable(creationRequest(this.name, rows.batch.schema, 0)) });
+      this.#source = 'expected';
     }
   }
 
@@ -243,14 +249,14 @@ export class TableState {
   }
 
   async #load(): Promise<LoadTableResult> {
-    const { catalog, store, logger } = this.#deps;
+    const { catalog, logger } = this.#deps;
     const { ns, name, uuid } = this;
     try {
       const loaded = await catalog.loadTable(ns, name);
       if (uuid === undefined || loaded.metadata['table-uuid'] === uuid) return loaded;
     } catch (error) {
       if (!isMissing(error)) throw error;
-      if (this.#source === 'expected' && (await lastDropMs(store, ns, name)) === this.acceptedAfterMs)
+      if (this.#source === 'expected' && (await this.#lastDropMs()) === this.acceptedAfterMs)
         return this.#createWith(new Schema(), this.acceptedAfterMs);
       if (uuid === undefined) throw error;
     }
@@ -262,9 +268,15 @@ export class TableState {
   }
 
   async #create(rows: ReceivedRows): Promise<void> {
-    const droppedMs = await lastDropMs(this.#deps.store, this.ns, this.name);
+    const droppedMs = await this.#lastDropMs();
     if (!rowsAcceptedAfter(droppedMs, rows)) throw new TableGoneError(this.ns, this.name, droppedMs);
     this.update(await this.#createWith(rows.batch.schema, droppedMs));
+  }
+
+  #lastDropMs(): Promise<number> {
+    const { store } = this.#deps;
+    const reading = lastDropMs(store, this.ns, this.name);
+    return store.health?.unlessFailing(reading) ?? reading;
   }
 
   async #createWith(schema: Schema, droppedMs: number): Promise<LoadTableResult> {

@@ -16,6 +16,7 @@ const readsAtOnce = 16;
  */
 export class SetAsideFiles {
   readonly #store: ObjectStore;
+  readonly #onListed: ((hasAny: boolean) => Promise<void> | undefined) | undefined;
   readonly #files = new Map<string, SetAsideFile>();
   /** Keys that were added or removed since the current listing began. The listing may contain their former state. */
   readonly #changed = new Set<string>();
@@ -25,7 +26,9 @@ export class SetAsideFiles {
   /** When the last successful listing began, by `performance.now()`. */
   #listedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(store: ObjectStore) {
+  /** @param onListed called after each listing, with whether there are any files */
+  constructor(store: ObjectStore, onListed?: (hasAny: boolean) => Promise<void> | undefined) {
+    this.#onListed = onListed;
     this.#store = store;
   }
 
@@ -96,6 +99,7 @@ export class SetAsideFiles {
       if (isWhole && !listed.has(key) && !this.#changed.has(key)) this.#files.delete(key);
     this.#isComplete = isWhole;
     this.#listedAt = began;
+    await this.#onListed?.(this.#files.size > 0);
   }
 }
 
