@@ -1,5 +1,5 @@
 // Queries of the last hour while the object store is down, by processes that have read nothing before.
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, it } from '@jest/globals';
@@ -75,7 +75,7 @@ function counts(hours: number, headers = {}): Promise<[number, string | null]>[]
     get(`${api}/api/v1/query`, { query }).then(({ data, partial }) => [Number(data.result[0]?.value[1]), partial]);
   const end = Math.ceil(Date.now() / 1000);
   const search = { q: '{ name = "order" }', limit: '100', start: String(end - 3600 * hours), end: String(end) };
-  const sql = `SELECT count(body)::INT AS n FROM logs WHERE time > now() - INTERVAL ${hours} HOUR`;
+  const sql = `SELECT count(body)::INT AS n FROM logs WHERE time > ago('${hours} hours')`;
   return [
     instant('prometheus', `sum(count_over_time(orders[${hours}h]))`),
     instant('loki', `sum(count_over_time({service_name="shop"} |= "order" [${hours}h]))`),
@@ -95,8 +95,6 @@ async function restart(name: ProcessName, lostDirectory?: string): Promise<void>
   cluster.process(name).start();
 }
 
-const copiesIn = (dir: string): string[] => readdirSync(join(dir, 'copies'), { recursive: true }).map(String);
-
 it('serves the last hour in one process that restarts while the store rejects connections', async () => {
   await start({ processes: 'one' });
   const earlier = Date.now() - hourMs / 2;
@@ -104,8 +102,9 @@ it('serves the last hour in one process that restarts while the store rejects co
   // The copies are lost, and fetched again.
   await restart('signaldb', 'writer/copies');
   await cluster.ready();
-  const ofTraces = (name: string) => /traces.*\.parquet$/.test(name);
-  await firstAnswer(async () => expect(copiesIn(join(cluster.dir, 'writer')).filter(ofTraces)).not.toEqual([]));
+  await firstAnswer(async () =>
+    expect(cluster.process('signaldb').output).toMatch(/bytes\W+[1-9]\d{5}.*isStoreFailing/),
+  );
   await send([Date.now()]).then(committed);
 
   await cluster.process('s3').kill();
@@ -114,7 +113,9 @@ it('serves the last hour in one process that restarts while the store rejects co
   await expectCounts(1, 5);
 
   // Its table doesn't exist yet.
-  await prometheusClientOf(cluster.ports).write([{ labels: { __name__: 'new_total' }, samples: [[Date.now(), 7]] }]);
+  const dataPoints = [{ timeUnixNano: `${Date.now()}000000`, asInt: 7 }];
+  const metrics = [{ name: 'new', sum: { aggregationTemporality: 2, isMonotonic: true, dataPoints } }];
+  await call(cluster.ports.otlpHttp, 'v1/metrics', { resourceMetrics: [{ scopeMetrics: [{ metrics }] }] });
   const { data } = await prometheusClientOf(cluster.ports).ask('query', { query: 'new_total' });
   expect(data.result[0].value[1]).toBe('7');
 

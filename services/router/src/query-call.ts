@@ -31,6 +31,19 @@ export interface Caller extends Pick<Recording, 'onFailure'> {
 /** Whether the caller accepts an incomplete result. */
 export const allowsPartial = (header: Caller['header']): boolean => header(allowPartialHeader) === 'true';
 
+/** The header of a response that says what it lacks. */
+export const partialHeader = (reasons: readonly string[]): [name: string, value: string] => [
+  'x-signaldb-partial',
+  reasons
+    .join('; ')
+    .replaceAll('’', "'")
+    .replace(/[^\x20-\x7e]/g, '?')
+    .slice(0, partialCharsMax),
+];
+
+/** Proxies reject a response whose headers exceed a few kilobytes. */
+const partialCharsMax = 2000;
+
 /** One request to the API of a query language, whatever its protocol. */
 export class QueryCall {
   readonly config: RouterConfig;
@@ -141,6 +154,6 @@ export class QueryCall {
 
   /** Says in a header of the response what it lacks. */
   notePartial(reasons: readonly string[]): void {
-    this.#caller.setHeader('x-signaldb-partial', reasons.join('; ').replace(/[^\x20-\x7e]/g, '?'));
+    this.#caller.setHeader(...partialHeader(reasons));
   }
 }

@@ -97,6 +97,7 @@ export function watchBudgets(
     hotFiles: HotFiles;
     recentBatches: RecentBatches;
     heads: Heads;
+    copies?: { readonly local: { readonly bytes: number } } | undefined;
     streams: () => number;
   },
 ): void {
@@ -119,6 +120,11 @@ export function watchBudgets(
   );
   gauge('signaldb_writer_series', 'Number of series that the writer has in memory', () => held.heads.series);
   gauge('signaldb_writer_hot_bytes', 'Bytes of uncommitted hot files', () => held.disk.used);
+  gauge(
+    'signaldb_writer_copied_bytes',
+    'Bytes of copies of recent files, for outages of the object store',
+    () => held.copies?.local.bytes ?? 0,
+  );
   gauge('signaldb_writer_hot_files', 'Number of hot files on disk', () => held.hotFiles.count);
   gauge('signaldb_writer_streams', 'Number of write-ahead logs that the writer receives', held.streams);
 }

@@ -14,6 +14,7 @@ import { addToDashboard, editDashboard } from '../console/editing-walks.ts';
 import { sendLongData } from '../console/long-data.ts';
 import { longLogs, longRange, longTraces } from '../console/long-walks.ts';
 import { outages } from '../console/outage-walks.ts';
+import { storeOutage } from '../console/partial-walks.ts';
 import { runningQueries } from '../console/running-walks.ts';
 import { withoutAlertmanager } from '../console/silence-walks.ts';
 import { manyTargets } from '../console/target-walks.ts';
@@ -112,6 +113,21 @@ export async function run({ log }: SuiteContext): Promise<void> {
   await withCluster({ auth, runners: 1 }, async ({ ports }) => {
     const tab = await Tab.open(browser, originOf(ports.routerHttp));
     await signIn(tab, sender(originOf(ports.otlpHttp), { authorization: 'Bearer collector-token' })).catch((error) =>
+      failures.push(error),
+    );
+  });
+  // The space suffices for the manifests and a few files.
+  const signaldb = [
+    '--writer-commit-interval-ms',
+    '200',
+    '--writer-hot-bytes-max',
+    '768KiB',
+    '--writer-maintenance-interval-ms',
+    '0',
+  ];
+  await withCluster({ processes: 'one', store: 's3', flags: { signaldb } }, async (cluster) => {
+    const tab = await Tab.open(browser, originOf(cluster.ports.routerHttp));
+    await storeOutage(tab, cluster, sender(originOf(cluster.ports.otlpHttp), {})).catch((error) =>
       failures.push(error),
     );
   });

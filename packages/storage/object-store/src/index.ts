@@ -17,6 +17,7 @@ export {
 } from './object-store.ts';
 export { openStore } from './open-store.ts';
 export { LocalCopies } from './outages/local-copies.ts';
+export { watchStore } from './outages/watch-store.ts';
 export { type CopySource, withFallback } from './outages/with-fallback.ts';
 export type { RequestSigner } from './request-signer.ts';
 export { createS3Store } from './s3-store.ts';

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { callerDir, defineConfig, type Logger, type Metrics, type ServiceContext, secret, z } from '@signaldb/runtime';
 import { countRetries, measureStore } from './measured-store.ts';
-import type { ObjectStore } from './object-store.ts';
+import { isRemote, type ObjectStore } from './object-store.ts';
 import { isStoreUrl, openStore, storeUrlForms } from './open-store.ts';
 import { watchStore } from './outages/watch-store.ts';
 
@@ -56,7 +56,7 @@ export function openConfiguredStore(options: ConfiguredStoreOptions): { url: str
     ...(metrics && { retry: { onRetry: countRetries(metrics) } }),
     ...(logger && { warn: (reason) => logger.warn({ reason }, 'credentials of the object store') }),
   });
-  const store = options.isWatched ? watchStore(opened) : opened;
+  const store = options.isWatched && isRemote(opened) ? watchStore(opened) : opened;
   return { url, store: metrics ? measureStore(store, metrics) : store };
 }
 

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
 import { createLocalStore } from '@signaldb/object-store';
+import { createFaultyStore } from '@signaldb/object-store/testing/faulty-store';
 import { ParquetError } from '@signaldb/parquet';
 import { stampFileOf, stampText } from '@signaldb/tables';
 import { createCaches, forgetFiles } from './caches.ts';
@@ -10,7 +11,7 @@ import type { FileOrigins } from './fetch-file.ts';
 import { SideFiles } from './side-files.ts';
 
 const dir = await mkdtemp(join(tmpdir(), 'signaldb-side-files-'));
-const store = createLocalStore({ dir, fsync: false });
+const store = createFaultyStore(createLocalStore({ dir, fsync: false }));
 afterAll(() => rm(dir, { recursive: true }));
 
 const kind = {
@@ -38,28 +39,37 @@ it.each<[string, string, (files: SideFiles, key: string) => Promise<unknown>]>([
       return opened?.first;
     },
   ],
-])('finds a %s that compaction adds later, keeps it, and reports a damaged one', async (_, suffix, read) => {
-  let nowMs = 0;
-  const origins = { store } as FileOrigins;
-  const caches = createCaches({ part: () => 10_000 });
-  const reports: string[] = [];
-  const onFallback = (...report: string[]) => void reports.push(report.join(' '));
-  const files = new SideFiles({ origins, caches, onFallback, now: () => nowMs });
-  const get = (key: string) => read(files, key);
-  expect(await get('a.parquet')).toBeUndefined();
-  await store.put(`a.parquet${suffix}`, Uint8Array.of(7));
-  expect(await get('a.parquet')).toBeUndefined();
-  nowMs += 61_000;
-  expect(await get('a.parquet')).toBe(7);
-  await store.delete([`a.parquet${suffix}`]);
-  nowMs += 61_000;
-  expect(await get('a.parquet')).toBe(7);
-  await store.put(`b.parquet${suffix}`, new Uint8Array());
-  expect(await get('b.parquet')).toBeUndefined();
-  expect(reports).toEqual([expect.stringMatching(`^side_file_damaged .*b.parquet${suffix}: damaged$`)]);
-  forgetFiles(caches, () => true);
-  expect(caches.traceFilters.bytes + caches.sideFiles.bytes).toBe(0);
-});
+])(
+  'finds a %s that compaction adds later, keeps it, and does without a damaged or unavailable one',
+  async (_, suffix, read) => {
+    let nowMs = 0;
+    const origins = { store } as FileOrigins;
+    const caches = createCaches({ part: () => 10_000 });
+    const reports: string[] = [];
+    const onFallback = (...report: string[]) => void reports.push(report.join(' '));
+    const files = new SideFiles({ origins, caches, onFallback, now: () => nowMs });
+    const get = (key: string) => read(files, key);
+    expect(await get('a.parquet')).toBeUndefined();
+    await store.put(`a.parquet${suffix}`, Uint8Array.of(7));
+    expect(await get('a.parquet')).toBeUndefined();
+    nowMs += 61_000;
+    expect(await get('a.parquet')).toBe(7);
+    await store.delete([`a.parquet${suffix}`]);
+    nowMs += 61_000;
+    expect(await get('a.parquet')).toBe(7);
+    await store.put(`b.parquet${suffix}`, new Uint8Array());
+    expect(await get('b.parquet')).toBeUndefined();
+    expect(reports).toEqual([expect.stringMatching(`^side_file_damaged .*b.parquet${suffix}: damaged$`)]);
+    await store.put(`c.parquet${suffix}`, Uint8Array.of(8));
+    store.fail('refuse', { times: 1 });
+    expect(await get('c.parquet')).toBeUndefined();
+    expect(reports.slice(1)).toEqual([expect.stringMatching('^side_file_unavailable ')]);
+    nowMs += 3000;
+    expect(await get('c.parquet')).toBe(8);
+    forgetFiles(caches, () => true);
+    expect(caches.traceFilters.bytes + caches.sideFiles.bytes).toBe(0);
+  },
+);
 
 it('uses the side files of an imported file only if they have its stamp', async () => {
   const origins = { store } as FileOrigins;

@@ -86,15 +86,20 @@ export function sqlTicket(tenant: string, statement: SqlStatement): Ticket {
 export async function rowsOf(
   source: QuerierSource,
   ticket: Ticket,
-  options: { readonly signal: AbortSignal; readonly allowPartial: boolean },
+  options: {
+    readonly signal: AbortSignal;
+    readonly allowPartial: boolean;
+    readonly onPartial?: (reasons: readonly string[]) => void;
+  },
 ): Promise<QueryResult> {
   async function* checked() {
     const end = beginQuery(source, ticket, options.signal);
     let failure: unknown;
     try {
       for await (const message of runTicket(source, ticket, { signal: options.signal })) {
-        if (!options.allowPartial && message.appMetadata?.length)
-          requireComplete(queryOutcome.parse(message.appMetadata));
+        const outcome = message.appMetadata?.length ? queryOutcome.parse(message.appMetadata) : undefined;
+        if (outcome && !options.allowPartial) requireComplete(outcome);
+        if (outcome?.status === 'PARTIAL') options.onPartial?.(outcome.reasons);
         yield message;
       }
     } catch (error) {

@@ -16,7 +16,7 @@ import { flag, one, reject, shown } from '../http/params.ts';
 import { accountOf, clientGone, queryOf, singleTenant } from '../http/request.ts';
 import { permit } from '../http/route-access.ts';
 import { type QuerierSource, sourceFor } from '../querier-pool.ts';
-import { allowsPartial } from '../query-call.ts';
+import { allowsPartial, partialHeader } from '../query-call.ts';
 import type { Chunks, formats } from './result-formats.ts';
 
 type SqlApiOptions = Omit<TenantBackend, 'tenant'>;
@@ -53,7 +53,7 @@ const reads = async (source: QuerierSource, tenant: string, sql: string, signal:
 async function respond(options: SqlApiOptions, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
   const { mediaType, write } = formatOf(request, (await import('./result-formats.ts')).formats);
   const isRaw = flag(queryOf(request), 'raw');
-  const chunks = write(await run(options, request, clientGone(reply)), { isRaw });
+  const chunks = write(await run(options, request, reply), { isRaw });
   const held: Uint8Array[] = [];
   let isWhole = false;
   for (let bytes = 0; bytes < heldBytesMax && !isWhole; ) {
@@ -106,13 +106,15 @@ function statementOf({ body }: FastifyRequest): string {
   return reject('the request has no statement: send it as the body, or as JSON such as {"sql": "SELECT 1"}');
 }
 
-async function run(options: SqlApiOptions, request: FastifyRequest, signal: AbortSignal): Promise<QueryResult> {
+async function run(options: SqlApiOptions, request: FastifyRequest, reply: FastifyReply): Promise<QueryResult> {
+  const signal = clientGone(reply);
+  const onPartial = (reasons: readonly string[]) => void reply.header(...partialHeader(reasons));
   const source = sourceFor(options.source, accountOf(request), one(request.headers, dashboardHeader));
   const header = (name: string) => one(request.headers, name);
   const tenant = singleTenant(request);
   const sql = statementOf(request);
   if (await reads(source, tenant, sql, signal))
-    return rowsOf(source, sqlTicket(tenant, { sql }), { signal, allowPartial: allowsPartial(header) });
+    return rowsOf(source, sqlTicket(tenant, { sql }), { signal, allowPartial: allowsPartial(header), onPartial });
   const metadata = new Metadata();
   for (const name in request.headers) if (name.startsWith('x-signaldb-')) metadata.set(name, header(name) ?? '');
   return countOf(await update({ ...options, source, tenant }, accountOf(request), { sql }, { metadata, signal }));

@@ -80,7 +80,7 @@ export class RecentCopies {
     if (this.#closing.signal.aborted) return;
     const tick = () => {
       void this.local.fit();
-      this.#round ??= this.update()
+      this.#round ??= this.#update()
         .catch((err) => this.#options.logger.debug({ err }, 'the tables cannot be listed for their copies'))
         .finally(() => {
           this.#round = undefined;
@@ -96,7 +96,7 @@ export class RecentCopies {
   }
 
   /** Runs a round. Rejects if the catalog is unavailable. */
-  async update(): Promise<void> {
+  async #update(): Promise<void> {
     const { catalog, store, logger } = this.#options;
     const beganMs = performance.now();
     const isFailing = store.health?.isFailing ?? false;

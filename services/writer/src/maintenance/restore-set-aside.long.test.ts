@@ -9,7 +9,7 @@ import { type Harness, openHarness } from '../testing/harness.ts';
 let harness: Harness;
 let tableUuid: string;
 beforeEach(async () => {
-  harness = await openHarness();
+  harness = await openHarness({ hasCopies: true });
   await harness.catalog.createNamespace('default');
   const request = { name: 'own', schema: storeColumns(schemaOf(new Int64())).schema };
   tableUuid = (await harness.catalog.createTable('default', request)).metadata['table-uuid'];
@@ -183,4 +183,26 @@ it('rows that are sent again while another writer restores them are stored once'
   await writer.flush();
   await stream.acknowledged(1);
   expect(await ownTable()).toMatchObject({ rows: 1 });
+});
+
+it.each([
+  ['still set aside', false],
+  ['restored by another writer', true],
+])('a stream that begins without a listing does not store rows that are %s', async (_, isRestored) => {
+  const { client, writer } = await harness.start();
+  await writer.maintain(); // Nothing is set aside yet.
+  await setAside(1);
+  harness.store.fail('hang', { operations: ['list', 'get'], hangMs: 60_000 });
+  const stream = openStream(client, { logId: 'a', epoch: 1 });
+  stream.send({ table: 'own', tableUuid, batch: numbers(1), firstLsn: 1, lastLsn: 1, runs: [[1, 1]] });
+  stream.through(1);
+  const listed = await askHotFiles(client, { tables: ['own'], logs: { a: { epoch: 1, lsn: 1 } } });
+  expect(listed).toMatchObject({ missing: [], files: [{ rows: 1 }] });
+  harness.store.fail('hang', { times: 0 }); // Only the listing still hangs.
+  if (isRestored) await (await harness.start()).writer.maintain();
+  harness.store.heal();
+  await expect(stream.acknowledged(1)).rejects.toThrow('set aside before the object store failed');
+  await send(client, 2, 1, 2);
+  await writer.maintain();
+  expect(await ownTable()).toMatchObject({ rows: 2 });
 });

@@ -7,7 +7,7 @@ import { connectFlight, createInprocNetwork, type FlightClient } from '@signaldb
 import { type Catalog, marksOf, planFiles } from '@signaldb/iceberg';
 import { createCatalog } from '@signaldb/iceberg-catalog';
 import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
-import { createLocalStore, type ObjectStat, type ObjectStore } from '@signaldb/object-store';
+import { createLocalStore, type ObjectStat, type ObjectStore, watchStore } from '@signaldb/object-store';
 import { createFaultyStore, type FaultyStore } from '@signaldb/object-store/testing/faulty-store';
 import { type ClusterState, emptyClusterState, type ServiceInfo } from '@signaldb/protocol';
 import { createLogger, createMetrics, createReadiness, type Logger, type MemoryBudget } from '@signaldb/runtime';
@@ -59,12 +59,20 @@ export interface HarnessOptions {
   readonly controlPlaneAheadMs?: number;
   /** The write-ahead logs that the control plane knows. Default: none. */
   readonly logs?: ClusterState['logs'];
+  /** Whether writers treat the store as a remote one. */
+  readonly hasCopies?: boolean;
 }
 
-export async function openHarness({ now, controlPlaneAheadMs = 0, logs = [] }: HarnessOptions = {}): Promise<Harness> {
+export async function openHarness({
+  now,
+  controlPlaneAheadMs = 0,
+  logs = [],
+  hasCopies,
+}: HarnessOptions = {}): Promise<Harness> {
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-writer-'));
   const local = createLocalStore({ dir: join(dir, 'warehouse'), fsync: now === undefined });
   const store = createFaultyStore(now ? withClock(local, now) : local);
+  const watched = hasCopies ? watchStore(store) : store;
   const pointers = createMemoryPointers();
   const openCatalog = () => createCatalog({ store, pointers, beforeDrop: noteDrops(store), ...(now && { now }) });
   let server = openCatalog();
@@ -81,7 +89,7 @@ export async function openHarness({ now, controlPlaneAheadMs = 0, logs = [] }: H
       const writer = await createWriter({
         config: { ...writerConfig.parse({}), ...quick, ...config },
         dataDir,
-        store,
+        store: watched,
         catalog: own,
         controlPlane: loneControlPlane(controlPlaneAheadMs, logs),
         logger: testLogger(),
@@ -111,6 +119,7 @@ export async function openHarness({ now, controlPlaneAheadMs = 0, logs = [] }: H
     async close() {
       store.heal();
       await Promise.all(started.map((s) => s.close()));
+      await watched.close();
       await rm(dir, { recursive: true, force: true });
     },
   };

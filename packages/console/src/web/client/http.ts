@@ -1,4 +1,5 @@
 import { endOidcSession, finishOidcSignIn, forgetTokens, hasOidcSession, renewOidcSession, tokenKey } from './oidc.ts';
+import { partialReasons } from './partial.ts';
 import { type Params, param, searchOf, view } from './view.ts';
 
 export interface Session {
@@ -54,17 +55,21 @@ export async function request(path: string, params: Params, options: RequestOpti
   const { signal = null, body = null } = options;
   await renewOidcSession();
   const token = storedToken();
+  const reasons = signal && partialReasons.get(signal);
   const headers = {
     'x-requested-with': 'console',
     'x-scope-orgid': encodeURIComponent(tenant()),
     ...(view.path.startsWith('d/') && { 'x-dashboard-uid': view.path.split('/')[1]! }),
     ...(token && { authorization: `Bearer ${token}` }),
+    ...(reasons && { 'x-signaldb-allow-partial': 'true' }),
     ...options.headers,
   };
   const method = options.method ?? (body === null ? 'GET' : 'POST');
   const response = await fetch(`${path}?${searchOf(params)}`, { method, headers, body, signal }).catch((error) => {
     throw signal?.aborted ? error : new Error('SignalDB does not answer. Check that it is running, and try again.');
   });
+  const reason = response.headers.get('x-signaldb-partial');
+  if (reason) reasons?.push(reason);
   if (response.ok) return response;
   if (response.status === 401 && session?.account) showSignIn();
   throw new Error(await messageOf(response), { cause: response.status });

@@ -2,6 +2,7 @@
 import { readSqlAnswer, type SqlAnswer } from '../model/sql-answer.ts';
 import { download } from './download.ts';
 import { getJson, request } from './http.ts';
+import { requireComplete } from './partial.ts';
 
 export interface Table {
   readonly name: string;
@@ -37,6 +38,7 @@ export async function runSql(sql: string, signal: AbortSignal): Promise<SqlAnswe
 
 /** Runs the query again, and saves all of its rows. */
 export async function downloadSql(sql: string, format: string, signal: AbortSignal): Promise<void> {
+  requireComplete(signal);
   const response = await request('api/sql', { format }, { body: JSON.stringify({ sql }), signal });
   download(`result.${format}`, await response.blob());
 }

@@ -1,5 +1,6 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { tenant } from './http.ts';
+import { partialReasons, useWarning } from './partial.ts';
 import { view } from './view.ts';
 
 export interface Load<T> {
@@ -16,6 +17,8 @@ interface Outcome<T> {
   readonly subject: string;
   readonly run: string;
   readonly data?: T;
+  /** Why the data is incomplete. */
+  readonly partial?: string | undefined;
   readonly error?: string;
   readonly isCancelled?: boolean;
 }
@@ -54,8 +57,10 @@ export function useLoad<T>(
       if (everyMs) timer = setTimeout(() => (document.hidden ? repeat() : void start()), everyMs);
     };
     const start = async () => {
+      const reasons: string[] = [];
+      partialReasons.set(signal, reasons);
       const result = await load(signal).then(
-        (data) => ({ data }),
+        (data) => ({ data, partial: reasons[0] }),
         (error: Error) => ({ error: error.message }),
       );
       if (signal.aborted) return;
@@ -68,6 +73,7 @@ export function useLoad<T>(
       controller.abort();
     };
   }, [run, everyMs, after?.isLoading]);
+  useWarning(outcome?.subject === subject ? outcome.partial : undefined);
   const current = outcome?.run === run ? outcome : undefined;
   return {
     data: outcome?.subject === subject ? outcome.data : undefined,

@@ -1,6 +1,7 @@
 import { useEffect, useErrorBoundary, useLayoutEffect, useState } from 'preact/hooks';
 import { getTenants } from '../client/cluster.ts';
 import { loadSession, type Session, signOut, tenant } from '../client/http.ts';
+import { usePartialReason } from '../client/partial.ts';
 import { useLoad } from '../client/use-load.ts';
 import { change, fixedUrl, linkTo, onViewChange, param, select, view } from '../client/view.ts';
 import { Button, CopyButton, Select } from '../ui/controls.tsx';
@@ -226,9 +227,20 @@ function Shell({ session }: { session: Session }) {
         {!view.isRangeValid && (
           <Notice>The time range of this link is invalid. The page shows the last 15 minutes.</Notice>
         )}
+        <PartialNotice />
         <Content page={page} traceId={isTrace ? traceId : undefined} />
       </main>
     </div>
+  );
+}
+
+function PartialNotice() {
+  const reason = usePartialReason();
+  if (reason === undefined) return null;
+  return (
+    <Notice>
+      <strong>Some results are incomplete:</strong> {reason}
+    </Notice>
   );
 }
 

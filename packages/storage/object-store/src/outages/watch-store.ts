@@ -1,6 +1,6 @@
 // A circuit breaker for a remote store. Without it, each call to a store that hangs would wait for half a minute.
 import { orAborted } from '@signaldb/runtime/async';
-import { type CallOptions, isRemote, type ObjectStore, ObjectStoreError, type StoreHealth } from '../object-store.ts';
+import { type CallOptions, type ObjectStore, ObjectStoreError, type StoreHealth } from '../object-store.ts';
 
 /** Silence is counted in ticks of a timer, so a busy event loop doesn't look like a silent store. */
 const tickMs = 250;
@@ -21,6 +21,7 @@ const isUnavailable = (error: unknown): error is ObjectStoreError =>
 
 class StoreWatch implements StoreHealth {
   readonly #store: ObjectStore;
+  readonly #speed: number;
   readonly #calls = new Set<AbortController>();
   readonly #waiting = new Set<() => void>();
   readonly #closing = new AbortController();
@@ -29,7 +30,8 @@ class StoreWatch implements StoreHealth {
   #latencyMs = 0;
   #hasFailed = false;
 
-  constructor(store: ObjectStore) {
+  constructor(store: ObjectStore, speed: number) {
+    this.#speed = speed;
     this.#store = store;
   }
 
@@ -50,7 +52,7 @@ class StoreWatch implements StoreHealth {
     const call = new AbortController();
     const beganMs = performance.now();
     this.#calls.add(call);
-    this.#timer ??= setInterval(() => this.#tick(), tickMs).unref();
+    this.#timer ??= setInterval(() => this.#tick(), tickMs / this.#speed).unref();
     try {
       const result = await run(options?.signal ? AbortSignal.any([options.signal, call.signal]) : call.signal);
       this.#noteResponse(Math.min(this.#latencyMs, performance.now() - beganMs));
@@ -117,11 +119,11 @@ class StoreWatch implements StoreHealth {
 
 /**
  * Gives a remote store its `health`. If the store is silent for five seconds, calls fail with UNAVAILABLE until it responds
- * again. A directory is returned unchanged.
+ * again.
+ * @param options with `speed`, a test lets silence pass faster
  */
-export function watchStore(store: ObjectStore): ObjectStore {
-  if (!isRemote(store)) return store;
-  const health = new StoreWatch(store);
+export function watchStore(store: ObjectStore, { speed = 1 } = {}): ObjectStore {
+  const health = new StoreWatch(store, speed);
   return {
     ...store,
     health,

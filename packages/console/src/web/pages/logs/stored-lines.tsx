@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { download } from '../../client/download.ts';
 import { type LogPages, withOlderLines } from '../../client/log-pages.ts';
 import { type LogLine, requestLinesMax } from '../../client/loki.ts';
+import { requireComplete } from '../../client/partial.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { visit } from '../../client/view.ts';
 import { formatCount, formatTime, msOfNs } from '../../model/format.ts';
@@ -35,6 +36,7 @@ export function StoredLines({ query, first }: { query: string; first: LogPages }
   const loading = useLoad(
     async (signal) => {
       if (!own) return false;
+      if (own.format) requireComplete(signal);
       const found = await withOlderLines(query, pages, own.count, signal);
       if (own.format) {
         download(`logs.${own.format}`, new Blob(found.lines.toReversed().map(formats[own.format])));
