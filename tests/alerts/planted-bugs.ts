@@ -36,7 +36,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug & { readonly violat
     violation: /wrong sample/,
   },
   'long-wait-for-a-minority': {
-    file: 'packages/pipelines/rules/src/watermark/signal-watermark.ts',
+    file: 'packages/pipelines/rules/src/watermark/stall.ts',
     from: 'const settleMsMax = 20_000',
     to: 'const settleMsMax = 60_000',
     violation: /(lost|late) page/,

@@ -31,6 +31,7 @@ interface TenantArrivals {
 }
 
 const keptMsMax = 180_000;
+const freshMsMax = 15_000;
 const arrivalsMax = 10_000;
 /** Senders are hashed to this many values, which bounds the arrivals of a second. */
 const senderHashes = 251;
@@ -52,7 +53,8 @@ export class Arrivals {
     const atMs = this.#now();
     const { list, open } = this.#current(tenant, atMs);
     const sender = crc32(origin) % senderHashes;
-    const key = `${signal}${sender}`;
+    // Fresh rows must not hide that a backlog is still arriving.
+    const key = `${signal} ${sender} ${atMs - newestMs > freshMsMax}`;
     let arrival = open.get(key);
     if (!arrival) {
       arrival = { sequence: ++this.#sequence, signal, sender, atMs, rows: 0, newestMs: 0 };

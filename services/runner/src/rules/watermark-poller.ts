@@ -50,7 +50,8 @@ export class WatermarkPoller {
     const { host, clock } = this.#rules;
     this.#polledAtMs = clock.now();
     const reports = await Promise.all(host.membership.services('acceptor').map((acceptor) => this.#ask(acceptor)));
-    this.watermarks.observe(reports.flat(), this.#polledAtMs);
+    const hasRouter = host.membership.services('router').length > 0;
+    this.watermarks.observe(reports.flat(), this.#polledAtMs, { hasRouter });
   }
 
   async #ask(acceptor: ServiceEntry): Promise<ArrivalReport[]> {

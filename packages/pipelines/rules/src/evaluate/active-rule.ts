@@ -6,6 +6,14 @@ import { RuleEvaluator } from './rule-evaluator.ts';
 import type { RuleState } from './rule-state.ts';
 import type { Producer } from './write-batch.ts';
 
+/** Where a rule's second cursor began, its next time, and the alerts that it has found. */
+export interface SecondCursor {
+  readonly fromMs: number;
+  dueMs: number;
+  alerts: Alerts;
+  isRunning?: boolean;
+}
+
 /** A rule with its state. */
 export interface ActiveRule extends Omit<RuleState, keyof Progress>, Progress, Producer {
   evaluator: RuleEvaluator;
@@ -13,8 +21,9 @@ export interface ActiveRule extends Omit<RuleState, keyof Progress>, Progress, P
   hasUnknownSeries?: boolean;
   /** Whether its last query or write has failed. */
   hasFailed?: boolean;
-  /** The cursor that runs ahead while the rule waits, and the alerts that it has found. */
-  early?: { dueMs: number; alerts: Alerts; isRunning?: boolean } | undefined;
+  cursor?: SecondCursor | undefined;
+  /** When the second cursor last went back for late rows. */
+  reviewedAtMs?: number;
 }
 
 export const queryHashOf = ({ type, name, labels, expr }: Rule): string =>

@@ -65,7 +65,7 @@ interface Outcome {
 export const lookbackMs = 300_000;
 /** A rule reports a wait for data after this time. After an outage of SignalDB, senders first get time for a retry. */
 const quietWaitMsMax = 120_000;
-const retryMsMax = 45_000;
+const retryMsMax = 65_000;
 /** After this time it goes on without the data, so that a lasting failure can't suppress alerts. */
 const waitMsMax = 15 * 60_000;
 const errorCharsMax = 1000;
@@ -171,7 +171,7 @@ export class Evaluation {
     const error = failure?.slice(0, errorCharsMax);
     this.#open.delete(active);
     dispatch(active, signal?.aborted ? { type: 'abort' } : { type, schedule, nowMs: now(), isBlocked, error });
-    if (active.phase !== 'waiting') active.early = undefined;
+    if (active.phase !== 'waiting' && !active.cursor?.isRunning) active.cursor = undefined;
     if (active.phase === 'too-slow' && wasLate && active.dueMs! - this.#timeMs > lookbackMs)
       interruptOutput(active, this.#sampleTimeMs + schedule.intervalMs);
   }
@@ -179,7 +179,7 @@ export class Evaluation {
   /** Undefined while the wait is ordinary. */
   #waitError(active: ActiveRule): string | undefined {
     const { watermarks, now } = this.#bounds;
-    if (watermarks?.isUnreachable) return 'cannot write the results: no acceptor is available';
+    if (watermarks?.isUnreachable) return 'no acceptor is available';
     for (const signal of active.evaluator.signals) {
       const stall = watermarks?.of(signal).stall;
       if (!stall) continue;
@@ -207,7 +207,9 @@ export class Evaluation {
   #isAwaited(active: ActiveRule): boolean {
     const { evaluator, dueMs } = active;
     const { neighbours } = this.#bounds;
-    if (this.#watermarksOf(active).some(({ timeMs }) => timeMs < this.#timeMs)) return true;
+    // A watermark includes the senders' lag, so only an offset beyond any lag spares a rule the wait.
+    const neededMs = Math.min(this.#timeMs, this.#sampleTimeMs + lagMsMax);
+    if (this.#watermarksOf(active).some(({ timeMs }) => timeMs < neededMs)) return true;
     // A rule that catches up may reach the present while its input is running on time.
     const openMs = (input: Pick<ActiveRule, 'dueMs' | 'running'>) =>
       input.dueMs ?? (dueMs === undefined ? undefined : input.running?.timeMs);
@@ -304,10 +306,13 @@ export class Evaluation {
       const forMs = mayBeHole ? Math.max(rule.forMs, isReplayed ? Infinity : waitMsMax) : rule.forMs;
       return nextAlerts(active.alerts, { ...step, forMs, isIncomplete });
     };
+    const before = active.alerts;
     const next = alertsIf(!result.isComplete);
     // If SignalDB can't take the results of rules, it can't take the data of senders either.
     const onWritten = (hasFailed: boolean) => {
-      active.alerts = hasFailed && active.evaluator.signals.length > 0 ? alertsIf(true) : next;
+      if (hasFailed && active.evaluator.signals.length > 0) active.alerts = alertsIf(true);
+      // The second cursor may have added alerts during the write.
+      else active.alerts = active.alerts === before ? next : alertsIf(!result.isComplete);
     };
     return { series: seriesOfAlerts(next), onWritten };
   }

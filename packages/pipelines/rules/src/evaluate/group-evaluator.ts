@@ -4,7 +4,7 @@ import type { Interval } from '../watermark/signal-watermark.ts';
 import { type ActiveRule, activeRuleOf, queryHashOf, takeStates } from './active-rule.ts';
 import { type Alert, ended, isUndelivered, nextAlerts, stateOf } from './alerts.ts';
 import { dueRules } from './backlog.ts';
-import { fireEarly } from './early-alerts.ts';
+import { runSecondCursor } from './second-cursor.ts';
 import { type Bounds, type EvaluatedGroup, Evaluation, type GroupOptions, lookbackMs } from './evaluation.ts';
 import { type Neighbour, type Neighbours, nameOf, neighboursIn } from './neighbours.ts';
 import { openGap } from './output-gap.ts';
@@ -102,7 +102,7 @@ export class GroupEvaluator implements EvaluatedGroup {
       const known = staying[i] ?? this.#removed.get(rule.id)?.active;
       const active = known ?? activeRuleOf(rule);
       if (known)
-        Object.assign(active, { evaluator: new RuleEvaluator(rule), queryHash: queryHashOf(rule), early: undefined });
+        Object.assign(active, { evaluator: new RuleEvaluator(rule), queryHash: queryHashOf(rule), cursor: undefined });
       if (staying[i] && isRescheduled) this.#resume(active, nowMs);
       if (staying[i]) return active;
       active.removedAtMs = undefined;
@@ -223,10 +223,8 @@ export class GroupEvaluator implements EvaluatedGroup {
       }
       if (isNew) this.#last = { evaluatedAtMs: timeMs, durationMs: performance.now() - beganMs };
     }
-    await Promise.all([
-      batch.flush(),
-      ...rules.map((active) => fireEarly(active, this, storage, { ...bounds, neighbours })),
-    ]);
+    const context = { ...bounds, neighbours, owner: this, storage };
+    await Promise.all([batch.flush(), ...rules.map((active) => runSecondCursor(active, context, now()))]);
     await this.#endAbandonedSeries(timeMs, storage, neighbours).catch(() => {});
   }
 

@@ -82,3 +82,24 @@ test.each([
   world.watermark = { timeMs: Infinity, holes: [{ sinceMs: world.watermark.timeMs, untilMs: world.nowMs + minute }] };
   expect(await world.run(1)).toBe(state);
 });
+
+test.each(['max(load) == 1', 'sum(load) / count(load) > 0.5'])('a minority does not prove %s', async (expr) => {
+  const world = await stalled([{ ...high, expr }], 'load{host="a"} 1x9', 'load{host="b"} 2 2', 'load{host="c"} -9 -9');
+  world.watermark = { ...world.watermark, minorityMs: Infinity };
+  expect(await world.run(3)).toBe('---');
+});
+
+test('a fault in the backlog of a late sender pages, and no earlier page is repeated', async () => {
+  const world = simulate([high], ['load{host="early"} 0 1 0x9', 'load{host="late"} 0']);
+  await world.run(4);
+  for (const [i, value] of [1, 0].entries())
+    await world.storage.write(
+      [{ labels: ['__name__', 'load', 'host', 'late'], value }],
+      world.startMs + (i + 1) * minute,
+    );
+  world.watermark = { ...world.watermark, late: { sinceMs: world.startMs, untilMs: world.nowMs + minute } };
+  for (const state of ['firing', 'resolved', 'resolved']) {
+    await world.run(1);
+    expect([...world.evaluator.rules[0]!.alerts.values()].map(stateOf)).toEqual(['resolved', state]);
+  }
+});

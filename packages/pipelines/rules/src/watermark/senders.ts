@@ -41,8 +41,21 @@ export const newSender = ({ sender, newestMs }: Arrival): Sender => ({
 /** Evaluations up to this time find the sender's data as fresh as usual. */
 export const deadlineOf = ({ newestMs, lagMs }: Sender): number => newestMs + lagMs;
 
+/** A delivery may be this late without counting as overdue. */
+export const jitterMs = 2000;
+
+export const isOverdue = (sender: Sender, nowMs: number): boolean => deadlineOf(sender) + jitterMs < nowMs;
+
 /** Rows for each millisecond. */
 export const rateOf = ({ rows, spanMs }: Sender): number => (spanMs > 0 ? rows / spanMs : 0);
+
+/** Whether a sender was silent for long, and now delivers old rows or as many as it had to hold back. */
+export function hasBacklog(sender: Sender, { atMs, rows, newestMs }: Arrival): boolean {
+  const silentMs = atMs - sender.newestMs;
+  return (
+    silentMs > sender.lagMs + 10_000 && (atMs - newestMs > silentMs / 2 || rows > 0.75 * rateOf(sender) * silentMs)
+  );
+}
 
 /** Updates a sender's usual lag and rate. It becomes steady after sending for `lagsMin` times its lag. */
 export function learn(sender: Sender, { atMs, rows, newestMs }: Arrival, lagsMin: number): void {
@@ -59,15 +72,16 @@ export function learn(sender: Sender, { atMs, rows, newestMs }: Arrival, lagsMin
 /**
  * The first time at which most steady senders are overdue, or Infinity. They have to be the majority both by number and
  * by rows, so that neither one large sender nor a few small ones hold the rules. New senders count against them,
- * because a pod that is replaced gets another address.
+ * because a pod that is replaced gets another address. Until `cutOffMs`, they are known to be alive, so only rows count.
  */
-export function majorityDeadline(senders: readonly Sender[]): number {
+export function majorityDeadline(senders: readonly Sender[], cutOffMs = 0): number {
   const steady = senders.filter(({ isSteady }) => isSteady).sort((a, b) => deadlineOf(a) - deadlineOf(b));
   const steadyRate = steady.reduce((sum, sender) => sum + rateOf(sender), 0);
   let overdueRate = 0;
   for (const [i, sender] of steady.entries()) {
     overdueRate += rateOf(sender);
     if (overdueRate <= steadyRate / 2) continue;
+    if (deadlineOf(sender) <= cutOffMs) return deadlineOf(sender);
     const overdue = i + 1;
     const live = senders.filter(({ newestMs }) => newestMs > deadlineOf(sender));
     const liveRate = live.reduce((sum, one) => sum + (rateOf(one) || steadyRate / steady.length), 0);

@@ -7,6 +7,9 @@
 import {
   type Arrival,
   deadlineOf,
+  hasBacklog,
+  isOverdue,
+  jitterMs,
   lagMsMax,
   learn,
   majorityDeadline,
@@ -14,6 +17,7 @@ import {
   rateOf,
   type Sender,
 } from './senders.ts';
+import { addToBacklog, backoffAfter, isUnordered, lacksRows, newStall, type Stall, settleMsOf } from './stall.ts';
 
 /** A range of Unix times in milliseconds. */
 export interface Interval {
@@ -27,54 +31,53 @@ export interface Watermark {
   readonly timeMs: number;
   /** Earlier times whose data has not all arrived. */
   readonly holes: readonly Interval[];
+  /** Rows since `sinceMs` have arrived at `untilMs`, after the watermark had passed them. */
+  readonly late?: Interval | undefined;
   /** While it stands still: the time of the silent senders' newest row, and when acceptors last came back. */
   readonly stall?: { readonly silentSinceMs: number; readonly resumedMs: number } | undefined;
   /** While only a minority of the senders delivers: the time that it has reached. */
   readonly minorityMs?: number | undefined;
 }
 
-/** What a steady sender has delivered during a stall, for the time after `fromMs`. */
-interface Backlog {
-  readonly fromMs: number;
-  rows: number;
-  /** Whether it has delivered after being overdue. */
-  hasReturned?: boolean;
-}
-
-interface Stall {
-  readonly sinceMs: number;
-  /** By the id of the sender. */
-  readonly backlogs: Record<number, Backlog>;
-  /** When the first rows arrived again, and when those of the majority did. */
-  firstArrivalMs?: number | undefined;
-  returnedMs?: number | undefined;
-}
-
 /** It is stored as JSON: docs/formats/rules.md. */
 export interface SignalState {
   senders: Sender[];
+  /** Steady senders that rules no longer wait for. */
+  absent?: Sender[];
   holes: Interval[];
-  /** When SignalDB last took writes again after an outage of its own. */
+  /** When acceptors last took writes again after an outage. */
   resumedMs: number;
+  /** The last time at which senders are known to have been cut off. */
+  cutOffMs?: number;
+  /** The last time at which a silence turned out to be only a pause. */
+  pausedMs?: number;
   stall?: Stall | undefined;
+  late?: Interval;
 }
 
 /** Metrics arrive at fixed intervals and rates. Logs and spans vary, so their silence proves less. */
 const traits = {
-  metrics: { steadyAfterLags: 2.2, waitPerHistory: 10, lossBelowShare: 0.75, unknownWaitMsMax: 20_000 },
-  events: { steadyAfterLags: 5, waitPerHistory: 3, lossBelowShare: 0.3, unknownWaitMsMax: 100_000 },
+  metrics: {
+    steadyAfterLags: 2.2,
+    waitPerHistory: 10,
+    lossBelowShare: 0.75,
+    unknownWaitMsMax: 20_000,
+    mayPause: false,
+  },
+  events: { steadyAfterLags: 5, waitPerHistory: 3, lossBelowShare: 0.3, unknownWaitMsMax: 60_000, mayPause: true },
 };
 
-/** A delivery may be this late without beginning a stall. */
-const jitterMs = 2000;
-/** After the majority has returned, rules wait this long for the rest. */
-const settleMsMax = 20_000;
 /** A backlog with this share of the usual rows is complete. */
-const completeShare = 0.95;
+const completeShare = 0.99;
+/** The longest silence that rules wait for if its senders may just have ended. It raises no alert. */
+const doubtfulSilenceMsMax = 115_000;
+/** A signal that has paused may do so again within this time. One that has flowed for `provenMs` is not expected to. */
+const pauseKeptMs = 24 * 3_600_000;
+const provenMs = 30 * 60_000;
 /** Further senders share the records of these. */
 const sendersMax = 64;
 const forgetAfterMs = 30_000;
-const holesKeptMs = 20 * 60_000;
+const keptMs = 20 * 60_000;
 /** The state is read and stored this often, so the last arrivals before a restart are unknown. */
 export const observeEveryMs = 5000;
 
@@ -91,45 +94,48 @@ export class SignalWatermark {
 
   /** The watermark, if the arrivals up to `knownMs` are known. */
   at(knownMs: number): Watermark {
-    const { senders, holes, stall, resumedMs } = this.state;
-    if (!stall) return { timeMs: Math.min(knownMs, majorityDeadline(senders)), holes };
+    const { senders, holes, late, stall, resumedMs, pausedMs = 0 } = this.state;
+    if (knownMs - pausedMs < pauseKeptMs && !this.#isOutage) return { timeMs: knownMs, holes, late };
+    if (!stall) return { timeMs: Math.min(knownMs, this.#deadlineOf(senders)), holes, late };
     const { sinceMs, firstArrivalMs = Infinity, returnedMs } = stall;
-    const silent = senders.filter((sender) => sender.isSteady && sender.newestMs <= sinceMs);
-    const silentSinceMs = silent.length > 0 ? Math.max(...silent.map(({ newestMs }) => newestMs)) : sinceMs;
     const hasMinority = returnedMs === undefined && knownMs - firstArrivalMs > observeEveryMs;
     const minorityMs = hasMinority ? Math.max(...senders.map(deadlineOf)) : undefined;
-    return { timeMs: sinceMs, holes, stall: { silentSinceMs, resumedMs }, minorityMs };
+    return {
+      timeMs: sinceMs,
+      holes,
+      late,
+      stall: { silentSinceMs: this.#silentSinceMs(stall), resumedMs },
+      minorityMs,
+    };
   }
 
   add(arrival: Arrival): void {
     const { senders, stall } = this.state;
     const shared = senders.length >= sendersMax ? senders[arrival.sender % sendersMax] : undefined;
     const sender = senders.find(({ id }) => id === arrival.sender) ?? shared;
-    const backlog = sender && stall?.backlogs[sender.id];
     if (stall) stall.firstArrivalMs ??= arrival.atMs;
-    if (!sender) senders.push(newSender(arrival));
-    else if (!backlog) learn(sender, arrival, this.#traits.steadyAfterLags);
+    if (sender && stall?.backlogs[sender.id]) addToBacklog(stall, sender, arrival);
     else {
-      backlog.hasReturned ||= arrival.atMs > deadlineOf(sender) + jitterMs;
-      backlog.rows += arrival.rows;
-      sender.newestMs = Math.max(sender.newestMs, arrival.newestMs);
+      this.#noteIfLate(sender, arrival);
+      if (sender) learn(sender, arrival, this.#traits.steadyAfterLags);
+      else senders.push(newSender(arrival));
     }
   }
 
-  /** SignalDB has taken no writes in this time, so even senders that aren't steady may have a backlog. */
+  /** Acceptors have taken no writes in this time, so even senders that aren't steady may have a backlog. */
   noteOutage({ sinceMs, untilMs }: Interval): void {
     const { state } = this;
-    const stall = state.stall ?? this.#beginStall(Math.min(sinceMs, majorityDeadline(state.senders)));
+    state.stall ??= newStall(Math.min(sinceMs, this.#deadlineOf(state.senders)), state.senders);
     state.resumedMs = untilMs;
-    stall.firstArrivalMs = undefined;
-    const awaited = this.#awaited(stall);
+    state.cutOffMs = untilMs;
+    state.stall.firstArrivalMs = undefined;
+    if (this.#awaited.length === 0) state.stall.returnedMs = undefined;
     // Rows may have arrived unseen just before the outage. In a crash loop, that may be a whole backlog.
-    for (const sender of awaited) {
-      const backlog = stall.backlogs[sender.id]!;
+    for (const sender of this.#awaited) {
+      const backlog = state.stall.backlogs[sender.id]!;
       const assumedRows = this.#traits.lossBelowShare * rateOf(sender) * (sinceMs - backlog.fromMs - sender.lagMs);
       backlog.rows = Math.max(backlog.rows, assumedRows) + rateOf(sender) * observeEveryMs;
     }
-    if (awaited.length === 0) stall.returnedMs = undefined;
   }
 
   /** Moves on to a time up to which all arrivals were added. */
@@ -137,85 +143,110 @@ export class SignalWatermark {
     const { state } = this;
     if (state.stall && !this.#endsStall(state.stall, nowMs)) return;
     state.stall = undefined;
-    state.holes = state.holes.filter(({ untilMs }) => nowMs - untilMs < holesKeptMs);
-    const deadlineMs = majorityDeadline(state.senders);
+    state.holes = state.holes.filter(({ untilMs }) => nowMs - untilMs < keptMs);
+    const deadlineMs = this.#deadlineOf(state.senders);
     const isGone = (sender: Sender): boolean =>
       sender.lagMs > lagMsMax || nowMs - deadlineOf(sender) > (sender.isSteady ? forgetAfterMs : lagMsMax);
-    if (deadlineMs + jitterMs < nowMs) this.#beginStall(deadlineMs);
-    else this.#forget(state.senders.filter(isGone));
+    if (deadlineMs + jitterMs < nowMs) state.stall = newStall(deadlineMs, state.senders);
+    else this.#forget(state.senders.filter(isGone), nowMs);
   }
 
-  #beginStall(sinceMs: number): Stall {
-    const steady = this.state.senders.filter(({ isSteady }) => isSteady);
-    const backlogs = Object.fromEntries(steady.map(({ id, newestMs }) => [id, { fromMs: newestMs, rows: 0 }]));
-    this.state.stall = { sinceMs, backlogs };
-    return this.state.stall;
+  get #awaited(): Sender[] {
+    return this.state.senders.filter(({ id }) => this.state.stall?.backlogs[id]);
   }
 
-  #awaited({ backlogs }: Stall): Sender[] {
-    return this.state.senders.filter(({ id }) => backlogs[id]);
+  /** Whether the stall has a known cause. */
+  get #isOutage(): boolean {
+    const { stall, cutOffMs = 0 } = this.state;
+    return stall !== undefined && cutOffMs >= stall.sinceMs;
   }
 
-  #forget(gone: readonly Sender[]): void {
-    this.state.senders = this.state.senders.filter((sender) => !gone.includes(sender));
+  #deadlineOf(senders: readonly Sender[]): number {
+    return majorityDeadline(senders, this.state.cutOffMs);
+  }
+
+  #silentSinceMs({ sinceMs }: Stall): number {
+    return Math.max(0, ...this.#awaited.map(({ newestMs }) => (newestMs <= sinceMs ? newestMs : 0))) || sinceMs;
+  }
+
+  #forget(gone: readonly Sender[], nowMs: number): void {
+    const { senders, absent = [] } = this.state;
+    this.state.senders = senders.filter((sender) => !gone.includes(sender));
+    this.state.absent = [...absent, ...gone]
+      .filter((sender) => sender.isSteady && isOverdue(sender, nowMs) && nowMs - sender.newestMs < keptMs)
+      .slice(-sendersMax);
+  }
+
+  /** Rules have gone on without a sender that returns, and without whatever arrives out of turn soon after a hole. */
+  #noteIfLate(sender: Sender | undefined, arrival: Arrival): void {
+    const { absent = [], holes, late } = this.state;
+    const { atMs } = arrival;
+    const known = absent.find(({ id }) => id === arrival.sender) ?? sender;
+    this.state.absent = absent.filter((one) => one !== known);
+    const hole = holes.findLast(({ untilMs }) => atMs - untilMs < this.#waitMsMax);
+    let sinceMs = hole && (!sender || isUnordered(sender, arrival)) ? hole.sinceMs : undefined;
+    if (known?.isSteady && hasBacklog(known, arrival)) sinceMs = known.newestMs;
+    if (sinceMs === undefined) return;
+    if (late && atMs - late.untilMs < lagMsMax) sinceMs = Math.min(sinceMs, late.sinceMs);
+    this.state.late = { sinceMs: Math.max(sinceMs, atMs - keptMs), untilMs: atMs };
   }
 
   #endsStall(stall: Stall, nowMs: number): boolean {
-    const { resumedMs, holes } = this.state;
-    const { sinceMs, backlogs } = stall;
-    const awaited = this.#awaited(stall);
-    const isOutage = resumedMs >= sinceMs;
-    const overdue = awaited.filter((sender) => deadlineOf(sender) + jitterMs < nowMs);
     if (this.#hasMajorityReturned(stall, nowMs)) stall.returnedMs ??= nowMs;
-    if (stall.returnedMs === undefined) {
-      if (nowMs - Math.max(sinceMs, resumedMs) < this.#boundMs(stall)) return false;
-      if (isOutage) holes.push({ sinceMs, untilMs: nowMs });
-      this.#forget(overdue);
-      return true;
-    }
-    // Nobody was cut off: the silent senders were replaced, or are a minority after all.
-    if (!isOutage && !awaited.some(({ id }) => backlogs[id]!.hasReturned)) return true;
-    return this.#hasSettled(stall, overdue, nowMs);
+    if (stall.returnedMs !== undefined) return this.#hasSettled(stall, stall.returnedMs, nowMs);
+    if (nowMs < this.#boundOf(stall, nowMs)) return false;
+    if (this.#traits.mayPause && !this.#isOutage) this.state.pausedMs = nowMs;
+    else this.state.holes.push({ sinceMs: stall.sinceMs, untilMs: nowMs });
+    this.#forget(
+      this.#awaited.filter((sender) => isOverdue(sender, nowMs)),
+      nowMs,
+    );
+    return true;
   }
 
   #hasMajorityReturned(stall: Stall, nowMs: number): boolean {
-    const before = this.#awaited(stall).map((sender) => ({ ...sender, newestMs: stall.backlogs[sender.id]!.fromMs }));
+    const before = this.#awaited.map((sender) => ({ ...sender, newestMs: stall.backlogs[sender.id]!.fromMs }));
     if (before.length === 0) return stall.firstArrivalMs !== undefined;
-    return majorityDeadline(this.state.senders) > Math.min(nowMs, Math.max(stall.sinceMs, majorityDeadline(before)));
+    return this.#deadlineOf(this.state.senders) > Math.min(nowMs, Math.max(stall.sinceMs, this.#deadlineOf(before)));
   }
 
-  /** A short burst of rows is no reason for a long wait, nor is a signal without steady senders. */
-  #boundMs(stall: Stall): number {
-    const { waitPerHistory, unknownWaitMsMax } = this.#traits;
-    const unknownMs = Math.min(backoffAfter(this.state.resumedMs - stall.sinceMs), unknownWaitMsMax);
-    const byHistoryMs = this.#awaited(stall).map(({ firstMs }) => waitPerHistory * (stall.sinceMs - firstMs));
-    return Math.min(this.#waitMsMax, Math.max(unknownMs, ...byHistoryMs));
+  /** When rules stop waiting. A short burst of rows is no reason for a long wait, nor is a signal without steady senders. */
+  #boundOf(stall: Stall, nowMs: number): number {
+    const { waitPerHistory, unknownWaitMsMax, mayPause } = this.#traits;
+    const { resumedMs } = this.state;
+    const historyMs = Math.max(0, ...this.#awaited.map(({ firstMs }) => stall.sinceMs - firstMs));
+    const unknownMs = Math.min(backoffAfter(resumedMs - stall.sinceMs), unknownWaitMsMax);
+    const waitMs = Math.min(this.#waitMsMax, Math.max(unknownMs, waitPerHistory * historyMs));
+    const isUndisturbed = (sender: Sender): boolean =>
+      !isOverdue(sender, nowMs) && !stall.backlogs[sender.id]!.hasReturned;
+    const mayHaveEnded = !this.#isOutage && ((mayPause && historyMs < provenMs) || this.#awaited.some(isUndisturbed));
+    const boundMs = Math.max(stall.sinceMs, resumedMs) + waitMs;
+    return mayHaveEnded ? Math.min(boundMs, this.#silentSinceMs(stall) + doubtfulSilenceMsMax) : boundMs;
   }
 
-  /** Rows are counted, because fresh ones can overtake a backlog, and several senders can share an address. */
-  #hasSettled(stall: Stall, overdue: readonly Sender[], nowMs: number): boolean {
-    const { sinceMs, backlogs, returnedMs = nowMs } = stall;
-    const awaited = this.#awaited(stall);
-    const lacks = (sender: Sender, share: number, toleranceMs = 0): boolean => {
-      const { rows, fromMs } = backlogs[sender.id]!;
-      return rows < share * rateOf(sender) * (sender.newestMs - fromMs - toleranceMs);
-    };
-    if (awaited.length > 0 && overdue.length === 0 && !awaited.some((one) => lacks(one, completeShare))) return true;
-    const settleMs = Math.min(backoffAfter(returnedMs - sinceMs), settleMsMax, this.#waitMsMax);
+  #hasSettled(stall: Stall, returnedMs: number, nowMs: number): boolean {
+    const { sinceMs, backlogs } = stall;
+    const awaited = this.#awaited;
+    const returned = awaited.filter(({ id }) => backlogs[id]!.hasReturned);
+    // Nobody was cut off: the silent senders were replaced, or are a minority after all.
+    if (!this.#isOutage && returned.length === 0) return true;
+    const isComplete = (one: Sender): boolean => !isOverdue(one, nowMs) && !lacksRows(stall, one, completeShare);
+    if (awaited.length > 0 && !stall.unorderedMs && awaited.every(isComplete)) return true;
+    const settleMs = Math.min(settleMsOf(stall, returnedMs), this.#waitMsMax);
     if (nowMs - returnedMs < settleMs) return false;
-    const isOutage = this.state.resumedMs >= sinceMs;
-    const lossy = awaited.filter((one) => lacks(one, this.#traits.lossBelowShare, one.lagMs));
-    const missing = overdue.filter(({ id }) => !backlogs[id]!.hasReturned);
+    const lossy = awaited.filter((one) => lacksRows(stall, one, this.#traits.lossBelowShare, one.lagMs));
+    const missing = awaited.filter((one) => isOverdue(one, nowMs) && !returned.includes(one));
     // If the only sender has paused while SignalDB worked, that is a real absence.
-    if (lossy.length + missing.length > 0 && (isOutage || awaited.length > 1))
+    const isPause = !this.#isOutage && (this.#traits.mayPause || awaited.length === 1);
+    if (awaited.length === 0) this.state.holes.push({ sinceMs, untilMs: nowMs });
+    else if (!isPause && lossy.length + missing.length > 0)
       this.state.holes.push({ sinceMs, untilMs: nowMs + settleMs });
-    else if (awaited.length === 0) this.state.holes.push({ sinceMs, untilMs: nowMs });
-    this.#forget([...lossy, ...missing]);
-    // A sender that stays behind may have another lag for good, as after a step of its clock.
-    if (!isOutage) for (const sender of overdue) sender.lagMs += jitterMs;
+    if (isPause && this.#traits.mayPause && returned.every((one) => lacksRows(stall, one, 0.75)))
+      this.state.pausedMs = nowMs;
+    // Without an outage, these senders have changed their rate or their lag, which have to be learned again.
+    const staysBehind = (one: Sender): boolean =>
+      isOverdue(one, nowMs) && one.newestMs - backlogs[one.id]!.fromMs <= nowMs - returnedMs + one.lagMs;
+    this.#forget(this.#isOutage ? missing : [...missing, ...lossy, ...returned.filter(staysBehind)], nowMs);
     return true;
   }
 }
-
-/** With exponential backoff and jitter, a sender tries again within this time after an outage. */
-const backoffAfter = (outageMs: number): number => 1.5 * outageMs + 5000;

@@ -18,6 +18,7 @@ interface Faults {
   readonly signal?: string;
   readonly down?: Seconds;
   readonly frozen?: Seconds;
+  readonly noRouter?: Seconds;
   readonly noRunner?: Seconds;
   readonly waitMsMax?: number;
 }
@@ -28,7 +29,10 @@ const isIn = (range: Seconds | undefined, second: number) =>
   range !== undefined && second >= range[0] && second < range[1];
 
 /** Plays 1,000 seconds. Returns the seconds in which rules wait, and the holes. */
-function play(senders: readonly Sender[], { signal = 'metrics', down, frozen, noRunner, waitMsMax = 300_000 }: Faults) {
+function play(
+  senders: readonly Sender[],
+  { signal = 'metrics', down, frozen, noRunner, noRouter, waitMsMax = 300_000 }: Faults,
+) {
   let watermarks = new TenantWatermarks(waitMsMax, { atMs: startMs, signals: {} });
   const sent = senders.map(({ lives }) => lives?.[0] ?? 0);
   const arrivals = [];
@@ -52,15 +56,18 @@ function play(senders: readonly Sender[], { signal = 'metrics', down, frozen, no
     const keptSinceMs = atMs - 180_000;
     const startedMs = down && second >= down[1] ? msOf(down[1]) : 0;
     const kept = arrivals.splice(0).filter((one) => one.atMs >= keptSinceMs);
-    watermarks.observe([{ startedMs, keptSinceMs, arrivals: kept }], atMs);
+    watermarks.observe([{ startedMs, keptSinceMs, arrivals: kept }], atMs, { hasRouter: !isIn(noRouter, second) });
     if (watermarks.of(signal).timeMs >= atMs) continue;
     if (waits.at(-1)?.[1] === second) waits.at(-1)![1]!++;
     else waits.push([second, second + 1]);
   }
-  const holes = watermarks
-    .of(signal)
-    .holes.map(({ sinceMs, untilMs }) => [sinceMs, untilMs].map((ms) => (ms - startMs) / 1000));
-  return [...waits.map((one) => `wait ${one.join('-')}`), ...holes.map((one) => `hole ${one.join('-')}`)].join(', ');
+  const { holes, late } = watermarks.of(signal);
+  const text = ({ sinceMs = 0, untilMs = 0 }) => [sinceMs, untilMs].map((ms) => (ms - startMs) / 1000).join('-');
+  return [
+    ...waits.map((one) => `wait ${one.join('-')}`),
+    ...holes.map((one) => `hole ${text(one)}`),
+    ...(late ? [`late ${text(late)}`] : []),
+  ].join(', ');
 }
 
 const times = (count: number, sender: Sender): Sender[] => Array(count).fill(sender);
@@ -102,8 +109,39 @@ test.each<[string, Sender[], Faults, string]>([
   ],
   ['a minority stays away', [cutOff, cutOff, dies], {}, 'wait 301-420, hole 300-440'],
   ['the only sender pauses', [{ ...cutOff, drops: true }], {}, 'wait 301-420'],
-  ['all senders die', [dies, dies], {}, 'wait 301-600'],
-  ['all senders die, with a lower bound', [dies], { waitMsMax: 60_000 }, 'wait 301-360'],
+  ['four pods become one', [...times(3, dies), {}], {}, 'wait 301-410, hole 300-410'],
+  [
+    'the router is down, which only the largest sender uses',
+    [{ ...cutOff, rows: 1e6 }, {}, {}],
+    { noRouter: [303, 398] },
+    'wait 301-400',
+  ],
+  [
+    'the router is down, and the only sender drops its rows',
+    [{ ...cutOff, drops: true }],
+    { noRouter: [303, 398] },
+    'wait 301-420, hole 300-440',
+  ],
+  ['small senders return long before the largest', [{ cutOff: [300, 440], rows: 1e6 }, {}, {}], down, 'wait 400-440'],
+  [
+    'a job logs again and again',
+    [0, 300, 600].map((from) => ({ every: 1, lives: [from, from + 60] })),
+    { signal: 'logs' },
+    'wait 61-174',
+  ],
+  [
+    'old batches follow fresh rows',
+    [
+      { ...cutOff, drops: true },
+      ...[410, 420, 430].map((at): Sender => ({ id: 0, behind: 100, lives: [at - 4, at + 1] })),
+    ],
+    {},
+    'wait 301-445',
+  ],
+  ['a minority delivers its backlog later', [cutOff, {}, {}], {}, 'late 295-400'],
+  ['a minority pauses', [{ ...cutOff, drops: true }, {}, {}], {}, ''],
+  ['all senders die', [dies, dies], {}, 'wait 301-600, hole 300-600'],
+  ['all senders die, with a lower bound', [dies], { waitMsMax: 60_000 }, 'wait 301-360, hole 300-360'],
   ['SignalDB is down, and the sender returns at once', [{}], down, ''],
   ['SignalDB is down, and the sender returns later', [{ cutOff: [300, 650] }], down, 'wait 400-650'],
   ['SignalDB is down, and the sender drops its rows', [{ drops: true }], down, 'wait 400-420, hole 299-440'],

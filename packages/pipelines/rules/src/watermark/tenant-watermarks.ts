@@ -66,7 +66,7 @@ export class TenantWatermarks implements Watermarks {
   }
 
   /** Takes the reports of the acceptors that have responded to a request at `nowMs`. */
-  observe(reports: readonly ArrivalReport[], nowMs: number): void {
+  observe(reports: readonly ArrivalReport[], nowMs: number, { hasRouter = true } = {}): void {
     this.isUnreachable = reports.length === 0;
     if (this.isUnreachable) return;
     const sinceMs = this.#atMs;
@@ -80,13 +80,21 @@ export class TenantWatermarks implements Watermarks {
     const hasStoodStill =
       this.#storedMs === undefined && resumedMs - sinceMs > outageMsMin && nowMs - resumedMs < observeEveryMs;
     const wasClockSetBack = nowMs < sinceMs - observeEveryMs;
-    if ((hasMissedArrivals && !hasStoodStill) || wasClockSetBack || nowMs - sinceMs > resumeMsMax) this.#reset({});
+    if (hasMissedArrivals && !hasStoodStill) for (const { state } of this.#signals.values()) state.senders = [];
+    if (wasClockSetBack || nowMs - sinceMs > resumeMsMax) this.#reset({});
     const before = hasStoodStill && !hasRestarted ? arrivals.filter(({ atMs }) => atMs < resumedMs) : [];
     this.#add(before);
     if (hasRestarted || hasStoodStill)
       for (const signal of this.#signals.values()) signal.noteOutage({ sinceMs, untilMs: resumedMs });
     this.#add(arrivals.slice(before.length));
-    for (const signal of this.#signals.values()) signal.advance(nowMs);
+    // Metrics don't pause, so their stall shows that the other signals are cut off too.
+    const { stall } = this.#signals.get('metrics')!.state;
+    const lacksMetrics =
+      stall !== undefined && stall.returnedMs === undefined && nowMs - stall.sinceMs > observeEveryMs;
+    for (const [name, signal] of this.#signals) {
+      if (!hasRouter || (lacksMetrics && name !== 'metrics')) signal.state.cutOffMs = nowMs;
+      signal.advance(nowMs);
+    }
     this.#atMs = nowMs;
     this.#storedMs = undefined;
     this.#current.clear();
