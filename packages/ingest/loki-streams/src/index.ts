@@ -1,15 +1,18 @@
 export {
   type Level,
+  levelKeyRanks,
   levelLabel,
   levelNames,
   levelOfSeverity,
   levelOfText,
   levelSpellings,
   levels,
+  settingKeys,
   severityOf,
+  shownLevel,
 } from './level.ts';
 export { type IdDigits, LineIds } from './line-ids.ts';
-export { levelOfLine, levelOfValue, statedLevelOfLine } from './line-level.ts';
+export { levelOfLine, levelOfValue, rankOfObject, statedLevelOfLine } from './line-level.ts';
 export {
   derivedBits,
   derivedColumn,

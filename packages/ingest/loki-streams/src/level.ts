@@ -6,13 +6,25 @@ export const levelLabel = 'detected_level';
 export const levels = ['unknown', 'trace', 'debug', 'info', 'warn', 'error', 'critical', 'fatal'] as const;
 export type Level = (typeof levels)[number];
 
-/** The labels, metadata and keys of lines that name a level. The first one that a line has counts. */
+/** The labels and metadata that name a level. The first one that a line has counts. */
 export const levelNames: readonly string[] = [
   ...['level', 'LEVEL', 'Level', 'severity', 'SEVERITY', 'Severity', 'SeverityText'],
   ...['lvl', 'LVL', 'Lvl', 'severity_text', 'Severity_Text', 'SEVERITY_TEXT'],
 ];
 
-const spellings: Readonly<Record<Level, readonly string[]>> = {
+/** The keys that loggers reserve for the level. */
+const loggerKeys = ['level', 'log.level', 'levelname', 'level_name', '_level_name', 'LogLevel', '@l', '@level'];
+/** These may also hold a program's setting. */
+export const settingKeys: readonly string[] = ['log_level', 'loglevel', 'logLevel'];
+/** The keys of a line that name a level, with their ranks. The first key of the least rank counts. */
+export const levelKeyRanks: ReadonlyMap<string, number> = new Map([
+  ...[...levelNames, ...settingKeys].map((key, rank) => [key, rank] as const),
+  ...loggerKeys.map((key) => [key, 0] as const),
+]);
+/** The objects in which loggers put their own keys: those of ECS, Logstash and Loguru. */
+export const loggerObjects: readonly string[] = ['log', '@fields', 'record'];
+
+const lokiSpellings: Readonly<Record<Level, readonly string[]>> = {
   unknown: [],
   trace: ['trace', 'trc'],
   debug: ['debug', 'dbg'],
@@ -22,13 +34,23 @@ const spellings: Readonly<Record<Level, readonly string[]>> = {
   critical: ['critical'],
   fatal: ['fatal'],
 };
+const otherSpellings: Readonly<Record<Level, readonly string[]>> = {
+  unknown: [],
+  trace: ['trac', 'trce', 'finest', 'verbose', 'vrb', 'silly'],
+  debug: ['debu', 'dbug', 'fine', 'finer', 'config'],
+  info: ['informational', 'notice', 'success', 'http'],
+  warn: [],
+  error: ['erro', 'eror', 'fail', 'severe'],
+  critical: ['crit'],
+  fatal: ['fata', 'ftl', 'alert', 'emerg', 'emergency', 'panic', 'pani', 'pnc', 'dpanic'],
+};
 /** The numbers of pino and bunyan. */
 const numbers = { 10: 'trace', 20: 'debug', 30: 'info', 40: 'warn', 50: 'error', 60: 'fatal' } as const;
 
-const bySpelling = new Map<string, Level>([
-  ...levels.flatMap((level) => spellings[level].map((text) => [text, level] as const)),
-  ...Object.entries(numbers),
-]);
+const entriesOf = (spellings: typeof lokiSpellings) =>
+  levels.flatMap((level) => spellings[level].map((text) => [text, level] as const));
+const byLokiSpelling = new Map<string, Level>([...entriesOf(lokiSpellings), ...Object.entries(numbers)]);
+const bySpelling = new Map<string, Level>([...byLokiSpelling, ...entriesOf(otherSpellings)]);
 
 /** The spellings of levels, in lower case. */
 export const levelSpellings: readonly (readonly [string, Level])[] = [...bySpelling];
@@ -36,8 +58,19 @@ export const levelSpellings: readonly (readonly [string, Level])[] = [...bySpell
 // biome-ignore lint/suspicious/noControlCharactersInRegex: ANSI colours begin with ESC
 const colours = /\x1b\[[\d;]*m/g;
 
-/** The level that a value such as `WARNING` names, if any. It may be coloured. */
-export const levelOfText = (text: string): Level | undefined => bySpelling.get(text.replace(colours, '').toLowerCase());
+const plain = (text: string): string => text.replace(colours, '').toLowerCase();
+
+/** The level that a value such as `WARNING` names, if any. It may be coloured, padded, or like slog's `ERROR+4`. */
+export const levelOfText = (text: string): Level | undefined =>
+  bySpelling.get(text) ??
+  bySpelling.get(
+    plain(text)
+      .trim()
+      .replace(/(?<=[a-z])(?:[+-]\d+|[2-4])$/, ''),
+  );
+
+/** The `detected_level` for a label's value. As in Loki, a spelling such as `notice` stays as it is. */
+export const shownLevel = (text: string): string => byLokiSpelling.get(plain(text)) ?? text;
 
 const severities: Readonly<Record<Level, number>> = {
   unknown: 0,

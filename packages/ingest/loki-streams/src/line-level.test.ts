@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { levelKeyRanks } from './level.ts';
 import { levelOfLine } from './line-level.ts';
 
 test.each([
@@ -42,6 +43,25 @@ test.each([
   ['GET /debug/vars trace_id=1 errors 200', 'unknown'],
   ['severity=info lEVEL=err', 'error'],
   ['x:error x,warn (debug)', 'debug'],
+  ['{"alert":{"severity":"critical"},"level":"info"}', 'info'],
+  ['{"customer":{"level":"gold"},"level":"error"}', 'error'],
+  ['{"severity":"debug","level":"error"}', 'error'],
+  ['{"level":"gold","severity":"SEVERE"}', 'error'],
+  ['{"a":{"level":"dbg"},"level":"audit"}', 'unknown'],
+  ['{"config":{"level":"debug"},"log":{"level":"error"}}', 'error'],
+  ['{"battery":{"level":50}}', 'unknown'],
+  ['{"log_level":"debug","severity":"WARN "}', 'warn'],
+  ['ERROR cannot set level=debug for x', 'error'],
+  ['clicked DEBUG level=info', 'info'],
+  ['DEBUG=1 level=warn', 'warn'],
+  ['10:00 [config] [http] WARN slow', 'warn'],
+  ['10:00 UTC [7] PANIC:  no space', 'fatal'],
+  ['2026/01/01 10:00:00 [emerg] 1#1: bind() failed', 'fatal'],
+  ['[10:00:00 FTL] stopped', 'fatal'],
+  ['panic: runtime error', 'fatal'],
+  ['ALERT sent, all fine', 'unknown'],
+  ['error: null', 'unknown'],
+  ["name='tis level=wrn", 'warn'],
   ['level=', 'unknown'],
   ['{"level":"', 'unknown'],
   ['', 'unknown'],
@@ -49,4 +69,9 @@ test.each([
   // The bytes around the line must not count.
   const bytes = Buffer.from(`fatal ${line}"fatal" level=fatal`);
   expect(levelOfLine(bytes, 6, 6 + Buffer.byteLength(line))).toBe(level);
+});
+
+test.each([...levelKeyRanks.keys()])('%s at the top wins over an earlier nested key', (key) => {
+  const bytes = Buffer.from(JSON.stringify({ config: { level: 'debug' }, [key]: 'wrn' }));
+  expect(levelOfLine(bytes, 0, bytes.length)).toBe('warn');
 });

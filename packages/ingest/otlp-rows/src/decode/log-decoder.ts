@@ -192,7 +192,8 @@ export class LogDecoder extends SignalDecoder {
     let derived = level === 'unknown' ? 0 : severityBit;
     if (appendIdDigits(this.#traceId, row, bytes, ids.trace, 16)) {
       derived |= traceBit;
-      if (!hasSpan && appendIdDigits(this.#spanId, row, bytes, ids.span, 8)) derived |= spanBit;
+      if (!hasSpan && ids.isSpanOfTrace(bytes) && appendIdDigits(this.#spanId, row, bytes, ids.span, 8))
+        derived |= spanBit;
     }
     if (derived !== 0) this.#derived.append(row, derived);
   }

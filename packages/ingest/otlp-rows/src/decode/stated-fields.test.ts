@@ -1,5 +1,6 @@
+import { readFileSync } from 'node:fs';
 import { expect, it } from '@jest/globals';
-import { pushToOtlp } from '@signaldb/loki-streams';
+import { type Level, pushToOtlp, severityOf } from '@signaldb/loki-streams';
 import type { RecordBatch } from 'apache-arrow';
 import { createSignalAppender, encodeLogs } from '../index.ts';
 
@@ -23,7 +24,32 @@ const batchOf = (logRecords: object[]): RecordBatch =>
 const fieldsOf = (batch: RecordBatch): unknown[][] =>
   batch.toArray().map((row) => [row.severity_number, row.trace_id, row.span_id]);
 
-it.each<[string, number, string | null, string | null]>([
+type Case = [line: string, severity: number, trace: string | null, span: string | null];
+
+const loggerCases = Array.from(
+  readFileSync(new URL('../testing/logger-lines.txt', import.meta.url), 'utf8').matchAll(/^(\w+) +(.*)$/gm),
+  ([, level, line = '']): Case => [
+    line.replaceAll('␛', '\x1b'),
+    severityOf(level as Level),
+    line.includes(trace) ? trace : null,
+    line.includes(span) ? span : null,
+  ],
+);
+
+it.each<Case>([
+  ...loggerCases,
+  [`{"@l":"Error","@tr":"${trace}","@sp":"${span}"}`, 17, trace, span],
+  [`{"LogLevel":"Critical","Scopes":[{"SpanId":"${span}","TraceId":"${trace}"}]}`, 18, trace, span],
+  [`fail: Shop[0] [cart,${trace},${span}]`, 17, trace, span],
+  [`{"span":{"id":"${span}"},"trace": {"id": "${trace}"},"user":{"id":"${other}"}}`, 0, trace, span],
+  [`{"link":{"span_id":"${other}","trace_id":"${other}"},"trace_id":"${trace}"}`, 0, trace, null],
+  [`{"msg":"after \\"trace_id=${other}","mdc":{"trace_id":"${trace}"}}`, 0, trace, null],
+  [`msg="after trace_id=${other}" trace_id=${trace} span_id=${span} trace_id=${other}`, 0, trace, span],
+  [`producer_span_id=${other} trace_id=${trace}`, 0, trace, null],
+  [`producerTraceId=${other} traceparent=00-${trace}-${span}-01`, 0, trace, span],
+  [`traceparent=00-${other}${other}-${other}-01 trace_id=${trace}`, 0, trace, null],
+  [`app_trace_id=${trace} app_span_id=${span}`, 0, trace, span],
+  [`ids [${other},${other},${span}]`, 0, null, null],
   [`{"level":"error","trace_id":"${trace}","span_id":"${span}"}`, 17, trace, span],
   [`{"level":40, "parentSpanId": "${other}", "traceId" : "${trace.toUpperCase()}"}`, 13, trace, null],
   [`{"log.level":"CRITICAL","log":"{\\"trace.id\\":\\"${trace}\\"}"}`, 18, trace, null],
@@ -42,6 +68,9 @@ it.each<[string, number, string | null, string | null]>([
   expect(fieldsOf(decode(pushToOtlp(push, 'json').otlp, 'protobuf'))).toEqual(lines.map(() => expected));
 });
 
+const mapBody = (key: string, nested: Record<string, string>, top: Record<string, string>) => ({
+  body: { kvlistValue: { values: [{ key, value: { kvlistValue: { values: pairs(nested) } } }, ...pairs(top)] } },
+});
 const body = { stringValue: `level=debug trace_id=${other}${other}` };
 
 it.each<[string, object, number, string | null, string | null]>([
@@ -56,6 +85,16 @@ it.each<[string, object, number, string | null, string | null]>([
   ['a text', { body, severityText: 'Error', spanId: span }, 17, other + other, span],
   ['an unknown text', { body, severityText: 'loud' }, 0, other + other, null],
   ['a map', { body: { kvlistValue: { values: pairs({ severity: 'fatal', trace_id: trace }) } } }, 21, trace, null],
+  ['a parsed line', { body, attributes: pairs({ levelname: 'ERROR', old_trace_id: trace }) }, 17, other + other, null],
+  [
+    'the top of a map',
+    mapBody('config', { level: 'debug', trace_id: other }, { level: 'error', trace_id: trace }),
+    17,
+    trace,
+    null,
+  ],
+  ['the exact keys of a map', mapBody('trace', { id: trace }, { severity: 'debug', level: 'error' }), 17, trace, null],
+  ['no level of a sentence', { body: { stringValue: 'No ERROR was found' } }, 0, null, null],
   ['no guess', { body: { stringValue: 'Stack trace: none' } }, 0, null, null],
 ])('takes %s, and encodes the record as it was sent', (_, record, ...expected) => {
   const batch = batchOf([record, {}]);

@@ -3,10 +3,13 @@
 import {
   type Level,
   LineIds,
+  levelKeyRanks,
   levelLabel,
   levelNames,
   levelOfText,
   levelOfValue,
+  rankOfObject,
+  settingKeys,
   statedLevelOfLine,
   Words,
 } from '@signaldb/loki-streams';
@@ -18,16 +21,20 @@ import type { Envelope } from './envelope.ts';
 /** Of several sources of a level, the one with the least rank counts. This is LogQL's order. */
 const rankedNames = [levelLabel, ...levelNames];
 const rankOfText = rankedNames.indexOf('severity_text');
-const rankOfBody = rankedNames.length;
-const noRank = rankOfBody + 1;
+/** A Collector that parses a line makes attributes of its keys, such as `levelname`. */
+const rankOfParsedKey = rankedNames.length;
+const rankOfBody = rankOfParsedKey + 1;
+const noRank = 1000;
+const parsedKeys = [...levelKeyRanks.keys()].filter((key) => !levelNames.includes(key) && !settingKeys.includes(key));
 const attributeRanks = new Words(
-  rankedNames.map((name, rank) => [name, rank] as const),
+  [...rankedNames, ...parsedKeys].map((name, rank) => [name, Math.min(rank, rankOfParsedKey)] as const),
   false,
 );
 const bodyRanks = new Words(
-  [...levelNames, 'log.level'].map((name) => [name, rankOfBody] as const),
+  [...levelKeyRanks].map(([name, rank]) => [name, rankOfBody + rank] as const),
   false,
 );
+const idKey = new Words([['id', true]], false);
 
 /** Members of a body count up to this depth, as in a JSON line. */
 const depthMax = 2;
@@ -46,6 +53,8 @@ export class StatedFields {
   readonly ids = new LineIds();
   #rank = noRank;
   #needsIds = false;
+  /** The key of the body's member whose members are being read. */
+  readonly #parent = { start: 0, end: 0 };
   readonly #value = new ValueCursor();
   /** The level of each request's current resource. */
   readonly #resources = new WeakMap<Envelope, ResourceLevel>();
@@ -84,7 +93,9 @@ export class StatedFields {
     this.level = 'unknown';
     this.#rank = noRank;
     for (let i = 0; i < pieces.length; i += 2) this.#addPairs(envelope.wire, pieces[i]!, pieces[i + 1]!, listPairs, 0);
-    const found = { pos: pieces[0], level: this.level, rank: this.#rank };
+    // On a resource, a key such as `log.level` is the program's setting.
+    const isLabel = this.#rank < rankOfParsedKey;
+    const found = { pos: pieces[0], level: isLabel ? this.level : 'unknown', rank: isLabel ? this.#rank : noRank };
     this.#resources.set(envelope, found);
     return found;
   }
@@ -120,17 +131,31 @@ export class StatedFields {
     }
     const { bytes } = wire;
     const isText = value.kind === ValueKind.Text && value.pos < value.end;
+    const parent = this.#parent;
     if (isText && this.#needsIds) {
-      this.ids.addPair(bytes, keyStart, keyEnd, value.pos, value.end);
-      if (depth > 0) this.ids.addLine(bytes, value.pos, value.end);
+      if (depth > 1 && idKey.find(bytes, keyStart, keyEnd))
+        this.ids.addPair(bytes, parent.start, parent.end, value.pos, value.end, depth - 1);
+      else this.ids.addPair(bytes, keyStart, keyEnd, value.pos, value.end, depth);
+      if (depth > 0) this.ids.addLine(bytes, value.pos, value.end, depth + depthMax);
     }
-    if (value.kind === ValueKind.KeyValueList && depth > 0 && depth < depthMax)
+    if (value.kind === ValueKind.KeyValueList && depth > 0 && depth < depthMax) {
+      parent.start = keyStart;
+      parent.end = keyEnd;
       this.#addPairs(wire, value.pos, value.end, listPairs, depth + 1);
-    else if (this.#rank > 0 && (isText || value.kind === ValueKind.Int)) {
+    } else if (this.#rank > 0 && (isText || (value.kind === ValueKind.Int && depth < depthMax))) {
       const rank = (depth === 0 ? attributeRanks : bodyRanks).find(bytes, keyStart, keyEnd);
-      if (rank === undefined || rank >= this.#rank) return;
-      this.level = (isText ? levelOfValue(bytes, value.pos, value.end) : levelOfText(String(value.lo))) ?? 'unknown';
-      this.#rank = rank;
+      if (rank !== undefined)
+        this.#addLevel(bytes, depth > 1 ? rank + rankOfObject(bytes, parent.start, parent.end) : rank);
     }
+  }
+
+  /** Takes the level of the current value. A label counts even if it names no known level, as in LogQL. */
+  #addLevel(bytes: Uint8Array, rank: number): void {
+    if (rank >= this.#rank) return;
+    const { kind, pos, end, lo } = this.#value;
+    const level = kind === ValueKind.Text ? levelOfValue(bytes, pos, end) : levelOfText(String(lo));
+    if (level === undefined && rank >= rankOfParsedKey) return;
+    this.level = level ?? 'unknown';
+    this.#rank = rank;
   }
 }

@@ -7,9 +7,9 @@ import {
   levelNames,
   levelOfLine,
   levelOfSeverity,
-  levelOfText,
   levels,
   severityOf,
+  shownLevel,
 } from '@signaldb/loki-streams';
 import { cached } from './cached.ts';
 import {
@@ -59,7 +59,7 @@ export function readLevels(rows: RowGroup, signal?: AbortSignal, lines?: readonl
 async function onlySource(rows: RowGroup, name: string, signal?: AbortSignal): Promise<LabelColumn | undefined> {
   const label = (await readStreamLabel(rows, name, signal)) ?? (await readSentMetadata(rows, name, signal));
   if (!label || label.count > fewValues || hasZero(label.codes)) return undefined;
-  const texts = Array.from({ length: label.count + 1 }, (_, code) => levelOfText(label.text(code)) ?? label.text(code));
+  const texts = Array.from({ length: label.count + 1 }, (_, code) => shownLevel(label.text(code)));
   return new Set(texts).size === texts.length ? columnOfTexts(label.codes, texts) : undefined;
 }
 
@@ -82,8 +82,7 @@ class FoundLevels {
     if (label === undefined) return;
     const { codes, count, text } = label.count > fewValues ? distinct(label).value : label;
     const levelOf = new Uint32Array(count + 1);
-    for (let code = 1; code <= count; code++)
-      levelOf[code] = this.numbers.numberOf(levelOfText(text(code)) ?? text(code));
+    for (let code = 1; code <= count; code++) levelOf[code] = this.numbers.numberOf(shownLevel(text(code)));
     const own = this.codes;
     for (let row = 0; row < own.length; row++) if (own[row] === 0) own[row] = levelOf[codes[row]!]!;
   }

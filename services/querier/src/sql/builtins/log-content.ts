@@ -27,7 +27,7 @@ const byWord = Object.entries(severityNames).map(
  * The acceptor gives the text `critical` the number 18, which alone would mean an error.
  */
 export const severity = `(CASE
-  WHEN severity_number = 18 AND ${severityWord} = 'critical' THEN 'fatal'
+  WHEN severity_number = 18 AND ${severityWord} IN ('critical', 'crit') THEN 'fatal'
   WHEN severity_number BETWEEN 1 AND 24 THEN [${list(Object.keys(severityNames))}][(severity_number + 3) // 4]
   ${byWord.join(' ')} ELSE severity_text END) COLLATE NOCASE`;
 
