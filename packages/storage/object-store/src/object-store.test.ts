@@ -3,6 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { Client } from 'minio';
+import { azureClient } from './azure/azure-client.ts';
+import { parseAzureUrl } from './azure/azure-url.ts';
 import { createLocalStore } from './local-store.ts';
 import type { ListOptions, ObjectStore } from './object-store.ts';
 import { openStore } from './open-store.ts';
@@ -50,6 +52,21 @@ if (process.env.AZURITE)
     ['Azurite', () => openStore(azurite!.url, azurite)],
     ['Azurite under a prefix, in blocks', () => openStore(`${azurite!.url}/deep/er`, { ...azurite, partBytesMax: 4 })],
   );
+
+if (process.env.AZURITE)
+  it('works on Azurite with a SAS token, and deletes a blob that has a snapshot', async () => {
+    const { url, endpoint } = azurite!;
+    const container = await azureClient(parseAzureUrl(url)!, azurite!)();
+    const permissions = (await import('@azure/storage-blob')).ContainerSASPermissions.parse('rcwdl');
+    const signed = await container.generateSasUrl({ permissions, expiresOn: new Date(Date.now() + 3_600_000) });
+    const store = openStore(url, { endpoint, secretKey: new URL(signed).search });
+    await store.ready();
+    await store.put('signed', Buffer.from('x'));
+    await container.getBlobClient('signed').createSnapshot();
+    expect(await keysIn(store, '')).toEqual(['signed']);
+    await store.delete(['signed']);
+    expect(await keysIn(store, '')).toEqual([]);
+  });
 
 describe.each(stores)('an object store: %s', (name, create) => {
   const isSeaweedFs = name.startsWith('SeaweedFS');

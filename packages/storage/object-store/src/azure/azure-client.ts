@@ -1,17 +1,15 @@
 import type { ContainerClient } from '@azure/storage-blob';
 import { localError } from '../local-errors.ts';
 import { ObjectStoreError, type ObjectStoreErrorCode } from '../object-store.ts';
+import { azureCredential, signatureOf } from './azure-credential.ts';
 import type { AzureUrl } from './azure-url.ts';
 
 export interface AzureAccess {
   /** The account's Blob service. Default: `https://ACCOUNT.blob.DOMAIN`. */
   readonly endpoint?: string | undefined;
-  /** The account's key. Default: the pod's workload identity is used. */
+  /** The account's key, or a SAS token. Default: the identity that the environment names. */
   readonly secretKey?: string | undefined;
 }
-
-/** AKS sets these in a pod with workload identity. */
-const identityVariables = ['AZURE_CLIENT_ID', 'AZURE_TENANT_ID', 'AZURE_FEDERATED_TOKEN_FILE'];
 
 /**
  * Checks the settings, and returns a function that loads Microsoft's SDK at its first call.
@@ -27,19 +25,14 @@ export function azureClient(
       'INVALID_CONFIGURATION',
       'store.endpoint has to be an HTTP URL without credentials, such as http://127.0.0.1:10000/ACCOUNT',
     );
-  const missing = secretKey ? [] : identityVariables.filter((name) => !process.env[name]);
-  if (missing.length > 0)
-    throw new ObjectStoreError(
-      'INVALID_CONFIGURATION',
-      `there are no credentials for the Azure storage account ${account}: set store.secretKey to its key, or use workload identity, which sets ${missing.join(', ')}`,
-    );
+  const signature = signatureOf(secretKey);
+  const loadCredential = azureCredential(account, secretKey, process.env);
   async function load(): Promise<ContainerClient> {
-    const { BlobServiceClient, StorageSharedKeyCredential } = await import('@azure/storage-blob');
-    const credential = secretKey
-      ? new StorageSharedKeyCredential(account, secretKey)
-      : new (await import('@azure/identity')).WorkloadIdentityCredential();
+    const { BlobServiceClient } = await import('@azure/storage-blob');
+    const url = signature ? `${endpoint}?${signature}` : endpoint;
+    const credential = await loadCredential();
     // The store repeats requests itself, because the SDK would also repeat a conditional write.
-    return new BlobServiceClient(endpoint, credential, { retryOptions: { maxTries: 1 } }).getContainerClient(container);
+    return new BlobServiceClient(url, credential, { retryOptions: { maxTries: 1 } }).getContainerClient(container);
   }
   let client: Promise<ContainerClient> | undefined;
   return () => (client ??= load());
@@ -61,6 +54,13 @@ const codesByStatus: Readonly<Record<number, ObjectStoreErrorCode>> = {
   429: 'THROTTLED',
 };
 
+const codesByName = new Map<string | undefined, ObjectStoreErrorCode>([
+  ['ServerBusy', 'THROTTLED'],
+  ['OperationTimedOut', 'THROTTLED'],
+  // The bytes were changed on their way, so another attempt can succeed.
+  ['Md5Mismatch', 'UNAVAILABLE'],
+]);
+
 const accessRemedy = '; check store.secretKey, or that the identity has the role Storage Blob Data Contributor';
 
 /** Converts an error of a request. The result has no cause, because the SDK's errors hold the request's credentials. */
@@ -69,7 +69,10 @@ export function azureError(error: AzureError, what: string, uri: string): unknow
   if (error.path !== undefined || error.code === 'ENOSPC') return localError(error, what, uri);
   const { statusCode: status, code: name = error.details?.errorCode, message } = error;
   const other = status !== undefined && status >= 300 && status < 500 ? 'FAILED' : 'UNAVAILABLE';
-  const code = name === 'ServerBusy' ? 'THROTTLED' : (codesByStatus[status ?? 0] ?? other);
-  const reason = [status, name, message.split('\n', 1)[0]].filter(Boolean).join(' ');
+  const code = codesByName.get(name) ?? codesByStatus[status ?? 0] ?? other;
+  const reason = [status, name, message.split('\n', 1)[0]]
+    .filter(Boolean)
+    .join(' ')
+    .replace(/\bsig=[^&\s]+/g, 'sig=…');
   return new ObjectStoreError(code, `cannot ${what} ${uri}: ${reason}${code === 'ACCESS_DENIED' ? accessRemedy : ''}`);
 }

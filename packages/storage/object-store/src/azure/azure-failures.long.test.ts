@@ -1,10 +1,12 @@
 // What Azurite can't do: fail, and show the directories of a hierarchical namespace.
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { inspect } from 'node:util';
 import { afterEach, expect, it } from '@jest/globals';
 import { openStore } from '../open-store.ts';
+import { azureCredential } from './azure-credential.ts';
 
 type Respond = (response: ServerResponse) => unknown;
 
@@ -39,6 +41,45 @@ it.each<[string, Respond]>([
 ])('repeats a read that %s', async (_, first) => {
   const store = await storeWith([first, (response) => begin(response).end('whole')], 300);
   expect(Buffer.from(await store.get('a')).toString()).toBe('whole');
+});
+
+it.each([
+  [503, 'ServerBusy'],
+  [500, 'OperationTimedOut'],
+])('takes %d %s for throttling', async (status, code) => {
+  await expect((await storeWith([failure(status, code)])).get('a')).rejects.toMatchObject({ code: 'THROTTLED' });
+});
+
+it('sends a checksum, and repeats an upload that arrived damaged', async () => {
+  const checksums: unknown[] = [];
+  const accept: Respond = (response) => {
+    checksums.push(response.req.headers['content-md5']);
+    response.writeHead(201).end();
+  };
+  const store = await storeWith([failure(400, 'Md5Mismatch'), accept]);
+  await store.put('a', Buffer.from('x'));
+  await store.putIfAbsent('b', Buffer.from('x'));
+  expect(checksums).toEqual(Array(2).fill(hash('md5', 'x', 'base64')));
+});
+
+it('deletes the other blobs if one has a legal hold', async () => {
+  let deleted = 0;
+  const accept: Respond = (response) => {
+    deleted++;
+    response.writeHead(202).end();
+  };
+  const store = await storeWith([failure(409, 'BlobImmutableDueToLegalHold'), accept]);
+  await expect(store.delete(Array.from({ length: 70 }, (_, i) => `a${i}`))).rejects.toThrow('LegalHold');
+  expect(deleted).toBe(69);
+});
+
+// No token is requested.
+it.each([
+  ['WorkloadIdentityCredential', { AZURE_TENANT_ID: 't', AZURE_FEDERATED_TOKEN_FILE: 'f' }],
+  ['ClientSecretCredential', { AZURE_TENANT_ID: 't', AZURE_CLIENT_SECRET: 's' }],
+  ['ManagedIdentityCredential', {}],
+])('chooses %s for a client id and %j', async (name, env) => {
+  expect((await azureCredential('acme', undefined, { AZURE_CLIENT_ID: 'c', ...env })()).constructor.name).toBe(name);
 });
 
 it('ends a read in its body with the reason of its signal', async () => {

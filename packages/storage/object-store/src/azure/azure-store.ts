@@ -1,4 +1,4 @@
-import { randomUUID } from 'node:crypto';
+import { hash, randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { readFile, stat, writeFile } from 'node:fs/promises';
 import { addAbortSignal, type Readable } from 'node:stream';
@@ -86,7 +86,7 @@ export function createAzureStore(url: AzureUrl, options: AzureStoreOptions): Obj
       const id = btoa(randomUUID());
       ids.push(id);
       await call('put', name, { ...o, uploadBytes: block.length }, ({ blob, abortSignal }) =>
-        blob.stageBlock(id, block, block.length, { abortSignal }),
+        blob.stageBlock(id, block, block.length, { abortSignal, ...checksumOf(block) }),
       );
     }
     await call('put', name, o, ({ blob, abortSignal }) => blob.commitBlockList(ids, { abortSignal }));
@@ -96,7 +96,7 @@ export function createAzureStore(url: AzureUrl, options: AzureStoreOptions): Obj
     if ('path' in body && (await stat(body.path)).size > partBytesMax) return putBlocks(name, body.path, o);
     const bytes = await bytesOf(body);
     await call('put', name, { ...o, uploadBytes: bytes.length }, ({ blob, abortSignal }) =>
-      blob.upload(bytes, bytes.length, { abortSignal }),
+      blob.upload(bytes, bytes.length, { abortSignal, ...checksumOf(bytes) }),
     );
   }
 
@@ -104,7 +104,7 @@ export function createAzureStore(url: AzureUrl, options: AzureStoreOptions): Obj
     const bytes = await bytesOf(body);
     // A second attempt could find the object of a first one whose response was lost.
     return call('put', name, { ...o, uploadBytes: bytes.length, retry: { attemptsMax: 1 } }, ({ blob, abortSignal }) =>
-      blob.upload(bytes, bytes.length, { abortSignal, conditions: { ifNoneMatch: '*' } }).then(
+      blob.upload(bytes, bytes.length, { abortSignal, ...checksumOf(bytes), conditions: { ifNoneMatch: '*' } }).then(
         () => true,
         (error: AzureError) =>
           error.code === 'BlobAlreadyExists' || error.statusCode === 412 ? false : Promise.reject(error),
@@ -167,9 +167,15 @@ export function createAzureStore(url: AzureUrl, options: AzureStoreOptions): Obj
 
     async delete(keys, o) {
       const names = keys.map((key) => (staysInStore(key) ? prefix + key : nameOf(key)));
+      let rejection: unknown;
       const deleteOne = (name: string) =>
-        call('delete', name, o, ({ blob, abortSignal }) => blob.deleteIfExists({ abortSignal }));
+        call('delete', name, o, deleteBlob).catch((error) => {
+          // A blob with a lease or a legal hold doesn't keep the others.
+          if (!(error instanceof ObjectStoreError && error.code === 'FAILED')) throw error;
+          rejection ??= error;
+        });
       while (names.length > 0) await Promise.all(names.splice(0, deletesAtOnce).map(deleteOne));
+      if (rejection) throw rejection;
     },
 
     deleteAbandonedUploads: async () => 0, // Azure discards uncommitted blocks after a week.
@@ -184,8 +190,11 @@ export function createAzureStore(url: AzureUrl, options: AzureStoreOptions): Obj
     },
 
     async ready(o) {
+      // A container's SAS token may list its blobs, but not read its properties.
       const open = ({ container, abortSignal }: Attempt): Promise<unknown> =>
-        options.createBucket ? container.createIfNotExists({ abortSignal }) : container.getProperties({ abortSignal });
+        options.createBucket
+          ? container.createIfNotExists({ abortSignal })
+          : container.listBlobsFlat({ prefix, abortSignal }).byPage({ maxPageSize: 1 }).next();
       await call('open', '', { ...o, retry: { throttledAttemptsMax: 1 } }, open).catch((error) => {
         if (!(error instanceof ObjectStoreError && error.code === 'THROTTLED')) throw error;
       });
@@ -195,6 +204,19 @@ export function createAzureStore(url: AzureUrl, options: AzureStoreOptions): Obj
       isClosed = true;
     },
   };
+}
+
+/** Names snapshots only if there are any, because not every kind of account supports them. */
+const deleteBlob = ({ blob, abortSignal }: Attempt): Promise<unknown> =>
+  blob.deleteIfExists({ abortSignal }).catch((error: AzureError) => {
+    if (error.code !== 'SnapshotsPresent') throw error;
+    return blob.deleteIfExists({ abortSignal, deleteSnapshots: 'include' });
+  });
+
+/** Azure rejects an upload that doesn't match. A block takes the first option, and a whole blob the second. */
+function checksumOf(bytes: Buffer) {
+  const md5 = hash('md5', bytes, 'buffer');
+  return { transactionalContentMD5: md5, blobHTTPHeaders: { blobContentMD5: md5 } };
 }
 
 const bytesOf = async (body: ObjectBody): Promise<Buffer> =>
