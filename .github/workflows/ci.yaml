@@ -29,8 +29,9 @@ jobs:
           go-version: "1.26"
           cache: false
       - uses: mamba-org/setup-micromamba@v2
-      - run: apt-get update -qq && apt-get install -qq --yes default-jdk-headless maven python3-venv
-      - run: git config --global --add safe.directory '*'
+      - run: apt-get update -qq && apt-get install -qq --yes default-jdk-headless iproute2 maven python3-venv
+      # The runner's user owns both. Git, and the tests that run without privileges, need them to be ours.
+      - run: chown -R root:root . "$HOME"
       - run: .ci/run
 
   publish:

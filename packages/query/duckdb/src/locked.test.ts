@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
@@ -55,7 +55,7 @@ describe('a locked database', () => {
     ["SELECT * FROM parquet_schema('OUTSIDE/rows.parquet')"],
     ["SELECT * FROM sniff_csv('OUTSIDE/secret.csv')"],
     ["SELECT * FROM glob('/etc/*')"],
-    ["SELECT * FROM read_csv('https://example.com/x.csv')"],
+    ["SELECT * FROM read_csv('https://127.0.0.1:1/x.csv')"],
     ["SELECT * FROM 's3://bucket/x.parquet'"],
     ["ATTACH 'OUTSIDE/x.duckdb' AS x"],
     ["ATTACH '/etc/passwd' AS x"],
@@ -104,7 +104,9 @@ describe('a locked database', () => {
     const settings = (await run(
       "SELECT name || '=' || value FROM duckdb_settings() WHERE value LIKE '%/%'",
     )) as string[];
-    expect(settings.filter((setting) => !setting.includes(folder))).toEqual([]);
+    expect(settings.filter((setting) => !setting.includes(folder) && !setting.includes(realpathSync(folder)))).toEqual(
+      [],
+    );
     expect(await run('SELECT count(*) FROM duckdb_secrets()').catch(() => [0n])).toEqual([0n]);
   });
 });

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { linkSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { linkSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -11,7 +11,7 @@ let dir: string;
 let dataDir: string;
 let shim: Shim;
 beforeEach(() => {
-  dir = mkdtempSync(join(tmpdir(), 'signaldb-shim-'));
+  dir = realpathSync(mkdtempSync(join(tmpdir(), 'signaldb-shim-')));
   dataDir = join(dir, 'data');
   mkdirSync(dataDir);
   shim = createShim(join(dir, 'shim'));
