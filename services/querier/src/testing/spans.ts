@@ -56,7 +56,8 @@ function resourceSpans(span: TestSpan): object {
   };
 }
 
-function attributesOf(attributes: Readonly<Record<string, unknown>>): object[] {
+/** Attributes in OTLP's JSON. */
+export function attributesOf(attributes: Readonly<Record<string, unknown>>): object[] {
   return Object.entries(attributes).map(([key, value]) => ({ key, value: anyValue(value) }));
 }
 

@@ -15,6 +15,7 @@ import {
 } from '@signaldb/iceberg';
 import { createCatalog } from '@signaldb/iceberg-catalog';
 import { createMemoryPointers } from '@signaldb/iceberg-catalog/testing/memory-pointers';
+import { buildLogSummary } from '@signaldb/log-engine/build-summary';
 import { buildSeriesIndex } from '@signaldb/metric-engine/index-file';
 import { createLocalStore, type ObjectStore } from '@signaldb/object-store';
 import { conformBatch, createSignalAppender, planColumns } from '@signaldb/otlp-rows';
@@ -41,6 +42,7 @@ import {
   signalTables,
   sortedFileName,
 } from '@signaldb/tables';
+import { buildSummary } from '@signaldb/trace-engine/build-summary';
 import { type RecordBatch, Schema } from 'apache-arrow';
 import { ScriptedCluster } from './scripted-cluster.ts';
 
@@ -70,6 +72,8 @@ export class TestWorld {
   hasFormerNames = false;
   /** Whether committed files of metrics get a series index, as after compaction. */
   hasSeriesIndexes = false;
+  /** Whether committed files of spans and logs get a summary. Queries use only those of large files. */
+  hasSummaries = false;
   /** The greatest number of rows in a row group of the signals' files. */
   rowGroupRowsMax = 131_072;
   readonly #encoder = createEncoder({ workers: 0, sideFiles: signalSideFiles });
@@ -244,7 +248,12 @@ export class TestWorld {
             sideFileOf(key, 'seriesIndex'),
             await buildSeriesIndex(bytesReader(encoded.bytes), table, bytesReader(Buffer.concat(chunks))),
           );
-        await this.store.put(key, Buffer.concat(chunks));
+        const stored = Buffer.concat(chunks);
+        await this.store.put(key, stored);
+        if (this.hasSummaries && table === 'traces')
+          await this.store.put(sideFileOf(key, 'spanSummary'), await buildSummary(bytesReader(stored)));
+        if (this.hasSummaries && table === 'logs')
+          await this.store.put(sideFileOf(key, 'logSummary'), await buildLogSummary(bytesReader(stored)));
         for (const [sideFile, bytes] of Object.entries(encoded.sideFiles ?? {}))
           await this.store.put(sideFileOf(key, sideFile), bytes);
         return {

@@ -1,3 +1,4 @@
+// ../../selectors.test.ts has the cases that all languages share.
 import { afterAll, expect, it } from '@jest/globals';
 import { openDatabase, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import { metricNameOf } from '@signaldb/metric-engine/otlp-names';
@@ -15,22 +16,6 @@ async function permits(selector: string, table: string, row: Record<string, stri
   const sql = `FROM (SELECT ${values.join(', ')}, true AS is_monotonic, '' AS scope_name) WHERE ${condition}`;
   return (await (await connection.query(sql)).table()).numRows === 1;
 }
-
-it.each([
-  ['{namespace!="bank"}', 'logs', { 'resource.namespace': 'shop' }, true],
-  ['{namespace!="bank"}', 'logs', { 'log.namespace': 'shop' }, false],
-  ['{namespace=~".*"}', 'logs', { 'resource.namespace': '' }, false],
-  ['{namespace!~"(?i)bank.*"}', 'logs', { 'resource.namespace': 'BANK\n1' }, false],
-  [`{"app.io/name"="it's"}`, 'traces', { 'resource.app.io/name': "it's" }, true],
-  ['{service_name="cart"}', 'traces', { service_name: 'cart' }, true],
-  ['{__name__!="up"}', 'traces', { name: 'GET' }, false],
-  ['{__name__=~"node_.*"}', 'metrics_sum', { name: 'node.io' }, true],
-  ['{__name__=~"node_.*"}', 'metrics_sum', { name: 'nodejs.heap' }, false],
-  ['{job="shop/cart"}', 'metrics_sum', { service_name: 'cart', 'resource.service.namespace': 'shop' }, true],
-  ['{job="mail"}', 'metrics_sum', { service_name: 'cart', 'metric.job': 'mail' }, false],
-])('%s on a row of %s with %j: %s', async (selector, table, row, isPermitted) => {
-  expect(await permits(selector, table, row)).toBe(isPermitted);
-});
 
 it.each([
   ['http.total.seconds', 's', 'sum', 'counter'],

@@ -71,12 +71,13 @@ const kindSuffixes: Readonly<Record<string, string>> = {
 function nameSql(table: StoredTable, test: LabelTest): string {
   if (!isOfMetrics(table)) return 'false';
   const translated = metricNameSql('name', 'unit', kindSuffixes[table.name] ?? 'NULL::VARCHAR');
-  // Translating is slow to plan and to run. It keeps a name's first word, which often decides or rules the name out.
+  // Translating is slow. It keeps a name's first word, which often decides or rules the name out.
   const word = test.operator.startsWith('=') && /^([a-zA-Z][a-zA-Z0-9]*)(?:_|\.[*+])[^|]*$/.exec(test.value)?.[1];
-  if (word && test.operator === '=~' && test.value === `${word}_.*`)
-    return `starts_with(name, '${word}') AND CASE WHEN ${isRemoteWrite} THEN starts_with(name, '${word}_') ELSE regexp_matches(name, '^${word}[^a-zA-Z0-9:]+[a-zA-Z0-9:]') END`;
   const mayMatch = word ? `contains(name, '${word}')` : 'true';
-  return `CASE WHEN NOT ${mayMatch} THEN false WHEN ${isRemoteWrite} THEN ${matchSql(test, 'name')} ELSE ${matchSql(test, translated)} END`;
+  // A name with a further word matches `word_.*` with any suffix. Only the suffixes of kinds move within a name.
+  const isPrefix = test.operator === '=~' && test.value === `${word}_.*` && word !== 'total' && word !== 'ratio';
+  const mustMatch = word && isPrefix ? `regexp_matches(name, '^${word}[^a-zA-Z0-9:]+[a-zA-Z0-9:]')` : 'false';
+  return `CASE WHEN NOT ${mayMatch} THEN false WHEN ${isRemoteWrite} THEN ${matchSql(test, 'name')} WHEN ${mustMatch} THEN true ELSE ${matchSql(test, translated)} END`;
 }
 
 function testSql(table: StoredTable, test: LabelTest): string {
