@@ -4,6 +4,8 @@ import { createLogger } from '@signaldb/runtime';
 import { type WriterConfig, writerConfig } from '../config.ts';
 import { maintainedTable } from '../table/maintained-table.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
+import { openListedTables } from '../testing/listed-tables.ts';
+import { type MaintainOptions, maintainTables } from './by-hand.ts';
 import { isDue, maintainTable, Visits } from './maintain-table.ts';
 import { withTools } from './tools.ts';
 
@@ -115,4 +117,29 @@ it.each([
 ])('an unused file is kept for deleteGraceMs (%d), however often it is found', async (deleteGraceMs, isKept) => {
   expect(await visit(5, { deleteGraceMs })).toEqual(Array(5).fill(undefined));
   expect(await isStored()).toBe(isKept);
+});
+
+it('a dry run removes nothing, and a run only from the tables that it names', async () => {
+  await using tables = await openListedTables();
+  const [logs, traces] = [await tables.create('logs'), await tables.create('traces')];
+  for (const table of [logs, logs, traces]) await table.add([0]);
+  await tables.store.put(`${tables.store.keyOf(logs.location)}/data/unused.parquet`, Buffer.from('x'));
+  tables.clock.hour = 100;
+  const run = (options: Partial<MaintainOptions>) =>
+    logs.maintain({ retention: '*=1h', snapshotsMin: 1 }, (context) =>
+      maintainTables({
+        ...context,
+        signal: context.stopping,
+        steps: ['retention', 'snapshots', 'orphans'],
+        isDryRun: false,
+        report() {},
+        ...options,
+      }),
+    );
+  const before = await tables.storedUris();
+  await run({ isDryRun: true });
+  await run({ tenant: 'other' });
+  expect(await tables.storedUris()).toEqual(before);
+  await run({ table: 'logs' });
+  expect([(await logs.files()).length, (await traces.files()).length]).toEqual([0, 1]);
 });

@@ -1,0 +1,127 @@
+// The trace index and bundles never change a result: not while they are partial, outdated or damaged either.
+// trace-index.long.test.ts and bundles.long.test.ts count the requests that they save.
+import { randomUUID } from 'node:crypto';
+import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { createLogger } from '@signaldb/runtime';
+import { epochNs, traceIdOf, tracesOf } from '../../services/querier/src/testing/spans.ts';
+import { TestQuerier } from '../../services/querier/src/testing/test-querier.ts';
+import { TestWorld } from '../../services/querier/src/testing/test-world.ts';
+import { type MaintenanceStep, maintainTables, writerConfig } from '../../services/writer/src/index.ts';
+
+const hourNs = 3_600_000_000_000n;
+/** One bundle, and the files of the last hours. */
+const hours = 68;
+const endMs = Number((epochNs + BigInt(hours) * hourNs) / 1_000_000n);
+/** A search looks back for a day at most. */
+const spanHours = 20;
+
+let world: TestWorld;
+let spans: { readonly trace: string; readonly id: string; readonly hour: number }[] = [];
+let lastId = 0;
+
+/** Hours that are 40 apart share a trace. */
+async function commit(inHours: readonly number[]): Promise<void> {
+  const added = inHours.map((hour) => ({ trace: `a${hour % 40}`, id: `${++lastId}`, hour }));
+  const durationNs = BigInt(spanHours) * hourNs;
+  await world.write(
+    'traces',
+    tracesOf(added.map((span) => ({ ...span, name: span.id, at: BigInt(span.hour) * hourNs + 7n, durationNs }))),
+  );
+  await world.commit();
+  await world.forgetHot();
+  spans.push(...added);
+}
+
+async function maintain(steps: MaintenanceStep[], settings: object = {}, nowMs = endMs): Promise<void> {
+  await maintainTables({
+    config: writerConfig.parse({ encoderThreads: 0, deleteGraceMs: 0, ...settings }),
+    catalog: world.catalog,
+    store: world.store,
+    logger: createLogger({ level: 'silent' }),
+    signal: new AbortController().signal,
+    now: () => nowMs,
+    steps,
+    isDryRun: false,
+    report: ({ error }) => expect(error).toBeUndefined(),
+  });
+}
+
+async function keysLike(pattern: RegExp): Promise<string[]> {
+  const keys: string[] = [];
+  for await (const { key } of world.store.list('')) if (pattern.test(key)) keys.push(key);
+  return keys;
+}
+const derivedKeys = () => keysLike(/\/(bundles|trace-index)\//);
+
+/** Asks a querier with empty caches. */
+async function expectAllSpans({ readsAllFiles = false } = {}): Promise<void> {
+  const querier = new TestQuerier(world, { engineThreadsMax: 0 }, `${world.dir}/${randomUUID()}`);
+  await using _ = { [Symbol.asyncDispose]: () => querier.close() };
+  const idsOf = (some: typeof spans) => some.map(({ id }) => id).sort();
+  for (const trace of ['a0', 'a23', 'a30', 'a31']) {
+    const { rows } = await querier.get({ kind: 'trace', traceId: traceIdOf(trace) });
+    expect(rows.map(({ name }) => name).sort()).toEqual(idsOf(spans.filter((span) => span.trace === trace)));
+  }
+  // Only the last span still runs then.
+  const start = epochNs + BigInt(hours - 1 + spanHours) * hourNs;
+  expect((await querier.get({ kind: 'search', q: '{}', start, end: start + 1n })).rows).toHaveLength(1);
+  if (!readsAllFiles) return;
+  const { rows } = await querier.get({ kind: 'tag_values', tag: 'name' });
+  expect(rows.map(({ value }) => value).sort()).toEqual(idsOf(spans));
+}
+
+beforeAll(async () => {
+  world = await TestWorld.open();
+  // Only remote stores get bundles, and small tables only if they had some before.
+  world.store.uri = (key) => `s3://bucket/${key}`;
+  world.store.keyOf = (uri) => uri.slice('s3://bucket/'.length);
+  await commit([...Array(hours).keys()]);
+  const updates = { 'signaldb.bundles': `${randomUUID()} 0000000000000/a` };
+  await world.catalog.commitTable('default', 'traces', {
+    requirements: [],
+    updates: [{ action: 'set-properties', updates }],
+  });
+  await maintain(['trace-index', 'bundles']);
+});
+afterAll(() => world.close());
+
+it('keeps them when orphans are deleted', async () => {
+  const keys = await derivedKeys();
+  // Two roots, a bundle, and a segment for each day.
+  expect(keys).toHaveLength(6);
+  await maintain(['orphans'], { orphanAgeMsMin: 0 }, Date.now() + 60_000);
+  expect(await derivedKeys()).toEqual(keys);
+});
+
+it('finds late spans while none, some or all of their files are indexed', async () => {
+  const before = await keysLike(/\/data\//);
+  await commit([30, 31]);
+  await expectAllSpans({ readsAllFiles: true });
+  const added = (await keysLike(/\/data\//)).filter((key) => !before.includes(key));
+  const hidden = added.filter((key) => key.startsWith(added[0]!));
+  const contents = await Promise.all(hidden.map((key) => world.store.get(key)));
+  await world.store.delete(hidden);
+  await maintain(['trace-index']);
+  await Promise.all(hidden.map((key, i) => world.store.put(key, contents[i]!)));
+  await expectAllSpans();
+  await maintain(['trace-index']);
+  await expectAllSpans();
+});
+
+it('follows the removal of files', async () => {
+  await maintain(['retention', 'trace-index'], { retention: `*=${hours - 20}h` });
+  spans = spans.filter(({ hour }) => hour >= 20);
+  await expectAllSpans();
+});
+
+it('does without damaged segments and bundles', async () => {
+  const roots = JSON.stringify((await world.catalog.loadTable('default', 'traces')).metadata.properties);
+  for (const key of await derivedKeys())
+    if (!roots.includes(key.slice(-36))) await world.store.put(key, (await world.store.get(key)).fill(0, 100));
+  await expectAllSpans({ readsAllFiles: true });
+});
+
+it('deletes a bundle that has excerpts of removed files', async () => {
+  await maintain(['bundles']);
+  expect(await keysLike(/\/bundles\//)).toEqual([]);
+});
