@@ -9,6 +9,8 @@ export interface Release {
   readonly hasRules?: boolean;
   /** Whether it has the formats of stored-formats.ts. */
   readonly hasDashboards?: boolean;
+  /** Whether it has the formats of bucket-formats.ts and directory-formats.ts. */
+  readonly hasBundles?: boolean;
 }
 
 /** All earlier releases, oldest first. Their programs and their data have to work with this code. */
@@ -22,4 +24,13 @@ export const releases: readonly Release[] = [
   { commit: '92eeb4f4', tenants: ['shop'], flags: [], hasPipelines: true },
   { commit: '06d409b5', tenants: ['shop'], flags: [], hasPipelines: true, hasRules: true },
   { commit: 'efa3e3b4', tenants: ['shop'], flags: [], hasPipelines: true, hasRules: true, hasDashboards: true },
+  {
+    commit: '9e9241af',
+    tenants: ['shop'],
+    flags: [],
+    hasPipelines: true,
+    hasRules: true,
+    hasDashboards: true,
+    hasBundles: true,
+  },
 ];

@@ -1,17 +1,19 @@
 // Each earlier release stores data and is killed. This code then opens the data, and serves that release's programs.
+// RELEASE=COMMIT in the environment selects one release.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { copyFile, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { freePorts } from '@signaldb/runtime/testing/free-ports';
-import { ServiceProcess } from '../../system/service-process.ts';
+import { upgradeBucket } from '../releases/bucket-formats.ts';
 import { checkOut, repository } from '../releases/checkout.ts';
+import { upgradeDirectory } from '../releases/directory-formats.ts';
 import { metricNames, packedProtoNames, publicNames } from '../releases/names.ts';
 import { checkPushes, sendPushes } from '../releases/pushes.ts';
 import { type Release, releases } from '../releases/releases.ts';
 import { checkRules, startRules } from '../releases/rules.ts';
+import { get, type Ports, withServer } from '../releases/server.ts';
 import { sendSignals, traceIdOf } from '../releases/signals.ts';
 import { checkFormats, eagerFlags, storeFormats } from '../releases/stored-formats.ts';
 import type { SuiteContext } from '../suite.ts';
@@ -22,14 +24,20 @@ const execute = promisify(execFile);
 
 export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
   const names = new Set([...publicNames(repository), ...packedProtoNames(repository)]);
-  for (const release of releases) {
+  const selected = releases.filter(({ commit }) => commit.startsWith(process.env.RELEASE ?? ''));
+  assert.ok(selected.length > 0, `RELEASE has to be one of ${releases.map(({ commit }) => commit).join(', ')}`);
+  for (const release of selected) {
     const checkout = await checkOut(release.commit, cacheDir);
     assert.deepEqual(missing(publicNames(checkout), names), [], `names of ${release.commit}`);
-    const dataDir = await mkdtemp(join(tmpdir(), 'signaldb-release-'));
+    const dir = await mkdtemp(join(tmpdir(), 'signaldb-release-'));
     try {
-      await upgrade(release, checkout, dataDir);
+      await upgrade(release, checkout, join(dir, 'data'));
+      if (release.hasBundles) {
+        await upgradeDirectory(checkout, join(dir, 'directory'));
+        await upgradeBucket(checkout, join(dir, 'bucket'));
+      }
     } finally {
-      await rm(dataDir, { recursive: true, force: true });
+      await rm(dir, { recursive: true, force: true });
     }
     log(`${release.commit}: its data, programs, exports, settings and metrics work`);
   }
@@ -86,41 +94,4 @@ async function upgrade(release: Release, checkout: string, dataDir: string): Pro
     assert.match(stdout, /attic: 2 readings/);
     assert.deepEqual(missing(metrics, metricNames(await get(ports.ops, '/metrics'))), []);
   });
-}
-
-type Ports = Readonly<Record<'otlp' | 'tempo' | 'flight' | 'ops' | 'catalog', number>>;
-
-/** Runs the single process of a checkout while `use` runs, and then ends it with the signal. */
-async function withServer<T>(
-  checkout: string,
-  args: readonly string[],
-  signal: NodeJS.Signals,
-  use: (ports: Ports) => Promise<T>,
-): Promise<T> {
-  const named = ['acceptor-otlp-http', 'router-http', 'router-flight', 'ops', 'flowctl-http'];
-  const others = ['acceptor-otlp-grpc', 'acceptor-flight', 'writer-flight', 'querier-flight', 'flowctl-grpc'];
-  const free = await freePorts(named.length + others.length);
-  const [otlp, tempo, flight, ops, catalog] = free as [number, number, number, number, number];
-  const hosts = ['acceptor', 'writer', 'querier', 'router', 'flowctl', 'ops'].map((part) => `--${part}-host=127.0.0.1`);
-  const server = new ServiceProcess({
-    name: checkout,
-    program: 'services/signaldb/src/main.ts',
-    args: [...args, ...hosts, ...[...named, ...others].map((name, i) => `--${name}-port=${free[i]}`)],
-    cwd: checkout,
-    readyUrl: `http://127.0.0.1:${ops}/readyz`,
-  });
-  server.start();
-  try {
-    await server.ready();
-    return await use({ otlp, tempo, flight, ops, catalog });
-  } finally {
-    await server.kill(signal);
-  }
-}
-
-async function get(port: number, path: string, tenant = 'default'): Promise<string> {
-  const response = await fetch(`http://127.0.0.1:${port}${path}`, { headers: { 'x-scope-orgid': tenant } });
-  const text = await response.text();
-  assert.equal(response.status, 200, `${path}: ${text}`);
-  return text;
 }

@@ -1,0 +1,91 @@
+// The formats that save requests to a bucket: the trace index, bundles, word indexes of version 2, and the range cache.
+// A query is right without them too, so the checks also count what it reads.
+import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createRestCatalogClient } from '@signaldb/iceberg';
+import { freePorts } from '@signaldb/runtime/testing/free-ports';
+import { openClusterStore } from '../../system/cluster-store.ts';
+import { ruleClient } from '../../system/rule-client.ts';
+import { until } from '../../system/until.ts';
+import { repository } from './checkout.ts';
+import { get, type Ports, withServer } from './server.ts';
+import { eagerFlags } from './stored-formats.ts';
+
+/** Each hour has a file of spans. Smaller tables get no bundles. */
+const hours = 256;
+const lineCount = 20_000;
+const endSeconds = (Math.floor(Date.now() / 3_600_000) - 5) * 3600;
+const range = `start=${endSeconds - hours * 3600}&end=${endSeconds + 3600}`;
+const idOf = (n: number): string => hash('md5', String(n));
+
+/** Lets a release store these formats below `dir`, and checks that this code uses them. */
+export async function upgradeBucket(checkout: string, dir: string): Promise<void> {
+  const [port] = await freePorts(1);
+  const store = await openClusterStore({ dir, store: 's3', port: port!, address: '127.0.0.1', launcher: [] });
+  const args = [`--data-dir=${join(dir, 'data')}`, ...store.flags, '--writer-merged-hours-bytes-max=0'];
+  // Nothing is built again, and only queries read the bucket.
+  const quietArgs = [...args, '--writer-maintenance-interval-ms=1h'];
+  try {
+    await withServer(checkout, [...args, ...eagerFlags], 'SIGTERM', storeRows);
+    const versions = globSync(join(store.folder!, '**/*.words')).map((path) => readFileSync(path).readUInt32LE(4));
+    assert.ok(versions.includes(2), `the word indexes have the versions ${versions}`);
+    await withServer(checkout, quietArgs, 'SIGTERM', checkLine);
+    await withServer(repository, quietArgs, 'SIGKILL', checkReads);
+  } finally {
+    await store.server!.kill();
+  }
+}
+
+async function storeRows(ports: Ports): Promise<void> {
+  const { json } = ruleClient(`http://127.0.0.1:${ports.otlp}`, { 'content-type': 'application/json' });
+  const logRecords = Array.from({ length: lineCount }, (_, i) => ({
+    timeUnixNano: `${endSeconds * 1000 + i}000000`,
+    body: { stringValue: `order ${idOf(i)}` },
+  }));
+  const spans = Array.from({ length: hours }, (_, hour) => {
+    const time = `${endSeconds - hour * 3600}000000000`;
+    const ids = { traceId: idOf(hour), spanId: idOf(hour).slice(16) };
+    return { ...ids, name: `hour ${hour}`, startTimeUnixNano: time, endTimeUnixNano: time };
+  });
+  await json('POST', '/v1/logs', { resourceLogs: [{ scopeLogs: [{ logRecords }] }] });
+  await json('POST', '/v1/traces', { resourceSpans: [{ scopeSpans: [{ spans }] }] });
+  const catalog = createRestCatalogClient({ uri: `http://127.0.0.1:${ports.catalog}` });
+  const properties = async () => (await catalog.loadTable('default', 'traces')).metadata.properties;
+  await until(
+    () => properties().catch(() => ({})),
+    (found) => 'signaldb.bundles' in found && 'signaldb.trace-index' in found,
+  );
+}
+
+async function checkLine({ tempo }: Ports): Promise<void> {
+  async function search(id: string) {
+    const query = encodeURIComponent(`{service_name=~".+"} |= "${id}"`);
+    return JSON.parse(await get(tempo, `/loki/api/v1/query_range?query=${query}&${range}`)).data;
+  }
+  const { totalBytesProcessed } = (await search(idOf(-1))).stats.summary;
+  assert.equal(totalBytesProcessed, 0, `the word index left ${totalBytesProcessed} bytes to search for an unknown id`);
+  assert.equal((await search(idOf(7))).result[0].values[0][1], `order ${idOf(7)}`);
+}
+
+async function checkReads(ports: Ports): Promise<void> {
+  async function total(metric: string): Promise<number> {
+    const lines = (await get(ports.ops, '/metrics')).split('\n').filter((line) => line.startsWith(metric));
+    return lines.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
+  }
+  async function withFewRequests(path: string): Promise<string> {
+    const before = await total('signaldb_object_store_requests_total');
+    const body = await get(ports.tempo, path);
+    const requests = (await total('signaldb_object_store_requests_total')) - before;
+    assert.ok(requests > 0 && requests < hours / 2, `${path} took ${requests} requests`);
+    return body;
+  }
+  await checkLine(ports);
+  const read = await total('signaldb_querier_range_read_bytes_total');
+  const fetched = await total('signaldb_querier_range_fetched_bytes_total');
+  assert.ok(fetched < read / 2, `the range cache lacked ${fetched} of ${read} bytes`);
+  assert.match(await withFewRequests(`/api/traces/${idOf(30)}`), /"hour 30"/);
+  assert.equal(JSON.parse(await withFewRequests(`/api/v2/search/tag/name/values?${range}`)).tagValues.length, hours);
+  assert.equal(await total('signaldb_query_fallbacks_total'), 0);
+}
