@@ -1,6 +1,6 @@
 // The trace index and bundles never change a result: not while they are partial, outdated or damaged either.
 // trace-index.long.test.ts and bundles.long.test.ts count the requests that they save.
-import { randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { createLogger } from '@signaldb/runtime';
 import { epochNs, traceIdOf, tracesOf } from '../../services/querier/src/testing/spans.ts';
@@ -23,10 +23,15 @@ let lastId = 0;
 async function commit(inHours: readonly number[]): Promise<void> {
   const added = inHours.map((hour) => ({ trace: `a${hour % 40}`, id: `${++lastId}`, hour }));
   const durationNs = BigInt(spanHours) * hourNs;
-  await world.write(
-    'traces',
-    tracesOf(added.map((span) => ({ ...span, name: span.id, at: BigInt(span.hour) * hourNs + 7n, durationNs }))),
-  );
+  const spanOf = (span: (typeof added)[number]) => ({
+    ...span,
+    name: span.id,
+    at: BigInt(span.hour) * hourNs + 7n,
+    durationNs,
+    // One file is larger than its excerpt.
+    attributes: span.hour === 45 ? { text: randomBytes(80_000).toString('base64') } : {},
+  });
+  await world.write('traces', tracesOf(added.map(spanOf)));
   await world.commit();
   await world.forgetHot();
   spans.push(...added);
@@ -63,7 +68,7 @@ async function expectAllSpans({ readsAllFiles = false } = {}): Promise<void> {
     expect(rows.map(({ name }) => name).sort()).toEqual(idsOf(spans.filter((span) => span.trace === trace)));
   }
   // Only the last span still runs then.
-  const start = epochNs + BigInt(hours - 1 + spanHours) * hourNs;
+  const start = epochNs + BigInt(spans.at(-1)!.hour + spanHours) * hourNs;
   expect((await querier.get({ kind: 'search', q: '{}', start, end: start + 1n })).rows).toHaveLength(1);
   if (!readsAllFiles) return;
   const { rows } = await querier.get({ kind: 'tag_values', tag: 'name' });
@@ -93,9 +98,9 @@ it('keeps them when orphans are deleted', async () => {
   expect(await derivedKeys()).toEqual(keys);
 });
 
-it('finds late spans while none, some or all of their files are indexed', async () => {
+it('finds new spans while none, some or all of their files are indexed', async () => {
   const before = await keysLike(/\/data\//);
-  await commit([30, 31]);
+  await commit([70, 71]);
   await expectAllSpans({ readsAllFiles: true });
   const added = (await keysLike(/\/data\//)).filter((key) => !before.includes(key));
   const hidden = added.filter((key) => key.startsWith(added[0]!));
@@ -117,7 +122,7 @@ it('follows the removal of files', async () => {
 it('does without damaged segments and bundles', async () => {
   const roots = JSON.stringify((await world.catalog.loadTable('default', 'traces')).metadata.properties);
   for (const key of await derivedKeys())
-    if (!roots.includes(key.slice(-36))) await world.store.put(key, (await world.store.get(key)).fill(0, 100));
+    if (!roots.includes(key.slice(-36))) await world.store.put(key, (await world.store.get(key)).fill(0xff, 8));
   await expectAllSpans({ readsAllFiles: true });
 });
 

@@ -116,6 +116,15 @@ describe.each(selectorCases)('%j', (selectors, records, series) => {
     }
   });
 
+  it.each(['hot', 'indexed'])('in the names of metrics in %s files', async (tenant) => {
+    const restricted = { tenant, restrictions: [{ tenant, selectors }] };
+    const names = await querier.get({ kind: 'metric_label_values', match: [], label: '__name__', ...restricted });
+    const metadata = await querier.get({ kind: 'metric_metadata', ...restricted });
+    const expected = new Set(selectorRows.filter(({ id }) => series.includes(id)).map(({ labels }) => labels.__name__));
+    for (const listed of [names.rows.map(({ text }) => text), metadata.rows.map(({ name }) => name)])
+      expect(new Set(listed.filter((name) => name !== 'target_info'))).toEqual(expected);
+  });
+
   it('in a writer’s head', async () => {
     for (const reader of head.readers)
       expect(idsIn(await ask(storeOf([], { head: reader, policy: policyOf(selectors) }), counters, timeMs))).toBe(

@@ -24,7 +24,7 @@ const items: Record<string, readonly [severity: number, team?: string | number]>
 };
 
 /** Writes the items with the time at which the test began. */
-async function write({ client, writer }: StartedWriter, signal: 'logs' | 'metrics', logId = 'first', scope = '') {
+async function write(started: StartedWriter, signal: 'logs' | 'metrics', logId = 'first', scope = '') {
   const rows = Object.entries(items).map(([name, [severityNumber, team]]) => {
     const value = typeof team === 'number' ? { intValue: team } : { stringValue: team };
     const attributes = team === undefined ? [] : [{ key: 'team', value }];
@@ -41,6 +41,10 @@ async function write({ client, writer }: StartedWriter, signal: 'logs' | 'metric
     signal === 'logs'
       ? { resourceLogs: [{ scopeLogs: [{ scope: { name: scope }, logRecords }] }] }
       : { resourceMetrics: [{ scopeMetrics: [{ metrics }] }] };
+  await send(started, signal, request, logId);
+}
+
+async function send({ client, writer }: StartedWriter, signal: 'logs' | 'metrics', request: object, logId: string) {
   const stream = openStream(client, { logId, epoch: 1 });
   await stream.opened;
   stream.send(sealed(signal, [1], () => request)[0]!);
@@ -127,4 +131,16 @@ it('checks late rows and changed rules, but no file twice, also after a restart'
     { name: 'third' },
   );
   expect(await keptAfter(8, changed)).toBe('overflow overflow');
+});
+
+it('goes by the age of each file, also within one commit', async () => {
+  const started = await harness.start({ ...still, retention: '*/logs=3d where severity_number < 9' });
+  const logRecords = [0, 2].map((hours) => ({
+    timeUnixNano: `${timeOfSpans() + hours * 3_600_000}000000`,
+    severityNumber: 5,
+    eventName: `hour-${hours}`,
+  }));
+  await send(started, 'logs', { resourceLogs: [{ scopeLogs: [{ logRecords }] }] }, 'first');
+  expect(await keptAfter(3.05, started)).toBe('hour-2');
+  expect(await keptAfter(3.15, started)).toBe('');
 });
