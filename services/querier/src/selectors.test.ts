@@ -93,7 +93,7 @@ const recordTickets: TestTicket[] = [
   { kind: 'trace', traceId: traceIdOf('1') },
   { kind: 'search', q: '{ trace:id = "1" } | select(name)', spss: 10 },
   { kind: 'tag_values', tag: 'name' },
-  { kind: 'metrics', q: '{} | count_over_time() by (name)', ...range, stepNs: hourNs, exemplars: 0 },
+  { kind: 'metrics', q: '{} | count_over_time() by (name)', ...range, step: hourNs, exemplars: 0 },
   { kind: 'log_search', ...lines, limit: 10, direction: 'forward' },
   { kind: 'log_metrics', ...range, q: lineCounts, stepNs: hourNs, seriesMax: 10, isPartialAllowed: false },
   { kind: 'log_streams', ...range, match: [lines.q] },

@@ -76,12 +76,19 @@ async function checkReads(ports: Ports): Promise<void> {
   async function withFewRequests(path: string): Promise<string> {
     const before = await total('signaldb_object_store_requests_total');
     const body = await get(ports.tempo, path);
-    const requests = (await total('signaldb_object_store_requests_total')) - before;
-    assert.ok(requests > 0 && requests < hours / 2, `${path} took ${requests} requests`);
+    // Scrapes in quick succession get the same text.
+    const after = await until(
+      () => total('signaldb_object_store_requests_total'),
+      (count) => count > before,
+    );
+    assert.ok(after - before < hours / 2, `${path} took ${after - before} requests`);
     return body;
   }
   await checkLine(ports);
-  const read = await total('signaldb_querier_range_read_bytes_total');
+  const read = await until(
+    () => total('signaldb_querier_range_read_bytes_total'),
+    (bytes) => bytes > 0,
+  );
   const fetched = await total('signaldb_querier_range_fetched_bytes_total');
   assert.ok(fetched < read / 2, `the range cache lacked ${fetched} of ${read} bytes`);
   assert.match(await withFewRequests(`/api/traces/${idOf(30)}`), /"hour 30"/);

@@ -2,7 +2,7 @@
 
 import { hasNoValue, levelOfHeader } from './header-level.ts';
 import { type Level, levelKeyRanks, levelOfText, levelSpellings, loggerObjects } from './level.ts';
-import { excerpt, Words } from './words.ts';
+import { byteSet, excerpt, Words } from './words.ts';
 
 const [space, quote, colon, equals, backslash, esc] = [0x20, 0x22, 0x3a, 0x3d, 0x5c, 0x1b];
 const [openBrace, closeBrace, openBracket, closeBracket] = [0x7b, 0x7d, 0x5b, 0x5d];
@@ -134,14 +134,15 @@ function levelOfJson(bytes: Uint8Array, start: number, end: number, keys = jsonK
   return level;
 }
 
-const [lowerV, lowerL, atSign] = [0x76, 0x6c, 0x40];
+const [lowerL, atSign] = [0x6c, 0x40];
+const keyMarks = byteSet(/[v@]/i);
 
 /** Every key of a level has `eve`, `lvl` or `@l`. Searching for these is faster than reading the rest of a line's keys. */
 function mayHaveKey(bytes: Uint8Array, start: number, end: number): boolean {
   for (let at = start; at < end - 1; at++) {
-    const byte = bytes[at]!;
-    if ((byte | 0x20) === lowerV && (bytes[at - 1]! | 0x20) === (bytes[at + 1]! | 0x20)) return true;
-    if (byte === atSign && bytes[at + 1] === lowerL) return true;
+    if (keyMarks[bytes[at]!] === 0) continue;
+    const wanted = bytes[at] === atSign ? lowerL : bytes[at - 1]! | 0x20;
+    if (wanted === (bytes[at + 1]! | 0x20)) return true;
   }
   return false;
 }

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { readerPropertyPrefix } from '@signaldb/protocol';
-import { writerConfig } from '../config.ts';
+import { withMemory, writerConfig } from '../config.ts';
 import { openListedTables } from '../testing/listed-tables.ts';
 import { countExpiring, expireOldSnapshots } from './snapshots.ts';
 
@@ -27,7 +27,7 @@ it('keeps the snapshots that settings, properties and pipelines ask for', async 
   const { metadata } = await table.load();
   const nowMs = metadata['last-updated-ms'] + hourMs / 2;
   const found = cases.map(([settings, properties]) => {
-    const config = writerConfig.parse({ snapshotsMin: 1, ...settings });
+    const config = withMemory(writerConfig.parse({ snapshotsMin: 1, ...settings }));
     return [settings, properties, 6 - countExpiring({ ...metadata, properties }, config, nowMs)];
   });
   expect(found).toEqual(cases);
@@ -45,7 +45,7 @@ it('keeps a staged snapshot for as long as an uncommitted file', async () => {
     snapshots: [...published.snapshots, { ...last, summary: { ...last.summary, 'wap.id': '1' } }],
   };
   const expiringAfter = (hours: number) =>
-    countExpiring(metadata, writerConfig.parse({}), metadata['last-updated-ms'] + hours * hourMs);
+    countExpiring(metadata, withMemory(writerConfig.parse({})), metadata['last-updated-ms'] + hours * hourMs);
   expect([71, 73].map(expiringAfter)).toEqual([0, 1]);
 });
 

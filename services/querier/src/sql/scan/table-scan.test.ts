@@ -240,7 +240,7 @@ it('counts no deleted row that a summary still has', async () => {
   await world.commit();
   await world.forgetHot();
   async function counts(): Promise<unknown[]> {
-    const steps = { start, end, stepNs: end - start };
+    const steps = { start, end, step: end - start, stepNs: end - start };
     const q = 'sum(count_over_time({service_name=~".+"}[1h]))';
     const lines = parsePromqlResult(
       (await querier.get({ kind: 'log_metrics', q, ...steps, seriesMax: 1, isPartialAllowed: false })).batches,
