@@ -65,3 +65,17 @@ it('claims a group that it cannot read once for each version, and runs the other
   await cluster.pass(20_000);
   expect(cluster.notifications.sort()).toEqual(allFiring);
 });
+
+it('delays no reader of recorded series when a further runner starts', async () => {
+  const cluster = new RulesCluster();
+  const names = [...'abcdefgh'];
+  for (const name of names) {
+    cluster.put(`record-${name}`, { record: `copy_${name}`, expr: 'load' });
+    cluster.put(`read-${name}`, { record: `second_${name}`, expr: `copy_${name}` });
+  }
+  cluster.startRunner('a');
+  await cluster.pass(33_000);
+  cluster.startRunner('b');
+  await cluster.pass(30_000);
+  for (const name of names) expect(cluster.timesOf(`copy_${name}`).at(-1)).toBeGreaterThan(cluster.nowMs - 10_001);
+});

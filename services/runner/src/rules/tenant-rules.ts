@@ -37,6 +37,8 @@ interface StoredGroup {
 const waitingEveryMs = 2000;
 /** An outage that has ended longer ago doesn't concern a group that starts. */
 const outageAgeMsMax = 60_000;
+/** Runners confirm more often that they are alive. A shorter outage may be only the start of a further runner. */
+const outageMsMin = 20_000;
 
 export class TenantRules {
   readonly runs = new Set<GroupRun>();
@@ -49,6 +51,7 @@ export class TenantRules {
   #index: Neighbours | undefined;
   #refreshing: Promise<boolean> | undefined;
   #refreshedAtMs = -Infinity;
+  #outage: Interval | undefined;
   #poller: WatermarkPoller | undefined;
 
   constructor(tenant: string, rules: RulesHost, storage: StorageFactory) {
@@ -61,6 +64,7 @@ export class TenantRules {
   /** Starts a group. @throws Error if this release can't read it */
   start(claim: Claim, closing: AbortSignal, onChange: () => void): GroupRun {
     const outage = this.#recentOutage(claim.outage);
+    this.#outage = outage;
     this.#poller ??= this.#resumeWatermarks(outage);
     const poller = this.#poller;
     const share: TenantShare = {
@@ -154,7 +158,8 @@ export class TenantRules {
       const rules = isDetached ? [] : isCurrent ? evaluator.group.rules : rulesOf(stored);
       yield { rules, state: evaluator.state };
     }
-    for (const stored of elsewhere.values()) yield { rules: rulesOf(stored), state: stateOf(stored) };
+    const outage = this.#recentOutage(this.#outage);
+    for (const stored of elsewhere.values()) yield { rules: rulesOf(stored), state: stateAfter(outage, stored) };
   }
 }
 
@@ -177,4 +182,16 @@ function rulesOf(stored: StoredGroup): readonly Rule[] {
 function stateOf(stored: StoredGroup): GroupState {
   stored.state ??= orIfUnreadable(() => decodeState(stored.record.checkpoint), { rules: new Map() });
   return stored.state;
+}
+
+/** A group that hasn't saved since an outage has a backlog that its checkpoint doesn't show. */
+function stateAfter(outage: Interval | undefined, stored: StoredGroup): GroupState {
+  const state = stateOf(stored);
+  if (!outage || outage.untilMs - outage.sinceMs < outageMsMin || stored.record.aliveAtMs > outage.sinceMs)
+    return state;
+  const rules = Array.from(
+    state.rules,
+    ([id, rule]) => [id, { ...rule, dueMs: rule.dueMs ?? outage.sinceMs }] as const,
+  );
+  return { ...state, rules: new Map(rules) };
 }

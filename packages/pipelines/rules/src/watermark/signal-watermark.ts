@@ -134,7 +134,8 @@ export class SignalWatermark {
     for (const sender of this.#awaited) {
       const backlog = state.stall.backlogs[sender.id]!;
       const assumedRows = this.#traits.lossBelowShare * rateOf(sender) * (sinceMs - backlog.fromMs - sender.lagMs);
-      backlog.rows = Math.max(backlog.rows, assumedRows) + rateOf(sender) * observeEveryMs;
+      if (!backlog.hasReturned) backlog.rows = Math.max(backlog.rows, assumedRows);
+      backlog.rows += rateOf(sender) * observeEveryMs;
     }
   }
 
