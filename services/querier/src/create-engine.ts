@@ -4,6 +4,7 @@ import { type ArrowMeter, createArrowMeter } from '@signaldb/cluster';
 import { openDatabase } from '@signaldb/duckdb';
 import type { Catalog } from '@signaldb/iceberg';
 import { localFolders, type ObjectStore, withFallback } from '@signaldb/object-store';
+import { verifyCopy } from '@signaldb/parquet';
 import type { LocalQuerier } from '@signaldb/protocol';
 import {
   diskSpace,
@@ -14,6 +15,7 @@ import {
   type Metrics,
 } from '@signaldb/runtime';
 import { InFlight, orAborted } from '@signaldb/runtime/async';
+import { Cache } from '@signaldb/runtime/cache';
 import { reportFallbacks } from '@signaldb/runtime/fallbacks';
 import { Sandboxes } from '@signaldb/sql-sandbox';
 import type { Peers } from './barrier/peers.ts';
@@ -21,6 +23,7 @@ import { type QuerierSettings, withMemory } from './config.ts';
 import { createAnswers } from './create-answers.ts';
 import { OwnDatabase } from './duckdb/own-database.ts';
 import { createCaches } from './files/caches.ts';
+import { noteInTable } from './files/damaged-files.ts';
 import { FileAccess } from './files/file-access.ts';
 import { LocalFiles } from './files/local-files.ts';
 import { SideFiles } from './files/side-files.ts';
@@ -113,6 +116,7 @@ export function createEngine(
     origins,
     bytesMax: config.cacheBytesMax,
     keptBytesMax: diskBytesMax,
+    verify: verifyCopy,
   });
   const fitDisk = () => void diskSpace(dataDir).then((space) => localFiles.fitDisk(space));
   const diskWatch = setInterval(fitDisk, diskWatchMs).unref();
@@ -136,6 +140,11 @@ export function createEngine(
   // The cache is full in normal operation, so its size isn't reported as a limit.
   const arrow = createArrowMeter(metrics, { service: 'querier' }, { memoryBytes: () => caches.columns.bytes });
 
+  function forgetFiles(isGone: (key: string) => boolean, ids: readonly string[]): void {
+    access.forget(isGone);
+    ranges?.forget(isGone);
+    threads.pool.forget(ids);
+  }
   const reader = createTableReader({
     config,
     catalog,
@@ -145,11 +154,7 @@ export function createEngine(
     manifestBytesMax: Math.min(128 << 20, memory.bytesMax / 32),
     onBarrier: counted.barrier,
     onTable: (name, columns) => arrow.columns(name, columns),
-    onFilesGone(isGone, ids) {
-      access.forget(isGone);
-      ranges?.forget(isGone);
-      threads.pool.forget(ids);
-    },
+    onFilesGone: forgetFiles,
   });
   const duck = new OwnDatabase(() =>
     openDatabase({
@@ -199,6 +204,7 @@ export function createEngine(
   const onError = (err: unknown) => logger.debug({ err }, 'a step of preloading has failed');
   let promqlQueries = 0;
   const firstPromql = new AbortController();
+  const reportedFiles = new Cache<Promise<void>>({ entriesMax: 1000, ageMsMax: 10_000 });
   const serving: FlightServiceOptions = {
     config,
     guard,
@@ -221,6 +227,15 @@ export function createEngine(
     logger,
     probes,
     forClients,
+    onDamaged({ uri, reason }) {
+      // The next query reads the file again, which may have been repaired by then.
+      forgetFiles((key) => key.startsWith(uri), [uri]);
+      void reportedFiles.memo(uri, async () => {
+        using _running = commits.enter();
+        logger.error({ uri, reason }, 'a data file is damaged');
+        await noteInTable(catalog, store, uri).catch((err) => logger.warn({ err }, 'a damaged file cannot be noted'));
+      });
+    },
   };
   const untracked = { part: (name: MemoryPart) => memory.part(name), track() {} };
   const sampleConfig = { ...config, promqlSeriesMax: Math.min(config.promqlSeriesMax, sampleSeriesMax) };

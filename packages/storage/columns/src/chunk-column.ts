@@ -1,4 +1,11 @@
-import { PageReader, ParquetError, type SchemaLeaf, type StoredPages, ThriftError } from '@signaldb/parquet/scan';
+import {
+  errorInFile,
+  PageReader,
+  ParquetError,
+  type SchemaLeaf,
+  type StoredPages,
+  ThriftError,
+} from '@signaldb/parquet/scan';
 import type { Charge } from '@signaldb/runtime/cache';
 import { bytesOf, type Codes, type Column, type EncodedPages, truthValues, type Values } from './column.ts';
 import { decodeElements, type Elements, identityCodes } from './elements.ts';
@@ -138,15 +145,18 @@ export class ChunkColumn implements Column {
     try {
       decode();
     } catch (error) {
-      throw errorInColumn(this.#leaf, error);
+      throw errorInColumn({ leaf: this.#leaf, uri: this.#pages?.uri }, error);
     }
   }
 }
 
-/** Adds the column's name to an error. A read beyond the end of a damaged page is reported the same way. */
-export const errorInColumn = ({ names }: SchemaLeaf, error: unknown): unknown =>
+/** Adds the column and its file to an error. A read beyond the end of a damaged page is reported the same way. */
+export const errorInColumn = (
+  { leaf, uri }: { readonly leaf: SchemaLeaf; readonly uri?: string | undefined },
+  error: unknown,
+): unknown =>
   error instanceof ParquetError || error instanceof ThriftError || error instanceof RangeError
-    ? new ParquetError(`column ${names.join('.')}: ${error.message}`)
+    ? errorInFile(uri, new ParquetError(`column ${leaf.names.join('.')}: ${error.message}`))
     : error;
 
 const sizeOf = ({ bytes }: ChunkPages): number => bytes.reduce((sum, { length }) => sum + length, 0);

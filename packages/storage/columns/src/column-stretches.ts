@@ -21,7 +21,7 @@ export function stretchesOf(column: Column): Stretches | undefined {
       }
     }
   } catch (error) {
-    throw errorInColumn(pages.leaf, error);
+    throw errorInColumn(pages, error);
   }
   return all;
 }

@@ -112,7 +112,7 @@ export class NumberReader {
       }
       this.#copyValues(next - before, end - before, into, at + next - start);
     } catch (error) {
-      throw errorInColumn(this.#pages!.leaf, error);
+      throw errorInColumn(this.#pages!, error);
     }
   }
 
@@ -132,7 +132,7 @@ export class NumberReader {
       try {
         this.#coded.gather(positions, shift, into, at);
       } catch (error) {
-        throw errorInColumn(this.#pages!.leaf, error);
+        throw errorInColumn(this.#pages!, error);
       }
   }
 
@@ -159,7 +159,7 @@ export class NumberReader {
       }
     } catch (error) {
       this.from = this.to = 0;
-      throw errorInColumn(pages.leaf, error);
+      throw errorInColumn(pages, error);
     }
   }
 

@@ -27,6 +27,8 @@ export interface OpenOptions {
   readonly cache: Cache;
   /** The file's key in the cache. */
   readonly key: string;
+  /** Set for a file that SignalDB has written. A page that can't be read then causes a DamagedFileError. */
+  readonly uri?: string | undefined;
   /**
    * Parts of the file with at most this many bytes between them are read together. The default of 16 KiB suits local
    * files.
@@ -97,6 +99,7 @@ class FileRowGroup implements RowGroup {
   readonly #layout: FileLayout;
   readonly #cache: Cache;
   readonly #key: string;
+  readonly #uri: string | undefined;
   /** The columns' keys in the cache, by position. They are kept, because the hash of a new text takes time. */
   readonly #columnKeys: string[] = [];
   readonly #gapBytesMax: number;
@@ -107,7 +110,7 @@ class FileRowGroup implements RowGroup {
     file: ByteReader,
     { num_rows, columns }: ScannedRowGroup,
     layout: FileLayout,
-    { cache, key, gapBytesMax = 16 << 10 }: OpenOptions,
+    { cache, key, uri, gapBytesMax = 16 << 10 }: OpenOptions,
   ) {
     this.rows = num_rows;
     this.hasDistinctRows = columns.hasDistinctRows;
@@ -116,6 +119,7 @@ class FileRowGroup implements RowGroup {
     this.#layout = layout;
     this.#cache = cache;
     this.#key = key;
+    this.#uri = uri;
     this.#gapBytesMax = gapBytesMax;
     this.leaves = layout.kindsIn(this.#chunks);
   }
@@ -197,7 +201,7 @@ class FileRowGroup implements RowGroup {
     const runs = runsOfPages(all, this.rows, first, rows).map(async ({ locations, endRow }) => {
       const last = locations.at(-1)!;
       const bytes = await this.#file.read(locations[0]!.offset, last.offset + last.compressed_page_size);
-      return textPagesOf({ leaf, codec, locations, bytes, endRow });
+      return textPagesOf({ leaf, codec, locations, bytes, endRow, uri: this.#uri });
     });
     return (await orAborted(Promise.all(runs), signal)).flat();
   }
@@ -275,6 +279,7 @@ class FileRowGroup implements RowGroup {
         const locations = isInList ? locationsWithin(all, fromRow, toRow) : undefined;
         const pages = {
           codec,
+          uri: this.#uri,
           bytes: [dictionary.bytes, bytes[2 * i + 1]!],
           rows: toRow - fromRow,
           dictionary,
@@ -339,7 +344,8 @@ class FileRowGroup implements RowGroup {
     const bytes = await readRanges(this.#file, ranges, this.#gapBytesMax);
     return places.map((place, i) => {
       const leaf = this.#layout.leaves[place]!;
-      const pages = { codec: this.#chunks.codec(place), bytes: [bytes[i]!], rows: this.rows };
+      const levels = this.#uri === undefined ? undefined : this.#chunks.levels(place);
+      const pages = { codec: this.#chunks.codec(place), bytes: [bytes[i]!], rows: this.rows, levels, uri: this.#uri };
       return this.#cache.add(this.#columnKey(place), (charge) => new ChunkColumn(leaf, pages, charge));
     });
   }

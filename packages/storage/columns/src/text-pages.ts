@@ -12,6 +12,7 @@ import { countBelow } from './remaining-rows.ts';
 export interface StoredTextPages {
   readonly leaf: Leaf;
   readonly codec: number;
+  readonly uri?: string | undefined;
   readonly locations: readonly PageLocation[];
   /** The bytes from the start of the first page on. */
   readonly bytes: Uint8Array;
@@ -32,21 +33,21 @@ export function runsOfPages(all: readonly PageLocation[], groupRows: number, fir
   return runs;
 }
 
-export function textPagesOf({ leaf, codec, locations, bytes, endRow }: StoredTextPages): TextPage[] {
+export function textPagesOf(stored: StoredTextPages): TextPage[] {
+  const { locations, bytes, endRow } = stored;
   return locations.map(({ offset, compressed_page_size: size, first_row_index: from }, i) => {
     const to = locations[i + 1]?.first_row_index ?? endRow;
     const start = offset - locations[0]!.offset;
     return {
       from,
       to,
-      decode: (memory) => decodePage(leaf, codec, bytes.subarray(start, start + size), to - from, memory),
+      decode: (memory) => decodePage(stored, bytes.subarray(start, start + size), to - from, memory),
     };
   });
 }
 
 function decodePage(
-  leaf: Leaf,
-  codec: number,
+  { leaf, codec, uri }: StoredTextPages,
   bytes: Uint8Array,
   rows: number,
   memory: (size: number) => Buffer,
@@ -58,6 +59,6 @@ function decodePage(
     const elements = decodeElements(pages, 0, sink, memory);
     return new DecodedColumn(sink.finish(), elements, []);
   } catch (error) {
-    throw errorInColumn(leaf, error);
+    throw errorInColumn({ leaf, uri }, error);
   }
 }

@@ -40,6 +40,6 @@ function visitPages(pages: EncodedPages, distinct: number, visit: CodesVisitor):
       visit(readCodes(page, distinct), pages.firstRow(i), page.valueRows);
     }
   } catch (error) {
-    throw errorInColumn(pages.leaf, error);
+    throw errorInColumn(pages, error);
   }
 }

@@ -39,6 +39,7 @@ export { badRequest, CatalogError, isCatalogError } from './catalog-error.ts';
 export { appendFiles } from './commit/append-files.ts';
 export { changeKeyProperty, changeTable } from './commit/change-table.ts';
 export { commitWithRetry } from './commit/commit-loop.ts';
+export { damagedFilePrefix, damagedFilesOf, noteDamagedFiles } from './commit/damaged-files.ts';
 export type { RowDeletes } from './commit/delete-manifests.ts';
 export { changeSchema, evolveTable, sameColumns } from './commit/evolve-table.ts';
 export { expireSnapshots, expiringSnapshots, type SnapshotLimits } from './commit/expire-snapshots.ts';
@@ -66,6 +67,7 @@ export {
 export { withRenamesCounted } from './metadata/column-history.ts';
 export type { DataFile, FileMetrics, NewDataFile, NewDeleteFile } from './metadata/data-file.ts';
 export { droppedColumns, FileProjection, fileStampOf, hasDefault, isOwnDataFile } from './metadata/file-projection.ts';
+export { hasWrongChecksum, withChecksum } from './metadata/json-checksum.ts';
 export {
   copiedMarks,
   logsOfSnapshot,

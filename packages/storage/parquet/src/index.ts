@@ -10,9 +10,21 @@ export { openDiskFile, readFileFooter } from './files/disk-file.ts';
 export { type ExtractLayout, layOutExtract, readSelectedFooter } from './files/extract.ts';
 export { dataFileMetrics } from './files/file-metrics.ts';
 export { selectColumns } from './files/select-columns.ts';
+export { checksumOfFile, verifyCopy, verifyFile, verifyPages } from './files/verify.ts';
 export type { ColumnNode } from './format/column-tree.ts';
 export { isUpperBoundDoubtful } from './format/doubtful-bounds.ts';
+export { fileChecksumBytes } from './format/file-checksums.ts';
 export { type FileField, fileFields } from './format/file-fields.ts';
-export { type ByteReader, bytesReader, fileHeader, ParquetError, readFooter, writeFooter } from './format/footer.ts';
+export {
+  type ByteReader,
+  bytesReader,
+  DamagedFileError,
+  errorInFile,
+  fileHeader,
+  ParquetError,
+  readFooter,
+  readFooterBytes,
+  writeFooter,
+} from './format/footer.ts';
 export type { ColumnChunk, FileMetaData, SchemaElement } from './format/format.ts';
 export { hasOtherEncodings, whyNotSortable } from './sort-files/runs.ts';

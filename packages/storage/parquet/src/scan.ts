@@ -20,7 +20,7 @@ export { getBit } from './format/bits.ts';
 export { type ColumnChunks, type ScannedRowGroup, scannedFooterType } from './format/column-chunks.ts';
 export { type LeafType as StoredLeafType, leafColumns, schemaElements } from './format/column-tree.ts';
 export { fileFields } from './format/file-fields.ts';
-export { type ByteReader, ParquetError, readFooter } from './format/footer.ts';
+export { type ByteReader, errorInFile, ParquetError, readFooter } from './format/footer.ts';
 export { type FooterPlaces, readFooterPlaces, readRowGroupAt, readSchemaAt } from './format/footer-places.ts';
 export {
   type ColumnMetaData,

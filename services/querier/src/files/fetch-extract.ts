@@ -1,5 +1,5 @@
 import { type FileHandle, open } from 'node:fs/promises';
-import { type ExtractLayout, layOutExtract, readFooter } from '@signaldb/parquet';
+import { type ExtractLayout, layOutExtract, openDiskFile, readFooter, verifyPages } from '@signaldb/parquet';
 import { Turns } from '@signaldb/runtime/async';
 import pMap from 'p-map';
 import type { Extract } from './extracts.ts';
@@ -50,7 +50,7 @@ async function writeAt(file: FileHandle, bytes: Uint8Array, position: number): P
     done += (await file.write(bytes, done, bytes.length - done, position + done)).bytesWritten;
 }
 
-/** Writes an extract to a path, and returns its size in bytes. After a failure, the caller deletes the file. */
+/** Writes and verifies an extract, and returns its size in bytes. After a failure, the caller deletes the file. */
 export async function fetchExtract(extract: Extract, path: string): Promise<number> {
   const footer = await readFooter(extract.footer);
   const groups = extract.groups.map(({ ordinal }) => footer.row_groups[ordinal]!);
@@ -76,5 +76,7 @@ export async function fetchExtract(extract: Extract, path: string): Promise<numb
     pMap(placed, ({ parts, position }) => reads.run(() => copy(parts, position)), { concurrency: readsOfFileMax }),
     writeAt(file, tail, size),
   ]);
+  await using written = await openDiskFile(path);
+  await verifyPages(written);
   return size + tail.length;
 }

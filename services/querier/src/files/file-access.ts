@@ -9,6 +9,7 @@ import { dataKind } from '@signaldb/side-files/bundle';
 import type { Needs } from '@signaldb/side-files/word-index';
 import pMap from 'p-map';
 import { type Caches, forgetFiles } from './caches.ts';
+import { namingDamage } from './damaged-files.ts';
 import {
   type ColumnChoice,
   type Extract,
@@ -88,7 +89,7 @@ export class FileAccess {
       read: files > unbundledFilesMax ? this.sideFiles.bundles.reader(file, dataKind, read) : read,
     };
     const id = `${fileId(file.source)} ${file.projection?.revision ?? 'plain'} ${choice.id}`;
-    const plan = () => planExtract(original, file, choice, id);
+    const plan = () => namingDamage(file.source, planExtract(original, file, choice, id));
     const planned = files > cachedPlansMax ? plan() : this.#caches.footers.load(id, plan, planBytesOf);
     return { ...(await planned), file, original };
   }

@@ -6,6 +6,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { ObjectStoreError } from '@signaldb/object-store';
 import type { DiskSpace } from '@signaldb/runtime';
 import { retry } from '@signaldb/runtime/async';
+import { namingDamage } from './damaged-files.ts';
 import { type Extract, extractBytes } from './extracts.ts';
 import { fetchExtract } from './fetch-extract.ts';
 import { type FileOrigins, fetchFile } from './fetch-file.ts';
@@ -27,6 +28,8 @@ export interface LocalFilesOptions {
   readonly bytesMax: number;
   /** Only files in use may exceed this, such as those of a large primary-key table. Default: `bytesMax`. */
   readonly keptBytesMax?: number;
+  /** Throws if the whole copy of a committed file is damaged. */
+  readonly verify?: (path: string, uri: string) => Promise<void>;
 }
 
 interface Entry {
@@ -81,6 +84,7 @@ const entriesMax = 32_768;
 export class LocalFiles {
   readonly #dir: string;
   readonly #origins: FileOrigins;
+  readonly #verify: LocalFilesOptions['verify'];
   readonly #bytesMax: number;
   readonly #keptBytesMax: number;
   readonly #entries = new Map<string, Entry>();
@@ -95,7 +99,8 @@ export class LocalFiles {
   hits = 0;
   fetches = 0;
 
-  constructor({ dir, origins, bytesMax, keptBytesMax = bytesMax }: LocalFilesOptions) {
+  constructor({ dir, origins, bytesMax, keptBytesMax = bytesMax, verify }: LocalFilesOptions) {
+    this.#verify = verify;
     this.#dir = dir;
     this.#origins = origins;
     this.#bytesMax = bytesMax;
@@ -152,6 +157,7 @@ export class LocalFiles {
     const path = join(this.folderOf(tenant), localName(source.kind === 'object' ? 'c' : 'h', id));
     const fetch = async (): Promise<number> => {
       const size = await fetchFile(this.#origins, source, path);
+      if (source.kind === 'object' && !source.vector) await this.#verify?.(path, source.uri);
       if (hasMarks) await addMarkColumns(path);
       if (source.kind === 'object') this.#syncing = this.#syncing.then(() => keepForNextProcess(path));
       return hasMarks ? (await stat(path)).size : size;
@@ -166,11 +172,7 @@ export class LocalFiles {
   pinExtract(tenant: string, extract: Extract, isTransient: boolean): Promise<PinnedFile> {
     const name = localName('x', `${extract.id} ${extract.groups.map(({ ordinal }) => ordinal)}`);
     const path = join(this.folderOf(tenant), name);
-    const fetch = (): Promise<number> =>
-      fetchExtract(extract, path).catch(async (error: unknown) => {
-        await rm(path, { force: true });
-        throw error;
-      });
+    const fetch = (): Promise<number> => namingDamage(extract.file.source, fetchExtract(extract, path));
     return this.#pin({ path, id: fileId(extract.file.source), bytes: extractBytes(extract), fetch, isTransient });
   }
 
@@ -227,7 +229,7 @@ export class LocalFiles {
     this.fetches++;
     this.#makeRoom(bytes);
     const ready = Promise.all([this.#deleting.get(path), mkdir(join(path, '..'), { recursive: true })])
-      .then(() => this.#fetchWithSpace(fetch))
+      .then(() => this.#fetchWithSpace(fetch, path))
       .then((size) => {
         this.#bytes += size - entry.bytes;
         entry.bytes = size;
@@ -245,10 +247,13 @@ export class LocalFiles {
   }
 
   /** If the disk is full although the cache isn't, this deletes copies that no query uses, and tries again. */
-  async #fetchWithSpace(write: Wanted['fetch']): Promise<number> {
+  async #fetchWithSpace(write: Wanted['fetch'], path: string): Promise<number> {
     const fetch = async (attempt: number) => {
       if (attempt > 1) await this.#dropUnused();
-      return write();
+      return write().catch(async (error: unknown) => {
+        await rm(path, { force: true });
+        throw error;
+      });
     };
     try {
       return await retry(fetch, { when: (error, attempt) => attempt === 1 && isDiskFull(error) });

@@ -19,6 +19,7 @@ import pMap from 'p-map';
 import { projectFile } from '../columns/project-file.ts';
 import type { TableColumn } from '../columns/table-columns.ts';
 import type { Caches } from '../files/caches.ts';
+import { namingDamage, ownUriOf } from '../files/damaged-files.ts';
 import type { FileOrigins } from '../files/fetch-file.ts';
 import { type ReadBatchesOptions, readBatches } from '../files/read-batches.ts';
 import type { SideFiles } from '../files/side-files.ts';
@@ -110,7 +111,7 @@ export class RowGroups {
       () => this.#open(file, columns, (reader, options) => openSingleRowGroups(reader, places, options)),
       () => 4096 + 8 * places.groups.length,
     );
-    return withConstants(await opened(ordinal), constants);
+    return withConstants(await namingDamage(file.source, opened(ordinal)), constants);
   }
 
   /** Opens a file with the names that its columns have in the table now. */
@@ -120,7 +121,10 @@ export class RowGroups {
     open: (reader: ByteReader, options: OpenOptions) => Promise<T>,
   ) {
     const source = storedSource(file);
-    const reader = await fileReader(this.#options.origins, file, source, this.#options.sideFiles?.bundles);
+    const reader = await namingDamage(
+      source,
+      fileReader(this.#options.origins, file, source, this.#options.sideFiles?.bundles),
+    );
     let constants: ReadonlyMap<string, Constant> = new Map();
     let isAltered = false;
     const rename = (stored: readonly SchemaElement[]) => {
@@ -128,7 +132,8 @@ export class RowGroups {
       ({ constants, isAltered } = projected);
       return projected.schema;
     };
-    const opened = await open(reader, { cache: this.cache, key: idOf(file), gapBytesMax: gapOf(source), rename });
+    const options = { cache: this.cache, key: idOf(file), uri: ownUriOf(source), gapBytesMax: gapOf(source), rename };
+    const opened = await namingDamage(source, open(reader, options));
     return { opened, constants, isAltered, bytesInMemory: reader.bytesInMemory ?? 0 };
   }
 

@@ -1,4 +1,5 @@
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
+import { DamagedFileError } from '@signaldb/parquet';
 import { busyHeader, type DescribedTicket } from '@signaldb/protocol';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { Logger, MemoryGuard } from '@signaldb/runtime';
@@ -19,6 +20,8 @@ export interface ExecutionOptions {
   readonly logger: Logger;
   /** Returns a text without what clients must not see, such as local folders. */
   readonly forClients: (text: string) => string;
+  /** Called if a query fails because of a damaged file. */
+  readonly onDamaged?: (error: DamagedFileError) => void;
 }
 
 /** For work that appears neither among the running queries nor in their metrics. */
@@ -126,16 +129,21 @@ export const limitOf = (config: QuerierConfig, setting: 'sqlTimeoutMs' | 'queryT
 
 const tooLong = ({ message }: TimeLimit): GrpcError => new GrpcError(Status.DEADLINE_EXCEEDED, message);
 
-export const endOf = ({ code }: GrpcError): QueryEnd => (code === Status.INTERNAL ? 'failed' : 'refused');
+export const endOf = ({ code }: GrpcError): QueryEnd =>
+  code === Status.INTERNAL || code === Status.DATA_LOSS ? 'failed' : 'refused';
 
 /** The error as clients see it. A fault in the program is logged, and they learn nothing of it. */
 export function clientError(
-  { forClients, logger }: ExecutionOptions,
+  { forClients, logger, onDamaged }: ExecutionOptions,
   thrown: unknown,
   signal: AbortSignal,
   { kind, tenant }: { readonly kind: string; readonly tenant?: string },
 ): GrpcError {
   if (signal.aborted) return new GrpcError(Status.CANCELLED, 'the query was cancelled');
+  if (thrown instanceof DamagedFileError) {
+    onDamaged?.(thrown);
+    return new GrpcError(Status.DATA_LOSS, `${forClients(thrown.message)}; "signaldb status" says how to repair it`);
+  }
   const error = toGrpcError(thrown);
   if (!(error instanceof GrpcError)) {
     logger.error({ err: thrown, kind, tenant }, 'a query failed');

@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import type { DataFile } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import { ParquetError } from '@signaldb/parquet';
+import { ParquetError, verifyCopy } from '@signaldb/parquet';
 import { withSideFiles } from '@signaldb/tables';
 import type { HotFiles } from './hot-files.ts';
 
@@ -27,12 +27,13 @@ export class ScratchFiles implements AsyncDisposable {
     return path;
   }
 
-  /** Downloads a file of a table, and returns its path. Throws ParquetError if it has another format. */
+  /** Downloads a file of a table, and returns its path. Throws ParquetError if it is damaged or has another format. */
   async copyOf({ 'file-path': uri, 'file-format': format }: DataFile): Promise<string> {
     if (format !== 'PARQUET') throw new ParquetError(`${uri} is a file of the format ${format}, not Parquet`);
     const { store, stopping } = this.#deps;
     const path = this.newPath();
     await store.download(store.keyOf(uri), path, { signal: stopping });
+    await verifyCopy(path, uri);
     return path;
   }
 

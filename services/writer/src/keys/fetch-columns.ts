@@ -3,7 +3,7 @@ import { truncate, writeFile } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import type { FileProjection } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import { readFooter } from '@signaldb/parquet';
+import { errorInFile, openDiskFile, readFooter, verifyCopy, verifyPages } from '@signaldb/parquet';
 import { chunkStart } from '@signaldb/parquet/scan';
 import { type StoredColumn, storedColumns } from '../files/foreign-files.ts';
 
@@ -16,7 +16,7 @@ const partBytesMax = 8 << 20;
 
 /**
  * Downloads the parts of a Parquet file that are needed to read some columns. The local file has these parts at the
- * same positions, with holes between them that take no disk space.
+ * same positions, with holes between them that take no disk space. Throws DamagedFileError.
  */
 export async function fetchColumns(
   store: ObjectStore,
@@ -28,7 +28,7 @@ export async function fetchColumns(
 ): Promise<void> {
   const key = store.keyOf(uri);
   const { size } = await store.stat(key, { signal });
-  if (size <= wholeBytesMax) return store.download(key, path, { signal });
+  if (size <= wholeBytesMax) return store.download(key, path, { signal }).then(() => verifyCopy(path, uri));
   await writeFile(path, '');
   await truncate(path, size);
   const read = async (start: number, end: number): Promise<Uint8Array> => {
@@ -40,7 +40,8 @@ export async function fetchColumns(
   const copy = async (start: number, end: number): Promise<void> => {
     for (let at = start; at < end; at += partBytesMax) await read(at, Math.min(at + partBytesMax, end));
   };
-  const footer = await readFooter({ size, read });
+  const rejectDamaged = (error: unknown) => Promise.reject(errorInFile(uri, error));
+  const footer = await readFooter({ size, read }).catch(rejectDamaged);
   const names = new Set(storedColumns({ footer, projection }, columns).map((column) => column?.name));
   const chunks = footer.row_groups
     .flatMap((group) => group.columns.filter(({ meta_data }) => names.has(meta_data.path_in_schema[0])))
@@ -60,4 +61,6 @@ export async function fetchColumns(
     to = Math.max(to, start + bytes);
   }
   await copy(from, to);
+  await using file = await openDiskFile(path);
+  await verifyPages(file, { columns: names }).catch(rejectDamaged);
 }

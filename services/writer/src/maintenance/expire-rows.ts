@@ -12,6 +12,7 @@ import {
   planManifests,
   type TableMetadata,
 } from '@signaldb/iceberg';
+import { DamagedFileError } from '@signaldb/parquet';
 import { type SignalTable, timeColumnOf } from '@signaldb/tables';
 import { NotRewritableError } from '../files/foreign-files.ts';
 import { attributePrefixOf, icebergKinds, type Predicate } from '../retention-condition.ts';
@@ -21,6 +22,7 @@ import type { MaintenanceContext } from '../writer-context.ts';
 import { guessedLevelSql, levelColumns } from './conditions/guessed-level.ts';
 import { countRowsOf } from './count-rows.ts';
 import { FileTimes } from './file-times.ts';
+import { noteDamage } from './note-damage.ts';
 import { rewriteFiles } from './rewrite/rewrite-files.ts';
 
 /** Says which files were checked, so that a restart doesn't read all old files again: docs/formats/tables.md. */
@@ -124,9 +126,10 @@ export async function expireRows(
       result.rows += rows;
       result.files += Math.sign(rows);
     } catch (error) {
-      if (!(error instanceof NotRewritableError || error instanceof FilesChangedError)) throw error;
-      if (error instanceof NotRewritableError) problems.add(error.message);
-      else result.hasMore = true;
+      if (!isDryRun) await noteDamage(context, table, error);
+      if (error instanceof NotRewritableError || error instanceof DamagedFileError) problems.add(error.message);
+      else if (error instanceof FilesChangedError) result.hasMore = true;
+      else throw error;
       isComplete = false;
       continue;
     }

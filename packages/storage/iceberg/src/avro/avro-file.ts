@@ -1,5 +1,6 @@
 import { Buffer } from 'node:buffer';
 import { randomBytes } from 'node:crypto';
+import { crc32 } from 'node:zlib';
 import { ByteSink } from '@signaldb/codecs';
 import { decompressor, deflate } from './avro-codecs.ts';
 import { AvroCursor } from './avro-cursor.ts';
@@ -22,6 +23,9 @@ export interface AvroFile {
 
 const magic = Buffer.from('Obj\x01', 'latin1');
 const syncLength = 16;
+/** The codec `deflate` has no checksum, so our sync markers end with one: docs/formats/checksums.md. */
+const checksumMagic = Buffer.from('SDBCRC01');
+const checksumAt = 12;
 
 /** The size limit of a decompressed block. A larger manifest would be a mistake or an attack. */
 const blockBytesMax = 1 << 30;
@@ -40,23 +44,29 @@ export async function writeAvroFile(file: {
   readonly records: readonly unknown[];
 }): Promise<Uint8Array> {
   const type = avroType(file.schema);
-  const sync = randomBytes(syncLength);
   const header = { ...file.metadata, 'avro.schema': JSON.stringify(file.schema), 'avro.codec': 'deflate' };
   const sink = new ByteSink();
   sink.raw(magic);
   headerType.write(sink, new Map(Object.entries(header).map(([key, value]) => [key, Buffer.from(value)])));
-  sink.raw(sync);
+  const parts = [sink.written];
   for (let begin = 0; begin < file.records.length; begin += blockRecordsMax) {
     const records = file.records.slice(begin, begin + blockRecordsMax);
     const plain = new ByteSink();
     for (const record of records) type.write(plain, record);
     const block = await deflate(plain.written);
-    sink.zigzag(records.length);
-    sink.zigzag(block.length);
-    sink.raw(block);
-    sink.raw(sync);
+    const framed = new ByteSink();
+    framed.zigzag(records.length);
+    framed.zigzag(block.length);
+    framed.raw(block);
+    parts.push(framed.written);
   }
-  return Buffer.from(sink.written);
+  const sync = randomBytes(syncLength);
+  sync.set(checksumMagic);
+  sync.writeUInt32LE(
+    parts.reduce((checksum, part) => crc32(part, checksum), 0),
+    checksumAt,
+  );
+  return Buffer.concat(parts.flatMap((part) => [part, sync]));
 }
 
 /** The limits of `readAvroFile`. */
@@ -87,12 +97,15 @@ async function read(bytes: Buffer, { plainBytesMax = Infinity, mapKeys }: AvroOp
   const metadata = headerType.read(cursor) as Map<string, Uint8Array>;
   const schema = JSON.parse(text(metadata.get('avro.schema')) || 'null');
   const decompress = decompressor(text(metadata.get('avro.codec')) || 'null', Math.min(blockBytesMax, plainBytesMax));
+  let checksum = crc32(bytes.subarray(0, cursor.at));
   const sync = cursor.take(syncLength);
   const type = avroType(schema, { names: new Map(), slim: mapKeys && new SlimMaps(mapKeys) });
   const records: unknown[] = [];
   for (let plainBytes = 0; cursor.remaining > 0; ) {
+    const start = cursor.at;
     const count = cursor.size();
     const compressed = cursor.take(cursor.size());
+    checksum = crc32(bytes.subarray(start, cursor.at), checksum);
     if (!cursor.take(syncLength).equals(sync)) throw new AvroError('an Avro block without its sync marker');
     const block = await decompress(compressed);
     plainBytes += block.length;
@@ -100,6 +113,8 @@ async function read(bytes: Buffer, { plainBytesMax = Infinity, mapKeys }: AvroOp
       throw new AvroError(`the Avro file has more than ${plainBytesMax} bytes of records`);
     readBlock(block, count, type, records);
   }
+  if (sync.subarray(0, checksumMagic.length).equals(checksumMagic) && sync.readUInt32LE(checksumAt) !== checksum)
+    throw new AvroError('the Avro file has a wrong checksum');
   return { schema, metadata, records };
 }
 

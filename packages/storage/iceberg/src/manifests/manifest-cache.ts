@@ -78,7 +78,8 @@ export function createManifestReader(options: ManifestReaderOptions): ManifestRe
     }
     const bytes = await store.get(store.keyOf(path), { version: '' });
     return decode(bytes).catch((error) => {
-      throw limits && error instanceof AvroError ? unreadable(path, error.message) : error;
+      if (!(error instanceof AvroError)) throw error;
+      throw limits ? unreadable(path, error.message) : new AvroError(`${path}: ${error.message}`);
     });
   };
 

@@ -1,6 +1,7 @@
 import { badRequest } from '../catalog-error.ts';
 import { parseJson, stringifyJson } from '../json.ts';
 import { type IcebergSchema, walkFields } from '../schema/schema.ts';
+import { hasWrongChecksum, withChecksum } from './json-checksum.ts';
 import { checkSingleSource } from './partition-spec.ts';
 import { mainBranch } from './snapshot.ts';
 import { unsorted } from './sort-order.ts';
@@ -12,6 +13,8 @@ import { withUniqueNames } from './unique-names.ts';
  * format version 2 or 3, or uses a part of version 3 that isn't supported.
  */
 export function parseTableMetadata(text: string): TableMetadata {
+  if (hasWrongChecksum(text))
+    throw badRequest('The metadata has a wrong checksum. If you have edited the file, delete its last, blank line');
   return asTableMetadata(parseJson(text));
 }
 
@@ -69,4 +72,5 @@ export function asTableMetadata(json: unknown): TableMetadata {
   });
 }
 
-export const serializeTableMetadata = (metadata: TableMetadata): string => stringifyJson(metadata);
+/** The content of a metadata file, with its checksum. */
+export const serializeTableMetadata = (metadata: TableMetadata): string => withChecksum(stringifyJson(metadata));

@@ -1,5 +1,5 @@
 // Scans and compaction reach the pages of a column chunk only through this reader. It finds the dictionary and the page
-// of a row, and checks what the headers claim. Its callers differ in what they make of a page's values.
+// of a row, and checks headers and checksums. Its callers differ in what they make of a page's values.
 import { ParquetError } from '../format/footer.ts';
 import { type PageHeader, type PageLocation, PageType } from '../format/format.ts';
 import { decompress, type PageMemory } from './decompress.ts';
@@ -13,6 +13,7 @@ import {
   openDataPage,
   type PlacedPage,
   placePages,
+  verified,
 } from './pages.ts';
 import { decodeStretches, type PageStretches } from './stretches.ts';
 
@@ -22,10 +23,14 @@ export const levelsMax = 1 << 26;
 /** Consecutive pages of a column chunk, as they are stored. */
 export interface StoredPages {
   readonly codec: number;
+  /** The URI of their file, for errors. */
+  readonly uri?: string | undefined;
   /** Each element has complete pages, in order. The dictionary page comes first, if there is one. */
   readonly bytes: readonly Uint8Array[];
   /** The number of rows in the pages. */
   readonly rows: number;
+  /** What the footer says about `PageReader.levels`. No checksum covers the counts in the headers. */
+  readonly levels?: number | undefined;
   /** The offset index of these pages. Within lists, the headers don't say how many rows a page has. */
   readonly locations?: readonly PageLocation[] | undefined;
 }
@@ -33,6 +38,7 @@ export interface StoredPages {
 /** Opens data pages by their numbers. It keeps no decompressed bytes, so scans can share it. Throws ParquetError. */
 export class PageReader<Leaf extends LeafLevels = LeafLevels> {
   readonly leaf: Leaf;
+  readonly uri: string | undefined;
   readonly rows: number;
   /** The number of data pages. */
   readonly count: number;
@@ -49,7 +55,8 @@ export class PageReader<Leaf extends LeafLevels = LeafLevels> {
   /** The first row of each page and the end, as far as they are known. */
   readonly #firstRows: number[];
 
-  constructor(leaf: Leaf, { codec, bytes, rows, locations }: StoredPages) {
+  constructor(leaf: Leaf, { codec, bytes, rows, locations, uri, levels: expected }: StoredPages) {
+    this.uri = uri;
     this.leaf = leaf;
     this.rows = rows;
     this.#codec = codec;
@@ -73,6 +80,8 @@ export class PageReader<Leaf extends LeafLevels = LeafLevels> {
     this.count = this.#pages.length;
     if (rows > levelsMax) throw new ParquetError(`a column chunk claims ${rows} rows, more than can be read`);
     if (!isInList) this.checkRows(this.levels);
+    if (expected !== undefined && expected !== this.levels)
+      throw new ParquetError(`a column chunk has ${this.levels} values instead of ${expected}`);
   }
 
   /** Compares the rows that were found in all pages with the number in the footer. */
@@ -107,18 +116,18 @@ export class PageReader<Leaf extends LeafLevels = LeafLevels> {
   /** The dictionary's values, in the encoding PLAIN. */
   openDictionary(memory: PageMemory): PageBytes {
     if (!this.dictionary) return new PageBytes(new Uint8Array(0));
-    const { header, body } = this.dictionary;
+    const { header, body } = verified(this.dictionary);
     return decompress(this.#codec, body, header.uncompressed_page_size, memory);
   }
 
   /** Decompresses a page, and decodes all its levels. */
   open(page: number, memory: PageMemory): DataPage {
-    return openDataPage(this.#pages[page]!, this.#codec, this.leaf, 'levels', memory);
+    return openDataPage(verified(this.#pages[page]!), this.#codec, this.leaf, 'levels', memory);
   }
 
   /** Like `open`, but faster: it has `valueRows` for a nullable column, and `rowStarts` within one list. */
   openPositions(page: number, memory: PageMemory): DataPage {
-    const opened = openDataPage(this.#pages[page]!, this.#codec, this.leaf, 'positions', memory);
+    const opened = openDataPage(verified(this.#pages[page]!), this.#codec, this.leaf, 'positions', memory);
     if (opened.rowStarts && page === this.#firstRows.length - 1)
       this.#firstRows.push(this.firstRow(page) + opened.rowStarts.length);
     return opened;
@@ -126,6 +135,6 @@ export class PageReader<Leaf extends LeafLevels = LeafLevels> {
 
   /** Decodes a page of version 1 of a flat leaf, without expanding its run lengths. */
   openStretches(page: number): PageStretches {
-    return decodeStretches(this.#pages[page]!, this.#codec, this.leaf);
+    return decodeStretches(verified(this.#pages[page]!), this.#codec, this.leaf);
   }
 }

@@ -1,4 +1,6 @@
 // Reads the pages of a column chunk (https://parquet.apache.org/docs/file-format/data-pages/).
+
+import { crc32 } from 'node:zlib';
 import { ParquetError } from '../format/footer.ts';
 import { Codec, Encoding, type PageHeader, PageType, pageHeaderType } from '../format/format.ts';
 import { bitWidthOf } from '../format/hybrid.ts';
@@ -12,6 +14,7 @@ import { ScratchInts } from './scratch.ts';
 export interface PlacedPage {
   readonly header: PageHeader;
   readonly body: Uint8Array;
+  isVerified?: boolean;
 }
 
 /**
@@ -51,9 +54,17 @@ export function placePages(bytes: Uint8Array): PlacedPage[] {
     const size = header.compressed_page_size;
     if (!(size >= 0 && end + size <= bytes.length)) throw new ParquetError('a page reaches beyond its column chunk');
     at = end + size;
-    if (header.type !== PageType.INDEX_PAGE) pages.push({ header, body: bytes.subarray(end, at) });
+    if (header.type !== PageType.INDEX_PAGE) pages.push({ header, body: bytes.subarray(end, at), isVerified: false });
   }
   return pages;
+}
+
+/** Returns a page after comparing its body with its checksum, if it has one. Throws ParquetError. */
+export function verified(page: PlacedPage): PlacedPage {
+  const { crc } = page.header;
+  page.isVerified ||= crc === undefined || (crc32(page.body) | 0) === (crc | 0);
+  if (!page.isVerified) throw new ParquetError('a page has a wrong checksum');
+  return page;
 }
 
 /** The number of levels in a data page. */

@@ -1,6 +1,7 @@
 // Encodes the values of one leaf and row group as a column chunk: a dictionary page if it is worthwhile, data pages,
 // and statistics.
 
+import { crc32 } from 'node:zlib';
 import type { LeafColumn } from '../format/column-tree.ts';
 import {
   Codec,
@@ -281,6 +282,7 @@ export function assemble(
       type: page.type,
       uncompressed_page_size: page.raw.length,
       compressed_page_size: body.length,
+      crc: crc32(body) | 0,
       ...(isDictionary
         ? { dictionary_page_header: { num_values: page.values, encoding: page.encoding } }
         : {

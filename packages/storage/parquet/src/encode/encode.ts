@@ -6,7 +6,7 @@ import { type ColumnNode, leafColumns } from '../format/column-tree.ts';
 import { fileHeader, ParquetError } from '../format/footer.ts';
 import { distinctRowsKey, distinctRowsVersion } from '../format/format.ts';
 import { isLess } from '../format/longs.ts';
-import { placeChunks } from '../format/place-chunks.ts';
+import { checksumOf, placeChunks } from '../format/place-chunks.ts';
 import { type Compression, type EncodedChunk, encodeChunk, nullChunk, type VariedColumn } from './column-chunk.ts';
 
 import { buildDictionary, type Dictionary, releaseDictionary } from './dictionary.ts';
@@ -237,8 +237,9 @@ export function assembleFile(
 ): Pick<EncodedFile, 'bytes' | 'rows' | 'rowGroups'> {
   const rowGroups = chunks.map((own, g) => ({ rows: rowsByGroup[g]!.length, chunks: own }));
   const { footer, tail } = placeChunks(nodes, rowGroups);
+  const content = [fileHeader, ...chunks.flat().flatMap(({ parts }) => parts)];
   // The result owns its buffer, so that a message to another thread copies nothing else.
-  const { buffer } = transferable([fileHeader, ...chunks.flat().flatMap(({ parts }) => parts), ...tail]);
+  const { buffer } = transferable([...content, ...tail(checksumOf(content))]);
   return { bytes: new Uint8Array(buffer), rows: footer.num_rows, rowGroups: rowGroups.length };
 }
 

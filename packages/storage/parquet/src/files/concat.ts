@@ -12,7 +12,7 @@ import {
   type SchemaElement,
 } from '../format/format.ts';
 import { readOffsetIndexes } from '../format/offset-index.ts';
-import { type LooseChunk, placeChunks } from '../format/place-chunks.ts';
+import { checksumOf, type LooseChunk, type PlacedChunks, placeChunks } from '../format/place-chunks.ts';
 
 export interface ConcatPart {
   readonly reader: ByteReader;
@@ -93,7 +93,7 @@ export function concatFiles(
     });
   });
   const { footer, tail, size } = placeChunks(renamed, rowGroups);
-  return { footer, size, firstRowGroups, bytes: () => read(parts, merged([...pieces, { made: tail }])) };
+  return { footer, size, firstRowGroups, bytes: () => read(parts, merged(pieces), tail) };
 }
 
 /** What is true of a chunk in another file, except for its position. */
@@ -211,9 +211,16 @@ function merged(pieces: readonly Piece[]): Piece[] {
   return result;
 }
 
-async function* read(parts: readonly ConcatPart[], pieces: readonly Piece[]): AsyncIterable<Uint8Array> {
+async function* read(
+  parts: readonly ConcatPart[],
+  pieces: readonly Piece[],
+  tail: PlacedChunks['tail'],
+): AsyncIterable<Uint8Array> {
+  let checksum = 0;
   for (const piece of pieces) {
-    if ('made' in piece) yield* piece.made;
-    else yield await parts[piece.part]!.reader.read(piece.start, piece.end);
+    const bytes = 'made' in piece ? piece.made : [await parts[piece.part]!.reader.read(piece.start, piece.end)];
+    checksum = checksumOf(bytes, checksum);
+    yield* bytes;
   }
+  yield* tail(checksum);
 }

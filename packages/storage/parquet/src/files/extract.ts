@@ -17,7 +17,7 @@ import {
   footerTypeOf,
   type SchemaElement,
 } from '../format/format.ts';
-import { placeChunks } from '../format/place-chunks.ts';
+import { checksumOf, placeChunks } from '../format/place-chunks.ts';
 import { readThrift } from '../format/thrift.ts';
 import { chunkStart } from './concat.ts';
 
@@ -79,8 +79,9 @@ export async function readSelectedFooter(file: ByteReader, select: Select): Prom
 function layOutRows({ row_groups: groups }: FileMetaData): ExtractLayout {
   const columns: ColumnNode[] = [{ name: 'nulls', kind: 'leaf', children: [], leaf: leafTypes.boolean }];
   const made = groups.map(({ num_rows: rows }) => ({ rows, chunks: [nullChunk(leafColumns(columns)[0]!, rows)] }));
-  const parts = [...made.flatMap(({ chunks }) => chunks[0]!.parts), ...placeChunks(columns, made).tail];
-  return { head: fileHeader, ranges: [], tail: Buffer.concat(parts) };
+  const parts = made.flatMap(({ chunks }) => chunks[0]!.parts);
+  const tail = placeChunks(columns, made).tail(checksumOf([fileHeader, ...parts]));
+  return { head: fileHeader, ranges: [], tail: Buffer.concat([...parts, ...tail]) };
 }
 
 /** Lays out a file with the chunks that a footer lists. It has no page indexes and no Bloom filters. */

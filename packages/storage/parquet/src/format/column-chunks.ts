@@ -82,7 +82,7 @@ export class ColumnChunks {
     this.#numbers[width * i + codecAt] = codec;
     this.#numbers[width * i + startAt] = start;
     this.#numbers[width * i + endAt] = start + bytes;
-    this.#numbers[width * i + presentAt] = values > 0 && nulls !== values ? 1 : 0;
+    this.#numbers[width * i + presentAt] = values > 0 && nulls !== values ? values : 0;
     return values;
   }
 
@@ -92,7 +92,12 @@ export class ColumnChunks {
   }
 
   hasValue(i: number): boolean {
-    return this.#numbers[width * i + presentAt] === 1;
+    return this.levels(i) > 0;
+  }
+
+  /** The number of values, nulls and empty lists, or 0 if the chunk has no value. */
+  levels(i: number): number {
+    return this.#numbers[width * i + presentAt]!;
   }
 
   codec(i: number): number {

@@ -1,3 +1,5 @@
+import { crc32 } from 'node:zlib';
+import { type FileChecksums, fileChecksumBytes, parseFileChecksums } from './file-checksums.ts';
 import { type FileMetaData, fileMetaDataType } from './format.ts';
 import { readThrift, ThriftError, type ThriftStruct, writeThrift } from './thrift.ts';
 
@@ -12,8 +14,27 @@ export class ParquetError extends Error {
   override readonly name = 'ParquetError';
 }
 
+/** A stored file doesn't have the bytes that were written. */
+export class DamagedFileError extends ParquetError {
+  readonly uri: string;
+  readonly reason: string;
+
+  constructor(uri: string, reason: string) {
+    super(`the file ${uri} is damaged: ${reason}`);
+    this.uri = uri;
+    this.reason = reason;
+  }
+}
+
+/** Turns a ParquetError into a DamagedFileError, if the file's URI is known. Returns other errors unchanged. */
+export const errorInFile = (uri: string | undefined, error: unknown): unknown =>
+  uri !== undefined && error instanceof ParquetError && !(error instanceof DamagedFileError)
+    ? new DamagedFileError(uri, error.message)
+    : error;
+
 const magic = Uint8Array.of(0x50, 0x41, 0x52, 0x31); // PAR1
-const tailBytes = 8;
+/** The footer's length and the magic number. */
+export const tailBytes = 8;
 /** One read of this size usually includes the whole footer. A row group with 70 columns takes about 10 KB of it. */
 const footerGuessBytes = 64 * 1024;
 
@@ -39,21 +60,24 @@ export async function readFooter<T extends Record<'schema' | 'row_groups', unkno
   return footer;
 }
 
-/** The encoded metadata of a file, and their position. Throws ParquetError. */
+/** The encoded metadata of a file, and their position. Verifies their checksum. Throws ParquetError. */
 export async function readFooterBytes(
   reader: ByteReader,
   guessBytes = footerGuessBytes,
-): Promise<{ bytes: Uint8Array; start: number }> {
+): Promise<{ bytes: Uint8Array; start: number; checksums: FileChecksums | undefined }> {
   if (reader.size < tailBytes + 4) throw new ParquetError(`not a Parquet file: ${reader.size} bytes`);
   const start = Math.max(0, reader.size - guessBytes);
   let tail = await reader.read(start, reader.size);
+  if (tail.length < reader.size - start) throw new ParquetError(`it has fewer than ${reader.size} bytes`);
   const length = footerLength(tail);
   if (length > reader.size - tailBytes - 4) throw new ParquetError('the footer is longer than the file');
-  if (length + tailBytes > tail.length)
-    tail = Buffer.concat([await reader.read(reader.size - tailBytes - length, start), tail]);
+  const checksumsStart = Math.max(0, reader.size - tailBytes - length - fileChecksumBytes);
+  if (checksumsStart < start) tail = Buffer.concat([await reader.read(checksumsStart, start), tail]);
   // Copied, because statistics refer to these bytes, and would keep all that was read in memory.
   const bytes = new Uint8Array(tail.subarray(tail.length - tailBytes - length, tail.length - tailBytes));
-  return { bytes, start: reader.size - tailBytes - length };
+  const checksums = parseFileChecksums(tail.subarray(0, -tailBytes - length));
+  if (checksums && checksums.footer !== crc32(bytes)) throw new ParquetError('the footer has a wrong checksum');
+  return { bytes, start: reader.size - tailBytes - length, checksums };
 }
 
 function footerLength(tail: Uint8Array): number {

@@ -1,7 +1,10 @@
 // Places the column chunks of a new file one after another, and encodes what follows them: offset indexes and the footer.
+
+import { crc32 } from 'node:zlib';
 import { type ColumnNode, leafColumns, schemaElements } from './column-tree.ts';
 import { createdBy } from './doubtful-bounds.ts';
-import { fileHeader, writeFooter } from './footer.ts';
+import { encodeFileChecksums, fileChecksumBytes } from './file-checksums.ts';
+import { fileHeader, tailBytes, writeFooter } from './footer.ts';
 import {
   type ColumnChunk,
   type ColumnMetaData,
@@ -20,12 +23,24 @@ export interface LooseChunk {
   readonly start?: number;
 }
 
-/** The file consists of `fileHeader`, the bytes of all chunks in order, and `tail`. */
+/** A new file consists of `fileHeader`, the bytes of all chunks in order, and its tail. */
+export interface PlacedChunks {
+  readonly footer: FileMetaData;
+  readonly size: number;
+  /** @param checksum the CRC-32 of all bytes before the tail */
+  tail(checksum: number): Uint8Array[];
+}
+
+/** Continues a CRC-32. Empty parts are skipped, because zlib starts again for one that has no memory. */
+export const checksumOf = (parts: readonly Uint8Array[], before = 0): number =>
+  parts.reduce((checksum, part) => (part.length > 0 ? crc32(part, checksum) : checksum), before);
+
+/** Lays out a file with these row groups. */
 export function placeChunks(
   nodes: readonly ColumnNode[],
   rowGroups: readonly { readonly rows: number; readonly chunks: readonly LooseChunk[] }[],
-): { readonly footer: FileMetaData; readonly tail: readonly Uint8Array[]; readonly size: number } {
-  const tail: Uint8Array[] = [];
+): PlacedChunks {
+  const indexes: Uint8Array[] = [];
   let offset = fileHeader.length;
   let size =
     offset +
@@ -33,10 +48,6 @@ export function placeChunks(
       rowGroups.flatMap(({ chunks }) => chunks),
       'total_compressed_size',
     );
-  const append = (bytes: Uint8Array) => {
-    tail.push(bytes);
-    size += bytes.length;
-  };
 
   function place({ metaData, pages, start = 0 }: LooseChunk): ColumnChunk {
     const distance = offset - start;
@@ -50,7 +61,8 @@ export function placeChunks(
     if (!pages) return { file_offset: 0, meta_data: moved };
     const locations = pages.map((page) => ({ ...page, offset: page.offset + distance }));
     const index = writeThrift(offsetIndexType, { page_locations: locations });
-    append(index);
+    indexes.push(index);
+    size += index.length;
     return {
       file_offset: 0,
       meta_data: moved,
@@ -78,8 +90,12 @@ export function placeChunks(
     created_by: createdBy,
     column_orders: leafColumns(nodes).map(() => ({ TYPE_ORDER: {} })),
   };
-  append(writeFooter(footer));
-  return { footer, tail, size };
+  const end = writeFooter(footer);
+  function tail(checksum: number): Uint8Array[] {
+    const checksums = { content: checksumOf(indexes, checksum), footer: crc32(end.subarray(0, -tailBytes)) };
+    return [...indexes, encodeFileChecksums(checksums), end];
+  }
+  return { footer, tail, size: size + fileChecksumBytes + end.length };
 }
 
 const sumOf = (chunks: readonly LooseChunk[], size: 'total_compressed_size' | 'total_uncompressed_size'): number =>

@@ -6,6 +6,7 @@ import { Cache } from '@signaldb/runtime/cache';
 import pMap from 'p-map';
 import { projectFile } from '../../columns/project-file.ts';
 import type { TableColumn } from '../../columns/table-columns.ts';
+import { namingDamage } from '../../files/damaged-files.ts';
 import { objectReader } from '../../files/extracts.ts';
 import { isFileGone } from '../../files/fetch-file.ts';
 import type { OpenFiles } from '../../files/file-access.ts';
@@ -70,7 +71,7 @@ export class OverflowNumbers {
   #read(open: OpenFiles, file: TableFile, columns: readonly TableColumn[]): Promise<NumberKinds> {
     const rename: Rename = (schema) => projectFile(schema, columns, file.projection).schema;
     if (file.source.kind !== 'object') return open.read(file, (copy) => numbersOfFile(copy, rename));
-    return numbersOfFile(objectReader(this.#store, file), rename);
+    return namingDamage(file.source, numbersOfFile(objectReader(this.#store, file), rename));
   }
 }
 

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { bytesReader, fileChecksumBytes, readFooterBytes } from '@signaldb/parquet';
 import {
   type Bundle,
   type BundlePart,
@@ -73,8 +74,9 @@ async function endOf(context: BuildContext, { uri, bytes: size }: BundledFile): 
   const length = Math.min(size, excerptBytesMax);
   const end = await read(context, uri, size - length, length);
   if (end.length < Math.max(length, trailerBytes)) return undefined;
-  const footerBytes = trailerBytes + Buffer.from(end.subarray(-trailerBytes)).readUInt32LE();
+  const footerBytes = fileChecksumBytes + trailerBytes + Buffer.from(end.subarray(-trailerBytes)).readUInt32LE();
   if (footerBytes > length) return undefined;
+  await readFooterBytes(bytesReader(end)); // A damaged footer in a bundle would outlast the repair of its file.
   const bytes = end.subarray(-Math.max(footerBytes, openingBytes[dataKind]!));
   return { uri, start: size - bytes.length, isEnd: true, bytes };
 }

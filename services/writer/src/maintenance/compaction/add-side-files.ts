@@ -11,7 +11,7 @@ import {
   type TableMetadata,
 } from '@signaldb/iceberg';
 import { ifPresent } from '@signaldb/object-store';
-import { bytesReader, ParquetError, selectColumns, writeFooter } from '@signaldb/parquet';
+import { bytesReader, ParquetError, selectColumns, verifyCopy, writeFooter } from '@signaldb/parquet';
 import {
   formerSideFilesOf,
   isSortedFile,
@@ -31,6 +31,7 @@ import { isBuiltFromFile, kinds } from '../../side-files/kinds.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { forgetSideFile } from '../bundles/update-bundles.ts';
+import { noteDamage } from '../note-damage.ts';
 import { fieldIdOf } from '../trace-index/span-files.ts';
 
 /** The data files whose side files were checked, by the manifests that list them. */
@@ -190,7 +191,12 @@ async function addSideFile(
   await using scratch = new ScratchFiles(context);
   const path = scratch.newPath();
   if (!(await isFound(store.download(key, path, { signal })))) return false;
-  const opened = await openDataFile(path, table.state.metadata, file).catch((error) => giveUp(context, table, error));
+  const opened = await verifyCopy(path, file['file-path'])
+    .then(() => openDataFile(path, table.state.metadata, file))
+    .catch(async (error) => {
+      if (file['file-format'] === 'PARQUET') await noteDamage(context, table, error);
+      return giveUp(context, table, error);
+    });
   const bytes = opened && (await buildSideFile(context, table, { name, ...opened }));
   if (!bytes) return false;
   const former = formerSideFilesOf(key, name);

@@ -2,7 +2,7 @@
 
 import { currentSchema, type DataFile, isOwnDataFile, type TableMetadata, totalRows } from '@signaldb/iceberg';
 import { ifPresent } from '@signaldb/object-store';
-import { ParquetError } from '@signaldb/parquet';
+import { ParquetError, verifyCopy } from '@signaldb/parquet';
 import { sideFileOf } from '@signaldb/tables';
 import { hasRenamedColumns } from '../../columns/current-columns.ts';
 import { isOfFormerSpec, tupleKey } from '../../columns/partitioning.ts';
@@ -109,6 +109,7 @@ export async function download(
   const key = store.keyOf(file['file-path']);
   const path = scratch.newPath({ hasSideFiles: true });
   await store.download(key, path, { signal: stopping });
+  if (file['file-format'] === 'PARQUET') await verifyCopy(path, file['file-path']);
   const sideFiles: string[] = [];
   // The side files of another engine's file may describe an earlier content of its path.
   for (const sideFile of Object.keys((isOwnDataFile(file) && signal?.sideFiles) || {})) {

@@ -12,6 +12,7 @@ import {
   takesRows,
   totalBytes,
 } from '@signaldb/iceberg';
+import { DamagedFileError } from '@signaldb/parquet';
 import { freeDiskBytes } from '@signaldb/runtime';
 import { retry } from '@signaldb/runtime/async';
 import { isSortedFile } from '@signaldb/tables';
@@ -21,6 +22,7 @@ import { hasUniqueKeys } from '../../keys/key-indexes.ts';
 import { isTransient } from '../../pacing/retry-budget.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
+import { noteDamage } from '../note-damage.ts';
 import { type FileWithDeletes, rewriteFiles } from '../rewrite/rewrite-files.ts';
 import { deletionsKeptMs } from '../rewrite/rewrite-keyed-files.ts';
 import { addSideFiles, type CheckedFiles } from './add-side-files.ts';
@@ -139,9 +141,10 @@ async function sortStreams(
   const files = runs.flatMap((run) => run.files);
   const freeBytes = await freeDiskBytes(dirname(context.hotFiles.scratchPath()));
   if (totalBytes(files) * freeBytesPerSortedByte > freeBytes) return false;
-  await sortSeries(context, table, runs).catch((error) =>
-    unsortable.add(error, error instanceof FormerEncodingError ? [error.file] : files),
-  );
+  await sortSeries(context, table, runs).catch(async (error) => {
+    await noteDamage(context, table, error);
+    unsortable.add(error, error instanceof FormerEncodingError ? [error.file] : files);
+  });
   return true;
 }
 
@@ -205,6 +208,8 @@ async function sortSome(
   });
 }
 
+const namesFile = (error: unknown) => error instanceof NotRewritableError || error instanceof DamagedFileError;
+
 /** Files that can't be compacted. They aren't tried again. */
 class ExcludedFiles {
   readonly #context: MaintenanceContext;
@@ -243,7 +248,8 @@ class ExcludedFiles {
     const suspect = (files: readonly DataFile[]): void => {
       suspects = files;
     };
-    return retry(() => compact(suspect), { when });
+    const noting = (error: unknown) => noteDamage(this.#context, this.#table, error).then(() => Promise.reject(error));
+    return retry(() => compact(suspect).catch(noting), { when });
   }
 
   /** Forgets all files except these. */
@@ -256,7 +262,9 @@ class ExcludedFiles {
   add(error: unknown, some: readonly DataFile[]): void {
     const { stopping, logger } = this.#context;
     if (stopping.aborted || error instanceof FilesChangedError || isTransient(error)) throw error;
-    const files = error instanceof NotRewritableError ? [error.uri] : some.map((file) => file['file-path']);
+    const files = namesFile(error) ? [error.uri] : some.map((file) => file['file-path']);
+    // Excluding a delete file doesn't keep its data files from being chosen again.
+    if (error instanceof DamagedFileError && this.#paths.has(error.uri)) throw error;
     for (const path of files) this.#paths.add(path);
     const { tenant, name } = this.#table;
     logger.warn({ err: error, tenant, table: name, files }, this.#warning);
@@ -272,7 +280,7 @@ async function compactKeyed(
 ): Promise<boolean> {
   return excluded.untilCompacted((suspect) =>
     compactKeys(context, table, { isIdle, isExcluded: (file) => excluded.has(file) }).catch((error) => {
-      if (error instanceof NotRewritableError) suspect([]); // The error names the file.
+      if (namesFile(error)) suspect([]);
       throw error;
     }),
   );

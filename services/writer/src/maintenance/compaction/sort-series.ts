@@ -12,7 +12,15 @@ import {
 } from '@signaldb/iceberg';
 import { streamOrder } from '@signaldb/loki-streams';
 import { isNotFound } from '@signaldb/object-store';
-import { type ColumnNode, columnsOfIceberg, hasOtherEncodings, ParquetError, whyNotSortable } from '@signaldb/parquet';
+import {
+  type ColumnNode,
+  columnsOfIceberg,
+  DamagedFileError,
+  hasOtherEncodings,
+  ParquetError,
+  verifyCopy,
+  whyNotSortable,
+} from '@signaldb/parquet';
 import { versionFields } from '@signaldb/tables';
 import { allOrNone, storeRun } from '../../commit/cold-files.ts';
 import type { Source } from '../../commit/sources.ts';
@@ -118,12 +126,14 @@ async function download(
 ): Promise<void> {
   try {
     await store.download(store.keyOf(file['file-path']), path, { signal: stopping });
+    if (file['file-format'] === 'PARQUET') await verifyCopy(path, file['file-path']);
     const opened = await openDataFile(path, metadata, file);
     expectRewritable(opened);
     if (isOwnFile(opened.footer) && hasOtherEncodings(opened.footer)) throw new FormerEncodingError(file);
     const reason = isOwnFile(opened.footer) ? whyNotSortable(opened.footer, columns) : 'another engine has written it';
     if (reason !== undefined) throw new ParquetError(reason);
   } catch (error) {
+    if (error instanceof DamagedFileError) throw error;
     const isOfFile = isNotFound(error) || (error instanceof ParquetError && !(error instanceof NotRewritableError));
     throw isOfFile ? new NotRewritableError(file['file-path'], (error as Error).message) : error;
   }
