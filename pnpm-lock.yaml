@@ -392,6 +392,9 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../platform/runtime
+      '@signaldb/tables':
+        specifier: workspace:*
+        version: link:../../storage/tables
       yaml:
         specifier: 2.9.1
         version: 2.9.1

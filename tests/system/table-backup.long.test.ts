@@ -1,11 +1,11 @@
 // Tables are copied elsewhere while clients write, and come back in another cluster or for another tenant.
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, basename } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { connectFlight, type FlightClient } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';
-import { type Catalog, createRestCatalogClient } from '@signaldb/iceberg';
+import { type Catalog, createRestCatalogClient, damagedFilesOf } from '@signaldb/iceberg';
 import { createSystemClient } from './client.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import { shopTrace } from './shop-trace.ts';
@@ -166,4 +166,39 @@ it('copies tables while rows are written, and restores them anywhere', async () 
   const ids = [traceId, second.traceId, third.traceId];
   expect(await Promise.all(ids.map((id) => countOf('traces', id)))).toEqual([true, false, true]);
   expect(await Promise.all(ids.map((id) => countOf(formerName!, id)))).toEqual([true, true, false]);
+}, 240_000);
+
+it('queries and status name a damaged file, and a repair needs no restart', async () => {
+  rmSync(join(dir, 'backup'), { recursive: true, force: true });
+  const site = await start('damaged', 'acme');
+  const { ports } = site.cluster;
+  const client = createSystemClient({ ports, tenant: 'acme' });
+  const { request, traceId } = shopTrace();
+  await client.sendTracesGrpc(request);
+  await client.close();
+  await command(site, 'backup');
+  const [path] = globSync(join(site.cluster.dir, '**/acme/traces*/data/**/*.parquet'));
+  const bytes = readFileSync(path!);
+  bytes[bytes.indexOf(traceId)]! ^= 1;
+  writeFileSync(path!, bytes);
+
+  const ids = () => rows(site, 'SELECT DISTINCT trace_id FROM traces');
+  const trace = () =>
+    fetch(`http://127.0.0.1:${ports.routerHttp}/api/traces/${traceId}`, { headers: { 'x-scope-orgid': 'acme' } });
+  const status = () =>
+    signaldbCommand(site.cluster, 'status', '--control-plane-catalog-uri', `http://127.0.0.1:${ports.flowctlHttp}`);
+  const message = `${basename(path!)} is damaged: column trace_id: a page has a wrong checksum`;
+  await expect(ids()).rejects.toThrow(message);
+  expect(await (await trace()).text()).toContain(message);
+  while (damagedFilesOf((await site.catalog.loadTable('acme', 'traces')).metadata.properties).length === 0)
+    await new Promise((resolve) => setTimeout(resolve, 50));
+  expect(await status()).toContain(`${path} is damaged or missing. Put it back with "signaldb tables restore --repair`);
+  expect(await command(site, 'verify')).toContain('No file is damaged');
+  await command(site, 'restore', '--repair');
+  expect([await ids(), (await trace()).status]).toEqual([[[traceId]], 200]);
+
+  await site.catalog.dropTable('acme', 'traces');
+  await command(site, 'restore');
+  await site.sql.update(/ALTER TABLE.*\)/.exec(await status())![0]);
+  expect(await status()).not.toMatch(/is damaged|Retention spares/);
 }, 240_000);

@@ -1,4 +1,4 @@
-import { limitForms, parseLimits, type RetentionLimits, signalTables } from '@signaldb/tables';
+import { limitForms, parseLimits, type RetentionLimits, signalTables, nameBeforeReplacement } from '@signaldb/tables';
 import { type Condition, checkCondition, parseCondition } from './retention-condition.ts';
 
 /** One rule of the setting `writer.retention`. An absent name means all tenants or tables. */
@@ -68,10 +68,13 @@ interface NamedTable {
 
 /** The rules that concern a table: the most specific one without a condition, and all that have one. */
 function rulesOf(rules: RetentionRules, table: NamedTable): { main: Rule | undefined; conditional: Rule[] } {
+  // A table that a restore has replaced keeps the rules of its former name, unless one has its new name.
+  const isNamed = rules.some((rule) => rule.table === table.name && (rule.tenant ?? table.tenant) === table.tenant);
+  const name = isNamed ? table.name : nameBeforeReplacement(table.name);
+  const isSignal = table.isSignal && name === nameBeforeReplacement(table.name);
   const matching = rules.filter(
     (rule) =>
-      (rule.tenant ?? table.tenant) === table.tenant &&
-      (rule.table === undefined ? table.isSignal : rule.table === table.name),
+      (rule.tenant ?? table.tenant) === table.tenant && (rule.table === undefined ? isSignal : rule.table === name),
   );
   const rank = (rule: Rule) => (rule.tenant === undefined ? 0 : 2) + (rule.table === undefined ? 0 : 1);
   const plain = matching.filter(({ condition }) => !condition);

@@ -105,6 +105,7 @@ export {
   specById,
   type TableMetadata,
   takesRows,
+  snapshotById,
 } from './metadata/table-metadata.ts';
 export { parseTableMetadata, serializeTableMetadata } from './metadata/table-metadata-json.ts';
 export { describeClash, formerNames, hasFormerNames, nameClash } from './metadata/unique-names.ts';

@@ -46,3 +46,14 @@ export {
   wantedSinceProperty,
 } from './table-properties.ts';
 export { type TimeColumn, timeColumnOf } from './time-column.ts';
+export {
+  backupTagPrefix,
+  describeHold,
+  formatHold,
+  holdOf,
+  nameBeforeReplacement,
+  nameOfReplaced,
+  retainedSignalOf,
+  retentionHoldProperty,
+  tagEndMs,
+} from './restored-tables.ts';

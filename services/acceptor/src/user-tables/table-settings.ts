@@ -1,5 +1,5 @@
 import { columnNamed, type IcebergSchema } from '@signaldb/iceberg';
-import { parseLimits, retentionColumnProperty, retentionProperty } from '@signaldb/tables';
+import { parseLimits, retentionColumnProperty, retentionProperty, retentionHoldProperty } from '@signaldb/tables';
 import { invalid, orInvalid } from './table-errors.ts';
 
 /** Checks a value and returns it in the form in which it is stored. */
@@ -35,6 +35,8 @@ export function checkSettings(
   const known = Object.keys(settings).join(', ');
   return Object.fromEntries(
     Object.entries(properties).map(([key, value]) => {
+      // Only a restore may suspend the operator's limits.
+      if (key === retentionHoldProperty && value === null) return [key, null];
       if (!isSettable(key))
         throw invalid(`the property ${JSON.stringify(key.slice(0, 100))} can't be set; known are ${known}`);
       return [key, value === null ? null : settings[key]!(value, schema, key)];

@@ -5,7 +5,7 @@ import { addDeleteFile } from '@signaldb/iceberg/testing/add-delete-file';
 import type { ObjectStore } from '@signaldb/object-store';
 import { createEncoder } from '@signaldb/parquet';
 import { Field, Int64, Schema, Utf8, vectorFromArray } from 'apache-arrow';
-import { type BackupSite, openBackupSite } from '../testing/backup-site.ts';
+import { type BackupSite, openBackupSite, fileWith } from '../testing/backup-site.ts';
 import { exampleService } from '../testing/example-service.ts';
 import { readIndex } from './backup-index.ts';
 
@@ -58,14 +58,13 @@ it('has all tables that can be copied, and names the others with the reasons', a
   await expect(site.backup()).rejects.toThrow(
     /^2 tables or views are missing from the backup.*acme\.events \(.*c\.parquet.*zeta\.damaged \(.*JSON/,
   );
-  expect(await site.restore({ into: 'copy', tenant: 'acme' })).toMatch(
-    /copy\.events: not restored.*Restored 2 tables/s,
-  );
+  await expect(site.restore({ into: 'copy', tenant: 'acme' })).rejects.toThrow('copy.events (the backup lacks it');
   expect([await site.files('copy', 'orders'), await site.files('copy', 'users')]).toEqual([['a'], ['b']]);
   expect(await catalog.tableExists('copy', 'events')).toBe(false);
 });
 
-const dataNames = (keys: readonly string[]) => keys.flatMap((key) => key.split('/data/')[1] ?? []).sort();
+const dataNames = (keys: readonly string[]) =>
+  keys.flatMap((key) => key.split('/data/')[1]?.replace(/\.v\d+\.parquet/, '') ?? []).sort();
 
 /** Backs up the files a and b, which have side files, and then replaces a by c. Returns the backup's time. */
 async function changeAfterBackup(): Promise<string> {
@@ -80,7 +79,7 @@ async function changeAfterBackup(): Promise<string> {
   return new Date((await readIndex(site.place))!.takenAtMs).toISOString();
 }
 
-it('a second backup makes requests only for new files, and leaves the first one whole', async () => {
+it('a quick second backup makes requests only for new files, and leaves the first one whole', async () => {
   const asOf = await changeAfterBackup();
   const asked: string[] = [];
   const counted = (store: ObjectStore): ObjectStore => ({
@@ -88,7 +87,7 @@ it('a second backup makes requests only for new files, and leaves the first one 
     stat: (key) => store.stat(key).finally(() => asked.push(key)),
     download: (key, path) => store.download(key, path).finally(() => asked.push(key)),
   });
-  await site.backup({ store: counted(site.store), backup: counted(site.place) });
+  await site.backup({ quick: true, store: counted(site.store), backup: counted(site.place) });
   expect(dataNames(asked)).toEqual(['c.parquet']);
   await site.restore({ into: 'new' });
   await site.restore({ into: 'old', asOf });
@@ -131,7 +130,7 @@ it('a backup that another one overtakes is discarded', async () => {
 it('a second backup copies again what the directory has lost', async () => {
   await changeAfterBackup();
   for await (const { key } of site.place.list('acme/'))
-    if (/\.(avro|parquet)$/.test(key) && !key.includes('/snap-')) await site.place.delete([key]);
+    if (/\.(avro|parquet)$/.test(key) && !key.includes('snap-')) await site.place.delete([key]);
   await site.backup();
   await site.restore({ into: 'new' });
   expect(await site.files('new', 'orders')).toEqual(['b', 'c']);
@@ -179,7 +178,7 @@ it('rows that another engine has deleted by position stay deleted, in the backup
     const deleted = files.filter(({ deletes }) => deletes.length > 0);
     expect(deleted).toHaveLength(1);
     const { file, deletes } = deleted[0]!;
-    expect(Buffer.from(await at.get(at.keyOf(file['file-path']))).toString()).toBe('b');
+    expect(Buffer.from(await at.get(at.keyOf(file['file-path'])))).toEqual(Buffer.from(fileWith('b')));
     expect(String(deletes[0]!['lower-bounds']!.get(deletedPathId))).toBe(file['file-path']);
     expect((await at.stat(at.keyOf(deletes[0]!['file-path']))).size).toBe(deletes[0]!['file-size-in-bytes']);
   }

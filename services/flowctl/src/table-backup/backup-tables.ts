@@ -9,8 +9,10 @@ import {
   relocateTable,
   serializeTableMetadata,
   type TableMetadata,
+  damagedFilePrefix,
+  noteDamagedFiles,
 } from '@signaldb/iceberg';
-import { ifPresent, type ObjectStore } from '@signaldb/object-store';
+import { type ObjectStore } from '@signaldb/object-store';
 import { clusterTime, rootOf } from '@signaldb/operations';
 import { relocateDeletes } from '../store/relocate-deletes.ts';
 import {
@@ -18,21 +20,24 @@ import {
   type BackupTable,
   type BackupTenant,
   earlierKeyOf,
-  readIndex,
+  type MissingTable,
+  readBackups,
+  tablesOf,
   writeIndex,
 } from './backup-index.ts';
 import { rowsAreCommitted } from './committed-rows.ts';
-import { copyTableFiles, deleteFolder } from './copy-files.ts';
-import { keepNewest, manifestsOf } from './earlier-backups.ts';
+import { copyTableFiles } from './copy-files.ts';
+import { keepNewest } from './earlier-backups.ts';
 import {
   concernsAll,
-  type MissingTable,
   type PinnedTable,
   pinSnapshots,
   type TableSelection,
   tablesAtOneMoment,
   tenantsOf,
 } from './pinned-tables.ts';
+import { folderOf, readChecksums, writeChecksums } from './backup-layout.ts';
+import { Progress } from './progress.ts';
 
 export interface BackupTablesOptions extends TableSelection {
   readonly plane: ControlPlane;
@@ -42,8 +47,10 @@ export interface BackupTablesOptions extends TableSelection {
   readonly backup: ObjectStore;
   /** How long to wait until rows that were accepted earlier are committed. With 0, their absence is no error. */
   readonly waitMsMax: number;
-  /** How many backups the directory keeps, this one included. Default: all. */
+  /** How many complete backups the directory keeps, this one included. Default: all. */
   readonly keep?: number | undefined;
+  /** Whether the copies of earlier backups are accepted by their size, without reading them. */
+  readonly quick?: boolean | undefined;
   readonly signal: AbortSignal;
   readonly print: (line: string) => void;
 }
@@ -57,41 +64,66 @@ export interface BackupTablesOptions extends TableSelection {
 export async function backupTables(options: BackupTablesOptions): Promise<void> {
   const { plane, catalog, store, backup, signal, print } = options;
   const clusterId = (await readStoreRecord(store))?.clusterId ?? '';
-  const previous = await previousBackup(options, clusterId);
-  const takenAtMs = Math.max((await clusterTime(plane))(), (previous?.takenAtMs ?? 0) + 1);
+  const { indexes } = await readBackups(backup);
+  const [previous] = indexes;
+  await checkDirectory(options, clusterId, previous);
+  const now = await clusterTime(plane);
+  const takenAtMs = Math.max(Math.floor(now()), (previous?.takenAtMs ?? 0) + 1);
   const hasAllRows = await rowsAreCommitted(options);
   if (!hasAllRows)
     print(`Some rows that were accepted before ${isoTime(takenAtMs)} aren't committed yet, and so not in this backup.`);
   const found: TenantAtOneMoment[] = [];
   for (const name of await tenantsOf(catalog, options)) found.push(...(await loadTenant(options, name)));
   const all = found.flatMap(({ pinned }) => pinned);
-  const release = await pinSnapshots(catalog, all, `signaldb-backup-${randomUUID()}`, takenAtMs);
-  try {
-    const tenants: BackupTenant[] = [];
-    for (const { pinned, ...tenant } of found) tenants.push(await backupTenant(options, tenant, pinned, previous));
-    signal.throwIfAborted();
-    if ((await readIndex(backup))?.takenAtMs !== previous?.takenAtMs)
-      throw new Error(
-        `another backup to ${rootOf(backup)} has ended meanwhile, so this one is discarded: run one at a time`,
-      );
-    if (previous) await writeIndex(backup, previous, earlierKeyOf(previous));
-    await writeIndex(backup, { takenAtMs, clusterId, root: rootOf(backup), tenants });
-    const count = tenants.reduce((sum, { tables }) => sum + tables.length, 0);
-    print(`Backed up ${count} tables of ${tenants.length} tenants to ${rootOf(backup)}, as of ${isoTime(takenAtMs)}.`);
-    const missing = tenants.flatMap((tenant) => tenant.missing ?? []);
-    if (missing.length > 0)
-      throw new Error(
-        `${missing.length} tables or views are missing from the backup, which has all others: ${missing.map(describe).join('; ')}`,
-      );
-    if (!hasAllRows && options.waitMsMax > 0)
-      throw new Error(
-        `the backup lacks rows that weren't committed within ${options.waitMsMax} ms: find the cause with "signaldb status", and make another`,
-      );
-  } finally {
-    await release();
+  const run: BackupRun = { ...options, indexes, damaged: [] };
+  const tenants: BackupTenant[] = [];
+  {
+    await using _pins = await pinSnapshots({ catalog, now, owner: rootOf(backup) }, all);
+    for (const { pinned, ...tenant } of found) tenants.push(await backupTenant(run, tenant, pinned));
   }
-  const deleted = options.keep === undefined ? 0 : await keepNewest(backup, options.keep, signal);
-  if (deleted > 0) print(`Deleted ${deleted} earlier backups.`);
+  signal.throwIfAborted();
+  if ((await readBackups(backup)).indexes[0]?.takenAtMs !== previous?.takenAtMs)
+    throw new Error(
+      `another backup to ${rootOf(backup)} has ended meanwhile, so this one is discarded: run one at a time`,
+    );
+  const index = {
+    takenAtMs,
+    clusterId,
+    root: rootOf(backup),
+    tenants,
+    lacksRows: !hasAllRows && options.waitMsMax > 0,
+  };
+  if (previous) await writeIndex(backup, previous, earlierKeyOf(previous));
+  await writeIndex(backup, index, earlierKeyOf(index));
+  await writeIndex(backup, index);
+  print(
+    `Backed up ${tablesOf(index).length} tables of ${tenants.length} tenants to ${rootOf(backup)}, as of ${isoTime(takenAtMs)}.`,
+  );
+  expectSuccess(run, index);
+  if (options.keep !== undefined) await keepNewest(options, options.keep);
+}
+
+interface BackupRun extends BackupTablesOptions {
+  /** The directory's earlier backups, the newest first. */
+  readonly indexes: readonly BackupIndex[];
+  /** Collects the URIs of the tables' damaged files. */
+  readonly damaged: string[];
+}
+
+function expectSuccess({ damaged, waitMsMax }: BackupRun, { tenants, lacksRows }: BackupIndex): void {
+  const missing = tenants.flatMap((tenant) => tenant.missing ?? []);
+  if (missing.length > 0)
+    throw new Error(
+      `${missing.length} tables or views are missing from the backup, which has all others: ${missing.map(describe).join('; ')}`,
+    );
+  if (lacksRows)
+    throw new Error(
+      `the backup lacks rows that weren't committed within ${waitMsMax} ms: find the cause with "signaldb status", and make another`,
+    );
+  if (damaged.length > 0)
+    throw new Error(
+      `the backup is complete, but ${damaged.length} files of the tables are damaged, such as ${damaged[0]}: put their copies back with "signaldb tables restore --repair"`,
+    );
 }
 
 const describe = ({ tenant, name, reason }: MissingTable): string => `${tenant}.${name} (${reason})`;
@@ -129,18 +161,18 @@ async function loadViews(catalog: Catalog, tenant: string): Promise<[BackupTenan
 
 const isoTime = (ms: number): string => new Date(ms).toISOString();
 
-/** The directory's newest backup. Throws an Error unless this one can follow it. */
-async function previousBackup(
+/** Throws an Error unless this backup can follow the directory's newest one. */
+async function checkDirectory(
   { store, backup, tenant, table }: BackupTablesOptions,
   clusterId: string,
-): Promise<BackupIndex | undefined> {
+  found: BackupIndex | undefined,
+): Promise<void> {
   const [own, other] = [`${rootOf(store)}/`, `${rootOf(backup)}/`];
   if (own.startsWith(other) || other.startsWith(own))
     throw new Error(`the backup can't be in ${other}, because the tables are in ${own}: choose a directory outside`);
   if (await readStoreRecord(backup))
     throw new Error(`${other} is the object store of a cluster: choose another directory`);
-  const found = await readIndex(backup);
-  if (!found) return undefined;
+  if (!found) return;
   const reject = (reason: string) =>
     new Error(
       `${other} has a backup of ${isoTime(found.takenAtMs)} ${reason}: choose another directory, or delete this one`,
@@ -150,61 +182,69 @@ async function previousBackup(
   const isSelected = ({ name, tables }: BackupTenant) =>
     (tenant ?? name) === name && tables.every((one) => (table ?? one.name) === one.name);
   if (!found.tenants.every(isSelected)) throw reject('with tables that this one would leave out');
-  return found;
 }
 
 async function backupTenant(
-  options: BackupTablesOptions,
+  options: BackupRun,
   tenant: Omit<BackupTenant, 'tables'>,
   pinned: readonly PinnedTable[],
-  previous: BackupIndex | undefined,
 ): Promise<BackupTenant> {
-  const { store, backup, signal, print } = options;
+  const { signal, print } = options;
   const tables: BackupTable[] = [];
   const missing = [...(tenant.missing ?? [])];
   for (const table of pinned) {
     try {
-      tables.push(await backupTable(options, table, previous));
+      tables.push(await backupTable(options, table));
     } catch (error) {
       signal.throwIfAborted();
       if (concernsAll(error)) throw error;
       missing.push({ tenant: tenant.name, name: table.name, reason: (error as Error).message });
-      if (!previous) await deleteFolder(backup, store.keyOf(table.metadata.location));
     }
   }
   for (const one of missing) print(`${one.tenant}.${one.name}: not copied: ${one.reason}`);
   return { ...tenant, tables, missing };
 }
 
-async function backupTable(
-  { store, backup, signal, print }: BackupTablesOptions,
-  { tenant, name, metadata }: PinnedTable,
-  previous: BackupIndex | undefined,
-): Promise<BackupTable> {
-  const { files, bytes, newBytes, toChange } = await copyTableFiles(metadata, {
-    from: store,
-    to: backup,
-    keyOf: (key) => key,
-    signal,
-  });
-  const earlier = previous?.tenants.find((one) => one.name === tenant)?.tables.find((one) => one.name === name);
-  const relocatedManifests = earlier && (await ifPresent(manifestsOf(backup, earlier)));
-  for (const key of toChange) relocatedManifests?.delete(key);
-  const id = previous ? randomUUID() : metadata['table-uuid'];
-  const metadataKey = `${store.keyOf(metadata.location)}/metadata/00000-${id}.metadata.json`;
-  await backup.put(metadataKey, Buffer.from(serializeTableMetadata(withoutHistory(metadata))));
-  await relocateTable({
-    store: backup,
+async function backupTable(run: BackupRun, table: PinnedTable): Promise<BackupTable> {
+  const { catalog, store, backup, indexes, print } = run;
+  const { tenant, name, metadata } = table;
+  const folder = store.keyOf(metadata.location);
+  const metadataKey = `${folder}/metadata/00000-${randomUUID()}.metadata.json`;
+  const last = indexes.flatMap(tablesOf).find((one) => folderOf(one) === folder);
+  const earlier = await readChecksums(backup, last, print);
+  const progress = new Progress(`${tenant}.${name}`, metadata, print);
+  const { newBytes, checksums, renamed, damaged, lost } = await copyTableFiles(metadata, {
+    ...run,
     metadataKey,
-    relocate: createRelocation(backup, rootOf(store)),
-    relocateDeletes,
-    relocatedManifests,
+    earlier,
+    progress,
   });
+  for (const { uri, message } of damaged) {
+    run.damaged.push(uri);
+    print(`${tenant}.${name}: ${message}`);
+  }
+  // The table may have been dropped.
+  if (damaged.length > 0)
+    await noteDamagedFiles(
+      catalog,
+      table,
+      damaged.map(({ uri }) => uri),
+    ).catch(() => undefined);
+  if (lost[0]) throw new Error(`${lost[0].message}; "signaldb status" says how to repair it`);
+  const home = `${rootOf(backup)}/`;
+  const move = createRelocation(backup, rootOf(store));
+  function relocate(uri: string): string {
+    const moved = move(uri);
+    const key = moved.startsWith(home) && renamed.get(moved.slice(home.length));
+    return key ? home + key : moved;
+  }
+  await backup.put(metadataKey, Buffer.from(serializeTableMetadata(withoutHistory(metadata))));
+  await relocateTable({ store: backup, metadataKey, relocate, relocateDeletes });
+  const checksumsKey = await writeChecksums(backup, metadataKey, checksums);
   const rows = Number(currentSnapshot(metadata)?.summary['total-records'] ?? 0);
-  print(
-    `${tenant}.${name}: ${rows} rows, ${files} files, ${bytes} bytes${previous ? `, of which ${newBytes} are new` : ''}`,
-  );
-  return { name, metadataKey, rows };
+  const ofWhich = indexes.length > 0 ? `, of which ${newBytes} are new` : '';
+  print(`${tenant}.${name}: ${rows} rows, ${progress.files} files, ${progress.bytes} bytes${ofWhich}`);
+  return { name, metadataKey, checksumsKey, rows };
 }
 
 /** The metadata with only the current snapshot, because only its files are copied. */
@@ -216,6 +256,9 @@ function withoutHistory(metadata: TableMetadata): TableMetadata {
     snapshots: snapshot ? [snapshot] : [],
     'snapshot-log': snapshot ? [{ 'timestamp-ms': snapshot['timestamp-ms'], 'snapshot-id': id }] : [],
     refs: snapshot ? { main: { 'snapshot-id': id, type: 'branch' } } : {},
+    properties: Object.fromEntries(
+      Object.entries(metadata.properties).filter(([name]) => !name.startsWith(damagedFilePrefix)),
+    ),
     'metadata-log': [],
     statistics: [],
     'partition-statistics': [],

@@ -6,11 +6,16 @@ import {
   onInterruption,
   print,
   withCluster,
+  clusterTime,
+  confirmLoss,
 } from '@signaldb/operations';
 import { type Command, defineCommand, defineConfig, z } from '@signaldb/runtime';
 import { disposable } from '@signaldb/runtime/async';
 import { backupTables } from './backup-tables.ts';
 import { restoreTables } from './restore-tables.ts';
+import { repairTables, verifyBackup, verifyTables } from './verify-tables.ts';
+import { type RestoreStores } from './restore-table.ts';
+import { type ControlPlane } from '@signaldb/cluster';
 
 const settings = {
   ...clusterCommandConfig,
@@ -27,14 +32,23 @@ const restoreSettings = {
     .optional()
     .describe('Restores the newest backup up to this time, such as 2026-01-31T12:00:00Z; default: the newest'),
   replace: flag('Restored tables take the place of those that have their names, which get other names'),
+  repair: flag('Only puts back the damaged or missing files of existing tables, which keep their newer rows'),
+};
+const verifySettings = {
+  asOf: z.string().optional().describe('Verifies the newest backup up to this time; default: the newest'),
+  discard: flag('Removes damaged data files from their tables, with their rows'),
+  yes: flag('Do not ask'),
 };
 const backupSettings = {
+  quick: flag('Checks only the sizes of the files that earlier backups have copied, instead of reading them'),
   keep: z
     .number()
     .int()
     .min(1)
     .optional()
-    .describe('After a complete backup, deletes all but this many of the directory’s backups; default: keeps all'),
+    .describe(
+      'After a complete backup, deletes all but this many of the directory’s complete backups; default: keeps all',
+    ),
   waitMs: z
     .number()
     .int()
@@ -46,7 +60,7 @@ const backupSettings = {
 };
 
 /**
- * The commands `tables backup` and `tables restore`, for one tenant or for all.
+ * The commands `tables backup`, `tables restore` and `tables verify`, for one tenant or for all.
  * @param warehouseOf the folder of the tables if none is configured
  */
 export function tableBackupCommands(warehouseOf: (dataDir: string) => string): readonly Command[] {
@@ -54,38 +68,62 @@ export function tableBackupCommands(warehouseOf: (dataDir: string) => string): r
     name: 'tables backup',
     description: 'copies tables with their rows to another store or directory, while everybody goes on writing',
     config: defineConfig({ ...settings, ...backupSettings }),
-    run: ({ config }) =>
-      withStores(config, warehouseOf, (stores) => backupTables({ ...config, ...stores, waitMsMax: config.waitMs })),
+    async run({ config }) {
+      await using backup = openBackup(config.backup);
+      await withTables(config, warehouseOf, (tables) =>
+        backupTables({ ...config, ...tables, backup, waitMsMax: config.waitMs }),
+      );
+    },
   });
   const restore = defineCommand({
     name: 'tables restore',
     description: 'adds tables of a backup to the catalog, with their rows',
     config: defineConfig({ ...settings, ...restoreSettings }),
-    run: ({ config }) => withStores(config, warehouseOf, (stores) => restoreTables({ ...config, ...stores })),
+    async run({ config }) {
+      await using backup = openBackup(config.backup);
+      const run = config.repair ? repairTables : restoreTables;
+      await withTables(config, warehouseOf, (tables) => run({ ...config, ...tables, backup }));
+    },
   });
-  return [backup, restore];
+  const verify = defineCommand({
+    name: 'tables verify',
+    description: 'reads all files of tables, or of the backup at --backup-url, and names the damaged ones',
+    config: defineConfig({ ...settings, ...verifySettings }),
+    async run({ config }) {
+      if (config.backup.url === undefined && config.asOf === undefined) {
+        const confirmDiscard = config.discard
+          ? (loss: string) => confirmLoss(config, loss, 'Discard them?')
+          : undefined;
+        return withTables(config, warehouseOf, (tables) => verifyTables({ ...config, ...tables, confirmDiscard }));
+      }
+      if (config.discard) throw new Error('--discard changes tables, not backups: leave out --backup-url and --as-of');
+      await using backup = openBackup(config.backup);
+      using stop = onInterruption('Interrupted.');
+      await verifyBackup({ ...config, backup, signal: stop.signal, print });
+    },
+  });
+  return [backup, restore, verify];
 }
 
-type Stores = Pick<Parameters<typeof backupTables>[0], 'plane' | 'catalog' | 'store' | 'backup' | 'signal' | 'print'>;
-
-async function withStores(
-  config: Parameters<typeof withCluster>[0] & {
-    readonly dataDir: string;
-    readonly store: StoreConfig;
-    readonly backup: StoreConfig;
-  },
-  warehouseOf: (dataDir: string) => string,
-  use: (stores: Stores) => Promise<unknown>,
-): Promise<void> {
-  if (config.backup.url === undefined)
+function openBackup(config: StoreConfig) {
+  if (config.url === undefined)
     throw new Error('say where the backup is: --backup-url, such as /srv/backup/monday or s3://bucket/monday');
+  return disposable(openConfiguredStore({ config, defaultDir: config.url }).store);
+}
+
+async function withTables(
+  config: Parameters<typeof withCluster>[0] & { readonly dataDir: string; readonly store: StoreConfig },
+  warehouseOf: (dataDir: string) => string,
+  use: (tables: Omit<RestoreStores, 'backup'> & { readonly plane: ControlPlane }) => Promise<unknown>,
+): Promise<void> {
   await using store = disposable(
     openConfiguredStore({ config: config.store, defaultDir: warehouseOf(config.dataDir) }).store,
   );
-  await using backup = disposable(openConfiguredStore({ config: config.backup, defaultDir: config.backup.url }).store);
-  using stop = onInterruption('Interrupted. Not everything was copied; the same command goes on with it.');
+  using stop = onInterruption('Interrupted. Not everything was done; the same command goes on with it.');
   await withCluster(config, async (plane, catalog) => {
     await checkClusterStore(store, catalog);
-    await use({ plane, catalog, store, backup, signal: stop.signal, print });
+    // A control plane without any service can't tell its time, and tables may be restored to such a one.
+    const now = await clusterTime(plane).catch(() => Date.now);
+    await use({ plane, catalog, store, now, signal: stop.signal, print });
   });
 }

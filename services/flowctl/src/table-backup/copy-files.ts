@@ -1,136 +1,124 @@
-import { mkdtempDisposable, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import {
-  createManifestReader,
-  currentSnapshot,
-  type DataFile,
-  isOwnDataFile,
-  type TableMetadata,
-} from '@signaldb/iceberg';
+// Copies the files of one table into a backup. Backups share data files and side files, and a copy is replaced only if it
+// is damaged. Files that name others have to be rewritten, so each backup has its own.
+import type { TableMetadata } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import { isNotFound } from '@signaldb/object-store';
-import { withSideFiles } from '@signaldb/tables';
-import pMap from 'p-map';
-import { takeInventory } from './inventory.ts';
-
-/** The number of files that are copied at the same time. */
-const copiesAtOnce = 8;
+import { DamagedFileError } from '@signaldb/parquet';
+import { type Checksums, markedKey, originalKeyOf } from './backup-layout.ts';
+import { digestOf, type SizeOf, takeInventory } from './inventory.ts';
+import type { Progress } from './progress.ts';
+import {
+  checkFile,
+  inParallel,
+  isSound,
+  type SnapshotFile,
+  type SoundFile,
+  sizeProblem,
+  snapshotFiles,
+} from './snapshot-files.ts';
 
 export interface CopyOptions {
-  readonly from: ObjectStore;
-  readonly to: ObjectStore;
-  /** The new key of a file. A file that names other files is changed there after it was copied. */
-  readonly keyOf: (key: string, isChangedLater: boolean) => string;
+  readonly store: ObjectStore;
+  readonly backup: ObjectStore;
+  /** Where the table's metadata file will be. */
+  readonly metadataKey: string;
+  /** Of the table's last backup. */
+  readonly earlier: Checksums;
+  /** Whether copies that an earlier backup has verified are accepted by their size. */
+  readonly quick?: boolean | undefined;
+  readonly progress: Progress;
   readonly signal: AbortSignal;
+  readonly print: (line: string) => void;
 }
 
 export interface Copied {
-  readonly files: number;
-  readonly bytes: number;
-  /** Of the files that had no copy yet. */
-  readonly newBytes: number;
-  /** The keys of the copied files that name others. */
-  readonly toChange: ReadonlySet<string>;
+  /** Of the shared files that had no sound copy yet. */
+  newBytes: number;
+  readonly checksums: Checksums;
+  /** The keys of the copies that have other keys than their originals. */
+  readonly renamed: Map<string, string>;
+  /** The table's damaged files. */
+  readonly damaged: DamagedFileError[];
+  /** Those of them that have no sound copy. */
+  readonly lost: DamagedFileError[];
 }
 
-/**
- * Copies all files of a table's current snapshot, except for the metadata file. Existing files are skipped, so that an
- * interrupted copy can be continued.
- */
+type Copying = CopyOptions & { readonly copied: Copied; readonly sizeOf: SizeOf; readonly copySizeOf: SizeOf };
+
+/** Copies all files of a table's current snapshot, except for the metadata file. Throws ObjectStoreError. */
 export async function copyTableFiles(metadata: TableMetadata, options: CopyOptions): Promise<Copied> {
-  const { from, to, keyOf, signal } = options;
-  const total = { files: 0, bytes: 0, newBytes: 0, toChange: new Set<string>() };
-  const find = await takeInventory(from.keyOf(metadata.location), { ...options, keyOf: (key) => keyOf(key, false) });
-  await using folder = await mkdtempDisposable(join(tmpdir(), 'signaldb-copy-'));
-  let count = 0;
-  const copy = async (file: CopiedFile): Promise<void> => {
-    signal.throwIfAborted();
-    const target = keyOf(file.key, file.isRewritten);
-    const found = await find(file, target);
-    if (!found) return;
-    const { size, copySize, isCopyOlder } = found;
-    // A changed copy has another size. An earlier backup may need it as it is.
-    const hasCopy = file.isRewritten ? copySize !== undefined : copySize === size && !(file.isForeign && isCopyOlder);
-    if (!hasCopy) {
-      const path = join(folder.path, String(++count));
-      try {
-        await from.download(file.key, path, { signal });
-        await to.put(target, { path }, { signal });
-      } catch (error) {
-        if (file.isOptional && isNotFound(error)) return;
-        throw error;
-      } finally {
-        await rm(path, { force: true });
-      }
-      total.newBytes += size;
-      if (file.isRewritten) total.toChange.add(target);
-    }
-    total.files++;
-    total.bytes += size;
-  };
-  for await (const files of snapshotFiles(metadata, from)) await inParallel(files, copy);
-  return total;
-}
-
-/** Yields the files of a table's current snapshot, manifest by manifest, and each after those that it names. */
-export async function* snapshotFiles(
-  metadata: TableMetadata,
-  store: ObjectStore,
-  wantsManifest = async (_key: string) => true,
-): AsyncGenerator<CopiedFile[]> {
-  const snapshot = currentSnapshot(metadata);
-  if (!snapshot) return;
-  const reader = createManifestReader({ store, cacheBytesMax: 0 });
-  for (const manifest of await reader.list(snapshot, metadata)) {
-    const key = store.keyOf(manifest['manifest-path']);
-    if (!(await wantsManifest(key))) continue;
-    const entries = (await reader.entries(manifest, metadata, [])).filter(({ status }) => status !== 'deleted');
-    yield entries.flatMap(({ file }) => filesOf(store.keyOf(file['file-path']), file));
-    yield [{ key, isRewritten: true, isOptional: false }];
+  const { store, backup, progress, signal } = options;
+  const copied: Copied = { newBytes: 0, checksums: new Map(), renamed: new Map(), damaged: [], lost: [] };
+  const folder = store.keyOf(metadata.location);
+  const sizeOf = await takeInventory(store, folder, signal);
+  const copying = { ...options, copied, sizeOf, copySizeOf: await takeInventory(backup, folder, signal) };
+  async function copy(file: SnapshotFile): Promise<void> {
+    if (file.isOptional && (await sizeOf(file.key)) === undefined) return;
+    const result = await (file.isRewritten ? copyForRewrite : copyShared)(copying, file);
+    if (isSound(result)) progress.add(file, result.size);
+    else if (!file.isOptional) copied.lost.push(result);
   }
-  yield [{ key: store.keyOf(snapshot['manifest-list']), isRewritten: true, isOptional: false }];
+  for await (const files of snapshotFiles(metadata, store)) await inParallel(files, copy);
+  return { ...copied, damaged: [...copied.lost, ...copied.damaged] };
 }
 
-interface CopiedFile {
-  readonly key: string;
-  /** The data file that it belongs to. */
-  readonly dataKey?: string;
-  /** Whether the file names other files, so that its copy has to be changed. */
-  readonly isRewritten: boolean;
-  readonly isOptional: boolean;
-  /** Other engines may use a name again for other content. */
-  readonly isForeign?: boolean;
-}
-
-/** Whether a delete file names data files. Deletion vectors don't, because the manifest does. */
-const namesFiles = (file: DataFile): boolean => file.content === 'position-deletes' && file['file-format'] !== 'PUFFIN';
-
-/** A data file with its side files. */
-function filesOf(key: string, file: DataFile): CopiedFile[] {
-  const isRewritten = namesFiles(file);
-  const isForeign = !isOwnDataFile(file);
-  const files = isRewritten ? [key] : withSideFiles(key);
-  return files.map((each) => ({ key: each, dataKey: key, isRewritten, isForeign, isOptional: each !== key }));
-}
-
-/** Deletes a table's folder as far as possible. */
-export async function deleteFolder(store: ObjectStore, folder: string): Promise<void> {
-  try {
-    for await (const { key } of store.list(`${folder}/`, { includeForeign: true })) await store.delete([key]);
-  } catch {
-    // The caller reports the error because of which the folder is deleted.
+async function copyForRewrite({ store, backup, metadataKey, copied, signal }: Copying, file: SnapshotFile) {
+  const target = markedKey(file.key, digestOf(metadataKey).slice(0, 8));
+  const original = originalKeyOf(metadataKey, store.uri(file.key));
+  async function use(path: string): Promise<void> {
+    for (const key of [target, original]) await backup.put(key, { path }, { signal });
   }
+  const result = await checkFile(store, file, { expected: undefined, signal, use });
+  if (!isSound(result)) return result;
+  copied.renamed.set(file.key, target);
+  copied.checksums.set(digestOf(original), result.checksum);
+  return result;
 }
 
-/**
- * Processes a few elements at the same time. After a failure, it starts no more of them, and rejects when the running
- * ones have ended.
- */
-export async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
-  const errors: unknown[] = [];
-  await pMap(items, (item) => (errors.length > 0 ? undefined : work(item).catch((error) => void errors.push(error))), {
-    concurrency: copiesAtOnce,
-  });
-  if (errors.length > 0) throw errors[0];
+async function copyShared(copying: Copying, file: SnapshotFile) {
+  const { store, backup, earlier, copied, signal, print } = copying;
+  const expected = earlier.get(digestOf(file.sharedKey));
+  let result = await checkCopy(copying, file, expected);
+  if (result && isSound(result)) {
+    if (!file.isOptional) await compareWithOriginal(copying, file, result);
+  } else {
+    const damage = result;
+    const use = (path: string) => backup.put(file.sharedKey, { path }, { signal });
+    result = await checkFile(store, file, { expected, signal, use });
+    if (!isSound(result)) return result;
+    if (damage) print(`Copied again: ${damage.message}`);
+    copied.newBytes += result.size;
+  }
+  copied.checksums.set(digestOf(file.sharedKey), result.checksum);
+  if (file.entry && file.sharedKey !== file.key) copied.renamed.set(file.key, file.sharedKey);
+  return result;
+}
+
+/** Undefined if the file has no copy. */
+async function checkCopy(
+  { backup, copySizeOf, quick, signal }: Copying,
+  file: SnapshotFile,
+  expected: number | undefined,
+) {
+  const size = await copySizeOf(file.sharedKey);
+  if (size === undefined) return undefined;
+  if (quick && expected !== undefined && !sizeProblem(file, size)) return { size, checksum: expected, isProven: true };
+  return checkFile(backup, { ...file, key: file.sharedKey }, { expected, signal });
+}
+
+/** The original is read only if no checksum vouches for the copy. Throws an Error if either may be the damaged one. */
+async function compareWithOriginal(
+  { store, backup, sizeOf, copied, signal }: Copying,
+  file: SnapshotFile,
+  copy: SoundFile,
+): Promise<void> {
+  const uri = store.uri(file.key);
+  const problem = sizeProblem(file, await sizeOf(file.key));
+  if (problem) copied.damaged.push(new DamagedFileError(uri, problem));
+  if (problem || copy.isProven) return;
+  const original = await checkFile(store, file, { expected: undefined, signal });
+  if (!isSound(original)) copied.damaged.push(original);
+  else if (original.checksum !== copy.checksum)
+    throw new Error(
+      `${uri} differs from its copy ${backup.uri(file.sharedKey)}, which has no checksum: compare their rows, and delete the damaged one`,
+    );
 }

@@ -1,6 +1,7 @@
+import { setImmediate } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { appendFiles, currentSnapshot, expireSnapshots, newTableRequest } from '@signaldb/iceberg';
-import { createTestCatalog, dataFile, tracesSchema } from '@signaldb/iceberg/testing/fixtures';
+import { createTestCatalog, dataFile, tracesSchema, createTestTable } from '@signaldb/iceberg/testing/fixtures';
 import { pinSnapshots, tablesAtOneMoment } from './pinned-tables.ts';
 
 const hourMs = 3_600_000;
@@ -8,7 +9,7 @@ const yearMs = 365 * 24 * hourMs;
 const names = { ns: 'default', table: 'traces' };
 const partitionBy = { time_hour: 'hour(hour)' };
 
-it('keeps the files of a table that nobody had written for a year', async () => {
+it('keeps the files of a table that nobody had written for a year, and renews the tag', async () => {
   let nowMs = yearMs;
   const now = () => nowMs;
   const test = await createTestCatalog(now);
@@ -17,13 +18,16 @@ it('keeps the files of a table that nobody had written for a year', async () => 
   nowMs += yearMs;
   const plane = { tableLocations: test.pointers.entries };
   const { tables } = await tablesAtOneMoment({ ...test, plane }, 'default');
-  const release = await pinSnapshots(test.catalog, tables, 'backup', nowMs);
+  const pins = await pinSnapshots({ ...test, now, renewalMs: 1 }, tables);
   await appendFiles({ ...test, ...names, files: [dataFile('new')], now });
 
   const expire = () => expireSnapshots({ ...test, ...names, olderThanMs: nowMs, nowMs });
   nowMs += hourMs;
-  expect(await expire()).toMatchObject({ expired: [], metadata: { refs: { backup: { type: 'tag' } } } });
-  await release();
+  const ageMs = async () =>
+    Object.values((await test.catalog.loadTable('default', 'traces')).metadata.refs)[1]!['max-ref-age-ms']!;
+  while ((await ageMs()) < yearMs + hourMs) await setImmediate();
+  expect((await expire()).expired).toEqual([]);
+  await pins[Symbol.asyncDispose]();
   expect((await expire()).expired).toHaveLength(1);
 });
 
@@ -52,4 +56,19 @@ it('reads tables as they were at one moment, while all of them change all the ti
   expect(read.tables.map(({ metadata }) => currentSnapshot(metadata)!.summary['total-data-files'])).toEqual(
     tables.map(() => '1'),
   );
+});
+
+it('a tag that is not renewed expires in minutes, or gives way to the next one of its owner', async () => {
+  const test = await createTestTable();
+  const { metadata } = await appendFiles({ ...test, ...names, files: [dataFile('a')] });
+  const pin = (owner: string) =>
+    pinSnapshots({ ...test, now: Date.now, owner }, [{ tenant: 'default', name: 'traces', metadata }]);
+  async function tagsAfter(minutes: number): Promise<number> {
+    const left = await expireSnapshots({ ...test, ...names, olderThanMs: 0, nowMs: Date.now() + minutes * 60_000 });
+    return Object.keys(left.metadata.refs).length - 1;
+  }
+  await using _killed = await pin('here');
+  await using _other = await pin('elsewhere');
+  await using _next = await pin('here');
+  expect([await tagsAfter(3), await tagsAfter(6)]).toEqual([2, 0]);
 });

@@ -5,12 +5,17 @@ import {
   currentSnapshot,
   isCatalogError,
   isViewFile,
-  parseTableMetadata,
   type TableMetadata,
   type TableUpdate,
 } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import { inParallel } from './copy-files.ts';
+import { randomUUID } from 'node:crypto';
+import { backupTagPrefix } from '@signaldb/tables';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { MissingTable } from './backup-index.ts';
+import { readMetadata } from './backup-layout.ts';
+import { digestOf } from './inventory.ts';
+import { inParallel } from './snapshot-files.ts';
 
 /** A table as it was at one moment. */
 export interface PinnedTable {
@@ -19,17 +24,10 @@ export interface PinnedTable {
   readonly metadata: TableMetadata;
 }
 
-/** A table or view that can't be copied. */
-export interface MissingTable {
-  readonly tenant: string;
-  readonly name: string;
-  readonly reason: string;
-}
-
 /** How often a tenant's tables are read again, if writers have deleted one of the metadata files before it was read. */
 const roundsMax = 5;
-/** If a backup is killed, its tags expire after this time. */
-const tagMsMax = 7 * 86_400_000;
+/** If a command is killed, its tags expire after this time. */
+const leaseMs = 300_000;
 
 export interface TableSelection {
   /** Absent for all tenants. */
@@ -60,8 +58,7 @@ export async function tablesAtOneMoment(
     const wanted = locations.filter(([name, uri]) => (source.table ?? name) === name && !isViewFile(uri));
     await inParallel(wanted, async ([name, uri]) => {
       try {
-        const bytes = await source.store.get(source.store.keyOf(uri));
-        tables.push({ tenant, name, metadata: parseTableMetadata(Buffer.from(bytes).toString('utf8')) });
+        tables.push({ tenant, name, metadata: await readMetadata(source.store, source.store.keyOf(uri)) });
       } catch (error) {
         if (concernsAll(error)) throw error;
         isOutdated ||= (error as { code?: unknown }).code === 'NOT_FOUND';
@@ -86,60 +83,80 @@ export async function tenantsOf(catalog: Catalog, { tenant }: TableSelection): P
   throw new Error(`there is no tenant "${tenant}"`);
 }
 
-/**
- * Keeps the files of the tables' snapshots until the returned function is called. For this, each table gets a tag, so
- * that maintenance doesn't delete the files. Tables that can't get one, for example because they were dropped, are left
- * out: either all of their files can still be copied, or the copy fails. `nowMs` is the cluster's time. Throws
- * CatalogError if the catalog isn't available.
- */
-export async function pinSnapshots(
-  catalog: Catalog,
-  tables: readonly PinnedTable[],
-  tag: string,
-  nowMs: number,
-): Promise<() => Promise<void>> {
-  const pinned: PinnedTable[] = [];
-  const release = async () => {
-    for (const table of pinned) {
-      // The table may not exist any more. If it does, the tag expires.
-      await changeTag(catalog, table, { action: 'remove-snapshot-ref', 'ref-name': tag }).catch(() => undefined);
-    }
-  };
-  try {
-    for (const table of tables) {
-      const snapshot = currentSnapshot(table.metadata);
-      if (!snapshot) continue;
-      // Iceberg counts a tag's age from the time of its snapshot, which may be years ago.
-      const ageMs = tagMsMax + Math.max(0, nowMs - snapshot['timestamp-ms']);
-      const ref = { 'snapshot-id': snapshot['snapshot-id'], type: 'tag' as const, 'max-ref-age-ms': ageMs };
-      try {
-        await changeTag(catalog, table, { action: 'set-snapshot-ref', 'ref-name': tag, ...ref });
-        pinned.push(table);
-      } catch (error) {
-        if (concernsAll(error)) throw error;
-      }
-    }
-    return release;
-  } catch (error) {
-    await release();
-    throw error;
-  }
+export interface PinOptions {
+  readonly catalog: Catalog;
+  /** The cluster's clock. */
+  readonly now: () => number;
+  /** The tags of an earlier call with the same owner are removed. */
+  readonly owner?: string;
+  readonly renewalMs?: number;
 }
 
-type TagUpdate = Extract<TableUpdate, { readonly 'ref-name': string }>;
+/**
+ * Keeps the files of the tables' snapshots until the result is disposed of. Each table gets a tag that soon expires unless
+ * it is renewed. Tables that can't get one, for example because they were dropped, are left out: either all of their files
+ * can still be read, or the read fails. Throws CatalogError if the catalog isn't available.
+ */
+export async function pinSnapshots(
+  { catalog, now, owner = randomUUID(), renewalMs = leaseMs / 5 }: PinOptions,
+  tables: readonly PinnedTable[],
+): Promise<AsyncDisposable> {
+  const prefix = `${backupTagPrefix}${digestOf(owner).slice(0, 8)}-`;
+  const tag = prefix + randomUUID();
+  const removal = (name: string): TableUpdate => ({ action: 'remove-snapshot-ref', 'ref-name': name });
+  const pin = (table: PinnedTable) => {
+    const snapshot = currentSnapshot(table.metadata);
+    if (!snapshot) return Promise.resolve();
+    // Iceberg counts a tag's age from the time of its snapshot, which may be years ago.
+    const ageMs = leaseMs + Math.max(0, Math.ceil(now() - snapshot['timestamp-ms']));
+    const ref = { 'snapshot-id': snapshot['snapshot-id'], type: 'tag' as const, 'max-ref-age-ms': ageMs };
+    return changeTags(catalog, table, (refs) => {
+      if (refs[tag]?.['max-ref-age-ms'] === ageMs) return [];
+      const stale = Object.keys(refs).filter((name) => name.startsWith(prefix) && name !== tag);
+      return [...stale.map(removal), { action: 'set-snapshot-ref', 'ref-name': tag, ...ref }];
+    });
+  };
+  // The table may not exist any more. If it does, the tag expires.
+  const unpin = (table: PinnedTable) =>
+    changeTags(catalog, table, (refs) => (refs[tag] ? [removal(tag)] : [])).catch(() => undefined);
+  try {
+    await inParallel(tables, (table) =>
+      pin(table).catch((error) => (concernsAll(error) ? Promise.reject(error) : undefined)),
+    );
+  } catch (error) {
+    await inParallel(tables, unpin);
+    throw error;
+  }
+  const stop = new AbortController();
+  async function renew(): Promise<void> {
+    while (await sleep(renewalMs, true, { signal: stop.signal }).catch(() => false))
+      await inParallel(tables, (table) => pin(table).catch(() => undefined));
+  }
+  const renewing = renew();
+  return {
+    async [Symbol.asyncDispose]() {
+      stop.abort();
+      await renewing;
+      await inParallel(tables, unpin);
+    },
+  };
+}
 
-/** Does nothing if another table has this name now. */
-async function changeTag(catalog: Catalog, table: PinnedTable, update: TagUpdate): Promise<void> {
+/** Commits the updates that are still needed. Does nothing if another table has this name now. */
+async function changeTags(
+  catalog: Catalog,
+  table: PinnedTable,
+  updatesOf: (refs: TableMetadata['refs']) => TableUpdate[],
+): Promise<void> {
   const { 'table-uuid': uuid } = table.metadata;
-  const isCommitted = ({ refs }: TableMetadata) =>
-    Object.hasOwn(refs, update['ref-name']) === (update.action === 'set-snapshot-ref');
+  const isCommitted = ({ refs }: TableMetadata) => updatesOf(refs).length === 0;
   await commitWithRetry({
     catalog,
     namespace: table.tenant,
     table: table.name,
     prepare: async (base) => {
       if (base['table-uuid'] !== uuid || isCommitted(base)) return undefined;
-      const request = { requirements: [{ type: 'assert-table-uuid' as const, uuid }], updates: [update] };
+      const request = { requirements: [{ type: 'assert-table-uuid' as const, uuid }], updates: updatesOf(base.refs) };
       return { request, isCommitted, discard: async () => undefined };
     },
   });

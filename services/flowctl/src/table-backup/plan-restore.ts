@@ -5,14 +5,14 @@ import {
   currentSchema,
   currentVersion,
   isCatalogError,
-  metadataText,
-  parseTableMetadata,
   type TableMetadata,
   type ViewMetadata,
 } from '@signaldb/iceberg';
-import type { ObjectStore } from '@signaldb/object-store';
+import { type ObjectStore, isNotFound } from '@signaldb/object-store';
 import type { BackupTable, BackupTenant } from './backup-index.ts';
 import type { RestoreProgress } from './restore-progress.ts';
+import { readMetadata } from './backup-layout.ts';
+import { DamagedFileError } from '@signaldb/parquet';
 
 /** The tables and views of a tenant that have to be restored. */
 export interface RestorePlan {
@@ -61,10 +61,15 @@ async function hasTable(
 ): Promise<boolean> {
   try {
     const { metadata } = await catalog.loadTable(into, name);
-    if (progress.isRestored(name, metadata['table-uuid'])) return true;
-    return hasSameRows(metadata, parseTableMetadata(metadataText(await backup.get(metadataKey))));
+    if (progress.isRestored(name, metadata['table-uuid'])) {
+      await progress.registered(name); // That call may have ended before it could note this.
+      return true;
+    }
+    return hasSameRows(metadata, await readMetadata(backup, metadataKey));
   } catch (error) {
     if (isCatalogError(error, 'TableDamagedException') || isCatalogError(error, 'NoSuchTableException')) return false;
+    // The table's restore reports damage in the backup, after the other tables were restored.
+    if (error instanceof DamagedFileError || isNotFound(error)) return false;
     throw error;
   }
 }

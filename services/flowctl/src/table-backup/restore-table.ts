@@ -3,24 +3,27 @@ import {
   type Catalog,
   copiedMarks,
   isCatalogError,
-  metadataText,
-  parseTableMetadata,
   relocateTable,
   serializeTableMetadata,
   type TableMetadata,
 } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { retry } from '@signaldb/runtime/async';
-import { acceptedAfterProperty, lastDropMs } from '@signaldb/tables';
+import { acceptedAfterProperty, lastDropMs, formatHold, nameOfReplaced, retentionHoldProperty } from '@signaldb/tables';
 import { relocateDeletes } from '../store/relocate-deletes.ts';
 import type { BackupIndex, BackupTable } from './backup-index.ts';
-import { copyTableFiles } from './copy-files.ts';
+import { markedKey, readChecksums, readMetadata, withRoot } from './backup-layout.ts';
+import { Progress } from './progress.ts';
+import { restoreFiles } from './restore-files.ts';
 
 export interface RestoreStores {
   readonly catalog: Catalog;
   readonly store: ObjectStore;
   readonly backup: ObjectStore;
+  /** The cluster's clock. */
+  readonly now: () => number;
   readonly signal: AbortSignal;
+  readonly print: (line: string) => void;
 }
 
 export interface TableToRestore {
@@ -44,6 +47,8 @@ interface Target {
    * write-ahead logs they have.
    */
   readonly isSame: boolean;
+  /** When retention begins to apply to the restored rows, in Unix milliseconds. It may be Infinity. */
+  readonly heldUntilMs: number;
 }
 
 /**
@@ -75,10 +80,6 @@ export async function restoreTable(stores: RestoreStores, restored: TableToResto
   }
   return copied;
 }
-
-/** The new name of a table or view that is replaced: its name with the current time. */
-export const nameOfReplaced = (name: string): string =>
-  `${name}_replaced_${new Date().toISOString().replace(/\D/g, '').slice(0, 14)}`;
 
 /** How often replacing a table is tried again because writers have committed to the existing one. */
 const attemptsMax = 200;
@@ -115,11 +116,12 @@ interface CopiedTable {
 }
 
 async function copyTable(
-  { store, backup, signal }: RestoreStores,
-  { index: { root }, table: { name, metadataKey }, target, uuid }: TableToRestore,
+  { store, backup, signal, print }: RestoreStores,
+  { index: { root }, table, target, uuid }: TableToRestore,
 ): Promise<CopiedTable> {
+  const { name, metadataKey } = table;
   const from = withRoot(backup, root);
-  const metadata = parseTableMetadata(metadataText(await from.get(metadataKey)));
+  const metadata = await readMetadata(backup, metadataKey);
   const formerFolder = from.keyOf(metadata.location);
   const folder = `${target.tenant}/${name.replace(/[^A-Za-z0-9_-]/g, '_').slice(0, 64)}-${uuid.slice(0, 8)}`;
   /**
@@ -134,14 +136,17 @@ async function copyTable(
     const next = isWithin
       ? folder + key.slice(formerFolder.length)
       : `${folder}/data/${key.slice(key.indexOf('/') + 1)}`;
-    return changed.has(key) ? next.replace(/[^/]*$/, `${mark}-$&`) : next;
+    return changed.has(key) ? markedKey(next, mark) : next;
   };
   const home = store.uri('x').slice(0, -1);
   // The properties of the table are changed too. They may contain other texts, for example folders with a slash at the
   // end, which aren't keys.
   const relocate = (uri: string): string =>
     uri.startsWith(`${root}/`) ? home + keyOf(uri.slice(root.length + 1).replace(/(?<!\/)\/+$/, '')) : uri;
-  const { files, bytes } = await copyTableFiles(metadata, {
+  const progress = new Progress(`${target.tenant}.${name}`, metadata, print);
+  const dataBytes = await restoreFiles(metadata, {
+    checksums: await readChecksums(backup, table, print),
+    progress,
     from,
     to: store,
     keyOf: (key, isChanged) => {
@@ -154,28 +159,18 @@ async function copyTable(
   const kept = target.isSame ? metadata : withoutMarks(metadata);
   const accepted = acceptedAfter(await lastDropMs(store, target.tenant, name));
   const { [acceptedAfterProperty]: _, ...properties } = kept.properties;
-  const restored = { ...kept, properties: { ...properties, ...accepted }, 'table-uuid': uuid };
+  const hold = { [retentionHoldProperty]: formatHold({ bytes: dataBytes, untilMs: target.heldUntilMs }) };
+  const restored = { ...kept, properties: { ...properties, ...accepted, ...hold }, 'table-uuid': uuid };
   await store.put(draft, Buffer.from(serializeTableMetadata(restored)));
   await relocateTable({ store, metadataKey: draft, relocate, relocateDeletes });
-  const relocated = parseTableMetadata(metadataText(await store.get(draft)));
+  const relocated = await readMetadata(store, draft);
   await store.delete([draft]);
-  return { metadata: relocated, files, bytes };
+  return { metadata: relocated, files: progress.files, bytes: progress.bytes };
 }
 
 /** Excludes rows that were accepted before a table with this name was dropped. */
 const acceptedAfter = (droppedMs: number): Record<string, string> =>
   droppedMs > 0 ? { [acceptedAfterProperty]: String(droppedMs) } : {};
-
-/**
- * Maps keys to the addresses that the files had when they were written, because the store may have been moved since.
- */
-function withRoot(store: ObjectStore, root: string): ObjectStore {
-  return {
-    ...store,
-    uri: (key) => `${root}/${key}`,
-    keyOf: (uri) => (uri.startsWith(`${root}/`) ? uri.slice(root.length + 1) : store.keyOf(uri)),
-  };
-}
 
 const markPrefix = 'signaldb.log.';
 

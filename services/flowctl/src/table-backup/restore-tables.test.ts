@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { type Catalog, marksOf, planFiles, replaceFiles, type Snapshot } from '@signaldb/iceberg';
 import { createFaultyStore } from '@signaldb/object-store/testing/faulty-store';
-import { type BackupSite, openBackupSite } from '../testing/backup-site.ts';
+import { type BackupSite, openBackupSite, fileWith } from '../testing/backup-site.ts';
 
 let site: BackupSite;
 beforeEach(async () => {
@@ -49,6 +49,7 @@ it('keeps a table whose files were only combined since the backup', async () => 
   const { metadata } = await catalog.loadTable('acme', 'users');
   const [planned] = (await planFiles({ metadata, store })).files;
   const add = [{ ...planned!.file, 'file-path': `${metadata.location}/data/combined.parquet` }];
+  await store.put(store.keyOf(add[0]!['file-path']), fileWith('users'));
   await replaceFiles({ catalog, store, ns: 'acme', table: 'users', remove: [planned!.file], add });
   expect(await site.restore()).toMatch(/acme\.users: is there already/);
   await site.addFile('acme', 'users', 'new');

@@ -1,6 +1,6 @@
 import { type Catalog, loadTable, summarizeTables } from '@signaldb/iceberg';
 import type { StoredTable, TableRetention } from '@signaldb/protocol/admin-actions';
-import { retentionProperty, signalTableOf, signalTables } from '@signaldb/tables';
+import { retainedSignalOf, retentionProperty, signalTables } from '@signaldb/tables';
 import { agesOf, limitsOf, parseRetentionRules } from '../retention-rules.ts';
 
 /** The tables of all tenants, with the size of their current snapshots and the limits that maintenance applies. */
@@ -8,7 +8,7 @@ export async function* storedTables(catalog: Catalog, retention: string): AsyncI
   const rules = parseRetentionRules(retention);
   for (const { summary, properties } of await summarizeTables(catalog)) {
     const { tenant, table: name } = summary;
-    const named = { tenant, name, isSignal: signalTableOf(name) !== undefined };
+    const named = { tenant, name, isSignal: retainedSignalOf(name, properties ?? {}) !== undefined };
     try {
       yield { ...summary, retention: properties ? limitsOf(rules, named, properties[retentionProperty]) : {} };
     } catch (error) {

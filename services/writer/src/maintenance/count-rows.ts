@@ -27,7 +27,7 @@ function schemaFor(where: string, { state }: MaintainedTable): IcebergSchema {
 export async function countRowsOf(
   context: MaintenanceContext,
   table: MaintainedTable,
-  { file }: PlannedFile,
+  { file }: Pick<PlannedFile, 'file'>,
   where: string,
   turns = new Turns(),
 ): Promise<number> {

@@ -1,20 +1,21 @@
 // Removes rows by a condition from all files of a table, for personal data that has to go.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { currentSchema, expireSnapshots, mayDeleteFiles, takesRows } from '@signaldb/iceberg';
+import { currentSchema, expireSnapshots, mayDeleteFiles, takesRows, listFiles } from '@signaldb/iceberg';
 import { openDataFile } from '../files/foreign-files.ts';
 import { ScratchFiles } from '../files/scratch-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
 import { commitTo, type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { purgeBundles } from './bundles/update-bundles.ts';
-import { countIn } from './count-rows.ts';
+import { countIn, countRowsOf } from './count-rows.ts';
 import { conditionOnFiles, FileEraser } from './erase-files.ts';
 import type { EraseScope } from './erase-scope.ts';
 import { expectManifests } from './missing-manifests.ts';
 import { findOrphans } from './orphans.ts';
 import { type StoredData, withTools } from './tools.ts';
 import { purgeTraceIndex } from './trace-index/update-index.ts';
+import { backupTagPrefix, nameBeforeReplacement, tagEndMs } from '@signaldb/tables';
 
 export interface ErasedRows {
   readonly rows: number;
@@ -69,17 +70,17 @@ export async function eraseFromTable(options: EraseOptions): Promise<ErasureResu
   return withTools(options, async (context) => {
     const { deletions } = context;
     const table = maintainedTable(context, tenant, name, await catalog.loadTable(tenant, name));
-    expectErasable(table);
+    expectErasable(table, context.now());
 
     const erased = await eraseAll(context, table, options);
     const erasedMs = context.now();
-    const last = { olderThanMs: Number.MAX_SAFE_INTEGER, countMax: 1 };
+    const last = { olderThanMs: Number.MAX_SAFE_INTEGER, countMax: 1, nowMs: erasedMs };
     // The table is loaded again: with outdated metadata, there may seem to be nothing to expire.
     const { filesToDelete, missing } = await commitTo(context, table, (target) =>
       expireSnapshots({ ...target, base: undefined, ...last }),
     );
     expectManifests(table, missing);
-    expectErasable(table); // A tag may have been created meanwhile.
+    expectErasable(table, erasedMs); // A tag may have been created meanwhile.
     deletions.add(filesToDelete);
     const dueMs = performance.now() + context.config.deleteGraceMs;
     const report = () =>
@@ -91,6 +92,7 @@ export async function eraseFromTable(options: EraseOptions): Promise<ErasureResu
     await purgeBundles(context, table, filesToDelete);
     const left = [
       ...(await setAsideRows(context, table)),
+      ...(await replacedRows(context, table, options.where)),
       ...(await unlistedRows(context, table, options.where, erasedMs)),
     ];
     return { ...erased, ...(left.length > 0 && { left }) };
@@ -104,6 +106,30 @@ async function setAsideRows({ setAsideFiles }: MaintenanceContext, table: Mainta
   return [
     `${files.length} files with rows that were set aside: restore or discard them; see "signaldb set-aside list"`,
   ];
+}
+
+/** Looks for the rows in the tables that had this table's name until a restore replaced them. */
+async function replacedRows(
+  context: MaintenanceContext,
+  { tenant, name }: MaintainedTable,
+  where: string,
+): Promise<string[]> {
+  const { catalog, reader } = context;
+  async function hasRows(other: string): Promise<boolean> {
+    const table = maintainedTable(context, tenant, other, await catalog.loadTable(tenant, other));
+    const condition = conditionOnFiles(where, table);
+    for (const listed of (await listFiles(table.state.metadata, reader, [])).data)
+      if ((await countRowsOf(context, table, listed, condition)) > 0) return true;
+    return false;
+  }
+  const left: string[] = [];
+  for (const other of await catalog.listTables(tenant)) {
+    if (other === name || nameBeforeReplacement(other) !== name) continue;
+    // A table that can't be read may have such rows too.
+    if (await hasRows(other).catch(() => true))
+      left.push(`the table ${tenant}.${other}, which a restore has replaced: erase the rows there too, or drop it`);
+  }
+  return left;
 }
 
 /** The control plane's clock is known with a delay, and the store has its own. */
@@ -145,19 +171,24 @@ async function unlistedRows(
 }
 
 /** Throws if old files have to stay, because then the rows would stay with them. */
-function expectErasable({ tenant, name, state: { metadata } }: MaintainedTable): void {
+function expectErasable({ tenant, name, state: { metadata } }: MaintainedTable, nowMs: number): void {
   const about = `${tenant}.${name}`;
   if (!mayDeleteFiles(metadata))
     throw new Error(`the files of ${about} may not be deleted, because its property gc.enabled is false`);
   if (!takesRows(metadata))
     throw new Error(`${about} has format version 3: delete the rows with the engine that writes to it`);
-  const others = Object.entries(metadata.refs).filter(([ref]) => ref !== 'main');
+  const others = Object.entries(metadata.refs).filter(
+    ([ref, own]) => ref !== 'main' && tagEndMs(metadata, own) >= nowMs,
+  );
   if (others.length === 0) return;
   const names = others.map(([ref, { type }]) => `${type} "${ref}"`).join(', ');
-  const ofBackup = names.includes('signaldb-backup-') ? '. A running backup removes its tag when it ends' : '';
-  throw new Error(
-    `old files of ${about} have to stay because of the ${names}: remove them first, for example with PyIceberg's manage_snapshots()${ofBackup}`,
+  const endMs = Math.max(
+    ...others.map(([ref, own]) => (ref.startsWith(backupTagPrefix) ? tagEndMs(metadata, own) : Infinity)),
   );
+  const remedy = Number.isFinite(endMs)
+    ? `a backup or a verification is reading them, so try again after it. If it was killed, its tag expires in ${Math.ceil((endMs - nowMs) / 60_000)} minutes`
+    : "remove them first, for example with PyIceberg's manage_snapshots()";
+  throw new Error(`old files of ${about} have to stay because of the ${names}: ${remedy}`);
 }
 
 /** Erases rows until no query finds any. */

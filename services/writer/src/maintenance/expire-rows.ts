@@ -13,7 +13,7 @@ import {
   type TableMetadata,
 } from '@signaldb/iceberg';
 import { DamagedFileError } from '@signaldb/parquet';
-import { type SignalTable, timeColumnOf } from '@signaldb/tables';
+import { type SignalTable, timeColumnOf, holdOf, retainedSignalOf } from '@signaldb/tables';
 import { NotRewritableError } from '../files/foreign-files.ts';
 import { attributePrefixOf, icebergKinds, type Predicate } from '../retention-condition.ts';
 import { agesOf, parseRetentionRules, type RowAges } from '../retention-rules.ts';
@@ -103,9 +103,10 @@ export async function expireRows(
   { checked = new Set(), msMax = Infinity, isDryRun = false, removed = [] }: ExpireRowsOptions,
 ): Promise<ExpiredRows> {
   const { tenant, name, state } = table;
-  const { metadata, signal } = state;
+  const { metadata } = state;
+  const signal = retainedSignalOf(name, metadata.properties);
   const result = { rows: 0, files: 0, hasMore: false, problems: [] };
-  if (!signal) return result;
+  if (!signal || holdOf(metadata.properties, context.now())) return result;
   const problems = new Set<string>();
   const ages = agesOf(parseRetentionRules(context.config.retention), { tenant, name, isSignal: true });
   const stages = stagesOf(ages, (predicate) => sqlOf(predicate, currentSchema(metadata), signal, problems));

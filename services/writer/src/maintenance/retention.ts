@@ -10,7 +10,7 @@ import {
   totalBytes,
   totalRows,
 } from '@signaldb/iceberg';
-import { retentionProperty, sortedRunOf, timeColumnOf } from '@signaldb/tables';
+import { retentionProperty, sortedRunOf, timeColumnOf, holdOf, retainedSignalOf } from '@signaldb/tables';
 import { since, until } from '../files/row-times.ts';
 import { limitsOf, parseRetentionRules } from '../retention-rules.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';
@@ -45,13 +45,14 @@ export async function findExpired(
   stored: StoredTimes = new Map(),
 ): Promise<ExpiredFiles> {
   const { metadata } = state;
-  const isSignal = state.signal !== undefined;
+  const isSignal = retainedSignalOf(name, metadata.properties) !== undefined;
+  const hold = holdOf(metadata.properties, nowMs);
   const rules = parseRetentionRules(config.retention);
   const limits = limitsOf(rules, { tenant, name, isSignal }, metadata.properties[retentionProperty]);
   const column = timeColumnOf(metadata, isSignal);
   const times = new FileTimes(store, metadata, column, nowMs, stored);
   const metricsOf = column ? [column.id] : [];
-  const old = limits.ageMsMax === undefined ? [] : await findOld(limits.ageMsMax);
+  const old = limits.ageMsMax === undefined || hold ? [] : await findOld(limits.ageMsMax);
   const files = [...old, ...(await findExcess(old))].slice(0, filesMax);
   times.forgetOthers();
   return { files, rows: totalRows(files), bytes: totalBytes(files) };
@@ -73,7 +74,8 @@ export async function findExpired(
 
   /** Reads the manifests from the oldest on, until no further one can have an older file than those found. */
   async function findExcess(gone: readonly DataFile[]): Promise<DataFile[]> {
-    const bytesMax = Math.min(limits.bytesMax ?? Infinity, (isSignal && config.retentionBytesMax) || Infinity);
+    const share = (isSignal && config.retentionBytesMax) || Infinity;
+    const bytesMax = Math.min(limits.bytesMax ?? Infinity, share) + (hold?.bytes ?? 0);
     if ((storedBytes(metadata) ?? Infinity) <= bytesMax) return [];
     const manifests = await times.ofManifests(await planManifests({ metadata, store, reader, metricsOf }));
     const excess = manifests.reduce((sum, { bytes }) => sum + bytes, 0) - totalBytes(gone) - bytesMax;

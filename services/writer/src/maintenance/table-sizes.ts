@@ -1,7 +1,7 @@
 // Divides `writer.retentionBytesMax` among the signals' tables by max-min fairness: all tables get one limit, which only
 // the largest reach. So a flood of logs doesn't remove a small table's rows.
 
-import { signalTableOf } from '@signaldb/tables';
+import { signalTableOf, holdOf } from '@signaldb/tables';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { allTables } from './all-tables.ts';
@@ -66,6 +66,9 @@ export class TableSizes {
   }
 
   #note({ tenant, state: { signal, metadata } }: MaintainedTable): void {
-    if (signal) this.#sizes.set(metadata['table-uuid'], { tenant, bytes: storedBytes(metadata) ?? 0 });
+    // Restored rows and replaced tables don't count, because they would displace live rows.
+    const restoredBytes = holdOf(metadata.properties, this.#context.now())?.bytes ?? 0;
+    const bytes = Math.max(0, (storedBytes(metadata) ?? 0) - restoredBytes);
+    if (signal) this.#sizes.set(metadata['table-uuid'], { tenant, bytes });
   }
 }

@@ -23,7 +23,7 @@ def check_encodings(path: str) -> None:
     file = pq.ParquetFile(path)
     names = [field.name for field in file.schema_arrow if pa.types.is_string(field.type)]
     coded = pq.read_table(path, columns=names, read_dictionary=names)
-    plain = pq.read_table(path, columns=names)
+    plain = pq.read_table(path, columns=names, page_checksum_verification=True)
     for name in names:
         assert pa.types.is_dictionary(coded[name].type), name
         assert coded[name].cast(pa.string()).equals(plain[name]), name

@@ -3,7 +3,15 @@ import { type Catalog, summarizeTables, type TableSummary } from '@signaldb/iceb
 import { emptyClusterState, versionMetadata } from '@signaldb/protocol';
 import { summariseLogs } from '../log-summary.ts';
 import { componentsOf } from './components.ts';
-import { adviceOf, alertsOf, authFileAlert, cardinalityAlert, type DataFlow } from './findings.ts';
+import {
+  adviceOf,
+  alertsOf,
+  authFileAlert,
+  cardinalityAlert,
+  type DataFlow,
+  tableAdvice,
+  tableAlerts,
+} from './findings.ts';
 
 /** What the control plane knows about the cluster. */
 export type ServicesStatus = Awaited<ReturnType<typeof servicesStatus>>;
@@ -22,7 +30,12 @@ const figuresOf = (metrics: Readonly<Record<string, number>>, prefix: string) =>
 /** Collects the status from the control plane and the catalog. */
 export async function clusterStatus(plane: ControlPlane, catalog: Catalog): Promise<ClusterStatus> {
   const [status, tables] = await Promise.all([servicesStatus(plane), summarizeTables(catalog)]);
-  return { ...status, storage: tables.map(({ summary }) => summary) };
+  return {
+    ...status,
+    alerts: [...status.alerts, ...tables.flatMap(tableAlerts)],
+    advice: [...status.advice, ...tables.flatMap((table) => tableAdvice(table, Date.now()))],
+    storage: tables.map(({ summary }) => summary),
+  };
 }
 
 /** Collects the status from the control plane alone. */

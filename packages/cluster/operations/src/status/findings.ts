@@ -2,6 +2,8 @@
 // Prometheus.
 import type { SchemaConnection } from '@signaldb/cluster';
 import type { ComponentSummary } from './components.ts';
+import { damagedFilesOf, type TableSummary } from '@signaldb/iceberg';
+import { describeHold, holdOf, nameBeforeReplacement } from '@signaldb/tables';
 
 export type AlertName =
   | 'schema_compatibility_failures'
@@ -9,9 +11,10 @@ export type AlertName =
   | 'memory_usage_threshold_exceeded'
   | 'throughput_degradation'
   | 'cardinality_limit'
-  | 'auth_file_invalid';
+  | 'auth_file_invalid'
+  | 'damaged_file';
 
-export type AdviceName = 'small_batches' | 'slow_sink';
+export type AdviceName = 'small_batches' | 'slow_sink' | 'restored_table' | 'replaced_table';
 
 /** An alert that fires, or a piece of advice. */
 export interface Finding<Name extends string> {
@@ -38,7 +41,7 @@ type Rules<Name extends string> = Readonly<Record<Name, (component: ComponentSum
 
 const percent = (share: number): string => `${Math.round(share * 100)} %`;
 
-const alertRules: Rules<Exclude<AlertName, 'cardinality_limit' | 'auth_file_invalid'>> = {
+const alertRules: Rules<Exclude<AlertName, 'cardinality_limit' | 'auth_file_invalid' | 'damaged_file'>> = {
   schema_compatibility_failures({ figures }) {
     const count = figures.recent_compatibility_failures ?? figures.arrow_compatibility_check_failures ?? 0;
     return count > 0 && `Schemas rejected as incompatible: ${count}. The sender's error names the columns.`;
@@ -65,7 +68,7 @@ const slowSinkRemedies: Readonly<Record<string, string>> = {
   writer: 'Encoding or the object store is too slow: check the store, or raise writer.encoderThreads.',
 };
 
-const adviceRules: Rules<AdviceName> = {
+const adviceRules: Rules<'small_batches' | 'slow_sink'> = {
   small_batches({ role, figures }) {
     const { arrow_batch_size_avg: rows = 0, arrow_rows_per_second: rowRate = 0 } = figures;
     const rate = figures.arrow_batches_per_second ?? rowRate / rows;
@@ -126,4 +129,32 @@ export const authFileAlert = (serviceId: string): Finding<AlertName> => ({
 /** What would make the data flow faster. */
 export function adviceOf(flow: DataFlow): Finding<AdviceName>[] {
   return findings(adviceRules, flow);
+}
+
+interface ListedTable {
+  readonly summary: Pick<TableSummary, 'tenant' | 'table'>;
+  readonly properties?: Readonly<Record<string, string>>;
+}
+
+/** An alert for each damaged file that a query, a compaction, a backup or a verification has found in a table. */
+export function tableAlerts({ summary: { tenant, table }, properties = {} }: ListedTable): Finding<AlertName>[] {
+  const flags = `--tenant ${tenant} --table ${table}`;
+  return damagedFilesOf(properties).map((uri) => ({
+    name: 'damaged_file',
+    component: `${tenant}.${table}`,
+    message: `${uri} is damaged or missing. Put it back with "signaldb tables restore --repair ${flags} --backup-url URL". Without a backup, "signaldb tables verify --discard ${flags}" gives up a data file's rows.`,
+  }));
+}
+
+/** What a restore has left for the operator to decide. */
+export function tableAdvice(
+  { summary: { tenant, table }, properties = {} }: ListedTable,
+  nowMs: number,
+): Finding<AdviceName>[] {
+  const component = `${tenant}.${table}`;
+  const message =
+    'A restore has replaced it, and it takes space beyond writer.retentionBytesMax. Drop it when you no longer need its rows.';
+  if (nameBeforeReplacement(table) !== table) return [{ name: 'replaced_table', component, message }];
+  const hold = holdOf(properties, nowMs);
+  return hold ? [{ name: 'restored_table', component, message: describeHold(table, hold.untilMs) }] : [];
 }

@@ -17,8 +17,6 @@ export interface RelocateTableOptions {
   readonly relocate: (uri: string) => string;
   /** Returns a file of position deletes with new URIs of data files. Without it, tables that have such files are refused. */
   readonly relocateDeletes?: (file: Uint8Array, relocate: (uri: string) => string) => Promise<RelocatedDeletes>;
-  /** The sizes of the manifests that have the current URIs already, by their keys. They aren't read. */
-  readonly relocatedManifests?: ReadonlyMap<string, number> | undefined;
 }
 
 /** A file of position deletes with new URIs. */
@@ -54,8 +52,7 @@ export async function relocateTable(options: RelocateTableOptions): Promise<void
     for (const manifest of await readManifestList(await store.get(key)))
       manifests.set(store.keyOf(relocate(manifest['manifest-path'])), { isDelete: manifest.content === 'deletes' });
   });
-  const lengths = new Map(options.relocatedManifests);
-  for (const key of lengths.keys()) manifests.delete(key);
+  const lengths = new Map<string, number>();
   const deletes = [...manifests].filter(([, { isDelete }]) => isDelete).map(([key]) => key);
   const deleteFiles: string[] = [];
   await eachOnce(deletes, async (key) => void deleteFiles.push(...(await positionDeletes(options, key))));
