@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { traceIdOf, tracesOf } from '../testing/spans.ts';
 import { TestQuerier } from '../testing/test-querier.ts';
 import { TestWorld } from '../testing/test-world.ts';
+import { withoutChecksums } from '@signaldb/iceberg/testing/without-checksums';
 
 let world: TestWorld;
 let querier: TestQuerier;
@@ -20,7 +21,7 @@ beforeAll(async () => {
   const root = join(world.dir, 'warehouse');
   for (const name of await readdir(root, { recursive: true })) {
     if (!/\.(json|parquet|avro)$/.test(name)) continue;
-    const text = await readFile(join(root, name), 'latin1');
+    const text = withoutChecksums(await readFile(join(root, name), 'latin1'));
     await writeFile(join(root, name), text.replaceAll('span.tags_element', 'span.tags.element'), 'latin1');
   }
   const location = (await world.catalog.loadTable('default', 'traces'))['metadata-location']!;

@@ -9,6 +9,7 @@ import { openTraceFilter } from '@signaldb/side-files/trace-index';
 import { openStream, spansOf, timeOfSpans } from '../testing/acceptor.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
 import { type Harness, openHarness, type StartedWriter } from '../testing/harness.ts';
+import { withoutChecksums } from '@signaldb/iceberg/testing/without-checksums';
 
 let duckdb: DuckDbReader;
 beforeAll(async () => {
@@ -211,7 +212,7 @@ describe('a table of version 0.1.0 whose names clash', () => {
     const root = join(harness.dir, 'warehouse');
     for (const name of await readdir(root, { recursive: true })) {
       if (!/\.(json|parquet|avro)$/.test(name)) continue;
-      const text = await readFile(join(root, name), 'latin1');
+      const text = withoutChecksums(await readFile(join(root, name), 'latin1'));
       await writeFile(join(root, name), text.replaceAll('span.tags_element', 'span.tags.element'), 'latin1');
     }
     const { catalog } = harness;

@@ -220,7 +220,7 @@ describe('a scan in windows', () => {
 
   it('fails if a file is damaged', async () => {
     onRead = (bytes) => reads.length > 5 && bytes.fill(255);
-    await expect(small.sql(sql)).rejects.toThrow(/TProtocolException|know what type|Varint/);
+    await expect(small.sql(sql)).rejects.toThrow(/\.parquet is damaged: column /);
     await expectCleanEnd();
   });
 
