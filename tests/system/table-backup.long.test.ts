@@ -1,7 +1,7 @@
 // Tables are copied elsewhere while clients write, and come back in another cluster or for another tenant.
-import { mkdtempSync, rmSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, basename } from 'node:path';
+import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { connectFlight, type FlightClient } from '@signaldb/flight';
 import { createFlightSqlClient } from '@signaldb/flight-sql';

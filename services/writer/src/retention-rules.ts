@@ -1,4 +1,4 @@
-import { limitForms, parseLimits, type RetentionLimits, signalTables, nameBeforeReplacement } from '@signaldb/tables';
+import { limitForms, nameBeforeReplacement, parseLimits, type RetentionLimits, signalTables } from '@signaldb/tables';
 import { type Condition, checkCondition, parseCondition } from './retention-condition.ts';
 
 /** One rule of the setting `writer.retention`. An absent name means all tenants or tables. */

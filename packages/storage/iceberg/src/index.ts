@@ -102,10 +102,10 @@ export {
   type MetadataLogEntry,
   mayDeleteFiles,
   type Properties,
+  snapshotById,
   specById,
   type TableMetadata,
   takesRows,
-  snapshotById,
 } from './metadata/table-metadata.ts';
 export { parseTableMetadata, serializeTableMetadata } from './metadata/table-metadata-json.ts';
 export { describeClash, formerNames, hasFormerNames, nameClash } from './metadata/unique-names.ts';

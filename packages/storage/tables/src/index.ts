@@ -5,6 +5,17 @@ export { hasSeries, pointColumns, seriesColumn } from './points.ts';
 export { formatExactCounts, parseExactCounts, remoteWriteKeys, remoteWriteScopes } from './remote-write.ts';
 export { replacedName, replacedValuesSql, successorIdOf, withoutReplaced } from './replaced-columns.ts';
 export {
+  backupTagPrefix,
+  describeHold,
+  formatHold,
+  holdOf,
+  nameBeforeReplacement,
+  nameOfReplaced,
+  retainedSignalOf,
+  retentionHoldProperty,
+  tagEndMs,
+} from './restored-tables.ts';
+export {
   limitForms,
   parseLimits,
   type RetentionLimits,
@@ -46,14 +57,3 @@ export {
   wantedSinceProperty,
 } from './table-properties.ts';
 export { type TimeColumn, timeColumnOf } from './time-column.ts';
-export {
-  backupTagPrefix,
-  describeHold,
-  formatHold,
-  holdOf,
-  nameBeforeReplacement,
-  nameOfReplaced,
-  retainedSignalOf,
-  retentionHoldProperty,
-  tagEndMs,
-} from './restored-tables.ts';

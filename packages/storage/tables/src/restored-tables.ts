@@ -1,7 +1,7 @@
 // What backups and restores leave in a catalog, as far as maintenance and `status` have to know it.
 import { snapshotById, type TableMetadata } from '@signaldb/iceberg';
+import type { SignalTable } from './signal-table.ts';
 import { signalTableOf } from './signals.ts';
-import { type SignalTable } from './signal-table.ts';
 import { userTableProperty } from './table-properties.ts';
 
 /** The table property with which a restore suspends the retention. */

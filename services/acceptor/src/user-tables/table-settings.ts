@@ -1,5 +1,5 @@
 import { columnNamed, type IcebergSchema } from '@signaldb/iceberg';
-import { parseLimits, retentionColumnProperty, retentionProperty, retentionHoldProperty } from '@signaldb/tables';
+import { parseLimits, retentionColumnProperty, retentionHoldProperty, retentionProperty } from '@signaldb/tables';
 import { invalid, orInvalid } from './table-errors.ts';
 
 /** Checks a value and returns it in the form in which it is stored. */

@@ -1,8 +1,8 @@
-import { parseJson, stringifyJson, type ViewMetadata, hasWrongChecksum, withChecksum } from '@signaldb/iceberg';
+import { hasWrongChecksum, parseJson, stringifyJson, type ViewMetadata, withChecksum } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { readString } from '@signaldb/object-store';
-import { DamagedFileError } from '@signaldb/parquet';
 import { rootOf } from '@signaldb/operations';
+import { DamagedFileError } from '@signaldb/parquet';
 
 /** What a backup of tables contains. It is written last, so a backup without it isn't complete. */
 export interface BackupIndex {

@@ -5,7 +5,7 @@ import { addDeleteFile } from '@signaldb/iceberg/testing/add-delete-file';
 import type { ObjectStore } from '@signaldb/object-store';
 import { createEncoder } from '@signaldb/parquet';
 import { Field, Int64, Schema, Utf8, vectorFromArray } from 'apache-arrow';
-import { type BackupSite, openBackupSite, fileWith } from '../testing/backup-site.ts';
+import { type BackupSite, fileWith, openBackupSite } from '../testing/backup-site.ts';
 import { exampleService } from '../testing/example-service.ts';
 import { readIndex } from './backup-index.ts';
 

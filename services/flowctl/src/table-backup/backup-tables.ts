@@ -4,15 +4,15 @@ import {
   type Catalog,
   createRelocation,
   currentSnapshot,
+  damagedFilePrefix,
   isCatalogError,
+  noteDamagedFiles,
   readStoreRecord,
   relocateTable,
   serializeTableMetadata,
   type TableMetadata,
-  damagedFilePrefix,
-  noteDamagedFiles,
 } from '@signaldb/iceberg';
-import { type ObjectStore } from '@signaldb/object-store';
+import type { ObjectStore } from '@signaldb/object-store';
 import { clusterTime, rootOf } from '@signaldb/operations';
 import { relocateDeletes } from '../store/relocate-deletes.ts';
 import {
@@ -25,6 +25,7 @@ import {
   tablesOf,
   writeIndex,
 } from './backup-index.ts';
+import { folderOf, readChecksums, writeChecksums } from './backup-layout.ts';
 import { rowsAreCommitted } from './committed-rows.ts';
 import { copyTableFiles } from './copy-files.ts';
 import { keepNewest } from './earlier-backups.ts';
@@ -36,7 +37,6 @@ import {
   tablesAtOneMoment,
   tenantsOf,
 } from './pinned-tables.ts';
-import { folderOf, readChecksums, writeChecksums } from './backup-layout.ts';
 import { Progress } from './progress.ts';
 
 export interface BackupTablesOptions extends TableSelection {

@@ -1,21 +1,21 @@
+import type { ControlPlane } from '@signaldb/cluster';
 import { openConfiguredStore, type StoreConfig, storeConfig } from '@signaldb/object-store';
 import {
   checkClusterStore,
   clusterCommandConfig,
+  clusterTime,
+  confirmLoss,
   flag,
   onInterruption,
   print,
   withCluster,
-  clusterTime,
-  confirmLoss,
 } from '@signaldb/operations';
 import { type Command, defineCommand, defineConfig, z } from '@signaldb/runtime';
 import { disposable } from '@signaldb/runtime/async';
 import { backupTables } from './backup-tables.ts';
+import type { RestoreStores } from './restore-table.ts';
 import { restoreTables } from './restore-tables.ts';
 import { repairTables, verifyBackup, verifyTables } from './verify-tables.ts';
-import { type RestoreStores } from './restore-table.ts';
-import { type ControlPlane } from '@signaldb/cluster';
 
 const settings = {
   ...clusterCommandConfig,

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
 import { appendFiles, currentSnapshot, expireSnapshots, newTableRequest } from '@signaldb/iceberg';
-import { createTestCatalog, dataFile, tracesSchema, createTestTable } from '@signaldb/iceberg/testing/fixtures';
+import { createTestCatalog, createTestTable, dataFile, tracesSchema } from '@signaldb/iceberg/testing/fixtures';
 import { pinSnapshots, tablesAtOneMoment } from './pinned-tables.ts';
 
 const hourMs = 3_600_000;

@@ -1,3 +1,5 @@
+import { randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlPlane } from '@signaldb/cluster';
 import {
   type Catalog,
@@ -9,9 +11,7 @@ import {
   type TableUpdate,
 } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
-import { randomUUID } from 'node:crypto';
 import { backupTagPrefix } from '@signaldb/tables';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { MissingTable } from './backup-index.ts';
 import { readMetadata } from './backup-layout.ts';
 import { digestOf } from './inventory.ts';

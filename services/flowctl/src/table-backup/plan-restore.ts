@@ -8,11 +8,11 @@ import {
   type TableMetadata,
   type ViewMetadata,
 } from '@signaldb/iceberg';
-import { type ObjectStore, isNotFound } from '@signaldb/object-store';
-import type { BackupTable, BackupTenant } from './backup-index.ts';
-import type { RestoreProgress } from './restore-progress.ts';
-import { readMetadata } from './backup-layout.ts';
+import { isNotFound, type ObjectStore } from '@signaldb/object-store';
 import { DamagedFileError } from '@signaldb/parquet';
+import type { BackupTable, BackupTenant } from './backup-index.ts';
+import { readMetadata } from './backup-layout.ts';
+import type { RestoreProgress } from './restore-progress.ts';
 
 /** The tables and views of a tenant that have to be restored. */
 export interface RestorePlan {

@@ -9,7 +9,7 @@ import {
 } from '@signaldb/iceberg';
 import type { ObjectStore } from '@signaldb/object-store';
 import { retry } from '@signaldb/runtime/async';
-import { acceptedAfterProperty, lastDropMs, formatHold, nameOfReplaced, retentionHoldProperty } from '@signaldb/tables';
+import { acceptedAfterProperty, formatHold, lastDropMs, nameOfReplaced, retentionHoldProperty } from '@signaldb/tables';
 import { relocateDeletes } from '../store/relocate-deletes.ts';
 import type { BackupIndex, BackupTable } from './backup-index.ts';
 import { markedKey, readChecksums, readMetadata, withRoot } from './backup-layout.ts';

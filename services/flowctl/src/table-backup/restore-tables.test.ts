@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { type Catalog, marksOf, planFiles, replaceFiles, type Snapshot } from '@signaldb/iceberg';
 import { createFaultyStore } from '@signaldb/object-store/testing/faulty-store';
-import { type BackupSite, openBackupSite, fileWith } from '../testing/backup-site.ts';
+import { type BackupSite, fileWith, openBackupSite } from '../testing/backup-site.ts';
 
 let site: BackupSite;
 beforeEach(async () => {

@@ -1,18 +1,18 @@
 import { type Catalog, currentVersion, isCatalogError, readStoreRecord, viewSchema } from '@signaldb/iceberg';
 import { describeHold, nameOfReplaced } from '@signaldb/tables';
-import { repairTable } from './repair-table.ts';
 import {
   type BackupIndex,
+  type BackupTable,
   type BackupTenant,
   chooseBackup,
   type MissingTable,
   readBackups,
   tableIn,
   timeOf,
-  type BackupTable,
 } from './backup-index.ts';
 import { concernsAll, type TableSelection } from './pinned-tables.ts';
 import { planRestore, type RestorePlan } from './plan-restore.ts';
+import { repairTable } from './repair-table.ts';
 import { openProgress, type RestoreProgress } from './restore-progress.ts';
 import { type RestoreStores, restoreTable } from './restore-table.ts';
 

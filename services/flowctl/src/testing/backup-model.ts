@@ -1,9 +1,9 @@
 // A model of backups. A seed chooses writes, damage and commands, and the request at which a command is killed. The names
 // of metadata files and the order of parallel requests aren't seeded, so a failure lists the steps.
 import assert from 'node:assert/strict';
+import { badRequest } from '@signaldb/iceberg';
 import { createRandom, type Random } from '@signaldb/iceberg/testing/random';
 import type { ObjectStore } from '@signaldb/object-store';
-import { badRequest } from '@signaldb/iceberg';
 import { type BackupSite, damage, faults, fileWith, keysIn, openBackupSite } from './backup-site.ts';
 
 /** A backup that has reported success. */

@@ -1,6 +1,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { openRowGroups } from '@signaldb/columns';
+import { plainRows } from '@signaldb/columns/testing/plain-rows';
 import {
   appendFiles,
   type Catalog,
@@ -11,16 +13,14 @@ import {
   removeFiles,
 } from '@signaldb/iceberg';
 import { createLocalStore, type ObjectStore } from '@signaldb/object-store';
+import { bytesReader } from '@signaldb/parquet';
+import { batchOf, encode } from '@signaldb/parquet/testing/batches';
 import { Field, Schema, Utf8 } from 'apache-arrow';
 import { type BackupTablesOptions, backupTables } from '../table-backup/backup-tables.ts';
 import { type RestoreTablesOptions, restoreTables } from '../table-backup/restore-tables.ts';
+import { repairTables, type VerifyTablesOptions, verifyBackup, verifyTables } from '../table-backup/verify-tables.ts';
 import { exampleService } from './example-service.ts';
 import { type RunningFlowctl, runFlowctl } from './running-flowctl.ts';
-import { openRowGroups } from '@signaldb/columns';
-import { plainRows } from '@signaldb/columns/testing/plain-rows';
-import { bytesReader } from '@signaldb/parquet';
-import { batchOf, encode } from '@signaldb/parquet/testing/batches';
-import { repairTables, type VerifyTablesOptions, verifyBackup, verifyTables } from '../table-backup/verify-tables.ts';
 
 /** A cluster's tables, and a folder for a backup of them. */
 export interface BackupSite {

@@ -1,10 +1,10 @@
 import { copyFile, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { withoutChecksums } from '@signaldb/iceberg/testing/without-checksums';
 import { traceIdOf, tracesOf } from '../testing/spans.ts';
 import { TestQuerier } from '../testing/test-querier.ts';
 import { TestWorld } from '../testing/test-world.ts';
-import { withoutChecksums } from '@signaldb/iceberg/testing/without-checksums';
 
 let world: TestWorld;
 let querier: TestQuerier;

@@ -1,7 +1,8 @@
 // Removes rows by a condition from all files of a table, for personal data that has to go.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { currentSchema, expireSnapshots, mayDeleteFiles, takesRows, listFiles } from '@signaldb/iceberg';
+import { currentSchema, expireSnapshots, listFiles, mayDeleteFiles, takesRows } from '@signaldb/iceberg';
+import { backupTagPrefix, nameBeforeReplacement, tagEndMs } from '@signaldb/tables';
 import { openDataFile } from '../files/foreign-files.ts';
 import { ScratchFiles } from '../files/scratch-files.ts';
 import { hasUniqueKeys } from '../keys/key-indexes.ts';
@@ -15,7 +16,6 @@ import { expectManifests } from './missing-manifests.ts';
 import { findOrphans } from './orphans.ts';
 import { type StoredData, withTools } from './tools.ts';
 import { purgeTraceIndex } from './trace-index/update-index.ts';
-import { backupTagPrefix, nameBeforeReplacement, tagEndMs } from '@signaldb/tables';
 
 export interface ErasedRows {
   readonly rows: number;

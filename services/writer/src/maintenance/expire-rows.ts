@@ -13,7 +13,7 @@ import {
   type TableMetadata,
 } from '@signaldb/iceberg';
 import { DamagedFileError } from '@signaldb/parquet';
-import { type SignalTable, timeColumnOf, holdOf, retainedSignalOf } from '@signaldb/tables';
+import { holdOf, retainedSignalOf, type SignalTable, timeColumnOf } from '@signaldb/tables';
 import { NotRewritableError } from '../files/foreign-files.ts';
 import { attributePrefixOf, icebergKinds, type Predicate } from '../retention-condition.ts';
 import { agesOf, parseRetentionRules, type RowAges } from '../retention-rules.ts';

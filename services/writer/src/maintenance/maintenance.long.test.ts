@@ -4,12 +4,12 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import { Database } from '@signaldb/duckdb';
 import { appendFiles, currentSchema } from '@signaldb/iceberg';
+import { withoutChecksums } from '@signaldb/iceberg/testing/without-checksums';
 import { readFooter } from '@signaldb/parquet';
 import { openTraceFilter } from '@signaldb/side-files/trace-index';
 import { openStream, spansOf, timeOfSpans } from '../testing/acceptor.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
 import { type Harness, openHarness, type StartedWriter } from '../testing/harness.ts';
-import { withoutChecksums } from '@signaldb/iceberg/testing/without-checksums';
 
 let duckdb: DuckDbReader;
 beforeAll(async () => {

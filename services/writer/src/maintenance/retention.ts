@@ -10,7 +10,7 @@ import {
   totalBytes,
   totalRows,
 } from '@signaldb/iceberg';
-import { retentionProperty, sortedRunOf, timeColumnOf, holdOf, retainedSignalOf } from '@signaldb/tables';
+import { holdOf, retainedSignalOf, retentionProperty, sortedRunOf, timeColumnOf } from '@signaldb/tables';
 import { since, until } from '../files/row-times.ts';
 import { limitsOf, parseRetentionRules } from '../retention-rules.ts';
 import type { MaintainedTable } from '../table/maintained-table.ts';

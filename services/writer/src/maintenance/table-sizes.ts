@@ -1,7 +1,7 @@
 // Divides `writer.retentionBytesMax` among the signals' tables by max-min fairness: all tables get one limit, which only
 // the largest reach. So a flood of logs doesn't remove a small table's rows.
 
-import { signalTableOf, holdOf } from '@signaldb/tables';
+import { holdOf, signalTableOf } from '@signaldb/tables';
 import type { MaintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
 import { allTables } from './all-tables.ts';

@@ -1,9 +1,9 @@
 // Alerts and advice, as pure functions of the last heartbeats. helm/signaldb/files/alerts.yaml has the same alerts for
 // Prometheus.
 import type { SchemaConnection } from '@signaldb/cluster';
-import type { ComponentSummary } from './components.ts';
 import { damagedFilesOf, type TableSummary } from '@signaldb/iceberg';
 import { describeHold, holdOf, nameBeforeReplacement } from '@signaldb/tables';
+import type { ComponentSummary } from './components.ts';
 
 export type AlertName =
   | 'schema_compatibility_failures'
