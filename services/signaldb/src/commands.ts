@@ -3,6 +3,7 @@ import { hashCommands } from '@signaldb/access';
 import { schemaCommands, stateCommands, tableBackupCommands } from '@signaldb/flowctl';
 import { clusterCommands } from '@signaldb/operations';
 import { check } from './check/check-command.ts';
+import { compare } from './compare/compare-command.ts';
 import { signaldbConfig } from './config.ts';
 import { dashboard } from './dashboard-command.ts';
 import { checkDashboards } from './dashboards-check-command.ts';
@@ -37,6 +38,7 @@ export const commands = [
   ...ruleServerCommands,
   checkDashboards,
   ...importCommands,
+  compare,
   dashboard,
   check,
   sql,

@@ -5,22 +5,13 @@ import { notAuthenticated } from '@signaldb/operations';
 import { tenantHeader } from '@signaldb/protocol';
 import { parseDurationNs, parseTime } from '@signaldb/query-kit/time';
 import { defineConfig, path, readAuthorities, secret, z } from '@signaldb/runtime';
-import { apiConfig, routerOf } from '../api-client.ts';
+import { type ApiConfig, apiConfig, routerOf } from '../api-client.ts';
 import { Server } from './server.ts';
 
 const timeForms = 'a time such as 2026-01-31 or 2026-01-31T12:00:00Z, Unix time in seconds, or an age such as 30d';
 
-export const importConfig = defineConfig({
-  start: z
-    .string()
-    .optional()
-    .describe(`Start of the time range: ${timeForms}. Default for Prometheus: its oldest sample`),
-  end: z.string().optional().describe('End of the time range, which is not included. Default: now'),
-  match: z
-    .string()
-    .optional()
-    .describe('Imports only what this series selector, stream selector or TraceQL query matches'),
-  dryRun: z.boolean().default(false).describe('Only compares: writes nothing, and fails if SignalDB lacks something'),
+/** The flags for the server that a command reads from. */
+export const sourceConfig = defineConfig({
   sourceTenant: z.string().optional().describe('Tenant of the source, sent as X-Scope-OrgID'),
   sourceUser: z.string().optional().describe('User for the source’s basic authentication'),
   sourcePassword: secret()
@@ -37,7 +28,21 @@ export const importConfig = defineConfig({
     .min(1)
     .max(100)
     .default(50)
-    .describe('Share of the time in which the source may be working on the import’s requests'),
+    .describe('Share of the time in which the source may be working on the command’s requests'),
+});
+
+export const importConfig = defineConfig({
+  start: z
+    .string()
+    .optional()
+    .describe(`Start of the time range: ${timeForms}. Default for Prometheus: its oldest sample`),
+  end: z.string().optional().describe('End of the time range, which is not included. Default: now'),
+  match: z
+    .string()
+    .optional()
+    .describe('Imports only what this series selector, stream selector or TraceQL query matches'),
+  dryRun: z.boolean().default(false).describe('Only compares: writes nothing, and fails if SignalDB lacks something'),
+  ...sourceConfig.shape,
   rowsPerSecondMax: z
     .number()
     .positive()
@@ -53,7 +58,7 @@ export const importConfig = defineConfig({
     .describe('Tenant that gets the data. Default: --source-tenant, or the account’s only tenant, or "default"'),
 });
 
-export type ImportConfig = z.output<typeof importConfig>;
+type SourceConfig = z.output<typeof sourceConfig>;
 
 /** Parses `--start` or `--end` to Unix time in milliseconds. A time without a zone is in UTC. */
 export function parseTimeFlag(flag: string, text: string, nowMs: number): number {
@@ -75,7 +80,7 @@ export function parseTimeFlag(flag: string, text: string, nowMs: number): number
 type Warn = (message: string) => void;
 
 /** Connects to the source. Its URL may have credentials, and may end with the path of one of its endpoints. */
-export function openSource(name: string, given: string, config: ImportConfig, warn: Warn): Server {
+export function openSource(name: string, given: string, config: SourceConfig, warn: Warn): Server {
   const parsed = URL.parse(given.includes('://') ? given : `http://${given}`);
   if (!parsed || !/^https?:$/.test(parsed.protocol))
     throw new Error(`The URL of ${name} must have the form http://host:port or https://host/path.`);
@@ -113,7 +118,7 @@ export function openSource(name: string, given: string, config: ImportConfig, wa
 }
 
 /** Connects to SignalDB. */
-export function openTarget(config: ImportConfig, warn: Warn): Server {
+export function openTarget(config: ApiConfig, warn: Warn): Server {
   const { url, tenant, credentials, tls } = routerOf(config);
   const headers = { ...(tenant && { [tenantHeader]: tenant }) };
   checkHeaders(headers);

@@ -1,0 +1,97 @@
+import { counted, outputConfig, printOutput, textTable } from '@signaldb/operations';
+import { createMatcher } from '@signaldb/query-kit/patterns';
+import { defineCommand, defineConfig, z } from '@signaldb/runtime';
+import { apiConfig } from '../api-client.ts';
+import { openSource, openTarget, sourceConfig } from '../import/settings.ts';
+import { durationMsOf } from '../import/source-settings.ts';
+import { compareRules } from './compare-rules.ts';
+import { compareSeries } from './compare-series.ts';
+import { type Comparison, type Finding, stepsUntil } from './comparison.ts';
+import { ofBoth, PrometheusApi } from './prometheus-api.ts';
+
+/** The title and the columns of each list. */
+const sections = {
+  jobs: ['Jobs and targets that only Prometheus has', 'JOB', 'MISSING'],
+  metrics: ['Metrics that only Prometheus has', 'METRIC', 'JOBS'],
+  rules: ['Rules that only Prometheus has', 'RULE', 'GROUP'],
+  results: ['Rules whose results differ', 'RULE', 'DIFFERENCE'],
+  uncertain: ['Rules to check yourself', 'RULE', 'REASON'],
+} as const;
+
+type Report = Record<keyof typeof sections, Finding[]> & { warnings: string[] };
+
+/** Senders collect samples for about this long before they send them. */
+const delaySeconds = 5;
+const stepSecondsMax = 60;
+const remoteWriteWarning =
+  'Prometheus has remote_write. If it writes to SignalDB, its series count as present, but they end when it stops.';
+
+async function reportOf({ servers, isIgnored }: Omit<Comparison, 'steps'>): Promise<Report> {
+  const rules = await ofBoth(servers, (api) => api.rules());
+  const configs = await ofBoth(servers, (api) => api.config());
+  // Each job has its interval there, so the global one is skipped.
+  const intervals = configs.flatMap((yaml) => [...yaml.matchAll(/scrape_interval: (\w+)/g)].slice(1));
+  const longest = Math.max(0, ...intervals.map(([, text]) => Math.ceil(durationMsOf(text) / 1000)));
+  const steps = stepsUntil(Math.floor(Date.now() / 1000) - delaySeconds, Math.min(longest || Infinity, stepSecondsMax));
+  const [scraped] = await servers[0].range('count(up)', { ...steps, start: steps.end - steps.step });
+  if (scraped?.values.size !== 2)
+    throw new Error('Prometheus has no recent scrapes to compare. Check its targets, or wait if it has just started.');
+  const comparison = { servers, steps, isIgnored };
+  const recorded = rules[0].filter(({ type }) => type === 'recording').map(({ name }) => name);
+  return {
+    ...(await compareSeries(comparison, new Set(['ALERTS', 'ALERTS_FOR_STATE', ...recorded]))),
+    ...(await compareRules(comparison, rules)),
+    warnings: /^remote_write:/m.test(configs[0]) ? [remoteWriteWarning] : [],
+  };
+}
+
+const differencesIn = ({ jobs, metrics, rules, results }: Report): number =>
+  [jobs, metrics, rules, results].flat().length;
+
+function reportText(report: Report): string {
+  const parts = Object.entries(sections).flatMap(([key, [title, ...heads]]) => {
+    const rows = report[key as keyof typeof sections].map(({ name, detail }) => [name, detail]);
+    return rows.length > 0 ? [`${title}\n${textTable(heads, rows)}`] : [];
+  });
+  parts.push(...report.warnings.map((warning) => `warning: ${warning}\n`));
+  if (differencesIn(report) === 0)
+    parts.push(report.uncertain.length > 0 ? 'Nothing else differs.\n' : 'Nothing would be lost.\n');
+  return parts.join('\n');
+}
+
+function ignoredBy(pattern: string): Comparison['isIgnored'] {
+  try {
+    return createMatcher('', '=~', pattern).matches;
+  } catch (error) {
+    throw new Error(`Invalid --ignore: ${(error as Error).message}`);
+  }
+}
+
+/** `signaldb compare prometheus <url>`: docs/send/compare.md. */
+export const compare = defineCommand({
+  name: 'compare prometheus',
+  parameters: ['<url>'],
+  description: 'lists the jobs, metrics and rules that only a running Prometheus has, and rules whose results differ',
+  config: defineConfig({
+    ignore: z
+      .string()
+      .optional()
+      .describe('Leaves out the jobs, metrics, rules and groups whose whole name matches this regular expression'),
+    ...sourceConfig.shape,
+    ...apiConfig.shape,
+    ...outputConfig,
+  }),
+  shows: ['tls.caFile', 'dataDir'],
+  async run({ config, parameters: [url = ''] }) {
+    const warn = (message: string) => void process.stderr.write(`${message}\n`);
+    const report = await reportOf({
+      isIgnored: ignoredBy(config.ignore ?? ''),
+      servers: [
+        new PrometheusApi(openSource('Prometheus', url, config, warn)),
+        new PrometheusApi(openTarget(config, warn), '/prometheus'),
+      ],
+    });
+    printOutput(config.output, report, () => reportText(report));
+    if (differencesIn(report) > 0) throw new Error(`Found ${counted(differencesIn(report), 'difference')}.`);
+  },
+});

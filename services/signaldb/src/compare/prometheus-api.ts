@@ -1,0 +1,96 @@
+// The calls of Prometheus' API that a comparison makes to both servers.
+import type { Server } from '../import/server.ts';
+
+/** A series of a result. A native histogram is represented by its count. */
+export interface Series {
+  readonly labels: Readonly<Record<string, string>>;
+  /** By Unix time in seconds. */
+  readonly values: ReadonlyMap<number, number>;
+}
+
+/** The times of a range query, in whole seconds. */
+export type Steps = Readonly<Record<'start' | 'end' | 'step', number>>;
+
+/** A rule, with the name and the interval in seconds of its group. */
+export interface Rule {
+  readonly type: 'alerting' | 'recording';
+  readonly name: string;
+  readonly query: string;
+  readonly duration?: number;
+  readonly labels?: Series['labels'];
+  readonly lastError?: string;
+  readonly group: string;
+  readonly interval: number;
+}
+
+interface SeriesJson {
+  readonly metric: Series['labels'];
+  readonly values?: [number, string][];
+  readonly histograms?: [number, { count: string }][];
+}
+
+/** Both servers. */
+export type Pair<T> = readonly [prometheus: T, signaldb: T];
+
+/** Asks both servers the same. */
+export const ofBoth = <T>(
+  [theirs, ours]: Pair<PrometheusApi>,
+  ask: (api: PrometheusApi) => Promise<T>,
+): Promise<Pair<T>> => Promise.all([ask(theirs), ask(ours)]);
+
+const attemptsMax = 3;
+const lookbackSeconds = 300;
+
+/** All methods throw a ServerError if a request fails. */
+export class PrometheusApi {
+  readonly #server: Server;
+  readonly #prefix: string;
+
+  constructor(server: Server, prefix = '') {
+    this.#server = server;
+    this.#prefix = prefix;
+  }
+
+  async #data<T>(path: string, call: Parameters<Server['json']>[1]): Promise<T> {
+    const url = `${this.#prefix}/api/v1/${path}`;
+    const response = await this.#server.json<{ data?: T } | null>(url, { ...call, attemptsMax });
+    if (response?.data === undefined)
+      throw new Error(`${this.#server.url}${url} is not Prometheus' API. Check the URL.`);
+    return response.data;
+  }
+
+  async range(query: string, steps: Steps): Promise<Series[]> {
+    const { result } = await this.#data<{ result: SeriesJson[] }>('query_range', {
+      params: steps,
+      body: String(new URLSearchParams({ query })),
+      headers: { 'content-type': 'application/x-www-form-urlencoded' },
+    });
+    return result.map(({ metric, values = [], histograms = [] }) => {
+      const all = [...values, ...histograms.map(([time, { count }]) => [time, count] as const)];
+      return {
+        labels: metric,
+        values: new Map(all.map(([time, text]) => [time, Number(text.replace('Inf', 'Infinity'))])),
+      };
+    });
+  }
+
+  /** The values of a label in the series that are current at a time. Prometheus adds those of the last hours. */
+  async labelValues(label: string, time: number, selector?: string): Promise<Set<string>> {
+    const params = { start: time - lookbackSeconds, ...(selector && { 'match[]': selector }) };
+    return new Set(await this.#data<string[] | null>(`label/${label}/values`, { params }));
+  }
+
+  async rules(): Promise<Rule[]> {
+    type Groups = { groups: { name: string; interval: number; rules: Rule[] }[] };
+    const { groups } = await this.#data<Groups>('rules', { params: { exclude_alerts: 'true' } });
+    return groups.flatMap(({ name, interval, rules }) => rules.map((rule) => ({ ...rule, group: name, interval })));
+  }
+
+  /** The configuration as YAML. Empty if the server doesn't show it. */
+  config(): Promise<string> {
+    return this.#data<{ yaml?: string }>('status/config', {}).then(
+      ({ yaml = '' }) => yaml,
+      () => '',
+    );
+  }
+}
