@@ -1929,6 +1929,23 @@ paths:
                                 before: { type: [number, 'null'], description: A day earlier. } }
                   warnings: { type: array, items: { type: string } }
         default: { $ref: '#/components/responses/Error' }
+  /api/ignored-objects:
+    parameters: [{ $ref: '#/components/parameters/tenant' }]
+    get:
+      tags: [operations]
+      summary: List the Kubernetes objects that nothing acts on
+      description: Operators see those of all tenants, and accounts with selectors see none.
+      x-access: reader
+      responses:
+        '200':
+          description: Each object has `kind`, `name`, `tenant` and `reason`.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [objects]
+                properties: { objects: { type: array, items: { $ref: '#/components/schemas/Labels' } } }
+        default: { $ref: '#/components/responses/Error' }
   /api/retention:
     parameters: [{ $ref: '#/components/parameters/tenant' }]
     get:

@@ -249,3 +249,4 @@ export {
 } from './write/tenant-limits.ts';
 export { type WritePlan, writePlan } from './write/write-plan.ts';
 export { type WriteAck, type WriteRequest, writeAck, writeRequest } from './write/write-stream.ts';
+export { type IgnoredObject, ignoredObjectFigures, ignoredObjectsOf } from './cluster/ignored-objects.ts';

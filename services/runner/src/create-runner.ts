@@ -17,6 +17,7 @@ import { Supervisor } from './manage/supervisor.ts';
 import { createRunnerMetrics, heartbeatFigures } from './metrics.ts';
 import type { RulesConfig } from './rules/config.ts';
 import { startRules } from './rules/start-rules.ts';
+import { checkObjects } from './sources/ignored-objects.ts';
 
 export interface RunnerDeps extends ServiceDeps, Pick<RunnerHost, 'querier'> {
   readonly config: RunnerConfig;
@@ -78,6 +79,7 @@ export async function createRunner(deps: RunnerDeps): Promise<Runner> {
     const { externalUrl = 'http://localhost:3200' } = deps.rules;
     const rules = opened.add('rules', startRules({ host, config: { ...deps.rules, externalUrl }, logger, metrics }));
     opened.add('dashboards', watchDashboards({ host, config: deps.dashboards, logger, metrics }));
+    const ignored = opened.add('object checks', checkObjects({ host, rules: deps.rules, metrics }));
     const service = actionService([handler, ...rules.handlers]);
     const guard = (open: Partial<FlightService>) => access.internalFlight(open);
     const port = await serveFlight(deps, opened, { role: 'runner', config, service, guard, graceMs: 1000 });
@@ -89,7 +91,7 @@ export async function createRunner(deps: RunnerDeps): Promise<Runner> {
     cluster.register({
       flight: { ...config, port },
       info: { serviceId, type: 'pipeline', role: 'runner', metadata: { ...ruleRunnerMetadata, alertmanagers } },
-      load: () => heartbeatFigures(supervisor.pipelines.values()),
+      load: () => ({ ...heartbeatFigures(supervisor.pipelines.values()), ...ignored.figures() }),
     });
     return { host, settingsApplied: applied.promise, close: () => opened.run() };
   } catch (error) {

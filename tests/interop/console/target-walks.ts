@@ -31,12 +31,17 @@ export async function manyTargets(tab: Tab, ports: ClusterPorts): Promise<void> 
       attributes: pairs.map(([key, stringValue]) => ({ key, value: { stringValue } })),
     });
   }
+  // This SignalDB has no Kubernetes API. tests/system/ignored-objects.long.test.ts tests the route.
+  const objects = Array.from({ length: 30 }, (_, i) => ({ kind: 'Probe', name: `shop/web-${i}`, reason: hostile }));
+  await page.route('**/api/ignored-objects*', (route) => route.fulfill({ json: { objects } }));
   await page.reload();
+  await tab.sees('Probe shop/web-0:');
   await tab.sees('5,000 targets, 2 down');
   const rows = page.getByRole('group', { name: 'Targets' }).getByRole('row');
   assert.match((await rows.nth(1).textContent())!, /^down.*web-4998/);
   assert.ok((await rows.count()) < 200, 'only the rows in sight are drawn');
   await tab.check('targets');
+  await page.unroute('**/api/ignored-objects*');
   await tab.click('option', /2 of 10 down/);
   await tab.sees('10 targets, 2 down');
   await page.getByLabel('Find targets').fill('web-4998');

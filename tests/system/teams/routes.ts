@@ -127,6 +127,7 @@ export const current = [
 export const testedApart = [
   '/loki/api/v1/tail',
   '/api/tables',
+  '/api/ignored-objects',
   '/api/sql/describe',
   '/api/silences',
   '/api/queries',

@@ -1,8 +1,9 @@
 // Sign-in, tenants, tables and the cluster's state as JSON, for the console and for scripts: openapi.yaml.
 
-import { type Access, type Account, admitRequest, credentialHeaders, isOperator } from '@signaldb/access';
+import { type Access, type Account, admitRequest, credentialHeaders, isOperator, selectorsOf } from '@signaldb/access';
 import { credentialsOf } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
+import { ignoredObjectsOf } from '@signaldb/protocol';
 import { retentionAction, storageAction, tenantsAction } from '@signaldb/protocol/admin-actions';
 import type { FastifyInstance } from 'fastify';
 import type { AdminOptions } from '../flight/admin-actions.ts';
@@ -94,6 +95,13 @@ function addCluster(api: FastifyInstance, { controlPlane, cluster, source }: Con
   api.get('/api/retention', async (request, reply) => ({
     tables: await askWriter(cluster, retentionAction, { tenant: singleTenant(request) }, reply),
   }));
+
+  // Selectors say nothing about objects, so an account that has some sees none.
+  api.get('/api/ignored-objects', permit('reader', 'filtered'), async (request) => {
+    const [account, tenant] = [accountOf(request), singleTenant(request)];
+    const all = selectorsOf(account, tenant) ? [] : ignoredObjectsOf(await controlPlane.listServices());
+    return { objects: all.filter((object) => isOperator(account) || object.tenant === tenant) };
+  });
 
   const forOperators = permit('operator', 'denied');
   api.get('/api/cluster', forOperators, async () =>

@@ -1,6 +1,6 @@
 import type { ControlPlane } from '@signaldb/cluster';
 import { type Catalog, summarizeTables, type TableSummary } from '@signaldb/iceberg';
-import { emptyClusterState, versionMetadata } from '@signaldb/protocol';
+import { emptyClusterState, ignoredObjectsOf, versionMetadata } from '@signaldb/protocol';
 import { summariseLogs } from '../log-summary.ts';
 import { componentsOf } from './components.ts';
 import {
@@ -48,6 +48,7 @@ export async function servicesStatus(plane: ControlPlane) {
   const flow: DataFlow = { components: componentsOf(state.services, statuses), connections };
   const heartbeats = new Map(statuses.map((status) => [status.serviceId, status]));
   const figure = (serviceId: string, name: string) => heartbeats.get(serviceId)?.metrics[name] ?? null;
+  const ignoredObjects = ignoredObjectsOf(statuses);
   return {
     services: state.services.map(({ serviceId, role, metadata, healthy, location }) => ({
       serviceId,
@@ -92,6 +93,7 @@ export async function servicesStatus(plane: ControlPlane) {
         ),
     ],
     advice: adviceOf(flow),
+    ...(ignoredObjects.length > 0 && { ignoredObjects }),
   };
 }
 

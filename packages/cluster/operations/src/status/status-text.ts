@@ -87,6 +87,15 @@ export function statusText(status: ClusterStatus): string {
       ['COMPONENT', 'ADVICE'],
       status.advice.map(({ component, message }) => [component, message]),
     ),
+    ...(status.ignoredObjects
+      ? [
+          section(
+            'Kubernetes objects that nothing acts on',
+            ['KIND', 'OBJECT', 'REASON'],
+            status.ignoredObjects.map(({ kind, name, reason }) => [kind, name, reason]),
+          ),
+        ]
+      : []),
   ].join('\n');
 }
 

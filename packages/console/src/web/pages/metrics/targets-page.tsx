@@ -66,10 +66,28 @@ export function TargetsPage() {
       {({ jobs, warnings }) => (
         <>
           <Warnings texts={warnings} />
+          <IgnoredObjects />
           {jobs.length > 0 ? <Targets jobs={jobs} /> : <NoTargets />}
         </>
       )}
     </Loaded>
+  );
+}
+
+function IgnoredObjects() {
+  type Response = { objects: Record<'kind' | 'name' | 'reason', string>[] };
+  const { data, error } = useLoad((signal) => getJson<Response>('api/ignored-objects', {}, signal), [], {
+    everyMs: refreshMs,
+  });
+  if (error) return <Warnings texts={[`Ignored Kubernetes objects can't be listed: ${error}`]} />;
+  if (!data?.objects.length) return null;
+  return (
+    <Panel title="Kubernetes objects that nothing acts on">
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard has to scroll it */}
+      <div class="notices" tabIndex={0}>
+        <Warnings texts={data.objects.map(({ kind, name, reason }) => `${kind} ${name}: ${reason}`)} />
+      </div>
+    </Panel>
   );
 }
 
