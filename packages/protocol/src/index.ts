@@ -29,6 +29,7 @@ export {
   serviceInfo,
 } from './cluster/control-plane.ts';
 export * as wire from './cluster/control-plane-wire.ts';
+export { type IgnoredObject, ignoredObjectFigures, ignoredObjectsOf } from './cluster/ignored-objects.ts';
 export { versionConflict, versionMetadata } from './cluster/service-version.ts';
 export {
   type AnnotationSearch,
@@ -249,4 +250,3 @@ export {
 } from './write/tenant-limits.ts';
 export { type WritePlan, writePlan } from './write/write-plan.ts';
 export { type WriteAck, type WriteRequest, writeAck, writeRequest } from './write/write-stream.ts';
-export { type IgnoredObject, ignoredObjectFigures, ignoredObjectsOf } from './cluster/ignored-objects.ts';
