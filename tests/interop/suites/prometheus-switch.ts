@@ -1,7 +1,7 @@
 import { deepStrictEqual, equal, match, rejects } from 'node:assert/strict';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
-import { createServer } from 'node:http';
+import { createServer, request as forward } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { connectPrometheus, prometheusClientOf } from '../../system/prometheus-client.ts';
@@ -37,6 +37,15 @@ function createTarget() {
       '/backup': ['backups_total 1'],
     }[request.url!]!;
     response.setHeader('content-type', 'text/plain; version=0.0.4').end(`${lines.join('\n')}\n`);
+  }).listen(0, '127.0.0.1');
+}
+
+/** Passes writes on to a tenant. Debian's Prometheus doesn't send the `headers` of its `remote_write`. */
+function createTenantProxy(url: string, tenant: string) {
+  return createServer((request, response) => {
+    const options = { method: 'POST', headers: { ...request.headers, 'x-scope-orgid': tenant } };
+    const sent = forward(url, options, (result) => result.pipe(response.writeHead(result.statusCode!)));
+    request.pipe(sent).on('error', () => response.destroy());
   }).listen(0, '127.0.0.1');
 }
 
@@ -100,7 +109,10 @@ export async function run(context: SuiteContext): Promise<void> {
       regex,
       action: 'drop',
     }));
-    const partial = { ...write, headers: { 'x-scope-orgid': 'part' }, write_relabel_configs: drops };
+    await using proxy = createTenantProxy(write.url, 'part');
+    await once(proxy, 'listening');
+    const proxyUrl = `http://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    const partial = { ...write, url: proxyUrl, write_relabel_configs: drops };
     const federation = {
       ...{ job_name: 'federate', scrape_interval: '1s', honor_labels: true, metrics_path: '/prometheus/federate' },
       params: { 'match[]': ['carts', '{job="shop"}', '{job="once"}'] },
