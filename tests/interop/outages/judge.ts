@@ -50,8 +50,12 @@ export function judge(receiver: Receiver, periods: readonly Period[], readings: 
     delaysMs.set(name, Math.max(delaysMs.get(name)!, delayMs));
     if (delayMs > delayMsMax + (addsLease ? leaseMs : 0)) violations.push(`${name}: ${page} came after ${delayMs} ms`);
   }
+  // At the end, SignalDB may have paged for faults that Prometheus is about to.
+  const idOf = (page: string) => Number(page.split(' ')[1] ?? -1);
+  const lastId = Math.max(...[...wanted.keys()].map(idOf));
+  const isAhead = (page: string) => idOf(page) > lastId - 3;
   for (const [page, atMs] of got)
-    if (atMs <= endMs && !wanted.has(page) && !page.startsWith('SignalDB'))
+    if (!isAhead(page) && !wanted.has(page) && !page.startsWith('SignalDB'))
       violations.push(`${periods.findLast(({ fromMs }) => fromMs <= atMs)!.name}: ${page} is a false page`);
   if (pagesOf(receiver, undefined, 'resolved').has('Lasting')) violations.push('Lasting was resolved');
   const alarmsMs = receiver.requests

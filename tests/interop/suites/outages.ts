@@ -93,6 +93,7 @@ async function violationsOf(processes: 'one' | 'five', programs: Programs, { log
       for (let i = 0; i < 45 && (i < 15 || [...pagesOf(receiver, 'prometheus')].some(isMissing)); i++)
         await sleep(1000);
     }
+    for (const line of prometheus.output.split('\n')) if (/level=error/i.test(line)) log(`Prometheus: ${line}`);
   });
   const { violations, delaysMs, pages } = judge(receiver, periods, readings, endMs);
   const layout = processes === 'one' ? 'one process' : 'cluster';
