@@ -40,6 +40,8 @@ const prometheusConfig = (target: string, ingress: string, alertmanager: string,
   remote_write: [
     {
       url: `${ingress}/api/v1/write`,
+      // Prometheus drops its queue if it changes the number of shards while its writes fail.
+      queue_config: { min_shards: 2, max_shards: 2 },
       write_relabel_configs: [{ source_labels: ['__name__'], regex: 'ALERTS.*|id:.*', action: 'drop' }],
     },
   ],

@@ -237,8 +237,9 @@ export class SignalWatermark {
     if (nowMs - returnedMs < settleMs) return false;
     const lossy = awaited.filter((one) => lacksRows(stall, one, this.#traits.lossBelowShare, one.lagMs));
     const missing = awaited.filter((one) => isOverdue(one, nowMs) && !returned.includes(one));
-    // If the only sender has paused while SignalDB worked, that is a real absence.
-    const isPause = !this.#isOutage && (this.#traits.mayPause || awaited.length === 1);
+    // If the only sender returns without any backlog, and SignalDB has worked, that was a real absence.
+    const hasNoBacklog = (one: Sender): boolean => lacksRows(stall, one, 1.5, returnedMs - sinceMs);
+    const isPause = !this.#isOutage && (this.#traits.mayPause || (awaited.length === 1 && awaited.every(hasNoBacklog)));
     if (awaited.length === 0) this.state.holes.push({ sinceMs, untilMs: nowMs });
     else if (!isPause && lossy.length + missing.length > 0)
       this.state.holes.push({ sinceMs, untilMs: nowMs + settleMs });

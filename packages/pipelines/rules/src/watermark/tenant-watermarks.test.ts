@@ -140,6 +140,12 @@ test.each<[string, Sender[], Faults, string]>([
   ],
   ['a minority delivers its backlog later', [cutOff, {}, {}], {}, 'late 295-400'],
   ['a minority pauses', [{ ...cutOff, drops: true }, {}, {}], {}, ''],
+  [
+    'the only sender loses half of its backlog',
+    [dies, { ...cutOff, id: 0, lives: [350, 1000] }],
+    {},
+    'wait 301-420, hole 300-440',
+  ],
   ['all senders die', [dies, dies], {}, 'wait 301-600, hole 300-600'],
   ['all senders die, with a lower bound', [dies], { waitMsMax: 60_000 }, 'wait 301-360, hole 300-360'],
   ['SignalDB is down, and the sender returns at once', [{}], down, ''],
