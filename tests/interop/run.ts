@@ -1,6 +1,7 @@
 // Runs the interoperability suites one after another: `npm run test:interop [-- suite…]`. Every file in suites/ is one.
 // `--quick` selects those that every change has to pass, in their short forms, and `--slow` the others.
-// `--list` only prints the names. The variable SKIP_SUITE names one to leave out.
+// `--short` runs the short forms of the named ones, and `--list` only prints the names. The variable SKIP_SUITE lists
+// those to leave out, with commas.
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readdir } from 'node:fs/promises';
@@ -40,7 +41,7 @@ const errors = new Map<string, string>();
 async function runSuite({ name }: Suite): Promise<void> {
   const began = performance.now();
   console.log(`${name} …`);
-  const flags = process.argv.includes('--quick') ? ['--short'] : [];
+  const flags = process.argv.includes('--quick') || process.argv.includes('--short') ? ['--short'] : [];
   const child = fork(join(import.meta.dirname, 'run-suite.ts'), [name, ...flags]);
   child.on('message', (error) => errors.set(name, String(error)));
   const [code, signal] = await once(child, 'close');
@@ -52,7 +53,7 @@ async function runSuite({ name }: Suite): Promise<void> {
 const suites = await loadSuites();
 const quickSuites = suites.map(({ name }) => name).filter((name) => !releaseSuites.includes(name));
 const groups: Record<string, string[]> = { '--quick': quickSuites, '--slow': releaseSuites };
-const args = process.argv.slice(2).filter((arg) => arg !== '--list');
+const args = process.argv.slice(2).filter((arg) => arg !== '--list' && arg !== '--short');
 const wanted = args.flatMap((name) => groups[name] ?? [name]);
 const unknown = wanted.filter((name) => !suites.some((suite) => suite.name === name));
 if (unknown.length > 0) {
@@ -60,7 +61,7 @@ if (unknown.length > 0) {
   process.exit(2);
 }
 const chosen = suites.filter(
-  ({ name }) => (wanted.length === 0 || wanted.includes(name)) && name !== process.env.SKIP_SUITE,
+  ({ name }) => (wanted.length === 0 || wanted.includes(name)) && !process.env.SKIP_SUITE?.split(',').includes(name),
 );
 if (process.argv.includes('--list')) {
   console.log(chosen.map(({ name }) => name).join('\n'));

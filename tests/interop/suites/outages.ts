@@ -11,7 +11,7 @@ import { minioProgram } from '../conda-tool.ts';
 import { judge, type Period, pagesOf, type Reading } from '../outages/judge.ts';
 import { situationsOf, startIngress } from '../outages/situations.ts';
 import { ruleFile, startTarget } from '../outages/workload.ts';
-import { alertmanagerProgram, prometheus3 } from '../peers.ts';
+import { alertmanagerProgram, debianProgram, prometheus3 } from '../peers.ts';
 import { withPrometheus } from '../prometheus/servers.ts';
 import type { SuiteContext } from '../suite.ts';
 
@@ -108,7 +108,8 @@ async function violationsOf(processes: 'one' | 'five', programs: Programs, { log
 
 export async function run(context: SuiteContext): Promise<void> {
   const programs = {
-    prometheus: await prometheus3(context),
+    // The short form runs before CI has built Prometheus 3.
+    prometheus: await (context.isShort ? debianProgram(context, 'prometheus', 'prometheus') : prometheus3(context)),
     alertmanager: await alertmanagerProgram(context),
     minio: await minioProgram(context.cacheDir, context.log),
   };
