@@ -150,13 +150,19 @@ export class ChunkColumn implements Column {
   }
 }
 
+/** A sound column may exceed the memory, or the limit of its strings. */
+const isTooLarge = ({ message }: Error): boolean => /allocat|a column has more than/.test(message);
+
 /** Adds the column and its file to an error. A read beyond the end of a damaged page is reported the same way. */
 export const errorInColumn = (
   { leaf, uri }: { readonly leaf: SchemaLeaf; readonly uri?: string | undefined },
   error: unknown,
 ): unknown =>
   error instanceof ParquetError || error instanceof ThriftError || error instanceof RangeError
-    ? errorInFile(uri, new ParquetError(`column ${leaf.names.join('.')}: ${error.message}`))
+    ? errorInFile(
+        isTooLarge(error) ? undefined : uri,
+        new ParquetError(`column ${leaf.names.join('.')}: ${error.message}`),
+      )
     : error;
 
 const sizeOf = ({ bytes }: ChunkPages): number => bytes.reduce((sum, { length }) => sum + length, 0);

@@ -16,13 +16,14 @@ import {
 } from '@signaldb/iceberg';
 import { registeredMetadata } from '@signaldb/iceberg-catalog';
 import type { ObjectStore } from '@signaldb/object-store';
-import { type SignalTable, signalTableOf, userTableProperty } from '@signaldb/tables';
+import { retentionHoldProperty, type SignalTable, signalTableOf, userTableProperty } from '@signaldb/tables';
 
 /**
  * Wraps a catalog for other engines, so that SignalDB can always store spans, logs and metrics, and find them. It refuses
  *
  * - changes to the fixed columns of the signals' tables, because SignalDB would add these columns again, empty;
- * - tables that have the name of a signal's table but can't take its rows, and views with such a name.
+ * - tables that have the name of a signal's table but can't take its rows, and views with such a name;
+ * - the property that suspends the operator's retention.
  *
  * Throws ValidationException.
  */
@@ -33,6 +34,7 @@ export function guardSignals(catalog: Catalog, store: ObjectStore): Catalog {
     return signal && !(await catalog.tableExists(namespace, name)) ? signal : undefined;
   };
   async function checkCommit(namespace: string, name: string, request: CommitRequest): Promise<void> {
+    for (const update of request.updates) if (update.action === 'set-properties') checkNoHold(update.updates);
     const signal = signalTableOf(name);
     if (!signal) return;
     const isNew = request.requirements.some(({ type }) => type === 'assert-create');
@@ -48,6 +50,7 @@ export function guardSignals(catalog: Catalog, store: ObjectStore): Catalog {
   return {
     ...catalog,
     async createTable(namespace, request) {
+      checkNoHold(request.properties);
       const signal = await signalWithout(namespace, request.name);
       if (signal) checkFit(signal, checkNewTable(request));
       return catalog.createTable(namespace, request);
@@ -132,6 +135,14 @@ const outline = (column: NestedField): string =>
   [...walkFields({ type: 'struct', fields: [column] })]
     .map(({ id, path, type }) => JSON.stringify([id, path, typeof type === 'string' ? type : type.type]))
     .join();
+
+function checkNoHold(properties: Readonly<Record<string, string>> | undefined): void {
+  if (properties?.[retentionHoldProperty] !== undefined)
+    throw new CatalogError(
+      'ValidationException',
+      `Only a restore sets the property ${retentionHoldProperty}: leave it out`,
+    );
+}
 
 function checkViewName(name: string): void {
   if (signalTableOf(name))

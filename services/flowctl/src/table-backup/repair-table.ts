@@ -2,7 +2,7 @@
 import { noteDamagedFiles, serializeTableMetadata } from '@signaldb/iceberg';
 import { isNotFound } from '@signaldb/object-store';
 import { DamagedFileError } from '@signaldb/parquet';
-import type { BackupTable } from './backup-index.ts';
+import { type BackupIndex, type BackupTable, tableIn, tablesOf } from './backup-index.ts';
 import { folderOf, originalKeyOf, readChecksums, readMetadata } from './backup-layout.ts';
 import { type Findings, findDamage } from './find-damage.ts';
 import { digestOf } from './inventory.ts';
@@ -13,12 +13,14 @@ import { checkFile, inParallel, isSound, type SnapshotFile } from './snapshot-fi
 
 /**
  * Verifies and repairs a table, and returns the damage that is left. Throws ObjectStoreError, CatalogError.
- * @param sources the table in each backup that has it, the newest first
+ * @param indexes the backups, the newest first
+ * @param formerTenant the table's tenant in them
  */
 export async function repairTable(
   stores: RestoreStores,
   { tenant, name }: Omit<PinnedTable, 'metadata'>,
-  sources: readonly BackupTable[],
+  indexes: readonly BackupIndex[],
+  formerTenant = tenant,
 ): Promise<DamagedFileError[]> {
   const { catalog, store, backup, signal, print } = stores;
   const { metadata, 'metadata-location': location } = await catalog.loadTable(tenant, name);
@@ -29,9 +31,14 @@ export async function repairTable(
   });
   await using _pin = await pinSnapshots(stores, [{ tenant, name, metadata }]);
   const folder = store.keyOf(metadata.location);
+  // A renamed table keeps its directory, and a restored one its name.
+  const sources = indexes.flatMap(
+    (index) => tablesOf(index).find((one) => folderOf(one) === folder) ?? tableIn(index, formerTenant, name) ?? [],
+  );
   function keyIn(source: BackupTable, { key, sharedKey, isRewritten }: SnapshotFile): string {
     if (isRewritten) return originalKeyOf(source.metadataKey, store.uri(key));
-    return key.startsWith(`${folder}/`) ? folderOf(source) + sharedKey.slice(folder.length) : sharedKey;
+    const copy = source.checksumsKey ? sharedKey : key; // Version 0.5 kept all names.
+    return key.startsWith(`${folder}/`) ? folderOf(source) + copy.slice(folder.length) : copy;
   }
   const [newest] = sources;
   const recorded = await readChecksums(backup, newest, print);

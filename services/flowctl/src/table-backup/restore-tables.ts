@@ -107,8 +107,7 @@ async function restoreTenant(
   for (const name of kept) {
     await attempt(name, async () => {
       const table = tableIn(index, source, name);
-      const sources = indexes.flatMap((one) => tableIn(one, source, name) ?? []);
-      const [damage] = table ? await repairTable(options, { tenant: into, name }, sources) : [];
+      const [damage] = table ? await repairTable(options, { tenant: into, name }, indexes, source) : [];
       if (!table || !damage) return 'is there already';
       if (!replace) throw new Error(`${damage.message}; restore the whole table with --replace`);
       tables.push(table);

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { damagedFilesOf, planFiles } from '@signaldb/iceberg';
 import { createLocalStore } from '@signaldb/object-store';
 import { holdOf } from '@signaldb/tables';
+import { guardSignals } from '../catalog/guard-signals.ts';
 import { type BackupSite, damage, faults, keysIn, openBackupSite } from '../testing/backup-site.ts';
 import { Progress } from './progress.ts';
 
@@ -62,6 +63,15 @@ it('a backup finds changes in a file without checksums, on either side', async (
   await expect(site.backup()).rejects.toThrow('differs from its copy');
 });
 
+it('repairs a table that was renamed since the backup', async () => {
+  const uri = await site.addFile('acme', 'orders', 'a');
+  await site.backup();
+  await site.catalog.renameTable({ namespace: 'acme', name: 'orders' }, { namespace: 'acme', name: 'sales' });
+  await damage(site.store, site.store.keyOf(uri), 'lost');
+  await site.repair();
+  expect(await site.files('acme', 'sales')).toEqual(['a']);
+});
+
 it('discards only damaged files, and only with a confirmation', async () => {
   await site.addFile('acme', 'orders', 'a');
   await damage(site.store, site.store.keyOf(await site.addFile('acme', 'orders', 'b')), 'flipped');
@@ -77,6 +87,9 @@ it('retention spares a copy for good, and a table in its own tenant for a week',
   for (const into of ['acme', 'copy']) await site.restore({ into, now: () => 0 });
   expect(holdOf(await propertiesOf('acme'), 0)).toEqual({ bytes, untilMs: 7 * 86_400_000 });
   expect(holdOf(await propertiesOf('copy'), 0)).toEqual({ bytes, untilMs: Infinity });
+  const updates = [{ action: 'set-properties' as const, updates: await propertiesOf('copy') }];
+  const setting = guardSignals(site.catalog, site.store).commitTable('acme', 'orders', { requirements: [], updates });
+  await expect(setting).rejects.toThrow('Only a restore sets');
 });
 
 it('prints its progress every few seconds', async () => {

@@ -87,8 +87,7 @@ export async function repairTables(options: RestoreTablesOptions): Promise<void>
   const remedy =
     'No backup has a sound copy of these files. Go back to the backup with --replace, or give up their rows with "signaldb tables verify --discard"';
   await checkEach(options, await liveTables(options), remedy, async (table, report) => {
-    const sources = indexes.flatMap((index) => tableIn(index, table.tenant, table.name) ?? []);
-    const left = await repairTable(options, table, sources);
+    const left = await repairTable(options, table, indexes);
     for (const { message } of left) report(message);
     if (left.length === 0) print(`${table.tenant}.${table.name}: all files are readable`);
   });

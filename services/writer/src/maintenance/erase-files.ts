@@ -21,7 +21,8 @@ interface Erasure {
   readonly onProgress?: (progress: { step: 'files'; checked: number; files: number; rows: number }) => void;
 }
 
-const fetchesAtOnce = 16;
+/** The number of files whose columns are fetched at the same time. */
+export const fetchesAtOnce = 16;
 
 /** An erasure's condition as SQL over the stored columns. */
 export function conditionOnFiles(where: string, { state }: MaintainedTable): string {

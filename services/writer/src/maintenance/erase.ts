@@ -2,6 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { currentSchema, expireSnapshots, listFiles, mayDeleteFiles, takesRows } from '@signaldb/iceberg';
+import { Turns } from '@signaldb/runtime/async';
 import { backupTagPrefix, nameBeforeReplacement, tagEndMs } from '@signaldb/tables';
 import { openDataFile } from '../files/foreign-files.ts';
 import { ScratchFiles } from '../files/scratch-files.ts';
@@ -10,7 +11,7 @@ import { commitTo, type MaintainedTable, maintainedTable } from '../table/mainta
 import type { MaintenanceContext } from '../writer-context.ts';
 import { purgeBundles } from './bundles/update-bundles.ts';
 import { countIn, countRowsOf } from './count-rows.ts';
-import { conditionOnFiles, FileEraser } from './erase-files.ts';
+import { conditionOnFiles, FileEraser, fetchesAtOnce } from './erase-files.ts';
 import type { EraseScope } from './erase-scope.ts';
 import { expectManifests } from './missing-manifests.ts';
 import { findOrphans } from './orphans.ts';
@@ -118,8 +119,15 @@ async function replacedRows(
   async function hasRows(other: string): Promise<boolean> {
     const table = maintainedTable(context, tenant, other, await catalog.loadTable(tenant, other));
     const condition = conditionOnFiles(where, table);
-    for (const listed of (await listFiles(table.state.metadata, reader, [])).data)
-      if ((await countRowsOf(context, table, listed, condition)) > 0) return true;
+    const { data } = await listFiles(table.state.metadata, reader, []);
+    const turns = new Turns();
+    for (let first = 0; first < data.length; first += fetchesAtOnce) {
+      const counts = data
+        .slice(first, first + fetchesAtOnce)
+        .map((one) => countRowsOf(context, table, one, condition, turns));
+      if ((await Promise.allSettled(counts)).some((count) => count.status === 'rejected' || count.value > 0))
+        return true;
+    }
     return false;
   }
   const left: string[] = [];

@@ -139,4 +139,6 @@ it('neither compaction nor erase rewrites a damaged file, and the other files ar
   expect([files.length, files.includes(path!)]).toEqual([2, true]);
   expect(damagedFilesOf((await metadataOf()).properties)).toEqual([`file://${path}`]);
   await expect(erase('a')).rejects.toThrow(`${path} is damaged`);
+  await maintain({ retention: '*=1h' });
+  expect(damagedFilesOf((await metadataOf()).properties)).toEqual([]);
 });

@@ -4,6 +4,8 @@ import type { TableMetadata } from '@signaldb/iceberg';
 import {
   currentSnapshot,
   type DataFile,
+  damagedFilesOf,
+  noteDamagedFiles,
   planFiles,
   planManifests,
   removeFiles,
@@ -128,4 +130,7 @@ export async function removeExpired(
   const [rows, bytes] = [totalRows(removed), totalBytes(removed)];
   context.metrics.expired(name, rows, bytes);
   context.logger.info({ tenant, table: name, files: removed.length, rows, bytes }, 'removed rows beyond the retention');
+  const noted = damagedFilesOf(table.state.metadata.properties);
+  const left = noted.filter((uri) => !removed.some((file) => file['file-path'] === uri));
+  if (left.length < noted.length) await noteDamagedFiles(context.catalog, table, left, { areAll: true });
 }

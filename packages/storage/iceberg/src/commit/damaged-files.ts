@@ -16,7 +16,7 @@ export const damagedFilesOf = (properties: Properties): string[] =>
 
 /**
  * Notes some damaged files of a table. It commits only if that changes the notes. Throws CatalogError.
- * @param areAll whether all other files were verified, so that their notes are removed
+ * @param areAll whether the notes of all other files are removed
  */
 export async function noteDamagedFiles(
   catalog: Pick<Catalog, 'loadTable' | 'commitTable'>,

@@ -11,8 +11,8 @@ import { chunkStart } from './concat.ts';
 import { openDiskFile } from './disk-file.ts';
 
 const readBytes = 1 << 20;
-/** Other writers put statistics into the header of a page. */
-const headerBytesMax = 64 << 10;
+/** A page's header is longer only if another writer has put long values into its statistics. */
+const headerGuessBytes = 1024;
 
 /** The CRC-32 of a file's bytes before `end`. */
 export async function checksumOfFile(file: ByteReader, end = file.size): Promise<number> {
@@ -27,6 +27,8 @@ export async function checksumOfFile(file: ByteReader, end = file.size): Promise
  * decompressed instead. Throws ParquetError.
  */
 export async function verifyFile(file: ByteReader): Promise<boolean> {
+  const isEncrypted = Buffer.from(await file.read(Math.max(0, file.size - 4), file.size)).toString() === 'PARE';
+  if (isEncrypted) return false;
   const { start, checksums } = await readFooterBytes(file);
   if (checksums && checksums.content !== (await checksumOfFile(file, start - fileChecksumBytes)))
     throw new ParquetError('its content has a wrong checksum');
@@ -89,7 +91,8 @@ async function verifyForeign(pages: AsyncIterable<PlacedPage>): Promise<void> {
 async function* pagesOf(chunk: ColumnMetaData, read: ByteReader['read']): AsyncIterable<PlacedPage> {
   const chunkEnd = chunkStart(chunk) + chunk.total_compressed_size;
   for (let at = chunkStart(chunk); at < chunkEnd; ) {
-    const { value: header, end } = readThrift(pageHeaderType, await read(at, Math.min(chunkEnd, at + headerBytesMax)));
+    const headerBefore = async (limit: number) => readThrift(pageHeaderType, await read(at, Math.min(chunkEnd, limit)));
+    const { value: header, end } = await headerBefore(at + headerGuessBytes).catch(() => headerBefore(chunkEnd));
     const start = at + end;
     at = start + header.compressed_page_size;
     yield { header, body: await read(start, at) };
