@@ -1,10 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { afterEach, beforeEach, expect, it } from '@jest/globals';
+import { afterAll, afterEach, beforeEach, expect, it } from '@jest/globals';
 import { appendFiles, currentSchema, newTableRequest } from '@signaldb/iceberg';
 import { callAction, findCopy } from '@signaldb/protocol';
 import { purgeAction } from '@signaldb/protocol/admin-actions';
 import { until } from '@signaldb/runtime/testing/until';
 import { newTableOf, signalTableOf } from '@signaldb/tables';
+import { askHotFiles, openStream, spansOf } from '../testing/acceptor.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
 import { hourMs } from './recent-objects.ts';
 
@@ -12,7 +13,10 @@ let harness: Harness;
 beforeEach(async () => {
   harness = await openHarness({ hasCopies: true, now: Date.now });
 });
-afterEach(() => harness.close());
+// A writer waits for a moment when it stops.
+const closing: Promise<void>[] = [];
+afterEach(() => void closing.push(harness.close()));
+afterAll(() => Promise.all(closing));
 
 interface SpanFile {
   readonly hoursAgo: number;
@@ -83,4 +87,18 @@ it('fetches copies after a start, and purges those that have left a tenant’s t
   await harness.catalog.dropTable('a', 'traces');
   await writer.purge('a');
   expect(await writer.copied(keys)).toEqual([false, true]);
+});
+
+it.each(['refuse', 'full'] as const)('lists the first rows of a table that can’t be created: %s', async (fault) => {
+  const { client, writer } = await harness.start();
+  await writer.maintain();
+  harness.store.fail(fault);
+  const stream = openStream(client, { logId: 'a', epoch: 1 });
+  stream.send(spansOf([1]));
+  stream.through(1);
+  const listed = await askHotFiles(client, { tables: ['traces'], logs: { a: { epoch: 1, lsn: 1 } } });
+  expect(listed).toMatchObject({ missing: [], files: [{ lastLsn: 1 }] });
+  harness.store.heal();
+  await stream.acknowledged(1);
+  expect(await harness.files('default', 'traces')).toHaveLength(1);
 });

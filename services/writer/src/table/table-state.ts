@@ -181,12 +181,19 @@ export class TableState {
         return this.#create(rows);
       });
     } catch (error) {
-      // A table can't be created without the object store, but queries need its rows. The commit creates it.
-      const canWait = this.signal && this.#deps.store.health && (!this.isOpen || this.#source === 'expected');
-      if (!canWait || !isStoreFailure(error)) throw error;
-      if (!this.isOpen) this.update({ metadata: checkNewTable(creationRequest(this.name, rows.batch.schema, 0)) });
-      this.#source = 'expected';
+      if (!isStoreFailure(error)) throw error;
+      this.#postponeCreation(error, 0);
     }
+  }
+
+  /**
+   * A signal's table can't be created while a remote store fails, but queries need its rows. So its first commit creates
+   * it. For other tables, this throws the failure.
+   */
+  #postponeCreation(failure: unknown, droppedMs: number): void {
+    if (!this.signal || !this.#deps.store.health || (this.isOpen && this.#source !== 'expected')) throw failure;
+    if (!this.isOpen) this.update({ metadata: checkNewTable(creationRequest(this.name, new Schema(), droppedMs)) });
+    this.#source = 'expected';
   }
 
   /**
@@ -270,7 +277,13 @@ export class TableState {
   async #create(rows: ReceivedRows): Promise<void> {
     const droppedMs = await this.#lastDropMs();
     if (!rowsAcceptedAfter(droppedMs, rows)) throw new TableGoneError(this.ns, this.name, droppedMs);
-    this.update(await this.#createWith(rows.batch.schema, droppedMs));
+    try {
+      this.update(await this.#createWith(rows.batch.schema, droppedMs));
+    } catch (error) {
+      // The store may be full, or reject only writes.
+      if (this.isOpen || !isCatalogError(error, 'ServiceUnavailableException')) throw error;
+      this.#postponeCreation(error, droppedMs);
+    }
   }
 
   #lastDropMs(): Promise<number> {
