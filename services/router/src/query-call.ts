@@ -36,7 +36,6 @@ export const partialHeader = (reasons: readonly string[]): [name: string, value:
   'x-signaldb-partial',
   reasons
     .join('; ')
-    .replaceAll('’', "'")
     .replace(/[^\x20-\x7e]/g, '?')
     .slice(0, partialCharsMax),
 ];

@@ -69,7 +69,8 @@ export async function request(path: string, params: Params, options: RequestOpti
     throw signal?.aborted ? error : new Error('SignalDB does not answer. Check that it is running, and try again.');
   });
   const reason = response.headers.get('x-signaldb-partial');
-  if (reason) reasons?.push(reason);
+  // A header has only ASCII, so an apostrophe arrives as a question mark.
+  if (reason) reasons?.push(reason.replace(/\b\?(?=[st] )/g, '’'));
   if (response.ok) return response;
   if (response.status === 401 && session?.account) showSignIn();
   throw new Error(await messageOf(response), { cause: response.status });
