@@ -100,7 +100,7 @@ it('serves the last hour in one process that restarts while the store rejects co
   const earlier = Date.now() - hourMs / 2;
   for (const times of [[...oldTimes, earlier], [earlier + 1], [Date.now()]]) await send(times).then(committed);
   // The copies are lost, and fetched again.
-  await restart('signaldb', 'writer/copies');
+  await restart('signaldb', 'writer/store-copies');
   await cluster.ready();
   await firstAnswer(async () =>
     expect(cluster.process('signaldb').output).toMatch(/bytes\W+[1-9]\d{5}.*isStoreFailing/),

@@ -108,7 +108,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
     new RecentCopies({
       store: deps.store,
       catalog,
-      dir: join(dataDir, 'copies'),
+      dir: join(dataDir, 'store-copies'),
       bytesMax: () => config.hotBytesMax - disk.used,
       otherWriters: new WriterCopies(() =>
         writers()

@@ -1,5 +1,5 @@
 import type { FlightClient } from '@signaldb/flight';
-import { callAction, fetchCopy, findCopy } from '@signaldb/protocol';
+import { callAction, fetchCopy, findCopy, setAsideNoteKey } from '@signaldb/protocol';
 import { Cache } from '@signaldb/runtime/cache';
 
 type Writer = Pick<FlightClient, 'doAction'>;
@@ -28,6 +28,13 @@ export class WriterCopies {
   find(key: string): Promise<WriterCopy | undefined> {
     const ask = async () => Promise.any(this.#writers().map((writer) => copyAt(writer, key)));
     return this.#found.load(key, ask).catch(() => undefined);
+  }
+
+  /** Whether any writer knows of rows that are set aside. Undefined if none that responds has ever listed them. */
+  async hasSetAside(): Promise<boolean | undefined> {
+    const notes = await Promise.allSettled(this.#writers().map((writer) => copyAt(writer, setAsideNoteKey)));
+    const sizes = notes.flatMap((note) => (note.status === 'fulfilled' ? note.value.size : []));
+    return sizes.length === 0 ? undefined : sizes.some((size) => size > 0);
   }
 }
 

@@ -11,6 +11,7 @@ it('counts every fallback, and logs the first of each kind', async () => {
   onFallback('division_failed', 'c');
   expect(warn.mock.calls.map(([fields]) => fields)).toEqual([{ cause: 'a' }, { cause: 'c' }]);
   expect(String(await metrics.text()).match(/\{reason.*/g)).toEqual([
+    '{reason="side_file_unavailable"} 0',
     '{reason="side_file_damaged"} 2',
     '{reason="range_cache_failed"} 0',
     '{reason="division_failed"} 1',

@@ -32,7 +32,7 @@ export async function keepMetadataCopies(
   if (!store.health) return { store, close() {} };
   const copies = new LocalCopies({
     store,
-    dir: join(dataDir, 'copies'),
+    dir: join(dataDir, 'store-copies'),
     bytesMax: () => bytesMax,
     priorityOf: (key) => (key.includes('/metadata/') ? 0 : undefined),
     onError: (err) => logger.warn({ err }, 'the copies of table metadata cannot be updated'),

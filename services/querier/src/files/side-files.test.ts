@@ -43,7 +43,7 @@ it.each<[string, string, (files: SideFiles, key: string) => Promise<unknown>]>([
   'finds a %s that compaction adds later, keeps it, and does without a damaged or unavailable one',
   async (_, suffix, read) => {
     let nowMs = 0;
-    const origins = { store } as FileOrigins;
+    const origins = { store: store as FileOrigins['store'] } as FileOrigins;
     const caches = createCaches({ part: () => 10_000 });
     const reports: string[] = [];
     const onFallback = (...report: string[]) => void reports.push(report.join(' '));
@@ -72,7 +72,7 @@ it.each<[string, string, (files: SideFiles, key: string) => Promise<unknown>]>([
 );
 
 it('uses the side files of an imported file only if they have its stamp', async () => {
-  const origins = { store } as FileOrigins;
+  const origins = { store: store as FileOrigins['store'] } as FileOrigins;
   const caches = createCaches({ part: () => 10_000 });
   const files = new SideFiles({ origins, caches });
   const get = (stamp: string) => files.get({ source: { ...fileOf('import.parquet').source, stamp } }, kind);

@@ -1,5 +1,4 @@
 import { createManifestReader } from '@signaldb/iceberg';
-import { setAsideNoteKey } from '@signaldb/protocol';
 import { orAfter, succeeds } from '@signaldb/runtime/async';
 import { SetAsideFiles } from '@signaldb/tables/set-aside';
 import { askLogs, type TailRequest } from '../barrier/ask-logs.ts';
@@ -43,7 +42,7 @@ export function createTableReader(deps: TableReaderDeps): TableReader {
     const listing = setAside.refreshAfter(setAsideMsMax).then(() => true);
     const isFailing =
       store.health && !(await orAfter(succeeds(store.health.unlessFailing(listing)), hotFilesTimeoutMs));
-    if (isFailing && (await peers.copies?.find(setAsideNoteKey))?.size === 0) return [];
+    if (isFailing && (await peers.copies?.hasSetAside()) === false) return [];
     const isListed = await orAfter(listing, hotFilesTimeoutMs);
     if (!isListed) throw new Error('the object store does not answer');
     return setAside.missingFor(tenant);

@@ -1,7 +1,8 @@
 // A writer's copies of the objects that queries of the last hour read. docs/design/store-outages.md has the reasons.
 import { buffer } from 'node:stream/consumers';
+import type { WriterCopies } from '@signaldb/cluster';
 import { type Catalog, createManifestReader, loadTable, type ManifestReader } from '@signaldb/iceberg';
-import { type CopySource, ifPresent, LocalCopies, type ObjectStore, withFallback } from '@signaldb/object-store';
+import { ifPresent, LocalCopies, type ObjectStore, withFallback } from '@signaldb/object-store';
 import { setAsideNoteKey } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
 import { everyTick, succeeds } from '@signaldb/runtime/async';
@@ -13,7 +14,7 @@ export interface RecentCopiesOptions {
   readonly catalog: Catalog;
   readonly dir: string;
   readonly bytesMax: () => number;
-  readonly otherWriters: CopySource;
+  readonly otherWriters: WriterCopies;
   /** Whether this writer also fetches the data files of a table that it hasn't written. */
   readonly isHolder: (tenant: string, table: string) => boolean;
   readonly logger: Logger;
@@ -119,7 +120,10 @@ export class RecentCopies {
     if (isWhole && !this.#wasWhole)
       logger.info({ bytes: this.local.bytes, isStoreFailing: isFailing }, 'the copies of recent files are up to date');
     this.#wasWhole = isWhole;
-    if (!isFailing) await this.local.sweep(beganMs - graceMs, (key) => !unvisited.has(tenantOf(key)));
+    if (isFailing) return;
+    await this.local.sweep(beganMs - graceMs, (key) => !unvisited.has(tenantOf(key)));
+    // Otherwise, the copies of a tenant with a damaged table would displace all others.
+    await this.local.sweep(beganMs - recentMs, (key) => key !== setAsideNoteKey);
   }
 
   /** Deletes a tenant's copies now, except for those that current snapshots are known to list. */
@@ -136,11 +140,14 @@ export class RecentCopies {
     if ((await this.local.find(setAsideNoteKey))?.size !== note.length) await this.local.put(setAsideNoteKey, note);
   }
 
-  /** Whether no rows were set aside when this writer last listed them. A new writer asks the others. */
+  /** Whether the last listings of this writer and the others agree that no rows are set aside. */
   async wasNothingSetAside(): Promise<boolean> {
-    const note = (await this.local.find(setAsideNoteKey)) ?? (await this.#options.otherWriters.find(setAsideNoteKey));
-    if (note) await this.noteSetAside(note.size > 0);
-    return note?.size === 0;
+    const othersHaveAny = await this.#options.otherWriters.hasSetAside();
+    if (othersHaveAny) return false;
+    const own = await this.local.find(setAsideNoteKey);
+    if (own || othersHaveAny === undefined) return own?.size === 0;
+    await this.noteSetAside(false); // The others may be replaced too.
+    return true;
   }
 
   /** Returns whether all of the tenant's tables could be read. */
@@ -152,7 +159,8 @@ export class RecentCopies {
       try {
         changedMs = Math.max(changedMs, await this.#copyTable(tenant, table));
       } catch (err) {
-        logger.debug({ err, tenant, table }, 'the recent files of a table cannot be copied');
+        const isNews = this.#wasWhole && !this.#closing.signal.aborted;
+        logger[isNews ? 'warn' : 'debug']({ err, tenant, table }, 'the recent files of a table cannot be copied');
         isWhole = false;
       }
     }

@@ -26,6 +26,9 @@ export function useWarning(reason: string | undefined): void {
   }, [reason]);
 }
 
+/** Whether the page shows the warning. */
+export const isPagePartial = (): boolean => shown.size > 0;
+
 /** Why one of the page's results is partial. Only one component may use this. */
 export function usePartialReason(): string | undefined {
   const [reason, setReason] = useState<string>();

@@ -77,6 +77,13 @@ it('does not wait for an optional object', async () => {
   await expect(stuck.get('1', { isOptional: true })).rejects.toMatchObject({ code: 'UNAVAILABLE' });
 });
 
+it('reads a cached object while the search for its copy hangs', async () => {
+  faulty.fail('refuse');
+  await expect(store.ready()).rejects.toThrow();
+  const cached = withFallback({ ...store, get: async () => content }, { find: () => new Promise(() => {}) });
+  expect(await cached.get('1')).toEqual(content);
+});
+
 it('does not end a long call while the store responds to others', async () => {
   faulty.fail('hang', { ...forever, operations: ['put'] });
   let probes = 0;

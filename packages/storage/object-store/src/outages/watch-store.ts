@@ -1,6 +1,12 @@
 // A circuit breaker for a remote store. Without it, each call to a store that hangs would wait for half a minute.
 import { orAborted } from '@signaldb/runtime/async';
-import { type CallOptions, type ObjectStore, ObjectStoreError, type StoreHealth } from '../object-store.ts';
+import {
+  type CallOptions,
+  type ObjectIdentity,
+  type ObjectStore,
+  ObjectStoreError,
+  type StoreHealth,
+} from '../object-store.ts';
 
 /** Silence is counted in ticks of a timer, so a busy event loop doesn't look like a silent store. */
 const tickMs = 250;
@@ -66,6 +72,10 @@ class StoreWatch implements StoreHealth {
     }
   }
 
+  noteProgress(): void {
+    this.#silentMs = 0;
+  }
+
   close(): void {
     clearInterval(this.#timer);
     this.#closing.abort();
@@ -129,7 +139,13 @@ export function watchStore(store: ObjectStore, { speed = 1 } = {}): ObjectStore 
     health,
     put: (key, body, o) => health.call(o, (signal) => store.put(key, body, { signal })),
     putIfAbsent: (key, body, o) => health.call(o, (signal) => store.putIfAbsent(key, body, { signal })),
-    get: (key, o) => health.call(o, (signal) => store.get(key, { ...o, signal })),
+    get(key, o) {
+      const onProgress = (object: ObjectIdentity): void => {
+        health.noteProgress();
+        o?.onProgress?.(object);
+      };
+      return health.call(o, (signal) => store.get(key, { ...o, signal, onProgress }));
+    },
     download: (key, path, o) => health.call(o, (signal) => store.download(key, path, { signal })),
     stat: (key, o) => health.call(o, (signal) => store.stat(key, { signal })),
     delete: async (keys, o) =>

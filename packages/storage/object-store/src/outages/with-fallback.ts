@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
-import { orAborted, orAfter } from '@signaldb/runtime/async';
+import { orAborted, orAfter, succeeds } from '@signaldb/runtime/async';
 import {
   type ByteRange,
   type GetOptions,
@@ -22,8 +22,9 @@ export interface CopySource {
   find(key: string): Promise<ObjectCopy | undefined>;
 }
 
-/** For an optional object during an outage: how long its copy is looked for, and then the caches before the store. */
-const optionalCopyMsMax = 500;
+/** How long a copy is looked for before the caches in front of the store are tried. */
+const copyMsMax = 500;
+/** How long these may take for an optional object. */
 const optionalCacheMsMax = 50;
 
 /** Returns a store whose `get`, `stat` and `download` use copies while the store fails. It needs the store's `health`. */
@@ -37,14 +38,19 @@ export function withFallback(store: ObjectStore, copies: CopySource): ObjectStor
     fromStore: () => Promise<T>,
     fromCopy: (copy: ObjectCopy) => Promise<T>,
   ): Promise<T> => {
-    const reading = health.isFailing ? undefined : fromStore();
+    let reading = health.isFailing ? undefined : fromStore();
     try {
       if (reading) return await health.unlessFailing(reading);
     } catch (error) {
       if (!isStoreFailure(error)) throw error;
     }
     const finding = copies.find(key);
-    const copy = await orAborted(isOptional ? orAfter(finding, optionalCopyMsMax) : finding, signal);
+    if (!isOptional && (await orAfter(finding, copyMsMax, 'late')) === 'late') {
+      // A writer may be frozen, and a cache before the store may have the bytes.
+      reading ??= fromStore();
+      if (await Promise.race([succeeds(reading), finding.then(() => false)])) return reading;
+    }
+    const copy = await orAborted(isOptional ? orAfter(finding, copyMsMax) : finding, signal);
     try {
       if (copy) return await fromCopy(copy);
     } catch (error) {

@@ -1,6 +1,7 @@
 import type { DataFrame } from '@grafana/data';
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { download } from '../../client/download.ts';
+import { isPagePartial } from '../../client/partial.ts';
 import { formatCount, formatTime } from '../../model/format.ts';
 import { Button } from '../../ui/controls.tsx';
 import { clipped, DataTable } from '../../ui/lists.tsx';
@@ -36,7 +37,12 @@ export function DataDialog({
     <>
       <Button
         icon="download"
-        onClick={() => download(`${title || 'panel'}.csv`, new Blob([csvOf(sheet)], { type: 'text/csv' }))}
+        onClick={() =>
+          download(
+            `${title || 'panel'}${isPagePartial() ? '-incomplete' : ''}.csv`,
+            new Blob([csvOf(sheet)], { type: 'text/csv' }),
+          )
+        }
       >
         CSV
       </Button>

@@ -37,7 +37,9 @@ export function StoredLines({ query, first }: { query: string; first: LogPages }
     async (signal) => {
       if (!own) return false;
       if (own.format) requireComplete(signal);
-      const found = await withOlderLines(query, pages, own.count, signal);
+      // The lines that are shown may be from a partial result.
+      const known = own.format ? { startNs: pages.startNs, endNs: pages.endNs, lines: [], isComplete: false } : pages;
+      const found = await withOlderLines(query, known, own.count, signal);
       if (own.format) {
         download(`logs.${own.format}`, new Blob(found.lines.toReversed().map(formats[own.format])));
         return !found.isComplete || found.crowdedNs !== undefined;
