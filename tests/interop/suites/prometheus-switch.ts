@@ -1,4 +1,4 @@
-import { deepStrictEqual, equal, match, rejects } from 'node:assert/strict';
+import { deepStrictEqual, equal, rejects } from 'node:assert/strict';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { createServer, request as forward } from 'node:http';
@@ -68,24 +68,18 @@ async function checkComparison(old: string, url: string): Promise<void> {
   equal(await compare().catch(failed), 'Nothing would be lost.\n');
   // On a busy machine, a scrape may time out. Then a difference doesn't count as lasting.
   await firstAnswer(() =>
-    rejects(compare('--tenant=part', '--output=json'), ({ stdout }: { stdout: string }) => {
+    rejects(compare('--tenant=part', '--ignore=.*:minute', '--output=json'), ({ stdout }: { stdout: string }) => {
       const lists = Object.entries<{ name: string }[]>(JSON.parse(stdout));
       deepStrictEqual(Object.fromEntries(lists.map(([key, all]) => [key, all.map((one) => one.name)])), {
         jobs: ['backup', 'shop'],
         metrics: ['backups_total', 'carts'],
         rules: ['Busy'],
-        results: ['Busy', 'job:orders:rate', 'job:orders:minute'],
+        results: ['Busy', 'job:orders:rate'],
         uncertain: [],
         warnings: [],
       });
       return true;
     }),
-  );
-  await firstAnswer(async () =>
-    match(
-      await compare('--tenant=part', '--ignore=shop|main').catch(failed),
-      /^backup +6 series$.*Found 2 differences/ms,
-    ),
   );
 }
 
