@@ -107,7 +107,11 @@ it('lists them for operators, for their tenant and in the status', async () => {
     'ServiceMonitor shop/file',
     'ServiceMonitor team/secret',
   ]);
-  expect(await listedFor('team')).toEqual(all.filter((text) => text.includes(' team/')));
+  expect(await listedFor('team')).toEqual([
+    ...all.filter((text) => text.includes(' team/')),
+    'Probe *',
+    'ScrapeConfig *',
+  ]);
   expect(await listedFor('guest')).toEqual([]);
   const catalog = `--control-plane-catalog-uri=http://127.0.0.1:${cluster.ports.flowctlHttp}`;
   const status = await signaldbCommand(cluster, 'status', '--token=admin-token', catalog);

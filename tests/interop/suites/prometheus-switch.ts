@@ -22,6 +22,7 @@ const alert = (severity: string, expr: string) => ({ alert: 'Busy', expr, for: '
 const rules = [
   alert('critical', 'sum(workers) > 100'),
   alert('warning', 'sum(workers{job="shop",instance!=""})>6'),
+  { alert: 'Quiet', expr: 'workers{instance="b"} > 100' },
   { alert: 'Flapping', expr: 'max(queue_length) > 90' },
   { record: 'job:orders:rate', expr: 'sum(rate(orders_total{job="shop"}[5s])) by (job)' },
   { record: 'job:orders:minute', expr: '60 * job:orders:rate' },
@@ -74,7 +75,7 @@ async function checkComparison(old: string, url: string): Promise<void> {
         jobs: ['backup', 'shop'],
         metrics: ['backups_total', 'carts'],
         rules: ['Busy'],
-        results: ['Busy', 'job:orders:rate'],
+        results: ['Busy', 'Quiet', 'job:orders:rate'],
         uncertain: [],
         warnings: [],
       });

@@ -100,7 +100,10 @@ function addCluster(api: FastifyInstance, { controlPlane, cluster, source }: Con
   api.get('/api/ignored-objects', permit('reader', 'filtered'), async (request) => {
     const [account, tenant] = [accountOf(request), singleTenant(request)];
     const all = selectorsOf(account, tenant) ? [] : ignoredObjectsOf(await controlPlane.listServices());
-    return { objects: all.filter((object) => isOperator(account) || object.tenant === tenant) };
+    if (isOperator(account)) return { objects: all };
+    const reason = 'The list of this kind may be incomplete. An operator can see why.';
+    const remarks = all.filter(({ name }) => name === '*').map((remark) => ({ ...remark, reason }));
+    return { objects: [...all.filter((object) => object.tenant === tenant), ...remarks] };
   });
 
   const forOperators = permit('operator', 'denied');

@@ -1,5 +1,6 @@
-import { GrpcError, Status } from '@signaldb/grpc';
+import { GrpcError, Status, youngGarbageCollector } from '@signaldb/grpc';
 import { type MetricTicket, parseRows, type QueryOutcome } from '@signaldb/protocol';
+import { tidyBetweenTasks } from '@signaldb/runtime/garbage';
 import type { RecordBatch } from 'apache-arrow';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { paramsOf } from '../http/forms.ts';
@@ -10,6 +11,8 @@ import { durationMs, invalid, limitOf, listedRange } from './params.ts';
 
 /** A result with fewer batches, about 20,000 series, is known whole before the response's status is sent. */
 const heldBatchesMax = 11;
+/** So few rows are garbage before V8 has to copy them, which would make its young generation grow. */
+const pageRows = 64;
 
 /** One request. */
 export class Call extends QueryCall {
@@ -49,9 +52,21 @@ export class Call extends QueryCall {
     });
     // If the client leaves, nothing else may end the stream.
     this.#reply.raw.once('close', () => void rest.return().catch(() => {}));
+    function* pagesOf(batches: readonly RecordBatch[]): Generator<readonly Row[]> {
+      // The querier of the same process passes its rows without batches.
+      if (batches.length === 0) yield parseRows(rows, batches);
+      for (const batch of batches)
+        for (let row = 0; row < batch.numRows; row += pageRows)
+          yield rows.parse(batch.slice(row, Math.min(row + pageRows, batch.numRows)));
+    }
     return (async function* () {
-      while (first.length > 0) yield parseRows(rows, first.shift()!);
-      for await (const batches of rest) yield parseRows(rows, batches);
+      while (first.length > 0) yield* pagesOf(first.shift()!);
+      for await (const batches of rest) {
+        yield* pagesOf(batches);
+        // Batches grow old while they wait in the connection, and V8 would keep over 200 MB of them.
+        youngGarbageCollector()();
+        tidyBetweenTasks();
+      }
     })();
   }
 

@@ -1,4 +1,5 @@
 // https://prometheus.io/docs/prometheus/latest/federation/: the newest sample of each selected series, in the text format.
+import { GrpcError, Status } from '@signaldb/grpc';
 import { compareLabels, type Labels, labelValue, parseSelector } from '@signaldb/promql';
 import { parsePromqlResult, type ResultSeries } from '@signaldb/protocol';
 import { QueryError } from '@signaldb/query-kit/errors';
@@ -9,6 +10,9 @@ import type { QueryRouteOptions } from '../query-call.ts';
 import { Call } from './call.ts';
 import { invalid } from './params.ts';
 import { partLengthMin, valueText } from './result-json.ts';
+
+/** Of all selectors together, because the router holds them. */
+const seriesMax = 200_000;
 
 const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;
 
@@ -67,11 +71,15 @@ export async function federate(
   const ticket = { kind: 'promql', ...call.ofTenants, startMs: nowMs, endMs: nowMs, keepsSampleTimes: true } as const;
   let series: ResultSeries[] = [];
   for (const q of new Set(selectors)) {
-    const result = parsePromqlResult(await call.ask({ ...ticket, q }));
-    if ('series' in result) series = distinct(series.concat(result.series));
+    const result = parsePromqlResult(await call.ask({ ...ticket, q, limit: seriesMax + 1 - series.length }));
+    if ('series' in result) series = series.concat(result.series);
+    if (series.length > seriesMax) {
+      const remedy = 'divide them among several scrape jobs, or federate recorded series';
+      throw new GrpcError(Status.INVALID_ARGUMENT, `the selectors match more than ${seriesMax} series; ${remedy}`);
+    }
   }
   const allowsUtf8 = /escaping=allow-utf-8/.test(request.headers.accept ?? '');
   return reply
     .type(`text/plain; version=${allowsUtf8 ? '1.0.0; escaping=allow-utf-8' : '0.0.4'}; charset=utf-8`)
-    .send(bodyOf(linesOf(series, allowsUtf8), partLengthMin));
+    .send(bodyOf(linesOf(distinct(series), allowsUtf8), partLengthMin));
 }

@@ -1,4 +1,4 @@
-import { counted, outputConfig, printOutput, textTable } from '@signaldb/operations';
+import { counted, outputConfig, printable, printOutput, textTable } from '@signaldb/operations';
 import { createMatcher } from '@signaldb/query-kit/patterns';
 import { defineCommand, defineConfig, z } from '@signaldb/runtime';
 import { apiConfig } from '../api-client.ts';
@@ -38,10 +38,21 @@ async function reportOf({ servers, isIgnored }: Omit<Comparison, 'steps'>): Prom
     throw new Error('Prometheus has no recent scrapes to compare. Check its targets, or wait if it has just started.');
   const comparison = { servers, steps, isIgnored };
   const recorded = rules[0].filter(({ type }) => type === 'recording').map(({ name }) => name);
+  const notifies = await ofBoth(servers, (api) => api.hasAlertmanager());
+  const jobsAndGroups = new Set([
+    ...(await servers[0].labelValues('job', steps.end)),
+    ...rules[0].map(({ group }) => group),
+  ]);
+  const ignored = [...jobsAndGroups].filter((name) => isIgnored(name));
+  const warnings = [
+    /^remote_write:/m.test(configs[0]) && remoteWriteWarning,
+    notifies[0] && !notifies[1] && 'Prometheus notifies an Alertmanager, but SignalDB has none in rules.alertmanagers.',
+    ignored.length > 0 && `--ignore has left out these jobs and groups: ${ignored.join(', ')}`,
+  ];
   return {
     ...(await compareSeries(comparison, new Set(['ALERTS', 'ALERTS_FOR_STATE', ...recorded]))),
     ...(await compareRules(comparison, rules)),
-    warnings: /^remote_write:/m.test(configs[0]) ? [remoteWriteWarning] : [],
+    warnings: warnings.filter((warning) => warning !== false),
   };
 }
 
@@ -53,7 +64,7 @@ function reportText(report: Report): string {
     const rows = report[key as keyof typeof sections].map(({ name, detail }) => [name, detail]);
     return rows.length > 0 ? [`${title}\n${textTable(heads, rows)}`] : [];
   });
-  parts.push(...report.warnings.map((warning) => `warning: ${warning}\n`));
+  parts.push(...report.warnings.map((warning) => `warning: ${printable(warning)}\n`));
   if (differencesIn(report) === 0)
     parts.push(report.uncertain.length > 0 ? 'Nothing else differs.\n' : 'Nothing would be lost.\n');
   return parts.join('\n');

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { formatQuery, parseQuery, selectorsIn, selectorsOf } from '@signaldb/promql';
 import { ServerError } from '../import/server.ts';
 import { type Comparison, type Finding, stepsUntil } from './comparison.ts';
-import { ofBoth, type Pair, type Rule, type Steps } from './prometheus-api.ts';
+import { ofBoth, type Pair, type Rule, type Series, type Steps } from './prometheus-api.ts';
 import { resultDifference } from './result-difference.ts';
 
 type RuleFindings = Record<'rules' | 'results' | 'uncertain', Finding[]>;
@@ -57,6 +57,18 @@ async function hasOtherHistory(comparison: Comparison, query: string, { start, e
   return false;
 }
 
+/** A selector of a query that has series only in Prometheus. An alert with it is quiet now, but can never fire. */
+async function emptySelector(comparison: Comparison, query: string, steps: Steps): Promise<string | undefined> {
+  const last = { ...steps, start: steps.end - (stepsMin - 1) * steps.step };
+  for (const selector of selectorsIn(query)) {
+    const [theirs, ours] = await timesWithData(comparison, selector, last);
+    if (theirs.length === stepsMin && ours.length === 0) return selector;
+  }
+  return undefined;
+}
+
+const labelNamesOf = (series: readonly Series[]) => new Set(series.flatMap(({ labels }) => Object.keys(labels)));
+
 /** Returns the list in which a rule belongs, and why. */
 async function comparePair(
   comparison: Comparison,
@@ -74,11 +86,16 @@ async function comparePair(
   const [a, b] = await Promise.all([evaluate(0, theirs), evaluate(1, ours)]);
   if (typeof a === 'string') return ['uncertain', `it fails in Prometheus: ${a}`];
   if (typeof b === 'string') return ['results', `it fails in SignalDB: ${b}`];
+  const selector = await emptySelector(comparison, ours.query, steps);
+  if (selector) return ['results', `${selector} selects series only in Prometheus`];
   const difference = resultDifference([a, b], times, theirs.type === 'recording');
   const isSame = hasSameQuery(theirs, ours);
   if (difference && isSame && (await hasOtherHistory(comparison, ours.query, steps)))
     return ['uncertain', `one server has less history: ${difference}`];
   if (difference) return ['results', difference];
+  const ourNames = labelNamesOf(b);
+  const lost = b.length > 0 ? [...labelNamesOf(a)].filter((name) => !ourNames.has(name)) : [];
+  if (lost.length > 0) return ['uncertain', `labels that only Prometheus' result has: ${lost.join(', ')}`];
   if (!isSame) return ['uncertain', 'the results agree now, but the expressions differ'];
   if (!hasSameLabels(theirs, ours) || theirs.duration !== ours.duration)
     return ['uncertain', 'the results agree, but "labels" or "for" differ'];
@@ -108,7 +125,11 @@ export async function compareRules(comparison: Comparison, rules: Pair<readonly 
         theirs.filter((time) => ours.includes(time)),
       );
     }
-    const found = await comparePair(comparison, [rule, partner], steps, timesByStep.get(steps.step)!);
+    const found = await comparePair(comparison, [rule, partner], steps, timesByStep.get(steps.step)!).catch((error) => {
+      // One rule that is too slow mustn't cost the whole report.
+      if (!(error instanceof ServerError) || ![400, 422, 500, 503, 504].includes(error.status)) throw error;
+      return ['uncertain', `it was not compared: ${error.message}`] as const;
+    });
     if (found) findings[found[0]].push({ name: rule.name, detail: found[1] });
   }
   return findings;

@@ -86,6 +86,14 @@ export class PrometheusApi {
     return groups.flatMap(({ name, interval, rules }) => rules.map((rule) => ({ ...rule, group: name, interval })));
   }
 
+  /** False too if the server doesn't say. */
+  hasAlertmanager(): Promise<boolean> {
+    return this.#data<{ activeAlertmanagers?: unknown[] }>('alertmanagers', {}).then(
+      ({ activeAlertmanagers }) => Boolean(activeAlertmanagers?.length),
+      () => false,
+    );
+  }
+
   /** The configuration as YAML. Empty if the server doesn't show it. */
   config(): Promise<string> {
     return this.#data<{ yaml?: string }>('status/config', {}).then(

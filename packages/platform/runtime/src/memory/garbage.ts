@@ -117,7 +117,7 @@ export function keepThreadSmall(dropUnused?: () => void): void {
   }, checkMs).unref();
 }
 
-/** Call this between two large tasks of a worker thread, when little of its memory is in use. */
+/** Call this between two large tasks of a thread, when little of its memory is in use. */
 export function tidyBetweenTasks(): void {
   thread.collectIfGrown('busyThread');
 }
