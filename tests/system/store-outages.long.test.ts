@@ -19,7 +19,15 @@ const hourMs = 3_600_000;
 /** More files than a table has that writers keep whole. */
 const oldTimes = Array.from({ length: 20 }, (_, i) => Date.now() - (5 + 2 * i) * hourMs);
 const writerFlags = ['--writer-commit-interval-ms', '200', '--writer-merged-hours-bytes-max', '0'];
-const compacting = ['--writer-maintenance-interval-ms', '500', '--writer-compact-files-min', '2'];
+/** A table's maintainer may be a writer that doesn't receive its rows. */
+const compacting = [
+  '--writer-all-tables-interval-ms',
+  '1000',
+  '--writer-maintenance-interval-ms',
+  '500',
+  '--writer-compact-files-min',
+  '2',
+];
 
 async function start(options: Omit<StartClusterOptions, 'dir'>): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-store-outages-'));
