@@ -9,7 +9,7 @@ import { type ClusterNode, loadCommand } from './local-cluster.ts';
 
 const usage = `npm run kubernetes -- [flags] [-- arguments of helm upgrade]
 
-Builds one image, loads it into kubectl's current cluster (kind, minikube or k3d), installs or upgrades the release
+Builds one image, loads it into kubectl's current cluster (kind, minikube, k3d or Docker Desktop), installs or upgrades the release
 signaldb, and forwards the console's port until Ctrl-C. A new release collects the cluster's data, and keeps the newest 8 GiB.
 
   --builder NAME      ${builderNames.join(', ')}
@@ -38,7 +38,7 @@ const load =
   flags.load?.trim().split(/\s+/) ??
   nodes.map(loadCommand).find(Boolean) ??
   fail(
-    `The context "${context}" isn't a cluster of kind, minikube or k3d. Switch to one with kubectl config use-context, add --load, or use a registry (docs/operations/install.md).`,
+    `The context "${context}" isn't a cluster of kind, minikube, k3d or Docker Desktop. Switch to one with kubectl config use-context, add --load, or use a registry (docs/operations/install.md).`,
   );
 const isInstalled = run(helm('list', '--short', '--deployed', '--failed', '--filter=^signaldb$'), 'pipe') !== '';
 const image = buildAndLoad();

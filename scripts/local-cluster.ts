@@ -5,7 +5,7 @@ export interface ClusterNode {
 }
 
 /**
- * The command that loads an image archive, its last argument, into the nodes of kind, minikube or k3d.
+ * The command that loads an image archive, its last argument, into the nodes of kind, minikube, k3d or Docker Desktop.
  * Undefined for other clusters. The node is read, because a context can have any name.
  */
 export function loadCommand({ metadata, spec: { providerID = '' } }: ClusterNode): string[] | undefined {
@@ -13,6 +13,8 @@ export function loadCommand({ metadata, spec: { providerID = '' } }: ClusterNode
   if (kind) return ['kind', 'load', 'image-archive', '--name', kind];
   const k3d = /^k3s:\/\/k3d-(.+)-server-\d+$/.exec(providerID)?.[1];
   if (k3d) return ['k3d', 'image', 'import', '--cluster', k3d];
+  // Docker Desktop's kubeadm cluster uses the images of its Docker engine.
+  if (metadata.labels?.['kubernetes.io/hostname'] === 'docker-desktop') return ['docker', 'load', '--input'];
   const minikube = metadata.labels?.['minikube.k8s.io/name'];
   return minikube ? ['minikube', 'image', 'load', '--profile', minikube] : undefined;
 }

@@ -58,14 +58,23 @@ collect:
     stateDirectory: /var/lib/signaldb-collector # of each node, for the queue and the read positions. Empty: in the pod
     dockerDirectory: /var/lib/docker/containers # only nodes with Docker as their runtime need it
   otlp: { enabled: true } # takes applications' signals at the Service NAME-otlp, and adds their pods' attributes
+  zipkin: { enabled: false } # at the Service NAME-zipkin
+  jaeger: { enabled: false } # at the Service NAME-jaeger
+  syslog: { enabled: false, protocol: rfc5424 } # or rfc3164, at the Service NAME-syslog. It takes `service`, as the acceptor does
   kubelet: { enabled: true } # with cAdvisor
-  annotatedPods: { enabled: true } # those with prometheus.io/scrape: "true"
+  # Those with prometheus.io/scrape: "true". A target's own `job` or `namespace` wins with honorLabels, and podLabels copies the pod's labels.
+  annotatedPods: { enabled: true, honorLabels: true, podLabels: true }
+  annotatedServices: { enabled: true } # it needs `monitors`
   apiServer: { enabled: true }
+  coreDns: { enabled: true }
+  controlPlane: { enabled: true } # the pods of the scheduler, the controller manager, etcd and kube-proxy
+  scrapeConfigs: [] # further jobs as in Prometheus' scrape_configs, as a list or as text
   events: { enabled: true } # as logs
   signaldb: { enabled: true } # its own metrics
   # The alerts of docs/operations/alerts.md.
   rules:
     enabled: true
+    kubernetes: true # false, if you keep kube-prometheus' rules: only the alerts on SignalDB and on collecting stay
     recording: true # the series that kube-prometheus' dashboards read
     disabled: [] # names of alerts or recorded series
   # Pod Security has to allow privileged pods.
@@ -89,14 +98,15 @@ collect:
     enabled: true
     image: registry.k8s.io/kube-state-metrics/kube-state-metrics:v2.20.0
     extraArgs: []
+    extraRules: [] # of its ClusterRole, for example for --resources=configmaps in extraArgs
     resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { memory: 512Mi } }
-  # ServiceMonitors and PodMonitors of all namespaces. The image and the resources are the target allocator's.
+  # ServiceMonitors, PodMonitors, Probes and ScrapeConfigs of all namespaces. The image and the resources are the target allocator's.
   monitors:
     enabled: true
     matchLabels: {} # empty: all monitors
     secretNamespaces: [] # where monitors may use Secrets and ConfigMaps. The allocator can read all of them there
     createDefinitions: true # of these kinds and PrometheusRule, if the cluster lacks them
-    evaluateRules: true # with createDefinitions: loads all PrometheusRules, unless the cluster has Prometheus' operator
+    evaluateRules: auto # auto: the PrometheusRules that no running Prometheus selects. true: all. false: none
     image: ghcr.io/open-telemetry/opentelemetry-operator/target-allocator:0.165.0
     resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { memory: 512Mi } }
   alertmanager:
@@ -111,7 +121,7 @@ collect:
     extraArgs: []
     persistence: { enabled: true, size: 1Gi, storageClass: "" } # for silences
     resources: { requests: { cpu: 10m, memory: 32Mi }, limits: { memory: 256Mi } }
-  # The OpenTelemetry Collectors. `config` is merged into the configuration that the chart writes.
+  # The OpenTelemetry Collectors. `config` is merged into the configuration that the chart writes. Its lists replace the chart's, except that of jobs.
   collectorImage: ghcr.io/open-telemetry/opentelemetry-collector-releases/opentelemetry-collector-contrib:0.166.0
   # On each node: logs, otlp, kubelet, annotatedPods and nodeExporter.
   nodeCollector:
@@ -121,8 +131,9 @@ collect:
     nodeSelector: { kubernetes.io/os: linux }
     tolerations: [{ operator: Exists }]
     affinity: *realNodes
-  # One pod: apiServer, events, signaldb and kubeStateMetrics.
+  # One pod: apiServer, coreDns, controlPlane, scrapeConfigs, events, signaldb and kubeStateMetrics.
   clusterCollector:
+    secrets: [] # mounted at /etc/prometheus/secrets/NAME
     config: {}
     extraEnv: []
     resources: { requests: { cpu: 50m, memory: 192Mi }, limits: { memory: 1Gi } }
@@ -132,6 +143,21 @@ collect:
     config: {}
     extraEnv: []
     resources: { requests: { cpu: 50m, memory: 128Mi }, limits: { memory: 1Gi } }
+
+# With a URL, the release has no database. It collects, and sends to that SignalDB as collect.clusterName: docs/operations/clusters.md.
+central:
+  url: "" # of its router or its acceptors, such as https://signaldb.example.com
+  existingSecret: "" # with the key `token`, and `ca.crt` for an authority of your own
+
+# A Service that reads one tenant's metrics without credentials or TLS, for Lens, Headlamp and others: docs/operations/secure.md.
+prometheusService:
+  enabled: false
+  name: "" # default: NAME-prometheus
+  aliasNamespace: "" # a further namespace in which the name leads here
+  port: 9090
+  tenant: default
+  labels: {}
+  clients: [] # peers that may connect besides the API server, as in NetworkPolicy
 
 # docs/process/pipeline-deploy.md describes these.
 pipelines:
@@ -193,8 +219,11 @@ minio:
 auth:
   enabled: true
   # Secret with the keys `auth.yaml` (docs/run/authentication.md), `cluster-key` (32 characters or more), `token` (for `helm test`) and `collector-token` (for `collect`).
-  # Without it, the chart generates one with the accounts `admin` and `grafana` (read-only), and keeps it over upgrades.
+  # Without it, the chart generates one with the accounts `admin`, `grafana` and `reader`, of which the last two only read, and keeps it over upgrades.
   existingSecret: ""
+  # Further accounts of the generated Secret, as in auth.yaml. The chart generates its keys NAME-password and NAME-token.
+  users: [] # [{ name: alice, role: editor }]
+  tokens: [] # [{ name: east, role: sender, tenants: [default] }]
   collectorRole: sender # of the generated token of the Collectors. Images that don't know roles need `write`
   # Single sign-on with OpenID Connect: docs/operations/secure.md and docs/run/oidc.md.
   oidc:
@@ -340,6 +369,7 @@ networkPolicy:
   enabled: true
   # Peers that may reach acceptor and router, as in NetworkPolicy. If you name any, also name the pods of your ingress controller or gateway. Empty: all.
   clients: []
+  alertmanagerClients: [] # peers that may reach collect.alertmanager, for example Karma. They can send and silence alerts
   catalogClients: [] # peers that may reach the Iceberg catalog, for example Spark
   monitoringNamespace: "" # namespace of Prometheus; empty: this one
 

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { parseYaml, plainYaml } from '../../packages/platform/runtime/src/index.ts';
 import { readRules, readTestFile, runTestCase } from '../../packages/pipelines/rules/src/index.ts';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
@@ -23,3 +24,36 @@ test('each alert fires in a test, and is in the manual', () => {
   expect(new Set(checks.map(({ alertName }) => alertName))).toEqual(new Set(names));
   expect(names.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
 });
+
+const usualRules = ['resource', 'component']
+  .flatMap((name) => readRules(read(`../../helm/signaldb/files/${name}-rules.yaml`)))
+  .flatMap(({ definition }) => definition.written.rules);
+const cases = plainYaml(parseYaml(read('cluster-rule-cases.yaml'))!) as { alert: string; series: string[] }[];
+
+/** Returns a series of a case twice: in a healthy cluster, and in a faulty one. */
+function inBothClusters(line: string) {
+  const [, name, labels = '', healthy, faulty = healthy] = /^(\w+)(?:\{(.*)\})? ([^|]+)(?:\|(.+))?$/.exec(line)!;
+  const job = { node: 'job="node-exporter",', apiserver: 'job="apiserver",' }[name!.split('_')[0]!] ?? '';
+  return Object.entries({ healthy, faulty }).map(([cluster, values]) => ({
+    series: `${name}{cluster="${cluster}",${job}${labels}}`,
+    values: `${values!.replaceAll(',', ' ')}x10`,
+  }));
+}
+
+test.each(usualRules.map((rule, i) => [rule.alert, rule, cases[i]!] as const))(
+  '%s finds only the faulty cluster, and is in the manual',
+  async (name, { expr, for: duration, labels }, { alert, series }) => {
+    const check = {
+      expr: `group by (cluster) (${expr})`,
+      eval_time: '10m',
+      exp_samples: [{ labels: '{cluster="faulty"}', value: 1 }],
+    };
+    const tests = readTestFile(
+      JSON.stringify({ tests: [{ input_series: series.flatMap(inBothClusters), promql_expr_test: [check] }] }),
+    )!;
+    expect([alert, ...(await runTestCase(tests.cases[0]!, tests, []))]).toEqual([name]);
+    expect(read('../../docs/operations/kubernetes-alerts.md')).toMatch(
+      new RegExp(`\`${name}\` .* ${duration} . ${labels!.severity} `),
+    );
+  },
+);

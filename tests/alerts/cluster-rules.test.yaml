@@ -287,3 +287,14 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, namespace: a, daemonset: stuck }
             exp_annotations: { summary: "The rollout of the DaemonSet a/stuck makes no progress" }
+  - name: a cluster goes silent, and another one loses a Collector
+    input_series:
+      - { series: 'up{job="signaldb-collector", cluster="east"}', values: 1 }
+      - { series: 'up{job="signaldb-collector", cluster="west", pod="a"}', values: 1 }
+      - { series: 'up{job="signaldb-collector", cluster="west", pod="b"}', values: 1x5 }
+    alert_rule_test:
+      - alertname: ClusterSilent
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: east }
+            exp_annotations: { summary: "Nothing arrives from the cluster east, so its alerts can't fire" }

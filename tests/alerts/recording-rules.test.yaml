@@ -14,7 +14,18 @@ tests:
       - { series: 'node_cpu_seconds_total{job="node-exporter", instance="n", cpu="1", mode="idle"}', values: 0+30x6 }
       - { series: 'apiserver_request_total{job="apiserver", verb="GET", code="200"}', values: 0+180x6 }
       - { series: 'apiserver_request_total{job="apiserver", verb="GET", code="500"}', values: 0+60x6 }
+      - { series: 'up{job="web", pod="p"}', values: 0x6 }
+      - { series: 'up{job="web", pod="q"}', values: 0x6 }
     promql_expr_test:
+      - expr: round(count:up0)
+        eval_time: 6m
+        exp_samples: [{ labels: '{job="web"}', value: 2 }]
+      - expr: round(apiserver_request:burnrate1h, 0.01)
+        eval_time: 6m
+        exp_samples: [{ labels: '{verb="read"}', value: 0.25 }]
+      - expr: round(cluster:node_cpu:sum_rate5m, 0.01)
+        eval_time: 6m
+        exp_samples: [{ labels: '{}', value: 0.5 }]
       - expr: round(namespace_workload_pod:kube_pod_owner:relabel, 0.01)
         eval_time: 6m
         exp_samples: [{ labels: '{namespace="a", pod="p", workload="web", workload_type="deployment"}', value: 1 }]

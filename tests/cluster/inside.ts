@@ -11,6 +11,7 @@ import { tryCollect } from './collect/try-collect.ts';
 import { images } from './images/images.ts';
 import { kubectl, startKubernetes } from './kubernetes/cluster.ts';
 import { networkPlugins } from './programs.ts';
+import { trySwitch } from './switch/try-switch.ts';
 
 export interface InsideOptions extends TryOptions {
   readonly dir: string;
@@ -26,6 +27,8 @@ export interface InsideOptions extends TryOptions {
   readonly autoscales: boolean;
   /** Files of further dashboards, for the mode `collect`. */
   readonly dashboards: readonly string[];
+  /** For the mode `switch`: the directory that defines the kinds of the Prometheus operator. */
+  readonly operatorDefinitions: string | undefined;
   /** For the mode `skaffold`. */
   readonly skaffold: SkaffoldPrograms | undefined;
   /** Opens a shell instead of testing the chart. */
@@ -72,6 +75,7 @@ try {
   }
   for (const mode of options.modes) {
     if (mode === 'collect') await tryCollect(options.dashboards);
+    else if (mode === 'switch') await trySwitch(options.dir, options.operatorDefinitions!);
     else if (mode === 'small-volume') await trySmallVolume(options.dir, options.buildFlags);
     else if (mode === 'skaffold') await trySkaffold(options.skaffold!, options.dir);
     else await tryMode(mode, modes[mode]!, options);

@@ -12,6 +12,7 @@ import { cacheDir as interopDir } from '../interop/iceberg-venv.ts';
 import { skaffoldProgram } from '../interop/peers.ts';
 import { modes, type Trial, trials } from './acceptance/modes.ts';
 import { step } from './acceptance/report.ts';
+import { operatorDefinitions } from './images/collectors.ts';
 import { buildImages, trustOfNpm } from './images/images.ts';
 import { keepImagesIn } from './images/storage.ts';
 import { olderVersion } from './images/versions.ts';
@@ -19,7 +20,7 @@ import type { InsideOptions } from './inside.ts';
 import { gatewayApi, prepareMachine } from './programs.ts';
 
 const cacheDir = join(process.env.XDG_CACHE_HOME ?? join(homedir(), '.cache'), 'signaldb-cluster');
-const modeNames = ['collect', 'small-volume', 'skaffold', ...Object.keys(modes)];
+const modeNames = ['collect', 'switch', 'small-volume', 'skaffold', ...Object.keys(modes)];
 const usage = `npm run test:cluster -- [flags]
 
 Starts a Kubernetes cluster with two nodes in namespaces of this machine, builds the images, and tries each mode of the Helm
@@ -55,7 +56,7 @@ if (unknownTrial !== undefined) {
   console.error(`--try is ${trials.join(', ')}, not "${unknownTrial}".`);
   process.exit(2);
 }
-const collects = flags.mode.includes('collect');
+const collects = flags.mode.includes('collect') || flags.mode.includes('switch');
 const autoscales = flags.mode.some((name) => {
   const { values, changes } = modes[name] ?? {};
   return JSON.stringify([values, flags.try.includes('scale') && changes]).includes('autoscaling.enabled');
@@ -129,6 +130,7 @@ try {
     modes: flags.mode,
     autoscales,
     skaffold: flags.mode.includes('skaffold') ? await installSkaffold() : undefined,
+    operatorDefinitions: flags.mode.includes('switch') ? await operatorDefinitions() : undefined,
     dashboards: flags.dashboard.map((file) => resolve(file)),
     shell: flags.shell,
     trials: flags.try as Trial[],

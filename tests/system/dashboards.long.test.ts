@@ -321,7 +321,7 @@ it(
     expect((await save({ uid: 'builtin-node', title: 'Mine' }, { overwrite: true })).code).toBe(400);
 
     const paths: Record<string, string> = { prometheus: 'prometheus/api/v1/query', loki: 'loki/api/v1/query_range' };
-    for (const uid of [...all.map((one) => one.uid), 'builtin-service']) {
+    for (const uid of [...all.map((one) => one.uid), 'builtin-service', 'builtin-kubernetes-all-clusters']) {
       const { panels } = (await call('team', 'GET', `/uid/${uid}`)).json.dashboard;
       for (const { datasource, expr, query } of panels.flatMap(({ targets = [] }) => targets)) {
         const text = (expr ?? query).replace(/\$__\w+/g, '5m');

@@ -124,3 +124,8 @@
   for: 10m
   labels: { severity: warning }
   annotations: { summary: "{{ $labels.pod }} can't load some rule files or PrometheusRule objects" }
+- alert: SignalDBObjectsIgnored
+  expr: max by (namespace, kind) (signaldb_runner_ignored_objects) > 0
+  for: 15m
+  labels: { severity: warning }
+  annotations: { summary: "Nothing acts on {{ $value }} objects of the kind {{ $labels.kind }}" }

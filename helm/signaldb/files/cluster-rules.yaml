@@ -193,7 +193,7 @@ groups:
           )
           unless on (cluster, namespace, pod) kube_pod_status_phase{job="kube-state-metrics", phase!="Running"} == 1
           unless on (cluster, namespace, pod) kube_pod_deletion_timestamp{job="kube-state-metrics"}
-          unless on (cluster, job, namespace, pod) up{job="kubernetes-pods"} == 1
+          unless on (cluster, job, namespace, pod) up{job=~"kubernetes-pods|kubernetes-service-endpoints", pod!=""} == 1
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -212,6 +212,18 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "No metrics of the job {{ $labels.job }} arrive, so its alerts can't fire"
+      # A cluster without a name is the only one, and Watchdog covers it.
+      - alert: ClusterSilent
+        expr: |
+          group by (cluster) (
+            last_over_time(up{job="signaldb-collector", cluster!=""}[1h])
+            or last_over_time(ALERTS{alertname="ClusterSilent", alertstate="firing"}[1h])
+          )
+          unless on (cluster) last_over_time(up{job="signaldb-collector"}[3m])
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Nothing arrives from the cluster {{ $labels.cluster }}, so its alerts can't fire"
       - alert: NodeMetricsMissing
         expr: |
           group by (cluster, node) (

@@ -14,13 +14,21 @@ logs:
   stateDirectory: /var/lib/signaldb-collector
   dockerDirectory: /var/lib/docker/containers
 otlp: { enabled: true }
+zipkin: { enabled: false }
+jaeger: { enabled: false }
+syslog: { enabled: false, protocol: rfc5424 }
 kubelet: { enabled: true }
-annotatedPods: { enabled: true }
+annotatedPods: { enabled: true, honorLabels: true, podLabels: true }
+annotatedServices: { enabled: true }
 apiServer: { enabled: true }
+coreDns: { enabled: true }
+controlPlane: { enabled: true }
+scrapeConfigs: []
 events: { enabled: true }
 signaldb: { enabled: true }
 rules:
   enabled: true
+  kubernetes: true
   recording: true
   disabled: []
 nodeExporter:
@@ -43,13 +51,14 @@ kubeStateMetrics:
   enabled: true
   image: registry.k8s.io/kube-state-metrics/kube-state-metrics:v2.20.0
   extraArgs: []
+  extraRules: []
   resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { memory: 512Mi } }
 monitors:
   enabled: true
   matchLabels: {}
   secretNamespaces: []
   createDefinitions: true
-  evaluateRules: true
+  evaluateRules: auto
   image: ghcr.io/open-telemetry/opentelemetry-operator/target-allocator:0.165.0
   resources: { requests: { cpu: 10m, memory: 64Mi }, limits: { memory: 512Mi } }
 alertmanager:
@@ -71,6 +80,7 @@ nodeCollector:
   tolerations: [{ operator: Exists }]
   affinity: *realNodes
 clusterCollector:
+  secrets: []
   config: {}
   extraEnv: []
   resources: { requests: { cpu: 50m, memory: 192Mi }, limits: { memory: 1Gi } }

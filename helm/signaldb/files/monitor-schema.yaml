@@ -1,10 +1,11 @@
-# The fields of ServiceMonitor and PodMonitor. One value of a wrong type would keep the allocator from listing any monitor,
+# The fields of the kinds that are scraped. One value of a wrong type would keep the allocator from listing any monitor,
 # so Kubernetes checks the types. It keeps fields that aren't named here.
 types:
   - &string { type: string }
   - &boolean { type: boolean }
   - &count { type: integer, minimum: 0 }
   - &strings { type: array, items: *string }
+  - &labels { type: object, additionalProperties: *string }
   - &duration { type: string, pattern: "^(0|([0-9]+(ms|[smhdwy]))*)$" }
   - &key { type: object, properties: { name: *string, key: *string, optional: *boolean } }
   - &source { type: object, properties: { secret: *key, configMap: *key } }
@@ -26,14 +27,14 @@ spec:
   x-kubernetes-preserve-unknown-fields: true
   required: [selector]
   properties:
-    selector:
+    selector: &selector
       type: object
       properties:
-        matchLabels: { type: object, additionalProperties: *string }
+        matchLabels: *labels
         matchExpressions:
           type: array
           items: { type: object, properties: { key: *string, operator: *string, values: *strings } }
-    namespaceSelector: { type: object, properties: { any: *boolean, matchNames: *strings } }
+    namespaceSelector: &namespaces { type: object, properties: { any: *boolean, matchNames: *strings } }
     attachMetadata: { type: object, properties: { node: *boolean } }
     jobLabel: *string
     targetLabels: *strings
@@ -87,3 +88,24 @@ endpoints:
           caFile: *string
           certFile: *string
           keyFile: *string
+
+# These kinds also get the fields of `spec` and of an endpoint.
+Probe:
+  jobName: *string
+  module: *string
+  prober:
+    type: object
+    x-kubernetes-preserve-unknown-fields: true
+    properties: { url: *string, scheme: *string, proxyUrl: *string, path: { type: string, default: /probe } }
+  targets:
+    type: object
+    properties:
+      staticConfig: { type: object, properties: { static: *strings, labels: *labels, relabelingConfigs: *relabelings } }
+      ingress: { type: object, properties: { selector: *selector, namespaceSelector: *namespaces, relabelingConfigs: *relabelings } }
+probeParams: { type: array, items: { type: object, properties: { name: *string, values: *strings } } }
+
+ScrapeConfig:
+  jobName: *string
+  metricsPath: *string
+  scrapeInterval: *duration
+  staticConfigs: { type: array, items: { type: object, properties: { targets: *strings, labels: *labels } } }

@@ -142,3 +142,112 @@ groups:
       - record: apiserver_request:availability30d
         expr: sum by (cluster) (sum_over_time(verb:apiserver_successes:rate5m[30d])) / sum by (cluster) (sum_over_time(verb:apiserver_requests:rate5m[30d]))
         labels: { verb: all }
+      - record: apiserver_request:burnrate5m
+        expr: 1 - sum_over_time(verb:apiserver_successes:rate5m[5m]) / sum_over_time(verb:apiserver_requests:rate5m[5m])
+      - record: apiserver_request:burnrate30m
+        expr: 1 - sum_over_time(verb:apiserver_successes:rate5m[30m]) / sum_over_time(verb:apiserver_requests:rate5m[30m])
+      - record: apiserver_request:burnrate1h
+        expr: 1 - sum_over_time(verb:apiserver_successes:rate5m[1h]) / sum_over_time(verb:apiserver_requests:rate5m[1h])
+      - record: apiserver_request:burnrate2h
+        expr: 1 - sum_over_time(verb:apiserver_successes:rate5m[2h]) / sum_over_time(verb:apiserver_requests:rate5m[2h])
+      - record: apiserver_request:burnrate6h
+        expr: 1 - sum_over_time(verb:apiserver_successes:rate5m[6h]) / sum_over_time(verb:apiserver_requests:rate5m[6h])
+      - record: apiserver_request:burnrate1d
+        expr: 1 - sum_over_time(verb:apiserver_successes:rate5m[1d]) / sum_over_time(verb:apiserver_requests:rate5m[1d])
+      - record: apiserver_request:burnrate3d
+        expr: 1 - sum_over_time(verb:apiserver_successes:rate5m[3d]) / sum_over_time(verb:apiserver_requests:rate5m[3d])
+
+  # Each total is extrapolated from a shorter one, so that no rule reads an hour of all requests.
+  - name: api-server-totals
+    interval: 4m
+    rules:
+      - record: code_verb:apiserver_request_total:rate5m
+        expr: sum by (cluster, code, verb) (rate(apiserver_request_total{job="apiserver", verb!~"WATCH|CONNECT"}[5m]))
+      - record: code_verb:apiserver_request_total:increase1h
+        expr: 3600 * avg_over_time(code_verb:apiserver_request_total:rate5m[1h])
+      - record: code_verb:apiserver_request_total:increase30d
+        expr: 30 * 86400 * avg_over_time(code_verb:apiserver_request_total:rate5m[30d])
+      - record: cluster_verb_scope:apiserver_request_sli_duration_seconds_count:rate5m
+        expr: sum by (cluster, verb, scope) (rate(apiserver_request_sli_duration_seconds_count{job="apiserver", verb!~"WATCH|CONNECT"}[5m]))
+      - record: cluster_verb_scope:apiserver_request_sli_duration_seconds_count:increase1h
+        expr: 3600 * avg_over_time(cluster_verb_scope:apiserver_request_sli_duration_seconds_count:rate5m[1h])
+      - record: cluster_verb_scope:apiserver_request_sli_duration_seconds_count:increase30d
+        expr: 30 * 86400 * avg_over_time(cluster_verb_scope:apiserver_request_sli_duration_seconds_count:rate5m[30d])
+      - record: cluster_verb_scope_le:apiserver_request_sli_duration_seconds_bucket:rate5m
+        expr: sum by (cluster, verb, scope, le) (rate(apiserver_request_sli_duration_seconds_bucket{job="apiserver", verb!~"WATCH|CONNECT"}[5m]))
+      - record: cluster_verb_scope_le:apiserver_request_sli_duration_seconds_bucket:increase1h
+        expr: 3600 * avg_over_time(cluster_verb_scope_le:apiserver_request_sli_duration_seconds_bucket:rate5m[1h])
+      - record: code:apiserver_request_total:increase30d
+        expr: sum by (cluster, code) (code_verb:apiserver_request_total:increase30d{verb=~"GET|LIST"})
+        labels: { verb: read }
+      - record: code:apiserver_request_total:increase30d
+        expr: sum by (cluster, code) (code_verb:apiserver_request_total:increase30d{verb!~"GET|LIST"})
+        labels: { verb: write }
+
+  # Teams' own rules and dashboards often read these.
+  - name: totals
+    interval: 1m
+    rules:
+      - record: count:up1
+        expr: count without (instance, node, pod) (up > 0)
+      - record: count:up0
+        expr: count without (instance, node, pod) (up < 1)
+      - record: "node_namespace_pod:kube_pod_info:"
+        expr: topk by (cluster, namespace, pod) (1, group by (cluster, namespace, pod, node) (kube_pod_info{node!=""}))
+      - record: node:node_num_cpu:sum
+        expr: max by (cluster, node) (instance:node_num_cpu:sum)
+      - record: node:node_cpu_utilization:ratio_rate5m
+        expr: max by (cluster, node) (instance:node_cpu_utilisation:rate5m)
+      - record: instance:node_cpu:ratio
+        expr: max by (cluster, instance) (instance:node_cpu_utilisation:rate5m)
+      - record: instance:node_cpu:rate:sum
+        expr: max by (cluster, instance) (instance:node_cpu_utilisation:rate5m * instance:node_num_cpu:sum)
+      - record: cluster:node_cpu:sum_rate5m
+        expr: sum by (cluster) (instance:node_cpu:rate:sum)
+      - record: cluster:node_cpu:ratio
+        expr: cluster:node_cpu:ratio_rate5m
+      - record: instance:node_network_receive_bytes:rate:sum
+        expr: sum by (cluster, instance) (rate(node_network_receive_bytes_total{job="node-exporter"}[5m]))
+      - record: instance:node_network_transmit_bytes:rate:sum
+        expr: sum by (cluster, instance) (rate(node_network_transmit_bytes_total{job="node-exporter"}[5m]))
+
+  # Of the kubelets and the scheduler.
+  - name: latencies
+    interval: 1m
+    rules:
+      - record: node_quantile:kubelet_pleg_relist_duration_seconds:histogram_quantile
+        expr: histogram_quantile(0.5, sum by (cluster, node, instance, le) (rate(kubelet_pleg_relist_duration_seconds_bucket[5m])))
+        labels: { quantile: "0.5" }
+      - record: node_quantile:kubelet_pleg_relist_duration_seconds:histogram_quantile
+        expr: histogram_quantile(0.9, sum by (cluster, node, instance, le) (rate(kubelet_pleg_relist_duration_seconds_bucket[5m])))
+        labels: { quantile: "0.9" }
+      - record: node_quantile:kubelet_pleg_relist_duration_seconds:histogram_quantile
+        expr: histogram_quantile(0.99, sum by (cluster, node, instance, le) (rate(kubelet_pleg_relist_duration_seconds_bucket[5m])))
+        labels: { quantile: "0.99" }
+      - record: cluster_quantile:scheduler_scheduling_attempt_duration_seconds:histogram_quantile
+        expr: histogram_quantile(0.5, sum by (cluster, job, le) (rate(scheduler_scheduling_attempt_duration_seconds_bucket[5m])))
+        labels: { quantile: "0.5" }
+      - record: cluster_quantile:scheduler_scheduling_attempt_duration_seconds:histogram_quantile
+        expr: histogram_quantile(0.9, sum by (cluster, job, le) (rate(scheduler_scheduling_attempt_duration_seconds_bucket[5m])))
+        labels: { quantile: "0.9" }
+      - record: cluster_quantile:scheduler_scheduling_attempt_duration_seconds:histogram_quantile
+        expr: histogram_quantile(0.99, sum by (cluster, job, le) (rate(scheduler_scheduling_attempt_duration_seconds_bucket[5m])))
+        labels: { quantile: "0.99" }
+      - record: cluster_quantile:scheduler_scheduling_algorithm_duration_seconds:histogram_quantile
+        expr: histogram_quantile(0.5, sum by (cluster, job, le) (rate(scheduler_scheduling_algorithm_duration_seconds_bucket[5m])))
+        labels: { quantile: "0.5" }
+      - record: cluster_quantile:scheduler_scheduling_algorithm_duration_seconds:histogram_quantile
+        expr: histogram_quantile(0.9, sum by (cluster, job, le) (rate(scheduler_scheduling_algorithm_duration_seconds_bucket[5m])))
+        labels: { quantile: "0.9" }
+      - record: cluster_quantile:scheduler_scheduling_algorithm_duration_seconds:histogram_quantile
+        expr: histogram_quantile(0.99, sum by (cluster, job, le) (rate(scheduler_scheduling_algorithm_duration_seconds_bucket[5m])))
+        labels: { quantile: "0.99" }
+      - record: cluster_quantile:scheduler_pod_scheduling_sli_duration_seconds:histogram_quantile
+        expr: histogram_quantile(0.5, sum by (cluster, job, le) (rate(scheduler_pod_scheduling_sli_duration_seconds_bucket[5m])))
+        labels: { quantile: "0.5" }
+      - record: cluster_quantile:scheduler_pod_scheduling_sli_duration_seconds:histogram_quantile
+        expr: histogram_quantile(0.9, sum by (cluster, job, le) (rate(scheduler_pod_scheduling_sli_duration_seconds_bucket[5m])))
+        labels: { quantile: "0.9" }
+      - record: cluster_quantile:scheduler_pod_scheduling_sli_duration_seconds:histogram_quantile
+        expr: histogram_quantile(0.99, sum by (cluster, job, le) (rate(scheduler_pod_scheduling_sli_duration_seconds_bucket[5m])))
+        labels: { quantile: "0.99" }

@@ -16,6 +16,10 @@
 {{- $config = mergeOverwrite $config (include "signaldb.fileLimits" (dict "root" $ "component" $component "settings" $settings) | fromYaml) }}
 {{- end }}
 {{- $config = mergeOverwrite $config $settings }}
+{{- if (.Values.prometheusService).enabled }}
+{{- $_ := set $config.router "anonymousMetricsPort" 9090 }}
+{{- $_ := set $config.router "anonymousMetricsTenant" (.Values.prometheusService.tenant | default "default") }}
+{{- end }}
 {{- if .Values.limits }}
 {{- $_ := set $config.acceptor "limitsFile" "/etc/signaldb/limits/limits.yaml" }}
 {{- end }}

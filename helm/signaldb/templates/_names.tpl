@@ -69,9 +69,14 @@ app.kubernetes.io/managed-by: {{ .root.Release.Service }}
 {{- .Values.serviceAccount.name | default (ternary (include "signaldb.fullname" .) "default" .Values.serviceAccount.create) }}
 {{- end }}
 
+{{/* The mode of the database. A release that sends to a central SignalDB has none. */}}
+{{- define "signaldb.mode" -}}
+{{- if not (.Values.central).url }}{{ .Values.mode }}{{ end }}
+{{- end }}
+
 {{/* The components that run in this mode, separated by spaces. */}}
 {{- define "signaldb.components" -}}
-{{- if eq .Values.mode "single" }}single{{ else }}acceptor writer querier router flowctl{{ if .Values.pipelines.enabled }} runner{{ end }}{{ end }}
+{{- if (.Values.central).url }}{{ else if eq .Values.mode "single" }}single{{ else }}acceptor writer querier router flowctl{{ if .Values.pipelines.enabled }} runner{{ end }}{{ end }}
 {{- end }}
 
 {{- define "signaldb.authSecret" -}}

@@ -21,7 +21,7 @@
 {{- toYaml $ports }}
 {{- end }}
 
-{{/* { root, component, type, annotations }: the Service that clients use. In single mode it leads to the single pod. */}}
+{{/* { root, component, type, annotations, externalTrafficPolicy }: the Service that clients use. In single mode it leads to the single pod. */}}
 {{- define "signaldb.service" -}}
 {{- $target := ternary "single" .component (eq .root.Values.mode "single") }}
 apiVersion: v1
@@ -34,6 +34,9 @@ metadata:
   {{- end }}
 spec:
   type: {{ .type | default "ClusterIP" }}
+  {{- with .externalTrafficPolicy }}
+  externalTrafficPolicy: {{ . }}
+  {{- end }}
   selector: {{- include "signaldb.selector" (dict "root" .root "component" $target) | nindent 4 }}
   {{- if and (eq .component "flowctl") (or (eq $target "single") (le (int .root.Values.flowctl.replicas) 1)) }}
   # Services look for the control plane also while it waits for the object store. Of several pods, they need a ready one.

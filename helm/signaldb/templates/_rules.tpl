@@ -21,15 +21,16 @@
 
 {{/*
 The values `rules.prometheusRules` as YAML. Where the chart stands in for Prometheus' operator, the watch is on.
-That doesn't depend on who has defined the kind, because Argo CD's second render would take the definition for someone else's.
+With `skipsEvaluated`, the runner finds out which objects a Prometheus evaluates. The cluster's definitions can't tell,
+because they outlast the operator.
 */}}
 {{- define "signaldb.ruleWatch" -}}
 {{- $watch := deepCopy .Values.rules.prometheusRules }}
 {{- $monitors := (include "signaldb.collect" . | fromYaml).monitors | default dict }}
-{{- $hasOperator := .Capabilities.APIVersions.Has "monitoring.coreos.com/v1/Prometheus" }}
-{{- $isConfigured := or $watch.enabled ((.Values.config).rules).kubernetesNamespaces }}
-{{- if and $monitors.enabled $monitors.createDefinitions $monitors.evaluateRules .Values.pipelines.enabled (not (or $hasOperator $isConfigured)) }}
-{{- $watch = merge (dict "enabled" true) $watch (dict "namespaces" (list "*") "labelSelector" "signaldb/evaluate!=false") }}
+{{- $choice := toString $monitors.evaluateRules }}
+{{- $isAutomatic := and (eq $choice "auto") $monitors.enabled (not $watch.enabled) }}
+{{- if and (or $isAutomatic (eq $choice "true")) .Values.pipelines.enabled (not ((.Values.config).rules).kubernetesNamespaces) }}
+{{- $watch = merge (dict "enabled" true "skipsEvaluated" $isAutomatic) $watch (dict "namespaces" (list "*") "labelSelector" "signaldb/evaluate!=false") }}
 {{- end }}
 {{- toYaml $watch }}
 {{- end }}
@@ -66,7 +67,11 @@ alertmanagers: {{ toJson . }}
 {{- with include "signaldb.externalUrl" . }}
 externalUrl: {{ quote . }}
 {{- end }}
-{{- include "signaldb.watchSettings" (dict "root" . "watch" (include "signaldb.ruleWatch" . | fromYaml)) }}
+{{- $watch := include "signaldb.ruleWatch" . | fromYaml }}
+{{- if $watch.skipsEvaluated }}
+kubernetesSkipEvaluated: true
+{{- end }}
+{{- include "signaldb.watchSettings" (dict "root" . "watch" $watch) }}
 {{- end }}
 
 {{- define "signaldb.validateRules" -}}

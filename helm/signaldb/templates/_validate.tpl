@@ -60,7 +60,12 @@
 {{- include "signaldb.validateSettings" . }}
 {{- include "signaldb.validateRules" . }}
 {{- include "signaldb.validateDashboards" . }}
-{{- include "signaldb.validateCollect" . }}
+{{- if and (or .Values.auth.users .Values.auth.tokens) (or .Values.auth.existingSecret (not .Values.auth.enabled)) }}
+{{- fail "auth.users and auth.tokens are added to the generated Secret: set auth.enabled=true without auth.existingSecret, or write them into your own auth.yaml" }}
+{{- end }}
+{{- if (.Values.central).existingSecret }}
+{{- fail "central.existingSecret has no effect without the address of the central SignalDB: set central.url" }}
+{{- end }}
 {{- if and .Values.gateway.enabled (not .Values.gateway.parentRefs) }}
 {{- fail "gateway.enabled needs a gateway: set gateway.parentRefs, for example [{ name: my-gateway }]" }}
 {{- end }}

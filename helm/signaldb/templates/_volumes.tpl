@@ -36,6 +36,20 @@ Without `persistence.enabled`, a size or a class asks for a volume.
 {{- end }}
 {{- end }}
 
+{{/*
+{ root, component }: a container's resources. A writer or a querier with files on its node requests a tenth of their limit.
+The whole limit wouldn't fit on the default disks of many nodes.
+*/}}
+{{- define "signaldb.resources" -}}
+{{- $resources := deepCopy ((index .root.Values .component).resources | default dict) }}
+{{- if and (has .component (list "writer" "querier")) (eq (include "signaldb.volumeKind" .) "node") (not (contains "ephemeral-storage" (toJson $resources))) }}
+{{- $mebibytes := div (include "signaldb.bytes" (include "signaldb.volumeSize" .) | int64) 10485760 }}
+{{- $request := eq (mod $mebibytes 1024) 0 | ternary (printf "%dGi" (div $mebibytes 1024)) (printf "%dMi" $mebibytes) }}
+{{- $resources = merge $resources (dict "requests" (dict "ephemeral-storage" $request)) }}
+{{- end }}
+{{- toYaml $resources }}
+{{- end }}
+
 {{/* { persistence, size }: the specification of a volume claim. */}}
 {{- define "signaldb.claim" -}}
 accessModes: [ReadWriteOnce]

@@ -134,6 +134,9 @@ spec:
         {{- range $name, $port := include "signaldb.podPorts" .component | fromYaml }}
         - { name: {{ $name }}, containerPort: {{ $port }} }
         {{- end }}
+        {{- if and ($root.Values.prometheusService).enabled (has .component (list "router" "single")) }}
+        - { name: http-prometheus, containerPort: 9090 }
+        {{- end }}
       {{- if and (eq .component "flowctl") (gt (int $values.replicas) 1) }}
       # The pod accepts connections until its Service sends new ones to the other pods.
       lifecycle: { preStop: { exec: { command: [node, --eval, "setTimeout(() => {}, 3000)"] } } }
@@ -153,7 +156,7 @@ spec:
         {{- /* These pods are used before they are ready, so this only paces an upgrade. Not every version of Kubernetes applies minReadySeconds to StatefulSets whose pods start in parallel. */}}
         initialDelaySeconds: {{ include "signaldb.rolloutPauseSeconds" $root }}
         {{- end }}
-      {{- with $values.resources }}
+      {{- with include "signaldb.resources" . | fromYaml }}
       resources: {{- toYaml . | nindent 8 }}
       {{- end }}
       volumeMounts: {{- include "signaldb.mounts" . | nindent 8 }}

@@ -13,10 +13,10 @@ export interface Api {
   lines(query: string): Promise<string[]>;
 }
 
-export async function apiOf(release: Release): Promise<Api> {
+export async function apiOf(release: Release, scheme = 'https'): Promise<Api> {
   const headers = { authorization: `Bearer ${await release.token()}` };
   const call: Api['call'] = async (path, init) => {
-    const response = await fetch(`https://signaldb-router.${release.namespace}.svc.cluster.local:3200${path}`, {
+    const response = await fetch(`${scheme}://signaldb-router.${release.namespace}.svc.cluster.local:3200${path}`, {
       headers,
       ...init,
     });

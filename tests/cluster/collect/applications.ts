@@ -99,3 +99,22 @@ export const monitors: readonly object[] = [
   }),
   monitor('PodMonitor', 'pod', {}),
 ];
+
+const cartAddress = `cart.${namespace}.svc:8080`;
+const metricRelabelings = [{ action: 'drop', sourceLabels: ['__name__'] }];
+
+/** Objects of the other kinds that the chart defines. They give only `up`, and `cart` stands in for the prober. */
+export const staticTargets: readonly object[] = [
+  {
+    apiVersion: 'monitoring.coreos.com/v1',
+    kind: 'Probe',
+    metadata: { name: 'cart' },
+    spec: { prober: { url: cartAddress }, targets: { staticConfig: { static: [cartAddress] } }, metricRelabelings },
+  },
+  {
+    apiVersion: 'monitoring.coreos.com/v1alpha1',
+    kind: 'ScrapeConfig',
+    metadata: { name: 'cart' },
+    spec: { staticConfigs: [{ targets: [cartAddress] }], metricRelabelings },
+  },
+];

@@ -79,6 +79,10 @@ export async function checkRecordedSeries(api: Api): Promise<void> {
   const file = new URL('../../../helm/signaldb/files/recording-rules.yaml', import.meta.url);
   const groups: { rules: { record: string }[] }[] = parse(readFileSync(file, 'utf8')).groups;
   const found = (await api.series('group by (__name__) ({__name__=~".*:.+"})')).map(({ __name__ }) => __name__);
-  const missing = groups.flatMap(({ rules }) => rules).filter(({ record }) => !found.includes(record));
+  // Here, no target is down, and the scheduler has no pod.
+  const isExpected = (name: string) => !/^count:up0$|:scheduler_/.test(name);
+  const missing = groups
+    .flatMap(({ rules }) => rules)
+    .filter(({ record }) => isExpected(record) && !found.includes(record));
   assert.deepEqual(missing, []);
 }

@@ -14,7 +14,7 @@ import { thisVersion } from '../images/versions.ts';
 import { addresses, nodes } from '../kubernetes/addresses.ts';
 import { helm, kubectl } from '../kubernetes/cluster.ts';
 import { type Api, apiOf, eventually, type Labels } from './api.ts';
-import { apply, cart, counter, crashing, monitors, namespace as shop } from './applications.ts';
+import { apply, cart, counter, crashing, monitors, namespace as shop, staticTargets } from './applications.ts';
 import {
   type Console,
   findExceptions,
@@ -81,7 +81,7 @@ export async function tryCollect(dashboards: readonly string[]): Promise<void> {
   );
   setDefaultCACertificates([...getCACertificates(), await release.authority()]);
   const api = await apiOf(release);
-  apply(...monitors, ...instrumented);
+  apply(...monitors, ...staticTargets, ...instrumented);
   const view = await step('the last command of the notes opens the console', () => openConsole(release));
   await step('every source has been scraped twice', () => eventually(() => hasRates(api)));
   since();
@@ -153,11 +153,17 @@ async function checkPodSecurity(): Promise<void> {
 }
 
 export async function checkTargets(api: Api, pod: string): Promise<void> {
-  const found = await api.series('max without (instance) (cart_orders == 7)');
+  const found = await api.series('max without (instance, pod_template_hash) (cart_orders == 7)');
   const common = { namespace: shop, pod, credentials: 'none' };
   const ofService = { ...common, job: 'cart', service: 'cart', endpoint: 'metrics', container: 'main' };
   assert.deepEqual(Object.fromEntries(found.map(({ path, ...labels }) => [path, labels])), {
-    '/annotated': { ...common, job: 'kubernetes-pods', node: nodes[1]!.name },
+    '/annotated': {
+      ...common,
+      job: 'kubernetes-pods',
+      node: nodes[1]!.name,
+      app: 'cart',
+      app_kubernetes_io_instance: 'shop',
+    },
     '/service': { ...ofService, copy: 'service' },
     '/secret': { ...ofService, credentials: 'Basic' },
     '/pod': { ...common, job: 'shop/pod', endpoint: 'metrics', container: 'main' },
@@ -166,6 +172,7 @@ export async function checkTargets(api: Api, pod: string): Promise<void> {
   assert.equal((await api.series('count by (job) (target_info{service_name="basket", team="shop"})')).length, 3);
   const { data } = await api.call<{ data: object }>('/prometheus/api/v1/metadata?metric=cart_orders');
   assert.deepEqual(data, { cart_orders: [{ type: 'counter', help: 'Orders so far.', unit: '' }] });
+  assert.equal((await api.series('up{job=~"(probe|scrapeConfig)/shop/cart"}')).length, 2);
   assert.deepEqual(await api.series('up == 0'), []);
 }
 
@@ -177,6 +184,9 @@ export async function checkLogs(api: Api): Promise<void> {
   assert.deepEqual(await api.lines('{k8s_daemonset_name="signaldb-node-collector"}'), []);
   assert.deepEqual(await api.lines('{k8s_deployment_name="shipping"}'), []);
 }
+
+/** The heartbeat, the monitor that names a file, and the load and the clock of the machine that runs the test. */
+const trueAlerts = 'Watchdog|SignalDBObjectsIgnored|NodeCPUHighUsage|NodeSystemSaturation|NodeClockNotSynchronising';
 
 export async function checkAlerts({ page }: Console, api: Api, notified: readonly Labels[]): Promise<void> {
   const [silenced, other] = [await podOf('payment'), await podOf('shipping')];
@@ -192,9 +202,14 @@ export async function checkAlerts({ page }: Console, api: Api, notified: readonl
   assert.equal(countOf(silenced), before, 'the silenced alert is still sent');
   const others = async (query: string) =>
     (await api.series(query)).filter(({ pod, deployment }) => !/^(payment|shipping)/.test(pod ?? deployment ?? ''));
-  assert.deepEqual(await others('last_over_time(ALERTS{alertstate="firing", alertname!="CardsDeclined"}[1h])'), []);
+  assert.deepEqual(
+    await others(`last_over_time(ALERTS{alertstate="firing", alertname!~"CardsDeclined|${trueAlerts}"}[1h])`),
+    [],
+  );
   // Most alerts wait for longer than the test runs, so none may be pending either.
-  await eventually(async () => assert.deepEqual(await others('ALERTS'), []));
+  await eventually(async () => assert.deepEqual(await others(`ALERTS{alertname!~"${trueAlerts}"}`), []));
+  assert.equal((await api.series('ALERTS{alertname="Watchdog"}')).length, 1);
+  assert.ok(notified.every(({ alertname }) => alertname !== 'Watchdog'));
 }
 
 const counted = '{k8s_deployment_name="counter"}';

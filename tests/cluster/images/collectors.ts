@@ -8,7 +8,8 @@ import type { Buildah } from './storage.ts';
 
 type Log = (line: string) => void;
 
-const imageOf = (program: string): string => `docker.io/signaldb-test/${program}:test`;
+/** The name of the image that runs a program. */
+export const imageOf = (program: string): string => `docker.io/signaldb-test/${program}:test`;
 
 /** The values of `collect` that name images, with the program that each contains. */
 const programs = {
@@ -19,6 +20,9 @@ const programs = {
   'alertmanager.image': 'prometheus-alertmanager',
 } as const;
 
+/** The mode `switch` needs the last two. */
+const allPrograms = [...Object.values(programs), 'prometheus', 'prometheus-blackbox-exporter'];
+
 /** Helm's `--set` for these images. */
 export const collectorImages: string = Object.entries(programs)
   .map(([value, program]) => `collect.${value}=${imageOf(program)}`)
@@ -27,9 +31,9 @@ export const collectorImages: string = Object.entries(programs)
 /** Builds the images of `collect` from Go modules and Debian's packages, and returns their names. */
 export async function buildCollectorImages(buildah: Buildah, cacheDir: string, log: Log): Promise<string[]> {
   const built = await goPrograms(cacheDir, log);
-  for (const program of Object.values(programs)) {
+  for (const program of allPrograms) {
     const container = (await buildah('from', 'node:24-bookworm-slim')).trim();
-    if (program.startsWith('prometheus-')) {
+    if (program.startsWith('prometheus')) {
       // Alertmanager reads its templates from /usr/share.
       const path = await debianProgram({ cacheDir, log }, program, program);
       await buildah('copy', '--quiet', container, join(path, '..', '..'), '/usr');
@@ -37,7 +41,16 @@ export async function buildCollectorImages(buildah: Buildah, cacheDir: string, l
     await buildah('config', '--entrypoint', JSON.stringify([program]), '--cmd', '', container);
     await buildah('commit', '--quiet', '--rm', container, imageOf(program));
   }
-  return Object.values(programs).map(imageOf);
+  return allPrograms.map(imageOf);
+}
+
+/** Returns the directory with the definitions of the Prometheus operator, in the version that the allocator uses. */
+export async function operatorDefinitions(): Promise<string> {
+  const download = ['mod', 'download', '-json', 'github.com/prometheus-operator/prometheus-operator'];
+  const { Dir } = JSON.parse(await install('go', download, { cwd: join(import.meta.dirname, 'collectors') })) as {
+    Dir: string;
+  };
+  return join(Dir, 'example', 'prometheus-operator-crd');
 }
 
 /** Code that is left out of the programs' dependencies. The chart uses none of it. */

@@ -40,7 +40,12 @@ export async function startControlPlane(dir: string, startDaemon: StartDaemon): 
   }
 
   // Its data is gone with the machine, so it needn't reach the disk.
-  startDaemon('etcd', ['--data-dir=/run/etcd', '--unsafe-no-fsync', '--logger=zap']);
+  startDaemon('etcd', [
+    '--data-dir=/run/etcd',
+    '--unsafe-no-fsync',
+    '--logger=zap',
+    `--listen-metrics-urls=http://${addresses.controlPlane}:2381`,
+  ]);
   const key = (name: string) => join(keys, name);
   startDaemon('kube-apiserver', [
     '--etcd-servers=http://127.0.0.1:2379',
@@ -75,7 +80,10 @@ export async function startControlPlane(dir: string, startDaemon: StartDaemon): 
   // The other parts end if they wait for it too long.
   await until(readiness, (answer) => answer === 'ok', readyMsMax);
   const kubeconfig = (name: string) => `--kubeconfig=${join(dir, `${name}.conf`)}`;
+  // With these flags, a component accepts a Collector's token.
+  const checksTokens = [`--authentication-kubeconfig=${adminConfig}`, `--authorization-kubeconfig=${adminConfig}`];
   startDaemon('kube-controller-manager', [
+    ...checksTokens,
     kubeconfig('controller-manager'),
     '--leader-elect=false',
     '--use-service-account-credentials',
@@ -85,13 +93,14 @@ export async function startControlPlane(dir: string, startDaemon: StartDaemon): 
     '--horizontal-pod-autoscaler-cpu-initialization-period=10s',
     '--horizontal-pod-autoscaler-initial-readiness-delay=10s',
   ]);
-  startDaemon('kube-scheduler', [kubeconfig('scheduler'), '--leader-elect=false']);
+  startDaemon('kube-scheduler', [...checksTokens, kubeconfig('scheduler'), '--leader-elect=false']);
   const dns = join(dir, 'Corefile');
   await writeFile(
     dns,
     `. {
   bind ${addresses.dns}
   errors
+  prometheus ${addresses.dns}:9153
   hosts {
     ${addresses.controlPlane} ${Object.values(routedHosts).join(' ')}
     fallthrough

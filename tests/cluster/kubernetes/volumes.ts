@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /** The most volumes that the tests claim, since a released one isn't used again. */
-const volumeCount = 40;
+const volumeCount = 42;
 
 /**
  * Folders that the cluster binds to claims, and a default storage class for them. All nodes have them, so that a volume

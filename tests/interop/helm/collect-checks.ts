@@ -11,7 +11,7 @@ import { leakedSecrets, referenceFaults, securityFaults } from './pod-checks.ts'
 
 const on = 'mode=single,collect.enabled=true';
 const parts =
-  'logs otlp kubelet annotatedPods apiServer events signaldb rules nodeExporter kubeStateMetrics monitors alertmanager'.split(
+  'logs otlp zipkin syslog jaeger coreDns controlPlane kubelet annotatedPods apiServer events signaldb rules nodeExporter kubeStateMetrics monitors alertmanager'.split(
     ' ',
   );
 const only = (part?: string) => [on, ...parts.map((each) => `collect.${each}.enabled=${each === part}`)].join(',');
@@ -29,7 +29,7 @@ export async function checkCollect(helm: Helm, chart: string, dir: string): Prom
   const render = (set: string, from = chart, ...flags: string[]) =>
     helm('template', 'signaldb', from, '--namespace', 'signaldb', '--set', set, ...flags);
   const all = await render(
-    'collect.enabled=true,store.url=s3://bucket,tls.enabled=true,collect.clusterName=eu,collect.alertmanager.secrets={slack},rules.alertmanagers={http://other:9093}',
+    'collect.enabled=true,store.url=s3://bucket,tls.enabled=true,collect.clusterName=eu,collect.alertmanager.secrets={slack},rules.alertmanagers={http://other:9093},collect.jaeger.enabled=true,collect.syslog.enabled=true,prometheusService.enabled=true',
   );
   const manifests = manifestsIn(all);
   assert.deepEqual([...referenceFaults(manifests), ...leakedSecrets(manifests)], []);
@@ -38,6 +38,7 @@ export async function checkCollect(helm: Helm, chart: string, dir: string): Prom
     files: ['/etc/signaldb/rules'],
     kubernetesNamespaces: ['*'],
     kubernetesSelector: 'signaldb/evaluate!=false',
+    kubernetesSkipEvaluated: true,
   });
   checkPipelines(manifests);
   checkPermissions(manifests);
@@ -59,9 +60,9 @@ export async function checkCollect(helm: Helm, chart: string, dir: string): Prom
 
   const definitions = (objects: readonly Manifest[]) =>
     objects.filter(({ kind }) => kind === 'CustomResourceDefinition').map(({ spec }) => spec.names.kind);
-  assert.deepEqual(definitions(manifests), ['PodMonitor', 'PrometheusRule', 'ServiceMonitor']);
+  assert.deepEqual(definitions(manifests), ['PodMonitor', 'Probe', 'PrometheusRule', 'ScrapeConfig', 'ServiceMonitor']);
   const beside = await render(on, chart, '--api-versions', 'monitoring.coreos.com/v1/ServiceMonitor');
-  assert.deepEqual(definitions(manifestsIn(beside)), ['PodMonitor', 'PrometheusRule']);
+  assert.deepEqual(definitions(manifestsIn(beside)), ['PodMonitor', 'Probe', 'PrometheusRule', 'ScrapeConfig']);
 
   const openShift = await render(
     `${on},collect.nodeExporter.resources.limits=null`,
@@ -70,6 +71,7 @@ export async function checkCollect(helm: Helm, chart: string, dir: string): Prom
     'security.openshift.io/v1',
   );
   const exporter = podsOf(manifestsIn(openShift)).find(({ owner }) => owner.endsWith('node-exporter'))!;
+  assert.equal(exporter.spec.securityContext.runAsUser, 65534);
   assert.equal(openShift.match(/resourceNames: \[privileged\]/g)?.length, 2);
   assert.deepEqual(
     [exporter.spec.serviceAccountName, exporter.containers[0]!.resources!.limits],

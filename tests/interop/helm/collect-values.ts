@@ -25,6 +25,79 @@ export async function checkCollectValues(renderText: Render, chart: string): Pro
   await checkNodes(render);
   await checkOwnConfigurations(render);
   await checkFormerBehaviour(render);
+  await checkJobs(render);
+  await checkAccounts(render);
+  await checkCentral(render, chart);
+  await checkHeartbeat(render);
+}
+
+async function checkJobs(render: RenderObjects): Promise<void> {
+  const own = 'collect.clusterCollector.config.receivers.prometheus.config.scrape_configs';
+  const text = '--set-literal=collect.scrapeConfigs=- { job_name: further, metrics_path: /$1 }';
+  const objects = await render(
+    `mode=single,collect.controlPlane.enabled=false,${own}[0].job_name=own,${own}[1].job_name=apiserver`,
+    text,
+  );
+  const { receivers } = parse(named(objects, 'ConfigMap', 'cluster-collector').data!['collector.yaml']!);
+  const jobs: { job_name: string; metrics_path?: string }[] = receivers.prometheus.config.scrape_configs;
+  assert.equal(
+    jobs.map(({ job_name, metrics_path = '' }) => job_name + metrics_path).join(' '),
+    'own apiserver kube-state-metrics alertmanager coredns further/$$1 signaldb',
+  );
+  const job = 'mode=single,collect.scrapeConfigs[0]';
+  await assert.rejects(render(`${job}.job_name=coredns`), /two jobs have the name "coredns"/);
+  await assert.rejects(render(`${job}.job_name=a,${job}.basic_auth.password=open`), /secret into a ConfigMap/);
+}
+
+async function checkAccounts(render: RenderObjects): Promise<void> {
+  const objects = await render(
+    'mode=single,auth.users[0].name=alice,auth.tokens[0].name=east,auth.tokens[0].role=sender',
+  );
+  const keys = named(objects, 'Secret', 'auth').stringData!;
+  const { users, tokens } = parse(keys['auth.yaml']!);
+  assert.deepEqual(
+    [...users.slice(2), ...tokens.slice(2)],
+    [
+      { name: 'alice', password: keys['alice-password'], tenants: ['default'] },
+      { name: 'reader', token: keys['reader-token'], tenants: ['default'], role: 'reader' },
+      { name: 'east', token: keys['east-token'], tenants: ['default'], role: 'sender' },
+    ],
+  );
+  await assert.rejects(render('mode=single,auth.tokens[0].name=collector'), /which is taken/);
+}
+
+/** A preset sizes the Collectors, and adds nothing of the database. */
+async function checkCentral(render: RenderObjects, chart: string): Promise<void> {
+  const central = 'collect.enabled=false,central.url=https://example.com/,central.existingSecret=east';
+  await assert.rejects(render(central), /set collect.clusterName/);
+  const objects = await render(
+    `${central},collect.clusterName=east`,
+    `--values=${join(chart, 'values-production.yaml')}`,
+  );
+  for (const { kind, metadata } of objects.filter(({ kind }) => kind !== 'CustomResourceDefinition'))
+    assert.equal(metadata.labels!['app.kubernetes.io/name'], 'signaldb-collect', `${kind} ${metadata.name}`);
+  assert.doesNotMatch(JSON.stringify(objects), /signaldb-(auth|tls|acceptor|alertmanager)/);
+  assert.match(
+    named(objects, 'ConfigMap', 'node-collector').data!['collector.yaml']!,
+    /https:\/\/example.com\/api\/v1\/write/,
+  );
+}
+
+async function checkHeartbeat(render: RenderObjects): Promise<void> {
+  for (const collects of [true, false]) {
+    const objects = await render(
+      `store.url=s3://bucket,rules.heartbeatSecret=beat,collect.enabled=${collects},collect.rules.kubernetes=false`,
+    );
+    const groups = Object.values(named(objects, 'ConfigMap', 'rules').data!)
+      .flatMap((file) => readRules(file))
+      .map(({ definition }) => definition.written);
+    assert.deepEqual(
+      groups.map(({ name }) => name),
+      collects ? ['collection', 'signaldb', 'watchdog'] : ['watchdog'],
+    );
+    assert.equal(groups.at(-1)!.rules[1]!.expr.includes('signaldb-collector'), collects);
+    assert.match(JSON.stringify(named(objects, 'StatefulSet', 'runner')), /SIGNALDB_RULES_HEARTBEAT_URL[^}]*"beat"/);
+  }
 }
 
 async function checkFormerBehaviour(render: RenderObjects): Promise<void> {
@@ -73,13 +146,15 @@ async function checkCredentials(render: RenderObjects): Promise<void> {
 }
 
 async function checkRules(render: RenderObjects): Promise<void> {
-  for (const [set, kinds, namespaces] of [
-    ['mode=single', ['PrometheusRule'], ['*']],
-    ['mode=single', ['PrometheusRule', 'Prometheus'], undefined],
-    ['mode=single,collect.monitors.evaluateRules=false', [], undefined],
-    ['mode=single,rules.prometheusRules.namespaces={a}', [], ['a']],
-  ] as const)
-    assert.deepEqual(settingsOf(await render(set, ...having(...kinds))).rules.kubernetesNamespaces, namespaces, set);
+  for (const [set, kinds, namespaces, skips] of [
+    ['mode=single', ['PrometheusRule', 'Prometheus'], ['*'], true],
+    ['mode=single,collect.monitors.evaluateRules=true', ['PrometheusRule', 'Prometheus'], ['*'], undefined],
+    ['mode=single,collect.monitors.evaluateRules=false', [], undefined, undefined],
+    ['mode=single,rules.prometheusRules.namespaces={a}', [], ['a'], true],
+  ] as const) {
+    const { rules } = settingsOf(await render(set, ...having(...kinds)));
+    assert.deepEqual([rules.kubernetesNamespaces, rules.kubernetesSkipEvaluated], [namespaces, skips], set);
+  }
 
   const objects = await render('mode=single,collect.rules.disabled={PodPending},collect.nodeExporter.enabled=false');
   const rules = Object.values(named(objects, 'ConfigMap', 'rules').data!)
@@ -103,6 +178,19 @@ async function checkProduction(render: RenderObjects, chart: string): Promise<vo
       kinds.filter((kind) => objects.some((object) => object.kind === kind)),
       known,
     );
+    for (const name of ['runner', 'alertmanager']) {
+      const { replicas, selector, template } = named(objects, 'StatefulSet', name).spec;
+      assert.deepEqual(
+        [replicas, template.spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution],
+        [2, [{ labelSelector: selector, topologyKey: 'kubernetes.io/hostname' }]],
+      );
+    }
+    for (const rule of objects.filter(({ kind }) => kind === 'PrometheusRule')) {
+      const queries = readRules(JSON.stringify(rule)).flatMap(({ definition }) =>
+        definition.written.rules.map(({ expr }) => expr),
+      );
+      assert.ok(queries.includes('absent(signaldb_ready{namespace="signaldb", pod=~"signaldb-runner-[0-9]+"})'));
+    }
     assert.deepEqual(
       settingsOf(objects).rules.alertmanagers,
       [0, 1].map((i) => `http://${named(objects, 'Service', `alertmanager-${i}`).metadata.name}.signaldb.svc:9093`),
@@ -128,13 +216,16 @@ async function checkImages(render: RenderObjects): Promise<void> {
 async function checkNodes(render: RenderObjects): Promise<void> {
   const objects = await render(
     'mode=single,collect.logs.stateDirectory=,collect.logs.dockerDirectory=,collect.nodeExporter.enabled=false',
+    '--api-versions=auto.gke.io/v1',
     '--set-json=collect.nodeCollector.extraEnv=[{"name":"TEAM","value":"shop"}]',
   );
-  const { volumes, containers, priorityClassName } = named(objects, 'DaemonSet', 'node-collector').spec.template.spec;
+  const { volumes, containers, priorityClassName, affinity } = named(objects, 'DaemonSet', 'node-collector').spec
+    .template.spec;
   assert.deepEqual(
     volumes.flatMap(({ hostPath }: { hostPath?: object }) => hostPath ?? []),
     [{ path: '/var/log/pods' }],
   );
+  assert.equal(affinity, undefined);
   assert.deepEqual(containers[0].env.at(-1), { name: 'TEAM', value: 'shop' });
   assert.equal(priorityClassName, objects.find(({ kind }) => kind === 'PriorityClass')!.metadata.name);
 }

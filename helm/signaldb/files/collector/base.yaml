@@ -26,7 +26,8 @@ processors:
         statements: ['set(scope.version, "")', 'set(scope.name, "")']
 
 exporters:
-  # Remote write keeps names and labels as they were scraped. OTLP would add suffixes and resource attributes.
+  # Remote write keeps names and labels as they were scraped, except that le="5.0" becomes le="5", which matchers allow for.
+  # OTLP would add suffixes and resource attributes.
   prometheus_remote_write:
     http:
       endpoint: {{ include "signaldb.collectorEndpoint" .root }}/api/v1/write

@@ -1,5 +1,5 @@
 # The Collector of what a cluster has only once. Jobs and labels are those of kube-prometheus.
-{{- $scrapes := or .collect.kubeStateMetrics.enabled .collect.apiServer.enabled .collect.signaldb.enabled .collect.alertmanager.enabled }}
+{{- $scrapes := include "signaldb.hasClusterJobs" .collect }}
 receivers:
   {{- if $scrapes }}
   prometheus:
@@ -28,6 +28,10 @@ receivers:
             - role: endpointslice
               namespaces: { names: [default] }
               selectors: [{ role: endpointslice, label: kubernetes.io/service-name=kubernetes }]
+          relabel_configs:
+            - { target_label: namespace, replacement: default }
+            - { target_label: service, replacement: kubernetes }
+            - { target_label: endpoint, replacement: https }
           metric_relabel_configs:
             # Buckets are most of the API server's series. Those of request durations for SLOs and of work queues stay.
             - action: drop
@@ -36,6 +40,16 @@ receivers:
             # In k3s, one process serves these too.
             - { action: drop, source_labels: [__name__], regex: "(kubelet|prober)_.*" }
         {{- end }}
+        {{- if .collect.coreDns.enabled }}
+        {{- include "signaldb.systemJob" (dict "job" "coredns" "name" "kube-dns|coredns" "port" 9153) | nindent 8 }}
+        {{- end }}
+        {{- if .collect.controlPlane.enabled }}
+        {{- range $name, $port := dict "kube-scheduler" 10259 "kube-controller-manager" 10257 }}
+        {{- include "signaldb.systemJob" (dict "job" $name "name" $name "port" $port "isSecure" true) | nindent 8 }}
+        {{- end }}
+        {{- include "signaldb.systemJob" (dict "job" "kube-etcd" "name" "etcd" "port" 2381) | nindent 8 }}
+        {{- end }}
+        {{- include "signaldb.furtherJobs" .collect | nindent 8 }}
         {{- if .collect.signaldb.enabled }}
         - job_name: signaldb
           {{- include "signaldb.releasePods" (dict "root" .root "selector" "app.kubernetes.io/name=signaldb") | nindent 10 }}

@@ -1,4 +1,4 @@
-# The Collector of ServiceMonitors and PodMonitors. The allocator in its pod names its share of the targets.
+# The Collector of monitors, Probes, ScrapeConfigs and annotated Services. The allocator in its pod names its share of the targets.
 receivers:
   prometheus:
     config:

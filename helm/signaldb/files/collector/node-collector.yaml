@@ -1,6 +1,7 @@
 # The Collector on each node. Jobs and labels are those of kube-prometheus. `$$` stands for `$`.
 {{- $scrapes := or .collect.kubelet.enabled .collect.nodeExporter.enabled .collect.annotatedPods.enabled }}
-{{- $exportsOtlp := or .collect.logs.enabled .collect.otlp.enabled }}
+{{- $hasPodSignals := or .collect.logs.enabled .collect.otlp.enabled .collect.zipkin.enabled .collect.jaeger.enabled }}
+{{- $exportsOtlp := or $hasPodSignals .collect.syslog.enabled }}
 {{- $stackTraces := and .collect.logs.enabled .collect.logs.joinStackTraces | ternary (tpl (.root.Files.Get "files/collector/stack-traces.yaml") .) "" | fromYaml }}
 {{- with $stackTraces.Error }}{{ fail . }}{{ end }}
 receivers:
@@ -10,6 +11,34 @@ receivers:
       # As much as HTTP takes by default.
       grpc: { endpoint: ":4317", max_recv_msg_size_mib: 20 }
       http: { endpoint: ":4318" }
+  {{- end }}
+  {{- if .collect.zipkin.enabled }}
+  zipkin: { endpoint: ":9411" }
+  {{- end }}
+  {{- if .collect.jaeger.enabled }}
+  jaeger:
+    protocols:
+      grpc: { endpoint: ":14250" }
+      thrift_http: { endpoint: ":14268" }
+      thrift_compact: { endpoint: ":6831" }
+      thrift_binary: { endpoint: ":6832" }
+  {{- end }}
+  {{- if .collect.syslog.enabled }}
+  {{- range list "tcp" "udp" }}
+  syslog/{{ . }}:
+    {{ . }}: { listen_address: ":5514" }
+    protocol: {{ $.collect.syslog.protocol }}
+    # A message in another format is stored as it is.
+    on_error: send_quiet
+    operators:
+      - { type: add, field: 'resource["service.name"]', value: syslog }
+      {{- range $from, $to := dict "appname" `resource["service.name"]` "hostname" `resource["host.name"]` "message" "body" }}
+      - { type: move, if: "attributes.{{ $from }} != nil", from: attributes.{{ $from }}, to: {{ squote $to }} }
+      {{- end }}
+      {{- with $.collect.clusterName }}
+      - { type: add, field: 'resource["k8s.cluster.name"]', value: {{ quote . }} }
+      {{- end }}
+  {{- end }}
   {{- end }}
   {{- if $scrapes }}
   prometheus:
@@ -31,6 +60,8 @@ receivers:
             - { role: node, selectors: [{ role: node, field: "metadata.name=${env:NODE_NAME}" }] }
           relabel_configs:
             - { target_label: job, replacement: kubelet }
+            - { target_label: namespace, replacement: kube-system }
+            - { target_label: endpoint, replacement: https-metrics }
             - { target_label: metrics_path, source_labels: [__metrics_path__] }
             - { target_label: instance, source_labels: [__address__] }
             - { target_label: node, source_labels: [__meta_kubernetes_node_name] }
@@ -49,9 +80,17 @@ receivers:
             - { target_label: instance, source_labels: [__meta_kubernetes_pod_node_name] }
             - { target_label: node, source_labels: [__meta_kubernetes_pod_node_name] }
             - { target_label: namespace, source_labels: [__meta_kubernetes_namespace] }
+            - { target_label: pod, source_labels: [__meta_kubernetes_pod_name] }
+            - { target_label: container, replacement: node-exporter }
+            - { target_label: service, replacement: node-exporter }
+            - { target_label: endpoint, replacement: http-metrics }
+        {{- end }}
+        {{- if .collect.controlPlane.enabled }}
+        {{- include "signaldb.systemJob" (dict "job" "kube-proxy" "name" "kube-proxy" "port" 10249 "field" "spec.nodeName=${env:NODE_NAME}") | nindent 8 }}
         {{- end }}
         {{- if .collect.annotatedPods.enabled }}
         - job_name: kubernetes-pods
+          honor_labels: {{ .collect.annotatedPods.honorLabels }}
           kubernetes_sd_configs:
             - { role: pod, selectors: [{ role: pod, field: "status.phase=Running,spec.nodeName=${env:NODE_NAME}" }] }
           relabel_configs:
@@ -59,6 +98,14 @@ receivers:
             - action: drop
               source_labels: [__meta_kubernetes_pod_container_init, __meta_kubernetes_pod_annotation_prometheus_io_port]
               regex: "true;"
+            {{- if .collect.coreDns.enabled }}
+            - action: drop
+              source_labels: [__meta_kubernetes_namespace, __meta_kubernetes_pod_label_k8s_app, __meta_kubernetes_pod_container_name]
+              regex: kube-system;(kube-dns|coredns);coredns
+            {{- end }}
+            {{- if .collect.annotatedPods.podLabels }}
+            {{- include "signaldb.copyLabels" "pod" | nindent 12 }}
+            {{- end }}
             - { target_label: __scheme__, source_labels: [__meta_kubernetes_pod_annotation_prometheus_io_scheme], regex: "(https?)" }
             - { target_label: __metrics_path__, source_labels: [__meta_kubernetes_pod_annotation_prometheus_io_path], regex: (.+) }
             - { action: labelmap, regex: __meta_kubernetes_pod_annotation_prometheus_io_param_(.+), replacement: "__param_$$1" }
@@ -119,6 +166,11 @@ receivers:
 extensions:
   file_storage: {{- include "signaldb.collectorStorage" . | nindent 4 }}
 
+exporters:
+  otlp_http: {{- include "signaldb.collectorOtlpExport" .root | nindent 4 }}
+{{- end }}
+
+{{- if $hasPodSignals }}
 processors:
   k8s_attributes:
     filter: { node_from_env_var: NODE_NAME }
@@ -195,9 +247,6 @@ processors:
           - delete_key(resource.attributes, "service.name")
     {{- end }}
   {{- end }}
-
-exporters:
-  otlp_http: {{- include "signaldb.collectorOtlpExport" .root | nindent 4 }}
 {{- end }}
 
 service:
@@ -214,4 +263,12 @@ service:
     {{- range list "traces" "logs" "metrics" }}
     {{ . }}/pods: { receivers: [otlp], processors: [memory_limiter, transform/unnamed, k8s_attributes, transform], exporters: [otlp_http] }
     {{- end }}
+    {{- end }}
+    {{- range list "zipkin" "jaeger" }}
+    {{- if (get $.collect .).enabled }}
+    traces/{{ . }}: { receivers: [{{ . }}], processors: [memory_limiter, k8s_attributes, transform], exporters: [otlp_http] }
+    {{- end }}
+    {{- end }}
+    {{- if .collect.syslog.enabled }}
+    logs/syslog: { receivers: [syslog/tcp, syslog/udp], processors: [], exporters: [otlp_http] }
     {{- end }}

@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- with .Values.limits }}
 apiVersion: v1
 kind: ConfigMap
@@ -6,4 +7,5 @@ metadata:
   labels: {{- include "signaldb.releaseLabels" $ | nindent 4 }}
 data:
   limits.yaml: {{ toYaml . | toJson }}
+{{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{- if eq .Values.mode "distributed" }}
+{{- if eq (include "signaldb.mode" .) "distributed" }}
 {{- $component := dict "root" . "component" "acceptor" "kind" "StatefulSet" "open" (list "grpc-otlp" "http-otlp" "grpc-flight") }}
 {{ include "signaldb.disruptionBudget" $component }}
 ---

@@ -3,9 +3,16 @@ The values of `collect` as YAML, or nothing if it is off. `helm upgrade --reuse-
 so they are read from a file.
 */}}
 {{- define "signaldb.collect" -}}
-{{- if (.Values.collect).enabled }}
+{{- if or (.Values.collect).enabled (.Values.central).url }}
 {{- $defaults := .Files.Get "files/collect-defaults.yaml" | fromYaml }}
-{{- $collect := deepCopy .Values.collect }}
+{{- $collect := deepCopy (.Values.collect | default dict) }}
+{{- /* In the values of 0.5, `true` was the default, and had the meaning of `auto`. */}}
+{{- if and (not (and $collect.coreDns $collect.syslog)) (eq (toString ($collect.monitors).evaluateRules) "true") }}
+{{- $_ := set $collect.monitors "evaluateRules" "auto" }}
+{{- end }}
+{{- range $name := list "annotatedServices" "controlPlane" "coreDns" "jaeger" "scrapeConfigs" "syslog" "zipkin" }}
+{{- if not (hasKey $collect $name) }}{{ $_ := set $collect $name (get $defaults $name) }}{{ end }}
+{{- end }}
 {{- /* If no part is missing, Helm has added the defaults, and has left out those that were set to null. */}}
 {{- if eq (len (omit $collect "dropMetrics")) (len (omit $defaults "dropMetrics")) }}
 {{- /* A part may still lack a newer switch, number or string. */}}
@@ -15,10 +22,20 @@ so they are read from a file.
 {{- end }}
 {{- end }}
 {{- else }}{{ $collect = mergeOverwrite $defaults $collect }}{{ end }}
+{{- /* GKE has no virtual nodes, and Autopilot rejects an affinity with their labels. */}}
+{{- if .Capabilities.APIVersions.Has "auto.gke.io/v1" }}
+{{- $realNodes := toJson $defaults.nodeCollector.affinity }}
+{{- range list $collect.nodeCollector $collect.nodeExporter }}
+{{- if eq (toJson .affinity) $realNodes }}{{ $_ := unset . "affinity" }}{{ end }}
+{{- end }}
+{{- end }}
 {{- /* Beside the user's own pipelines for OTLP, the chart's would store everything twice, or take the same ports. */}}
 {{- $config := $collect.nodeCollector.config | default dict }}
 {{- if and (contains `"otlp` (toJson $config.receivers)) (regexMatch `"receivers":\[[^\]]*"otlp` (toJson $config.service)) }}
 {{- $_ := set $collect.otlp "enabled" false }}
+{{- end }}
+{{- if (.Values.central).url }}
+{{- range list "signaldb" "rules" "alertmanager" }}{{ $_ := set (get $collect .) "enabled" false }}{{ end }}
 {{- end }}
 {{- toYaml $collect }}
 {{- end }}
@@ -29,17 +46,47 @@ so they are read from a file.
 {{- if dig .part "enabled" false (include "signaldb.collect" .root | fromYaml) }}true{{ end }}
 {{- end }}
 
+{{/* The values of `collect`: the parts that receive from applications, each with the ports of its Service, as YAML. */}}
+{{- define "signaldb.receiverPorts" -}}
+{{- if .otlp.enabled }}
+otlp: [{ name: grpc-otlp, port: 4317, appProtocol: kubernetes.io/h2c }, { name: http-otlp, port: 4318 }]
+{{- end }}
+{{- if .zipkin.enabled }}
+zipkin: [{ name: http-zipkin, port: 9411 }]
+{{- end }}
+{{- if .jaeger.enabled }}
+jaeger:
+  - { name: grpc-jaeger, port: 14250, appProtocol: kubernetes.io/h2c }
+  - { name: http-jaeger, port: 14268 }
+  - { name: udp-compact, port: 6831, protocol: UDP }
+  - { name: udp-binary, port: 6832, protocol: UDP }
+{{- end }}
+{{- if .syslog.enabled }}
+syslog: [{ name: tcp-syslog, port: 5514 }, { name: udp-syslog, port: 5514, protocol: UDP }]
+{{- end }}
+{{- end }}
+
+{{/* The values of `collect`: whether the cluster's Collector has jobs. */}}
+{{- define "signaldb.hasClusterJobs" -}}
+{{- if or .apiServer.enabled .controlPlane.enabled .coreDns.enabled .kubeStateMetrics.enabled .signaldb.enabled .alertmanager.enabled .scrapeConfigs }}true{{ end }}
+{{- end }}
+
+{{/* The version in which the Prometheus operator has a kind. */}}
+{{- define "signaldb.versionOfKind" -}}
+{{ eq . "ScrapeConfig" | ternary "v1alpha1" "v1" }}
+{{- end }}
+
 {{/* The values of `collect`: the Collectors that its parts need, separated by spaces. */}}
 {{- define "signaldb.collectors" -}}
-{{- if or .logs.enabled .otlp.enabled .kubelet.enabled .nodeExporter.enabled .annotatedPods.enabled }} node{{ end }}
-{{- if or .events.enabled .apiServer.enabled .kubeStateMetrics.enabled .signaldb.enabled .alertmanager.enabled }} cluster{{ end }}
+{{- if or .logs.enabled (include "signaldb.receiverPorts" .) .kubelet.enabled .nodeExporter.enabled .annotatedPods.enabled }} node{{ end }}
+{{- if or .events.enabled (include "signaldb.hasClusterJobs" .) }} cluster{{ end }}
 {{- if .monitors.enabled }} monitor{{ end }}
 {{- end }}
 
 {{/* { root, kind }: whether the chart is about to define a kind. Helm can't create objects of it in the same step. */}}
 {{- define "signaldb.introducesKind" -}}
 {{- with (include "signaldb.collect" .root | fromYaml).monitors }}
-{{- if and .enabled .createDefinitions (not ($.root.Capabilities.APIVersions.Has (print "monitoring.coreos.com/v1/" $.kind))) }}true{{ end }}
+{{- if and .enabled .createDefinitions (not ($.root.Capabilities.APIVersions.Has (printf "monitoring.coreos.com/%s/%s" (include "signaldb.versionOfKind" $.kind) $.kind))) }}true{{ end }}
 {{- end }}
 {{- end }}
 
@@ -96,7 +143,7 @@ metadata:
   {{- with .config }}{{ $_ := set $annotations "checksum/config" (sha256sum .) }}{{ end }}
   {{- $tls := .root.Values.tls }}
   {{- /* A Collector reads the authority only when it starts. */}}
-  {{- if and (hasSuffix "-collector" .component) $tls.enabled (not (or $tls.existingSecret $tls.certManager.enabled)) }}
+  {{- if and (hasSuffix "-collector" .component) (include "signaldb.sendsWithReleaseTls" .root) (not (or $tls.existingSecret $tls.certManager.enabled)) }}
   {{- $_ := set $annotations "checksum/authority" (get (include "signaldb.generatedCertificate" .root | fromYaml) "ca.crt" | sha256sum) }}
   {{- end }}
   {{- with $annotations }}
@@ -167,7 +214,7 @@ automountServiceAccountToken: false
 {{ include "signaldb.collectRole" . }}
 {{- end }}
 
-{{/* { root, component, peers, ingress }: only these peers, as YAML, reach a part's pods. `ingress` has whole rules instead. */}}
+{{/* { root, component, peers, ingress }: only these peers, as YAML, reach a part's pods. `ingress` has further rules. */}}
 {{- define "signaldb.collectNetworkPolicy" -}}
 {{- if .root.Values.networkPolicy.enabled -}}
 apiVersion: networking.k8s.io/v1
@@ -180,6 +227,9 @@ spec:
   {{- with .peers }}
   ingress:
     - from: {{- trim . | nindent 8 }}
+    {{- range $.ingress }}
+    - {{ toJson . }}
+    {{- end }}
   {{- else }}
   ingress: {{ .ingress | default list | toJson }}
   {{- end }}
@@ -210,7 +260,17 @@ spec:
 {{- fail (printf "the namespace %s enforces the Pod Security Standard %q, which forbids %s. Allow that with `kubectl label namespace %s pod-security.kubernetes.io/enforce=privileged --overwrite`, or install without it:%s" $namespace $level (compact $parts | join " and ") $namespace $flags) }}
 {{- end }}
 {{- end }}
-{{- if and $.Values.auth.enabled $.Values.auth.existingSecret }}
+{{- if ($.Values.central).url }}
+{{- if not .clusterName }}
+{{- fail "the central SignalDB tells clusters apart by their names: set collect.clusterName" }}
+{{- end }}
+{{- if ne $.Values.auth.enabled (not (empty $.Values.central.existingSecret)) }}
+{{- fail "central.url needs either central.existingSecret, a Secret with the key token, or auth.enabled=false for a SignalDB without authentication" }}
+{{- end }}
+{{- if or $.Values.rules.files $.Values.rules.heartbeatSecret $.Values.rules.prometheusRules.enabled (eq (toString .monitors.evaluateRules) "true") .alertmanager.config .alertmanager.existingSecret ($.Values.prometheusService).enabled }}
+{{- fail "a release with central.url runs no rules, Alertmanager or queries: move those values to the central release (docs/operations/clusters.md)" }}
+{{- end }}
+{{- else if and $.Values.auth.enabled $.Values.auth.existingSecret }}
 {{- with lookup "v1" "Secret" $namespace $.Values.auth.existingSecret }}
 {{- if not (dig "data" "collector-token" "" .) }}
 {{- fail (printf "the Secret %s lacks the key collector-token: add it, with a token of auth.yaml that has `role: sender` for the tenant default" $.Values.auth.existingSecret) }}

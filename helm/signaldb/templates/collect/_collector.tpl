@@ -8,7 +8,20 @@
 {{- with $part.Error }}{{ fail . }}{{ end }}
 {{- $config = mergeOverwrite $config $part }}
 {{- end }}
+{{- $jobs := ((($config.receivers).prometheus).config).scrape_configs | default list }}
 {{- $config = mergeOverwrite $config (deepCopy .values.config) }}
+{{- /* A job of the user's `config` replaces only the chart's job of the same name. */}}
+{{- with $own := ((((.values.config).receivers).prometheus).config).scrape_configs }}
+{{- $names := list }}
+{{- range $own }}{{ $names = append $names .job_name }}{{ end }}
+{{- range $jobs }}{{ if not (has .job_name $names) }}{{ $own = append $own . }}{{ end }}{{ end }}
+{{- $_ := set $config.receivers.prometheus.config "scrape_configs" $own }}
+{{- end }}
+{{- $seen := list }}
+{{- range ((($config.receivers).prometheus).config).scrape_configs }}
+{{- if has .job_name $seen }}{{ fail (printf "two jobs have the name %q: rename yours, or turn off the part of collect that has it" .job_name) }}{{ end }}
+{{- $seen = append $seen .job_name }}
+{{- end }}
 {{- /* Added last, because a list in the user's `config` replaces the chart's. */}}
 {{- if .root.Values.auth.enabled }}{{ $_ := set $config.service "extensions" (append $config.service.extensions "bearertokenauth/signaldb" | uniq) }}{{ end }}
 {{- $filters := include "signaldb.collectorFilters" $collect | fromYaml }}
@@ -51,16 +64,24 @@ data:
     # Garbage is collected before `memory_limiter` rejects data.
     - { name: GOMEMLIMIT, value: "{{ div (mul (int64 .) 7) 10 }}" }
     {{- end }}
+    {{- if (.root.Values.central).existingSecret }}
+    # The Secret may have a further authority.
+    - { name: SSL_CERT_DIR, value: "/etc/ssl/certs:/etc/signaldb/sender" }
+    {{- end }}
     {{- with .values.extraEnv }}{{ toYaml . | nindent 4 }}{{ end }}
     {{- /* Only for the user's own exporters: unlike the file, a variable keeps its first value. */}}
     {{- if and .root.Values.auth.enabled (contains "SIGNALDB_TOKEN" .config) }}
     - name: SIGNALDB_TOKEN
+      {{- with (.root.Values.central).existingSecret }}
+      valueFrom: { secretKeyRef: { name: {{ quote . }}, key: token } }
+      {{- else }}
       valueFrom: { secretKeyRef: { name: {{ include "signaldb.authSecret" .root }}, key: collector-token } }
+      {{- end }}
     {{- end }}
   ports:
     - { name: http-health, containerPort: 13133 }
-    {{- range $name, $port := .ports }}
-    - { name: {{ $name }}, containerPort: {{ $port }} }
+    {{- range .ports }}
+    - { name: {{ .name }}, containerPort: {{ .port }}{{ with .protocol }}, protocol: {{ . }}{{ end }} }
     {{- end }}
   {{- include "signaldb.collectProbes" (dict "port" "http-health" "live" "/") | nindent 2 }}
   volumeMounts:
@@ -68,20 +89,35 @@ data:
     {{- if .root.Values.auth.enabled }}
     - { name: sender, mountPath: /etc/signaldb/sender, readOnly: true }
     {{- end }}
-    {{- if .root.Values.tls.enabled }}
+    {{- range $i, $secret := .values.secrets }}
+    - { name: secret-{{ $i }}, mountPath: /etc/prometheus/secrets/{{ $secret }}, readOnly: true }
+    {{- end }}
+    {{- if include "signaldb.sendsWithReleaseTls" .root }}
     - { name: authority, mountPath: /etc/signaldb/tls, readOnly: true }
     {{- end }}
 {{- end }}
 
-{{/* { root, component } */}}
+{{/* Whether the Collectors send to this release, with its certificate. */}}
+{{- define "signaldb.sendsWithReleaseTls" -}}
+{{- if and .Values.tls.enabled (include "signaldb.mode" .) }}true{{ end }}
+{{- end }}
+
+{{/* { root, component, values } */}}
 {{- define "signaldb.collectorVolumes" -}}
 - name: config
   configMap: { name: {{ include "signaldb.name" . }} }
-{{- if .root.Values.auth.enabled }}
+{{- range $i, $secret := .values.secrets }}
+- name: secret-{{ $i }}
+  secret: { secretName: {{ quote $secret }} }
+{{- end }}
+{{- if (.root.Values.central).existingSecret }}
+- name: sender
+  secret: { secretName: {{ quote .root.Values.central.existingSecret }} }
+{{- else if .root.Values.auth.enabled }}
 - name: sender
   secret: { secretName: {{ include "signaldb.authSecret" .root }}, items: [{ key: collector-token, path: token }] }
 {{- end }}
-{{- if .root.Values.tls.enabled }}
+{{- if include "signaldb.sendsWithReleaseTls" .root }}
 - name: authority
   secret: { secretName: {{ include "signaldb.tlsSecret" .root }}, items: [{ key: ca.crt, path: ca.crt }] }
 {{- end }}
@@ -94,14 +130,15 @@ auth: { authenticator: bearertokenauth/signaldb }
 {{- /* Each pod gets a changed Secret at another time, and a Collector would discard what gets 401. */}}
 headers: { x-signaldb-retry-unauthenticated: "true" }
 {{- end }}
-{{- if .Values.tls.enabled }}
+{{- if include "signaldb.sendsWithReleaseTls" . }}
 tls: { ca_file: /etc/signaldb/tls/ca.crt }
 {{- end }}
 timeout: 1m
 {{- end }}
 
 {{- define "signaldb.collectorEndpoint" -}}
-{{ ternary "https" "http" .Values.tls.enabled }}://{{ include "signaldb.serviceHost" (dict "root" . "component" "acceptor") }}:4318
+{{- with (.Values.central).url }}{{ trimSuffix "/" . }}
+{{- else }}{{ ternary "https" "http" .Values.tls.enabled }}://{{ include "signaldb.serviceHost" (dict "root" . "component" "acceptor") }}:4318{{ end }}
 {{- end }}
 
 {{/* The root: the exporter of OTLP, and the storage of its queue. */}}
@@ -148,7 +185,7 @@ kubernetes_sd_configs:
 and a Collector would discard its data. Each request has its own connection, to reach all acceptors.
 */}}
 {{- define "signaldb.waitForToken" -}}
-{{- if and .root.Values.auth.enabled (not .root.Values.auth.existingSecret) }}
+{{- if and (include "signaldb.mode" .root) .root.Values.auth.enabled (not .root.Values.auth.existingSecret) }}
 {{- $secret := lookup "v1" "Secret" .root.Release.Namespace (include "signaldb.authSecret" .root) }}
 {{- if and $secret (not (dig "data" "collector-token" "" $secret)) }}
 - name: wait-for-token

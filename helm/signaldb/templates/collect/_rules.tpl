@@ -8,7 +8,13 @@
 {{- $alerts = regexReplaceAll `alertname="ClusterMetricsMissing"|job=~"kube-state-metrics[^"]*"` $alerts (printf `${0}, job!=%q` $job) }}
 {{- end }}
 {{- end }}
+{{- /* So has the alert about the series from before the cluster got its name. */}}
+{{- if $collect.clusterName }}
+{{- $alerts = regexReplaceAll `alertname="ClusterMetricsMissing"|job=~"kube-state-metrics[^"]*"` $alerts `${0}, cluster!=""` }}
+{{- end }}
 {{- $files := dict
+  "kubernetes-components.yaml" (.Files.Get "files/component-rules.yaml" | fromYaml)
+  "kubernetes-resources.yaml" (.Files.Get "files/resource-rules.yaml" | fromYaml)
   "kubernetes-alerts.yaml" (fromYaml $alerts)
   "kubernetes-series.yaml" (.Files.Get "files/recording-rules.yaml" | fromYaml)
   "signaldb-watchdog.yaml" (include "signaldb.watchdogRules" . | fromYaml)
@@ -16,6 +22,8 @@
 {{- /* This one also fires when a busy hour ends. */}}
 {{- $disabled := append ($collect.rules.disabled | default list) "SignalDBThroughputDegradation" }}
 {{- if not $collect.kubelet.enabled }}{{ $disabled = append $disabled "NodeMetricsMissing" }}{{ end }}
+{{- if not $collect.apiServer.enabled }}{{ $disabled = append $disabled "KubeAPIDown" }}{{ end }}
+{{- if not $collect.rules.kubernetes }}{{ $disabled = append $disabled "TargetDown" }}{{ end }}
 {{- $unknown := $disabled }}
 {{- range $file := $files }}
 {{- $groups := list }}
@@ -26,7 +34,8 @@
 {{- $unknown = without $unknown $name }}
 {{- if not (has $name $disabled) }}{{ $rules = append $rules . }}{{ end }}
 {{- end }}
-{{- with $rules }}{{ $groups = append $groups (set $group "rules" .) }}{{ end }}
+{{- $isWanted := or $collect.rules.kubernetes (has $group.name (list "collection" "signaldb" "watchdog")) }}
+{{- if and $rules $isWanted }}{{ $groups = append $groups (set $group "rules" $rules) }}{{ end }}
 {{- end }}
 {{- $_ := set $file "groups" $groups }}
 {{- end }}

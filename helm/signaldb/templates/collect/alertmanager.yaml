@@ -23,9 +23,10 @@ stringData:
   notifications.tmpl: {{ toJson $templates }}
 {{- end }}
 ---
-{{- /* Alertmanager has no accounts, so only SignalDB, its peers and the Collector that scrapes it may reach it. */}}
+{{- /* Alertmanager has no accounts, so only SignalDB, its peers, the Collector that scrapes it and the named clients may reach it. */}}
 {{- $signaldb := dict "app.kubernetes.io/name" "signaldb" "app.kubernetes.io/instance" $.Release.Name }}
 {{- $peers := print (list (dict "podSelector" (dict "matchLabels" $signaldb)) | toYaml) (include "signaldb.collectPeers" (dict "root" $ "components" (list "cluster-collector" "alertmanager"))) }}
+{{- with $.Values.networkPolicy.alertmanagerClients }}{{ $_ := set $part "ingress" (list (dict "from" . "ports" (list (dict "port" 9093)))) }}{{ end }}
 {{ include "signaldb.collectNetworkPolicy" (merge (dict "peers" $peers) $part) }}
 ---
 apiVersion: v1

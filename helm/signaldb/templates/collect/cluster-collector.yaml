@@ -2,7 +2,15 @@
 {{- if .events.enabled }}
 - { apiGroups: [events.k8s.io], resources: [events], verbs: [list, watch] }
 {{- end }}
-{{- if .apiServer.enabled }}
+{{- if .scrapeConfigs }}
+- { apiGroups: [""], resources: [namespaces, pods, services, endpoints, nodes], verbs: [list, watch] }
+- { apiGroups: [discovery.k8s.io, networking.k8s.io], resources: [endpointslices, ingresses], verbs: [list, watch] }
+- { apiGroups: [""], resources: [nodes/metrics], verbs: [get] }
+{{- else if or .coreDns.enabled .controlPlane.enabled }}
+{{- /* Some managed clusters allow no Role in kube-system. */}}
+- { apiGroups: [""], resources: [pods], verbs: [list, watch] }
+{{- end }}
+{{- if or .apiServer.enabled .controlPlane.enabled .scrapeConfigs }}
 - { nonResourceURLs: [/metrics], verbs: [get] }
 {{- end }}
 {{- end }}

@@ -1,17 +1,21 @@
 {{- define "signaldb.stateMetricsResources" -}}
 {{- /* Without secrets and configmaps: the permission to list them includes their contents. */}}
 "": [limitranges, namespaces, nodes, persistentvolumeclaims, persistentvolumes, pods, replicationcontrollers, resourcequotas, services]
+admissionregistration.k8s.io: [mutatingwebhookconfigurations, validatingwebhookconfigurations]
 apps: [daemonsets, deployments, replicasets, statefulsets]
 autoscaling: [horizontalpodautoscalers]
 batch: [cronjobs, jobs]
+certificates.k8s.io: [certificatesigningrequests]
+coordination.k8s.io: [leases]
+discovery.k8s.io: [endpointslices]
 networking.k8s.io: [ingresses, networkpolicies]
 policy: [poddisruptionbudgets]
-storage.k8s.io: [storageclasses]
+storage.k8s.io: [storageclasses, volumeattachments]
 {{- end }}
 
 {{- with (include "signaldb.collect" . | fromYaml).kubeStateMetrics }}
 {{- if .enabled }}
-{{- $rules := list }}
+{{- $rules := .extraRules | default list }}
 {{- $resources := list }}
 {{- range $group, $names := include "signaldb.stateMetricsResources" $ | fromYaml }}
 {{- $rules = append $rules (dict "apiGroups" (list $group) "resources" $names "verbs" (list "list" "watch")) }}

@@ -1,7 +1,7 @@
 {{- define "signaldb.allocatorRules" -}}
 - { apiGroups: [""], resources: [namespaces, pods, services, endpoints, nodes], verbs: [list, watch] }
 - { apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list, watch] }
-{{- /* The allocator watches the last two wherever they are defined, although it selects none. */}}
+- { apiGroups: [networking.k8s.io], resources: [ingresses], verbs: [list, watch] }
 - { apiGroups: [monitoring.coreos.com], resources: [servicemonitors, podmonitors, probes, scrapeconfigs], verbs: [list, watch] }
 {{- end }}
 
@@ -11,6 +11,8 @@
   (list .kubeStateMetrics "app.kubernetes.io/name" "kube-state-metrics")
   (list .nodeExporter "app.kubernetes.io/name" "node-exporter" "prometheus-node-exporter")
   (list .kubelet "app" "kube-prometheus-stack-kubelet")
+  (list .coreDns "app" "kube-prometheus-stack-coredns")
+  (list .controlPlane "app" "kube-prometheus-stack-kube-scheduler" "kube-prometheus-stack-kube-controller-manager" "kube-prometheus-stack-kube-etcd" "kube-prometheus-stack-kube-proxy")
   (list .apiServer "app" "kube-prometheus-stack-apiserver") }}
 {{- $expressions := list (dict "key" "signaldb/scrape" "operator" "NotIn" "values" (list "false")) }}
 {{- range $scraped }}
@@ -39,8 +41,13 @@ prometheus_cr:
     - name: default
       default: true
       metricRelabelings: {{- include "signaldb.keepJob" . | nindent 8 }}
-  service_monitor_selector: {{ include "signaldb.monitorSelector" .collect }}
-  pod_monitor_selector: {{ include "signaldb.monitorSelector" .collect }}
+  {{- range list "service_monitor" "pod_monitor" "probe" "scrape_config" }}
+  {{ . }}_selector: {{ include "signaldb.monitorSelector" $.collect }}
+  {{- end }}
+{{- if .collect.annotatedServices.enabled }}
+config:
+  scrape_configs: {{- include "signaldb.annotatedServicesJob" .collect | nindent 4 }}
+{{- end }}
 {{- end }}
 
 {{- with $collect := include "signaldb.collect" . | fromYaml }}

@@ -4,7 +4,7 @@ Charts that find the API group also expect PrometheusRule in it.
 */}}
 {{- with (include "signaldb.collect" . | fromYaml).monitors }}
 {{- if and .enabled .createDefinitions }}
-{{- range $kind, $endpoints := dict "ServiceMonitor" "endpoints" "PodMonitor" "podMetricsEndpoints" "PrometheusRule" "" }}
+{{- range $kind, $endpoints := dict "ServiceMonitor" "endpoints" "PodMonitor" "podMetricsEndpoints" "PrometheusRule" "" "Probe" "" "ScrapeConfig" "" }}
 {{- $name := printf "%ss.monitoring.coreos.com" (lower $kind) }}
 {{- $annotations := dig "metadata" "annotations" dict (lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" $name) }}
 {{- $isOwn := and
@@ -14,6 +14,9 @@ Charts that find the API group also expect PrometheusRule in it.
 {{- if or $isOwn (include "signaldb.introducesKind" (dict "root" $ "kind" $kind)) }}
 {{- $schema := $.Files.Get "files/monitor-schema.yaml" | fromYaml }}
 {{- if $endpoints }}{{ $_ := set $schema.spec.properties $endpoints $schema.endpoints }}
+{{- else if hasKey $schema $kind }}
+{{- $_ := set (unset $schema.spec "required") "properties" (merge (get $schema $kind) $schema.spec.properties $schema.endpoints.items.properties) }}
+{{- if eq $kind "Probe" }}{{ $_ := set $schema.spec.properties "params" $schema.probeParams }}{{ end }}
 {{- else }}{{ $_ := set $schema "spec" (pick $schema.spec "type" "x-kubernetes-preserve-unknown-fields") }}{{ end }}
 {{- if eq $kind "PodMonitor" }}{{ $_ := set $schema.endpoints.items.properties "portNumber" (dict "type" "integer") }}{{ end }}
 ---
@@ -29,9 +32,9 @@ metadata:
 spec:
   group: monitoring.coreos.com
   scope: Namespaced
-  names: { kind: {{ $kind }}, plural: {{ lower $kind }}s, shortNames: [{{ get (dict "ServiceMonitor" "smon" "PodMonitor" "pmon") $kind | default "promrule" }}] }
+  names: { kind: {{ $kind }}, plural: {{ lower $kind }}s, shortNames: [{{ get (dict "ServiceMonitor" "smon" "PodMonitor" "pmon" "Probe" "prb" "ScrapeConfig" "scfg") $kind | default "promrule" }}] }
   versions:
-    - name: v1
+    - name: {{ include "signaldb.versionOfKind" $kind }}
       served: true
       storage: true
       schema:

@@ -1,5 +1,5 @@
 {{- define "signaldb.nodeCollectorRules" -}}
-- { apiGroups: [""], resources: [pods{{ if or .logs.enabled .otlp.enabled }}, namespaces{{ end }}{{ if .kubelet.enabled }}, nodes{{ end }}], verbs: [list, watch] }
+- { apiGroups: [""], resources: [pods{{ if or .logs.enabled (include "signaldb.receiverPorts" .) }}, namespaces{{ end }}{{ if .kubelet.enabled }}, nodes{{ end }}], verbs: [list, watch] }
 {{- if .kubelet.enabled }}
 - { apiGroups: [""], resources: [nodes/metrics], verbs: [get] }
 {{- end }}
@@ -14,21 +14,28 @@
 {{- $_ := set $part "rules" (print $part.rules (include "signaldb.nodeAccessRule" $)) }}
 {{- $_ := set $part "security" "runAsUser: 0\nrunAsGroup: 0\nseLinuxOptions: { type: spc_t }\nseccompProfile: { type: RuntimeDefault }" }}
 {{- end }}
-{{- if .otlp.enabled }}
-{{- $_ := set $part "ports" (dict "grpc-otlp" 4317 "http-otlp" 4318) }}
-{{- $rule := dict "ports" (list (dict "port" 4317) (dict "port" 4318)) }}
+{{- $rule := dict "ports" list }}
 {{- with $.Values.networkPolicy.clients }}{{ $_ := set $rule "from" . }}{{ end }}
+{{- range $receiver, $ports := include "signaldb.receiverPorts" . | fromYaml }}
+{{- $_ := set $part "ports" (concat ($part.ports | default list) $ports) }}
+{{- range $ports }}{{ $_ := set $rule "ports" (append $rule.ports (pick . "port" "protocol")) }}{{ end }}
 {{- $_ := set $part "ingress" (list $rule) }}
+{{- $values := get $collect $receiver }}
 apiVersion: v1
 kind: Service
-metadata: {{- include "signaldb.collectMetadata" (dict "root" $ "component" "otlp") | nindent 2 }}
+metadata: {{- include "signaldb.collectMetadata" (dict "root" $ "component" $receiver) | nindent 2 }}
+  {{- with ($values.service).annotations }}
+  annotations: {{ toJson . }}
+  {{- end }}
 spec:
+  {{- with omit ($values.service | default dict) "annotations" }}{{ toYaml . | nindent 2 }}{{ end }}
   selector: {{- include "signaldb.collectSelector" $part | nindent 4 }}
   # A Collector knows only the pods of its own node.
   internalTrafficPolicy: Local
   ports:
-    - { name: grpc-otlp, port: 4317, targetPort: grpc-otlp, appProtocol: kubernetes.io/h2c }
-    - { name: http-otlp, port: 4318, targetPort: http-otlp }
+    {{- range $ports }}
+    - {{ merge (dict "targetPort" .name) . | toJson }}
+    {{- end }}
 ---
 {{- end }}
 {{ include "signaldb.collectorObjects" $part }}

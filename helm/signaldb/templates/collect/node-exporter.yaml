@@ -3,6 +3,8 @@
 {{- $part := dict "root" $ "component" "node-exporter" "values" . }}
 {{- with include "signaldb.nodeAccessRule" $ }}
 {{- $_ := set $part "hasAccount" true }}
+{{- /* This constraint assigns no user, and the kubelet can't tell that the image's `nobody` isn't root. */}}
+{{- $_ := set $part "security" (print (include "signaldb.podSecurity" $) "\nrunAsUser: 65534\nrunAsGroup: 65534") }}
 {{ include "signaldb.collectAccount" (merge (dict "rules" .) $part) }}
 ---
 {{- end }}

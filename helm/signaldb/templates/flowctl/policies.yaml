@@ -1,4 +1,4 @@
-{{- if eq .Values.mode "distributed" }}
+{{- if eq (include "signaldb.mode" .) "distributed" }}
 {{- $component := dict "root" . "component" "flowctl" "kind" "StatefulSet" "open" (list) }}
 {{ include "signaldb.disruptionBudget" $component }}
 ---

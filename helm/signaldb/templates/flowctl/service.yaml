@@ -1,1 +1,3 @@
+{{- if include "signaldb.mode" . }}
 {{ include "signaldb.service" (dict "root" . "component" "flowctl") }}
+{{- end }}

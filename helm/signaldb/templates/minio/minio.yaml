@@ -4,7 +4,7 @@ command: [/bin/sh, -c, "mkdir -p /data/signaldb && MINIO_BROWSER=off exec minio 
 readinessProbe: { httpGet: { path: /minio/health/ready, port: http-s3 }, periodSeconds: 3 }
 livenessProbe: { httpGet: { path: /minio/health/live, port: http-s3 }, periodSeconds: 10, failureThreshold: 6 }
 {{- end }}
-{{- if eq (include "signaldb.trialStore" .) "minio" }}
+{{- if and (include "signaldb.mode" .) (eq (include "signaldb.trialStore" .) "minio") }}
 {{ include "signaldb.trialStoreObjects" (dict
   "root" .
   "component" "minio"

@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- $name := include "signaldb.fullname" . }}
 {{- with .Values.monitoring.dashboards }}
 {{- if .enabled }}
@@ -98,5 +99,6 @@ data:
           {{- if $.Values.tls.enabled }}
           tlsAuthWithCACert: true
           {{- end }}
+{{- end }}
 {{- end }}
 {{- end }}

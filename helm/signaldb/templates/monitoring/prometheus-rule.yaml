@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- with .Values.monitoring.prometheusRule }}
 {{- if and .enabled (not (include "signaldb.introducesKind" (dict "root" $ "kind" "PrometheusRule"))) }}
 apiVersion: monitoring.coreos.com/v1
@@ -18,5 +19,6 @@ spec:
         {{- $pods := print $workload (eq $component "router" | ternary "-.+" "-[0-9]+") }}
         {{- $.Files.Get "files/absence-alerts.yaml" | replace "NAMESPACE" $.Release.Namespace | replace "PODS" $pods | replace "COMPONENT" $component | replace "WORKLOAD" $workload | fromYamlArray | toYaml | nindent 8 }}
         {{- end }}
+{{- end }}
 {{- end }}
 {{- end }}

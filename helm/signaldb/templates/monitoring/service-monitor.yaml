@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- with .Values.monitoring.serviceMonitor }}
 {{- if and .enabled (not (include "signaldb.introducesKind" (dict "root" $ "kind" "ServiceMonitor"))) }}
 apiVersion: monitoring.coreos.com/v1
@@ -13,5 +14,6 @@ spec:
       app.kubernetes.io/instance: {{ $.Release.Name }}
       signaldb/metrics: "true"
   endpoints: [{ port: http-ops, interval: {{ .interval }} }]
+{{- end }}
 {{- end }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{- if eq .Values.mode "distributed" }}
+{{- if eq (include "signaldb.mode" .) "distributed" }}
 {{- $component := dict "root" . "component" "router" "kind" "Deployment" "open" (list "http-tempo" "grpc-sql") }}
 {{ include "signaldb.disruptionBudget" $component }}
 ---

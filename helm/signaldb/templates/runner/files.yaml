@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- if include "signaldb.hasPipelineFiles" . }}
 apiVersion: v1
 kind: ConfigMap
@@ -10,5 +11,6 @@ data:
   {{- end }}
 {{- with .Values.pipelines.binaryFiles }}
 binaryData: {{- toYaml . | nindent 2 }}
+{{- end }}
 {{- end }}
 {{- end }}

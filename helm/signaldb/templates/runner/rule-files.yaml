@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- if include "signaldb.hasRuleFiles" . }}
 {{- $files := deepCopy (.Values.rules.files | default dict) }}
 {{- if include "signaldb.collects" (dict "root" . "part" "rules") }}
@@ -15,4 +16,5 @@ data:
   {{- range $name, $content := $files }}
   {{ quote $name }}: {{ kindIs "string" $content | ternary $content (toYaml $content) | toJson }}
   {{- end }}
+{{- end }}
 {{- end }}

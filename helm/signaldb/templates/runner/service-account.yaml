@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- $runner := dict "root" . "component" (include "signaldb.runnerComponent" .) }}
 {{- if and (eq $runner.component "runner") (include "signaldb.callsKubernetes" $runner) }}
 apiVersion: v1
@@ -6,4 +7,5 @@ metadata:
   name: {{ include "signaldb.podServiceAccount" $runner }}
   labels: {{- include "signaldb.labels" $runner | nindent 4 }}
 automountServiceAccountToken: false
+{{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- $runner := dict "root" . "component" (include "signaldb.runnerComponent" .) }}
 {{- $rules := dict "name" "rules" "values" (include "signaldb.ruleWatch" . | fromYaml) "group" "monitoring.coreos.com" "resource" "prometheusrules" }}
 {{- $dashboards := dict "name" "dashboards" "values" (include "signaldb.dashboardWatch" . | fromYaml) "group" "" "resource" "configmaps" }}
@@ -30,6 +31,7 @@ metadata:
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: {{ $kind }}, name: {{ $name }} }
 subjects:
   - { kind: ServiceAccount, name: {{ include "signaldb.podServiceAccount" $runner }}, namespace: {{ $.Release.Namespace }} }
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- $runner := dict "root" . "component" (include "signaldb.runnerComponent" .) }}
 {{- if include "signaldb.startsWorkloads" $runner }}
 {{- $name := printf "%s-runner" (include "signaldb.fullname" .) }}
@@ -50,5 +51,6 @@ spec:
   ingress:
     - from: [{ podSelector: { matchLabels: {{ toJson $steps }} } }]
       ports: [{ port: 32768, endPort: 60999 }]
+{{- end }}
 {{- end }}
 {{- end }}

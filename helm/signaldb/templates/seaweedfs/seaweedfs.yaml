@@ -34,7 +34,7 @@ lifecycle:
 readinessProbe: { httpGet: { path: /healthz, port: http-s3 }, periodSeconds: 3, timeoutSeconds: 3 }
 livenessProbe: { httpGet: { path: /healthz, port: http-s3 }, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 12 }
 {{- end }}
-{{- if eq (include "signaldb.trialStore" .) "seaweedfs" }}
+{{- if and (include "signaldb.mode" .) (eq (include "signaldb.trialStore" .) "seaweedfs") }}
 {{ include "signaldb.trialStoreObjects" (dict
   "root" .
   "component" "seaweedfs"

@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- if and .Values.tls.enabled (not .Values.tls.existingSecret) }}
 {{- $name := include "signaldb.tlsSecret" . }}
 {{- if .Values.tls.certManager.enabled }}
@@ -29,6 +30,7 @@ metadata:
   labels: {{- include "signaldb.releaseLabels" . | nindent 4 }}
 data:
   ca.crt: {{ index $data "ca.crt" | b64dec | quote }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,3 +1,5 @@
+{{- include "signaldb.validateCollect" . }}
+{{- if include "signaldb.mode" . }}
 {{- include "signaldb.validate" . }}
 apiVersion: v1
 kind: ConfigMap
@@ -7,3 +9,4 @@ metadata:
 data:
   config.yaml: |
     {{- include "signaldb.config" . | nindent 4 }}
+{{- end }}

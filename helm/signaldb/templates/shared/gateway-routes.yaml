@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- if .Values.gateway.enabled }}
 {{- $fullname := include "signaldb.fullname" . }}
 {{- /* Kubernetes adds defaults in lists, and Argo CD would take them for changes. So lists have all of them here. */}}
@@ -43,6 +44,7 @@ spec:
   validation:
     hostname: {{ include "signaldb.serviceHost" (dict "root" $ "component" $component) }}
     caCertificateRefs: [{ group: "", kind: ConfigMap, name: {{ include "signaldb.authorityConfigMap" $ }} }]
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- if .Values.ingress.enabled }}
 {{- $fullname := include "signaldb.fullname" . }}
 {{- range $endpoint, $target := include "signaldb.endpoints" . | fromYaml }}
@@ -34,6 +35,7 @@ spec:
             pathType: Prefix
             backend:
               service: { name: {{ $fullname }}-{{ $target.component }}, port: { name: {{ $target.name }} } }
+{{- end }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- if .Values.serviceAccount.create }}
 # It has no permissions in Kubernetes, and pods get no token for it, except the single pod with pipelines.workloads, rules.prometheusRules or dashboards.configMaps.
 apiVersion: v1
@@ -9,4 +10,5 @@ metadata:
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 automountServiceAccountToken: false
+{{- end }}
 {{- end }}

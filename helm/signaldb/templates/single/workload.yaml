@@ -1,3 +1,3 @@
-{{- if eq .Values.mode "single" }}
+{{- if eq (include "signaldb.mode" .) "single" }}
 {{ include "signaldb.statefulSet" (dict "root" . "component" "single" "image" "signaldb") }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if include "signaldb.mode" . }}
 {{- $test := dict "root" . "component" "test" "image" "signaldb" }}
 {{- $scheme := ternary "https" "http" .Values.tls.enabled }}
 {{- $acceptor := include "signaldb.serviceHost" (dict "root" . "component" "acceptor") }}
@@ -57,3 +58,4 @@ spec:
     - name: tls
       secret: { secretName: {{ include "signaldb.tlsSecret" . }}, items: [{ key: ca.crt, path: ca.crt }], defaultMode: 0440 }
     {{- end }}
+{{- end }}

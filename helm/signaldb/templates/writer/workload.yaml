@@ -1,3 +1,3 @@
-{{- if eq .Values.mode "distributed" }}
+{{- if eq (include "signaldb.mode" .) "distributed" }}
 {{ include "signaldb.statefulSet" (dict "root" . "component" "writer" "image" "writer") }}
 {{- end }}

@@ -10,6 +10,13 @@ function queriesOf(matchers: string) {
     `sum by (${by}) (max by (namespace, pod, ${each}) (${values}))`;
   // cAdvisor also has series for whole pods, and for their sandboxes.
   const containers = (name: string) => of(`container_${name}`, ', container!="", container!="POD"');
+  // With Docker as the runtime, it has only those for whole pods.
+  const usage = (by: string, name: string, read: (selector: string) => string = String) =>
+    sum(
+      by,
+      'container',
+      `${read(containers(name))} or on (namespace, pod) ${read(of(`container_${name}`, ', container="", pod!=""'))}`,
+    );
   const isActive = `(${of('kube_pod_status_phase', ', phase=~"Pending|Running"')} == 1)`;
   const wanted = (kind: string) => (by: string, resource: string) =>
     sum(
@@ -20,8 +27,8 @@ function queriesOf(matchers: string) {
   const periods = (by: string, name: string) => sum(by, 'container', rate(containers(`cpu_cfs_${name}_total`)));
   return {
     of,
-    cpu: (by: string) => sum(by, 'container', rate(containers('cpu_usage_seconds_total'))),
-    memory: (by: string) => sum(by, 'container', containers('memory_working_set_bytes')),
+    cpu: (by: string) => usage(by, 'cpu_usage_seconds_total', rate),
+    memory: (by: string) => usage(by, 'memory_working_set_bytes'),
     throttled: (by: string) => `${periods(by, 'throttled_periods')} / ${periods(by, 'periods')}`,
     network: (by: string, direction: string) =>
       sum(by, 'interface', rate(of(`container_network_${direction}_bytes_total`, ', pod!=""'))),
@@ -66,6 +73,37 @@ const common = { tags: ['kubernetes'], needs: { series: 'kube_pod_info' } };
 const clusterVariable = labelVariable('cluster', 'kube_pod_info');
 const namespaceVariable = labelVariable('namespace', 'kube_pod_info{cluster="$cluster"}');
 
+/** A silent cluster stays in the table while the range has one of its samples. */
+function allClusters() {
+  const count = (each: string, values: string) => `sum by (cluster) (max by (cluster, ${each}) (${values}))`;
+  const pods = (phases: string) => count('namespace, pod', `kube_pod_status_phase{phase=~"${phases}"}`);
+  const newest = 'max by (cluster) (timestamp(kube_node_info))';
+  const columns = {
+    'Since the last sample': ['s', `time() - (${newest} or max_over_time(${newest}[$__range:4m]))`],
+    Nodes: ['short', count('node', 'kube_node_info')],
+    'Nodes not ready': ['short', count('node', '1 - kube_node_status_condition{condition="Ready", status="true"}')],
+    'Running pods': ['short', pods('Running')],
+    'Pending or failed': ['short', pods('Pending|Failed|Unknown')],
+  } as const;
+  return dashboard({
+    ...{ ...common, uid: 'builtin-kubernetes-all-clusters', title: 'Kubernetes: all clusters' },
+    needs: { series: 'kube_node_info{cluster!=""}' },
+    variables: [],
+    lines: [
+      [table('Clusters', 'cluster', columns, '/d/builtin-kubernetes-cluster?var-cluster=${__value.text}')],
+      [
+        chart('Targets that are up', 'short', { '{{cluster}}': 'sum by (cluster) (up)' }),
+        chart(
+          'Firing alerts',
+          'short',
+          { '{{cluster}}': 'count by (cluster) (ALERTS{alertstate="firing", cluster!=""})' },
+          { noValue: 'None' },
+        ),
+      ],
+    ],
+  });
+}
+
 function cluster() {
   const q = queriesOf('cluster="$cluster"');
   const ready = `max by (node) (${q.of('kube_node_status_condition', ', condition="Ready", status="true"')})`;
@@ -103,6 +141,9 @@ const linesOf = (...labels: readonly (readonly [string, string])[]) =>
   ['{service_name=~".+"}', ...labels.map(([name, value]) => `k8s_${name}_name="${value}" or ${name}="${value}"`)].join(
     ' | ',
   );
+
+/** Lines may lack the cluster's name although series have it. Without a name in the series, all lines match. */
+const inCluster = 'k8s_cluster_name="$cluster" or cluster="$cluster" or k8s_cluster_name=""';
 
 function namespace() {
   const q = queriesOf('cluster="$cluster", namespace="$namespace"');
@@ -185,9 +226,9 @@ function pod() {
         chart('Memory', 'bytes', withBounds(q.memory('container'), 'memory')),
       ],
       problemCharts(q, 'container'),
-      [logs('Logs', linesOf(['namespace', '$namespace'], ['pod', '$pod']))],
+      [logs('Logs', `${linesOf(['namespace', '$namespace'], ['pod', '$pod'])} | ${inCluster}`)],
     ],
   });
 }
 
-export const kubernetes = [cluster(), namespace(), pod()];
+export const kubernetes = [allClusters(), cluster(), namespace(), pod()];

@@ -41,7 +41,8 @@ export function targetName({ labels }: Target): string {
   const { instance = '', metrics_path: path = '' } = labels;
   const { pod, namespace } = podOf(labels);
   const known = pod ? [namespace ?? [], pod].flat().join('/') : labels.node;
-  return `${/^(?:[\d.]+(?::|$)|\[|$)/.test(instance) ? (known ?? instance) : instance} ${path}`.trim();
+  const cluster = labels.cluster ? `${labels.cluster}: ` : '';
+  return `${cluster}${/^(?:[\d.]+(?::|$)|\[|$)/.test(instance) ? (known ?? instance) : instance} ${path}`.trim();
 }
 
 /** Conditions for the target's series. `namespace` and `pod` aren't among them, because a series may have its own. */
