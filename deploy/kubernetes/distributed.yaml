@@ -991,6 +991,7 @@ spec:
               memory: 4Gi
             requests:
               cpu: 500m
+              ephemeral-storage: 4Gi
               memory: 2Gi
           volumeMounts:
             - { name: config, mountPath: /etc/signaldb/config, readOnly: true }
@@ -1216,6 +1217,7 @@ spec:
               memory: 2Gi
             requests:
               cpu: 500m
+              ephemeral-storage: 2Gi
               memory: 1Gi
           volumeMounts:
             - { name: config, mountPath: /etc/signaldb/config, readOnly: true }
