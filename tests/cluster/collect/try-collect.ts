@@ -45,6 +45,8 @@ export const values: readonly string[] = [
     'networkPolicy.clients=[{"ipBlock":{"cidr":"198.18.0.0/24"}},{"namespaceSelector":{"matchLabels":{"kubernetes.io/metadata.name":"shop"}}}]',
   ],
   ...['--set', `collect.logs.excludePods={${shop}/shipping-*}`],
+  // Debian's node exporter would report that its directory of metrics is missing.
+  ...['--set', 'collect.nodeExporter.extraArgs={--no-collector.textfile}'],
   ...['--set', 'networkPolicy.monitoringNamespace=monitoring'],
   ...['--set-json', `collect.alertmanager.config=${JSON.stringify(alertmanager)}`],
 ];
@@ -185,8 +187,8 @@ export async function checkLogs(api: Api): Promise<void> {
   assert.deepEqual(await api.lines('{k8s_deployment_name="shipping"}'), []);
 }
 
-/** The heartbeat, the monitor that names a file, and the load and the clock of the machine that runs the test. */
-const trueAlerts = 'Watchdog|SignalDBObjectsIgnored|NodeCPUHighUsage|NodeSystemSaturation|NodeClockNotSynchronising';
+/** The heartbeat, the monitor that names a file, and the load, clock and disk of the machine that runs the test. */
+const trueAlerts = 'Watchdog|SignalDBObjectsIgnored|NodeCPUHighUsage|NodeSystemSaturation|NodeClockNotSynchronising|.*FillingUp';
 
 export async function checkAlerts({ page }: Console, api: Api, notified: readonly Labels[]): Promise<void> {
   const [silenced, other] = [await podOf('payment'), await podOf('shipping')];
