@@ -291,8 +291,10 @@ tests:
     input_series:
       - { series: 'up{job="signaldb-collector", cluster="east"}', values: 1 }
       - { series: 'up{job="signaldb-collector", cluster="west", pod="a"}', values: 1 }
-      - { series: 'up{job="signaldb-collector", cluster="west", pod="b"}', values: 1x5 }
+      - { series: 'up{job="signaldb-collector", cluster="west", pod="b"}', values: 1x16 }
+      - { series: 'up{job="kubelet", cluster="east"}', values: 1 }
     alert_rule_test:
+      - { alertname: ClusterMetricsMissing, eval_time: 16m }
       - alertname: ClusterSilent
         eval_time: 5m
         exp_alerts:

@@ -208,6 +208,7 @@ groups:
               unless on (cluster, job) group by (job) (up == 1)
           )
           unless on (cluster, job) up{job=~"kube-state-metrics|node-exporter|kubelet"} == 1
+          unless on (cluster) ALERTS{alertname="ClusterSilent", alertstate="firing"}
         for: 10m
         labels: { severity: critical }
         annotations:

@@ -44,7 +44,7 @@ files: [/etc/signaldb/pipelines]
 {{- if include "signaldb.replacesOperator" (dict "root" . "component" "runner") }}
 {{- $monitors := (include "signaldb.collect" . | fromYaml).monitors }}
 {{- if not (hasKey ((.Values.config).runner | default dict) "kubernetesChecks") }}
-kubernetesChecks: [AlertmanagerConfig, PodMonitor, Probe, PrometheusRule, ScrapeConfig, ServiceMonitor]
+kubernetesChecks: [AlertmanagerConfig, PodMonitor, Probe, {{ if $monitors.evaluateRules }}PrometheusRule, {{ end }}ScrapeConfig, ServiceMonitor]
 {{- end }}
 {{- with $monitors.secretNamespaces }}
 kubernetesSecretNamespaces: {{ toJson . }}

@@ -26,11 +26,15 @@ because they outlast the operator.
 */}}
 {{- define "signaldb.ruleWatch" -}}
 {{- $watch := deepCopy .Values.rules.prometheusRules }}
-{{- $monitors := (include "signaldb.collect" . | fromYaml).monitors | default dict }}
+{{- $collect := include "signaldb.collect" . | fromYaml }}
+{{- $monitors := $collect.monitors | default dict }}
 {{- $choice := toString $monitors.evaluateRules }}
-{{- $isAutomatic := and (eq $choice "auto") $monitors.enabled (not $watch.enabled) }}
-{{- if and (or $isAutomatic (eq $choice "true")) .Values.pipelines.enabled (not ((.Values.config).rules).kubernetesNamespaces) }}
-{{- $watch = merge (dict "enabled" true "skipsEvaluated" $isAutomatic) $watch (dict "namespaces" (list "*") "labelSelector" "signaldb/evaluate!=false") }}
+{{- $isAutomatic := and (eq $choice "auto") $monitors.enabled }}
+{{- $selector := "signaldb/evaluate!=false" }}
+{{- /* The stack's own rules would double the chart's, and its Watchdog reads no data. */}}
+{{- if and $isAutomatic $collect.rules.enabled $collect.rules.kubernetes }}{{ $selector = print $selector ",app.kubernetes.io/part-of!=kube-prometheus-stack" }}{{ end }}
+{{- if and (or $isAutomatic (eq $choice "true")) .Values.pipelines.enabled (not (or $watch.enabled ((.Values.config).rules).kubernetesNamespaces)) }}
+{{- $watch = merge (dict "enabled" true "skipsEvaluated" $isAutomatic) $watch (dict "namespaces" (list "*") "labelSelector" $selector) }}
 {{- end }}
 {{- toYaml $watch }}
 {{- end }}

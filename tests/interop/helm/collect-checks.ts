@@ -37,7 +37,7 @@ export async function checkCollect(helm: Helm, chart: string, dir: string): Prom
     alertmanagers: ['http://other:9093', 'http://signaldb-alertmanager.signaldb.svc:9093'],
     files: ['/etc/signaldb/rules'],
     kubernetesNamespaces: ['*'],
-    kubernetesSelector: 'signaldb/evaluate!=false',
+    kubernetesSelector: 'signaldb/evaluate!=false,app.kubernetes.io/part-of!=kube-prometheus-stack',
     kubernetesSkipEvaluated: true,
   });
   checkPipelines(manifests);
@@ -83,12 +83,17 @@ export async function checkCollect(helm: Helm, chart: string, dir: string): Prom
   await cp(chart, reused, { recursive: true });
   const released = `${releases.at(-1)!.commit}:helm/signaldb/values.yaml`;
   await writeFile(join(reused, 'values.yaml'), execFileSync('git', ['show', released], { cwd: chart }));
+  const asBefore =
+    'collect.annotatedServices.enabled=false,collect.annotatedPods.honorLabels=false,collect.annotatedPods.podLabels=false';
   for (const set of [
     'mode=single',
     `${on},collect.otlp.enabled=false`,
     `${on},collect.events.enabled=false,dashboards.configMaps.enabled=true`,
   ])
-    assert.equal(await render(`${set},auth.enabled=false`, reused), await render(`${set},auth.enabled=false`));
+    assert.equal(
+      await render(`${set},auth.enabled=false`, reused),
+      await render(`${set},auth.enabled=false,${asBefore}`),
+    );
 
   const { collect } = parse(await readFile(join(chart, 'values.yaml'), 'utf8'));
   const tested = await readFile(join(import.meta.dirname, '../../cluster/images/collectors/go.mod'), 'utf8');

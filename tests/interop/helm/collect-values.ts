@@ -59,7 +59,7 @@ async function checkAccounts(render: RenderObjects): Promise<void> {
     [...users.slice(2), ...tokens.slice(2)],
     [
       { name: 'alice', password: keys['alice-password'], tenants: ['default'] },
-      { name: 'reader', token: keys['reader-token'], tenants: ['default'], role: 'reader' },
+      { name: 'reader', token: keys['reader-token'], tenants: ['default'], write: false },
       { name: 'east', token: keys['east-token'], tenants: ['default'], role: 'sender' },
     ],
   );

@@ -6,9 +6,14 @@ so they are read from a file.
 {{- if or (.Values.collect).enabled (.Values.central).url }}
 {{- $defaults := .Files.Get "files/collect-defaults.yaml" | fromYaml }}
 {{- $collect := deepCopy (.Values.collect | default dict) }}
-{{- /* In the values of 0.5, `true` was the default, and had the meaning of `auto`. */}}
-{{- if and (not (and $collect.coreDns $collect.syslog)) (eq (toString ($collect.monitors).evaluateRules) "true") }}
-{{- $_ := set $collect.monitors "evaluateRules" "auto" }}
+{{- if include "signaldb.reusesOlderValues" . }}
+{{- /* In those, `true` was the default. It left the rules to an operator, and needed createDefinitions. */}}
+{{- if eq (toString ($collect.monitors).evaluateRules) "true" }}
+{{- $_ := set $collect.monitors "evaluateRules" (dig "createDefinitions" true $collect.monitors | ternary "auto" false) }}
+{{- end }}
+{{- /* These would change the results of existing queries. */}}
+{{- $_ := set $defaults.annotatedServices "enabled" false }}
+{{- range list "honorLabels" "podLabels" }}{{ $_ := set $defaults.annotatedPods . false }}{{ end }}
 {{- end }}
 {{- range $name := list "annotatedServices" "controlPlane" "coreDns" "jaeger" "scrapeConfigs" "syslog" "zipkin" }}
 {{- if not (hasKey $collect $name) }}{{ $_ := set $collect $name (get $defaults $name) }}{{ end }}
@@ -39,6 +44,11 @@ so they are read from a file.
 {{- end }}
 {{- toYaml $collect }}
 {{- end }}
+{{- end }}
+
+{{/* Whether the values lack this chart's defaults, as after `helm upgrade --reuse-values` from 0.5. */}}
+{{- define "signaldb.reusesOlderValues" -}}
+{{- if not (and (.Values.collect).coreDns (.Values.collect).syslog) }}true{{ end }}
 {{- end }}
 
 {{/* { root, part }: whether a part of `collect` is on. */}}

@@ -5,7 +5,7 @@
 {{- $token := get $old "token" | b64dec | default (randAlphaNum 40) }}
 {{- $grafanaPassword := get $old "grafana-password" | b64dec | default (randAlphaNum 40) }}
 {{- $collectorToken := get $old "collector-token" | b64dec | default (randAlphaNum 40) }}
-{{- $accounts := dict "users" (deepCopy (.Values.auth.users | default list)) "tokens" (prepend (deepCopy (.Values.auth.tokens | default list)) (dict "name" "reader" "role" "reader")) }}
+{{- $accounts := dict "users" (deepCopy (.Values.auth.users | default list)) "tokens" (prepend (deepCopy (.Values.auth.tokens | default list)) (dict "name" "reader" "write" false)) }}
 {{- $taken := list "admin-password" "grafana-password" "admin-token" "collector-token" }}
 {{- $generated := dict }}
 {{- range $list, $field := dict "users" "password" "tokens" "token" }}
