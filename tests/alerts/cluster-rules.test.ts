@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { parseYaml, plainYaml } from '../../packages/platform/runtime/src/index.ts';
 import { readRules, readTestFile, runTestCase } from '../../packages/pipelines/rules/src/index.ts';
+import { parseYaml, plainYaml } from '../../packages/platform/runtime/src/index.ts';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 const file = readTestFile(read('cluster-rules.test.yaml'))!;

@@ -188,7 +188,8 @@ export async function checkLogs(api: Api): Promise<void> {
 }
 
 /** The heartbeat, the monitor that names a file, and the load, clock and disk of the machine that runs the test. */
-const trueAlerts = 'Watchdog|SignalDBObjectsIgnored|NodeCPUHighUsage|NodeSystemSaturation|NodeClockNotSynchronising|.*FillingUp';
+const trueAlerts =
+  'Watchdog|SignalDBObjectsIgnored|NodeCPUHighUsage|NodeSystemSaturation|NodeClockNotSynchronising|.*FillingUp';
 
 export async function checkAlerts({ page }: Console, api: Api, notified: readonly Labels[]): Promise<void> {
   const [silenced, other] = [await podOf('payment'), await podOf('shipping')];
