@@ -4,7 +4,6 @@ import type { Interval } from '../watermark/signal-watermark.ts';
 import { type ActiveRule, activeRuleOf, queryHashOf, takeStates } from './active-rule.ts';
 import { type Alert, ended, isUndelivered, nextAlerts, stateOf } from './alerts.ts';
 import { dueRules } from './backlog.ts';
-import { runSecondCursor } from './second-cursor.ts';
 import { type Bounds, type EvaluatedGroup, Evaluation, type GroupOptions, lookbackMs } from './evaluation.ts';
 import { type Neighbour, type Neighbours, nameOf, neighboursIn } from './neighbours.ts';
 import { openGap } from './output-gap.ts';
@@ -14,6 +13,7 @@ import { dispatch, type Schedule } from './progress.ts';
 import { expire, inherit, type RemovedRule } from './removed-rules.ts';
 import { RuleEvaluator, seriesOfAlerts } from './rule-evaluator.ts';
 import type { GroupState } from './rule-state.ts';
+import { runSecondCursor } from './second-cursor.ts';
 import type { RuleStorage } from './storage.ts';
 import { labelsOf, type Producer } from './write-batch.ts';
 
