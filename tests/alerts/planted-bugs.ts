@@ -37,7 +37,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug & { readonly violat
   },
   'long-wait-for-a-minority': {
     file: 'packages/pipelines/rules/src/watermark/stall.ts',
-    from: 'const settleMsMax = 20_000',
+    from: 'const settleMsMax = 15_000',
     to: 'const settleMsMax = 60_000',
     violation: /(lost|late) page/,
   },

@@ -3,7 +3,7 @@
 //            most steady senders are overdue            most have returned
 //   current ─────────────────────────────────▶ stalled ────────────────────▶ settling
 //      ▲────────────── the wait has reached its bound ─┘                        │
-//      └────────────── all backlogs have arrived, or 20 s have passed ──────────┘
+//      └────────────── all backlogs have arrived, or 15 s have passed ──────────┘
 import {
   type Arrival,
   deadlineOf,
@@ -76,6 +76,8 @@ const pauseKeptMs = 24 * 3_600_000;
 const provenMs = 30 * 60_000;
 /** Further senders share the records of these. */
 const sendersMax = 64;
+/** A hole outlasts the wait, because missing senders may still return, and ranges reach back into it. */
+const holeTailMsMax = 25_000;
 const forgetAfterMs = 30_000;
 const keptMs = 20 * 60_000;
 /** The state is read and stored this often, so the last arrivals before a restart are unknown. */
@@ -242,7 +244,7 @@ export class SignalWatermark {
     const isPause = !this.#isOutage && (this.#traits.mayPause || (awaited.length === 1 && awaited.every(hasNoBacklog)));
     if (awaited.length === 0) this.state.holes.push({ sinceMs, untilMs: nowMs });
     else if (!isPause && lossy.length + missing.length > 0)
-      this.state.holes.push({ sinceMs, untilMs: nowMs + settleMs });
+      this.state.holes.push({ sinceMs, untilMs: nowMs + Math.min(2 * settleMs, holeTailMsMax) });
     if (isPause && this.#traits.mayPause && returned.every((one) => lacksRows(stall, one, 0.75)))
       this.state.pausedMs = nowMs;
     // Without an outage, these senders have changed their rate or their lag, which have to be learned again.

@@ -21,7 +21,7 @@ export interface Stall {
 }
 
 /** After the majority has returned, rules wait this long for the rest. */
-const settleMsMax = 20_000;
+const settleMsMax = 15_000;
 /** A Collector retries each of its oldest batches separately, within 45 s. Each one prolongs the wait. */
 const unorderedPauseMsMax = 15_000;
 const unorderedSettleMsMax = 50_000;
