@@ -511,4 +511,40 @@ describe('rows of a signal’s table that was dropped', () => {
     const names = await duckdb.query(await harness.files('t', 'traces'), 'select distinct name from FILES order by 1');
     expect(names).toEqual([['span 0 of 5'], ['span 1 of 5']]);
   });
+
+  it('leave the stream open if a slow check for the drop ends after the new table has rows', async () => {
+    const { client, writer } = await harness.start({ commitIntervalMs: 100_000 });
+    const stream = openStream(client, { logId: 'a', epoch: 1 });
+    const send = async (lsn: number, ms: number) => {
+      stream.send(accepted(spansOf([lsn], { tenant: 't' }), ms));
+      stream.through(lsn);
+      await stream.acknowledged(lsn, 'memory');
+    };
+    await send(1, 1);
+    await writer.flush();
+    await harness.catalog.dropTable('t', 'traces', { purge: true });
+    const { store } = harness;
+    const { get, put } = store;
+    const asked = Promise.withResolvers<void>();
+    const gate = Promise.withResolvers<void>();
+    store.get = async (key, options) => {
+      if (!key.includes('drop')) return get(key, options);
+      store.get = get;
+      const bytes = await get(key, options);
+      asked.resolve();
+      return gate.promise.then(() => bytes);
+    };
+    await send(2, 1);
+    await asked.promise;
+    await writer.flush();
+    await send(3, Date.now() + 1);
+    store.put = (key, ...rest) => {
+      if (key.endsWith('.parquet')) gate.resolve();
+      return put(key, ...rest);
+    };
+    await writer.flush();
+    await stream.acknowledged(3);
+    const names = await duckdb.query(await harness.files('t', 'traces'), 'select distinct name from FILES order by 1');
+    expect(names).toEqual([['span 0 of 3'], ['span 1 of 3']]);
+  });
 });

@@ -79,7 +79,9 @@ export class DropHandling {
 
   /** The same for a signal's table, before rows are written to a hot file. Doesn't wait long for the catalog. */
   async discardForCut(): Promise<void> {
-    if (await this.#isReplaced(cutMsMax)) await this.#startAnew();
+    const { state } = this.#table;
+    const uuid = state.isOpen && state.metadata['table-uuid'];
+    if (await this.#isReplaced(cutMsMax)) await this.#startAnew(() => state.metadata['table-uuid'] !== uuid);
   }
 
   #isReplaced(msMax: number): Promise<boolean> {
@@ -103,12 +105,16 @@ export class DropHandling {
     }
   }
 
-  /** For a signal's table that was dropped. Later rows will be in a new one. */
-  async #startAnew(): Promise<void> {
+  /**
+   * For a signal's table that was dropped. Later rows will be in a new one.
+   * @param isHandled whether the new table was opened while the time of the drop was read
+   */
+  async #startAnew(isHandled = (): boolean => false): Promise<void> {
     const { tenant, state } = this.#table;
     const { commits, onReplaced } = this.#parts;
     const parts = this.#table.parts;
     const droppedMs = await lastDropMs(this.#context.store, tenant, state.name);
+    if (isHandled()) return;
     const isOld = ({ acceptedMs }: Run) => acceptedMs > 0 && acceptedMs <= droppedMs;
     for (const part of parts) part.mark = undefined;
     for (const part of parts) {
