@@ -185,8 +185,9 @@ describe('connectControlPlane', () => {
 
   it('moves on to the next address', async () => {
     const { server, port } = await serve(createFakeControlPlane());
-    await server.close({ graceMs: 0 });
+    // The second server starts first, so that it can't get the closed one's port.
     const { port: alive } = await serve(createFakeControlPlane());
+    await server.close({ graceMs: 0 });
     const controlPlane = connect(port, alive);
     await expect(controlPlane.register(exampleInfo('a'))).rejects.toMatchObject({ code: Status.UNAVAILABLE });
     await expect(controlPlane.register(exampleInfo('a'))).resolves.toMatchObject({ serviceId: 'a' });

@@ -144,7 +144,7 @@ test.each<[string, Sender[], Faults, string]>([
     'the only sender loses half of its backlog',
     [dies, { ...cutOff, id: 0, lives: [350, 1000] }],
     {},
-    'wait 301-415, hole 300-440',
+    'wait 301-415, hole 300-440, late 300-415',
   ],
   ['all senders die', [dies, dies], {}, 'wait 301-600, hole 300-600'],
   ['all senders die, with a lower bound', [dies], { waitMsMax: 60_000 }, 'wait 301-360, hole 300-360'],
