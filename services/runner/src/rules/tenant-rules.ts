@@ -135,7 +135,11 @@ export class TenantRules {
     if (!isDivided && this.#stored.size <= this.runs.size) return;
     const everyMs = Math.min(aliveEveryMs, ...Array.from(this.runs, ({ evaluator }) => evaluator.group.intervalMs));
     const nowMs = this.#rules.clock.now();
-    const isWaiting = [...this.runs].some(({ evaluator }) => evaluator.hasBacklog(nowMs));
+    // Alerts are held until this runner learns that a gap in recorded series has ended.
+    const hasGap = (stored: StoredGroup): boolean =>
+      [...stateOf(stored).rules.values()].some(({ output }) => (output?.untilMs ?? 0) > nowMs);
+    const isWaiting =
+      [...this.runs].some(({ evaluator }) => evaluator.hasBacklog(nowMs)) || [...this.#stored.values()].some(hasGap);
     if (Math.abs(nowMs - this.#refreshedAtMs) >= (isWaiting ? Math.min(everyMs, waitingEveryMs) : everyMs))
       void this.#refresh();
   }
