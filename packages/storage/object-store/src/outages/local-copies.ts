@@ -55,7 +55,14 @@ export class LocalCopies implements CopySource {
     this.#files = createLocalStore({ dir: this.#dir });
     this.store = {
       ...store,
-      put: (key, body, o) => store.put(key, body, o).then(() => this.put(key, body)),
+      put: async (key, body, o) => {
+        // An existing copy must outlast a failed upload. A new one is written meanwhile, so that it delays no commit.
+        if (this.#entries.has(key)) return store.put(key, body, o).then(() => this.put(key, body));
+        const [upload] = await Promise.allSettled([store.put(key, body, o), this.put(key, body)]);
+        if (upload.status === 'fulfilled') return;
+        await this.#delete([key]).catch(options.onError);
+        throw upload.reason;
+      },
       delete: (keys, o) => store.delete(keys, o).then(() => this.#delete(keys).catch(options.onError)),
     };
   }
