@@ -11,7 +11,7 @@ export interface Schedule {
   readonly intervalMs: number;
 }
 
-/** Only `transition` changes it. */
+/** How far a rule has come. It starts from a checkpoint or a predecessor, and then only `transition` changes it. */
 export interface Progress {
   readonly phase: 'current' | 'waiting' | 'catching-up' | 'too-slow';
   /** The time of the first evaluation that is still to be made. Undefined while the rule keeps up. */
