@@ -158,6 +158,7 @@ export {
   type QueryOrigin,
   type RunningQuery,
   type RunningQueryList,
+  ruleOrigin,
 } from './query/running-queries.ts';
 export { type JsonOfRow, jsonOfColumn } from './query/sql/json-values.ts';
 export { type Ticket, type TicketOf, ticketKeyPurpose, ticketMessage } from './query/ticket.ts';

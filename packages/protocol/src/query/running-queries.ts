@@ -11,8 +11,21 @@ export const queryOrigin = fields({
   /** Tells apart accounts of the same name. */
   owner: z.string(),
   dashboard: z.string().optional(),
+  /** Queries of one tenant take turns by this key. Absent from the tickets of release 0.5. */
+  share: z.string().optional(),
+  /** The rule whose query this is. Rules have slots of their own. */
+  rule: z.string().optional(),
 });
 export type QueryOrigin = Readonly<z.output<typeof queryOrigin>>;
+
+/** The origin of a rule's query. @param owner the owner of the rule's group, if it has one */
+export const ruleOrigin = (rule: string, owner = ''): QueryOrigin => ({
+  id: crypto.randomUUID(),
+  account: '',
+  owner: '',
+  share: `rules/${owner}`,
+  rule,
+});
 
 /** What tickets of any kind say about their query. */
 export interface DescribedTicket {
@@ -52,6 +65,7 @@ export const listRunningQueries = defineAction({
     kind: z.string(),
     text: z.string(),
     ageMs: z.number(),
+    rule: z.string().optional(),
     dashboard: z.string().optional(),
   }),
 });

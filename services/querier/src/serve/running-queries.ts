@@ -63,6 +63,7 @@ export class RunningQueries {
         text: text.slice(0, textLengthMax),
         ageMs: Math.round(performance.now() - running.beganMs),
         dashboard: origin?.dashboard,
+        rule: origin?.rule,
       };
     });
   }
