@@ -35,6 +35,15 @@ const auth = {
 
 const originOf = (port: number) => `http://127.0.0.1:${port}`;
 
+/** CONSOLE_WALKS names the walks to run, with commas. Without it, all run. */
+const named = process.env.CONSOLE_WALKS?.split(',');
+const known = new Set<string>();
+
+function isChosen(walk: { readonly name: string }): boolean {
+  known.add(walk.name);
+  return named?.includes(walk.name) ?? true;
+}
+
 export async function run({ log }: SuiteContext): Promise<void> {
   await using browser = await startBrowser();
   const failures: unknown[] = [];
@@ -45,7 +54,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
       await tab.visit('');
       await tab.sees('SignalDB is ready for your data');
       await tab.sees(`curl ${originOf(ports.routerHttp)}/v1/logs`);
-      await tab.check('welcome');
+      if (isChosen({ name: 'welcome' })) await tab.check('welcome');
       const loadedBytes = await tab.page.evaluate<number>(
         'performance.getEntries().reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0)',
       );
@@ -95,7 +104,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
         viewDashboards,
         times,
         buildDashboard,
-      ]) {
+      ].filter(isChosen)) {
         await walk(tab).then(
           () => log(`${walk.name} passed`),
           async (error) => {
@@ -110,12 +119,13 @@ export async function run({ log }: SuiteContext): Promise<void> {
       await tab.page.close();
     },
   );
-  await withCluster({ auth, runners: 1 }, async ({ ports }) => {
-    const tab = await Tab.open(browser, originOf(ports.routerHttp));
-    await signIn(tab, sender(originOf(ports.otlpHttp), { authorization: 'Bearer collector-token' })).catch((error) =>
-      failures.push(error),
-    );
-  });
+  if (isChosen(signIn))
+    await withCluster({ auth, runners: 1 }, async ({ ports }) => {
+      const tab = await Tab.open(browser, originOf(ports.routerHttp));
+      await signIn(tab, sender(originOf(ports.otlpHttp), { authorization: 'Bearer collector-token' })).catch((error) =>
+        failures.push(error),
+      );
+    });
   // The space suffices for the manifests and a few files.
   const signaldb = [
     '--writer-commit-interval-ms',
@@ -125,12 +135,15 @@ export async function run({ log }: SuiteContext): Promise<void> {
     '--writer-maintenance-interval-ms',
     '0',
   ];
-  await withCluster({ processes: 'one', store: 's3', flags: { signaldb } }, async (cluster) => {
-    const tab = await Tab.open(browser, originOf(cluster.ports.routerHttp));
-    await storeOutage(tab, cluster, sender(originOf(cluster.ports.otlpHttp), {})).catch((error) =>
-      failures.push(error),
-    );
-  });
+  if (isChosen(storeOutage))
+    await withCluster({ processes: 'one', store: 's3', flags: { signaldb } }, async (cluster) => {
+      const tab = await Tab.open(browser, originOf(cluster.ports.routerHttp));
+      await storeOutage(tab, cluster, sender(originOf(cluster.ports.otlpHttp), {})).catch((error) =>
+        failures.push(error),
+      );
+    });
+  const unknown = named?.filter((walk) => !known.has(walk)) ?? [];
+  if (unknown.length > 0) failures.push(new Error(`There is no walk ${unknown}. There are: ${[...known].join(', ')}.`));
   if (failures.length > 0) throw new AggregateError(failures, `${failures.length} walks have failed`);
 }
 
