@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
 import { InputError, operatorYamlLimits, parseYaml, readTextFile, StartupError } from '@signaldb/runtime';
-import { Fields, roleAndSelectorsIn, tenantsIn } from './fields.ts';
+import { Fields, tenantsIn } from './fields.ts';
 import { type OidcSettings, oidcSettingsOf } from './oidc-settings.ts';
 import { isPasswordHash } from './password-hash.ts';
 import { type Permissions, permissionsOfRoles } from './roles.ts';
+import { declaredTeams, rolesIn, separateTeamsOfOne, type Team } from './teams.ts';
 
 /** The name and rights that every entry of the file has. */
 export type Rights = { readonly name: string } & Permissions;
@@ -29,6 +30,8 @@ export interface AccessFile {
   /** Keyed by the name in the certificate. */
   readonly certificates: ReadonlyMap<string, Rights>;
   readonly oidc?: OidcSettings | undefined;
+  /** The declared teams in their order, and then the teams of one. */
+  readonly teams?: readonly Team[];
 }
 
 /** @throws StartupError `CONFIG_INVALID`, which names the line and the cause, and never shows a secret */
@@ -41,11 +44,12 @@ export function readAccessFile(path: string): AccessFile {
 export function parseAccessFile(text: string, path: string): AccessFile {
   return explained(path, () => {
     const content = parseYaml(text, { limits: operatorYamlLimits });
-    const file = content && new Fields(content, '', ['users', 'tokens', 'certificates', 'oidc']);
+    const file = content && new Fields(content, '', ['users', 'tokens', 'certificates', 'oidc', 'teams']);
+    const teams = declaredTeams(file?.list('teams') ?? []);
     const section = <T extends Rights>(
       name: string,
       ownKeys: string[],
-      read: (entry: Fields) => readonly [string, T],
+      read: (entry: Fields, rights: Rights) => readonly [string, T],
     ) => {
       const entries = new Map<string, T>();
       for (const [index, node] of (file?.list(name) ?? []).entries()) {
@@ -55,9 +59,10 @@ export function parseAccessFile(text: string, path: string): AccessFile {
           'write',
           'role',
           'selectors',
+          'teams',
           ...ownKeys,
         ]);
-        const [key, entry] = read(fields);
+        const [key, entry] = read(fields, rightsOf(fields, teams));
         const other = entries.get(key)?.name;
         if (other === entry.name) throw new InputError(`${name}: "${other}" is defined twice`, node.line);
         if (other !== undefined) throw new InputError(`"${entry.name}" has the same token as "${other}"`, node.line);
@@ -66,15 +71,16 @@ export function parseAccessFile(text: string, path: string): AccessFile {
       return entries;
     };
     const byName = <T extends Rights>(entry: T) => [entry.name, entry] as const;
-    return {
-      users: section('users', ['password', 'passwordHash'], (fields) => byName(userOf(fields))),
-      tokens: section('tokens', ['token', 'sha256', 'expires'], (fields) => {
-        const token = tokenOf(fields);
-        return [token.sha256, token];
-      }),
-      certificates: section('certificates', [], (fields) => byName(rightsOf(fields))),
-      oidc: oidcSettingsOf(file?.node('oidc')),
-    };
+    const users = section('users', ['password', 'passwordHash'], (fields, rights) => byName(userOf(fields, rights)));
+    const tokens = section('tokens', ['token', 'sha256', 'expires'], (fields, rights) => {
+      const token = tokenOf(fields, rights);
+      return [token.sha256, token];
+    });
+    const certificates = section('certificates', [], (_, rights) => byName(rights));
+    const oidc = oidcSettingsOf(file?.node('oidc'), teams);
+    const entries = [...users.values(), ...tokens.values(), ...certificates.values()];
+    const ofOne = separateTeamsOfOne([...entries.flatMap(({ bindings = [] }) => bindings), ...(oidc?.mappings ?? [])]);
+    return { users, tokens, certificates, oidc, teams: [...teams, ...ofOne] };
   });
 }
 
@@ -95,14 +101,14 @@ function explained<T>(path: string, read: () => T): T {
   }
 }
 
-function rightsOf(fields: Fields): Rights {
+function rightsOf(fields: Fields, teams: readonly Team[]): Rights {
   const name = fields.text('name');
   if (!name || name.length > 200) throw fields.problem('name', 'must have 1 to 200 characters');
-  return { name, ...permissionsOfRoles([{ ...roleAndSelectorsIn(fields), tenants: tenantsIn(fields) }]) };
+  const roles = rolesIn(fields, teams, `account:${name}`);
+  return { name, ...permissionsOfRoles(roles.map((role) => ({ ...role, tenants: tenantsIn(fields) }))) };
 }
 
-function userOf(fields: Fields): UserEntry {
-  const rights = rightsOf(fields);
+function userOf(fields: Fields, rights: Rights): UserEntry {
   const password = fields.secret('password');
   const passwordHash = fields.secret('passwordHash');
   if (passwordHash !== undefined && !isPasswordHash(passwordHash))
@@ -124,8 +130,8 @@ function expiryOf(fields: Fields): number {
   throw fields.problem('expires', 'must be a date such as 2030-01-31, or a time such as 2030-01-31T12:00:00Z');
 }
 
-function tokenOf(fields: Fields): TokenEntry {
-  const rights = { ...rightsOf(fields), ...(fields.node('expires') && { tokenExpiresMs: expiryOf(fields) }) };
+function tokenOf(fields: Fields, common: Rights): TokenEntry {
+  const rights = { ...common, ...(fields.node('expires') && { tokenExpiresMs: expiryOf(fields) }) };
   const token = fields.secret('token');
   const sha256 = fields.secret('sha256');
   if (token !== undefined && token.length < 8) throw fields.problem('token', 'is shorter than 8 characters');

@@ -24,6 +24,7 @@ import { follow, type OpenCall } from './grant.ts';
 import { OidcAccounts } from './oidc-accounts.ts';
 import type { SignIn } from './oidc-sign-in.ts';
 import type { Purpose } from './roles.ts';
+import type { Team } from './teams.ts';
 
 export interface AccessOptions {
   readonly config: AuthConfig;
@@ -46,6 +47,8 @@ export interface Access {
   readonly audit: AuditLog;
   /** Whether the last change of the authentication file was rejected, so that earlier accounts are in use. */
   hasInvalidFile(): boolean;
+  /** The owners in the authentication file, as it is now. */
+  teams(): readonly Team[];
   /** Pass it to every server that serves HTTP. */
   readonly browserGuard: BrowserGuard;
   /** Wraps a Flight service for clients and other services. Each call gets a `context.principal`, see `accountOf`. */
@@ -176,6 +179,7 @@ export function createAccess({ config, clusterKey, logger, metrics }: AccessOpti
     clusterKey,
     audit,
     hasInvalidFile: () => !isFileValid,
+    teams: () => accounts.teams,
     flight: (service, purpose) =>
       withAuthentication(withRecordedActions(service, { audit, clusterKey }), authenticator(purpose)),
     internalFlight: (service) => withAuthentication(service, internalAuthenticator(clusterKey)),
@@ -225,6 +229,7 @@ export function openAccess(
     clusterKey,
     audit,
     hasInvalidFile: () => false,
+    teams: () => [],
     flight: (service) => flight(withRecordedActions(service, { audit, clusterKey })),
     internalFlight: flight,
     async admit(headers) {

@@ -7,6 +7,8 @@ export interface RoleBinding {
   readonly tenants: readonly string[] | '*';
   /** If set, the role applies only to the rows that one of these matches. */
   readonly selectors?: readonly string[] | undefined;
+  /** Set with `selectors`: the name of their team, or of the team of one that an entry with its own selectors is. */
+  readonly owner?: string | undefined;
 }
 
 /** An authenticated caller and its rights. Can be used as Flight's `Principal`. */
@@ -59,7 +61,8 @@ export function mayWrite(account: Account, tenant: string): boolean {
 /** Whether the account may see and change the whole cluster. The control plane asks for the same rights. */
 export const isOperator = ({ tenants, write }: Account): boolean => tenants === '*' && write;
 
-const bindingsOn = ({ bindings = [] }: Account, tenant: string): RoleBinding[] =>
+/** The roles that let an account read a tenant. Empty if it has no `bindings`. */
+export const bindingsOn = ({ bindings = [] }: Account, tenant: string): RoleBinding[] =>
   bindings.filter((binding) => binding.role !== 'sender' && mayName(binding, tenant));
 
 /** The selectors that restrict what the account sees of a tenant, sorted. Undefined if none does. */
@@ -72,7 +75,6 @@ export function selectorsOf(account: Account, tenant: string): readonly string[]
 /** What editors change. `dashboards` includes folders and annotations, and `rules` includes silences. */
 export type Editable = 'dashboards' | 'rules';
 
-/** Rules read all rows of their tenant, so an editor with selectors may not change them. */
-export const mayEdit = (account: Account, tenant: string, what: Editable): boolean =>
-  mayWrite(account, tenant) ||
-  bindingsOn(account, tenant).some(({ role, selectors }) => role === 'editor' && (what === 'dashboards' || !selectors));
+/** Whether the account may change any such objects. `ownerAfterChange` decides about a particular one. */
+export const mayEdit = (account: Account, tenant: string, _what?: Editable): boolean =>
+  mayWrite(account, tenant) || bindingsOn(account, tenant).some(({ role }) => role === 'editor');

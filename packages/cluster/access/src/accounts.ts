@@ -8,6 +8,7 @@ import { type AccessFile, tokenDigest, type UserEntry } from './access-file.ts';
 import type { Account } from './account.ts';
 import { grant } from './grant.ts';
 import { hashOfNothing, verifyPassword } from './password-hash.ts';
+import type { Team } from './teams.ts';
 
 /** Checking a password takes much CPU time, so only a few are checked at once, and only a limited number may wait. */
 const checksMax = 2;
@@ -37,6 +38,10 @@ export class Accounts {
 
   constructor(nowMs: () => number = Date.now) {
     this.#nowMs = nowMs;
+  }
+
+  get teams(): readonly Team[] {
+    return this.#file.teams ?? [];
   }
 
   /** Returns whether the new file differs from the one before. */

@@ -1,6 +1,6 @@
 import { parseAccessSelector } from '@signaldb/query-kit/policy';
 import { InputError, nearest, parseBoolean, parseList, type YamlNode } from '@signaldb/runtime';
-import type { Role, RoleBinding } from './account.ts';
+import type { Role } from './account.ts';
 import { namedRoles } from './roles.ts';
 import { isTenant } from './tenant.ts';
 
@@ -89,21 +89,15 @@ export function tenantsIn(fields: Fields): readonly string[] | '*' {
 const selectorsMax = 100;
 const selectorsExample = `such as ['{namespace="shop"}'], each in single quotes`;
 
-/** Reads the keys `role`, `write` and `selectors`. */
-export function roleAndSelectorsIn(fields: Fields): Omit<RoleBinding, 'tenants'> {
-  const role = roleIn(fields);
+/** Reads the key `selectors`. */
+export function selectorsIn(fields: Fields): string[] | undefined {
   const node = fields.node('selectors');
-  if (!node) return { role };
-  if (role === 'writer' || role === 'sender')
-    throw fields.problem(
-      'selectors',
-      `and "${role === 'writer' ? 'write: true' : 'role: sender'}" exclude each other, because selectors restrict only reading. Use the role reader or editor`,
-    );
+  if (!node) return undefined;
   const items = node.kind === 'list' ? node.items : [node];
   // A list whose last entry was removed must not come to mean all rows.
   if (items.length === 0 || items.length > selectorsMax)
     throw fields.problem('selectors', `must have 1 to ${selectorsMax} selectors, ${selectorsExample}`);
-  const selectors = items.map((item) => {
+  return items.map((item) => {
     if (item.kind !== 'scalar' || !item.text)
       throw fields.problem('selectors', `must be a list of selectors, ${selectorsExample}`, item);
     try {
@@ -113,10 +107,10 @@ export function roleAndSelectorsIn(fields: Fields): Omit<RoleBinding, 'tenants'>
       throw fields.problem('selectors', `has an invalid selector: ${(error as Error).message}`, item);
     }
   });
-  return { role, selectors };
 }
 
-function roleIn(fields: Fields): Role {
+/** Reads the keys `role` and `write`. */
+export function roleIn(fields: Fields): Role {
   if (fields.node('write')?.kind === 'list')
     throw fields.problem('write', 'must be true or false, and applies to all tenants of this entry');
   const write = fields.boolean('write');

@@ -1,7 +1,8 @@
 import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { type Account, mayName, mayWrite, selectorsOf } from './account.ts';
+import { type Account, mayName, mayWrite } from './account.ts';
+import { policyTextsOf } from './owners.ts';
 import { forPurpose, type Permissions, type Purpose } from './roles.ts';
 
 /**
@@ -123,7 +124,7 @@ function renew(account: Account, { current, tenants, hasWritten }: Grant): void 
   const lost = used.find((tenant) => !mayName(now, tenant));
   if (lost !== undefined)
     throw new GrpcError(Status.PERMISSION_DENIED, `the account "${account.name}" has lost the tenant "${lost}"`);
-  if (used.some((tenant) => !isDeepStrictEqual(selectorsOf(account, tenant), selectorsOf(now, tenant))))
+  if (used.some((tenant) => !isDeepStrictEqual(policyTextsOf(account, tenant), policyTextsOf(now, tenant))))
     throw new GrpcError(Status.PERMISSION_DENIED, `the selectors of the account "${account.name}" have changed`);
   const written = hasWritten || account.write ? used : (account.writeTenants ?? []);
   if ((hasWritten || usesAll) && !written.every((tenant) => mayWrite(now, tenant)))

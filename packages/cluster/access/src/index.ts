@@ -21,8 +21,20 @@ export {
 export { storeAuditRecords } from './audit/audit-store.ts';
 export { identityOf, type OpenCall } from './grant.ts';
 export { hashCommands } from './hashes.ts';
+export {
+  editedOwnersOf,
+  findTeam,
+  mayEditAll,
+  OwnerError,
+  ownerAfterChange,
+  ownersOf,
+  policyTextsOf,
+  policyTextsOfTeam,
+  shareOf,
+} from './owners.ts';
 export { requireClusterKey } from './require-cluster-key.ts';
 export { forPurpose, unfilteredError } from './roles.ts';
+export type { Team } from './teams.ts';
 export {
   checkEdit,
   checkOperator,

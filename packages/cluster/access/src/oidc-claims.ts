@@ -10,7 +10,12 @@ export type Claims = Readonly<Record<string, unknown>>;
 export function permissionsFor(claims: Claims, mappings: readonly Mapping[]): Permissions | undefined {
   const bindings = mappings
     .filter((mapping) => matches(claims, mapping))
-    .map((mapping) => ({ role: mapping.role, selectors: mapping.selectors, tenants: mappedTenants(claims, mapping) }))
+    .map((mapping) => ({
+      role: mapping.role,
+      selectors: mapping.selectors,
+      owner: mapping.owner,
+      tenants: mappedTenants(claims, mapping),
+    }))
     .filter(({ tenants }) => !isEmpty(tenants));
   return bindings.length > 0 ? permissionsOfRoles(bindings) : undefined;
 }

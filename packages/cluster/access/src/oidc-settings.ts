@@ -2,8 +2,9 @@
 
 import { InputError, type YamlNode } from '@signaldb/runtime';
 import type { RoleBinding } from './account.ts';
-import { Fields, roleAndSelectorsIn, tenantsIn } from './fields.ts';
+import { Fields, tenantsIn } from './fields.ts';
 import { standardIssuer } from './oidc-google.ts';
+import { rolesIn, type Team } from './teams.ts';
 
 /** Gives permissions to the tokens whose claims match. */
 export interface Mapping extends RoleBinding {
@@ -29,7 +30,7 @@ export interface OidcSettings {
 const keys = ['issuer', 'audience', 'clientId', 'clientSecret', 'clientSecretFile', 'scopes', 'mappings'];
 
 /** Undefined if the section is missing or empty. @throws InputError */
-export function oidcSettingsOf(node: YamlNode | undefined): OidcSettings | undefined {
+export function oidcSettingsOf(node: YamlNode | undefined, teams: readonly Team[] = []): OidcSettings | undefined {
   if (!node || (node.kind === 'scalar' && node.text === null)) return undefined;
   const fields = new Fields(node, 'oidc', keys);
   const issuer = issuerOf(fields);
@@ -45,7 +46,9 @@ export function oidcSettingsOf(node: YamlNode | undefined): OidcSettings | undef
   const named = fields.texts('scopes')?.flatMap((scopes) => scopes.split(/\s+/)) ?? ['profile', 'email'];
   const scopes = [...new Set(['openid', ...named])];
   if (!fields.node('mappings')) throw fields.problem('mappings', 'is missing: without one, no token has a tenant');
-  const mappings = fields.list('mappings', 'claims').map((entry, index) => mappingOf(entry, `oidc.mappings.${index}`));
+  const mappings = fields
+    .list('mappings', 'claims')
+    .flatMap((entry, index) => mappingsOf(entry, `oidc.mappings.${index}`, teams));
   return { issuer, audiences, clientId, clientSecret, clientSecretFile, scopes, mappings };
 }
 
@@ -68,20 +71,20 @@ function issuerOf(fields: Fields): string {
   return issuer;
 }
 
-function mappingOf(node: YamlNode, place: string): Mapping {
-  const fields = new Fields(node, place, ['claims', 'tenants', 'tenantsClaim', 'write', 'role', 'selectors']);
+/** An entry makes one mapping for each of its teams. */
+function mappingsOf(node: YamlNode, place: string, teams: readonly Team[]): Mapping[] {
+  const fields = new Fields(node, place, ['claims', 'tenants', 'tenantsClaim', 'write', 'role', 'selectors', 'teams']);
   const tenantsClaim = fields.text('tenantsClaim') || undefined;
   const conditions = fields.node('claims');
   // A mapping without conditions would accept every user of a public provider.
   if (conditions ? conditions.kind !== 'map' || conditions.entries.length === 0 : !tenantsClaim)
     throw fields.problem('claims', 'must name the claims that a token needs, such as { groups: developers }');
   const entries = conditions?.kind === 'map' ? conditions.entries : [];
-  return {
-    claims: entries.map(({ key, value }) => [key, valuesOf(value, `${place}.claims.${key}`)]),
-    tenants: tenantsClaim && !fields.node('tenants') ? [] : tenantsIn(fields),
-    tenantsClaim,
-    ...roleAndSelectorsIn(fields),
-  };
+  const claims = entries.map(({ key, value }) => [key, valuesOf(value, `${place}.claims.${key}`)] as const);
+  const tenants = tenantsClaim && !fields.node('tenants') ? [] : tenantsIn(fields);
+  const condition = claims.map(([path, values]) => `${path}=${values.join('|')}`).join(',') || tenantsClaim!;
+  const roles = rolesIn(fields, teams, `oidc:${condition.slice(0, 200)}`);
+  return roles.map((role) => ({ claims, tenants, tenantsClaim, ...role }));
 }
 
 /** A single value isn't split at commas, because the name of an LDAP group contains them. */

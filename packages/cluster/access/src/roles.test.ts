@@ -5,6 +5,7 @@ import { type Account, mayEdit, selectorsOf } from './account.ts';
 import { Accounts } from './accounts.ts';
 import { follow, grant } from './grant.ts';
 import { permissionsFor } from './oidc-claims.ts';
+import { mayEditAll } from './owners.ts';
 import { checkWrite, tenantOf } from './tenant.ts';
 
 function load(accounts: Accounts, rights: object): Accounts {
@@ -93,9 +94,9 @@ it('gives restricted tenants only to endpoints that filter, and unites the selec
   expect(() => tenantOf(follow(mixed, undefined)!, undefined)).toThrow('has selectors');
   expect(tenantOf(follow(mixed, undefined)!, 'own')).toBe('own');
   expect(['default', 'x', 'own'].map((tenant) => mayEdit(mixed, tenant, 'dashboards'))).toEqual([true, false, true]);
-  expect(['default', 'x', 'own'].map((tenant) => mayEdit(mixed, tenant, 'rules'))).toEqual([false, false, true]);
+  expect(['default', 'x', 'own'].map((tenant) => mayEditAll(mixed, tenant))).toEqual([false, false, true]);
   expect(selectorsOf(member('shop', 'all'), 'default')).toBeUndefined();
-  expect(mayEdit(member('shop', 'all'), 'default', 'rules')).toBe(false);
+  expect(mayEditAll(member('shop', 'all'), 'default')).toBe(false);
 });
 
 it('ends an open call whose account gets selectors', () => {

@@ -1,3 +1,11 @@
-export { type LabelTest, metricNameLabel, type Policy, permitsLabels, policyOf } from './policy.ts';
+export {
+  type LabelTest,
+  metricNameLabel,
+  ownerLabel,
+  ownerSelector,
+  type Policy,
+  permitsLabels,
+  policyOf,
+} from './policy.ts';
 export { permittedRows, readPermittedRows, resourceColumnOf, resourcePathsOf } from './resource-rows.ts';
 export { parseAccessSelector } from './selector.ts';

@@ -7,6 +7,12 @@ import { parseAccessSelector } from './selector.ts';
 /** Only metrics have this label. */
 export const metricNameLabel = '__name__';
 
+/** Names the owner of the rule that has made a series or an alert. */
+export const ownerLabel = 'signaldb_team';
+
+/** The selector that permits what an owner's rules make. */
+export const ownerSelector = (owner: string): string => `{${ownerLabel}=${JSON.stringify(owner)}}`;
+
 /** A matcher of a selector. It rejects the empty value, whatever its operator is, so a row must have its label. */
 export interface LabelTest extends Matcher {
   /** The keys under which a resource may have the label. The first that has a value counts. */

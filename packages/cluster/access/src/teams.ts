@@ -1,0 +1,95 @@
+// The section `teams` of the authentication file, and the entries that refer to it: docs/run/teams.md.
+import { hash } from 'node:crypto';
+import { InputError, nearest, type YamlNode } from '@signaldb/runtime';
+import type { RoleBinding } from './account.ts';
+import { Fields, roleIn, selectorsIn } from './fields.ts';
+
+/** An owner of rules, dashboards and other objects. */
+export interface Team {
+  readonly name: string;
+  readonly selectors: readonly string[];
+  readonly tenants: readonly string[] | '*';
+  /** False for the team of one that an entry with its own selectors is. */
+  readonly isDeclared: boolean;
+}
+
+/** It has no colon, so it can't be the name of a team of one. */
+const teamName = /^[A-Za-z0-9][\w.-]{0,62}$/;
+
+/** Reads the entries of the section `teams`. @throws InputError */
+export function declaredTeams(nodes: readonly YamlNode[]): Team[] {
+  const teams: Team[] = [];
+  for (const [index, node] of nodes.entries()) {
+    const fields = new Fields(node, `teams.${index}`, ['name', 'selectors']);
+    const [name = '', selectors] = [fields.text('name'), selectorsIn(fields)];
+    if (!teamName.test(name))
+      throw fields.problem(
+        'name',
+        'must have 1 to 63 of the characters A-Z a-z 0-9 _ . - and begin with a letter or digit',
+      );
+    if (!selectors) throw fields.problem('selectors', `is missing: write a list such as ['{namespace="${name}"}']`);
+    if (teams.some((other) => other.name === name))
+      throw new InputError(`teams: "${name}" is defined twice`, node.line);
+    teams.push({ name, selectors, tenants: '*', isDeclared: true });
+  }
+  return teams;
+}
+
+function teamsIn(fields: Fields, teams: readonly Team[]): Team[] {
+  if (!fields.node('teams')) return [];
+  const names = fields.texts('teams') ?? [];
+  // A list whose last entry was removed must not come to mean all rows.
+  if (names.length === 0) throw fields.problem('teams', 'is empty: name a team, or remove this entry');
+  return [...new Set(names)].map((wanted) => {
+    const team = teams.find(({ name }) => name === wanted);
+    if (team) return team;
+    const near = nearest(
+      wanted,
+      teams.map(({ name }) => name),
+    );
+    const advice = near ? `Did you mean "${near}"?` : 'Add it there, or remove it here';
+    throw fields.problem('teams', `has ${JSON.stringify(wanted)}, which the section "teams" lacks. ${advice}`);
+  });
+}
+
+/**
+ * Reads the keys `role`, `write`, `teams` and `selectors` of an entry. It has its role once for each team.
+ * @param ownName the owner's name for the entry's own selectors
+ */
+export function rolesIn(fields: Fields, teams: readonly Team[], ownName: string): Omit<RoleBinding, 'tenants'>[] {
+  const role = roleIn(fields);
+  const key = ['selectors', 'teams'].find((one) => fields.node(one));
+  if (!key) return [{ role }];
+  if (role === 'writer' || role === 'sender')
+    throw fields.problem(
+      key,
+      `and "${role === 'writer' ? 'write: true' : 'role: sender'}" exclude each other, because selectors restrict only reading. Use the role reader or editor`,
+    );
+  const own = selectorsIn(fields);
+  return [
+    ...teamsIn(fields, teams).map(({ name, selectors }) => ({ role, selectors, owner: name })),
+    ...(own ? [{ role, selectors: own, owner: ownName }] : []),
+  ];
+}
+
+/**
+ * Returns the teams of one. Entries may share a name, as two tokens do during a rotation. If their selectors differ,
+ * one could read the other's rows through a rule, so this function adds a digest to the `owner` of their bindings.
+ */
+export function separateTeamsOfOne(bindings: readonly (RoleBinding & { tenantsClaim?: string | undefined })[]): Team[] {
+  const own = bindings.filter(({ owner }) => owner?.includes(':'));
+  const digestOf = ({ selectors }: RoleBinding): string =>
+    hash('sha256', JSON.stringify(selectors!.toSorted())).slice(0, 8);
+  for (const namesakes of Map.groupBy(own, ({ owner }) => owner).values()) {
+    if (new Set(namesakes.map(digestOf)).size === 1) continue;
+    for (const binding of namesakes) Object.assign(binding, { owner: `${binding.owner}#${digestOf(binding)}` });
+  }
+  return Array.from(
+    Map.groupBy(own, ({ owner }) => owner!),
+    ([name, same]) => {
+      const hasAll = same.some(({ tenants, tenantsClaim }) => tenants === '*' || tenantsClaim);
+      const tenants = hasAll ? '*' : same.flatMap((binding) => binding.tenants);
+      return { name, selectors: same[0]!.selectors!, tenants, isDeclared: false };
+    },
+  );
+}
