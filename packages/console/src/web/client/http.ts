@@ -15,7 +15,12 @@ export interface Session {
     /** Without `write`: the tenants that the account may change nevertheless. */
     readonly writeTenants?: readonly string[];
     /** Set if one of them is `editor` or has selectors. */
-    readonly roles?: readonly { role: string; tenants: readonly string[] | '*'; selectors?: readonly string[] }[];
+    readonly roles?: readonly {
+      role: string;
+      tenants: readonly string[] | '*';
+      selectors?: readonly string[];
+      owner?: string;
+    }[];
     readonly operator: boolean;
   } | null;
 }
@@ -33,20 +38,39 @@ export function tenant(): string {
 export const mayWrite = (): boolean =>
   !!(session?.account?.write || session?.account?.writeTenants?.includes(tenant()));
 
-const rolesHere = () =>
+/** The roles with which the user reads the current tenant. Empty for a plain reader or writer. */
+export const rolesHere = () =>
   (session?.account?.roles ?? []).filter(
     ({ role, tenants }) => role !== 'sender' && (tenants === '*' || tenants.includes(tenant())),
   );
 
-/** Whether the user may change the current tenant's dashboards and annotations, or its rules and silences. */
-export const mayEdit = (what: 'dashboards' | 'rules'): boolean =>
-  mayWrite() || rolesHere().some(({ role, selectors }) => role === 'editor' && (what === 'dashboards' || !selectors));
+/** Whether the user may make dashboards, rules and the like. `mayChange` decides about a stored one. */
+export const mayEdit = (_what?: 'dashboards' | 'rules'): boolean =>
+  mayWrite() || rolesHere().some(({ role }) => role === 'editor');
+
+/** Whether the user may change the objects of all teams, and their owners. */
+export const mayEditAll = (): boolean =>
+  mayWrite() || rolesHere().some(({ role, selectors }) => role === 'editor' && !selectors);
+
+const editedTeams = (): string[] => rolesHere().flatMap(({ role, owner }) => (role === 'editor' && owner) || []);
+
+/** Whether the user may change an object that has this owner, or none. */
+export const mayChange = (owner: string | undefined): boolean =>
+  owner ? mayEditAll() || editedTeams().includes(owner) : mayEdit();
+
+/** The owner of a new object, until the user chooses one: `preferred` if that is possible. Empty for none. */
+export function defaultOwner(preferred?: string): string {
+  if (preferred && mayChange(preferred)) return preferred;
+  return mayEditAll() ? '' : (editedTeams().sort()[0] ?? '');
+}
 
 interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
   /** Default: POST with a body, and GET without. */
   readonly method?: 'DELETE' | 'PUT' | 'PATCH';
   readonly body?: string | URLSearchParams | Blob;
+  /** The owner that a change asks for. Unlike other parameters, it is also sent if it is empty, which removes the owner. */
+  readonly owner?: string | undefined;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
@@ -65,7 +89,9 @@ export async function request(path: string, params: Params, options: RequestOpti
     ...options.headers,
   };
   const method = options.method ?? (body === null ? 'GET' : 'POST');
-  const response = await fetch(`${path}?${searchOf(params)}`, { method, headers, body, signal }).catch((error) => {
+  const search = searchOf(params);
+  if (options.owner !== undefined) search.set('owner', options.owner);
+  const response = await fetch(`${path}?${search}`, { method, headers, body, signal }).catch((error) => {
     throw signal?.aborted ? error : new Error('SignalDB does not answer. Check that it is running, and try again.');
   });
   const reason = response.headers.get('x-signaldb-partial');
