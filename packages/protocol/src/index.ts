@@ -28,6 +28,13 @@ export {
   type ServiceType,
   serviceInfo,
 } from './cluster/control-plane.ts';
+export {
+  type DocumentChange,
+  type DocumentRecord,
+  type DocumentStore,
+  documentLimits,
+  documentStoreMethods,
+} from './cluster/documents.ts';
 export * as wire from './cluster/control-plane-wire.ts';
 export { type IgnoredObject, ignoredObjectFigures, ignoredObjectsOf } from './cluster/ignored-objects.ts';
 export { versionConflict, versionMetadata } from './cluster/service-version.ts';

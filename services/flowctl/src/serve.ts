@@ -11,6 +11,7 @@ import { ControlPlaneServiceService as ComponentService } from '@signaldb/proto/
 import {
   dashboardLibraryMethods,
   dashboardStoreMethods,
+  documentStoreMethods,
   pipelineStoreMethods,
   ruleStoreMethods,
 } from '@signaldb/protocol';
@@ -183,6 +184,7 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
     server.addService(ruleStoreMethods, ruleStoreService(controlPlane.rules));
     server.addService(dashboardStoreMethods, dashboardStoreService(controlPlane.dashboards));
     server.addService(dashboardLibraryMethods, controlPlane.dashboardLibrary);
+    server.addService(documentStoreMethods, controlPlane.documents);
     server.addHealth();
     server.addReflection(fileDescriptorSet);
     const catalogServer = await createCatalogServer({

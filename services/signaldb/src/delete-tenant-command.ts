@@ -35,6 +35,8 @@ export const deleteTenant = defineCommand({
       await confirmLoss(config, loss, 'Delete it?');
       await deletePipelines(plane, tenant);
       await deleteRules(plane, tenant);
+      for (const { kind, id } of await plane.documents.list({ tenant }))
+        await plane.documents.change({ tenant, kind, id });
       await plane.dashboards.remove({ tenant }).catch((error: GrpcError) => {
         // A control plane of version 0.3 stores no dashboards.
         if (error.code !== Status.UNIMPLEMENTED) throw error;

@@ -5,6 +5,7 @@ import {
   type ClusterState,
   dashboardLibraryMethods,
   dashboardStoreMethods,
+  documentStoreMethods,
   pipelineStoreMethods,
   ruleStoreMethods,
   type SchemaInfo,
@@ -135,6 +136,15 @@ export function connectControlPlane(
       change: (change) => channel.unary(ruleStoreMethods.change, change),
       claim: (key) => channel.unary(ruleStoreMethods.claim, key),
       save: (checkpoint) => channel.unary(ruleStoreMethods.save, checkpoint),
+    },
+    documents: {
+      // A control plane of version 0.5 has none.
+      list: (request) =>
+        channel.unary(documentStoreMethods.list, request).catch((error: GrpcError) => {
+          if (error.code !== Status.UNIMPLEMENTED) throw error;
+          return [];
+        }),
+      change: (change) => channel.unary(documentStoreMethods.change, change),
     },
     dashboardLibrary: {
       folders: (request) => channel.unary(dashboardLibraryMethods.folders, request),

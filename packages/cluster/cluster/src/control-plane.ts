@@ -4,6 +4,7 @@ import type {
   CopyOffer,
   DashboardLibrary,
   DashboardStore,
+  DocumentStore,
   Heartbeat,
   HeartbeatAnswer,
   LogAssignmentRequest,
@@ -97,6 +98,7 @@ export interface ControlPlane {
   readonly rules: RuleStore;
   readonly dashboards: DashboardStore;
   readonly dashboardLibrary: DashboardLibrary;
+  readonly documents: DocumentStore;
   /** Closes the connections and ends all watches. */
   close(): Promise<void>;
 }

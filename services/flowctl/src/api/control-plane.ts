@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { ControlPlane } from '@signaldb/cluster';
 import { behindInAnyTable, type OpenedLog } from '@signaldb/protocol';
+import { createDocumentStore } from './document-store.ts';
 import { createDashboardLibrary } from '../dashboards/dashboard-library.ts';
 import { createDashboardStore, type DashboardStoreOptions } from '../dashboards/dashboard-store.ts';
 import type { Leases } from '../membership/leases.ts';
@@ -93,6 +94,7 @@ export function createControlPlane(parts: ControlPlaneParts): ControlPlane {
     rules: createRuleStore(machine),
     dashboards: createDashboardStore(parts),
     dashboardLibrary: createDashboardLibrary(parts),
+    documents: createDocumentStore(parts),
     close: async () => {},
   };
 }

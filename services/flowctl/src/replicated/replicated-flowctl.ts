@@ -5,6 +5,7 @@ import { createGrpcServer, type GrpcServer } from '@signaldb/grpc';
 import { createArrowFlightTransport, createRaftServer, type RaftServer, type RaftTransport } from '@signaldb/raft';
 import { createShutdown, type Logger, StartupError, type TlsMaterial } from '@signaldb/runtime';
 import { keepMetadataCopies } from '../catalog/metadata-copies.ts';
+import { documentFeature } from '../api/document-store.ts';
 import { dashboardFeatures } from '../dashboards/dashboard-store.ts';
 import type { FlowctlDeps } from '../flowctl.ts';
 import { keepFormerFiles } from '../journal/keep-former-files.ts';
@@ -50,7 +51,7 @@ export async function createReplicatedFlowctl(deps: ReplicatedFlowctlDeps): Prom
     opened.add('replication', { close: () => listener.close({ graceMs: 0 }) }); // Streams from other nodes never end by themselves.
     const transport = createArrowFlightTransport(endpoint, {
       server: listener,
-      features: Object.values(dashboardFeatures),
+      features: [...Object.values(dashboardFeatures), documentFeature],
       endpointOf: (member) => nodes.endpoints.get(nameOfId(member)),
       certificateName: (member) => hostOf(nodes.endpoints.get(nameOfId(member)) ?? endpoint),
       ...ownCertificate(tls),

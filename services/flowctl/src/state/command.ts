@@ -3,6 +3,7 @@ import type {
   CopyLogRequest,
   CopyOffer,
   DashboardPut,
+  DocumentChange,
   LibraryChange,
   LogBehind,
   LogReport,
@@ -47,6 +48,7 @@ interface Commands {
   'save-dashboard': { dashboard: DashboardPut; atMs: number };
   'bin-dashboard': { tenant: string; uid: string; atMs: number };
   'change-library': { tenant: string; change: LibraryChange; atMs: number };
+  'change-document': { change: DocumentChange; atMs: number };
   'create-run': Pick<RunRecord, 'runId' | 'pipelineName' | 'configYaml' | 'componentIds'> & { atMs: number };
   'update-run': Pick<RunRecord, 'runId' | 'status' | 'error' | 'metricsJson'> & { atMs: number };
 }

@@ -4,6 +4,7 @@ import type { Command, CommandOf, Step } from './command.ts';
 import { copyLog, offerCopy } from './copies.ts';
 import { binDashboard, changeLibrary, saveDashboard } from './dashboard-library.ts';
 import { putDashboard, removeDashboards } from './dashboards.ts';
+import { changeDocument } from './documents.ts';
 import { assignLog, drainLog, giveUpLog, openLog, reportLog } from './logs.ts';
 import { changePipeline } from './pipelines.ts';
 import { changeRuleGroups, claimRuleGroup, saveRuleGroup } from './rule-groups.ts';
@@ -47,6 +48,7 @@ const commands: { readonly [T in Command['type']]: readonly [Reducer<T>, FieldsO
   'save-dashboard': [saveDashboard, { dashboard: true, atMs: true }],
   'bin-dashboard': [binDashboard, { tenant: true, uid: true, atMs: true }],
   'change-library': [changeLibrary, { tenant: true, change: true, atMs: true }],
+  'change-document': [changeDocument, { change: true, atMs: true }],
   'create-run': [createRun, { runId: true, pipelineName: true, configYaml: true, componentIds: true, atMs: true }],
   'update-run': [updateRun, { runId: true, status: true, error: true, metricsJson: true, atMs: true }],
 };

@@ -17,6 +17,7 @@ export function stateToJson(state: FlowState): string {
     ruleGroups: state.ruleGroups.size > 0 ? [...state.ruleGroups] : undefined,
     dashboards: state.dashboards.size > 0 ? [...state.dashboards] : undefined,
     dashboardLibraries: state.dashboardLibraries.size > 0 ? [...state.dashboardLibraries] : undefined,
+    documents: state.documents.size > 0 ? [...state.documents] : undefined,
     namespaces: [...state.namespaces].map(([name, { properties, tables }]) => [name, [...properties], [...tables]]),
   });
 }
@@ -37,6 +38,7 @@ export function stateFromJson(text: string): FlowState {
     ruleGroups: new Map(json.ruleGroups),
     dashboards: new Map(json.dashboards),
     dashboardLibraries: new Map(json.dashboardLibraries),
+    documents: new Map(json.documents),
     namespaces: new Map(
       namespaces.map(([name, properties, tables]): [string, NamespaceRecord] => [
         name,

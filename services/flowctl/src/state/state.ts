@@ -2,6 +2,7 @@ import type {
   DashboardAnnotation,
   DashboardFolder,
   DashboardRecord,
+  DocumentRecord,
   LogCopies,
   LogEntry,
   PipelineRecord,
@@ -89,6 +90,8 @@ export interface FlowState {
   readonly dashboards: ReadonlyMap<string, DashboardRecord>;
   /** By tenant. */
   readonly dashboardLibraries: ReadonlyMap<string, LibraryRecord>;
+  /** By the JSON array of tenant, kind and id. */
+  readonly documents: ReadonlyMap<string, DocumentRecord>;
   /** The secret that the services of this cluster share, in base64. Empty until it is created. */
   readonly clusterKey: string;
   /** Identifies this cluster in its object store. Empty until the store was reached for the first time. */
@@ -109,6 +112,7 @@ export const initialState: FlowState = {
   ruleGroups: new Map(),
   dashboards: new Map(),
   dashboardLibraries: new Map(),
+  documents: new Map(),
   clusterKey: '',
   clusterId: '',
   storeGeneration: 0,

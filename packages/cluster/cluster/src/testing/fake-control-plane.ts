@@ -106,6 +106,7 @@ export function createFakeControlPlane(leaseMs = 30): FakeControlPlane {
     getSchema: unused,
     listSchemas: unused,
     pipelines: { list: unused, change: unused, runs: unused },
+    documents: { list: unused, change: unused },
     dashboardLibrary: { folders: unused, archive: unused, archived: unused, annotations: unused, change: unused },
     dashboards: { list: async () => [], get: unused, put: unused, remove: unused },
     rules: { list: async () => [], change: unused, claim: unused, save: unused },

@@ -1,0 +1,23 @@
+import { expect, it } from '@jest/globals';
+import { reduce } from './reduce.ts';
+import { initialState, type FlowState } from './state.ts';
+import { stateFromJson, stateToJson } from './state-json.ts';
+
+const change = (state: FlowState, fields: object, atMs = 0) =>
+  reduce(state, { type: 'change-document', atMs, change: { tenant: 't', kind: 'search', id: 'a', ...fields } });
+
+it('keeps documents through a snapshot, which has their key only while there are some', () => {
+  const [state] = change(stateFromJson(stateToJson(initialState)), { json: '1', owner: 'shop' });
+  expect([...stateFromJson(stateToJson(state)).documents.values()]).toMatchObject([{ json: '1', owner: 'shop' }]);
+  expect(stateToJson(change(state, {})[0])).not.toContain('documents');
+});
+
+it('limits each owner by itself, and frees the room of expired documents', () => {
+  const large = { json: 'x'.repeat(20_000), owner: 'shop', expiresAtMs: 10 };
+  let state = initialState;
+  for (let id = 0; id < 30; id++) [state] = change(state, { ...large, id: String(id) });
+  expect(state.documents.size).toBe(26);
+  expect(change(state, large)[1]).toMatchObject({ code: 'FAILED_PRECONDITION' });
+  expect(change(state, { ...large, owner: 'bank' })[0].documents.size).toBe(27);
+  expect(change(state, { ...large, expiresAtMs: 20 }, 10)[0].documents.size).toBe(1);
+});
