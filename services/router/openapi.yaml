@@ -1440,7 +1440,8 @@ paths:
       summary: Load a file of Grafana's JSON
       x-access: editor
       parameters:
-        [ { name: overwrite, in: query, schema: { type: boolean } }, { name: folderUid, in: query, schema: { type: string } } ]
+        [ { name: overwrite, in: query, schema: { type: boolean } }, { name: folderUid, in: query, schema: { type: string } },
+          { $ref: '#/components/parameters/owner' } ]
       requestBody:
         required: true
         content: { application/json: { schema: { type: object }, example: { uid: shop, title: Shop, tags: [team], panels: [] } } }
@@ -1451,6 +1452,7 @@ paths:
       tags: [dashboards]
       summary: Save a dashboard
       x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody:
         required: true
         content:
@@ -1470,6 +1472,7 @@ paths:
       tags: [dashboards]
       summary: Import a shared dashboard
       x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody:
         required: true
         content:
@@ -1538,7 +1541,7 @@ paths:
                     properties:
                       { version: { type: integer }, url: { type: string }, folderUid: { type: string },
                         canSave: { type: boolean }, provisioned: { type: boolean }, updated: { type: string },
-                        updatedBy: { type: string } }
+                        updatedBy: { type: string }, owner: { type: string } }
         default: { $ref: '#/components/responses/GrafanaError' }
     delete:
       tags: [dashboards]
@@ -1576,6 +1579,7 @@ paths:
       tags: [dashboards]
       summary: Restore a version
       x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody:
         required: true
         content:
@@ -1589,12 +1593,26 @@ paths:
       tags: [dashboards]
       summary: Restore a dashboard from the bin
       x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       responses: { '200': { $ref: '#/components/responses/Saved' }, default: { $ref: '#/components/responses/GrafanaError' } }
     delete:
       tags: [dashboards]
       summary: Remove it from the bin permanently
       x-access: editor
       responses: { '200': { $ref: '#/components/responses/Message' }, default: { $ref: '#/components/responses/GrafanaError' } }
+  /api/owners:
+    parameters: [{ $ref: '#/components/parameters/tenant' }]
+    get:
+      tags: [dashboards]
+      summary: List the owners that the account may give to a new object
+      x-access: reader
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema: { type: object, required: [owners], properties: { owners: { type: array, items: { type: string } } } }
+        default: { $ref: '#/components/responses/GrafanaError' }
   /api/folders:
     parameters:
       [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/limit' },
@@ -1612,6 +1630,7 @@ paths:
       tags: [dashboards]
       summary: Create a folder
       x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody:
         required: true
         content:
@@ -1642,6 +1661,7 @@ paths:
       tags: [dashboards]
       summary: Rename a folder
       x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody:
         required: true
         content:
@@ -1663,6 +1683,7 @@ paths:
       tags: [dashboards]
       summary: Move a folder
       x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody:
         required: true
         content:
@@ -1690,6 +1711,7 @@ paths:
       tags: [dashboards]
       summary: Add an annotation
       x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody:
         required: true
         content:
@@ -1709,6 +1731,7 @@ paths:
       tags: [dashboards]
       summary: Add an event in Graphite's format
       x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody:
         required: true
         content:
@@ -1735,12 +1758,14 @@ paths:
       tags: [dashboards]
       summary: Change the given fields
       x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody: { $ref: '#/components/requestBodies/AnnotationChange' }
       responses: { '200': { $ref: '#/components/responses/Message' }, default: { $ref: '#/components/responses/GrafanaError' } }
     patch:
       tags: [dashboards]
       summary: Change the given fields
       x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody: { $ref: '#/components/requestBodies/AnnotationChange' }
       responses: { '200': { $ref: '#/components/responses/Message' }, default: { $ref: '#/components/responses/GrafanaError' } }
     delete:
@@ -2163,6 +2188,13 @@ components:
       description: >-
         The tenant. Default: the account's only one, or `default`. Queries of the Tempo, Loki and Prometheus APIs also
         take `a|b`.
+    owner:
+      name: owner
+      in: query
+      schema: { type: string }
+      description: >-
+        The team that owns the object. An editor in several teams names one for a new object. Only an editor without
+        selectors changes an owner, or removes it with an empty value.
     partial:
       name: x-signaldb-allow-partial
       in: header

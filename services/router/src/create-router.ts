@@ -99,6 +99,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
   await addPipelineApi(api, cluster);
   await addRulesApi(api, rules);
   await addDashboardsApi(api, {
+    access,
     store: controlPlane.dashboards,
     library: controlPlane.dashboardLibrary,
     requests,

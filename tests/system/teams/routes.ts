@@ -155,6 +155,7 @@ export const shared = [
   ...below('/api/dashboards/uid/:uid', ' /versions /versions/:version /restore /trash'),
   ...below('/api/folders', ' /id/:id /:uid /:uid/move'),
   ...below('/api/annotations', ' /graphite /:id'),
+  '/api/owners',
 ];
 
 /** Rejected with every method. */

@@ -4,7 +4,13 @@ import { z } from 'zod';
 import { jsonMethod } from '../json-method.ts';
 import { answerMessage, type Content, fields, requestMessage, variants } from '../message.ts';
 import { count, tenantName, text } from '../values.ts';
-import { type DashboardEntry, type DashboardRecord, dashboardEntry, dashboardRecord } from './dashboard-store.ts';
+import {
+  type DashboardEntry,
+  type DashboardRecord,
+  dashboardEntry,
+  dashboardRecord,
+  ownerField,
+} from './dashboard-store.ts';
 
 /** Sizes are in stored characters. Replicas apply these limits, so other values need another command. */
 export const libraryLimits = {
@@ -23,15 +29,15 @@ export const libraryLimits = {
 
 const uid = text.max(40);
 /** Empty for none. */
-const ownerUid = z.string().max(40);
+const uidOrNone = z.string().max(40);
 
-const folder = fields({ uid, title: text.max(255), parentUid: ownerUid, version: count });
+const folder = fields({ uid, title: text.max(255), parentUid: uidOrNone, version: count, owner: ownerField });
 /** A folder of dashboards. Its version begins at 1. */
 export type DashboardFolder = Readonly<z.output<typeof folder>>;
 
 const annotation = fields({
   id: count,
-  dashboardUid: ownerUid,
+  dashboardUid: uidOrNone,
   /** 0 for all panels. */
   panelId: count,
   fromMs: count,
@@ -39,6 +45,7 @@ const annotation = fields({
   text: z.string().max(libraryLimits.annotationTextChars),
   tags: z.array(z.string().max(libraryLimits.annotationTagChars)).max(libraryLimits.annotationTags).readonly(),
   createdBy: z.string().max(255),
+  owner: ownerField,
 });
 /** An event, such as a deployment, that charts mark. */
 export type DashboardAnnotation = Readonly<z.output<typeof annotation>>;

@@ -30,6 +30,9 @@ export type DashboardKey = Readonly<z.output<z.ZodObject<typeof key>>>;
 export const dashboardId = ({ tenant, source, origin }: DashboardKey): string =>
   JSON.stringify([tenant, source, origin]);
 
+/** The team whose editors may change an object. In a change, an absent owner stays as it is, and an empty one is removed. */
+export const ownerField = z.string().max(512).optional();
+
 const description = {
   uid: text.max(40),
   title: z.string().max(255),
@@ -37,6 +40,7 @@ const description = {
   folder: z.string().max(255),
   /** Of a saved dashboard; empty at the top level. A change without it leaves the dashboard in its folder. */
   folderUid: z.string().max(40).optional(),
+  owner: ownerField,
   /** The author's note about this version. */
   message: z.string().max(500).optional(),
   /** Equal for equal content. */

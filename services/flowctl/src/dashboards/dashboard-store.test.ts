@@ -159,3 +159,44 @@ it('drops the oldest annotations beyond the limit', async () => {
   const kept = await library.annotations({ tenant: 'a', limit: 1000 });
   expect([kept[0]!.toMs, kept.at(-1)!.toMs]).toEqual([260, 9]);
 });
+
+it('keeps the owner through a change that names none, as those of an older router do', async () => {
+  const { store, library, change } = open();
+  await store.put(dashboard({ owner: 'shop', folderUid: 'f' }));
+  await store.remove(dashboard());
+  expect(await store.put(dashboard())).toMatchObject({ owner: 'shop' });
+  await change({ kind: 'put-folder', folder: { uid: 'f', title: 'Renamed', parentUid: '', version: 2 } });
+  expect(await library.folders({ tenant: 'a' })).toMatchObject([{ owner: 'shop' }]);
+  expect((await store.put(dashboard({ owner: '' }))).owner).toBeUndefined();
+});
+
+it('gives no owner to the folder of a file', async () => {
+  const { store, library } = open();
+  await store.put(dashboard({ source: 'file', origin: '/v.json', uid: 'v', folder: 'Platform' }));
+  await store.put(dashboard({ owner: 'shop', folderUid: 'f', folder: 'Platform' }));
+  expect(await library.folders({ tenant: 'a' })).toEqual([{ uid: 'f', title: 'Platform', parentUid: '', version: 1 }]);
+});
+
+it('stores no owner while a node would ignore it', async () => {
+  const { store } = open(['flowctl-0'], ['dashboards', 'dashboard-library']);
+  await store.put(dashboard());
+  await expect(store.put(dashboard({ owner: 'shop' }))).rejects.toThrow('flowctl-0');
+});
+
+it("keeps a team's bin and annotations while another team fills them", async () => {
+  const { machine, library, change } = open();
+  for (let i = 0; i < 22; i++) {
+    const [uid, owner] = [`u${i}`, i === 0 ? 'shop' : 'flood'];
+    const large = dashboard({ uid, origin: uid, owner, content: 'x'.repeat(dashboardLimits.storedChars) });
+    await machine.propose({ type: 'save-dashboard', dashboard: large, atMs: 5 });
+    await machine.propose({ type: 'bin-dashboard', tenant: 'a', uid, atMs: 5 });
+  }
+  expect((await library.archive({ tenant: 'a' })).slice(-2)).toMatchObject([{ uid: 'u4' }, { uid: 'u0' }]);
+  const base = { id: 0, dashboardUid: '', panelId: 0, text: 'x'.repeat(8192), tags: [], createdBy: '', fromMs: 0 };
+  for (let toMs = 1; toMs <= 260; toMs++)
+    await change({ kind: 'put-annotation', annotation: { ...base, toMs, owner: toMs === 1 ? 'shop' : 'flood' } });
+  expect((await library.annotations({ tenant: 'a', limit: 1000 })).slice(-2)).toMatchObject([
+    { toMs: 10 },
+    { toMs: 1 },
+  ]);
+});

@@ -36,8 +36,25 @@ function servedIn({ dashboards }: FlowState, tenant: string): Map<string, Dashbo
   return served;
 }
 
-/** By key of the state: the feature without which a node stops at the commands that fill it. */
-export const dashboardFeatures = { dashboards: 'dashboards', dashboardLibraries: 'dashboard-library' } as const;
+/** The features without which a node stops at a command, or applies it differently. Each includes those before it. */
+export const dashboardFeatures = {
+  dashboards: 'dashboards',
+  dashboardLibraries: 'dashboard-library',
+  owners: 'dashboard-owners',
+} as const;
+
+/** The newest feature that the state uses. */
+function featureOf({ dashboards, dashboardLibraries }: FlowState): string | undefined {
+  const lists = [...dashboardLibraries.values()].flatMap(({ folders, archive, annotations }) => [
+    folders,
+    archive,
+    annotations,
+  ]);
+  if ([[...dashboards.values()], ...lists].some((list) => list.some(({ owner }) => owner)))
+    return dashboardFeatures.owners;
+  if (dashboardLibraries.size > 0) return dashboardFeatures.dashboardLibraries;
+  return dashboards.size > 0 ? dashboardFeatures.dashboards : undefined;
+}
 
 /** A command that would be rejected or change nothing stays out of the journal. It may be large, or the first of its type. */
 export async function proposeChecked<T>(
@@ -48,8 +65,8 @@ export async function proposeChecked<T>(
   const [next, outcome] = reduce(state, command);
   if (!outcome.ok) throw new GrpcError(Status[outcome.code], outcome.message);
   if (next === state) return outcome.value as T;
-  const key = next.dashboardLibraries.size > 0 ? 'dashboardLibraries' : 'dashboards';
-  const older = state[key].size === 0 ? await olderNodes?.(dashboardFeatures[key]) : undefined;
+  const feature = featureOf(next);
+  const older = feature && feature !== featureOf(state) ? await olderNodes?.(feature) : undefined;
   if (older?.length)
     throw new GrpcError(
       Status.UNAVAILABLE,

@@ -9,12 +9,21 @@ import {
 } from '@signaldb/protocol';
 import { type CommandOf, done, refused, type Step } from './command.ts';
 import { putDashboard } from './dashboards.ts';
-import { unexpired, withAnnotationLimits, withArchiveLimits, withVersionLimit } from './library-bounds.ts';
+import { type Owned, unexpired, withAnnotationLimits, withArchiveLimits, withVersionLimit } from './library-bounds.ts';
 import { type FlowState, type LibraryRecord, withEntry } from './state.ts';
 
 /** A tenant's library, which is empty at first. */
 export const libraryOf = (state: FlowState, tenant: string): LibraryRecord =>
   state.dashboardLibraries.get(tenant) ?? { folders: [], archive: [], annotations: [] };
+
+/** A change that names no owner keeps the stored one, so that an older router removes none. */
+function withOwner<T extends Owned>(
+  { owner: named, ...changed }: T,
+  stored: Owned | undefined,
+): Omit<T, 'owner'> & Owned {
+  const owner = named ?? stored?.owner;
+  return owner ? { ...changed, owner } : changed;
+}
 
 function withLibrary(state: FlowState, tenant: string, changed: Partial<LibraryRecord>): FlowState {
   let libraries: FlowState['dashboardLibraries'] = withEntry(state.dashboardLibraries, tenant, {
@@ -43,13 +52,19 @@ export function saveDashboard(
   const known = library.folders.find((folder) => folder.uid === folderUid);
   const title = folderUid && (known?.title ?? (dashboard.folder || folderUid));
 
+  const placed = withOwner({ ...dashboard, folderUid, folder: title }, previous);
+
   let next = state;
   if (folderUid && !known) {
-    const [withFolder, outcome] = putFolder(state, tenant, { uid: folderUid, title, parentUid: '', version: 1 });
+    // All teams share the folders of files and ConfigMaps.
+    const isShared = [...state.dashboards.values()].some(
+      (one) => one.tenant === tenant && one.source !== 'api' && one.folder === title,
+    );
+    const owner = isShared ? undefined : placed.owner;
+    const [withFolder, outcome] = putFolder(state, tenant, { uid: folderUid, title, parentUid: '', version: 1, owner });
     if (!outcome.ok) return [state, outcome];
     next = withFolder;
   }
-  const placed = { ...dashboard, folderUid, folder: title };
   const [stored, outcome] = putDashboard(next, { type: 'put-dashboard', dashboard: placed, atMs }, previous);
   if (!outcome.ok) return [state, outcome];
   if (!previous) return [withLibrary(stored, tenant, { archive }), outcome];
@@ -111,7 +126,7 @@ function putFolder(state: FlowState, tenant: string, folder: DashboardFolder): S
     const message = `a tenant may have ${tenantFolders} folders, and all tenants ${allFolders}. Delete some`;
     return [state, refused('FAILED_PRECONDITION', message)];
   }
-  const folders = [...stored.filter((one) => one !== before), folder];
+  const folders = [...stored.filter((one) => one !== before), withOwner(folder, before)];
   const reachable = subtreeOf(folders, '');
   if (!folders.every(({ uid }) => reachable.has(uid))) {
     const message = `the parent "${folder.parentUid}" must be a saved folder outside of this one, and folders may have ${folderDepth} levels`;
@@ -142,10 +157,12 @@ export function changeLibrary(state: FlowState, { tenant, change, atMs }: Comman
       return [withLibrary(state, tenant, { archive: archive.filter(({ uid }) => uid !== change.uid) }), done(0)];
     case 'put-annotation': {
       const others = annotations.filter(({ id }) => id !== change.annotation.id);
-      if (change.annotation.id > 0 && others.length === annotations.length) return missing('Annotation');
+      const before = annotations.find(({ id }) => id === change.annotation.id);
+      if (change.annotation.id > 0 && !before) return missing('Annotation');
       const id = change.annotation.id || state.nextEpoch;
       const next = { ...state, nextEpoch: state.nextEpoch + 1 };
-      return [withLibrary(next, tenant, { annotations: [...others, { ...change.annotation, id }] }), done(id)];
+      const after = withOwner({ ...change.annotation, id }, before);
+      return [withLibrary(next, tenant, { annotations: [...others, after] }), done(id)];
     }
     case 'remove-annotation':
       if (!annotations.some(({ id }) => id === change.id)) return missing('Annotation');

@@ -5,6 +5,11 @@ import type { LibraryRecord } from './state.ts';
 
 type Libraries = ReadonlyMap<string, LibraryRecord>;
 
+/** A dashboard, a folder or an annotation. */
+export interface Owned {
+  readonly owner?: string | undefined;
+}
+
 // The constants stand for the other fields, and so limit the number of small items.
 const versionChars = (version: DashboardRecord): number => charsOf(version) + (version.message?.length ?? 0) + 2000;
 const annotationChars = ({ text, tags, createdBy }: DashboardAnnotation): number =>
@@ -13,7 +18,7 @@ const annotationChars = ({ text, tags, createdBy }: DashboardAnnotation): number
 const total = <T>(items: readonly T[], sizeOf: (item: T) => number): number =>
   items.reduce((sum, item) => sum + sizeOf(item), 0);
 
-/** Max-min fairness: the size that each tenant may keep, so that only the largest ones lose anything. */
+/** Max-min fairness: the size that each tenant or owner may keep, so that only the largest ones lose anything. */
 function fairShare(sizes: readonly number[], limits: { tenantChars: number; allChars: number }): number {
   let left = limits.allChars;
   for (const [i, size] of sizes.toSorted((a, b) => a - b).entries()) {
@@ -24,15 +29,23 @@ function fairShare(sizes: readonly number[], limits: { tenantChars: number; allC
   return limits.tenantChars;
 }
 
-/** Removes items in the given order until the rest fits. */
-function fitted<T>(items: readonly T[], sizeOf: (item: T) => number, share: number, order = items): readonly T[] {
-  let excess = total(items, sizeOf) - share;
-  if (excess <= 0) return items;
+/** Removes items until the rest fits. Each group has those of one owner, most dispensable first, and a fair share. */
+function fitted<T>(
+  items: readonly T[],
+  sizeOf: (item: T) => number,
+  chars: number,
+  byOwner: ReadonlyMap<unknown, T[]>,
+): readonly T[] {
+  const sizes = Array.from(byOwner.values(), (own) => total(own, sizeOf));
+  const share = fairShare(sizes, { tenantChars: chars, allChars: chars });
   const removed = new Set<T>();
-  for (const item of order) {
-    if (excess <= 0) break;
-    removed.add(item);
-    excess -= sizeOf(item);
+  for (const own of byOwner.values()) {
+    let excess = total(own, sizeOf) - share;
+    for (const item of own) {
+      if (excess <= 0) break;
+      removed.add(item);
+      excess -= sizeOf(item);
+    }
   }
   return items.filter((item) => !removed.has(item));
 }
@@ -71,10 +84,10 @@ export function withArchiveLimits(libraries: Libraries): Libraries {
   return new Map(
     Array.from(libraries, ([tenant, library], i) => {
       if (sizes[i]! <= share) return [tenant, library];
-      return [
-        tenant,
-        { ...library, archive: fitted(library.archive, versionChars, share, removalOrder(library.archive)) },
-      ];
+      // All versions of a dashboard count for its latest owner.
+      const owners = new Map(library.archive.map(({ uid, owner }) => [uid, owner]));
+      const byOwner = Map.groupBy(removalOrder(library.archive), ({ uid }) => owners.get(uid));
+      return [tenant, { ...library, archive: fitted(library.archive, versionChars, share, byOwner) }];
     }),
   );
 }
@@ -86,7 +99,8 @@ export function withAnnotationLimits(libraries: Libraries): Libraries {
   return new Map(
     Array.from(libraries, ([tenant, library], i) => {
       if (sizes[i]! <= share) return [tenant, library];
-      return [tenant, { ...library, annotations: fitted(library.annotations, annotationChars, share) }];
+      const byOwner = Map.groupBy(library.annotations, ({ owner }) => owner);
+      return [tenant, { ...library, annotations: fitted(library.annotations, annotationChars, share, byOwner) }];
     }),
   );
 }

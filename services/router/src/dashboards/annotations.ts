@@ -1,9 +1,10 @@
 // https://grafana.com/docs/grafana/latest/developers/http_api/annotations/
-import { type DashboardAnnotation, libraryLimits } from '@signaldb/protocol';
+import { type DashboardAnnotation, type DashboardEntry, libraryLimits } from '@signaldb/protocol';
 import { z } from 'zod';
 import { count, flag, one } from '../http/params.ts';
 import { builtInOf } from './built-in.ts';
 import { bodyOf, type Call, checked, noneIfUnimplemented, notFound, valuesOf } from './call.ts';
+import { changedOwner, checkOwners } from './owners.ts';
 
 const timeHint = 'expected Unix time in milliseconds';
 /** Ten digits are what `date +%s` prints, and not a time in 1970. */
@@ -29,11 +30,15 @@ const created = edited.extend({
   panelId: z.int().min(0).nullish(),
 });
 
-/** Empty if the request names no dashboard. */
-async function dashboardUidOf({ store, tenant }: Call, uid?: string | null, id?: number | null): Promise<string> {
-  if (!uid && !id) return '';
+/** The uid is empty if the request names no dashboard. */
+async function namedDashboard(
+  { store, tenant }: Call,
+  uid?: string | null,
+  id?: number | null,
+): Promise<Pick<DashboardEntry, 'uid' | 'owner'>> {
+  if (!uid && !id) return { uid: '' };
   const stored = (await store.list(tenant)).find((entry) => (uid ? entry.uid === uid : entry.id === id));
-  return (stored ?? builtInOf(uid ?? '') ?? notFound('Dashboard')).uid;
+  return stored ?? builtInOf(uid ?? '') ?? notFound('Dashboard');
 }
 
 function put({ library, tenant }: Call, given: DashboardAnnotation): Promise<number> {
@@ -43,15 +48,31 @@ function put({ library, tenant }: Call, given: DashboardAnnotation): Promise<num
 }
 
 async function add(call: Call, body: z.output<typeof created>): Promise<number> {
-  const dashboardUid = await dashboardUidOf(call, body.dashboardUID ?? body.dashboardUid, body.dashboardId);
+  const dashboard = await namedDashboard(call, body.dashboardUID ?? body.dashboardUid, body.dashboardId);
+  checkOwners(call, 'the dashboard', [dashboard]);
   const fromMs = body.time || body.timeEnd || Date.now();
   return put(call, {
-    ...{ id: 0, dashboardUid, panelId: body.panelId ?? 0, fromMs, toMs: body.timeEnd || fromMs },
-    ...{ text: body.text, tags: body.tags ?? [], createdBy: call.author },
+    ...{ id: 0, dashboardUid: dashboard.uid, panelId: body.panelId ?? 0, fromMs, toMs: body.timeEnd || fromMs },
+    ...{
+      text: body.text,
+      tags: body.tags ?? [],
+      createdBy: call.author,
+      owner: changedOwner(call, undefined, dashboard),
+    },
   });
 }
 
-const annotationJson = ({ id, dashboardUid, panelId, fromMs, toMs, text, tags, createdBy }: DashboardAnnotation) => ({
+const annotationJson = ({
+  id,
+  dashboardUid,
+  panelId,
+  fromMs,
+  toMs,
+  text,
+  tags,
+  createdBy,
+  owner,
+}: DashboardAnnotation) => ({
   id,
   dashboardUID: dashboardUid,
   panelId,
@@ -60,6 +81,7 @@ const annotationJson = ({ id, dashboardUid, panelId, fromMs, toMs, text, tags, c
   text,
   tags,
   login: createdBy,
+  owner,
 });
 
 const namedAnnotation = async ({ library, tenant, params }: Call): Promise<DashboardAnnotation> =>
@@ -92,7 +114,7 @@ export async function addGraphiteAnnotation(call: Call) {
 export async function findAnnotations(call: Call) {
   const { library, tenant, query } = call;
   if (one(query, 'type') === 'alert' || count(query, 'alertId') > 0) return [];
-  const dashboardUid = one(query, 'dashboardUID') ?? (await dashboardUidOf(call, '', count(query, 'dashboardId')));
+  const dashboardUid = one(query, 'dashboardUID') ?? (await namedDashboard(call, '', count(query, 'dashboardId'))).uid;
   const found = await library
     .annotations({
       ...{ tenant, dashboardUid: dashboardUid || undefined, panelId: count(query, 'panelId') || undefined },
@@ -110,14 +132,18 @@ export const getAnnotation = async (call: Call) => annotationJson(await namedAnn
 export async function changeAnnotation(call: Call) {
   const { time, timeEnd, text, tags } = bodyOf(call, edited);
   const before = await namedAnnotation(call);
+  checkOwners(call, 'the annotation', [before]);
+  const owner = changedOwner(call, before);
   const fromMs = time || before.fromMs;
   const toMs = timeEnd || (before.toMs === before.fromMs ? fromMs : before.toMs);
-  await put(call, { ...before, fromMs, toMs, text: text || before.text, tags: tags ?? before.tags });
+  await put(call, { ...before, owner, fromMs, toMs, text: text || before.text, tags: tags ?? before.tags });
   return { message: call.reply.request.method === 'PUT' ? 'Annotation updated' : 'Annotation patched' };
 }
 
 /** Annotations have no bin. */
-export async function removeAnnotation({ library, tenant, params }: Call) {
+export async function removeAnnotation(call: Call) {
+  const { library, tenant, params } = call;
+  checkOwners(call, 'the annotation', [await namedAnnotation(call)]);
   await library.change({ tenant, change: { kind: 'remove-annotation', id: count(params, 'id') } });
   return { message: 'Annotation deleted' };
 }

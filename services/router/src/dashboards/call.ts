@@ -1,4 +1,5 @@
 // What the handlers of dashboards, folders and annotations share.
+import type { Account, Team } from '@signaldb/access';
 import { readJson } from '@signaldb/dashboard-files';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { DashboardLibrary, DashboardStore } from '@signaldb/protocol';
@@ -11,6 +12,7 @@ import { type QueryString, reject } from '../http/params.ts';
 export interface Call {
   readonly reply: FastifyReply;
   readonly tenant: string;
+  readonly account: Account;
   /** The account's name. */
   readonly author: string;
   /** The parameters in the path. */
@@ -19,6 +21,7 @@ export interface Call {
   readonly body: Buffer;
   readonly store: DashboardStore;
   readonly library: DashboardLibrary;
+  readonly teams: readonly Team[];
 }
 
 /** Responds with 404. */

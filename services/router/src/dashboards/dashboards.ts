@@ -17,10 +17,10 @@ import type { DashboardEntry, DashboardRecord, DashboardStore } from '@signaldb/
 import { decodeText } from '@signaldb/runtime';
 import { z } from 'zod';
 import { one, reject } from '../http/params.ts';
-import { accountOf } from '../http/request.ts';
 import { builtInOf, entryOfBuiltIn } from './built-in.ts';
-import { bodyOf, type Call, notFound, slugOf } from './call.ts';
+import { bodyOf, type Call, noneIfUnimplemented, notFound, slugOf } from './call.ts';
 import { folderOf, foldersOf, placeJson, wantedFolder } from './folders.ts';
+import { changedOwner, checkOwners, mayChange } from './owners.ts';
 
 /** Where Grafana's links find a dashboard. */
 export const addressOf = (entry: DashboardEntry): { slug: string; url: string } => ({
@@ -60,20 +60,20 @@ export async function contentOf(record: DashboardRecord): Promise<JsonObject> {
 
 /** Responds with `{dashboard, meta}`. */
 export async function get(call: Call) {
-  const { tenant, store, params } = call;
-  const account = accountOf(call.reply.request);
+  const { tenant, store, params, account } = call;
   const [stored, builtIn] = [await store.get(tenant, params.uid!), builtInOf(params.uid!)];
   const record = stored ?? entryOfBuiltIn(builtIn ?? notFound('Dashboard'), tenant);
   const dashboard = stored ? await contentOf(stored) : withIdentity(builtIn!.json, record);
   const place = placeJson(stored?.folder ? folderOf(stored, await foldersOf(call, [stored])) : undefined);
-  const { version, source, origin, updatedBy, folder } = record;
-  const canSave = source === 'api' && mayEdit(account, tenant, 'dashboards');
+  const { version, source, origin, updatedBy, folder, owner } = record;
+  const canSave = source === 'api' && mayEdit(account, tenant, 'dashboards') && mayChange(call, record);
   const meta = {
     ...{ type: 'db', ...addressOf(record), version, folderTitle: folder || 'General', ...place },
     ...{ canSave, canEdit: canSave, canDelete: canSave, provisioned: source !== 'api', source, origin },
     created: new Date(record.createdAtMs).toISOString(),
     updated: new Date(record.updatedAtMs).toISOString(),
     updatedBy,
+    owner,
   };
   return { dashboard, meta };
 }
@@ -88,12 +88,13 @@ interface Saving {
 
 /** The response to a change. */
 export function savedJson(saved: DashboardEntry) {
-  const { id, uid, version, folderUid = '' } = saved;
-  return { id, uid, ...addressOf(saved), status: 'success', version, folderUid };
+  const { id, uid, version, folderUid = '', owner } = saved;
+  return { id, uid, ...addressOf(saved), status: 'success', version, folderUid, owner };
 }
 
-async function put(call: Call, { file, expectedVersion, options }: Saving) {
-  const { tenant, store, reply } = call;
+async function put(call: Call, saving: Saving): Promise<ReturnType<typeof savedJson> | undefined> {
+  const { file, expectedVersion, options } = saving;
+  const { tenant, store, library, reply } = call;
   const entries = await entriesOf(tenant, store);
   const folder = await wantedFolder(call, options, entries);
   // A script that sends a file without a uid to the same folder again means the same dashboard.
@@ -101,18 +102,33 @@ async function put(call: Call, { file, expectedVersion, options }: Saving) {
     file.uid ? uid === file.uid : source === 'api' && title === file.title && folderUid === (folder?.uid ?? ''),
   );
   if (existing) rejectProvisioned(existing, 'save');
+  checkOwners(call, `the dashboard with this ${file.uid ? 'uid' : 'title'}`, [existing]);
   if (existing && !file.uid && expectedVersion !== undefined) {
     const message = 'A dashboard with the same name already exists. Choose another title, or set "overwrite"';
-    return reply.code(412).send({ message, status: 'name-exists' });
+    await reply.code(412).send({ message, status: 'name-exists' });
+    return undefined;
   }
   const uid = file.uid ?? existing?.uid ?? randomBytes(7).toString('hex');
+  // A dashboard continues the versions of the one with its uid in the bin.
+  const [deleted] = existing ? [] : await library.archive({ tenant, uid }).catch(noneIfUnimplemented);
+  checkOwners(call, 'the dashboard with this uid in the bin', [deleted]);
+  if (folder?.uid !== existing?.folderUid) checkOwners(call, 'the folder', [folder]);
+  const owner = changedOwner(call, existing ?? deleted, folder);
   const note = typeof options.message === 'string' ? options.message.slice(0, 500) : undefined;
-  const change = { folderUid: folder?.uid, message: note, updatedBy: call.author, expectedVersion };
+  const change = {
+    folderUid: folder?.uid,
+    message: note,
+    updatedBy: call.author,
+    owner,
+    expectedVersion: existing ? expectedVersion : 0,
+  };
   const packed = await packDashboard(file, folder?.title);
   try {
     return savedJson(await store.put({ tenant, source: 'api', origin: uid, uid, ...packed, ...change }));
   } catch (error) {
     if (!(error instanceof GrpcError && error.code === Status.ABORTED)) throw error;
+    // Somebody has created it in the meantime, so its owner has to be checked.
+    if (!existing) return put(call, saving);
     const message = `The dashboard has been changed by someone else: ${error.details}. Load it again, or set "overwrite"`;
     throw new GrpcError(Status.ABORTED, message);
   }
@@ -153,9 +169,11 @@ export function load(call: Call) {
 }
 
 /** Moves a dashboard to the bin. */
-export async function remove({ tenant, store, params }: Call) {
+export async function remove(call: Call) {
+  const { tenant, store, params } = call;
   const entry = (await entriesOf(tenant, store)).find(({ uid }) => uid === params.uid) ?? notFound('Dashboard');
   rejectProvisioned(entry, 'delete');
+  checkOwners(call, 'the dashboard', [entry]);
   await store.remove(entry);
   const { id, uid, title } = entry;
   return { id, uid, title, message: `Dashboard ${title} deleted` };

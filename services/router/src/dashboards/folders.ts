@@ -4,6 +4,7 @@ import type { DashboardEntry, DashboardFolder } from '@signaldb/protocol';
 import { z } from 'zod';
 import { count, one, reject } from '../http/params.ts';
 import { bodyOf, type Call, checked, noneIfUnimplemented, notFound, pageOf, slugOf } from './call.ts';
+import { changedOwner, checkOwners } from './owners.ts';
 
 /** Older scripts name a folder by a number. The top level has 0. */
 export const folderId = (uid: string): number => (uid ? hash('sha256', uid, 'buffer').readUIntBE(0, 6) : 0);
@@ -33,13 +34,14 @@ export async function foldersOf(
 
 /** A folder as Grafana's responses have it. */
 export function folderJson(folder: DashboardFolder) {
-  const { uid, title, version, parentUid } = folder;
+  const { uid, title, version, parentUid, owner } = folder;
   return {
     id: folderId(uid),
     uid,
     title,
     url: `/dashboards/f/${uid}/${slugOf(folder)}`,
     version,
+    owner,
     ...(parentUid && { parentUid }),
   };
 }
@@ -65,7 +67,7 @@ export async function wantedFolder(
   call: Call,
   json: unknown,
   entries: readonly DashboardEntry[],
-): Promise<Pick<DashboardFolder, 'uid' | 'title'> | undefined> {
+): Promise<Pick<DashboardFolder, 'uid' | 'title' | 'owner'> | undefined> {
   const { folderUid, folderId: id } = checked(z.object({ folderUid: uidField, folderId: z.int().nullish() }), json);
   if (!folderUid && !id) return folderUid === '' || id === 0 ? { uid: '', title: '' } : undefined;
   const known = (await foldersOf(call, entries)).find(({ uid }) =>
@@ -80,17 +82,33 @@ function namedFolder({ params }: Call, folders: readonly DashboardFolder[]): Das
 
 function changedFolder(call: Call, folders: readonly DashboardFolder[]): DashboardFolder {
   const folder = namedFolder(call, folders);
+  checkOwners(call, 'the folder', [folder]);
   return folder.version > 0 ? folder : reject('the folder comes from files or ConfigMaps. Change it there');
 }
 
-async function put({ tenant, library, reply }: Call, folder: DashboardFolder, folders: readonly DashboardFolder[]) {
+/** Moving or deleting a folder does the same to everything in it. */
+async function checkContent(call: Call, uid: string, folders: readonly DashboardFolder[]): Promise<void> {
+  const uids = new Set([uid]);
+  for (const parent of uids) for (const folder of folders) if (folder.parentUid === parent) uids.add(folder.uid);
+  const subfolders = folders.filter((folder) => uids.has(folder.uid));
+  const dashboards = (await call.store.list(call.tenant)).filter(({ folderUid = '' }) => uids.has(folderUid));
+  checkOwners(call, 'a folder within this folder', subfolders);
+  checkOwners(call, 'a dashboard in this folder', dashboards);
+}
+
+async function put(call: Call, folder: DashboardFolder, folders: readonly DashboardFolder[]) {
+  const { tenant, library, reply } = call;
+  const stored = folders.find(({ uid }) => uid === folder.uid);
+  const parent = folders.find(({ uid }) => uid === folder.parentUid);
+  if (folder.parentUid !== stored?.parentUid) checkOwners(call, 'the parent folder', [parent]);
+  const owner = changedOwner(call, stored, parent);
   const siblings = folders.filter(
     ({ uid, parentUid, version }) => version > 0 && uid !== folder.uid && parentUid === folder.parentUid,
   );
   if (siblings.some(({ title }) => title === folder.title))
     return reply.code(409).send({ message: 'A folder with the same name already exists. Choose another title' });
-  await library.change({ tenant, change: { kind: 'put-folder', folder } });
-  return folderJson(folder);
+  await library.change({ tenant, change: { kind: 'put-folder', folder: { ...folder, owner } } });
+  return folderJson({ ...folder, owner: (owner ?? stored?.owner) || undefined });
 }
 
 /** Lists the folders at the top level, or those in `parentUid`. */
@@ -133,12 +151,15 @@ export async function moveFolder(call: Call) {
   const { parentUid } = bodyOf(call, z.object({ parentUid: uidField }));
   const folders = await foldersOf(call);
   const folder = changedFolder(call, folders);
+  await checkContent(call, folder.uid, folders);
   return put(call, { ...folder, parentUid: parentUid ?? '', version: folder.version + 1 }, folders);
 }
 
 /** Its dashboards, and those of its subfolders, move to the bin. */
 export async function removeFolder(call: Call) {
-  const { uid, title } = changedFolder(call, await foldersOf(call));
+  const folders = await foldersOf(call);
+  const { uid, title } = changedFolder(call, folders);
+  await checkContent(call, uid, folders);
   await call.library.change({ tenant: call.tenant, change: { kind: 'remove-folder', uid } });
   return { id: folderId(uid), title, message: 'Folder deleted' };
 }

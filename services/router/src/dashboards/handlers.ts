@@ -9,6 +9,7 @@ export {
 } from './annotations.ts';
 export { get, importShared, load, remove, save } from './dashboards.ts';
 export { createFolder, getFolder, listFolders, moveFolder, removeFolder, renameFolder } from './folders.ts';
+export { listOwners } from './owners.ts';
 export { list, listTags, search } from './search.ts';
 export { getVersion, listVersions, purge, restoreDeleted, restoreVersion } from './versions.ts';
 

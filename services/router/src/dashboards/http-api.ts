@@ -1,5 +1,6 @@
 // The routes of dashboards, with the requests, responses and errors of Grafana's API: docs/explore/dashboards.md.
 
+import type { Access } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type DashboardLibrary, type DashboardStore, dashboardLimits } from '@signaldb/protocol';
 import { InputError } from '@signaldb/runtime';
@@ -13,6 +14,7 @@ import type { Call } from './call.ts';
 import type * as handlers from './handlers.ts';
 
 export interface DashboardsApiOptions extends Pick<HttpServerOptions, 'onError' | 'requests'> {
+  readonly access: Access;
   readonly store: DashboardStore;
   readonly library: DashboardLibrary;
 }
@@ -45,6 +47,7 @@ const routes: readonly (readonly [HTTPMethods, string, keyof typeof handlers])[]
   ['PUT', '/api/annotations/:id', 'changeAnnotation'],
   ['PATCH', '/api/annotations/:id', 'changeAnnotation'],
   ['DELETE', '/api/annotations/:id', 'removeAnnotation'],
+  ['GET', '/api/owners', 'listOwners'],
   ['GET', '/api/health', 'health'],
   ['GET', '/api/frontend/settings', 'settings'],
 ];
@@ -52,8 +55,14 @@ const routes: readonly (readonly [HTTPMethods, string, keyof typeof handlers])[]
 /** Grafana's names of errors, by their HTTP status. */
 const errorNames: Readonly<Record<number, string>> = { 404: 'not-found', 412: 'version-mismatch' };
 
-const callOf = (request: FastifyRequest, reply: FastifyReply, { store, library }: DashboardsApiOptions): Call => ({
+const callOf = (
+  request: FastifyRequest,
+  reply: FastifyReply,
+  { store, library, access }: DashboardsApiOptions,
+): Call => ({
   ...{ reply, store, library, tenant: singleTenant(request), query: queryOf(request) },
+  account: accountOf(request),
+  teams: access.teams(),
   author: accountOf(request).name.slice(0, 255),
   params: request.params as Call['params'],
   body: (request.body as Buffer | undefined) ?? Buffer.alloc(0),

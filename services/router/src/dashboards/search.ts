@@ -10,9 +10,9 @@ function hitsOf(entries: readonly DashboardEntry[], folders: readonly DashboardF
   return entries
     .toSorted((a, b) => a.title.localeCompare(b.title, 'en') || a.id - b.id)
     .map((entry) => {
-      const { id, uid, title, tags, folder: folderTitle, version, source, origin, deletedAtMs } = entry;
+      const { id, uid, title, tags, folder: folderTitle, version, source, origin, owner, deletedAtMs } = entry;
       return {
-        ...{ id, uid, title, url: addressOf(entry).url, type: 'dash-db', tags, version, source, origin },
+        ...{ id, uid, title, url: addressOf(entry).url, type: 'dash-db', tags, version, source, origin, owner },
         ...{ folderTitle, ...placeJson(folderOf(entry, folders)) },
         updated: new Date(entry.updatedAtMs).toISOString(),
         ...(deletedAtMs !== undefined && { isDeleted: true, deleted: new Date(deletedAtMs).toISOString() }),

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { count } from '../http/params.ts';
 import { bodyOf, type Call, notFound } from './call.ts';
 import { contentOf, rejectProvisioned, savedJson } from './dashboards.ts';
+import { changedOwner, checkOwners, mayChange } from './owners.ts';
 
 const versionJson = ({ id, uid, title, version, updatedAtMs, updatedBy, message = '' }: DashboardEntry) => ({
   ...{ id: version, dashboardId: id, uid, title, version, parentVersion: version - 1 },
@@ -40,13 +41,15 @@ export async function getVersion(call: Call) {
   return { ...versionJson(record), data: await contentOf(record) };
 }
 
-/** Saves the content of `{version}` as the next version. The dashboard stays in its folder. */
+/** Saves the content of `{version}` as the next version. The dashboard keeps its folder and its owner. */
 export async function restoreVersion(call: Call) {
   const { version } = bodyOf(call, z.object({ version: z.int().min(0) }));
   const current = await currentOf(call);
   rejectProvisioned(current, 'restore');
+  checkOwners(call, 'the dashboard', [current]);
   const record = await versionOf(call, current, version);
   const change = {
+    owner: changedOwner(call, current),
     updatedBy: call.author,
     message: `Restored from version ${version}`,
     expectedVersion: current.version,
@@ -54,18 +57,32 @@ export async function restoreVersion(call: Call) {
   return savedJson(await call.store.put({ ...record, folderUid: undefined, ...change }));
 }
 
-/** Takes a dashboard out of the bin, with its versions and its folder. */
-export async function restoreDeleted({ tenant, library, store, author, params }: Call) {
-  const [last] = await library.archive({ tenant, uid: params.uid! });
-  const record = last?.deletedAtMs === undefined ? null : await library.archived(last);
-  if (!record) return notFound('Deleted dashboard');
-  return savedJson(
-    await store.put({ ...record, updatedBy: author, message: 'Restored from the bin', expectedVersion: 0 }),
-  );
+async function deletedOf(call: Call): Promise<DashboardEntry> {
+  const [last] = await call.library.archive({ tenant: call.tenant, uid: call.params.uid! });
+  if (last?.deletedAtMs === undefined) return notFound('Deleted dashboard');
+  checkOwners(call, 'the dashboard', [last]);
+  return last;
+}
+
+/** Takes a dashboard out of the bin, with its versions. It returns to its folder, unless that is another team's. */
+export async function restoreDeleted(call: Call) {
+  const { tenant, library, store, author } = call;
+  const record = (await library.archived(await deletedOf(call))) ?? notFound('Deleted dashboard');
+  const folder = (await library.folders({ tenant })).find(({ uid }) => uid === record.folderUid);
+  const change = {
+    folderUid: folder && !mayChange(call, folder) ? '' : record.folderUid,
+    owner: changedOwner(call, record),
+    updatedBy: author,
+    message: 'Restored from the bin',
+    expectedVersion: 0,
+  };
+  return savedJson(await store.put({ ...record, ...change }));
 }
 
 /** Removes a dashboard from the bin permanently. */
-export async function purge({ tenant, library, params }: Call) {
+export async function purge(call: Call) {
+  const { tenant, library, params } = call;
+  await deletedOf(call);
   await library.change({ tenant, change: { kind: 'purge', uid: params.uid! } });
   return { uid: params.uid, message: 'Dashboard deleted permanently' };
 }
