@@ -4,10 +4,11 @@ import { compileEntries, parseLogQuery } from '@signaldb/logql';
 import {
   completedLabel,
   completionsOf,
+  exactTerm,
   fieldTerm,
   logQuery,
+  looserSearches,
   searchedStrings,
-  searchProblem,
   searchReading,
 } from './web/model/log-search.ts';
 import { hasPattern, idsOf, jsonFields, messageKey } from './web/model/log-text.ts';
@@ -49,7 +50,8 @@ it.each([
   ['exception.type:keyerror', 'crash'],
   ['exception.type:Key', ''],
   ['exception_type:Key*', 'crash'],
-  ['exception.message:"is locked"', 'crash'],
+  ['exception.message:"is locked"', ''],
+  ['exception.message:"*is locked"', 'crash'],
   ['-exception.type:* aborted', 'plain'],
   ['service:shop', ''],
   ['service:shop-worker', 'plain'],
@@ -57,7 +59,9 @@ it.each([
   ['user.name:ann', 'json'],
   ['user:ann', ''],
   ['user:anna', 'logfmt'],
-  ['note:paid', 'logfmt'],
+  ['note:paid', ''],
+  ['note:*paid', 'logfmt'],
+  ['url:http://shop/cart?a=1', 'logfmt'],
   [fieldTerm('msg', 'said "no" to Zoë'), 'json'],
   [fieldTerm('{Original Format}', 'a {b}'), 'json'],
   ['"status":500', 'json'],
@@ -109,9 +113,11 @@ it.each([
   ['"card declined"', 'colors docker'],
   ['"declined code=51"', 'colors'],
   ['code:51', 'colors'],
+  ['-(probe timeout) -card', 'timeout refused'],
+  ['probe OR -status:*', 'probe colors docker'],
   ['card -"warn card"', 'docker'],
 ])('finds with operators for %s: %s', (search, expected) => {
-  expect([searchProblem(search), found(search, others)]).toEqual([undefined, expected]);
+  expect(found(search, others)).toBe(expected);
 });
 
 it('excludes with != only the lines in which this field has this value', () => {
@@ -124,11 +130,37 @@ it('excludes with != only the lines in which this field has this value', () => {
 });
 
 it.each([
-  ['took>1s', 'plain number'],
-  ['name:>ann', 'plain number'],
-  ['-(a b)', 'excluded together'],
-  [Array(8).fill('(a b)').join(' OR '), 'more than 64'],
-])('rejects %s', (search, problem) => expect(searchProblem(search)).toContain(problem));
+  ['user.id:7', '{"user":{"id":7}}', '{"user":{"id":1},"order":{"id":7},"user_id":7}'],
+  ['status>=500', 'WARN slow {"status":503}', '{"status":200,"upstream":{"status":503}}'],
+  ['status:500', '{"status":500,"cut":"of', '{"msg":"got status=500 status:500"}'],
+  ['state:ready', 'state=READY', '{"state":"not ready"}'],
+  ['state:""', 'state= a=b', 'state=a'],
+  ['took>1s size<1KiB', 'took=1m2s size=1kB', 'took=900ms size=1kB'],
+  ['user:7 items:3', 'saved (user=7, items=3)', 'msg="user=7 items=3"'],
+  ['severity:high', '{"severity":"high"}', 'severity=low'],
+  ['größe:1 std::map', 'größe=1 std::map', 'größe=1 std=:map'],
+  ['app:api app_extracted:v2', 'app=v2', 'app=api'],
+  ['a -( )', 'x', undefined],
+  ['app:v2', undefined, 'app=v2'],
+  ['service:pay', undefined, 'service=pay'],
+  [exactTerm('service', 'pay'), 'service=pay', 'service=Pay'],
+  [exactTerm('a b', '*`"\\\n'), JSON.stringify({ 'a b': '*`"\\\n' }), JSON.stringify({ 'a b': 'x`"\\\n' })],
+  [exactTerm('a', '1'), 'a=1 a=2', 'a=2 a=1'],
+])('compares parsed fields for %s', (search, yes, no) => {
+  const labels = { app: 'api', service_name: 'shop' };
+  const among: typeof lines = { ...(yes && { yes: [yes, labels] }), ...(no && { no: [no, labels] }) };
+  expect(found(search, among)).toBe(yes ? 'yes' : '');
+});
+
+it.each([
+  ['name:>ann', 'name>ann needs a number'],
+  ['a '.repeat(257), 'may have 256 terms'],
+])('rejects search %#', (search, problem) => expect(() => found(search)).toThrow(problem));
+
+it('keeps a search as it was typed, and offers looser ones', () => {
+  expect(logQuery('{a="b"}', 'a:b "c d"', [])).toBe('{a="b"}\n| search `a:b "c d"`');
+  expect(looserSearches('level:warn db:5432')).toEqual(['level:warn "db:5432"', 'level:warn db:*5432*']);
+});
 
 it.each([
   ['a b OR c* -d:e n>1', '“a” and (“b” or “c…”) and not (d is “e”) and n > 1', false],
@@ -136,7 +168,7 @@ it.each([
   ['a "b or c"', '“a” and “b or c”', true],
 ])('says how it reads %s', (search, text, isPlain) => expect(searchReading(search)).toEqual({ text, isPlain }));
 
-it('makes valid LogQL of any text', () => {
+it('accepts any text, except for a comparison without a number', () => {
   const pieces = ['(', ')', ' ', 'OR ', '-', '"', 'a', 'a:', '>', '1', '*', '!=', '\\'];
   let seed = 1;
   const piece = () => {
@@ -145,12 +177,15 @@ it('makes valid LogQL of any text', () => {
   };
   for (let i = 0; i < 200; i++) {
     const search = Array.from({ length: 7 }, piece).join('');
-    expect(() => parseLogQuery(logQuery('', search, []))).not.toThrow();
+    try {
+      expect(parseLogQuery(logQuery('', search, [])).stages).toMatchObject([{ text: search.trim() }]);
+    } catch (error) {
+      expect(String(error)).toContain('needs a number');
+    }
   }
 });
 
-it('rejects an excluded alternative, and marks what is wanted', () => {
-  expect(['a OR -b', 'a OR b -c'].map((search) => searchProblem(search) !== undefined)).toEqual([true, false]);
+it('marks what is wanted', () => {
   expect(searchedStrings('a -b "c d" OR e:f*')).toEqual(['a', 'c d', 'f']);
 });
 

@@ -14,12 +14,22 @@ const depthMax = 16;
 /** The functions return the position after what they have read, or this. */
 const irregular: usize = 0;
 let end: usize = 0;
+/** Whether the objects in arrays have fields too. */
+let readsArrays = false;
+
+/** Signs an object within a line. Returns the position after it, or 0 if it is irregular. */
+export function signObject(start: usize, lineEnd: usize): usize {
+  end = lineEnd;
+  readsArrays = true;
+  return readObject(start, true, 0, 0);
+}
 
 export function signJson(start: usize, lineEnd: usize): bool {
   if (start === lineEnd) return false;
   const first = load<u8>(start);
   if (first === OPEN_OBJECT) {
     end = lineEnd;
+    readsArrays = false;
     return readObject(start, true, 0, 0) !== irregular;
   }
   // All lines of plain text fail alike.
@@ -63,6 +73,7 @@ function readObject(start: usize, isSigned: bool, hash: u32, depth: i32): usize 
 function readField(key: usize, value: usize, hash: u32, depth: i32): usize {
   const role = roleOfHash(hash);
   const first = byteAt(value);
+  if (role === parent && first === OPEN_ARRAY && readsArrays) return irregular;
   if (role === parent) addPart(key, value + 1);
   if (role === parent && first === OPEN_OBJECT && depth < depthMax) {
     const after = readObject(value, true, hash, depth + 1);

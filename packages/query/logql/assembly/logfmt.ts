@@ -38,7 +38,7 @@ export function signLogfmt(start: usize, end: usize): bool {
 }
 
 /** The end of a key, or of a value without quotes. */
-function findDelimiter(from: usize, end: usize): usize {
+export function findDelimiter(from: usize, end: usize): usize {
   for (let at = from; at < end; at += 16) {
     const bytes = v128.load(at);
     const spaces = i8x16.le_u(bytes, i8x16.splat(SPACE));

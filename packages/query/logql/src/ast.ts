@@ -11,7 +11,8 @@ import type { Unit } from './values/units.ts';
 /** One alternative of a line filter. */
 export interface LineTest {
   readonly text: string;
-  readonly kind: 'text' | 'regexp' | 'pattern' | 'ip';
+  /** `word` and `term` belong to a search. A `text` or a `word` matches exactly the lines that have what it needs. */
+  readonly kind: 'text' | 'regexp' | 'pattern' | 'ip' | 'word' | 'term';
   readonly matches: (line: string) => boolean;
   readonly needs: Needs | undefined;
   /** If set, the test applies to the value of this label, and not to the line. Without a name, any label may pass it. */
@@ -24,6 +25,30 @@ export interface LineFilter {
   readonly operator: '|=' | '!=' | '|~' | '!~' | '|>' | '!>';
   readonly tests: readonly LineTest[];
 }
+
+/** A term of the stage `search`. */
+export interface SearchTerm {
+  readonly type: 'term';
+  readonly isNegated: boolean;
+  /** It tests the line or, for a field, each of its values in the line. */
+  readonly test: LineTest;
+  /** The term also holds if one of these passes. */
+  readonly labelTests: readonly LineTest[];
+  /** What the word index is asked for in place of `test.needs`. */
+  readonly indexNeeds: Needs | undefined;
+  readonly field?: {
+    readonly name: string;
+    /** If a line has this label, its text isn't tested. */
+    readonly label: string;
+    /** Whether only the first value counts. */
+    readonly isExact: boolean;
+    /** The number that the field is compared with. */
+    readonly threshold?: { readonly unit: Unit; readonly value: number } | undefined;
+  };
+}
+
+/** A search in which only terms are negated. */
+export type SearchFilter = SearchTerm | { readonly type: 'and' | 'or'; readonly parts: readonly SearchFilter[] };
 
 export type Comparison = '==' | '!=' | '<' | '<=' | '>' | '>=';
 
@@ -67,6 +92,8 @@ export interface NamedLabel {
 export type Stage =
   | LineFilter
   | { readonly type: 'label-filter'; readonly filter: LabelFilter }
+  | { readonly type: 'search'; readonly text: string; readonly filter: SearchFilter }
+  | { readonly type: 'field'; readonly name: string }
   | { readonly type: 'json'; readonly extractions: readonly Extraction[] }
   | {
       readonly type: 'logfmt';

@@ -7,6 +7,8 @@ export {
   type LogQuery,
   type MetricQuery,
   type RangeAggregation,
+  type SearchFilter,
+  type SearchTerm,
   type Stage,
 } from './ast.ts';
 export {
@@ -28,6 +30,7 @@ export { type Label, Line } from './pipeline/line.ts';
 export { compileStages, decolorized } from './pipeline/steps.ts';
 export {
   changesLine,
+  isFilter,
   isParser,
   isSearchedLabel,
   mayChange,
@@ -35,10 +38,12 @@ export {
   namesInFilter,
   namesUsed,
   readsLine,
+  storedSearches,
 } from './pipeline/usage.ts';
 export { type Classify, compileClassifier } from './scan/classify.ts';
 export type { Usage } from './scan/fields.ts';
 export { type Needle, needleOf } from './scan/needle.ts';
 export { idsMax, noId } from './scan/signature-table.ts';
+export { hasOnlyFields, termsOf } from './search/compile.ts';
 export { joinNeeds, type Needs, needsText } from './values/regexp.ts';
 export { parseBytes, parseGoDuration, parseNumber } from './values/units.ts';

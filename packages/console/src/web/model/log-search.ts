@@ -1,36 +1,23 @@
 // The search box of the logs, as LogQL.
-import { allLogs } from './queries.ts';
-import { parseSearch, readingOf, type Search, type Term } from './search-syntax.ts';
-import { aliases, colorTests, termProblem, testsOf } from './term-tests.ts';
+import { aliases, labelOfField, parseSearch, type Search, type Term } from '@signaldb/logql/search';
+import { allLogs, quote } from './queries.ts';
 
-/** A line has to meet one of these conditions. */
-type Clause = readonly { readonly term: Term; readonly isExcluded: boolean }[];
-
-const clausesMax = 64;
-
-/** The conjunctive normal form, because each line filter has alternatives. Undefined if it has too many clauses. */
-function clausesOf(search: Search, isExcluded = false): Clause[] | undefined {
-  if (search.type === 'term') return [[{ term: search, isExcluded }]];
-  if (search.type === 'not') return clausesOf(search.of, !isExcluded);
-  const needsAll = (search.type === 'and') !== isExcluded || search.parts.length === 0;
-  let clauses: Clause[] = needsAll ? [] : [[]];
-  for (const part of search.parts) {
-    const own = clausesOf(part, isExcluded);
-    if (!own) return undefined;
-    clauses = needsAll ? [...clauses, ...own] : clauses.flatMap((clause) => own.map((other) => [...clause, ...other]));
-    if (clauses.length > clausesMax) return undefined;
+/** A search in words, so that users see how it was read. */
+function readingOf(search: Search, isNested = false): string {
+  if (search.type === 'not') {
+    const text = readingOf(search.of, true);
+    return search.of.type === 'term' && search.of.field ? `not (${text})` : `not ${text}`;
   }
-  return clauses;
-}
-
-/** Why a search can't be run, if it can't. */
-export function searchProblem(search: string): string | undefined {
-  const clauses = clausesOf(parseSearch(search));
-  if (!clauses)
-    return `The search has more than ${clausesMax} conditions when its parentheses are resolved. Shorten it.`;
-  if (clauses.some((clause) => clause.length > 1 && clause.some(({ isExcluded }) => isExcluded)))
-    return 'OR cannot join a term that is excluded, and only alternatives can be excluded together. Write -first -second, or -(first OR second).';
-  return clauses.flatMap((clause) => clause.flatMap(({ term }) => termProblem(term) ?? []))[0];
+  if (search.type !== 'term') {
+    const text = search.parts.map((part) => readingOf(part, true)).join(` ${search.type} `);
+    return isNested ? `(${text})` : text;
+  }
+  const { text, isPhrase, field } = search;
+  const shown = (value: string) => `“${value.replace(/\*+/g, '…')}”`;
+  if (!field) return isPhrase ? `“${text}”` : shown(text);
+  if (field.operator === '==') return `${field.name} is exactly “${field.value}”`;
+  if (field.operator !== ':') return `${field.name} ${field.operator} ${field.value}`;
+  return field.value === '*' ? `${field.name} exists` : `${field.name} is ${shown(field.value)}`;
 }
 
 /** How a search was read, and whether it is more than the words that were typed. */
@@ -44,29 +31,47 @@ export function searchReading(search: string): { readonly text: string; readonly
   };
 }
 
+/** The terms that aren't excluded. */
+function wantedTerms(search: Search, isExcluded = false): Term[] {
+  if (search.type === 'term') return isExcluded ? [] : [search];
+  if (search.type === 'not') return wantedTerms(search.of, !isExcluded);
+  return search.parts.flatMap((part) => wantedTerms(part, isExcluded));
+}
+
 /** The strings to mark in the lines that a search finds. */
 export const searchedStrings = (search: string): string[] =>
-  (clausesOf(parseSearch(search)) ?? [])
-    .flat()
-    .flatMap(({ isExcluded, term: { text, isPhrase, field } }) => {
-      if (isExcluded || (field && field.operator !== ':')) return [];
+  wantedTerms(parseSearch(search))
+    .flatMap(({ text, isPhrase, field }) => {
+      if (field && /[<>]/.test(field.operator)) return [];
       return field?.value.split('*') ?? (isPhrase ? text : text.split('*'));
     })
     .filter(Boolean);
 
 const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
+const nameInTerm = (name: string): string => (/^[a-zA-Z_@][\w.@-]*$/.test(name) ? name : quoted(name));
+const valueInTerm = (value: string): string => (/^(?![<>[:\\]|\/\/)[^\s"()]+$/.test(value) ? value : quoted(value));
 
-/** The term that finds a field's value. */
-export const fieldTerm = (name: string, value: string): string =>
-  `${/^[a-zA-Z_@][\w.@-]*$/.test(name) ? name : quoted(name)}:${/^(?![<>[])[^\s"()]+$/.test(value) ? value : quoted(value)}`;
+/** The term that finds a field's value, as a user would type it. */
+export const fieldTerm = (name: string, value: string): string => `${nameInTerm(name)}:${valueInTerm(value)}`;
 
-function lineFiltersOf(clause: Clause): string[] {
-  const testsWith = (allowsColors: boolean) => clause.flatMap(({ term }) => testsOf(term, allowsColors)).join(' or ');
-  const [plain, colored] = [testsWith(false), testsWith(true)];
-  if (clause[0]!.isExcluded) return [`!~ ${colored}`];
-  // Whole phrases are found much faster, so the first filter leaves few lines for the second.
-  return plain === colored ? [`|~ ${plain}`] : [`|~ ${[plain, ...colorTests].join(' or ')}`, `|~ ${colored}`];
-}
+/** The term that finds exactly the lines that are counted for a field's value. */
+export const exactTerm = (name: string, value: string): string =>
+  `${aliases.has(name) ? quoted(name) : nameInTerm(name)}==${valueInTerm(value)}`;
+
+/** What may have been meant if nothing is found: a term such as `db:5432` as text, or a part of the field's value. */
+export const looserSearches = (search: string): string[] =>
+  wantedTerms(parseSearch(search))
+    .flatMap(({ text, field }) => {
+      if (field?.operator !== ':' || field.value.includes('*') || aliases.has(field.name)) return [];
+      const typed = search.includes(text) ? text : fieldTerm(field.name, field.value);
+      return [quoted(text), fieldTerm(field.name, `*${field.value}*`)].map((term) => search.replace(typed, () => term));
+    })
+    .filter((other) => other !== search)
+    .slice(0, 4);
+
+/** The stage for a search. In backticks, its quotes need no escapes. */
+export const searchStage = (search: string): string =>
+  `search ${/["\\]/.test(search) && !/[`\r\n]/.test(search) ? `\`${search}\`` : quote(search)}`;
 
 /** A filter on a label with such a name needs parentheses. */
 const namedLikeStage = /^(json|logfmt|pattern|regexp|unpack|unwrap|keep|drop|decolorize|(line|label)_format)!?=/;
@@ -80,7 +85,7 @@ export function logQuery(base: string, search: string, filters: readonly string[
   const service = base ? undefined : filters.find((filter) => /^service_name=".+"$/.test(filter));
   return [
     base || (service ? `{${service}}` : allLogs),
-    ...(clausesOf(parseSearch(search)) ?? []).flatMap(lineFiltersOf),
+    ...(search.trim() ? [`| ${searchStage(search.trim())}`] : []),
     ...filters.filter((filter) => filter !== service).map(stageOf),
   ].join('\n');
 }
@@ -100,5 +105,5 @@ export function completionsOf(search: string, names: readonly string[], valuesOf
 /** The label of the field whose value is being typed at the end of a search. */
 export function completedLabel(search: string): string | undefined {
   const name = /([a-zA-Z_][\w.]*):[^\s"]*$/.exec(search)?.[1];
-  return name && (aliases.get(name) ?? name.replace(/\W/g, '_'));
+  return name && (aliases.get(name) ?? labelOfField(name));
 }

@@ -1,13 +1,12 @@
 // Log lines as people read them.
 
+import { fieldsOfLine } from '@signaldb/logql/search';
 import { literalPattern } from './queries.ts';
 
-// biome-ignore lint/suspicious/noControlCharactersInRegex: a terminal's commands begin with the escape character
-const terminalCommand = /\x1b\[[\d;?]*[a-zA-Z]/g;
+export { withoutColors } from '@signaldb/logql/search';
+
 const indentedCharsMax = 50_000;
 const indentsMax = 12;
-
-export const withoutColors = (text: string): string => text.replace(terminalCommand, '');
 
 /** Gives each member of a JSON object its own line. Only spaces change, so large numbers and repeated keys stay. */
 export function indented(text: string): string {
@@ -36,27 +35,18 @@ export function splitAtWords(text: string, words: readonly string[]): string[] {
 }
 
 const messageKeys = ['message', 'msg', 'log', 'body', 'event', '@m', 'Message', 'MESSAGE'];
-const [fieldsMax, depthMax] = [200, 8];
+const fieldsMax = 200;
 
-/** Numbers keep their digits. */
-const asWritten = (_key: string, value: unknown, context?: { source?: string }): unknown =>
-  typeof value === 'number' ? (context?.source ?? value) : value;
+/** The fields within a line, as the search reads them: the members of its JSON, and its `key=value` pairs. */
+export const lineFields = (text: string): Record<string, string> =>
+  Object.fromEntries([...fieldsOfLine(text.slice(0, indentedCharsMax))].slice(0, fieldsMax));
 
-/** The members of a line that is a JSON object, with nested keys joined by dots. Empty for other lines. */
-export function jsonFields(text: string): Record<string, string> {
-  if (!text.startsWith('{') || text.length > indentedCharsMax) return {};
-  const flatten = (object: object, prefix: string, depth: number): [string, string][] =>
-    Object.entries(object).flatMap(([key, value]) => {
-      if (typeof value !== 'object' || value === null) return [[prefix + key, withoutColors(String(value))]];
-      if (Array.isArray(value) || depth === depthMax) return [[prefix + key, JSON.stringify(value)]];
-      return flatten(value, `${prefix}${key}.`, depth + 1);
-    });
-  try {
-    return Object.fromEntries(flatten(JSON.parse(text, asWritten), '', 0).slice(0, fieldsMax));
-  } catch {
-    return {};
-  }
-}
+/** The members of a line that is a JSON object. Empty for other lines. */
+export const jsonFields = (text: string): Record<string, string> => (isObject(text) ? lineFields(text) : {});
+
+/** Whether a line has the form of a whole JSON object, so that its fields can be shown in its place. */
+export const isObject = (text: string): boolean =>
+  text.length <= indentedCharsMax && /^\{\s*"/.test(text) && text.trimEnd().endsWith('}');
 
 /** The member of a JSON line that has its message. */
 export const messageKey = (fields: Readonly<Record<string, string>>): string | undefined =>

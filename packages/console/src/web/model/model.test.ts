@@ -13,7 +13,7 @@ describe('queries', () => {
       '{ resource.service.name = "a\\" || \\"" && status = error && duration >= 250ms }',
     );
     expect(logQuery('', ' a.b ', [matcher('x', '"', '!='), matcher('service_name', 's')])).toBe(
-      '{service_name="s"}\n|~ "(?i)a\\\\.b" or label("(?i)a\\\\.b")\n| x!="\\""',
+      '{service_name="s"}\n| search "a.b"\n| x!="\\""',
     );
   });
 
@@ -27,7 +27,7 @@ describe('queries', () => {
 
   it.each([
     ['', '', [], '{service_name=~".+"}'],
-    ['{a="b"} # note', 'x  y', [], '{a="b"} # note\n|~ "(?i)x" or label("(?i)x")\n|~ "(?i)y" or label("(?i)y")'],
+    ['{a="b"} # note', 'x  y', [], '{a="b"} # note\n| search "x  y"'],
     ['{a="b"}', '', [matcher('service_name', 's')], '{a="b"}\n| service_name="s"'],
     [
       '',

@@ -1,7 +1,7 @@
 // The second pass of a log query. Its rows are scattered over many pages and files, so they are gathered in batches, and
 // the labels of a stream are derived once in a batch.
 import type { Column, Columns } from '@signaldb/columns';
-import { compileEntries, type LogEntry, type LogQuery } from '@signaldb/logql';
+import { compileEntries, type LogEntry, type LogQuery, storedSearches } from '@signaldb/logql';
 import { textOf } from '@signaldb/query-kit';
 import { readLabelColumns, readRowLabels } from '../labels/index.ts';
 import { type GatheredPart, gatheredRows } from '../select/gathered-rows.ts';
@@ -108,7 +108,7 @@ class Batch {
 export async function readEntries(query: LogQuery, hits: readonly Hit[], run: Run, usedBytes = 0): Promise<LogEntry[]> {
   // The rows have passed the plan's filters, perhaps by a derived id, which isn't among their labels.
   const { conditions, lineFilters } = planOf(query.matchers, query.stages);
-  const passed = new Set<unknown>([...conditions, ...lineFilters]);
+  const passed = new Set<unknown>([...conditions, ...lineFilters, ...storedSearches(query.stages)]);
   const stages = query.stages.filter((stage) => !passed.has(stage.type === 'label-filter' ? stage.filter : stage));
   const entryOf = compileEntries(stages, run.nowNs);
   const entries = new Map<Hit, LogEntry | undefined>();

@@ -10,13 +10,14 @@ import { Duplicates } from '../select/duplicates.ts';
 import { orderColumnsOf, readOrders } from '../select/line-order.ts';
 import type { LogGroup, RunOptions } from '../select/log-group.ts';
 import { type Plan, planOf } from '../select/plan.ts';
-import { type Part, rowsMarked } from '../select/rows.ts';
+import { RowFilter } from '../select/row-filter.ts';
+import type { Selected } from '../select/row-pipeline.ts';
+import type { Part } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
-import { type Selected, type SelectOptions, selectParts } from '../select/select-parts.ts';
+import { type SelectOptions, selectParts } from '../select/select-parts.ts';
 import { highOf, lowOf } from '../select/times.ts';
 import { FirstRows, type Hit } from './first-rows.ts';
 import { bytesOfEntry, readEntries } from './read-entries.ts';
-import { RowFilter } from './row-filter.ts';
 
 export interface ScanOptions extends RunOptions {
   readonly startNs: bigint;
@@ -192,12 +193,7 @@ export async function* scanLogs(
     }
   }
   for await (const part of allParts()) {
-    const passes = await filter.open(part);
-    const marks = new Uint8Array(part.rows.length);
-    await run.inChunks(marks.length, filter.chunkMax, (from, to) => {
-      for (let i = from; i < to; i++) marks[i] = passes(i) ? 1 : 0;
-    });
-    const rows = rowsMarked(part.rows, marks);
+    const rows = await filter.keep(part);
     if (rows.length > 0) yield { group: part.group, slice: part.slice, first: part.first, rows };
   }
 }

@@ -76,7 +76,12 @@ function marksOf(group: LogGroup, test: LineTest, run: Run): Promise<Uint8Array 
   });
 }
 
-async function marksOfFilter(group: LogGroup, { tests }: LineFilter, run: Run): Promise<Uint8Array[]> {
+/** The marks of those tests of labels that some row of the group passes. They are cached, and must not be changed. */
+export async function marksOfFilter(
+  group: LogGroup,
+  { tests }: Pick<LineFilter, 'tests'>,
+  run: Run,
+): Promise<Uint8Array[]> {
   const found: Uint8Array[] = [];
   for (const test of tests) {
     const marks = test.label && (await marksOf(group, test, run));

@@ -103,7 +103,7 @@ export async function filterLines(
     if (label) continue;
     const candidates = markCandidates(lines, rows, needs);
     await run.pause();
-    if (candidates && (kind === 'text' || !candidates.includes(1))) {
+    if (candidates && (kind === 'text' || kind === 'word' || !candidates.includes(1))) {
       or(matched, candidates);
       continue;
     }

@@ -1,6 +1,8 @@
 // Divides a query into the filters that work on whole columns, and the stages that have to run line by line.
 import {
   changesLine,
+  hasOnlyFields,
+  isFilter,
   joinNeeds,
   type LabelFilter,
   type LineFilter,
@@ -8,13 +10,17 @@ import {
   mayChange,
   type Needs,
   namesInFilter,
+  type SearchFilter,
   type Stage,
+  storedSearches,
+  termsOf,
 } from '@signaldb/logql';
+import { levelLabel } from '@signaldb/loki-streams';
 import { type ImpliedFilter, impliedFilters } from './implied-filters.ts';
 
 /** Matchers of stored labels, joined by `and` and `or`. */
 export type Condition =
-  | { readonly type: 'matcher'; readonly matcher: Matcher }
+  | { readonly type: 'matcher'; readonly matcher: Matcher; readonly ignoresDerivedIds?: boolean }
   | { readonly type: 'and' | 'or'; readonly left: Condition; readonly right: Condition };
 
 export interface Plan {
@@ -22,6 +28,8 @@ export interface Plan {
   readonly conditions: readonly Condition[];
   /** The line filters that see the line as it is stored. */
   readonly lineFilters: readonly LineFilter[];
+  /** The parts of searches that may need lines. Each has to pass. What they ask of labels is among the conditions. */
+  readonly clauses: readonly SearchFilter[];
   /** The other stages, in their order. */
   readonly stages: readonly Stage[];
   /** They exclude lines that these stages would exclude. */
@@ -46,6 +54,32 @@ function traceNeedsOf(condition: Condition): Needs | undefined {
 const selectsAll = ({ name, operator, value }: Matcher): boolean =>
   name === 'service_name' && ((operator === '=~' && value === '.+') || (operator === '!=' && value === ''));
 
+/** The labels of a clause's fields that a row may lack. */
+export const optionalLabelsOf = (clause: SearchFilter): string[] =>
+  termsOf(clause)
+    .flatMap(({ field }) => field?.label ?? [])
+    .filter((name) => name !== 'service_name' && name !== levelLabel);
+
+/** What a search asks of labels. A row that lacks a label meets it, because its line may have the field. */
+function conditionOf(filter: SearchFilter): Condition | undefined {
+  if (filter.type !== 'term') {
+    const { type, parts } = filter;
+    const conditions = parts.flatMap((part) => conditionOf(part) ?? []);
+    if (conditions.length === 0 || (type === 'or' && conditions.length < parts.length)) return undefined;
+    return conditions.reduce((left, right) => ({ type, left, right }));
+  }
+  const {
+    field,
+    isNegated,
+    labelTests: [test],
+  } = filter;
+  if (!field) return undefined;
+  const matches = (value: string) => value === '' || test!.matches(value) !== isNegated;
+  // Caches know a matcher by its value, and no regular expression begins like this one.
+  const matcher: Matcher = { name: field.label, operator: '!~', value: `) ${isNegated} ${test!.text}`, matches };
+  return { type: 'matcher', matcher, ignoresDerivedIds: true };
+}
+
 export function planOf(matchers: readonly Matcher[], all: readonly Stage[]): Plan {
   const conditions = matchers
     .filter((matcher) => !selectsAll(matcher))
@@ -54,9 +88,19 @@ export function planOf(matchers: readonly Matcher[], all: readonly Stage[]): Pla
   const stages: Stage[] = [];
   const isStored = (name: string) => !stages.some((stage) => mayChange(stage, name));
   const seesStored = ({ tests }: LineFilter) =>
-    tests.some(({ label }) => label) ? stages.every(({ type }) => type.endsWith('-filter')) : !stages.some(changesLine);
+    tests.some(({ label }) => label) ? stages.every(isFilter) : !stages.some(changesLine);
+  const clauses: SearchFilter[] = [];
+  function addSearch(filter: SearchFilter): void {
+    for (const clause of filter.type === 'and' ? filter.parts : [filter]) {
+      const condition = conditionOf(clause);
+      if (condition) conditions.push(condition);
+      if (!condition || !hasOnlyFields(clause) || optionalLabelsOf(clause).length > 0) clauses.push(clause);
+    }
+  }
+  const searches = storedSearches(all);
   for (const stage of all) {
-    if (stage.type === 'line-filter' && seesStored(stage)) lineFilters.push(stage);
+    if (stage.type === 'search' && searches.includes(stage)) addSearch(stage.filter);
+    else if (stage.type === 'line-filter' && seesStored(stage)) lineFilters.push(stage);
     else if (stage.type === 'label-filter' && isCondition(stage.filter) && namesInFilter(stage.filter).every(isStored))
       conditions.push(stage.filter);
     else stages.push(stage);
@@ -65,6 +109,7 @@ export function planOf(matchers: readonly Matcher[], all: readonly Stage[]): Pla
   return {
     conditions,
     lineFilters,
+    clauses,
     stages,
     implied: impliedFilters(stages),
     textNeeds: joinNeeds(

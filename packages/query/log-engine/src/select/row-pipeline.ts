@@ -26,9 +26,9 @@ import {
   readStreamLabel,
 } from '../labels/index.ts';
 import { hasZero } from '../labels/label-column.ts';
-import { firstRows, type Rows } from './rows.ts';
+import type { LogGroup } from './log-group.ts';
+import { firstRows, type Part, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
-import type { Selected } from './select-parts.ts';
 import type { Times } from './times.ts';
 
 /** A query that uses all labels reads them as columns if a group has at most this many names. Otherwise it goes by row. */
@@ -38,6 +38,15 @@ const fewValues = 64;
 /** The size of the stored labels that get ids. */
 const storedKeysLengthMax = 1 << 20;
 const noBytes = Buffer.alloc(0);
+
+/**
+ * Rows that have passed the filters. They have their lines if these were asked for, or were filtered. The lines are valid
+ * until the next rows are asked for.
+ */
+export interface Selected extends Part {
+  readonly group: LogGroup;
+  readonly lines: Lines | undefined;
+}
 
 /** A stored label of a part. */
 interface Source {

@@ -23,6 +23,16 @@ export function rowsMarked(rows: Rows, marks: Uint8Array, wanted = 1): Rows {
   return kept.subarray(0, count);
 }
 
+/** The rows without some of them. */
+export function rowsWithout(rows: Rows, removed: Rows): Rows {
+  if (removed.length === 0) return rows;
+  const kept = new Uint32Array(rows.length - removed.length);
+  for (let i = 0, next = 0; i < rows.length; i++)
+    if (rows[i] === removed[next]) next++;
+    else kept[i - next] = rows[i]!;
+  return kept;
+}
+
 /** The distinct codes of some rows, in ascending order. No code is greater than `greatest`. */
 export function codesIn(codes: Codes, greatest: number, rows: Rows): Rows {
   const isUsed = new Uint8Array(greatest + 1);

@@ -11,36 +11,51 @@ import { type Portion, portionsOf, readLinePages } from './line-pages.ts';
 import type { LogGroup } from './log-group.ts';
 import { openAhead } from './open-ahead.ts';
 import type { Plan } from './plan.ts';
+import type { Selected } from './row-pipeline.ts';
 import type { Part, Rows } from './rows.ts';
 import type { Run } from './run.ts';
+import { candidatesOf, clausesForGroup, searchesLines } from './search-clauses.ts';
+import { compileLineSearch, type LineSearch } from './search-lines.ts';
 import { matchingParts } from './select-rows.ts';
 import { rowsWithin } from './times.ts';
 
 /** A part, with the pages of its lines if these are scanned without the cache. */
-type OpenPart = Part & { readonly pages?: readonly TextPage[] | undefined };
+type OpenPart = Part & {
+  readonly pages?: readonly TextPage[] | undefined;
+  /** Whether the plan's clauses have to be tested on its lines. */
+  readonly isSearched?: boolean;
+};
 
 /** The parts of a group whose labels match. */
 async function openGroup(group: LogGroup, options: SelectOptions, run: Run): Promise<OpenPart[]> {
   const { plan, range, readAhead, duplicates } = options;
-  let parts = await matchingParts(group, await planForGroup(plan, group, run), run, range());
-  if (parts) run.stats.groupsRead++;
+  const clauses = await clausesForGroup(plan, group);
+  const candidates = await candidatesOf({ type: 'and', parts: clauses }, group, run);
+  const mask = typeof candidates === 'boolean' ? undefined : candidates;
+  const matching = candidates && (await matchingParts(group, await planForGroup(plan, group, run), run, range(), mask));
+  if (matching) run.stats.groupsRead++;
   else run.stats.groupsSkipped++;
-  if (!parts?.length) return [];
+  if (!matching || matching.length === 0) return [];
+  let parts: OpenPart[] = await Promise.all(
+    matching.map(async (part) => ({ ...part, isSearched: await searchesLines(clauses, part, run) })),
+  );
+  const isSearched = parts.some((part) => part.isSearched);
   // A sorted group spans minutes, of which a query may need only seconds.
-  if (needsLines(options) && !group.isRemote && !isWithin(group.times, range())) {
+  if ((isSearched || needsLines(options)) && !group.isRemote && !isWithin(group.times, range())) {
     const times = await Promise.all(parts.map(({ slice }) => run.timesOf(slice)));
     parts = parts.map((part, i) => ({ ...part, rows: rowsWithin(times[i]!, part.rows, range()) }));
     parts = parts.filter(({ rows }) => rows.length > 0);
   }
-  const withLines = async (part: Part): Promise<OpenPart> => {
+  const withLines = async (part: OpenPart): Promise<OpenPart> => {
+    if (!part.isSearched && !needsLines(options)) return part;
     const pages = await readLinePages(group.rows, part.first, part.rows, run.signal);
     if (!pages) await part.slice.read(['body'], run.signal);
     return { ...part, pages };
   };
   // Line filters may leave no row of a part. But waiting for a remote store later costs more than a needless read.
-  const isUsed = plan.lineFilters.length === 0 || group.isRemote === true;
+  const isUsed = (plan.lineFilters.length === 0 && !isSearched) || group.isRemote === true;
   const [opened] = await Promise.all([
-    needsLines(options) ? Promise.all(parts.map(withLines)) : parts,
+    Promise.all(parts.map(withLines)),
     isUsed && duplicates?.of(group),
     isUsed && readAhead && Promise.all(parts.map((part) => readAhead(group, part.slice))),
   ]);
@@ -82,15 +97,6 @@ function counted(lines: Lines, rows: Rows, { stats }: Run): Lines {
   return lines;
 }
 
-/**
- * Rows that have passed the filters. They have their lines if these were asked for, or were filtered. The lines are valid
- * until the next rows are asked for.
- */
-export interface Selected extends Part {
-  readonly group: LogGroup;
-  readonly lines: Lines | undefined;
-}
-
 /** Reading the times to skip some of these would not pay. */
 const fewPages = 4;
 
@@ -103,8 +109,9 @@ async function byTime(portions: Portion[], { slice }: Part, run: Run): Promise<P
 
 async function* narrow(
   group: LogGroup,
-  { pages, ...part }: OpenPart,
+  { pages, isSearched, ...part }: OpenPart,
   options: SelectOptions,
+  search: LineSearch | undefined,
   run: Run,
 ): AsyncGenerator<Selected> {
   const { plan, range, direction, duplicates } = options;
@@ -116,11 +123,12 @@ async function* narrow(
     if (!isWithin(group.times, range())) rows = rowsWithin(await run.timesOf(part.slice), rows, range());
     run.stats.lines += rows.length;
     let lines: Lines | undefined;
-    if (rows.length > 0 && needsLines(options))
+    if (rows.length > 0 && (isSearched || needsLines(options)))
       lines = decode ? counted(decode(), rows, run) : await readLinesOf({ ...part, rows }, run);
     for (const filter of plan.lineFilters)
       if (rows.length > 0)
         rows = await filterLines(lines!, rows, filter, run, await markByLabels(group, part.first, rows, filter, run));
+    if (rows.length > 0 && isSearched) rows = await search!({ ...part, group, rows, lines });
     if (rows.length > 0 && lines) {
       implied ??= await Promise.all(plan.implied.map((filter) => openImplied(part.slice, filter, run)));
       for (const keep of implied) if (rows.length > 0) rows = keep(lines, rows);
@@ -137,9 +145,10 @@ const needsLines = ({ plan, readsLines }: SelectOptions): boolean => readsLines 
 /** How many groups a search opens ahead for each one in which it has found nothing. */
 const growthMax = 32;
 
-/** Yields the rows that pass the conditions and line filters of a plan, group by group in the order of the direction. */
+/** Yields the rows that pass the conditions, line filters and clauses of a plan, group by group in the order of the direction. */
 export async function* selectParts(options: SelectOptions, run: Run): AsyncGenerator<Selected> {
-  const { range, direction } = options;
+  const { range, direction, plan } = options;
+  const search = plan.clauses.length > 0 ? compileLineSearch({ type: 'and', parts: plan.clauses }, run) : undefined;
   const isNeeded = ({ times }: LogGroup) => overlaps(times, range());
   const groups = (options.groups ?? run.groups)
     .filter(isNeeded)
@@ -158,6 +167,7 @@ export async function* selectParts(options: SelectOptions, run: Run): AsyncGener
   const ahead = { open, isEmpty, isNeeded, costOf: (group: LogGroup) => group, startsSlowly: !isRemote, expected };
   for await (const [group, parts] of openAhead(groups, ahead)) {
     done++;
-    for (const part of direction === 'backward' ? parts.reverse() : parts) yield* narrow(group, part, options, run);
+    for (const part of direction === 'backward' ? parts.reverse() : parts)
+      yield* narrow(group, part, options, search, run);
   }
 }

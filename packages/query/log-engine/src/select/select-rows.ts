@@ -20,9 +20,16 @@ const fewValues = 256;
 const searchedValuesMax = 8;
 
 /** The rows that match. A boolean stands for all rows or none. */
-async function matchLabel(rows: RowGroup, matcher: Matcher, signal?: AbortSignal): Promise<Mask | boolean> {
+async function matchLabel(
+  rows: RowGroup,
+  { matcher, ignoresDerivedIds }: Extract<Condition, { type: 'matcher' }>,
+  signal?: AbortSignal,
+): Promise<Mask | boolean> {
   const { name, matches } = matcher;
-  const [label, ids] = await Promise.all([readLabel(rows, name, signal), readWithDerivedIds(rows, name, signal)]);
+  const [label, ids] = await Promise.all([
+    readLabel(rows, name, signal),
+    !ignoresDerivedIds && readWithDerivedIds(rows, name, signal),
+  ]);
   const ofLabel = label
     ? await matchColumn(label, matcher, async () => (await distinctLabel(rows, name, signal))!)
     : matches('');
@@ -75,7 +82,7 @@ function maskOfHits(codes: Codes, hits: Uint8Array): Mask | false {
 const bytesOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer => Buffer.from(buffer, byteOffset, length);
 
 async function match(rows: RowGroup, condition: Condition, signal?: AbortSignal): Promise<Mask | boolean> {
-  if (condition.type === 'matcher') return matchLabel(rows, condition.matcher, signal);
+  if (condition.type === 'matcher') return matchLabel(rows, condition, signal);
   const decisive = condition.type === 'or';
   const left = await match(rows, condition.left, signal);
   if (left === decisive) return left;
@@ -134,12 +141,14 @@ export function partsIn(part: Part, ranges: readonly RowRange[]): Part[] {
 /**
  * The parts of a group with the rows that are permitted and meet a plan's conditions. Undefined if the side file excludes the group.
  * @param range rows of other times may be left out
+ * @param candidates marks the only rows of the group that may be selected
  */
 export async function matchingParts(
   group: LogGroup,
   plan: Plan,
   { signal }: Run,
   range = group.times,
+  candidates?: Mask,
 ): Promise<Part[] | undefined> {
   const { ranges: ofStreams, conditions, arePermitted } = await selectBySummary(group, plan.conditions, range);
   if (ofStreams?.length === 0) return [];
@@ -153,6 +162,8 @@ export async function matchingParts(
     (range): Part => ({ slice: sliceOf(group.rows, range), first: range.from, rows: firstRows(range.to - range.from) }),
   );
   if (ofStreams) parts = parts.flatMap((part) => partsIn(part, ofStreams));
+  if (candidates && hasZero(candidates))
+    parts = parts.flatMap((part) => meeting(part, candidates.subarray(part.first, part.first + part.slice.rows)));
   const { policy } = group;
   if (policy && !arePermitted) parts = await meetingAll(parts, (slice) => readPermittedRows(policy, slice, signal));
   // Each condition reads its label only where the earlier ones have left rows. A level may have to be found in the lines.

@@ -1,7 +1,7 @@
 // Takes lines and bytes from the summaries of row groups. A group is left to a scan if its summary lacks a label that the
 // query uses, if it can't be divided among the query's buckets, or if it has duplicates.
 
-import { namesInFilter } from '@signaldb/logql';
+import { hasOnlyFields, namesInFilter } from '@signaldb/logql';
 import type { BoundedRange } from '@signaldb/query-kit/time';
 import type { Duplicates } from '../select/duplicates.ts';
 import type { LogGroup } from '../select/log-group.ts';
@@ -10,6 +10,7 @@ import { openAhead } from '../select/open-ahead.ts';
 import type { Plan } from '../select/plan.ts';
 import { firstRows } from '../select/rows.ts';
 import type { Run } from '../select/run.ts';
+import { isDecidedByStreams } from '../select/search-clauses.ts';
 import type { Segments } from '../select/segments.ts';
 import { partsIn } from '../select/select-rows.ts';
 import { rowsOfStreams, type Selection, selectStreams, streamsWithin } from '../select/summarized-streams.ts';
@@ -47,7 +48,7 @@ interface Fetched {
 
 /** Adds what the summaries of some groups have. Returns the groups that have to be scanned. */
 export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery, run: Run): Promise<LogGroup[]> {
-  if (query.plan.lineFilters.length > 0) return [...all];
+  if (query.plan.lineFilters.length > 0 || !query.plan.clauses.every(hasOnlyFields)) return [...all];
   const names = new Set([...query.names, ...query.plan.conditions.flatMap(namesInFilter)]);
   let adders = new Adders(query);
   const rest: LogGroup[] = [];
@@ -93,7 +94,7 @@ async function fetchSummary(
   const mayUseTotals = !needsLevels && (whole !== undefined || listedTimes !== undefined);
   const mayUseRows = segments !== undefined && !needsBytes && group.isByStream && summary.has('rows');
   const selection = (byUnit || mayUseTotals || mayUseRows) && (await selectStreams(summary, query.plan.conditions));
-  if (!selection) return undefined;
+  if (!selection || !query.plan.clauses.every((clause) => isDecidedByStreams(clause, selection))) return undefined;
   if (selection.streams.length === 0 || whole === -1) return listOf(selection, firstRows(0));
   const selected = { ...selection, group, needsBytes, needsLevels };
   if (mayUseTotals && listedTimes) {

@@ -8,6 +8,7 @@ import { encode } from '@signaldb/parquet/testing/batches';
 import { textOf } from '@signaldb/query-kit';
 import { Cache } from '@signaldb/runtime/cache';
 import { openSummary } from '@signaldb/side-files/summary';
+import { buildWordIndex, openWordIndex } from '@signaldb/side-files/word-index';
 import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
 import { readLines, readRowLabels } from '../labels/index.ts';
 import { type LogGroup, logGroup } from '../select/log-group.ts';
@@ -15,12 +16,12 @@ import { logSummaries } from '../select/log-summary.ts';
 import { readTimes } from '../select/times.ts';
 import { buildLogSummary } from '../summary/build-summary.ts';
 
-type Form = 'batch' | 'file' | 'deleted' | 'summarized';
+type Form = 'batch' | 'file' | 'deleted' | 'summarized' | 'indexed';
 
 const arrivalMs = Date.UTC(2026, 0, 2);
 let [stored, pushed] = [0, 0];
 
-/** Stores streams as a push does: as a batch in memory, or as a file: plain, without every fifth row, or with a summary. */
+/** Stores streams as a push does: as a batch in memory, or as a file: plain, without every fifth row, with a summary, or also a word index. */
 export const storeLines = (streams: readonly Stream[], form: Form = 'batch'): Promise<LogGroup[]> =>
   storeRequests([streams], form, [++pushed]);
 
@@ -45,10 +46,22 @@ export async function storeRequests(
   });
   const place = { cache: new Cache({ bytesMax: 64 << 20 }), key: 'file' };
   const groups = await openRowGroups(bytesReader(file!.bytes), place);
-  if (form === 'summarized') {
+  if (form === 'summarized' || form === 'indexed') {
     const bytes = await buildLogSummary(bytesReader(file!.bytes));
     const summaryOf = logSummaries(() => openSummary(async (start, end) => bytes.subarray(start, end), place));
-    return groups.map((rows, i) => ({ ...named(rows), isByStream: true, summary: () => summaryOf(i) }));
+    const words = form === 'indexed' ? await buildWordIndex(bytesReader(file!.bytes)) : undefined;
+    const index =
+      words &&
+      (await openWordIndex(
+        async (start, end) => words.subarray(start, end),
+        () => {},
+      ));
+    return groups.map((rows, i) => ({
+      ...named(rows),
+      isByStream: true,
+      summary: () => summaryOf(i),
+      rowsWith: index && (async (needs) => (await index.find(needs))?.[i]?.ranges),
+    }));
   }
   const fifths = ({ rows }: RowGroup) => Uint32Array.from({ length: Math.ceil(rows / 5) }, (_, i) => 5 * i);
   return groups.map((rows) => named(form === 'file' ? rows : new RemainingRows(rows, fifths(rows), 'deleted')));

@@ -6,7 +6,15 @@ import type { RangeAggregation, Stage, Unwrap } from '../ast.ts';
 import { converter } from '../pipeline/label-filter.ts';
 import type { Line } from '../pipeline/line.ts';
 import { compileStages } from '../pipeline/steps.ts';
-import { isParser, type Names, namesInFilter, namesRead, namesUsed, readsLine } from '../pipeline/usage.ts';
+import {
+  isParser,
+  type Names,
+  namesInFilter,
+  namesRead,
+  namesUsed,
+  readsLine,
+  storedSearches,
+} from '../pipeline/usage.ts';
 import { unitOf } from '../scan/fields.ts';
 import { quote } from '../values/quote.ts';
 import { secondsOf } from '../values/units.ts';
@@ -16,7 +24,7 @@ export interface Sampling {
   readonly stages: readonly Stage[];
   readonly value: 'one' | 'bytes' | Unwrap;
   readonly grouping: Grouping;
-  /** The labels on which samples depend. */
+  /** The labels on which samples depend, apart from those that `storedSearches` read. */
   readonly wanted: Names;
   /** See `LineOptions`. */
   readonly awaited: Names;
@@ -43,8 +51,10 @@ export function samplingOf(range: RangeAggregation): Sampling {
       ? Infinity
       : logs.stages.findLastIndex((stage) => stage.type !== 'line_format' && readsLine(stage));
   const used = logs.stages.filter(({ type }, i) => type !== 'line_format' || i < lastReader);
-  const wanted = namesUsed(used, results && new Set([...results, '__error__']));
-  const read = used.map(namesRead);
+  const searches = storedSearches(used);
+  const others = used.filter((stage) => !searches.includes(stage));
+  const wanted = namesUsed(others, results && new Set([...results, '__error__']));
+  const read = others.map(namesRead);
   const mayStopEarly = results && !read.includes(undefined) && !isGroupedEarly;
   const awaited = mayStopEarly ? new Set([...results, ...read.flatMap((names) => names!)]) : undefined;
   const stages = awaited?.size === 0 ? used.filter((stage) => !isParser(stage)) : used;

@@ -30,6 +30,10 @@ function formatStage(stage: Stage): string {
       return `${stage.operator} ${stage.tests.map(formatTest).join(' or ')}`;
     case 'label-filter':
       return `| ${formatFilter(stage.filter)}`;
+    case 'search':
+      return `| search ${quote(stage.text)}`;
+    case 'field':
+      return `| field ${quote(stage.name)}`;
     case 'json':
       return words('| json', formatExtractions(stage.extractions));
     case 'logfmt':

@@ -1,6 +1,7 @@
 import { ArgumentError } from '@signaldb/query-kit/errors';
 import { Regexp } from '@signaldb/query-kit/patterns';
 import type { Extraction, LabelFormat, NamedLabel, Stage } from '../ast.ts';
+import { compileSearch } from '../search/compile.ts';
 import { parseTemplate } from '../template/parse-template.ts';
 import { type JsonPath, parseJsonPath } from '../values/json-path.ts';
 import { parseLinePattern } from '../values/line-pattern.ts';
@@ -103,7 +104,16 @@ const stageParsers: Readonly<Record<string, (tokens: Tokens) => Stage>> = {
   keep: (tokens) => ({ type: 'keep', labels: tokens.list(() => parseNamedLabel(tokens)) }),
 };
 
+function fieldStage(name: string): Stage {
+  if (name === '') throw new ArgumentError('the name of the field is empty; write it as in | field "user.id"');
+  return { type: 'field', name };
+}
+
 function parseStage(tokens: Tokens): Stage {
+  // Loki lacks these two stages, so its queries may filter on labels with their names.
+  const own = tokens.peek(1).kind === 'string' && tokens.take('search', 'field');
+  if (own === 'search') return tokens.compiled((text) => ({ type: 'search', text, filter: compileSearch(text) }));
+  if (own === 'field') return tokens.compiled(fieldStage);
   const keyword = tokens.take(...Object.keys(stageParsers));
   if (keyword) return stageParsers[keyword]!(tokens);
   if (tokens.peek().kind !== 'word' && tokens.symbol() !== '(')

@@ -1,5 +1,5 @@
 // Turns stages into functions that work on one line.
-import type { LabelFormat, LineFilter, LineTest, NamedLabel, Stage } from '../ast.ts';
+import type { LabelFormat, LineFilter, NamedLabel, Stage } from '../ast.ts';
 import { TemplateRunner } from '../template/execute.ts';
 import type { Template } from '../template/nodes.ts';
 import { LabelMap } from '../template/value.ts';
@@ -8,14 +8,8 @@ import { jsonPathsStep, jsonStep, unpackStep } from './json.ts';
 import { labelFilterStep } from './label-filter.ts';
 import type { Line, Step } from './line.ts';
 import { logfmtKeysStep, logfmtStep } from './logfmt.ts';
-import { errorNames, isSearchedLabel } from './usage.ts';
-
-function passesTest({ matches, label }: LineTest, line: Line): boolean {
-  if (!label) return matches(line.text);
-  const passes = (value: string) => value !== '' && matches(value);
-  if (label.name !== undefined) return passes(line.get(label.name));
-  return line.listed.some(({ name, value = '' }) => isSearchedLabel(name) && passes(value));
-}
+import { fieldStep, passesTest, searchStep } from './search.ts';
+import { errorNames } from './usage.ts';
 
 /** Whether a line passes a line filter. */
 const passesLineFilter = ({ operator, tests }: LineFilter, line: Line): boolean =>
@@ -131,6 +125,10 @@ function stepOf(line: Line, stage: Stage): Step {
       return () => passesLineFilter(stage, line);
     case 'label-filter':
       return labelFilterStep(line, stage.filter);
+    case 'search':
+      return searchStep(line, stage.filter);
+    case 'field':
+      return fieldStep(line, stage.name);
     case 'json':
       return stage.extractions.length > 0 ? jsonPathsStep(line, stage.extractions) : jsonStep(line);
     case 'logfmt':

@@ -1,5 +1,7 @@
 // What stages read and change. An engine uses this to move filters forward, and to skip columns and fields.
 import type { LabelFilter, Stage } from '../ast.ts';
+import { hasOnlyFields, keysOfField, termsOf } from '../search/compile.ts';
+import { labelOfField } from '../search/line-fields.ts';
 
 /** Names of labels. Undefined stands for all labels. */
 export type Names = ReadonlySet<string> | undefined;
@@ -30,9 +32,16 @@ export const templatesOf = (stage: Stage) =>
       ? stage.formats.flatMap((format) => ('template' in format ? [format.template] : []))
       : [];
 
+const labelsOfField = (name: string): string[] => keysOfField(name).map(labelOfField);
+
 /** The labels that a stage reads. Undefined if it may read all. */
 export function namesRead(stage: Stage): readonly string[] | undefined {
   if (stage.type === 'label-filter') return namesInFilter(stage.filter);
+  if (stage.type === 'field') return labelsOfField(stage.name);
+  if (stage.type === 'search')
+    return hasOnlyFields(stage.filter)
+      ? termsOf(stage.filter).flatMap(({ field }) => labelsOfField(field!.name))
+      : undefined;
   if (stage.type === 'line-filter') {
     const names = stage.tests.flatMap(({ label }) => (label ? [label.name] : []));
     return names.every((name) => name !== undefined) ? names : undefined;
@@ -44,6 +53,15 @@ export function namesRead(stage: Stage): readonly string[] | undefined {
   return [...renamed, ...templates.flatMap(({ labels }) => [...labels!])];
 }
 
+/** Whether the stage may remove lines. */
+export const isFilter = ({ type }: Stage): boolean => type === 'search' || type.endsWith('-filter');
+
+/** The searches that see lines and labels as they are stored. An engine runs them before the other stages. */
+export function storedSearches(stages: readonly Stage[]): Stage[] {
+  const end = stages.findIndex((stage) => !isFilter(stage));
+  return stages.filter(({ type }, i) => type === 'search' && (end < 0 || i < end));
+}
+
 /** Whether the stage extracts labels from the line. */
 export const isParser = ({ type }: Stage): boolean => ['json', 'logfmt', 'regexp', 'pattern', 'unpack'].includes(type);
 
@@ -52,13 +70,15 @@ export const changesLine = ({ type }: Stage): boolean =>
 
 /** Whether the stage reads the text or the time of the line. */
 export const readsLine = (stage: Stage): boolean =>
-  stage.type === 'line-filter' ||
+  ['line-filter', 'search', 'field'].includes(stage.type) ||
   isParser(stage) ||
   changesLine(stage) ||
   templatesOf(stage).some((template) => template.readsLine);
 
 /** Whether the stage may set, change or remove a label. */
 export function mayChange(stage: Stage, name: string): boolean {
+  if (stage.type === 'search') return false;
+  if (stage.type === 'field') return name === labelOfField(stage.name);
   if (errorNames.includes(name)) return stage.type !== 'line-filter';
   if (stage.type === 'drop') return stage.labels.some((label) => label.name === name);
   if (stage.type === 'label_format')

@@ -1,6 +1,8 @@
 // Plans which fields of a line decide the result of a pipeline.
-import type { LabelFilter, Stage, Unwrap } from '../ast.ts';
+import type { LabelFilter, SearchFilter, Stage, Unwrap } from '../ast.ts';
 import { type Names, namesRead, readsLine } from '../pipeline/usage.ts';
+import { hasOnlyFields, keysOfField, termsOf } from '../search/compile.ts';
+import { labelOfField } from '../search/line-fields.ts';
 import type { Unit } from '../values/units.ts';
 
 /** A label that the query uses only as a number. Lines may differ in it and still have the same result. */
@@ -19,7 +21,7 @@ export interface Field {
   readonly isWithin?: boolean;
 }
 
-export type Parser = Extract<Stage, { type: 'json' | 'logfmt' | 'pattern' | 'regexp' }>;
+export type Parser = Extract<Stage, { type: 'json' | 'logfmt' | 'pattern' | 'regexp' | 'search' | 'field' }>;
 
 /** What is known of a query. `labels` are those of its result, such as the names in `by`. */
 export interface Usage {
@@ -30,7 +32,9 @@ export interface Usage {
 }
 
 const isKnown = (stage: Stage): stage is Parser =>
-  ['json', 'pattern', 'regexp'].includes(stage.type) || (stage.type === 'logfmt' && !stage.strict);
+  ['json', 'pattern', 'regexp', 'field'].includes(stage.type) ||
+  (stage.type === 'search' && hasOnlyFields(stage.filter)) ||
+  (stage.type === 'logfmt' && !stage.strict);
 
 /** The parsers of a pipeline, if nothing else reads the line and all of them have signatures. Otherwise none. */
 export function knownParsers(stages: readonly Stage[]): Parser[] {
@@ -38,7 +42,32 @@ export function knownParsers(stages: readonly Stage[]): Parser[] {
   return readers.every(isKnown) ? readers : [];
 }
 
-export function fieldsOf(parser: Extract<Parser, { type: 'json' | 'logfmt' }>, wanted: ReadonlySet<string>): Field[] {
+const fieldsNamed = (name: string, label: string): Field[] =>
+  keysOfField(name).map((key) => ({ label, path: key.split('.') }));
+
+/** A search sets no labels, so its fields are grouped under names that no label has. */
+const fieldsSearched = (filter: SearchFilter) => [
+  ...Map.groupBy(
+    termsOf(filter).flatMap(({ field }) => field ?? []),
+    ({ name }) => `search ${name}`,
+  ),
+];
+
+/** The fields that a search only compares with numbers of one unit. */
+const measuresOfSearch = (filter: SearchFilter): Measure[] =>
+  fieldsSearched(filter).flatMap(([label, uses]) => {
+    const unit = uses[0]!.threshold?.unit;
+    if (!unit || uses.some(({ threshold }) => threshold?.unit !== unit)) return [];
+    return { label, unit, thresholds: uses.map(({ threshold }) => threshold!.value) };
+  });
+
+export function fieldsOf(
+  parser: Exclude<Parser, { type: 'pattern' | 'regexp' }>,
+  wanted: ReadonlySet<string>,
+): Field[] {
+  if (parser.type === 'field') return fieldsNamed(parser.name, labelOfField(parser.name));
+  if (parser.type === 'search')
+    return fieldsSearched(parser.filter).flatMap(([label, uses]) => fieldsNamed(uses[0]!.name, label));
   if (parser.extractions.length === 0)
     return [...wanted].map((label) => ({ label, path: parser.type === 'json' ? label.split('_') : [label] }));
   return parser.extractions
@@ -55,7 +84,7 @@ const leavesOf = (filter: LabelFilter): LabelFilter[] =>
 
 /** The labels that a stage other than a filter reads or sets by name. */
 function namesIn(stage: Stage): readonly string[] {
-  if (stage.type === 'label-filter') return [];
+  if (stage.type === 'label-filter' || stage.type === 'field') return [];
   if (stage.type === 'drop' || stage.type === 'keep')
     return stage.labels.flatMap(({ name, matcher }) => (matcher ? [name] : []));
   return [...(namesRead(stage) ?? []), ...(stage.type === 'label_format' ? stage.formats.map(({ name }) => name) : [])];
@@ -64,7 +93,10 @@ function namesIn(stage: Stage): readonly string[] {
 export const unitOf = ({ conversion }: Unwrap): Unit =>
   conversion === undefined ? 'number' : conversion === 'bytes' ? 'bytes' : 'duration';
 
+/** For a pipeline with one parser. */
 export function measuresOf({ stages, wanted, labels, unwrap }: Usage): Measure[] {
+  const search = stages.find((stage) => stage.type === 'search');
+  if (search) return measuresOfSearch(search.filter);
   const filters = [
     ...stages.flatMap((stage) => (stage.type === 'label-filter' ? [stage.filter] : [])),
     ...(unwrap?.filters ?? []),

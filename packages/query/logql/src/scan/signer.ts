@@ -24,7 +24,7 @@ interface Setup {
   readonly needles?: Uint8Array;
 }
 
-const parserNumbers = { json: 0, logfmt: 1, pattern: 2 };
+const parserNumbers = { json: 0, logfmt: 1, pattern: 2, search: 3, field: 3 };
 const isAlphanumeric = (byte: number): boolean => /[a-z\d]/i.test(String.fromCharCode(byte));
 
 function setupOfKeys(kernel: Kernel, all: readonly Field[], wished: readonly Measure[]): Setup {

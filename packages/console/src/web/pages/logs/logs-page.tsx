@@ -6,7 +6,7 @@ import { withPeaks } from '../../client/peaks.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, param, view } from '../../client/view.ts';
 import { formatCount, formatOfUnit } from '../../model/format.ts';
-import { logQuery, searchProblem, searchReading } from '../../model/log-search.ts';
+import { logQuery, searchReading } from '../../model/log-search.ts';
 import { panelUnit } from '../../model/panel-units.ts';
 import { unitOfCall, withoutStrings } from '../../model/queries.ts';
 import { sumOf, totalOf } from '../../model/series.ts';
@@ -42,8 +42,6 @@ export function LogsPage() {
     async (signal) => {
       const load = (text: string, step?: number) => logSeries(text, signal, step);
       if (isMetric) return { series: await withPeaks(query, await load(query), load) };
-      const problem = searchProblem(param('text'));
-      if (problem) throw new Error(problem);
       return { pages: await withOlderLines(query, noPages(), isLive ? 1 : linesToLoad(), signal) };
     },
     [query, isLive],

@@ -1,9 +1,9 @@
 import type { RowGroup } from '@signaldb/columns';
-import { compileStages, namesUsed, type Stage } from '@signaldb/logql';
-import { ClassResults } from '../select/class-results.ts';
-import { type RowClasses, RowPipeline } from '../select/row-pipeline.ts';
-import type { Run } from '../select/run.ts';
-import type { Selected } from '../select/select-parts.ts';
+import { compileStages, isFilter, namesUsed, type Stage } from '@signaldb/logql';
+import { ClassResults } from './class-results.ts';
+import { type RowClasses, RowPipeline, type Selected } from './row-pipeline.ts';
+import { type Rows, rowsMarked } from './rows.ts';
+import type { Run } from './run.ts';
 
 const blockBits = 9;
 const [untested, kept, dropped] = [0, 1, 2];
@@ -14,10 +14,11 @@ export class RowFilter {
   readonly chunkMax: number;
   readonly #pipeline: RowPipeline | undefined;
   readonly #passes: () => boolean;
+  readonly #run: Run;
   readonly #known = new ClassResults();
 
   constructor(all: readonly Stage[], run: Run) {
-    const stages = all.slice(0, all.findLastIndex(({ type }) => type === 'line-filter' || type === 'label-filter') + 1);
+    const stages = all.slice(0, all.findLastIndex(isFilter) + 1);
     const wanted = namesUsed(stages, new Set());
     // If nothing asks for errors, a parser can stop at the last field that is used.
     // Only `logfmt` with chosen keys can't, because the last of equal keys counts there.
@@ -25,6 +26,7 @@ export class RowFilter {
     const awaited = wanted && !readsToEnd && ![...wanted].some((name) => name.startsWith('__')) ? wanted : undefined;
     this.#pipeline = stages.length > 0 ? new RowPipeline({ stages, wanted, awaited, labels: [] }, run) : undefined;
     this.#passes = this.#pipeline ? compileStages(this.#pipeline.line, stages) : () => true;
+    this.#run = run;
     this.readsLines = this.#pipeline?.readsLines ?? false;
     this.chunkMax = this.#pipeline?.chunkMax ?? 1 << 16;
   }
@@ -32,6 +34,16 @@ export class RowFilter {
   /** Brings the labels that the filters use into the cache. */
   async readAhead(slice: RowGroup): Promise<void> {
     await this.#pipeline?.readAhead(slice);
+  }
+
+  /** The rows of a part that pass. */
+  async keep(part: Selected): Promise<Rows> {
+    const passes = await this.open(part);
+    const marks = new Uint8Array(part.rows.length);
+    await this.#run.inChunks(marks.length, this.chunkMax, (from, to) => {
+      for (let i = from; i < to; i++) marks[i] = passes(i) ? 1 : 0;
+    });
+    return rowsMarked(part.rows, marks);
   }
 
   /** Returns a test of the part's rows, by their position in `part.rows`. It is valid until the next call. */

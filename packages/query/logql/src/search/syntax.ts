@@ -1,17 +1,31 @@
 // The syntax of the log search: words, "phrases", fields, comparisons, OR, AND, NOT and parentheses.
-import { traceIdIn } from './pasted.ts';
 
-export type Comparison = '<' | '<=' | '>' | '>=';
+/** `:` ignores case and has wildcards, and `==` is exact. */
+type Operator = ':' | '==' | '<' | '<=' | '>' | '>=';
 
+/** Short names for labels. In quotes, such a name means the field itself. */
+export const aliases: ReadonlyMap<string, string> = new Map([
+  ['service', 'service_name'],
+  ['level', 'detected_level'],
+  ['severity', 'detected_level'],
+]);
+
+/** A word, a phrase, or a condition on a field. */
 export interface Term {
   readonly type: 'term';
-  /** The whole term without its quotes. For `field:value` this is searched too, because it may be a URL or a time. */
+  /** The whole term without its quotes. */
   readonly text: string;
   /** In a phrase, `*` stands for itself. */
   readonly isPhrase: boolean;
-  readonly field?: { readonly name: string; readonly operator: ':' | Comparison; readonly value: string };
+  readonly field?: {
+    readonly name: string;
+    readonly isQuoted: boolean;
+    readonly operator: Operator;
+    readonly value: string;
+  };
 }
 
+/** A search as it was typed. */
 export type Search =
   | Term
   | { readonly type: 'not'; readonly of: Search }
@@ -21,9 +35,10 @@ export type Search =
 type Token = 'OR' | 'AND' | 'NOT' | ')' | { readonly type: 'group'; readonly name: string | undefined } | Search;
 
 const depthMax = 20;
+const traceparent = /^00-([0-9a-f]{32})-/;
 const inQuotes = String.raw`"(?:\\.|[^"\\])+"`;
-const fieldName = String.raw`([a-zA-Z_@][\w.@-]*|${inQuotes})`;
-const sticky = (source: string) => new RegExp(source, 'y');
+const fieldName = String.raw`([\p{L}_@][\p{L}\w.@-]*|${inQuotes})`;
+const sticky = (source: string) => new RegExp(source, 'uy');
 const syntax = {
   space: /\s+/y,
   operator: /(?:OR|AND|NOT|\|\||&&)(?=\(|\s+\S)/y,
@@ -32,7 +47,8 @@ const syntax = {
   range: sticky(String.raw`${fieldName}:\[(\S+) TO ([^\s\]]+)\]`),
   // Without a colon, `List<String>` is no comparison.
   comparison: sticky(String.raw`${fieldName}(?::|\s*(?=[<>]=?\s*-?\.?\d)|(?<=\blevel)\s*)([<>]=?)\s*(?=\S)`),
-  equality: sticky(String.raw`${fieldName}(?:\s*(!=|==)\s*|\s+(=)\s+|([:=]))(?=\S)`),
+  // `http://shop`, `std::vector` and `C:\temp` are words.
+  equality: sticky(String.raw`${fieldName}(?:\s*(!=|==)\s*|\s+(=)\s+|(=|:(?!//|[:\\])))(?=\S)`),
   phrase: sticky(String.raw`${inQuotes}(?=\)*(?:\s|$))`),
   word: /\S+/y,
 };
@@ -42,9 +58,9 @@ const countIn = (text: string, character: string) => text.split(character).lengt
 const joined = (type: 'and' | 'or', parts: readonly Search[]): Search =>
   parts.length === 1 ? parts[0]! : { type, parts };
 
-const fieldOf = (name: string, operator: ':' | Comparison, value: string, text: string): Term => ({
+const fieldOf = (name: string, operator: Operator, value: string, text: string): Term => ({
   ...{ type: 'term', text, isPhrase: true },
-  field: { name, operator, value },
+  field: { name: unquoted(name), isQuoted: name[0] === '"', operator, value },
 });
 
 /** Undefined if a parenthesis stays open. */
@@ -72,22 +88,23 @@ function tokensOf(search: string, hasGroups: boolean): Token[] | undefined {
     const range = take(syntax.range);
     if (range) {
       const ends = [['>=', range[2]!] as const, ['<=', range[3]!] as const].filter(([, end]) => end !== '*');
+      if (ends.length === 0) return fieldOf(range[1]!, ':', '*', range[0]);
       return joined(
         'and',
-        ends.map(([operator, end]) => fieldOf(unquoted(range[1]!), operator, end, range[0])),
+        ends.map(([operator, end]) => fieldOf(range[1]!, operator, end, range[0])),
       );
     }
     const comparison = take(syntax.comparison);
     const prefix = comparison ?? take(syntax.equality);
     const { value, isPhrase } = takeValue();
-    if (!prefix)
-      return {
-        type: 'term',
-        isPhrase,
-        text: /^00-[0-9a-f]{32}-/.test(value) ? (traceIdIn(value)?.id ?? value) : value,
-      };
+    if (!prefix) return { type: 'term', isPhrase, text: traceparent.exec(value)?.[1] ?? value };
+    const operator = comparison || prefix[2] === '==' ? (prefix[2] as Operator) : ':';
     const text = prefix[0] + value;
-    const term = fieldOf(unquoted(prefix[1]!), (comparison?.[2] as Comparison | undefined) ?? ':', value, text);
+    // An empty field is the same as none.
+    const term: Search =
+      value === '""' && !isPhrase && !comparison
+        ? { type: 'not', of: fieldOf(prefix[1]!, ':', '*', text) }
+        : fieldOf(prefix[1]!, operator, value, text);
     return prefix[2] === '!=' ? { type: 'not', of: term } : term;
   }
   function takeToken(): Token {
@@ -101,7 +118,7 @@ function tokensOf(search: string, hasGroups: boolean): Token[] | undefined {
     const group = hasGroups && depth < depthMax && take(syntax.group);
     if (!group) return takeTerm();
     depth++;
-    return { type: 'group', name: group[1] && unquoted(group[1]) };
+    return { type: 'group', name: group[1] };
   }
   for (take(syntax.space); at < search.length; take(syntax.space)) tokens.push(takeToken());
   return depth === 0 ? tokens : undefined;
@@ -116,6 +133,10 @@ function groupOf(tokens: Iterator<Token>, name: string | undefined): Search {
     if (token === 'NOT') isNegated = !isNegated;
     if (typeof token === 'string') continue;
     let part: Search = token.type === 'group' ? groupOf(tokens, token.name ?? name) : token;
+    if ('parts' in part && part.parts.length === 0) {
+      [isAlternative, isNegated] = [false, false];
+      continue;
+    }
     if (name && part.type === 'term' && !part.field) part = fieldOf(name, ':', part.text, `${name}:${part.text}`);
     if (!isAlternative) all.push([]);
     all.at(-1)!.push(isNegated ? { type: 'not', of: part } : part);
@@ -130,20 +151,3 @@ function groupOf(tokens: Iterator<Token>, name: string | undefined): Search {
 /** Every text is a search: parentheses that don't match are searched for. */
 export const parseSearch = (search: string): Search =>
   groupOf((tokensOf(search, true) ?? tokensOf(search, false)!).values(), undefined);
-
-/** A search in words, so that users see how it was read. */
-export function readingOf(search: Search, isNested = false): string {
-  if (search.type === 'not') {
-    const text = readingOf(search.of, true);
-    return search.of.type === 'term' && search.of.field ? `not (${text})` : `not ${text}`;
-  }
-  if (search.type !== 'term') {
-    const text = search.parts.map((part) => readingOf(part, true)).join(` ${search.type} `);
-    return isNested ? `(${text})` : text;
-  }
-  const { text, isPhrase, field } = search;
-  const shown = (value: string) => `“${value.replace(/\*+/g, '…')}”`;
-  if (!field) return isPhrase ? `“${text}”` : shown(text);
-  if (field.operator !== ':') return `${field.name} ${field.operator} ${field.value}`;
-  return field.value === '*' ? `${field.name} exists` : `${field.name} is ${shown(field.value)}`;
-}
