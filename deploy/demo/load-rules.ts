@@ -11,7 +11,7 @@ export async function loadRules(http: string): Promise<string> {
       signal: AbortSignal.timeout(TIMEOUT_MS),
     });
     if (!response.ok) throw new Error(await response.text());
-    return `The rule PaymentsFail watches the shop: ${http}/#/alerts`;
+    return `The rule PaymentsFail watches the shop: ${http}/#/alert?name=PaymentsFail`;
   } catch (error) {
     const reason = (error as Error).message.trim();
     return `The demo's rule is not loaded (${reason}). To load it: signaldb rules load --namespace demo deploy/demo/rules.yaml`;

@@ -8,29 +8,31 @@ import { createShop, type Visit } from './shop.ts';
 
 const REPORT_INTERVAL_MS = 10_000;
 const BACKFILL_STEP_MS = 30_000;
-/** The fault began this long before the demo, or with the first visit if that is later. */
-const FAULT_AGE_MS = 6 * 60_000;
 
 const usage = `npm run demo -- [flags]
 
 Sends the traces, logs and metrics of a small shop to SignalDB until it is stopped. deploy/demo/README.md has more settings.
 
   --visits-per-second N   default 5
-  --backfill-minutes N    how much of the past is sent first; default 15`;
+  --backfill-minutes N    how much of the past is sent first; default 15
+  --fault-minutes N       how long ago the fault began, at most the backfill; default 6`;
 
-const { visitsPerSecond, backfillMs } = readArguments(usage, (args) => {
+const { visitsPerSecond, backfillMs, faultAgeMs } = readArguments(usage, (args) => {
   const { values } = parseArgs({
     args,
     options: {
       'visits-per-second': { type: 'string', default: '5' },
       'backfill-minutes': { type: 'string', default: '15' },
+      'fault-minutes': { type: 'string', default: '6' },
     },
   });
   const visits = Number(values['visits-per-second']);
   if (!(visits > 0 && visits <= 1000)) throw new Error('--visits-per-second must be a number above 0 and up to 1000');
   const minutes = Number(values['backfill-minutes']);
   if (!(minutes >= 0 && minutes <= 1440)) throw new Error('--backfill-minutes must be a number from 0 to 1440');
-  return { visitsPerSecond: visits, backfillMs: minutes * 60_000 };
+  const faultMinutes = Number(values['fault-minutes']);
+  if (!(faultMinutes >= 0)) throw new Error('--fault-minutes must be a number of 0 or more');
+  return { visitsPerSecond: visits, backfillMs: minutes * 60_000, faultAgeMs: faultMinutes * 60_000 };
 });
 const endpoint = process.env.OTEL_EXPORTER_OTLP_ENDPOINT || 'http://127.0.0.1:4317';
 const http = process.env.SIGNALDB_HTTP ?? 'http://127.0.0.1:3200';
@@ -46,7 +48,7 @@ diag.setLogger({ error: note, warn: note, info: ignore, debug: ignore, verbose: 
 await untilReachable(endpoint);
 /** The shop's time while the past is sent. */
 let pastMs: number | undefined = Date.now() - backfillMs;
-const shop = createShop(endpoint, () => pastMs ?? Date.now(), Date.now() - Math.min(FAULT_AGE_MS, backfillMs));
+const shop = createShop(endpoint, () => pastMs ?? Date.now(), Date.now() - Math.min(faultAgeMs, backfillMs));
 let visits = 0;
 let failures = 0;
 let last: Visit | undefined;

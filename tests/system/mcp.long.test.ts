@@ -113,6 +113,40 @@ it("finds the demo's fault, with each input taken from an earlier result", async
   expect(lines[0].line).toBe('configuration reloaded: db.pool.size changed from 50 to 5');
 }, 120_000);
 
+it('explains an alert in one call', async () => {
+  while ((await call('alerts')).alerts.length === 0);
+  const alert = await call('alert', { name: 'PaymentsFail' });
+  expect(alert).toMatchObject({ notes: [], values: [{ operator: '>', threshold: 0.1, min: 0 }] });
+  expect(alert.link).toMatch(/#\/alert\?.*since=\d+&l.resource_service_name=payment/);
+  expect(alert.changed[0].service).toBe('payment');
+  expect(alert.events).toContainEqual(
+    expect.objectContaining({ text: expect.stringContaining('configuration reloaded') }),
+  );
+  expect(alert.lines[0].message).toContain('connection pool exhausted');
+  expect(alert.traces[0]).toMatchObject({ service: 'payment', message: 'no database connection after 800 ms' });
+  await expect(call('alert', { name: 'Unknown' })).rejects.toThrow('there is no alert "Unknown"');
+  await expect(call('alert', { name: 'PaymentsFail', since: 'soon' })).rejects.toThrow('"since" must be');
+});
+
+it('lists the firings of an alert whose rule is gone', async () => {
+  const nowMs = Math.floor(Date.now() / 1000) * 1000;
+  const startOf = (hoursAgo: number) => nowMs - hoursAgo * 3_600_000;
+  for (const [hoursAgo, alertstate] of [
+    [9, 'firing'],
+    [6, 'pending'],
+    [3, 'firing'],
+  ] as const) {
+    const timestamps = [0, 60_000, 120_000].map((ms) => startOf(hoursAgo) + ms);
+    const series = (labels: object, value: number) =>
+      JSON.stringify({ metric: { ...labels, alertname: 'Old' }, timestamps, values: timestamps.map(() => value) });
+    await post('/api/v1/import', series({ __name__: 'ALERTS', alertstate }, 1));
+    await post('/api/v1/import', series({ __name__: 'ALERTS_FOR_STATE' }, startOf(hoursAgo) / 1000));
+  }
+  const { state, since, otherFirings } = await call('alert', { name: 'Old' });
+  expect([state, Date.parse(since)]).toEqual(['resolved', startOf(3)]);
+  expect(otherFirings.map((firing: { since: string }) => Date.parse(firing.since))).toEqual([startOf(9)]);
+});
+
 it('lists the alerts of a service', async () => {
   let alerts = [];
   while (alerts.length === 0) ({ alerts } = await call('alerts', { service: 'payment' }));

@@ -109,7 +109,9 @@ it(
       { status: 'firing', labels, annotations },
       { status: 'resolved', labels, startsAt: fired!.startsAt },
     ]);
-    expect(fired!.generatorURL).toContain(`:${cluster.ports.routerHttp}/#/metrics?q=shop%3Aqueue+%3E+10&from=`);
+    expect(fired!.generatorURL).toContain(
+      `:${cluster.ports.routerHttp}/#/alert?name=${fired!.labels.alertname}&since=`,
+    );
     await hasSeries('shop:queue or ALERTS{alertname="Long"} or ALERTS_FOR_STATE{alertname="Long"}', 0);
     await until(
       async () => receiver.alertsAt('/api/v2/alerts', 'Long').at(-1),

@@ -25,6 +25,9 @@ export async function demoAlerts(tab: Tab): Promise<void> {
   await tab.sees(/% of the charges in payment fail/);
   await tab.check('alerts');
   await tab.click('link', 'PaymentsFail');
+  await tab.sees('configuration reloaded');
+  await tab.click('link', 'Rule');
+  await tab.sees('threshold > 0.1');
   await tab.page.getByRole('group', { name: 'Alerts over time' }).waitFor();
   await tab.check('rule');
   await tab.click('link', 'Example trace');
@@ -39,7 +42,7 @@ export async function demoAlerts(tab: Tab): Promise<void> {
   await preview(tab, '0.1', 'p="0.95"');
   await tab.visit('logs', { text: 'exhausted' });
   await alertOn(tab, 'Volume');
-  await preview(tab, '0', '{}');
+  await preview(tab, '0', 'no labels');
   await tab.visit('sql');
   await tab.click('button', 'Spans over time');
   await alertOn(tab, 'Results');
@@ -105,6 +108,9 @@ export async function ownRule(tab: Tab): Promise<void> {
   await tab.sees('A rule of this name exists');
   await tab.click('link', 'Alerts');
   await tab.click('link', /^<img/);
+  await tab.sees('threshold > 9.5');
+  await check('hostile-alert');
+  await tab.click('link', 'Rule');
   await page.locator('.periods .bad').waitFor();
   await check('hostile-rule');
   await tab.click('button', 'Delete');
@@ -130,7 +136,7 @@ export async function failingRule(tab: Tab): Promise<void> {
 /** Without permission to write, a preview works, and nothing can be saved. */
 export async function readOnlyRule(tab: Tab): Promise<void> {
   await tab.visit('alerts/new', { tenant: 'b', q: 'vector(2)' });
-  await preview(tab, '1', '{}');
+  await preview(tab, '1', 'no labels');
   await tab.sees('Saving needs permission to write');
   assert.equal(await tab.page.getByRole('button', { name: 'Save', exact: true }).count(), 0);
 }

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cluster, type StartClusterOptions, startCluster } from '../../system/cluster.ts';
 import { sendDemo } from '../../system/demo.ts';
+import { startReceiver } from '../../system/rule-client.ts';
 import { demoAlerts, failingRule, ownRule, quickTyping } from '../console/alert-walks.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { buildDashboard } from '../console/building-walks.ts';
@@ -11,6 +12,7 @@ import { causes, whatChanged } from '../console/cause-walks.ts';
 import { dashboards } from '../console/dashboard-walks.ts';
 import { applyPipeline, sender, sendHostileData, sendOddData, storeOddRules } from '../console/data.ts';
 import { addToDashboard, editDashboard } from '../console/editing-walks.ts';
+import { incident, teamAlert, teamAlertAccounts } from '../console/incident-walks.ts';
 import { sendLongData } from '../console/long-data.ts';
 import { longLogs, longRange, longTraces } from '../console/long-walks.ts';
 import { outages } from '../console/outage-walks.ts';
@@ -29,8 +31,8 @@ import type { SuiteContext } from '../suite.ts';
 export const name = 'console';
 
 const auth = {
-  users: [{ name: 'ada', password: 'pässword', tenants: ['a', 'b'] }],
-  tokens: [{ name: 'collector', token: 'collector-token', tenants: ['b'], write: true }],
+  users: [{ name: 'ada', password: 'pässword', tenants: ['a', 'b'] }, teamAlertAccounts.user],
+  tokens: [{ name: 'collector', token: 'collector-token', tenants: ['b'], write: true }, teamAlertAccounts.token],
 };
 
 const originOf = (port: number) => `http://127.0.0.1:${port}`;
@@ -119,12 +121,27 @@ export async function run({ log }: SuiteContext): Promise<void> {
       await tab.page.close();
     },
   );
+  if (isChosen(incident)) {
+    const receiver = await startReceiver();
+    await withCluster(
+      { processes: 'one', flags: { signaldb: ['--rules-webhooks', receiver.url] } },
+      async ({ ports }) => {
+        const tab = await Tab.open(browser, originOf(ports.routerHttp));
+        await incident(tab, ports, receiver).catch((error) => failures.push(error));
+        await tab.page.close();
+      },
+    ).finally(receiver.close);
+  }
   if (isChosen(signIn))
     await withCluster({ auth, runners: 1 }, async ({ ports }) => {
       const tab = await Tab.open(browser, originOf(ports.routerHttp));
       await signIn(tab, sender(originOf(ports.otlpHttp), { authorization: 'Bearer collector-token' })).catch((error) =>
         failures.push(error),
       );
+      await tab.page.close();
+      const teamTab = await Tab.open(browser, originOf(ports.routerHttp));
+      await teamAlert(teamTab, ports).catch((error) => failures.push(error));
+      await teamTab.page.close();
     });
   // The space suffices for the manifests and a few files.
   const signaldb = [

@@ -4,6 +4,7 @@ import './styles/theme.css';
 import './styles/parts.css';
 import './styles/pages.css';
 import './styles/causes.css';
+import './styles/alert.css';
 import './styles/dashboard-list.css';
 import './styles/phone.css';
 import { App } from './shell/app.tsx';

@@ -54,7 +54,8 @@ async function requestsOf(source: Source, stepSeconds: number, service?: string)
   return { found, rows, note: notes.join('; ') || undefined };
 }
 
-const changeOf = (change: RankedChange) => {
+/** A change as the tools return it. */
+export const changeOf = (change: RankedChange) => {
   const { title, format } = changeKinds[change.kind];
   return {
     ...{ what: cut(title(change), 300), before: format(change.before), after: format(change.after) },
@@ -215,7 +216,7 @@ const differences = defineTool(
 
 const alerts = defineTool(
   'alerts',
-  'The alerts that are firing or pending now, and the rules that fail. For past alerts, query the metric ALERTS with "promql".',
+  'The alerts that are firing or pending now, and the rules that fail. "alert" explains one of them. For past alerts, query the metric ALERTS with "promql".',
   { service: serviceInput.optional() },
   async (call, { service }) => {
     const { alerts, failingRules } = await loadAlerts(call, service);

@@ -1,6 +1,7 @@
 import { createMcpHandler, McpServer } from '@modelcontextprotocol/server';
 import type { FastifyReply } from 'fastify';
 import { clientGone } from '../http/request.ts';
+import { alertTool } from './alert-tool.ts';
 import { causeTools } from './cause-tools.ts';
 import { queryTools } from './query-tools.ts';
 import { boundedJson, withShortErrors } from './results.ts';
@@ -8,10 +9,10 @@ import type { Tool } from './tool.ts';
 import { ToolCall } from './tool-call.ts';
 import { traceTool } from './trace-tool.ts';
 
-const tools: readonly Tool[] = [...causeTools, traceTool, ...queryTools];
+const tools: readonly Tool[] = [...causeTools, alertTool, traceTool, ...queryTools];
 
 const instructions = `SignalDB stores traces, logs and metrics. All tools are read-only.
-To find the cause of a fault: call "services" and "alerts", then "service" for the first one in "changed", or else follow the \
+If an alert has fired, call "alert" first. Otherwise, to find the cause of a fault: call "services" and "alerts", then "service" for the first one in "changed", or else follow the \
 failing or slow dependencies to the last one that has the symptom. "exceptions" and "differences" say what fails, and "trace" shows one \
 request with its log lines. Then search that service's logs with "logql" for what changed before the symptom began.
 Results have "link", the same view in the console: give it to the user. "omitted" counts the items that a list lacks.

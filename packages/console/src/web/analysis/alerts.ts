@@ -1,7 +1,11 @@
+// Active alerts and their rules.
+import type { RuleLanguage } from '../model/rule-expression.ts';
 import type { Labels } from '../model/series.ts';
+import { subjectLabels } from '../model/subjects.ts';
 import type { Source } from './source.ts';
 
-interface AlertJson {
+/** A pending or firing alert, as Prometheus' API has it. */
+export interface AlertJson {
   readonly labels: Labels;
   readonly annotations: Labels;
   readonly state: 'pending' | 'firing';
@@ -9,20 +13,43 @@ interface AlertJson {
   readonly value: string;
 }
 
+interface RuleJson {
+  readonly name: string;
+  readonly query: string;
+  readonly language: RuleLanguage;
+  /** The seconds that a TraceQL rule measures. */
+  readonly range?: number;
+  readonly labels: Labels;
+  readonly annotations?: Labels;
+  readonly lastError?: string;
+  readonly alerts?: readonly AlertJson[];
+}
+
 interface GroupJson {
   readonly name: string;
   readonly file: string;
   readonly source: string;
-  readonly rules: readonly { name: string; query: string; lastError?: string; alerts?: readonly AlertJson[] }[];
+  readonly rules: readonly RuleJson[];
 }
 
 /** Whether a label names the service. `job` has the service's namespace in front, if it has one. */
 export const isOfService = ({ alertname: _, severity: __, ...labels }: Labels, service: string): boolean =>
   Object.values(labels).includes(service) || (labels.job ?? '').endsWith(`/${service}`);
 
-/** The alerts that are active now, firing ones first, and the rules that fail. `page` are the parameters of a rule's page. */
-export async function loadAlerts(source: Source, service?: string) {
-  const { data } = await source.get<{ data: { groups: GroupJson[] } }>('prometheus/api/v1/rules', {});
+/** The parameters of an alert's page, as the links of notifications have them. */
+export const alertParams = ({ alertname, ...labels }: Labels, sinceMs: number | undefined) => ({
+  name: alertname,
+  since: sinceMs,
+  ...Object.fromEntries(Object.entries(labels).map(([name, value]) => [`l.${name}`, value])),
+  // The page chooses its own range.
+  from: '',
+  to: '',
+});
+
+/** All rules, or those of a name. `page` are the parameters of a rule's page. */
+export async function loadRules(source: Source, name?: string) {
+  type Response = { data: { groups: GroupJson[] }; warnings?: string[] };
+  const { data, warnings = [] } = await source.get<Response>('prometheus/api/v1/rules', { 'rule_name[]': name });
   const rules = data.groups.flatMap((group) =>
     group.rules.map((rule, i) => {
       const twin = group.rules.slice(0, i).filter(({ name }) => name === rule.name).length || '';
@@ -32,9 +59,31 @@ export async function loadAlerts(source: Source, service?: string) {
       };
     }),
   );
+  return { rules, warnings };
+}
+
+/** The alerts of rules that are active now, firing ones first, and the rules that fail. */
+export async function loadAlerts(source: Source, service?: string) {
+  const { rules } = await loadRules(source);
   const alerts = rules
-    .flatMap(({ alerts = [], name, query, page }) => alerts.map((alert) => ({ ...alert, name, query, page })))
-    .filter(({ labels }) => service === undefined || isOfService(labels, service))
+    .flatMap(({ alerts = [], name, query }) => alerts.map((alert) => ({ ...alert, name, query })))
+    .filter(
+      ({ labels, query }) =>
+        service === undefined || [labels, subjectLabels(labels, query)].some((all) => isOfService(all, service)),
+    )
     .sort((a, b) => a.state.localeCompare(b.state) || b.activeAt.localeCompare(a.activeAt));
   return { alerts, failingRules: rules.filter(({ lastError }) => lastError) };
 }
+
+/** Includes SignalDB's own alerts, which belong to no rule. */
+export const loadActiveAlerts = async (source: Pick<Source, 'get'>): Promise<AlertJson[]> =>
+  (await source.get<{ data: { alerts: AlertJson[] } }>('prometheus/api/v1/alerts', {})).data.alerts;
+
+const urgencies = new Map(Object.entries({ critical: 2, page: 2, error: 1, info: -1 }));
+const urgencyOf = ({ labels }: AlertJson) => urgencies.get(labels.severity ?? '') ?? 0;
+
+/** The firing alerts, by severity and then the newest first. Those that always fire, as a heartbeat does, are left out. */
+export const loadFiringAlerts = async (source: Pick<Source, 'get'>): Promise<AlertJson[]> =>
+  (await loadActiveAlerts(source))
+    .filter(({ state, labels }) => state === 'firing' && labels.alertname !== 'Watchdog' && labels.severity !== 'none')
+    .sort((a, b) => urgencyOf(b) - urgencyOf(a) || b.activeAt.localeCompare(a.activeAt));

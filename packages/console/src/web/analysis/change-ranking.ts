@@ -3,6 +3,7 @@
 import { type ChangeKind, changeKinds } from './change-kinds.ts';
 import { loadCallChanges, loadServiceChanges, sampledPeriods } from './changes.ts';
 import { type Confinement, loadConfinements } from './confinement.ts';
+import { loadEarlierChanges } from './earlier-changes.ts';
 import type { Change } from './measures.ts';
 import { loadQueueChanges } from './queue-waits.ts';
 import type { Source } from './source.ts';
@@ -173,15 +174,19 @@ export function rankChanges(found: readonly Change[], calls: readonly Edge[] = [
 /** The services that have changed in the source's range. `message` says why some may be missing. */
 export async function loadChangedServices(source: Source) {
   const found = await loadServiceChanges(source);
-  const { hasHistory, silentSinceMs } = found;
-  if (!hasHistory) return { services: [], hasHistory, silentSinceMs, message: found.message };
-  const around = rankChanges(found.changes)[0]?.changes[0] ?? found.changes.find(({ kind }) => kind !== 'recovery');
+  const { hasHistory, silentSinceMs, failing } = found;
+  if (!hasHistory) return { services: [], hasHistory, silentSinceMs, failing, message: found.message };
+  const earlier = await loadEarlierChanges(source, found);
+  const ofServices = [found, ...earlier].flatMap(({ changes }) => changes);
+  const comparisonOf = (change: Change | undefined) =>
+    earlier.find(({ changes }) => changes.some(({ points }) => points === change?.points)) ?? found;
+  const around = rankChanges(ofServices)[0]?.changes[0] ?? ofServices.find(({ kind }) => kind !== 'recovery');
   const [ofCalls, ofQueues] = await Promise.all([
-    loadCallChanges(source, found, around),
+    loadCallChanges(source, comparisonOf(around), around),
     loadQueueChanges(source, found.period, found.consumed),
   ]);
-  const services = rankChanges([...found.changes, ...ofCalls.changes, ...ofQueues.changes], ofCalls.calls);
-  let message = found.message ?? ofCalls.message ?? ofQueues.message;
+  const services = rankChanges([...ofServices, ...ofCalls.changes, ...ofQueues.changes], ofCalls.calls);
+  let message = [found, ...earlier, ofCalls, ofQueues].find((part) => part.message)?.message;
   const causes = services
     .slice(0, examinedMax.services)
     .flatMap(({ changes }) => changes.slice(0, examinedMax.ofEach))
@@ -189,13 +194,17 @@ export async function loadChangedServices(source: Source) {
   const examine = async (change: RankedChange) => {
     const toMs = change.toMs ?? Math.min(source.toMs, found.period.end * 1000);
     try {
-      change.confinedTo = await loadConfinements(source, change, sampledPeriods(found, { ...change, toMs }));
+      change.confinedTo = await loadConfinements(
+        source,
+        change,
+        sampledPeriods(comparisonOf(change), { ...change, toMs }),
+      );
     } catch (error) {
       message ??= `versions, pods and nodes are left out: ${(error as Error).message}`;
     }
   };
   await Promise.all(causes.map(examine));
-  return { services, hasHistory, silentSinceMs, message };
+  return { services, hasHistory, silentSinceMs, failing, message };
 }
 
 /** Such as "version 1.5.0, pod cart-2". Empty if the change isn't confined. */

@@ -44,9 +44,19 @@ export function periodWithData(whole: Period, counts: readonly Points[], toMs: n
   return { period, silentSinceMs: silentSteps >= 2 && expected >= 20 ? period.end * 1000 : undefined };
 }
 
-/** The changes that summaries can show: those of each service's requests and log lines. */
-export async function loadServiceChanges(source: Source) {
-  const fromMs = Math.max(0, 2 * source.fromMs - source.toMs);
+/** The services in which a twentieth or more of the requests after a time have failed, the worst first. */
+function failingServices(requests: Map<string, Points>, failures: Map<string, Points>, fromMs: number) {
+  const countOf = (points: Points = new Map()) =>
+    [...points].reduce((sum, [time, count]) => (time * 1000 > fromMs ? sum + count : sum), 0);
+  return [...failures]
+    .filter(([, failed]) => countOf(failed) >= 10)
+    .map(([key, failed]) => ({ service: valuesOf(key)[0], share: countOf(failed) / countOf(requests.get(key)) }))
+    .filter(({ share }) => share >= 0.05)
+    .sort((a, b) => b.share - a.share);
+}
+
+/** The changes that summaries can show: those of each service's requests and log lines. The comparison begins at `fromMs`. */
+export async function loadServiceChanges(source: Source, fromMs = Math.max(0, 2 * source.fromMs - source.toMs)) {
   const step = fittedStep({ fromMs, toMs: source.toMs }, stepsMax);
   const [start, end] = [Math.floor(fromMs / 1000 / step) * step, Math.ceil(source.toMs / 1000 / step) * step];
   const measures = new Measures(source, [{ start, end, step }]);
@@ -94,10 +104,12 @@ export async function loadServiceChanges(source: Source) {
     measures.compare({ kind: 'errorLines', service: valuesOf(key)[0] }, counts, lengths);
   const { changes, message } = measures;
   const hasHistory = lengths.size > earlierStepsMin + 1;
-  return { changes, message, hasHistory, allRequests, consumed, period, silentSinceMs };
+  const failing = failingServices(requests, failures, source.fromMs);
+  return { changes, message, hasHistory, failing, allRequests, consumed, period, silentSinceMs };
 }
 
-type ServiceChanges = Awaited<ReturnType<typeof loadServiceChanges>>;
+/** One comparison. */
+export type ServiceChanges = Awaited<ReturnType<typeof loadServiceChanges>>;
 
 /** All of the time if it has few requests. Otherwise, a sample before the change and one within it. */
 export function sampledPeriods(

@@ -10,7 +10,11 @@ export { deepestError, type OtlpTrace, type SpanRow, spanTree } from '../model/s
 export { readSqlAnswer } from '../model/sql-answer.ts';
 export { withRange } from '../model/sql-text.ts';
 export { fittedStep, parseRange, secondsOf } from '../model/time-range.ts';
-export { loadAlerts } from './alerts.ts';
+export { aroundStart, loadAlertEvents } from './alert/events.ts';
+export { loadAlertLines, loadAlertTraces } from './alert/examples.ts';
+export { findAlert, loadFirings, ownFiring, periodOfAlert } from './alert/find-alert.ts';
+export { type AlertValues, faultPeriod, loadAlertValues } from './alert/values.ts';
+export { alertParams, loadAlerts } from './alerts.ts';
 export { loadNeighbours, type Neighbour } from './calls.ts';
 export { changeKinds } from './change-kinds.ts';
 export { confinementText, loadChangedServices, type RankedChange } from './change-ranking.ts';

@@ -91,7 +91,7 @@ export const messagesOf = (streams: Streams) =>
         const line = withoutColors(stored);
         const members = jsonFields(line);
         const message = members[messageKey(members) ?? '']?.trimEnd() ?? line;
-        return { timeMs: msOfNs(time), line, message, labels, ...idsOf(labels, line) };
+        return { timeMs: msOfNs(time), timeNs: time, line, message, labels, ...idsOf(labels, line) };
       }),
     )
     .sort((a, b) => b.timeMs - a.timeMs);

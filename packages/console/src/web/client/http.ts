@@ -64,6 +64,9 @@ export function defaultOwner(preferred?: string): string {
   return mayEditAll() ? '' : (editedTeams().sort()[0] ?? '');
 }
 
+/** Whether selectors limit the rows that the user reads in the current tenant. */
+export const isRestricted = (): boolean => rolesHere().length > 0 && rolesHere().every(({ selectors }) => selectors);
+
 interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
   /** Default: POST with a body, and GET without. */

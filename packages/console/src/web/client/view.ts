@@ -22,8 +22,8 @@ const stepsOf = (columns: number): number =>
 /** The step, in seconds, for one of this many charts side by side. */
 export const stepOf = (columns: number): number => fittedStep(view.range, stepsOf(columns));
 
-/** What a dashboard shows if its URL has no range or no refresh. */
-let defaults: { path: string; from: string; to: string; refresh: string; timeSettings: TimeSettings } | undefined;
+/** What a dashboard or an alert shows if its URL has no range or no refresh. */
+let defaults: { path: string; from: string; to: string; refresh: string; timeSettings?: TimeSettings } | undefined;
 
 const zoneKey = 'signaldb.zone';
 

@@ -83,3 +83,13 @@ it.each([
 ])('formats the unit %s', (unit, isPerSecond, value, expected) =>
   expect(format.formatOfUnit(unit, isPerSecond)(value)).toBe(expected),
 );
+
+it.each([
+  [-5, '1 s'],
+  [193, '3 min'],
+  [3600, '1 h'],
+  [7500, '2 h 5 min'],
+  [97_300, '1 d 3 h'],
+])('writes %d elapsed seconds in whole units', (seconds, text) =>
+  expect(exported.formatElapsed(seconds * 1000)).toBe(text),
+);

@@ -80,10 +80,26 @@ export function formatTime(ms: number): string {
 
 export const formatSecond = (ms: number): string => formatTime(ms).slice(0, 19);
 
+/** The time of day, with the date unless it is today. */
+export function formatMoment(ms: number): string {
+  const text = formatSecond(ms);
+  return text.startsWith(formatSecond(Date.now()).slice(0, 11)) ? text.slice(11) : text;
+}
+
+/** A length of time in whole units, such as `3 min` or `2 h 5 min`. */
+export function formatElapsed(ms: number): string {
+  const seconds = Math.max(1, Math.round(ms / 1000));
+  if (seconds < 60) return `${seconds} s`;
+  const minutes = Math.floor(seconds / 60);
+  const hours = Math.floor(minutes / 60);
+  const parts = hours < 24 ? [`${hours} h`, `${minutes % 60} min`] : [`${Math.floor(hours / 24)} d`, `${hours % 24} h`];
+  return parts.filter((part) => !part.startsWith('0')).join(' ');
+}
+
 /** Prometheus' API has the year 1 for a rule that was never evaluated. */
 export function ageText(time: string): string {
   const ms = Date.parse(time);
-  return ms > 0 ? `${formatMs(Math.max(1, Math.round((Date.now() - ms) / 1000)) * 1000)} ago` : 'never';
+  return ms > 0 ? `${formatElapsed(Date.now() - ms)} ago` : 'never';
 }
 
 export const msOfNs = (ns: string | bigint): number => Number(BigInt(ns) / 1000n) / 1000;

@@ -1,6 +1,7 @@
 // The ranges that the picker offers: those with a name, and the neighbours of the present one.
-import { formatCount } from './format.ts';
-import type { ViewRangeMs } from './time-range.ts';
+import { formatCount, formatSecond } from './format.ts';
+import { timeParameter } from './pasted.ts';
+import { parseRange, type ViewRangeMs, withDateMath } from './time-range.ts';
 
 /** A range as a URL has it. */
 export interface WrittenRange {
@@ -41,10 +42,30 @@ export function rangeName({ from, to }: WrittenRange): string | undefined {
 /** The ranges that are offered unless a dashboard has its own. */
 export const presetRanges = (): NamedRange[] =>
   [
-    ...['5m', '15m', '1h', '6h', '24h', '7d', '30d'].map((length) => ({ from: `now-${length}`, to: 'now' })),
+    ...['5m', '15m', '30m', '1h', '3h', '6h', '24h', '7d', '30d'].map((length) => ({
+      from: `now-${length}`,
+      to: 'now',
+    })),
     { from: 'now/d', to: 'now' },
     ...['d', 'w', 'M'].flatMap((unit) => [`now/${unit}`, `now-1${unit}/${unit}`]).map((from) => ({ from, to: from })),
   ].map((range) => ({ ...range, name: rangeName(range)! }));
+
+/** `30m` is that long ago, and `03:40` is the last such time up to `latestMs`. Empty if the text is no time. */
+function typedTime(typed: string, latestMs: number): string {
+  const text = typed.trim().replace(/^now/i, 'now');
+  const [, length] = /^-?((?:\d+[smhdwMy])+)(?:ago)?$/.exec(text.replaceAll(' ', '').replace('min', 'm')) ?? [];
+  if (length) return `now${length.replace(/\d+/g, '-$&')}`;
+  if (!/^\d\d?:\d\d(:\d\d)?$/.test(text)) return timeParameter(text, '');
+  const onThatDay = timeParameter(formatSecond(latestMs).slice(0, 11) + text.replace(/^\d:/, '0$&'), '');
+  return Number(onThatDay) > latestMs ? String(withDateMath(Number(onThatDay), '-1d', false)) : onThatDay;
+}
+
+/** The fields of the picker as a URL has them. Times of day refer to the last day of the shown range. */
+export function typedRange(typed: WrittenRange, shownToMs: number, nowMs: number): WrittenRange {
+  const dayEndMs = withDateMath(shownToMs, '/d', true);
+  const to = typedTime(typed.to, dayEndMs);
+  return { from: typedTime(typed.from, parseRange('0', to, nowMs)?.toMs ?? dayEndMs), to };
+}
 
 /** A range of this length, which ends as near to `toMs` as it can without moving further into the future. */
 function endingAt(toMs: number, lengthMs: number, { range, nowMs }: ShownRange): WrittenRange {

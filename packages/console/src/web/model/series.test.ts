@@ -1,5 +1,14 @@
 import { expect, it } from '@jest/globals';
-import { colorOf, quantileOfBuckets, reduced, seriesName, sumOf, totalOf, withGaps } from './series.ts';
+import {
+  colorOf,
+  keepColorsApart,
+  quantileOfBuckets,
+  reduced,
+  seriesName,
+  sumOf,
+  totalOf,
+  withGaps,
+} from './series.ts';
 
 const seriesOf = (points: Record<number, number>) => ({
   points: new Map(Object.entries(points).map(([time, value]) => [Number(time), value])),
@@ -38,10 +47,15 @@ it.each([
   [{ __name__: 'up', job: 'a', pod: '' }, 'up{job="a", pod=""}'],
 ])('names the series %j', (labels, expected) => expect(seriesName(labels)).toBe(expected));
 
-it('derives a colour from the name alone', () => {
-  const names = ['web', 'checkout', 'payment', 'cart'];
+it('gives names that are shown together different colours, none of them green', () => {
+  const names = Array.from({ length: 12 }, (_, i) => `service-${i}`);
+  keepColorsApart(names);
   const colors = names.map(colorOf);
-  expect(colors).toEqual(['#509da9', '#c0669d', '#8fc042', '#6ba72d']);
+  expect(new Set(colors).size).toBe(12);
+  const isGreen = (color: string) => color.slice(3, 5) > color.slice(1, 3) && color.slice(3, 5) > color.slice(5);
+  expect(colors.filter(isGreen)).toEqual([]);
+  keepColorsApart(names.slice(5));
+  expect(names.map(colorOf)).toEqual(colors);
 });
 
 it('keeps peaks and dips in longer steps', () => {

@@ -75,27 +75,24 @@ const palette = [
 export const errorColor = '#e5484d';
 export const colorAt = (index: number): string => palette[index % palette.length]!;
 
-/** In the colour space YUV: the hues around that of red, in degrees, and lumas that are readable on both themes. */
-const [firstHue, hues, chroma, lumas] = [125, 320, 0.2, [0.42, 0.53, 0.64]];
+/** Green and red would look like health. The spare colours are less distinct. */
+const nameColors = ['#5560ee', '#e08c0b', '#22b0e8', '#e868b8', '#96683a', '#a445dc', '#7c8aa5', '#d1b919'];
+const spareColors = ['#1d6fa5', '#b9a2f5', '#9c4a80', '#d9ab86'];
+const assignedColors = new Map<string, string>();
 
-/** The colour depends only on the name, so it is the same on all pages, in all visits and for all users. */
+/** A name has the same colour on all pages. It follows from the name alone, unless `keepColorsApart` has changed it. */
 export function colorOf(name: string): string {
   // FNV-1a, whose lowest bits are poorly mixed.
   let hash = 0x811c9dc5;
   for (let i = 0; i < name.length; i++) hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193);
-  hash >>>= 5;
-  const angle = ((firstHue + (hash % hues)) * Math.PI) / 180;
-  const [y, u, v] = [
-    lumas[Math.floor(hash / hues) % lumas.length]!,
-    chroma * Math.cos(angle),
-    chroma * Math.sin(angle),
-  ];
-  const channels = [y + 1.14 * v, y - 0.395 * u - 0.581 * v, y + 2.032 * u];
-  return `#${channels
-    .map((share) =>
-      Math.round(255 * Math.min(1, share))
-        .toString(16)
-        .padStart(2, '0'),
-    )
-    .join('')}`;
+  return assignedColors.get(name) ?? nameColors[(hash >>> 5) % nameColors.length]!;
+}
+
+/** Gives different colours to the first twelve of some names that are shown together. */
+export function keepColorsApart(names: readonly string[]): void {
+  const free = new Set([...nameColors, ...spareColors]);
+  const clashing: string[] = [];
+  for (const name of [...new Set(names)].slice(0, free.size).sort())
+    if (!free.delete(colorOf(name))) clashing.push(name);
+  for (const [i, name] of clashing.entries()) assignedColors.set(name, [...free][i]!);
 }

@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from '@jest/globals';
 import { clock, zoneNamed } from './clock.ts';
 import { timeParameter } from './pasted.ts';
-import { presetRanges, stepped, zoomedOut } from './range-choices.ts';
+import { presetRanges, stepped, typedRange, zoomedOut } from './range-choices.ts';
 import { fittedStep, parseRange, secondsOf } from './time-range.ts';
 
 const [hourMs, dayMs] = [3_600_000, 86_400_000];
@@ -95,4 +95,17 @@ it('names the presets', () =>
     presetRanges()
       .map(({ name }) => name)
       .join(),
-  ).toMatch(/Last hour,Last 6 hours,.*Today so far,Today,Yesterday,This week,Previous week/));
+  ).toMatch(/Last hour,Last 3 hours,Last 6 hours,.*Today so far,Today,Yesterday,This week,Previous week/));
+
+const localTime = (day: number, hour: number, minute = 0) => String(+new Date(2026, 0, day, hour, minute));
+
+it.each([
+  ['now-3h', 'now', 'now-3h', 'now'],
+  ['1h 30m', '5 min ago', 'now-1h-30m', 'now-5m'],
+  ['3:40', 'Now', localTime(15, 3, 40), 'now'],
+  ['23:00', '01:00', localTime(14, 23), localTime(15, 1)],
+  ['25:00', 'soon', '', ''],
+])('reads the typed range from %s to %s', (from, to, ...expected) => {
+  const noonMs = Number(localTime(15, 12));
+  expect(Object.values(typedRange({ from, to }, noonMs, noonMs))).toEqual(expected);
+});

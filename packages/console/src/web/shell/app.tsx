@@ -9,6 +9,7 @@ import { Icon, type IconName } from '../ui/icon.tsx';
 import { type Lazy, lazy, loadStyles } from '../ui/lazy.tsx';
 import { Empty, Failure, Loaded, Notice } from '../ui/states.tsx';
 import { useEscape } from '../ui/use-escape.ts';
+import { AlertCount, alertCountId } from './alert-count.tsx';
 import { RangePicker } from './range-picker.tsx';
 import { CopyToken, SignIn } from './sign-in.tsx';
 import { useRestoredScroll } from './use-scroll.ts';
@@ -40,6 +41,38 @@ const pages: readonly Page[] = [
     Content: lazy(async () => (await import('../pages/service/service-page.tsx')).ServicePage),
     hasRange: true,
     under: '',
+  },
+  {
+    path: 'alerts',
+    title: 'Alerts',
+    icon: 'bell',
+    Content: lazy(async () => (await import('../pages/alerts/alerts-page.tsx')).AlertsPage),
+    hasRange: true,
+  },
+  {
+    path: 'alert',
+    title: 'Alert',
+    icon: 'bell',
+    Content: lazy(async () => (await import('../pages/alert/alert-page.tsx')).AlertPage),
+    hasRange: true,
+    under: 'alerts',
+  },
+  {
+    path: 'dashboards',
+    title: 'Dashboards',
+    icon: 'dashboards',
+    Content: lazy(async () => (await import('../pages/dashboards/dashboards-page.tsx')).DashboardsPage),
+  },
+  {
+    path: 'd',
+    title: 'Dashboard',
+    icon: 'dashboards',
+    Content: lazy(async () => {
+      const [page] = await Promise.all([import('../pages/dashboards/stored-dashboard.tsx'), loadStyles('dashboard')]);
+      return page.StoredDashboardPage;
+    }),
+    hasRange: true,
+    under: 'dashboards',
   },
   {
     path: 'traces',
@@ -74,30 +107,6 @@ const pages: readonly Page[] = [
     title: 'SQL',
     icon: 'sql',
     Content: lazy(async () => (await import('../pages/sql/sql-page.tsx')).SqlPage),
-    hasRange: true,
-  },
-  {
-    path: 'dashboards',
-    title: 'Dashboards',
-    icon: 'dashboards',
-    Content: lazy(async () => (await import('../pages/dashboards/dashboards-page.tsx')).DashboardsPage),
-  },
-  {
-    path: 'd',
-    title: 'Dashboard',
-    icon: 'dashboards',
-    Content: lazy(async () => {
-      const [page] = await Promise.all([import('../pages/dashboards/stored-dashboard.tsx'), loadStyles('dashboard')]);
-      return page.StoredDashboardPage;
-    }),
-    hasRange: true,
-    under: 'dashboards',
-  },
-  {
-    path: 'alerts',
-    title: 'Alerts',
-    icon: 'bell',
-    Content: lazy(async () => (await import('../pages/alerts/alerts-page.tsx')).AlertsPage),
     hasRange: true,
   },
   {
@@ -187,13 +196,15 @@ function Shell({ session }: { session: Session }) {
     view.params.get('kiosk') ?? new URLSearchParams(location.search).get('kiosk') ?? '0',
   );
   useEscape(isKiosk, () => change({ kiosk: location.search.includes('kiosk') ? 0 : '' }));
+  const [isMenuOpen, setMenuOpen] = useState(false);
+  useLayoutEffect(() => setMenuOpen(false), [view.path]);
   const scrolling = useRestoredScroll();
   // Without a tenant in the URL, a colleague's console would choose one of their own.
   const lacksTenant = session.authentication && !param('tenant');
   useLayoutEffect(() => void (lacksTenant && select({ tenant: tenant() })), [lacksTenant, view]);
   return (
     <div class={isKiosk ? 'shell kiosk' : 'shell'}>
-      <nav aria-label="Pages">
+      <nav aria-label="Pages" class={isMenuOpen ? 'open' : ''}>
         <a class="brand" href={linkTo('')}>
           <img src="console/icon.svg" alt="" /> SignalDB
         </a>
@@ -205,10 +216,19 @@ function Shell({ session }: { session: Session }) {
               href={linkTo(other.path)}
               class={other.path === 'pipelines' ? 'apart' : ''}
               aria-current={other.path === (page?.under ?? path) ? 'page' : undefined}
+              aria-describedby={other.path === 'alerts' ? alertCountId : undefined}
             >
               <Icon name={other.icon} /> {other.title}
+              {other.path === 'alerts' && <AlertCount />}
             </a>
           ))}
+        <Button
+          kind="quiet"
+          icon="menu"
+          label="All pages"
+          isPressed={isMenuOpen}
+          onClick={() => setMenuOpen(!isMenuOpen)}
+        />
         <div class="account">
           <span class="clip">{session.authentication ? session.account?.name : `v${session.version}`}</span>
           <CopyToken />

@@ -1,22 +1,23 @@
 import { chooseZone, view } from '../client/view.ts';
 import { clock, zoneNamed } from '../model/clock.ts';
 import { formatSecond } from '../model/format.ts';
-import { timeParameter } from '../model/pasted.ts';
-import { presetRanges, type WrittenRange } from '../model/range-choices.ts';
+import { presetRanges, typedRange, type WrittenRange } from '../model/range-choices.ts';
 import { parseRange } from '../model/time-range.ts';
 import { Button, Form, Tabs, TextInput, useDraft } from '../ui/controls.tsx';
 import { Calendar } from './calendar.tsx';
 
 /** What the time picker shows when it is open. */
 export function RangeForm({ onApply }: { onApply(range: WrittenRange): void }) {
-  const [from, setFrom] = useDraft(formatSecond(view.range.fromMs));
-  const [to, setTo] = useDraft(formatSecond(view.range.toMs));
-  const typed = { from: timeParameter(from, ''), to: timeParameter(to, '') };
+  // A relative time stays one, so that the range goes on following the clock.
+  const shown = (written: string, ms: number) => (written.startsWith('now') ? written : formatSecond(ms));
+  const [from, setFrom] = useDraft(shown(view.from, view.range.fromMs));
+  const [to, setTo] = useDraft(shown(view.to, view.range.toMs));
+  const typed = typedRange({ from, to }, view.range.toMs, Date.now());
   const range = parseRange(typed.from, typed.to, Date.now());
   const { fromMs, toMs } = range ?? view.range;
   const presets = view.timeSettings?.ranges.length ? view.timeSettings.ranges : presetRanges();
   const zones = new Set(['', 'UTC', zoneNamed(view.timeSettings?.zone ?? ''), clock.zone]);
-  const problem = typed.from && typed.to ? 'The start must be before the end.' : 'Type a date, a Unix time or now-2h.';
+  const problem = typed.from && typed.to ? 'The start must be before the end.' : 'Type now-2h, 30m, 03:40 or a date.';
   const chooseDays = (first: string, last: string) => {
     setFrom(`${first} 00:00:00`);
     setTo(`${last} 23:59:59.999`);

@@ -22,6 +22,14 @@ export interface ChartLine {
   readonly points: ReadonlyMap<number, number>;
   /** The least value of each step, if `points` has the greatest. The area between the two is shaded. */
   readonly lows?: ReadonlyMap<number, number> | undefined;
+  readonly isDashed?: boolean;
+}
+
+/** A moment that a vertical line marks, such as a deployment. */
+export interface ChartEvent {
+  readonly timeMs: number;
+  readonly text: string;
+  readonly color?: string;
 }
 
 /** A point that leads somewhere, such as an exemplar. */
@@ -45,6 +53,7 @@ interface ChartProps {
   readonly label: string;
   readonly lines: readonly ChartLine[];
   readonly marks?: readonly ChartMark[];
+  readonly events?: readonly ChartEvent[];
   /** Bars are stacked. Each covers the step before its time. */
   readonly hasBars?: boolean;
   readonly format?: Format;
@@ -98,9 +107,10 @@ function lonePoints({ data }: uPlot, series: number, areAllShown: boolean): numb
 function seriesOf(lines: readonly ChartLine[], hasBars: boolean, isSparse: boolean): uPlot.Series[] {
   if (!hasBars)
     return [
-      ...lines.map(({ color, points, lows }) => ({
+      ...lines.map(({ color, points, lows, isDashed }) => ({
         stroke: color,
         width: 1.6,
+        ...(isDashed && { dash: [6, 5] }),
         spanGaps: isSparse,
         ...(lines.length === 1 && !lows && { fill: `${color}14` }),
         points: { show: points.size < 4, size: 5, fill: color, ...(!isSparse && { filter: lonePoints }) },
@@ -259,6 +269,17 @@ export function Chart(props: ChartProps) {
             >
               <span class="unseen">{title}</span>
             </a>
+          ))}
+      {plot &&
+        props.events
+          ?.filter(({ timeMs }) => timeMs >= from * 1000 && timeMs <= to * 1000)
+          .map(({ timeMs, text, color }, i) => (
+            <i
+              key={i}
+              class="chart-event"
+              title={`${formatSecond(timeMs)} ${text}`}
+              style={{ left: pixels(timeMs / 1000, 'x'), height: `${plot.of.bbox.height / uPlot.pxRatio}px`, color }}
+            />
           ))}
       {cursor && plot && pointed.length > 0 && (
         <div

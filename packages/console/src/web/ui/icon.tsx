@@ -15,6 +15,7 @@ const paths = {
   move: 'M12 3v18M3 12h18M9 6l3-3 3 3M9 18l3 3 3-3M6 9l-3 3 3 3M18 9l3 3-3 3',
   trash: 'M4 7h16M9 7V4h6v3M6 7l1 13h10l1-13',
   upload: 'M12 15V4M7 8l5-5 5 5M5 20h14',
+  menu: 'M4 6h16M4 12h16M4 18h16',
   refresh: 'M20 4v5h-5M19.500 9A8 8 0 1 0 20 13',
   clock: 'M12 3a9 9 0 1 0 .1 0M12 7v5l3 2',
   theme: 'M20 14A8.500 8.500 0 1 1 10 4a7 7 0 0 0 10 10z',

@@ -4,7 +4,7 @@ import type { Rule, RuleGroup } from '../files/rule-group.ts';
 import type { ActiveRule } from './active-rule.ts';
 import { keyOf, type Match } from './alerts.ts';
 
-/** Stands for a rule that has alerts but no query. Their links show their history. */
+/** Stands for a rule that has alerts but no query. */
 export const ruleOfHistory = (alertName: string): Rule => ({
   id: '',
   type: 'alerting',

@@ -105,7 +105,7 @@ const sqlTokens = new RegExp(
 
 /**
  * Puts the time of an evaluation into SQL, for `now()`, `current_timestamp`, `today()` and `ago()`. The
- * text then has the same result whenever it runs, as the link of an alert needs it.
+ * text then has the same result whenever it runs.
  */
 export function sqlAt(sql: string, timeMs: number): string {
   const now = `(TIMESTAMPTZ '${new Date(timeMs).toISOString()}')`;

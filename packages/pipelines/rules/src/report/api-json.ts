@@ -31,7 +31,7 @@ const alertJson = (alert: Alert) => ({
 export const alertsJson = (state: RuleState | undefined) =>
   [...(state?.alerts.values() ?? [])].filter((alert) => stateOf(alert) !== 'resolved').map(alertJson);
 
-/** `language` is SignalDB's own field. */
+/** `language` and `range` are SignalDB's own fields. */
 export function ruleJson(rule: Rule, state: RuleState | undefined, { hasAlerts }: { readonly hasAlerts: boolean }) {
   const isEvaluated = state?.evaluatedAtMs !== undefined;
   const common = {
@@ -39,6 +39,7 @@ export function ruleJson(rule: Rule, state: RuleState | undefined, { hasAlerts }
     name: rule.name,
     query: rule.expr.trim(),
     language: rule.language,
+    ...(rule.language === 'traceql' && { range: rule.rangeMs / 1000 }),
     labels: rule.labels,
     health: state?.error ? 'err' : isEvaluated ? 'ok' : 'unknown',
     ...(state?.error && { lastError: state.error }),

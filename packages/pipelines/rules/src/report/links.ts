@@ -1,7 +1,6 @@
 // Addresses in the console. Everything that a user has chosen is a parameter in the fragment, so it stays a string.
-import { ruleOfHistory } from '../evaluate/own-alerts.ts';
-import { sqlAt } from '../files/languages.ts';
-import type { Language, Rule } from '../files/rule-group.ts';
+import type { Alert } from '../evaluate/alerts.ts';
+import { pairsOf } from '../templates/alert-template.ts';
 
 /** The console of one tenant. */
 export interface ConsoleSite {
@@ -11,37 +10,24 @@ export interface ConsoleSite {
   readonly tenant: string | undefined;
 }
 
-const pages: Readonly<Record<Language, string>> = { promql: 'metrics', logql: 'logs', traceql: 'traces', sql: 'sql' };
-const shownMs = 3_600_000;
-
 function link({ externalUrl, tenant }: ConsoleSite, page: string, params: Record<string, string> = {}): string {
   const search = new URLSearchParams({ ...params, ...(tenant && { tenant }) });
   return `${externalUrl}/#/${page}${search.size > 0 ? `?${search}` : ''}`;
 }
 
 /** Proxies and chat services reject or cut longer links. */
-const linkCharsMax = 4096;
-/** The alerts of a rule that have fired together share one link. */
-const lastLinks = new WeakMap<Rule, { readonly key: string; readonly link: string }>();
+const linkCharsMax = 2000;
 
-function boundedLink(site: ConsoleSite, { name, language, expr }: Rule, timeMs: number): string {
-  const range = { from: String(timeMs - shownMs), to: String(timeMs) };
-  for (const [page, query] of [
-    [language, expr],
-    ['promql', ruleOfHistory(name).expr],
-  ] as const) {
-    if (query.length > linkCharsMax) continue;
-    const text = link(site, pages[page], { q: (page === 'sql' ? sqlAt(query, timeMs) : query).trim(), ...range });
-    if (text.length <= linkCharsMax) return text;
+/** Opens the page of this firing of an alert. Labels that don't fit are left out, and the page finds it by the others. */
+export function alertLink(site: ConsoleSite, name: string, { labels, activeAtMs }: Alert): string {
+  let text = link(site, 'alert', { name, since: String(activeAtMs) });
+  if (text.length > linkCharsMax) return link(site, 'alerts');
+  for (const [label, value] of pairsOf(labels)) {
+    if (label === 'alertname' || value.length > linkCharsMax) continue;
+    const param = `&${new URLSearchParams({ [`l.${label}`]: value })}`;
+    if (text.length + param.length <= linkCharsMax) text += param;
   }
-  return link(site, 'alerts');
-}
-
-/** Opens a rule's query for the hour up to a time. If the query is too long for a link, it opens the alert's history. */
-export function queryLink(site: ConsoleSite, rule: Rule, timeMs: number): string {
-  const key = `${timeMs} ${site.tenant} ${site.externalUrl}`;
-  if (lastLinks.get(rule)?.key !== key) lastLinks.set(rule, { key, link: boundedLink(site, rule, timeMs) });
-  return lastLinks.get(rule)!.link;
+  return text;
 }
 
 export const traceLink = (site: ConsoleSite, traceId: string): string =>

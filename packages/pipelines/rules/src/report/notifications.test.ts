@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Alert } from '../evaluate/alerts.ts';
 import { groupWith, minute } from '../testing/simulated-group.ts';
 import { ruleJson } from './api-json.ts';
-import { queryLink } from './links.ts';
+import { alertLink } from './links.ts';
 import { bodyOf, dueAlerts, messagesOf, type ReceiverKind, withClassicNames } from './notifications.ts';
 
 const rule = groupWith([{ alert: 'Down', expr: 'up{a="#&"} == 0' }]).rules[0]!;
@@ -60,7 +60,7 @@ test('Alertmanager gets batches of alerts that expire, with external labels and 
       annotations: {},
       startsAt: '1970-01-01T01:00:00.000Z',
       endsAt: '1970-01-01T01:04:00.000Z',
-      generatorURL: 'http://db/#/metrics?q=up%7Ba%3D%22%23%26%22%7D+%3D%3D+0&from=0&to=3600000',
+      generatorURL: 'http://db/#/alert?name=Down&since=0&l.site=own',
     },
   ]);
 });
@@ -110,11 +110,12 @@ test.each(['own', undefined])('no renamed label takes the place of another, in t
 });
 
 test.each([
-  ['Down', 'x'.repeat(47_000), '/#/metrics?q=ALERTS%7Balertname%3D%22Down%22%7D&'],
-  ['Down', '|'.repeat(2000), '/#/metrics?q=ALERTS'],
-  ['x'.repeat(5000), 'x'.repeat(5000), '/#/alerts'],
-])('a link is bounded (%#)', (name, expr, start) => {
-  expect(queryLink(site, { ...rule, name, expr }, 0)).toContain(start);
+  ['Down', '#& b', 'alert?name=Down&since=0&l.a=%23%26+b&l.z=1'],
+  ['Down', 'x'.repeat(47_000), 'alert?name=Down&since=0&l.z=1'],
+  ['Down', '|'.repeat(1000), 'alert?name=Down&since=0&l.z=1'],
+  ['x'.repeat(5000), 'x', 'alerts'],
+])('a link is escaped and bounded (%#)', (name, value, page) => {
+  expect(alertLink(site, name, { ...firing, labels: ['a', value, 'z', '1'] })).toBe(`http://db/#/${page}`);
 });
 
 test("the API shows a rule's state as Prometheus does", () => {

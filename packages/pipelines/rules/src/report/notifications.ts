@@ -4,7 +4,7 @@ import type { Labels } from '@signaldb/promql';
 import { type Alert, type Alerts, resolvedKeptMs, stateOf } from '../evaluate/alerts.ts';
 import type { Rule, RuleGroup, StringMap } from '../files/rule-group.ts';
 import { pairsOf } from '../templates/alert-template.ts';
-import { type ConsoleSite, queryLink } from './links.ts';
+import { alertLink, type ConsoleSite } from './links.ts';
 
 /** Alerts of one rule. */
 export interface RuleAlerts {
@@ -123,14 +123,14 @@ export function sentLabelsOf(
 
 /** The alert in Alertmanager's API. */
 function postable({ rule, alert, status }: DueAlert, occasion: Occasion) {
-  const { nowMs, intervalMs, queryOffsetMs } = occasion;
+  const { nowMs, intervalMs } = occasion;
   const startMs = alert.firedAtMs ?? alert.activeAtMs;
   return {
     labels: sentLabelsOf(alert, occasion),
     annotations: alert.annotations,
     startsAt: iso(startMs),
     endsAt: iso(status === 'resolved' ? alert.resolvedAtMs! : nowMs + validForResends * Math.max(intervalMs, resendMs)),
-    generatorURL: queryLink(occasion, rule, startMs - queryOffsetMs),
+    generatorURL: alertLink(occasion, rule.name, alert),
   };
 }
 

@@ -15,25 +15,34 @@ import { Empty, Loaded, Notice, Warnings } from '../../ui/states.tsx';
 import { DeliveryBadges, deliveryText, useDeliveries } from './deliveries.tsx';
 import { NewRule } from './new-rule.tsx';
 import { RuleDetails } from './rule-details.tsx';
-import { labelsText, refreshMs, ruleLink, StateBadge, valueText } from './rule-parts.tsx';
+import {
+  alertLink,
+  LabelList,
+  labelsText,
+  reasonOf,
+  refreshMs,
+  ruleLink,
+  StateBadge,
+  valueText,
+} from './rule-parts.tsx';
 
-type ActiveAlert = Alert & { readonly rule?: Rule | undefined; readonly delivery?: Delivery | undefined };
+type ActiveAlert = Alert & { readonly failingRule?: Rule | undefined; readonly delivery?: Delivery | undefined };
 
 const Silences = lazy(async () => (await import('./silences.tsx')).Silences);
 
-const reasonOf = ({ annotations }: Alert) => annotations.summary ?? annotations.description ?? '';
-const linkedName = (name: string, rule: Rule | undefined) =>
-  rule ? (
-    <a class="clip narrow" href={ruleLink(rule)} title={name}>
-      {name}
-    </a>
-  ) : (
-    clipped(name)
-  );
+const linkedName = (name: string, href: string) => (
+  <a class="clip narrow" href={href} title={name}>
+    {name}
+  </a>
+);
 
 const alertColumns: Column<ActiveAlert>[] = [
   { title: 'State', cell: ({ state }) => <StateBadge state={state} /> },
-  { title: 'Alert', cell: ({ labels, rule }) => linkedName(labels.alertname ?? '', rule) },
+  {
+    title: 'Alert',
+    cell: (alert) =>
+      linkedName(alert.labels.alertname ?? '', alert.failingRule ? ruleLink(alert.failingRule) : alertLink(alert)),
+  },
   { title: 'Notification', cell: (alert) => <DeliveryBadges alert={alert} delivery={alert.delivery} /> },
   {
     title: 'Since',
@@ -42,12 +51,12 @@ const alertColumns: Column<ActiveAlert>[] = [
   },
   { title: 'Value', isNumber: true, cell: valueText },
   { title: 'Summary', cell: (alert) => clipped(reasonOf(alert)) },
-  { title: 'Labels', cell: ({ labels }) => clipped(labelsText(labels), 'mono') },
+  { title: 'Labels', cell: ({ labels }) => <LabelList labels={labels} /> },
 ];
 
 const ruleColumns: Column<Rule>[] = [
   { title: 'State', cell: ({ state }) => <StateBadge state={state} /> },
-  { title: 'Rule', cell: (rule) => linkedName(rule.name, rule) },
+  { title: 'Rule', cell: (rule) => linkedName(rule.name, ruleLink(rule)) },
   { title: 'Group', cell: ({ group }) => clipped(`${group.name} · ${group.file}`, 'muted') },
   { title: 'Language', cell: ({ language }) => languageNames[language] },
   {
@@ -70,8 +79,8 @@ async function loadOverview(signal: AbortSignal) {
         health === 'err' && group.file === labels.rule_namespace && group.name === labels.rule_group,
     );
   const alerts: ActiveAlert[] = [
-    ...failures.map((alert) => ({ ...alert, rule: failingRule(alert) })),
-    ...rules.flatMap((rule) => rule.alerts?.map((alert) => ({ ...alert, rule })) ?? []),
+    ...failures.map((alert) => ({ ...alert, failingRule: failingRule(alert) })),
+    ...rules.flatMap((rule) => rule.alerts ?? []),
   ];
   alerts.sort((a, b) => a.state.localeCompare(b.state) || Date.parse(b.activeAt) - Date.parse(a.activeAt));
   return { alerts, rules: rules.sort((a, b) => rankOf(a) - rankOf(b)), warnings };

@@ -25,9 +25,18 @@ import { SeriesChart } from '../../ui/series-chart.tsx';
 import { Empty, Loaded, Notice, Warnings } from '../../ui/states.tsx';
 import { DeliveryBadges, useDeliveries } from './deliveries.tsx';
 import { editLink } from './new-rule.tsx';
-import { labelsText, refreshMs, StateBadge, Timeline, TimelineLegend, valueText } from './rule-parts.tsx';
+import {
+  alertLink,
+  labelsText,
+  queryPages,
+  refreshMs,
+  StateBadge,
+  Timeline,
+  TimelineLegend,
+  valueText,
+} from './rule-parts.tsx';
+import { RuleValues } from './values.tsx';
 
-const pages = { promql: 'metrics', logql: 'logs', traceql: 'traces', sql: 'sql' };
 const [alertsMax, seriesMax] = [50, 100];
 
 export function RuleDetails() {
@@ -47,6 +56,7 @@ export function RuleDetails() {
           <>
             <Warnings texts={[...warnings, ...(alerts.length > 0 ? deliveries.problems : [])]} />
             <Definition rule={rule} />
+            {rule.type === 'alerting' && rule.language !== 'sql' && <RuleValues rule={rule} />}
             {rule.type === 'alerting' ? <History rule={rule} /> : <Recorded rule={rule} />}
             {alerts.slice(0, alertsMax).map((alert) => (
               <ActiveAlert key={labelsText(alert.labels)} alert={alert} delivery={deliveries.of(alert)} />
@@ -87,7 +97,7 @@ function Definition({ rule }: { rule: Rule }) {
   ) : (
     <>
       <StateBadge state={rule.state} />
-      <a class="button" href={linkTo(pages[language], { q: query })}>
+      <a class="button" href={linkTo(queryPages[language], { q: query })}>
         Open the query
       </a>
       {mayEdit('rules') && isEditable(rule) && <Button onClick={edit}>Edit</Button>}
@@ -161,6 +171,9 @@ function ActiveAlert({ alert, delivery }: { alert: Alert; delivery: Delivery | u
     <>
       <StateBadge state={alert.state} />
       <DeliveryBadges alert={alert} delivery={delivery} />
+      <a class="button" href={alertLink(alert)}>
+        Open the alert
+      </a>
       {/^https?:\/\//i.test(annotations.runbook_url ?? '') && (
         <a class="button" href={annotations.runbook_url} target="_blank" rel="noopener noreferrer">
           Runbook

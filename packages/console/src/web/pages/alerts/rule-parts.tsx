@@ -1,15 +1,16 @@
 // What the views of alerts have in common.
+import { alertParams } from '../../analysis/alerts.ts';
 import type { Alert, Rule } from '../../client/rules.ts';
 import { linkTo, view } from '../../client/view.ts';
 import type { AlertPeriod } from '../../model/alert-periods.ts';
 import { formatCount, formatNumber, formatSecond } from '../../model/format.ts';
-import { type Labels, seriesName } from '../../model/series.ts';
+import type { Labels } from '../../model/series.ts';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Badge } from '../../ui/panel.tsx';
 
 export const refreshMs = 5000;
 
-const tones = { firing: 'bad', pending: 'warn', inactive: '', unknown: '', recording: '' } as const;
+const tones = { firing: 'bad', pending: 'warn', resolved: 'good', inactive: '', unknown: '', recording: '' } as const;
 
 export const StateBadge = ({ state = 'recording' }: { state: keyof typeof tones | undefined }) => (
   <Badge tone={tones[state]}>{state}</Badge>
@@ -18,8 +19,35 @@ export const StateBadge = ({ state = 'recording' }: { state: keyof typeof tones 
 export const ruleLink = ({ group, name, twin }: Rule): string =>
   linkTo('alerts/rule', { namespace: group.file, group: group.name, name, source: group.source, twin: twin || '' });
 
-export const labelsText = ({ alertname: _, ...labels }: Labels): string =>
-  Object.keys(labels).length > 0 ? seriesName(labels) : '{}';
+/** The page of an active alert. */
+export const alertLink = ({ labels, activeAt }: Alert): string =>
+  linkTo('alert', alertParams(labels, Date.parse(activeAt)));
+
+/** The page that runs the queries of each language. */
+export const queryPages = { promql: 'metrics', logql: 'logs', traceql: 'traces', sql: 'sql' };
+
+/** What an alert says about itself. It may be empty. */
+export const reasonOf = ({ annotations }: Pick<Alert, 'annotations'>): string =>
+  annotations.summary ?? annotations.description ?? annotations.message ?? '';
+
+const shownLabels = ({ alertname: _, ...labels }: Labels) => Object.entries(labels).filter(([, value]) => value);
+
+/** Empty for an alert that has only its name. */
+export const labelsText = (labels: Labels): string =>
+  shownLabels(labels)
+    .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
+    .join(', ');
+
+/** An alert's labels, on as many lines as they need. */
+export const LabelList = ({ labels }: { labels: Labels }) => (
+  <span class="label-list">
+    {shownLabels(labels).map(([name, value]) => (
+      <span key={name} title={value}>
+        <span class="muted">{name}</span> {value.length > 200 ? `${value.slice(0, 200)}…` : value}
+      </span>
+    ))}
+  </span>
+);
 
 export const valueText = ({ value }: Alert): string => formatNumber(Number(value.replace('Inf', 'Infinity')));
 
@@ -36,7 +64,7 @@ export function Timeline({ periods }: { periods: readonly AlertPeriod[] }) {
       title: 'Alert',
       cell: ({ name }) => (
         <span class="clip mono narrow" title={name}>
-          {name}
+          {name || 'no labels'}
         </span>
       ),
     },

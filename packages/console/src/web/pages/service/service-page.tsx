@@ -1,4 +1,3 @@
-import { loadAlerts } from '../../analysis/alerts.ts';
 import { loadNeighbours, type Neighbour } from '../../analysis/calls.ts';
 import { withLineConditions } from '../../analysis/service-filter.ts';
 import { loadRequests, loadVersions, type RequestFigures, scopeOf } from '../../analysis/services.ts';
@@ -26,11 +25,11 @@ import { Level } from '../../ui/log-level.tsx';
 import { Figures, Panel, ServiceName } from '../../ui/panel.tsx';
 import { SampleNotice } from '../../ui/sample-notice.tsx';
 import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
-import { labelsText, StateBadge } from '../alerts/rule-parts.tsx';
 import { ExceptionList, useExceptions } from '../exceptions/exception-list.tsx';
 import { messageOf } from '../logs/log-row.tsx';
 import { Changes } from '../start/changes.tsx';
 import { FilterPicker } from '../start/filter-picker.tsx';
+import { FiringAlerts } from '../start/firing-alerts.tsx';
 import { ErrorShare, Requests, ServiceLink } from '../start/requests.tsx';
 
 interface PartProps {
@@ -74,6 +73,7 @@ export function ServicePage() {
           </a>
         </span>
       </div>
+      <FiringAlerts service={service} />
       <FilterPicker />
       <Changes {...parts} />
       <Loaded load={requests}>
@@ -97,10 +97,7 @@ export function ServicePage() {
           }
         </Loaded>
       </Panel>
-      <div class="columns two">
-        <Versions {...parts} />
-        <Alerts {...parts} />
-      </div>
+      <Versions {...parts} />
       <Lines {...parts} />
     </>
   );
@@ -193,35 +190,6 @@ function Versions({ service, after }: PartProps) {
             <DataTable label="Versions" columns={columns} rows={rows} />
           ) : (
             <None>No request has the resource attribute service.version.</None>
-          )
-        }
-      </Loaded>
-    </Panel>
-  );
-}
-
-function Alerts({ service, after }: PartProps) {
-  const load = useLoad(async (signal) => (await loadAlerts(sourceOf(signal), service)).alerts, [service], { after });
-  const columns: Column<NonNullable<typeof load.data>[number]>[] = [
-    { title: 'State', cell: ({ state }) => <StateBadge state={state} /> },
-    {
-      title: 'Alert',
-      cell: ({ name, page, labels, annotations }) => (
-        <a href={filteredLink('alerts/rule', page)} title={annotations.summary ?? labelsText(labels)}>
-          {name}
-        </a>
-      ),
-    },
-    { title: 'Since', cell: ({ activeAt }) => formatSecond(Date.parse(activeAt)) },
-  ];
-  return (
-    <Panel title="Alerts" note="at present" class="bounded">
-      <Loaded load={load}>
-        {(rows) =>
-          rows.length > 0 ? (
-            <DataTable label="Alerts" columns={columns} rows={rows} />
-          ) : (
-            <None>No active alert has a label that names this service.</None>
           )
         }
       </Loaded>

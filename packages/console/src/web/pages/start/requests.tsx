@@ -9,7 +9,7 @@ import { type Load, useLoad } from '../../client/use-load.ts';
 import { param, select, view } from '../../client/view.ts';
 import { formatNumber, formatRate, formatSeconds, formatShare } from '../../model/format.ts';
 import { hasAllWords, matcher } from '../../model/queries.ts';
-import { colorOf, errorColor } from '../../model/series.ts';
+import { colorOf, errorColor, keepColorsApart } from '../../model/series.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
 import { Chart, type ChartLine, Sparkline } from '../../ui/chart.tsx';
 import { TextInput } from '../../ui/controls.tsx';
@@ -18,6 +18,7 @@ import { ExactButton } from '../../ui/exact-button.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Meter, Panel, ServiceName } from '../../ui/panel.tsx';
 import { Loaded } from '../../ui/states.tsx';
+import { useDeployments } from './use-deployments.ts';
 
 const chartedMax = 12;
 
@@ -92,6 +93,7 @@ export function Requests(props: {
   const charted = useMemo(() => {
     const busiest = found.toSorted((a, b) => b.requests - a.requests).slice(0, chartedMax);
     const failing = found.slice(0, chartedMax).filter(({ errors }, i) => errors > 0 || i === 0);
+    keepColorsApart([...failing, ...busiest].map(({ name }) => name));
     return { rates: busiest.map((group) => rateOf(group, stepSeconds)), errors: failing.map(errorShareOf) };
   }, [groups, param('find')]);
   const slowest = useMemo(() => {
@@ -159,7 +161,7 @@ export function Requests(props: {
       <DashboardLink language="traceql" {...{ query, title, unit }} />
     </>
   );
-  const size = { height: 150, stepSeconds };
+  const size = { height: 150, stepSeconds, events: useDeployments(view.range, service, after) };
   return (
     <>
       <div class="columns three">

@@ -9,10 +9,11 @@ export function Welcome() {
     .replace(/\/[^/]*$/, '')
     .replace(/[^\w/.%~-]/g, (sign) => `%${sign.charCodeAt(0).toString(16)}`);
   const origin = location.origin + path;
+  // So does the tenant's name.
+  const tenantName = tenant() === 'default' ? '' : tenant().replace(/[^\w.-]/g, '');
   const headers = [
     ...(session?.authentication ? [['Authorization', 'Bearer TOKEN']] : []),
-    // So does the tenant's name.
-    ...(tenant() === 'default' ? [] : [['X-Scope-OrgID', tenant().replace(/[^\w.-]/g, '')]]),
+    ...(tenantName ? [['X-Scope-OrgID', tenantName]] : []),
   ];
   const record = '{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"body":{"stringValue":"Hello"}}]}]}]}';
   const ways = [
@@ -36,6 +37,29 @@ export function Welcome() {
         '  otlphttp:',
         `    endpoint: ${origin}`,
         ...(headers.length > 0 ? [`    headers: { ${headers.map((pair) => pair.join(': ')).join(', ')} }`] : []),
+      ],
+    ],
+    [
+      'From Prometheus',
+      'Add this to prometheus.yml.',
+      [
+        'remote_write:',
+        `  - url: ${origin}/api/v1/write`,
+        ...(session?.authentication ? ['    authorization: { credentials: TOKEN }'] : []),
+        ...(tenantName ? [`    headers: { X-Scope-OrgID: ${tenantName} }`] : []),
+      ],
+    ],
+    [
+      'From a Loki client',
+      'This is for Alloy. Promtail and others take the same URL.',
+      [
+        'loki.write "signaldb" {',
+        '  endpoint {',
+        `    url = "${origin}/loki/api/v1/push"`,
+        ...(session?.authentication ? ['    bearer_token = "TOKEN"'] : []),
+        ...(tenantName ? [`    tenant_id = "${tenantName}"`] : []),
+        '  }',
+        '}',
       ],
     ],
     [
@@ -63,9 +87,7 @@ export function Welcome() {
           </Panel>
         ))}
       </div>
-      <p class="muted">
-        This address also takes Prometheus remote write and Loki's push. By default, OTLP over gRPC is on port 4317.
-      </p>
+      <p class="muted">By default, OTLP over gRPC is on port 4317.</p>
     </div>
   );
 }

@@ -7,6 +7,7 @@ import { linkTo, param, select, view } from '../../client/view.ts';
 import { formatMs, formatTime } from '../../model/format.ts';
 import { logQuery } from '../../model/log-search.ts';
 import { traceIdIn } from '../../model/pasted.ts';
+import { keepColorsApart } from '../../model/series.ts';
 import { spanTimes } from '../../model/span-times.ts';
 import { deepestError, type SpanRow, type SpanTree, spanTree } from '../../model/span-tree.ts';
 import { Button, CopyButton } from '../../ui/controls.tsx';
@@ -26,6 +27,7 @@ export function TracePage({ id: given }: { id: string }) {
     async (signal) => {
       const { trace, message } = await getTrace(id, signal);
       const tree = spanTree(trace);
+      keepColorsApart(tree.rows.map(({ service }) => service));
       const isShort = tree.rows.length === 0 && /^[0-9a-f]{6,31}$/.test(id);
       const similar = isShort ? await tracesWithShortId(id, signal) : [];
       if (similar.length === 1) location.replace(linkTo(`traces/${similar[0]}`, { span: id.length === 16 ? id : '' }));

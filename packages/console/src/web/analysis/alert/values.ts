@@ -1,0 +1,109 @@
+// The values that an alert's rule compares with its threshold, and the time in which they were beyond it.
+import { alertLabelOf, type Condition, conditionsOf, isConstant, narrowedTo, passes } from '../../model/alert-query.ts';
+import { type Series, seriesName } from '../../model/series.ts';
+import { fittedStep, secondsOf } from '../../model/time-range.ts';
+import { causeLeadMs } from '../deployments.ts';
+import type { Period } from '../samples.ts';
+import { type Matrix, type Source, seriesOfMatrix, spanSteps, spanTotals } from '../source.ts';
+import type { FoundAlert } from './find-alert.ts';
+
+/** One condition of a rule, with the series of one alert. */
+export interface AlertValues extends Condition {
+  readonly series: readonly Series[];
+  /** The threshold at each time. */
+  readonly thresholds: Series['points'];
+  readonly stepSeconds: number;
+}
+
+/** A rule, and the labels of the wanted series. */
+export interface ValueChoice extends Pick<FoundAlert, 'seriesLabels'> {
+  readonly rule: Pick<NonNullable<FoundAlert['rule']>, 'language' | 'query' | 'range' | 'labels'> | undefined;
+}
+
+/** A condition has at most this many series. */
+export const seriesMax = 10;
+const [conditionsMax, stepsMax] = [4, 360];
+
+/** The steps are the rule's ranges. The last one isn't over, so the range that ends with the source replaces it. */
+async function spanSeries(source: Source, query: string, stepSeconds: number): Promise<Series[]> {
+  const stepMs = stepSeconds * 1000;
+  const { end } = secondsOf(source);
+  const [{ series }, { totals }] = await Promise.all([
+    spanSteps({ ...source, fromMs: source.fromMs - (source.fromMs % stepMs) }, query, stepSeconds),
+    spanTotals({ ...source, fromMs: end * 1000 - stepMs }, query),
+  ]);
+  const lastValues = new Map(totals.map(({ labels, value }) => [seriesName(labels), value]));
+  return series.map(({ labels, points }) => {
+    const whole = new Map([...points].filter(([time]) => time < end));
+    const last = lastValues.get(seriesName(labels));
+    return { labels, points: last === undefined ? whole : whole.set(end, last) };
+  });
+}
+
+async function loadSeries(source: Source, { rule, seriesLabels }: ValueChoice, query: string, step: number) {
+  const { start, end } = secondsOf(source);
+  const read = async (text: string) => {
+    const path = `${rule?.language === 'logql' ? 'loki' : 'prometheus'}/api/v1/query_range`;
+    const params = { query: text, start: end - Math.floor((end - start) / step) * step, end, step, limit: 100 };
+    return seriesOfMatrix((await source.get<{ data: { result: Matrix } }>(path, params)).data.result);
+  };
+  let series: Series[];
+  if (rule?.language === 'traceql') series = await spanSeries(source, query, step);
+  else if (isConstant(query)) series = await read(query);
+  else
+    series = await read(narrowedTo(query, seriesLabels)).catch((error: Error) => {
+      // A scalar, such as time(), has no series to choose from.
+      if (error.message.includes('scalar')) return read(query);
+      throw error;
+    });
+  const isOwn = ([name, value]: [string, string]) =>
+    (seriesLabels[name] ?? seriesLabels[alertLabelOf(name)] ?? value) === value;
+  return series.filter(({ labels }) => Object.entries(labels).every(isOwn)).slice(0, seriesMax);
+}
+
+/** The conditions of the alert's rule that have values in the source's range. */
+export async function loadAlertValues(source: Source, alert: ValueChoice): Promise<AlertValues[]> {
+  if (!alert.rule) return [];
+  const { language, query, range = 300 } = alert.rule;
+  const stepSeconds = language === 'traceql' ? range : fittedStep(source, stepsMax);
+  const load = async (condition: Condition): Promise<AlertValues> => {
+    const { values, threshold } = condition;
+    const [series, computed] = await Promise.all([
+      loadSeries(source, alert, values, stepSeconds),
+      typeof threshold === 'string' ? loadSeries(source, alert, threshold, stepSeconds) : [],
+    ]);
+    const times = series.flatMap(({ points }) => [...points.keys()]);
+    const constant = new Map(typeof threshold === 'number' ? times.map((time) => [time, threshold]) : []);
+    // One line can't stand for the thresholds of several series.
+    return { ...condition, series, thresholds: computed.length === 1 ? computed[0]!.points : constant, stepSeconds };
+  };
+  const all = await Promise.all(conditionsOf(language, query).slice(0, conditionsMax).map(load));
+  return all.filter(({ series }) => series.length > 0);
+}
+
+/**
+ * The time of the fault: the run of values beyond the threshold in which the alert began. It starts before the alert if
+ * the rule is younger than the fault, or if the values have dipped below the threshold for a moment.
+ */
+export function faultPeriod(
+  { sinceMs, isCurrent }: Pick<FoundAlert, 'sinceMs' | 'isCurrent'>,
+  values: readonly AlertValues[],
+  nowMs: number,
+): Period {
+  const timesMs = values
+    .flatMap(({ series, operator, thresholds }) =>
+      series
+        .flatMap(({ points }) => [...points])
+        .filter(
+          ([time, value]) => !operator || (thresholds.has(time) && passes(value, operator, thresholds.get(time)!)),
+        ),
+    )
+    .map(([time]) => time * 1000)
+    .sort((a, b) => a - b);
+  const gapMsMax = (values[0]?.stepSeconds ?? 0) * 1000 + 120_000;
+  let fromMs = Math.min(sinceMs ?? nowMs, nowMs);
+  let toMs = values.length > 0 ? fromMs : fromMs + causeLeadMs;
+  for (const timeMs of timesMs.toReversed()) if (timeMs < fromMs && fromMs - timeMs <= gapMsMax) fromMs = timeMs;
+  for (const timeMs of timesMs) if (timeMs > toMs && timeMs - toMs <= gapMsMax) toMs = timeMs;
+  return { fromMs, toMs: isCurrent ? nowMs : Math.min(toMs, nowMs) };
+}

@@ -1,0 +1,96 @@
+// The page of one alert, to which its notifications link. Each part loads by itself, so that a slow one hides no other.
+import { useLayoutEffect, useMemo } from 'preact/hooks';
+import { aroundStart, loadAlertEvents } from '../../analysis/alert/events.ts';
+import { loadAlertLines, loadAlertTraces } from '../../analysis/alert/examples.ts';
+import { type FoundAlert, findAlert, loadFirings, periodOfAlert } from '../../analysis/alert/find-alert.ts';
+import { faultPeriod, loadAlertValues } from '../../analysis/alert/values.ts';
+import { loadChangedServices } from '../../analysis/change-ranking.ts';
+import type { Period } from '../../analysis/samples.ts';
+import { wholeSourceOf } from '../../client/tempo.ts';
+import { useLoad } from '../../client/use-load.ts';
+import { param, setDefaults, view } from '../../client/view.ts';
+import { errorColor } from '../../model/series.ts';
+import type { ChartEvent } from '../../ui/chart.tsx';
+import { Empty, Loaded, Notice } from '../../ui/states.tsx';
+import { refreshMs } from '../alerts/rule-parts.tsx';
+import { Values } from '../alerts/values.tsx';
+import { ChangesPanel } from '../start/changes.tsx';
+import { Events, Firings, Lines, Traces } from './evidence.tsx';
+import { Details, Heading } from './heading.tsx';
+
+const sourceIn = (period: Period, signal: AbortSignal) => ({ ...wholeSourceOf(signal), ...period });
+
+/** The URL has the alert's `name`, its labels as `l.NAME`, and the start of one firing as `since`. */
+export function AlertPage() {
+  const pairs = [...view.params].flatMap(([name, value]) => (name.startsWith('l.') ? [[name.slice(2), value]] : []));
+  const labels = { ...Object.fromEntries(pairs), alertname: param('name') };
+  const sinceMs = /^\d{13}$/.test(param('since')) ? Number(param('since')) : undefined;
+  const load = useLoad((signal) => findAlert(wholeSourceOf(signal), labels, sinceMs), [labels, sinceMs], {
+    everyMs: refreshMs,
+  });
+  // A phone often loses its connection for a moment, which shouldn't empty the page.
+  const last = useMemo((): { alert?: FoundAlert } => ({}), [JSON.stringify([labels, sinceMs])]);
+  if (load.data) last.alert = load.data;
+  const { alert } = last;
+  if (!alert) return <Loaded load={load}>{() => null}</Loaded>;
+  if (!param('name') || !(alert.rule || alert.sinceMs)) return <Empty icon="bell" title="There is no such alert" />;
+  return (
+    <>
+      {load.error && <Notice>The state may be outdated: {load.error}</Notice>}
+      <Alert alert={alert} />
+    </>
+  );
+}
+
+function Alert({ alert }: { alert: FoundAlert }) {
+  const { nowMs } = view;
+  const period = periodOfAlert(alert, nowMs);
+  const isUpToNow = period.toMs === nowMs;
+  const from = isUpToNow ? `now-${Math.ceil((nowMs - period.fromMs) / 300_000) * 5}m` : String(period.fromMs);
+  const to = isUpToNow ? 'now' : String(period.toMs);
+  useLayoutEffect(() => setDefaults({ from, to, refresh: '' }), [from, to]);
+
+  // The chosen range applies only to the chart. All else follows from the alert's own times.
+  const inputs = [alert.labels, alert.sinceMs, alert.rule?.query];
+  const ownRange = { isLoading: !param('from') && view.from !== from };
+  const values = useLoad((signal) => loadAlertValues(sourceIn(period, signal), alert), inputs, { after: ownRange });
+  const hasRange = param('from') !== '';
+  const inRange = useLoad(
+    async (signal) => (hasRange ? loadAlertValues(wholeSourceOf(signal), alert) : []),
+    [inputs, hasRange],
+  );
+  const fault = faultPeriod(alert, values.data ?? [], nowMs);
+  const around = aroundStart(fault, nowMs);
+  const afterValues = { after: values };
+  const lines = useLoad((signal) => loadAlertLines(sourceIn(fault, signal), alert), inputs, afterValues);
+  const traces = useLoad((signal) => loadAlertTraces(sourceIn(fault, signal), alert), inputs, afterValues);
+  const changes = useLoad((signal) => loadChangedServices(sourceIn(around, signal)), inputs, afterValues);
+  const events = useLoad(
+    (signal) => loadAlertEvents(sourceIn(around, signal), alert, fault.fromMs, changes.data?.services[0]?.service),
+    inputs,
+    { after: changes },
+  );
+  const firings = useLoad(
+    (signal) => loadFirings(wholeSourceOf(signal), alert, Date.now()),
+    [inputs, alert.active?.activeAt],
+    afterValues,
+  );
+  const marked: ChartEvent[] = events.data?.events.filter(({ kind }) => ['deployment', 'version'].includes(kind)) ?? [];
+  if (alert.sinceMs) marked.push({ timeMs: alert.sinceMs, text: 'The alert began', color: errorColor });
+  return (
+    <>
+      <Heading alert={alert} firings={firings.data ?? []} />
+      <div class="columns two">
+        <Values rule={alert.rule} load={hasRange ? inRange : values} events={marked} />
+        <Events alert={alert} load={events} />
+        <Lines load={lines} />
+        <Traces load={traces} />
+      </div>
+      <ChangesPanel load={changes} period={around} />
+      <div class="columns two">
+        <Firings alert={alert} load={firings} />
+        <Details alert={alert} />
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,126 @@
+// The lists on an alert's page.
+import { type AlertEvent, lineLink, type loadAlertEvents } from '../../analysis/alert/events.ts';
+import type { loadAlertLines, loadAlertTraces } from '../../analysis/alert/examples.ts';
+import { type FoundAlert, ownFiring } from '../../analysis/alert/find-alert.ts';
+import { alertParams } from '../../analysis/alerts.ts';
+import type { Period } from '../../analysis/samples.ts';
+import type { Load } from '../../client/use-load.ts';
+import { linkTo } from '../../client/view.ts';
+import { formatElapsed, formatMs } from '../../model/format.ts';
+import { Entry } from '../../ui/entry.tsx';
+import { Level } from '../../ui/log-level.tsx';
+import { Badge, Panel } from '../../ui/panel.tsx';
+import { Loaded, Warnings } from '../../ui/states.tsx';
+
+type LoadOf<Loader extends (...inputs: never[]) => unknown> = Load<Awaited<ReturnType<Loader>>>;
+
+const firingsMax = 5;
+const kindNames: Readonly<Record<AlertEvent['kind'], string>> = {
+  deployment: 'deployment',
+  version: 'new version',
+  kubernetes: 'Kubernetes',
+  message: 'new log message',
+  alert: 'other alert',
+};
+
+const rangeOf = ({ fromMs, toMs }: Period) => ({ from: fromMs, to: toMs });
+const None = ({ children }: { children: string }) => <p class="padded muted">{children}</p>;
+
+/** The events before and after the alert's start. */
+export function Events({ alert: { sinceMs = 0 }, load }: { alert: FoundAlert; load: LoadOf<typeof loadAlertEvents> }) {
+  const entryOf = ({ kind, timeMs, of, text, link }: AlertEvent) => (
+    <Entry key={`${timeMs} ${text}`} href={link && linkTo(...link)} {...{ timeMs, text }}>
+      <Badge>{kindNames[kind]}</Badge> {of}
+    </Entry>
+  );
+  return (
+    <Panel title="Around its start">
+      <Loaded load={load}>
+        {({ events, notes }) => (
+          <>
+            <Warnings texts={notes} />
+            {events.length === 0 && <None>No deployment, Kubernetes event or new log message was found.</None>}
+            {events.filter(({ timeMs }) => timeMs < sinceMs).map(entryOf)}
+            {sinceMs > 0 && (
+              <Entry timeMs={sinceMs}>
+                <Badge tone="bad">this alert began</Badge>
+              </Entry>
+            )}
+            {events.filter(({ timeMs }) => timeMs >= sinceMs).map(entryOf)}
+          </>
+        )}
+      </Loaded>
+    </Panel>
+  );
+}
+
+/** One line of each form. */
+export function Lines({ load }: { load: LoadOf<typeof loadAlertLines> }) {
+  const { data } = load;
+  const all = data && <a href={linkTo('logs', { q: data.query, ...rangeOf(data.period) })}>All lines</a>;
+  return (
+    <Panel title="Log lines" note={data?.about} actions={all}>
+      <Loaded load={load}>
+        {(found) =>
+          found?.lines.map((line, i) => (
+            <Entry key={i} href={linkTo(...lineLink(found.query, line))} timeMs={line.timeMs} text={line.message}>
+              <Level name={line.labels.detected_level ?? 'unknown'} /> {line.labels.service_name}
+              {line.count > 1 && ` · ${line.count}${found.isCut ? '+' : ''} alike`}
+            </Entry>
+          )) ?? <None>None were found for this alert's labels.</None>
+        }
+      </Loaded>
+    </Panel>
+  );
+}
+
+/** Each trace opens at its deepest failed span, or at its slowest one. */
+export function Traces({ load }: { load: LoadOf<typeof loadAlertTraces> }) {
+  const { data } = load;
+  const all = data && (
+    <a href={linkTo('traces', { q: data.query, order: data.order, ...rangeOf(data.period) })}>All traces</a>
+  );
+  return (
+    <Panel title="Traces" note={data?.about} actions={all}>
+      <Loaded load={load}>
+        {(found) =>
+          found?.traces.map(({ traceId, timeMs, durationMs, service, name, message }) => (
+            <Entry
+              key={traceId}
+              href={linkTo(`traces/${traceId}`, { span: found.order && 'slowest', ...rangeOf(found.period) })}
+              timeMs={timeMs}
+              text={message ? `${name}: ${message}` : name}
+            >
+              {service} · {formatMs(durationMs)}
+            </Entry>
+          )) ?? <None>None were found for this alert's labels.</None>
+        }
+      </Loaded>
+    </Panel>
+  );
+}
+
+/** Each firing leads to its own page. */
+export function Firings({ alert, load }: { alert: FoundAlert; load: Load<Period[]> }) {
+  const own = ownFiring(alert, load.data ?? []);
+  const others = load.data?.filter((firing) => firing !== own) ?? [];
+  return (
+    <Panel
+      title={alert.isCurrent ? 'Earlier firings' : 'Other firings'}
+      note={others[0] && `${others.length} in 7 days`}
+    >
+      <Loaded load={load}>
+        {() => (
+          <>
+            {others.length === 0 && <None>None in 7 days.</None>}
+            {others.slice(0, firingsMax).map(({ fromMs, toMs }) => (
+              <Entry key={fromMs} href={linkTo('alert', alertParams(alert.labels, fromMs))} timeMs={fromMs}>
+                for about {formatElapsed(Math.max(60_000, toMs - fromMs))}
+              </Entry>
+            ))}
+          </>
+        )}
+      </Loaded>
+    </Panel>
+  );
+}

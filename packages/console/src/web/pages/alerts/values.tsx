@@ -1,0 +1,50 @@
+import { useMemo } from 'preact/hooks';
+import { type AlertValues, loadAlertValues, seriesMax, type ValueChoice } from '../../analysis/alert/values.ts';
+import { isRestricted } from '../../client/http.ts';
+import { wholeSourceOf } from '../../client/tempo.ts';
+import { type Load, useLoad } from '../../client/use-load.ts';
+import { colorAt, errorColor, seriesName } from '../../model/series.ts';
+import { Chart, type ChartEvent, type ChartLine } from '../../ui/chart.tsx';
+import { Panel } from '../../ui/panel.tsx';
+import { Loaded } from '../../ui/states.tsx';
+
+function linesOf({ series, values, thresholds, operator, threshold }: AlertValues): ChartLine[] {
+  const lines = series.map(({ labels, points }, i) => ({
+    name: series.length > 1 ? seriesName(labels) : values,
+    color: colorAt(i),
+    points,
+  }));
+  const name = `threshold ${operator} ${threshold}`;
+  return operator ? [...lines, { name, color: errorColor, points: thresholds, isDashed: true }] : lines;
+}
+
+/** The values of all of a rule's series in the view's range. */
+export function RuleValues({ rule }: { rule: NonNullable<ValueChoice['rule']> }) {
+  const load = useLoad((signal) => loadAlertValues(wholeSourceOf(signal), { rule, seriesLabels: {} }), [rule.query]);
+  return <Values load={load} rule={rule} events={[]} />;
+}
+
+/** A chart for each condition of a rule. */
+export function Values(props: { load: Load<AlertValues[]>; rule: ValueChoice['rule']; events: readonly ChartEvent[] }) {
+  const { load, rule, events } = props;
+  const lines = useMemo(() => load.data?.map(linesOf) ?? [], [load.data]);
+  const notes = [
+    load.data?.some(({ series }) => series.length === seriesMax) && `${seriesMax} series at most`,
+    (isRestricted() || rule?.labels.signaldb_team) && "of the rows that you can read, which may differ from the rule's",
+  ];
+  const none = rule?.language === 'sql' ? 'A rule in SQL has no chart.' : 'There are none in this time range.';
+  return (
+    <Panel title="Values" note={notes.filter(Boolean).join(', ')}>
+      <Loaded load={load}>
+        {(all) => (
+          <>
+            {all.length === 0 && <p class="padded muted">{none}</p>}
+            {all.map(({ stepSeconds }, i) => (
+              <Chart key={i} label="The values and the threshold" lines={lines[i]!} {...{ stepSeconds, events }} />
+            ))}
+          </>
+        )}
+      </Loaded>
+    </Panel>
+  );
+}
