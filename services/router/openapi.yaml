@@ -15,7 +15,7 @@ info:
     | `sender` | `role: sender`, or `write: true` |
     | `reader` | all but senders. An account with selectors sees only its rows |
     | `editor` | `role: editor`, or `write: true` |
-    | `unrestricted-reader`, `unrestricted-editor` | the same, without selectors |
+    | `unrestricted-reader` | a reader without selectors |
     | `writer` | `write: true` |
     | `global-reader`, `operator` | an unrestricted reader, or a writer, with `tenants: "*"` |
 
@@ -1065,14 +1065,16 @@ paths:
                       required: [namespace, name, group]
                       properties:
                         { namespace: { type: string }, name: { type: string }, source: { type: string },
+                          owner: { type: string }, paused: { type: array, items: { type: string } },
                           isEditable: { type: boolean }, group: { $ref: '#/components/schemas/RuleGroup' },
                           languages: { type: array, items: { $ref: '#/components/schemas/Language' } } }
         default: { $ref: '#/components/responses/Error' }
     post:
       tags: [rules]
       summary: Replace a namespace by a rule file
-      x-access: unrestricted-editor
+      x-access: editor
       parameters:
+        - { $ref: '#/components/parameters/owner' }
         - { name: namespace, in: query, schema: { type: string }, description: Required unless the file names one., example: shop }
       requestBody:
         required: true
@@ -1098,7 +1100,8 @@ paths:
     post:
       tags: [rules]
       summary: Add or replace a group
-      x-access: unrestricted-editor
+      x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody: { $ref: '#/components/requestBodies/RuleGroup' }
       responses:
         '200':
@@ -1113,7 +1116,7 @@ paths:
     delete:
       tags: [rules]
       summary: Delete a namespace
-      x-access: unrestricted-editor
+      x-access: editor
       responses: { '200': { $ref: '#/components/responses/Removed' }, default: { $ref: '#/components/responses/Error' } }
   /api/rules/{namespace}/{group}:
     parameters:
@@ -1122,8 +1125,23 @@ paths:
     delete:
       tags: [rules]
       summary: Delete a group
-      x-access: unrestricted-editor
+      x-access: editor
       responses: { '200': { $ref: '#/components/responses/Removed' }, default: { $ref: '#/components/responses/Error' } }
+    patch:
+      tags: [rules]
+      summary: Pause or resume an alerting rule, or change the group's owner
+      x-access: editor
+      parameters:
+        - { name: pause, in: query, schema: { type: string }, description: The name of an alert. }
+        - { name: resume, in: query, schema: { type: string }, description: The name of an alert., example: Down }
+        - { $ref: '#/components/parameters/owner' }
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema: { type: object, properties: { namespace: { type: string }, name: { type: string } } }
+        default: { $ref: '#/components/responses/Error' }
   /api/rule-preview:
     parameters:
       [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/start' },
@@ -1131,7 +1149,8 @@ paths:
     post:
       tags: [rules]
       summary: Say when a group's only rule would have fired
-      x-access: unrestricted-reader
+      x-access: reader
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody: { $ref: '#/components/requestBodies/RuleGroup' }
       responses:
         '200':
@@ -1176,13 +1195,14 @@ paths:
     post:
       tags: [rules]
       summary: Add or replace a group
-      x-access: unrestricted-editor
+      x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody: { $ref: '#/components/requestBodies/RuleGroup' }
       responses: { '202': { $ref: '#/components/responses/Accepted' }, default: { $ref: '#/components/responses/Error' } }
     delete:
       tags: [rules]
       summary: Delete a namespace
-      x-access: unrestricted-editor
+      x-access: editor
       responses: { '202': { $ref: '#/components/responses/Accepted' }, default: { $ref: '#/components/responses/Error' } }
   /api/v1/rules/{namespace}: { $ref: '#/paths/~1prometheus~1config~1v1~1rules~1%7Bnamespace%7D' }
   /loki/api/v1/rules/{namespace}: { $ref: '#/paths/~1prometheus~1config~1v1~1rules~1%7Bnamespace%7D' }
@@ -1201,7 +1221,7 @@ paths:
     delete:
       tags: [rules]
       summary: Delete a group
-      x-access: unrestricted-editor
+      x-access: editor
       responses: { '202': { $ref: '#/components/responses/Accepted' }, default: { $ref: '#/components/responses/Error' } }
   /api/v1/rules/{namespace}/{group}: { $ref: '#/paths/~1prometheus~1config~1v1~1rules~1%7Bnamespace%7D~1%7Bgroup%7D' }
   /loki/api/v1/rules/{namespace}/{group}: { $ref: '#/paths/~1prometheus~1config~1v1~1rules~1%7Bnamespace%7D~1%7Bgroup%7D' }
@@ -1262,14 +1282,16 @@ paths:
                       properties:
                         { id: { type: string }, matchers: { $ref: '#/components/schemas/Matchers' },
                           state: { type: string, enum: [active, pending, expired] }, startsAt: { type: string },
-                          endsAt: { type: string }, createdBy: { type: string }, comment: { type: string } }
+                          endsAt: { type: string }, createdBy: { type: string }, comment: { type: string },
+                          owner: { type: string } }
                   isConfigured: { type: boolean }
                   warnings: { type: array, items: { type: string } }
         default: { $ref: '#/components/responses/Error' }
     post:
       tags: [rules]
-      summary: Create a silence in the Alertmanagers
-      x-access: unrestricted-editor
+      summary: Create a silence
+      x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
       requestBody:
         required: true
         content:
@@ -1289,8 +1311,84 @@ paths:
     delete:
       tags: [rules]
       summary: End a silence
-      x-access: unrestricted-editor
+      x-access: editor
       responses: { '200': { $ref: '#/components/responses/SilenceId' }, default: { $ref: '#/components/responses/Error' } }
+  /api/receivers:
+    parameters: [{ $ref: '#/components/parameters/tenant' }]
+    get:
+      tags: [rules]
+      summary: List the saved receivers, without their URLs
+      x-access: reader
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [receivers, configured]
+                properties:
+                  receivers: { type: array, items: { $ref: '#/components/schemas/Receiver' } }
+                  configured:
+                    description: The numbers of receivers in the settings.
+                    type: object
+                    properties: { alertmanagers: { type: integer }, webhooks: { type: integer } }
+        default: { $ref: '#/components/responses/Error' }
+    post:
+      tags: [rules]
+      summary: Add a webhook or Slack receiver
+      x-access: operator
+      parameters: [{ $ref: '#/components/parameters/owner' }]
+      requestBody: { $ref: '#/components/requestBodies/Receiver' }
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Receiver' }
+        default: { $ref: '#/components/responses/Error' }
+  /api/receivers/{id}:
+    parameters:
+      [ { $ref: '#/components/parameters/tenant' }, { name: id, in: path, required: true, schema: { type: string }, example: a1 } ]
+    put:
+      tags: [rules]
+      summary: Change a receiver
+      description: Absent fields keep their values. Only an operator may change `url` or the owner.
+      x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
+      requestBody: { $ref: '#/components/requestBodies/Receiver' }
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema: { $ref: '#/components/schemas/Receiver' }
+        default: { $ref: '#/components/responses/Error' }
+    delete:
+      tags: [rules]
+      summary: Delete a receiver
+      x-access: editor
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema: { type: object, properties: { id: { type: string } } }
+        default: { $ref: '#/components/responses/Error' }
+  /api/receivers/{id}/test:
+    parameters:
+      [ { $ref: '#/components/parameters/tenant' }, { name: id, in: path, required: true, schema: { type: string }, example: a1 } ]
+    post:
+      tags: [rules]
+      summary: Send a receiver a test message
+      x-access: editor
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema: { type: object, required: [isDelivered], properties: { isDelivered: { type: boolean }, error: { type: string } } }
+        default: { $ref: '#/components/responses/Error' }
   /api/pipelines:
     parameters: [{ $ref: '#/components/parameters/tenant' }]
     get:
@@ -2259,6 +2357,17 @@ components:
       description: Tells senders of metrics apart that share an address.
     baseDir: { name: base_dir, in: query, schema: { type: string }, description: The runner's directory for relative paths. }
   requestBodies:
+    Receiver:
+      required: true
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [name]
+            properties:
+              { name: { type: string }, url: { type: string }, kind: { type: string, enum: [webhook, slack] },
+                matchers: { $ref: '#/components/schemas/Matchers' } }
+          example: { name: on-call, url: 'https://example.org/hook', matchers: [{ name: severity, value: page }] }
     Form:
       description: Parameters of the URL may be sent here instead, up to 1 MiB.
       content: { application/x-www-form-urlencoded: { schema: { type: object } } }
@@ -2769,6 +2878,12 @@ components:
                 keep_firing_for: { type: string }, range: { type: string }, language: { $ref: '#/components/schemas/Language' },
                 labels: { $ref: '#/components/schemas/Labels' }, annotations: { $ref: '#/components/schemas/Labels' } }
     Language: { type: string, enum: [promql, logql, traceql, sql] }
+    Receiver:
+      type: object
+      required: [id, name, kind, matchers]
+      properties:
+        { id: { type: string }, name: { type: string }, kind: { type: string, enum: [webhook, slack] },
+          matchers: { $ref: '#/components/schemas/Matchers' }, owner: { type: string } }
     Matchers:
       type: array
       items:

@@ -203,7 +203,7 @@ class World {
     const receivers = (['webhook', 'alertmanager'] as const).map((kind) => this.#receiver(kind, pause));
     const metrics = { missed: { inc: ignore }, evaluated: ignore };
     const parts = {
-      host: { membership, controlPlane: { rules } },
+      host: { membership, controlPlane: { rules, documents: { list: async () => [] } } },
       config,
       logger,
       metrics,

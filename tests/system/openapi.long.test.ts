@@ -40,7 +40,7 @@ const callable = operations.filter(({ method }) => method !== 'TRACE');
 const nameOf = ({ method, path }: Operation): string => `${method} ${path}`;
 
 const reads = ['reader', 'unrestricted-reader'];
-const edits = [...reads, 'editor', 'unrestricted-editor'];
+const edits = [...reads, 'editor'];
 const writes = [...edits, 'sender', 'writer'];
 /** Each account with the values of `x-access` that it meets. */
 const accounts = [
@@ -144,7 +144,8 @@ it('describes the responses to its examples', async () => {
     if (method === 'DELETE' && path.includes('{namespace}'))
       await sendExample(operations.find((one) => nameOf(one) === `POST ${path.replace('/{group}', '')}`)!);
     const { status, mediaType, text } = await sendExample(operation, ids);
-    if (nameOf(operation) === 'POST /api/annotations') ids['/api/annotations/{id}'] = JSON.parse(text).id;
+    if (method === 'POST' && /^\/api\/(annotations|silences|receivers)$/.test(path))
+      ids[`${path}/{id}`] = JSON.parse(text).id;
     if (!responses[status] || status === 422) failed.push(nameOf(operation));
     const { content } = responses[status] ?? responses.default!;
     if (!content) continue;
@@ -154,14 +155,13 @@ it('describes the responses to its examples', async () => {
       wrong.push(`${nameOf(operation)}: ${ajv.errorsText()}`);
   }
   expect(wrong).toEqual([]);
-  // These need an Alertmanager, a deleted dashboard, a provider, a WebSocket, flowing rows or a running query.
+  // These need a webhook, a deleted dashboard, a provider, a WebSocket, flowing rows or a running query.
   expect(failed).toEqual([
-    'POST /api/silences',
+    'POST /api/receivers/{id}/test',
     'PATCH /api/dashboards/uid/{uid}/trash',
     'POST /api/session/oidc/{step}',
     'GET /loki/api/v1/tail',
     'GET /api/pipelines/{name}/tap',
-    'DELETE /api/silences/{id}',
     'DELETE /api/queries/{id}',
   ]);
 });

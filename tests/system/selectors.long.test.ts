@@ -211,9 +211,8 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
     const known = [...Object.keys(filtered), ...current, ...testedApart, ...shared, ...denied];
     expect([...new Set(routes.map(([, url]) => url))].sort()).toEqual(known.sort());
     for (const [method, url] of routes) {
-      const changesRules = method !== 'GET' && /rules|silences/.test(url) && !current.includes(url);
       const response = async () => ({ method, url, ...(await send('team', method, url.replace(/:\w+|\*/g, '1'))) });
-      if (denied.includes(url) || changesRules)
+      if (denied.includes(url))
         expect(await response()).toEqual({ method, url, status: 403, text: expect.stringContaining('has selectors') });
       else if (method === 'GET' && shared.includes(url))
         expect(JSON.stringify(await response())).not.toMatch(/secret|has selectors/);

@@ -182,7 +182,13 @@ export {
 } from './query/traces/trace-answers.ts';
 export { cardinalityRows, columnBytesRows, type NamedCount, type UsageList, type UsageReport } from './query/usage.ts';
 export { fetchCopy, findCopy, setAsideNoteKey } from './query/writer-copies.ts';
-export { alertDeliveries, type ListPart, manageSilences, type SilenceRequest } from './rules/alertmanager-actions.ts';
+export {
+  alertDeliveries,
+  type ListPart,
+  manageSilences,
+  type SilenceRequest,
+  testReceiver,
+} from './rules/alertmanager-actions.ts';
 export {
   evaluatesRules,
   type LiveRuleGroup,

@@ -89,7 +89,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     return Object.entries(checks).flatMap(([name, outcome]) => (outcome === 'ok' ? [] : [`${name}: ${outcome}`]));
   };
   const api = createHttpServer({ access, requests, onError });
-  const rules = { controlPlane, cluster, source };
+  const rules = { controlPlane, cluster, source, access };
   const prometheus = { config, source, rules, requests, onError, notReady, version: programVersion };
   addPrometheusApi(api, prometheus);
   const acceptorFor = acceptorsOf(cluster);

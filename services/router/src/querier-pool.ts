@@ -1,4 +1,4 @@
-import { type Account, selectorsOf } from '@signaldb/access';
+import { type Account, policyTextsOf } from '@signaldb/access';
 import { connectionFailure } from '@signaldb/cluster';
 import type { FlightClient, FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
@@ -54,7 +54,7 @@ export function ticketFor<T extends Ticket>({ account, origin }: QuerierSource, 
   if (!account?.bindings) return ticket;
   const { otherTenants = [] } = ticket as { readonly otherTenants?: readonly string[] };
   const restrictions = [ticket.tenant, ...otherTenants].flatMap((tenant) => {
-    const selectors = selectorsOf(account, tenant);
+    const selectors = policyTextsOf(account, tenant);
     return selectors ? [{ tenant, selectors }] : [];
   });
   return restrictions.length > 0 ? { ...ticket, restrictions } : ticket;

@@ -88,9 +88,15 @@ export async function createRunner(deps: RunnerDeps): Promise<Runner> {
     const serviceId = inproc ? 'runner' : `runner-${config.advertisedHost ?? hostname()}-${port}`;
     // Routers list them. The rest of a URL may be a secret.
     const alertmanagers = deps.rules.alertmanagers.map((url) => new URL(url).origin).join(' ');
+    const webhooks = String(new Set(deps.rules.webhooks).size);
     cluster.register({
       flight: { ...config, port },
-      info: { serviceId, type: 'pipeline', role: 'runner', metadata: { ...ruleRunnerMetadata, alertmanagers } },
+      info: {
+        serviceId,
+        type: 'pipeline',
+        role: 'runner',
+        metadata: { ...ruleRunnerMetadata, alertmanagers, webhooks },
+      },
       load: () => ({ ...heartbeatFigures(supervisor.pipelines.values()), ...ignored.figures() }),
     });
     return { host, settingsApplied: applied.promise, close: () => opened.run() };

@@ -129,7 +129,14 @@ export const testedApart = [
   '/api/tables',
   '/api/ignored-objects',
   '/api/sql/describe',
+  '/api/rules/:namespace',
+  '/api/rules/:namespace/:group',
+  '/api/rule-preview',
+  '/api/receivers',
+  '/api/receivers/:id',
+  '/api/receivers/:id/test',
   '/api/silences',
+  '/api/silences/:id',
   '/api/queries',
   '/api/queries/:id',
 ];
@@ -161,8 +168,7 @@ export const shared = [
 /** Rejected with every method. */
 export const denied = [
   ...below('/', 'metrics status status/services status/endpoints status/config'),
-  ...below('/api/', 'usage retention cluster schemas storage rule-preview silences/:id'),
-  ...below('/api/rules/', ':namespace :namespace/:group'),
+  ...below('/api/', 'usage retention cluster schemas storage'),
   ...below('/api/pipeline', 's -runs -check'),
   ...below('/api/pipelines/:name', ' /tap /file /pause /resume /reset /replay'),
 ];

@@ -1,6 +1,8 @@
+export { ownerLabel } from '@signaldb/query-kit/policy';
 export { type Alert, stateOf } from './evaluate/alerts.ts';
 export { aliveEveryMs, GroupEvaluator } from './evaluate/group-evaluator.ts';
 export { type Neighbours, neighboursIn } from './evaluate/neighbours.ts';
+export { ownerlessText, ruleOfHistory } from './evaluate/own-alerts.ts';
 export { previewAlerts } from './evaluate/preview.ts';
 export { allRulesOf, decodeState, encodeState, type GroupState } from './evaluate/rule-state.ts';
 export { sampleAt, samplesOf } from './evaluate/samples.ts';
@@ -15,6 +17,7 @@ export {
 export { languageNames, sqlAt } from './files/languages.ts';
 export { type FileGroup, readRuleGroup, readRules } from './files/read-rules.ts';
 export {
+  encodeDefinition,
   entryOf,
   type GroupDefinition,
   groupOf,
@@ -40,8 +43,18 @@ export {
   tenantLabel,
   withClassicKeys,
   withClassicNames,
+  withhold,
 } from './report/notifications.ts';
-export type { Sample } from './templates/alert-template.ts';
+export {
+  type AlertMatcher,
+  compileMatchers,
+  type SavedReceiver,
+  type SavedSilence,
+  silenceStateAt,
+} from './report/routing.ts';
+export { alertLabelMap, forgeryIn, ownsAlert, teamOfNamespace } from './teams/team-labels.ts';
+export { type ConfinedSilence, confineSilence, ownerOfSilence, requiredLabels } from './teams/team-silences.ts';
+export { pairsOf, type Sample } from './templates/alert-template.ts';
 export { runTestCase } from './unit-tests/run-tests.ts';
 export { readTestFile } from './unit-tests/test-file.ts';
 export { type Interval, observeEveryMs } from './watermark/signal-watermark.ts';

@@ -44,3 +44,11 @@ export const manageSilences = defineAction({
   result: listPart,
 });
 export type SilenceRequest = Content<typeof manageSilences.request>;
+
+/** Its result has an `error` if the receiver hasn't accepted the message. */
+export const testReceiver = defineAction({
+  type: 'test_receiver',
+  description: 'sends a test message to a saved receiver',
+  request: requestMessage('test of a receiver', fields({ tenant: tenantName, id: z.string() })),
+  result: answerMessage('outcome of a test', fields({ error: z.string().optional() })),
+});

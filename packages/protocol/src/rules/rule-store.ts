@@ -12,6 +12,8 @@ export const ruleLimits = {
   /** The stored alerts of one group, and of all. They are compressed. */
   checkpointChars: 512 << 10,
   allCheckpointChars: 8 << 20,
+  /** The part of the groups, rules, series and silences that one team may have. */
+  teamShare: 0.25,
 } as const;
 
 const place = {

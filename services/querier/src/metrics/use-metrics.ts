@@ -1,5 +1,6 @@
 import { labelNameOf, type MetricStore, metricTables, type TenantStores, type Times } from '@signaldb/metric-engine';
 import { TimeSlice } from '@signaldb/query-kit';
+import { ownerLabel } from '@signaldb/query-kit/policy';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import { nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import type { QuerierConfig } from '../config.ts';
@@ -58,6 +59,9 @@ export function useMetrics<T>(
         ...options,
         ...head,
         policy: tables.policy,
+        // One team sees its recorded series without its label, so that they match other series in binary operations.
+        ...(tables.policy?.owners.length === 1 &&
+          tables.policy.owners[0]!.operator === '=' && { replicaLabels: [...replicaLabels, ownerLabel] }),
         groups: inMs(all),
         parts: () => parts().map(inMs),
         slice,

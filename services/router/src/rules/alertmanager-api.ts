@@ -1,6 +1,6 @@
-// The deliveries of alerts, and silences: docs/process/rules.md. Runners talk to the Alertmanagers.
+// The deliveries of alerts, and silences: docs/process/notifications.md. Runners talk to the Alertmanagers.
 
-import { defaultTenant, isOperator } from '@signaldb/access';
+import { defaultTenant, editedOwnersOf, isOperator, mayEditAll, OwnerError } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
 import {
   alertDeliveries,
@@ -11,30 +11,31 @@ import {
   type SilenceRequest,
 } from '@signaldb/protocol';
 import { parseDurationMs } from '@signaldb/query-kit/time';
+import {
+  type AlertMatcher,
+  type ConfinedSilence,
+  compileMatchers,
+  confineSilence,
+  ownerLabel,
+  ownerOfSilence,
+  requiredLabels,
+} from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { reject } from '../http/params.ts';
 import { accountOf, clientGone, singleTenant } from '../http/request.ts';
 import type { RulesApiOptions } from './call.ts';
-import { alertTestOf, hiddenError } from './permitted-alerts.ts';
+import { checkedOwner, requestedOwner, teamNamed } from './change-groups.ts';
+import { jsonInBody, matcherJson } from './json-body.ts';
+import { alertTestOf, hiddenError, ownerTestOf } from './permitted-alerts.ts';
 
 const runnerMsMax = 45_000;
-const silenceBytesMax = 16 << 10;
 const durationMsMax = 10 * 365 * 86_400_000;
 
 const time = z.iso.datetime({ offset: true, error: 'expected a time such as 2026-01-31T12:00:00Z' });
 /** It is strict, because Alertmanager would take an `id` as the silence to replace. */
 const newSilence = z.strictObject({
-  matchers: z
-    .array(
-      z.strictObject({
-        name: z.string().min(1),
-        value: z.string(),
-        isRegex: z.boolean().default(false),
-        isEqual: z.boolean().default(true),
-      }),
-    )
-    .min(1, 'expected at least one matcher'),
+  matchers: z.array(matcherJson).min(1, 'expected at least one matcher'),
   startsAt: time.optional(),
   endsAt: time.optional(),
   duration: z.string().optional(),
@@ -46,6 +47,7 @@ const joined = (parts: readonly ListPart[]) => ({
   warnings: [...new Set(parts.flatMap(({ warnings }) => warnings))],
 });
 
+/** The runners that evaluate rules. */
 const runnersOf = ({ cluster }: RulesApiOptions) => cluster.membership.services('runner').filter(evaluatesRules);
 
 /** Any runner will do. If one has created a silence but its response is lost, the next one adds only a copy. */
@@ -71,20 +73,32 @@ function scopeOf(request: FastifyRequest) {
   return { tenant, withShared: tenant === defaultTenant && isOperator(accountOf(request)) };
 }
 
-function silenceInBody({ body = '' }: FastifyRequest): z.output<typeof newSilence> {
-  if ((body as Buffer).length > silenceBytesMax) reject(`a silence may have at most ${silenceBytesMax} bytes`);
-  let json: unknown;
-  try {
-    json = JSON.parse(String(body));
-  } catch {
-    reject('the body must be JSON, such as {"matchers": [{"name": "job", "value": "shop"}], "duration": "2h"}');
-  }
-  const { data, error } = newSilence.safeParse(json);
-  return data ?? reject(`invalid silence: ${[...error.issues[0]!.path, error.issues[0]!.message].join(': ')}`);
+/** Confines a restricted editor's silence to one of its teams: the one that it names, or whose labels it has. */
+function confined(request: FastifyRequest, options: RulesApiOptions, matchers: AlertMatcher[]): ConfinedSilence {
+  const [account, tenant, requested] = [accountOf(request), singleTenant(request), requestedOwner(request)];
+  if (mayEditAll(account, tenant) && !requested) return { matchers, isNarrowed: false };
+  const owners = requested ? [checkedOwner(request, undefined, requested)!] : editedOwnersOf(account, tenant);
+  const choices = owners.flatMap(
+    (owner) => confineSilence(teamNamed(request, options, owner), options.access.teams(), matchers) ?? [],
+  );
+  if (!choices[0])
+    throw new OwnerError(
+      `a team can silence only its own alerts; match its namespace with =, or add ${ownerLabel}=${JSON.stringify(owners[0])}`,
+    );
+  const exact = choices.find(({ isNarrowed }) => !isNarrowed);
+  if (!exact && choices.length > 1)
+    reject(`add a matcher for ${ownerLabel}, with one of your teams: ${owners.join(', ')}`);
+  return exact ?? choices[0];
 }
 
 export async function create(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
-  const { matchers, startsAt, endsAt, duration, comment } = silenceInBody(request);
+  const example = '{"matchers": [{"name": "job", "value": "shop"}], "duration": "2h"}';
+  const { matchers, startsAt, endsAt, duration, comment } = jsonInBody(request, newSilence, {
+    noun: 'silence',
+    example,
+  });
+  if (matchers.every((matcher) => matcher.isEqual && compileMatchers([matcher])({})))
+    reject('at least one matcher must not match the empty string, or else the silence mutes all alerts');
   const equalities = matchers.filter(({ isEqual, isRegex }) => isEqual && !isRegex);
   for (const [name, same] of Map.groupBy(equalities, ({ name }) => name))
     if (same.some(({ value }) => value !== same[0]!.value))
@@ -97,25 +111,46 @@ export async function create(request: FastifyRequest, reply: FastifyReply, optio
     : (parseDurationMs(duration!) ?? reject('the duration must be such as 30m, 2h or 1d12h'));
   if (!(lengthMs > 0 && lengthMs <= durationMsMax))
     reject('a silence must end in the future, after its start, and within 10 years');
-  const silence = { matchers, startsAtMs, endsAtMs: fromMs + lengthMs, comment, createdBy: accountOf(request).name };
+  const { isNarrowed, ...own } = confined(request, options, matchers);
+  const silence = { ...own, startsAtMs, endsAtMs: fromMs + lengthMs, comment, createdBy: accountOf(request).name };
   const { items, warnings } = await askRunner({ kind: 'create', ...scopeOf(request), ...silence }, reply, options);
+  if (isNarrowed)
+    warnings.push(
+      "the silence mutes only alerts of your team's rules; for those of shared rules, match your namespace with =",
+    );
   return { id: items[0], warnings };
 }
 
+/** A restricted account sees its teams' silences, and those without an owner that name or mute its alerts. */
 export async function list(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
   const { items, warnings } = await askRunner({ kind: 'list', ...scopeOf(request) }, reply, options);
-  const isPermitted = alertTestOf(request) ?? (() => true);
-  const silences = (items as z.output<typeof newSilence>[]).filter(({ matchers }) => {
-    const equalities = matchers.filter(({ isEqual, isRegex }) => isEqual && !isRegex);
-    return isPermitted(Object.fromEntries(equalities.map(({ name, value }) => [name, value])));
+  const all = items as { ids: string[]; matchers: AlertMatcher[] }[];
+  const [isPermitted, sees] = [alertTestOf(request), ownerTestOf(request)];
+  // Silences need no Alertmanager, so `isConfigured` is always true.
+  if (!isPermitted || !sees || all.length === 0) return { silences: all, isConfigured: true, warnings };
+  const { alerts } = await deliveries(request, reply, options);
+  const muting = new Set(alerts.flatMap(({ receivers }) => receivers.flatMap(({ silencedBy }) => silencedBy)));
+  const silences = all.filter(({ ids, matchers }) => {
+    const owner = ownerOfSilence(matchers);
+    return owner ? sees(owner) : isPermitted(requiredLabels(matchers)) || ids.some((id) => muting.has(id));
   });
-  return { silences, isConfigured: runnersOf(options).some(({ metadata }) => metadata.alertmanagers), warnings };
+  return { silences, isConfigured: true, warnings };
 }
 
 export async function end(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
   const { id } = request.params as { id: string };
+  if (!mayEditAll(accountOf(request), singleTenant(request))) {
+    const silence = (await list(request, reply, options)).silences.find(({ ids }) => ids.includes(id));
+    if (!silence) throw new GrpcError(Status.NOT_FOUND, 'the tenant has no such silence');
+    checkedOwner(request, { owner: ownerOfSilence(silence.matchers) });
+  }
   const { warnings } = await askRunner({ kind: 'end', ...scopeOf(request), id }, reply, options);
   return { id, warnings };
+}
+
+interface Delivery {
+  readonly labels: Record<string, string>;
+  readonly receivers: readonly { error?: string | undefined; owner?: string; silencedBy: string[] }[];
 }
 
 /** Each runner reports the alerts of its own groups. */
@@ -127,13 +162,15 @@ export async function deliveries(request: FastifyRequest, reply: FastifyReply, o
     callAction(options.cluster.clients.get(location), alertDeliveries, asked, limits).catch(() => lost),
   );
   const { items, warnings } = joined(reports.length > 0 ? (await Promise.all(reports)).flat() : lost);
-  const isPermitted = alertTestOf(request);
-  if (!isPermitted) return { alerts: items, warnings };
-  const alerts = (items as { labels: Record<string, string>; receivers: { error?: string }[] }[])
+  const [isPermitted, sees] = [alertTestOf(request), ownerTestOf(request)];
+  if (!isPermitted || !sees) return { alerts: items as Delivery[], warnings };
+  const alerts: Delivery[] = (items as Delivery[])
     .filter(({ labels }) => isPermitted(labels))
     .map((alert) => ({
       ...alert,
-      receivers: alert.receivers.map((one) => ({ ...one, error: one.error && hiddenError })),
+      receivers: alert.receivers
+        .filter(({ owner }) => sees(owner))
+        .map((one) => (one.owner ? one : { ...one, error: one.error && hiddenError })),
     }));
   return { alerts, warnings };
 }

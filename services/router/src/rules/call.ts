@@ -1,16 +1,19 @@
+import { type Access, selectorsOf } from '@signaldb/access';
 import type { ControlPlane, JoinedService } from '@signaldb/cluster';
 import type { GrpcError } from '@signaldb/grpc';
-import { describeStatement, type RuleGroupRecord } from '@signaldb/protocol';
-import { type GroupDefinition, readRuleGroup } from '@signaldb/rules';
+import { describeRestricted, describeStatement, type RuleGroupRecord } from '@signaldb/protocol';
+import { type GroupDefinition, parseDefinition, readRuleGroup } from '@signaldb/rules';
 import { decodeText, InputError } from '@signaldb/runtime';
 import { YamlFileError } from '@signaldb/runtime/typed-yaml';
 import type { FastifyRequest } from 'fastify';
 import { reject } from '../http/params.ts';
-import { singleTenant } from '../http/request.ts';
+import { accountOf, singleTenant } from '../http/request.ts';
 import { type QuerierSource, runAction } from '../querier-pool.ts';
+import { ownerTestOf } from './permitted-alerts.ts';
 
 export interface RulesApiOptions {
-  readonly controlPlane: Pick<ControlPlane, 'rules'>;
+  readonly controlPlane: Pick<ControlPlane, 'rules' | 'documents'>;
+  readonly access: Pick<Access, 'teams'>;
   readonly cluster: Pick<JoinedService, 'membership' | 'clients'>;
   readonly source: QuerierSource;
 }
@@ -19,12 +22,13 @@ export const namesIn = (request: FastifyRequest) => request.params as { namespac
 
 const compare = (a: string, b: string) => (a < b ? -1 : Number(a > b));
 
-/** The tenant's groups, sorted by namespace and name. */
+/** The tenant's groups without those of other teams, sorted by namespace and name. */
 export async function groupsOf(request: FastifyRequest, { controlPlane }: RulesApiOptions): Promise<RuleGroupRecord[]> {
   const groups = await controlPlane.rules.list(singleTenant(request));
-  return groups.toSorted(
-    (a, b) => compare(a.namespace, b.namespace) || compare(a.name, b.name) || compare(a.source, b.source),
-  );
+  const sees = ownerTestOf(request);
+  return groups
+    .filter(({ definition }) => !sees || sees(parseDefinition(definition).owner))
+    .sort((a, b) => compare(a.namespace, b.namespace) || compare(a.name, b.name) || compare(a.source, b.source));
 }
 
 /** Reads the YAML in the body. @throws GrpcError INVALID_ARGUMENT, with a line for each problem */
@@ -42,14 +46,23 @@ export const groupInBody = (request: FastifyRequest, options?: Parameters<typeof
   readBody(request, (text) => readRuleGroup(text, options)) ?? reject('the body is empty; send a rule group as YAML');
 
 const sqlCheckMsMax = 10_000;
-const neverRuns = /syntax error|parser error|only queries|one statement at a time/i;
+const neverRuns = /syntax error|parser error|only queries|one statement at a time|can't be filtered/i;
 
 /** Rejects SQL that can never run. A missing table may still be created, and a querier may be unavailable. */
-export async function checkSql(definitions: readonly GroupDefinition[], tenant: string, { source }: RulesApiOptions) {
+export async function checkSql(
+  definitions: readonly GroupDefinition[],
+  request: FastifyRequest,
+  { source }: RulesApiOptions,
+) {
+  const tenant = singleTenant(request);
+  const selectors = selectorsOf(accountOf(request), tenant);
   const signal = AbortSignal.timeout(sqlCheckMsMax);
   for (const { written, languages } of definitions) {
     for (const { expr: sql, alert, record } of written.rules.filter((_, i) => languages[i] === 'sql')) {
-      const problem = await runAction(source, describeStatement, { tenant, sql }, { signal }).then(
+      const described = selectors
+        ? runAction(source, describeRestricted, { tenant, sql, selectors }, { signal })
+        : runAction(source, describeStatement, { tenant, sql }, { signal });
+      const problem = await described.then(
         ([found]) => (found?.schema ? undefined : 'it must be a query that changes nothing'),
         ({ details = '' }: GrpcError) => (neverRuns.test(details) ? details : undefined),
       );

@@ -41,7 +41,7 @@ export async function addRulesApi(app: FastifyInstance, options: RulesApiOptions
       if (error instanceof GrpcError && error.code === Status.FAILED_PRECONDITION) reject(error.details);
       throw error;
     });
-    const route = (method: HTTPMethods, url: string, handler: Handler, access = permit('rule-editor', 'denied')) =>
+    const route = (method: HTTPMethods, url: string, handler: Handler, access = permit('rule-editor', 'filtered')) =>
       api.route({ method, url, handler, ...access });
 
     for (const [base, source] of rulerApis) {
@@ -57,12 +57,20 @@ export async function addRulesApi(app: FastifyInstance, options: RulesApiOptions
     route('POST', '/api/rules', own('load'));
     route('POST', '/api/rules/:namespace', own('store'));
     for (const path of ['/:namespace', '/:namespace/:group']) route('DELETE', `/api/rules${path}`, own('remove'));
-    route('POST', '/api/rule-preview', own('preview'), permit('reader', 'denied'));
+    route('PATCH', '/api/rules/:namespace/:group', own('update'));
+    route('POST', '/api/rule-preview', own('preview'), permit('reader', 'filtered'));
 
     const alertmanager = handlersOf(() => import('./alertmanager-api.ts'), options);
     route('GET', '/api/alert-deliveries', alertmanager('deliveries'), permit('reader', 'filtered'));
     route('GET', '/api/silences', alertmanager('list'), permit('reader', 'filtered'));
     route('POST', '/api/silences', alertmanager('create'));
     route('DELETE', '/api/silences/:id', alertmanager('end'));
+
+    const receivers = handlersOf(() => import('./receivers-api.ts'), options);
+    route('GET', '/api/receivers', receivers('list'), permit('reader', 'filtered'));
+    route('POST', '/api/receivers', receivers('save'), permit('operator', 'filtered'));
+    route('PUT', '/api/receivers/:id', receivers('save'));
+    route('DELETE', '/api/receivers/:id', receivers('remove'));
+    route('POST', '/api/receivers/:id/test', receivers('test'));
   });
 }

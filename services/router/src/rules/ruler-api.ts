@@ -1,15 +1,17 @@
 // The ruler APIs of Mimir and Loki, which Grafana's editor, mimirtool, lokitool and Alloy use.
 // https://grafana.com/docs/mimir/latest/references/http-api/#ruler
 
-import { entryOf, parseDefinition } from '@signaldb/rules';
+import { selectorsOf } from '@signaldb/access';
+import { parseDefinition } from '@signaldb/rules';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { stringify } from 'yaml';
 import { tables } from '../flight/querier-sql.ts';
 import { reject } from '../http/params.ts';
 import { noteChange } from '../http/record-requests.ts';
-import { clientGone, singleTenant } from '../http/request.ts';
+import { accountOf, clientGone, singleTenant } from '../http/request.ts';
 import { sendText } from '../http/responses.ts';
 import { checkSql, groupInBody, groupsOf, namesIn, type RulesApiOptions } from './call.ts';
+import { changeGroups } from './change-groups.ts';
 
 interface RulerOptions extends RulesApiOptions {
   /** Each API shows only the groups that were stored for it. */
@@ -47,7 +49,7 @@ export async function read(request: FastifyRequest, reply: FastifyReply, options
  * the tenant `default`, and the rules would be healthy without ever seeing it.
  */
 async function checkFakeTenant(request: FastifyRequest, reply: FastifyReply, options: RulerOptions): Promise<void> {
-  if ((await groupsOf(request, options)).length > 0) return;
+  if (selectorsOf(accountOf(request), 'fake') || (await groupsOf(request, options)).length > 0) return;
   const found = await tables(options.source, 'fake', clientGone(reply)).catch(() => undefined);
   if (found?.every(({ rows }) => rows <= 0))
     reject(
@@ -56,27 +58,21 @@ async function checkFakeTenant(request: FastifyRequest, reply: FastifyReply, opt
 }
 
 export async function store(request: FastifyRequest, reply: FastifyReply, options: RulerOptions) {
-  const { groupSource, controlPlane } = options;
+  const { groupSource } = options;
   const tenant = singleTenant(request);
   const definition = groupInBody(request, { preferred: groupSource === 'loki' ? 'logql' : 'promql' });
   if (tenant === 'fake') await checkFakeTenant(request, reply, options);
   noteChange(request, { target: `${namesIn(request).namespace}/${definition.written.name}` });
-  await checkSql([definition], tenant, options);
-  await controlPlane.rules.change({
-    tenant,
-    remove: [],
-    put: [entryOf(groupSource, namesIn(request).namespace!, definition)],
+  await checkSql([definition], request, options);
+  await changeGroups(request, options, {
+    put: [{ source: groupSource, namespace: namesIn(request).namespace!, definition }],
   });
   return accepted(reply);
 }
 
-export async function remove(
-  request: FastifyRequest,
-  reply: FastifyReply,
-  { groupSource, controlPlane }: RulerOptions,
-) {
+export async function remove(request: FastifyRequest, reply: FastifyReply, options: RulerOptions) {
   const { namespace = '', group: name } = namesIn(request);
-  const change = { tenant: singleTenant(request), remove: [{ source: groupSource, namespace, name }], put: [] };
-  if ((await controlPlane.rules.change(change)) > 0) return accepted(reply);
+  const change = { remove: [{ source: options.groupSource, namespace, name }] };
+  if ((await changeGroups(request, options, change)) > 0) return accepted(reply);
   return sendText(reply, 404, name === undefined ? 'group namespace does not exist' : noGroup);
 }

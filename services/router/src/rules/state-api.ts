@@ -31,16 +31,16 @@ async function statesOf(request: FastifyRequest, reply: FastifyReply, options: R
   );
   const reported = reports.flatMap((report) => (report.status === 'fulfilled' ? report.value : []));
   const live = new Map<string, LiveRuleGroup>(reported.sort((a, b) => a.epoch - b.epoch).map((one) => [one.id, one]));
+  const isPermitted = alertTestOf(request);
   const groups = records.flatMap((record) => {
     const definition = parseDefinition(record.definition);
     const isLoki =
       record.source === 'loki' || (record.source !== 'prometheus' && definition.languages.includes('logql'));
     if (kind !== undefined && isLoki !== (kind === 'loki')) return [];
     const own = live.get(ruleGroupId(record));
-    const group = groupOf(definition, own && { intervalMs: own.intervalMs, queryOffsetMs: 0 });
-    return [
-      { record, group, state: permittedState(decodeState(own?.state ?? record.checkpoint), alertTestOf(request)) },
-    ];
+    const group = groupOf({ ...definition, paused: [] }, own && { intervalMs: own.intervalMs, queryOffsetMs: 0 });
+    const state = permittedState(decodeState(own?.state ?? record.checkpoint), isPermitted, group.owner);
+    return [{ record, group, state, paused: definition.paused, isFiltered: !!isPermitted && !group.owner }];
   });
   const isDown = records.length > 0 && (runners.length === 0 || reports.some(({ status }) => status === 'rejected'));
   return {
@@ -93,11 +93,14 @@ export async function rules(request: FastifyRequest, reply: FastifyReply, option
     .filter((one) => one.rules.length > 0);
   const from = filters.token ? listed.findIndex(({ token }) => token === filters.token) : 0;
   if (from < 0) reject('invalid parameter "group_next_token": its group is gone; start again without it');
-  const page = listed.slice(from, from + filters.limit).map(({ record, group, state, rules }) => ({
+  const page = listed.slice(from, from + filters.limit).map(({ record, group, state, rules, paused, isFiltered }) => ({
     ...groupJson(group, state),
     file: record.namespace,
     source: record.source,
-    rules: rules.map((rule) => ruleJson(rule, state.rules.get(rule.id), filters)),
+    owner: group.owner,
+    rules: rules.map((rule) =>
+      ruleJson(rule, state.rules.get(rule.id), { ...filters, isFiltered, isPaused: paused?.includes(rule.name) }),
+    ),
   }));
   return { status: 'success', data: { groups: page, groupNextToken: listed[from + filters.limit]?.token }, ...notes };
 }

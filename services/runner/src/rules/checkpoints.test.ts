@@ -20,7 +20,7 @@ async function saved() {
   const checkpoints = new Checkpoints(evaluator, {
     store: { save } as RuleStore,
     record: { checkpoint: '', epoch: 1 } as RuleGroupRecord,
-    webhookIds: ['hook'],
+    webhookIds: () => ['hook'],
     now: () => 0,
     logger: { warn: () => seen.warnings++ } as unknown as Logger,
     onFenced() {

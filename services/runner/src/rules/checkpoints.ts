@@ -19,7 +19,7 @@ export interface CheckpointOptions {
   readonly store: RuleStore;
   readonly record: RuleGroupRecord;
   /** The receivers whose receipts have to survive a failover. Alertmanager doesn't mind repeats. */
-  readonly webhookIds: readonly string[];
+  readonly webhookIds: () => readonly string[];
   /** The tenant's watermarks, if this group stores them. */
   readonly watermarks?: () => StoredWatermarks | undefined;
   readonly logger: Logger;
@@ -58,10 +58,11 @@ export class Checkpoints {
   /** Values and annotations change with every evaluation, and don't count. */
   #digest(): string {
     const { state } = this.#evaluator;
+    const webhookIds = this.#options.webhookIds();
     const factsOf = (alert: Alert | undefined): unknown =>
       alert && [
         [alert.activeAtMs, alert.firedAtMs, alert.resolvedAtMs, alert.keepFiringSinceMs, alert.unsent],
-        this.#options.webhookIds.map((id) => alert.receipts[id]),
+        webhookIds.map((id) => alert.receipts[id]),
         factsOf(alert.previous),
       ];
     // Other groups learn from the checkpoint which rules there were, and which recorded series are incomplete.

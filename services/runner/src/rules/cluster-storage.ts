@@ -9,6 +9,7 @@ import {
   callAction,
   type QueryOutcome,
   queryOutcome,
+  ruleOrigin,
   type Ticket,
   tenantHeader,
   ticketKeyPurpose,
@@ -28,6 +29,7 @@ import { createBackoff } from '@signaldb/runtime/async';
 import type { RecordBatch } from 'apache-arrow';
 import type { RunnerHost } from '../host.ts';
 import type { RulesConfig } from './config.ts';
+import { restricted } from './owners.ts';
 import { samplesIn, ticketOf } from './query-results.ts';
 import type { QueryScheduler } from './query-scheduler.ts';
 import { QueryStream } from './query-stream.ts';
@@ -37,6 +39,8 @@ export interface StorageOptions {
   readonly host: Pick<RunnerHost, 'membership' | 'clients' | 'access' | 'querier'>;
   readonly config: Pick<RulesConfig, 'queryTimeoutMs' | 'seriesMax'>;
   readonly tenant: string;
+  /** The team with whose selectors the queries read. */
+  readonly owner?: string | undefined;
   /** Limits the queries that run at once. The wait for an available querier takes none of its slots. */
   readonly scheduler?: QueryScheduler;
   /** Until this Unix time in milliseconds, calls to unavailable services are repeated. */
@@ -67,15 +71,16 @@ export class ClusterStorage implements RuleStorage {
   async query(query: RuleQuery): Promise<Sample[]> {
     const { tenant, config } = this.#options;
     const ticket = ticketOf(query, { tenant, limit: config.seriesMax });
-    return samplesIn(await this.run(ticket, query.expr), query.language);
+    return samplesIn(await this.run(ticket, query), query.language);
   }
 
-  /** The complete result of a ticket. The scheduler knows it by `text`. */
-  run(ticket: Ticket, text = ''): Promise<readonly RecordBatch[]> {
-    const { scheduler, signal } = this.#options;
+  /** The complete result of a ticket. The scheduler knows it by `expr`. */
+  run(ticket: Ticket, { name = '', expr }: Pick<RuleQuery, 'name' | 'expr'>): Promise<readonly RecordBatch[]> {
+    const { host, owner, scheduler, signal } = this.#options;
     return this.#call('querier', (querier) => {
-      const fetch = (attempt: AbortSignal) => this.#fetch(querier, ticket, attempt);
-      return scheduler ? scheduler.run(text, signal, fetch) : fetch(signal);
+      const sent = { ...restricted(host.access, ticket, owner), origin: ruleOrigin(name, owner) };
+      const fetch = (attempt: AbortSignal) => this.#fetch(querier, sent, attempt);
+      return scheduler ? scheduler.run(expr, signal, fetch) : fetch(signal);
     });
   }
 

@@ -20,15 +20,23 @@ import { type Logger, WakeUp } from '@signaldb/runtime';
 import { Checkpoints } from './checkpoints.ts';
 import { waitAtMost } from './clock.ts';
 import { type AlertDelivery, Notifier } from './notifier.ts';
+import { checkOwnLabels } from './owners.ts';
+import type { Routing } from './routing.ts';
 import { type RulesHost, siteOf } from './rules-host.ts';
 import type { WatermarkPoller } from './watermark-poller.ts';
 
 /** What the groups of one tenant share on this runner. */
 export interface TenantShare {
-  storage(options: { readonly retryUntilMs: number; readonly signal: AbortSignal }): RuleStorage;
+  storage(options: {
+    readonly owner: string | undefined;
+    readonly retryUntilMs: number;
+    readonly signal: AbortSignal;
+  }): RuleStorage;
   /** How many series the other groups leave for this one. */
   seriesRoom(run: GroupRun): number;
-  readonly neighbours: Neighbours;
+  /** The rules whose results an owner's rules wait for. */
+  neighboursOf(owner: string | undefined): Neighbours;
+  readonly routing: Routing;
   readonly poller: WatermarkPoller;
   /** The watermarks, if this group has to store them. */
   watermarksFor(run: GroupRun): StoredWatermarks | undefined;
@@ -68,6 +76,7 @@ export class GroupRun {
   readonly #share: TenantShare;
   readonly #logger: Logger;
   readonly #notifier: Notifier;
+  readonly #neighbours: Neighbours = (name) => this.#share.neighboursOf(this.evaluator.group.owner)(name);
   readonly #changed = new WakeUp();
   readonly #evaluations = new Set<Promise<void>>();
   /** Undefined if the control plane has no record of the group. */
@@ -83,7 +92,8 @@ export class GroupRun {
 
   /** `closing` aborts when the runner stops. */
   constructor({ record, outage }: Claim, share: TenantShare, rules: RulesHost, closing: AbortSignal) {
-    const { config, receivers, onSent, host, clock } = rules;
+    const { config, onSent, host, clock } = rules;
+    const { routing } = share;
     const { tenant, namespace, name } = record;
     const { now } = clock;
     const logger = rules.logger.child({ tenant, namespace, group: name });
@@ -94,16 +104,18 @@ export class GroupRun {
     const site = { ...siteOf(config, tenant), repeatMs: config.repeatIntervalMs };
     const group = groupOf(parseDefinition(record.definition), config);
     const { alertsMax, removalGraceMs } = config;
-    const receiverIds = receivers.map(({ id }) => id);
-    const evaluator = new GroupEvaluator(group, {
+    const evaluator: GroupEvaluator = new GroupEvaluator(group, {
       ...site,
       namespace,
       alertsMax,
       removalGraceMs,
-      receiverIds,
+      checkLabels: (labels) => checkOwnLabels(host.access, tenant, evaluator.group.owner, labels),
+      get receiverIds() {
+        return routing.receivers.map(({ id }) => id);
+      },
     });
     this.evaluator = evaluator;
-    const webhookIds = receivers.filter(({ kind }) => kind !== 'alertmanager').map(({ id }) => id);
+    const webhookIds = () => routing.receivers.filter(({ kind }) => kind !== 'alertmanager').map(({ id }) => id);
     const onFenced = () => this.#onFenced();
     const store = host.controlPlane.rules;
     const watermarks = () => share.watermarksFor(this);
@@ -111,17 +123,17 @@ export class GroupRun {
 
     const nowMs = now();
     const aliveAtMs = record.aliveAtMs || nowMs;
-    evaluator.restore(decodeState(record.checkpoint), { nowMs, aliveAtMs, outage, neighbours: share.neighbours });
+    evaluator.restore(decodeState(record.checkpoint), { nowMs, aliveAtMs, outage, neighbours: this.#neighbours });
     this.#lastMs = nowMs;
 
     const onReceipts = () => void this.#checkpoints?.save();
     const isFiring = ({ rule, key }: DueAlert) =>
-      share.neighbours(rule.name).some((other) => {
+      this.#neighbours(rule.name).some((other) => {
         const alert = other.rule && other.state.alerts.get(key);
         return alert !== undefined && stateOf(alert) === 'firing';
       });
     const signal = closing;
-    this.#notifier = new Notifier(evaluator, { receivers, tenant, site, now, isFiring, onSent, onReceipts, signal });
+    this.#notifier = new Notifier(evaluator, { routing, tenant, site, now, isFiring, onSent, onReceipts, signal });
     this.ended = this.#run().catch((err: unknown) =>
       logger.error({ err }, 'a rule group has failed, and starts again'),
     );
@@ -212,8 +224,13 @@ export class GroupRun {
     if (this.#isStopping) return;
     this.#evaluating = abortable();
     const nowMs = this.#rules.clock.now();
-    const { intervalMs } = evaluator.group;
-    evaluator.update(this.#next!, nowMs, this.#share.neighbours);
+    const { intervalMs, owner } = evaluator.group;
+    if (owner !== this.#next!.owner)
+      this.#logger.warn(
+        { before: owner, owner: this.#next!.owner },
+        'a rule group has another owner, and reads with its selectors',
+      );
+    evaluator.update(this.#next!, nowMs, this.#neighbours);
     this.#next = undefined;
     if (intervalMs !== evaluator.group.intervalMs) this.#lastMs = nowMs;
     this.#share.onChange();
@@ -253,20 +270,20 @@ export class GroupRun {
     const { evaluator } = this;
     const { clock, metrics } = this.#rules;
     const { signal } = this.#evaluating;
-    const { intervalMs } = evaluator.group;
+    const { intervalMs, owner } = evaluator.group;
     const { poller } = this.#share;
     await poller.refresh(waitingEveryMs);
     const wasWaiting = this.#isWaiting;
     const beganMs = clock.now();
     const isRepeated = timeMs === evaluator.schedule.latestMs;
     const errorsBefore = evaluator.rules.map(({ error }) => error);
-    const storage = this.#share.storage({ retryUntilMs: beganMs + Math.min(intervalMs, retryMsMax), signal });
+    const storage = this.#share.storage({ owner, retryUntilMs: beganMs + Math.min(intervalMs, retryMsMax), signal });
     const overdue = Promise.withResolvers<void>();
     const cancelTimer = clock.after(Math.min(intervalMs / 2, inOrderMsMax), overdue.resolve);
     await evaluator.evaluate(timeMs, storage, {
       seriesRoom: this.#share.seriesRoom(this),
       signal,
-      neighbours: this.#share.neighbours,
+      neighbours: this.#neighbours,
       watermarks: poller.watermarks,
       now: clock.now,
       overdue: overdue.promise,
@@ -309,7 +326,7 @@ export class GroupRun {
     this.#isKeepingUp = true;
     // Without the other groups, it is unknown whether a removed rule has moved to one of them.
     if (evaluator.hasExpiredRules(now()) && (await this.#share.refresh()) && !this.#next) {
-      evaluator.expire(now(), this.#share.neighbours);
+      evaluator.expire(now(), this.#neighbours);
       void this.#publish();
     }
     const isOver = () => this.record.deletedAtMs !== undefined && !this.#next && evaluator.isFinished(now());

@@ -14,9 +14,9 @@ export const heartbeatName = 'Watchdog';
 const sendEveryMs = 30_000;
 const retryAfterMs = 5000;
 
-/** Whether an alert is the heartbeat. The label tells it from other alerts of its name, which may read no data. */
+/** Whether an alert is the heartbeat. The label tells it from other alerts of its name, which may read no data. No team's alert is. */
 export const isHeartbeat = ({ labels }: Labelled): boolean =>
-  labels.alertname === heartbeatName && labels.heartbeat === 'signaldb';
+  labels.alertname === heartbeatName && labels.heartbeat === 'signaldb' && !labels.signaldb_team;
 
 const routesHeartbeat = (manager: Receiver, caller: Caller): Promise<boolean> =>
   configTextOf(manager, caller).then(

@@ -47,7 +47,7 @@ async function firing(settings: { alertmanagers?: string[]; webhooks?: string[] 
   await evaluate(0, ['a.b', 'c']);
   const seen = { errors: [] as string[], nowMs: 0, isFiringElsewhere: false };
   const notifier = new Notifier(evaluator, {
-    receivers,
+    routing: { receivers, wants: () => true, silencesOf: () => [] },
     tenant: 'default',
     site,
     now: () => seen.nowMs,

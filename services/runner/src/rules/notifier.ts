@@ -11,13 +11,15 @@ import {
   recordDelivery,
   sentLabelsOf,
   stateOf,
+  withhold,
 } from '@signaldb/rules';
 import { WakeUp } from '@signaldb/runtime';
 import { deliverable, heartbeatName } from './heartbeat.ts';
 import { type Receiver, RejectedError } from './receivers.ts';
+import type { Routing } from './routing.ts';
 
 export interface NotifierOptions {
-  readonly receivers: readonly Receiver[];
+  readonly routing: Pick<Routing, 'receivers' | 'wants' | 'silencesOf'>;
   readonly tenant: string;
   readonly site: Omit<Occasion, 'nowMs' | 'intervalMs' | 'queryOffsetMs'>;
   readonly now: () => number;
@@ -35,7 +37,12 @@ export interface AlertDelivery {
   readonly labels: Readonly<Record<string, string>>;
   readonly sentLabels: Readonly<Record<string, string>>;
   /** `failure` says why the last attempt has failed. */
-  readonly outcomes: readonly { receiver: Receiver; isAccepted: boolean; failure: string | undefined }[];
+  readonly outcomes: readonly {
+    receiver: Receiver;
+    isAccepted: boolean;
+    failure: string | undefined;
+    silencedBy: readonly string[];
+  }[];
 }
 
 /** Retries get only half of a receiver's requests, so that those which hang leave room for new messages. */
@@ -56,7 +63,8 @@ const idOf = ({ key, alert, status }: DueAlert): string => `${status} ${alert.ac
 
 /** The messages to one receiver. They follow from the alerts' receipts, so nothing is lost with this object. */
 class Outbox {
-  readonly #receiver: Receiver;
+  /** It is replaced when its name or matchers change. */
+  receiver: Receiver;
   readonly #evaluator: GroupEvaluator;
   readonly #options: NotifierOptions;
   readonly #drained = new WakeUp();
@@ -73,7 +81,7 @@ class Outbox {
   #isClosed = false;
 
   constructor(receiver: Receiver, evaluator: GroupEvaluator, options: NotifierOptions) {
-    this.#receiver = receiver;
+    this.receiver = receiver;
     this.#evaluator = evaluator;
     this.#options = options;
   }
@@ -83,16 +91,29 @@ class Outbox {
     return { ...this.#options.site, nowMs: this.#options.now(), intervalMs, queryOffsetMs };
   }
 
+  /** The silences that keep an alert from the receiver. Undefined if the receiver doesn't want it. */
+  #silencesOf({ alert }: DueAlert): readonly string[] | undefined {
+    if (this.receiver.kind === 'alertmanager') return [];
+    const { routing, site } = this.#options;
+    const sentLabels = sentLabelsOf(alert, site);
+    return routing.wants(this.receiver, labelsOf(alert), sentLabels) ? routing.silencesOf(sentLabels) : undefined;
+  }
+
   notify(): void {
     if (this.#isClosed) return;
-    const { kind } = this.#receiver;
+    const { kind } = this.receiver;
     const occasion = this.#occasion();
     const rules = this.#evaluator.reported.map(({ evaluator, alerts }) => ({ rule: evaluator.rule, alerts }));
-    const all = dueAlerts(this.#receiver, rules, occasion);
+    const all = dueAlerts(this.receiver, rules, occasion);
     const failures = new Map<string, Failure>();
     const fresh: DueAlert[] = [];
     const failed: (Failure & { due: DueAlert })[] = [];
     for (const due of all) {
+      // The end of a delivered alert is always sent, so that no incident stays open.
+      if (due.status === 'firing' && this.#silencesOf(due)?.length !== 0) {
+        withhold(due, this.receiver.id);
+        continue;
+      }
       const failure = this.#failures.get(idOf(due));
       if (failure) failures.set(idOf(due), failure);
       if (this.#sending.has(due.key) || (due.status === 'resolved' && this.#options.isFiring(due))) continue;
@@ -132,7 +153,7 @@ class Outbox {
 
   async #send(message: readonly DueAlert[], isRetry: boolean): Promise<void> {
     const { tenant, signal, onSent } = this.#options;
-    const receiver = this.#receiver;
+    const { receiver } = this;
     const occasion = this.#occasion();
     this.#requests++;
     if (isRetry) this.#runningRetries++;
@@ -183,9 +204,17 @@ class Outbox {
     });
   }
 
-  outcomeOf(due: DueAlert): AlertDelivery['outcomes'][number] {
-    const receiver = this.#receiver;
-    return { receiver, isAccepted: isAccepted(due.alert, receiver.id), failure: this.#failures.get(idOf(due))?.reason };
+  outcomeOf(due: DueAlert): AlertDelivery['outcomes'][number] | undefined {
+    const { receiver } = this;
+    const silencedBy = this.#silencesOf(due);
+    return (
+      silencedBy && {
+        receiver,
+        silencedBy,
+        isAccepted: isAccepted(due.alert, receiver.id),
+        failure: this.#failures.get(idOf(due))?.reason,
+      }
+    );
   }
 
   close(): void {
@@ -199,34 +228,50 @@ class Outbox {
 
 export class Notifier {
   readonly #evaluator: GroupEvaluator;
-  readonly #site: NotifierOptions['site'];
-  readonly #outboxes: readonly Outbox[];
+  readonly #options: NotifierOptions;
+  #outboxes: readonly Outbox[] = [];
+  #isClosed = false;
 
   constructor(evaluator: GroupEvaluator, options: NotifierOptions) {
     this.#evaluator = evaluator;
-    this.#site = options.site;
-    this.#outboxes = options.receivers.map((receiver) => new Outbox(receiver, evaluator, options));
+    this.#options = options;
+  }
+
+  /** Gives each of the present receivers an outbox. */
+  #followReceivers(): void {
+    if (this.#isClosed) return;
+    const unused = new Map(this.#outboxes.map((outbox) => [outbox.receiver.id, outbox]));
+    this.#outboxes = this.#options.routing.receivers.map((receiver) => {
+      const outbox = unused.get(receiver.id) ?? new Outbox(receiver, this.#evaluator, this.#options);
+      unused.delete(receiver.id);
+      outbox.receiver = receiver;
+      return outbox;
+    });
+    for (const outbox of unused.values()) outbox.close();
   }
 
   /** Starts to send each receiver what it lacks. */
   notify(): void {
+    this.#followReceivers();
     for (const outbox of this.#outboxes) outbox.notify();
   }
 
   deliveries(): AlertDelivery[] {
+    this.#followReceivers();
     return this.#evaluator.reported.flatMap(({ evaluator: { rule }, alerts }) =>
       [...alerts]
         .filter(([, alert]) => stateOf(alert) === 'firing')
         .map(([key, alert]) => ({
           labels: labelsOf(alert),
-          sentLabels: sentLabelsOf(alert, this.#site),
-          outcomes: this.#outboxes.map((outbox) => outbox.outcomeOf({ rule, key, alert, status: 'firing' })),
+          sentLabels: sentLabelsOf(alert, this.#options.site),
+          outcomes: this.#outboxes.flatMap((outbox) => outbox.outcomeOf({ rule, key, alert, status: 'firing' }) ?? []),
         })),
     );
   }
 
   /** Starts no more requests. */
   close(): void {
+    this.#isClosed = true;
     for (const outbox of this.#outboxes) outbox.close();
   }
 

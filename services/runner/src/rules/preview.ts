@@ -1,16 +1,18 @@
 // Says when an alerting rule would have fired.
 import { GrpcError, Status } from '@signaldb/grpc';
+import type { Labels } from '@signaldb/promql';
 import { parsePromqlResult, type RulePreviewRequest } from '@signaldb/protocol';
 import { groupOf, parseDefinition, previewAlerts, type Rule, type Sample, sampleAt, samplesOf } from '@signaldb/rules';
 import { Turns } from '@signaldb/runtime/async';
 import { ClusterStorage } from './cluster-storage.ts';
+import { checkOwnLabels } from './owners.ts';
 import { ticketOf } from './query-results.ts';
 import { type RulesHost, siteOf } from './rules-host.ts';
 
 /** PromQL and LogQL need one query for all steps. TraceQL and SQL need one for each. */
 const stepsMax = { promql: 1500, logql: 1500, traceql: 120, sql: 120 };
 const seriesMax = 500;
-/** The tenants whose previews run at once, and the previews that wait for each. */
+/** The tenants and teams whose previews run at once, and the previews that wait for each. */
 const tenantsMax = 8;
 const queuedMax = 8;
 
@@ -30,7 +32,7 @@ async function* resultsOf(rule: Rule, { tenant, timesMs, stepMs, offsetMs }: Ste
       { tenant, limit: seriesMax },
       { startMs: timesMs[0]!, stepMs },
     );
-    const result = parsePromqlResult(await storage.run(ticket));
+    const result = parsePromqlResult(await storage.run(ticket, rule));
     const byTime = new Map(timesMs.map((timeMs): [number, Sample[]] => [timeMs, []]));
     for (const series of result.type === 'matrix' ? result.series : [])
       for (const [i, timeMs] of series.timesMs.entries()) byTime.get(timeMs)?.push(sampleAt(series, i));
@@ -40,20 +42,20 @@ async function* resultsOf(rule: Rule, { tenant, timesMs, stepMs, offsetMs }: Ste
 }
 
 const busy = () => new GrpcError(Status.RESOURCE_EXHAUSTED, 'too many previews are running; try again in a moment');
-/** By tenant, while it has previews. */
+/** By tenant and owner, while it has previews. */
 const queues = new Map<string, { readonly turns: Turns; count: number }>();
 
-/** A tenant's previews run one after the other, and never wait for those of another tenant. */
+/** An owner's previews run one after the other, and never wait for those of another. */
 export async function preview(request: RulePreviewRequest, rules: RulesHost, signal: AbortSignal) {
-  const { tenant } = request;
-  if (!queues.has(tenant) && queues.size >= tenantsMax) throw busy();
-  const queue = queues.get(tenant) ?? { turns: new Turns({ queue: { max: queuedMax, error: busy } }), count: 0 };
-  queues.set(tenant, queue);
+  const key = `${request.tenant}/${parseDefinition(request.definition).owner ?? ''}`;
+  if (!queues.has(key) && queues.size >= tenantsMax) throw busy();
+  const queue = queues.get(key) ?? { turns: new Turns({ queue: { max: queuedMax, error: busy } }), count: 0 };
+  queues.set(key, queue);
   queue.count++;
   try {
     return await queue.turns.run(() => previewNow(request, rules, signal));
   } finally {
-    if (--queue.count === 0) queues.delete(tenant);
+    if (--queue.count === 0) queues.delete(key);
   }
 }
 
@@ -62,7 +64,7 @@ async function previewNow(request: RulePreviewRequest, { host, config }: RulesHo
   const { tenant, definition, startMs, endMs } = request;
   // The default offset for late data would only hide the newest data from a preview.
   const defaults = { ...config, queryOffsetMs: config.queryOffsetMs ?? 0 };
-  const { rules, intervalMs, queryOffsetMs: offsetMs } = groupOf(parseDefinition(definition), defaults);
+  const { rules, owner, intervalMs, queryOffsetMs: offsetMs } = groupOf(parseDefinition(definition), defaults);
   const rule = rules[0]!;
   const stepMs = intervalMs * Math.max(1, Math.ceil((endMs - startMs) / intervalMs / stepsMax[rule.language]));
   // LogQL's steps are multiples of their length.
@@ -70,9 +72,10 @@ async function previewNow(request: RulePreviewRequest, { host, config }: RulesHo
   const length = Math.max(1, Math.floor((endMs - offsetMs - firstMs) / stepMs) + 1);
   const timesMs = Array.from({ length }, (_, i) => firstMs + i * stepMs);
   const limits = { ...config, seriesMax };
-  const storage = new ClusterStorage({ host, config: limits, tenant, retryUntilMs: 0, signal });
+  const storage = new ClusterStorage({ host, config: limits, tenant, owner, retryUntilMs: 0, signal });
   const results = resultsOf(rule, { tenant, timesMs, stepMs, offsetMs }, storage);
-  const alerts = await previewAlerts(rule, results, siteOf(config, tenant), signal).catch(
+  const checkLabels = (labels: Labels): void => checkOwnLabels(host.access, tenant, owner, labels);
+  const alerts = await previewAlerts(rule, results, { ...siteOf(config, tenant), checkLabels }, signal).catch(
     ({ message, cause }: Error) => {
       const isUnavailable = (cause as GrpcError | undefined)?.code === Status.UNAVAILABLE;
       throw new GrpcError(isUnavailable ? Status.UNAVAILABLE : Status.INVALID_ARGUMENT, message);

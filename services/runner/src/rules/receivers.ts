@@ -21,6 +21,12 @@ export interface Receiver {
   /** The same on all runners. */
   readonly id: string;
   readonly host: string;
+  /** Set if a user has saved it. `matches` tests an alert's labels with its matchers. */
+  readonly saved?: {
+    readonly name: string;
+    readonly owner: string | undefined;
+    matches(labels: Readonly<Record<string, string>>): boolean;
+  };
   /** Resolves when the receiver has accepted the message. @throws Error, whose message has no secret */
   send(body: unknown, tenant: string, signal: AbortSignal): Promise<void>;
   /** Sends a request with the receiver's credentials, and reads its response. @throws Error, whose message has no secret */

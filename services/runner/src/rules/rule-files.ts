@@ -7,7 +7,8 @@ import { callerDir } from '@signaldb/runtime';
 import { YamlFileError } from '@signaldb/runtime/typed-yaml';
 import { isBeyondLimits } from '../sources/rejection.ts';
 import { watchFiles } from '../sources/watch-files.ts';
-import { removeGroups } from './rule-objects.ts';
+import type { ObjectOwners } from './owners.ts';
+import { removeGroups, teamsStampOf } from './rule-objects.ts';
 import type { RulesHost } from './rules-host.ts';
 
 const source = 'file';
@@ -22,7 +23,12 @@ function namespaceOf(file: string, { definition, namespace = '' }: FileGroup, al
   return namesakes.length > 1 ? `${file}#${namespace}` : file;
 }
 
-async function storeFile(store: RuleStore, found: FoundFile, stored: readonly RuleGroupRecord[]): Promise<void> {
+async function storeFile(
+  store: RuleStore,
+  found: FoundFile,
+  stored: readonly RuleGroupRecord[],
+  ownerOf: ObjectOwners,
+): Promise<void> {
   const { path: file, tenant: fallback = defaultTenant } = found;
   const { entryOf, isEmptyFile, readRuleFile } = await loadRules();
   const groups = readRuleFile(file);
@@ -37,7 +43,13 @@ async function storeFile(store: RuleStore, found: FoundFile, stored: readonly Ru
   for (const tenant of new Set([...wanted.keys(), ...stored.map((group) => group.tenant)])) {
     const remove = stored.filter((group) => group.tenant === tenant);
     const own = wanted.get(tenant) ?? [];
-    const put = own.map((group) => entryOf(source, namespaceOf(file, group, own), group.definition));
+    const put = [];
+    for (const group of own) {
+      const { definition, objectNamespace } = group;
+      const namespace = namespaceOf(file, group, own);
+      const owner = await ownerOf({ tenant, namespace, objectNamespace, name: definition.written.name });
+      put.push(entryOf(source, namespace, { ...definition, owner }));
+    }
     await store.change({ tenant, remove, put });
   }
 }
@@ -47,7 +59,8 @@ async function storeFile(store: RuleStore, found: FoundFile, stored: readonly Ru
  * file stay as they are.
  * @throws GrpcError if the control plane is unavailable
  */
-async function storeFiles(store: RuleStore, found: readonly FoundFile[]) {
+async function storeFiles({ access, controlPlane }: RulesHost['host'], found: readonly FoundFile[]) {
+  const store = controlPlane.rules;
   const stored = (await store.list()).filter((group) => group.source === source);
   const files: FoundFile[] = [];
   const skipped: { readonly file: string; readonly reason: string }[] = [];
@@ -61,13 +74,16 @@ async function storeFiles(store: RuleStore, found: readonly FoundFile[]) {
   const gone = stored.filter((group) => !files.some(({ path }) => isFrom(path, group)));
   await removeGroups(store, gone);
   const problems: string[] = [];
+  let ownerOf: ObjectOwners | undefined;
   for (const one of files) {
+    ownerOf ??= (await import('./owners.ts')).objectOwners(access, store, source);
     const file = one.path;
     try {
       await storeFile(
         store,
         one,
         stored.filter((group) => isFrom(file, group)),
+        ownerOf,
       );
     } catch (error) {
       if (error instanceof YamlFileError) problems.push(error.in(file));
@@ -83,7 +99,7 @@ export function watchRuleFiles({ host, config, logger, metrics }: RulesHost, clo
   const paths = config.files.map((path) => resolve(callerDir(), path));
   const hasPaths = paths.length > 0;
   async function store(files: readonly FoundFile[]): Promise<void> {
-    const { loaded, problems, skipped } = await storeFiles(host.controlPlane.rules, files);
+    const { loaded, problems, skipped } = await storeFiles(host, files);
     metrics.fileErrors.set(problems.length);
     for (const reason of problems) logger.error({ reason }, 'a rule file is rejected, and its previous rules go on');
     if (!hasPaths) return;
@@ -92,5 +108,9 @@ export function watchRuleFiles({ host, config, logger, metrics }: RulesHost, clo
     logger[loaded > 0 ? 'info' : 'warn']({ files: loaded, tenantDirectories }, 'loaded rules.files');
   }
   const find = async () => (await loadRules()).findFiles(paths);
-  return watchFiles({ setting: 'rules.files', hasPaths, membership: host.membership, logger, find, store }, closing);
+  const inputs = (): string => teamsStampOf(host.access);
+  return watchFiles(
+    { setting: 'rules.files', hasPaths, membership: host.membership, logger, inputs, find, store },
+    closing,
+  );
 }

@@ -11,9 +11,10 @@ import {
   previewRule,
   recentArrivals,
   ruleStates,
+  testReceiver,
 } from '@signaldb/protocol';
 import type { Metrics } from '@signaldb/runtime';
-import { orAfter } from '@signaldb/runtime/async';
+import { orAfter, succeeds } from '@signaldb/runtime/async';
 import { systemClock } from './clock.ts';
 import { heartbeatName, keepHeartbeat } from './heartbeat.ts';
 import { createRuleMetrics } from './metrics.ts';
@@ -49,7 +50,7 @@ export function startRules(deps: Pick<RulesHost, 'host' | 'config' | 'logger'> &
   const closing = new AbortController();
   setMaxListeners(0, closing.signal);
   const metrics = createRuleMetrics(deps.metrics, () => supervisor.runs.values());
-  const failing = new Set<Receiver>();
+  const failing = new WeakSet<Receiver>();
   function onSent(receiver: Receiver, error?: Error): void {
     const { kind, host } = receiver;
     metrics.notifications.inc({ receiver: host, outcome: error ? 'failed' : 'sent' });
@@ -92,8 +93,13 @@ export function startRules(deps: Pick<RulesHost, 'host' | 'config' | 'logger'> &
       ),
       actionHandler(manageSilences, async function* (request, { signal }) {
         const { answerSilences } = await import('./alertmanager/silences.ts');
-        yield* inParts(await answerSilences(rules.receivers, request, signal));
+        const answer = await answerSilences(rules, request, signal);
+        if (request.kind !== 'list') await succeeds(supervisor.refreshRouting(request.tenant));
+        yield* inParts(answer);
       }),
+      actionHandler(testReceiver, async (request, { signal }) =>
+        (await import('./routing.ts')).sendTestMessage(rules, request, signal),
+      ),
       actionHandler(alertDeliveries, async function* ({ tenant }, { signal }) {
         const { describeDeliveries } = await import('./alertmanager/deliveries.ts');
         const runs = [...supervisor.runs.values()].filter(

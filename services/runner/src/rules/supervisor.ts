@@ -54,6 +54,11 @@ export class RuleSupervisor {
     stopWatching();
   }
 
+  /** Reads a tenant's receivers and silences now, if this runner has any of its groups. */
+  async refreshRouting(tenant: string): Promise<void> {
+    await this.#tenants.get(tenant)?.routing.refresh();
+  }
+
   /** Stops all groups, and starts no more. */
   async stopGroups(): Promise<void> {
     this.#isStopping = true;
@@ -100,6 +105,7 @@ export class RuleSupervisor {
     const divided = new Set([...all].flatMap(([id, { tenant }]) => (this.runs.has(id) ? [] : tenant)));
     for (const [tenant, rules] of this.#tenants) rules.track(divided.has(tenant));
     if (!this.#isStopping && Math.abs(clock.now() - this.#confirmedAtMs) >= confirmEveryMs) void this.#confirmAlive();
+    await Promise.all(Array.from(this.#tenants.values(), ({ routing }) => routing.refresh()));
   }
 
   /** Starts or updates groups of one tenant. */
@@ -107,6 +113,8 @@ export class RuleSupervisor {
     const { host, logger } = this.#rules;
     const rules = this.#tenants.get(tenant) ?? (await this.#load())(tenant);
     this.#tenants.set(tenant, rules);
+    // A group must not notify before the silences are known.
+    await rules.routing.refresh();
     for (const listed of await rules.read()) {
       const id = ruleGroupId(listed);
       const run = this.runs.get(id);

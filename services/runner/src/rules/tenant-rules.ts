@@ -1,5 +1,5 @@
 // The groups of one tenant on this runner, and what they know about its groups on other runners.
-import { type RuleGroupRecord, ruleGroupId } from '@signaldb/protocol';
+import { type RuleGroupRecord, ruleGroupId, ruleLimits } from '@signaldb/protocol';
 import {
   aliveEveryMs,
   decodeState,
@@ -9,27 +9,31 @@ import {
   type Neighbours,
   neighboursIn,
   parseDefinition,
-  type Rule,
+  type RuleGroup,
   type RuleStorage,
   TenantWatermarks,
 } from '@signaldb/rules';
 import { succeeds } from '@signaldb/runtime/async';
 import { type Claim, GroupRun, type TenantShare } from './group-run.ts';
 import { QueryScheduler } from './query-scheduler.ts';
+import { Routing } from './routing.ts';
 import type { RulesHost } from './rules-host.ts';
 import { WatermarkPoller } from './watermark-poller.ts';
 
 /** Creates the storage of one evaluation. */
 export type StorageFactory = (options: {
+  readonly owner: string | undefined;
   readonly scheduler: QueryScheduler;
   readonly retryUntilMs: number;
   readonly signal: AbortSignal;
 }) => RuleStorage;
 
+type OwnedRules = Pick<RuleGroup, 'rules' | 'owner'>;
+
 /** A record, parsed as far as it was needed. */
 interface StoredGroup {
   readonly record: RuleGroupRecord;
-  rules?: readonly Rule[] | undefined;
+  rules?: OwnedRules | undefined;
   state?: GroupState | undefined;
 }
 
@@ -42,13 +46,16 @@ const outageMsMin = 20_000;
 
 export class TenantRules {
   readonly runs = new Set<GroupRun>();
+  readonly routing: Routing;
   readonly #tenant: string;
   readonly #rules: RulesHost;
   readonly #storage: StorageFactory;
-  readonly #scheduler: QueryScheduler;
+  /** By owner, so that one team's slow rules don't delay another's. */
+  readonly #schedulers = new Map<string | undefined, QueryScheduler>();
   /** By `ruleGroupId`, as of the last refresh that has succeeded. */
   #stored = new Map<string, StoredGroup>();
-  #index: Neighbours | undefined;
+  /** By owner. */
+  readonly #indexes = new Map<string | undefined, Neighbours>();
   #refreshing: Promise<boolean> | undefined;
   #refreshedAtMs = -Infinity;
   #outage: Interval | undefined;
@@ -58,7 +65,7 @@ export class TenantRules {
     this.#tenant = tenant;
     this.#rules = rules;
     this.#storage = storage;
-    this.#scheduler = new QueryScheduler(rules.config.queriesAtOnce, rules.clock);
+    this.routing = new Routing(tenant, rules);
   }
 
   /** Starts a group. @throws Error if this release can't read it */
@@ -68,33 +75,52 @@ export class TenantRules {
     this.#poller ??= this.#resumeWatermarks(outage);
     const poller = this.#poller;
     const share: TenantShare = {
-      storage: (options) => this.#storage({ ...options, scheduler: this.#scheduler }),
-      seriesRoom: (own) =>
-        [...this.runs].reduce(
-          (room, run) => (run === own ? room : room - run.evaluator.seriesCount),
-          this.#rules.config.seriesMax,
-        ),
-      neighbours: (name) => {
-        this.#index ??= neighboursIn(this.#groups());
-        return this.#index(name);
-      },
+      storage: (options) => this.#storage({ ...options, scheduler: this.#schedulerOf(options.owner) }),
+      seriesRoom: (own) => this.#seriesRoom(own),
+      neighboursOf: (owner) => this.#neighboursOf(owner),
+      routing: this.routing,
       poller,
       watermarksFor: (own) => (own === [...this.runs].find(hasCheckpoints) ? poller.watermarks.stored : undefined),
       refresh: () => this.#refresh(),
       onChange: () => {
-        this.#index = undefined;
+        this.#indexes.clear();
         if (run.isFenced) onChange();
       },
     };
     const run: GroupRun = new GroupRun({ ...claim, outage }, share, this.#rules, closing);
     this.runs.add(run);
-    this.#index = undefined;
+    this.#indexes.clear();
     void run.ended.then(() => {
       this.runs.delete(run);
-      this.#index = undefined;
+      this.#indexes.clear();
       this.#refreshedAtMs = -Infinity;
     });
     return run;
+  }
+
+  #schedulerOf(owner: string | undefined): QueryScheduler {
+    const { config, clock } = this.#rules;
+    if (!this.#schedulers.has(owner)) this.#schedulers.set(owner, new QueryScheduler(config.queriesAtOnce, clock));
+    return this.#schedulers.get(owner)!;
+  }
+
+  #seriesRoom(own: GroupRun): number {
+    const { seriesMax } = this.#rules.config;
+    const { owner } = own.evaluator.group;
+    let [ofTenant, ofOwner] = [seriesMax, owner ? Math.ceil(seriesMax * ruleLimits.teamShare) : seriesMax];
+    for (const { evaluator } of this.runs) {
+      if (evaluator === own.evaluator) continue;
+      ofTenant -= evaluator.seriesCount;
+      if (evaluator.group.owner === owner) ofOwner -= evaluator.seriesCount;
+    }
+    return Math.min(ofTenant, ofOwner);
+  }
+
+  /** No rule waits for another team's rules, or else that team could delay its alerts. */
+  #neighboursOf(owner: string | undefined): Neighbours {
+    if (!this.#indexes.has(owner))
+      this.#indexes.set(owner, neighboursIn([...this.#groups()].filter((group) => (group.owner ?? owner) === owner)));
+    return this.#indexes.get(owner)!;
   }
 
   /** Another runner may have started first after an outage, so the outages that groups have stored count too. */
@@ -126,7 +152,7 @@ export class TenantRules {
       return [id, { record, rules, state }];
     });
     this.#stored = new Map(entries);
-    this.#index = undefined;
+    this.#indexes.clear();
     return records;
   }
 
@@ -152,18 +178,18 @@ export class TenantRules {
   }
 
   /** The control plane knows first which rules a group has, and its runner knows first what their state is. */
-  *#groups(): Iterable<{ rules: readonly Rule[]; state: GroupState }> {
+  *#groups(): Iterable<OwnedRules & { state: GroupState }> {
     const elsewhere = new Map(this.#stored);
     for (const { record, evaluator, isDetached } of this.runs) {
       const id = ruleGroupId(record);
       const stored = isDetached ? undefined : this.#stored.get(id);
       if (stored) elsewhere.delete(id);
       const isCurrent = !stored || stored.record.version < record.version;
-      const rules = isDetached ? [] : isCurrent ? evaluator.group.rules : rulesOf(stored);
-      yield { rules, state: evaluator.state };
+      const rules = isDetached ? [] : isCurrent ? evaluator.group.rules : rulesOf(stored).rules;
+      yield { rules, owner: evaluator.group.owner, state: evaluator.state };
     }
     const outage = this.#recentOutage(this.#outage);
-    for (const stored of elsewhere.values()) yield { rules: rulesOf(stored), state: stateAfter(outage, stored) };
+    for (const stored of elsewhere.values()) yield { ...rulesOf(stored), state: stateAfter(outage, stored) };
   }
 }
 
@@ -178,8 +204,8 @@ function orIfUnreadable<T>(read: () => T, fallback: T): T {
   }
 }
 
-function rulesOf(stored: StoredGroup): readonly Rule[] {
-  stored.rules ??= orIfUnreadable(() => groupOf(parseDefinition(stored.record.definition)).rules, []);
+function rulesOf(stored: StoredGroup): OwnedRules {
+  stored.rules ??= orIfUnreadable<OwnedRules>(() => groupOf(parseDefinition(stored.record.definition)), { rules: [] });
   return stored.rules;
 }
 

@@ -12,6 +12,8 @@ export interface FileWatch<File> {
   readonly hasPaths: boolean;
   readonly membership: RunnerHost['membership'];
   readonly logger: Logger;
+  /** Describes what else the stored entries depend on. The files are stored again when it changes. */
+  readonly inputs?: () => string;
   find(): Promise<readonly File[]>;
   /** Brings the control plane's state in line with the files. It is called again if it rejects. */
   store(files: readonly File[]): Promise<void>;
@@ -31,7 +33,7 @@ export function stampOf(path: string): string {
 
 /** Resolves after `closing` has aborted. */
 export async function watchFiles<File extends { readonly path: string }>(
-  { setting, hasPaths, membership, logger, find, store }: FileWatch<File>,
+  { setting, hasPaths, membership, logger, inputs, find, store }: FileWatch<File>,
   closing: AbortSignal,
 ): Promise<void> {
   let [seen, stored, failure]: (string | undefined)[] = [];
@@ -40,7 +42,7 @@ export async function watchFiles<File extends { readonly path: string }>(
     try {
       const files = hasPaths ? await find() : [];
       // A control plane that was restored from a backup has older content. Its services register again.
-      const stamp = [membership.epoch, ...files.map(({ path }) => stampOf(path))].join('\n');
+      const stamp = [membership.epoch, inputs?.(), ...files.map(({ path }) => stampOf(path))].join('\n');
       // A file that is being written is read when it has stopped changing.
       const isSteady = stamp === (seen ?? stamp);
       seen = stamp;

@@ -25,6 +25,8 @@ export interface ObjectWatch<Stored> {
   readonly failures: ReturnType<Metrics['counter']>;
   /** Returns a test for the objects to leave out. Its result may change without an event of these objects. */
   readonly findSkipped?: (kubeconfig: string | undefined) => Promise<(object: KubernetesObject) => boolean>;
+  /** Describes what else the stored entries depend on. The objects are listed again when it changes. */
+  readonly inputs?: () => string;
   stored(): Promise<readonly Stored[]>;
   /** A name that begins with the key of the entry's object. */
   originOf(entry: Stored): string;
@@ -70,6 +72,7 @@ async function follow<Stored>(scope: string, watch: ObjectWatch<Stored>, closing
 
   async function synchronise(): Promise<void> {
     const api = (await import('./kubernetes-api.ts')).objectsApi(kind, kubeconfig, scope, config.kubernetesSelector);
+    const inputs = watch.inputs?.();
     // The state is read first, so that an entry that another runner adds meanwhile doesn't seem deleted.
     const stored = (await watch.stored()).filter((entry) => isInScope(scope, watch.originOf(entry)));
     const { items, resourceVersion } = await api.list();
@@ -79,7 +82,9 @@ async function follow<Stored>(scope: string, watch: ObjectWatch<Stored>, closing
       items.filter((object) => !isSkipped?.(object)),
     );
     const timeout = AbortSignal.timeout(isSkipped ? findSkippedEveryMs : listEveryMs);
-    await api.changed(resourceVersion, AbortSignal.any([closing, timeout]));
+    const outdated = new AbortController();
+    using _ = setInterval(() => watch.inputs?.() !== inputs && outdated.abort(), gatherMs).unref();
+    await api.changed(resourceVersion, AbortSignal.any([closing, timeout, outdated.signal]));
   }
 
   while (!closing.aborted) {

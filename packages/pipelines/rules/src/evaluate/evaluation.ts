@@ -245,16 +245,18 @@ export class Evaluation {
     const { rule } = active.evaluator;
     const before = this.#dataOf(active);
     if (before === 'awaited') return undefined;
-    const { language, expr, rangeMs } = rule;
+    const { name, language, expr, rangeMs } = rule;
     const view = language === 'promql' ? this.#views?.viewOf(active, this.batch.metrics) : undefined;
     const rowsUntilMs = this.#isReplayed || active.dueMs !== undefined ? this.#timeMs : undefined;
-    const query = { language, expr, rangeMs, timeMs: this.#sampleTimeMs, isRepeated: true, view, rowsUntilMs };
+    const query = { name, language, expr, rangeMs, timeMs: this.#sampleTimeMs, isRepeated: true, view, rowsUntilMs };
     const samples = await this.#storage.query(query);
     const after = this.#dataOf(active);
     if (after === 'awaited') return undefined;
     const { length } = samples;
     if (length > Math.max(0, this.#seriesRoom))
-      throw new Error(`with these ${length} series, the tenant's rules exceed rules.seriesMax; aggregate the query`);
+      throw new Error(
+        `with these ${length} series, the tenant's rules exceed rules.seriesMax${this.#owner.group.owner ? ', or the team its share of that' : ''}; aggregate the query`,
+      );
     checkResultSize(rule, length, this.#owner);
     return { samples, isComplete: before === 'complete' && after === 'complete' };
   }
@@ -264,7 +266,7 @@ export class Evaluation {
     const left = active.hasUnknownSeries ? await this.#adoptSeries(active) : undefined;
     const result = await this.#query(active);
     if (!result) return undefined;
-    const series = active.evaluator.record(result.samples);
+    const series = active.evaluator.record(result.samples, this.#owner.options);
     const timeMs = this.#sampleTimeMs;
     if (!result.isComplete) active.output = openGap(active.output, timeMs, timeMs + lookbackMs);
     // If an earlier evaluator has written this evaluation, a second write would duplicate its rows.

@@ -242,7 +242,7 @@ export class GroupEvaluator implements EvaluatedGroup {
   }
 
   #evaluateOwn(own: ActiveRule, timeMs: number): void {
-    const where = { namespace: this.options.namespace, group: this.group.name, timeMs };
+    const where = { namespace: this.options.namespace, group: this.group, timeMs };
     const matches = ownMatches(own.evaluator.rule, this.rules, where);
     const isIncomplete = [...this.#removed.values()].some(({ active, isGone }) => active.error && !isGone);
     const receiverIds = this.options.receiverIds ?? [];

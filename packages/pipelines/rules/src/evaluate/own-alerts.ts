@@ -1,5 +1,6 @@
 // The alerts that SignalDB raises by itself while the rules of a group fail or wait.
 import { labelsFrom } from '@signaldb/promql';
+import { ownerLabel } from '@signaldb/query-kit/policy';
 import type { Rule, RuleGroup } from '../files/rule-group.ts';
 import type { ActiveRule } from './active-rule.ts';
 import { keyOf, type Match } from './alerts.ts';
@@ -34,6 +35,8 @@ export const isHeartbeat = ({ type, name }: Rule): boolean => type === 'alerting
 
 /** The error of a rule that has waited for long begins with this. */
 export const waitingText = 'the rule is waiting for its data';
+/** The error of a rule whose owner was removed begins with this. */
+export const ownerlessText = 'the rule is stopped, because the authentication file lacks its owner';
 /** A rule that is only slow counts as failing after this time. */
 const lateMsMax = 60_000;
 
@@ -41,7 +44,7 @@ const lateMsMax = 60_000;
 export function ownMatches(
   own: Rule,
   rules: readonly ActiveRule[],
-  { namespace, group, timeMs }: { readonly namespace: string; readonly group: string; readonly timeMs: number },
+  { namespace, group, timeMs }: { readonly namespace: string; readonly group: RuleGroup; readonly timeMs: number },
 ): Map<string, Match> {
   const affected = rules.filter(
     ({ error, lateSinceMs = -Infinity }) =>
@@ -49,12 +52,20 @@ export function ownMatches(
   );
   const [first] = affected;
   if (!first) return new Map();
+  // Nobody is on call for a team that was removed, so operators get that alert.
+  const team = group.owner && !first.error?.startsWith(ownerlessText) && { [ownerLabel]: group.owner };
   const labels = labelsFrom(
-    Object.entries({ alertname: own.name, severity: 'critical', rule_namespace: namespace, rule_group: group }),
+    Object.entries({
+      alertname: own.name,
+      severity: 'critical',
+      rule_namespace: namespace,
+      rule_group: group.name,
+      ...team,
+    }),
   );
   const problem = own.id === 'waiting' ? 'lacks the data for' : 'cannot evaluate';
   const annotations = {
-    summary: `SignalDB ${problem} ${affected.length} of the rules in the group ${group}. Their alerts keep their last state.`,
+    summary: `SignalDB ${problem} ${affected.length} of the rules in the group ${group.name}. Their alerts keep their last state.`,
     description: `${first.evaluator.rule.name}: ${first.error}`,
   };
   return new Map([[keyOf(labels), { labels, annotations, value: affected.length }]]);

@@ -1,6 +1,7 @@
 // When a group is evaluated, and which series are its own. The times of its samples tell them from those of others.
 import { hash } from 'node:crypto';
 import { type Labels, labelValue, withLabel } from '@signaldb/promql';
+import { ownerLabel } from '@signaldb/query-kit/policy';
 import type { Rule, RuleGroup } from '../files/rule-group.ts';
 import { keyOf } from './alerts.ts';
 import type { RuleStorage } from './storage.ts';
@@ -27,7 +28,9 @@ export async function ownSeries(
   timeMs: number,
   storage: RuleStorage,
 ): Promise<{ labels: Labels; evaluatedAtMs: number }[]> {
-  const expr = `timestamp({__name__=${JSON.stringify(metric)}})`;
+  // Only with this matcher do a team's series have its label, which their stale markers need.
+  const ofOwner = group.owner ? `, ${ownerLabel}=${JSON.stringify(group.owner)}` : '';
+  const expr = `timestamp({__name__=${JSON.stringify(metric)}${ofOwner}})`;
   const samples = await storage.query({ language: 'promql', expr, rangeMs: 0, timeMs: timeMs - group.queryOffsetMs });
   return samples.flatMap(({ labels, value }) => {
     const evaluatedAtMs = Math.round((value as number) * 1000) + group.queryOffsetMs;

@@ -6,6 +6,8 @@ import type { Sample } from '../templates/alert-template.ts';
 /** An instant query. */
 export interface RuleQuery extends Pick<Rule, 'language' | 'expr' | 'rangeMs'> {
   readonly timeMs: number;
+  /** The rule's name, for the list of running queries. */
+  readonly name?: string;
   /** For a late evaluation. SQL leaves out the signals after this time, which it wouldn't have found on time. */
   readonly rowsUntilMs?: number | undefined;
   /** For PromQL: older samples don't count as a series' last one. Default: 5 minutes. */

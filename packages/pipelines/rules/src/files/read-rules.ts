@@ -30,6 +30,8 @@ export interface FileGroup {
   readonly line: number;
   /** The file's `namespace`, or `<namespace>/<name>` of a PrometheusRule. */
   readonly namespace: string | undefined;
+  /** The Kubernetes namespace of a PrometheusRule. */
+  readonly objectNamespace?: string | undefined;
   /** The file's `tenant`, or the annotation `signaldb/tenant` of a PrometheusRule. */
   readonly tenant: string | undefined;
   /** The lines of the queries that are valid in PromQL and in LogQL, with the language that was chosen. */
@@ -96,7 +98,7 @@ interface ReadRule {
   readonly candidates: readonly Language[];
 }
 
-type Owner = Partial<Pick<FileGroup, 'namespace' | 'tenant'>>;
+type Owner = Partial<Pick<FileGroup, 'namespace' | 'objectNamespace' | 'tenant'>>;
 
 interface ReadGroup extends Owner {
   readonly yaml: TypedYaml;
@@ -170,6 +172,7 @@ function groupsOfDocument(document: TypedYaml, options: ReadOptions): ReadGroup[
   const { metadata } = document.read([], objectFields) ?? {};
   const owner = {
     namespace: [metadata?.namespace, metadata?.name].filter(Boolean).join('/') || undefined,
+    objectNamespace: metadata?.namespace,
     tenant: metadata?.annotations?.['signaldb/tenant'],
   };
   document.read(['spec'], z.strictObject({}), ['groups']);
@@ -190,7 +193,7 @@ function finish(groups: readonly ReadGroup[], options: ReadOptions): FileGroup[]
   const isPrometheusFile = () => isOnly('promql', 'logql') && !isOnly('logql', 'promql');
   const hasDoubts = rules.some(({ candidates }) => candidates.length > 1);
   const guess = options.preferred ?? (hasDoubts && isPrometheusFile() ? 'promql' : 'logql');
-  return groups.map(({ yaml, written, rules, namespace, tenant }) => ({
+  return groups.map(({ yaml, written, rules, namespace, objectNamespace, tenant }) => ({
     definition: {
       version: 1,
       written,
@@ -198,6 +201,7 @@ function finish(groups: readonly ReadGroup[], options: ReadOptions): FileGroup[]
     },
     line: yaml.lineOf([]),
     namespace,
+    objectNamespace,
     tenant,
     guesses: rules
       .filter(({ candidates }) => candidates.length > 1)

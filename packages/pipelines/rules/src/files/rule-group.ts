@@ -1,6 +1,7 @@
 // A group of rules as it is written, and as it is evaluated.
 // https://prometheus.io/docs/prometheus/latest/configuration/recording_rules/
 import { hash } from 'node:crypto';
+import { ownerLabel } from '@signaldb/query-kit/policy';
 import { parseDurationMs } from '@signaldb/query-kit/time';
 import { codeOf, matchesMissingData } from './missing-data.ts';
 
@@ -42,6 +43,10 @@ export interface GroupDefinition {
   readonly written: WrittenGroup;
   /** The language of each rule. */
   readonly languages: readonly Language[];
+  /** The team with whose selectors the rules read. Without one, they read all rows. */
+  readonly owner?: string | undefined;
+  /** The names of the alerting rules that aren't evaluated. */
+  readonly paused?: readonly string[] | undefined;
 }
 
 export interface Rule {
@@ -62,6 +67,7 @@ export interface Rule {
 
 export interface RuleGroup {
   readonly name: string;
+  readonly owner?: string | undefined;
   readonly intervalMs: number;
   readonly queryOffsetMs: number;
   /** The most series or alerts of each rule. 0 means no limit. */
@@ -95,13 +101,16 @@ function needsOffset(rule: Rule, intervalMs: number): boolean {
 export const durationMs = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : text === '0' ? 0 : parseDurationMs(text);
 
-/** Applies the defaults to a definition. */
-export function groupOf({ written, languages }: GroupDefinition, defaults = standardDefaults): RuleGroup {
+/** Applies the defaults to a definition, gives its rules the owner's label, and leaves out those that are paused. */
+export function groupOf(
+  { written, languages, owner, paused }: GroupDefinition,
+  defaults = standardDefaults,
+): RuleGroup {
   const repeats = new Map<string, number>();
   const rules = written.rules.map((rule, i): Rule => {
     const type = rule.alert === undefined ? 'recording' : 'alerting';
     const name = rule.alert ?? rule.record!;
-    const labels = { ...written.labels, ...rule.labels };
+    const labels = { ...written.labels, ...rule.labels, ...(owner && { [ownerLabel]: owner }) };
     const identity = JSON.stringify([type, name, Object.entries(labels).sort(([a], [b]) => (a < b ? -1 : 1))]);
     const repeat = repeats.get(identity) ?? 0;
     repeats.set(identity, repeat + 1);
@@ -121,25 +130,48 @@ export function groupOf({ written, languages }: GroupDefinition, defaults = stan
   const intervalMs = durationMs(written.interval) || defaults.intervalMs;
   return {
     name: written.name,
+    owner,
     intervalMs,
     queryOffsetMs:
       durationMs(written.query_offset ?? written.evaluation_delay) ??
       defaults.queryOffsetMs ??
       (rules.some((rule) => needsOffset(rule, intervalMs)) ? eventOffsetMs : 0),
     limit: written.limit ?? 0,
-    rules,
+    rules: rules.filter(({ type, name }) => type === 'recording' || !paused?.includes(name)),
   };
 }
+
+/** Version 0.5 knows no owners, and would read all rows. It finds only an alert about that in a team's group. */
+function storedFormOf(definition: GroupDefinition): GroupDefinition & { readonly owned?: GroupDefinition } {
+  if (!definition.owner) return definition;
+  const annotations = { summary: 'The rules of teams are not evaluated; upgrade the runners to version 0.6' };
+  const rule = {
+    alert: 'SignalDBRuleFailing',
+    expr: 'vector(1)',
+    for: '5m',
+    labels: { severity: 'critical' },
+    annotations,
+  };
+  return {
+    version: 1,
+    written: { name: definition.written.name, rules: [rule] },
+    languages: ['promql'],
+    owned: definition,
+  };
+}
+
+/** The inverse of `parseDefinition`. */
+export const encodeDefinition = (definition: GroupDefinition): string => JSON.stringify(storedFormOf(definition));
 
 /** A group as the control plane takes it. */
 export function entryOf(source: string, namespace: string, definition: GroupDefinition) {
   const { written, languages } = definition;
-  return { source, namespace, name: written.name, definition: JSON.stringify(definition), rules: languages.length };
+  return { source, namespace, name: written.name, definition: encodeDefinition(definition), rules: languages.length };
 }
 
 /** Reads a stored definition. @throws Error if a later release has written it */
 export function parseDefinition(json: string): GroupDefinition {
-  const definition = JSON.parse(json) as GroupDefinition;
-  if (definition.version === 1) return definition;
+  const definition = JSON.parse(json) as ReturnType<typeof storedFormOf>;
+  if (definition.version === 1) return definition.owned ?? definition;
   throw new Error(`the rule group is stored in format ${definition.version}; upgrade this service to read it`);
 }

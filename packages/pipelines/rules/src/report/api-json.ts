@@ -31,8 +31,15 @@ const alertJson = (alert: Alert) => ({
 export const alertsJson = (state: RuleState | undefined) =>
   [...(state?.alerts.values() ?? [])].filter((alert) => stateOf(alert) !== 'resolved').map(alertJson);
 
-/** `language` and `range` are SignalDB's own fields. */
-export function ruleJson(rule: Rule, state: RuleState | undefined, { hasAlerts }: { readonly hasAlerts: boolean }) {
+interface RuleView {
+  readonly hasAlerts: boolean;
+  /** Whether the rule may have alerts that the caller doesn't see. It then never counts as inactive. */
+  readonly isFiltered?: boolean;
+  readonly isPaused?: boolean | undefined;
+}
+
+/** `language`, `range`, `isFiltered` and `isPaused` are SignalDB's own fields. */
+export function ruleJson(rule: Rule, state: RuleState | undefined, { hasAlerts, isFiltered, isPaused }: RuleView) {
   const isEvaluated = state?.evaluatedAtMs !== undefined;
   const common = {
     type: rule.type,
@@ -50,7 +57,9 @@ export function ruleJson(rule: Rule, state: RuleState | undefined, { hasAlerts }
   const worst = ['firing', 'pending'].find((wanted) => alerts.some((alert) => alert.state === wanted));
   return {
     ...common,
-    state: worst ?? (isEvaluated ? 'inactive' : 'unknown'),
+    state: worst ?? (isEvaluated && !isFiltered ? 'inactive' : 'unknown'),
+    ...(isFiltered && { isFiltered }),
+    ...(isPaused && { isPaused }),
     duration: rule.forMs / 1000,
     keepFiringFor: rule.keepFiringForMs / 1000,
     annotations: rule.annotations,

@@ -1,6 +1,7 @@
 // Which alerts a receiver has to be told about, and the messages of each kind of receiver.
 import { hash } from 'node:crypto';
 import type { Labels } from '@signaldb/promql';
+import { ownerLabel } from '@signaldb/query-kit/policy';
 import { type Alert, type Alerts, resolvedKeptMs, stateOf } from '../evaluate/alerts.ts';
 import type { Rule, RuleGroup, StringMap } from '../files/rule-group.ts';
 import { pairsOf } from '../templates/alert-template.ts';
@@ -97,6 +98,11 @@ export function recordDelivery({ alert, status }: DueAlert, receiverId: string, 
   if (place >= 0) alert.unsent!.splice(place, 1);
 }
 
+/** Notes that a receiver isn't told of a firing alert. The alert stays due while it fires, as when its silence ends. */
+export function withhold({ alert: { unsent = [] } }: DueAlert, receiverId: string): void {
+  if (unsent.includes(receiverId)) unsent.splice(unsent.indexOf(receiverId), 1);
+}
+
 /** Divides alerts into messages. Each of `halvings` halves the most alerts in a message, which isolates a rejected one. */
 export function messagesOf(kind: ReceiverKind, due: readonly DueAlert[], halvings = 0): DueAlert[][] {
   const split = (alerts: readonly DueAlert[], most: number): DueAlert[][] => {
@@ -189,7 +195,7 @@ export const classicName = (name: string): string => name.replace(/[^a-zA-Z0-9_]
 export function withClassicKeys(map: StringMap): StringMap {
   const entries = Object.entries(map);
   const uses = Map.groupBy(entries, ([name]) => classicName(name));
-  const taken = new Set([tenantLabel, ...Object.keys(map)]);
+  const taken = new Set([tenantLabel, ownerLabel, ...Object.keys(map)]);
   return Object.fromEntries(
     entries.map(([name, value]) => {
       let classic = classicName(name);

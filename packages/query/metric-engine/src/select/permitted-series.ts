@@ -1,6 +1,6 @@
 // Applies an account's policy to the series of an index or a head. It tests stored labels, so the settings that hide
 // resource attributes or merge replicas have no effect on it.
-import { type LabelTest, metricNameLabel, type Policy } from '@signaldb/query-kit/policy';
+import { type LabelTest, metricNameLabel, ownerLabel, type Policy } from '@signaldb/query-kit/policy';
 import type { Metric } from '../rows/metric.ts';
 import { type GroupIndex, noLabel } from '../series-index/group-index.ts';
 
@@ -16,8 +16,8 @@ interface LabelSets {
 export type SeriesTest = (point: number, resource: number) => boolean;
 
 /** The selectors that can permit series of any of these metrics, without their tests of the name. */
-export const selectorsFor = ({ selectors }: Policy, metrics: readonly Pick<Metric, 'name'>[]): LabelTest[][] =>
-  selectors
+export const selectorsFor = ({ selectors, owners }: Policy, metrics: readonly Pick<Metric, 'name'>[]): LabelTest[][] =>
+  [...selectors, ...owners.map((test) => [test])]
     .filter((tests) =>
       metrics.some((metric) => tests.every(({ name, matches }) => name !== metricNameLabel || matches(metric.name))),
     )
@@ -38,6 +38,14 @@ function seriesTest(sets: LabelSets, { pointKeys, resourceKeys, matches }: Label
 
 /** The test for the series of one metric. */
 export function permittedSeries(policy: Policy, sets: LabelSets, metric: Metric): SeriesTest {
+  const byLabels = anySelector({ ...policy, owners: [] }, sets, metric);
+  const owner = sets.nameNumber(ownerLabel);
+  if (owner < 0) return byLabels;
+  const byOwner = anySelector({ ...policy, selectors: [] }, sets, metric);
+  return (point, resource) => (sets.labelIn(point, owner) === noLabel ? byLabels : byOwner)(point, resource);
+}
+
+function anySelector(policy: Policy, sets: LabelSets, metric: Metric): SeriesTest {
   const selectors = selectorsFor(policy, [metric]).map((tests) =>
     tests.map((test) => seriesTest(sets, test, metric.kind === 'target')),
   );

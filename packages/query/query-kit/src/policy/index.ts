@@ -4,8 +4,10 @@ export {
   ownerLabel,
   ownerSelector,
   type Policy,
+  passesSelector,
   permitsLabels,
   policyOf,
+  testedValue,
 } from './policy.ts';
 export { permittedRows, readPermittedRows, resourceColumnOf, resourcePathsOf } from './resource-rows.ts';
 export { parseAccessSelector } from './selector.ts';

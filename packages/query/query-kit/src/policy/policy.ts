@@ -27,21 +27,33 @@ export interface Policy {
   readonly key: string;
   readonly texts: readonly string[];
   readonly selectors: readonly (readonly LabelTest[])[];
+  /** The selectors that test only `ownerLabel`. They alone decide about a series or an alert that has this label. */
+  readonly owners: readonly LabelTest[];
 }
 
-/** A Collector sets the first on resources. A scraper sets the last on points, for the object that they describe. */
-const namespaceKeys = ['k8s.namespace.name', 'k8s_namespace_name', 'namespace'];
+/**
+ * The keys of each label of Kubernetes. A Collector sets the first on resources. A scraper sets the last on points, for
+ * the object that they describe.
+ */
+const aliases = ['namespace', 'cluster', 'pod', 'container', 'node'].map((kind) => [
+  `k8s.${kind}.name`,
+  `k8s_${kind}_name`,
+  kind,
+]);
 
-function keysOf(name: string): readonly string[] {
-  if (name === metricNameLabel) return [];
-  if (namespaceKeys.includes(name)) return namespaceKeys;
-  return [...new Set([/\W/.test(name) ? name : name.replaceAll('_', '.'), name.replace(/\W/g, '_')])];
-}
+const withUnderscores = (name: string): string => name.replace(/\W/g, '_');
 
 function testOf(matcher: Matcher): LabelTest {
-  const keys = keysOf(matcher.name);
+  const { name } = matcher;
   const matches = (value: string): boolean => value !== '' && matcher.matches(value);
-  return { ...matcher, matches, resourceKeys: keys, pointKeys: keys.toReversed() };
+  if (name === metricNameLabel) return { ...matcher, matches, resourceKeys: [], pointKeys: [] };
+  if (name === ownerLabel) return { ...matcher, matches, resourceKeys: [], pointKeys: [name] };
+  const keys = aliases.find((same) => same.includes(name)) ?? [
+    ...new Set([/\W/.test(name) ? name : name.replaceAll('_', '.'), withUnderscores(name)]),
+  ];
+  // A TraceQL rule gives a resource's attribute the last name.
+  const pointKeys = [...keys.toReversed(), `resource_${withUnderscores(keys[0]!)}`];
+  return { ...matcher, matches, resourceKeys: keys, pointKeys };
 }
 
 const policies = new Cache<Policy>({ entriesMax: 1024 });
@@ -50,16 +62,25 @@ const policies = new Cache<Policy>({ entriesMax: 1024 });
 export function policyOf(texts: readonly string[] | undefined): Policy | undefined {
   if (texts === undefined) return undefined;
   const key = hash('sha256', JSON.stringify(texts), 'base64url').slice(0, 22);
-  return policies.memo(key, () => ({
-    key,
-    texts,
-    selectors: texts.map((text) => parseAccessSelector(text).map(testOf)),
-  }));
+  return policies.memo(key, () => {
+    const all = texts.map((text) => parseAccessSelector(text).map(testOf));
+    const namesOwner = (tests: readonly LabelTest[]): boolean => tests.length === 1 && tests[0]!.name === ownerLabel;
+    return { key, texts, selectors: all.filter((tests) => !namesOwner(tests)), owners: all.filter(namesOwner).flat() };
+  });
 }
 
+/** The value that a test reads from the labels of a series. It is empty if they have none. */
+export const testedValue = ({ name, pointKeys }: LabelTest, labels: ReadonlyMap<string, string>): string =>
+  labels.get(pointKeys.find((key) => labels.get(key)) ?? name) ?? '';
+
+/** Whether the labels of a series pass all tests of a selector. */
+export const passesSelector = (tests: readonly LabelTest[], labels: ReadonlyMap<string, string>): boolean =>
+  tests.every((test) => test.matches(testedValue(test, labels)));
+
 /** Whether a policy permits an alert, or anything else that has the labels of a series. */
-export function permitsLabels({ selectors }: Policy, labels: ReadonlyMap<string, string>): boolean {
-  const passes = ({ name, pointKeys, matches }: LabelTest): boolean =>
-    matches([...pointKeys, name].map((key) => labels.get(key)).find(Boolean) ?? '');
-  return selectors.some((tests) => tests.every(passes));
+export function permitsLabels({ selectors, owners }: Policy, labels: ReadonlyMap<string, string>): boolean {
+  const owner = labels.get(ownerLabel);
+  return owner
+    ? owners.some(({ matches }) => matches(owner))
+    : selectors.some((tests) => passesSelector(tests, labels));
 }

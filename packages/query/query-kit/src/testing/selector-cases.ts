@@ -75,6 +75,27 @@ export const selectorRows: readonly SelectorRow[] = [
     metric: 'up',
     labels: { __name__: 'up_total', namespace: '', k8s_namespace_name: 'shop', team: '7' },
   },
+  {
+    id: 'i',
+    resource: { 'k8s.cluster.name': 'prod', 'k8s.node.name': 'n1', 'k8s.container.name': 'app' },
+    own: { resource_k8s_namespace_name: 'mail' },
+    metric: 'up',
+    labels: {
+      __name__: 'up_total',
+      cluster: 'prod',
+      k8s_node_name: 'n1',
+      container: 'app',
+      resource_k8s_namespace_name: 'mail',
+    },
+  },
+  // A team's rule has recorded this one.
+  {
+    id: 'j',
+    resource: {},
+    own: { signaldb_team: 'blue', namespace: 'shop' },
+    metric: 'orders',
+    labels: { __name__: 'orders_total', signaldb_team: 'blue', namespace: 'shop' },
+  },
 ];
 
 /** An account's selectors, the ids of the spans and log records that it sees, and those of its series and alerts. */
@@ -83,7 +104,7 @@ export const selectorCases: readonly (readonly [selectors: string[], records: st
   [['{namespace="shop"}'], 'abh', 'abdh'],
   [['{k8s_namespace_name="bank"}'], 'cdg', 'cg'],
   [['{namespace=~"shop-.*|ban"}'], 'f', 'f'],
-  [['{namespace!="bank"}'], 'abfh', 'abdfh'],
+  [['{namespace!="bank"}'], 'abfh', 'abdfhi'],
   [['{team!~"(?i)red.*"}'], 'ach', 'ach'],
   [['{team=~".*"}'], 'abcfh', 'abcfh'],
   [['{team=~"7|red"}'], 'bh', 'bh'],
@@ -97,4 +118,7 @@ export const selectorCases: readonly (readonly [selectors: string[], records: st
   [['{__name__=~"orders_.*"}'], '', 'abce'],
   [['{__name__=~"total_.*"}', '{__name__="orders"}'], '', ''],
   [['{__name__!="orders_total", namespace="shop"}', '{namespace="shop-eu"}'], 'f', 'bdfh'],
+  [['{cluster="prod", node="n1", container="app"}'], 'i', 'i'],
+  [['{namespace="bank"}', '{signaldb_team="blue"}'], 'cdg', 'cgj'],
+  [['{namespace="shop"}', '{signaldb_team="red"}'], 'abh', 'abdh'],
 ];

@@ -2,7 +2,7 @@
 import { quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { metricNameSql } from '@signaldb/metric-engine/otlp-names';
-import { type LabelTest, metricNameLabel, type Policy, resourceColumnOf } from '@signaldb/query-kit/policy';
+import { type LabelTest, metricNameLabel, ownerLabel, type Policy, resourceColumnOf } from '@signaldb/query-kit/policy';
 import { remoteWriteScopes, signalTableOf } from '@signaldb/tables';
 import type { TableColumn } from '../../columns/table-columns.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
@@ -90,9 +90,11 @@ function testSql(table: StoredTable, test: LabelTest): string {
 }
 
 /** The condition on the stored columns of a signal's table. */
-export function permittedSql({ selectors }: Policy, table: StoredTable): string {
+export function permittedSql({ selectors, owners }: Policy, table: StoredTable): string {
   checkFilterable({ tables: [table.name], isExplain: false });
-  return (
-    selectors.map((tests) => `(${tests.map((test) => testSql(table, test)).join(' AND ')})`).join(' OR ') || 'false'
-  );
+  const byLabels =
+    selectors.map((tests) => `(${tests.map((test) => testSql(table, test)).join(' AND ')})`).join(' OR ') || 'false';
+  if (!isOfMetrics(table)) return byLabels;
+  const owner = firstOf(attributeSql(table, 'metric', ownerLabel));
+  return [`(${byLabels}) AND ${owner} IS NULL`, ...owners.map((test) => matchSql(test, owner))].join(' OR ');
 }

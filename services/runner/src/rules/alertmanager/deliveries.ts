@@ -76,16 +76,21 @@ export async function describeDeliveries(
     const keys = [keyOf(sentLabels), keyOf(withClassicKeys(sentLabels))];
     const knownAt = (receiver: Receiver) => keys.map((key) => results.get(receiver)?.get(key)).find(Boolean);
     const { [tenantLabel]: _, ...matchable } = managers.map(knownAt).find(Boolean)?.labels ?? sentLabels;
-    const described = outcomes.map(({ receiver, isAccepted, failure }) => {
+    const described = outcomes.map(({ receiver, isAccepted, failure, silencedBy }) => {
       const known = knownAt(receiver);
       // An Alertmanager loses its alerts in a restart, and gets them again within a minute.
       const isThere = results.has(receiver) ? known !== undefined : isAccepted;
+      // Even the host of a webhook can be a secret.
+      const name = hooks.includes(receiver)
+        ? `webhook ${hooks.indexOf(receiver) + 1}`
+        : `Alertmanager ${receiver.host}`;
+      const suppression = silencedBy.length > 0 ? 'silenced' : known && suppressionOf(known);
       return {
-        // Even the host of a webhook can be a secret.
-        name: hooks.includes(receiver) ? `webhook ${hooks.indexOf(receiver) + 1}` : `Alertmanager ${receiver.host}`,
-        state: failure ? 'failed' : ((known && suppressionOf(known)) ?? (isThere ? 'delivered' : 'sending')),
+        name: receiver.saved?.name ?? name,
+        owner: receiver.saved?.owner,
+        state: failure ? 'failed' : (suppression ?? (isThere ? 'delivered' : 'sending')),
         error: failure,
-        silencedBy: known?.status.silencedBy ?? [],
+        silencedBy: known?.status.silencedBy ?? silencedBy,
         routedTo: known?.receivers?.map(({ name }) => name) ?? [],
       };
     });

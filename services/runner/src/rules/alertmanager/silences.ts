@@ -1,12 +1,15 @@
 // A tenant's silences. All matchers of a silence have to match, so one for the tenant's label confines all others.
 // Alertmanagers needn't form a cluster: each cluster gets a copy, and copies are listed and ended as one.
+// The control plane gets a copy too, unless Alertmanagers are the only receivers.
 import { defaultTenant } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
-import type { ListPart, SilenceRequest } from '@signaldb/protocol';
-import { classicName, tenantLabel } from '@signaldb/rules';
+import { type ListPart, ruleLimits, type SilenceRequest } from '@signaldb/protocol';
+import { classicName, ownerOfSilence, tenantLabel } from '@signaldb/rules';
 import { z } from 'zod';
 import type { Receiver } from '../receivers.ts';
+import type { RulesHost } from '../rules-host.ts';
 import { type AlertmanagerError, alertmanagersIn, askEach, type Caller, callAlertmanager } from './api.ts';
+import { type Silence, savedSilences, saveSilence } from './saved-silences.ts';
 
 const silenceJson = z.object({
   id: z.string(),
@@ -19,7 +22,6 @@ const silenceJson = z.object({
   createdBy: z.string(),
   comment: z.string(),
 });
-type Silence = z.output<typeof silenceJson>;
 type Matcher = Silence['matchers'][number];
 type Creation = Extract<SilenceRequest, { kind: 'create' }>;
 
@@ -36,7 +38,7 @@ const namesTenant = ({ name, isRegex, isEqual }: Matcher): boolean => name === t
 const isCurrent = ({ status }: Silence): boolean => status.state !== 'expired';
 
 /** Undefined for a silence that was made elsewhere, and may match the alerts of any tenant. */
-function ownerOf({ matchers }: Silence): string | undefined {
+function tenantOf({ matchers }: Silence): string | undefined {
   const matcher = matchers.find(namesTenant);
   return matcher && (matcher.value || defaultTenant);
 }
@@ -44,7 +46,9 @@ function ownerOf({ matchers }: Silence): string | undefined {
 /** Each Alertmanager sets the id, a start in the past, and the end of an expired silence by itself. */
 function contentOf(silence: Silence): string {
   const { matchers, createdBy, comment, status, startsAt, endsAt } = silence;
-  const sorted = matchers.map((matcher) => JSON.stringify({ ...matcher, name: classicName(matcher.name) })).sort();
+  const sorted = matchers
+    .map((matcher) => JSON.stringify([classicName(matcher.name), matcher.value, matcher.isRegex, matcher.isEqual]))
+    .sort();
   const times = [status.state === 'pending' && startsAt, isCurrent(silence) ? endsAt : endsAt.slice(0, 16)];
   return JSON.stringify([sorted, createdBy, comment, status.state, times]);
 }
@@ -54,14 +58,23 @@ function fail(code: number, message: string): never {
 }
 
 /** What the caller may see at each Alertmanager. @throws GrpcError if none responds */
-async function read(managers: readonly Receiver[], { tenant, withShared }: SilenceRequest, caller: Caller) {
+async function read({ host, receivers }: RulesHost, { tenant, withShared }: SilenceRequest, caller: Caller) {
+  const managers = alertmanagersIn(receivers);
+  const { documents } = host.controlPlane;
   const found = await askEach(managers, async (manager) => {
     const all = await callAlertmanager(manager, { method: 'GET', path: 'silences' }, z.array(silenceJson), caller);
-    return all.filter((silence) => (ownerOf(silence) ?? (withShared && tenant)) === tenant);
+    return all.filter((silence) => (tenantOf(silence) ?? (withShared && tenant)) === tenant);
   });
   if (found.results.size === 0 && managers.length > 0) fail(Status.UNAVAILABLE, found.warnings.join('\n'));
-  const copies = [...Map.groupBy([...found.results.values()].flat(), contentOf).values()];
-  return { ...found, copies };
+  const reading = Promise.all([savedSilences(documents, tenant), documents.list({ tenant, kind: 'receiver' })]);
+  const [saved = [], savedReceivers = []] = await reading.catch((error: Error): [] => {
+    if (managers.length === 0) throw error;
+    found.warnings.push('the control plane is unavailable, so the silences for webhooks are unchanged and not listed');
+    return [];
+  });
+  const needsSaving = managers.length === 0 || receivers.length + savedReceivers.length > managers.length;
+  const copies = [...Map.groupBy([...found.results.values(), saved].flat(), contentOf).values()];
+  return { ...found, copies, documents, saved, needsSaving };
 }
 type Stored = Awaited<ReturnType<typeof read>>;
 
@@ -72,8 +85,9 @@ function list({ copies, warnings }: Stored): ListPart {
       ...silence,
       ids: [...new Set(same.map(({ id }) => id))],
       matchers: matchers.filter((matcher) => !namesTenant(matcher)),
+      owner: ownerOfSilence(matchers),
       state: status.state,
-      isShared: ownerOf(same[0]!) === undefined,
+      isShared: tenantOf(same[0]!) === undefined,
     };
   });
   const byEnd = all.sort((a, b) => Date.parse(a.endsAt) - Date.parse(b.endsAt));
@@ -81,12 +95,16 @@ function list({ copies, warnings }: Stored): ListPart {
   return { items: [...active, ...pending, ...expired.reverse().slice(0, expiredListedMax)], warnings };
 }
 
-async function post(manager: Receiver, request: Creation, caller: Caller): Promise<string> {
-  const { tenant, startsAtMs = Date.now() - backdatingMs, endsAtMs, createdBy, comment } = request;
+function bodyOf(request: Creation, defaultStartMs: number): Omit<Silence, 'id' | 'status'> {
+  const { tenant, matchers, startsAtMs = defaultStartMs, endsAtMs, createdBy, comment } = request;
   const own = { name: tenantLabel, value: tenant === defaultTenant ? '' : tenant, isRegex: false, isEqual: true };
-  const [startsAt, endsAt] = [startsAtMs, endsAtMs].map((ms) => new Date(ms).toISOString());
+  const [startsAt, endsAt] = [new Date(startsAtMs).toISOString(), new Date(endsAtMs).toISOString()];
+  return { matchers: [...matchers, own], startsAt, endsAt, createdBy, comment };
+}
+
+async function post(manager: Receiver, request: Creation, caller: Caller): Promise<string> {
   async function postWith(matchers: readonly Matcher[]): Promise<string> {
-    const body = { matchers: [...matchers, own], startsAt, endsAt, createdBy, comment };
+    const body = bodyOf({ ...request, matchers: [...matchers] }, Date.now() - backdatingMs);
     const created = z.object({ silenceID: z.string() });
     return (await callAlertmanager(manager, { method: 'POST', path: 'silences', body }, created, caller)).silenceID;
   }
@@ -100,7 +118,11 @@ async function post(manager: Receiver, request: Creation, caller: Caller): Promi
 async function create(stored: Stored, request: Creation, caller: Caller): Promise<ListPart> {
   if (request.matchers.some(({ name }) => classicName(name) === tenantLabel))
     fail(Status.INVALID_ARGUMENT, `a silence can't name ${tenantLabel}; it applies to the tenant of its request`);
-  if (stored.copies.filter(([silence]) => isCurrent(silence!)).length >= silencesMax)
+  const current = stored.copies.map(([silence]) => silence!).filter(isCurrent);
+  const [team, teamMax] = [ownerOfSilence(request.matchers), silencesMax * ruleLimits.teamShare];
+  if (team && current.filter(({ matchers }) => ownerOfSilence(matchers) === team).length >= teamMax)
+    fail(Status.INVALID_ARGUMENT, `the team has ${teamMax} silences, which is the limit; end some`);
+  if (current.length >= silencesMax)
     fail(Status.INVALID_ARGUMENT, `the tenant has ${silencesMax} silences, which is the limit; end some`);
   const managers = [...stored.results.keys()];
   const statuses = await askEach(managers, (manager) =>
@@ -120,6 +142,14 @@ async function create(stored: Stored, request: Creation, caller: Caller): Promis
     }
   }
   const warnings = [...stored.warnings, ...errors.map(({ message }) => message)];
+  if (stored.needsSaving && (ids.length > 0 || managers.length === 0)) {
+    try {
+      ids.push(await saveSilence(stored.documents, request.tenant, bodyOf(request, Date.now())));
+    } catch (error) {
+      if (ids.length === 0) throw error;
+      warnings.push(`the silence doesn't apply to webhooks: ${(error as Error).message}`);
+    }
+  }
   if (ids[0]) return { items: [ids[0]], warnings };
   const invalid = errors.find(({ status }) => status === 400 || status === 422);
   return invalid ? fail(Status.INVALID_ARGUMENT, invalid.message) : fail(Status.UNAVAILABLE, warnings.join('\n'));
@@ -130,6 +160,8 @@ async function end(stored: Stored, id: string, caller: Caller): Promise<ListPart
   const copies = stored.copies.find((same) => same.some((silence) => silence.id === id));
   if (!copies && stored.warnings.length > 0) fail(Status.UNAVAILABLE, stored.warnings.join('\n'));
   if (!copies) fail(Status.NOT_FOUND, 'the tenant has no such silence');
+  for (const silence of stored.saved.filter((one) => copies.includes(one) && isCurrent(one)))
+    await saveSilence(stored.documents, caller.tenant, { ...silence, endsAt: new Date().toISOString() });
   const { warnings } = await askEach([...stored.results.keys()], async (manager) => {
     for (const silence of stored.results.get(manager)!.filter((one) => copies.includes(one) && isCurrent(one))) {
       const path = `silence/${encodeURIComponent(silence.id)}`;
@@ -142,15 +174,12 @@ async function end(stored: Stored, id: string, caller: Caller): Promise<ListPart
 
 /** `warnings` name the Alertmanagers that took no part. @throws GrpcError */
 export async function answerSilences(
-  receivers: readonly Receiver[],
+  rules: RulesHost,
   request: SilenceRequest,
   signal: AbortSignal,
 ): Promise<ListPart> {
-  const managers = alertmanagersIn(receivers);
-  if (managers.length === 0 && request.kind !== 'list')
-    fail(Status.FAILED_PRECONDITION, 'silences need an Alertmanager, and none is configured; set rules.alertmanagers');
   const caller = { tenant: request.tenant, signal };
-  const stored = await read(managers, request, caller);
+  const stored = await read(rules, request, caller);
   if (request.kind === 'list') return list(stored);
   return request.kind === 'create' ? create(stored, request, caller) : end(stored, request.id, caller);
 }

@@ -1,0 +1,118 @@
+// Which receivers get an alert of one tenant. Alertmanagers get all alerts, and apply their own routes and silences.
+import { hash } from 'node:crypto';
+import { findTeam } from '@signaldb/access';
+import { GrpcError, Status } from '@signaldb/grpc';
+import type { DocumentRecord } from '@signaldb/protocol';
+import {
+  bodyOf,
+  compileMatchers,
+  ownsAlert,
+  ruleOfHistory,
+  type SavedReceiver,
+  type SavedSilence,
+  silenceStateAt,
+} from '@signaldb/rules';
+import { Turns } from '@signaldb/runtime/async';
+import { createReceiver, type Receiver } from './receivers.ts';
+import { type RulesHost, siteOf } from './rules-host.ts';
+
+type LabelMap = Readonly<Record<string, string>>;
+
+interface Silence extends SavedSilence {
+  readonly id: string;
+  matches(labels: LabelMap): boolean;
+}
+
+function savedReceiver({ id, owner, json }: DocumentRecord): Receiver {
+  const { name, kind, url, matchers }: SavedReceiver = JSON.parse(json);
+  const saved = { name, owner, matches: compileMatchers(matchers) };
+  // With another URL it has another id, so it gets the alerts that are firing. Logs and metrics show `host`.
+  return { ...createReceiver(kind, url), id: hash('sha256', id + url).slice(0, 8), host: `saved/${id}`, saved };
+}
+
+function savedSilence({ id, json }: DocumentRecord): Silence {
+  const silence: SavedSilence = JSON.parse(json);
+  return { ...silence, id, matches: compileMatchers(silence.matchers) };
+}
+
+/** Reads a kind of documents, and keeps the objects of those that haven't changed. */
+function readerOf<T>(
+  { host }: RulesHost,
+  tenant: string,
+  kind: string,
+  parse: (document: DocumentRecord) => T,
+): () => Promise<T[]> {
+  let known = new Map<string, T>();
+  return async () => {
+    const entries = (await host.controlPlane.documents.list({ tenant, kind })).map((document): [string, T] => {
+      const key = JSON.stringify(document);
+      return [key, known.get(key) ?? parse(document)];
+    });
+    known = new Map(entries);
+    return [...known.values()];
+  };
+}
+
+/** A tenant's receivers and silences, as of the last `refresh` that has succeeded. */
+export class Routing {
+  /** Those of the settings, and then the saved ones. */
+  receivers: readonly Receiver[];
+  #silences: readonly Silence[] = [];
+  readonly #tenant: string;
+  readonly #rules: RulesHost;
+  readonly #readReceivers: () => Promise<Receiver[]>;
+  readonly #readSilences: () => Promise<Silence[]>;
+  readonly #turns = new Turns();
+
+  constructor(tenant: string, rules: RulesHost) {
+    this.receivers = rules.receivers;
+    this.#tenant = tenant;
+    this.#rules = rules;
+    this.#readReceivers = readerOf(rules, tenant, 'receiver', savedReceiver);
+    this.#readSilences = readerOf(rules, tenant, 'silence', savedSilence);
+  }
+
+  /** @throws GrpcError if the control plane is unavailable */
+  refresh(): Promise<void> {
+    return this.#turns.run(async () => {
+      const [receivers, silences] = await Promise.all([this.#readReceivers(), this.#readSilences()]);
+      this.receivers = [...this.#rules.receivers, ...receivers];
+      this.#silences = silences;
+    });
+  }
+
+  /** Whether a receiver wants an alert. A team's receiver gets only alerts that the team owns. */
+  wants({ saved }: Receiver, labels: LabelMap, sentLabels: LabelMap): boolean {
+    if (!saved?.owner) return saved?.matches(sentLabels) ?? true;
+    const team = findTeam(this.#rules.host.access.teams(), this.#tenant, saved.owner);
+    return !!team && ownsAlert(team, labels) && saved.matches(sentLabels);
+  }
+
+  /** The ids of the silences that keep an alert from webhooks. */
+  silencesOf(sentLabels: LabelMap): string[] {
+    const nowMs = this.#rules.clock.now();
+    return this.#silences
+      .filter((one) => one.matches(sentLabels) && silenceStateAt(one, nowMs) === 'active')
+      .map(({ id }) => id);
+  }
+}
+
+/** Sends a saved receiver one alert in its usual format. The result says why that has failed. */
+export async function sendTestMessage(
+  { host, config, clock }: RulesHost,
+  { tenant, id }: { readonly tenant: string; readonly id: string },
+  signal: AbortSignal,
+): Promise<{ error?: string }> {
+  const document = (await host.controlPlane.documents.list({ tenant, kind: 'receiver' })).find((one) => one.id === id);
+  if (!document) throw new GrpcError(Status.NOT_FOUND, 'there is no such receiver');
+  const [receiver, rule, nowMs] = [savedReceiver(document), ruleOfHistory('SignalDBTest'), clock.now()];
+  const annotations = { summary: `This is a test of the receiver "${receiver.saved!.name}". Nothing is wrong.` };
+  const alert = { labels: ['alertname', rule.name], annotations, value: 1, activeAtMs: nowMs, receipts: {} };
+  const occasion = { ...siteOf(config, tenant), nowMs, repeatMs: 0, intervalMs: 0, queryOffsetMs: 0 };
+  return receiver
+    .send(bodyOf(receiver.kind, [{ rule, key: '', alert, status: 'firing' }], occasion), tenant, signal)
+    .then(
+      () => ({}),
+      ({ message }: Error) => ({ error: message }),
+    );
+}
