@@ -1,5 +1,4 @@
 // The programs with which SignalDB is compared, or which send to it. Each is installed once into the cache directory.
-import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -24,14 +23,11 @@ export async function prometheus3({ cacheDir, log }: SuiteContext): Promise<stri
   return join(directory, 'prometheus');
 }
 
-/** Returns the directory of the test scripts that the built Prometheus came with. `PROMQL_SCRIPTS` names another one. */
-export async function promqlScripts(context: SuiteContext): Promise<string> {
+/** Returns the directory of the test scripts in Prometheus' Go module. `PROMQL_SCRIPTS` names another one. */
+export async function promqlScripts({ cacheDir }: SuiteContext): Promise<string> {
   if (process.env.PROMQL_SCRIPTS) return process.env.PROMQL_SCRIPTS;
-  await prometheus3(context);
-  const modules = execFileSync('go', ['env', 'GOMODCACHE'], { encoding: 'utf8' }).trim();
-  const directory = join(modules, `github.com/prometheus/prometheus@${prometheusVersion}/promql/promqltest/testdata`);
-  if (existsSync(directory)) return directory;
-  throw new Error(`${directory} is missing; set PROMQL_SCRIPTS to promql/promqltest/testdata of Prometheus 3`);
+  const download = ['mod', 'download', '-json', `github.com/prometheus/prometheus@${prometheusVersion}`];
+  return join(JSON.parse(await install('go', download, { cwd: cacheDir })).Dir, 'promql/promqltest/testdata');
 }
 
 /** Returns the path of Skaffold. `SKAFFOLD` names another one. */

@@ -18,13 +18,16 @@ const releaseSuites = [
   'iceberg-java',
   'iceberg-kit',
   'import-loki',
+  'import-prometheus',
   'install-git',
   'ipc-go',
   'ipc-java',
   'ipc-rust',
   'jdbc',
+  'prometheus-pair',
   'promql-random',
   'release',
+  'rules',
   'skaffold',
 ];
 

@@ -18,7 +18,8 @@ const config = {
 };
 
 export async function run(context: SuiteContext): Promise<void> {
-  const programs = [await debianProgram(context, 'prometheus', 'prometheus'), await prometheus3(context)];
+  const programs = [await debianProgram(context, 'prometheus', 'prometheus')];
+  if (!context.isShort) programs.push(await prometheus3(context));
   await withSignaldb([], async (cluster) => {
     for (const [i, program] of programs.entries())
       await withPrometheus(program, config, (origin) => migrate(cluster, origin, `v${i + 2}`));
