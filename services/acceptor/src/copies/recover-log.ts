@@ -22,7 +22,7 @@ export interface RecoverLogOptions {
   readonly logId: string;
   /** The WAL's folder, made from a copy. Nothing else uses it. */
   readonly dir: string;
-  readonly controlPlane: Pick<ControlPlane, 'assignLog' | 'drainLog'>;
+  readonly controlPlane: Pick<ControlPlane, 'assignLog' | 'drainLog' | 'serviceStatus'>;
   readonly membership: Membership;
   readonly clients: Pick<FlightClients, 'get'>;
   readonly limits: BatchLimits;

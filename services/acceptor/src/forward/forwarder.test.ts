@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { FlightService } from '@signaldb/flight';
 import { logStreamAck } from '@signaldb/protocol';
-import { disposable } from '@signaldb/runtime/async';
+import { disposable, pause } from '@signaldb/runtime/async';
 import { until } from '@signaldb/runtime/testing/until';
 import { createHarness } from '../testing/harness.ts';
 import { createStandInWriter } from '../testing/stand-in-writer.ts';
@@ -38,4 +38,21 @@ it('trims the WAL only up to what is committed, whatever else a writer has ackno
   await (await harness.start()).otlp.traces(['last']);
   await until(() => writer.rows.some(({ name }) => name === 'last'), 'all is committed');
   expect(writer.rows.map(({ name }) => name)).toEqual(['uploaded', 'last']);
+});
+
+it('keeps its stream while no control plane could assign the WAL to another writer', async () => {
+  await using harness = disposable(await createHarness('inproc'));
+  const { controlPlane } = harness;
+  const first = await harness.startWriter(createStandInWriter(), 'writer-1');
+  const acceptor = await harness.start({ rebalanceDelayMs: 20 });
+  await acceptor.otlp.traces(['before']);
+  await until(() => first.writer.rows.length === 1, 'the first span is committed');
+  controlPlane.setHealthy('writer-1', false);
+  const second = await harness.startWriter(createStandInWriter(), 'writer-2');
+  controlPlane.isAway = true;
+  await pause(200);
+  await acceptor.otlp.traces(['during']);
+  await until(() => first.writer.rows.length === 2, 'the same writer has the second span');
+  controlPlane.isAway = false;
+  await until(() => second.writer.streams === 1, 'the WAL has moved');
 });

@@ -26,7 +26,7 @@ export interface ForwarderOptions {
   readonly log: Pick<Log, 'id' | 'trimmedLsn' | 'trim'>;
   /** Whether the WAL is so large that metrics shouldn't keep it from being trimmed. */
   readonly isLogLarge?: () => boolean;
-  readonly controlPlane: Pick<ControlPlane, 'assignLog' | 'drainLog'>;
+  readonly controlPlane: Pick<ControlPlane, 'assignLog' | 'drainLog' | 'serviceStatus'>;
   /** Resolves when the control plane knows the WAL. */
   readonly admitted: Promise<void>;
   readonly lostLsns: () => readonly LsnRange[];
@@ -182,6 +182,7 @@ export function startForwarder(o: ForwarderOptions): Forwarder {
     const move = watchForMove({
       ...{ writerId, membership, delayMs: o.rebalanceDelayMs, reach },
       owner: () => ownerAmong(membership.services('writer')),
+      reachControlPlane: () => o.controlPlane.serviceStatus(membership.serviceId),
       commit: () => commit(sendingLsn, moveCommitMsMax),
       onDue({ serviceId }) {
         logger.info({ from: writerId, to: serviceId }, 'the log moves to another writer');

@@ -23,6 +23,7 @@ function setUp(writers: string[], { unreachable = 0, onCommit = () => {} } = {})
       steps.push(`reach ${serviceId}`);
       if (steps.length <= unreachable) throw new Error('no connection');
     },
+    reachControlPlane: async () => {},
     async commit() {
       steps.push('commit');
       onCommit();

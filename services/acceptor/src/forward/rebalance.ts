@@ -14,6 +14,8 @@ export interface RebalanceOptions {
   readonly reach: (writer: ServiceEntry) => Promise<void>;
   /** Has the present writer commit what it has received. Resolves with false if that takes too long. */
   readonly commit: () => Promise<boolean>;
+  /** Rejects unless the control plane responds. */
+  readonly reachControlPlane: () => Promise<unknown>;
   /** Called once, when the WAL should move. */
   readonly onDue: (owner: ServiceEntry) => void;
 }
@@ -24,7 +26,8 @@ const shortCommitMs = 500;
 
 /**
  * Decides when a WAL moves to the writer that it belongs to. Queries wait until the new writer has all uncommitted
- * rows. So that writer has to respond first, and the present one commits.
+ * rows. So that writer has to respond first, and the present one commits. Only the control plane can assign the
+ * WAL again, so the present stream goes on while it is unavailable.
  */
 export function watchForMove(o: RebalanceOptions): { close(): void } {
   const { writerId, membership } = o;
@@ -36,12 +39,18 @@ export function watchForMove(o: RebalanceOptions): { close(): void } {
 
   async function move(signal: AbortSignal): Promise<void> {
     await pause(o.delayMs, signal);
-    while (!signal.aborted && !(await succeeds(o.reach(otherOwner()!)))) await pause(retryMs, signal);
+    for (; !signal.aborted; await pause(retryMs, signal)) {
+      if (!(await succeeds(o.reach(otherOwner()!)))) continue;
+      await commit(signal);
+      if ((await succeeds(o.reachControlPlane())) && !signal.aborted) return o.onDue(otherOwner()!);
+    }
+  }
+
+  async function commit(signal: AbortSignal): Promise<void> {
     const isHealthy = membership.services('writer').some(({ serviceId }) => serviceId === writerId);
     const beganMs = performance.now();
     const isCommitted = isHealthy && !signal.aborted && (await o.commit());
     if (isCommitted && !signal.aborted && performance.now() - beganMs > shortCommitMs) await o.commit();
-    if (!signal.aborted) o.onDue(otherOwner()!);
   }
 
   function look(): void {
