@@ -1133,7 +1133,7 @@ paths:
       x-access: editor
       parameters:
         - { name: pause, in: query, schema: { type: string }, description: The name of an alert. }
-        - { name: resume, in: query, schema: { type: string }, description: The name of an alert., example: Down }
+        - { name: resume, in: query, schema: { type: string }, description: The name of an alert., example: Always }
         - { $ref: '#/components/parameters/owner' }
       responses:
         '200':

@@ -11,6 +11,7 @@ import { type Cluster, type ProcessName, startCluster } from './cluster.ts';
 import { lokiClient } from './loki-client.ts';
 import { connectPrometheus } from './prometheus-client.ts';
 import { searchByStream } from './search-stream.ts';
+import { members, teams, testOwnRules } from './teams/own-rules.ts';
 import { current, denied, filtered, type Request, shared, testedApart } from './teams/routes.ts';
 import { selectors, sendRows, start, traceIdOf } from './teams/rows.ts';
 import { until } from './until.ts';
@@ -24,8 +25,12 @@ const accounts = {
   editor: { tenants: ['default'], role: 'editor' },
 };
 type Name = keyof typeof accounts;
-const fileOf = (all: typeof accounts) => ({
-  tokens: Object.entries(all).map(([name, rights]) => ({ name, token: `token-of-${name}`, ...rights })),
+const fileOf = (all: typeof accounts, declared = teams) => ({
+  teams: declared,
+  tokens: [
+    ...Object.entries(all),
+    ...Object.entries(members).filter(([member]) => declared.some(({ name }) => name === member)),
+  ].map(([name, rights]) => ({ name, token: `token-of-${name}`, ...rights })),
 });
 const allOf = <T>(items: AsyncIterable<T>): Promise<T[]> => Readable.from(items).toArray();
 const as = (name: Name) => ({ authorization: `Bearer token-of-${name}` });
@@ -51,6 +56,7 @@ const ofTwin = new Map<string, object>();
 
 describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`, (processes) => {
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-selectors-'));
+  const ruleFile = join(dir, 'rules.yaml');
   let cluster: Cluster;
   let flight: FlightClient;
 
@@ -86,6 +92,11 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
       }
   }
 
+  function replaceAccounts(file: object): void {
+    writeFileSync(join(dir, 'next.json'), JSON.stringify(file));
+    renameSync(join(dir, 'next.json'), join(dir, 'auth.json'));
+  }
+
   async function load(load: number): Promise<void> {
     await sendRows(cluster.ports, as('admin'), { seed, load, hasHidden: true });
     await sendRows(cluster.ports, as('twin'), { seed, load, hasHidden: false });
@@ -110,9 +121,12 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
 
   beforeAll(async () => {
     const writer = ['--writer-commit-interval-ms=1h', '--writer-maintenance-interval-ms=0'];
+    const runner = [`--rules-files=${ruleFile}`];
+    writeFileSync(ruleFile, 'groups: []');
     // Each query is divided among two queriers, which run it in a thread.
     const flags = {
-      signaldb: writer,
+      signaldb: [...writer, ...runner],
+      runner,
       writer,
       router: ['--router-split-after-ms=0'],
       querier: ['--querier-engine-thread-after-ms=0', '--querier-engine-threads-max=1'],
@@ -323,12 +337,17 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
     const tail = await lokiClient(cluster.ports, as('team')).tail({ query: '{app="live"}' });
     await push('after');
     await until(async () => tail.lines.includes('after shop'), 'the new line has arrived');
-    writeFileSync(
-      join(dir, 'next.json'),
-      JSON.stringify(fileOf({ ...accounts, team: { ...accounts.team, selectors: ['{a="b"}'] } })),
-    );
-    renameSync(join(dir, 'next.json'), join(dir, 'auth.json'));
+    replaceAccounts(fileOf({ ...accounts, team: { ...accounts.team, selectors: ['{a="b"}'] } }));
     await tail.closed;
     expect(tail.lines).toEqual(['before shop', 'after shop']);
+  });
+
+  describe('with teams', () => {
+    testOwnRules({
+      seed,
+      ruleFile,
+      ports: () => cluster.ports,
+      setTeams: (next) => replaceAccounts(fileOf(accounts, next)),
+    });
   });
 });

@@ -1,5 +1,7 @@
 // What users do with silences, with a real Alertmanager and without one.
 import assert from 'node:assert/strict';
+import { startReceiver } from '../../system/rule-client.ts';
+import { until } from '../../system/until.ts';
 import type { Tab } from './browser.ts';
 
 /** The alert `Down` fires, with markup in its label `pod`. `Cause` inhibits `Effect`. */
@@ -39,10 +41,54 @@ export async function silenceAlert(tab: Tab, stopAlertmanager: () => Promise<unk
   await tab.check('alertmanager-down', 503);
 }
 
-/** The demo's alert fires, and there is no receiver. */
+/** At first nobody is notified. Then a receiver is added, and an alert is delivered, silenced and paused. */
 export async function withoutAlertmanager(tab: Tab): Promise<void> {
-  await tab.visit('alerts');
-  await tab.sees('Nobody is notified');
+  const { page } = tab;
+  const tenant = 'receivers';
+  const webhook = await startReceiver();
+  using _ = { [Symbol.dispose]: webhook.close };
+  await tab.visit('alerts/new', { tenant, q: 'vector(9)', threshold: '5', for: '0', interval: '1' });
+  await tab.sees('Nobody is notified when this rule fires');
+  await page.getByLabel('Name', { exact: true }).fill('TooHigh');
+  await tab.click('button', 'Save');
+  await page.getByRole('button', { name: 'Pause' }).waitFor();
+  await tab.click('link', 'Add a receiver');
+  await tab.click('button', 'New receiver');
+  await page.getByLabel('Name', { exact: true }).fill('<img src=x>');
+  await page.getByLabel('URL', { exact: true }).fill(`${webhook.url}/secret`);
+  await tab.click('button', 'Add a matcher');
+  await page.getByLabel('Label', { exact: true }).fill('alertname');
+  await page.getByLabel('Value', { exact: true }).fill('TooHigh');
+  await tab.check('new-receiver');
+  await tab.click('button', 'Save the receiver');
+  await tab.click('button', 'Send a test');
+  await tab.sees('<img src=x> has accepted the test message');
+  await tab.check('receivers');
+  await until(() => webhook.alertsAt('/secret', 'TooHigh').length > 0, 'the alert is delivered', 60_000);
+  assert.equal(
+    webhook.alertsAt('/secret', 'TooHigh')[0]!.annotations.summary,
+    'The value is 9, above the threshold of 5',
+  );
+
+  await tab.visit('alerts', { tenant });
   await tab.click('link', 'Silence');
-  await tab.sees('No Alertmanager is configured');
+  await tab.click('button', 'Create the silence');
+  await page.getByRole('cell', { name: '1 alert' }).waitFor();
+  await tab.visit('alerts/rule', {
+    tenant,
+    namespace: 'console',
+    group: 'TooHigh',
+    name: 'TooHigh',
+    source: 'signaldb',
+  });
+  await tab.sees('Notifies <img src=x>.');
+  await tab.click('button', 'Pause');
+  await page.getByRole('button', { name: 'Resume' }).waitFor();
+  await tab.check('paused-rule');
+  await tab.visit('alerts/receivers', { tenant });
+  await tab.click('button', 'Send a test');
+  await tab.sees('has accepted');
+  await tab.click('button', 'Delete');
+  await tab.click('button', 'Delete the receiver');
+  await tab.sees('Nobody is notified');
 }

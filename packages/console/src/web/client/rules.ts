@@ -4,7 +4,7 @@ import { draftOfRule, groupOfDraft, type RuleDraft, ruleOfDraft, type WrittenRul
 import type { RuleLanguage } from '../model/rule-expression.ts';
 import type { Labels } from '../model/series.ts';
 import { secondsOf } from '../model/time-range.ts';
-import { getJson, request } from './http.ts';
+import { getJson, mayChange, mayEditAll, request } from './http.ts';
 import { metricSeries } from './prometheus.ts';
 import { type Params, view } from './view.ts';
 
@@ -30,6 +30,9 @@ interface RuleJson {
   readonly duration?: number;
   readonly state?: 'unknown' | 'inactive' | Alert['state'];
   readonly alerts?: readonly Alert[];
+  readonly isPaused?: boolean;
+  /** Whether it may have alerts that the user's selectors hide. */
+  readonly isFiltered?: boolean;
 }
 
 interface Group {
@@ -37,6 +40,7 @@ interface Group {
   /** The namespace. */
   readonly file: string;
   readonly source: string;
+  readonly owner?: string;
   readonly interval: number;
   readonly rules: readonly RuleJson[];
 }
@@ -47,8 +51,8 @@ export interface Rule extends RuleJson {
   readonly twin: number;
 }
 
-/** The namespace of the rules that the console saves. Each is a group of its own. */
-const consoleNamespace = 'console';
+/** The namespace of the rules that the console saves. Each is a group of its own. Two teams may choose the same name. */
+const consoleNamespace = (owner = ''): string => (owner ? `console-${owner}` : 'console');
 export const historySeriesMax = 200;
 const historyStepsMax = 600;
 
@@ -77,10 +81,10 @@ export async function getHistory(rule: Rule, signal: AbortSignal) {
   return { periods: periodsOfSeries(series, step), isCut: warnings.some((warning) => warning.includes('truncated')) };
 }
 
-export async function previewRule(draft: RuleDraft, signal: AbortSignal) {
+export async function previewRule(draft: RuleDraft, owner: string, signal: AbortSignal) {
   const body = JSON.stringify(groupOfDraft(draft));
   const { start, end } = secondsOf(view.range);
-  const response = await request('api/rule-preview', { start, end }, { body, signal });
+  const response = await request('api/rule-preview', { start, end, owner }, { body, signal });
   const { alerts, stepMs } = (await response.json()) as { alerts: Episode[]; stepMs: number };
   return { periods: periodsOfEpisodes(alerts, end * 1000), stepMs };
 }
@@ -100,29 +104,46 @@ export interface RulePlace {
 }
 
 /** Rejects if the console has saved a rule of this name, because the API would replace it. */
-async function addGroup(group: { readonly name: string }): Promise<RulePlace> {
-  const { name } = group;
+async function addGroup(group: { readonly name: string }, owner?: string): Promise<RulePlace> {
+  const [namespace, { name }] = [consoleNamespace(owner), group];
   pathOf(name);
-  const { rules } = await getRules({ 'file[]': consoleNamespace, 'rule_group[]': name, exclude_alerts: 'true' });
+  const { rules } = await getRules({ 'file[]': namespace, 'rule_group[]': name, exclude_alerts: 'true' });
   if (rules.length > 0) throw new Error('A rule of this name exists. Choose another name, or edit that rule.');
-  await request(pathOf(consoleNamespace), {}, { body: JSON.stringify(group) });
-  return { namespace: consoleNamespace, group: name, name, twin: 0 };
+  await request(pathOf(namespace), {}, { body: JSON.stringify(group), owner });
+  return { namespace, group: name, name, twin: 0 };
 }
 
-export const addRule = (draft: RuleDraft): Promise<RulePlace> => addGroup(groupOfDraft(draft));
+export const addRule = (draft: RuleDraft, owner: string): Promise<RulePlace> => addGroup(groupOfDraft(draft), owner);
+
+/** Whether the user may change a rule, silence or receiver. One without an owner concerns all teams. */
+export const mayChangeOwned = ({ owner }: { readonly owner?: string | undefined }): boolean =>
+  owner ? mayChange(owner) : mayEditAll();
+
+/** Whether the user can change a rule's group through the API. Files and Kubernetes manage their own groups. */
+export const isManaged = ({ group }: Rule): boolean =>
+  ['signaldb', 'prometheus', 'loki'].includes(group.source) && mayChangeOwned(group);
+
+/** Pauses or resumes the rule, or gives its group an owner. */
+export async function updateRule(
+  { group }: Rule,
+  { owner, ...params }: { pause?: string; resume?: string; owner?: string },
+): Promise<void> {
+  await request(pathOf(group.file, group.name), params, { method: 'PATCH', owner });
+}
 
 /** Groups of the other sources belong to the files and tools that have loaded them. */
-export const isEditable = ({ type, group }: Rule): boolean => type === 'alerting' && group.source === 'signaldb';
+export const isEditable = ({ type, group }: Rule): boolean =>
+  type === 'alerting' && group.source === 'signaldb' && mayChangeOwned(group);
 
 /** The rule's group as it is stored now, with the language of each rule. */
 async function readGroup({ namespace, group: name, ...rule }: RulePlace) {
-  type Stored = { namespace: string; name: string; source: string; languages: RuleLanguage[] };
+  type Stored = { namespace: string; name: string; source: string; owner?: string; languages: RuleLanguage[] };
   const { groups } = await getJson<{ groups: (Stored & { group: { rules: WrittenRule[] } })[] }>('api/rules', {});
   const stored = groups.find((one) => one.source === 'signaldb' && one.namespace === namespace && one.name === name);
   const rules = stored?.group.rules.map((one, i) => ({ ...one, language: stored.languages[i]! })) ?? [];
   const written = rules.filter(({ alert }) => alert === rule.name)[rule.twin];
   if (!written) throw new Error('This rule has been deleted or renamed in the meantime.');
-  return { group: { ...stored!.group, name, rules }, written };
+  return { group: { ...stored!.group, name, rules }, written, owner: stored!.owner };
 }
 
 export async function draftOf({ group, name, twin, duration = 0 }: Rule): Promise<RuleDraft> {
@@ -132,13 +153,18 @@ export async function draftOf({ group, name, twin, duration = 0 }: Rule): Promis
 
 /** Keeps the other rules of its group. A group that the console has named after its rule is renamed with it. */
 export async function replaceRule(place: RulePlace, draft: RuleDraft): Promise<RulePlace> {
-  const { group, written } = await readGroup(place);
+  const { group, written, owner } = await readGroup(place);
   const { name } = draft;
   const rule = ruleOfDraft(draft, written);
   const rules = group.rules.map((one) => (one === written ? rule : one));
   const changed = { ...group, interval: `${draft.intervalSeconds}s`, rules };
-  if (name !== place.name && place.namespace === consoleNamespace && group.name === place.name && rules.length === 1) {
-    const moved = await addGroup({ ...changed, name });
+  if (
+    name !== place.name &&
+    place.namespace === consoleNamespace(owner) &&
+    group.name === place.name &&
+    rules.length === 1
+  ) {
+    const moved = await addGroup({ ...changed, name }, owner);
     await request(pathOf(place.namespace, group.name), {}, { method: 'DELETE' });
     return moved;
   }
@@ -146,9 +172,8 @@ export async function replaceRule(place: RulePlace, draft: RuleDraft): Promise<R
   return { ...place, name, twin: rules.filter(({ alert }) => alert === name).indexOf(rule) };
 }
 
-/** The API deletes whole groups, and none that come from files or from Kubernetes. */
-export const isDeletable = ({ group }: Rule): boolean =>
-  group.rules.length === 1 && ['signaldb', 'prometheus', 'loki'].includes(group.source);
+/** The API deletes whole groups. */
+export const isDeletable = (rule: Rule): boolean => rule.group.rules.length === 1 && isManaged(rule);
 
 export async function deleteRule({ group }: Rule): Promise<void> {
   await request(pathOf(group.file, group.name), {}, { method: 'DELETE' });

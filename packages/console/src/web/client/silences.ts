@@ -1,4 +1,4 @@
-// Deliveries of alerts, and silences: docs/process/rules.md.
+// Deliveries of alerts, and silences: docs/process/notifications.md.
 import type { Labels } from '../model/series.ts';
 import type { Matcher } from '../model/silences.ts';
 import { getJson, request } from './http.ts';
@@ -27,6 +27,7 @@ export interface Silence {
   readonly createdBy: string;
   readonly comment: string;
   readonly isShared: boolean;
+  readonly owner?: string;
 }
 
 type Warned<T> = T & { readonly warnings: readonly string[] };
@@ -35,7 +36,7 @@ export const getDeliveries = (signal: AbortSignal) =>
   getJson<Warned<{ alerts: Delivery[] }>>('api/alert-deliveries', {}, signal);
 
 export const getSilences = (signal: AbortSignal) =>
-  getJson<Warned<{ silences: Silence[]; isConfigured: boolean }>>('api/silences', {}, signal);
+  getJson<Warned<{ silences: Silence[] }>>('api/silences', {}, signal);
 
 /** The server computes the end, so the browser's clock and zone don't matter. */
 export async function createSilence(silence: { matchers: readonly Matcher[]; duration: string; comment: string }) {

@@ -28,7 +28,12 @@ export interface WrittenRule {
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
-export const defaultSummary = 'The value is {{ $value | humanize }}';
+/** The summary of a rule whose author has typed none. */
+export function defaultSummary({ condition }: Pick<RuleQuery, 'condition'>): string {
+  const value = 'The value is {{ $value | humanize }}';
+  if (!condition || !Number.isFinite(condition.threshold)) return value;
+  return `${value}, ${condition.operator === '<' ? 'below' : 'above'} the threshold of ${condition.threshold}`;
+}
 
 /** The draft as a rule. It keeps the fields, labels and annotations of an `earlier` rule that the form doesn't have. */
 export function ruleOfDraft(draft: RuleDraft, earlier?: WrittenRule): WrittenRule {
@@ -37,7 +42,7 @@ export function ruleOfDraft(draft: RuleDraft, earlier?: WrittenRule): WrittenRul
   const labels = { ...(draft.labels ?? earlierLabels) };
   const { summary: __, runbook_url: earlierRunbook, ...annotations } = earlier?.annotations ?? {};
   const runbook = draft.runbook ?? earlierRunbook;
-  const summary = draft.summary || (annotations.description ? '' : defaultSummary);
+  const summary = draft.summary || (annotations.description ? '' : defaultSummary(draft));
   if (severity) labels.severity = severity;
   return {
     ...earlier,
@@ -62,10 +67,14 @@ export const groupOfDraft = (draft: RuleDraft) => ({
 export function draftOfRule(rule: WrittenRule, times: Pick<RuleDraft, 'forSeconds' | 'intervalSeconds'>): RuleDraft {
   const rangeSeconds = Math.ceil(quantityOf(rule.range ?? '5m').value);
   const { severity = '', ...labels } = rule.labels ?? {};
+  const query = readExpression(rule.language, rule.expr.trim(), rangeSeconds);
+  const { summary = '' } = rule.annotations ?? {};
   return {
-    ...readExpression(rule.language, rule.expr.trim(), rangeSeconds),
+    ...query,
+    // The default follows a change of the threshold.
+    summary: summary === defaultSummary(query) ? '' : summary,
     ...{ name: rule.alert ?? '', ...times },
-    ...{ severity, labels, summary: rule.annotations?.summary ?? '', runbook: rule.annotations?.runbook_url ?? '' },
+    ...{ severity, labels, runbook: rule.annotations?.runbook_url ?? '' },
   };
 }
 

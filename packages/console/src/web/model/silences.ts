@@ -38,3 +38,14 @@ export function matching(matchers: readonly Matcher[], alerts: readonly Labels[]
     return undefined;
   }
 }
+
+/**
+ * The matchers that depend on an alert's own labels, given those that its rule sets. Undefined if the rule's labels
+ * fail a matcher.
+ */
+export function openMatchers(matchers: readonly Matcher[], ruleLabels: Labels): Matcher[] | undefined {
+  const isFixed = ({ name }: Matcher): boolean => Object.hasOwn(ruleLabels, name) && !ruleLabels[name]!.includes('{{');
+  return matching(matchers.filter(isFixed), [ruleLabels])?.length === 0
+    ? undefined
+    : matchers.filter((one) => !isFixed(one));
+}

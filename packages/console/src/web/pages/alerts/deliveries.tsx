@@ -19,7 +19,6 @@ const states = {
   muted: ['muted', ''],
 } as const;
 
-const nobody = 'Nobody is notified of these alerts. Set rules.alertmanagers or rules.webhooks.';
 const keyOf = (labels: Labels) => JSON.stringify(labels);
 
 /** It is loaded apart from the alerts, so that an Alertmanager that hangs doesn't delay them. */
@@ -31,11 +30,10 @@ export function useDeliveries() {
     const failures = all.flatMap(({ receivers }) =>
       receivers.flatMap(({ name, error }) => (error ? `${name}: ${error}` : [])),
     );
-    const others = [error ?? [], all[0]?.receivers.length === 0 ? nobody : []].flat();
     return {
       all,
       of: ({ labels, state }: Alert) => (state === 'firing' ? byLabels.get(keyOf(labels)) : undefined),
-      problems: [...new Set([...failures, ...(data?.warnings ?? []), ...others])],
+      problems: [...new Set([...failures, ...(data?.warnings ?? []), ...(error ? [error] : [])])],
     };
   }, [data, error]);
 }
@@ -52,6 +50,11 @@ export function DeliveryBadges({ alert, delivery }: { alert: Alert; delivery: De
   const byState = Map.groupBy(delivery?.receivers ?? [], ({ state }) => state);
   return (
     <span class="row">
+      {delivery?.receivers.length === 0 && (
+        <a href={linkTo('alerts/receivers')} title="No receiver matches this alert">
+          <Badge tone="warn">nobody notified</Badge>
+        </a>
+      )}
       {[...byState].map(([state, receivers]) => {
         const badge = <Badge tone={states[state][1]}>{states[state][0]}</Badge>;
         const title = receivers.map(detailOf).join('\n');

@@ -1,6 +1,7 @@
 // "Alert on this" and "Edit": the draft is in the URL, and only the button Save changes anything.
 import { expandMacros } from '@signaldb/dashboards/macros';
-import { useMemo } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
+import { defaultOwner } from '../../client/http.ts';
 import { logSeries } from '../../client/loki.ts';
 import { metricSeries } from '../../client/prometheus.ts';
 import { previewRule, type Rule, type RulePlace } from '../../client/rules.ts';
@@ -39,7 +40,7 @@ const secondsIn = (name: string, otherwise: number) =>
 export function editLink({ group, name, twin }: Rule, draft: RuleDraft): string {
   const { language, query, condition, summary, severity } = draft;
   return linkTo('alerts/new', {
-    ...{ namespace: group.file, group: group.name, name, twin: twin || '', summary, severity },
+    ...{ namespace: group.file, group: group.name, name, twin: twin || '', owner: group.owner, summary, severity },
     ...{ labels: String(new URLSearchParams(draft.labels)), runbook: draft.runbook },
     ...{ language, q: query, op: condition?.operator ?? 'any', threshold: condition?.threshold },
     ...{
@@ -94,7 +95,8 @@ export function NewRule() {
   const op = /^\s*([<>])(?!=)/.exec(threshold)?.[1];
   const unapplied = { q: query, threshold: op ? threshold.replace(op, '').trim() : threshold, op: op ?? param('op') };
   const apply = (more = {}) => change({ ...unapplied, ...more });
-  const preview = useLoad(async (signal) => (problem ? null : previewRule(draft, signal)), [draft]);
+  const [owner, setOwner] = useState(() => defaultOwner(param('owner')));
+  const preview = useLoad(async (signal) => (problem ? null : previewRule(draft, owner, signal)), [draft, owner]);
   const duration = (label: string, name: string, value: number, choices: readonly number[]) => (
     <Select
       label={label}
@@ -169,7 +171,7 @@ export function NewRule() {
           }
         </Loaded>
       </Panel>
-      <Saving {...readDraft(unapplied)} edited={editedPlace()} />
+      <Saving {...readDraft(unapplied)} edited={editedPlace()} owner={owner} onOwner={setOwner} />
     </>
   );
 }

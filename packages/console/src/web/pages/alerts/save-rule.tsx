@@ -4,8 +4,10 @@ import { addRule, type RulePlace, replaceRule } from '../../client/rules.ts';
 import { go, linkTo, param } from '../../client/view.ts';
 import { defaultSummary, groupOfDraft, type RuleDraft } from '../../model/rule-draft.ts';
 import { Button, CopyButton, Form, Select, TextInput, useDraft } from '../../ui/controls.tsx';
+import { OwnerBadge, OwnerSelect } from '../../ui/owner-select.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { Notice } from '../../ui/states.tsx';
+import { Audience } from './audience.tsx';
 
 const severities = [['', 'No severity'], 'info', 'warning', 'critical'] as const;
 
@@ -50,7 +52,11 @@ export function Saving({
   draft,
   problem,
   edited,
+  owner,
+  onOwner,
 }: {
+  owner: string;
+  onOwner(owner: string): void;
   draft: RuleDraft;
   edited: RulePlace | undefined;
   problem: string | undefined;
@@ -75,7 +81,7 @@ export function Saving({
     const missing = problem ?? (named.name ? labelProblem(filled, severity) : 'Give the rule a name');
     setFailure(missing ? `${missing}.` : '');
     if (missing || !mayEdit('rules')) return;
-    (edited ? replaceRule(edited, named) : addRule(named)).then(
+    (edited ? replaceRule(edited, named) : addRule(named, owner)).then(
       (place) => go(linkTo('alerts/rule', { ...place, twin: place.twin || '', source: 'signaldb' })),
       (error: Error) => setFailure(error.message),
     );
@@ -95,7 +101,7 @@ export function Saving({
       <Form class="stack padded" onSubmit={save}>
         <div class="row">
           <TextInput label="Name" hint="Name, such as PaymentsFail" value={name} onInput={setName} />
-          <TextInput label="Summary" hint={`Summary: ${defaultSummary}`} value={summary} onInput={setSummary} />
+          <TextInput label="Summary" hint={`Summary: ${defaultSummary(draft)}`} value={summary} onInput={setSummary} />
           <Select label="Severity" value={severity} options={severities} onChange={setSeverity} />
         </div>
         <LabelFields labels={labels} onChange={setLabels} />
@@ -104,6 +110,7 @@ export function Saving({
           <Button icon="plus" onClick={() => setLabels([...labels, ['', '']])}>
             Add a label
           </Button>
+          {edited ? <OwnerBadge owner={owner} /> : <OwnerSelect value={owner} onChange={onOwner} />}
           {mayEdit('rules') && (
             <Button kind="primary" icon="bell">
               Save
@@ -111,6 +118,7 @@ export function Saving({
           )}
         </div>
       </Form>
+      <Audience name={named.name} labels={{ severity, ...named.labels }} owner={owner} />
     </Panel>
   );
 }

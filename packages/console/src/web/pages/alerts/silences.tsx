@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { mayEdit } from '../../client/http.ts';
+import { mayChangeOwned } from '../../client/rules.ts';
 import { createSilence, endSilence, getSilences, type Silence } from '../../client/silences.ts';
 import { useAction } from '../../client/use-action.ts';
 import { useLoad } from '../../client/use-load.ts';
@@ -7,13 +8,15 @@ import { change, linkWith, param, refresh, view } from '../../client/view.ts';
 import { formatCount, formatSecond } from '../../model/format.ts';
 import { hasAllWords } from '../../model/queries.ts';
 import type { Labels } from '../../model/series.ts';
-import { equalTo, type Matcher, matchersText, matching, operatorOf, withOperator } from '../../model/silences.ts';
-import { Button, Command, Form, Select, TextInput } from '../../ui/controls.tsx';
+import { equalTo, type Matcher, matchersText, matching } from '../../model/silences.ts';
+import { Button, Form, TextInput } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { type Column, clipped, DataTable } from '../../ui/lists.tsx';
+import { OwnerBadge } from '../../ui/owner-select.tsx';
 import { Badge, Panel } from '../../ui/panel.tsx';
 import { Empty, Loaded, Notice, Warnings } from '../../ui/states.tsx';
 import { useDeliveries } from './deliveries.tsx';
+import { filledMatchers, MatcherRows } from './matcher-rows.tsx';
 import { refreshMs } from './rule-parts.tsx';
 
 const tones = { active: 'good', pending: 'warn', expired: '' } as const;
@@ -25,7 +28,11 @@ export function Silences() {
   const [missed, setMissed] = useState<readonly string[]>([]);
   const ending = useAction();
   const noteChange = ({ warnings }: { warnings: readonly string[] }) =>
-    setMissed(warnings.map((warning) => `The change may not have reached ${warning}`));
+    setMissed(
+      warnings.map((warning) =>
+        warning.startsWith('Alertmanager') ? `The change may not have reached ${warning}` : `Note: ${warning}.`,
+      ),
+    );
   const end = (silence: Silence) => ending.run(() => endSilence(silence).then(noteChange).then(refresh));
   const silencedCount = ({ ids }: Silence) =>
     deliveries.filter(({ receivers }) => receivers.some(({ silencedBy }) => ids.some((id) => silencedBy.includes(id))))
@@ -37,7 +44,8 @@ export function Silences() {
         <span class="row" aria-current={view.params.getAll('id').some((id) => silence.ids.includes(id))}>
           <Badge tone={tones[silence.state]}>{silence.state}</Badge>
           {silence.isShared && <Badge>all tenants</Badge>}
-          {mayEdit('rules') && silence.state !== 'expired' && (
+          <OwnerBadge owner={silence.owner} />
+          {mayChangeOwned(silence) && silence.state !== 'expired' && (
             <button type="button" class="link" onClick={() => end(silence)}>
               End
             </button>
@@ -52,7 +60,6 @@ export function Silences() {
     { title: 'By', cell: ({ createdBy }) => clipped(createdBy) },
     { title: 'Comment', cell: ({ comment }) => clipped(comment) },
   ];
-  if (load.data?.isConfigured === false) return <NoAlertmanager />;
   return (
     <>
       {param('new') && mayEdit('rules') ? (
@@ -98,7 +105,7 @@ function NewSilence(props: { firing: readonly Labels[]; onCreated(result: { warn
   const [duration, setDuration] = useState('2h');
   const [comment, setComment] = useState('');
   const saving = useAction();
-  const matchers = rows.map((one) => ({ ...one, name: one.name.trim() })).filter(({ name, value }) => name || value);
+  const matchers = filledMatchers(rows);
   const matched = matching(matchers, props.firing);
   async function save(): Promise<void> {
     const created = await createSilence({ matchers, duration: duration.replaceAll(' ', ''), comment });
@@ -109,27 +116,7 @@ function NewSilence(props: { firing: readonly Labels[]; onCreated(result: { warn
   return (
     <Panel title="New silence" note={note}>
       <Form class="" onSubmit={() => saving.run(save)}>
-        {rows.map((row, i) => {
-          const set = (changed: Matcher) => setRows(rows.with(i, changed));
-          return (
-            <div key={i} class="row padded matcher">
-              <TextInput label="Label" value={row.name} onInput={(name) => set({ ...row, name })} />
-              <Select
-                label="Operator"
-                value={operatorOf(row)}
-                options={['=', '!=', '=~', '!~']}
-                onChange={(operator) => set(withOperator(row, operator))}
-              />
-              <TextInput label="Value" value={row.value} onInput={(value) => set({ ...row, value })} />
-              <Button
-                kind="quiet"
-                icon="close"
-                label={`Remove the matcher ${row.name}`}
-                onClick={() => setRows(rows.toSpliced(i, 1))}
-              />
-            </div>
-          );
-        })}
+        <MatcherRows rows={rows} setRows={setRows} />
         <div class="row wrap padded condition">
           <Button icon="plus" onClick={() => setRows([...rows, equalTo('', '')])}>
             Add a matcher
@@ -154,10 +141,3 @@ function NewSilence(props: { firing: readonly Labels[]; onCreated(result: { warn
     </Panel>
   );
 }
-
-const NoAlertmanager = () => (
-  <Empty icon="bell" title="No Alertmanager is configured">
-    <p>Alertmanager keeps the silences. Start SignalDB with its URL:</p>
-    <Command text="--rules-alertmanagers http://alertmanager:9093" />
-  </Empty>
-);
