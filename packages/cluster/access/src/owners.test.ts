@@ -49,12 +49,12 @@ it('lets a member read its teams’ rows and recorded series', () => {
 it('gives entries of one name the same owner only if they have the same selectors', () => {
   const load = (...values: string[]) =>
     parse({ tokens: values.map((value, i) => entry({ token: `a long token ${i}`, selectors: [`{a="${value}"}`] })) });
-  expect([...load('x', 'x').tokens.values()].flatMap((token) => ownersOf(token, 't'))).toEqual([
+  expect([...load('x', 'x').tokens.values()].flatMap((token) => ownersOf({ ...token }, 't'))).toEqual([
     'account:ada',
     'account:ada',
   ]);
   const { tokens, teams = [] } = load('x', 'y');
-  const owners = [...tokens.values()].flatMap((token) => ownersOf(token, 't'));
+  const owners = [...tokens.values()].flatMap((token) => ownersOf({ ...token }, 't'));
   expect(owners.map((owner) => findTeam(teams, 't', owner)?.selectors)).toEqual([['{a="x"}'], ['{a="y"}']]);
   expect(findTeam(teams, 'another', owners[0]!)).toBeUndefined();
 });

@@ -1,6 +1,6 @@
 // Every change of rule groups through an API passes here, where owners are checked: docs/run/teams.md.
 import { editedOwnersOf, findTeam, mayEditAll, OwnerError, ownerAfterChange, type Team } from '@signaldb/access';
-import { type RuleGroupKey, type RuleGroupsChange, ruleLimits } from '@signaldb/protocol';
+import { type RuleGroupRecord, type RuleGroupsChange, ruleLimits } from '@signaldb/protocol';
 import { entryOf, forgeryIn, type GroupDefinition, groupOf, parseDefinition, teamOfNamespace } from '@signaldb/rules';
 import type { FastifyRequest } from 'fastify';
 import { reject } from '../http/params.ts';
@@ -8,7 +8,7 @@ import { accountOf, queryOf, singleTenant } from '../http/request.ts';
 import type { RulesApiOptions } from './call.ts';
 
 /** A group with its place. Without `paused`, its definition keeps the stored one's. */
-export interface PlacedGroup extends Pick<RuleGroupKey, 'source' | 'namespace'> {
+export interface PlacedGroup extends Pick<RuleGroupRecord, 'source' | 'namespace'> {
   readonly definition: GroupDefinition;
   /** The Kubernetes namespace of a PrometheusRule. */
   readonly objectNamespace?: string | undefined;
