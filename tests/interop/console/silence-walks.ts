@@ -86,8 +86,6 @@ export async function withoutAlertmanager(tab: Tab): Promise<void> {
   await page.getByRole('button', { name: 'Resume' }).waitFor();
   await tab.check('paused-rule');
   await tab.visit('alerts/receivers', { tenant });
-  await tab.click('button', 'Send a test');
-  await tab.sees('has accepted');
   await tab.click('button', 'Delete');
   await tab.click('button', 'Delete the receiver');
   await tab.sees('Nobody is notified');

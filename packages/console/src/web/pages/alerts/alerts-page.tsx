@@ -12,6 +12,7 @@ import { lazy } from '../../ui/lazy.tsx';
 import { type Column, clipped, DataTable } from '../../ui/lists.tsx';
 import { Badge, Panel } from '../../ui/panel.tsx';
 import { Empty, Loaded, Notice, Warnings } from '../../ui/states.tsx';
+import { NoReceivers } from './audience.tsx';
 import { DeliveryBadges, deliveryText, useDeliveries } from './deliveries.tsx';
 import { NewRule } from './new-rule.tsx';
 import { RuleDetails } from './rule-details.tsx';
@@ -20,6 +21,7 @@ import {
   LabelList,
   labelsText,
   reasonOf,
+  RuleState,
   refreshMs,
   ruleLink,
   StateBadge,
@@ -28,6 +30,7 @@ import {
 
 type ActiveAlert = Alert & { readonly failingRule?: Rule | undefined; readonly delivery?: Delivery | undefined };
 
+const Receivers = lazy(async () => (await import('./receivers.tsx')).Receivers);
 const Silences = lazy(async () => (await import('./silences.tsx')).Silences);
 
 const linkedName = (name: string, href: string) => (
@@ -55,9 +58,12 @@ const alertColumns: Column<ActiveAlert>[] = [
 ];
 
 const ruleColumns: Column<Rule>[] = [
-  { title: 'State', cell: ({ state }) => <StateBadge state={state} /> },
+  { title: 'State', cell: (rule) => <RuleState rule={rule} /> },
   { title: 'Rule', cell: (rule) => linkedName(rule.name, ruleLink(rule)) },
-  { title: 'Group', cell: ({ group }) => clipped(`${group.name} · ${group.file}`, 'muted') },
+  {
+    title: 'Group',
+    cell: ({ group }) => clipped([group.name, group.file, group.owner ?? []].flat().join(' · '), 'muted'),
+  },
   { title: 'Language', cell: ({ language }) => languageNames[language] },
   {
     title: 'Health',
@@ -88,6 +94,7 @@ async function loadOverview(signal: AbortSignal) {
 
 export function AlertsPage() {
   if (view.path === 'alerts/new') return <NewRule />;
+  if (view.path === 'alerts/receivers') return <Receivers />;
   if (view.path === 'alerts/silences') return <Silences />;
   return view.path === 'alerts/rule' ? <RuleDetails /> : <Overview />;
 }
@@ -99,10 +106,13 @@ function Overview() {
   const matches = (...parts: string[]) => hasAllWords(parts.join(' '), text);
   return (
     <>
-      <div class="row">
+      <div class="row wrap">
         <TextInput label="Find alerts and rules" hint="Find by name, label or state" value={text} onInput={setText} />
         <a class="button" href={linkTo('alerts/silences')}>
           Silences
+        </a>
+        <a class="button" href={linkTo('alerts/receivers')}>
+          Receivers
         </a>
         <a class="button" href={linkTo('alerts/new')}>
           <Icon name="plus" /> New rule
@@ -122,24 +132,27 @@ function Overview() {
                 deliveryText(one.delivery),
               ),
             );
-          const shownRules = rules.filter(({ name, group, labels, state, type, language, health, lastError = '' }) =>
-            matches(
-              name,
-              group.name,
-              group.file,
-              labelsText(labels),
-              state ?? type,
-              group.source,
-              language,
-              lastError,
-              health === 'err' ? 'failing' : health,
-            ),
+          const shownRules = rules.filter(
+            ({ name, group, labels, state, type, language, health, isPaused, lastError = '' }) =>
+              matches(
+                name,
+                group.name,
+                group.file,
+                labelsText(labels),
+                isPaused ? 'paused' : (state ?? type),
+                group.owner ?? '',
+                group.source,
+                language,
+                lastError,
+                health === 'err' ? 'failing' : health,
+              ),
           );
           const firing = alerts.filter(({ state }) => state === 'firing').length;
           const failing = rules.filter(({ health }) => health === 'err').length;
           return (
             <>
               <Warnings texts={[...warnings, ...deliveries.problems]} />
+              <NoReceivers />
               <Panel title="Alerts" note={`${firing} firing, ${alerts.length - firing} pending`} class="bounded">
                 {alerts.length > 0 && <DataTable label="Alerts" wraps columns={alertColumns} rows={shownAlerts} />}
                 {alerts.length + warnings.length === 0 && <Notice tone="good">No alert is pending or firing.</Notice>}

@@ -1,5 +1,4 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { mayEdit } from '../../client/http.ts';
 import { metricSeries } from '../../client/prometheus.ts';
 import {
   type Alert,
@@ -23,12 +22,15 @@ import { DashboardLink } from '../../ui/dashboard-link.tsx';
 import { Figures, Pairs, Panel } from '../../ui/panel.tsx';
 import { SeriesChart } from '../../ui/series-chart.tsx';
 import { Empty, Loaded, Notice, Warnings } from '../../ui/states.tsx';
+import { Audience } from './audience.tsx';
 import { DeliveryBadges, useDeliveries } from './deliveries.tsx';
 import { editLink } from './new-rule.tsx';
+import { RuleControls } from './rule-controls.tsx';
 import {
   alertLink,
   labelsText,
   queryPages,
+  RuleState,
   refreshMs,
   StateBadge,
   Timeline,
@@ -56,6 +58,9 @@ export function RuleDetails() {
           <>
             <Warnings texts={[...warnings, ...(alerts.length > 0 ? deliveries.problems : [])]} />
             <Definition rule={rule} />
+            {rule.type === 'alerting' && !rule.isPaused && (
+              <Audience name={rule.name} labels={rule.labels} owner={rule.group.owner} />
+            )}
             {rule.type === 'alerting' && rule.language !== 'sql' && <RuleValues rule={rule} />}
             {rule.type === 'alerting' ? <History rule={rule} /> : <Recorded rule={rule} />}
             {alerts.slice(0, alertsMax).map((alert) => (
@@ -96,12 +101,13 @@ function Definition({ rule }: { rule: Rule }) {
     </>
   ) : (
     <>
-      <StateBadge state={rule.state} />
+      <RuleState rule={rule} />
+      <RuleControls rule={rule} onError={setProblem} />
       <a class="button" href={linkTo(queryPages[language], { q: query })}>
         Open the query
       </a>
-      {mayEdit('rules') && isEditable(rule) && <Button onClick={edit}>Edit</Button>}
-      {mayEdit('rules') && isDeletable(rule) && <Button onClick={() => setIsAsking(true)}>Delete</Button>}
+      {isEditable(rule) && <Button onClick={edit}>Edit</Button>}
+      {isDeletable(rule) && <Button onClick={() => setIsAsking(true)}>Delete</Button>}
     </>
   );
   return (

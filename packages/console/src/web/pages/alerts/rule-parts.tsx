@@ -16,6 +16,12 @@ export const StateBadge = ({ state = 'recording' }: { state: keyof typeof tones 
   <Badge tone={tones[state]}>{state}</Badge>
 );
 
+/** The state of a rule. For a restricted account, a rule without an owner may be firing unseen. */
+export function RuleState({ rule: { state, isPaused, isFiltered } }: { rule: Rule }) {
+  if (isPaused) return <Badge tone="warn">paused</Badge>;
+  return isFiltered && state === 'unknown' ? <Badge>none visible</Badge> : <StateBadge state={state} />;
+}
+
 export const ruleLink = ({ group, name, twin }: Rule): string =>
   linkTo('alerts/rule', { namespace: group.file, group: group.name, name, source: group.source, twin: twin || '' });
 
