@@ -128,6 +128,31 @@ it('explains an alert in one call', async () => {
   await expect(call('alert', { name: 'PaymentsFail', since: 'soon' })).rejects.toThrow('"since" must be');
 });
 
+it.each([
+  ['depth > 5', 5],
+  ['depth > time() * 0 + 4', 4],
+  ['depth > 3 * depth offset 30m', 3],
+  ['depth > 0 and depth > 5 # the first always holds', 0],
+])('finds the series of an alert of %s among many, and the start of its fault', async (expr, threshold) => {
+  const name = `Deep${threshold}`;
+  const timestamps = Array.from({ length: 40 }, (_, i) => Date.now() - (39 - i) * 120_000);
+  const series = Array.from({ length: 120 }, (_, queue) => ({
+    metric: { __name__: name, 'queue.name': `$${queue}` },
+    ...{ timestamps, values: timestamps.map((_, i) => (queue === 99 && i > 35 ? 9 : 1)) },
+  }));
+  await post('/api/v1/import', series.map((one) => JSON.stringify(one)).join('\n'));
+  await post('/api/annotations', JSON.stringify({ text: name, time: timestamps[35] }), {
+    'content-type': 'application/json',
+  });
+  await post(
+    '/api/rules/deep',
+    JSON.stringify({ name, rules: [{ alert: name, expr: expr.replaceAll('depth', name) }] }),
+  );
+  const { values, events, notes } = await call('alert', { name, labels: { 'queue.name': '$99' } });
+  expect({ values, notes }).toMatchObject({ values: [{ threshold, min: 1, max: 9 }], notes: [] });
+  expect(events).toContainEqual(expect.objectContaining({ kind: 'deployment', text: name }));
+});
+
 it('lists the firings of an alert whose rule is gone', async () => {
   const nowMs = Math.floor(Date.now() / 1000) * 1000;
   const startOf = (hoursAgo: number) => nowMs - hoursAgo * 3_600_000;
@@ -379,7 +404,7 @@ it('finds changes in log lines without any requests', async () => {
 it("reads only the caller's tenant, also for a client with the handshake of 2025", async () => {
   const other = await connect({ authorization: 'Bearer other-token' }, 'legacy');
   const { tools } = await other.listTools();
-  expect(tools.map(({ annotations }) => annotations?.readOnlyHint)).toEqual(Array(11).fill(true));
+  expect(tools.map(({ annotations }) => annotations?.readOnlyHint)).toEqual(Array(12).fill(true));
   expect((await call('services', {}, other)).services).toEqual([]);
   expect((await call('exceptions', {}, other)).exceptions).toEqual([]);
   const foreign = await connect({ authorization: 'Bearer other-token', 'x-scope-orgid': 'shop' });

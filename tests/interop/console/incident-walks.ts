@@ -12,8 +12,8 @@ const panel = ({ page }: Tab, name: string | RegExp) =>
 
 /** The metric is of the service `web`, two calls away from the fault. */
 const rules = [
-  ['OrdersFail', 'promql', 'sum by (job) (rate(shop_requests_total{http_response_status_code="502"}[5m]))', '0.02'],
-  ['PoolErrors', 'logql', 'sum by (service_name) (count_over_time({service_name="payment"} |= "pool" [5m]))', '5'],
+  ['OrdersFail', 'promql', 'sum by (job) (rate(shop_requests_total{http_response_status_code="502"}[10m]))', '0.02'],
+  ['PoolErrors', 'logql', 'sum by (service_name) (count_over_time({service_name="payment"} |= "pool" [10m]))', '5'],
   ['ChargesFail', 'traceql', '{ name = "payment/Charge" && status = error } | count_over_time() by(name)', '5'],
 ] as const;
 
@@ -34,7 +34,7 @@ export async function incident(tab: Tab, ports: ClusterPorts, receiver: Receiver
   await ruleClient(`http://127.0.0.1:${ports.routerHttp}`).json('POST', '/api/annotations', deployment);
   await page.setViewportSize(phone);
   for (const [name, language, q, threshold] of rules) {
-    await tab.visit('alerts/new', { language, q, threshold, range: '300', for: '0', interval: '10' });
+    await tab.visit('alerts/new', { language, q, threshold, range: '600', for: '0', interval: '10' });
     await page.getByLabel('Name', { exact: true }).fill(name);
     await page.getByLabel('Runbook').fill('https://wiki.test/orders');
     await tab.click('button', 'Save');

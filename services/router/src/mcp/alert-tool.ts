@@ -69,7 +69,8 @@ export const alertTool = defineTool(
       part('Traces', loadAlertTraces(fault, alert)),
       part('Changes', loadChangedServices(around)),
     ]);
-    const happened = await loadAlertEvents(around, alert, fault.fromMs, changed?.services[0]?.service);
+    const suspect = changed?.services[0]?.service ?? lines?.lines[0]?.labels.service_name;
+    const happened = await loadAlertEvents(around, alert, fault.fromMs, suspect);
     const ended = ownFiring(alert, firings);
     const others = firings.filter((firing) => firing !== ended);
     return {

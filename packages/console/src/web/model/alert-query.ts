@@ -1,7 +1,7 @@
 // Takes the query of an alerting rule apart: its values and thresholds, and the lines or spans that it counts. The server
 // has validated the query, so finding its operators outside of strings and brackets suffices.
 import { quantityOf } from './pasted.ts';
-import { matcher, quote, withFilters } from './queries.ts';
+import { labelName, matcher, quote, withFilters } from './queries.ts';
 import type { RuleLanguage } from './rule-expression.ts';
 import type { Labels } from './series.ts';
 
@@ -90,16 +90,14 @@ export function passes(value: number, operator: string, threshold: number): bool
 /** The name that a field of TraceQL has as a label of an alert. */
 export const alertLabelOf = (field: string): string => field.replace(/\W/g, '_');
 
-const classicPairs = (labels: Labels) => Object.entries(labels).filter(([name]) => /^[a-z_]\w*$/i.test(name));
-
 /**
  * Keeps the series of a PromQL or LogQL query that have these labels or lack them. It filters the result, because
  * matchers in the selectors would change a share of a total.
  */
 export function narrowedTo(query: string, labels: Labels): string {
-  const filters = classicPairs(labels).map(([name, value]) => {
-    const labelled = `label_replace(vector(1), "${name}", ${quote(value.split('$').join('$$'))}, "${name}", "")`;
-    return ` and on (${name}) (${labelled} or vector(1))`;
+  const filters = Object.entries(labels).map(([name, value]) => {
+    const labelled = `label_replace(vector(1), ${quote(name)}, ${quote(value.split('$').join('$$'))}, ${quote(name)}, "")`;
+    return ` and on (${labelName(name)}) (${labelled} or vector(1))`;
   });
   return `(${query})${filters.join('')}`;
 }
@@ -115,7 +113,7 @@ export function countedLines(query: string, labels: Labels): { query: string; wi
   const range = /\[([^\]]*)\](?:\s*offset\s+[\w-]+)?/.exec(masked(rest));
   if (range) lines = lines.slice(0, range.index) + lines.slice(range.index + range[0].length);
   const isComputed = (name: string) => code.includes('label_replace') && code.includes(`"${name}"`);
-  const filters = classicPairs(labels).flatMap(([name, value]) => (isComputed(name) ? [] : matcher(name, value)));
+  const filters = Object.entries(labels).flatMap(([name, value]) => (isComputed(name) ? [] : matcher(name, value)));
   return { query: [lines.trim(), ...filters].join(' | '), windowMs: quantityOf(range?.[1] ?? '').value * 1000 || 0 };
 }
 

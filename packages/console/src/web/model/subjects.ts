@@ -88,7 +88,14 @@ export function subjectLabels(alertLabels: Labels, query: string): Labels {
     .filter(([, value]) => !exporter.test(value) || /\bup\b/.test(query));
   const labels = Object.fromEntries(pairs);
   // Collectors name a container's lines after its workload.
-  const workload = firstOf(labels, ['deployment', 'statefulset', 'daemonset', 'cronjob', 'k8s_deployment_name']);
+  const workload = firstOf(labels, [
+    'deployment',
+    'statefulset',
+    'daemonset',
+    'cronjob',
+    'k8s_deployment_name',
+    'sloth_service',
+  ]);
   return workload ? { ...labels, service_name: workload } : labels;
 }
 

@@ -9,7 +9,7 @@ import { serviceField } from '../services.ts';
 import { findLines, findTraces, labelsOf, type Source } from '../source.ts';
 import type { FoundAlert } from './find-alert.ts';
 
-const [linesRead, examplesMax] = [200, 5];
+const [linesRead, linesMax, tracesMax] = [200, 5, 3];
 const searchedMsMax = 3_600_000;
 
 /** A label filter of LogQL. */
@@ -40,13 +40,12 @@ export async function loadAlertLines(source: Source, alert: FoundAlert) {
     { about: `the newest of ${subject}`, query: logql },
   ]);
   if (counted) searches.unshift({ about: 'that the rule counts', query: counted.query });
-  if (subjects.length === 0)
-    searches.push({ about: 'warnings and errors of all services', query: `${allLogs} | ${isProblemLine}` });
+  searches.push({ about: 'warnings and errors of all services', query: `${allLogs} | ${isProblemLine}` });
   const period = searchedPeriod(source, counted?.windowMs);
   for (const search of searches) {
     const lines = await findLines({ ...source, ...period }, search.query, linesRead);
     if (lines.length > 0)
-      return { ...search, period, isCut: lines.length >= linesRead, lines: distinctLines(lines).slice(0, examplesMax) };
+      return { ...search, period, isCut: lines.length >= linesRead, lines: distinctLines(lines).slice(0, linesMax) };
   }
   return null;
 }
@@ -66,7 +65,7 @@ export async function loadAlertTraces(source: Source, alert: FoundAlert) {
     for (const search of isAboutTime ? [slowest] : [failed, slowest]) {
       const hint = search.order && ` with(order="${search.order}")`;
       const q = `${search.query} | select(name, statusMessage, ${serviceField})${hint}`;
-      const traces = (await findTraces({ ...source, ...period }, q, examplesMax)).map((trace) => {
+      const traces = (await findTraces({ ...source, ...period }, q, tracesMax)).map((trace) => {
         const span = trace.spanSets?.[0]?.spans?.[0];
         const fields = labelsOf(span?.attributes);
         return {

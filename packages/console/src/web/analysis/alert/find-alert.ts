@@ -74,7 +74,8 @@ export function periodOfAlert({ sinceMs, isCurrent, rule }: FoundAlert, nowMs: n
   const toMs = isCurrent || nowMs - startMs < 12 * hourMs ? nowMs : startMs + 6 * hourMs;
   // A TraceQL rule has one value for each of its ranges.
   const beforeMs = Math.max(hourMs, 12_000 * (rule?.range ?? 0));
-  return { fromMs: Math.max(0, startMs - beforeMs, toMs - dayMs), toMs };
+  const lengthMs = Math.ceil((toMs - startMs + beforeMs) / 300_000) * 300_000;
+  return { fromMs: Math.max(0, toMs - Math.min(lengthMs, dayMs)), toMs };
 }
 
 /**

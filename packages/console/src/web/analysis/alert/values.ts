@@ -1,7 +1,8 @@
 // The values that an alert's rule compares with its threshold, and the time in which they were beyond it.
 import { alertLabelOf, type Condition, conditionsOf, isConstant, narrowedTo, passes } from '../../model/alert-query.ts';
-import { type Series, seriesName } from '../../model/series.ts';
-import { fittedStep, secondsOf } from '../../model/time-range.ts';
+import { withoutStrings } from '../../model/queries.ts';
+import { type Labels, type Series, seriesName } from '../../model/series.ts';
+import { fittedStep } from '../../model/time-range.ts';
 import { causeLeadMs } from '../deployments.ts';
 import type { Period } from '../samples.ts';
 import { type Matrix, type Source, seriesOfMatrix, spanSteps, spanTotals } from '../source.ts';
@@ -13,6 +14,8 @@ export interface AlertValues extends Condition {
   /** The threshold at each time. */
   readonly thresholds: Series['points'];
   readonly stepSeconds: number;
+  /** The results of the whole query, if it has further conditions that aren't charted. */
+  readonly results?: readonly Series[] | undefined;
 }
 
 /** A rule, and the labels of the wanted series. */
@@ -27,10 +30,10 @@ const [conditionsMax, stepsMax] = [4, 360];
 /** The steps are the rule's ranges. The last one isn't over, so the range that ends with the source replaces it. */
 async function spanSeries(source: Source, query: string, stepSeconds: number): Promise<Series[]> {
   const stepMs = stepSeconds * 1000;
-  const { end } = secondsOf(source);
+  const end = Math.floor(source.toMs / 1000);
   const [{ series }, { totals }] = await Promise.all([
     spanSteps({ ...source, fromMs: source.fromMs - (source.fromMs % stepMs) }, query, stepSeconds),
-    spanTotals({ ...source, fromMs: end * 1000 - stepMs }, query),
+    spanTotals({ ...source, fromMs: end * 1000 - stepMs, toMs: end * 1000 }, query),
   ]);
   const lastValues = new Map(totals.map(({ labels, value }) => [seriesName(labels), value]));
   return series.map(({ labels, points }) => {
@@ -41,7 +44,8 @@ async function spanSeries(source: Source, query: string, stepSeconds: number): P
 }
 
 async function loadSeries(source: Source, { rule, seriesLabels }: ValueChoice, query: string, step: number) {
-  const { start, end } = secondsOf(source);
+  const start = Math.ceil(source.fromMs / 1000);
+  const end = Math.max(start, Math.floor(source.toMs / 1000));
   const read = async (text: string) => {
     const path = `${rule?.language === 'logql' ? 'loki' : 'prometheus'}/api/v1/query_range`;
     const params = { query: text, start: end - Math.floor((end - start) / step) * step, end, step, limit: 100 };
@@ -53,12 +57,23 @@ async function loadSeries(source: Source, { rule, seriesLabels }: ValueChoice, q
   else
     series = await read(narrowedTo(query, seriesLabels)).catch((error: Error) => {
       // A scalar, such as time(), has no series to choose from.
-      if (error.message.includes('scalar')) return read(query);
+      if (error.message.includes('needs two instant vectors')) return read(query);
       throw error;
     });
-  const isOwn = ([name, value]: [string, string]) =>
-    (seriesLabels[name] ?? seriesLabels[alertLabelOf(name)] ?? value) === value;
-  return series.filter(({ labels }) => Object.entries(labels).every(isOwn)).slice(0, seriesMax);
+  return closestSeries(series, seriesLabels).slice(0, seriesMax);
+}
+
+/** The series that contradict none of the labels, and share the most of them. */
+function closestSeries(series: readonly Series[], wanted: Labels): Series[] {
+  const sharedOf = ({ labels }: Series) => {
+    const compared = Object.entries(labels).flatMap(([name, value]) => {
+      const own = wanted[name] ?? wanted[alertLabelOf(name)];
+      return own === undefined ? [] : own === value;
+    });
+    return compared.includes(false) ? -1 : compared.length;
+  };
+  const most = series.reduce((max, one) => Math.max(max, sharedOf(one)), 0);
+  return series.filter((one) => sharedOf(one) === most);
 }
 
 /** The conditions of the alert's rule that have values in the source's range. */
@@ -73,12 +88,27 @@ export async function loadAlertValues(source: Source, alert: ValueChoice): Promi
       typeof threshold === 'string' ? loadSeries(source, alert, threshold, stepSeconds) : [],
     ]);
     const times = series.flatMap(({ points }) => [...points.keys()]);
+    // The line also spans the steps without a value.
+    const stepsBefore = Math.floor(((times[0] ?? 0) - source.fromMs / 1000) / stepSeconds);
+    for (let time = times[0]! - stepsBefore * stepSeconds; time * 1000 < source.toMs; time += stepSeconds)
+      times.push(time);
     const constant = new Map(typeof threshold === 'number' ? times.map((time) => [time, threshold]) : []);
     // One line can't stand for the thresholds of several series.
     return { ...condition, series, thresholds: computed.length === 1 ? computed[0]!.points : constant, stepSeconds };
   };
   const all = await Promise.all(conditionsOf(language, query).slice(0, conditionsMax).map(load));
-  return all.filter(({ series }) => series.length > 0);
+  const hasFurther = /\b(and|unless)\b/i.test(withoutStrings(query)) && all.some(({ operator }) => operator);
+  const results = hasFurther ? await loadSeries(source, alert, `${query}\n`, stepSeconds) : undefined;
+  return all.filter(({ series }) => series.length > 0).map((one) => ({ ...one, results }));
+}
+
+/** The times at which a rule's query had a result, in seconds. */
+function timesHeld({ series, operator, thresholds, results }: AlertValues): number[] {
+  const points = (results ?? series).flatMap((one) => [...one.points]);
+  if (results || !operator) return points.map(([time]) => time);
+  return points.flatMap(([time, value]) =>
+    thresholds.has(time) && passes(value, operator, thresholds.get(time)!) ? time : [],
+  );
 }
 
 /**
@@ -91,14 +121,8 @@ export function faultPeriod(
   nowMs: number,
 ): Period {
   const timesMs = values
-    .flatMap(({ series, operator, thresholds }) =>
-      series
-        .flatMap(({ points }) => [...points])
-        .filter(
-          ([time, value]) => !operator || (thresholds.has(time) && passes(value, operator, thresholds.get(time)!)),
-        ),
-    )
-    .map(([time]) => time * 1000)
+    .flatMap(timesHeld)
+    .map((time) => time * 1000)
     .sort((a, b) => a - b);
   const gapMsMax = (values[0]?.stepSeconds ?? 0) * 1000 + 120_000;
   let fromMs = Math.min(sinceMs ?? nowMs, nowMs);

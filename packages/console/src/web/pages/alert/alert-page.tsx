@@ -1,5 +1,5 @@
 // The page of one alert, to which its notifications link. Each part loads by itself, so that a slow one hides no other.
-import { useLayoutEffect, useMemo } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks';
 import { aroundStart, loadAlertEvents } from '../../analysis/alert/events.ts';
 import { loadAlertLines, loadAlertTraces } from '../../analysis/alert/examples.ts';
 import { type FoundAlert, findAlert, loadFirings, periodOfAlert } from '../../analysis/alert/find-alert.ts';
@@ -8,7 +8,7 @@ import { loadChangedServices } from '../../analysis/change-ranking.ts';
 import type { Period } from '../../analysis/samples.ts';
 import { wholeSourceOf } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { param, setDefaults, view } from '../../client/view.ts';
+import { param, refresh, setDefaults, view } from '../../client/view.ts';
 import { errorColor } from '../../model/series.ts';
 import type { ChartEvent } from '../../ui/chart.tsx';
 import { Empty, Loaded, Notice } from '../../ui/states.tsx';
@@ -25,11 +25,12 @@ export function AlertPage() {
   const pairs = [...view.params].flatMap(([name, value]) => (name.startsWith('l.') ? [[name.slice(2), value]] : []));
   const labels = { ...Object.fromEntries(pairs), alertname: param('name') };
   const sinceMs = /^\d{13}$/.test(param('since')) ? Number(param('since')) : undefined;
-  const load = useLoad((signal) => findAlert(wholeSourceOf(signal), labels, sinceMs), [labels, sinceMs], {
+  const key = JSON.stringify([labels, sinceMs]);
+  const load = useLoad((signal) => findAlert(wholeSourceOf(signal), labels, sinceMs), [key], {
     everyMs: refreshMs,
   });
   // A phone often loses its connection for a moment, which shouldn't empty the page.
-  const last = useMemo((): { alert?: FoundAlert } => ({}), [JSON.stringify([labels, sinceMs])]);
+  const last = useMemo((): { alert?: FoundAlert } => ({}), [key]);
   if (load.data) last.alert = load.data;
   const { alert } = last;
   if (!alert) return <Loaded load={load}>{() => null}</Loaded>;
@@ -37,7 +38,7 @@ export function AlertPage() {
   return (
     <>
       {load.error && <Notice>The state may be outdated: {load.error}</Notice>}
-      <Alert alert={alert} />
+      <Alert key={key} alert={alert} />
     </>
   );
 }
@@ -46,9 +47,15 @@ function Alert({ alert }: { alert: FoundAlert }) {
   const { nowMs } = view;
   const period = periodOfAlert(alert, nowMs);
   const isUpToNow = period.toMs === nowMs;
-  const from = isUpToNow ? `now-${Math.ceil((nowMs - period.fromMs) / 300_000) * 5}m` : String(period.fromMs);
+  const from = isUpToNow ? `now-${(nowMs - period.fromMs) / 60_000}m` : String(period.fromMs);
   const to = isUpToNow ? 'now' : String(period.toMs);
   useLayoutEffect(() => setDefaults({ from, to, refresh: '' }), [from, to]);
+  // The state is polled, but the time stands still. It moves on when the alert ends or begins again.
+  const shownStart = useRef(alert.active?.activeAt);
+  useEffect(() => {
+    if (shownStart.current !== alert.active?.activeAt) refresh();
+    shownStart.current = alert.active?.activeAt;
+  }, [alert.active?.activeAt]);
 
   // The chosen range applies only to the chart. All else follows from the alert's own times.
   const inputs = [alert.labels, alert.sinceMs, alert.rule?.query];
@@ -65,16 +72,11 @@ function Alert({ alert }: { alert: FoundAlert }) {
   const lines = useLoad((signal) => loadAlertLines(sourceIn(fault, signal), alert), inputs, afterValues);
   const traces = useLoad((signal) => loadAlertTraces(sourceIn(fault, signal), alert), inputs, afterValues);
   const changes = useLoad((signal) => loadChangedServices(sourceIn(around, signal)), inputs, afterValues);
-  const events = useLoad(
-    (signal) => loadAlertEvents(sourceIn(around, signal), alert, fault.fromMs, changes.data?.services[0]?.service),
-    inputs,
-    { after: changes },
-  );
-  const firings = useLoad(
-    (signal) => loadFirings(wholeSourceOf(signal), alert, Date.now()),
-    [inputs, alert.active?.activeAt],
-    afterValues,
-  );
+  const suspect = changes.data?.services[0]?.service ?? lines.data?.lines[0]?.labels.service_name;
+  const events = useLoad((signal) => loadAlertEvents(sourceIn(around, signal), alert, fault.fromMs, suspect), inputs, {
+    after: { isLoading: changes.isLoading || lines.isLoading },
+  });
+  const firings = useLoad((signal) => loadFirings(wholeSourceOf(signal), alert, nowMs), inputs, afterValues);
   const marked: ChartEvent[] = events.data?.events.filter(({ kind }) => ['deployment', 'version'].includes(kind)) ?? [];
   if (alert.sinceMs) marked.push({ timeMs: alert.sinceMs, text: 'The alert began', color: errorColor });
   return (
@@ -82,7 +84,7 @@ function Alert({ alert }: { alert: FoundAlert }) {
       <Heading alert={alert} firings={firings.data ?? []} />
       <div class="columns two">
         <Values rule={alert.rule} load={hasRange ? inRange : values} events={marked} />
-        <Events alert={alert} load={events} />
+        <Events alert={alert} faultMs={fault.fromMs} load={events} />
         <Lines load={lines} />
         <Traces load={traces} />
       </div>

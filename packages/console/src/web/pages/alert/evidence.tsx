@@ -26,13 +26,25 @@ const kindNames: Readonly<Record<AlertEvent['kind'], string>> = {
 const rangeOf = ({ fromMs, toMs }: Period) => ({ from: fromMs, to: toMs });
 const None = ({ children }: { children: string }) => <p class="padded muted">{children}</p>;
 
-/** The events before and after the alert's start. */
-export function Events({ alert: { sinceMs = 0 }, load }: { alert: FoundAlert; load: LoadOf<typeof loadAlertEvents> }) {
-  const entryOf = ({ kind, timeMs, of, text, link }: AlertEvent) => (
-    <Entry key={`${timeMs} ${text}`} href={link && linkTo(...link)} {...{ timeMs, text }}>
-      <Badge>{kindNames[kind]}</Badge> {of}
-    </Entry>
-  );
+/** The events before and after the alert's start. `faultMs` is the time since which its condition has held. */
+export function Events(props: { alert: FoundAlert; faultMs: number; load: LoadOf<typeof loadAlertEvents> }) {
+  const {
+    alert: { sinceMs },
+    faultMs,
+    load,
+  } = props;
+  const starts = sinceMs ? [{ timeMs: sinceMs, text: 'this alert began' }] : [];
+  if (sinceMs && sinceMs - faultMs > 120_000) starts.push({ timeMs: faultMs, text: 'its condition already held' });
+  const entryOf = (event: AlertEvent | (typeof starts)[number], i: number) =>
+    'kind' in event ? (
+      <Entry key={i} href={event.link && linkTo(...event.link)} timeMs={event.timeMs} text={event.text}>
+        <Badge>{kindNames[event.kind]}</Badge> {event.of}
+      </Entry>
+    ) : (
+      <Entry key={i} timeMs={event.timeMs}>
+        <Badge tone="bad">{event.text}</Badge>
+      </Entry>
+    );
   return (
     <Panel title="Around its start">
       <Loaded load={load}>
@@ -40,13 +52,7 @@ export function Events({ alert: { sinceMs = 0 }, load }: { alert: FoundAlert; lo
           <>
             <Warnings texts={notes} />
             {events.length === 0 && <None>No deployment, Kubernetes event or new log message was found.</None>}
-            {events.filter(({ timeMs }) => timeMs < sinceMs).map(entryOf)}
-            {sinceMs > 0 && (
-              <Entry timeMs={sinceMs}>
-                <Badge tone="bad">this alert began</Badge>
-              </Entry>
-            )}
-            {events.filter(({ timeMs }) => timeMs >= sinceMs).map(entryOf)}
+            {[...events, ...starts].sort((a, b) => a.timeMs - b.timeMs).map(entryOf)}
           </>
         )}
       </Loaded>

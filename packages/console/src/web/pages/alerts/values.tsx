@@ -8,9 +8,9 @@ import { Chart, type ChartEvent, type ChartLine } from '../../ui/chart.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { Loaded } from '../../ui/states.tsx';
 
-function linesOf({ series, values, thresholds, operator, threshold }: AlertValues): ChartLine[] {
+function linesOf({ series, values, thresholds, operator, threshold }: AlertValues, isOnly: boolean): ChartLine[] {
   const lines = series.map(({ labels, points }, i) => ({
-    name: series.length > 1 ? seriesName(labels) : values,
+    name: series.length > 1 ? seriesName(labels) : isOnly ? 'value' : values,
     color: colorAt(i),
     points,
   }));
@@ -27,7 +27,7 @@ export function RuleValues({ rule }: { rule: NonNullable<ValueChoice['rule']> })
 /** A chart for each condition of a rule. */
 export function Values(props: { load: Load<AlertValues[]>; rule: ValueChoice['rule']; events: readonly ChartEvent[] }) {
   const { load, rule, events } = props;
-  const lines = useMemo(() => load.data?.map(linesOf) ?? [], [load.data]);
+  const lines = useMemo(() => load.data?.map((one, _, all) => linesOf(one, all.length === 1)) ?? [], [load.data]);
   const notes = [
     load.data?.some(({ series }) => series.length === seriesMax) && `${seriesMax} series at most`,
     (isRestricted() || rule?.labels.signaldb_team) && "of the rows that you can read, which may differ from the rule's",

@@ -165,12 +165,13 @@ export function ChangesPanel(props: {
   const shown = showsAll ? count : atFirst;
   const rows = (changes: readonly RankedChange[]) =>
     changes.map((change, i) => <ChangeRow key={i} change={change} period={period} />);
+  const isOwnRange = period !== view.range;
   const listed = service === undefined ? services.slice(0, shown) : [];
   const failing = load.data?.failing.find((one) => one.service === (service ?? one.service));
   return (
     <Panel
       title="What changed"
-      note={`against the time before${service === undefined ? ', the likeliest cause first' : ''}`}
+      note={`${isOwnRange ? `${formatMoment(period.fromMs)} to ${formatMoment(period.toMs)} ` : ''}against the time before${service === undefined ? ', the likeliest cause first' : ''}`}
       class="changes"
       actions={
         <>
@@ -199,7 +200,7 @@ export function ChangesPanel(props: {
               <p class="padded muted">
                 {hasHistory
                   ? `No clear change in this ${sample[0] ? 'sample' : 'time range'}.`
-                  : 'The data covers too little of this time range to show a change. Choose a shorter one, or wait.'}
+                  : `The data covers too little of this time range to show a change. ${isOwnRange ? '' : 'Choose a shorter one, or wait.'}`}
               </p>
             )}
             {service === undefined

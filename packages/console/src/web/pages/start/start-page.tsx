@@ -59,7 +59,7 @@ function Services() {
                 <p class="padded muted">Send traces to see each service's requests, errors and durations here.</p>
               )}
               <p class="row wrap padded">
-                This tenant has data in
+                {isRestricted() ? 'Look for data in' : 'This tenant has data in'}
                 {[...new Set(tables.map(({ name }) => pageOf(name)))].map((page) => (
                   <a key={page} class="button" href={filteredLink(page)}>
                     {page === 'sql' ? 'its own tables' : page}
