@@ -24,6 +24,7 @@ const releaseSuites = [
   'ipc-java',
   'ipc-rust',
   'jdbc',
+  'objectives',
   'prometheus-pair',
   'promql-random',
   'release',

@@ -6,6 +6,7 @@ import './styles/pages.css';
 import './styles/causes.css';
 import './styles/alert.css';
 import './styles/dashboard-list.css';
+import './styles/objectives.css';
 import './styles/phone.css';
 import { App } from './shell/app.tsx';
 

@@ -110,6 +110,12 @@ const pages: readonly Page[] = [
     hasRange: true,
   },
   {
+    path: 'objectives',
+    title: 'Objectives',
+    icon: 'gauge',
+    Content: lazy(async () => (await import('../pages/objectives/objectives.tsx')).ObjectivesPage),
+  },
+  {
     path: 'targets',
     title: 'Targets',
     icon: 'target',
@@ -144,6 +150,13 @@ const pages: readonly Page[] = [
     title: 'System',
     icon: 'system',
     Content: lazy(async () => (await import('../pages/system/system-page.tsx')).SystemPage),
+  },
+  {
+    path: 'permissions',
+    title: 'Your permissions',
+    icon: 'lock',
+    Content: lazy(async () => (await import('../pages/system/permissions-page.tsx')).PermissionsPage),
+    under: 'permissions',
   },
 ];
 
@@ -230,7 +243,15 @@ function Shell({ session }: { session: Session }) {
           onClick={() => setMenuOpen(!isMenuOpen)}
         />
         <div class="account">
-          <span class="clip">{session.authentication ? session.account?.name : `v${session.version}`}</span>
+          <span class="clip">
+            {session.authentication ? (
+              <a href={linkTo('permissions')} title="Your permissions">
+                {session.account?.name}
+              </a>
+            ) : (
+              `v${session.version}`
+            )}
+          </span>
           <CopyToken />
           {session.authentication && <Button kind="quiet" icon="exit" label="Sign out" onClick={signOut} />}
           <Button kind="quiet" icon="theme" label="Switch the theme" onClick={switchTheme} />

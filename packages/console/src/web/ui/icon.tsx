@@ -23,6 +23,7 @@ const paths = {
   alert: 'M12 4l9 16H3zM12 10v4M12 17h.1',
   bell: 'M4 17h16l-2-3v-4a6 6 0 0 0-12 0v4zM10 20.500h4',
   target: 'M12 3a9 9 0 1 0 .1 0M12 7.500a4.500 4.500 0 1 0 .1 0M12 12h.1',
+  gauge: 'M5.500 19a9 9 0 1 1 13 0M12 13l4-4M12 13h.1',
   check: 'M5 12l5 5 9-10',
   close: 'M6 6l12 12M18 6L6 18',
   copy: 'M9 9h11v11H9zM5 15H4V4h11v1',

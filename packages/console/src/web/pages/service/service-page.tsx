@@ -27,6 +27,7 @@ import { SampleNotice } from '../../ui/sample-notice.tsx';
 import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
 import { ExceptionList, useExceptions } from '../exceptions/exception-list.tsx';
 import { messageOf } from '../logs/log-row.tsx';
+import { Objectives } from '../objectives/objectives.tsx';
 import { Changes } from '../start/changes.tsx';
 import { FilterPicker } from '../start/filter-picker.tsx';
 import { FiringAlerts } from '../start/firing-alerts.tsx';
@@ -88,6 +89,7 @@ export function ServicePage() {
           </>
         )}
       </Loaded>
+      <Objectives {...parts} />
       <Neighbours {...parts} />
       <Panel title="Exceptions" note="of spans and log lines" class="bounded">
         <SampleNotice what="the log lines" periods={exceptions.data?.sample ?? []} />

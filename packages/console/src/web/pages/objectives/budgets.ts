@@ -1,0 +1,164 @@
+// Finds the objectives among a tenant's rules, and computes how much of their error budgets is left.
+import type { Source } from '../../analysis/source.ts';
+import { literalPattern, matcher, quote } from '../../model/queries.ts';
+import type { Labels } from '../../model/series.ts';
+import { type Definition, type ListedRule, recorded } from './objective-rules.ts';
+
+interface ListedGroup {
+  readonly name: string;
+  /** The namespace. */
+  readonly file: string;
+  readonly source: string;
+  readonly owner?: string;
+  readonly rules: readonly ListedRule[];
+}
+
+/** An objective of the console or of Sloth. */
+export interface Objective extends Pick<Definition, 'service' | 'name' | 'target' | 'windowDays'> {
+  readonly isSloth: boolean;
+  readonly group: ListedGroup;
+  /** Sloth's are in three groups. */
+  readonly rules: readonly (ListedRule & { readonly group: ListedGroup })[];
+}
+
+/** The figures of an objective's window. Those without data are NaN. */
+export interface Budget {
+  readonly failedShare: number;
+  /** Whether each request counts equally, and not each period. */
+  readonly isWeighted: boolean;
+  readonly requests?: number;
+  readonly failures?: number;
+  readonly minutesWithData: number;
+  /** Of the last hour. At 1, the budget lasts exactly as long as the window. */
+  readonly burnRate: number;
+}
+
+/** 1 if no request has failed, and negative if the objective is missed. */
+export const budgetLeft = ({ target, failedShare }: Objective & Budget): number => 1 - failedShare / (1 - target);
+
+const slothRatio = 'slo:sli_error:ratio_rate';
+const teamLabel = 'signaldb_team';
+const keysOf = (isSloth: boolean) =>
+  isSloth ? (['sloth_service', 'sloth_slo'] as const) : (['service_name', 'objective'] as const);
+const constantOf = (rule: ListedRule | undefined): number => Number(/^vector\((.*)\)/.exec(rule?.query ?? '')?.[1]);
+
+function objectivesIn(groups: readonly ListedGroup[]): Objective[] {
+  const placed = groups.flatMap((group) => group.rules.map((rule) => ({ ...rule, group })));
+  const related = Map.groupBy(placed, ({ group, labels, query }) => {
+    // Sloth's alerts have the id only in their queries.
+    const slothId = labels?.sloth_id ?? /sloth_id="([^"]*)"/.exec(query)?.[1];
+    return slothId ? JSON.stringify([group.file, slothId]) : group;
+  });
+  return [...related.values()].flatMap((rules) => {
+    const named = (record: string) => rules.find(({ name }) => name === record);
+    const target = named(recorded.target) ?? named('slo:objective:ratio');
+    if (!target?.labels) return [];
+    const { labels, group } = target;
+    const isSloth = target.name !== recorded.target;
+    const [service = '', name = ''] = keysOf(isSloth).map((key) => labels[key]);
+    const windowDays = isSloth ? constantOf(named('slo:time_period:days')) : Number.parseFloat(labels.window ?? '');
+    return windowDays > 0 ? { service, name, isSloth, group, rules, windowDays, target: constantOf(target) } : [];
+  });
+}
+
+/** The result of a PromQL query at the end of the source's range. */
+export async function samplesOf(source: Source, query: string): Promise<{ labels: Labels; value: number }[]> {
+  type Found = { data: { result: { metric: Labels; value: [number, string] }[] } };
+  const { data } = await source.get<Found>('prometheus/api/v1/query', { query, time: source.toMs / 1000 });
+  return data.result.map(({ metric, value }) => ({ labels: metric, value: Number(value[1]) }));
+}
+
+const windowOf = ({ windowDays }: Objective): string => `${Math.round(windowDays * 1440)}m`;
+
+/** Objectives of one kind and one window share their queries. */
+async function withBudgets(source: Source, alike: readonly Objective[]): Promise<(Objective & Budget)[]> {
+  const [{ isSloth }, window] = [alike[0]!, windowOf(alike[0]!)];
+  const keys = [...keysOf(isSloth), teamLabel];
+  const services = [...new Set(alike.map(({ service }) => literalPattern(service)))];
+  const selector = services.length <= 20 ? `{${keys[0]}=~${quote(services.join('|'))}}` : '';
+  async function lookup(aggregation: string, query: string): Promise<(one: Objective) => number> {
+    const samples = await samplesOf(source, `${aggregation} by (${keys}) (${query})`);
+    const values = new Map(
+      samples.map(({ labels, value }) => [JSON.stringify(keys.map((key) => labels[key] ?? '')), value]),
+    );
+    return ({ service, name, group }) => values.get(JSON.stringify([service, name, group.owner ?? ''])) ?? Number.NaN;
+  }
+  if (isSloth) {
+    // Sloth records NaN for a period without requests.
+    const ratios = `(avg by (${keys}) (${slothRatio}5m${selector} >= 0))[${window}:5m]`;
+    const [mean, periods, lastHour] = await Promise.all([
+      lookup('avg', `avg_over_time(${ratios})`),
+      lookup('max', `count_over_time(${ratios})`),
+      lookup('max', `${slothRatio}1h${selector}`),
+    ]);
+    return alike.map((one) => ({
+      ...one,
+      failedShare: mean(one),
+      isWeighted: false,
+      minutesWithData: 5 * periods(one),
+      burnRate: lastHour(one) / (1 - one.target),
+    }));
+  }
+  const [requestsOf, failuresOf, minutes, burnRate] = await Promise.all([
+    lookup('sum', `sum_over_time(${recorded.requests}${selector}[${window}])`),
+    lookup('sum', `sum_over_time(${recorded.failures}${selector}[${window}])`),
+    lookup('sum', `count_over_time(${recorded.requests}${selector}[${window}])`),
+    lookup('max', recorded.burnRate('1h') + selector),
+  ]);
+  return alike.map((one) => {
+    // A counter of failures may not exist before the first one.
+    const [requests, failures] = [requestsOf(one), failuresOf(one) || 0];
+    return {
+      ...one,
+      requests,
+      failures,
+      failedShare: failures / requests,
+      isWeighted: true,
+      minutesWithData: minutes(one),
+      burnRate: burnRate(one),
+    };
+  });
+}
+
+/** The objectives of one service or of all, with the budgets that their recorded series give. */
+export async function loadObjectives(source: Source, service?: string): Promise<(Objective & Budget)[]> {
+  const { data } = await source.get<{ data: { groups: ListedGroup[] } }>('prometheus/api/v1/rules', {
+    exclude_alerts: 'true',
+  });
+  const found = objectivesIn(data.groups).filter((one) => service === undefined || one.service === service);
+  const kinds = Map.groupBy(found, ({ isSloth, windowDays }) => `${isSloth} ${windowDays}`);
+  return (await Promise.all(Array.from(kinds.values(), (alike) => withBudgets(source, alike)))).flat();
+}
+
+/** The queries for failures and for requests in one of Sloth's rules, with another window. Empty for a ready-made ratio. */
+function eventQueries({ rules }: Objective, window: string): string[] {
+  // The last rule has the longest window, which a query is least likely to have for another purpose.
+  const rule = rules.findLast(({ name, query }) => name.startsWith(slothRatio) && !query.includes(slothRatio));
+  const own = new RegExp(`\\[\\s*${literalPattern(rule?.labels?.sloth_window ?? '')}\\s*(?=[\\]:])`, 'g');
+  const sides = rule?.query.trim().split(/(?<=\))\n\/\n(?=\()/) ?? [];
+  const isEvents =
+    sides.length === 2 && sides.every((side) => side.match(own) && side.split('(').length === side.split(')').length);
+  return isEvents ? sides.map((side) => `sum(${side.replace(own, `[${window}`)})`) : [];
+}
+
+/** Sloth records no counts, so this reads the original series of the whole window. Returns the figures that this improves. */
+export async function weighted(source: Source, one: Objective & Budget): Promise<Partial<Budget>> {
+  const queries = one.isSloth ? eventQueries(one, windowOf(one)) : [];
+  if (queries.length === 0) return {};
+  const hours = `count_over_time(${eventQueries(one, '1h')[1]}[${windowOf(one)}:1h])`;
+  const [failures = 0, requests = Number.NaN, hoursWithData = 0] = await Promise.all(
+    [...queries, hours].map(async (query) => (await samplesOf(source, query))[0]?.value),
+  );
+  return {
+    failedShare: failures / requests,
+    isWeighted: true,
+    minutesWithData: 60 * hoursWithData || one.minutesWithData,
+  };
+}
+
+/** The query for a chart of an objective's burn rate. */
+export function burnRateQuery({ isSloth, service, name }: Objective): string {
+  const [serviceKey, nameKey] = keysOf(isSloth);
+  const record = isSloth ? 'slo:current_burn_rate:ratio' : recorded.burnRate('5m');
+  return `${record}{${matcher(serviceKey, service)}, ${matcher(nameKey, name)}}`;
+}

@@ -1,0 +1,197 @@
+import { useState } from 'preact/hooks';
+import type { Source } from '../../analysis/source.ts';
+import { getJson, mayChange, mayEdit } from '../../client/http.ts';
+import { type Load, useLoad } from '../../client/use-load.ts';
+import { linkTo, param, select } from '../../client/view.ts';
+import { formatMs, formatNumber, formatShare } from '../../model/format.ts';
+import { hasAllWords } from '../../model/queries.ts';
+import { Button, TextInput } from '../../ui/controls.tsx';
+import { lazy } from '../../ui/lazy.tsx';
+import { OwnerBadge } from '../../ui/owner-select.tsx';
+import { Badge, Figures, Meter, Panel } from '../../ui/panel.tsx';
+import { Loaded, Notice } from '../../ui/states.tsx';
+import { type Budget, budgetLeft, burnRateQuery, loadObjectives, type Objective, weighted } from './budgets.ts';
+import { percentOf } from './objective-draft.ts';
+import { indicatorOf } from './objective-rules.ts';
+
+const ObjectiveForm = lazy(async () => (await import('./objective-form.tsx')).ObjectiveForm);
+
+/** Weighting one of Sloth's objectives reads a month of its series. */
+const weightedMax = 20;
+
+/** Budgets end now, whatever range the page shows. */
+const presentOf = (signal: AbortSignal): Source => ({
+  fromMs: 0,
+  toMs: Date.now(),
+  get: (path, params) => getJson(path, params, signal),
+});
+
+const idOf = ({ group, service, name }: Objective): string => JSON.stringify([group.source, group.file, service, name]);
+const rankOf = (one: Objective & Budget): number => (Number.isNaN(budgetLeft(one)) ? 2 : budgetLeft(one));
+
+const ruleLink = ({ group, name, query }: Objective['rules'][number]): string => {
+  const twin = group.rules.filter((rule) => rule.name === name).findIndex((rule) => rule.query === query);
+  return linkTo('alerts/rule', {
+    namespace: group.file,
+    group: group.name,
+    source: group.source,
+    name,
+    twin: twin || '',
+  });
+};
+
+function Row({ one, onEdit }: { one: Objective & Budget; onEdit(): void }) {
+  const { service, name, group, rules, windowDays, requests, failures = 0 } = one;
+  const left = budgetLeft(one);
+  const firing = rules.find(({ state }) => state === 'firing');
+  const failing = rules.find(({ lastError }) => lastError);
+  const indicator = indicatorOf(rules);
+  const limit = indicator?.kind === 'latency' ? ` within ${formatMs(indicator.limitMs)}` : '';
+  const counts = requests
+    ? `${formatNumber(failures)} of ${formatNumber(requests)} ${limit ? 'were slow' : 'failed'}`
+    : '';
+  const notes = [
+    `Target: ${percentOf(one.target)}%${limit}`,
+    counts,
+    one.isSloth && 'from Sloth',
+    !one.isWeighted && 'not weighted by requests',
+  ];
+  return (
+    <div class="objective">
+      <div>
+        <div class="row wrap">
+          <strong>
+            <a href={linkTo('service', { name: service })}>{service}</a>: {name}
+          </strong>
+          <OwnerBadge owner={group.owner} />
+          {firing && (
+            <a href={ruleLink(firing)}>
+              <Badge tone="bad">firing</Badge>
+            </a>
+          )}
+          {failing && (
+            <a href={ruleLink(failing)} title={failing.lastError}>
+              <Badge tone="warn">a rule fails</Badge>
+            </a>
+          )}
+          {indicator && group.source === 'signaldb' && mayChange(group.owner) && (
+            <Button kind="quiet" icon="edit" label={`Edit ${service}: ${name}`} onClick={onEdit} />
+          )}
+        </div>
+        <small class="muted">{notes.filter(Boolean).join(' · ')}</small>
+      </div>
+      <Figures
+        figures={[
+          [
+            'Budget left',
+            <span class={left < 0 ? 'bad-text' : ''}>
+              {formatShare(+left.toFixed(6))}
+              <Meter share={Math.max(0, left)} />
+            </span>,
+          ],
+          ['Good requests', formatShare(1 - one.failedShare, 6)],
+          [
+            'Burn rate, 1 h',
+            <a href={linkTo('metrics', { q: burnRateQuery(one), from: 'now-24h', to: '' })} title="Show a chart">
+              {formatNumber(one.burnRate)}
+            </a>,
+          ],
+          ['Data for', `${formatMs((one.minutesWithData || 0) * 60_000)} of ${windowDays} d`],
+        ]}
+      />
+    </div>
+  );
+}
+
+/** The objectives of one service or of all, with the least budget first, and the form for one of them. */
+export function Objectives({
+  service,
+  after = { isLoading: false },
+}: {
+  service?: string;
+  after?: Pick<Load<unknown>, 'isLoading'>;
+}) {
+  const [form, setForm] = useState<{ stored?: Objective }>();
+  const load = useLoad((signal) => loadObjectives(presentOf(signal), service), [service], {
+    after,
+    isTimeless: true,
+    everyMs: 60_000,
+  });
+  const found = (load.data ?? [])
+    .filter((one) => hasAllWords(`${one.service} ${one.name} ${one.group.owner ?? ''}`, param('find')))
+    .sort((a, b) => rankOf(a) - rankOf(b));
+  const unweighted = found.filter(({ isWeighted }) => !isWeighted).slice(0, weightedMax);
+  const exact = useLoad(
+    async (signal) => {
+      const outcomes = new Map<string, Partial<Budget> & { problem?: string }>();
+      for (const one of unweighted)
+        outcomes.set(
+          idOf(one),
+          await weighted(presentOf(signal), one).catch((error: Error) => ({
+            problem: `${one.service}: ${one.name} could not be weighted by requests: ${error.message}`,
+          })),
+        );
+      return outcomes;
+    },
+    unweighted.map(idOf).sort(),
+    { isTimeless: true, everyMs: 600_000 },
+  );
+  const problem = [...(exact.data?.values() ?? [])].find((one) => one.problem)?.problem;
+  const rows = found.map((one) => ({ ...one, ...exact.data?.get(idOf(one)) })).sort((a, b) => rankOf(a) - rankOf(b));
+  function close(): void {
+    setForm(undefined);
+    load.retry();
+  }
+  const formFor = (stored?: Objective) => <ObjectiveForm {...{ service, stored }} onClose={close} />;
+  return (
+    <Panel
+      title="Objectives"
+      note="error budgets up to now"
+      actions={
+        mayEdit() && (
+          <Button icon="plus" onClick={() => setForm({})}>
+            New objective
+          </Button>
+        )
+      }
+    >
+      {form && !form.stored && formFor()}
+      {problem && <Notice>{problem}</Notice>}
+      <Loaded load={load}>
+        {() =>
+          rows.length > 0
+            ? rows.map((one) => (
+                <div key={idOf(one)}>
+                  {form?.stored && idOf(form.stored) === idOf(one) ? (
+                    formFor(one)
+                  ) : (
+                    <Row one={one} onEdit={() => setForm({ stored: one })} />
+                  )}
+                </div>
+              ))
+            : !form && (
+                <p class="padded muted">
+                  None were found. An objective says which share of requests has to succeed, and alerts if too many
+                  fail.
+                </p>
+              )
+        }
+      </Loaded>
+    </Panel>
+  );
+}
+
+/** The objectives of all services. */
+export const ObjectivesPage = () => (
+  <>
+    <div class="toolbar">
+      <TextInput
+        label="Find an objective"
+        hint="Service, name or owner"
+        value={param('find')}
+        onInput={(find) => select({ find })}
+      />
+    </div>
+    <Objectives />
+  </>
+);
