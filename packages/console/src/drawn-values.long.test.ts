@@ -211,3 +211,27 @@ test('a heatmap keeps the buckets of a native histogram, even if it is to calcul
   const { rows } = bundled.heatmapRows(dataFor(panel, [series({ __bucket: '0.5' }, 70), series({ __bucket: '2' }, 9)]));
   expect(rows.map(({ bound }: Json) => bound)).toEqual([0.5, 2]);
 });
+
+test.each([
+  [{}, '200 /cart,200 /pay,502 /pay'],
+  [{ xField: 'route' }, '/cart,/pay,/pay'],
+])('a bar chart of several labels with %j has the names %s', (options, expected) => {
+  const found = [
+    ['200', '/cart'],
+    ['200', '/pay'],
+    ['502', '/pay'],
+  ].map(([code, route], i) => series({ app: 'shop', code, route }, i));
+  const targets = ['x', 'y'].slice(0, options.xField ? 1 : 2).map((expr) => ({ expr, format: 'table' }));
+  const bars = bundled.barsOf(dataFor({ type: 'barchart', options, targets }, found));
+  expect([String(bars.categories), bars.series[0].values]).toEqual([expected, [0, 1, 2]]);
+});
+
+test.each([
+  [50, 'up{instance="worker-1:9100", job="node"}'],
+  [20, 'worker-1:9100'],
+  [9, 'work…9100'],
+])('a timeline with room for %d characters names a row %s', (room, expected) => {
+  const found = [1, 2].map((n) => series({ __name__: 'up', instance: `worker-${n}:9100`, job: 'node' }, 1));
+  const fields = bundled.timelineRows(dataFor({ type: 'state-timeline' }, found)).map(({ field }: Json) => field);
+  expect(bundled.rowNames(fields, (text: string) => text.length <= room)[0]).toBe(expected);
+});

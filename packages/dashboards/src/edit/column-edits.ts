@@ -14,7 +14,11 @@ export interface Column {
 
 const idOf = (step: Json): string => stringOf(step.id ?? step.spec?.id ?? step.group ?? step.kind);
 const isOn = (step: Json): boolean => !(step.spec ?? step).disabled;
-const makesTable = (step: Json): boolean => ['labelsToFields', 'merge', 'organize'].includes(idOf(step));
+const withoutNames = { exclude: { names: ['__name__'] } };
+const dropsNames = (step: Json): boolean =>
+  JSON.stringify((step.spec ?? step).options) === JSON.stringify(withoutNames);
+const makesTable = (step: Json): boolean =>
+  dropsNames(step) || ['labelsToFields', 'merge', 'organize'].includes(idOf(step));
 const stepOf = (panel: Panel, id: string, options: Json): Json =>
   schemaOf(panel) === 1 ? { id, options } : { kind: id, spec: { id, options } };
 
@@ -38,6 +42,15 @@ export const withTableSteps = (json: Json, panel: Panel, isTable: boolean): Json
     const first = panel.queries[0]?.language === 'traceql' ? [stepOf(panel, 'labelsToFields', {})] : [];
     return [...first, stepOf(panel, 'merge', {}), stepOf(panel, 'organize', { excludeByName: { Time: true } })];
   });
+
+/** `merge` joins the rows whose common columns are equal, so the names of several queries' metrics are dropped before it. */
+export function withJoinedMetrics(json: Json, panel: Panel): Json {
+  const queries = panel.queries.filter(({ language, text }) => language === 'promql' && text);
+  // The rows of a query for several metrics may differ only in their names.
+  const needsNames = queries.some(({ text }) => /__name__|^\s*\{/.test(text));
+  if (queries.length < 2 || needsNames || panel.transformations[0]?.id !== 'merge') return json;
+  return withSteps(json, panel, (steps) => [stepOf(panel, 'filterFieldsByName', withoutNames), ...steps]);
+}
 
 /** The panel whose fields have the names that `columnsOf` takes. */
 export function beforeColumns(panel: Panel): Panel {
@@ -89,7 +102,8 @@ export function withColumns(given: Json, panel: Panel, columns: readonly Column[
         : one,
     ),
   );
-  return withSteps(json, panel, (steps) => {
+  const hidesNames = columns.some(({ name, isHidden }) => name === '__name__' && isHidden);
+  return withSteps(hidesNames ? withJoinedMetrics(json, panel) : json, panel, (steps) => {
     const index = steps.findLastIndex((step) => isOn(step) && idOf(step) === 'organize');
     if (index < 0) return [...steps, stepOf(panel, 'organize', options)];
     return steps.with(

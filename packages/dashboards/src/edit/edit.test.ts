@@ -55,6 +55,78 @@ const unknowns = (json: Json) => JSON.stringify(json).split('SignalDB').length;
 
 describe.each(Object.entries(forms))('%s', (name, original) => {
   const text = JSON.stringify(original);
+  const titled = (json: Json, id: number, title: string) => edit.withTexts(json, panelOf(json, id), { title });
+  const base = titled(titled(titled(original, 1, 'a'), 2, 'b'), 3, 'c');
+  const titles = (json: Json) =>
+    edit
+      .rowsOf(json)
+      .map(({ items }) => items.map(({ id }) => panelOf(json, id).title).join(''))
+      .join('|');
+  const steps: Record<string, (json: Json) => Json> = {
+    'a→x': (json) => titled(json, 1, 'x'),
+    'a→y': (json) => titled(json, 1, 'y'),
+    'c→z': (json) => titled(json, 3, 'z'),
+    '-a': (json) => edit.withoutPanel(json, 1),
+    'b→x': (json) => titled(json, 2, 'x'),
+    '-b': (json) => edit.withoutPanel(json, 2),
+    '+m': (json) =>
+      edit.withNewPanel(json, { title: 'm', type: 'stat', unit: '', language: 'promql', query: '' }, 1).json,
+    '+c': (json) => edit.withDuplicate(json, 3).json,
+    swap: (json) => edit.withSwapped(json, 1, 2),
+    down: (json) => edit.withBox(json, 1, {}, 1),
+  };
+
+  test.each([
+    ['a→x', 'c→z', 'xb|z', ''],
+    ['a→x', 'a→x', 'xb|c', ''],
+    ['a→x', 'a→y', 'xb|c', 'Panel “x”'],
+    ['+m', '+c', 'ab|ccm', ''],
+    ['-a', '+m', 'b|cm', ''],
+    ['b→x', '-b', 'ax|c', 'Panel “x”'],
+    ['a→x', 'down', 'b|cx', ''],
+    ['down', 'a→y c→z', 'b|zy', ''],
+    ['swap a→x', 'down a→y +m', 'bx|cm', 'Panel “x”,Layout'],
+  ])('merges my "%s" with their "%s"', (mine, theirs, expected, conflicts) => {
+    const after = (names: string, details: Json) =>
+      names.split(' ').reduce((json, step) => steps[step]!(json), edit.withDetails(base, details));
+    const result = edit.merged(base, after(mine, { title: 'Mine' }), after(theirs, { tags: ['theirs'] }))!;
+    expect([titles(result.json), String(result.conflicts)]).toEqual([expected, conflicts]);
+    expect(readDashboard(result.json)).toMatchObject({ title: 'Mine', tags: ['theirs'] });
+  });
+
+  test('duplicates a row with its panels', () => {
+    const json = edit.withDuplicateRow(steps.down!(edit.withNewRow(base, 'Last')), 1);
+    expect(titles(titled(json, 3, 'z'))).toBe('b|za|ca|');
+  });
+
+  test.each(Object.keys(forms))('copies a panel with the variables that it needs to %s', (target) => {
+    let json = edit.withQuery(base, panelOf(base, 1).queries[0]!, { expr: 'up{pod="$variable2"}' });
+    for (const text of ['label_values(job)', 'label_values(up{job="$variable1"}, pod)', 'label_values(unused)']) {
+      const added = edit.withNewVariable(json);
+      json = edit.withDefinition(added.json, added.index, { type: 'query', language: 'promql', text });
+    }
+    expect([1, 2, 3].map((n) => edit.usesOf(json, `variable${n}`))).toEqual([['$variable2'], ['a'], []]);
+    const { type, options, fieldConfig } = panelOf(json, 1);
+    const copy = readDashboard(edit.withCopiedPanel(forms[target]!, panelOf(json, 1), readDashboard(json).variables));
+    const queries = [{ language: 'promql', text: 'up{pod="$variable2"}', target: kept }];
+    expect(copy.panels.find(({ title }) => title === 'a')).toMatchObject({ type, options, fieldConfig, queries });
+    expect(copy.variables).toMatchObject([{ query: 'label_values(job)' }, { name: 'variable2' }]);
+  });
+
+  test.each([
+    ['down', 'filterFieldsByName,merge,organize'],
+    ['{__name__=~"a|b"}', 'merge,organize'],
+  ])('joins a table with the query %s', (second, expected) => {
+    const json = edit.withEdits(
+      original,
+      3,
+      (json, panel) => edit.withType(json, panel, 'table'),
+      edit.withNewQuery,
+      (json, panel) => edit.withQueryText(json, panel, panel.queries[1]!, second),
+    );
+    expect(String(panelOf(json, 3).transformations.map(({ id }) => id))).toBe(expected);
+    expect(panelOf(edit.withType(json, panelOf(json, 3), 'timeseries'), 3).transformations).toEqual([]);
+  });
 
   test.each([1, 2])('changes panel %d, and keeps what it does not know', (id) => {
     let json = edit.withTexts(original, panelOf(original, id), { title: 'New' });

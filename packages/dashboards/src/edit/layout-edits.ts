@@ -19,7 +19,7 @@ export function placeOf(json: Json, id: number) {
 }
 
 /** Beside the last item if there is room, and otherwise below all. */
-function atEnd(items: readonly Item[], { w, h }: Pick<Box, 'w' | 'h'>): Box {
+export function atEnd(items: readonly Item[], { w, h }: Pick<Box, 'w' | 'h'>): Box {
   const last = items.at(-1)?.box;
   const isFree = last && last.x + last.w + w <= 24;
   return isFree ? { x: last.x + last.w, y: last.y, w, h } : { x: 0, y: 100_000, w, h };
@@ -38,7 +38,7 @@ export function freeId(json: Json): number {
 }
 
 /** Adds a panel of schema 1, or an element of schema 2 with the layout item that `item.json` is the pattern for. */
-function withItem(json: Json, index: number, panel: Json, item: Item): Json {
+export function withItem(json: Json, index: number, panel: Json, item: Item): Json {
   const dashboard = readDashboard(json);
   const { items } = gridsOf(json, dashboard)[index]!;
   if (dashboard.schema === 1)

@@ -29,11 +29,17 @@ function targetOf(language: Language, text: string): Json {
   return { expr: text, editorMode: 'code', ...(language === 'promql' && { legendFormat: '__auto' }) };
 }
 
-function queryOf(schema: 1 | 2, language: Language, text: string, refId: string): Json {
-  const [type, target] = [sourceTypes[language], targetOf(language, text)];
-  if (schema === 1) return { refId, datasource: { type }, ...target };
+const queryOf = (schema: 1 | 2, language: Language, text: string, refId: string): Json =>
+  writtenQuery(schema, { refId, source: sourceTypes[language], target: targetOf(language, text), isHidden: false });
+
+/** A query as a schema has it. */
+export function writtenQuery(
+  schema: 1 | 2,
+  { refId, source: type, target, isHidden }: Pick<Query, 'refId' | 'source' | 'target' | 'isHidden'>,
+): Json {
+  if (schema === 1) return { refId, datasource: { type }, ...target, ...(isHidden && { hide: true }) };
   const query = { kind: 'DataQuery', group: type, version: 'v0', spec: target };
-  return { kind: 'PanelQuery', spec: { refId, hidden: false, query } };
+  return { kind: 'PanelQuery', spec: { refId, hidden: isHidden, query } };
 }
 
 /** A panel of schema 1 without its place, or an element of schema 2. */

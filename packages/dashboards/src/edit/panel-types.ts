@@ -2,7 +2,7 @@
 import { entryOf, type Json, objectOf, objectsOf } from '../json.ts';
 import type { Panel, Query } from '../model.ts';
 import { readDashboard } from '../read/dashboard.ts';
-import { withTableSteps } from './column-edits.ts';
+import { withJoinedMetrics, withTableSteps } from './column-edits.ts';
 import { ownQueries, viewPath, withLanguage, withQuery, withSetting, withTypeName } from './panel-edits.ts';
 import { valueAt } from './update.ts';
 
@@ -78,7 +78,7 @@ function withShapes(json: Json, panel: Panel, queries = ownQueries(panel)): Json
 function withColumnsIfTable(json: Json, panel: Panel): Json {
   const query = panel.queries.find((one) => one.text && hasSeries(one));
   const needsSteps = panel.type === 'table' || (panel.type === 'barchart' && query?.language === 'traceql');
-  return query && needsSteps ? withTableSteps(json, panel, true) : json;
+  return query && needsSteps ? withEdits(withTableSteps(json, panel, true), panel.id, withJoinedMetrics) : json;
 }
 
 /** Grafana saves "red from 80" with every panel, also where it is never shown. That is no choice of the author. */

@@ -1,9 +1,9 @@
 // Adds, changes, moves and removes rows. A row is known by the index of its grid.
-import type { Json } from '../json.ts';
+import { type Json, listOf, objectOf } from '../json.ts';
 import type { Section } from '../model.ts';
 import { readDashboard } from '../read/dashboard.ts';
 import { type EditedGrid, gridsOf, withGrids, withRows } from './grids.ts';
-import { freeId } from './layout-edits.ts';
+import { freeId, withItem } from './layout-edits.ts';
 import { valueAt, withAppended, withMembers, withValue } from './update.ts';
 
 /** The grids of a dashboard, from top to bottom. */
@@ -48,6 +48,35 @@ export function withRow(
     ...(repeat !== undefined && { repeat: repeat ? written : undefined }),
   });
   return isFlat ? withRows(changed, dashboard.path, rowsOf(changed)) : changed;
+}
+
+function withEmptyCopy(json: Json, index: number): Json {
+  const { dashboard, grids, isFlat } = layoutOf(json);
+  const { path } = grids[index]!.section!;
+  if (isFlat) {
+    const added = withNewRow(json, '');
+    const rows = rowsOf(added);
+    return withRows(added, dashboard.path, rows.slice(0, -1).toSpliced(index + 1, 0, rows.at(-1)!));
+  }
+  const rowPath = dashboard.schema === 2 ? path.slice(0, -1) : path;
+  const empty = withValue(
+    valueAt(json, rowPath),
+    dashboard.schema === 2 ? ['spec', 'layout', 'spec', 'items'] : ['panels'],
+    [],
+  );
+  const listPath = rowPath.slice(0, -1);
+  return withValue(json, listPath, listOf(valueAt(json, listPath)).toSpliced(Number(rowPath.at(-1)) + 1, 0, empty));
+}
+
+/** Adds a copy of a row and its panels below it. */
+export function withDuplicateRow(json: Json, index: number): Json {
+  const { dashboard, grids } = layoutOf(json);
+  const { section, items } = grids[index]!;
+  const empty = withRow(withEmptyCopy(json, index), index + 1, { ...section, title: `${section!.title} (copy)` });
+  return items.reduce((before, item) => {
+    const { path } = dashboard.panels.find(({ id }) => id === item.id)!;
+    return withItem(before, index + 1, objectOf(valueAt(json, path)), { ...item, id: freeId(before) });
+  }, empty);
 }
 
 /** Exchanges two rows, with their panels. */

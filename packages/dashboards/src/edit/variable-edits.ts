@@ -3,6 +3,8 @@ import { isObject, type Json, type JsonPath, listOf, objectOf, stringOf } from '
 import type { Language, Variable } from '../model.ts';
 import { readDashboard } from '../read/dashboard.ts';
 import { sorts } from '../read/variable.ts';
+import { namesIn } from '../variables/interpolate.ts';
+import { gridsOf } from './grids.ts';
 import { sourceTypes } from './panel-edits.ts';
 import { valueAt, withAppended, withMembers, withValue } from './update.ts';
 
@@ -100,6 +102,24 @@ export function withVariableName(json: Json, index: number, typed: string): Json
 export function withSwappedVariables(json: Json, a: number, b: number): Json {
   const list = listOf(valueAt(json, listPath(json)));
   return withValue(json, listPath(json), list.with(a, list[b]).with(b, list[a]));
+}
+
+/** The names of the variables that a part of a dashboard's model uses. */
+export function variablesIn(part: unknown): string[] {
+  if (typeof part === 'string') return namesIn(part);
+  const { repeat } = objectOf(part);
+  return [...Object.values(part ?? {}).flatMap(variablesIn), ...(repeat ? [repeat.variable ?? repeat] : [])];
+}
+
+/** The titles and names of the panels, rows, variables, markers and links that use a variable. */
+export function usesOf(json: Json, name: string): string[] {
+  const dashboard = readDashboard(json);
+  const rows = gridsOf(json, dashboard).map(({ title, section }) => ({ title, repeat: section?.repeat }));
+  const others = dashboard.variables
+    .filter((one) => one.name !== name)
+    .map((one) => ({ ...one, title: `$${one.name}` }));
+  const parts: Json[] = [...dashboard.panels, ...rows, ...others, ...dashboard.annotations, ...dashboard.links];
+  return parts.filter((part) => variablesIn(part).includes(name)).map((part) => part.title || part.name || 'Untitled');
 }
 
 /** Queries that use the variable stay as they are. */

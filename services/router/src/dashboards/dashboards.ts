@@ -113,7 +113,8 @@ async function put(call: Call, saving: Saving): Promise<ReturnType<typeof savedJ
   const [deleted] = existing ? [] : await library.archive({ tenant, uid }).catch(noneIfUnimplemented);
   checkOwners(call, 'the dashboard with this uid in the bin', [deleted]);
   if (folder?.uid !== existing?.folderUid) checkOwners(call, 'the folder', [folder]);
-  const owner = changedOwner(call, existing ?? deleted, folder);
+  // The control plane rejects a new dashboard whose uid is taken. That is a conflict, and no change of the owner.
+  const owner = existing && expectedVersion === 0 ? undefined : changedOwner(call, existing ?? deleted, folder);
   const note = typeof options.message === 'string' ? options.message.slice(0, 500) : undefined;
   const change = {
     folderUid: folder?.uid,

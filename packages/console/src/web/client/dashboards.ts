@@ -6,6 +6,7 @@ interface Place {
   readonly source: 'api' | 'file' | 'kubernetes' | 'builtin';
   /** The path of the file, or the ConfigMap. */
   readonly origin: string;
+  readonly owner?: string | undefined;
 }
 
 export interface ListedDashboard extends Place {
@@ -25,6 +26,8 @@ export interface StoredDashboard {
 export interface Saved {
   readonly uid: string;
   readonly version: number;
+  readonly folderUid: string;
+  readonly owner?: string;
 }
 
 /** The route of a dashboard. */
@@ -33,22 +36,24 @@ export const dashboardPath = (uid: string): string => `api/dashboards/uid/${enco
 export const listDashboards = (signal?: AbortSignal): Promise<ListedDashboard[]> =>
   getJson('api/dashboards', {}, signal);
 
-/** `owner` is the tenant that has it, if that isn't the current one. */
-export const getDashboard = async (uid: string, signal?: AbortSignal, owner = tenant()): Promise<StoredDashboard> =>
-  (await request(dashboardPath(uid), {}, { signal, headers: { 'x-scope-orgid': encodeURIComponent(owner) } })).json();
+/** `home` is the tenant that has it, if that isn't the current one. */
+export const getDashboard = async (uid: string, signal?: AbortSignal, home = tenant()): Promise<StoredDashboard> =>
+  (await request(dashboardPath(uid), {}, { signal, headers: { 'x-scope-orgid': encodeURIComponent(home) } })).json();
 
 export interface Folder {
   readonly uid: string;
   readonly title: string;
   /** With the titles of its parents. */
   readonly path: string;
+  readonly parentUid?: string;
+  readonly owner?: string;
   /** 0 if only files name it. */
   readonly version: number;
 }
 
 /** All folders, in the order of their paths. */
 export async function listFolders(signal?: AbortSignal): Promise<Folder[]> {
-  const all = await getJson<(Omit<Folder, 'path'> & { parentUid?: string })[]>(
+  const all = await getJson<Omit<Folder, 'path'>[]>(
     'api/dashboards/search',
     { type: 'dash-folder', limit: 5000 },
     signal,
@@ -60,16 +65,27 @@ export async function listFolders(signal?: AbortSignal): Promise<Folder[]> {
   return below(undefined, '');
 }
 
+/** A stored dashboard keeps the folder and the owner that aren't named. */
+export interface SaveOptions {
+  readonly overwrite?: boolean;
+  readonly folderUid?: string | undefined;
+  readonly owner?: string | undefined;
+  readonly message?: string;
+}
+
 /** Rejects if the stored dashboard has another version than this one. */
 export const saveDashboard = async (
   dashboard: DashboardJson,
-  options: { overwrite?: boolean; folderUid?: string; message?: string } = {},
+  { owner, ...options }: SaveOptions = {},
 ): Promise<Saved> =>
-  (await request('api/dashboards/db', {}, { body: JSON.stringify({ dashboard, ...options }) })).json();
+  (await request('api/dashboards/db', {}, { owner, body: JSON.stringify({ dashboard, ...options }) })).json();
 
 /** Sends a file as it is, so that an error names a line of it. */
-export const importDashboard = async (body: string | Blob, overwrite = false, folderUid?: string): Promise<Saved> =>
-  (await request('api/dashboards', { overwrite: String(overwrite), folderUid }, { body })).json();
+export const importDashboard = async (
+  body: string | Blob,
+  { overwrite, folderUid, owner }: SaveOptions,
+): Promise<Saved> =>
+  (await request('api/dashboards', { overwrite: String(overwrite), folderUid }, { body, owner })).json();
 
 export const deleteDashboard = async (uid: string): Promise<unknown> =>
   request(dashboardPath(uid), {}, { method: 'DELETE' });

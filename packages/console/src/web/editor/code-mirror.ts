@@ -1,6 +1,7 @@
 import {
   acceptCompletion,
   autocompletion,
+  type CompletionSource,
   closeBrackets,
   closeBracketsKeymap,
   closeCompletion,
@@ -8,7 +9,7 @@ import {
 import { defaultKeymap, history, historyKeymap } from '@codemirror/commands';
 import { bracketMatching, HighlightStyle, syntaxHighlighting } from '@codemirror/language';
 import { setDiagnostics } from '@codemirror/lint';
-import { Compartment } from '@codemirror/state';
+import { Compartment, EditorState } from '@codemirror/state';
 import { drawSelection, EditorView, keymap, lineNumbers, placeholder } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
 import type { Table } from '../client/sql.ts';
@@ -19,6 +20,8 @@ export interface EditorOptions {
   readonly language: Language;
   readonly label: string;
   readonly hint: string;
+  /** A dashboard's variables, each with its `$`. They are suggested in every language. */
+  readonly variables?: readonly string[];
   onChange(text: string): void;
   onRun(text: string): void;
 }
@@ -60,9 +63,13 @@ function dropCompletion({ relatedTarget }: FocusEvent, editor: EditorView): void
 
 export function createEditor(
   parent: HTMLElement,
-  { language, label, hint, onChange, onRun }: EditorOptions,
+  { language, label, hint, variables = [], onChange, onRun }: EditorOptions,
 ): CodeEditor {
   const support = new Compartment();
+  const autocomplete: CompletionSource = (context) => {
+    const typed = context.matchBefore(/\$\w*/);
+    return typed && { from: typed.from, options: variables.map((name) => ({ label: name })) };
+  };
   const run = (editor: EditorView) => {
     closeCompletion(editor);
     onRun(editor.state.doc.toString());
@@ -86,6 +93,7 @@ export function createEditor(
       ]),
       language === 'sql' ? lineNumbers() : [],
       support.of([]),
+      EditorState.languageData.of(() => [{ autocomplete }]),
       [history(), drawSelection(), closeBrackets(), bracketMatching(), autocompletion({ icons: false })],
       [placeholder(hint), syntaxHighlighting(highlighting)],
     ],

@@ -1,13 +1,16 @@
 import { readDashboard } from '@signaldb/dashboards';
 import * as edit from '@signaldb/dashboards/edit';
-import { useLayoutEffect } from 'preact/hooks';
-import { deleteDashboard, isConflict, newUid, saveDashboard } from '../../client/dashboards.ts';
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { deleteDashboard, isConflict, listFolders, newUid, saveDashboard } from '../../client/dashboards.ts';
+import { defaultOwner, mayChange } from '../../client/http.ts';
 import { useAction } from '../../client/use-action.ts';
 import { go, linkTo, searchOf, view } from '../../client/view.ts';
-import { Button } from '../../ui/controls.tsx';
+import { Button, TextInput } from '../../ui/controls.tsx';
+import { OwnerSelect } from '../../ui/owner-select.tsx';
 import { Notice } from '../../ui/states.tsx';
 import type { Draft, Editing } from './editing.ts';
 import { TextField } from './fields.tsx';
+import { Conflict } from './versions.tsx';
 
 const emptyPanel = { title: 'New panel', type: 'timeseries', unit: '', language: 'promql', query: '' } as const;
 
@@ -53,25 +56,35 @@ interface BarProps extends Editing {
 
 /** The title of the edited dashboard, and the buttons that add to it and save it. */
 export function EditBar(props: BarProps) {
-  const { uid, json, folderUid, dashboard, isOwn, steps, setSteps, opened, open } = props;
+  const { uid, json, folderUid, owner, dashboard, isOwn, steps, setSteps, opened, open } = props;
   const { title } = dashboard;
   const original = steps[0]!.json;
+  const [message, setMessage] = useState('');
   const { error, run, clear } = useAction();
   useLayoutEffect(clear, [json]);
 
-  async function save(overwrite = false): Promise<void> {
+  /** The version is the one on which the content is based, whatever its JSON says. */
+  async function save(content = json, version: number = original.version): Promise<void> {
     checkFields();
-    // The version is the one on which the draft is based, whatever its JSON says.
-    const { version } = await saveDashboard(edit.withIdentity(json, uid, original.version), { overwrite, folderUid });
-    props.onSaved({ json: edit.withIdentity(json, uid, version), folderUid });
+    // Somebody else may have moved the dashboard meanwhile.
+    const changed = (key: 'folderUid' | 'owner') => (props[key] === steps[0]![key] ? undefined : props[key]);
+    const options = { message, folderUid: changed('folderUid'), owner: changed('owner') };
+    const saved = await saveDashboard(edit.withIdentity(content, uid, version), options);
+    props.onSaved({
+      json: edit.withIdentity(content, uid, saved.version),
+      folderUid: saved.folderUid,
+      owner: saved.owner ?? '',
+    });
   }
   async function saveAsNew(): Promise<void> {
     checkFields();
     const isRenamed = !uid || title !== readDashboard(original).title;
     const named = isRenamed ? json : edit.withDetails(json, { title: `${title} (copy)` });
-    const copy = await saveDashboard(edit.withIdentity(named, newUid(), 0), { folderUid });
+    const folder = (await listFolders()).find((one) => one.uid === folderUid && mayChange(one.owner));
+    const options = { message, folderUid: folder?.uid, owner: defaultOwner(owner || folder?.owner) };
+    const copy = await saveDashboard(edit.withIdentity(named, newUid(), 0), options);
     setSteps(undefined);
-    go(`#/d/${copy.uid}?${searchOf({ folder: '', owner: '' }, new URLSearchParams(view.params))}`);
+    go(`#/d/${copy.uid}?${searchOf({ folder: '', owner: '', team: '' }, new URLSearchParams(view.params))}`);
   }
   function discard(): void {
     if (steps.length > 1 && !confirm('Discard your changes?')) return;
@@ -97,6 +110,15 @@ export function EditBar(props: BarProps) {
           value={title}
           onChange={(text) => props.onChange(edit.withDetails(json, { title: text }))}
         />
+        <TextInput label="Note on this version" value={message} onInput={setMessage} />
+        <OwnerSelect value={owner} isStored={isOwn} onChange={(to) => props.onChange(json, { owner: to })} />
+        {isOwn && <Button onClick={() => run(saveAsNew)}>Save a copy</Button>}
+        <Button onClick={discard}>Cancel</Button>
+        <Button kind="primary" onClick={() => run(isOwn ? save : saveAsNew)}>
+          {isOwn || !uid ? 'Save' : 'Save a copy'}
+        </Button>
+      </div>
+      <div class="row wrap">
         <Button icon="plus" onClick={() => addPanel(props)}>
           Add a panel
         </Button>
@@ -107,17 +129,9 @@ export function EditBar(props: BarProps) {
         {toggle('json', 'JSON')}
         <Button onClick={() => steps.length > 1 && setSteps(steps.slice(0, -1))}>Undo</Button>
         {isOwn && <Button icon="trash" label="Delete the dashboard" onClick={() => run(remove)} />}
-        {isOwn && <Button onClick={() => run(saveAsNew)}>Save a copy</Button>}
-        <Button onClick={discard}>Cancel</Button>
-        <Button kind="primary" onClick={() => run(isOwn ? save : saveAsNew)}>
-          {isOwn || !uid ? 'Save' : 'Save a copy'}
-        </Button>
       </div>
       {error && isConflict(error) ? (
-        <Notice>
-          Somebody has saved this dashboard since you opened it. Save a copy, or{' '}
-          <Button onClick={() => run(() => save(true))}>Overwrite their changes</Button>
-        </Notice>
+        <Conflict {...{ uid, json }} base={original} onSave={(content, version) => run(() => save(content, version))} />
       ) : (
         error && <Notice tone="bad">{error.message}</Notice>
       )}

@@ -9,6 +9,8 @@ export type Opened =
 export interface Draft {
   readonly json: Json;
   readonly folderUid: string;
+  /** Empty for none. */
+  readonly owner: string;
 }
 
 /** What all parts of the editor get. */
@@ -21,7 +23,7 @@ export interface Editing extends Draft {
   fieldNames(panel: Panel): string[];
   open(opened: Opened | undefined): void;
   /** @throws RangeError if the JSON is no dashboard */
-  onChange(json: Json, folderUid?: string): void;
+  onChange(json: Json, place?: Partial<Omit<Draft, 'json'>>): void;
   /** Ends the editing, and shows what is stored. */
   onSaved(saved: Draft): void;
 }

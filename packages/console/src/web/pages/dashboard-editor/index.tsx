@@ -10,8 +10,9 @@ import { dragPanel } from './drag.ts';
 import type { Editing } from './editing.ts';
 import { JsonField } from './fields.tsx';
 import { PanelEditor } from './panel-editor.tsx';
-import { RowEditor, Settings, Versions } from './settings.tsx';
+import { RowEditor, Settings } from './settings.tsx';
 import { Variables } from './variables.tsx';
+import { Versions } from './versions.tsx';
 
 export { exported, newDashboard } from '@signaldb/dashboards/edit';
 export { EditBar } from './edit-bar.tsx';

@@ -1,10 +1,12 @@
 import { type Json, type Language, type Query, stringOf } from '@signaldb/dashboards';
 import * as edit from '@signaldb/dashboards/edit';
+import { useState } from 'preact/hooks';
 import { Editor } from '../../editor/editor.tsx';
 import { languageNames } from '../../model/rule-draft.ts';
 import { Button, Select, useDraft } from '../../ui/controls.tsx';
 import type { PanelEditing } from './editing.ts';
 import { Switch, TextField } from './fields.tsx';
+import { LogPicker, MetricPicker } from './query-pickers.tsx';
 
 const formats = { time_series: 'As time series', table: 'As a table', heatmap: 'As buckets' };
 
@@ -25,15 +27,26 @@ export function Queries(props: PanelEditing) {
   );
 }
 
-function QueryEditor({ json, panel, query, onChange }: PanelEditing & { query: Query }) {
+function QueryEditor({ json, dashboard, panel, query, onChange }: PanelEditing & { query: Query }) {
   const { language, refId, target } = query;
   const [text, setText] = useDraft(query.text);
   const set = (members: Json) => onChange(edit.withQuery(json, query, members));
   const apply = (typed: string) => typed !== query.text && onChange(edit.withQueryText(json, panel, query, typed));
+  const variables = dashboard.variables
+    .filter(({ type }) => type !== 'datasource' && type !== 'adhoc')
+    .map(({ name }) => `$${name}`);
+  const [picked, setPicked] = useState('');
+  function onPick(written: string): void {
+    setPicked(written);
+    setText(written);
+    apply(written);
+  }
+  // A picker would overwrite a query that the user has typed.
+  const picks = text === '' || text === picked;
   const choosesLanguage = query === panel.queries[0] && panel.queries.every((one) => one.language && !one.text);
   const hasSeries = language && language !== 'sql' && panel.type !== 'logs';
   return (
-    <div class="query" onFocusOut={() => apply(text)}>
+    <div class="query" onFocusOut={({ target }) => (target as Element).closest('.editor') && apply(text)}>
       <div class="row">
         <strong>Query {refId}</strong>
         {choosesLanguage && (
@@ -68,8 +81,11 @@ function QueryEditor({ json, panel, query, onChange }: PanelEditing & { query: Q
           error={undefined}
           onChange={setText}
           onRun={apply}
+          variables={variables}
         />
       )}
+      {picks && language === 'promql' && <MetricPicker {...{ variables, onPick }} />}
+      {picks && language === 'logql' && <LogPicker {...{ variables, onPick }} showsLines={panel.type === 'logs'} />}
       {hasSeries && (
         <>
           <TextField

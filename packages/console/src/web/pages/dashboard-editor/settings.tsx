@@ -1,14 +1,11 @@
-// The forms for a dashboard's settings, its versions and its rows.
+// The forms for a dashboard's settings and its rows.
 import * as edit from '@signaldb/dashboards/edit';
-import { dashboardPath, getDashboard, listFolders } from '../../client/dashboards.ts';
-import { getJson, request } from '../../client/http.ts';
-import { useAction } from '../../client/use-action.ts';
+import { listFolders } from '../../client/dashboards.ts';
+import { mayChange } from '../../client/http.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { view } from '../../client/view.ts';
-import { formatSecond } from '../../model/format.ts';
 import { parseRange } from '../../model/time-range.ts';
 import { Button } from '../../ui/controls.tsx';
-import { Loaded, Notice } from '../../ui/states.tsx';
 import type { Editing } from './editing.ts';
 import { Choice, LongTextField, RepeatField, Switch, Text } from './fields.tsx';
 
@@ -34,8 +31,13 @@ export function Settings({ json, folderUid, dashboard, onChange }: Editing) {
       <Choice
         name="Folder"
         value={folderUid}
-        options={[['', 'General'], ...folders.map(({ uid, path }) => [uid, path] as const)]}
-        onChange={(uid) => onChange(json, uid)}
+        options={[
+          ['', 'General'],
+          ...folders
+            .filter(({ uid, owner }) => uid === folderUid || mayChange(owner))
+            .map(({ uid, path }) => [uid, path] as const),
+        ]}
+        onChange={(uid) => onChange(json, { folderUid: uid })}
       />
       <Text
         name="Tags"
@@ -68,55 +70,6 @@ export function Settings({ json, folderUid, dashboard, onChange }: Editing) {
   );
 }
 
-interface Version {
-  readonly version: number;
-  readonly created: string;
-  readonly createdBy: string;
-  readonly message: string;
-}
-
-/** Lists the stored versions. Each can be shown in the draft, or restored at once. */
-export function Versions({ uid, onChange, onSaved }: Editing) {
-  const path = dashboardPath(uid);
-  const load = useLoad((signal) => getJson<Version[]>(`${path}/versions`, {}, signal), [uid], { isTimeless: true });
-  const { error, run } = useAction();
-  const show = async (version: number) =>
-    onChange((await getJson<{ data: object }>(`${path}/versions/${version}`, {})).data);
-  async function restore(version: number): Promise<void> {
-    if (!confirm(`Restore version ${version}? The current version is kept, and unsaved changes are discarded.`)) return;
-    await request(`${path}/restore`, {}, { body: JSON.stringify({ version }) });
-    const { dashboard, meta } = await getDashboard(uid);
-    onSaved({ json: dashboard, folderUid: meta.folderUid ?? '' });
-  }
-  return (
-    <div class="fields">
-      {error && <Notice tone="bad">{error.message}</Notice>}
-      <Loaded load={load}>
-        {(versions) =>
-          versions.map(({ version, created, createdBy, message }, i) => (
-            <div key={version} class="row">
-              <div class="grow">
-                <strong>Version {version}</strong> {i === 0 && '(current)'}
-                <p class="muted">
-                  {[formatSecond(Date.parse(created)), createdBy, message].filter(Boolean).join(' · ')}
-                </p>
-              </div>
-              {i > 0 && (
-                <Button label={`Restore version ${version}`} onClick={() => run(() => restore(version))}>
-                  Restore
-                </Button>
-              )}
-              <Button label={`Show version ${version}`} onClick={() => run(() => show(version))}>
-                Show
-              </Button>
-            </div>
-          ))
-        }
-      </Loaded>
-    </div>
-  );
-}
-
 /** The form for the row with this index. */
 export function RowEditor({ json, dashboard, index, open, onChange }: Editing & { index: number }) {
   const rows = edit.rowsOf(json);
@@ -125,6 +78,10 @@ export function RowEditor({ json, dashboard, index, open, onChange }: Editing & 
   function swap(other: number): void {
     onChange(edit.withSwappedRows(json, index, other));
     open({ kind: 'row', id: other });
+  }
+  function duplicate(): void {
+    onChange(edit.withDuplicateRow(json, index));
+    open({ kind: 'row', id: index + 1 });
   }
   function remove(): void {
     onChange(edit.withoutRow(json, index));
@@ -138,6 +95,9 @@ export function RowEditor({ json, dashboard, index, open, onChange }: Editing & 
       <div class="row wrap">
         {rows[index - 1]?.section?.hasHeader && <Button onClick={() => swap(index - 1)}>Move up</Button>}
         {rows[index + 1]?.section?.hasHeader && <Button onClick={() => swap(index + 1)}>Move down</Button>}
+        <Button icon="copy" onClick={duplicate}>
+          Duplicate
+        </Button>
         <Button icon="trash" onClick={remove}>
           Remove the row
         </Button>

@@ -47,6 +47,13 @@ export function Variables(editing: Editing) {
     onChange(next.json);
     setOpenIndex(next.index);
   }
+  function remove(name: string, index: number): void {
+    const uses = edit.usesOf(json, name);
+    const named = uses.slice(0, 10).join(', ') + (uses.length > 10 ? ` and ${uses.length - 10} more` : '');
+    if (uses.length > 0 && !confirm(`$${name} is used by ${named}. Queries that use it will find nothing. Remove it?`))
+      return;
+    change({ json: edit.withoutVariable(json, index) });
+  }
   return (
     <div class="fields">
       <small class="muted">Write $name in a query or a title. A variable’s query may use other variables.</small>
@@ -74,7 +81,7 @@ export function Variables(editing: Editing) {
               kind="quiet"
               icon="trash"
               label={`Remove ${variable.name}`}
-              onClick={() => change({ json: edit.withoutVariable(json, index) })}
+              onClick={() => remove(variable.name, index)}
             />
           </div>
           {index === openIndex && <VariableForm {...editing} {...{ variable, index }} />}

@@ -15,6 +15,14 @@ export interface BoardEditor {
   onResults(results: { readonly id: number; fieldNames(panel: Panel): string[] }): void;
 }
 
+/** What an editor can do from a panel's menu. */
+export interface PanelActions {
+  edit(panelId: number): void;
+  copy(panelId: number): void;
+  /** Opens the form for a marker at this time. Undefined if the user may add none. */
+  readonly mark: ((timeMs: number) => void) | undefined;
+}
+
 /** What all panels of a dashboard share. */
 export interface Board {
   readonly selections: readonly Selection[];
@@ -23,6 +31,7 @@ export interface Board {
   readonly theme: GrafanaTheme2;
   readonly marks: readonly Mark[];
   readonly editor?: BoardEditor | undefined;
+  readonly actions?: PanelActions | undefined;
   /** Which rows are open and which tabs are chosen. It outlasts the view of a single panel. */
   readonly sectionStates: Map<string, number>;
   showMenu(menu: Menu): void;

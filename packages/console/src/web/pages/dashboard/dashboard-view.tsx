@@ -8,7 +8,7 @@ import { parseRange } from '../../model/time-range.ts';
 import { Icon } from '../../ui/icon.tsx';
 import { Empty, Notice } from '../../ui/states.tsx';
 import { useEscape } from '../../ui/use-escape.ts';
-import type { Board, BoardEditor } from './board.ts';
+import type { Board, BoardEditor, PanelActions } from './board.ts';
 import { anchorOf, writtenLinks } from './data/links.ts';
 import { themeOf } from './data/theme.ts';
 import { LinkMenu, type Menu } from './link-menu.tsx';
@@ -26,6 +26,7 @@ interface ViewProps {
   /** Stands beside the title. */
   readonly toolbar?: ComponentChildren;
   readonly editor?: BoardEditor | undefined;
+  readonly actions?: PanelActions | undefined;
 }
 
 export function DashboardView({ dashboard, ...props }: ViewProps) {
@@ -101,7 +102,7 @@ function useSinglePanel(id: number | undefined): void {
   }, [id]);
 }
 
-function Content({ dashboard, uid, toolbar, editor }: ViewProps) {
+function Content({ dashboard, uid, toolbar, editor, actions }: ViewProps) {
   const variables = useVariables(dashboard, uid);
   const { selections = [], scope } = variables;
   const [menu, showMenu] = useState<Menu>();
@@ -111,6 +112,7 @@ function Content({ dashboard, uid, toolbar, editor }: ViewProps) {
     selections,
     theme,
     editor,
+    actions,
     sectionStates: useRef(new Map<string, number>()).current,
     showMenu,
     isWaiting: variables.isLoading,

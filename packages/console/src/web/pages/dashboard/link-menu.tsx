@@ -7,7 +7,8 @@ export interface Menu {
   readonly title: string;
   readonly links: readonly Link[];
   readonly content?: ComponentChildren;
-  readonly showData?: (() => void) | undefined;
+  /** The buttons below the links, by their titles. */
+  readonly actions?: Readonly<Record<string, (() => void) | undefined>>;
 }
 
 /** The arrow keys move the focus among the entries of a menu. */
@@ -38,9 +39,9 @@ export function LinkMenu({ menu }: { menu: Menu }) {
     observer.observe(element);
     return () => observer.disconnect();
   }, [menu]);
-  function showData(): void {
+  function run(action: () => void): void {
     ref.current!.hidePopover();
-    menu.showData!();
+    action();
   }
   return (
     <div
@@ -65,10 +66,13 @@ export function LinkMenu({ menu }: { menu: Menu }) {
           {title}
         </a>
       ))}
-      {menu.showData && (
-        <button type="button" onClick={showData}>
-          Show the data
-        </button>
+      {Object.entries(menu.actions ?? {}).map(
+        ([title, action]) =>
+          action && (
+            <button key={title} type="button" onClick={() => run(action)}>
+              {title}
+            </button>
+          ),
       )}
     </div>
   );

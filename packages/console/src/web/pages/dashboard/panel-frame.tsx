@@ -7,7 +7,8 @@ import { Icon } from '../../ui/icon.tsx';
 import { lazy } from '../../ui/lazy.tsx';
 import type { Board } from './board.ts';
 import type { Place } from './data/field-scope.ts';
-import { causeLinks, dataLinks, queryLink, writtenLinks } from './data/links.ts';
+import { isTime } from './data/frames.ts';
+import { alertLinks, causeLinks, dataLinks, queryLink, writtenLinks } from './data/links.ts';
 import { panelRange } from './data/panel-range.ts';
 import { nameOf, prepare } from './data/prepare.ts';
 import { panelType } from './panels/by-type.ts';
@@ -78,6 +79,7 @@ function Header({
   const title = interpolate(panel.title.slice(0, titleCharsMax), scope, 'text').slice(0, titleCharsMax);
   const [showsData, setShowsData] = useState(false);
   const showAll = (event: MouseEvent) => {
+    const { actions, selections } = board;
     const isAlone = view.params.has('viewPanel');
     const alone = {
       title: isAlone ? 'Show all panels' : 'Show this panel alone',
@@ -95,8 +97,18 @@ function Header({
       event,
       title,
       content,
-      showData: frames?.some(({ length }) => length > 0) ? () => setShowsData(true) : undefined,
-      links: [...writtenLinks(panel.links, scope), ...requests.map(queryLink), alone],
+      actions: {
+        'Edit this panel': actions && (() => actions.edit(panel.id)),
+        'Copy to another dashboard': actions && (() => actions.copy(panel.id)),
+        'Add a marker': actions?.mark && (() => actions.mark!(Math.min(view.range.toMs, Date.now()))),
+        'Show the data': frames?.some(({ length }) => length > 0) ? () => setShowsData(true) : undefined,
+      },
+      links: [
+        ...writtenLinks(panel.links, scope),
+        ...requests.map(queryLink),
+        ...alertLinks(panel, scope, selections),
+        alone,
+      ],
     });
   };
   const timeNote = panelRange(panel, scope, view).note;
@@ -191,7 +203,15 @@ function LoadedPanel({ placed, board }: FrameProps) {
     const linksAt = (place: Place) => [...dataLinks(place, scope), ...causeLinks(place, data.requests, data.range)];
     const showLinks: PanelProps['showLinks'] = (event, place) => {
       const asked = data.requests.filter(({ query }) => query.refId === place.frame.refId);
-      board.showMenu({ event, title: nameOf(place.field), links: [...linksAt(place), ...asked.map(queryLink)] });
+      const timeMs = panel.type === 'timeseries' && place.frame.fields.find(isTime)?.values[place.rowIndex ?? -1];
+      const mark = timeMs ? board.actions?.mark : undefined;
+      const actions = { 'Add a marker here': mark && (() => mark(timeMs)) };
+      board.showMenu({
+        event,
+        title: nameOf(place.field),
+        actions,
+        links: [...linksAt(place), ...asked.map(queryLink)],
+      });
     };
     const marks = board.marks.filter(
       ({ panelId, annotation: { filter } }) =>

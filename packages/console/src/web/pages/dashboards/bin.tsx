@@ -1,11 +1,12 @@
 import { useState } from 'preact/hooks';
 import { dashboardPath, type ListedDashboard } from '../../client/dashboards.ts';
-import { getJson, mayEdit, request } from '../../client/http.ts';
+import { getJson, mayChange, request } from '../../client/http.ts';
 import { useAction } from '../../client/use-action.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { linkTo } from '../../client/view.ts';
 import { formatSecond } from '../../model/format.ts';
 import { Button } from '../../ui/controls.tsx';
+import { OwnerBadge } from '../../ui/owner-select.tsx';
 import { Panel } from '../../ui/panel.tsx';
 import { Empty, Loaded, Notice } from '../../ui/states.tsx';
 
@@ -32,7 +33,8 @@ export function Bin() {
       <small class="muted grow">
         {dashboard.folderTitle || 'General'}, deleted {formatSecond(Date.parse(dashboard.deleted))}
       </small>
-      {mayEdit('dashboards') && (
+      <OwnerBadge owner={dashboard.owner} />
+      {mayChange(dashboard.owner) && (
         <>
           <Button label={`Restore ${dashboard.title}`} onClick={() => run(() => send('PATCH', dashboard))}>
             Restore

@@ -8,7 +8,7 @@ import {
   listFolders,
   saveDashboard,
 } from '../../client/dashboards.ts';
-import { mayEdit, request } from '../../client/http.ts';
+import { defaultOwner, mayChange, mayEdit, mayEditAll, request } from '../../client/http.ts';
 import { useAction } from '../../client/use-action.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select, view } from '../../client/view.ts';
@@ -18,6 +18,7 @@ import { Button, Select, TextInput } from '../../ui/controls.tsx';
 import { Star, uidsIn } from '../../ui/favourites.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { lazy } from '../../ui/lazy.tsx';
+import { OwnerBadge, OwnerMenu, useOwners } from '../../ui/owner-select.tsx';
 import { Badge, Panel } from '../../ui/panel.tsx';
 import { Empty, Loaded, Notice } from '../../ui/states.tsx';
 import { ImportPanel, useImports } from './import-panel.tsx';
@@ -34,13 +35,13 @@ const general: Folder = { uid: 'general', title: 'General', path: 'General', ver
 /** No saved folder can have this uid. */
 const builtIn: Folder = { uid: 'built.in', title: 'Built in', path: 'Built in', version: 0 };
 
-async function nameFolder(folder?: Folder): Promise<void> {
+async function nameFolder(folder?: Folder, owner?: string): Promise<void> {
   const title = prompt('Name of the folder', folder?.title);
   if (!title) return;
   const body = JSON.stringify({ title });
   await (folder
     ? request(`api/folders/${folder.uid}`, {}, { method: 'PUT', body })
-    : request('api/folders', {}, { body }));
+    : request('api/folders', {}, { body, owner }));
 }
 
 async function deleteFolder({ uid, title }: Folder): Promise<void> {
@@ -55,6 +56,27 @@ async function move(dashboards: readonly ListedDashboard[], { uid: folderUid, pa
     await saveDashboard((await getDashboard(uid)).dashboard, { folderUid, message: `Moved to ${path}` });
 }
 
+/** What is in the folder follows it, unless it has another owner than the folder. */
+async function giveFolder(
+  folder: Folder,
+  owner: string,
+  folders: readonly Folder[],
+  all: readonly ListedDashboard[],
+): Promise<void> {
+  const uids = new Set([folder.uid]);
+  // Parents are listed before their subfolders.
+  for (const one of folders) if (uids.has(one.parentUid ?? '') && one.owner === folder.owner) uids.add(one.uid);
+  const dashboards = all.filter(
+    (one) => one.source === 'api' && uids.has(one.folderUid ?? '') && one.owner === folder.owner,
+  );
+  const subject = `the folder “${folder.path}” and ${formatCount(dashboards.length, 'dashboard')} in it`;
+  if (!confirm(owner ? `Give ${subject} to ${owner}?` : `Let every editor change ${subject}?`)) return;
+  for (const { uid } of dashboards)
+    await saveDashboard((await getDashboard(uid)).dashboard, { owner, message: `Owner: ${owner || 'none'}` });
+  for (const { uid, title } of folders.filter((one) => uids.has(one.uid)).reverse())
+    await request(`api/folders/${uid}`, {}, { method: 'PUT', body: JSON.stringify({ title }), owner });
+}
+
 function DashboardList() {
   const load = useLoad((signal) => Promise.all([listDashboards(signal), listFolders(signal)]), [], {
     isTimeless: true,
@@ -62,8 +84,14 @@ function DashboardList() {
   const [all = [], named = []] = load.data ?? [];
   const [isImporting, setImporting] = useState(false);
   const [search, chosen] = [param('find'), param('folder')];
-  const target = named.find(({ uid }) => uid === chosen)?.uid;
-  const imports = useImports(load.retry, () => setImporting(true), target);
+  const open = named.filter(({ owner }) => mayChange(owner));
+  const target = open.find(({ uid }) => uid === chosen);
+  const owners = useOwners();
+  const [newOwner = defaultOwner(target?.owner), setNewOwner] = useState<string>();
+  const imports = useImports(load.retry, () => setImporting(true), {
+    folderUid: target?.uid,
+    owner: newOwner || undefined,
+  });
   const { error, run } = useAction();
   const change = (action: () => Promise<void>) => run(() => action().finally(load.retry));
   const canEdit = mayEdit('dashboards');
@@ -74,9 +102,9 @@ function DashboardList() {
   const found = all.filter(
     (one) =>
       (!chosen || folderOf(one).uid === chosen) &&
-      hasAllWords([one.title, folderOf(one).path, ...one.tags].join(' '), search),
+      hasAllWords([one.title, folderOf(one).path, one.owner, ...one.tags].join(' '), search),
   );
-  const movable = found.filter(({ source }) => source === 'api');
+  const movable = found.filter(({ source, owner }) => source === 'api' && mayChange(owner));
   const byFolder = Map.groupBy(found, folderOf);
   const listed = folders.filter(
     (folder) => byFolder.has(folder) || (folder.version > 0 && !search && (!chosen || chosen === folder.uid)),
@@ -88,9 +116,16 @@ function DashboardList() {
     return !search && !chosen && dashboards.length > 0 && <Group {...{ title, dashboards }} namesFolders />;
   }
   const actionsOf = (folder: Folder) =>
-    canEdit &&
-    folder.version > 0 && (
+    folder.version === 0 || !mayChange(folder.owner) ? (
+      <OwnerBadge owner={folder.owner} />
+    ) : (
       <>
+        <OwnerMenu
+          owners={mayEditAll() ? owners : []}
+          label={`Owner of the folder ${folder.path}`}
+          value={folder.owner ?? ''}
+          onChange={(owner) => change(() => giveFolder(folder, owner, named, all))}
+        />
         <Button
           kind="quiet"
           icon="edit"
@@ -110,7 +145,7 @@ function DashboardList() {
       <div class="toolbar wrap">
         <TextInput
           label="Find a dashboard"
-          hint="Title, folder or tag"
+          hint="Title, folder, owner or tag"
           value={search}
           onInput={(find) => select({ find })}
         />
@@ -124,7 +159,7 @@ function DashboardList() {
           <Select
             label="Move the listed dashboards"
             value=""
-            options={[['', `Move ${movable.length} to…`], ...optionsOf([...named, general])]}
+            options={[['', `Move ${movable.length} to…`], ...optionsOf([...open, general])]}
             onChange={(to) => change(() => move(movable, folders.find(({ uid }) => uid === to)!))}
           />
         )}
@@ -133,11 +168,22 @@ function DashboardList() {
         </a>
         {canEdit && (
           <>
-            <Button onClick={() => change(nameFolder)}>New folder</Button>
+            {owners.length > 1 && (
+              <span class="row muted">
+                For new ones{' '}
+                <OwnerMenu
+                  owners={owners}
+                  label="Owner of new dashboards and folders"
+                  value={newOwner}
+                  onChange={setNewOwner}
+                />
+              </span>
+            )}
+            <Button onClick={() => change(() => nameFolder(undefined, newOwner))}>New folder</Button>
             <Button icon="upload" isPressed={isImporting} onClick={() => setImporting(!isImporting)}>
               Import
             </Button>
-            <a class="button primary" href={linkTo('d', { folder: target })}>
+            <a class="button primary" href={linkTo('d', { folder: target?.uid, team: newOwner })}>
               <Icon name="plus" /> New
             </a>
           </>
@@ -179,13 +225,14 @@ const Group = (props: {
 }) => (
   <Panel title={props.title} note={formatCount(props.dashboards.length, 'dashboard')} actions={props.actions}>
     <div class="dashboard-list">
-      {props.dashboards.map(({ uid, title, tags, folderTitle, source, origin }) => (
+      {props.dashboards.map(({ uid, title, tags, folderTitle, source, origin, owner }) => (
         <div key={uid} class="row">
           <a class="row grow" href={linkTo(`d/${uid}`)}>
             <strong class="clip" title={title}>
               {title}
             </strong>
             <small class="clip muted grow">{props.namesFolders ? folderTitle : tags.join(', ')}</small>
+            <OwnerBadge owner={owner} />
             {(source === 'file' || source === 'kubernetes') && (
               <span title={origin}>
                 <Badge>{sourceNames[source]}</Badge>

@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { getDashboard, importDashboard, isConflict } from '../../client/dashboards.ts';
+import { getDashboard, importDashboard, isConflict, type SaveOptions } from '../../client/dashboards.ts';
 import { mayEdit } from '../../client/http.ts';
 import { linkTo } from '../../client/view.ts';
 import { Button, Form } from '../../ui/controls.tsx';
@@ -15,10 +15,10 @@ interface Outcome {
   readonly error?: Error;
 }
 
-async function store(content: Content, overwrite: boolean, folderUid?: string): Promise<Outcome> {
+async function store(content: Content, options: SaveOptions): Promise<Outcome> {
   try {
     const { dashboardLacks, readDashboard } = await import('@signaldb/dashboards');
-    const { uid } = await importDashboard(content, overwrite, folderUid);
+    const { uid } = await importDashboard(content, options);
     const dashboard = readDashboard((await getDashboard(uid)).dashboard);
     return { content, stored: { uid, title: dashboard.title, lacks: dashboardLacks(dashboard) } };
   } catch (error) {
@@ -27,7 +27,7 @@ async function store(content: Content, overwrite: boolean, folderUid?: string): 
 }
 
 /** Imports files that are dropped anywhere on the page, and JSON that is pasted outside of its fields. */
-export function useImports(onStored: () => void, onStart: () => void, folderUid?: string) {
+export function useImports(onStored: () => void, onStart: () => void, { folderUid, owner }: SaveOptions) {
   const [outcomes, setOutcomes] = useState<readonly Outcome[]>([]);
   const [rounds, setRounds] = useState(0);
   useEffect(() => void (rounds > 0 && onStored()), [rounds]);
@@ -35,7 +35,7 @@ export function useImports(onStored: () => void, onStart: () => void, folderUid?
     onStart();
     if (!overwrite) setOutcomes([]);
     for (const content of contents) {
-      const outcome = await store(content, overwrite, folderUid);
+      const outcome = await store(content, { overwrite, folderUid, owner: overwrite ? undefined : owner });
       setOutcomes((all) => [...all.filter((other) => other.content !== content), outcome]);
     }
     setRounds((count) => count + 1);
@@ -58,7 +58,7 @@ export function useImports(onStored: () => void, onStart: () => void, folderUid?
     addEventListener('drop', (event) => take(event, [...event.dataTransfer!.files]), { signal });
     document.addEventListener('paste', onPaste, { signal });
     return () => closed.abort();
-  }, [folderUid]);
+  }, [folderUid, owner]);
   return { outcomes, send };
 }
 

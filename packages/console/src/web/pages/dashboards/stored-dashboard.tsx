@@ -3,24 +3,29 @@ import { readDashboard } from '@signaldb/dashboards';
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import { getDashboard, type StoredDashboard } from '../../client/dashboards.ts';
 import { download } from '../../client/download.ts';
-import { mayEdit, tenant } from '../../client/http.ts';
+import { defaultOwner, mayChange, mayEdit, tenant } from '../../client/http.ts';
 import { useAction } from '../../client/use-action.ts';
 import { useLoad } from '../../client/use-load.ts';
-import { linkWith, param, view } from '../../client/view.ts';
+import { go, linkTo, linkWith, param, view } from '../../client/view.ts';
 import { Button } from '../../ui/controls.tsx';
 import { addRecent, Star } from '../../ui/favourites.tsx';
 import { Icon } from '../../ui/icon.tsx';
-import { loadStyles } from '../../ui/lazy.tsx';
+import { lazy, loadStyles } from '../../ui/lazy.tsx';
+import { OwnerBadge } from '../../ui/owner-select.tsx';
 import { Loaded, Notice } from '../../ui/states.tsx';
-import type { BoardEditor } from '../dashboard/board.ts';
+import type { BoardEditor, PanelActions } from '../dashboard/board.ts';
 import { DashboardView } from '../dashboard/dashboard-view.tsx';
 import type { Draft, Editing, Opened } from '../dashboard-editor/editing.ts';
+
+const MarkerDialog = lazy(async () => (await import('./marker-dialog.tsx')).MarkerDialog);
 
 /** The steps of each changed draft, oldest first, by tenant and uid. They remain while the user looks at other pages. */
 const drafts = new Map<string, readonly Draft[]>();
 const undoStepsMax = 100;
 
 addEventListener('beforeunload', (event) => {
+  // A field adds its text to the draft when it loses the focus.
+  (document.activeElement as HTMLElement | null)?.blur();
   if (drafts.size > 0) event.preventDefault();
 });
 
@@ -35,19 +40,19 @@ async function loadEditor(): Promise<typeof editor> {
   return editor;
 }
 
-/** `owner` is set if the dashboard belongs to another tenant than its data. */
-type Found = StoredDashboard & { readonly owner?: string };
+/** `home` is set if the dashboard belongs to another tenant than its data. */
+type Found = StoredDashboard & { readonly home?: string };
 
 async function find(uid: string, signal: AbortSignal): Promise<Found> {
   if (!uid) {
     const dashboard = (await loadEditor()).newDashboard('New dashboard');
     return { dashboard, meta: { source: 'api', origin: '', canSave: false, folderUid: param('folder') } };
   }
-  const owner = param('owner');
+  const home = param('owner');
   return getDashboard(uid, signal).catch(async (error: Error) => {
-    if (error.cause !== 404 || !owner) throw error;
-    const { dashboard, meta } = await getDashboard(uid, signal, owner);
-    return { dashboard, owner, meta: { ...meta, canSave: false, folderUid: '' } };
+    if (error.cause !== 404 || !home) throw error;
+    const { dashboard, meta } = await getDashboard(uid, signal, home);
+    return { dashboard, home, meta: { ...meta, owner: undefined, canSave: false, folderUid: '' } };
   });
 }
 
@@ -76,10 +81,11 @@ function useEditing(uid: string, stored: Draft) {
   const editing: Editing = {
     ...{ ...draft, uid, dashboard, opened, open },
     fieldNames: (panel) => (results?.id === panel.id ? results.fieldNames(panel) : []),
-    onChange(json, folderUid = draft.folderUid) {
+    onChange(json, place) {
       readDashboard(json); // JSON that the user has typed may be no dashboard.
-      if (JSON.stringify(json) !== JSON.stringify(draft.json) || folderUid !== draft.folderUid)
-        setSteps([steps![0]!, ...steps!.slice(1).slice(-undoStepsMax), { json, folderUid }]);
+      const next = { ...draft, ...place, json };
+      if (JSON.stringify(next) !== JSON.stringify(draft))
+        setSteps([steps![0]!, ...steps!.slice(1).slice(-undoStepsMax), next]);
     },
     onSaved(next) {
       setSaved(next);
@@ -96,8 +102,13 @@ function useEditing(uid: string, stored: Draft) {
 }
 
 /** `uid` is empty for a dashboard that isn't saved yet. */
-function Editable({ uid, dashboard: json, meta, owner }: Found & { uid: string }) {
-  const { editing, onBoard, steps, setSteps, start } = useEditing(uid, { json, folderUid: meta.folderUid ?? '' });
+function Editable({ uid, dashboard: json, meta, home }: Found & { uid: string }) {
+  const owner = meta.canSave ? (meta.owner ?? '') : defaultOwner(param('team'));
+  const { editing, onBoard, steps, setSteps, start } = useEditing(uid, {
+    json,
+    folderUid: meta.folderUid ?? '',
+    owner,
+  });
   const { dashboard } = editing;
   const { error, run } = useAction();
   useEffect(() => void (uid && addRecent(uid)), []);
@@ -105,14 +116,30 @@ function Editable({ uid, dashboard: json, meta, owner }: Found & { uid: string }
     const file = (await loadEditor()).exported(editing.json);
     download(`${dashboard.title}.json`, new Blob([JSON.stringify(file, null, 2)]));
   }
+  const storedOwner = meta.canSave ? editing.owner : meta.owner;
+  const [markedMs, mark] = useState<number>();
+  const actions: PanelActions = {
+    edit: (id) => run(() => start().then(() => editing.open({ kind: 'panel', id }))),
+    copy: (panel) =>
+      go(
+        linkTo('dashboards/add', {
+          dashboard: uid,
+          home,
+          panel,
+          title: dashboard.panels.find(({ id }) => id === panel)?.title,
+        }),
+      ),
+    mark: !home && mayChange(storedOwner) ? mark : undefined,
+  };
   const toolbar = (
     <>
-      {owner && (
+      {!steps && <OwnerBadge owner={storedOwner} />}
+      {home && (
         <span class="muted">
-          A dashboard of {owner}, with the data of {tenant()}
+          A dashboard of {home}, with the data of {tenant()}
         </span>
       )}
-      {uid && !owner && <Star uid={uid} title={dashboard.title} />}
+      {uid && !home && <Star uid={uid} title={dashboard.title} />}
       {!steps && (
         <a
           class="button quiet"
@@ -138,9 +165,16 @@ function Editable({ uid, dashboard: json, meta, owner }: Found & { uid: string }
         <Notice>This dashboard has been saved since you began these changes. Cancel shows the new version.</Notice>
       )}
       {steps && <editor.EditBar {...editing} {...{ steps, setSteps }} isOwn={meta.canSave} />}
+      {markedMs !== undefined && (
+        <MarkerDialog uid={uid} hasOwner={!!storedOwner} timeMs={markedMs} onClose={() => mark(undefined)} />
+      )}
       <div class="edited">
         <div class="stack grow">
-          <DashboardView {...{ dashboard, uid, toolbar }} editor={onBoard} />
+          <DashboardView
+            {...{ dashboard, uid, toolbar }}
+            editor={onBoard}
+            actions={!steps && mayEdit() ? actions : undefined}
+          />
         </div>
         {steps && <editor.Side {...editing} />}
       </div>

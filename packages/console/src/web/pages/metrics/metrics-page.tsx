@@ -1,11 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
-import {
-  metricExemplars,
-  metricLabels,
-  metricLabelValues,
-  metricMetadata,
-  sampleInterval,
-} from '../../client/prometheus.ts';
+import { metricExemplars, metricLabelValues, metricMetadata, sampleInterval } from '../../client/prometheus.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, linkTo, param, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
@@ -13,10 +7,10 @@ import { formatNumber, formatOfUnit } from '../../model/format.ts';
 import { isGauge, metricQuery, selectorOf } from '../../model/metric-query.ts';
 import { panelUnit } from '../../model/panel-units.ts';
 import { unitOfQuery } from '../../model/promql-text.ts';
-import { hasAllWords, matcher } from '../../model/queries.ts';
+import { hasAllWords } from '../../model/queries.ts';
 import { fittedStep } from '../../model/time-range.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
-import { Button, FilterChips, Form, filters, Select, TextInput, useDraft } from '../../ui/controls.tsx';
+import { Button, FilterChips, Form, filters, TextInput, useDraft } from '../../ui/controls.tsx';
 import { DashboardLink } from '../../ui/dashboard-link.tsx';
 import { ChoiceList } from '../../ui/lists.tsx';
 import { Badge, Panel } from '../../ui/panel.tsx';
@@ -24,15 +18,10 @@ import { RecentQueries } from '../../ui/recent-queries.tsx';
 import { SeriesChart } from '../../ui/series-chart.tsx';
 import { Empty, Loaded, NothingFound, Notice, Progress } from '../../ui/states.tsx';
 import { lettered, useFurtherQueries } from './further-queries.tsx';
+import { aggregations, LabelChoices } from './label-choices.tsx';
 import { loadPeaks, loadSeries, seriesMax } from './query-series.ts';
 
 const exemplarsMax = 200;
-const aggregations = [
-  ['avg', 'Mean'],
-  ['sum', 'Sum'],
-  ['max', 'Highest'],
-  ['min', 'Lowest'],
-] as const;
 const chosenAggregation = () => aggregations.find(([name]) => name === param('combine'))?.[0] ?? 'avg';
 const isTruncation = (warning: string) => warning.includes('truncated');
 
@@ -120,7 +109,18 @@ export function MetricsPage() {
             Run
           </Button>
         </Form>
-        {name && <LabelChoices key={name} name={name} isGauge={isGauge(choice)} />}
+        {name && (
+          <div class="row wrap">
+            <LabelChoices
+              key={name}
+              choice={choice}
+              onChange={({ by, aggregation, filters: filter }) =>
+                change({ q: '', by, filter, combine: aggregation === 'avg' ? '' : aggregation })
+              }
+            />
+            <FilterChips />
+          </div>
+        )}
         {further.editors}
         {[...warnings].map((warning) => (
           <Notice key={warning}>
@@ -218,52 +218,5 @@ function Names() {
         }
       </Loaded>
     </Panel>
-  );
-}
-
-function LabelChoices({ name, isGauge }: { name: string; isGauge: boolean }) {
-  const match = `{${matcher('__name__', name)}}`;
-  const [label, setLabel] = useState('');
-  const labels = (useLoad((signal) => metricLabels(match, signal), [match]).data ?? []).filter(
-    (other) => other !== 'le',
-  );
-  const values =
-    useLoad(async (signal) => (label ? metricLabelValues(label, match, signal) : []), [label, match]).data ?? [];
-  const filterBy = (value: string) => {
-    setLabel('');
-    change({ q: '', filter: [...new Set([...filters(), matcher(label, value)])] });
-  };
-  return (
-    <div class="row wrap">
-      <Select
-        label="Group by"
-        value={param('by')}
-        options={[['', 'No grouping'], ...labels.map((one) => [one, `By ${one}`] as const)]}
-        onChange={(by) => change({ by, q: '' })}
-      />
-      {isGauge && param('by') && (
-        <Select
-          label="Combine the series of a group"
-          value={chosenAggregation()}
-          options={aggregations}
-          onChange={(combine) => change({ combine, q: '' })}
-        />
-      )}
-      <Select
-        label="Label to filter by"
-        value={label}
-        options={[['', 'Add a filter'], ...labels]}
-        onChange={setLabel}
-      />
-      {label && (
-        <Select
-          label="Value"
-          value=""
-          options={[['', 'Choose a value'], ...values.slice(0, 1000)]}
-          onChange={filterBy}
-        />
-      )}
-      <FilterChips />
-    </div>
   );
 }

@@ -3,13 +3,17 @@ import {
   interpolate,
   type Json,
   linkTarget,
+  type Panel,
   queryPages,
   type RangeMs,
   type Request,
+  requestsOf,
   type Scope,
+  type Selection,
   stringOf,
 } from '@signaldb/dashboards';
 import { linkTo, linkWith, param, view } from '../../../client/view.ts';
+import { isTraceMetrics, withoutStrings } from '../../../model/queries.ts';
 import { causeQueries } from './cause-queries.ts';
 import { fieldScope, type Place } from './field-scope.ts';
 
@@ -64,6 +68,24 @@ export const queryLink = (request: Request): Link => ({
   title: `Open query ${request.query.refId}: ${request.text.slice(0, 200)}`,
   href: linkTo(queryPages[request.language], { q: request.text, ...rangeOf(request) }),
 });
+
+/** A rule needs numbers, so the lines or spans of a search are counted. */
+function countedText({ language, text }: Request): string {
+  if (language === 'traceql' && !isTraceMetrics(text)) return `${text}\n| count_over_time()`;
+  return language === 'logql' && withoutStrings(text).startsWith('{') ? `sum(count_over_time(${text}\n[5m]))` : text;
+}
+
+/** Leads to a new rule for each query, with windows that don't depend on the view. SQL's own page prepares its rules. */
+export function alertLinks(panel: Panel, scope: Scope, selections: readonly Selection[]): Link[] {
+  const range = { fromMs: view.nowMs - 3_600_000, toMs: view.nowMs };
+  const requests = requestsOf({ ...panel, maxDataPoints: 12 }, { scope, selections, range, widthPixels: 0 });
+  return requests
+    .filter(({ language }) => language !== 'sql')
+    .map((request) => ({
+      title: requests.length > 1 ? `Alert on query ${request.query.refId}` : 'Alert on this',
+      href: linkTo('alerts/new', { language: request.language, q: countedText(request), ...rangeOf(view.range) }),
+    }));
+}
 
 export const traceLink = (traceId: string): string => linkTo(`traces/${encodeURIComponent(traceId.padStart(32, '0'))}`);
 

@@ -31,6 +31,11 @@ export interface TipRow {
 }
 
 const [fontPixels, exemplarsMax] = [11, 100];
+const axisShareMax = 0.4;
+
+/** Whether a label has room beside a plot. */
+export const fitsAxis = (plot: uPlot, label: string): boolean =>
+  widthOf(label) * fontPixels + 10 <= plot.width * axisShareMax;
 const cssColor = (name: string) => getComputedStyle(document.documentElement).getPropertyValue(name);
 
 /** An axis in the console's colours. One for values is as wide as its longest label. */
@@ -38,7 +43,7 @@ export function axisOf(own: uPlot.Axis): uPlot.Axis {
   const font = `${fontPixels}px ${fontFamily}`;
   const size = (plot: uPlot, labels?: string[]) =>
     Math.min(
-      plot.width * 0.4,
+      plot.width * axisShareMax,
       Math.ceil(Math.max(1, ...(labels ?? []).map((label) => widthOf(label ?? ''))) * fontPixels) + 10,
     );
   return {

@@ -3,10 +3,10 @@ import { numberOf, objectOf } from '@signaldb/dashboards';
 import { useMemo } from 'preact/hooks';
 import type uPlot from 'uplot';
 import { nameOf } from '../data/prepare.ts';
-import { timelineRows } from '../values/timeline-rows.ts';
+import { rowNames, timelineRows } from '../values/timeline-rows.ts';
 import { faded, fontFamily, textOn, widthOf } from './drawing.ts';
 import { WithLegend } from './legend.tsx';
-import { axisOf, type Chart, Plot } from './plot.tsx';
+import { axisOf, type Chart, fitsAxis, Plot } from './plot.tsx';
 import type { PanelProps } from './props.ts';
 
 const statesMax = 30;
@@ -18,7 +18,13 @@ function chartOf({ panel, range }: PanelProps, rows: ReturnType<typeof timelineR
     rows
       .map((_, i) => i + 0.5)
       .filter((_, i) => i % Math.ceil((rows.length * 12) / Math.max(12, plot.height - 30)) === 0);
-  const label = (y: number) => nameOf(rows[Math.floor(y)]!.field).replace(/^(.{39}).{2,}/s, '$1…');
+  function labels(plot: uPlot, at: number[]): string[] {
+    const names = rowNames(
+      rows.map(({ field }) => field),
+      (text) => text.length <= 50 && fitsAxis(plot, text),
+    );
+    return at.map((y) => names[Math.floor(y)]!);
+  }
   return {
     data: [
       [range.fromMs, range.toMs],
@@ -26,7 +32,7 @@ function chartOf({ panel, range }: PanelProps, rows: ReturnType<typeof timelineR
     ],
     series: [{ scale: 'y' }],
     scales: { y: { range: [0, Math.max(1, rows.length)], dir: -1 } },
-    axes: [axisOf({ scale: 'y', space: 1, grid: { show: false }, splits: middles, values: (_, at) => at.map(label) })],
+    axes: [axisOf({ scale: 'y', space: 1, grid: { show: false }, splits: middles, values: labels })],
     draw(plot) {
       const { ctx, bbox } = plot;
       const [height, font] = [(bbox.height / rows.length) * (numberOf(rowHeight) ?? 0.9), 11 * devicePixelRatio];

@@ -2,7 +2,7 @@
 import { type DataFrame, type Field, FieldType } from '@grafana/data';
 import { clamp, numberOf } from '@signaldb/dashboards';
 import { formatSecond } from '../../../model/format.ts';
-import { isNumber, isTime, sampleValue } from '../data/frames.ts';
+import { fieldOf, isNumber, isTime, sampleValue } from '../data/frames.ts';
 import { mayBeDrawn, nameOf, textOf } from '../data/prepare.ts';
 import { roundSize } from './heatmap-rows.ts';
 import type { PanelData } from './panel-data.ts';
@@ -24,6 +24,7 @@ export interface Bars {
 }
 
 const [categoriesMax, seriesMax] = [300, 50];
+const joinedName = '__bar';
 
 const numbersOf = (frames: readonly DataFrame[]) =>
   frames
@@ -34,8 +35,34 @@ const numbersOf = (frames: readonly DataFrame[]) =>
     )
     .slice(0, seriesMax);
 
-function categoryBars({ frames, panel }: PanelData): Bars {
-  const { xField, stacking } = panel.options;
+/**
+ * The first column of strings names the bars. This adds a column that joins all varying ones, if bars would have equal
+ * names, or if the columns are a query's labels, whose order is only that of the alphabet.
+ */
+function withJoinedNames({ frames, panel }: PanelData): readonly DataFrame[] {
+  const stringsOf = ({ fields }: DataFrame) => fields.filter(({ type }) => type === FieldType.string);
+  const varying = new Set(
+    frames
+      .flatMap(stringsOf)
+      .filter(({ values }) => new Set(values).size > 1)
+      .map(({ name }) => name),
+  );
+  const areLabels = panel.transformations.length === 0 && panel.queries[0]?.language !== 'sql';
+  const repeats = frames.some((frame) => new Set(stringsOf(frame)[0]?.values).size < frame.length);
+  if (panel.options.xField || !(areLabels || repeats)) return frames;
+  return frames.map((frame) => {
+    const parts = stringsOf(frame).filter(({ name }) => varying.has(name));
+    if (parts.length === 0) return frame;
+    const values = parts[0]!.values.map((_, row) => parts.map((part) => textOf(part, part.values[row])).join(' '));
+    const display = (text: unknown) => ({ text: String(text), numeric: Number.NaN });
+    return { ...frame, fields: [...frame.fields, fieldOf(joinedName, FieldType.string, values, { display })] };
+  });
+}
+
+function categoryBars(data: PanelData): Bars {
+  const frames = withJoinedNames(data);
+  const { stacking } = data.panel.options;
+  const xField = data.panel.options.xField || joinedName;
   const keyOf = ({ fields }: DataFrame) =>
     fields.find((field) => field.name === xField || nameOf(field) === xField) ??
     fields.find(({ type }) => type === FieldType.string) ??

@@ -1,7 +1,7 @@
-import { formattedValueToString } from '@grafana/data';
+import { type Field, formattedValueToString } from '@grafana/data';
 import { numberOf, objectOf } from '@signaldb/dashboards';
 import { isTime } from '../data/frames.ts';
-import { isHiddenFrom, textOf } from '../data/prepare.ts';
+import { isHiddenFrom, nameOf, textOf } from '../data/prepare.ts';
 import type { PanelData } from './panel-data.ts';
 
 const rowsMax = 200;
@@ -52,4 +52,19 @@ export function timelineRows({ frames, panel, range }: PanelData) {
       });
     })
     .slice(0, rowsMax);
+}
+
+/** The names of the rows. A long list of labels is reduced to the values that differ. What is still too long loses its middle. */
+export function rowNames(fields: readonly Field[], fits: (text: string) => boolean): string[] {
+  const keys = [...new Set(fields.flatMap(({ labels }) => Object.keys(labels ?? {})))];
+  const varying = keys.filter((key) => fields.some(({ labels }) => labels?.[key] !== fields[0]!.labels?.[key]));
+  const allFit = fields.map(nameOf).every(fits);
+  return fields.map((field) => {
+    const values = (varying.length > 0 ? varying : keys).flatMap((key) => field.labels?.[key] ?? []).join(' ');
+    const name = (!allFit && nameOf(field).endsWith('"}') && values) || nameOf(field);
+    let text = name;
+    for (let kept = Math.min(40, name.length >> 1); kept > 0 && !fits(text); kept--)
+      text = `${name.slice(0, kept)}…${name.slice(-kept)}`;
+    return text;
+  });
 }

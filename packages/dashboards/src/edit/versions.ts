@@ -1,0 +1,128 @@
+// Compares two versions of a dashboard, and merges two that were made from the same one. The units are its parts: each
+// panel without its place, each setting, and the layout.
+import { entryOf, type Json, type JsonPath, objectOf } from '../json.ts';
+import { readDashboard } from '../read/dashboard.ts';
+import { atEnd, freeId, placeOf, withItem, withoutPanel } from './layout-edits.ts';
+import { rowsOf } from './row-edits.ts';
+import { valueAt, withValue } from './update.ts';
+
+/** A value that differs. `path` is as in `targets.0.expr`. */
+export interface Difference {
+  readonly path: string;
+  readonly before: unknown;
+  readonly after: unknown;
+}
+
+/** A part that differs between two versions. */
+export interface Change {
+  /** A panel's id, or the key of a setting. */
+  readonly key: number | string;
+  readonly name: string;
+  readonly kind: 'added' | 'removed' | 'changed';
+  readonly differences: readonly Difference[];
+}
+
+const placeKeys = ['id', 'gridPos', 'span', 'height'];
+const otherThanSettings = ['id', 'uid', 'version', 'panels', 'rows', 'elements', 'layout'];
+const settingNames = {
+  templating: 'Variables',
+  variables: 'Variables',
+  annotations: 'Markers',
+  time: 'Default range',
+  title: 'Title',
+};
+
+const membersOf = (value: unknown, isKept: (key: string) => boolean): Json =>
+  Object.fromEntries(Object.entries(objectOf(value)).filter(([key]) => isKept(key)));
+
+function partsOf(json: Json): Map<Change['key'], { name: string; path: JsonPath; value: unknown }> {
+  const { path: root, panels } = readDashboard(json);
+  const parts: ReturnType<typeof partsOf> = new Map();
+  for (const [key, value] of Object.entries(membersOf(valueAt(json, root), (key) => !otherThanSettings.includes(key))))
+    parts.set(key, { name: entryOf(settingNames, key) ?? `Setting “${key}”`, path: [...root, key], value });
+  for (const { id, title, path } of panels)
+    parts.set(id, {
+      name: `Panel “${title || id}”`,
+      path,
+      value: membersOf(valueAt(json, path), (key) => !placeKeys.includes(key)),
+    });
+  return parts;
+}
+
+function differencesOf(before: unknown, after: unknown, path: readonly string[] = []): Difference[] {
+  const isNested = (value: unknown) => value === undefined || (typeof value === 'object' && value !== null);
+  if (before === after) return [];
+  if (!isNested(before) || !isNested(after)) return [{ path: path.join('.'), before, after }];
+  const keys = Object.keys({ ...(before as Json), ...(after as Json) });
+  return keys.flatMap((key) => differencesOf(valueAt(before, [key]), valueAt(after, [key]), [...path, key]));
+}
+
+/** The rows, and the order, columns and sizes of the panels that both versions have. */
+function layoutOf(json: Json, other: ReadonlyMap<unknown, unknown>): unknown {
+  const { schema } = readDashboard(json);
+  return rowsOf(json).map(({ title, section, isAutomatic, items }) => ({
+    ...{ ...section, title, isAutomatic, path: undefined, layout: undefined },
+    items: items
+      .filter(({ id }) => other.has(id))
+      .map(({ id, box, json: item }) => ({ ...(schema === 2 && item.spec), id, ...box, y: undefined })),
+  }));
+}
+
+/** What has changed from one version to another. */
+export function changesOf(before: Json, after: Json): Change[] {
+  const [earlier, later] = [partsOf(before), partsOf(after)];
+  const changes = [...new Map([...earlier, ...later])].flatMap(([key, { name }]): Change[] => {
+    if (typeof key === 'number' && earlier.has(key) !== later.has(key))
+      return [{ key, name, kind: later.has(key) ? 'added' : 'removed', differences: [] }];
+    const differences = differencesOf(earlier.get(key)?.value, later.get(key)?.value);
+    return differences.length > 0 ? [{ key, name, kind: 'changed', differences }] : [];
+  });
+  const isMoved = differencesOf(layoutOf(before, later), layoutOf(after, earlier)).length > 0;
+  return isMoved ? [...changes, { key: 'layout', name: 'Layout', kind: 'changed', differences: [] }] : changes;
+}
+
+/** Repeats in `json` a change that the version `from` has. */
+function withChange(json: Json, from: Json, { key, kind }: Change): Json {
+  const [part, replaced] = [partsOf(from).get(key), partsOf(json).get(key)];
+  if (typeof key === 'string') return withValue(json, [...readDashboard(json).path, key], part?.value);
+  if (!part) return replaced ? withoutPanel(json, key) : json;
+  if (replaced && kind === 'changed') {
+    const place = membersOf(valueAt(json, replaced.path), (name) => placeKeys.includes(name));
+    return withValue(json, replaced.path, { ...place, ...objectOf(part.value) });
+  }
+  const { grid, item, index } = placeOf(from, key);
+  const rows = rowsOf(json);
+  const row =
+    rows[index]?.title === grid.title
+      ? index
+      : Math.max(
+          0,
+          rows.findIndex(({ title }) => title === grid.title),
+        );
+  // Both versions may have given the same id to a new panel.
+  const placed = { ...item, id: kind === 'added' ? freeId(json) : key, box: atEnd(rows[row]!.items, item.box) };
+  return withItem(json, row, objectOf(part.value), placed);
+}
+
+/**
+ * A three-way merge. `conflicts` names the parts that both have changed differently, and in which `mine` prevails.
+ * Undefined if the versions have different schemas.
+ */
+export function merged(base: Json, mine: Json, theirs: Json): { json: Json; conflicts: string[] } | undefined {
+  if (new Set([base, mine, theirs].map((json) => readDashboard(json).schema)).size > 1) return undefined;
+  const [myChanges, theirChanges, between] = [changesOf(base, mine), changesOf(base, theirs), changesOf(mine, theirs)];
+  const isIn = (changes: readonly Change[], { key }: Pick<Change, 'key'>) => changes.some((other) => other.key === key);
+  const conflicts = myChanges.filter(
+    (change) => change.kind !== 'added' && isIn(theirChanges, change) && isIn(between, change),
+  );
+  // A change of the layout can't be repeated, so the result begins as the version that has one.
+  const beginsAsMine = isIn(myChanges, { key: 'layout' });
+  const repeated = (beginsAsMine ? theirChanges.filter((change) => !isIn(conflicts, change)) : myChanges).filter(
+    (change) => change.key !== 'layout' && isIn(between, change),
+  );
+  const [start, other] = beginsAsMine ? [mine, theirs] : [theirs, mine];
+  return {
+    json: repeated.reduce((json, change) => withChange(json, other, change), start),
+    conflicts: conflicts.map(({ name }) => name),
+  };
+}
