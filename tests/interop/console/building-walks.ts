@@ -17,7 +17,7 @@ const unfold = (tab: Tab, name: string): Promise<void> => tab.page.locator('summ
 const accept = (tab: Tab, text?: string): unknown => tab.page.once('dialog', (dialog) => dialog.accept(text));
 
 /** Fills fields, menus and checkboxes by their names. */
-async function fill(tab: Tab, values: Readonly<Record<string, string | boolean>>): Promise<void> {
+export async function fill(tab: Tab, values: Readonly<Record<string, string | boolean>>): Promise<void> {
   for (const [name, value] of Object.entries(values)) {
     const control = field(tab, name);
     if (typeof value === 'boolean') await control.setChecked(value);

@@ -15,9 +15,11 @@ import { addToDashboard, editDashboard } from '../console/editing-walks.ts';
 import { incident, teamAlert, teamAlertAccounts } from '../console/incident-walks.ts';
 import { sendLongData } from '../console/long-data.ts';
 import { longLogs, longRange, longTraces } from '../console/long-walks.ts';
+import { makeObjectives } from '../console/objective-walks.ts';
 import { outages } from '../console/outage-walks.ts';
 import { storeOutage } from '../console/partial-walks.ts';
 import { runningQueries } from '../console/running-walks.ts';
+import { editTogether, ownedDashboards, teamAccounts } from '../console/sharing-walks.ts';
 import { withoutAlertmanager } from '../console/silence-walks.ts';
 import { manyTargets } from '../console/target-walks.ts';
 import { timesAndQueries } from '../console/time-walks.ts';
@@ -31,7 +33,8 @@ import type { SuiteContext } from '../suite.ts';
 export const name = 'console';
 
 const auth = {
-  users: [{ name: 'ada', password: 'pässword', tenants: ['a', 'b'] }, teamAlertAccounts.user],
+  teams: teamAccounts.teams,
+  users: [{ name: 'ada', password: 'pässword', tenants: ['a', 'b'] }, teamAlertAccounts.user, ...teamAccounts.users],
   tokens: [{ name: 'collector', token: 'collector-token', tenants: ['b'], write: true }, teamAlertAccounts.token],
 };
 
@@ -78,6 +81,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
       const hiddenFaults = () => outages(tab, sender(originOf(ports.otlpHttp), { 'x-scope-orgid': 'outages' }));
       const viewDashboards = () => dashboards(tab, originOf(ports.routerHttp));
       const times = () => timesAndQueries(tab, originOf(ports.routerHttp));
+      const objectives = () => makeObjectives(tab, ports);
       const targets = () => manyTargets(tab, ports);
       await storeOddRules(originOf(ports.routerHttp));
       for (const walk of [
@@ -106,6 +110,8 @@ export async function run({ log }: SuiteContext): Promise<void> {
         viewDashboards,
         times,
         buildDashboard,
+        editTogether,
+        objectives,
       ].filter(isChosen)) {
         await walk(tab).then(
           () => log(`${walk.name} passed`),
@@ -142,6 +148,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
       const teamTab = await Tab.open(browser, originOf(ports.routerHttp));
       await teamAlert(teamTab, ports).catch((error) => failures.push(error));
       await teamTab.page.close();
+      await ownedDashboards(await Tab.open(browser, originOf(ports.routerHttp))).catch((error) => failures.push(error));
     });
   // The space suffices for the manifests and a few files.
   const signaldb = [

@@ -1,0 +1,49 @@
+import type { ClusterPorts } from '../../system/ports.ts';
+import { prometheusClientOf } from '../../system/prometheus-client.ts';
+import type { Tab } from './browser.ts';
+import { fill } from './building-walks.ts';
+
+/** Makes an objective for a service of the demo, and one whose counts exist already. */
+export async function makeObjectives(tab: Tab, ports: ClusterPorts): Promise<void> {
+  const yesterdayMs = Date.now() - 86_400_000;
+  await prometheusClientOf(ports).write(
+    Object.entries({ requests: [9990, 10], failures: [0, 4] }).map(([counted, values]) => ({
+      labels: { __name__: `objective:${counted}:count1m`, service_name: 'edge', objective: 'Availability' },
+      samples: values.map((value, i) => [yesterdayMs + i * 60_000, value] as const),
+    })),
+  );
+  await tab.visit('service', { name: 'payment', from: 'now-1h' });
+  await tab.click('button', 'New objective');
+  await fill(tab, { Measure: 'Latency, from spans', 'Good up to': '0.3s' });
+  await tab.click('button', 'Preview');
+  await tab.sees(/In the last hour, [\d.]+% of .* requests were good/);
+  await tab.screenshot('objective-of-service');
+  await tab.click('button', 'Save');
+  await tab.sees('Target: 99.9% within 300 ms');
+
+  await tab.visit('objectives');
+  await tab.page.getByLabel('Find an objective').waitFor();
+  await tab.click('button', 'New objective');
+  const [all, failed] = ['All requests, per second', 'Failed or slow requests, per second'];
+  await fill(tab, {
+    Service: 'edge',
+    Measure: 'Two PromQL queries',
+    [all]: 'rate(edge_total[5m])',
+    [failed]: 'vector(1)',
+  });
+  await tab.click('button', 'Save');
+  await tab.sees('more failed requests than requests');
+  await fill(tab, { [failed]: 'rate(edge_total{code="500"}[5m])' });
+  await tab.click('button', 'Save');
+  await tab.sees(/Budget left60%Good requests99.96%.*2 min of 30 d/);
+  await tab.click('button', 'Edit edge: Availability');
+  await fill(tab, { 'Target, in percent': '99.99' });
+  await tab.screenshot('objective-queries');
+  await tab.click('button', 'Save');
+  await tab.sees('-300%');
+  await tab.click('button', 'Edit payment: Latency');
+  await tab.check('objectives');
+  tab.page.once('dialog', (dialog) => dialog.accept());
+  await tab.click('button', 'Delete the objective');
+  await tab.page.getByText('payment: Latency').waitFor({ state: 'detached' });
+}
