@@ -17,6 +17,7 @@ import type { DashboardEntry, DashboardRecord, DashboardStore } from '@signaldb/
 import { decodeText } from '@signaldb/runtime';
 import { z } from 'zod';
 import { one, reject } from '../http/params.ts';
+import { noteChange } from '../http/record-requests.ts';
 import { builtInOf, entryOfBuiltIn } from './built-in.ts';
 import { bodyOf, type Call, noneIfUnimplemented, notFound, slugOf } from './call.ts';
 import { folderOf, foldersOf, placeJson, wantedFolder } from './folders.ts';
@@ -86,13 +87,14 @@ interface Saving {
   readonly options: JsonObject;
 }
 
-/** The response to a change. */
-export function savedJson(saved: DashboardEntry) {
-  const { id, uid, version, folderUid = '', owner } = saved;
+/** Names a saved dashboard in the audit record, and returns the response. */
+export function reportSaved({ reply }: Call, saved: DashboardEntry) {
+  const { id, uid, version, folderUid = '', title, owner } = saved;
+  noteChange(reply.request, { title, owner });
   return { id, uid, ...addressOf(saved), status: 'success', version, folderUid, owner };
 }
 
-async function put(call: Call, saving: Saving): Promise<ReturnType<typeof savedJson> | undefined> {
+async function put(call: Call, saving: Saving): Promise<ReturnType<typeof reportSaved> | undefined> {
   const { file, expectedVersion, options } = saving;
   const { tenant, store, library, reply } = call;
   const entries = await entriesOf(tenant, store);
@@ -125,7 +127,7 @@ async function put(call: Call, saving: Saving): Promise<ReturnType<typeof savedJ
   };
   const packed = await packDashboard(file, folder?.title);
   try {
-    return savedJson(await store.put({ tenant, source: 'api', origin: uid, uid, ...packed, ...change }));
+    return reportSaved(call, await store.put({ tenant, source: 'api', origin: uid, uid, ...packed, ...change }));
   } catch (error) {
     if (!(error instanceof GrpcError && error.code === Status.ABORTED)) throw error;
     // Somebody has created it in the meantime, so its owner has to be checked.
@@ -176,6 +178,7 @@ export async function remove(call: Call) {
   rejectProvisioned(entry, 'delete');
   checkOwners(call, 'the dashboard', [entry]);
   await store.remove(entry);
-  const { id, uid, title } = entry;
+  const { id, uid, title, owner } = entry;
+  noteChange(call.reply.request, { title, owner });
   return { id, uid, title, message: `Dashboard ${title} deleted` };
 }

@@ -3,6 +3,7 @@ import { hash, randomBytes } from 'node:crypto';
 import type { DashboardEntry, DashboardFolder } from '@signaldb/protocol';
 import { z } from 'zod';
 import { count, one, reject } from '../http/params.ts';
+import { noteChange } from '../http/record-requests.ts';
 import { bodyOf, type Call, checked, noneIfUnimplemented, notFound, pageOf, slugOf } from './call.ts';
 import { changedOwner, checkOwners } from './owners.ts';
 
@@ -86,14 +87,15 @@ function changedFolder(call: Call, folders: readonly DashboardFolder[]): Dashboa
   return folder.version > 0 ? folder : reject('the folder comes from files or ConfigMaps. Change it there');
 }
 
-/** Moving or deleting a folder does the same to everything in it. */
-async function checkContent(call: Call, uid: string, folders: readonly DashboardFolder[]): Promise<void> {
+/** Moving or deleting a folder does the same to everything in it. Returns the dashboards in it. */
+async function checkContent(call: Call, uid: string, folders: readonly DashboardFolder[]): Promise<DashboardEntry[]> {
   const uids = new Set([uid]);
   for (const parent of uids) for (const folder of folders) if (folder.parentUid === parent) uids.add(folder.uid);
   const subfolders = folders.filter((folder) => uids.has(folder.uid));
   const dashboards = (await call.store.list(call.tenant)).filter(({ folderUid = '' }) => uids.has(folderUid));
   checkOwners(call, 'a folder within this folder', subfolders);
   checkOwners(call, 'a dashboard in this folder', dashboards);
+  return dashboards;
 }
 
 async function put(call: Call, folder: DashboardFolder, folders: readonly DashboardFolder[]) {
@@ -108,7 +110,9 @@ async function put(call: Call, folder: DashboardFolder, folders: readonly Dashbo
   if (siblings.some(({ title }) => title === folder.title))
     return reply.code(409).send({ message: 'A folder with the same name already exists. Choose another title' });
   await library.change({ tenant, change: { kind: 'put-folder', folder: { ...folder, owner } } });
-  return folderJson({ ...folder, owner: (owner ?? stored?.owner) || undefined });
+  const saved = { ...folder, owner: (owner ?? stored?.owner) || undefined };
+  noteChange(reply.request, { title: saved.title, owner: saved.owner });
+  return folderJson(saved);
 }
 
 /** Lists the folders at the top level, or those in `parentUid`. */
@@ -159,7 +163,8 @@ export async function moveFolder(call: Call) {
 export async function removeFolder(call: Call) {
   const folders = await foldersOf(call);
   const { uid, title } = changedFolder(call, folders);
-  await checkContent(call, uid, folders);
+  const names = (await checkContent(call, uid, folders)).map((one) => `${one.uid} (${one.title})`);
+  noteChange(call.reply.request, { title, dashboards: names.join(', '), dashboard_count: names.length });
   await call.library.change({ tenant: call.tenant, change: { kind: 'remove-folder', uid } });
   return { id: folderId(uid), title, message: 'Folder deleted' };
 }

@@ -2,8 +2,9 @@
 import type { DashboardEntry, DashboardRecord } from '@signaldb/protocol';
 import { z } from 'zod';
 import { count } from '../http/params.ts';
+import { noteChange } from '../http/record-requests.ts';
 import { bodyOf, type Call, notFound } from './call.ts';
-import { contentOf, rejectProvisioned, savedJson } from './dashboards.ts';
+import { contentOf, rejectProvisioned, reportSaved } from './dashboards.ts';
 import { changedOwner, checkOwners, mayChange } from './owners.ts';
 
 const versionJson = ({ id, uid, title, version, updatedAtMs, updatedBy, message = '' }: DashboardEntry) => ({
@@ -54,7 +55,7 @@ export async function restoreVersion(call: Call) {
     message: `Restored from version ${version}`,
     expectedVersion: current.version,
   };
-  return savedJson(await call.store.put({ ...record, folderUid: undefined, ...change }));
+  return reportSaved(call, await call.store.put({ ...record, folderUid: undefined, ...change }));
 }
 
 async function deletedOf(call: Call): Promise<DashboardEntry> {
@@ -76,13 +77,14 @@ export async function restoreDeleted(call: Call) {
     message: 'Restored from the bin',
     expectedVersion: 0,
   };
-  return savedJson(await store.put({ ...record, ...change }));
+  return reportSaved(call, await store.put({ ...record, ...change }));
 }
 
 /** Removes a dashboard from the bin permanently. */
 export async function purge(call: Call) {
   const { tenant, library, params } = call;
-  await deletedOf(call);
+  const { title, owner } = await deletedOf(call);
+  noteChange(call.reply.request, { title, owner });
   await library.change({ tenant, change: { kind: 'purge', uid: params.uid! } });
   return { uid: params.uid, message: 'Dashboard deleted permanently' };
 }
