@@ -53,7 +53,8 @@ async function pickQueries(tab: Tab): Promise<void> {
     Value: '$service',
   });
   await tab.sees('sum by (k8s_pod_name) (rate(served_total{service_name=~"$service"}[$__rate_interval]))');
-  await tab.check('editor-picker');
+  // The unfinished query was run, and rejected.
+  await tab.check('editor-picker', 400);
   await tab.click('button', 'Add a row');
   await tab.click('button', 'Add a panel');
   await fill(tab, { Title: 'Slow', Type: 'Logs', Service: '$service', 'Words to find': 'slow' });

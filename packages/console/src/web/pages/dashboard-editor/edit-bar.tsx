@@ -66,6 +66,7 @@ export function EditBar(props: BarProps) {
   /** The version is the one on which the content is based, whatever its JSON says. */
   async function save(content = json, version: number = original.version): Promise<void> {
     checkFields();
+    open(undefined); // On a phone, the form would cover a conflict.
     // Somebody else may have moved the dashboard meanwhile.
     const changed = (key: 'folderUid' | 'owner') => (props[key] === steps[0]![key] ? undefined : props[key]);
     const options = { message, folderUid: changed('folderUid'), owner: changed('owner') };

@@ -100,7 +100,9 @@ function Header({
       actions: {
         'Edit this panel': actions && (() => actions.edit(panel.id)),
         'Copy to another dashboard': actions && (() => actions.copy(panel.id)),
-        'Add a marker': actions?.mark && (() => actions.mark!(Math.min(view.range.toMs, Date.now()))),
+        'Add a marker':
+          actions?.mark &&
+          (() => actions.mark!(view.to === 'now' ? Date.now() : Math.min(view.range.toMs, Date.now()))),
         'Show the data': frames?.some(({ length }) => length > 0) ? () => setShowsData(true) : undefined,
       },
       links: [

@@ -169,8 +169,8 @@ function DashboardList() {
         {canEdit && (
           <>
             {owners.length > 1 && (
-              <span class="row muted">
-                For new ones{' '}
+              <span class="muted">
+                Create with{' '}
                 <OwnerMenu
                   owners={owners}
                   label="Owner of new dashboards and folders"

@@ -115,7 +115,7 @@ async function withBudgets(source: Source, alike: readonly Objective[]): Promise
       failedShare: failures / requests,
       isWeighted: true,
       minutesWithData: minutes(one),
-      burnRate: burnRate(one),
+      burnRate: burnRate(one) || (requests > 0 ? 0 : Number.NaN),
     };
   });
 }

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Source } from '../../analysis/source.ts';
 import { getJson, mayChange, mayEdit } from '../../client/http.ts';
-import { type Load, useLoad } from '../../client/use-load.ts';
+import { useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select } from '../../client/view.ts';
 import { formatMs, formatNumber, formatShare } from '../../model/format.ts';
 import { hasAllWords } from '../../model/queries.ts';
@@ -61,7 +61,9 @@ function Row({ one, onEdit }: { one: Objective & Budget; onEdit(): void }) {
       <div>
         <div class="row wrap">
           <strong>
-            <a href={linkTo('service', { name: service })}>{service}</a>: {name}
+            <a href={linkTo('service', { name: service })}>
+              {service}: {name}
+            </a>
           </strong>
           <OwnerBadge owner={group.owner} />
           {firing && (
@@ -104,21 +106,14 @@ function Row({ one, onEdit }: { one: Objective & Budget; onEdit(): void }) {
 }
 
 /** The objectives of one service or of all, with the least budget first, and the form for one of them. */
-export function Objectives({
-  service,
-  after = { isLoading: false },
-}: {
-  service?: string;
-  after?: Pick<Load<unknown>, 'isLoading'>;
-}) {
+export function Objectives({ service, search = '' }: { service?: string; search?: string }) {
   const [form, setForm] = useState<{ stored?: Objective }>();
   const load = useLoad((signal) => loadObjectives(presentOf(signal), service), [service], {
-    after,
     isTimeless: true,
     everyMs: 60_000,
   });
   const found = (load.data ?? [])
-    .filter((one) => hasAllWords(`${one.service} ${one.name} ${one.group.owner ?? ''}`, param('find')))
+    .filter((one) => hasAllWords(`${one.service} ${one.name} ${one.group.owner ?? ''}`, search))
     .sort((a, b) => rankOf(a) - rankOf(b));
   const unweighted = found.filter(({ isWeighted }) => !isWeighted).slice(0, weightedMax);
   const exact = useLoad(
@@ -192,6 +187,6 @@ export const ObjectivesPage = () => (
         onInput={(find) => select({ find })}
       />
     </div>
-    <Objectives />
+    <Objectives search={param('find')} />
   </>
 );

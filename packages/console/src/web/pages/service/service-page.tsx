@@ -89,7 +89,7 @@ export function ServicePage() {
           </>
         )}
       </Loaded>
-      <Objectives {...parts} />
+      <Objectives key={service} service={service} />
       <Neighbours {...parts} />
       <Panel title="Exceptions" note="of spans and log lines" class="bounded">
         <SampleNotice what="the log lines" periods={exceptions.data?.sample ?? []} />

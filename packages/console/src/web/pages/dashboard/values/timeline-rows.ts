@@ -60,8 +60,8 @@ export function rowNames(fields: readonly Field[], fits: (text: string) => boole
   const varying = keys.filter((key) => fields.some(({ labels }) => labels?.[key] !== fields[0]!.labels?.[key]));
   const allFit = fields.map(nameOf).every(fits);
   return fields.map((field) => {
-    const values = (varying.length > 0 ? varying : keys).flatMap((key) => field.labels?.[key] ?? []).join(' ');
-    const name = (!allFit && nameOf(field).endsWith('"}') && values) || nameOf(field);
+    const values = (varying.length > 0 ? varying : keys).flatMap((key) => field.labels?.[key] ?? []);
+    const name = (!allFit && nameOf(field).endsWith('"}') && [...new Set(values)].join(' ')) || nameOf(field);
     let text = name;
     for (let kept = Math.min(40, name.length >> 1); kept > 0 && !fits(text); kept--)
       text = `${name.slice(0, kept)}…${name.slice(-kept)}`;
