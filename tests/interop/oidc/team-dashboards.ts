@@ -8,11 +8,13 @@ import type { Tab } from '../console/browser.ts';
 /** Each is the name of a group, of its user, and the beginning of its namespaces. */
 export const teams = ['checkout', 'payroll'];
 
+export const declaredTeams = teams.map((name) => ({ name, selectors: [`{namespace=~"${name}-.*"}`] }));
+
 export const teamMappings = teams.map((team) => ({
   claims: { groups: `/${team}` },
   tenants: ['cluster'],
   role: 'editor',
-  selectors: [`{namespace=~"${team}-.*"}`],
+  teams: [team],
 }));
 
 export const clusterSender = { name: 'agent', token: 'the-token-of-the-agent', tenants: ['cluster'], role: 'sender' };
@@ -33,8 +35,8 @@ export async function sendPods(ports: ClusterPorts): Promise<void> {
   );
 }
 
-/** The team's user has signed in. No response may be denied or name another namespace. */
-export async function seesOwnNamespaces(tab: Tab, team: string): Promise<void> {
+/** The team's user has signed in. No response may be denied or name another namespace, also during `more`. */
+export async function seesOwnNamespaces(tab: Tab, team: string, more: () => Promise<void>): Promise<void> {
   const responses: Promise<string>[] = [];
   tab.page.on('response', (response) => {
     // A page cancels the requests of the view that it leaves.
@@ -61,6 +63,7 @@ export async function seesOwnNamespaces(tab: Tab, team: string): Promise<void> {
     await tab.screenshot(`${team}-${path.replace('d/', '')}`);
     assert.deepEqual(await tab.page.locator('.state.failed').allTextContents(), []);
   }
+  await more();
   const foreign = new RegExp(['^403', 'kube-system', ...teams.filter((other) => other !== team)].join('|'));
   assert.deepEqual(
     (await Promise.all(responses)).filter((text) => foreign.test(text)),

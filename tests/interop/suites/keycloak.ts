@@ -6,12 +6,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type ClusterPorts, startCluster } from '../../system/cluster.ts';
+import { sendPods as sendSignals } from '../../system/teams/pods.ts';
 import { until } from '../../system/until.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { installKeycloak, type Keycloak, startKeycloak, tokensOf } from '../oidc/keycloak.ts';
 import { listen } from '../oidc/provider.ts';
-import { clusterSender, seesOwnNamespaces, sendPods, teamMappings, teams } from '../oidc/team-dashboards.ts';
+import { goesOnCall, startTeamRoutes, type TeamRoutes } from '../oidc/team-alerts.ts';
+import {
+  clusterSender,
+  declaredTeams,
+  seesOwnNamespaces,
+  sendPods,
+  teamMappings,
+  teams,
+} from '../oidc/team-dashboards.ts';
 import { sendLine } from '../oidc/token-checks.ts';
+import { alertmanagerProgram } from '../peers.ts';
 import type { SuiteContext } from '../suite.ts';
 
 /** Users sign in at a real Keycloak in Chromium. Its refresh tokens are single-use, and its groups are paths. */
@@ -59,6 +69,7 @@ interface Scene {
   readonly keycloak: Keycloak;
   readonly ports: ClusterPorts;
   readonly tab: Tab;
+  readonly routes: TeamRoutes;
   /** What Keycloak has sent to the client's back-channel logout URL. */
   readonly logoutTokens: readonly string[];
 }
@@ -74,7 +85,10 @@ export async function run(context: SuiteContext): Promise<void> {
   const logoutUrl = await listen(receiver);
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-keycloak-'));
   const oidc = { issuer: keycloak.issuerOf('company'), clientId: 'signaldb', clientSecret: secret, mappings };
-  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth: { oidc, tokens: [clusterSender] } });
+  const routes = await startTeamRoutes(await alertmanagerProgram(context), dir);
+  const auth = { oidc, teams: declaredTeams, tokens: [clusterSender] };
+  const flags = { signaldb: [`--rules-alertmanagers=${routes.url}`] };
+  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth, flags });
   try {
     const { ports } = cluster;
     const origin = `http://127.0.0.1:${ports.routerHttp}`;
@@ -90,7 +104,7 @@ export async function run(context: SuiteContext): Promise<void> {
       rejectsAGuest,
       keepsTeamsApart,
     ]) {
-      await step({ keycloak, ports, tab, logoutTokens }).catch(async (error) => {
+      await step({ keycloak, ports, tab, routes, logoutTokens }).catch(async (error) => {
         await tab.screenshot(`failed-${step.name}`);
         throw error;
       });
@@ -98,6 +112,7 @@ export async function run(context: SuiteContext): Promise<void> {
     }
   } finally {
     await cluster.stop();
+    await routes.close();
     await rm(dir, { recursive: true, force: true });
   }
 }
@@ -192,14 +207,17 @@ async function rejectsAGuest({ tab }: Scene): Promise<void> {
   await tab.sees(/groups: "\/guests"; email: "lead@example.org", which is not verified/);
 }
 
-async function keepsTeamsApart({ ports, tab: first }: Scene): Promise<void> {
+async function keepsTeamsApart({ ports, routes, tab: first }: Scene): Promise<void> {
   for (const team of teams) {
     const tab = await Tab.open(first.page.context().browser()!, `http://127.0.0.1:${ports.routerHttp}`);
     await sendPods(ports);
     await tab.visit('dashboards');
     await signInAs(tab, team);
     await tab.sees('Kubernetes: cluster');
-    await seesOwnNamespaces(tab, team);
+    await seesOwnNamespaces(tab, team, async () => {
+      await sendSignals(ports, { authorization: `Bearer ${clusterSender.token}` }, [`${team}-test`]);
+      await goesOnCall(tab, team, routes);
+    });
     await tab.page.context().close();
   }
 }

@@ -3,10 +3,9 @@ import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { RandomOtlp } from '@signaldb/otlp-rows/testing/random-otlp';
 import type { ClusterPorts } from '../ports.ts';
-import { connectPrometheus } from '../prometheus-client.ts';
 import { type Receiver, ruleClient, startReceiver } from '../rule-client.ts';
 import { until } from '../until.ts';
-import { attributesOf, sendOtlp } from './rows.ts';
+import { sendPods } from './pods.ts';
 
 export const teams = ['shop', 'secret'].map((name) => ({ name, selectors: [`{namespace="${name}"}`] }));
 /** Two teams share the tenant `owned`. The tenant `alone` has only the first team's rows. */
@@ -44,38 +43,6 @@ const headersOf = (name: string, tenant: string) => ({
 });
 const soon = (test: () => Promise<unknown> | unknown, what: string) =>
   until(async () => !!(await test()), what, 90_000);
-
-/** Sends a series, a line and a span for each of some pods. */
-export async function sendPods(ports: ClusterPorts, headers: Record<string, string>, namespaces: readonly string[]) {
-  const timeMs = Date.now() - 60_000;
-  const timeUnixNano = `${timeMs}000000`;
-  const pods = [...Map.groupBy(namespaces, String).values()].flatMap((same) =>
-    same.map((namespace, i) => ({ namespace, pod: `${namespace}-${i}`, value: i + 1 })),
-  );
-  const resourceOf = (namespace: string) => ({
-    attributes: attributesOf({ 'service.name': `${namespace}-web`, 'k8s.namespace.name': namespace }),
-  });
-  const span = { traceId: 'ab'.repeat(16), startTimeUnixNano: timeUnixNano, endTimeUnixNano: timeUnixNano };
-  const resourceSpans = pods.map(({ namespace, pod: name }, i) => ({
-    resource: resourceOf(namespace),
-    scopeSpans: [{ spans: [{ ...span, name, spanId: String(i + 1).padStart(16, '0') }] }],
-  }));
-  const resourceLogs = pods.map(({ namespace, pod }) => ({
-    resource: resourceOf(namespace),
-    scopeLogs: [{ logRecords: [{ timeUnixNano, body: { stringValue: `a line of ${pod}` } }] }],
-  }));
-  await sendOtlp(ports, headers, { traces: { resourceSpans }, logs: { resourceLogs } });
-  // The second sample keeps the series current for the length of a test.
-  await connectPrometheus(`http://127.0.0.1:${ports.otlpHttp}`, '', headers).write(
-    pods.map(({ value, ...labels }) => ({
-      labels: { __name__: 'queue', ...labels },
-      samples: [
-        [timeMs, value],
-        [timeMs + 290_000, value],
-      ],
-    })),
-  );
-}
 
 export function testOwnRules({ seed, ruleFile, ports, setTeams }: Scene): void {
   const as = (name: string, tenant = 'owned') =>
