@@ -1871,6 +1871,42 @@ paths:
       summary: Delete an annotation
       x-access: editor
       responses: { '200': { $ref: '#/components/responses/Message' }, default: { $ref: '#/components/responses/GrafanaError' } }
+  /api/searches:
+    parameters: [{ $ref: '#/components/parameters/tenant' }]
+    get:
+      tags: [dashboards]
+      summary: List the saved searches of logs and traces
+      x-access: reader
+      responses:
+        '200':
+          description: OK
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [searches]
+                properties: { searches: { type: array, items: { $ref: '#/components/schemas/SavedSearch' } } }
+        default: { $ref: '#/components/responses/GrafanaError' }
+  /api/searches/{uid}:
+    parameters:
+      [ { $ref: '#/components/parameters/tenant' }, { name: uid, in: path, required: true, schema: { type: string }, example: errors } ]
+    put:
+      tags: [dashboards]
+      summary: Save a search
+      x-access: editor
+      parameters: [{ $ref: '#/components/parameters/owner' }]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { $ref: '#/components/schemas/SavedSearch' }
+            example: { name: Errors, signal: logs, params: 'text=level:error' }
+      responses: { '200': { $ref: '#/components/responses/Message' }, default: { $ref: '#/components/responses/GrafanaError' } }
+    delete:
+      tags: [dashboards]
+      summary: Delete a saved search
+      x-access: editor
+      responses: { '200': { $ref: '#/components/responses/Message' }, default: { $ref: '#/components/responses/GrafanaError' } }
   /api/health:
     parameters: [{ $ref: '#/components/parameters/tenant' }]
     get:
@@ -2926,6 +2962,15 @@ components:
         { uid: { type: string }, version: { type: integer }, title: { type: string }, created: { type: string },
           createdBy: { type: string }, message: { type: string },
           data: { type: object, description: The dashboard. Lists leave it out. } }
+    SavedSearch:
+      type: object
+      required: [name, signal, params]
+      properties:
+        uid: { type: string, readOnly: true }
+        owner: { type: string, readOnly: true }
+        name: { type: string, maxLength: 100 }
+        signal: { type: string, enum: [logs, traces] }
+        params: { type: string, description: The query string of the console's page }
     Annotation:
       type: object
       required: [id, time, text]

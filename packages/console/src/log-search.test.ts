@@ -9,6 +9,7 @@ import {
   logQuery,
   looserSearches,
   searchedStrings,
+  searchIn,
   searchReading,
 } from './web/model/log-search.ts';
 import { hasPattern, idsOf, jsonFields, messageKey } from './web/model/log-text.ts';
@@ -183,6 +184,15 @@ it('accepts any text, except for a comparison without a number', () => {
       expect(String(error)).toContain('needs a number');
     }
   }
+});
+
+it.each([
+  ['a:b "c | d"', ['service_name="s"', 'pattern!="}"', 'decolorize', '|> "<_> x"']],
+  ['`"\\', []],
+  ['', ['a="b"']],
+])('finds the search %j in its query', (text, filter) => {
+  expect(searchIn(logQuery('', text, filter))).toEqual({ text, filter });
+  expect(searchIn(`${logQuery('', text, filter)} | json`)).toBeUndefined();
 });
 
 it('marks what is wanted', () => {

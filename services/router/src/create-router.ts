@@ -102,6 +102,7 @@ export async function createRouter(deps: RouterDeps): Promise<Router> {
     access,
     store: controlPlane.dashboards,
     library: controlPlane.dashboardLibrary,
+    documents: controlPlane.documents,
     requests,
     onError,
   });

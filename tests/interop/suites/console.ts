@@ -13,6 +13,7 @@ import { dashboards } from '../console/dashboard-walks.ts';
 import { applyPipeline, sender, sendHostileData, sendOddData, storeOddRules } from '../console/data.ts';
 import { addToDashboard, editDashboard } from '../console/editing-walks.ts';
 import { incident, teamAlert, teamAlertAccounts } from '../console/incident-walks.ts';
+import { exploreLogs } from '../console/log-walks.ts';
 import { sendLongData } from '../console/long-data.ts';
 import { longLogs, longRange, longTraces } from '../console/long-walks.ts';
 import { makeObjectives } from '../console/objective-walks.ts';
@@ -82,6 +83,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
       const viewDashboards = () => dashboards(tab, originOf(ports.routerHttp));
       const times = () => timesAndQueries(tab, originOf(ports.routerHttp));
       const objectives = () => makeObjectives(tab, ports);
+      const logFields = () => exploreLogs(browser, originOf(ports.routerHttp));
       const targets = () => manyTargets(tab, ports);
       await storeOddRules(originOf(ports.routerHttp));
       for (const walk of [
@@ -102,6 +104,7 @@ export async function run({ log }: SuiteContext): Promise<void> {
         longLogs,
         longTraces,
         longRange,
+        logFields,
         changes,
         ownRule,
         failingRule,

@@ -48,6 +48,7 @@ const board = (uid: string, folderUid?: string) => ({
   overwrite: true,
 });
 const folder = (uid: string, parentUid?: string) => ({ uid, title: uid, parentUid });
+const search = { name: 'Errors', signal: 'logs', params: 'text=level:error' };
 
 beforeAll(async () => {
   const processes = process.env.PROCESSES === 'five' ? 'five' : 'one';
@@ -61,6 +62,7 @@ beforeAll(async () => {
   for (const one of [board('top'), board('top'), board('nested', 'inner'), board('binned', 'implied')])
     await done('shop', save, one);
   await done('shop', 'DELETE /api/dashboards/uid/binned');
+  await done('shop', 'PUT /api/searches/errors', search);
   ids.annotation = (await done('shop', 'POST /api/annotations', { text: 'v2' })).id;
 }, 180_000);
 
@@ -107,6 +109,9 @@ const attempts: readonly Attempt[] = [
     [`DELETE /api/folders/${uid}`],
     [`POST /api/folders/${uid}/move`, { parentUid: 'bank' }],
   ]),
+  ['PUT /api/searches/errors?owner=bank', search],
+  ['PUT /api/searches/new?owner=shop', search],
+  ['DELETE /api/searches/errors'],
   ['POST /api/annotations?owner=bank', { text: 'x', dashboardUID: 'top' }],
   ['POST /api/annotations?owner=shop', { text: 'x' }],
   ['POST /api/annotations/graphite?owner=shop', { what: 'x' }],
@@ -123,6 +128,18 @@ it("rejects each change of another team's objects", async () => {
   for (const attempt of attempts)
     expect({ attempt, ...(await send('bank', ...attempt)) }).toMatchObject({ attempt, status: 403 });
   expect(await everything()).toEqual(before);
+});
+
+it("lists a team's saved searches only for those who see its rows", async () => {
+  await done('admin', 'PUT /api/searches/errors', { ...search, name: ' Failures ' });
+  for (const name of ['shop', 'admin'] as const)
+    expect(await done(name, 'GET /api/searches')).toEqual({
+      searches: [{ ...search, name: 'Failures', uid: 'errors', owner: 'shop' }],
+    });
+  for (const fault of [{ name: ' ' }, { signal: 'sql' }, { params: 'x'.repeat(30_000) }])
+    expect(await send('bank', 'PUT /api/searches/own', { ...search, ...fault })).toMatchObject({ status: 400 });
+  expect(await done('bank', 'GET /api/searches')).toEqual({ searches: [] });
+  for (const status of [200, 404]) expect(await send('shop', 'DELETE /api/searches/errors')).toMatchObject({ status });
 });
 
 it('lets only one of two teams create a uid at the same time', async () => {

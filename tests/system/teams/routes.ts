@@ -161,6 +161,7 @@ export const shared = [
   ...below('/api/dashboards', ' /db /import /search /tags'),
   ...below('/api/dashboards/uid/:uid', ' /versions /versions/:version /restore /trash'),
   ...below('/api/folders', ' /id/:id /:uid /:uid/move'),
+  ...below('/api/searches', ' /:uid'),
   ...below('/api/annotations', ' /graphite /:id'),
   '/api/owners',
 ];

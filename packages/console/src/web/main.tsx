@@ -8,6 +8,7 @@ import './styles/alert.css';
 import './styles/dashboard-list.css';
 import './styles/objectives.css';
 import './styles/phone.css';
+import './styles/logs.css';
 import { App } from './shell/app.tsx';
 
 document.body.replaceChildren();

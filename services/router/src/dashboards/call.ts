@@ -2,7 +2,7 @@
 import type { Account, Team } from '@signaldb/access';
 import { readJson } from '@signaldb/dashboard-files';
 import { GrpcError, Status } from '@signaldb/grpc';
-import type { DashboardLibrary, DashboardStore } from '@signaldb/protocol';
+import type { DashboardLibrary, DashboardStore, DocumentStore } from '@signaldb/protocol';
 import { decodeText, InputError } from '@signaldb/runtime';
 import type { FastifyReply } from 'fastify';
 import type { z } from 'zod';
@@ -21,6 +21,7 @@ export interface Call {
   readonly body: Buffer;
   readonly store: DashboardStore;
   readonly library: DashboardLibrary;
+  readonly documents: DocumentStore;
   readonly teams: readonly Team[];
 }
 

@@ -10,6 +10,7 @@ export {
 export { get, importShared, load, remove, save } from './dashboards.ts';
 export { createFolder, getFolder, listFolders, moveFolder, removeFolder, renameFolder } from './folders.ts';
 export { listOwners } from './owners.ts';
+export { listSearches, removeSearch, saveSearch } from './saved-searches.ts';
 export { list, listTags, search } from './search.ts';
 export { getVersion, listVersions, purge, restoreDeleted, restoreVersion } from './versions.ts';
 

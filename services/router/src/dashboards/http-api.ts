@@ -2,7 +2,7 @@
 
 import type { Access } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { type DashboardLibrary, type DashboardStore, dashboardLimits } from '@signaldb/protocol';
+import { type DashboardLibrary, type DashboardStore, type DocumentStore, dashboardLimits } from '@signaldb/protocol';
 import { InputError } from '@signaldb/runtime';
 import type { FastifyInstance, FastifyReply, FastifyRequest, HTTPMethods } from 'fastify';
 import { readRawBodies } from '../http/forms.ts';
@@ -17,6 +17,7 @@ export interface DashboardsApiOptions extends Pick<HttpServerOptions, 'onError' 
   readonly access: Access;
   readonly store: DashboardStore;
   readonly library: DashboardLibrary;
+  readonly documents: DocumentStore;
 }
 
 const routes: readonly (readonly [HTTPMethods, string, keyof typeof handlers])[] = [
@@ -48,6 +49,9 @@ const routes: readonly (readonly [HTTPMethods, string, keyof typeof handlers])[]
   ['PATCH', '/api/annotations/:id', 'changeAnnotation'],
   ['DELETE', '/api/annotations/:id', 'removeAnnotation'],
   ['GET', '/api/owners', 'listOwners'],
+  ['GET', '/api/searches', 'listSearches'],
+  ['PUT', '/api/searches/:uid', 'saveSearch'],
+  ['DELETE', '/api/searches/:uid', 'removeSearch'],
   ['GET', '/api/health', 'health'],
   ['GET', '/api/frontend/settings', 'settings'],
 ];
@@ -58,9 +62,9 @@ const errorNames: Readonly<Record<number, string>> = { 404: 'not-found', 412: 'v
 const callOf = (
   request: FastifyRequest,
   reply: FastifyReply,
-  { store, library, access }: DashboardsApiOptions,
+  { store, library, documents, access }: DashboardsApiOptions,
 ): Call => ({
-  ...{ reply, store, library, tenant: singleTenant(request), query: queryOf(request) },
+  ...{ reply, store, library, documents, tenant: singleTenant(request), query: queryOf(request) },
   account: accountOf(request),
   teams: access.teams(),
   author: accountOf(request).name.slice(0, 255),

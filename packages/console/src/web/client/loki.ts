@@ -1,7 +1,7 @@
 // The Loki API: docs/query/loki-api.md.
 
 import { type Matrix, seriesOfMatrix } from '../analysis/source.ts';
-import { idsOf, jsonFields, withoutColors } from '../model/log-text.ts';
+import { idsOf, lineFields, withoutColors } from '../model/log-text.ts';
 import type { Labels, Series } from '../model/series.ts';
 import { secondsOf } from '../model/time-range.ts';
 import { getJson, request } from './http.ts';
@@ -19,7 +19,7 @@ export interface LogLine {
   readonly stream: Labels;
   /** The labels of its stream, its metadata, and what the query has parsed. */
   readonly fields: Labels;
-  /** The members of a JSON line. */
+  /** The fields within its text. */
   readonly members: Labels;
   /** Empty if the line has none. */
   readonly traceId: string;
@@ -50,7 +50,7 @@ function lineOf(stream: Labels, [time, stored, more]: Streams[number]['values'][
     id: `${time}-${hashOf(JSON.stringify([stream, metadata]) + stored)}`,
     timeNs: BigInt(time),
     level: fields.detected_level ?? 'unknown',
-    members: jsonFields(text),
+    members: lineFields(text),
     ...{ stored, text, stream, fields },
     ...idsOf(fields, text),
   };
@@ -122,7 +122,7 @@ export const logLabelValues = (name: string, signal?: AbortSignal) =>
 
 /** The names of structured metadata, and of the fields within the newest lines. */
 export async function logFields(query: string, signal?: AbortSignal) {
-  type Found = { fields?: { label: string; parsers: string[] | null }[] };
+  type Found = { fields?: { label: string; parsers: string[] | null; jsonPath?: string[] }[] };
   return (
     (await getJson<Found>('loki/api/v1/detected_fields', { query, ...secondsOf(view.range) }, signal)).fields ?? []
   );

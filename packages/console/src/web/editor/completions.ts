@@ -10,7 +10,7 @@ const words = (text: string) => text.split(' ');
 const overTime = words('avg min max sum count quantile').map((name) => `${name}_over_time`);
 const aggregates = words('sum avg min max count topk bottomk by rate');
 const calls = [...aggregates, ...overTime];
-const stages = words('json logfmt pattern regexp line_format label_format unwrap keep drop');
+const stages = words('search field json logfmt pattern regexp line_format label_format unwrap keep drop');
 
 function suggester(
   values: (name: string, before: string) => Promise<string[]>,

@@ -90,6 +90,27 @@ export function logQuery(base: string, search: string, filters: readonly string[
   ].join('\n');
 }
 
+const string = String.raw`"(?:\\["\\nrtbf]|\\u[\da-f]{4}|[^"\\\p{Cc}])*"`;
+const condition = String.raw`\w+(?:=~?|![=~])${string}`;
+const selector = new RegExp(String.raw`^\s*\{\s*((?:${condition}[\s,]*)+)\}`, 'u');
+const stage = new RegExp(
+  String.raw`\s*(?:\|\s*(?:search\s*(?:(${string})|\x60([^\x60]*)\x60)|\(?(${condition}|decolorize)\)?)|([|!]> ${string}))`,
+  'guy',
+);
+
+/** The inverse of `logQuery`: the search and the filters of a query. Undefined if it has other stages. */
+export function searchIn(query: string): { text: string; filter: string[] } | undefined {
+  const [head, matchers] = selector.exec(query) ?? [];
+  const rest = query.slice(head?.length);
+  if (!head || rest.replace(stage, '').trim()) return undefined;
+  const stages = [...rest.matchAll(stage)];
+  const selected = matchers!.match(new RegExp(condition, 'gu'))!.filter((one) => `{${one}}` !== allLogs);
+  return {
+    text: stages.flatMap(([, escaped, raw]) => (escaped ? JSON.parse(escaped) : (raw ?? []))).join(' '),
+    filter: [...selected, ...stages.flatMap((match) => match[3] ?? match[4] ?? [])],
+  };
+}
+
 /** Completes the last term of a search with names of fields, or with the values of its field. */
 export function completionsOf(search: string, names: readonly string[], valuesOf: (name: string) => readonly string[]) {
   const [, before = '', name = '', value] = /^(.*?)([\w.@]*)(?::([^\s"]*))?$/s.exec(search) ?? [];

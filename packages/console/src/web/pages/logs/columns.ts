@@ -1,9 +1,9 @@
-// The columns of the list of lines. The URL has those that the user has chosen.
-import type { LogLine } from '../../client/loki.ts';
-import { change, param, select, view } from '../../client/view.ts';
-import { fieldTerm } from '../../model/log-search.ts';
+// The columns, the order and the filters of the list of lines. The URL has those that the user has chosen.
+import { linkWith, type Params, param, select, view } from '../../client/view.ts';
+import type { LogField } from '../../model/log-metrics.ts';
+import { exactTerm } from '../../model/log-search.ts';
 import { matcher } from '../../model/queries.ts';
-import { addFilter } from '../../ui/controls.tsx';
+import { filters } from '../../ui/controls.tsx';
 
 /** No field has these names. */
 export const [timeColumn, levelColumn] = ['(time)', '(level)'];
@@ -20,15 +20,18 @@ export function toggleColumn(name: string): void {
   select({ column: chosen.length > 0 ? chosen : noColumn });
 }
 
-/** The labels of a line, and the members of its JSON. */
-export const allFields = ({ members, fields }: LogLine): [string, string][] =>
-  Object.entries({ ...members, ...fields });
+/** Whether lines are listed in the order of their times. */
+export const isOldestFirst = (): boolean => param('order') === 'oldest' && !param('live');
 
-export const fieldOf = ({ fields, members }: LogLine, name: string): string =>
-  [fields, members].find((own) => Object.hasOwn(own, name))?.[name] ?? '';
+/** Changes the view, and keeps its times. So a click on a count finds that many lines, also while more arrive. */
+export function refine(params: Params): void {
+  history.pushState(null, '', linkWith({ line: '', ...params }));
+  select({});
+}
 
-/** A label is filtered by a matcher. A member of JSON is no label, so it becomes a term of the search. */
-export function filterBy(name: string, value: string, how: { isLabel: boolean; isExcluded?: boolean }): void {
-  if (how.isLabel) addFilter(matcher(name, value, how.isExcluded ? '!=' : '='));
-  else change({ text: `${param('text')} ${how.isExcluded ? '-' : ''}${fieldTerm(name, value)}`.trim(), line: '' });
+/** A label is filtered by a matcher. A field within lines becomes a term of the search. */
+export function filterBy({ name, isLabel }: LogField, value: string, isExcluded = false): void {
+  const shape = isExcluded ? param('shape') : '';
+  if (isLabel) refine({ shape, filter: [...new Set([...filters(), matcher(name, value, isExcluded ? '!=' : '=')])] });
+  else refine({ shape, text: `${param('text')} ${isExcluded ? '-' : ''}${exactTerm(name, value)}`.trim() });
 }

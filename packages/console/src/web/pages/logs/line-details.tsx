@@ -1,3 +1,4 @@
+import { allFields } from '../../client/log-fields.ts';
 import type { LogLine } from '../../client/loki.ts';
 import { linkTo, param, select } from '../../client/view.ts';
 import { formatTime, msOfNs } from '../../model/format.ts';
@@ -5,7 +6,7 @@ import { indented } from '../../model/log-text.ts';
 import { Button, CopyButton, LongText, Tabs } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { Pairs, Panel } from '../../ui/panel.tsx';
-import { allFields, columns, filterBy, toggleColumn } from './columns.ts';
+import { columns, filterBy, toggleColumn } from './columns.ts';
 import { LinesAround } from './lines-around.tsx';
 import { messageOf } from './log-row.tsx';
 
@@ -24,13 +25,13 @@ export function LineDetails({ line }: { line: LogLine }) {
         kind="quiet"
         icon="plus"
         label={`Only lines with this ${name}`}
-        onClick={() => filterBy(name, value, { isLabel: isLabel(name) })}
+        onClick={() => filterBy({ name, isLabel: isLabel(name) }, value)}
       />
       <Button
         kind="quiet"
         icon="minus"
         label={`No lines with this ${name}`}
-        onClick={() => filterBy(name, value, { isLabel: isLabel(name), isExcluded: true })}
+        onClick={() => filterBy({ name, isLabel: isLabel(name) }, value, true)}
       />
       <Button
         kind="quiet"
@@ -46,7 +47,9 @@ export function LineDetails({ line }: { line: LogLine }) {
       title="Log line"
       note={formatTime(msOfNs(line.timeNs))}
       class="details"
-      actions={<Button kind="quiet" icon="close" label="Close the line" onClick={() => select({ line: '' })} />}
+      actions={
+        <Button kind="quiet" icon="close" label="Close the line" onClick={() => select({ line: '', around: '' })} />
+      }
     >
       <div class="row wrap">
         <Tabs value={param('around')} options={tabs} onChange={(around) => select({ around })} />

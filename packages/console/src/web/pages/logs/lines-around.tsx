@@ -6,7 +6,8 @@ import { matcher } from '../../model/queries.ts';
 import { Button } from '../../ui/controls.tsx';
 import { Level } from '../../ui/log-level.tsx';
 import { Loaded, Notice } from '../../ui/states.tsx';
-import { messageOf } from './log-row.tsx';
+import { isOldestFirst } from './columns.ts';
+import { extrasOf, messageOf } from './log-row.tsx';
 
 const dayNs = 86_400_000_000_000n;
 const [linesAtFirst, linesMax] = [10, 2560];
@@ -66,17 +67,20 @@ export function LinesAround({ line }: { line: LogLine }) {
         {({ own, lines, lacksTied }) => (
           <>
             {lacksTied && <Notice>Other lines have the same time. Their order around this one is unknown.</Notice>}
-            {more('newer')}
-            {lines.map((other, i) => (
+            {more(isOldestFirst() ? 'older' : 'newer')}
+            {(isOldestFirst() ? lines.toReversed() : lines).map((other, i) => (
               <div key={i} data-id={other.id} aria-current={other === own}>
                 <span class="row">
                   <time class="muted">{formatTime(msOfNs(other.timeNs)).slice(11)}</time>
                   <Level name={other.level} />
                 </span>
-                <pre>{messageOf(other).slice(0, 2000)}</pre>
+                <pre>
+                  {messageOf(other).slice(0, 2000)}
+                  <span class="muted">{extrasOf(other, [], []).slice(0, 2000)}</span>
+                </pre>
               </div>
             ))}
-            {more('older')}
+            {more(isOldestFirst() ? 'newer' : 'older')}
           </>
         )}
       </Loaded>

@@ -1,21 +1,23 @@
 import type { ComponentChildren } from 'preact';
 import { useMemo } from 'preact/hooks';
+import { fieldOf } from '../../client/log-fields.ts';
 import { type LogLine, linesAt } from '../../client/loki.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, param, select, view } from '../../client/view.ts';
 import { formatSecond } from '../../model/format.ts';
-import { searchedStrings } from '../../model/log-search.ts';
+import { searchedStrings, searchIn } from '../../model/log-search.ts';
 import { Button, Select, Tabs } from '../../ui/controls.tsx';
 import { ChoiceList } from '../../ui/lists.tsx';
 import { Panel } from '../../ui/panel.tsx';
-import { allFields, columns, defaultColumns, fieldOf, levelColumn, timeColumn, toggleColumn } from './columns.ts';
-import { Fields } from './fields.tsx';
+import { columns, defaultColumns, levelColumn, timeColumn, toggleColumn } from './columns.ts';
+import { Fields, type FoundLines } from './fields.tsx';
 import { LineDetails } from './line-details.tsx';
 import { LogRow } from './log-row.tsx';
 
 const shapes = [
   ['', 'Lines'],
   ['patterns', 'Patterns'],
+  ['top', 'Top values'],
 ] as const;
 
 export const ShapeTabs = () => (
@@ -38,22 +40,24 @@ function useChosenLine(query: string, lines: readonly LogLine[]): LogLine | unde
   return listed ?? others.data?.find(isChosen);
 }
 
-export function Lines(props: {
-  query: string;
-  lines: readonly LogLine[];
-  note: string;
-  actions?: ComponentChildren;
-  onEnd?: (() => void) | undefined;
-}) {
-  const { lines, note } = props;
-  const chosen = useChosenLine(props.query, lines);
+export function Lines(
+  props: FoundLines & {
+    note: string;
+    actions?: ComponentChildren;
+    onEnd?: (() => void) | undefined;
+  },
+) {
+  const { query, lines, fields, extent, note } = props;
+  const chosen = useChosenLine(query, lines);
   const wraps = param('wrap') !== 'no';
   const hasDate = formatSecond(view.range.fromMs).slice(0, 10) !== formatSecond(view.nowMs).slice(0, 10);
-  const row = { columns: columns(), words: searchedStrings(param('text')), hasDate, wraps };
-  const names = useMemo(
-    () => [...new Set(lines.flatMap((line) => allFields(line).map(([name]) => name)))].sort().slice(0, 500),
-    [lines],
-  );
+  const row = {
+    columns: columns(),
+    words: searchedStrings(param('text') || (searchIn(param('q'))?.text ?? '')),
+    hasDate,
+    wraps,
+  };
+  const names = fields.map(({ name }) => name);
   const widths = useMemo(() => {
     const charsOf = (name: string) => {
       if (name === timeColumn) return hasDate ? 18 : 12;
@@ -69,17 +73,19 @@ export function Lines(props: {
   const actions = (
     <>
       {props.actions}
-      <span class="menu">
-        <Select label="Columns" value="" options={[['', 'Columns'], ...options]} onChange={toggleColumn} />
+      <span class="optional">
+        <span class="menu">
+          <Select label="Columns" value="" options={[['', 'Columns'], ...options]} onChange={toggleColumn} />
+        </span>
+        <Button isPressed={wraps} onClick={() => select({ wrap: wraps ? 'no' : '' })}>
+          Wrap
+        </Button>
       </span>
-      <Button isPressed={wraps} onClick={() => select({ wrap: wraps ? 'no' : '' })}>
-        Wrap
-      </Button>
     </>
   );
   return (
     <div class="split logs" style={{ '--columns': `${widths} minmax(35%, 1fr) 16px` }}>
-      {!chosen && <Fields lines={lines} />}
+      {!chosen && <Fields {...{ query, lines, fields, extent }} />}
       <Panel title="Lines" note={note} class="grow" actions={actions}>
         {param('column') && (
           <div class="log-row heads muted">

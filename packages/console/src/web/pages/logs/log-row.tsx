@@ -1,27 +1,30 @@
+import { fieldOf } from '../../client/log-fields.ts';
 import type { LogLine } from '../../client/loki.ts';
 import { formatTime, msOfNs } from '../../model/format.ts';
-import { messageKey, splitAtWords } from '../../model/log-text.ts';
+import { isObject, messageKey, splitAtWords } from '../../model/log-text.ts';
 import { hasAllWords } from '../../model/queries.ts';
 import { Icon } from '../../ui/icon.tsx';
 import { Level } from '../../ui/log-level.tsx';
 import { ServiceName } from '../../ui/panel.tsx';
-import { fieldOf, levelColumn, timeColumn } from './columns.ts';
+import { levelColumn, timeColumn } from './columns.ts';
 
 const shownCharsMax = 2000;
 /** Members of JSON that other parts of a row show. */
 const shownElsewhere = /^@?(t|ts|time|timestamp|asctime|level|levelname|severity|(trace|span)[_.]?id)$/i;
 
+const keyOfMessage = ({ text, members }: LogLine) => (isObject(text) ? messageKey(members) : undefined);
+
 /** The message of a JSON line, or else the whole line. */
-export const messageOf = ({ text, members }: LogLine): string => members[messageKey(members) ?? '']?.trimEnd() ?? text;
+export const messageOf = (line: LogLine): string => line.members[keyOfMessage(line) ?? '']?.trimEnd() ?? line.text;
 
 const Marked = ({ text, words }: { text: string; words: readonly string[] }) => (
   <>{splitAtWords(text, words).map((part, i) => (i % 2 ? <mark key={i}>{part}</mark> : part))}</>
 );
 
 /** After the message come the other members of its JSON, and the labels by which the search has found it. */
-function extrasOf(line: LogLine, columns: readonly string[], words: readonly string[]): string {
+export function extrasOf(line: LogLine, columns: readonly string[], words: readonly string[]): string {
   const { members, fields } = line;
-  const key = messageKey(members);
+  const key = keyOfMessage(line);
   const shown = [messageOf(line), line.level, ...columns.map((name) => fieldOf(line, name))].join(' ');
   const unseen = words.filter((word) => !hasAllWords(shown, word));
   const isFound = (value: string) => unseen.some((word) => hasAllWords(value, word));

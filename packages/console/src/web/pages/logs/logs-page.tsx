@@ -1,36 +1,36 @@
 import { expandMacros, timeMacros } from '@signaldb/dashboards/macros';
-import { useMemo, useState } from 'preact/hooks';
-import { noPages, withOlderLines } from '../../client/log-pages.ts';
-import { type LogLine, logSeries, volumeQuery } from '../../client/loki.ts';
+import { useMemo, useRef, useState } from 'preact/hooks';
+import { fieldsIn, otherLines } from '../../client/log-fields.ts';
+import { type LogPages, noPages, withMoreLines } from '../../client/log-pages.ts';
+import { type LogLine, logSeries } from '../../client/loki.ts';
 import { withPeaks } from '../../client/peaks.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, param, view } from '../../client/view.ts';
-import { formatCount, formatOfUnit } from '../../model/format.ts';
-import { logQuery, searchReading } from '../../model/log-search.ts';
+import { formatOfUnit } from '../../model/format.ts';
+import { logMetricQuery } from '../../model/log-metrics.ts';
+import { logQuery, looserSearches, searchIn, searchReading } from '../../model/log-search.ts';
 import { panelUnit } from '../../model/panel-units.ts';
 import { unitOfCall, withoutStrings } from '../../model/queries.ts';
-import { sumOf, totalOf } from '../../model/series.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
-import { Chart } from '../../ui/chart.tsx';
 import { Button, FilterChips, filters, Tabs } from '../../ui/controls.tsx';
 import { DashboardLink } from '../../ui/dashboard-link.tsx';
-import { levelColors } from '../../ui/log-level.tsx';
 import { Panel } from '../../ui/panel.tsx';
+import { SavedSearches } from '../../ui/saved-searches.tsx';
 import { SeriesChart } from '../../ui/series-chart.tsx';
-import { Empty, Loaded, NothingFound, Notice } from '../../ui/states.tsx';
+import { Loaded, NothingFound } from '../../ui/states.tsx';
+import { isOldestFirst } from './columns.ts';
 import { QueryForm, SearchForm } from './forms.tsx';
-import { Lines } from './lines.tsx';
+import { LogChart } from './log-chart.tsx';
 import { Patterns } from './patterns.tsx';
 import { linesToLoad, StoredLines } from './stored-lines.tsx';
-import { useTail } from './use-tail.ts';
+import { Tail } from './tail.tsx';
+import { TopValues } from './top-values.tsx';
 
 const modes = [
   ['form', 'Search'],
   ['query', 'LogQL'],
 ] as const;
 const noLines: readonly LogLine[] = [];
-
-const countOf = (lines: string) => `sum(count_over_time(${lines}\n| drop __error__ [1m]))`;
 
 export function LogsPage() {
   const isMetric = /^(\(*\w|\(*[\d-])/.test(withoutStrings(param('q')));
@@ -42,11 +42,13 @@ export function LogsPage() {
     async (signal) => {
       const load = (text: string, step?: number) => logSeries(text, signal, step);
       if (isMetric) return { series: await withPeaks(query, await load(query), load) };
-      return { pages: await withOlderLines(query, noPages(), isLive ? 1 : linesToLoad(), signal) };
+      return { pages: await withMoreLines(query, noPages(isOldestFirst()), isLive ? 1 : linesToLoad(), signal) };
     },
-    [query, isLive],
+    [query, isLive, isOldestFirst()],
   );
+  const [hasOptions, setHasOptions] = useState(false);
   const pages = found.data?.pages;
+  const looser = pages?.lines.length === 0 && !isLive ? looserSearches(param('text')) : [];
   const reading = isMetric || !param('text') ? undefined : searchReading(param('text'));
   return (
     <>
@@ -55,7 +57,11 @@ export function LogsPage() {
           value={param('q') ? 'query' : 'form'}
           options={modes}
           onChange={(mode) =>
-            change(mode === 'query' ? { q: query.replaceAll('\n', ' '), text: '', filter: [] } : { q: '' })
+            change(
+              mode === 'query'
+                ? { q: query.replaceAll('\n', ' '), text: '', filter: [] }
+                : { q: '', ...searchIn(query) },
+            )
           }
         />
         {param('q') ? (
@@ -72,7 +78,19 @@ export function LogsPage() {
             Live
           </Button>
         )}
-        {!isMetric && <DashboardLink language="logql" query={query} type="logs" title="Logs" />}
+        <SavedSearches signal="logs" />
+        {!isMetric && (
+          <>
+            <span class="log-options">
+              <Button isPressed={hasOptions} onClick={() => setHasOptions(!hasOptions)}>
+                More
+              </Button>
+            </span>
+            <span class="optional">
+              <DashboardLink language="logql" query={query} type="logs" title="Logs" />
+            </span>
+          </>
+        )}
       </div>
       {(filters().length > 0 || (param('q') && param('text'))) && (
         <div class="row wrap">
@@ -87,24 +105,27 @@ export function LogsPage() {
       {reading && (!reading.isPlain || pages?.lines.length === 0) && (
         <small class="muted reading">Read as: {reading.text}</small>
       )}
+      {looser.length > 0 && (
+        <div class="row wrap">
+          <span class="muted">A field has to match as a whole. Try</span>
+          {looser.map((text) => (
+            <button key={text} type="button" class="chip" onClick={() => change({ text })}>
+              <span class="clip">{text}</span>
+            </button>
+          ))}
+        </div>
+      )}
       {pages && isLive ? (
         <Tail query={query} />
       ) : pages?.lines.length ? (
-        <Loaded load={found}>
-          {() => (
-            <>
-              <Volume query={query} />
-              {param('shape') === 'patterns' ? <Patterns query={query} /> : <StoredLines query={query} first={pages} />}
-            </>
-          )}
-        </Loaded>
+        <Loaded load={found}>{() => <Results query={query} pages={pages} />}</Loaded>
       ) : (
         <Panel
           title="Results"
           class="fill"
           actions={
             <>
-              <AlertLink language="logql" query={found.data && (isMetric ? query : countOf(query))} />
+              <AlertLink language="logql" query={found.data && (isMetric ? query : logMetricQuery(query, {}, '1m'))} />
               {isMetric && (
                 <DashboardLink
                   language="logql"
@@ -130,54 +151,26 @@ export function LogsPage() {
   );
 }
 
-function Volume({ query }: { query: string }) {
-  const volume = useLoad(
-    async (signal) => {
-      const series = await logSeries(volumeQuery(query), signal);
-      const byLevel = Map.groupBy(series, ({ labels: { detected_level: level = '' } }) =>
-        levelColors.has(level) ? level : 'unknown',
-      );
-      const lines = [...levelColors].flatMap(([name, color]) =>
-        byLevel.has(name) ? [{ name, color, points: sumOf(byLevel.get(name)!) }] : [],
-      );
-      return { lines, total: totalOf(series) };
-    },
-    [query],
-  );
-  return (
-    <Panel
-      title="Volume"
-      note={volume.data && `about ${formatCount(volume.data.total, 'line')} · Drag to zoom`}
-      actions={
-        <>
-          <AlertLink language="logql" query={countOf(query)} />
-          <DashboardLink language="logql" query={volumeQuery(query, '$__auto')} title="Log lines by level" />
-        </>
-      }
-    >
-      <Loaded load={volume}>
-        {({ lines }) => <Chart label="Log lines by level" lines={lines} hasBars height={90} />}
-      </Loaded>
-    </Panel>
-  );
-}
-
-function Tail({ query }: { query: string }) {
-  const [attempt, setAttempt] = useState(0);
-  const { lines, problem } = useTail(query, attempt);
-  // The list stands still while a line is open.
-  const shown = useMemo(() => lines, [param('line') && lines.length > 0 ? 'held' : lines]);
+function Results({ query, pages }: { query: string; pages: LogPages }) {
+  const others = useLoad(
+    (signal) => otherLines(query, pages, signal),
+    [query, String(pages.startNs), String(pages.endNs)],
+    { isTimeless: true },
+  ).data;
+  // During a refresh, the fields stay.
+  const sample = useRef(noLines);
+  sample.current = others ?? sample.current;
+  const fields = useMemo(() => fieldsIn([...pages.lines, ...sample.current]), [pages, sample.current]);
+  const shape = param('shape');
   return (
     <>
-      {problem && (
-        <Notice tone="bad">
-          The live tail has ended: {problem}. <Button onClick={() => setAttempt(attempt + 1)}>Connect again</Button>
-        </Notice>
-      )}
-      {shown.length > 0 ? (
-        <Lines query={query} lines={shown} note={param('line') ? 'held while a line is open' : 'live, newest first'} />
+      <LogChart {...{ query, fields }} />
+      {shape === 'patterns' ? (
+        <Patterns query={query} />
+      ) : shape === 'top' ? (
+        <TopValues {...{ query, fields }} />
       ) : (
-        <Empty icon="logs" title="Waiting for log lines" />
+        <StoredLines {...{ query, fields }} first={pages} />
       )}
     </>
   );

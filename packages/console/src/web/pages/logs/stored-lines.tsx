@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import { download } from '../../client/download.ts';
-import { type LogPages, withOlderLines } from '../../client/log-pages.ts';
+import { type LogPages, withMoreLines } from '../../client/log-pages.ts';
 import { type LogLine, requestLinesMax } from '../../client/loki.ts';
 import { requireComplete } from '../../client/partial.ts';
 import { useLoad } from '../../client/use-load.ts';
@@ -8,6 +8,8 @@ import { visit } from '../../client/view.ts';
 import { formatCount, formatTime, msOfNs } from '../../model/format.ts';
 import { Button, Select } from '../../ui/controls.tsx';
 import { Notice, Progress } from '../../ui/states.tsx';
+import { refine } from './columns.ts';
+import type { FoundLines } from './fields.tsx';
 import { Lines, ShapeTabs } from './lines.tsx';
 
 const [linesAtFirst, pageLinesMax, linesMax] = [500, 2000, 50_000];
@@ -27,21 +29,25 @@ const downloads = [
   ['jsonl', 'As JSON lines, with all fields'],
 ] as const;
 
-/** The lines of the time range. Older ones are added to `first` when the user reaches the end, or downloads them. */
-export function StoredLines({ query, first }: { query: string; first: LogPages }) {
+/** The lines of the time range. Further ones are added to `first` when the user reaches the end, or downloads them. */
+export function StoredLines({ query, fields, first }: Pick<FoundLines, 'query' | 'fields'> & { first: LogPages }) {
   const [longer, setLonger] = useState<{ first: LogPages; pages: LogPages }>();
   const [task, setTask] = useState<{ first: LogPages; count: number; format?: keyof typeof formats; atMs: number }>();
   const pages = longer?.first === first ? longer.pages : first;
+  const { startNs, endNs, isForward } = pages;
   const own = task?.first === first ? task : undefined;
   const loading = useLoad(
     async (signal) => {
       if (!own) return false;
       if (own.format) requireComplete(signal);
       // The lines that are shown may be from a partial result.
-      const known = own.format ? { startNs: pages.startNs, endNs: pages.endNs, lines: [], isComplete: false } : pages;
-      const found = await withOlderLines(query, known, own.count, signal);
+      const known = own.format ? { startNs, endNs, isForward, lines: [], isComplete: false } : pages;
+      const found = await withMoreLines(query, known, own.count, signal);
       if (own.format) {
-        download(`logs.${own.format}`, new Blob(found.lines.toReversed().map(formats[own.format])));
+        download(
+          `logs.${own.format}`,
+          new Blob((isForward ? found.lines : found.lines.toReversed()).map(formats[own.format])),
+        );
         return !found.isComplete || found.crowdedNs !== undefined;
       }
       visit.set('lines', found.lines.length);
@@ -55,29 +61,39 @@ export function StoredLines({ query, first }: { query: string; first: LogPages }
   const isBusy = own !== undefined && loading.isLoading;
   const start = (count: number, format?: keyof typeof formats) =>
     setTask({ first, count, ...(format && { format }), atMs: performance.now() });
-  const hasOlder = !isComplete && lines.length < linesMax;
-  const loadOlder = () => isBusy || start(lines.length + Math.min(pageLinesMax, lines.length));
+  const hasMore = !isComplete && lines.length < linesMax;
+  const loadMore = () => isBusy || start(lines.length + Math.min(pageLinesMax, lines.length));
+  const [end, further] = isForward ? ['oldest', 'Newer'] : ['newest', 'Older'];
   const actions = (
     <>
       {isBusy && <Progress onCancel={loading.cancel} />}
-      {hasOlder && <Button onClick={loadOlder}>Older lines</Button>}
-      <ShapeTabs />
-      <span class="menu">
-        <Select
-          label="Download"
-          value=""
-          options={downloads}
-          onChange={(to) => start(linesMax, to as keyof typeof formats)}
-        />
+      <span class="optional">
+        {hasMore && <Button onClick={loadMore}>{further} lines</Button>}
+        <ShapeTabs />
+        <Button isPressed={isForward} onClick={() => refine({ order: isForward ? '' : 'oldest' })}>
+          Oldest first
+        </Button>
+        <span class="menu">
+          <Select
+            label="Download"
+            value=""
+            options={downloads}
+            onChange={(to) => start(linesMax, to as keyof typeof formats)}
+          />
+        </span>
       </span>
     </>
   );
   return (
     <>
-      {loading.error && <Notice tone="bad">Older lines could not be loaded: {loading.error}</Notice>}
-      {(loading.data || (!isComplete && !hasOlder)) && (
+      {loading.error && (
+        <Notice tone="bad">
+          {further} lines could not be loaded: {loading.error}
+        </Notice>
+      )}
+      {(loading.data || (!isComplete && !hasMore)) && (
         <Notice>
-          Some lines are missing: the list and a download have at most the newest {formatCount(linesMax, 'line')}, and{' '}
+          Some lines are missing: the list and a download have at most the {end} {formatCount(linesMax, 'line')}, and{' '}
           {requestLinesMax.toLocaleString('en')} of one time. Narrow the search, or use SQL.
         </Notice>
       )}
@@ -88,9 +104,10 @@ export function StoredLines({ query, first }: { query: string; first: LogPages }
         </Notice>
       )}
       <Lines
-        {...{ query, lines, actions }}
-        note={`${isComplete ? '' : 'the newest '}${formatCount(lines.length, 'line')}`}
-        onEnd={hasOlder ? loadOlder : undefined}
+        {...{ query, lines, fields, actions }}
+        extent={isComplete ? 'all' : 'some'}
+        note={`${isComplete ? '' : `the ${end} `}${formatCount(lines.length, 'line')}`}
+        onEnd={hasMore ? loadMore : undefined}
       />
     </>
   );

@@ -26,6 +26,7 @@ import { ExactButton } from '../../ui/exact-button.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Badge, Meter, Panel, ServiceName } from '../../ui/panel.tsx';
 import { RecentQueries } from '../../ui/recent-queries.tsx';
+import { SavedSearches } from '../../ui/saved-searches.tsx';
 import { SeriesChart } from '../../ui/series-chart.tsx';
 import { Loaded, NothingFound, Notice } from '../../ui/states.tsx';
 import { Differences, selectSpans } from './differences.tsx';
@@ -94,6 +95,7 @@ export function SearchPage() {
           onChange={(mode) => change(mode === 'query' ? { q: query, filter: [] } : { q: '' })}
         />
         {param('q') ? <QueryForm error={found.error} hasSucceeded={found.data !== undefined} /> : <FieldForm />}
+        <SavedSearches signal="traces" />
       </div>
       {!isClosed && filters().length > 0 && (
         <div class="row wrap">
