@@ -116,7 +116,7 @@ export async function exploreLogs(browser: Browser, origin: string): Promise<voi
   await tab.visit('logs', { tenant });
   await tab.sees(/^about [\d,]+ lines/);
   const { y } = (await tab.page.getByRole('listbox').boundingBox())!;
-  assert.ok(y < 450, `on a phone, the lines begin at ${y} pixels`);
+  assert.ok(y < 480, `on a phone, the lines begin at ${y} pixels`);
   await tab.click('button', 'More');
   await tab.click('button', 'Oldest first');
   await tab.sees('the oldest 500 lines');

@@ -68,7 +68,7 @@ const traceql = defineTool(
 
 const logql = defineTool(
   'logql',
-  'Runs LogQL. {service_name="cart"} | detected_level=~"warn|error" gives the newest lines, and |= "x" or label("x") searches lines and their attributes. A metric query such as sum by (service_name) (count_over_time({service_name=~".+"} [5m])) gives series.',
+  'Runs LogQL. {service_name="cart"} | detected_level=~"warn|error" gives the newest lines, and | search "timeout user.id:7" finds words and fields. A metric query such as sum by (service_name) (count_over_time({service_name=~".+"} [5m])) gives series.',
   {
     ...{ query, limit: limitInput(30, 200), stepSeconds: stepInput, ...rangeInputs },
     oldest: z.boolean().default(false).describe('The oldest lines of the range instead'),

@@ -1,5 +1,5 @@
 // The columns, the order and the filters of the list of lines. The URL has those that the user has chosen.
-import { linkWith, type Params, param, select, view } from '../../client/view.ts';
+import { type Params, param, select, view } from '../../client/view.ts';
 import type { LogField } from '../../model/log-metrics.ts';
 import { exactTerm } from '../../model/log-search.ts';
 import { matcher } from '../../model/queries.ts';
@@ -25,8 +25,8 @@ export const isOldestFirst = (): boolean => param('order') === 'oldest' && !para
 
 /** Changes the view, and keeps its times. So a click on a count finds that many lines, also while more arrive. */
 export function refine(params: Params): void {
-  history.pushState(null, '', linkWith({ line: '', ...params }));
-  select({});
+  history.pushState(null, '');
+  select({ line: '', ...params });
 }
 
 /** A label is filtered by a matcher. A field within lines becomes a term of the search. */

@@ -66,7 +66,7 @@ export function LogChart({ query, fields }: Pick<FoundLines, 'query' | 'fields'>
   const title = measure && !by ? measure : `${measure ?? 'Log lines'} by ${by?.name ?? 'level'}`;
   const panelQuery = logMetricQuery(query, metric, '$__auto');
   const isCut = (load.data?.length ?? 0) >= groupsMax;
-  const actions = (
+  const menus = (
     <span class="optional">
       <Select
         label="What to chart"
@@ -83,7 +83,6 @@ export function LogChart({ query, fields }: Pick<FoundLines, 'query' | 'fields'>
         options={[['', of ? 'Not grouped' : 'By level'], ...fields.map(({ name }) => [name, `By ${name}`] as const)]}
         onChange={(by) => refine({ by })}
       />
-      <AlertLink language="logql" query={logMetricQuery(query, metric, '1m')} />
       <DashboardLink
         language="logql"
         query={!by && !of ? volumeQuery(query, '$__auto') : isCut ? `topk(${groupsMax}, ${panelQuery})` : panelQuery}
@@ -92,13 +91,23 @@ export function LogChart({ query, fields }: Pick<FoundLines, 'query' | 'fields'>
       />
     </span>
   );
-  const total = load.data && `about ${formatCount(totalOf(load.data), 'line')} · Drag to zoom`;
+  const total = load.data && (
+    <>
+      about {formatCount(totalOf(load.data), 'line')}
+      <span class="optional"> · Drag to zoom</span>
+    </>
+  );
   return (
     <Panel
       title={measure ?? 'Volume'}
       note={of ? isCut && `the ${groupsMax} most frequent groups` : total}
       class="log-chart"
-      actions={actions}
+      actions={
+        <>
+          {menus}
+          <AlertLink language="logql" query={logMetricQuery(query, metric, '1m')} />
+        </>
+      }
     >
       <Loaded load={load}>
         {(lines) => (

@@ -20,7 +20,8 @@ export function Tail({ query }: { query: string }) {
   const fields = useMemo(() => fieldsIn(lines.slice(0, sampledLines)), [lines]);
   const onScroll = (event: Event) => {
     const list = event.target as Element;
-    if (list.role === 'listbox') setScrolledList(list.scrollTop > 0 ? list : undefined);
+    // The list has to learn its position before it gets other lines.
+    if (list.role === 'listbox') requestAnimationFrame(() => setScrolledList(list.scrollTop > 0 ? list : undefined));
   };
   const resume = () => {
     scrolledList?.scrollTo(0, 0);
