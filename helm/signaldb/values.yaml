@@ -37,6 +37,7 @@ limits: {}
 #  defaults: { bytesPerSecond: 10MB, activeSeries: 1000000, logStreams: 20000 }
 #  tenants:
 #    shop: { activeSeries: 5000000, logStreams: unlimited }
+#    default: { namespaces: { "*": { bytesPerDay: 20GB } } }
 
 # Collects the cluster's logs, metrics and events, and alerts on them: docs/operations/collect.md.
 # Parts with pods also take podAnnotations, nodeSelector, tolerations, affinity and priorityClassName.

@@ -17,7 +17,7 @@ import { asRepeated, asStored, type StoredPart, withLimit } from './limits/parti
 import type { SeriesLimit } from './limits/series-limit.ts';
 import { stageRest } from './limits/stage-rest.ts';
 import type { TenantCount } from './limits/tenant-count.ts';
-import type { LimitedRequest, Remainder, TenantLimits } from './limits/tenant-limits.ts';
+import type { Admission, LimitedRequest, Remainder, TenantLimits } from './limits/tenant-limits.ts';
 import type { AcceptorMetrics } from './metrics.ts';
 import { Refusal, toRefusal } from './refusal.ts';
 import { TurnBudget } from './turn-budget.ts';
@@ -46,7 +46,7 @@ export interface IntakeOptions {
   /** Default: any number of tenants. */
   readonly tenants?: Pick<TenantCount, 'has' | 'admit'>;
   /** Absent if tenants have no limits. */
-  readonly limits?: Pick<TenantLimits, 'checkRate' | 'takeBytes' | 'admitSeries'> | undefined;
+  readonly limits?: Pick<TenantLimits, 'checkRate' | 'takeBytes' | 'admit'> | undefined;
   /** Absent if the live buffer's series have no limit. */
   readonly seriesLimit?: Pick<SeriesLimit, 'cut' | 'registry'>;
   /** Absent if no retry can come from another acceptor. */
@@ -224,23 +224,23 @@ export function createIntake(options: IntakeOptions): Intake {
 
   async function takeRequest(request: SignalWrite, started: number): Promise<AppendResult> {
     if (tenants && !tenants.has(request.tenant)) await tenants.admit(request.tenant);
-    limits?.takeBytes(request.tenant, request.bytes);
-    return logRequest(request, limits && (await limits.admitSeries(request)), started);
+    return logRequest(request, limits ? await limits.admit(request, request.bytes) : {}, started);
   }
 
   /**
-   * @param remainder what is logged in place of the request, if a limit has rejected a part of it
+   * @param admission its remainder is logged in place of the request
    * @param after the LSN of an identical request whose rows were removed when their table was dropped
    */
   async function logRequest(
     request: SignalWrite,
-    remainder: Remainder | undefined,
+    admission: Admission,
     started: number,
     after?: number,
   ): Promise<AppendResult> {
     const { tenant, signal, kind, payload, encoding, origin } = request;
     const tablesOf = ({ tables }: AppendResult) => tables.map(({ table }) => ({ tenant, table }));
     const { seriesLimit } = options;
+    const { remainder } = admission;
     const cuts = signal === 'metrics' && encoding === 'protobuf' ? options.cuts : undefined;
     const nameOf = () => ({ tenant, key: request.bodyIdentity(), earlier: remainder?.digest });
     let agreed = cuts && !cuts.isEmpty ? cuts.find(nameOf()) : undefined;
@@ -281,6 +281,7 @@ export function createIntake(options: IntakeOptions): Intake {
       logged = writeRows(stage(payload));
     }
     const { whole, part, write, first } = logged;
+    if (write && !first) admission.onStored?.();
     if (whole.rejected && !first) metrics.rejectedItems.inc({ signal }, whole.rejected.count);
     const stored = part ?? asRepeated(whole, first?.fingerprint, remainder);
     const result = stored?.result ?? whole;
@@ -288,7 +289,7 @@ export function createIntake(options: IntakeOptions): Intake {
     const rejected = stored ? withLimit(invalid, whole.rows - result.rows, stored.reason) : invalid;
     const answer = { ...result, ...(rejected && { rejected }) };
     const tables = () => tablesOf(result);
-    if (first && (await areDropped(tables(), first))) return logRequest(request, remainder, started, first.lsn);
+    if (first && (await areDropped(tables(), first))) return logRequest(request, admission, started, first.lsn);
     if (write && durability !== 'memory') await acknowledgeable(write, tables);
     else if (write) acknowledgedInMemory = Math.max(acknowledgedInMemory, write.lsn);
     if (write && origin !== undefined) options.arrivals?.add({ tenant, signal, origin, rows: result.rows, newestMs });
@@ -296,6 +297,7 @@ export function createIntake(options: IntakeOptions): Intake {
       metrics.repeats.inc({ signal });
       return answer;
     }
+    metrics.countNamespaces(tenant, signal, remainder?.payload ?? payload);
     metrics.acceptedRequests.inc({ signal });
     metrics.acceptedBytes.inc({ signal }, request.bytes);
     for (const { table, rows } of result.tables) metrics.acceptedRows.inc({ table }, rows);

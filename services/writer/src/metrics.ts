@@ -91,6 +91,7 @@ export function createWriterMetrics(metrics: Metrics, options: ArrowMeterOptions
 export function watchBudgets(
   metrics: Metrics,
   held: {
+    config: { readonly retentionBytesMax: number };
     memory: ByteBudget;
     mergeMemory: ByteBudget;
     disk: ByteBudget;
@@ -117,6 +118,11 @@ export function watchBudgets(
     'signaldb_writer_recent_bytes',
     'Bytes of rows that are in hot files and kept in memory for queries',
     () => held.recentBatches.releasedBytes,
+  );
+  gauge(
+    'signaldb_writer_retention_bytes_max',
+    'Size limit of the signals’ tables, or 0',
+    () => held.config.retentionBytesMax,
   );
   gauge('signaldb_writer_series', 'Number of series that the writer has in memory', () => held.heads.series);
   gauge('signaldb_writer_hot_bytes', 'Bytes of uncommitted hot files', () => held.disk.used);

@@ -11,8 +11,17 @@ export type { SeriesSource } from './decode/point-table.ts';
 export { encodeLogs, encodeTraces } from './encode/items.ts';
 export { encodeMetrics } from './encode/metrics.ts';
 export { FairShares } from './numbering/fair-shares.ts';
+export { NamespaceShares } from './numbering/namespace-shares.ts';
 export { SeriesRegistry, type SeriesSession } from './numbering/series-registry.ts';
 export { type RemoteWriteEncoding, remoteWritePayload } from './remote-write/payload.ts';
 export { hasDeltas } from './series/has-deltas.ts';
-export { labelsOfExcess, type RequestSeries, readSeries, readStreams, withoutExcess } from './series/request-series.ts';
+export {
+  labelsOfExcess,
+  type RequestNamespace,
+  type RequestSeries,
+  readScopes,
+  readSeries,
+  readStreams,
+  withoutExcess,
+} from './series/request-series.ts';
 export type { LabelPairs } from './series/series-walk.ts';

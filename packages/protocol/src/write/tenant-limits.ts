@@ -11,6 +11,10 @@ const cardinalityLimit = z.enum(['activeSeries', 'logStreams']);
 /** A limit on the number of things that are active at one time. */
 export type CardinalityLimit = z.output<typeof cardinalityLimit>;
 
+const quotaName = z.enum(['bytesPerSecond', 'bytesPerDay']);
+/** For each series, the hash of its namespace in 4 bytes. Release 0.5 sends none. */
+const namespaces = z.string().optional();
+
 /** What an acceptor has noticed of tenants. Hashes are 8 bytes, and all bytes are in base64. */
 export const usageMessage = requestMessage(
   'usage of tenants',
@@ -20,7 +24,11 @@ export const usageMessage = requestMessage(
       /** The bytes of requests that it has accepted since its last message. */
       bytes: count.optional(),
       /** For each series or stream its hash, and in 4 bytes the number of minutes since it was active. */
-      active: fields({ limit: cardinalityLimit, entries: z.string() }).optional(),
+      active: fields({ limit: cardinalityLimit, entries: z.string(), namespaces }).optional(),
+      /** The bytes that a namespace has tried to send near its tenant's limit, and an estimate of all that it has sent. */
+      rate: fields({ namespace: z.string(), offered: count, sampled: count }).optional(),
+      /** What a namespace has taken of a quota since the last message, or with `isTotal` what is missing from it. */
+      quota: fields({ namespace: z.string(), limit: quotaName, bytes: count, isTotal: z.boolean() }).optional(),
       /** A request that was stored in part, and a bit for each of its entries that is set if that was rejected. */
       partial: fields({ request: z.string(), rejected: z.string() }).optional(),
     }),
@@ -41,7 +49,7 @@ export const admitSeries = defineAction({
   description: 'decides which new series or log streams fit within the limit of a tenant',
   request: requestMessage(
     'request to admit series',
-    fields({ tenant: tenantName, limit: cardinalityLimit, max: count, hashes: z.string() }),
+    fields({ tenant: tenantName, limit: cardinalityLimit, max: count, hashes: z.string(), namespaces }),
   ),
   result: answerMessage('admitted series', fields({ admitted: z.string() })),
 });

@@ -43,6 +43,11 @@ export function limitMetrics(metrics: Metrics, usage: Usage, limitsOf: LimitsOf)
       help: 'What a limit of a tenant has rejected: samples, lines, or for bytesPerSecond requests',
       labels,
     }),
+    overQuota: metrics.counter({
+      name: 'signaldb_acceptor_namespace_rejected_total',
+      help: 'Log lines and spans that the quota of a Kubernetes namespace has rejected',
+      labels: ['tenant', 'source_namespace', 'limit'],
+    }),
     fileValid: metrics.gauge({
       name: 'signaldb_acceptor_limits_file_valid',
       help: '0 while the file of limits is invalid, and its last valid version applies',

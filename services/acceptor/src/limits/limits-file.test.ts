@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { parseLimits } from './limits-file.ts';
+import { parseLimits, quotaOf } from './limits-file.ts';
 
 test('a tenant has its overrides, and otherwise the defaults', () => {
   const limitsOf = parseLimits(`
@@ -17,7 +17,20 @@ tenants:
   ]);
 });
 
+test('a namespace has its own quotas, and otherwise those of "*"', () => {
+  const limits = parseLimits(`
+defaults: { namespaces: { "*": { bytesPerDay: 1GB }, shop: { bytesPerDay: 2GB/day } } }
+tenants: { a: { namespaces: { shop: { bytesPerSecond: 1MB }, bank: { bytesPerDay: unlimited } } } }
+`)('a');
+  const quotas = ['shop', 'search', 'bank', ''].map((namespace) => quotaOf(limits, namespace, 'bytesPerDay'));
+  expect(quotas).toEqual([2e9, 1e9, undefined, undefined]);
+});
+
 test.each([
+  ['defaults: {namespaces: {shop-*: {bytesPerDay: 1}}}', /is not a namespace/],
+  ['defaults: {namespaces: {shop: {activeSeries: 1}}}', /keys here are bytesPerDay, bytesPerSecond/],
+  ['defaults: {namespaces: {bytesPerDay: 1GB}}', /expected a mapping/],
+  ['defaults: {namespaces: {shop: {bytesPerDay: 1MB/s}}}', /a size such as/],
   ['', /is empty/],
   ['overrides: {}', /unknown key "overrides"/],
   ['defaults: {activeSerie: 1}', /Did you mean activeSeries/],

@@ -57,6 +57,29 @@ it('names the cause in a metric, which it accepts beyond the limit', async () =>
   expect(await send(name, 1000)).toContain('were rejected');
 });
 
+it('rejects the namespace that has grown most, by every protocol', async () => {
+  harness = await createHarness('sockets');
+  const acceptor = await harness.start({ seriesMax: 100, writerWaitMsMax: 1 });
+  const remoteWrite = async (namespace: string, version: 1 | 2, length = 1) => {
+    const labelsOf = (i: number) => ({ __name__: `m${version}`, namespace, user: `${i}` });
+    const sent = Array.from({ length }, (_, i): SentSeries => ({ labels: labelsOf(i), samples: [[Date.now(), 1]] }));
+    return (await sendRemoteWrite(`http://127.0.0.1:${acceptor.otlpHttpPort}`, sent, version)).ok;
+  };
+  const otlp = async (ofResource: string, ofPoint: string) => {
+    const having = (key: string, stringValue: string) => ({ attributes: [{ key, value: { stringValue } }] });
+    const dataPoints = [{ ...having('namespace', ofPoint), timeUnixNano: `${Date.now()}000000`, asInt: 1 }];
+    const scopeMetrics = [{ metrics: [{ name: 'm', gauge: { dataPoints } }] }];
+    const body = { resourceMetrics: [{ resource: having('k8s.namespace.name', ofResource), scopeMetrics }] };
+    const headers = { 'content-type': 'application/json' };
+    const response = await acceptor.otlp.http('/v1/metrics', Buffer.from(JSON.stringify(body)), headers);
+    return !(await response.text()).includes('rejected');
+  };
+  const byEach = async (name: string) => [await remoteWrite(name, 2), await otlp(name, 'cache'), await otlp('', name)];
+  expect(await remoteWrite('shop', 1, 500)).toBe(false);
+  expect(await byEach('bank')).toEqual([true, true, true]);
+  expect(await byEach('shop')).toEqual([false, false, false]);
+});
+
 it('sends complete rows to a writer that does not ask for points', async () => {
   harness = await createHarness('inproc');
   const { writer } = await harness.startWriter(createStandInWriter({ series: false }));

@@ -35,13 +35,16 @@ it('logs the first rejection of each tenant and limit, without the values of lab
         samples: [[Date.now(), 1] as const],
       }));
       const payload = remoteWritePayload(remoteWriteProtobuf(series, 1), { arrivalMs: Date.now(), isSnappy: false });
-      await limits.admitSeries({
-        tenant: 'shop',
-        signal: 'metrics',
-        payload,
-        encoding: 'remote-write-1',
-        bodyIdentity: () => attempt,
-      });
+      await limits.admit(
+        {
+          tenant: 'shop',
+          signal: 'metrics',
+          payload,
+          encoding: 'remote-write-1',
+          bodyIdentity: () => attempt,
+        },
+        0,
+      );
     }
   } finally {
     await limits.close();

@@ -1,7 +1,7 @@
 // Enforces the limits of tenants before a request reaches the WAL: docs/design/tenant-limits.md.
 import { hash } from 'node:crypto';
 import { pushScope, streamAttributes } from '@signaldb/loki-streams';
-import { type RemoteWriteEncoding, type RequestSeries, readSeries, readStreams } from '@signaldb/otlp-rows';
+import { type RemoteWriteEncoding, type RequestSeries, readScopes, readSeries, readStreams } from '@signaldb/otlp-rows';
 import {
   type ActionHandler,
   actionHandler,
@@ -15,7 +15,9 @@ import type { SignalName } from '@signaldb/tables';
 import { Refusal } from '../refusal.ts';
 import { activeMinutes } from './active-set.ts';
 import { limitMetrics } from './limit-metrics.ts';
-import { type LimitsOf, readLimitsFile } from './limits-file.ts';
+import { type LimitsOf, quotaOf, readLimitsFile } from './limits-file.ts';
+import { bytesByNamespace } from './namespace-bytes.ts';
+import type { Quota } from './namespace-quotas.ts';
 import { Peers, type PeersOptions } from './peers.ts';
 import type { Rejections } from './rejections.ts';
 import { type Cardinality, chunkSeriesMax, toBase64, Usage } from './usage.ts';
@@ -39,7 +41,7 @@ export interface LimitedRequest {
   bodyIdentity(): string;
 }
 
-/** What is left of a request whose new series exceed a limit. */
+/** What is left of a request of which a limit has rejected a part. */
 export interface Remainder {
   readonly payload: Uint8Array;
   /** Equal for retries of which the same entries were rejected. */
@@ -50,13 +52,26 @@ export interface Remainder {
   countRejected(rows: number): void;
 }
 
+type Rejection = Pick<Remainder, 'reason' | 'countRejected'>;
+
+/** What the limits have decided about a request. */
+export interface Admission {
+  /** Absent if all of it fits. */
+  readonly remainder?: Remainder;
+  /** Counts it against the quotas. Attempts that fail, as during an outage, must not use these up. */
+  readonly onStored?: () => void;
+}
+
 export interface TenantLimits {
-  /** @throws Refusal if the tenant has sent too many bytes */
+  /** @throws Refusal if the tenant has sent too many bytes, whatever the next request contains */
   checkRate(tenant: string): void;
   /** Counts the bytes of a request. @throws Refusal if the tenant has sent too many */
   takeBytes(tenant: string, bytes: number): void;
-  /** Makes the request's series or streams active as far as they fit. Undefined if all do. @throws OtlpDecodeError */
-  admitSeries(request: LimitedRequest): Promise<Remainder | undefined>;
+  /**
+   * Counts the bytes of a request with signals, and makes its series or streams active as far as they fit.
+   * @throws Refusal if the tenant has sent too many bytes; OtlpDecodeError
+   */
+  admit(request: LimitedRequest, bytes: number): Promise<Admission>;
   /** For the other acceptors. */
   readonly actions: readonly ActionHandler[];
   readonly metadata: Readonly<Record<string, string>>;
@@ -67,8 +82,14 @@ const shareIntervalMs = 500;
 /** Clients give up if they are told to wait for much longer. */
 const retryAfterMsMax = 30_000;
 const streamLabels = { attributes: streamAttributes, allInScope: pushScope };
-const limitsBySignal: Partial<Record<SignalName, CardinalityLimit>> = { metrics: 'activeSeries', logs: 'logStreams' };
 const nouns = { activeSeries: 'series', logStreams: 'log streams' };
+const ofNamespace = (name: string | undefined): string => (name ? ` of the namespace ${JSON.stringify(name)}` : '');
+
+/** @param isCounted whether the hashes of log streams are needed */
+function readEntries({ signal, payload, encoding }: LimitedRequest, isCounted: boolean): RequestSeries {
+  if (signal === 'metrics') return readSeries(payload, encoding);
+  return isCounted ? readStreams(payload, streamLabels) : readScopes(payload);
+}
 
 /** Reads the file of limits, and again whenever it changes. @throws StartupError if it is invalid */
 export async function openTenantLimits(options: TenantLimitsOptions): Promise<TenantLimits> {
@@ -103,45 +124,69 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
   const timers = [setInterval(tick, shareIntervalMs).unref(), setInterval(expire, 60_000).unref()];
 
   /** The entries whose series aren't active. Old samples, as those of an import, make no series active. */
-  function newEntries(cardinality: Cardinality, { hashes, newestMs }: RequestSeries): number[] {
+  function newEntries(cardinality: Cardinality, { hashes, newestMs, namespaces }: RequestSeries): number[] {
     const [sinceMs, minute] = [Date.now() - activeMinutes * 60_000, usage.minute];
     const entries: number[] = [];
     for (let i = 0; i < newestMs.length; i++)
-      if (newestMs[i]! >= sinceMs && !usage.renew(cardinality, hashes[2 * i]!, hashes[2 * i + 1]!, minute))
+      if (
+        newestMs[i]! >= sinceMs &&
+        !usage.renew(cardinality, hashes[2 * i]!, hashes[2 * i + 1]!, minute, namespaces[i]!.hash)
+      )
         entries.push(i);
     return entries;
   }
 
   /** Returns the entries that don't fit. */
-  async function admit(cardinality: Cardinality, max: number, { hashes }: RequestSeries, entries: readonly number[]) {
+  async function admit(cardinality: Cardinality, max: number, series: RequestSeries, entries: readonly number[]) {
+    const { hashes } = series;
     const { tenant, limit } = cardinality;
     const rejected: number[] = [];
     for (let from = 0; from < entries.length; from += chunkSeriesMax) {
       const chunk = entries.slice(from, from + chunkSeriesMax);
       const halves = new Int32Array(2 * chunk.length).map((_, i) => hashes[2 * chunk[i >> 1]! + (i & 1)]!);
-      const admitted = await peers.admit({ tenant, limit, max, hashes: toBase64(halves) });
+      const namespaces = Int32Array.from(chunk, (entry) => series.namespaces[entry]!.hash);
+      const admitted = await peers.admit({
+        tenant,
+        limit,
+        max,
+        hashes: toBase64(halves),
+        namespaces: toBase64(namespaces),
+      });
       chunk.forEach((entry, i) => {
-        if (admitted[i] === 1) usage.activate(cardinality, halves[2 * i]!, halves[2 * i + 1]!);
+        if (admitted[i] === 1) usage.activate(cardinality, halves[2 * i]!, halves[2 * i + 1]!, namespaces[i]);
         else rejected.push(entry);
       });
     }
     return rejected;
   }
 
-  /** Decides on a request. If an attempt was stored in part, the same entries are rejected again. */
-  async function rejectedEntries(request: LimitedRequest, series: RequestSeries, of: Cardinality, max: number) {
-    const identity = request.bodyIdentity();
-    const entries = newEntries(of, series);
-    const earlier = usage.rejectedOf(request.tenant, identity);
-    if (earlier || entries.length === 0) return earlier ?? [];
+  /** Decides on the new series of a request, apart from the entries that are `skipped`. Returns the rejected entries. */
+  async function rejectedSeries(series: RequestSeries, of: Cardinality, max: number, skipped: ReadonlySet<number>) {
+    const entries = newEntries(of, series).filter((entry) => !skipped.has(entry));
     const rejected = await admit(of, max, series, entries);
-    if (rejected.length > 0 || of.active.size > max - sampleSize)
+    if (entries.length > 0 && (rejected.length > 0 || of.active.size > max - sampleSize))
       of.newLabels.add(series.labelsOf(spread(rejected.length > 0 ? rejected : entries)));
-    if (rejected.length === series.newestMs.length) return rejected;
-    if (rejected.length > 0) usage.notePartial(request.tenant, identity, rejected);
+    return { rejected, hasNew: entries.length > 0 };
+  }
+
+  /** Adds the entries beyond a limit of cardinality to those beyond a quota, and tells the other acceptors. */
+  async function decide(request: LimitedRequest, series: RequestSeries, overQuota: readonly number[]) {
+    const { tenant } = request;
+    const { limit, max } = cardinalityLimitOf(request);
+    const found = max
+      ? await rejectedSeries(series, usage.cardinalityOf(tenant, limit), max, new Set(overQuota))
+      : undefined;
+    const rejected = found ? [...overQuota, ...found.rejected].sort((a, b) => a - b) : overQuota;
+    if (rejected.length === series.namespaces.length) return rejected;
+    if (rejected.length > 0) usage.notePartial(tenant, request.bodyIdentity(), rejected);
     // Before anything is logged, so that a retry at another acceptor gets the same decision.
-    await peers.share();
+    if (rejected.length > 0 || found?.hasNew) await peers.share();
     return rejected;
+  }
+
+  function cardinalityLimitOf({ tenant, signal }: LimitedRequest) {
+    const limit: CardinalityLimit = signal === 'logs' ? 'logStreams' : 'activeSeries';
+    return { limit, max: signal === 'logs' || signal === 'metrics' ? limitsOf(tenant)[limit] : undefined };
   }
 
   /** Many senders show no rejection. So it is logged, once a minute for each tenant and limit. */
@@ -151,55 +196,96 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     logger.warn({ tenant, limit, reason }, 'a limit rejects writes of a tenant');
   }
 
-  function takeBytes(tenant: string, bytes: number): void {
+  function takeBytes(tenant: string, bytes: number, namespaceOf?: () => string): void {
     const { bytesPerSecond } = limitsOf(tenant);
     if (bytesPerSecond === undefined) return;
-    const waitMs = usage.takeBytes(tenant, bytes, bytesPerSecond);
+    const waitMs = usage.takeBytes(tenant, bytes, bytesPerSecond, namespaceOf);
     if (waitMs === 0) {
       metrics.bytes.inc({ tenant }, bytes);
       return;
     }
     metrics.rejected.inc({ tenant, limit: 'bytesPerSecond' });
+    const whose = ofNamespace(namespaceOf?.());
     const refusal = new Refusal(
       'rate_limited',
-      `the tenant "${tenant}" has exceeded its limit of ${bytesPerSecond} bytes per second (bytesPerSecond). Retry later, send less, or ask the operator to raise the limit`,
+      `the tenant "${tenant}" has exceeded its limit of ${bytesPerSecond} bytes per second (bytesPerSecond)${whose && `, so requests${whose} have to wait`}. Retry later, send less, or ask the operator to raise the limit`,
     );
     logRejection(tenant, 'bytesPerSecond', refusal.message);
     refusal.retryAfterMs = Math.min(waitMs, retryAfterMsMax);
     throw refusal;
   }
 
+  function quotaRejection({ tenant, namespace, limit }: Quota): Rejection {
+    const max = quotaOf(limitsOf(tenant), namespace, limit);
+    const reason = `the namespace ${JSON.stringify(namespace)} of the tenant "${tenant}" has used up its quota of ${max} bytes (${limit}), so its log lines and spans are rejected. Send less, or ask the operator to raise the quota`;
+    logRejection(tenant, `namespaces.${limit}`, reason);
+    return {
+      reason,
+      countRejected: (rows) => metrics.overQuota.inc({ tenant, source_namespace: namespace, limit }, rows),
+    };
+  }
+
+  function cardinalityRejection(
+    request: LimitedRequest,
+    series: RequestSeries,
+    rejected: readonly number[],
+  ): Rejection {
+    const { tenant } = request;
+    const { limit, max } = cardinalityLimitOf(request);
+    if (max === undefined)
+      return { reason: 'a limit has rejected this part of the request before', countRejected() {} };
+    const { newLabels } = usage.cardinalityOf(tenant, limit);
+    if (newLabels.isEmpty) newLabels.add(series.labelsOf(spread(rejected)));
+    const noun = nouns[limit];
+    const whose = ofNamespace(series.namespaces[rejected[0]!]!.name);
+    const reached = `the tenant "${tenant}" has reached its limit of ${max} active ${noun} (${limit}), so new ${noun}${whose} are rejected`;
+    // The example of a series is left out, because its labels may be personal data.
+    logRejection(tenant, limit, reached);
+    return {
+      reason: `${reached}. ${newLabels.describe(noun)}. Send fewer values of it, or ask the operator to raise the limit`,
+      countRejected(rows) {
+        metrics.rejected.inc({ tenant, limit }, rows);
+        options.rejections.add(tenant, limit, rows, newLabels);
+      },
+    };
+  }
+
+  /** Quotas come first, so that what they reject takes nothing of the tenant's limits. */
+  async function admitRequest(request: LimitedRequest, bytes: number): Promise<Admission> {
+    const { tenant, signal } = request;
+    const hasQuotas = signal !== 'metrics' && limitsOf(tenant).namespaces !== undefined;
+    const isCounted = cardinalityLimitOf(request).max !== undefined;
+    let entries: RequestSeries | undefined;
+    const read = (): RequestSeries => (entries ??= readEntries(request, isCounted));
+    const sizes = new Map(hasQuotas ? bytesByNamespace(read(), bytes) : []);
+    const exceeded = [...sizes].flatMap(([namespace, size]) => usage.quotas.exceeded(tenant, namespace, size) ?? []);
+    for (const { namespace } of exceeded) sizes.delete(namespace);
+    const keptBytes = exceeded.length === 0 ? bytes : [...sizes.values()].reduce((sum, size) => sum + size, 0);
+    const largest = (): string => (hasQuotas ? [...sizes] : bytesByNamespace(read(), bytes))[0]?.[0] ?? '';
+    if (keptBytes > 0) takeBytes(tenant, keptBytes, largest);
+    if (!hasQuotas && !isCounted) return {};
+
+    const series = read();
+    const overQuota = exceeded.length > 0 ? series.namespaces.flatMap(({ name }, i) => (sizes.has(name) ? [] : i)) : [];
+    // If an attempt was stored in part, the same entries are rejected again.
+    const rejected = usage.rejectedOf(tenant, request.bodyIdentity) ?? (await decide(request, series, overQuota));
+    const onStored = (): void => {
+      for (const [namespace, size] of sizes) usage.quotas.take(tenant, namespace, size);
+      usage.revision += sizes.size;
+    };
+    if (rejected.length === 0) return { onStored };
+    const rejection = exceeded[0] ? quotaRejection(exceeded[0]) : cardinalityRejection(request, series, rejected);
+    const digest = hash('sha256', Int32Array.from(rejected), 'base64url').slice(0, 16);
+    return { onStored, remainder: { ...rejection, payload: series.without(rejected), digest } };
+  }
+
   return {
     checkRate(tenant) {
       // A name that never becomes a tenant must leave nothing behind.
-      if (usage.hasSent(tenant)) takeBytes(tenant, 0);
+      if (usage.sendsWithoutNamespaces(tenant)) takeBytes(tenant, 0);
     },
     takeBytes,
-
-    async admitSeries(request) {
-      const { tenant, signal, payload, encoding } = request;
-      const limit = limitsBySignal[signal];
-      const max = limit && limitsOf(tenant)[limit];
-      if (limit === undefined || max === undefined) return undefined;
-      const series = signal === 'logs' ? readStreams(payload, streamLabels) : readSeries(payload, encoding);
-      const cardinality = usage.cardinalityOf(tenant, limit);
-      const rejected = await rejectedEntries(request, series, cardinality, max);
-      if (rejected.length === 0) return undefined;
-      if (cardinality.newLabels.isEmpty) cardinality.newLabels.add(series.labelsOf(spread(rejected)));
-      const noun = nouns[limit];
-      const reached = `the tenant "${tenant}" has reached its limit of ${max} active ${noun} (${limit}), so new ${noun} are rejected`;
-      // The example of a series is left out, because its labels may be personal data.
-      logRejection(tenant, limit, reached);
-      return {
-        payload: series.without(rejected),
-        digest: hash('sha256', Int32Array.from(rejected), 'base64url').slice(0, 16),
-        reason: `${reached}. ${cardinality.newLabels.describe(noun)}. Send fewer values of it, or ask the operator to raise the limit`,
-        countRejected(rows) {
-          metrics.rejected.inc({ tenant, limit }, rows);
-          options.rejections.add(tenant, limit, rows, cardinality.newLabels);
-        },
-      };
-    },
+    admit: admitRequest,
 
     actions: [
       actionHandler(admitSeries, async (request) => ({ admitted: toBase64(usage.admit(request)) })),

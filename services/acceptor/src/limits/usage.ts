@@ -2,10 +2,13 @@ import type { AdmitRequest, CardinalityLimit, UsageRecord } from '@signaldb/prot
 import { Cache } from '@signaldb/runtime/cache';
 import { ActiveSet, renewalMinutes } from './active-set.ts';
 import type { LimitsOf } from './limits-file.ts';
+import { NamespaceQuotas } from './namespace-quotas.ts';
+import { NamespaceRates } from './namespace-rates.ts';
+import { burstSeconds, TokenBucket } from './token-bucket.ts';
 import { LabelSample } from './worst-label.ts';
 
-/** After a pause, a tenant may send the bytes of this many seconds at once. */
-const burstSeconds = 5;
+/** With the room that namespaces keep at a limit of series, a tenant has at most this many times the limit. */
+const ceiling = 1.3;
 /** The series in one message. An action takes 1 MiB. */
 export const chunkSeriesMax = 20_000;
 /** The memory for remembering which parts of requests were rejected. */
@@ -27,10 +30,19 @@ export interface Cardinality {
   readonly newLabels: LabelSample;
 }
 
-/** A token bucket. It may go into debt, so that a request of any size gets its turn. */
-interface Bucket {
-  bytes: number;
-  atMs: number;
+/** The bytes per second of one tenant. */
+interface Rate {
+  readonly bucket: TokenBucket;
+  readonly namespaces: NamespaceRates;
+}
+
+function activeRecord(
+  { tenant, limit }: Cardinality,
+  entries: ArrayLike<number>,
+  hashes: ArrayLike<number>,
+): UsageRecord {
+  const namespaces = toBase64(new Int32Array(hashes));
+  return { tenant, active: { limit, entries: toBase64(new Int32Array(entries)), namespaces } };
 }
 
 type PartialRecord = UsageRecord & { readonly partial: NonNullable<UsageRecord['partial']> };
@@ -39,19 +51,21 @@ type PartialRecord = UsageRecord & { readonly partial: NonNullable<UsageRecord['
 export class Usage {
   /** Rises whenever something has changed that should survive a restart. */
   revision = 0;
+  readonly quotas: NamespaceQuotas;
   readonly #limitsOf: LimitsOf;
   readonly #nowMs: () => number;
   readonly #cardinalities = new Map<string, Cardinality>();
-  readonly #buckets = new Map<string, Bucket>();
+  readonly #rates = new Map<string, Rate>();
   readonly #partials: Cache<PartialRecord>;
   #unsharedBytes = new Map<string, number>();
-  #unsharedSeries = new Map<Cardinality, number[]>();
+  #unsharedSeries = new Map<Cardinality, { entries: number[]; namespaces: number[] }>();
   #unsharedPartials: PartialRecord[] = [];
 
   /** @param options.nowMs a monotonic clock */
   constructor(options: { limitsOf: LimitsOf; nowMs: () => number; repeatMsMax: number }) {
     this.#limitsOf = options.limitsOf;
     this.#nowMs = options.nowMs;
+    this.quotas = new NamespaceQuotas(options.limitsOf, options.nowMs);
     this.#partials = new Cache({ bytesMax: partialsBytesMax, ageMsMax: options.repeatMsMax });
   }
 
@@ -63,27 +77,33 @@ export class Usage {
     return Math.floor(this.#nowMs() / 60_000);
   }
 
-  /** Counts a request and returns 0, or returns the milliseconds until the tenant may send again. */
-  takeBytes(tenant: string, bytes: number, bytesPerSecond: number): number {
-    const bucket = this.#bucketOf(tenant, bytesPerSecond);
-    if (bucket.bytes < 0) return Math.ceil((-1000 * bucket.bytes) / bytesPerSecond);
+  /**
+   * Counts a request and returns 0, or returns the milliseconds until the tenant may send again.
+   * @param namespaceOf returns the namespace with most of its bytes. Far from the limit, it is called only for a sample
+   */
+  takeBytes(tenant: string, bytes: number, bytesPerSecond: number, namespaceOf = (): string => ''): number {
+    const { bucket, namespaces } = this.#rateOf(tenant, bytesPerSecond);
+    const offered = bucket.bytes - bytes < bucket.capacity / 2 ? bytes : 0;
+    const sampled = namespaces.sampler.weigh(bytes, bytesPerSecond);
+    const namespace = offered + sampled > 0 ? namespaceOf() : '';
+    if (offered + sampled > 0) namespaces.add({ namespace, offered, sampled }, this.#nowMs());
+    if (bucket.bytes < 0 && !namespaces.fits(namespace, bytesPerSecond))
+      return Math.ceil((-1000 * bucket.bytes) / bytesPerSecond);
     bucket.bytes -= bytes;
     this.#unsharedBytes.set(tenant, (this.#unsharedBytes.get(tenant) ?? 0) + bytes);
     return 0;
   }
 
-  /** Whether bytes of the tenant were counted lately. */
-  hasSent(tenant: string): boolean {
-    return this.#buckets.has(tenant);
+  /** Whether bytes of the tenant were counted lately, and none of them had a namespace. */
+  sendsWithoutNamespaces(tenant: string): boolean {
+    return this.#rates.get(tenant)?.namespaces.hasNamespaces === false;
   }
 
-  #bucketOf(tenant: string, bytesPerSecond: number): Bucket {
-    const [atMs, full] = [this.#nowMs(), burstSeconds * bytesPerSecond];
-    const bucket = this.#buckets.get(tenant) ?? { bytes: full, atMs };
-    bucket.bytes = Math.min(full, bucket.bytes + ((atMs - bucket.atMs) / 1000) * bytesPerSecond);
-    bucket.atMs = atMs;
-    this.#buckets.set(tenant, bucket);
-    return bucket;
+  #rateOf(tenant: string, bytesPerSecond: number): Rate {
+    const rate = this.#rates.get(tenant) ?? { bucket: new TokenBucket(), namespaces: new NamespaceRates() };
+    rate.bucket.refill(this.#nowMs(), burstSeconds * bytesPerSecond, burstSeconds);
+    this.#rates.set(tenant, rate);
+    return rate;
   }
 
   cardinalityOf(tenant: string, limit: CardinalityLimit): Cardinality {
@@ -96,36 +116,45 @@ export class Usage {
   }
 
   /** Whether a series is active. If so, it stays active. */
-  renew(cardinality: Cardinality, first: number, second: number, nowMinute: number): boolean {
+  renew(cardinality: Cardinality, first: number, second: number, nowMinute: number, namespace = 0): boolean {
     const minute = cardinality.active.minuteOf(first, second);
-    if (minute !== undefined && nowMinute - minute >= renewalMinutes) this.activate(cardinality, first, second);
+    if (minute !== undefined && nowMinute - minute >= renewalMinutes)
+      this.activate(cardinality, first, second, namespace);
     return minute !== undefined;
   }
 
   /** Makes a series active, here and at the other acceptors. */
-  activate(cardinality: Cardinality, first: number, second: number): void {
-    cardinality.active.put(first, second, this.minute);
-    const unshared = this.#unsharedSeries.get(cardinality) ?? [];
-    unshared.push(first, second, 0);
+  activate(cardinality: Cardinality, first: number, second: number, namespace = 0): void {
+    cardinality.active.put(first, second, this.minute, namespace);
+    const unshared = this.#unsharedSeries.get(cardinality) ?? { entries: [], namespaces: [] };
+    unshared.entries.push(first, second, 0);
+    unshared.namespaces.push(namespace);
     this.#unsharedSeries.set(cardinality, unshared);
     this.revision++;
   }
 
-  /** Gives the free room to new series, in their order. Returns a byte for each, which is 1 if it is active. */
-  admit({ tenant, limit, max, hashes }: AdmitRequest): Uint8Array {
+  /**
+   * Gives the free room to new series, in their order. At the limit, the namespaces that haven't caused it keep some.
+   * Returns a byte for each series, which is 1 if it is active.
+   */
+  admit({ tenant, limit, max, hashes, namespaces = '' }: AdmitRequest): Uint8Array {
     const { active } = this.cardinalityOf(tenant, limit);
     const [halves, minute] = [integersOf(hashes), this.minute];
+    const ofSeries = integersOf(namespaces);
+    const hasRoom = (namespace: number): boolean =>
+      active.size < max || (active.shares.hasRoom(namespace, max) && active.size < ceiling * max);
     return new Uint8Array(halves.length >> 1).map((_, i) => {
       const [first, second] = [halves[2 * i]!, halves[2 * i + 1]!];
-      if (active.size >= max && active.minuteOf(first, second) === undefined) return 0;
-      active.put(first, second, minute);
+      const namespace = ofSeries[i] ?? 0;
+      if (active.minuteOf(first, second) === undefined && !hasRoom(namespace)) return 0;
+      active.put(first, second, minute, namespace);
       return 1;
     });
   }
 
   /** The entries that were rejected when a request was stored in part, or undefined if that isn't known. */
-  rejectedOf(tenant: string, request: string): number[] | undefined {
-    const known = this.#partials.get(`${tenant}/${request}`);
+  rejectedOf(tenant: string, request: () => string): number[] | undefined {
+    const known = this.#partials.size > 0 && this.#partials.get(`${tenant}/${request()}`);
     if (!known) return undefined;
     const bits = Buffer.from(known.partial.rejected, 'base64');
     return Array.from({ length: 8 * bits.length }, (_, i) => i).filter((i) => (bits[i >> 3]! >> (i & 7)) & 1);
@@ -142,54 +171,62 @@ export class Usage {
 
   /** Takes note of what another acceptor, or an earlier run of this one, has seen. */
   merge(records: readonly UsageRecord[]): void {
-    for (const { tenant, bytes, active, partial } of records) {
+    for (const { tenant, bytes, active, partial, rate, quota } of records) {
       const { bytesPerSecond } = this.#limitsOf(tenant);
-      if (bytes && bytesPerSecond) this.#bucketOf(tenant, bytesPerSecond).bytes -= bytes;
+      if (bytes && bytesPerSecond) this.#rateOf(tenant, bytesPerSecond).bucket.bytes -= bytes;
+      if (rate && bytesPerSecond) this.#rateOf(tenant, bytesPerSecond).namespaces.merge(rate, this.#nowMs());
+      if (quota) this.quotas.merge(tenant, quota);
       if (partial)
         this.#partials.set(`${tenant}/${partial.request}`, { tenant, partial }, partial.rejected.length + 300);
-      if (partial || active) this.revision++;
+      if (partial || active || quota) this.revision++;
       if (!active) continue;
       const set = this.cardinalityOf(tenant, active.limit).active;
       const [entries, minute] = [integersOf(active.entries), this.minute];
+      const namespaces = integersOf(active.namespaces ?? '');
       for (let at = 0; at + 3 <= entries.length; at += 3)
-        set.put(entries[at]!, entries[at + 1]!, minute - entries[at + 2]!);
+        set.put(entries[at]!, entries[at + 1]!, minute - entries[at + 2]!, namespaces[at / 3] ?? 0);
     }
   }
 
   /** Returns what the other acceptors don't know yet, and forgets it. */
   takeUnshared(): UsageRecord[] {
     const records: UsageRecord[] = [...this.#unsharedBytes].map(([tenant, bytes]) => ({ tenant, bytes }));
-    for (const [{ tenant, limit }, entries] of this.#unsharedSeries)
-      for (let at = 0; at < entries.length; at += 3 * chunkSeriesMax) {
-        const chunk = Int32Array.from(entries.slice(at, at + 3 * chunkSeriesMax));
-        records.push({ tenant, active: { limit, entries: toBase64(chunk) } });
+    for (const [cardinality, { entries, namespaces }] of this.#unsharedSeries)
+      for (let at = 0; at < namespaces.length; at += chunkSeriesMax) {
+        const end = at + chunkSeriesMax;
+        records.push(activeRecord(cardinality, entries.slice(3 * at, 3 * end), namespaces.slice(at, end)));
       }
+    for (const [tenant, { namespaces }] of this.#rates)
+      for (const rate of namespaces.takeUnshared()) records.push({ tenant, rate });
     const partials = this.#unsharedPartials;
     this.#unsharedBytes = new Map();
     this.#unsharedSeries = new Map();
     this.#unsharedPartials = [];
-    return records.concat(partials);
+    return records.concat(this.quotas.takeUnshared(), partials);
   }
 
-  /** Everything but the bytes: for a new acceptor, or for the next run of this one. */
+  /** Everything but the bytes per second: for a new acceptor, or for the next run of this one. */
   *all(): Generator<UsageRecord> {
-    for (const { tenant, limit, active } of [...this.cardinalities])
-      for (const chunk of active.chunks(this.minute, chunkSeriesMax))
-        yield { tenant, active: { limit, entries: toBase64(chunk) } };
+    for (const cardinality of [...this.cardinalities])
+      for (const { entries, namespaces } of cardinality.active.chunks(this.minute, chunkSeriesMax))
+        yield activeRecord(cardinality, entries, namespaces);
+    yield* this.quotas.all();
     yield* [...this.#partials.values()];
   }
 
-  /** Forgets inactive series, and tenants that use nothing. */
+  /** Forgets inactive series, and tenants that use nothing. Call it once a minute. */
   expire(): void {
     for (const [key, { active }] of this.#cardinalities) {
       const before = active.size;
       active.expire(this.minute);
+      active.shares.observe(this.#nowMs());
       this.revision += before - active.size;
       if (before === 0) this.#cardinalities.delete(key);
     }
-    for (const tenant of this.#buckets.keys()) {
-      const rate = this.#limitsOf(tenant).bytesPerSecond;
-      if (!rate || this.#bucketOf(tenant, rate).bytes >= burstSeconds * rate) this.#buckets.delete(tenant);
+    for (const [tenant, { namespaces }] of this.#rates) {
+      const max = this.#limitsOf(tenant).bytesPerSecond;
+      namespaces.observe(this.#nowMs());
+      if (!max || (this.#rateOf(tenant, max).bucket.isFull && !namespaces.hasNamespaces)) this.#rates.delete(tenant);
     }
   }
 }
@@ -200,7 +237,7 @@ export function* inMessages(records: Iterable<UsageRecord>): Generator<UsageReco
   let characters = 0;
   for (const record of records) {
     message.push(record);
-    characters += 200 + (record.active?.entries.length ?? 0) + (record.partial?.rejected.length ?? 0);
+    characters += 200 + (4 / 3) * (record.active?.entries.length ?? 0) + (record.partial?.rejected.length ?? 0);
     if (characters < 300_000) continue;
     yield message;
     [message, characters] = [[], 0];

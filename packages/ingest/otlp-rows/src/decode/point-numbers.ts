@@ -1,10 +1,13 @@
 import { type MessageSpec, WireError } from '@signaldb/otlp';
 import { AttributesHash } from '../numbering/attributes-hash.ts';
+import { NamespaceCursor } from '../numbering/namespace-cursor.ts';
 import { HashKind, SeriesHash } from '../numbering/series-hash.ts';
 import type { Envelope } from './envelope.ts';
 import { JSON_GROWTH } from './origin-columns.ts';
 import { type MetricHeader, PointDecoder } from './point-decoder.ts';
-import type { PointTable } from './point-table.ts';
+import type { NewSeries, PointTable } from './point-table.ts';
+
+const namespaces = new NamespaceCursor();
 
 /** The hash of what the points of a metric share: resource, scope and header. Each part is computed when it is needed. */
 export class MetricHash {
@@ -16,6 +19,7 @@ export class MetricHash {
   #valid = 0;
   /** The points of the current scope that have needed no definition. */
   knownPoints = 0;
+  #namespace: number | undefined;
 
   leaveMetric(): void {
     this.#valid = Math.min(this.#valid, 2);
@@ -32,6 +36,12 @@ export class MetricHash {
     this.#valid = this.knownPoints = 0;
   }
 
+  /** The hash of the resource's namespace. Call `of` first. */
+  namespaceOf({ wire, resource }: Envelope): number {
+    this.#namespace ??= namespaces.readAttributes(wire, resource.pieces.at(-2) ?? 0, resource.pieces.at(-1) ?? 0, 0x0a);
+    return this.#namespace;
+  }
+
   of(envelope: Envelope, header: MetricHeader): SeriesHash {
     if (this.#valid < 1) this.#hashResource(envelope);
     if (this.#valid < 2) this.#hashScope(envelope);
@@ -42,6 +52,7 @@ export class MetricHash {
 
   #hashResource({ wire, resource }: Envelope): void {
     const hash = this.#resource;
+    this.#namespace = undefined;
     hash.reset(HashKind.Otlp);
     hash.addBytes(wire, resource.schemaUrlPos, resource.schemaUrlLength);
     this.#attributes.clear();
@@ -90,18 +101,39 @@ export class MetricHash {
 }
 
 /** Converts data points of one type to points with numbers, and to definitions where they are needed. */
-export class PointNumbers {
+export class PointNumbers implements NewSeries {
   readonly #table: PointTable;
   readonly #metric: MetricHash;
   readonly #hash = new SeriesHash();
   readonly #points: PointDecoder;
   readonly #definitions: PointDecoder;
+  readonly #attributeTag: number;
+  // The current point.
+  #envelope: Envelope | undefined;
+  #header!: MetricHeader;
+  #start = 0;
+  #end = 0;
 
   constructor(message: MessageSpec, table: PointTable, definitions: PointDecoder, metric: MetricHash) {
     this.#table = table;
     this.#metric = metric;
     this.#points = new PointDecoder(table.points, message, this.#hash);
     this.#definitions = definitions;
+    this.#attributeTag = (message.byName.get('attributes')!.number << 3) | 2;
+  }
+
+  metric(): Uint8Array {
+    const { pos, length } = this.#header.name;
+    return this.#envelope!.wire.bytes.subarray(pos, pos + length);
+  }
+
+  /** The resource comes first, because it has sent the point, whatever that describes. */
+  namespace(): number {
+    const envelope = this.#envelope!;
+    return (
+      this.#metric.namespaceOf(envelope) ||
+      namespaces.readAttributes(envelope.wire, this.#start, this.#end, this.#attributeTag)
+    );
   }
 
   /** Adds the point in [start, end), whose field begins at `position`. */
@@ -116,9 +148,13 @@ export class PointNumbers {
       throw error;
     }
     this.#table.find(hash);
-    const metric = () => envelope.wire.bytes.subarray(header.name.pos, header.name.pos + header.name.length);
-    if (this.#table.add(hash, this.#points.sampleMs, position, metric))
-      this.#definitions.add(envelope, header, start, end);
+    this.#envelope = envelope;
+    this.#header = header;
+    this.#start = start;
+    this.#end = end;
+    const needsDefinition = this.#table.add(hash, this.#points.sampleMs, position, this);
+    this.#envelope = undefined; // it would keep the request in memory
+    if (needsDefinition) this.#definitions.add(envelope, header, start, end);
     else {
       envelope.spend(header.bytes + this.#definitions.table.rowPlacesBytes);
       this.#metric.knownPoints++;

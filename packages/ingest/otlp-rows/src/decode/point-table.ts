@@ -15,6 +15,14 @@ export interface SeriesSource {
   readonly tenant: string;
 }
 
+/** What limits need to know of the current point. It is read only if its series isn't live. */
+export interface NewSeries {
+  /** The name of its metric. */
+  metric(): Uint8Array;
+  /** See `NamespaceCursor.hash`. */
+  namespace(): number;
+}
+
 /** The points of one table. Its own builder gets their definitions. */
 export interface SealedPoints {
   readonly batch: RecordBatch;
@@ -88,14 +96,13 @@ export class PointTable {
    * Numbers the next point. Returns whether its series needs a definition.
    * @param sampleMs the point's time, or -Infinity if it has no value. Only current samples count towards the limit
    * @param position of the field that has to be removed from the request to reject the point
-   * @param metric returns the name of the point's metric
    */
-  add(hash: SeriesHash, sampleMs: number, position: number, metric: () => Uint8Array): boolean {
+  add(hash: SeriesHash, sampleMs: number, position: number, series: NewSeries): boolean {
     const numbering = this.#numbering!;
     const isCurrent = sampleMs >= this.#currentSinceMs;
     let number = this.#number;
     if (number < 0 || (isCurrent && numbering.liveAt(number) === 0))
-      number = this.#admit(hash, sampleMs, position, metric);
+      number = this.#admit(hash, sampleMs, position, series);
     else if (isCurrent) numbering.setLiveAt(number, this.#second);
     this.#numbers.append(this.#numbers.rows, number);
     if (number >= 0) {
@@ -116,11 +123,13 @@ export class PointTable {
   }
 
   /** Returns the number of a series that is new or becomes live, or -1 if there is no room for it. */
-  #admit(hash: SeriesHash, sampleMs: number, position: number, metric: () => Uint8Array): number {
+  #admit(hash: SeriesHash, sampleMs: number, position: number, series: NewSeries): number {
     const isCurrent = sampleMs >= this.#currentSinceMs;
     const { registry, purpose } = this.#source.session;
     const numbering = this.#numbering!;
-    if (isCurrent && purpose !== 'replay' && !registry.hasRoom(this.#tenant) && !registry.takeExemption(metric())) {
+    const namespace = isCurrent ? series.namespace() : 0;
+    const isLimited = isCurrent && purpose !== 'replay';
+    if (isLimited && !registry.hasRoom(this.#tenant, namespace) && !registry.takeExemption(series.metric())) {
       if (this.excess.at(-1) !== position) this.excess.push(position);
       return -1;
     }
@@ -130,8 +139,15 @@ export class PointTable {
     if (!isCurrent) return number;
     numbering.setLiveAt(number, this.#second);
     this.#madeLive.push(number);
-    if (!numbering.isReplaced) registry.countLive(this.#tenant, 1);
+    numbering.setNamespace(number, namespace);
+    this.#countLive(numbering, number, 1);
     return number;
+  }
+
+  #countLive(numbering: Numbering, number: number, change: 1 | -1): void {
+    if (numbering.isReplaced) return;
+    this.#source.session.registry.countLive(this.#tenant, change);
+    this.#tenant.namespaces.count(numbering.namespaceOf(number), change);
   }
 
   /** Ends a request whose points will be sent. */
@@ -149,8 +165,10 @@ export class PointTable {
       const number = this.#definedNumbers.at(row);
       if (number >= 0) numbering.setEpoch(number, 0);
     }
-    for (const number of this.#madeLive) numbering.setLiveAt(number, 0);
-    if (!numbering.isReplaced) this.#source.session.registry.countLive(this.#tenant, -this.#madeLive.length);
+    for (const number of this.#madeLive) {
+      if (numbering.liveAt(number) > 0) this.#countLive(numbering, number, -1);
+      numbering.setLiveAt(number, 0);
+    }
   }
 
   /** Removes the request's points. The caller removes its definitions. */

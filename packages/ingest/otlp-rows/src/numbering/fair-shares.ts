@@ -9,44 +9,50 @@ const usualMs = 3_600_000;
 const calmMs = 15 * 60_000;
 
 /** What the tenants have now, in the unit of the limit. */
-export interface TenantAmounts {
-  tenants(): Iterable<string>;
-  of(tenant: string): number;
+export interface TenantAmounts<Key> {
+  tenants(): Iterable<Key>;
+  of(tenant: Key): number;
 }
 
 /** A time in which the limit is reached again and again. */
-interface Shortage {
+interface Shortage<Key> {
   /** What the tenants had when it began, and the sum of that. */
-  readonly had: ReadonlyMap<string, number>;
+  readonly had: ReadonlyMap<Key, number>;
   readonly total: number;
-  readonly cause: string;
+  readonly cause: Key;
   /** Whether the first cause was replaced. All tenants then keep what they had. */
   readonly isRevised: boolean;
 }
 
 /** The quotas of tenants at a limit that they share. */
-export class FairShares {
-  readonly #max: number;
-  readonly #amounts: TenantAmounts;
+export class FairShares<Key = string> {
+  #max: number;
+  readonly #amounts: TenantAmounts<Key>;
   /** Moving averages. */
-  #usual = new Map<string, number>();
+  #usual = new Map<Key, number>();
   #observedMs: number | undefined;
-  #shortage: Shortage | undefined;
+  #shortage: Shortage<Key> | undefined;
   #wasReached = false;
   #reachedMs = 0;
 
-  constructor(max: number, amounts: TenantAmounts) {
+  constructor(max: number, amounts: TenantAmounts<Key>) {
     this.#max = max;
     this.#amounts = amounts;
   }
 
+  /** Changes the limit. The quotas of the former one end. */
+  setMax(max: number): void {
+    if (max !== this.#max) this.#shortage = undefined;
+    this.#max = max;
+  }
+
   /** Whether one of `tenantCount` tenants, which have `total` together, may grow. Call it only at the limit. */
-  hasRoom(tenant: string, tenantCount: number, total: number): boolean {
+  hasRoom(tenant: Key, tenantCount: number, total: number): boolean {
     this.#wasReached = true;
-    this.#shortage ??= this.#begin(total);
+    this.#shortage ??= this.#begin(tenant, total);
     const shortage = this.#shortage;
     const { had, cause, isRevised } = shortage;
-    const reserve = reserveShare * this.#max;
+    const reserve = reserveShare * Math.min(this.#max, shortage.total);
     const kept = tenant === cause && !isRevised ? 0 : (had.get(tenant) ?? 0);
     if (this.#amounts.of(tenant) < (1 + reserveShare) * kept + reserve / Math.max(1, tenantCount - 1)) return true;
     if (tenant === cause) return false;
@@ -57,14 +63,14 @@ export class FairShares {
     return false;
   }
 
-  #now(): [tenant: string, amount: number][] {
+  #now(): [tenant: Key, amount: number][] {
     return Array.from(this.#amounts.tenants(), (tenant) => [tenant, this.#amounts.of(tenant)]);
   }
 
-  #begin(total: number): Shortage {
-    const growthOf = ([tenant, amount]: [string, number]) => amount - (this.#usual.get(tenant) ?? 0);
+  #begin(asking: Key, total: number): Shortage<Key> {
+    const growthOf = ([tenant, amount]: [Key, number]) => amount - (this.#usual.get(tenant) ?? 0);
     const byGrowth = this.#now().sort((a, b) => growthOf(b) - growthOf(a));
-    return { had: new Map(byGrowth), total, cause: byGrowth[0]?.[0] ?? '', isRevised: false };
+    return { had: new Map(byGrowth), total, cause: byGrowth[0]?.[0] ?? asking, isRevised: false };
   }
 
   /** Learns what is usual. Call it at least once a minute. */

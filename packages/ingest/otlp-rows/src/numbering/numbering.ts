@@ -1,4 +1,5 @@
 import { HashIndex, withCapacity } from '@signaldb/hash';
+import type { NamespaceShares } from './namespace-shares.ts';
 import type { SeriesHash } from './series-hash.ts';
 
 // The integers of a series. The index has the first lane of its hash.
@@ -19,12 +20,15 @@ export class Numbering {
   isReplaced = false;
   readonly #index: HashIndex;
   #series: Int32Array;
+  /** The hash of each live series' namespace. It is kept apart, because a known series doesn't need it. */
+  #namespaces: Int32Array;
   #last = -1;
 
   constructor(id: number, capacity = 8) {
     this.id = id;
     this.#index = new HashIndex(capacity);
     this.#series = new Int32Array(WIDTH * capacity);
+    this.#namespaces = new Int32Array(capacity);
   }
 
   get size(): number {
@@ -33,7 +37,7 @@ export class Numbering {
 
   /** The approximate memory in use. */
   get bytes(): number {
-    return HashIndex.bytesFor(this.size) + 4 * WIDTH * this.size;
+    return HashIndex.bytesFor(this.size) + 4 * (WIDTH + 1) * this.size;
   }
 
   /** The number of a series, or -1. */
@@ -57,6 +61,7 @@ export class Numbering {
   add({ a, b, c }: SeriesHash): number {
     const number = this.#index.add(a);
     this.#series = withCapacity(this.#series, WIDTH * (number + 1));
+    this.#namespaces = withCapacity(this.#namespaces, number + 1);
     this.#series[WIDTH * number + LANE_B] = b;
     this.#series[WIDTH * number + LANE_C] = c;
     return number;
@@ -86,16 +91,27 @@ export class Numbering {
     this.#series[WIDTH * number + LIVE] = second;
   }
 
+  namespaceOf(number: number): number {
+    return this.#namespaces[number]!;
+  }
+
+  setNamespace(number: number, namespace: number): void {
+    this.#namespaces[number] = namespace;
+  }
+
   /**
    * Ends the life of series without a current sample since `liveSince`. Counts the live series, and those that `renumbered`
    * would keep.
    */
-  expire(liveSince: number, usedSince: number): { live: number; kept: number } {
+  expire(liveSince: number, usedSince: number, namespaces: NamespaceShares): { live: number; kept: number } {
     let live = 0;
     let kept = 0;
     for (let number = 0; number < this.size; number++) {
       if (this.liveAt(number) >= liveSince) live++;
-      else this.setLiveAt(number, 0);
+      else if (this.liveAt(number) > 0) {
+        this.setLiveAt(number, 0);
+        namespaces.count(this.namespaceOf(number), -1);
+      }
       if (this.#isKept(number, usedSince)) kept++;
     }
     return { live, kept };
@@ -113,6 +129,7 @@ export class Numbering {
       const to = next.#index.add(this.#index.hashOf(number));
       for (let i = 0; i < WIDTH; i++) next.#series[WIDTH * to + i] = this.#series[WIDTH * number + i]!;
       next.setEpoch(to, 0);
+      next.setNamespace(to, this.namespaceOf(number));
     }
     return next;
   }

@@ -1,4 +1,5 @@
 import { FairShares } from './fair-shares.ts';
+import { NamespaceShares } from './namespace-shares.ts';
 import { Numbering } from './numbering.ts';
 
 /** A series is live for this long after a current sample. A sample is current if it is at most this old. */
@@ -7,6 +8,8 @@ export const liveSeconds = 600;
 const slack = 4 / 3;
 /** With the room that tenants keep at the limit, they have at most this many times the limit. */
 const ceiling = 1.3;
+/** The namespaces of a tenant that is beyond its quota stop earlier, so that other tenants keep some room. */
+const namespaceCeiling = 1.2;
 /** The series of the `exemptMetric` that may become live between two sweeps. */
 const exemptSeriesMax = 256;
 /** Times are counted from before the start, so that they are above 0 even if the clock is set back. */
@@ -40,6 +43,7 @@ export interface TenantSeries {
   /** By table. */
   readonly numberings: Map<string, Numbering>;
   live: number;
+  readonly namespaces: NamespaceShares;
   /** By how many its recent new series with old samples outnumber those with current ones. Above 0, it backfills. */
   backfilled: number;
   /** Set for one sweep while the writer learns its series again, and so reports too little memory for them. */
@@ -113,7 +117,14 @@ export class SeriesRegistry {
     // Old samples aren't limited, so a backfill with much churn makes room by itself.
     if (this.#size > slack * Math.max(this.seriesMax, this.#live))
       for (const each of this.#tenants.values()) this.#renumber(each, { usedSince: Infinity });
-    const tenant = this.#tenants.get(name) ?? { name, numberings: new Map(), live: 0, backfilled: 0, staysFull: false };
+    const tenant = this.#tenants.get(name) ?? {
+      name,
+      numberings: new Map(),
+      live: 0,
+      namespaces: new NamespaceShares(),
+      backfilled: 0,
+      staysFull: false,
+    };
     const numbering = tenant.numberings.get(table) ?? new Numbering(++this.#lastId);
     this.#tenants.set(name, tenant);
     tenant.numberings.set(table, numbering);
@@ -126,12 +137,13 @@ export class SeriesRegistry {
     return tenant?.backfilled === 0 && tenant.live > 0 && (tenant.staysFull || this.fullTenants.has(name));
   }
 
-  /** Whether one more series of a tenant may become live. */
-  hasRoom({ name }: TenantSeries): boolean {
+  /** Whether one more series of a tenant's namespace may become live. */
+  hasRoom({ name, namespaces }: TenantSeries, namespace: number): boolean {
     if (this.#isLifted) return true;
     if (this.isFull(name)) return false;
     if (this.#live < this.seriesMax) return true;
-    return this.#shares.hasRoom(name, this.#tenants.size, this.#live) && this.#live < ceiling * this.seriesMax;
+    if (this.#shares.hasRoom(name, this.#tenants.size, this.#live)) return this.#live < ceiling * this.seriesMax;
+    return namespaces.hasRoom(namespace, this.seriesMax) && this.#live < namespaceCeiling * this.seriesMax;
   }
 
   /** Admits every series while the synchronous function `decode` runs. */
@@ -174,6 +186,7 @@ export class SeriesRegistry {
       const usedSince = isThorough && tenant.backfilled > 0 ? Infinity : this.second - liveSeconds;
       tenant.staysFull = this.#renumber(tenant, { usedSince, isThorough }) && isThorough && tenant.backfilled === 0;
       tenant.backfilled = Math.floor(tenant.backfilled / 4);
+      tenant.namespaces.observe(this.nowMs());
       if (tenant.numberings.size === 0 && tenant.backfilled === 0) this.#tenants.delete(tenant.name);
     }
     this.#exempted = 0;
@@ -200,7 +213,7 @@ export class SeriesRegistry {
     const before = this.#replacements;
     this.countLive(tenant, -tenant.live);
     for (const [table, numbering] of tenant.numberings) {
-      const { live, kept } = numbering.expire(liveSince, usedSince);
+      const { live, kept } = numbering.expire(liveSince, usedSince, tenant.namespaces);
       this.countLive(tenant, live);
       numbering.isReplaced = numbering.size >= slack * kept || (isThorough && numbering.size > kept);
       if (!numbering.isReplaced) continue;

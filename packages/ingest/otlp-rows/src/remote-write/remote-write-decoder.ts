@@ -1,8 +1,9 @@
 // Converts requests of Prometheus' remote write to the rows that docs/formats/remote-write.md describes.
 // https://prometheus.io/docs/specs/prw/remote_write_spec/ and https://prometheus.io/docs/specs/prw/remote_write_spec_2_0/
 import { OtlpDecodeError, type RejectedItems, WireError, WireReader } from '@signaldb/otlp';
-import type { PointTable } from '../decode/point-table.ts';
+import type { NewSeries, PointTable } from '../decode/point-table.ts';
 import type { TableBuilder } from '../decode/table-builder.ts';
+import { NamespaceCursor } from '../numbering/namespace-cursor.ts';
 import { SeriesHash } from '../numbering/series-hash.ts';
 import { Exemplar } from './exemplar.ts';
 import { NativeHistogram } from './native-histogram.ts';
@@ -90,6 +91,7 @@ class RequestWalk {
   readonly #series: Series;
   /** The hash of the series with what else an item's definition depends on. */
   readonly #itemHash = new SeriesHash();
+  readonly #namespace = new NamespaceCursor();
   readonly #sample = new Sample();
   readonly #histogram = new NativeHistogram();
   readonly #exemplar = new Exemplar();
@@ -265,12 +267,12 @@ class RequestWalk {
 
   /** Numbers a valid item. Returns whether it needs a complete row. */
   #needsRow(table: PointTable | undefined, hash: SeriesHash, sampleMs: number): boolean {
-    return table === undefined || table.add(hash, sampleMs, this.#fieldStart, this.#metricName);
+    return table === undefined || table.add(hash, sampleMs, this.#fieldStart, this.#newSeries);
   }
 
-  readonly #metricName = (): Uint8Array => {
-    const { namePos, nameLength } = this.#series;
-    return this.#wire.bytes.subarray(namePos, namePos + nameLength);
+  readonly #newSeries: NewSeries = {
+    metric: () => this.#wire.bytes.subarray(this.#series.namePos, this.#series.namePos + this.#series.nameLength),
+    namespace: () => this.#namespace.readLabels(this.#wire, this.#series.labels),
   };
 
   /** Counts an item as rejected if it, its time or its series is invalid. */

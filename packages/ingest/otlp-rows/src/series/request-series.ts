@@ -7,6 +7,7 @@ import {
   remoteWriteWalk,
   type SeriesWalk,
   type StreamLabels,
+  scopesWalk,
 } from './series-walk.ts';
 
 /**
@@ -18,10 +19,20 @@ export interface RequestSeries {
   readonly hashes: Int32Array;
   /** For each entry, the Unix time in milliseconds of its newest sample or line. */
   readonly newestMs: readonly number[];
+  /** For each entry, its Kubernetes namespace. Entries of one namespace have the same object. */
+  readonly namespaces: readonly RequestNamespace[];
   /** The labels of some entries, with long strings shortened. */
   labelsOf(entries: readonly number[]): LabelPairs[];
   /** The payload without some entries, which are given in ascending order. */
   without(entries: readonly number[]): Uint8Array;
+}
+
+/** A namespace of a request. Entries without one have the empty name, and the hash 0. */
+export interface RequestNamespace {
+  readonly name: string;
+  readonly hash: number;
+  /** The size of its entries, without their resources. */
+  bytes: number;
 }
 
 /** Calls `use` with the request's protobuf, and with a function that makes a payload of a changed one. */
@@ -78,10 +89,19 @@ export const withoutExcess = (
 export const readStreams = (payload: Uint8Array, labels: StreamLabels): RequestSeries =>
   read(plain(payload), logsWalk(labels));
 
+/**
+ * Reads the namespaces of logs or traces, without hashes, times and labels. Logs have the entries of `readStreams`.
+ * @throws OtlpDecodeError
+ */
+export const readScopes = (payload: Uint8Array): RequestSeries => read(plain(payload), scopesWalk);
+
 function read(open: Open, walk: SeriesWalk): RequestSeries {
   const hashes: number[] = [];
   const newestMs: number[] = [];
   const starts: number[] = [];
+  const namespaces: RequestNamespace[] = [];
+  const byHash = new Map<number, RequestNamespace>();
+  let namespace: RequestNamespace | undefined;
   try {
     open((wire) =>
       walk(wire, (field) => {
@@ -90,6 +110,13 @@ function read(open: Open, walk: SeriesWalk): RequestSeries {
         hashes.push(field.first, field.second);
         newestMs.push(field.newestMs);
         starts.push(field.start);
+        const { hash } = field.namespace;
+        if (namespace?.hash !== hash) {
+          namespace = byHash.get(hash) ?? { name: field.namespace.name(wire), hash, bytes: 0 };
+          byHash.set(hash, namespace);
+        }
+        namespace.bytes += field.end - field.start;
+        namespaces.push(namespace);
       }),
     );
   } catch (error) {
@@ -99,6 +126,7 @@ function read(open: Open, walk: SeriesWalk): RequestSeries {
   return {
     hashes: Int32Array.from(hashes),
     newestMs,
+    namespaces,
     labelsOf: (entries) =>
       labelsAt(
         open,

@@ -5,6 +5,7 @@ import { decimalOf, doubleOf, type WireReader } from '@signaldb/otlp';
 import { ValueKind } from '../attributes/kinds.ts';
 import { ValueCursor } from '../attributes/value-cursor.ts';
 import { metricTypes } from '../metric-types.ts';
+import { NamespaceCursor } from '../numbering/namespace-cursor.ts';
 import { Labels, Symbols } from '../remote-write/labels.ts';
 import { readInteger } from '../remote-write/numbers.ts';
 
@@ -14,6 +15,8 @@ export type LabelPairs = [name: string, value: string][];
 class SeriesField {
   /** The position of the field's tag. */
   start = 0;
+  end = 0;
+  namespace = new NamespaceCursor();
   /** The time of its newest sample or line, in Unix milliseconds. */
   newestMs = 0;
   /** The halves of a 64-bit hash of the labels. Each is a sum, so the order of the labels doesn't matter. */
@@ -95,6 +98,7 @@ export const remoteWriteWalk =
     const histogramTag = version === 1 ? 0x22 : 0x1a;
     eachField(wire, [0, wire.size], version === 1 ? 0x0a : 0x2a, ([, end], at) => {
       field.start = at;
+      field.end = end;
       field.first = field.second = 0;
       field.newestMs = Number.NEGATIVE_INFINITY;
       labels.clear();
@@ -112,6 +116,7 @@ export const remoteWriteWalk =
       const { places } = labels;
       for (let i = 0; i + 4 <= labels.end; i += 4)
         if (places[i + 3] !== 0) field.addLabel(wire, places[i]!, places[i + 1]!, places[i + 2]!, places[i + 3]!);
+      field.namespace.readLabels(wire, labels);
       visit(field);
     });
   };
@@ -164,6 +169,12 @@ function eachResource(wire: WireReader, visit: (group: Range, attributes: readon
   });
 }
 
+function namespaceOfResource(wire: WireReader, group: Range): NamespaceCursor {
+  const namespace = new NamespaceCursor();
+  namespace.readAttributes(wire, ...lastField(wire, group, 0x0a), 0x0a);
+  return namespace;
+}
+
 /** By the tag of a metric's data: the tag of the attributes of its points. */
 const attributeTags = new Map(
   metricTypes.map(({ field, point }) => [(field << 3) | 2, (point.byName.get('attributes')!.number << 3) | 2]),
@@ -175,11 +186,15 @@ export const metricsWalk: SeriesWalk = (wire, visit) => {
   eachResource(wire, (group, ofResource) => {
     const resource = new SeriesField();
     addAttributes(resource, wire, ofResource);
+    field.namespace = namespaceOfResource(wire, group);
+    const hasNamespace = field.namespace.hash !== 0;
     const visitMetric = (metric: Range) => {
       const name = lastField(wire, metric, 0x0a);
       const visitPoint = (point: Range, at: number, attributeTag: number) => {
         const own = attributesOf(wire, point, attributeTag);
         field.start = at;
+        field.end = point[1];
+        if (!hasNamespace) field.namespace.readAttributes(wire, point[0], point[1], attributeTag);
         field.first = resource.first;
         field.second = resource.second;
         field.addLabel(wire, 0, 0, name[0], name[1] - name[0]);
@@ -208,8 +223,10 @@ export const logsWalk =
   (streamLabels: StreamLabels): SeriesWalk =>
   (wire, visit) =>
     eachResource(wire, (group, attributes) => {
+      const namespace = namespaceOfResource(wire, group);
       const streamOf = (labels: readonly Attribute[]) => {
         const field = new SeriesField();
+        field.namespace = namespace;
         addAttributes(field, wire, labels);
         field.labels = () => labels.map((each) => labelOf(wire, each));
         return field;
@@ -220,6 +237,7 @@ export const logsWalk =
         const scope = stringAt(wire, lastField(wire, lastField(wire, scopeLogs, 0x0a), 0x0a));
         const field = scope === streamLabels.allInScope ? withAll : withSome;
         field.start = at;
+        field.end = scopeLogs[1];
         field.newestMs = Number.NEGATIVE_INFINITY;
         eachField(wire, scopeLogs, 0x12, (record) => {
           field.newestMs = Math.max(field.newestMs, timeMsOf(wire, record, 0x09));
@@ -227,3 +245,20 @@ export const logsWalk =
         visit(field);
       });
     });
+
+/** Visits each scope of OTLP's logs or traces that has items. It reads neither labels nor times. */
+export const scopesWalk: SeriesWalk = (wire, visit) => {
+  const field = new SeriesField();
+  eachField(wire, [0, wire.size], 0x0a, (group) => {
+    field.namespace = namespaceOfResource(wire, group);
+    eachField(wire, group, 0x12, ([, end], at) => {
+      field.start = at;
+      field.end = end;
+      while (wire.pos < end) {
+        const tag = wire.tag(end);
+        if (tag === 0x12) return visit(field);
+        wire.skip(tag, end);
+      }
+    });
+  });
+};

@@ -1,0 +1,94 @@
+// Decides whose requests pass while a tenant is beyond its bytes per second: docs/design/fair-shares.md.
+import type { UsageRecord } from '@signaldb/protocol';
+import { ByteSampler } from './byte-sampler.ts';
+import { burstSeconds } from './token-bucket.ts';
+
+/** Further namespaces count as the one without a name. */
+const namespacesMax = 1000;
+/** The time constant of a usual rate. */
+const usualMinutes = 60;
+
+type RateRecord = NonNullable<UsageRecord['rate']>;
+
+interface Rate {
+  /** A moving average of the bytes per second that were offered near the limit, whether accepted or not. */
+  recent: number;
+  /** The same for all bytes of the minutes in which the limit wasn't reached. */
+  usual: number;
+  /** The bytes of this minute. */
+  sampled: number;
+}
+
+/** The recent and usual rates of one tenant's namespaces. */
+export class NamespaceRates {
+  readonly sampler = new ByteSampler();
+  readonly #rates = new Map<string, Rate>();
+  readonly #unshared = new Map<string, RateRecord>();
+  #atMs = 0;
+  #minutes = 0;
+  #wasReached = false;
+
+  /** Whether any request has had a namespace. */
+  get hasNamespaces(): boolean {
+    return this.#rates.size > (this.#rates.has('') ? 1 : 0);
+  }
+
+  /** Counts a request to this acceptor. */
+  add(record: RateRecord, nowMs: number): void {
+    this.merge(record, nowMs);
+    const { namespace, offered, sampled } = this.#unshared.get(record.namespace) ?? {
+      ...record,
+      offered: 0,
+      sampled: 0,
+    };
+    this.#unshared.set(namespace, { namespace, offered: offered + record.offered, sampled: sampled + record.sampled });
+  }
+
+  /** Counts requests to any acceptor. */
+  merge({ namespace, offered, sampled }: RateRecord, nowMs: number): void {
+    this.#decay(nowMs);
+    const rate = this.#rateOf(namespace);
+    rate.recent += offered / burstSeconds;
+    rate.sampled += sampled;
+  }
+
+  /** Whether a namespace fits into the limit, together with all that have grown less. Call it only at the limit. */
+  fits(namespace: string, bytesPerSecond: number): boolean {
+    this.#wasReached = true;
+    const own = this.#rateOf(namespace);
+    let sum = 0;
+    for (const { recent, usual } of this.#rates.values()) if (recent - usual <= own.recent - own.usual) sum += recent;
+    return this.#rates.size > 1 && sum <= bytesPerSecond;
+  }
+
+  /** Returns what the other acceptors don't know yet, and forgets it. */
+  takeUnshared(): RateRecord[] {
+    const records = [...this.#unshared.values()];
+    this.#unshared.clear();
+    return records;
+  }
+
+  /** Learns what is usual, and forgets silent namespaces. Call it once a minute. */
+  observe(nowMs: number): void {
+    this.#decay(nowMs);
+    const weight = this.#wasReached ? 0 : 1 / Math.min(++this.#minutes, usualMinutes);
+    for (const [namespace, rate] of this.#rates) {
+      rate.usual += weight * (rate.sampled / 60 - rate.usual);
+      rate.sampled = 0;
+      if (!this.#wasReached && rate.usual + rate.recent < 1) this.#rates.delete(namespace);
+    }
+    this.#wasReached = false;
+  }
+
+  #rateOf(namespace: string): Rate {
+    const key = this.#rates.has(namespace) || this.#rates.size < namespacesMax ? namespace : '';
+    return this.#rates.get(key) ?? this.#rates.set(key, { recent: 0, usual: 0, sampled: 0 }).get(key)!;
+  }
+
+  #decay(nowMs: number): void {
+    if (nowMs - this.#atMs < 50) return;
+    const factor = Math.exp((this.#atMs - nowMs) / (1000 * burstSeconds));
+    for (const rate of this.#rates.values()) rate.recent *= factor;
+    this.#atMs = nowMs;
+  }
+}
