@@ -2033,7 +2033,7 @@ paths:
                       required: [id]
                       properties:
                         { id: { type: string }, account: { type: string }, tenant: { type: string }, language: { type: string },
-                          text: { type: string }, ageMs: { type: number }, dashboard: { type: string } }
+                          text: { type: string }, ageMs: { type: number }, dashboard: { type: string }, rule: { type: string } }
                   warnings: { type: array, items: { type: string } }
         default: { $ref: '#/components/responses/Error' }
   /api/queries/{id}:
@@ -2055,7 +2055,7 @@ paths:
     get:
       tags: [operations]
       summary: Show what makes a tenant's series and bytes
-      x-access: unrestricted-reader
+      x-access: reader
       responses:
         '200':
           description: OK

@@ -161,6 +161,7 @@ export { describeRestricted, listRestrictedTables, type Restricted, selectorsIn 
 export {
   type DescribedTicket,
   describeTicket,
+  leavesRoom,
   listRunningQueries,
   type QueryOrigin,
   type RunningQuery,

@@ -64,8 +64,11 @@ export const querierConfig = defineConfig({
   sqlTextBytesMax: bytes(256 * 1024).describe('Largest SQL statement'),
   sqlTablesMax: count(48).describe('Number of tables that one SQL query may use'),
   sqlTenantsMax: count(8).describe('Number of tenants whose SQL process is kept for the next query'),
+  teamQueriesMax: count(8).describe(
+    'Number of PromQL, LogQL and TraceQL queries that one team, or one account with selectors, runs at the same time. Further ones wait',
+  ),
   sqlConcurrentMax: fromBudget().describe(
-    'Number of SQL queries that run at the same time. One tenant gets at most half of them. Further queries wait. Default: one for each 64MiB of the memory for SQL, up to 16',
+    'Number of SQL queries that run at the same time. One tenant gets at most half of them, and one team half of that. Further queries wait. Rules may run as many again. Default: one for each 64MiB of the memory for SQL, up to 16',
   ),
   sqlWaitingMax: count(256).describe('Number of SQL queries that wait for others to end. Further queries are rejected'),
   sqlUnreadMsMax: milliseconds(5000).describe(

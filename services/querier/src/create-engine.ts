@@ -33,7 +33,7 @@ import { countSqlProcessEnds, createQuerierMetrics, watchRanges } from './metric
 import { preload } from './preload.ts';
 import { RangeReader } from './ranges/range-reader.ts';
 import { deletedRows } from './row-groups/deleted-rows.ts';
-import { uncounted } from './serve/execution.ts';
+import { createTeamQueue, uncounted } from './serve/execution.ts';
 import type { QuerierService } from './serve/flight-service.ts';
 import { createFlightService, type FlightServiceOptions } from './serve/flight-service.ts';
 import { createQuerierProbes, type QuerierProbes } from './serve/health.ts';
@@ -210,6 +210,7 @@ export function createEngine(
     guard,
     inFlight: queries,
     running: new RunningQueries(),
+    teams: createTeamQueue(config),
     answer(ticket, run) {
       if (ticket.kind === 'promql' && promqlQueries++ === 0) firstPromql.abort();
       return threads.placement.answer(ticket, run);

@@ -41,7 +41,9 @@ export const routerConfig = defineConfig({
   logSeriesMax: positive(500).describe(
     'Most series in the response to a LogQL metric query. A query with more is rejected; Logs Drilldown gets some of them and a warning',
   ),
-  tailsMax: positive(20).describe('Most live tails of logs that a tenant may have on one router'),
+  tailsMax: positive(20).describe(
+    'Most live tails of logs that a tenant may have on one router. A team gets half of what others leave',
+  ),
   flightMessageBytesMax: positive(64 * 2 ** 20).describe(
     'Largest message of a Flight stream. Each record batch is one message',
   ),

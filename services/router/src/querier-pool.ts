@@ -1,4 +1,4 @@
-import { type Account, policyTextsOf } from '@signaldb/access';
+import { type Account, policyTextsOf, shareOf } from '@signaldb/access';
 import { connectionFailure } from '@signaldb/cluster';
 import type { FlightClient, FlightMessage } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
@@ -48,7 +48,7 @@ export const sourceFor = (source: QuerierSource, account: Account, dashboard?: s
   origin: source.recorder && originOf(account, dashboard),
 });
 
-/** Adds a caller's selectors and origin to a ticket. */
+/** Adds a caller's selectors, origin and share to a ticket. */
 export function ticketFor<T extends Ticket>({ account, origin }: QuerierSource, given: T): T {
   const ticket = origin ? { ...given, origin } : given;
   if (!account?.bindings) return ticket;
@@ -57,7 +57,9 @@ export function ticketFor<T extends Ticket>({ account, origin }: QuerierSource, 
     const selectors = policyTextsOf(account, tenant);
     return selectors ? [{ tenant, selectors }] : [];
   });
-  return restrictions.length > 0 ? { ...ticket, restrictions } : ticket;
+  if (restrictions.length === 0) return ticket;
+  const share = shareOf(account, restrictions[0]!.tenant);
+  return { ...ticket, restrictions, ...(origin && { origin: { ...origin, share } }) };
 }
 
 interface Limits {

@@ -35,11 +35,13 @@ function listText({ title, unit, period, entries }: UsageList): string {
   );
 }
 
-function reportText({ tenant, totals: { series, storedBytes }, lists, warnings }: UsageReport): string {
+function reportText({ tenant, isRestricted, totals: { series, storedBytes }, lists, warnings }: UsageReport): string {
   const summary = [
     `Tenant ${tenant}`,
     `Series in the last hour: ${countText(series.value)} (a day earlier: ${countText(series.before)})`,
-    `Stored for the last 24 hours: ${bytesText(storedBytes.value)} (a day earlier: ${bytesText(storedBytes.before)})`,
+    isRestricted
+      ? 'Only the rows that this account may read are counted'
+      : `Stored for the last 24 hours: ${bytesText(storedBytes.value)} (a day earlier: ${bytesText(storedBytes.before)})`,
     ...warnings.map((warning) => `warning: ${warning}`),
   ];
   return [`${summary.join('\n')}\n`, ...lists.filter(({ entries }) => entries.length > 0).map(listText)].join('\n');

@@ -114,6 +114,7 @@ export const filtered: Readonly<Record<string, readonly Request[]>> = {
 
 /** These are filtered too, and show the present. */
 export const current = [
+  '/api/usage',
   '/prometheus/api/v1/targets',
   '/prometheus/api/v1/status/tsdb',
   '/prometheus/api/v1/status/config',
@@ -169,7 +170,7 @@ export const shared = [
 /** Rejected with every method. */
 export const denied = [
   ...below('/', 'metrics status status/services status/endpoints status/config'),
-  ...below('/api/', 'usage retention cluster schemas storage'),
+  ...below('/api/', 'retention cluster schemas storage'),
   ...below('/api/pipeline', 's -runs -check'),
   ...below('/api/pipelines/:name', ' /tap /file /pause /resume /reset /replay'),
 ];

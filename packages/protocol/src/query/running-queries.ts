@@ -27,6 +27,12 @@ export const ruleOrigin = (rule: string, owner = ''): QueryOrigin => ({
   rule,
 });
 
+/**
+ * Whether a share that holds some slots may take one of the free ones. With this dynamic threshold, the first busy
+ * share gets half of all slots, the next one half of the rest, and so on. So a newcomer finds a free slot.
+ */
+export const leavesRoom = ({ held, free }: { readonly held: number; readonly free: number }): boolean => held < free;
+
 /** What tickets of any kind say about their query. */
 export interface DescribedTicket {
   readonly kind: string;

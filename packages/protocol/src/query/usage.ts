@@ -54,6 +54,8 @@ export interface UsageList {
 
 export interface UsageReport {
   readonly tenant: string;
+  /** Set if it counts only the rows that selectors permit. Stored bytes are then 0, because teams share their files. */
+  readonly isRestricted?: boolean;
   readonly totals: Readonly<Record<'series' | 'storedBytes', { readonly value: number; readonly before: number }>>;
   readonly lists: readonly UsageList[];
   readonly warnings: readonly string[];

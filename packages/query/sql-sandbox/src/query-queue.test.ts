@@ -102,3 +102,35 @@ describe('a query whose client reads nothing', () => {
     expect(ended).toEqual([]);
   });
 });
+
+describe('the shares of a tenant', () => {
+  it('each get half of the places that are left, and half of the queue', async () => {
+    const queries = line({ runningMax: 16, waitingMax: 16 });
+    const abort = new AbortController();
+    const counts = ['shop', 'search', 'payments'].map((share) => {
+      for (let i = 0; i < 100; i++) queries.enter('a', abort.signal, share).catch(() => {});
+      return `${queries.running} run, ${queries.waiting} wait`;
+    });
+    abort.abort();
+    expect(counts).toEqual(['4 run, 8 wait', '6 run, 12 wait', '7 run, 14 wait']);
+  });
+
+  it('take turns', async () => {
+    const queries = line({ runningMax: 2, waitingMax: 100 });
+    let order = '';
+    const run = async (share: string) => {
+      const leave = await queries.enter('a', undefined, share);
+      order += share;
+      leave();
+    };
+    await Promise.all([...'xxxxyyz'].map(run));
+    expect(order).toBe('xyzxyxx');
+  });
+
+  it('do not end each other’s unread queries to get a further place', async () => {
+    const queries = line({ runningMax: 6, unreadMsMax: 0, waitMs: 1 });
+    queries.unread('a', await queries.enter('a', undefined, 'payments'), 'payments');
+    await queries.enter('a', undefined, 'shop');
+    await expect(queries.enter('a', undefined, 'shop')).rejects.toThrow('1 for this team');
+  });
+});

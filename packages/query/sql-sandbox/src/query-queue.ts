@@ -1,39 +1,51 @@
 import { addAbortListener } from 'node:events';
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
-import { busyHeader } from '@signaldb/protocol';
+import { busyHeader, leavesRoom } from '@signaldb/protocol';
 
 export interface QueryQueueOptions {
   /** The number of running queries of all tenants. */
   readonly runningMax: number;
+  /** The number of running queries of one share. Default: half of what the tenant's others leave. */
+  readonly shareRunningMax?: number;
   /** The number of waiting queries of all tenants. */
   readonly waitingMax: number;
   readonly waitMs: number;
   /** How long a client may read nothing before its query can be ended in favour of a waiting one. Default: for ever. */
   readonly unreadMsMax?: number;
+  /** Replaces the message of a rejection, which names the settings of SQL. */
+  readonly rejection?: string;
 }
 
-interface Unread {
+interface Query {
   readonly tenant: string;
+  /** Empty for a query of no team. */
+  readonly share: string;
+}
+
+interface Unread extends Query {
   readonly sinceMs: number;
   readonly end: (reason: GrpcError) => void;
 }
 
-interface Waiting {
-  readonly tenant: string;
+interface Waiting extends Query {
   readonly enter: () => void;
 }
 
 /** How often waiting queries check for a free place. */
 const checkMs = 500;
 
+const isSameShare = (a: Query, b: Query): boolean => a.tenant === b.tenant && a.share === b.share;
+const ofShare = <T extends Query>(queries: Iterable<T>, query: Query): T[] =>
+  [...queries].filter((other) => isSameShare(other, query));
+
 /**
- * Limits how many queries run at once. Others wait in order of arrival. One tenant gets at most half of the places, so
- * queries with slow readers can't block other tenants. Within a tenant, a query whose client doesn't read is ended in
- * favour of waiting ones.
+ * Limits how many queries run at once. One tenant gets at most half of the places, so queries with slow readers can't
+ * block other tenants. Likewise, one share, such as a team, gets at most half of the places that its tenant has left.
+ * Waiting shares take turns. A query whose client doesn't read is ended in favour of waiting ones.
  */
 export class QueryQueue {
   readonly #options: QueryQueueOptions;
-  readonly #running = new Map<string, number>();
+  readonly #running = new Set<Query>();
   readonly #waiting = new Set<Waiting>();
   /** The running queries whose clients don't read, the longest first. */
   readonly #unread = new Set<Unread>();
@@ -44,7 +56,7 @@ export class QueryQueue {
 
   /** The number of running queries. */
   get running(): number {
-    return [...this.#running.values()].reduce((sum, count) => sum + count, 0);
+    return this.#running.size;
   }
 
   get waiting(): number {
@@ -56,50 +68,41 @@ export class QueryQueue {
    * @throws GrpcError RESOURCE_EXHAUSTED if the queue is full or the wait takes too long; the signal's reason if it
    * aborts
    */
-  async enter(tenant: string, signal?: AbortSignal): Promise<() => void> {
+  async enter(tenant: string, signal?: AbortSignal, share = ''): Promise<() => void> {
     signal?.throwIfAborted();
-    if (this.#hasPlace(tenant)) this.#take(tenant);
-    else await this.#wait(tenant, signal);
-    let left = false;
+    let query: Query = { tenant, share };
+    if (this.#hasPlace(query)) this.#running.add(query);
+    else query = await this.#wait(query, signal);
     return () => {
-      if (left) return;
-      left = true;
-      if (this.#of(tenant) > 1) this.#running.set(tenant, this.#of(tenant) - 1);
-      else this.#running.delete(tenant);
-      this.#next();
+      if (this.#running.delete(query)) this.#next(query);
     };
   }
 
-  #take(tenant: string): void {
-    this.#running.set(tenant, this.#of(tenant) + 1);
+  #hasPlace(query: Query, running = [...this.#running]): boolean {
+    const { runningMax, shareRunningMax = Number.POSITIVE_INFINITY } = this.#options;
+    const tenantMax = Math.max(1, Math.floor(runningMax / 2));
+    const free = tenantMax - running.filter(({ tenant }) => tenant === query.tenant).length;
+    const held = query.share === '' ? 0 : ofShare(running, query).length;
+    return running.length < runningMax && held < shareRunningMax && leavesRoom({ held, free });
   }
 
-  #of(tenant: string): number {
-    return this.#running.get(tenant) ?? 0;
-  }
-
-  #hasPlace(tenant: string): boolean {
-    return this.running < this.#options.runningMax && !this.#hasItsShare(tenant);
-  }
-
-  #hasItsShare(tenant: string): boolean {
-    return this.#of(tenant) >= Math.max(1, Math.floor(this.#options.runningMax / 2));
-  }
-
-  async #wait(tenant: string, signal: AbortSignal | undefined): Promise<void> {
+  /** Returns the query's entry among the running ones. */
+  async #wait(query: Query, signal: AbortSignal | undefined): Promise<Query> {
     const { waitingMax, waitMs } = this.#options;
-    if (this.#waiting.size >= waitingMax)
-      throw this.#full(tenant, `${waitingMax} more are waiting (setting querier.sqlWaitingMax)`);
+    const held = query.share === '' ? 0 : ofShare(this.#waiting, query).length;
+    if (!leavesRoom({ held, free: waitingMax - this.waiting }))
+      throw this.#full(query, `${this.waiting} more are waiting (setting querier.sqlWaitingMax)`);
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const entry: Waiting = { tenant, enter: resolve };
+    const entry: Waiting = { ...query, enter: resolve };
     const giveUp = (error: unknown) => this.#waiting.delete(entry) && reject(error);
     const tooLong = `none ended within ${waitMs} ms (setting querier.sqlWaitMs)`;
-    using _timer = setTimeout(() => giveUp(this.#full(tenant, tooLong)), waitMs);
+    using _timer = setTimeout(() => giveUp(this.#full(query, tooLong)), waitMs);
     using _listener = signal && addAbortListener(signal, () => giveUp(signal.reason));
-    using _checks = setInterval(() => this.#makeRoom(tenant), checkMs);
+    using _checks = setInterval(() => this.#makeRoom(query), checkMs);
     this.#waiting.add(entry);
-    this.#makeRoom(tenant);
+    this.#makeRoom(query);
     await promise;
+    return entry;
   }
 
   /**
@@ -107,36 +110,55 @@ export class QueryQueue {
    * @param end ends the query with an error and releases its place
    * @returns a function to call when the client reads again
    */
-  unread(tenant: string, end: Unread['end']): () => void {
-    const entry = { tenant, sinceMs: performance.now(), end };
+  unread(tenant: string, end: Unread['end'], share = ''): () => void {
+    const entry = { tenant, share, sinceMs: performance.now(), end };
     this.#unread.add(entry);
     return () => this.#unread.delete(entry);
   }
 
-  /** Ends the query that has been unread for the longest time, among those whose place the tenant could take. */
-  #makeRoom(tenant: string): void {
+  /** Ends the query that has been unread for the longest time, among those whose place a waiting one could take. */
+  #makeRoom(query: Query): void {
     const { unreadMsMax = Number.POSITIVE_INFINITY } = this.#options;
-    const entry = [...this.#unread].find((unread) => unread.tenant === tenant || !this.#hasItsShare(tenant));
+    // A team that has a place doesn't end the queries of others to get a further one.
+    const mayEndOthers = query.share === '' || ofShare(this.#running, query).length === 0;
+    const entry = [...this.#unread].find((unread) => {
+      const [ended] = ofShare(this.#running, unread);
+      const others = [...this.#running].filter((other) => other !== ended);
+      return isSameShare(unread, query) || (mayEndOthers && this.#hasPlace(query, others));
+    });
     if (entry === undefined || performance.now() - entry.sinceMs < unreadMsMax) return;
     this.#unread.delete(entry);
     const message = `the query was ended because others were waiting and the client had read no rows for ${unreadMsMax / 1000} s (setting querier.sqlUnreadMsMax); read rows as they arrive, or select fewer`;
     entry.end(new GrpcError(Status.RESOURCE_EXHAUSTED, message));
   }
 
-  /** Admits the queries that have waited longest, as far as there are places for their tenants. */
-  #next(): void {
-    const next = [...this.#waiting].find(({ tenant }) => this.#hasPlace(tenant));
-    if (next === undefined) return;
-    this.#waiting.delete(next);
-    // The place is taken at once, so that a query that arrives before the waiting one continues can't have it too.
-    this.#take(next.tenant);
-    next.enter();
+  /** Moves the share of an ended query to the end of the queue, and admits the queries that have a place now. */
+  #next(ended: Query): void {
+    for (const entry of ofShare(this.#waiting, ended)) {
+      this.#waiting.delete(entry);
+      this.#waiting.add(entry);
+    }
+    let blocked: Query | undefined;
+    for (const entry of this.#waiting) {
+      if ((blocked && isSameShare(blocked, entry)) || !this.#hasPlace(entry)) {
+        blocked = entry;
+        continue;
+      }
+      this.#waiting.delete(entry);
+      // The place is taken at once, so that a query that arrives before the waiting one continues can't have it too.
+      this.#running.add(entry);
+      entry.enter();
+    }
   }
 
-  #full(tenant: string, why: string): GrpcError {
+  #full(query: Query, why: string): GrpcError {
+    const ofTenant = [...this.#running].filter(({ tenant }) => tenant === query.tenant).length;
+    const ofTeam =
+      query.share && `, ${ofShare(this.#running, query).length} for this team, which gets half of what others leave`;
     return new GrpcError(
       Status.RESOURCE_EXHAUSTED,
-      `too many SQL queries: ${this.running} of at most ${this.#options.runningMax} are running, ${this.#of(tenant)} of them for this tenant, which gets at most half (setting querier.sqlConcurrentMax), and ${why}; try again in a moment`,
+      this.#options.rejection ??
+        `too many SQL queries: ${this.running} of at most ${this.#options.runningMax} are running, ${ofTenant} of them for this tenant, which gets at most half (setting querier.sqlConcurrentMax)${ofTeam}, and ${why}; try again in a moment`,
       // Tells routers to ask another querier.
       new Metadata({ [busyHeader]: 'true' }),
     );

@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { GrpcError } from '@signaldb/grpc';
+import type { QueryOrigin } from '@signaldb/protocol';
 import type { Logger, MemoryGuard } from '@signaldb/runtime';
 import type { SandboxConfig } from './config.ts';
 import { type MemoryShares, memoryShares, processToEnd } from './memory-shares.ts';
@@ -32,11 +33,15 @@ interface Entry {
   inUse: number;
 }
 
+/** With this many, two owners of a tenant can each run a rule. */
+const ruleQueriesMin = 4;
+
 /** Keeps one sandbox per tenant. If there are too many, the least recently used ones are ended. */
 export class Sandboxes {
   readonly #options: SandboxesOptions;
   readonly #open = new Map<string, Entry>();
   readonly #queries: QueryQueue;
+  readonly #rules: QueryQueue;
   readonly #descriptions: QueryQueue;
   readonly #memory: MemoryShares;
 
@@ -45,12 +50,13 @@ export class Sandboxes {
     this.#memory = memoryShares(options.config);
     const { sqlConcurrentMax: runningMax, sqlWaitingMax: waitingMax, sqlWaitMs: waitMs } = options.config;
     this.#queries = new QueryQueue({ runningMax, waitingMax, waitMs, unreadMsMax: options.config.sqlUnreadMsMax });
+    this.#rules = new QueryQueue({ runningMax: Math.max(runningMax, ruleQueriesMin), waitingMax, waitMs });
     this.#descriptions = new QueryQueue({ runningMax, waitingMax, waitMs });
   }
 
   /** The number of running queries. */
   get running(): number {
-    return this.#queries.running;
+    return this.#queries.running + this.#rules.running;
   }
 
   /** The number of processes. */
@@ -86,21 +92,25 @@ export class Sandboxes {
   }
 
   /**
-   * Waits for the query's turn and returns the tenant's sandbox. Call `release` afterwards.
+   * Waits for the query's turn and returns the tenant's sandbox. Rules have a queue of their own. Call `release` afterwards.
    * @throws GrpcError RESOURCE_EXHAUSTED if too many queries are running; the signal's reason if it aborts
    */
-  async lend(tenant: string, signal?: AbortSignal): Promise<LentSandbox> {
-    return this.#lent(tenant, await this.#queries.enter(tenant, signal));
+  async lend(tenant: string, signal?: AbortSignal, origin?: QueryOrigin): Promise<LentSandbox> {
+    return this.#lent(tenant, await this.#queueOf(origin).enter(tenant, signal, origin?.share));
+  }
+
+  #queueOf(origin: QueryOrigin | undefined): QueryQueue {
+    return origin?.rule === undefined ? this.#queries : this.#rules;
   }
 
   /** See {@link QueryQueue.unread}. */
-  unread(tenant: string, end: (reason: GrpcError) => void): () => void {
-    return this.#queries.unread(tenant, end);
+  unread(tenant: string, end: (reason: GrpcError) => void, origin?: QueryOrigin): () => void {
+    return this.#queueOf(origin).unread(tenant, end, origin?.share);
   }
 
   /** Returns the tenant's sandbox for a call that reads no rows. Such calls don't wait for queries. */
-  async lendBriefly(tenant: string, signal?: AbortSignal): Promise<LentSandbox> {
-    return this.#lent(tenant, await this.#descriptions.enter(tenant, signal));
+  async lendBriefly(tenant: string, signal?: AbortSignal, share?: string): Promise<LentSandbox> {
+    return this.#lent(tenant, await this.#descriptions.enter(tenant, signal, share));
   }
 
   #lent(tenant: string, leave: () => void): LentSandbox {

@@ -4,6 +4,7 @@ import { busyHeader, type DescribedTicket } from '@signaldb/protocol';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { Logger, MemoryGuard } from '@signaldb/runtime';
 import type { InFlight } from '@signaldb/runtime/async';
+import { QueryQueue } from '@signaldb/sql-sandbox';
 import type { QuerierConfig } from '../config.ts';
 import type { QuerierMetrics, QueryEnd } from '../metrics.ts';
 import type { QueryRun } from '../query/answers.ts';
@@ -16,6 +17,8 @@ export interface ExecutionOptions {
   readonly inFlight?: InFlight | undefined;
   /** Lists them, and cancels them. */
   readonly running?: RunningQueries | undefined;
+  /** See `createTeamQueue`. */
+  readonly teams?: QueryQueue | undefined;
   readonly metrics: Pick<QuerierMetrics, 'started'>;
   readonly logger: Logger;
   /** Returns a text without what clients must not see, such as local folders. */
@@ -25,20 +28,35 @@ export interface ExecutionOptions {
 }
 
 /** For work that appears neither among the running queries nor in their metrics. */
-export const uncounted = { inFlight: undefined, running: undefined, metrics: { started: () => () => {} } };
+export const uncounted = {
+  inFlight: undefined,
+  running: undefined,
+  teams: undefined,
+  metrics: { started: () => () => {} },
+};
+
+/** Limits the queries that each team runs in this process, so that one team leaves processor time and memory to others. */
+export const createTeamQueue = ({ teamQueriesMax, queryTimeoutMs }: QuerierConfig): QueryQueue =>
+  new QueryQueue({
+    runningMax: Number.POSITIVE_INFINITY,
+    shareRunningMax: teamQueriesMax,
+    waitingMax: 64 * teamQueriesMax,
+    waitMs: 0.75 * queryTimeoutMs,
+    rejection: `too many queries: this team runs ${teamQueriesMax} (setting querier.teamQueriesMax), and others are waiting; try again in a moment`,
+  });
 
 /** What every query has from its start to its end: its time limit, its memory and its metrics. */
 export class Execution {
   readonly run: QueryRun;
   readonly #stop = new AbortController();
   readonly #options: ExecutionOptions;
-  readonly #ticket: Parameters<typeof clientError>[3];
+  readonly #ticket: DescribedTicket;
   readonly #callSignal: AbortSignal;
   readonly #timer: NodeJS.Timeout;
   readonly #inFlight: Disposable | undefined;
   readonly #listed: Disposable | undefined;
   readonly #ended: (end: QueryEnd) => void;
-  /** These give its memory back to the guard. */
+  /** These release its slot and its memory. */
   readonly #leave: (() => void)[] = [];
   /** This remains if the caller stops reading. */
   #end: QueryEnd = 'refused';
@@ -82,8 +100,12 @@ export class Execution {
 
   /** Admits and runs work in this process, which the guard may end. SQL is ended together with its own process instead. */
   async compute<T>(work: (run: QueryRun) => Promise<T>): Promise<T> {
+    const { guard, teams } = this.#options;
+    const { tenant, origin } = this.#ticket;
+    // Runners limit the queries of rules.
+    if (teams && origin?.share && origin.rule === undefined)
+      this.#leave.push(await teams.enter(tenant, this.run.signal, origin.share));
     await this.admit();
-    const { guard } = this.#options;
     const advice = 'and this query used the most; read fewer rows, raise the limit, or try again later';
     const end = (reason: string) => this.#stop.abort(new GrpcError(Status.RESOURCE_EXHAUSTED, `${reason}, ${advice}`));
     this.#leave.push(guard.mayEnd({ bytes: guard.growthFromNow(), end }));

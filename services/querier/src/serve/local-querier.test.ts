@@ -1,8 +1,9 @@
 import { expect, it } from '@jest/globals';
 import { Status } from '@signaldb/grpc';
-import { parsePromqlResult, referTo } from '@signaldb/protocol';
+import { parsePromqlResult, referTo, ruleOrigin } from '@signaldb/protocol';
 import { createLogger, MemoryBudget } from '@signaldb/runtime';
 import { querierConfig, withMemory } from '../config.ts';
+import { createTeamQueue } from './execution.ts';
 import type { FlightServiceOptions } from './flight-service.ts';
 import { createLocalQuerier } from './local-querier.ts';
 import { RunningQueries } from './running-queries.ts';
@@ -15,8 +16,10 @@ function querierOf(answer: FlightServiceOptions['answer'], queryTimeoutMs = 120_
   const memory = new MemoryBudget({ services: ['querier'] });
   const ends: string[] = [];
   const running = new RunningQueries();
+  const config = withMemory(querierConfig.parse({ queryTimeoutMs, teamQueriesMax: 2 }), memory);
   const querier = createLocalQuerier({
-    config: withMemory(querierConfig.parse({ queryTimeoutMs }), memory),
+    config,
+    teams: createTeamQueue(config),
     answer,
     running,
     guard: memory.guard,
@@ -53,6 +56,23 @@ it.each([
 ])('is cancelled %s its start', async (_, signalOf) => {
   const answer = querierOf(stuck).querier.answer(ticket, { ...limits, signal: signalOf() });
   await expect(answer).rejects.toMatchObject({ code: Status.CANCELLED });
+});
+
+it('runs few queries of each team at once, and all others', async () => {
+  const started: unknown[] = [];
+  const gate = Promise.withResolvers<[]>();
+  const { querier } = querierOf(({ origin }) => {
+    started.push(origin?.share);
+    return gate.promise;
+  });
+  const ofAccounts = ['shop', 'bank', ''].map((share) => ({ id: share, account: '', owner: '', share }));
+  const origins = [...ofAccounts, ruleOrigin('Down', 'shop')];
+  const own = () => ({ ...limits, signal: new AbortController().signal });
+  const results = origins.flatMap((origin) => [1, 2, 3].map(() => querier.answer({ ...ticket, origin }, own())));
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(origins.map(({ share }) => started.filter((one) => one === share).length)).toEqual([2, 2, 3, 3]);
+  gate.resolve([]);
+  expect(await Promise.all(results)).toHaveLength(12);
 });
 
 it('hides a fault of the program', async () => {

@@ -203,12 +203,12 @@ export class SqlService {
   }
 
   async *#streamed(
-    ticket: Pick<TicketOf<'sql'>, 'tenant' | 'sql' | 'parameters'> & QueryPlace,
+    ticket: Pick<TicketOf<'sql'>, 'tenant' | 'sql' | 'parameters' | 'origin'> & QueryPlace,
     outcome: Outcome,
     signal: AbortSignal,
     start: (query: QueryToStart) => Promise<Started<SandboxResult>>,
   ): AsyncGenerator<FlightMessage> {
-    const { sandbox, release } = await this.#options.sandboxes.lend(ticket.tenant, signal);
+    const { sandbox, release } = await this.#options.sandboxes.lend(ticket.tenant, signal, ticket.origin);
     const left = new AbortController();
     const leaveToOthers = (reason: GrpcError) => {
       left.abort(reason);
@@ -225,7 +225,7 @@ export class SqlService {
       yield outcome.reasons.length === 0 ? { schema } : { schema, appMetadata: outcome.toBytes() };
       for await (const whole of batches) {
         for (const batch of fittingBatches(whole)) {
-          const readsAgain = this.#options.sandboxes.unread(ticket.tenant, leaveToOthers);
+          const readsAgain = this.#options.sandboxes.unread(ticket.tenant, leaveToOthers, ticket.origin);
           try {
             yield { batch };
           } finally {
@@ -249,7 +249,7 @@ export class SqlService {
     work: (sandbox: Sandbox) => Promise<T>,
   ): Promise<T> {
     const { sqlTimeoutMs } = this.#options.config;
-    const { sandbox, release } = await this.#options.sandboxes.lendBriefly(tenant, signal);
+    const { sandbox, release } = await this.#options.sandboxes.lendBriefly(tenant, signal, this.#options.policy?.key);
     let isLate = false;
     const timer = setTimeout(() => {
       isLate = true;

@@ -2,10 +2,11 @@
 // ones, so a slow client costs one message of memory, and no line is dropped.
 
 import { setTimeout } from 'node:timers/promises';
+import { type Account, shareOf } from '@signaldb/access';
 import type { FlightMessage } from '@signaldb/flight';
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
 import { isLogQuery, parseQuery } from '@signaldb/logql';
-import { busyHeader, logEntryRows } from '@signaldb/protocol';
+import { busyHeader, leavesRoom, logEntryRows } from '@signaldb/protocol';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { httpError } from '../http/http-status.ts';
@@ -31,8 +32,8 @@ export class Tails {
   readonly #options: TailsOptions;
   // Clients have nothing to send.
   readonly #server = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: 1024 });
-  /** The running tails, each with its tenant. */
-  readonly #running = new Map<AbortController, string>();
+  /** The running tails, each with its tenant and share. */
+  readonly #running = new Map<AbortController, { readonly tenant: string; readonly share: string }>();
   #isClosed = false;
 
   constructor(options: TailsOptions) {
@@ -45,7 +46,7 @@ export class Tails {
     const stop = new AbortController();
     const { socket } = request.raw;
     socket.once('close', () => stop.abort());
-    this.#running.set(stop, ticket.tenant);
+    this.#enter(stop, accountOf(request), ticket.tenant);
     const messages = runTicket(sourceFor(this.#options.source, accountOf(request)), ticket, { signal: stop.signal });
     try {
       // Once the client has its connection, every line that is acknowledged reaches it.
@@ -93,13 +94,24 @@ export class Tails {
         'a tail needs a WebSocket over HTTP/1.1; a proxy in between has to pass the headers Upgrade and Connection',
       );
     if (this.#isClosed) throw new GrpcError(Status.UNAVAILABLE, 'the router is stopping; try again');
-    if ([...this.#running.values()].filter((each) => each === tenant).length >= config.tailsMax)
+    return { kind: 'log_tail', tenant, q, start, limit } as const;
+  }
+
+  /** Counts a tail as running. @throws GrpcError RESOURCE_EXHAUSTED if its tenant or team has too many */
+  #enter(stop: AbortController, account: Account, tenant: string): void {
+    const { tailsMax } = this.#options.config;
+    const share = shareOf(account, tenant);
+    const ofTenant = [...this.#running.values()].filter((tail) => tail.tenant === tenant);
+    const held = share ? ofTenant.filter((tail) => tail.share === share).length : 0;
+    if (!leavesRoom({ held, free: tailsMax - ofTenant.length })) {
+      const cause = held > 0 ? `the team has its share, ${held} of the tenant’s` : 'the tenant has';
       throw new GrpcError(
         Status.RESOURCE_EXHAUSTED,
-        `the tenant has ${config.tailsMax} tails on this router; close one, or raise the setting router.tailsMax`,
+        `${cause} ${tailsMax} tails on this router; close one, or raise the setting router.tailsMax`,
         new Metadata({ [busyHeader]: 'true' }),
       );
-    return { kind: 'log_tail', tenant, q, start, limit } as const;
+    }
+    this.#running.set(stop, { tenant, share });
   }
 
   async #forward(

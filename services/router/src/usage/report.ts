@@ -39,7 +39,7 @@ const sumsByName = (counts: readonly NamedCount[]): NamedCount[] =>
   [...Map.groupBy(counts, ({ name }) => name)].flatMap(([name, own]) => (name ? [{ name, value: sumOf(own) }] : []));
 
 /** Measures the hour and the day before a time. One query runs at a time, so that the tenant's others have room. */
-async function measure(call: QueryCall, tenant: string, endMs: number) {
+async function measure(call: QueryCall, { tenant, isRestricted }: ReportOptions, endMs: number) {
   const ask = async (ticket: Ticket) => {
     const { batches, outcome } = await call.run(ticket);
     call.checkComplete(outcome);
@@ -48,7 +48,7 @@ async function measure(call: QueryCall, tenant: string, endMs: number) {
   const limit = entriesMax;
   const [counted] = await ask({ kind: 'metric_cardinality', tenant, startMs: endMs - hourMs, endMs, limit });
   const { cardinality } = cardinalityRows.parse(counted!)[0]!;
-  const stored = await ask({ kind: 'column_bytes', tenant, startMs: endMs - dayMs, endMs });
+  const stored = isRestricted ? [] : await ask({ kind: 'column_bytes', tenant, startMs: endMs - dayMs, endMs });
   const columns = stored.flatMap((batch) => columnBytesRows.parse(batch)).map((row) => ({ ...row, value: row.bytes }));
   const day = { tenant, start: BigInt(endMs - dayMs) * nsPerMs, end: BigInt(endMs) * nsPerMs, limit };
   const logsBy = async (label: string, q = '') => {
@@ -95,6 +95,8 @@ async function measure(call: QueryCall, tenant: string, endMs: number) {
 
 export interface ReportOptions {
   readonly tenant: string;
+  /** See `UsageReport.isRestricted`. */
+  readonly isRestricted: boolean;
   readonly endMs: number;
   readonly sort: 'size' | 'growth';
   readonly limit: number;
@@ -104,9 +106,9 @@ export interface ReportOptions {
 
 /** @throws GrpcError if a query fails */
 export async function usageReport(call: QueryCall, options: ReportOptions): Promise<UsageReport> {
-  const { tenant, endMs, sort, limit } = options;
-  const today = await measure(call, tenant, endMs);
-  const yesterday = await measure(call, tenant, endMs - dayMs);
+  const { tenant, isRestricted, endMs, sort, limit } = options;
+  const today = await measure(call, options, endMs);
+  const yesterday = await measure(call, options, endMs - dayMs);
   const warnings = today.isCut || yesterday.isCut ? [cutWarning] : [];
   const named = await options.namedMetrics().catch(({ message }: Error) => {
     warnings.push(`unused metrics are not listed, because the dashboards and rules cannot be read: ${message}`);
@@ -124,6 +126,7 @@ export async function usageReport(call: QueryCall, options: ReportOptions): Prom
   };
   return {
     tenant,
+    ...(isRestricted && { isRestricted }),
     totals: {
       series: { value: today.series, before: yesterday.series },
       storedBytes: { value: today.storedBytes, before: yesterday.storedBytes },

@@ -23,6 +23,7 @@ interface UsageList {
 }
 
 interface Usage {
+  readonly isRestricted?: boolean;
   readonly totals: Readonly<Record<'series' | 'storedBytes', Amount>>;
   readonly lists: readonly UsageList[];
   readonly warnings: readonly string[];
@@ -59,8 +60,12 @@ function List({ list: { title, unit, period, entries } }: { list: UsageList }) {
   );
 }
 
-function Report({ usage: { totals, lists, warnings }, isGrowth }: { usage: Usage; isGrowth: boolean }) {
+function Report({ usage: { isRestricted, totals, lists, warnings }, isGrowth }: { usage: Usage; isGrowth: boolean }) {
   const shown = lists.filter(({ entries }) => entries.length > 0);
+  const stored: [string, string][] = [
+    ['Stored for the last 24 hours', formatBytes(totals.storedBytes.value)],
+    ['Compared with the day before', changeText(totals.storedBytes, formatBytes)],
+  ];
   return (
     <>
       <div class="tiles">
@@ -68,11 +73,11 @@ function Report({ usage: { totals, lists, warnings }, isGrowth }: { usage: Usage
           figures={[
             ['Series in the last hour', formatNumber(totals.series.value)],
             ['Series since yesterday', changeText(totals.series, formatNumber)],
-            ['Stored for the last 24 hours', formatBytes(totals.storedBytes.value)],
-            ['Compared with the day before', changeText(totals.storedBytes, formatBytes)],
+            ...(isRestricted ? [] : stored),
           ]}
         />
       </div>
+      {isRestricted && <p class="muted">Only the rows that you may read are counted.</p>}
       {warnings.map((warning) => (
         <Notice key={warning}>{warning}</Notice>
       ))}
