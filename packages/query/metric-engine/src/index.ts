@@ -1,6 +1,6 @@
 export { countSeries } from './cardinality.ts';
 export { pointDelayMsMax } from './exemplars.ts';
-export { type Listing, listMetadata } from './lists.ts';
+export { type Listing, listMetadata, listUnlabelledMetadata } from './lists.ts';
 export { contextMs } from './merge/times.ts';
 export { metricTables } from './rows/metric.ts';
 export { labelNameOf } from './rows/otlp-names.ts';

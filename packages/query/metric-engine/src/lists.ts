@@ -337,13 +337,46 @@ function metadataOf({ kind, name, type, help, unit, isVerbatim }: Metric): Metad
   return { name: isPart ? name.replace(/_(bucket|g?sum|g?count)$/, '') : name, type, help, unit };
 }
 
-/** The distinct descriptions of the metric families, sorted by name. */
-export async function listMetadata(store: MetricStore, times: Times): Promise<Metadata[]> {
+/** By the type of a family, what the names of its series may end with. */
+const familySuffixes = new Map([
+  ['counter', ['_total']],
+  ['histogram', ['_bucket', '_sum', '_count']],
+  ['gaugehistogram', ['_bucket']],
+  ['summary', ['_sum', '_count']],
+  ['info', ['_info']],
+]);
+
+/** The descriptions that have arrived without a series, as those of remote write 1.0 do. */
+export const listUnlabelledMetadata = (store: MetricStore, times: Times): Promise<Metadata[]> =>
+  findMetadata(store, times, 'metadata');
+
+/**
+ * The distinct descriptions of the metric families, sorted by name.
+ * @param unlabelled descriptions that no policy permits. Those count of whose family the store has a series
+ */
+export async function listMetadata(
+  store: MetricStore,
+  times: Times,
+  unlabelled: readonly Metadata[] = [],
+): Promise<Metadata[]> {
+  const listing = { ...times, selectors: [], seriesMax: Number.POSITIVE_INFINITY };
+  const names = new Set(unlabelled.length > 0 ? await listLabelValues(store, listing, '__name__') : []);
+  const hasSeries = ({ name, type }: Metadata): boolean =>
+    ['', ...(familySuffixes.get(type) ?? [])].some((suffix) => names.has(name + suffix));
+  const found = [...(await findMetadata(store, times)), ...unlabelled.filter(hasSeries)];
+  const byKey = new Map(found.map((metadata) => [Object.values(metadata).join('\0'), metadata]));
+  const all = [...byKey.keys()].sort().map((key) => byKey.get(key)!);
+  // The samples of remote write 1.0 have no help text. It arrives apart from them.
+  const described = new Set(all.filter(({ help }) => help !== '').map(({ name }) => name));
+  return all.filter(({ name, help }) => help !== '' || !described.has(name));
+}
+
+async function findMetadata(store: MetricStore, times: Times, kind?: Metric['kind']): Promise<Metadata[]> {
   const found = new Map<string, Metadata>();
   const seen = new WeakSet<Metric>();
   const take = ({ metrics }: Pick<GroupSummary, 'metrics'>): boolean => {
     for (const metric of metrics) {
-      const metadata = seen.has(metric) ? undefined : metadataOf(metric);
+      const metadata = seen.has(metric) || (kind && metric.kind !== kind) ? undefined : metadataOf(metric);
       seen.add(metric);
       if (metadata) found.set(Object.values(metadata).join('\0'), metadata);
     }
@@ -362,8 +395,5 @@ export async function listMetadata(store: MetricStore, times: Times): Promise<Me
       (index) => take({ metrics: permittedMetrics(policy, index) }),
     );
   }
-  const all = [...found.keys()].sort().map((key) => found.get(key)!);
-  // The samples of remote write 1.0 have no help text. It arrives apart from them.
-  const described = new Set(all.filter(({ help }) => help !== '').map(({ name }) => name));
-  return all.filter(({ name, help }) => help !== '' || !described.has(name));
+  return [...found.values()];
 }

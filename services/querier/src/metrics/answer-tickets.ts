@@ -6,6 +6,7 @@ import {
   labelNamesOfTenants,
   labelValuesOfTenants,
   listMetadata,
+  listUnlabelledMetadata,
   pointDelayMsMax,
   seriesOfTenants,
   sourceOfTenants,
@@ -127,29 +128,39 @@ function list<T>(
   return useMetrics(context, { tenant, otherTenants, times }, run, (_, __, stores) => work(stores, listing));
 }
 
+/** Calls `find` with the newest points of a tenant. */
+async function recentMetadata(
+  context: MetricContext,
+  tenant: string,
+  run: QueryRun,
+  find: typeof listUnlabelledMetadata,
+) {
+  const nowMs = Date.now();
+  /** Lists the files from `startMs` on. Returns nothing if older files may have metadata too. */
+  const since = (startMs: number) =>
+    useMetrics(context, { tenant, times: { startMs, endMs: Infinity } }, run, async (store, { tables }) => {
+      const ends = [...tables.values()].flatMap(({ files }) =>
+        files.map(({ times }) => Number((times.max ?? 0n) / nsPerMs)),
+      );
+      const newestMs = ends.reduce((newest, endMs) => Math.max(newest, endMs), -Infinity);
+      const fromMs = Math.min(newestMs, nowMs) - metadataMs;
+      return fromMs < startMs ? undefined : find(store, { startMs: fromMs, endMs: Infinity });
+    });
+  // Only a tenant without recent points needs the list of all its files.
+  return (await since(nowMs - 2 * metadataMs)) ?? (await since(-Infinity))!;
+}
+
 async function describe(
   context: MetricContext,
   ticket: TicketOf<'metric_metadata'>,
   run: QueryRun,
 ): Promise<RecordBatch[]> {
-  const nowMs = Date.now();
-  /** Lists the files from `startMs` on. Returns nothing if older files may have metadata too. */
-  const since = (startMs: number) =>
-    useMetrics(
-      context,
-      { tenant: ticket.tenant, times: { startMs, endMs: Infinity } },
-      run,
-      async (store, { tables }) => {
-        const ends = [...tables.values()].flatMap(({ files }) =>
-          files.map(({ times }) => Number((times.max ?? 0n) / nsPerMs)),
-        );
-        const newestMs = ends.reduce((newest, endMs) => Math.max(newest, endMs), -Infinity);
-        const fromMs = Math.min(newestMs, nowMs) - metadataMs;
-        return fromMs < startMs ? undefined : listMetadata(store, { startMs: fromMs, endMs: Infinity });
-      },
-    );
-  // Only a tenant without recent points needs the list of all its files.
-  const all = (await since(nowMs - 2 * metadataMs)) ?? (await since(-Infinity))!;
+  const { restrictions, ...unrestricted } = run;
+  const unlabelled =
+    restrictions && (await recentMetadata(context, ticket.tenant, unrestricted, listUnlabelledMetadata));
+  const all = await recentMetadata(context, ticket.tenant, run, (store, times) =>
+    listMetadata(store, times, unlabelled),
+  );
   const wanted = all.filter(({ name }) => !ticket.metric || name === ticket.metric);
   const families = [...Map.groupBy(wanted, ({ name }) => name).values()];
   return inBatches(metricMetadataRows, cut(families, ticket.limit, run).flat(), run);

@@ -25,7 +25,10 @@ export async function searchTraces(
     const { signal, outcome } = run;
     const inStage = <T>(stage: string, work: () => Promise<T>) => outcome.stages.run(stage, work);
     const options = { ...joinTenants(tenants), query, times, part, limit, spansMax, signal, inStage };
-    const { traces, ranks, inspected, total } = await search(options);
+    const { traces, ranks, inspected, total } = await search({
+      ...options,
+      hidesSpans: run.restrictions !== undefined,
+    });
     if (part) run.outcome.ranks = Object.fromEntries([...ranks].map(([id, rank]) => [id, String(rank)]));
     run.outcome.inspectedTraces += traces.length;
     run.outcome.matchedTraces = total;

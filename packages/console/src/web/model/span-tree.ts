@@ -140,7 +140,8 @@ export function spanTree(trace: OtlpTrace): SpanTree {
   const roots = [...children].flatMap(([parent, own]) => (parent && ids.has(parent) ? [] : own));
   for (const row of roots)
     if (/[^0]/.test(hexId(row.span.parentSpanId)))
-      row.flaw ??= 'The parent of this span is missing. It may still be running, or not have been sampled.';
+      row.flaw ??=
+        'The parent of this span is missing. Your permissions may hide it, or it may still be running, or not have been sampled.';
   const placed = new Set<SpanRow>();
   // A stack instead of recursion, because a trace can be thousands of spans deep.
   for (const root of [...roots, ...spans]) {

@@ -13,7 +13,7 @@ import { lookUpTraces, openPlaces, type TracePlace, type TracePlaces } from '../
 import { longReader, startReader, textReader } from '../spans/column-readers.ts';
 import { tracesOfIds } from '../spans/group-traces.ts';
 import { none } from '../spans/span-links.ts';
-import { startOrder } from '../spans/span-order.ts';
+import { spanOrder, startOrder } from '../spans/span-order.ts';
 import type { Spans } from '../spans/spans.ts';
 import { traceDurations, traceFacts, traceRoots } from '../spans/trace-facts.ts';
 import { type AnyValueJson, scalarValueOf } from './any-value.ts';
@@ -65,6 +65,8 @@ export interface DescribeOptions {
   /** Further places of the traces, which may be far from these times. */
   readonly places: readonly TracePlace[];
   readonly spansMax: number;
+  /** See `SearchOptions`. */
+  readonly hidesSpans?: boolean | undefined;
   readonly tenant: TenantSpans;
   readonly signal?: AbortSignal | undefined;
 }
@@ -81,7 +83,7 @@ export async function describeTraces(options: DescribeOptions): Promise<FoundTra
   for await (const spans of gathered) {
     const spansets = await withPauses(new TimeSlice(signal), () => spansetsByTrace(spans, options));
     for (let trace = 0; trace < spans.traces.count; trace++) {
-      const summary = summaryOf(spans, trace);
+      const summary = summaryOf(spans, trace, options);
       traces.push({ ...summary, isCut: limit.exceeded.has(summary.traceId), spansets: spansets.get(trace) ?? [] });
     }
   }
@@ -116,10 +118,23 @@ async function placesOfHits({ hits, places, tenant, signal }: DescribeOptions): 
   return openPlaces(places.concat(...(await Promise.all(ranges.map((range) => turns.run(() => lookUp(range)))))));
 }
 
-function summaryOf(spans: Spans, trace: number): Omit<FoundTrace, 'isCut' | 'spansets'> {
+/** The earliest span whose parent isn't among the spans. Clocks differ, so a child may seem to start before its parent. */
+function topmostSpan(spans: Spans, trace: number): number {
+  const { rows, starts } = spans.traces;
+  const own = [...rows.subarray(starts[trace], starts[trace + 1])];
+  const [idOf, parentOf] = [textReader(spans, 'span_id'), textReader(spans, 'parent_span_id')];
+  const ids = new Set(own.map((row) => idOf(row)));
+  return own.filter((row) => !ids.has(parentOf(row))).sort(spanOrder(spans))[0] ?? none;
+}
+
+function summaryOf(
+  spans: Spans,
+  trace: number,
+  { hidesSpans }: DescribeOptions,
+): Omit<FoundTrace, 'isCut' | 'spansets'> {
   const { traces } = spans;
   const [roots, { firstRows }] = [traceRoots(spans), traceFacts(spans)];
-  const root = roots[trace]!;
+  const root = hidesSpans && roots[trace] === none ? topmostSpan(spans, trace) : roots[trace]!;
   const [name, service] = [textReader(spans, 'name'), textReader(spans, 'service_name')];
   const statuses = longReader(spans, 'status_code');
   const services: Record<string, { spanCount: number; errorCount: number }> = Object.create(null);

@@ -32,6 +32,8 @@ export interface SearchOptions extends SpansOfTenant {
    * has no `min`. So searches in adjacent parts find together what one search finds.
    */
   readonly part?: TimeRange | undefined;
+  /** Whether permissions hide some spans. A trace without a root is then named by its topmost span. */
+  readonly hidesSpans?: boolean | undefined;
   /** The greatest number of traces. */
   readonly limit: number;
   /** The greatest number of spans to return for each spanset. */
