@@ -58,7 +58,8 @@ collect:
     queueSize: 1Gi # on each node's disk, for each signal's data that SignalDB hasn't acknowledged
     stateDirectory: /var/lib/signaldb-collector # of each node, for the queue and the read positions. Empty: in the pod
     dockerDirectory: /var/lib/docker/containers # only nodes with Docker as their runtime need it
-  otlp: { enabled: true } # takes applications' signals at the Service NAME-otlp, and adds their pods' attributes
+  # Takes applications' signals at the Service NAME-otlp, and adds their pods' attributes. Without honorLabels, a metric's own `namespace` becomes `exported_namespace` unless it is the pod's.
+  otlp: { enabled: true, honorLabels: false }
   zipkin: { enabled: false } # at the Service NAME-zipkin
   jaeger: { enabled: false } # at the Service NAME-jaeger
   syslog: { enabled: false, protocol: rfc5424 } # or rfc3164, at the Service NAME-syslog. It takes `service`, as the acceptor does
@@ -223,8 +224,10 @@ auth:
   # Without it, the chart generates one with the accounts `admin`, `grafana` and `reader`, of which the last two only read, and keeps it over upgrades.
   existingSecret: ""
   # Further accounts of the generated Secret, as in auth.yaml. The chart generates its keys NAME-password and NAME-token.
-  users: [] # [{ name: alice, role: editor }]
+  users: [] # [{ name: alice, role: editor, teams: [shop] }]
   tokens: [] # [{ name: east, role: sender, tenants: [default] }]
+  teams: [] # [{ name: shop, selectors: ['{namespace="shop"}'] }]: docs/run/teams.md
+  grafanaTenants: [] # what the account `grafana` reads. Default: all, or only `default` in a new installation with config.auth.auditTenant
   collectorRole: sender # of the generated token of the Collectors. Images that don't know roles need `write`
   # Single sign-on with OpenID Connect: docs/operations/secure.md and docs/run/oidc.md.
   oidc:

@@ -57,3 +57,31 @@ test.each(usualRules.map((rule, i) => [rule.alert, rule, cases[i]!] as const))(
     );
   },
 );
+
+test.each([
+  ['SignalDBNamespaceFloods', 'source_namespace', 'flood'],
+  ['SignalDBNamespaceOverQuota', 'source_namespace', 'flood'],
+  ['SignalDBAccountExpires', 'account', 'soon'],
+])('%s names only the cause', async (name, label, cause) => {
+  const own = plainYaml(parseYaml(read('../../helm/signaldb/files/alerts.yaml'))!) as { alert: string; expr: string }[];
+  const series = Object.entries({
+    writer_retention_bytes_max: '864000x60',
+    'acceptor_accepted_bytes_total{signal="logs"}': '0+6000x49 300000+66000x10',
+    'acceptor_namespace_bytes_total{signal="logs", source_namespace="large"}': '0+6000x60',
+    'acceptor_namespace_bytes_total{signal="logs", source_namespace="flood"}': '_x50 0+60000x10',
+    'acceptor_accepted_bytes_total{signal="traces"}': '0x49 0+60x10',
+    'acceptor_namespace_bytes_total{signal="traces", source_namespace="small"}': '_x50 0+60x10',
+    'acceptor_namespace_rejected_total{source_namespace="flood"}': '0+1x60',
+    'acceptor_namespace_rejected_total{source_namespace="earlier"}': '5x60',
+    'auth_account_expiration_timestamp_seconds{account="soon"}': '1000000x60',
+    'auth_account_expiration_timestamp_seconds{account="later"}': '2000000x60',
+    'auth_account_expiration_timestamp_seconds{account="former"}': '-100000x60',
+  }).map(([metric, values]) => ({ series: `signaldb_${metric}`, values }));
+  const check = {
+    expr: `group by (${label}) (${own.find(({ alert }) => alert === name)!.expr})`,
+    eval_time: '60m',
+    exp_samples: [{ labels: `{${label}="${cause}"}`, value: 1 }],
+  };
+  const tests = readTestFile(JSON.stringify({ tests: [{ input_series: series, promql_expr_test: [check] }] }))!;
+  expect(await runTestCase(tests.cases[0]!, tests, [])).toEqual([]);
+});

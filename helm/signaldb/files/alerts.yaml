@@ -43,6 +43,10 @@
   for: 1m
   labels: { severity: critical }
   annotations: { summary: "{{ $labels.pod }} can't load the authentication file, so removed accounts still work" }
+- alert: SignalDBAccountExpires
+  expr: min by (namespace, kind, account) (signaldb_auth_account_expiration_timestamp_seconds) - time() < 14 * 86400 > -86400
+  labels: { severity: warning }
+  annotations: { summary: "The {{ $labels.kind }} {{ $labels.account }} {{ if gt $value 0.0 }}expires in {{ $value | humanizeDuration }}{{ else }}has expired{{ end }}" }
 - alert: SignalDBControlPlaneUnreachable
   expr: signaldb_control_plane_connected == 0
   for: 2m

@@ -13,7 +13,7 @@ logs:
   queueSize: 1Gi
   stateDirectory: /var/lib/signaldb-collector
   dockerDirectory: /var/lib/docker/containers
-otlp: { enabled: true }
+otlp: { enabled: true, honorLabels: false }
 zipkin: { enabled: false }
 jaeger: { enabled: false }
 syslog: { enabled: false, protocol: rfc5424 }

@@ -60,6 +60,20 @@
 {{- include "signaldb.validateSettings" . }}
 {{- include "signaldb.validateRules" . }}
 {{- include "signaldb.validateDashboards" . }}
+{{- if and .Values.auth.teams (or .Values.auth.existingSecret (not .Values.auth.enabled)) }}
+{{- fail "auth.teams is added to the generated Secret: set auth.enabled=true without auth.existingSecret, or write the teams into your own auth.yaml" }}
+{{- end }}
+{{- $teams := list }}
+{{- range .Values.auth.teams }}
+{{- if has .name $teams }}{{ fail (printf "auth.teams has %q twice: remove one" .name) }}{{ end }}
+{{- $teams = append $teams .name }}
+{{- end }}
+{{- range $entry := concat (.Values.auth.users | default list) (.Values.auth.tokens | default list) ((.Values.auth.oidc).mappings | default list) }}
+{{- range .teams }}
+{{- if not (has . $teams) }}{{ fail (printf "an account or mapping has the team %q, which auth.teams lacks: add it there" .) }}{{ end }}
+{{- if or $entry.write (eq (toString $entry.role) "sender") }}{{ fail (printf "a member of the team %q has write or the role sender: use the role reader or editor" .) }}{{ end }}
+{{- end }}
+{{- end }}
 {{- if and (or .Values.auth.users .Values.auth.tokens) (or .Values.auth.existingSecret (not .Values.auth.enabled)) }}
 {{- fail "auth.users and auth.tokens are added to the generated Secret: set auth.enabled=true without auth.existingSecret, or write them into your own auth.yaml" }}
 {{- end }}

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { parse, parseAllDocuments } from 'yaml';
+import { parseAccessFile } from '../../../packages/cluster/access/src/access-file.ts';
 import { readRules } from '../../../packages/pipelines/rules/src/index.ts';
 import { type Manifest, podsOf } from './manifest.ts';
 import type { Render } from './platforms.ts';
@@ -64,6 +65,17 @@ async function checkAccounts(render: RenderObjects): Promise<void> {
     ],
   );
   await assert.rejects(render('mode=single,auth.tokens[0].name=collector'), /which is taken/);
+
+  const member = 'mode=single,config.auth.auditTenant=audit,auth.users[0].name=alice,auth.users[0].teams={shop}';
+  await assert.rejects(render(member), /which auth.teams lacks/);
+  const teams = [{ name: 'shop', selectors: ['{namespace="shop"}'] }];
+  const withTeam = await render(
+    `${member},auth.users[0].expires=2030-01-31`,
+    `--set-json=auth.teams=${JSON.stringify(teams)}`,
+  );
+  const file = parseAccessFile(named(withTeam, 'Secret', 'auth').stringData!['auth.yaml']!, 'auth.yaml');
+  assert.deepEqual(file.users.get('alice')!.bindings![0]!.selectors, teams[0]!.selectors);
+  assert.deepEqual(file.users.get('grafana')!.tenants, ['default']);
 }
 
 /** A preset sizes the Collectors, and adds nothing of the database. */

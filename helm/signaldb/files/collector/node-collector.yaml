@@ -236,6 +236,18 @@ processors:
       {{- end }}
   {{- end }}
   {{- if .collect.otlp.enabled }}
+  {{- if not .collect.otlp.honorLabels }}
+  # For permissions, a point's attributes win over its resource. So they get the prefix that a scrape gives to such labels.
+  transform/own-namespace:
+    error_mode: ignore
+    metric_statements:
+      {{- range list "namespace" "k8s.namespace.name" "k8s_namespace_name" "resource_k8s_namespace_name" }}
+      - conditions: ['datapoint.attributes["{{ . }}"] != nil and resource.attributes["k8s.namespace.name"] != nil and datapoint.attributes["{{ . }}"] != resource.attributes["k8s.namespace.name"]']
+        statements:
+          - set(datapoint.attributes["exported_{{ . }}"], datapoint.attributes["{{ . }}"])
+          - delete_key(datapoint.attributes, "{{ . }}")
+      {{- end }}
+  {{- end }}
   # An SDK's placeholder counts only if the pod isn't found.
   transform/unnamed:
     error_mode: ignore
@@ -261,7 +273,7 @@ service:
     {{- end }}
     {{- if .collect.otlp.enabled }}
     {{- range list "traces" "logs" "metrics" }}
-    {{ . }}/pods: { receivers: [otlp], processors: [memory_limiter, transform/unnamed, k8s_attributes, transform], exporters: [otlp_http] }
+    {{ . }}/pods: { receivers: [otlp], processors: [memory_limiter, transform/unnamed, k8s_attributes, transform{{ if and (eq . "metrics") (not $.collect.otlp.honorLabels) }}, transform/own-namespace{{ end }}], exporters: [otlp_http] }
     {{- end }}
     {{- end }}
     {{- range list "zipkin" "jaeger" }}

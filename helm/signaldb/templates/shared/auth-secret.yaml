@@ -21,6 +21,10 @@
 {{- end }}
 {{- end }}
 {{- end }}
+{{- /* With all tenants, Grafana would read the audit. An upgrade takes no tenant away from it. */}}
+{{- $hadAll := get $old "auth.yaml" | b64dec | regexMatch `name: grafana, .*tenants: "[*]"` }}
+{{- $hidesAudit := and (not (empty ((.Values.config).auth).auditTenant)) (not $hadAll) }}
+{{- $grafanaTenants := .Values.auth.grafanaTenants | default (ternary (list "default") "*" $hidesAudit) }}
 {{- $clusterKey := get $old "cluster-key" | b64dec | default (randAlphaNum 48) }}
 apiVersion: v1
 kind: Secret
@@ -34,9 +38,12 @@ stringData:
   cluster-key: {{ $clusterKey | quote }}
   {{- toYaml $generated | nindent 2 }}
   auth.yaml: |
+    {{- with .Values.auth.teams }}
+    teams: {{ toJson . }}
+    {{- end }}
     users:
       - { name: admin, password: {{ $token | quote }}, tenants: "*", write: true }
-      - { name: grafana, password: {{ $grafanaPassword | quote }}, tenants: "*", write: false }
+      - { name: grafana, password: {{ $grafanaPassword | quote }}, tenants: {{ toJson $grafanaTenants }}, write: false }
       {{- range $accounts.users }}
       - {{ toJson . }}
       {{- end }}
