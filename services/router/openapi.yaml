@@ -2051,7 +2051,9 @@ paths:
   /api/usage:
     parameters:
       [ { $ref: '#/components/parameters/tenant' }, { $ref: '#/components/parameters/limit' },
-        { name: sort, in: query, schema: { type: string, enum: [size, growth] } } ]
+        { name: sort, in: query, schema: { type: string, enum: [size, growth] } },
+        { name: selector, in: query, description: 'Counts only the rows that one of these permits. For accounts without selectors',
+          schema: { type: array, items: { type: string } } } ]
     get:
       tags: [operations]
       summary: Show what makes a tenant's series and bytes

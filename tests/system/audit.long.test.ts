@@ -71,7 +71,7 @@ describe.each(['one', 'five'] as const)('as %s', (processes) => {
     return { status: response.status, text: await response.text() };
   }
   const sql = (account: string, text: string) =>
-    call(account, 'POST /api/sql', { sql: text }, { 'x-dashboard-uid': 'sales' });
+    call(account, 'POST /api/sql', { sql: text }, { 'x-dashboard-uid': 'sales', 'x-grafana-user': 'carol' });
   const running = async (account: string): Promise<Fields[]> =>
     JSON.parse((await call(account, 'GET /api/queries')).text).queries;
   const queries = (account: string, ...args: string[]) =>
@@ -155,7 +155,10 @@ describe.each(['one', 'five'] as const)('as %s', (processes) => {
         await call(ada, `GET ${path}${end}`, undefined, { 'x-dashboard-uid': 'sales' });
     await sql(ada, `SELECT '${secret}'`);
     await sql(ada, `SELECT '${secret}'::INT`);
+    await call(ada, 'GET /prometheus/api/v1/query?query=vector(1) * on() (absent(a{b="c"}) or absent(a{b="d"}))');
     await expectRecords(
+      { event: 'failed_query', query: 'vector(?) * on() (absent(a{b=?}) or absent(a{b=?}))', address: '127.0.0.1' },
+      { event: 'failed_query', query: 'SELECT ?::INT', grafana_user: 'carol' },
       ...[...Object.keys(paths), 'sql'].flatMap((action) => [
         { event: 'slow_query', account: 'ada', action, tenant: 'default', dashboard: 'sales' },
         { event: 'failed_query', account: 'ada', action, status: 'INVALID_ARGUMENT' },
@@ -164,7 +167,9 @@ describe.each(['one', 'five'] as const)('as %s', (processes) => {
   });
 
   it('records changes by each protocol, and sign-ins', async () => {
-    await call(ada, 'POST /api/dashboards/db', { dashboard: { uid: 'sales', title: secret, panels: [] } });
+    await call(ada, 'POST /api/dashboards/db', {
+      dashboard: { uid: 'sales', title: 'Sales', description: secret, panels: [] },
+    });
     await call(shop, 'DELETE /api/dashboards/uid/sales');
     await call(ada, 'DELETE /api/dashboards/uid/sales');
     await call(ada, 'POST /api/folders', { uid: 'team', title: 'Team' });
@@ -187,7 +192,7 @@ describe.each(['one', 'five'] as const)('as %s', (processes) => {
     }
     for (const credentials of [namesake, shop, `Basic ${btoa('ada:hush')}`, `Basic ${btoa('hush:ada')}`])
       await call(credentials, 'POST /api/session', {});
-    const done = { event: 'change', account: 'ada', tenant: 'default', outcome: 'done' };
+    const done = { event: 'change', account: 'ada', address: '127.0.0.1', tenant: 'default', outcome: 'done' };
     await expectRecords(
       { ...done, action: 'POST /api/dashboards/db', target: 'sales', version: 1 },
       { ...done, action: 'DELETE /api/dashboards/uid/:uid', target: 'sales' },

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { sendRemoteWrite } from '@signaldb/otlp-rows/testing/remote-write';
 import { type Cluster, startCluster } from './cluster.ts';
 import { lokiClient } from './loki-client.ts';
+import { runSignaldb } from './signaldb-command.ts';
 import { until } from './until.ts';
 
 const as = (name: string) => ({ authorization: `Bearer token-of-${name}` });
@@ -95,6 +96,43 @@ describe.each(['one', 'five'] as const)('fair shares in %s', (processes) => {
     await expect(tail('shop')).rejects.toThrow(/^429 .*the team has its share/);
     const { lines } = await tail('bank');
     await until(async () => lines.length === 7, 'the tail has all lines of the team', 60_000);
+  }, 120_000);
+
+  it('shows a team its own usage, and an operator what the team would see', async () => {
+    expect(await call('bank', '/api/usage')).toMatch(/^200 (?!.*shop).*"name":"bank","value":5/);
+    expect(await call('bank', '/api/usage?selector={namespace="shop"}')).toMatch(/^403/);
+    if (processes === 'five') return;
+    const server = ['--token', 'token-of-admin', '--url', `http://127.0.0.1:${cluster.ports.routerHttp}`];
+    const output = await runSignaldb('auth-check', join(dir, 'auth.json'), '--account', 'bank', ...server);
+    expect(output).toMatch(/with series +bank\n.*log lines +bank\n.*spans +none\nMetrics +up\n/);
+  }, 120_000);
+
+  it('shows a team the help of its scraped metrics, and names its traces behind an ingress', async () => {
+    const series = ['bank', 'ingress'].map((namespace) => ({
+      labels: { __name__: `${namespace}_total`, namespace },
+      samples: [[Date.now(), 1] as const],
+      metadata: { type: 'counter', help: 'How many' } as const,
+    }));
+    await sendRemoteWrite(`http://127.0.0.1:${cluster.ports.routerHttp}`, series, 1, as('admin'));
+    expect(await call('bank', '/prometheus/api/v1/metadata')).toMatch(/^200 (?!.*ingress).*bank_total.*How many/);
+
+    // Each span seems to start before its parent.
+    const resourceSpans = ['ingress', 'bank-web', 'bank-db'].map((name, i) => {
+      const ids = {
+        traceId: 'a'.repeat(32),
+        spanId: `${i + 1}`.repeat(16),
+        ...(i > 0 && { parentSpanId: `${i}`.repeat(16) }),
+      };
+      const times = {
+        startTimeUnixNano: `${Date.now() - 9000 - 1000 * i}000000`,
+        endTimeUnixNano: `${Date.now()}000000`,
+      };
+      return { resource: line(name).resource, scopeSpans: [{ spans: [{ ...ids, ...times, name }] }] };
+    });
+    await call('admin', '/v1/traces', { resourceSpans });
+    expect(await call('bank', '/api/search?q={} !> {}')).toMatch(
+      /"rootTraceName":"bank-web".*"spanID":"2+".*"matched":1/,
+    );
   }, 120_000);
 
   it('runs the other team’s queries, and rules', async () => {

@@ -167,6 +167,7 @@ export {
   type RunningQuery,
   type RunningQueryList,
   ruleOrigin,
+  valueErrorHeader,
 } from './query/running-queries.ts';
 export { type JsonOfRow, jsonOfColumn } from './query/sql/json-values.ts';
 export { type Ticket, type TicketOf, ticketKeyPurpose, ticketMessage } from './query/ticket.ts';

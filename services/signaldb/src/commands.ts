@@ -2,6 +2,7 @@ import { walCommands } from '@signaldb/acceptor';
 import { hashCommands } from '@signaldb/access';
 import { schemaCommands, stateCommands, tableBackupCommands } from '@signaldb/flowctl';
 import { clusterCommands } from '@signaldb/operations';
+import { authCheck } from './auth-check-command.ts';
 import { check } from './check/check-command.ts';
 import { compare } from './compare/compare-command.ts';
 import { signaldbConfig } from './config.ts';
@@ -44,6 +45,7 @@ export const commands = [
   sql,
   usage,
   ...queryCommands,
+  authCheck,
   ...hashCommands,
   maintain,
   ...walCommands({ shape: signaldbConfig.shape, folder: 'acceptor' }),

@@ -7,11 +7,11 @@ const shownLengthMax = 100;
 
 function tableOf(queries: readonly RunningQuery[], isWide: boolean): string {
   if (queries.length === 0) return 'No query is running.\n';
-  const rows = queries.map(({ id, account, tenant, ageMs, dashboard = '-', language, kind, text }) => {
+  const rows = queries.map(({ id, account, rule, tenant, ageMs, dashboard = '-', language, kind, text }) => {
     const shown = isWide || text.length <= shownLengthMax ? text : `${text.slice(0, shownLengthMax)}…`;
     return [
       id,
-      account || '-',
+      account || (rule ? `rule ${rule}` : '-'),
       tenant,
       `${(ageMs / 1000).toFixed(1)} s`,
       dashboard,

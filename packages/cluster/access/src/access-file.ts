@@ -7,7 +7,11 @@ import { type Permissions, permissionsOfRoles } from './roles.ts';
 import { declaredTeams, rolesIn, separateTeamsOfOne, type Team } from './teams.ts';
 
 /** The name and rights that every entry of the file has. */
-export type Rights = { readonly name: string } & Permissions;
+export type Rights = Permissions & {
+  readonly name: string;
+  /** When a token or user expires, as Unix time. */
+  readonly tokenExpiresMs?: number;
+};
 
 export interface UserEntry extends Rights {
   /** Either this or `password` is set. */
@@ -18,8 +22,6 @@ export interface UserEntry extends Rights {
 export interface TokenEntry extends Rights {
   /** In lower case. */
   readonly sha256: string;
-  /** Unix time. */
-  readonly tokenExpiresMs?: number;
 }
 
 /** The content of an authentication file. */
@@ -71,7 +73,9 @@ export function parseAccessFile(text: string, path: string): AccessFile {
       return entries;
     };
     const byName = <T extends Rights>(entry: T) => [entry.name, entry] as const;
-    const users = section('users', ['password', 'passwordHash'], (fields, rights) => byName(userOf(fields, rights)));
+    const users = section('users', ['password', 'passwordHash', 'expires'], (fields, rights) =>
+      byName(userOf(fields, rights)),
+    );
     const tokens = section('tokens', ['token', 'sha256', 'expires'], (fields, rights) => {
       const token = tokenOf(fields, rights);
       return [token.sha256, token];
@@ -105,7 +109,8 @@ function rightsOf(fields: Fields, teams: readonly Team[]): Rights {
   const name = fields.text('name');
   if (!name || name.length > 200) throw fields.problem('name', 'must have 1 to 200 characters');
   const roles = rolesIn(fields, teams, `account:${name}`);
-  return { name, ...permissionsOfRoles(roles.map((role) => ({ ...role, tenants: tenantsIn(fields) }))) };
+  const expiry = fields.node('expires') && { tokenExpiresMs: expiryOf(fields) };
+  return { name, ...expiry, ...permissionsOfRoles(roles.map((role) => ({ ...role, tenants: tenantsIn(fields) }))) };
 }
 
 function userOf(fields: Fields, rights: Rights): UserEntry {
@@ -130,8 +135,7 @@ function expiryOf(fields: Fields): number {
   throw fields.problem('expires', 'must be a date such as 2030-01-31, or a time such as 2030-01-31T12:00:00Z');
 }
 
-function tokenOf(fields: Fields, common: Rights): TokenEntry {
-  const rights = { ...common, ...(fields.node('expires') && { tokenExpiresMs: expiryOf(fields) }) };
+function tokenOf(fields: Fields, rights: Rights): TokenEntry {
   const token = fields.secret('token');
   const sha256 = fields.secret('sha256');
   if (token !== undefined && token.length < 8) throw fields.problem('token', 'is shorter than 8 characters');

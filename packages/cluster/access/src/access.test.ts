@@ -278,3 +278,35 @@ describe('Flight services', () => {
     expect(await callerSeen(flight(service), 'Bearer anything')).toBe('anonymous');
   });
 });
+
+it('ends the password and the sessions of an expired user, and records who was rejected and what has changed', async () => {
+  write(users());
+  const access = open();
+  const metadata = headers({ 'x-forwarded-for': '192.0.2.1', 'x-grafana-user': 'carol' });
+  const admit = (authorization: string) =>
+    access.admit(headers({ authorization }), undefined, { peer: '[::1]:80', metadata });
+  const { token } = await access.issue(await admit(basic('bob', passwords.bob)));
+  const [alice, bob] = users().users;
+  write({
+    users: [alice, { ...bob, expires: '2020-01-01' }],
+    tokens: ['root', 'new'].map((name) => ({ name, token: `${name}-hush-hush`, tenants: '*', write: true })),
+  });
+  await until(() => log.includes('token new'), 'the file is read');
+  for (const authorization of [basic('bob', passwords.bob), `Bearer ${token}`])
+    await expect(admit(authorization)).rejects.toThrow('the user "bob" expired at 2020');
+  await expect(admit(basic('bob', 'hush'))).rejects.toThrow('password is wrong');
+
+  const records = log
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
+  const client = { account: 'bob', address: '::1', forwarded_for: '192.0.2.1', grafana_user: 'carol' };
+  expect(records.filter(({ event }) => event === 'sign_in')).toMatchObject([client, client, client, client]);
+  expect(records.filter(({ target }) => target)).toMatchObject([
+    { action: 'change', target: 'user bob' },
+    { action: 'new_secret', target: 'token root' },
+    { action: 'add', target: 'token new', permissions: '{"role":"writer","tenants":"*"}' },
+    { action: 'remove', target: 'token collector' },
+  ]);
+  expect(log).not.toMatch(/hush|builder|scrypt/);
+});

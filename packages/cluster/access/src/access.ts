@@ -15,11 +15,15 @@ import {
 } from '@signaldb/flight';
 import { type BrowserGuard, GrpcError, Metadata, Status, trustClient } from '@signaldb/grpc';
 import { type AuthConfig, browserGuardOf, type Logger, type Metrics, watchFiles } from '@signaldb/runtime';
-import { readAccessFile } from './access-file.ts';
+import { type AccessFile, readAccessFile } from './access-file.ts';
 import { type Account, everyone, theCluster } from './account.ts';
 import { Accounts } from './accounts.ts';
 import { AuditLog } from './audit/audit-log.ts';
+import { recordFileChanges } from './audit/file-changes.ts';
 import { withRecordedActions } from './audit/recorded-actions.ts';
+import { callerFields, clientOf, deniedAccountOf, deniedTo, sourceOfRequest } from './caller.ts';
+import { entriesOf, expiriesOf } from './file-entries.ts';
+import { warningsOf } from './file-warnings.ts';
 import { follow, type OpenCall } from './grant.ts';
 import { OidcAccounts } from './oidc-accounts.ts';
 import type { SignIn } from './oidc-sign-in.ts';
@@ -29,7 +33,7 @@ import type { Team } from './teams.ts';
 export interface AccessOptions {
   readonly config: AuthConfig;
   readonly clusterKey: ClusterKey;
-  readonly logger: Pick<Logger, 'info' | 'error'>;
+  readonly logger: Pick<Logger, 'info' | 'error'> & Partial<Pick<Logger, 'warn'>>;
   readonly metrics?: Metrics;
 }
 
@@ -91,6 +95,13 @@ export function createAccess({ config, clusterKey, logger, metrics }: AccessOpti
     help: 'Whether the authentication file is in use (1), or an earlier version because it cannot be loaded (0)',
     values: () => [[{}, Number(isFileValid)]],
   });
+  let loaded: AccessFile | undefined;
+  metrics?.gauge({
+    name: 'signaldb_auth_account_expiration_timestamp_seconds',
+    help: 'When a token or user of the authentication file expires, as Unix time',
+    labels: ['kind', 'account'],
+    values: () => (loaded ? expiriesOf(loaded, clusterKey.now()) : []),
+  });
   const watched = watchFiles({
     paths: [file],
     read() {
@@ -100,6 +111,10 @@ export function createAccess({ config, clusterKey, logger, metrics }: AccessOpti
       if (!accounts.replace(content)) return;
       oidc.configure(content.oidc);
       logger.info({ file }, 'authentication file read');
+      for (const warning of warningsOf(entriesOf(content), clusterKey.now()))
+        logger.warn?.({ file, warning }, 'the authentication file has a doubtful entry');
+      recordFileChanges(audit, loaded, content);
+      loaded = content;
     },
     onError: (error) =>
       logger.error(
@@ -131,43 +146,46 @@ export function createAccess({ config, clusterKey, logger, metrics }: AccessOpti
     return { token, expires: expires! };
   };
   const signIn = (account: Account) => {
-    audit.record({ event: 'sign_in', account: account.name, action: 'password', outcome: 'done' });
+    audit.record({ event: 'sign_in', ...callerFields(account), action: 'password', outcome: 'done' });
     return issue(account);
   };
   /** Records rejected credentials. An unknown name isn't recorded: it may be a password in the wrong field. */
-  const checked = async (found: Promise<Account | undefined> | Account | undefined, user?: string) => {
-    let account: Account | undefined;
+  const checked = async (
+    call: OpenCall | undefined,
+    find: () => Promise<Account | undefined> | Account | undefined,
+    user?: string,
+  ) => {
+    const record = (account = user !== undefined && accounts.hasUser(user) ? user : ''): undefined => {
+      const action = user === undefined ? 'token' : 'password';
+      audit.record({ event: 'sign_in', account, ...clientOf(call), action, outcome: 'denied' });
+    };
     try {
-      account = await found;
-      return account;
-    } finally {
-      if (!account) {
-        const name = user !== undefined && accounts.user(user) ? user : '';
-        audit.record({
-          event: 'sign_in',
-          account: name,
-          action: user === undefined ? 'token' : 'password',
-          outcome: 'denied',
-        });
-      }
+      return (await find()) ?? record();
+    } catch (error) {
+      record(deniedAccountOf(error as Error));
+      throw error;
     }
   };
   const authenticator = (purpose?: Purpose): Authenticator => ({
     basic: async (user, password, call) =>
-      follow(await checked(accounts.password(user, password), user), call, purpose),
-    bearer: async (token, call) => follow(await checked(bearer(token)), call, purpose),
-    apiKey: async (key, call) => follow(await checked(accounts.token(key)), call, purpose),
+      follow(await checked(call, () => accounts.password(user, password), user), call, purpose),
+    bearer: async (token, call) => follow(await checked(call, () => bearer(token)), call, purpose),
+    apiKey: async (key, call) => follow(await checked(call, () => accounts.token(key)), call, purpose),
     certificate: async (certificate, call) => follow(accounts.certificate(certificate), call, purpose),
     issue: (principal) => signIn(principal as Account),
   });
-  const known = async (credentials: Credentials | undefined, certificate: X509Certificate | undefined) => {
+  const known = async (
+    credentials: Credentials | undefined,
+    certificate: X509Certificate | undefined,
+    call?: OpenCall,
+  ) => {
     switch (credentials?.kind) {
       case 'basic':
-        return checked(accounts.password(credentials.user, credentials.password), credentials.user);
+        return checked(call, () => accounts.password(credentials.user, credentials.password), credentials.user);
       case 'bearer':
-        return checked(bearer(credentials.token));
+        return checked(call, () => bearer(credentials.token));
       case 'apiKey':
-        return checked(accounts.token(credentials.key));
+        return checked(call, () => accounts.token(credentials.key));
       default:
         return certificate && accounts.certificate(certificate);
     }
@@ -187,13 +205,12 @@ export function createAccess({ config, clusterKey, logger, metrics }: AccessOpti
       const credentials = credentialsOf(headers, apiKeyHeader);
       if (credentials?.kind === 'unreadable')
         throw unauthenticated(`the header "authorization" is invalid: ${credentials.problem}`);
-      const found = await known(credentials, certificate);
+      const found = await known(credentials, certificate, call);
       try {
         const account = follow(found, call, purpose);
         if (account) return account;
       } catch (error) {
-        deniedAccounts.set(error as Error, found?.name);
-        throw error;
+        throw deniedTo(found?.name, error as Error);
       }
       throw unauthenticated(credentials ? refusals[credentials.kind] : 'the request has no credentials');
     },
@@ -232,9 +249,10 @@ export function openAccess(
     teams: () => [],
     flight: (service) => flight(withRecordedActions(service, { audit, clusterKey })),
     internalFlight: flight,
-    async admit(headers) {
+    async admit(headers, _, call) {
       const credentials = credentialsOf(headers, apiKeyHeader);
-      return credentials?.kind === 'bearer' && clusterKey.proves(credentials.token) ? theCluster : everyone;
+      if (credentials?.kind === 'bearer' && clusterKey.proves(credentials.token)) return theCluster;
+      return call?.peer ? { ...everyone, client: clientOf(call) } : everyone;
     },
     issue: noToken,
     renew: noToken,
@@ -242,11 +260,6 @@ export function openAccess(
     close: () => audit.endWindow(),
   };
 }
-
-const deniedAccounts = new WeakMap<Error, string | undefined>();
-
-/** The name of the account, if `admit` has thrown this error although the credentials were valid. */
-export const deniedAccountOf = (error: Error): string | undefined => deniedAccounts.get(error);
 
 const apiKeyHeader = 'x-api-key';
 
@@ -291,6 +304,7 @@ export async function admitRequest(access: Access, response: ServerResponse, pur
 export function openRequest(response: ServerResponse): OpenCall {
   const { socket, stream } = response.req as Pick<IncomingMessage, 'socket'> & { stream?: ServerHttp2Stream };
   return {
+    ...sourceOfRequest(response.req),
     recheck(check) {
       const timer = setInterval(() => {
         if (socket.destroyed) return clearInterval(timer);

@@ -11,6 +11,9 @@ export interface RoleBinding {
   readonly owner?: string | undefined;
 }
 
+/** Where a call comes from, as fields of an audit record. All but the address are what the client claims. */
+export type Client = Readonly<Partial<Record<'address' | 'forwarded_for' | 'grafana_user', string | undefined>>>;
+
 /** An authenticated caller and its rights. Can be used as Flight's `Principal`. */
 export interface Account {
   readonly name: string;
@@ -24,7 +27,7 @@ export interface Account {
   readonly sendTenants?: readonly string[] | '*' | undefined;
   /** All roles of the caller. Set only if one of them is `editor` or has selectors. */
   readonly bindings?: readonly RoleBinding[] | undefined;
-  /** When a token of the authentication file expires, as Unix time. */
+  /** When a token or user of the authentication file expires, as Unix time. */
   readonly tokenExpiresMs?: number;
   /** When the caller's credentials expire, as Unix time. Set for those of an OpenID provider. */
   readonly expiresMs?: number;
@@ -32,6 +35,7 @@ export interface Account {
   readonly internal?: boolean;
   /** Set on a copy of an account: the `identityOf` the original. */
   readonly identity?: string;
+  readonly client?: Client;
   readonly [claim: string]: unknown;
 }
 

@@ -4,8 +4,9 @@ import { secretsEqual } from '@signaldb/flight';
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
 import { Turns } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
-import { type AccessFile, tokenDigest, type UserEntry } from './access-file.ts';
+import { type AccessFile, type Rights, tokenDigest, type UserEntry } from './access-file.ts';
 import type { Account } from './account.ts';
+import { deniedTo } from './caller.ts';
 import { grant } from './grant.ts';
 import { hashOfNothing, verifyPassword } from './password-hash.ts';
 import type { Team } from './teams.ts';
@@ -51,7 +52,7 @@ export class Accounts {
     return true;
   }
 
-  /** @throws RESOURCE_EXHAUSTED if too many passwords are being checked */
+  /** @throws RESOURCE_EXHAUSTED if too many passwords are being checked; UNAUTHENTICATED if the user has expired */
   async password(name: string, password: string): Promise<Account | undefined> {
     // `echo user:password | base64` and the password files of some clients add a line end.
     const bare = password.replace(/\r?\n$/, '');
@@ -77,14 +78,19 @@ export class Accounts {
   /** @throws GrpcError UNAUTHENTICATED if the token has expired */
   token(token: string): Account | undefined {
     const digest = tokenDigest(token);
-    return grant(() => {
-      const entry = this.#file.tokens.get(digest);
-      if (entry?.tokenExpiresMs === undefined || this.#nowMs() < entry.tokenExpiresMs) return entry;
-      throw new GrpcError(
-        Status.UNAUTHENTICATED,
-        `the token "${entry.name}" expired at ${new Date(entry.tokenExpiresMs).toISOString()}; ask an operator for a new one`,
-      );
-    });
+    return grant(() => this.#unexpired('token', this.#file.tokens.get(digest)));
+  }
+
+  #unexpired(kind: 'token' | 'user', entry: Rights | undefined): Rights | undefined {
+    if (entry?.tokenExpiresMs === undefined || this.#nowMs() < entry.tokenExpiresMs) return entry;
+    const remedy = `ask an operator ${kind === 'token' ? 'for a new one' : 'to extend it'}`;
+    const message = `the ${kind} "${entry.name}" expired at ${new Date(entry.tokenExpiresMs).toISOString()}; ${remedy}`;
+    throw deniedTo(entry.name, new GrpcError(Status.UNAUTHENTICATED, message));
+  }
+
+  /** Whether the file has a user of this name, even an expired one. */
+  hasUser(name: string): boolean {
+    return this.#file.users.has(name);
   }
 
   /** Finds an account by the certificate's common name or one of its alternative names (DNS, URI, e-mail). */
@@ -105,7 +111,7 @@ export class Accounts {
   #accountOf(user: UserEntry): Account | undefined {
     return grant(() => {
       const current = this.#file.users.get(user.name);
-      return hasSamePassword(user, current) ? current : undefined;
+      return hasSamePassword(user, current) ? this.#unexpired('user', current) : undefined;
     }, 'user');
   }
 

@@ -2,6 +2,7 @@ import { hash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Account, mayName, mayWrite } from './account.ts';
+import { type CallSource, clientOf } from './caller.ts';
 import { policyTextsOf } from './owners.ts';
 import { forPurpose, type Permissions, type Purpose } from './roles.ts';
 
@@ -87,7 +88,7 @@ export function noteWrite(account: Account): void {
 }
 
 /** A call that can be ended while it is open: gRPC's `ServerCall`, Flight's `CallContext`, or `openRequest`. */
-export interface OpenCall {
+export interface OpenCall extends CallSource {
   readonly recheck?: ((check: () => void) => void) | undefined;
 }
 
@@ -107,7 +108,7 @@ export function follow(
     return now && forPurpose(now, purpose);
   }, grants.get(found)!.realm);
   if (account) call?.recheck?.(() => renew(account, grants.get(account)!));
-  return account;
+  return account && call?.peer ? Object.assign(account, { client: clientOf(call) }) : account;
 }
 
 /** Gives the account its current rights. @throws GrpcError if its call must end */

@@ -6,10 +6,10 @@ export {
   challenge,
   createAccess,
   credentialHeaders,
-  deniedAccountOf,
   openAccess,
   openRequest,
 } from './access.ts';
+export { readAccessFile } from './access-file.ts';
 export { type Account, accountOf, isOperator, mayEdit, mayName, mayWrite, selectorsOf, theCluster } from './account.ts';
 export {
   type AuditDetails,
@@ -19,6 +19,9 @@ export {
   outcomeOfResponse,
 } from './audit/audit-log.ts';
 export { storeAuditRecords } from './audit/audit-store.ts';
+export { callerFields, clientOf, deniedAccountOf, sourceOfRequest } from './caller.ts';
+export { entriesOf, type FileEntry } from './file-entries.ts';
+export { warningsOf } from './file-warnings.ts';
 export { identityOf, type OpenCall } from './grant.ts';
 export { hashCommands } from './hashes.ts';
 export {

@@ -3,6 +3,7 @@ import { createBearerTokens } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { Logger } from '@signaldb/runtime';
 import type { Account } from './account.ts';
+import { deniedTo } from './caller.ts';
 import { grant } from './grant.ts';
 import { type Claims, decidingClaims, nameOf, permissionsFor, whyUnmapped } from './oidc-claims.ts';
 import { invalidToken, Provider, quoted } from './oidc-provider.ts';
@@ -91,7 +92,7 @@ export class OidcAccounts {
   /** Runs when a call begins, and every second while it is open. */
   #accountOf({ name, issuer, claims, expiresMs, clientId }: Identity): Account {
     const settings = this.#configured?.settings;
-    if (this.#options.clusterKey.now() >= expiresMs) throw invalidToken('has expired');
+    if (this.#options.clusterKey.now() >= expiresMs) throw deniedTo(name, invalidToken('has expired'));
     if (settings?.issuer !== issuer || (clientId !== undefined && clientId !== settings.clientId))
       throw invalidToken('is of a provider or client that was removed from the authentication file');
     const audiences: unknown[] = [claims.aud].flat();
@@ -99,6 +100,7 @@ export class OidcAccounts {
       throw invalidToken(`has the audience ${quoted(claims.aud)}, but oidc.audience is ${quoted(settings.audiences)}`);
     const permissions = permissionsFor(claims, settings.mappings);
     if (permissions) return { name, ...permissions, expiresMs };
-    throw new GrpcError(Status.PERMISSION_DENIED, `"${name}" has no tenant: ${whyUnmapped(claims, settings.mappings)}`);
+    const message = `"${name}" has no tenant: ${whyUnmapped(claims, settings.mappings)}`;
+    throw deniedTo(name, new GrpcError(Status.PERMISSION_DENIED, message));
   }
 }

@@ -33,6 +33,9 @@ export const ruleOrigin = (rule: string, owner = ''): QueryOrigin => ({
  */
 export const leavesRoom = ({ held, free }: { readonly held: number; readonly free: number }): boolean => held < free;
 
+/** Marks the error of an SQL statement that is valid, but has failed on a value. Its audit record keeps its names. */
+export const valueErrorHeader = 'x-signaldb-value-error';
+
 /** What tickets of any kind say about their query. */
 export interface DescribedTicket {
   readonly kind: string;

@@ -4,8 +4,10 @@ import {
   type Account,
   admitRequest,
   challenge,
+  clientOf,
   deniedAccountOf,
   mayWrite,
+  sourceOfRequest,
   theCluster,
 } from '@signaldb/access';
 import type { RequestMetrics } from '@signaldb/cluster';
@@ -186,7 +188,14 @@ async function admitted(access: Access, reply: FastifyReply): Promise<Account | 
     const [code, type] = rejections[error.code] ?? [503, 'ServiceUnavailableException'];
     const [account, { method, url }] = [deniedAccountOf(error), reply.request];
     if (account && method !== 'GET' && method !== 'HEAD')
-      access.audit.record({ event: 'change', account, action: method, outcome: 'denied', target: url.split('?')[0] });
+      access.audit.record({
+        event: 'change',
+        account,
+        ...clientOf(sourceOfRequest(reply.request.raw)),
+        action: method,
+        outcome: 'denied',
+        target: url.split('?')[0],
+      });
     if (code === 401) reply.header('www-authenticate', challenge);
     reply.code(code).send({ error: { message: error.details, type, code } });
     return undefined;

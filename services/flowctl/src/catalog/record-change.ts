@@ -1,4 +1,11 @@
-import { type Access, type Account, changedProperties, outcomeOfResponse, theCluster } from '@signaldb/access';
+import {
+  type Access,
+  type Account,
+  callerFields,
+  changedProperties,
+  outcomeOfResponse,
+  theCluster,
+} from '@signaldb/access';
 
 interface Exchange {
   readonly method: string;
@@ -35,7 +42,7 @@ export function recordChange({ audit }: Access, account: Account, exchange: Exch
   for (const change of status < 400 ? changesIn(body) : [{ tenant, target: table }])
     audit.record({
       event: 'change',
-      account: account.name,
+      ...callerFields(account),
       action: endpoint.startsWith(method) ? endpoint : `${method} ${endpoint}`,
       ...outcomeOfResponse(status),
       ...change,

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { type Access, challenge, credentialHeaders } from '@signaldb/access';
+import { type Access, challenge, credentialHeaders, sourceOfRequest } from '@signaldb/access';
 import { GrpcError, type Metadata, Status } from '@signaldb/grpc';
 import type { FastifyInstance } from 'fastify';
 
@@ -25,7 +25,9 @@ export function addTokenEndpoint(server: FastifyInstance, access: Access): void 
     try {
       const { token, expires } = isRenewal
         ? await access.renew(form.get('subject_token') ?? '')
-        : await access.issue(await access.admit(passwordIn(form, request.headers)));
+        : await access.issue(
+            await access.admit(passwordIn(form, request.headers), undefined, sourceOfRequest(request.raw)),
+          );
       return reply.header('cache-control', 'no-store').send({
         access_token: token,
         token_type: 'bearer',

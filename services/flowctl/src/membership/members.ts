@@ -1,4 +1,4 @@
-import { type Access, checkOperator, checkWrite } from '@signaldb/access';
+import { type Access, callerFields, checkOperator, checkWrite } from '@signaldb/access';
 import { GrpcError, type Interceptor } from '@signaldb/grpc';
 
 /** Decides who may call the control plane, and whether it hands out the cluster's key. */
@@ -27,7 +27,7 @@ export function admitMembers(access: Access): Members {
       checkWrite(account);
       checkOperator(account, 'use the control plane');
       if (!account.internal && !unrecorded.test(call.path))
-        access.audit.record({ event: 'change', account: account.name, action: call.path, outcome: 'started' });
+        access.audit.record({ event: 'change', ...callerFields(account), action: call.path, outcome: 'started' });
     },
     keyToHandOut: () => (access.required || clusterKey.configured ? undefined : clusterKey.secret),
   };

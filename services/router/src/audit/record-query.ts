@@ -3,13 +3,14 @@
 import { randomUUID } from 'node:crypto';
 import { type Account, type AuditDetails, type AuditLog, identityOf, outcomeOfError } from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
-import { type DescribedTicket, describeTicket, type QueryOrigin } from '@signaldb/protocol';
+import { type DescribedTicket, describeTicket, type QueryOrigin, valueErrorHeader } from '@signaldb/protocol';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import { maskQuery } from './mask-query.ts';
 
 /** Where the queries of one caller are recorded. */
 export interface Recording {
   readonly recorder?: { readonly audit: AuditLog; readonly slowQueryMs: number };
+  readonly account?: Account;
   readonly origin?: QueryOrigin | undefined;
   /** Says that a query's error needs no further record. */
   readonly onFailure?: (() => void) | undefined;
@@ -29,6 +30,7 @@ export const originOf = (account: Account, dashboard: string | undefined): Query
 const codesOfValidQueries: readonly number[] = [
   Status.CANCELLED,
   Status.DEADLINE_EXCEEDED,
+  Status.FAILED_PRECONDITION,
   Status.RESOURCE_EXHAUSTED,
   Status.UNAVAILABLE,
   Status.INTERNAL,
@@ -39,7 +41,7 @@ const codesOfValidQueries: readonly number[] = [
  * @param signal the caller's. A query whose caller has left doesn't count as failed
  */
 export function beginQuery(
-  { recorder, origin, onFailure }: Recording,
+  { recorder, account, origin, onFailure }: Recording,
   ticket: DescribedTicket,
   signal?: AbortSignal,
 ): (error?: unknown) => void {
@@ -50,13 +52,14 @@ export function beginQuery(
     if (thrown !== undefined) onFailure?.();
     if (!recorder || !origin || !(hasFailed || durationMs >= recorder.slowQueryMs)) return;
     const error = toGrpcError(thrown);
-    const { code = Status.INTERNAL, details = '' } = error instanceof GrpcError ? error : {};
+    const { code = Status.INTERNAL, details = '', metadata } = error instanceof GrpcError ? error : {};
     const limit = /\b(querier|router)\.[a-zA-Z]+(Max|Ms)\b/.exec(details)?.[0];
     const { tenant, language, text } = describeTicket(ticket);
-    const isInvalid = hasFailed && !limit && !codesOfValidQueries.includes(code);
+    const isInvalid = hasFailed && !limit && !codesOfValidQueries.includes(code) && !metadata?.has(valueErrorHeader);
     recorder.audit.record({
       event: hasFailed ? 'failed_query' : 'slow_query',
       account: origin.account,
+      ...account?.client,
       action: language,
       ...(thrown === undefined ? { outcome: 'done' } : outcomeOfError(error)),
       tenant,
@@ -90,7 +93,8 @@ export async function recordQuery<T>(
 
 /** Runs a statement that writes, and records it. See `AuditLog.change`. */
 export const recordWrite = <T>(
-  { recorder, origin }: Recording,
+  { recorder, account, origin }: Recording,
   about: AuditDetails & { readonly action: string },
   write: (details: object) => Promise<T>,
-): Promise<T> => recorder?.audit.change({ account: origin?.account ?? '', ...about }, write) ?? write({});
+): Promise<T> =>
+  recorder?.audit.change({ account: origin?.account ?? '', ...account?.client, ...about }, write) ?? write({});

@@ -1,6 +1,14 @@
 // Sign-in, tenants, tables and the cluster's state as JSON, for the console and for scripts: openapi.yaml.
 
-import { type Access, type Account, admitRequest, credentialHeaders, isOperator, selectorsOf } from '@signaldb/access';
+import {
+  type Access,
+  type Account,
+  admitRequest,
+  callerFields,
+  credentialHeaders,
+  isOperator,
+  selectorsOf,
+} from '@signaldb/access';
 import { credentialsOf } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { ignoredObjectsOf } from '@signaldb/protocol';
@@ -57,7 +65,7 @@ function addSession(api: FastifyInstance, { access, version }: ConsoleApiOptions
     const { token, expires } = await (given.kind === 'basic' ? access.issue(account) : access.renew(given.token));
     // A new token has prolonged a session, or was recorded when it was issued.
     if (given.kind === 'bearer' && given.token === token)
-      access.audit.record({ event: 'sign_in', account: account.name, action: 'token', outcome: 'done' });
+      access.audit.record({ event: 'sign_in', ...callerFields(account), action: 'token', outcome: 'done' });
     const expiresInSeconds = expires ? Math.floor((expires.getTime() - access.clusterKey.now()) / 1000) : null;
     return { token, expiresInSeconds };
   });

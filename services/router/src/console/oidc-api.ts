@@ -1,8 +1,15 @@
 // The console's sign-in at an OpenID provider: docs/run/oidc.md. Codes and tokens travel in bodies, which no proxy logs.
 
-import { type Access, credentialHeaders, outcomeOfError } from '@signaldb/access';
+import {
+  type Access,
+  clientOf,
+  credentialHeaders,
+  deniedAccountOf,
+  outcomeOfError,
+  sourceOfRequest,
+} from '@signaldb/access';
 import { GrpcError, Status } from '@signaldb/grpc';
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 
 interface Route {
   Params: { step: string };
@@ -30,7 +37,7 @@ export function addOidcApi(app: FastifyInstance, access: Access): void {
         if (!URL.canParse(field('redirectUri'))) throw invalid('redirectUri must be the URL of the console');
         return signIn.start(field('redirectUri'), body?.asksAgain === true);
       case 'finish':
-        return sessionJson(await recorded(access, signIn.finish(field('flow'), field('query'))));
+        return sessionJson(await recorded(access, reply.request, signIn.finish(field('flow'), field('query'))));
       case 'refresh':
         return sessionJson(await signIn.refresh(field('refresh')));
       case 'end':
@@ -42,8 +49,12 @@ export function addOidcApi(app: FastifyInstance, access: Access): void {
   });
 }
 
-async function recorded<T extends { readonly token: string }>(access: Access, signingIn: Promise<T>): Promise<T> {
-  const record = { event: 'sign_in', action: 'oidc' } as const;
+async function recorded<T extends { readonly token: string }>(
+  access: Access,
+  request: FastifyRequest,
+  signingIn: Promise<T>,
+): Promise<T> {
+  const record = { event: 'sign_in', action: 'oidc', ...clientOf(sourceOfRequest(request.raw)) } as const;
   try {
     const session = await signingIn;
     const headers = credentialHeaders({ authorization: `Bearer ${session.token}` });
@@ -51,7 +62,7 @@ async function recorded<T extends { readonly token: string }>(access: Access, si
     access.audit.record({ ...record, account: name, outcome: 'done' });
     return session;
   } catch (error) {
-    access.audit.record({ ...record, account: '', ...outcomeOfError(error) });
+    access.audit.record({ ...record, account: deniedAccountOf(error as Error) ?? '', ...outcomeOfError(error) });
     throw error;
   }
 }

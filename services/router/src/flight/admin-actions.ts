@@ -1,6 +1,6 @@
 // Actions for operators on the Flight endpoint for clients.
 
-import { accountOf, checkOperator, checkWrite, isOperator } from '@signaldb/access';
+import { accountOf, callerFields, checkOperator, checkWrite, isOperator } from '@signaldb/access';
 import type { ClusterKey, ControlPlane, JoinedService } from '@signaldb/cluster';
 import type { CallContext } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
@@ -79,7 +79,7 @@ export function adminActions(
       if (!clusterKey.proves(proof)) checkOperator(account, 'erase rows');
       source.recorder?.audit.record({
         event: 'erasure',
-        account: account.name,
+        ...callerFields(account),
         action: 'erase',
         outcome,
         tenant,

@@ -3,8 +3,10 @@ import {
   type Account,
   type AuditDetails,
   type AuditLog,
+  clientOf,
   deniedAccountOf,
   outcomeOfResponse,
+  sourceOfRequest,
   tenantHeader,
   tenantsOf,
 } from '@signaldb/access';
@@ -39,6 +41,7 @@ export function recordRequests(app: FastifyInstance, audit: AuditLog): void {
       audit.record({
         event: 'change',
         account,
+        ...(accountOf(request)?.client ?? clientOf(sourceOfRequest(request.raw))),
         action: `${request.method} ${request.routeOptions.url}`,
         ...outcomeOfResponse(reply.statusCode),
         tenant: tenantIn(request),
@@ -55,7 +58,10 @@ export function recordRequests(app: FastifyInstance, audit: AuditLog): void {
     const kind = kindsByPath.find(([path]) => path.test(request.routeOptions.url ?? ''))?.[1];
     if (account && q && kind && !recordedFailures.has(request)) {
       const origin = originOf(account, one(request.headers, dashboardHeader));
-      beginQuery({ recorder: { audit, slowQueryMs: 0 }, origin }, { kind, tenant: tenantIn(request), q: q[0] })(error);
+      beginQuery(
+        { recorder: { audit, slowQueryMs: 0 }, origin, account },
+        { kind, tenant: tenantIn(request), q: q[0] },
+      )(error);
     }
     done();
   });

@@ -1,12 +1,25 @@
-import { selectorsOf } from '@signaldb/access';
+import { type Account, identityOf, selectorsOf, unfilteredError } from '@signaldb/access';
 import type { ControlPlane } from '@signaldb/cluster';
+import { parseAccessSelector } from '@signaldb/query-kit/policy';
 import type { FastifyInstance } from 'fastify';
 import { paramsOf } from '../http/forms.ts';
-import { choice, wholeNumber } from '../http/params.ts';
+import { choice, reject, wholeNumber } from '../http/params.ts';
 import { accountOf, callerOf, singleTenant } from '../http/request.ts';
 import { permit } from '../http/route-access.ts';
 import { QueryCall, type QueryRouteOptions } from '../query-call.ts';
 import { entriesMax, usageReport } from './report.ts';
+
+/** The account as if it had these selectors. They would replace its own, so it must have none. */
+function narrowed(account: Account, tenant: string, selectors: readonly string[] | undefined): Account {
+  if (!selectors) return account;
+  if (selectorsOf(account, tenant)) throw unfilteredError(account);
+  try {
+    for (const selector of selectors) parseAccessSelector(selector);
+  } catch (error) {
+    reject(`invalid selector: ${(error as Error).message}`);
+  }
+  return { ...account, identity: identityOf(account), bindings: [{ role: 'reader', tenants: [tenant], selectors }] };
+}
 
 /** Adds `GET /api/usage`: docs/run/usage.md. */
 export function addUsageApi(
@@ -17,10 +30,11 @@ export function addUsageApi(
     const params = paramsOf(request);
     const limit = wholeNumber(params, 'limit', { min: 1, max: entriesMax, default: 10 });
     const sort = choice(params, 'sort', ['size', 'growth']);
-    const call = new QueryCall(options, callerOf(reply));
     const tenant = singleTenant(request);
+    const account = narrowed(accountOf(request), tenant, params.selector);
+    const call = new QueryCall(options, { ...callerOf(reply), account });
     const namedMetrics = async () => (await import('./named-metrics.ts')).namedMetrics(options.controlPlane, tenant);
-    const isRestricted = selectorsOf(accountOf(request), tenant) !== undefined;
+    const isRestricted = selectorsOf(account, tenant) !== undefined;
     return usageReport(call, { tenant, isRestricted, namedMetrics, endMs: Date.now(), sort, limit });
   });
 }

@@ -8,7 +8,7 @@ export type AuditDetails = Readonly<Record<string, string | number | undefined>>
 
 /** One thing that an account did, or tried to do. */
 export interface AuditRecord extends AuditDetails {
-  readonly event: 'change' | 'erasure' | 'sign_in' | 'slow_query' | 'failed_query';
+  readonly event: 'change' | 'permissions' | 'erasure' | 'sign_in' | 'slow_query' | 'failed_query';
   /** Empty if the caller is unknown. */
   readonly account: string;
   /** One of a fixed set, such as a route's pattern. Each has a limit of its own, so a flood of one hides no other. */
@@ -55,7 +55,8 @@ export class AuditLog {
   record(record: AuditRecord): void {
     const { event, outcome, account, action } = record;
     this.#window ??= setTimeout(() => this.endWindow(), windowMs).unref();
-    const limits = event === 'change' && outcome === 'done' ? recordsMax.changes : recordsMax.others;
+    const isChange = event === 'change' || event === 'permissions';
+    const limits = isChange && outcome === 'done' ? recordsMax.changes : recordsMax.others;
     const sharedKey = `${event} ${outcome}`;
     const ownKey = `${sharedKey} ${action} ${account}`;
     const own = this.#written.get(ownKey) ?? 0;

@@ -3,6 +3,7 @@ import type { CallContext, FlightService } from '@signaldb/flight';
 import { alterTable, createView, dropView, tableActions } from '@signaldb/protocol';
 import { maintenanceAction, purgeCopiesAction } from '@signaldb/protocol/admin-actions';
 import { accountOf } from '../account.ts';
+import { clientOf } from '../caller.ts';
 import { notedTenants } from '../grant.ts';
 import { tenantInHeader } from '../tenant.ts';
 import { type AuditDetails, type AuditLog, changedProperties } from './audit-log.ts';
@@ -21,7 +22,8 @@ export function withRecordedActions(
     transport === 'inproc' || clusterKey.proves((metadata.get('authorization') ?? '').replace(/^Bearer /, ''));
   async function* recorded(type: string, ...[action, context]: Parameters<FlightService['doAction']>) {
     const account = accountOf(context);
-    yield* await audit.change({ account: account.name, action: type, ...detailsOf(action.body) }, async (details) => {
+    const about = { account: account.name, ...clientOf(context), action: type, ...detailsOf(action.body) };
+    yield* await audit.change(about, async (details) => {
       try {
         const results: Uint8Array[] = [];
         for await (const result of service.doAction!(action, context)) results.push(result);

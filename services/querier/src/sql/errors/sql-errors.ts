@@ -1,6 +1,7 @@
 import { DuckDbError, positionAt } from '@signaldb/duckdb';
 import { statementStarts, type TreeNode } from '@signaldb/duckdb/syntax';
-import { GrpcError, Status } from '@signaldb/grpc';
+import { GrpcError, Metadata, Status } from '@signaldb/grpc';
+import { valueErrorHeader } from '@signaldb/protocol';
 import type { QuerierConfig } from '../../config.ts';
 import { plainMessage } from './error-message.ts';
 import { guessPlace } from './error-position.ts';
@@ -52,6 +53,10 @@ export function sqlError(error: unknown, config: QuerierConfig, at: StatementAtH
     );
   }
   if (faults.has(error.kind)) return error;
+  if (error.kind === 'Conversion' || error.kind === 'Out of Range') {
+    const { code, details } = textError(error, at);
+    return new GrpcError(code, details, new Metadata({ [valueErrorHeader]: 'true' }));
+  }
   if (error.kind !== 'INTERNAL') return textError(error, at);
   const message = `this statement triggers an error in DuckDB; write it in another way (${firstLine(error.message)})`;
   return invalidAtByte(at.sql, placeOf(error, at), message);

@@ -11,6 +11,7 @@ import { Empty, Loaded, Notice } from '../../ui/states.tsx';
 
 interface Query extends Readonly<Record<'id' | 'account' | 'tenant' | 'language' | 'kind' | 'text', string>> {
   readonly ageMs: number;
+  readonly rule?: string;
   readonly dashboard?: string;
 }
 
@@ -32,7 +33,7 @@ export function QueriesPage() {
     confirm(`Cancel this query of ${account || 'a rule or pipeline'}?\n\n${text.slice(0, 300)}`) &&
     run(() => request(`api/queries/${encodeURIComponent(id)}`, {}, { method: 'DELETE' }).finally(load.retry));
   const columns: Column<Query>[] = [
-    { title: 'Account', cell: ({ account }) => account || 'A rule or pipeline' },
+    { title: 'Account', cell: ({ account, rule }) => account || (rule ? `Rule ${rule}` : 'A rule or pipeline') },
     { title: 'Tenant', cell: ({ tenant }) => tenant },
     { title: 'Language', cell: ({ language, kind }) => (kind === 'log_tail' ? 'Live tail' : languages[language]) },
     {
