@@ -28,6 +28,7 @@ export {
   type ServiceType,
   serviceInfo,
 } from './cluster/control-plane.ts';
+export * as wire from './cluster/control-plane-wire.ts';
 export {
   type DocumentChange,
   type DocumentRecord,
@@ -35,7 +36,6 @@ export {
   documentLimits,
   documentStoreMethods,
 } from './cluster/documents.ts';
-export * as wire from './cluster/control-plane-wire.ts';
 export { type IgnoredObject, ignoredObjectFigures, ignoredObjectsOf } from './cluster/ignored-objects.ts';
 export { versionConflict, versionMetadata } from './cluster/service-version.ts';
 export {

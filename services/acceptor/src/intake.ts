@@ -17,7 +17,7 @@ import { asRepeated, asStored, type StoredPart, withLimit } from './limits/parti
 import type { SeriesLimit } from './limits/series-limit.ts';
 import { stageRest } from './limits/stage-rest.ts';
 import type { TenantCount } from './limits/tenant-count.ts';
-import type { Admission, LimitedRequest, Remainder, TenantLimits } from './limits/tenant-limits.ts';
+import type { Admission, LimitedRequest, TenantLimits } from './limits/tenant-limits.ts';
 import type { AcceptorMetrics } from './metrics.ts';
 import { Refusal, toRefusal } from './refusal.ts';
 import { TurnBudget } from './turn-budget.ts';
