@@ -51,6 +51,19 @@ function parse(text: string): unknown {
   return /^[[{]/.test(json) ? JSON.parse(json, comparable) : text;
 }
 
+/** With selectors, a trace without a root is named by a visible span. Checks such names, and takes the twin's instead. */
+function withNamesOf(twin: unknown, own: unknown): unknown {
+  if (!twin || !own || typeof own !== 'object') return own;
+  const theirs = twin as Record<string, unknown>;
+  if (Array.isArray(own)) return own.map((item, i) => withNamesOf(theirs[i], item));
+  const { rootServiceName, rootTraceName } = theirs;
+  if (rootServiceName !== '<root span not yet received>')
+    return Object.fromEntries(Object.entries(own).map(([key, value]) => [key, withNamesOf(theirs[key], value)]));
+  const visible = Object.keys(theirs.serviceStats!).map((service) => [service, `GET /${service}`]);
+  expect(visible).toContainEqual([Reflect.get(own, 'rootServiceName'), Reflect.get(own, 'rootTraceName')]);
+  return { ...own, rootServiceName, rootTraceName };
+}
+
 /** The second tenant's responses depend only on its rows. */
 const ofTwin = new Map<string, object>();
 
@@ -88,7 +101,7 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
         const key = JSON.stringify([loads, route, request]);
         const expected = ofTwin.get(key) ?? ofTwin.set(key, await responseFor('twin')).get(key);
         expect(whole).not.toEqual(expected);
-        expect(await responseFor('team')).toEqual(expected);
+        expect(withNamesOf(expected, await responseFor('team'))).toEqual(expected);
       }
   }
 
@@ -288,7 +301,8 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
         { address: `127.0.0.1:${cluster.ports.routerHttp}`, tls: false, headers: as(name) },
         '{} with (most_recent=true)',
       );
-    expect(await search('team')).toEqual(await search('twin'));
+    const visible = expect.not.stringMatching(/secret|<root/);
+    expect(await search('team')).toEqual((await search('twin')).map((name) => (name[0] === '<' ? visible : name)));
   });
 
   it('lets editors save, and filters targets, cardinality and alerts', async () => {
