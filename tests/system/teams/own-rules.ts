@@ -103,6 +103,11 @@ export function testOwnRules({ seed, ruleFile, ports, setTeams }: Scene): void {
       'secret',
       'shop',
     ]);
+    const readByOperator = async (expr: string) =>
+      (await as('admin').json('POST', '/api/rule-preview', groupOf('try', { alert: 'Try', expr }))).alerts.length;
+    await soon(async () => (await readByOperator('queue:sum{signaldb_team!=""}')) === 2, 'a rule can name the teams');
+    expect(await readByOperator('queue:sum')).toBe(0);
+    expect((await shop.call('POST', '/loki/api/v1/rules/secret', groupOf('all', rules[4]!))).status).toBe(403);
     for (const path of ['/api/rules', '/prometheus/api/v1/rules', '/api/alert-deliveries', '/api/receivers']) {
       expect((await as('admin').call('GET', path)).text).toContain('secret');
       expect((await shop.call('GET', path)).text).not.toMatch(/secret|127\.0\.0\.1:\d+\/shop/);

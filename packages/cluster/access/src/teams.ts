@@ -72,24 +72,31 @@ export function rolesIn(fields: Fields, teams: readonly Team[], ownName: string)
   ];
 }
 
+const sharesTenant = ({ tenants: a }: Team, { tenants: b }: Team): boolean =>
+  a === '*' || b === '*' || a.some((tenant) => b.includes(tenant));
+
+const digestOf = ({ selectors }: Team): string => hash('sha256', JSON.stringify(selectors.toSorted())).slice(0, 8);
+
 /**
- * Returns the teams of one. Entries may share a name, as two tokens do during a rotation. If their selectors differ,
- * one could read the other's rows through a rule, so this function adds a digest to the `owner` of their bindings.
+ * Returns the teams of one. Entries may share a name, as two tokens do during a rotation. If their selectors differ in a
+ * tenant, one could read the other's rows through a rule, so this function adds a digest to the `owner` of their bindings.
  */
 export function separateTeamsOfOne(bindings: readonly (RoleBinding & { tenantsClaim?: string | undefined })[]): Team[] {
   const own = bindings.filter(({ owner }) => owner?.includes(':'));
-  const digestOf = ({ selectors }: RoleBinding): string =>
-    hash('sha256', JSON.stringify(selectors!.toSorted())).slice(0, 8);
-  for (const namesakes of Map.groupBy(own, ({ owner }) => owner).values()) {
-    if (new Set(namesakes.map(digestOf)).size === 1) continue;
-    for (const binding of namesakes) Object.assign(binding, { owner: `${binding.owner}#${digestOf(binding)}` });
-  }
-  return Array.from(
-    Map.groupBy(own, ({ owner }) => owner!),
-    ([name, same]) => {
-      const hasAll = same.some(({ tenants, tenantsClaim }) => tenants === '*' || tenantsClaim);
-      const tenants = hasAll ? '*' : same.flatMap((binding) => binding.tenants);
-      return { name, selectors: same[0]!.selectors!, tenants, isDeclared: false };
-    },
+  const teams = own.map(
+    ({ owner, selectors, tenants, tenantsClaim }): Team => ({
+      name: owner!,
+      selectors: selectors!,
+      tenants: tenantsClaim ? '*' : tenants,
+      isDeclared: false,
+    }),
   );
+  const byName = Map.groupBy(teams, ({ name }) => name);
+  const separated = teams.map((team, i) => {
+    const clashes = (other: Team): boolean => sharesTenant(team, other) && digestOf(team) !== digestOf(other);
+    const name = byName.get(team.name)!.some(clashes) ? `${team.name}#${digestOf(team)}` : team.name;
+    Object.assign(own[i]!, { owner: name });
+    return { ...team, name };
+  });
+  return [...new Map(separated.map((team) => [JSON.stringify(team), team])).values()];
 }

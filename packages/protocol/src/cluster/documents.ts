@@ -10,7 +10,8 @@ export const documentLimits = {
   /** The documents of one kind that an owner has in a tenant. */
   ownerCount: 1000,
   ownerChars: 512 << 10,
-  /** The documents of one kind in all tenants. */
+  /** The documents of one kind in a tenant, and in all tenants. */
+  tenantChars: 3 << 20,
   kindChars: 12 << 20,
 } as const;
 

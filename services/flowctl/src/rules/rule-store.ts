@@ -22,8 +22,16 @@ function withDeletionTime(group: RuleGroupRecord): RuleGroupRecord {
 
 const isLive = ({ deletedAtMs }: RuleGroupRecord): boolean => deletedAtMs === undefined;
 
-function tombstoneOf({ source, namespace, name, deletedAtMs }: RuleGroupRecord, nowMs: number) {
-  const definition = { deletedAtMs: deletedAtMs ?? nowMs, version: 1, written: { name, rules: [] }, languages: [] };
+function tombstoneOf({ source, namespace, name, deletedAtMs, definition: last }: RuleGroupRecord, nowMs: number) {
+  // Other teams' rules don't wait for a deleted group's series either.
+  const { owned, owner = owned?.owner }: { owned?: { owner: string }; owner?: string } = JSON.parse(last);
+  const definition = {
+    deletedAtMs: deletedAtMs ?? nowMs,
+    version: 1,
+    written: { name, rules: [] },
+    languages: [],
+    owner,
+  };
   return { source, namespace, name, definition: JSON.stringify(definition), rules: 0 };
 }
 

@@ -21,3 +21,9 @@ it('limits each owner by itself, and frees the room of expired documents', () =>
   expect(change(state, { ...large, owner: 'bank' })[0].documents.size).toBe(27);
   expect(change(state, { ...large, expiresAtMs: 20 }, 10)[0].documents.size).toBe(1);
 });
+
+it('limits a tenant, however many owners it has', () => {
+  let state = initialState;
+  for (let id = 0; id < 200; id++) [state] = change(state, { json: 'x'.repeat(20_000), id: `${id}`, owner: `${id}` });
+  expect(state.documents.size).toBe(156);
+});

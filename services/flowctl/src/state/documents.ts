@@ -7,13 +7,14 @@ const charsOf = (documents: readonly DocumentRecord[]): number =>
   documents.reduce((sum, { json }) => sum + json.length + 128, 0);
 
 function excessOf(documents: FlowState['documents'], { tenant, kind, owner }: DocumentRecord): string | undefined {
-  const { ownerCount, ownerChars, kindChars } = documentLimits;
+  const { ownerCount, ownerChars, tenantChars, kindChars } = documentLimits;
   const ofKind = [...documents.values()].filter((one) => one.kind === kind);
-  const ofOwner = ofKind.filter((one) => one.tenant === tenant && one.owner === owner);
+  const ofTenant = ofKind.filter((one) => one.tenant === tenant);
+  const ofOwner = ofTenant.filter((one) => one.owner === owner);
   if (ofOwner.length > ownerCount || charsOf(ofOwner) > ownerChars)
     return `an owner may have ${ownerCount} objects of the kind "${kind}", with ${ownerChars} characters. Delete some`;
-  if (charsOf(ofKind) > kindChars)
-    return `all objects of the kind "${kind}" may have ${kindChars} characters. Delete some`;
+  if (charsOf(ofTenant) > tenantChars || charsOf(ofKind) > kindChars)
+    return `the objects of the kind "${kind}" may have ${tenantChars} characters in a tenant, and ${kindChars} in all. Delete some`;
   return undefined;
 }
 

@@ -40,10 +40,12 @@ export function checkedOwner(
 
 /** Runners check the labels of each result. Those that the rule itself names are known already. */
 function checkFixedLabels(definition: GroupDefinition, team: Team, teams: readonly Team[]): void {
-  for (const { name, labels } of groupOf(definition).rules) {
+  for (const rule of groupOf(definition).rules) {
+    const { name, labels } = rule;
     const problem = forgeryIn(
       team,
       teams,
+      rule,
       new Map(Object.entries(labels).filter(([, value]) => !value.includes('{{'))),
     );
     if (problem) throw new OwnerError(`the rule ${JSON.stringify(name)} is rejected: ${problem}`);
@@ -92,6 +94,8 @@ export async function changeGroups(
   const kept = new Set<PlacedGroup>(stored.filter((group) => !removed.includes(group)));
   const added = put.map((group): PlacedGroup => {
     const namesakes = stored.filter(({ namespace, name }) => namespace === group.namespace && name === nameOf(group));
+    // The console and PATCH name a group without its source, so no team may add a namesake of another's group.
+    for (const other of namesakes) checkedOwner(request, other.definition);
     const before =
       namesakes.find(({ source }) => source === group.source) ?? namesakes.find((other) => named.includes(other));
     const ofObject =
@@ -100,6 +104,8 @@ export async function changeGroups(
     const { written, paused: wanted = before?.definition.paused } = group.definition;
     const paused = wanted?.filter((name) => written.rules.some(({ alert }) => alert === name));
     const definition = { ...group.definition, owner, paused: paused?.length ? paused : undefined };
+    if (!before && !isUnrestricted && teams.some(({ name }) => name !== owner && group.namespace === `console-${name}`))
+      throw new OwnerError('the console saves the rules of another team in this namespace; choose another one');
     if (owner) checkFixedLabels(definition, teamNamed(request, options, owner), teams);
     if (before) kept.delete(before);
     return { ...group, definition };

@@ -112,6 +112,8 @@ export async function update(request: FastifyRequest, reply: FastifyReply, optio
     });
   if (put.length === 0)
     reject(`these rules come from ${originOf(found[0].source)}; change them there, or silence their alerts`);
+  if (new Set(put.map(({ definition }) => definition.owner)).size > 1)
+    reject('groups of different owners have this name in the APIs of Mimir and Loki; rename one');
   for (const wanted of [pause, resume])
     if (
       wanted !== undefined &&

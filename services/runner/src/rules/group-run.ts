@@ -109,7 +109,8 @@ export class GroupRun {
       namespace,
       alertsMax,
       removalGraceMs,
-      checkLabels: (labels) => checkOwnLabels(host.access, tenant, evaluator.group.owner, labels),
+      checkLabels: (rule, labels) =>
+        checkOwnLabels(host.access, { tenant, owner: evaluator.group.owner }, rule, labels),
       get receiverIds() {
         return routing.receivers.map(({ id }) => id);
       },

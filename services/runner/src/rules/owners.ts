@@ -2,7 +2,7 @@
 import { type Access, findTeam, policyTextsOfTeam, type Team } from '@signaldb/access';
 import type { Labels } from '@signaldb/promql';
 import type { RuleStore, Ticket } from '@signaldb/protocol';
-import { forgeryIn, ownerlessText, pairsOf, parseDefinition, teamOfNamespace } from '@signaldb/rules';
+import { forgeryIn, ownerlessText, pairsOf, parseDefinition, type Rule, teamOfNamespace } from '@signaldb/rules';
 
 type Teams = Pick<Access, 'teams'>;
 
@@ -14,14 +14,21 @@ function presentTeam(access: Teams, tenant: string, owner: string): Team {
 
 /** Gives a ticket the present selectors of an owner. @throws Error if the owner was removed */
 export function restricted(access: Teams, ticket: Ticket, owner: string | undefined): Ticket {
-  if (!owner) return ticket;
+  // A team may record any metric, so its series could mute or break the rules that all teams rely on.
+  if (!owner) return ticket.kind === 'promql' && access.teams().length > 0 ? { ...ticket, hidesTeams: true } : ticket;
   const { tenant } = ticket;
   return { ...ticket, restrictions: [{ tenant, selectors: policyTextsOfTeam(presentTeam(access, tenant, owner)) }] };
 }
 
 /** @throws Error if a result of the owner's rule would pass for somebody else's */
-export function checkOwnLabels(access: Teams, tenant: string, owner: string | undefined, labels: Labels): void {
-  const problem = owner && forgeryIn(presentTeam(access, tenant, owner), access.teams(), new Map(pairsOf(labels)));
+export function checkOwnLabels(
+  access: Teams,
+  { tenant, owner }: { readonly tenant: string; readonly owner: string | undefined },
+  rule: Rule,
+  labels: Labels,
+): void {
+  const problem =
+    owner && forgeryIn(presentTeam(access, tenant, owner), access.teams(), rule, new Map(pairsOf(labels)));
   if (problem) throw new Error(problem);
 }
 
@@ -37,7 +44,7 @@ interface ObjectPlace {
 /** Finds the owner of a PrometheusRule's groups. */
 export type ObjectOwners = (place: ObjectPlace) => Promise<string | undefined>;
 
-/** For one pass over a source. The objects of a removed team keep their owner, or else they would read all rows. */
+/** For one pass over a source. An object keeps a team that has lost its namespace, or else it would read all rows. */
 export function objectOwners(access: Teams, store: RuleStore, source: string): ObjectOwners {
   const teams = access.teams();
   const stored = new Map<string, ReturnType<RuleStore['list']>>();
@@ -49,7 +56,6 @@ export function objectOwners(access: Teams, store: RuleStore, source: string): O
     const before = (await stored.get(tenant)!).find(
       (group) => group.source === source && group.namespace === namespace && group.name === (name ?? group.name),
     );
-    const owner = before && parseDefinition(before.definition).owner;
-    return owner && !findTeam(teams, tenant, owner) ? owner : undefined;
+    return before && parseDefinition(before.definition).owner;
   };
 }

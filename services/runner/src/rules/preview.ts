@@ -74,7 +74,7 @@ async function previewNow(request: RulePreviewRequest, { host, config }: RulesHo
   const limits = { ...config, seriesMax };
   const storage = new ClusterStorage({ host, config: limits, tenant, owner, retryUntilMs: 0, signal });
   const results = resultsOf(rule, { tenant, timesMs, stepMs, offsetMs }, storage);
-  const checkLabels = (labels: Labels): void => checkOwnLabels(host.access, tenant, owner, labels);
+  const checkLabels = (_: Rule, labels: Labels): void => checkOwnLabels(host.access, { tenant, owner }, rule, labels);
   const alerts = await previewAlerts(rule, results, { ...siteOf(config, tenant), checkLabels }, signal).catch(
     ({ message, cause }: Error) => {
       const isUnavailable = (cause as GrpcError | undefined)?.code === Status.UNAVAILABLE;

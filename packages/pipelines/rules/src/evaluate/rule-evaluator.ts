@@ -23,7 +23,7 @@ export interface Site {
   /** The address of a trace in the console. */
   traceUrl?(traceId: string): string;
   /** Called with the labels of each series and alert. @throws Error if the rule's owner may not use them */
-  checkLabels?(labels: Labels): void;
+  checkLabels?(rule: Rule, labels: Labels): void;
 }
 
 /** The limits of what the templates of one rule produce in one evaluation, and of the time between two pauses. */
@@ -86,7 +86,7 @@ export class RuleEvaluator {
         let all = sample.labels;
         for (const label of own) all = withLabel(all, label[0], label[1]);
         const { key, labels } = this.#last.next(all);
-        site?.checkLabels?.(labels);
+        site?.checkLabels?.(this.rule, labels);
         if (series.size === series.set(key, { labels, value: sample.value }).size) throw duplicate(labels, "rule's");
       }
     } finally {
@@ -118,7 +118,7 @@ export class RuleEvaluator {
         pairs.push([name, text]);
       }
       const labels = labelsFrom([...pairs, ['alertname', this.rule.name]]);
-      scope.checkLabels?.(labels);
+      scope.checkLabels?.(this.rule, labels);
       const annotations: [string, string][] = [];
       if (sample.traceId && scope.traceUrl)
         annotations.push(['trace_id', sample.traceId], ['trace_url', scope.traceUrl(sample.traceId)]);

@@ -1,13 +1,6 @@
 // Which labels belong to a team. A team reads more than it owns: the nodes' metrics, for example, are shared.
-import {
-  type LabelTest,
-  metricNameLabel,
-  ownerLabel,
-  passesSelector,
-  policyOf,
-  testedValue,
-} from '@signaldb/query-kit/policy';
-import type { StringMap } from '../files/rule-group.ts';
+import { type LabelTest, metricNameLabel, ownerLabel, passesSelector, policyOf } from '@signaldb/query-kit/policy';
+import type { Rule, StringMap } from '../files/rule-group.ts';
 
 /** An owner in the authentication file. */
 export interface RuleOwner {
@@ -45,23 +38,37 @@ export const alertLabelMap = (labels: StringMap): LabelMap =>
 export const ownsAlert = (team: RuleOwner, labels: StringMap): boolean =>
   labels[ownerLabel] ? labels[ownerLabel] === team.name : passesAny(selectorsOfTeam(team).own, alertLabelMap(labels));
 
-/** Returns the label, as `name="value"`, by which a team's series or alert would pass for somebody else's. */
-export function foreignLabelOf(team: RuleOwner, teams: readonly RuleOwner[], labels: LabelMap): string | undefined {
+/** Returns the names of the labels by which a team's series or alert would pass for somebody else's. */
+export function foreignLabelsOf(team: RuleOwner, teams: readonly RuleOwner[], labels: LabelMap): string[] {
   const { readable, own } = selectorsOfTeam(team);
-  if (passesAny(readable, labels)) return undefined;
-  const tests = own.flat().filter(({ name }) => name !== metricNameLabel);
-  const foreign = tests.find((test) => {
-    const value = testedValue(test, labels);
-    if (!value || tests.some((other) => labelOf(other) === labelOf(test) && other.matches(value))) return false;
-    return testsNamespace(test) || teams.some((other) => passesAny(selectorsOfTeam(other).own, labels));
-  });
-  return foreign && `${labelOf(foreign)}=${JSON.stringify(testedValue(foreign, labels))}`;
+  return own.flat().flatMap((test) =>
+    test.pointKeys.filter((key) => {
+      const value = labels.get(key);
+      const permits = (other: LabelTest): boolean => labelOf(other) === labelOf(test) && other.matches(value!);
+      if (!value || readable.some((tests) => tests.some(permits))) return false;
+      return testsNamespace(test) || teams.some((other) => passesAny(selectorsOfTeam(other).own, labels));
+    }),
+  );
+}
+
+/** False if a result can have a label only from the series that the rule has read. An escape may spell its name. */
+function maySet({ language, expr, labels }: Rule, name: string): boolean {
+  if (language !== 'promql' || Object.hasOwn(labels, name)) return true;
+  return /label_replace|label_join|count_values|absent/i.test(expr) && (expr.includes(name) || /\\[xuU0-7]/.test(expr));
 }
 
 /** Returns why a team's rule may not produce these labels, or undefined if it may. */
-export function forgeryIn(team: RuleOwner, teams: readonly RuleOwner[], labels: LabelMap): string | undefined {
-  const label = foreignLabelOf(team, teams, labels);
-  return label && `the label ${label} is outside the selectors of the rule's owner "${team.name}"; drop or rename it`;
+export function forgeryIn(
+  team: RuleOwner,
+  teams: readonly RuleOwner[],
+  rule: Rule,
+  labels: LabelMap,
+): string | undefined {
+  const name = foreignLabelsOf(team, teams, labels).find((one) => maySet(rule, one));
+  return (
+    name &&
+    `the label ${name}=${JSON.stringify(labels.get(name))} is outside the selectors of the rule's owner "${team.name}"; drop or rename it`
+  );
 }
 
 /**

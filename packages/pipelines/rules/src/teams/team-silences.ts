@@ -1,8 +1,9 @@
 // A silence has its owner in a matcher, so Alertmanager itself confines it to that team's alerts.
 import { ownerLabel, passesSelector } from '@signaldb/query-kit/policy';
 import type { StringMap } from '../files/rule-group.ts';
+import { classicName } from '../report/notifications.ts';
 import type { AlertMatcher } from '../report/routing.ts';
-import { alertLabelMap, foreignLabelOf, passesAny, type RuleOwner, selectorsOfTeam } from './team-labels.ts';
+import { alertLabelMap, foreignLabelsOf, passesAny, type RuleOwner, selectorsOfTeam } from './team-labels.ts';
 
 const equals = (name: string, value: string): AlertMatcher => ({ name, value, isRegex: false, isEqual: true });
 
@@ -44,7 +45,7 @@ export function confineSilence(
   const { own, readable } = selectorsOfTeam(team);
   const selector = own.find((tests) => passesSelector(tests, labels));
   if (!selector)
-    return passesAny(readable, labels) || foreignLabelOf(team, teams, labels)
+    return passesAny(readable, labels) || foreignLabelsOf(team, teams, labels).length > 0
       ? undefined
       : { matchers: ofOwnRules, isNarrowed: true };
   // An alert may have a label under several names, and the first decides whose alert it is.
@@ -54,7 +55,9 @@ export function confineSilence(
       pointKeys.findIndex((key) => labels.get(key)),
     ),
   );
-  const absent = preceding.filter((key) => /^\w+$/.test(key) && !labels.has(key)).map((key) => equals(key, ''));
+  const absent = preceding
+    .filter((key) => /^\w+$/.test(key) && ![...labels.keys()].map(classicName).includes(key))
+    .map((key) => equals(key, ''));
   const owner = { name: ownerLabel, value: ownerOrNone(team.name), isRegex: true, isEqual: true };
   return { matchers: [...others, ...absent, owner], isNarrowed: false };
 }

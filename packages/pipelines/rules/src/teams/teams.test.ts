@@ -2,7 +2,7 @@ import { expect, it } from '@jest/globals';
 import { readRuleGroup } from '../files/read-rules.ts';
 import { encodeDefinition, groupOf, parseDefinition } from '../files/rule-group.ts';
 import { compileMatchers } from '../report/routing.ts';
-import { foreignLabelOf, ownsAlert, teamOfNamespace } from './team-labels.ts';
+import { forgeryIn, ownsAlert, teamOfNamespace } from './team-labels.ts';
 import { confineSilence, ownerOfSilence } from './team-silences.ts';
 
 const team = (name: string, ...selectors: string[]) => ({ name, selectors, isDeclared: !name.includes(':') });
@@ -28,16 +28,21 @@ it.each([
   expect(teamOfNamespace(teams, namespace)).toBe(owner);
 });
 
-it.each<[typeof shop, Record<string, string>, string | undefined]>([
-  [shop, {}, undefined],
-  [shop, { job: 'web', service_name: 'pay' }, undefined],
-  [shop, { job: 'node', namespace: 'monitoring' }, undefined],
-  [shop, { namespace: 'bank', k8s_namespace_name: 'shop' }, 'namespace="bank"'],
-  [shop, { resource_k8s_namespace_name: 'kube-system' }, 'namespace="kube-system"'],
-  [cart, { service_name: 'pay' }, 'service_name="pay"'],
-  [cart, { service_name: 'all' }, undefined],
-])('finds foreign labels: %j %j', (owner, labels, foreign) => {
-  expect(foreignLabelOf(owner, teams, new Map(Object.entries(labels)))).toBe(foreign);
+const relabel = (name: string) => `label_replace(up, "${name}", "x", "", "")`;
+
+it.each<[typeof shop, string, Record<string, string>, string | undefined]>([
+  [shop, 'SELECT 1', { job: 'web', service_name: 'pay' }, undefined],
+  [shop, 'kube_node_info', { namespace: 'monitoring' }, undefined],
+  [shop, relabel('node'), { namespace: 'monitoring' }, undefined],
+  [shop, relabel('namespace'), { job: 'node', namespace: 'bank' }, 'namespace="bank"'],
+  [shop, relabel('\\x6eamespace'), { namespace: 'bank' }, 'namespace="bank"'],
+  [shop, 'absent(up{namespace="bank"})', { namespace: 'bank' }, 'namespace="bank"'],
+  [shop, 'SELECT 1', { namespace: 'shop', k8s_namespace_name: 'bank' }, 'k8s_namespace_name="bank"'],
+  [cart, 'SELECT 1', { service_name: 'pay' }, 'service_name="pay"'],
+  [cart, 'SELECT 1', { service_name: 'all' }, undefined],
+])('finds forged labels: %j %s %j', (owner, expr, labels, forged) => {
+  const [rule] = groupOf(readRuleGroup(JSON.stringify({ name: 'g', rules: [{ alert: 'A', expr }] }))!).rules;
+  expect(forgeryIn(owner, teams, rule!, new Map(Object.entries(labels)))?.split(' ')[2]).toBe(forged);
 });
 
 const alerts: Record<string, Record<string, string>> = {
@@ -49,6 +54,7 @@ const alerts: Record<string, Record<string, string>> = {
   f: { signaldb_team: 'shopXeu', namespace: 'shop' },
   g: { job: 'node' },
   h: {},
+  i: { 'k8s.namespace.name': 'shop' },
 };
 const idsWith = (test: (labels: Record<string, string>) => boolean) =>
   Object.keys(alerts)
@@ -56,13 +62,14 @@ const idsWith = (test: (labels: Record<string, string>) => boolean) =>
     .join('');
 
 it('a team owns the alerts of its rules and its namespaces', () => {
-  expect(idsWith((labels) => ownsAlert(shop, labels))).toBe('abcd');
+  expect(idsWith((labels) => ownsAlert(shop, labels))).toBe('abcdi');
 });
 
 it.each([
   ['alertname=A', 'ab'],
   ['namespace=shop', 'bc'],
-  ['k8s_namespace_name=shop', 'd'],
+  ['k8s_namespace_name=shop', 'di'],
+  ['k8s.namespace.name=shop', 'i'],
   ['namespace=~.*', 'ab'],
   ['signaldb_team=shop.eu', 'ab'],
   ['signaldb_team=~shop\\.eu|', 'ab'],

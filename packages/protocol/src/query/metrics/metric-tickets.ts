@@ -40,6 +40,8 @@ export const metricTickets = {
     limit: limit.optional(),
     /** Whether this instant query is a rule's, and is worth keeping parsed. */
     isRepeated: z.boolean().optional(),
+    /** Whether selectors that don't name `signaldb_team` leave out the series that teams' rules have recorded. */
+    hidesTeams: z.boolean().optional(),
     /** Whether an instant query that is only a selector returns its samples' own times. Version 0.5 ignores it. */
     keepsSampleTimes: z.boolean().optional(),
     /** A random id. The query may lack what was acknowledged after the first query with this id began. */

@@ -7,7 +7,6 @@ export {
   passesSelector,
   permitsLabels,
   policyOf,
-  testedValue,
 } from './policy.ts';
 export { permittedRows, readPermittedRows, resourceColumnOf, resourcePathsOf } from './resource-rows.ts';
 export { parseAccessSelector } from './selector.ts';

@@ -70,7 +70,7 @@ export function policyOf(texts: readonly string[] | undefined): Policy | undefin
 }
 
 /** The value that a test reads from the labels of a series. It is empty if they have none. */
-export const testedValue = ({ name, pointKeys }: LabelTest, labels: ReadonlyMap<string, string>): string =>
+const testedValue = ({ name, pointKeys }: LabelTest, labels: ReadonlyMap<string, string>): string =>
   labels.get(pointKeys.find((key) => labels.get(key)) ?? name) ?? '';
 
 /** Whether the labels of a series pass all tests of a selector. */

@@ -65,7 +65,6 @@ async function read({ host, receivers }: RulesHost, { tenant, withShared }: Sile
     const all = await callAlertmanager(manager, { method: 'GET', path: 'silences' }, z.array(silenceJson), caller);
     return all.filter((silence) => (tenantOf(silence) ?? (withShared && tenant)) === tenant);
   });
-  if (found.results.size === 0 && managers.length > 0) fail(Status.UNAVAILABLE, found.warnings.join('\n'));
   const reading = Promise.all([savedSilences(documents, tenant), documents.list({ tenant, kind: 'receiver' })]);
   const [saved = [], savedReceivers = []] = await reading.catch((error: Error): [] => {
     if (managers.length === 0) throw error;
@@ -73,6 +72,7 @@ async function read({ host, receivers }: RulesHost, { tenant, withShared }: Sile
     return [];
   });
   const needsSaving = managers.length === 0 || receivers.length + savedReceivers.length > managers.length;
+  if (found.results.size === 0 && !needsSaving) fail(Status.UNAVAILABLE, found.warnings.join('\n'));
   const copies = [...Map.groupBy([...found.results.values(), saved].flat(), contentOf).values()];
   return { ...found, copies, documents, saved, needsSaving };
 }
