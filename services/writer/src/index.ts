@@ -1,6 +1,7 @@
 export { type WriterConfig, writerConfig } from './config.ts';
 export { createWriter, type Writer } from './create-writer.ts';
-export { type MaintenanceStep, maintainTables, maintenanceSteps, type StepResult } from './maintenance/by-hand.ts';
+export { maintainTables, type StepResult } from './maintenance/by-hand.ts';
+export { type MaintenanceStep, maintenanceSteps } from './maintenance/steps.ts';
 export { eraseCondition } from './maintenance/conditions/erase-condition.ts';
 export { expiredSql } from './maintenance/conditions/expired-sql.ts';
 export { type EraseProgress, eraseFromTable } from './maintenance/erase.ts';

@@ -6,7 +6,8 @@ import { maintainedTable } from '../table/maintained-table.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
 import { openListedTables } from '../testing/listed-tables.ts';
 import { type MaintainOptions, maintainTables } from './by-hand.ts';
-import { isDue, maintainTable, Visits } from './maintain-table.ts';
+import { isDue, maintainTable } from './maintain-table.ts';
+import { Visits } from './visits.ts';
 import { withTools } from './tools.ts';
 
 const dayMs = 86_400_000;
@@ -142,4 +143,36 @@ it('a dry run removes nothing, and a run only from the tables that it names', as
   expect(await tables.storedUris()).toEqual(before);
   await run({ table: 'logs' });
   expect([(await logs.files()).length, (await traces.files()).length]).toEqual([0, 1]);
+});
+
+it('the dry run, the command and a writer agree on the total size limit', async () => {
+  const settings = { retentionBytesMax: 7000 };
+  async function filesAfter(run: (tables: Awaited<ReturnType<typeof openListedTables>>) => Promise<unknown>) {
+    await using tables = await openListedTables();
+    const all = [await tables.create('logs'), await tables.create('metrics_sum')];
+    await all[0]!.add([1, 2, 3, 4, 5, 6]);
+    await all[1]!.add([1, 2, 3]);
+    await run(tables);
+    return await Promise.all(all.map(async (table) => (await table.files()).length));
+  }
+  const reported: number[] = [];
+  const byCommand = (isDryRun: boolean) =>
+    filesAfter(async (tables) =>
+      (await tables.create('orders')).maintain(settings, (context) =>
+        maintainTables({
+          ...context,
+          signal: context.stopping,
+          table: 'logs',
+          steps: ['retention'],
+          isDryRun,
+          report: ({ count }) => reported.push(count),
+        }),
+      ),
+    );
+  expect([await byCommand(true), await byCommand(false), reported]).toEqual([
+    [6, 3],
+    [4, 3],
+    [2, 2],
+  ]);
+  expect(await filesAfter(async (tables) => (await tables.start(settings)).writer.maintain())).toEqual([4, 3]);
 });

@@ -12,7 +12,8 @@ import { allTables } from './all-tables.ts';
 import { Bursts } from './bursts.ts';
 import { DormantTenants } from './dormant-tenants.ts';
 import { createLane, inLanes, type Lane } from './lanes.ts';
-import { isDue, maintainTable, Visits } from './maintain-table.ts';
+import { isDue, maintainTable } from './maintain-table.ts';
+import { Visits } from './visits.ts';
 import { type FailedTries, restoreSetAside } from './restore-set-aside.ts';
 import { SavedDeletions } from './saved-deletions.ts';
 import { countExpiring } from './snapshots.ts';
@@ -182,7 +183,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
     const uuid = table.state.metadata['table-uuid'];
     const known = visits.get(uuid) ?? new Visits(config.orphanIntervalMs);
     visits.set(uuid, known);
-    known.isBehind = false;
+    known.behind.clear();
     // A compaction that has failed for lack of space must not delay the retention that would free some.
     const isPaused =
       Math.min(known.retryAtMs, Math.max(0, known.lookedMs) + space.pace.allTablesMs) > performance.now();
@@ -193,7 +194,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
         return;
       }
       await saved?.resume(table);
-      const current = { ...space.configOf(table.state.signal !== undefined), retentionBytesMax: sizes.share };
+      const current = sizes.configFor(space.configOf(table.state.signal !== undefined));
       const canFree =
         sizes.isTooLarge(table) || (space.isShort && countExpiring(table.state.metadata, current, context.now()) > 0);
       if (isPaused || (!isForced && !canFree && !isDue(table, known))) return;

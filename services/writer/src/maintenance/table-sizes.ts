@@ -56,6 +56,11 @@ export class TableSizes {
     );
   }
 
+  /** The settings for the maintenance of one table, whose size limit is its share of the total. */
+  configFor(config: MaintenanceContext['config']): MaintenanceContext['config'] {
+    return { ...config, retentionBytesMax: this.share };
+  }
+
   isTooLarge({ state }: MaintainedTable): boolean {
     return (this.#sizes.get(state.metadata['table-uuid'])?.bytes ?? 0) > this.share;
   }

@@ -66,17 +66,9 @@ export async function updateBundles(
   return isCompact && filesLeft > 0;
 }
 
-/** Completes the bundles. Returns the number of files that they lacked. */
-export async function bundleAllFiles(
-  context: MaintenanceContext,
-  table: MaintainedTable,
-  isDryRun: boolean,
-): Promise<number> {
-  if (!getsBundles(context, table)) return 0;
-  const notes = new BundleNotes();
-  const { missing } = await plan(context, table, notes);
-  while (!isDryRun && (await update(context, table, notes, updateMsMax)) > 0) context.stopping.throwIfAborted();
-  return missing.flat().length;
+/** Returns the number of files that the bundles lack. */
+export async function countUnbundled(context: MaintenanceContext, table: MaintainedTable): Promise<number> {
+  return getsBundles(context, table) ? (await plan(context, table, new BundleNotes())).missing.flat().length : 0;
 }
 
 /** Call it before a side file is stored. It deletes a bundle that has the beginning of a former one of that name. */

@@ -82,17 +82,10 @@ export async function updateTraceIndex(
   return hasMore;
 }
 
-/** Completes the index. Returns the number of files that it lacked. */
-export async function indexAllFiles(
-  context: MaintenanceContext,
-  table: MaintainedTable,
-  isDryRun: boolean,
-): Promise<number> {
+/** Returns the number of files that the index lacks. */
+export async function countUnindexed(context: MaintenanceContext, table: MaintainedTable): Promise<number> {
   if (!isIndexed(table)) return 0;
-  const notes = new TraceIndexNotes();
-  const { length } = (await openSegments(context, table.state.metadata, notes, true)).unindexed();
-  while (!isDryRun && (await updateTraceIndex(context, table, notes, true))) context.stopping.throwIfAborted();
-  return length;
+  return (await openSegments(context, table.state.metadata, new TraceIndexNotes(), true)).unindexed().length;
 }
 
 /** Removes all hashes of files that have left the table from the object store, at once. */
