@@ -9,7 +9,7 @@ import { userTableProperty, versionColumns } from '@signaldb/tables';
 import { encodeSetAside, setAsideKey } from '@signaldb/tables/set-aside';
 import { Bool, Field, Int64, Schema, Utf8, vectorFromArray } from 'apache-arrow';
 import { writerConfig } from '../config.ts';
-import { eraseFromTable } from '../maintenance/erase.ts';
+import { eraseFromTable } from '../maintenance/erasure/erase.ts';
 import { withVersions } from '../receive/row-versions.ts';
 import { type LogRows, openStream } from '../testing/acceptor.ts';
 import { deleteRows, liveFiles, positionsSql } from '../testing/delete-rows.ts';

@@ -11,7 +11,7 @@ import { openStream, spansOf, timeOfSpans } from '../testing/acceptor.ts';
 import { deleteRows, liveFiles, positionsSql } from '../testing/delete-rows.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
 import { type Harness, openHarness, type StartedWriter } from '../testing/harness.ts';
-import { eraseFromTable } from './erase.ts';
+import { eraseFromTable } from './erasure/erase.ts';
 
 let reader: DuckDbReader;
 let duckdb: Database;

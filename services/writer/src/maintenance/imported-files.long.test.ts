@@ -19,7 +19,7 @@ import { writerConfig } from '../config.ts';
 import { deleteRows } from '../testing/delete-rows.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
-import { eraseFromTable } from './erase.ts';
+import { eraseFromTable } from './erasure/erase.ts';
 
 let duckdb: DuckDbReader;
 let database: Database;

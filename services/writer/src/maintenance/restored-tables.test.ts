@@ -8,8 +8,8 @@ import { formatHold, retentionHoldProperty } from '@signaldb/tables';
 import { type WriterConfig, writerConfig } from '../config.ts';
 import { openStream, spansOf, timeOfSpans } from '../testing/acceptor.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
-import { eraseFromTable } from './erase.ts';
-import { storedBytes } from './retention.ts';
+import { eraseFromTable } from './erasure/erase.ts';
+import { storedBytes } from './retention/retention.ts';
 
 const dayMs = 86_400_000;
 const replaced = 'traces_replaced_20260131120000';

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { type Connection, type Database, openDatabase, quoteLiteral } from '@signaldb/duckdb';
 import { levelOfLine, levelOfText, pushScope, severityOf } from '@signaldb/loki-streams';
-import { onShownValues } from '../shown-values.ts';
+import { onShownValues } from '../erasure/shown-values.ts';
 import { type ColumnKinds, eraseCondition } from './erase-condition.ts';
 
 const columns: ColumnKinds = new Map([

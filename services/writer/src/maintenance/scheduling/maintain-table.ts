@@ -1,0 +1,46 @@
+import type { MaintainedTable } from '../../table/maintained-table.ts';
+import { forgetRestored } from '../../table/restored-rows.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
+import { steps } from './steps.ts';
+import { type Visits, warnRarely } from './visits.ts';
+
+/** How often a table without new commits is visited, because its rows and snapshots get older. */
+const unchangedMs = 600_000;
+const expiringMsMax = 20_000;
+
+/** Whether there may be anything to do in a visit. */
+export const isDue = ({ state }: MaintainedTable, visits: Visits): boolean =>
+  visits.done === undefined ||
+  visits.done !== state.base['metadata-location'] ||
+  performance.now() - visits.lookedMs >= unchangedMs;
+
+/** Applies each step once. It throws the first error after all steps have run, and the next visit tries again. */
+export async function maintainTable(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  visits: Visits,
+): Promise<void> {
+  const visit = { context, table, visits, expiringMsMax };
+  const seenSnapshot = table.state.metadata['current-snapshot-id'];
+  const errors: unknown[] = [];
+  let isSettled = true;
+  visits.lookedMs = performance.now();
+  visits.behind.clear();
+  for (const [name, step] of Object.entries(steps)) {
+    if (step.isDue?.(visit) === false) continue;
+    try {
+      const { hasMore, isUnsettled } = await step.apply(visit);
+      if (hasMore) visits.behind.add(name);
+      if (hasMore || isUnsettled) isSettled = false;
+    } catch (error) {
+      const warning = step.warningFor?.(error);
+      if (warning) warnRarely(visit, warning, error as Error);
+      else errors.push(error);
+    }
+  }
+  await forgetRestored(context, table);
+  if (errors.length > 0) throw errors[0];
+  // The steps may not have seen the files of a commit that came during the visit.
+  const isUnchanged = table.state.metadata['current-snapshot-id'] === seenSnapshot;
+  visits.done = isSettled && isUnchanged ? table.state.base['metadata-location'] : undefined;
+}

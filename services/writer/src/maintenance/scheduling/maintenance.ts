@@ -1,0 +1,261 @@
+// Maintains the tables that this writer is responsible for, in the background: removes old rows, combines small files,
+// expires old snapshots, and deletes files that aren't needed any more.
+
+import { join } from 'node:path';
+import { backoffMs, everyTick } from '@signaldb/runtime/async';
+import { Deletions } from '../../files/deletions.ts';
+import { isTransient } from '../../pacing/retry-budget.ts';
+import type { MaintainedTable } from '../../table/maintained-table.ts';
+import type { TableSet } from '../../table/table-set.ts';
+import type { WriterContext } from '../../writer-context.ts';
+import { allTables } from '../all-tables.ts';
+import { Bursts } from './bursts.ts';
+import { DormantTenants } from './dormant-tenants.ts';
+import { createLane, inLanes, type Lane } from './lanes.ts';
+import { isDue, maintainTable } from './maintain-table.ts';
+import { Visits } from './visits.ts';
+import { type FailedTries, restoreSetAside } from '../restore-set-aside.ts';
+import { SavedDeletions } from '../cleanup/saved-deletions.ts';
+import { countExpiring } from '../cleanup/snapshots.ts';
+import { StoreSpace } from './store-space.ts';
+import { TableSizes } from '../retention/table-sizes.ts';
+
+export interface Maintenance {
+  /** Maintains all tables now. If a round is running, another one follows it, because that one may have missed something. */
+  run(): Promise<void>;
+  close(): Promise<void>;
+}
+
+export interface MaintenanceOptions {
+  readonly context: WriterContext;
+  readonly tables: TableSet;
+  readonly dataDir: string;
+  /** Whether this writer is responsible for a table. Exactly one writer is responsible for each table. */
+  readonly isOwn: (tenant: string, table: string) => boolean;
+  /** Default: 1. */
+  readonly tablesAtOnce?: number;
+}
+
+/** The pause after a table's first failure. It doubles with each further failure, up to the maximum. */
+const failureBackoff = { firstMs: 60_000, maxMs: 3_600_000 };
+const burstCheckMs = 1000;
+
+interface VisitOptions {
+  readonly isForced: boolean;
+  readonly isGone?: () => Promise<boolean>;
+  /** Other engines may have changed the table since the last commit of this writer. */
+  readonly isStale?: boolean;
+  readonly hasBurstEnded?: boolean;
+}
+
+export function startMaintenance(options: MaintenanceOptions): Maintenance {
+  const { context, tables, dataDir, isOwn, tablesAtOnce = 1 } = options;
+  const { config, logger, metrics } = context;
+  const stop = new AbortController();
+  const stopping = AbortSignal.any([context.stopping, stop.signal]);
+  const lanes = Array.from({ length: tablesAtOnce }, () => createLane(config.encoderThreads > 0));
+  const deletions = new Deletions(context.store, config.deleteGraceMs);
+  const own = { ...context, stopping, ...lanes[0]!, deletions };
+  const space = new StoreSpace(context);
+  const room = { lanes, hasRoom: () => !context.guard.isShort && !space.isShort };
+  const sizes = new TableSizes(own);
+  const saved = space.dir === undefined ? undefined : new SavedDeletions(own, join(dataDir, 'deletions.json'));
+  /** By the UUIDs of the tables. */
+  const visits = new Map<string, Visits>();
+
+  const failed: FailedTries = new Map();
+  /** The UUIDs of signals' tables that were dropped. They stay open here until rows arrive again. */
+  const dropped = new Set<string>();
+
+  const bursts = new Bursts(tables);
+  const dormant = new DormantTenants();
+  let allVisitedMs = Number.NEGATIVE_INFINITY;
+  let roundEndedMs = Number.NEGATIVE_INFINITY;
+  let uploadsCleanedMs = Number.NEGATIVE_INFINITY;
+  /** Whether a table has more to compact than its visit took. The next round then doesn't wait for the interval. */
+  let isBehind = false;
+  let running: Promise<void> | undefined;
+
+  /**
+   * User tables may be dropped. If nothing was written to one for a round, this asks the catalog whether it still
+   * exists, and otherwise forgets it.
+   */
+  async function forgetDropped(): Promise<void> {
+    for (const table of tables.all()) {
+      if (stopping.aborted) return;
+      if (table.uuid !== undefined && table.isIdle && visits.has(table.uuid)) await table.drops.checkGone();
+    }
+    tables.forgetGone();
+  }
+
+  async function round(isWhole: boolean): Promise<void> {
+    const afterBurst = bursts.ended();
+    bursts.forget();
+    isBehind = false;
+    await forgetDropped();
+    const allTablesMs = Math.min(config.allTablesIntervalMs, space.pace.allTablesMs);
+    const isAllTurn = isWhole || performance.now() - allVisitedMs >= allTablesMs;
+    if (isAllTurn) dropped.clear();
+    const isThere = ({ state }: MaintainedTable) => !dropped.has(state.metadata['table-uuid']);
+    const open = [...tables.all()].filter((table) => table.state.isConfirmed && !table.drops.isGone && isThere(table));
+    if (isAllTurn) await sizes.survey();
+    else sizes.update(open);
+    await inLanes(open.values(), room, async (table, lane) => {
+      if (stopping.aborted) return;
+      const isGone = () => table.drops.checkGone();
+      const options = { isForced: isWhole, isGone, isStale: isAllTurn, hasBurstEnded: afterBurst.has(table) };
+      if (isOwn(table.tenant, table.name)) await visit(table, lane, options);
+    });
+    if (stopping.aborted) return;
+    // If other writers have created a dropped table again, it is one of the others.
+    if (isAllTurn) await visitOthers(open.filter(isThere), isWhole);
+    const isUploadsTurn =
+      config.orphanIntervalMs > 0 && performance.now() - uploadsCleanedMs >= config.orphanIntervalMs;
+    if (isUploadsTurn && isOwn('', 'uploads')) await cleanUploads();
+    await restoreSetAside(own, { tables, isOwn, failed }).catch((error) => {
+      if (!stopping.aborted) logger.warn({ err: error }, 'rows that were set aside cannot be listed');
+    });
+    await deletions.run(stopping, space.deleteGraceMsMax).catch((error) => {
+      if (!stopping.aborted) logger.warn({ err: error }, 'files could not be deleted, left for the next round');
+    });
+    if (!isWhole) tables.closeIdle(config.maintenanceIntervalMs, isSettled);
+  }
+
+  /** Whether this writer has no maintenance left to do for a table. */
+  function isSettled({ tenant, name, state }: MaintainedTable): boolean {
+    if (!state.isOpen || !isOwn(tenant, name)) return true;
+    return visits.get(state.metadata['table-uuid'])?.done === state.base['metadata-location'];
+  }
+
+  async function cleanUploads(): Promise<void> {
+    uploadsCleanedMs = performance.now();
+    try {
+      const count = await context.store.deleteAbandonedUploads(new Date(context.now() - config.orphanAgeMsMin), {
+        signal: stopping,
+      });
+      if (count > 0) logger.info({ count }, 'deleted what remained of abandoned uploads');
+    } catch (error) {
+      if (!stopping.aborted) logger.info({ err: error }, 'abandoned uploads cannot be deleted');
+    }
+  }
+
+  /** Visits the tables that this writer doesn't write to. */
+  async function visitOthers(open: readonly MaintainedTable[], isForced: boolean): Promise<void> {
+    allVisitedMs = performance.now();
+    const known = new Set(open.map((table) => table.state.metadata['table-uuid']));
+    const names = new Set(open.map(({ tenant, name }) => `${tenant}/${name}`));
+    const awake = new Set([...open.map(({ tenant }) => tenant), ...sizes.largeTenants]);
+    if (isForced || space.isShort) dormant.clear();
+    const leftOut = dormant.beginTurn(awake);
+    for (const uuid of [...leftOut.values()].flat()) known.add(uuid);
+    const visited = new Map<string, string[]>();
+    const others = allTables(own, {
+      isTenantLeftOut(tenant) {
+        if (!leftOut.has(tenant)) visited.set(tenant, []);
+        return leftOut.has(tenant);
+      },
+      isLeftOut: (tenant, name) => names.has(`${tenant}/${name}`) || !isOwn(tenant, name),
+      onFailure(err, tenant, table) {
+        awake.add(tenant);
+        logger.warn({ err, tenant, table }, 'a table cannot be maintained');
+      },
+    });
+    try {
+      await inLanes(others, room, async (table, lane) => {
+        const { 'table-uuid': uuid } = table.state.metadata;
+        known.add(uuid);
+        visited.get(table.tenant)!.push(uuid);
+        const wasSettled = isSettled(table);
+        await visit(table, lane, { isForced });
+        if (!wasSettled || !isSettled(table)) awake.add(table.tenant);
+        if (visits.get(uuid)!.isBehind) allVisitedMs = Number.NEGATIVE_INFINITY;
+        context.keys.forget(uuid); // this memory is only for tables that are written to
+      });
+      for (const [tenant, uuids] of visited) if (!awake.has(tenant)) dormant.add(tenant, uuids);
+      for (const uuid of visits.keys()) if (!known.has(uuid)) visits.delete(uuid);
+    } catch (error) {
+      if (!stopping.aborted) logger.warn({ err: error }, 'the tables cannot be listed for maintenance');
+    }
+  }
+
+  async function visit(table: MaintainedTable, lane: Lane, options: VisitOptions): Promise<void> {
+    const { isForced, isGone, isStale = false, hasBurstEnded = false } = options;
+    const uuid = table.state.metadata['table-uuid'];
+    const known = visits.get(uuid) ?? new Visits(config.orphanIntervalMs);
+    visits.set(uuid, known);
+    known.behind.clear();
+    // A compaction that has failed for lack of space must not delay the retention that would free some.
+    const isPaused =
+      Math.min(known.retryAtMs, Math.max(0, known.lookedMs) + space.pace.allTablesMs) > performance.now();
+    if (isPaused && !isStale) return;
+    try {
+      if (isStale && !(await table.catalogTurn.run(() => table.state.catchUp()))) {
+        dropped.add(uuid);
+        return;
+      }
+      await saved?.resume(table);
+      const current = sizes.configFor(space.configOf(table.state.signal !== undefined));
+      const canFree =
+        sizes.isTooLarge(table) || (space.isShort && countExpiring(table.state.metadata, current, context.now()) > 0);
+      if (isPaused || (!isForced && !canFree && !isDue(table, known))) return;
+      if (context.guard.isShort) await Promise.all([lane.database.close(), lane.jobs.close()]);
+      await context.guard.room(stopping);
+      known.compaction.isByHand = isForced;
+      known.compaction.hasBurstEnded = hasBurstEnded;
+      await maintainTable({ ...own, ...lane, config: current }, table, known);
+      isBehind ||= known.isBehind && config.maintenanceIntervalMs > 0;
+      known.failures = 0;
+    } catch (error) {
+      known.done = undefined;
+      if (stopping.aborted || isPaused || (await isGone?.())) return;
+      metrics.failed('maintenance');
+      const retryMs = isTransient(error) ? 0 : Math.round(backoffMs(known.failures++, failureBackoff));
+      known.retryAtMs = performance.now() + retryMs;
+      logger.warn(
+        { err: error, tenant: table.tenant, table: table.name, retryMs },
+        'maintenance of a table failed and will be tried again',
+      );
+    }
+  }
+
+  const run = (isWhole: boolean) => {
+    running ??= round(isWhole)
+      .finally(() => Promise.all(lanes.flatMap(({ database, jobs }) => [database.close(), jobs.closeIfIdle()])))
+      .finally(() => saved?.save())
+      .finally(() => {
+        running = undefined;
+        roundEndedMs = performance.now();
+      });
+    return running;
+  };
+  let next: Promise<void> | undefined;
+  const runAnew = async (): Promise<void> => {
+    await running;
+    next = undefined;
+    if (!stopping.aborted) await run(true);
+  };
+  const isTimed = config.maintenanceIntervalMs > 0;
+  const rounds = isTimed ? setInterval(() => void run(false), config.maintenanceIntervalMs).unref() : undefined;
+  const check = async (): Promise<void> => {
+    await space.measure();
+    if (stopping.aborted) return;
+    if (space.isShort) void context.hotFiles.purge(space.pace.graceMs);
+    const isEarly = space.isShort && performance.now() - roundEndedMs >= space.pace.roundMs;
+    if (bursts.check() || isBehind || isEarly) await run(false);
+  };
+  const checks = isTimed ? everyTick(burstCheckMs, () => void check()) : undefined;
+  return {
+    run() {
+      next ??= runAnew();
+      return next;
+    },
+    async close() {
+      clearInterval(rounds);
+      checks?.close();
+      stop.abort(new Error('maintenance was stopped'));
+      await next;
+      await running;
+      await Promise.all(lanes.map(({ jobs }) => jobs.close()));
+    },
+  };
+}
