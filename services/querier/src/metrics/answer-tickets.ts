@@ -41,6 +41,7 @@ import type { TenantTables } from '../row-groups/scan-tables.ts';
 import { cachedSteps, timesRead } from './cached-steps.ts';
 import { type EvaluateSteps, inFittingParts } from './churned-steps.ts';
 import { type MetricContext, queryError, useMetrics } from './use-metrics.ts';
+import { withoutTeams } from './without-teams.ts';
 
 export type MetricKind = MetricTicket['kind'];
 
@@ -99,7 +100,7 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
       pause: () => store.slice.pause(),
       ...(lookbackMs !== undefined && { lookbackMs }),
     };
-    const stored = sourceOfTenants(stores);
+    const stored = ticket.hidesTeams ? withoutTeams(sourceOfTenants(stores)) : sourceOfTenants(stores);
     if (stepMs === undefined)
       return withOneSpelling(stored, (source) => instantQuery(q, endMs, { ...options, source }));
     const whole: EvaluateSteps = (steps, onUsage) =>
@@ -107,8 +108,8 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
         rangeQuery(q, { ...steps, stepMs }, { ...options, source, ...(onUsage && { onUsage }) }),
       );
     const ofSteps = dependsOnRange(expression) ? whole : inFittingParts(whole, { stepMs, seriesMax, samplesMax });
-    // The cache knows the files of one tenant.
-    if (stores.size > 1) return ofSteps({ startMs, endMs });
+    // The cache knows the files of one tenant, with all of their permitted series.
+    if (stores.size > 1 || ticket.hidesTeams) return ofSteps({ startMs, endMs });
     return cachedSteps(context.rowGroups.results, listed, { ...ticket, stepMs, expression, stepsMax }, ofSteps);
   });
   const limited = 'series' in result ? { ...result, series: cut(result.series, ticket.limit, run) } : result;
