@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import type { ControlPlane } from '@signaldb/cluster';
 import { behindInAnyTable, type OpenedLog } from '@signaldb/protocol';
-import { createDocumentStore } from './document-store.ts';
 import { createDashboardLibrary } from '../dashboards/dashboard-library.ts';
 import { createDashboardStore, type DashboardStoreOptions } from '../dashboards/dashboard-store.ts';
 import type { Leases } from '../membership/leases.ts';
@@ -18,6 +17,7 @@ import { inTextFormat } from '../schemas/schema-formats.ts';
 import type { SchemaRegistry } from '../schemas/schema-registry.ts';
 import { clusterState, watchClusterState } from '../state/cluster-state.ts';
 import { type Machine, proposeOrThrow } from '../state/machine.ts';
+import { createDocumentStore } from './document-store.ts';
 
 export interface ControlPlaneParts extends Pick<DashboardStoreOptions, 'olderNodes'> {
   readonly machine: Machine;

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { reduce } from './reduce.ts';
-import { initialState, type FlowState } from './state.ts';
+import { type FlowState, initialState } from './state.ts';
 import { stateFromJson, stateToJson } from './state-json.ts';
 
 const change = (state: FlowState, fields: object, atMs = 0) =>

@@ -1,7 +1,7 @@
 // Runners with their real supervisors and groups, around a clock, a store of rules and a webhook that a test controls.
 import { setImmediate } from 'node:timers/promises';
 import { GrpcError, Status } from '@signaldb/grpc';
-import type { DocumentRecord, RuleGroupRecord, RuleStore } from '@signaldb/protocol';
+import type { RuleGroupRecord, RuleStore } from '@signaldb/protocol';
 import { type RuleStorage, readRuleGroup } from '@signaldb/rules';
 import type { Clock } from '../clock.ts';
 import { rulesConfig } from '../config.ts';
@@ -13,7 +13,6 @@ export class RulesCluster {
   nowMs = 1_800_000_000_000;
   /** The control plane's groups, by name. */
   readonly records = new Map<string, RuleGroupRecord>();
-  readonly documents: DocumentRecord[] = [];
   /** The ids of the runners that have a lease. */
   readonly members = new Set<string>();
   readonly queries: { runner: string; expr: string; timeMs: number }[] = [];
@@ -72,7 +71,7 @@ export class RulesCluster {
     const inc = (_: object, count: number) => {
       this.missedEvaluations += count;
     };
-    const documents = { list: async ({ kind }: { kind: string }) => this.documents.filter((one) => one.kind === kind) };
+    const documents = { list: async () => [] };
     const host = {
       host: { membership, controlPlane: { rules: this.#store, documents } },
       config: { ...rulesConfig.parse({}), externalUrl: 'http://console' },

@@ -6,8 +6,8 @@ import { withSideFiles } from '@signaldb/tables';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { usedBundleKeys } from '../bundles/update-bundles.ts';
-import { expectManifests } from './missing-manifests.ts';
 import { StoredIndex } from '../trace-index/stored-index.ts';
+import { expectManifests } from './missing-manifests.ts';
 
 /** How many files are compared with the table's files at a time, because all of them are in memory. */
 const candidatesMax = 100_000;

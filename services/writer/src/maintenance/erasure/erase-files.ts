@@ -10,9 +10,9 @@ import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { eraseCondition } from '../conditions/erase-condition.ts';
 import { countRowsOf } from '../count-rows.ts';
-import { type EraseScope, isInScope } from './erase-scope.ts';
 import { rewriteFiles } from '../rewrite/rewrite-files.ts';
 import { rewriteKeyedFiles } from '../rewrite/rewrite-keyed-files.ts';
+import { type EraseScope, isInScope } from './erase-scope.ts';
 import { onShownValues } from './shown-values.ts';
 
 interface Erasure {

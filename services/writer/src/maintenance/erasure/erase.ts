@@ -10,13 +10,13 @@ import { hasUniqueKeys } from '../../keys/key-indexes.ts';
 import { commitTo, type MaintainedTable, maintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { purgeBundles } from '../bundles/update-bundles.ts';
-import { countIn, countRowsOf } from '../count-rows.ts';
-import { conditionOnFiles, FileEraser, fetchesAtOnce } from './erase-files.ts';
-import type { EraseScope } from './erase-scope.ts';
 import { expectManifests } from '../cleanup/missing-manifests.ts';
 import { findOrphans } from '../cleanup/orphans.ts';
+import { countIn, countRowsOf } from '../count-rows.ts';
 import { type StoredData, withTools } from '../tools.ts';
 import { purgeTraceIndex } from '../trace-index/update-index.ts';
+import { conditionOnFiles, FileEraser, fetchesAtOnce } from './erase-files.ts';
+import type { EraseScope } from './erase-scope.ts';
 
 export interface ErasedRows {
   readonly rows: number;

@@ -21,9 +21,9 @@ import { commitTo, type MaintainedTable } from '../../table/maintained-table.ts'
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { guessedLevelSql, levelColumns } from '../conditions/guessed-level.ts';
 import { countRowsOf } from '../count-rows.ts';
-import { FileTimes } from './file-times.ts';
 import { noteDamage } from '../note-damage.ts';
 import { rewriteFiles } from '../rewrite/rewrite-files.ts';
+import { FileTimes } from './file-times.ts';
 
 /** Says which files were checked, so that a restart doesn't read all old files again: docs/formats/tables.md. */
 const progressProperty = 'signaldb.retention-progress';

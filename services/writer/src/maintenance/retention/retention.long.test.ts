@@ -11,9 +11,9 @@ import { writerConfig } from '../../config.ts';
 import { maintainedTable } from '../../table/maintained-table.ts';
 import { openStream, type ScriptedStream, spansOf, timeOfSpans } from '../../testing/acceptor.ts';
 import { type Harness, openHarness, type StartedWriter } from '../../testing/harness.ts';
+import { withTools } from '../tools.ts';
 import { expireRows } from './expire-rows.ts';
 import { findExpired, storedBytes } from './retention.ts';
-import { withTools } from '../tools.ts';
 
 let harness: Harness;
 let shiftMs = 0;

@@ -3,9 +3,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { allTables } from '../all-tables.ts';
-import { type MaintenanceStep, type Step, type StepCount, steps } from './steps.ts';
 import { TableSizes } from '../retention/table-sizes.ts';
 import { type StoredData, withTools } from '../tools.ts';
+import { type MaintenanceStep, type Step, type StepCount, steps } from './steps.ts';
 import { type Visit, Visits } from './visits.ts';
 
 export interface MaintainOptions extends StoredData {

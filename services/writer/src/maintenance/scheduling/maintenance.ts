@@ -9,16 +9,16 @@ import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { TableSet } from '../../table/table-set.ts';
 import type { WriterContext } from '../../writer-context.ts';
 import { allTables } from '../all-tables.ts';
+import { SavedDeletions } from '../cleanup/saved-deletions.ts';
+import { countExpiring } from '../cleanup/snapshots.ts';
+import { type FailedTries, restoreSetAside } from '../restore-set-aside.ts';
+import { TableSizes } from '../retention/table-sizes.ts';
 import { Bursts } from './bursts.ts';
 import { DormantTenants } from './dormant-tenants.ts';
 import { createLane, inLanes, type Lane } from './lanes.ts';
 import { isDue, maintainTable } from './maintain-table.ts';
-import { Visits } from './visits.ts';
-import { type FailedTries, restoreSetAside } from '../restore-set-aside.ts';
-import { SavedDeletions } from '../cleanup/saved-deletions.ts';
-import { countExpiring } from '../cleanup/snapshots.ts';
 import { StoreSpace } from './store-space.ts';
-import { TableSizes } from '../retention/table-sizes.ts';
+import { Visits } from './visits.ts';
 
 export interface Maintenance {
   /** Maintains all tables now. If a round is running, another one follows it, because that one may have missed something. */

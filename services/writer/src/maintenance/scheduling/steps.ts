@@ -1,12 +1,12 @@
 // The steps of a table's maintenance. A writer applies them in the background, and the command plans and applies them.
 import { totalBytes } from '@signaldb/iceberg';
 import { countUnbundled, updateBundles } from '../bundles/update-bundles.ts';
-import { compactTable, findFilesToCompact } from '../compaction/compaction.ts';
-import { type ExpiredRows, expireRows } from '../retention/expire-rows.ts';
 import { MissingManifestsError } from '../cleanup/missing-manifests.ts';
 import { findOrphans } from '../cleanup/orphans.ts';
-import { findExpired, removeExpired } from '../retention/retention.ts';
 import { countExpiring, expireOldSnapshots, expiryDelayMs } from '../cleanup/snapshots.ts';
+import { compactTable, findFilesToCompact } from '../compaction/compaction.ts';
+import { type ExpiredRows, expireRows } from '../retention/expire-rows.ts';
+import { findExpired, removeExpired } from '../retention/retention.ts';
 import { countUnindexed, updateTraceIndex } from '../trace-index/update-index.ts';
 import { type Visit, warnRarely } from './visits.ts';
 
