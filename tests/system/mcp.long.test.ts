@@ -153,23 +153,33 @@ it.each([
   expect(events).toContainEqual(expect.objectContaining({ kind: 'deployment', text: name }));
 });
 
-it('lists the firings of an alert whose rule is gone', async () => {
+it('lists the firings of a resolved alert, and finds its rule among namesakes and its node’s events', async () => {
   const nowMs = Math.floor(Date.now() / 1000) * 1000;
   const startOf = (hoursAgo: number) => nowMs - hoursAgo * 3_600_000;
   for (const [hoursAgo, alertstate] of [
-    [9, 'firing'],
-    [6, 'pending'],
-    [3, 'firing'],
+    [60, 'firing'],
+    [55, 'pending'],
+    [50, 'firing'],
   ] as const) {
     const timestamps = [0, 60_000, 120_000].map((ms) => startOf(hoursAgo) + ms);
     const series = (labels: object, value: number) =>
-      JSON.stringify({ metric: { ...labels, alertname: 'Old' }, timestamps, values: timestamps.map(() => value) });
+      JSON.stringify({
+        metric: { ...labels, alertname: 'Old', instance: 'n2:9100' },
+        timestamps,
+        values: timestamps.map(() => value),
+      });
     await post('/api/v1/import', series({ __name__: 'ALERTS', alertstate }, 1));
     await post('/api/v1/import', series({ __name__: 'ALERTS_FOR_STATE' }, startOf(hoursAgo) / 1000));
   }
-  const { state, since, otherFirings } = await call('alert', { name: 'Old' });
-  expect([state, Date.parse(since)]).toEqual(['resolved', startOf(3)]);
-  expect(otherFirings.map((firing: { since: string }) => Date.parse(firing.since))).toEqual([startOf(9)]);
+  const rules = ['n1', 'n2'].map((node) => ({ alert: 'Old', expr: `up{instance="${node}:9100"} == 0` }));
+  await post('/api/rules/old', JSON.stringify({ name: 'old', rules }));
+  const stream = { service_name: 'kubernetes-events', k8s_object_name: 'n2' };
+  const streams = [{ stream, values: [[`${startOf(50)}000000`, 'Rebooted']] }];
+  await post('/loki/api/v1/push', JSON.stringify({ streams }), { 'content-type': 'application/json' });
+  const { state, since, otherFirings, rule, events } = await call('alert', { name: 'Old' });
+  expect([rule.query, events]).toMatchObject([rules[1]!.expr, [{ kind: 'kubernetes', text: 'Rebooted' }]]);
+  expect([state, Date.parse(since)]).toEqual(['resolved', startOf(50)]);
+  expect(otherFirings.map((firing: { since: string }) => Date.parse(firing.since))).toEqual([startOf(60)]);
 });
 
 it('lists the alerts of a service', async () => {

@@ -9,6 +9,7 @@ import { alertSubjects, subjectLabels } from './web/model/subjects.ts';
 it.each<[RuleLanguage, string, (string | number)[][]]>([
   ['promql', 'up{a!="> 1 or"}==0 # > 2', [['up{a!="> 1 or"}', '==', 0]]],
   ['promql', '((a / b >= 1e-2))', [['a / b', '>=', 0.01]]],
+  ['promql', 'a > 0.9 < 1', [['a', '>', 0.9]]],
   ['promql', '5 < a:or:b', [['a:or:b', '>', 5]]],
   ['promql', 'a > (14.4 * 0.001)', [['a', '>', '(14.4 * 0.001)']]],
   ['promql', 'a != on (pod) group_left (x) b', [['a', '!=', 'b']]],

@@ -1,10 +1,10 @@
 // From a notification to the cause of a fault, on a phone.
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { sendDemo } from '../../system/demo.ts';
 import { lokiClient } from '../../system/loki-client.ts';
 import type { ClusterPorts } from '../../system/ports.ts';
 import { type Receiver, ruleClient } from '../../system/rule-client.ts';
+import { until } from '../../system/until.ts';
 import { phone, type Tab } from './browser.ts';
 
 const panel = ({ page }: Tab, name: string | RegExp) =>
@@ -18,21 +18,23 @@ const rules = [
 ] as const;
 
 async function linkOf(receiver: Receiver, name: string): Promise<string> {
-  for (let attempt = 0; attempt < 1200; attempt++) {
-    const [alert] = receiver.alertsAt('/', name);
-    if (alert) return alert.generatorURL;
-    await sleep(100);
-  }
-  throw new Error(`the webhook was not notified of ${name}`);
+  await until(() => receiver.alertsAt('/', name).length > 0, `the webhook is notified of ${name}`, 120_000);
+  return receiver.alertsAt('/', name)[0]!.generatorURL;
 }
 
-/** The demo's fault is 40 minutes old. The server has no flags, and all rules are made in the console. */
+/** The demo's fault is 40 minutes old. The server has no flags, and the receiver and the rules are made in the console. */
 export async function incident(tab: Tab, ports: ClusterPorts, receiver: Receiver): Promise<void> {
   const { page } = tab;
   const deployment = { text: 'Settings 7', tags: ['deploy', 'payment'], time: Date.now() - 41 * 60_000 };
   await sendDemo(ports, {}, ['--backfill-minutes', '55', '--fault-minutes', '40', '--visits-per-second', '1']);
   await ruleClient(`http://127.0.0.1:${ports.routerHttp}`).json('POST', '/api/annotations', deployment);
   await page.setViewportSize(phone);
+  await tab.visit('alerts/receivers');
+  await tab.click('button', 'New receiver');
+  await page.getByLabel('Name', { exact: true }).fill('on call');
+  await page.getByLabel('URL', { exact: true }).fill(receiver.url);
+  await tab.click('button', 'Save the receiver');
+  await tab.sees('Send a test');
   for (const [name, language, q, threshold] of rules) {
     await tab.visit('alerts/new', { language, q, threshold, range: '600', for: '0', interval: '10' });
     await page.getByLabel('Name', { exact: true }).fill(name);
@@ -132,4 +134,7 @@ export async function teamAlert(tab: Tab, ports: ClusterPorts): Promise<void> {
   await report('shop', 9);
   await page.goBack();
   await tab.sees('This page is about an earlier firing');
+  await api.json('PATCH', '/api/rules/pods/pods?pause=Restarts');
+  await page.reload();
+  await tab.sees('The rule is paused');
 }

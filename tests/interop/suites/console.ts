@@ -87,11 +87,12 @@ export async function run({ log }: SuiteContext): Promise<void> {
       const targets = () => manyTargets(tab, ports);
       await storeOddRules(originOf(ports.routerHttp));
       for (const walk of [
-        withoutAlertmanager,
         demoAlerts,
         quickTyping,
         tour,
         causes,
+        // The walks above need the demo's alert, which ends five minutes after its data.
+        withoutAlertmanager,
         queries,
         sql,
         operations,
@@ -132,14 +133,11 @@ export async function run({ log }: SuiteContext): Promise<void> {
   );
   if (isChosen(incident)) {
     const receiver = await startReceiver();
-    await withCluster(
-      { processes: 'one', flags: { signaldb: ['--rules-webhooks', receiver.url] } },
-      async ({ ports }) => {
-        const tab = await Tab.open(browser, originOf(ports.routerHttp));
-        await incident(tab, ports, receiver).catch((error) => failures.push(error));
-        await tab.page.close();
-      },
-    ).finally(receiver.close);
+    await withCluster({ processes: 'one' }, async ({ ports }) => {
+      const tab = await Tab.open(browser, originOf(ports.routerHttp));
+      await incident(tab, ports, receiver).catch((error) => failures.push(error));
+      await tab.page.close();
+    }).finally(receiver.close);
   }
   if (isChosen(signIn))
     await withCluster({ auth, runners: 1 }, async ({ ports }) => {

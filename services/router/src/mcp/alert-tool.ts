@@ -24,11 +24,11 @@ const [pointsMax, servicesMax, changesMax, firingsMax] = [30, 4, 2, 10];
 
 function valuesOf({ values, operator, thresholds, series }: AlertValues) {
   const threshold = [...thresholds.values()].at(-1);
-  return series.map(({ points }) => {
+  return series.map(({ labels, points }) => {
     const stride = Math.ceil(points.size / pointsMax);
     const kept = [...points].filter((_, i) => (points.size - 1 - i) % stride === 0);
     return {
-      ...{ query: cut(values, 300), operator, threshold },
+      ...{ query: cut(values, 300), labels: series.length > 1 ? labels : undefined, operator, threshold },
       ...{ min: rounded(Math.min(...points.values())), max: rounded(Math.max(...points.values())) },
       points: Object.fromEntries(kept.map(([time, value]) => [timeOf(time * 1000), rounded(value)])),
     };
@@ -52,12 +52,15 @@ export const alertTool = defineTool(
     const sinceMs = since === undefined ? undefined : Number(timeParameter(since, 'Z'));
     if (since !== undefined && !sinceMs) throw new Error('"since" must be an RFC 3339 time or a Unix time');
     const found = await findAlert(call, { ...labels, alertname: name }, sinceMs);
-    const { rule, active } = found;
     const notes = [...found.warnings];
     const part = <T>(what: string, loading: Promise<T>) =>
       loading.catch((error: Error) => void notes.push(`${what} are missing: ${error.message}`));
     const firings = (await part('Other firings', loadFirings(call, found, nowMs))) ?? [];
-    const alert = { ...found, sinceMs: found.sinceMs ?? firings[0]?.fromMs };
+    const ended = found.sinceMs ? ownFiring(found, firings) : firings[0];
+    // The history has the labels that the caller has left out.
+    const alert = ended ? await findAlert(call, { ...found.labels, ...ended.labels }, ended.fromMs) : found;
+    const { rule, active } = alert;
+    const pastState = ended ? 'resolved' : 'inactive, or hidden from this account';
     if (!rule && !alert.sinceMs)
       throw new Error(`there is no alert ${JSON.stringify(name)}; "alerts" lists the active ones`);
     const { get } = call;
@@ -67,15 +70,14 @@ export const alertTool = defineTool(
     const [lines, traces, changed] = await Promise.all([
       part('Log lines', loadAlertLines(fault, alert)),
       part('Traces', loadAlertTraces(fault, alert)),
-      part('Changes', loadChangedServices(around)),
+      part('Changes', loadChangedServices(around, { reachesBack: false })),
     ]);
     const suspect = changed?.services[0]?.service ?? lines?.lines[0]?.labels.service_name;
     const happened = await loadAlertEvents(around, alert, fault.fromMs, suspect);
-    const ended = ownFiring(alert, firings);
     const others = firings.filter((firing) => firing !== ended);
     return {
       link: call.link('alert', alertParams(alert.labels, alert.sinceMs)),
-      state: active?.state ?? (ended ? 'resolved' : 'inactive, or hidden from this account'),
+      state: active?.state ?? (rule?.isPaused ? 'paused' : pastState),
       ...{ since: alert.sinceMs && timeOf(alert.sinceMs), until: ended && timeOf(ended.toMs) },
       activeAgainSince: alert.isCurrent ? undefined : active?.activeAt,
       value: active && rounded(Number(active.value)),

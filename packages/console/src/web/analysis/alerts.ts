@@ -22,6 +22,7 @@ interface RuleJson {
   readonly labels: Labels;
   readonly annotations?: Labels;
   readonly lastError?: string;
+  readonly isPaused?: boolean;
   readonly alerts?: readonly AlertJson[];
 }
 
@@ -29,6 +30,7 @@ interface GroupJson {
   readonly name: string;
   readonly file: string;
   readonly source: string;
+  readonly owner?: string;
   readonly rules: readonly RuleJson[];
 }
 
@@ -55,6 +57,7 @@ export async function loadRules(source: Source, name?: string) {
       const twin = group.rules.slice(0, i).filter(({ name }) => name === rule.name).length || '';
       return {
         ...rule,
+        owner: group.owner,
         page: { namespace: group.file, group: group.name, name: rule.name, source: group.source, twin },
       };
     }),

@@ -171,12 +171,15 @@ export function rankChanges(found: readonly Change[], calls: readonly Edge[] = [
     .sort((a, b) => scoreOf(b) - scoreOf(a));
 }
 
-/** The services that have changed in the source's range. `message` says why some may be missing. */
-export async function loadChangedServices(source: Source) {
+/**
+ * The services that have changed in the source's range. `message` says why some may be missing. With `reachesBack`, a
+ * lasting fault is compared with earlier hours too.
+ */
+export async function loadChangedServices(source: Source, { reachesBack = true } = {}) {
   const found = await loadServiceChanges(source);
   const { hasHistory, silentSinceMs, failing } = found;
   if (!hasHistory) return { services: [], hasHistory, silentSinceMs, failing, message: found.message };
-  const earlier = await loadEarlierChanges(source, found);
+  const earlier = reachesBack ? await loadEarlierChanges(source, found) : [];
   const ofServices = [found, ...earlier].flatMap(({ changes }) => changes);
   const comparisonOf = (change: Change | undefined) =>
     earlier.find(({ changes }) => changes.some(({ points }) => points === change?.points)) ?? found;

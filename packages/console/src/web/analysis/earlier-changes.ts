@@ -28,7 +28,12 @@ export async function loadEarlierChanges(source: Source, near: ServiceChanges): 
   const isKnown = (kind: Change['kind'], service: string) =>
     known.some((change) => change.kind === kind && change.service === service);
   // Changes are still found while the control plane, which has the rules, is unavailable.
-  const alertsMs = (await loadFiringAlerts(source).catch(() => [])).map(({ activeAt }) => Date.parse(activeAt));
+  const alerts = await loadFiringAlerts(source).catch(() => []);
+  // A large cluster always has old warnings, which aren't worth a comparison of a whole day.
+  const alertsMs = alerts.flatMap(({ labels: { severity }, activeAt }) => {
+    const ms = Date.parse(activeAt);
+    return severity === 'info' || (severity === 'warning' && source.toMs - ms > 3 * hourMs) ? [] : ms;
+  });
   const isFailing = near.failing.some(({ service }) => !isKnown('errors', service));
   const comparisons: ServiceChanges[] = [];
   for (const startMs of earlierStarts(source, alertsMs, isFailing)) {

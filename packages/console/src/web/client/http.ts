@@ -67,6 +67,10 @@ export function defaultOwner(preferred?: string): string {
 /** Whether selectors limit the rows that the user reads in the current tenant. */
 export const isRestricted = (): boolean => rolesHere().length > 0 && rolesHere().every(({ selectors }) => selectors);
 
+/** Whether the user reads the same rows as a rule with this owner, or with none. */
+export const readsAs = (owner: string | undefined): boolean =>
+  owner ? isRestricted() && rolesHere().every((role) => role.owner === owner) : !isRestricted();
+
 interface RequestOptions {
   readonly signal?: AbortSignal | undefined;
   /** Default: POST with a body, and GET without. */

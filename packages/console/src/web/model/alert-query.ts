@@ -30,6 +30,7 @@ function outline(query: string): string {
 }
 
 const matching = String.raw`\s*(?:on|ignoring)\s*\(\.*\)(?:\s*group_(?:left|right)\b(?:\s*\(\.*\))?)?`;
+const comparison = String.raw`(?:[<>=!]=|[<>](?!=))(?!\s*bool\b)`;
 const grouping = String.raw`\s*(?:(?:by|without)\s*\(\.*\)\s*)?`;
 /** Parentheses, or the `max` around a comparison with which generators of rules drop a label. */
 const wrapper = new RegExp(String.raw`^((?:(?:max|min)${grouping})?\()(\.*)\)${grouping}$`, 'i');
@@ -51,9 +52,11 @@ function seriesConditions(query: string): Condition[] {
   if (either) return [either.left, either.right].flatMap(seriesConditions);
   // The value of an alert comes from the left side.
   const both = splitAt(query, String.raw`(?<![\w:])(?:and|unless)(?![\w:])`);
-  const compared = !both && splitAt(query, String.raw`(?:[<>=!]=|[<>](?!=))(?!\s*bool\b)`);
+  const compared = !both && splitAt(query, comparison);
   if (compared) {
     const { left, operator, right } = compared;
+    // Of `a > 0.9 < 1`, only `a` has values before the alert.
+    if (splitAt(left, comparison)) return seriesConditions(left);
     const thresholdOf = (text: string) => (Number.isNaN(Number(text)) ? text : Number(text));
     return isConstant(left)
       ? [{ values: right, operator: mirrored[operator] ?? operator, threshold: thresholdOf(left) }]

@@ -62,7 +62,12 @@ function typedTime(typed: string, latestMs: number): string {
 
 /** The fields of the picker as a URL has them. Times of day refer to the last day of the shown range. */
 export function typedRange(typed: WrittenRange, shownToMs: number, nowMs: number): WrittenRange {
-  const dayEndMs = withDateMath(shownToMs, '/d', true);
+  const range = typedOnDay(typed, withDateMath(shownToMs, '/d', true), nowMs);
+  // In the morning, 22:00 to 23:00 is the evening before.
+  return Number(range.from) > nowMs ? typedOnDay(typed, nowMs, nowMs) : range;
+}
+
+function typedOnDay(typed: WrittenRange, dayEndMs: number, nowMs: number): WrittenRange {
   const to = typedTime(typed.to, dayEndMs);
   return { from: typedTime(typed.from, parseRange('0', to, nowMs)?.toMs ?? dayEndMs), to };
 }

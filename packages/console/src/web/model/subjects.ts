@@ -22,6 +22,7 @@ const surroundings = [
   { attribute: 'resource.deployment.environment', labels: ['deployment_environment'] },
 ];
 const podLabels = ['k8s_pod_name', 'pod', 'pod_name', 'kubernetes_pod_name', 'resource.k8s.pod.name'];
+const hostLabels = ['k8s_node_name', 'node', 'nodename', 'host_name', 'hostname', 'host', 'instance'];
 const serviceLabels = ['service_name', 'resource.service.name', 'service', 'server', 'app', 'job'];
 
 /** The labels to which a query gives one value. An aggregation drops them, but they still describe its series. */
@@ -37,6 +38,9 @@ const firstOf = (labels: Labels, names: readonly string[]) => names.map((name) =
 
 /** Senders have several names for the label of a pod. */
 export const podOf = (labels: Labels): string | undefined => firstOf(labels, podLabels);
+
+/** The node or host, without a port. */
+export const hostOf = (labels: Labels): string | undefined => firstOf(labels, hostLabels)?.replace(/:\d+$/, '');
 
 /** The namespace in Kubernetes. */
 export const namespaceOf = (labels: Labels): string | undefined => firstOf(labels, surroundings[0]!.labels);
@@ -102,8 +106,7 @@ export function subjectLabels(alertLabels: Labels, query: string): Labels {
 /** The pod, the service, the host and the namespace, as far as the labels name them. */
 export function alertSubjects(labels: Labels): Subject[] {
   const subjects = subjectQueries(labels);
-  const hostLabels = ['k8s_node_name', 'node', 'nodename', 'host_name', 'hostname', 'host', 'instance'];
-  const [host, namespace] = [firstOf(labels, hostLabels)?.replace(/:\d+$/, ''), namespaceOf(labels)];
+  const [host, namespace] = [hostOf(labels), namespaceOf(labels)];
   if (host)
     subjects.push({
       subject: `host ${host}`,

@@ -104,6 +104,7 @@ it.each([
   ['1h 30m', '5 min ago', 'now-1h-30m', 'now-5m'],
   ['3:40', 'Now', localTime(15, 3, 40), 'now'],
   ['23:00', '01:00', localTime(14, 23), localTime(15, 1)],
+  ['22:00', '23:00', localTime(14, 22), localTime(14, 23)],
   ['25:00', 'soon', '', ''],
 ])('reads the typed range from %s to %s', (from, to, ...expected) => {
   const noonMs = Number(localTime(15, 12));

@@ -1,7 +1,7 @@
 // What happened around the start of an alert's fault, from all signals, in the order of time.
 import { literalPattern, matcher, quote } from '../../model/queries.ts';
 import type { Labels } from '../../model/series.ts';
-import { namespaceOf, podOf, type Subject, subjectLabels, subjectQueries } from '../../model/subjects.ts';
+import { hostOf, namespaceOf, podOf, type Subject, subjectLabels, subjectQueries } from '../../model/subjects.ts';
 import { alertParams, loadFiringAlerts } from '../alerts.ts';
 import { causeLeadMs, loadDeployments, namesService } from '../deployments.ts';
 import type { Period } from '../samples.ts';
@@ -24,7 +24,7 @@ export interface AlertEvent {
   readonly link?: PageLink;
 }
 
-const eventsOfKindMax = 4;
+const [eventsOfKindMax, eventsRead] = [4, 500];
 /** The chart's Collector sends Kubernetes' events as the lines of this service. */
 const eventService = 'kubernetes-events';
 
@@ -50,19 +50,25 @@ async function versionEvents(source: Source, service: string): Promise<AlertEven
     }));
 }
 
-/** The events of the objects that the labels name, and of those that are named after them, as a deployment's pods are. */
+/**
+ * The events of the objects that the labels name, and of those that are named after them, as a deployment's pods are. If
+ * they have none, the warnings of the namespace or the cluster.
+ */
 async function kubernetesEvents(source: Source, labels: Labels, services: readonly string[]): Promise<AlertEvent[]> {
-  const { node, persistentvolumeclaim, horizontalpodautoscaler, job_name: job } = labels;
-  const names = [podOf(labels), node, persistentvolumeclaim, horizontalpodautoscaler, job, ...services];
+  const { persistentvolumeclaim, horizontalpodautoscaler, job_name: job } = labels;
+  const names = [podOf(labels), hostOf(labels), persistentvolumeclaim, horizontalpodautoscaler, job, ...services];
   const objects = quote(names.flatMap((name) => (name ? `${literalPattern(name)}(-.+)?` : [])).join('|'));
   const namespace = namespaceOf(labels);
-  const query = [
-    `{${matcher('service_name', eventService)}}`,
-    // A node's events are in another namespace than its pods.
-    ...(namespace ? [`${matcher('k8s_namespace_name', namespace)} or k8s_object_kind="Node"`] : []),
-    names.some(Boolean) ? `k8s_object_name=~${objects} or k8s_pod_name=~${objects}` : 'detected_level="warn"',
-  ].join(' | ');
-  const lines = (await findLines(source, query, 500, 'forward')).reverse();
+  // A node's events are in another namespace than its pods.
+  const inNamespace = namespace ? ` | ${matcher('k8s_namespace_name', namespace)} or k8s_object_kind="Node"` : '';
+  const events = `{${matcher('service_name', eventService)}}${inNamespace}`;
+  let query = `${events} | k8s_object_name=~${objects} or k8s_pod_name=~${objects}`;
+  let lines = names.some(Boolean) ? await findLines(source, query, eventsRead, 'forward') : [];
+  if (lines.length === 0) {
+    query = `${events} | detected_level="warn"`;
+    lines = await findLines(source, query, eventsRead, 'forward');
+  }
+  lines.reverse();
   // A rollout makes many normal events, which would displace the warnings.
   const warnings = lines.filter((line) => line.labels.detected_level === 'warn');
   return distinctLines(warnings.length > 0 ? warnings : lines).map((line) => ({

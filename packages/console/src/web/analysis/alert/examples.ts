@@ -57,7 +57,10 @@ export async function loadAlertTraces(source: Source, alert: FoundAlert) {
   const scopes = subjectsOf(alert).map(({ subject, traceql }) => ({ of: `of ${subject}`, spans: traceql }));
   if (measured) scopes.unshift({ of: 'that the rule measures', spans: measured });
   if (scopes.length === 0) scopes.push({ of: 'of all services', spans: `{ ${isRequest} }` });
-  const isAboutTime = /quantile|\bduration\b|seconds_(sum|bucket)/.test(query);
+  // The query of an objective reads only recorded series.
+  const { alertname, objective, sloth_slo: slo } = alert.labels;
+  const isAboutTime =
+    /quantile|\bduration\b|seconds_(sum|bucket)/.test(query) || /latenc/i.test(`${alertname} ${objective} ${slo}`);
   const period = searchedPeriod(source, range * 1000);
   for (const { of, spans } of scopes) {
     const failed = { about: `failed spans ${of}`, query: withFilters(spans, ['status = error']), order: '' };

@@ -1,6 +1,8 @@
 // One alert by its labels: its rule, its present state, and the times at which it has fired.
+import { alertLabelOf } from '../../model/alert-query.ts';
 import { matcher } from '../../model/queries.ts';
 import type { Labels } from '../../model/series.ts';
+import { fixedLabels } from '../../model/subjects.ts';
 import { type AlertJson, loadActiveAlerts, loadRules } from '../alerts.ts';
 import type { Period } from '../samples.ts';
 import { type Matrix, type Source, seriesOfMatrix } from '../source.ts';
@@ -23,6 +25,11 @@ export interface FoundAlert {
   readonly warnings: readonly string[];
 }
 
+/** A time in which an alert was pending and then firing. */
+export interface Firing extends Period {
+  readonly labels: Labels;
+}
+
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
 const sizeOf = ({ labels }: { labels: Labels }) => Object.keys(labels).length;
@@ -37,6 +44,17 @@ function annotationsFrom(templates: Labels, labels: Labels): Labels {
   );
 }
 
+/** Rules may share a name, and differ in their owner, their labels or the labels that their queries select. */
+function fitOf(rule: NonNullable<FoundAlert['rule']>, labels: Labels): number {
+  const selected = Object.entries(fixedLabels(rule.query))
+    .map(([name, value]) => [alertLabelOf(name), value] as const)
+    .filter(([name]) => Object.hasOwn(labels, name));
+  const added = Object.entries({ ...rule.labels, signaldb_team: rule.owner ?? '' });
+  const expected = [...selected, ...added.filter(([, value]) => !value.includes('{{'))];
+  // One contradiction outweighs all agreements.
+  return expected.reduce((fit, [name, value]) => fit + ((labels[name] ?? '') === value ? 1 : -100), 0);
+}
+
 /** `wanted` has `alertname`, and may lack other labels. Without `sinceMs`, the active firing is meant. */
 export async function findAlert(source: Source, wanted: Labels, sinceMs?: number): Promise<FoundAlert> {
   const { rules, warnings } = await loadRules(source, wanted.alertname);
@@ -48,14 +66,9 @@ export async function findAlert(source: Source, wanted: Labels, sinceMs?: number
     .filter((alert) => isMeant(alert) || sizeOf(alert) === Object.keys(wanted).length)
     .sort((a, b) => sizeOf(a) - sizeOf(b) || a.state.localeCompare(b.state));
   const labels = active?.labels ?? wanted;
-  // Rules may share a name and differ in their labels.
-  const fitOf = (rule: { labels: Labels }) =>
-    Object.entries(rule.labels)
-      .filter(([, value]) => !value.includes('{{'))
-      .reduce((fit, [name, value]) => fit + (labels[name] === value ? 1 : -1), 0);
   const rule = active
     ? rules.find((one) => one.alerts?.includes(active))
-    : rules.filter((one) => one.alerts).sort((a, b) => fitOf(b) - fitOf(a))[0];
+    : rules.filter((one) => one.alerts).sort((a, b) => fitOf(b, labels) - fitOf(a, labels))[0];
   const added = ['alertname', 'signaldb_team', ...Object.keys(rule?.labels ?? {})];
   const isPassedOn = (name: string) => rule?.labels[name]?.replaceAll(' ', '') === `{{$labels.${name}}}`;
   const ofSeries = Object.entries(labels).filter(([name]) => !added.includes(name) || isPassedOn(name));
@@ -82,24 +95,27 @@ export function periodOfAlert({ sinceMs, isCurrent, rule }: FoundAlert, nowMs: n
  * The firings of a week that have ended, the newest first. The query returns one sample for each: its time is the end, to
  * the minute, and its value is the start.
  */
-export async function loadFirings(source: Source, alert: FoundAlert, nowMs: number): Promise<Period[]> {
+export async function loadFirings(source: Source, alert: FoundAlert, nowMs: number): Promise<Firing[]> {
   const matchers = Object.entries(alert.labels).map(([name, value]) => matcher(name, value));
   const inLastMinute = (selector: string) => `(last_over_time(${selector}[1m]) or ${selector} offset 1m)`;
   const start = `ALERTS_FOR_STATE{${matchers}}`;
   const fired = inLastMinute(`ALERTS{${matchers}, alertstate="firing"}`);
   const query = `${inLastMinute(start)} and ignoring (alertstate) ${fired} unless ${inLastMinute(start)} == ${start}`;
   const end = Math.ceil(Math.min(nowMs, alert.isCurrent ? nowMs : (alert.sinceMs ?? nowMs) + 4 * dayMs) / 1000);
-  const params = { query, start: Math.max(0, end - (7 * dayMs) / 1000), end, step: 60, limit: 10 };
+  const params = { query, start: Math.max(0, end - (7 * dayMs) / 1000), end, step: 60, limit: 1000 };
   const { data } = await source.get<{ data: { result: Matrix } }>('prometheus/api/v1/query_range', params);
-  const samples = seriesOfMatrix(data.result).flatMap(({ points }) => [...points]);
-  const ends = new Map(samples.map(([time, startSeconds]) => [startSeconds, time]));
+  const byStart = new Map<number, Firing>();
+  for (const {
+    labels: { __name__: _, ...labels },
+    points,
+  } of seriesOfMatrix(data.result))
+    for (const [to, from] of points)
+      byStart.set(from, { labels, fromMs: from * 1000, toMs: Math.max(from, to) * 1000 });
   // A gap in the evaluations is no end.
-  if (alert.active) ends.delete(Math.floor(Date.parse(alert.active.activeAt) / 1000));
-  return [...ends]
-    .map(([from, to]) => ({ fromMs: from * 1000, toMs: Math.max(from, to) * 1000 }))
-    .sort((a, b) => b.fromMs - a.fromMs);
+  if (alert.active) byStart.delete(Math.floor(Date.parse(alert.active.activeAt) / 1000));
+  return [...byStart.values()].sort((a, b) => b.fromMs - a.fromMs);
 }
 
 /** The firing in question among those that have ended. */
-export const ownFiring = ({ sinceMs = 0 }: FoundAlert, firings: readonly Period[]): Period | undefined =>
+export const ownFiring = ({ sinceMs = 0 }: FoundAlert, firings: readonly Firing[]): Firing | undefined =>
   firings.find(({ fromMs }) => Math.abs(fromMs - sinceMs) < 1000);

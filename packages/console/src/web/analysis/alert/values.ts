@@ -20,7 +20,7 @@ export interface AlertValues extends Condition {
 
 /** A rule, and the labels of the wanted series. */
 export interface ValueChoice extends Pick<FoundAlert, 'seriesLabels'> {
-  readonly rule: Pick<NonNullable<FoundAlert['rule']>, 'language' | 'query' | 'range' | 'labels'> | undefined;
+  readonly rule: Pick<NonNullable<FoundAlert['rule']>, 'language' | 'query' | 'range' | 'owner'> | undefined;
 }
 
 /** A condition has at most this many series. */
@@ -97,7 +97,8 @@ export async function loadAlertValues(source: Source, alert: ValueChoice): Promi
     return { ...condition, series, thresholds: computed.length === 1 ? computed[0]!.points : constant, stepSeconds };
   };
   const all = await Promise.all(conditionsOf(language, query).slice(0, conditionsMax).map(load));
-  const hasFurther = /\b(and|unless)\b/i.test(withoutStrings(query)) && all.some(({ operator }) => operator);
+  const hasFurther =
+    /\b(and|unless)\b|[<>=]\s*[\d.]+\s*[<>]/i.test(withoutStrings(query)) && all.some(({ operator }) => operator);
   const results = hasFurther ? await loadSeries(source, alert, `${query}\n`, stepSeconds) : undefined;
   return all.filter(({ series }) => series.length > 0).map((one) => ({ ...one, results }));
 }

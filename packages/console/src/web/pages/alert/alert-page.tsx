@@ -71,7 +71,11 @@ function Alert({ alert }: { alert: FoundAlert }) {
   const afterValues = { after: values };
   const lines = useLoad((signal) => loadAlertLines(sourceIn(fault, signal), alert), inputs, afterValues);
   const traces = useLoad((signal) => loadAlertTraces(sourceIn(fault, signal), alert), inputs, afterValues);
-  const changes = useLoad((signal) => loadChangedServices(sourceIn(around, signal)), inputs, afterValues);
+  const changes = useLoad(
+    (signal) => loadChangedServices(sourceIn(around, signal), { reachesBack: false }),
+    inputs,
+    afterValues,
+  );
   const suspect = changes.data?.services[0]?.service ?? lines.data?.lines[0]?.labels.service_name;
   const events = useLoad((signal) => loadAlertEvents(sourceIn(around, signal), alert, fault.fromMs, suspect), inputs, {
     after: { isLoading: changes.isLoading || lines.isLoading },

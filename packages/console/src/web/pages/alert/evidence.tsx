@@ -1,7 +1,7 @@
 // The lists on an alert's page.
 import { type AlertEvent, lineLink, type loadAlertEvents } from '../../analysis/alert/events.ts';
 import type { loadAlertLines, loadAlertTraces } from '../../analysis/alert/examples.ts';
-import { type FoundAlert, ownFiring } from '../../analysis/alert/find-alert.ts';
+import { type Firing, type FoundAlert, ownFiring } from '../../analysis/alert/find-alert.ts';
 import { alertParams } from '../../analysis/alerts.ts';
 import type { Period } from '../../analysis/samples.ts';
 import type { Load } from '../../client/use-load.ts';
@@ -107,7 +107,7 @@ export function Traces({ load }: { load: LoadOf<typeof loadAlertTraces> }) {
 }
 
 /** Each firing leads to its own page. */
-export function Firings({ alert, load }: { alert: FoundAlert; load: Load<Period[]> }) {
+export function Firings({ alert, load }: { alert: FoundAlert; load: Load<Firing[]> }) {
   const own = ownFiring(alert, load.data ?? []);
   const others = load.data?.filter((firing) => firing !== own) ?? [];
   return (
@@ -119,8 +119,12 @@ export function Firings({ alert, load }: { alert: FoundAlert; load: Load<Period[
         {() => (
           <>
             {others.length === 0 && <None>None in 7 days.</None>}
-            {others.slice(0, firingsMax).map(({ fromMs, toMs }) => (
-              <Entry key={fromMs} href={linkTo('alert', alertParams(alert.labels, fromMs))} timeMs={fromMs}>
+            {others.slice(0, firingsMax).map(({ labels, fromMs, toMs }) => (
+              <Entry
+                key={fromMs}
+                href={linkTo('alert', alertParams({ ...alert.labels, ...labels }, fromMs))}
+                timeMs={fromMs}
+              >
                 for about {formatElapsed(Math.max(60_000, toMs - fromMs))}
               </Entry>
             ))}

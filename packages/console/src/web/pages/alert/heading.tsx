@@ -1,8 +1,8 @@
 // What an alert says, and what one can do about it.
 import { subjectsOf } from '../../analysis/alert/examples.ts';
-import { type FoundAlert, ownFiring } from '../../analysis/alert/find-alert.ts';
+import { type Firing, type FoundAlert, ownFiring } from '../../analysis/alert/find-alert.ts';
 import type { Period } from '../../analysis/samples.ts';
-import { isRestricted } from '../../client/http.ts';
+import { isRestricted, readsAs } from '../../client/http.ts';
 import { linkTo, view } from '../../client/view.ts';
 import { formatElapsed, formatMoment } from '../../model/format.ts';
 import { Command, LongText } from '../../ui/controls.tsx';
@@ -27,19 +27,19 @@ function timesOf({ active, sinceMs }: FoundAlert, ended: Period | undefined): st
 }
 
 /** `firings` are those that have ended. */
-export function Heading({ alert, firings }: { alert: FoundAlert; firings: readonly Period[] }) {
+export function Heading({ alert, firings }: { alert: FoundAlert; firings: readonly Firing[] }) {
   const { active, labels, annotations, rule, sinceMs } = alert;
   const deliveries = useDeliveries();
   const ended = ownFiring(alert, firings);
   // An alert that the account can't see may still be firing.
-  const mayBeHidden = !active && firings.length === 0 && isRestricted();
+  const mayBeHidden = !active && firings.length === 0 && isRestricted() && !readsAs(rule?.owner);
   const service = subjectsOf(alert).find((subject) => subject.service)?.service;
   const state = active?.state ?? (mayBeHidden ? 'unknown' : sinceMs ? 'resolved' : 'inactive');
   return (
     <>
       <section class={`panel alert-head ${state}`}>
         <p class="row wrap">
-          <StateBadge state={state} />
+          {rule?.isPaused ? <Badge tone="warn">paused</Badge> : <StateBadge state={state} />}
           {labels.severity && <Badge>{labels.severity}</Badge>}
           <span class="muted">{timesOf(alert, ended)}</span>
         </p>
@@ -69,11 +69,10 @@ export function Heading({ alert, firings }: { alert: FoundAlert; firings: readon
       {active && !alert.isCurrent && (
         <Notice>
           This page is about an earlier firing, which began {formatMoment(sinceMs!)}.{' '}
-          <a class="underlined" href={alertLink(active)}>
-            Open the present one
-          </a>
+          <a href={alertLink(active)}>Open the present one</a>
         </Notice>
       )}
+      {rule?.isPaused && <Notice>The rule is paused, so the fault may be going on.</Notice>}
       {mayBeHidden && <Notice>This alert has resolved, or your account's selectors don't permit its labels.</Notice>}
       {!rule && !active && <Notice>No rule has this name now.</Notice>}
       {rule?.lastError && <Notice tone="bad">The state may be outdated: {rule.lastError}</Notice>}

@@ -1,6 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import { type AlertValues, loadAlertValues, seriesMax, type ValueChoice } from '../../analysis/alert/values.ts';
-import { isRestricted } from '../../client/http.ts';
+import { readsAs } from '../../client/http.ts';
+import type { Rule } from '../../client/rules.ts';
 import { wholeSourceOf } from '../../client/tempo.ts';
 import { type Load, useLoad } from '../../client/use-load.ts';
 import { colorAt, errorColor, seriesName } from '../../model/series.ts';
@@ -19,7 +20,8 @@ function linesOf({ series, values, thresholds, operator, threshold }: AlertValue
 }
 
 /** The values of all of a rule's series in the view's range. */
-export function RuleValues({ rule }: { rule: NonNullable<ValueChoice['rule']> }) {
+export function RuleValues(props: { rule: Rule }) {
+  const rule = { ...props.rule, owner: props.rule.group.owner };
   const load = useLoad((signal) => loadAlertValues(wholeSourceOf(signal), { rule, seriesLabels: {} }), [rule.query]);
   return <Values load={load} rule={rule} events={[]} />;
 }
@@ -30,7 +32,7 @@ export function Values(props: { load: Load<AlertValues[]>; rule: ValueChoice['ru
   const lines = useMemo(() => load.data?.map((one, _, all) => linesOf(one, all.length === 1)) ?? [], [load.data]);
   const notes = [
     load.data?.some(({ series }) => series.length === seriesMax) && `${seriesMax} series at most`,
-    (isRestricted() || rule?.labels.signaldb_team) && "of the rows that you can read, which may differ from the rule's",
+    rule && !readsAs(rule.owner) && "of the rows that you can read, which may differ from the rule's",
   ];
   const none = rule?.language === 'sql' ? 'A rule in SQL has no chart.' : 'There are none in this time range.';
   return (
