@@ -11,6 +11,7 @@ import {
   searchedStrings,
   searchIn,
   searchReading,
+  stricterSearches,
 } from './web/model/log-search.ts';
 import { hasPattern, idsOf, jsonFields, messageKey } from './web/model/log-text.ts';
 
@@ -138,6 +139,8 @@ it.each([
   ['message=Synced', 'message=Synced', 'message="Not synced"'],
   ['request.id = 7', '{"request.id":7}', '{"request":{"a":{"id":7}}}'],
   [exactTerm('line/host', 'a'), '{"line/host":"a"}', '{"host":"a"}'],
+  ['error:*', '{"error":"null"}', '{"error":null}'],
+  ['id:7', 'Order{id=7, total=3}', 'Order{paid=7}'],
   ['key:open', 'key="open"', 'monkey="open"'],
   ['state:""', 'state= a=b', 'state=a'],
   ['took>1s size<1KiB', 'took=1m2s size=1kB', 'took=900ms size=1kB'],
@@ -164,6 +167,7 @@ it.each([
 
 it('keeps a search as it was typed, and offers looser ones', () => {
   expect(logQuery('{a="b"}', 'a:b "c d"', [])).toBe('{a="b"}\n| search `a:b "c d"`');
+  expect(stricterSearches('a:1 -b:2 -db:5432', (name) => name === 'b')).toEqual(['a:1 -b:2 -"db:5432"']);
   expect(looserSearches('level:warn db:5432')).toEqual(['level:warn "db:5432"', 'level:warn db:*5432*']);
 });
 
@@ -226,7 +230,7 @@ it.each([
 
 it('reads the members of JSON with all their digits', () => {
   const fields = jsonFields('{"a":{"n":9007199254740993,"list":["x"]},"log":"hi","none":null}');
-  expect(fields).toEqual({ 'a.n': '9007199254740993', 'a.list': '["x"]', log: 'hi', none: 'null' });
+  expect(fields).toEqual({ 'a.n': '9007199254740993', 'a.list': '["x"]', log: 'hi' });
   expect([messageKey(fields), jsonFields('{"cut":'), jsonFields('[1]')]).toEqual(['log', {}, {}]);
 });
 

@@ -22,7 +22,7 @@ const texts = [
   ...[1, 7, 503].flatMap((n) => [
     `{"user":{"id":${n}},"order":{"id":7},"items":[{"n":2},{"n":${n}}]}`,
     `{"user_id":${n},"n":[5,${n}],"state":"${n > 1 ? 'not ' : ''}ready","name":"Zo\\u00eb\\/${n}"}`,
-    `saved (user.id=${n}, n=3) url=/cart?n=${n} state=Ready name="Zoë/${n}"`,
+    `saved Order(user.id=${n}, n=3) url=/cart?n=${n} state=Ready name="Zoë/${n}"`,
     `\x1b[36mn\x1b[0m=${n} n=9`,
   ]),
 ];
@@ -42,7 +42,7 @@ function membersOf(json: string): Pair[] | undefined {
   };
   // Keys get a number because they may repeat, and literals become strings to keep their digits.
   const marked = json.replace(/"((?:\\.|[^"\\])*)"(\s*:)?|[\w.+-]+/g, (all, key, colon, at) =>
-    colon ? `"${at} ${key}":` : `"${key ?? all}"`,
+    colon ? `"${at} ${key}":` : `"${key ?? all.replace('null', '')}"`,
   );
   try {
     return flat('', JSON.parse(marked));
@@ -57,7 +57,8 @@ function pairsOf(text: string): Pair[] {
     const members = membersOf(text.slice(0, index + 1));
     if (members) return [...members, ...pairsOf(text.slice(index + 1))];
   }
-  const [all, name, quoted, bare] = /^(?:[([{]*([\w@][\w@./-]*)=(?:"((?:\\.|[^"\\])*)"|(\S*))|\S+|\s+)/.exec(text)!;
+  const [all, name, quoted, bare] =
+    /^(?:(?:[^\s="]*[([{])?([\w@][\w@./-]*)=(?:"((?:\\.|[^"\\])*)"|(\S*))|\S+|\s+)/.exec(text)!;
   const value = bare?.replace(/[,;]$/, '').replace(/^([^([{]+)[)\]}]$/, '$1') ?? unescaped(quoted ?? '');
   return [...(name ? [[name, value] as const] : []), ...pairsOf(text.slice(all.length))];
 }

@@ -23,6 +23,13 @@ export function signFields(start: usize, end: usize): bool {
   return true;
 }
 
+/** The position after the last `(`, `[` or `{` in a range, or its start. */
+function afterBracket(from: usize, to: usize): usize {
+  let at = to;
+  while (at > from && load<u8>(at - 1) !== 0x28 && (load<u8>(at - 1) | 0x20) !== OPEN_OBJECT) at--;
+  return at;
+}
+
 /** Returns the position after a pair or another word. */
 function signPair(key: usize, end: usize): usize {
   const keyEnd = inline.always(findDelimiter(key, end));
@@ -33,7 +40,7 @@ function signPair(key: usize, end: usize): usize {
   if (isQuoted) at = inline.always(findClosingQuote(value, end));
   else while (at < end && load<u8>(at) > SPACE) at = inline.always(findDelimiter(at + 1, end));
   if (isQuoted && at >= end) return end;
-  const role = hasValue && mayBeField(keyEnd) ? roleOfHash(hashOfKey(0, key, keyEnd)) : unused;
+  const role = hasValue && mayBeField(keyEnd) ? roleOfHash(hashOfKey(0, afterBracket(key, keyEnd), keyEnd)) : unused;
   if (role !== unused) addField(role, key, value, at);
   return at + <usize>isQuoted;
 }

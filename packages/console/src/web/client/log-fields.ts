@@ -31,7 +31,11 @@ const fieldsMax = 500;
 /** The most frequent fields of some lines, sorted by name. */
 export function fieldsIn(lines: readonly LogLine[]): LogField[] {
   const all = lines.flatMap((line) =>
-    allFields(line).map(([name, value]) => ({ name, value, isLabel: Object.hasOwn(line.fields, name) })),
+    allFields(line).map(([name, value]) => ({
+      name,
+      value,
+      isLabel: name === 'detected_level' || Object.hasOwn(line.stream, name),
+    })),
   );
   const frequent = [...Map.groupBy(all, ({ name }) => name)].sort(([, a], [, b]) => b.length - a.length);
   return frequent

@@ -5,7 +5,7 @@ import { quote } from './queries.ts';
 /** What the console knows of a field. */
 export interface LogField {
   readonly name: string;
-  /** Whether it was seen only as a label. Its counts then need no lines. */
+  /** Whether it was seen only as a stream label, or is the level. Its counts then need no lines. */
   readonly isLabel: boolean;
   /** Set if most of its values are numbers of this kind. */
   readonly unit?: keyof typeof unitPatterns | undefined;

@@ -69,6 +69,13 @@ export const looserSearches = (search: string): string[] =>
     .filter((other) => other !== search)
     .slice(0, 4);
 
+/** If an excluded term such as `-db:5432` names no field, the searches that exclude its text. */
+export const stricterSearches = (search: string, isField: (name: string) => boolean): string[] =>
+  wantedTerms(parseSearch(search), true)
+    .filter(({ text, field }) => field && /^[^=]*:\d/.test(text) && search.includes(text) && !isField(field.name))
+    .slice(0, 4)
+    .map(({ text }) => search.replace(text, () => quoted(text)));
+
 /** The stage for a search. In backticks, its quotes need no escapes. */
 export const searchStage = (search: string): string =>
   `search ${/["\\]/.test(search) && !/[`\r\n]/.test(search) ? `\`${search}\`` : quote(search)}`;

@@ -1,6 +1,6 @@
 // The alternatives `label(…)` of line filters. They are evaluated for a whole row group before its lines are read. If no
 // label passes them, the side file can still exclude lines by the other alternatives.
-import type { RowGroup } from '@signaldb/columns';
+import type { RowGroup, RowRange } from '@signaldb/columns';
 import { isSearchedLabel, joinNeeds, type LineFilter, type LineTest } from '@signaldb/logql';
 import { levelLabel } from '@signaldb/loki-streams';
 import { cached, type LabelColumn, readLabel } from '../labels/index.ts';
@@ -9,7 +9,7 @@ import { readSource, scopes, sourcesOf } from '../labels/sources.ts';
 import { filterLines } from './line-filter.ts';
 import type { LogGroup } from './log-group.ts';
 import type { Plan } from './plan.ts';
-import { firstRows, type Rows } from './rows.ts';
+import { firstRows, type Rows, sliceOf } from './rows.ts';
 import type { Run } from './run.ts';
 import { hasOnlyTraceColumn } from './select-rows.ts';
 import { ruledOutLabels } from './summarized-labels.ts';
@@ -45,11 +45,11 @@ async function markOverflow(marks: Uint8Array, rows: RowGroup, { matches }: Line
   }
 }
 
-/** Whether the test asks for a whole trace id that the side file of the rows' group doesn't have. */
-async function lacksTrace({ rows, rowsWith }: LogGroup, { label, needs }: LineTest, run: Run): Promise<boolean> {
-  if (label?.name !== 'trace_id' || needs?.type !== 'text' || !/^[0-9a-f]{32}$/i.test(needs.text)) return false;
-  if (!rowsWith || !(await hasOnlyTraceColumn(rows, run.signal))) return false;
-  return (await rowsWith({ type: 'trace', id: needs.text.toLowerCase() }))?.length === 0;
+/** If the test asks for a whole trace id, the rows that may have it according to the side file. */
+async function rowsOfTrace({ rows, rowsWith }: LogGroup, { label, needs }: LineTest, run: Run) {
+  if (label?.name !== 'trace_id' || needs?.type !== 'text' || !/^[0-9a-f]{32}$/i.test(needs.text)) return undefined;
+  if (!rowsWith || !(await hasOnlyTraceColumn(rows, run.signal))) return undefined;
+  return rowsWith({ type: 'trace', id: needs.text.toLowerCase() });
 }
 
 /** For each row of a group, 1 if its labels pass the test. Undefined if no row's do. The result is cached. */
@@ -58,7 +58,8 @@ function marksOf(group: LogGroup, test: LineTest, run: Run): Promise<Uint8Array 
   const { name } = test.label!;
   return cached(rows, `label test ${JSON.stringify([name, test.kind, test.text])}`, async () => {
     const bytes = 200 + 2 * test.text.length;
-    if (await lacksTrace(group, test, run)) return { value: undefined, bytes };
+    const ranges = (await rowsOfTrace(group, test, run)) ?? [{ from: 0, to: rows.rows }];
+    if (ranges.length === 0) return { value: undefined, bytes };
     const isRuledOut = await ruledOutLabels(group, test);
     const isTested = (one: string) => (name === undefined ? isSearchedLabel(one) : one === name) && !isRuledOut(one);
     const sources = name === undefined ? sourcesOf(rows).filter((source) => isTested(source.name)) : [];
@@ -66,11 +67,16 @@ function marksOf(group: LogGroup, test: LineTest, run: Run): Promise<Uint8Array 
     const names = (name === undefined ? [levelLabel, 'service_name'] : [name]).filter(isTested);
     if (names.length + sources.length === 0) return { value: undefined, bytes };
     const marks = new Uint8Array(rows.rows);
-    const columns = await Promise.all([
-      ...names.map((one) => readLabel(rows, one, run.signal)),
-      ...sources.map((source) => readSource(rows, source, run.signal)),
-    ]);
-    for (const column of columns) if (column) await markColumn(marks, column, test, run);
+    async function markRange(range: RowRange): Promise<void> {
+      const slice = sliceOf(rows, range);
+      const columns = await Promise.all([
+        ...names.map((one) => readLabel(slice, one, run.signal)),
+        ...sources.map((source) => readSource(slice, source, run.signal)),
+      ]);
+      for (const column of columns)
+        if (column) await markColumn(marks.subarray(range.from, range.to), column, test, run);
+    }
+    for (const range of ranges) if (range.from < range.to) await markRange(range);
     if (name === undefined) await markOverflow(marks, rows, test, run);
     return marks.includes(1) ? { value: marks, bytes: bytes + marks.length } : { value: undefined, bytes };
   });

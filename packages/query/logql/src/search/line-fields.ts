@@ -32,7 +32,8 @@ export function readable(text: string): string {
   return withoutColors(unescaped).toWellFormed();
 }
 
-const pairKey = /^[([{]*([\p{L}\d_@][\p{L}\d_@./-]*)$/u;
+/** A key begins its word, or follows a bracket as in `Order(id=7)`. */
+const pairKey = /(?:^|[([{])([\p{L}\d_@][\p{L}\d_@./-]*)$/u;
 
 /** In a sentence such as `saved (user=7, items=3)`, the punctuation isn't a part of the values. */
 const bareValue = (text: string): string =>
@@ -164,7 +165,7 @@ class FieldReader {
     }
     if (!isWhole || !name || (isListing ? first === OPEN_OBJECT : name !== this.#wanted)) return isWhole;
     const value = this.#text.slice(start, this.#at);
-    this.#add(name, first === QUOTE ? readable(value.slice(1, -1)) : value, position);
+    if (value !== 'null') this.#add(name, first === QUOTE ? readable(value.slice(1, -1)) : value, position);
     return true;
   }
 }

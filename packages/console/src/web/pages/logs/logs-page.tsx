@@ -1,6 +1,6 @@
 import { expandMacros, timeMacros } from '@signaldb/dashboards/macros';
 import { useMemo, useRef, useState } from 'preact/hooks';
-import { fieldsIn, otherLines } from '../../client/log-fields.ts';
+import { fieldOf, fieldsIn, otherLines } from '../../client/log-fields.ts';
 import { type LogPages, noPages, withMoreLines } from '../../client/log-pages.ts';
 import { type LogLine, logSeries } from '../../client/loki.ts';
 import { withPeaks } from '../../client/peaks.ts';
@@ -8,7 +8,7 @@ import { useLoad } from '../../client/use-load.ts';
 import { change, param, view } from '../../client/view.ts';
 import { formatOfUnit } from '../../model/format.ts';
 import { logMetricQuery } from '../../model/log-metrics.ts';
-import { logQuery, looserSearches, searchIn, searchReading } from '../../model/log-search.ts';
+import { logQuery, looserSearches, searchIn, searchReading, stricterSearches } from '../../model/log-search.ts';
 import { panelUnit } from '../../model/panel-units.ts';
 import { unitOfCall, withoutStrings } from '../../model/queries.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
@@ -48,7 +48,6 @@ export function LogsPage() {
   );
   const [hasOptions, setHasOptions] = useState(false);
   const pages = found.data?.pages;
-  const looser = pages?.lines.length === 0 && !isLive ? looserSearches(param('text')) : [];
   const reading = isMetric || !param('text') ? undefined : searchReading(param('text'));
   return (
     <>
@@ -105,16 +104,7 @@ export function LogsPage() {
       {reading && (!reading.isPlain || pages?.lines.length === 0) && (
         <small class="muted reading">Read as: {reading.text}</small>
       )}
-      {looser.length > 0 && (
-        <div class="row wrap">
-          <span class="muted">A field has to match as a whole. Try</span>
-          {looser.map((text) => (
-            <button key={text} type="button" class="chip" onClick={() => change({ text })}>
-              <span class="clip">{text}</span>
-            </button>
-          ))}
-        </div>
-      )}
+      {pages && !isLive && <OtherSearches lines={pages.lines} />}
       {pages && isLive ? (
         <Tail query={query} />
       ) : pages?.lines.length ? (
@@ -148,6 +138,25 @@ export function LogsPage() {
         </Panel>
       )}
     </>
+  );
+}
+
+/** Offers another reading of terms that look like fields. */
+function OtherSearches({ lines }: { lines: readonly LogLine[] }) {
+  const isField = (name: string) => lines.some((line) => fieldOf(line, name));
+  const searches = lines.length === 0 ? looserSearches(param('text')) : stricterSearches(param('text'), isField);
+  if (searches.length === 0) return null;
+  return (
+    <div class="row wrap">
+      <span class="muted">
+        {lines.length === 0 ? 'A field has to match as a whole. Try' : 'To exclude the text, try'}
+      </span>
+      {searches.map((text) => (
+        <button key={text} type="button" class="chip" onClick={() => change({ text })}>
+          <span class="clip">{text}</span>
+        </button>
+      ))}
+    </div>
   );
 }
 
