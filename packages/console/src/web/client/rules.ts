@@ -90,7 +90,7 @@ export async function previewRule(draft: RuleDraft, owner: string, signal: Abort
 }
 
 /** Browsers resolve the segments `.` and `..`, so a request for such a name would reach another group. */
-function pathOf(...names: readonly string[]): string {
+export function pathOf(...names: readonly string[]): string {
   if (names.some((name) => /^\.\.?$/.test(name))) throw new Error('The console cannot handle the names "." and "..".');
   return `api/rules/${names.map(encodeURIComponent).join('/')}`;
 }

@@ -7,8 +7,8 @@ import { logQuery } from '../../model/log-search.ts';
 import { metricQuery } from '../../model/metric-query.ts';
 import { hasAllWords, quote } from '../../model/queries.ts';
 import { Select, TextInput } from '../../ui/controls.tsx';
+import { LogSearchInput } from '../../ui/log-search-input.tsx';
 import { type LabelChoice, LabelChoices } from '../metrics/label-choices.tsx';
-import { TextField } from './fields.tsx';
 
 interface PickerProps {
   /** Those of the dashboard, each with its `$`. */
@@ -50,6 +50,7 @@ export function MetricPicker({ variables, onPick }: PickerProps) {
 /** Chooses a service and a search. Unless the panel shows lines, the query counts them. */
 export function LogPicker({ variables, showsLines, onPick }: PickerProps & { showsLines: boolean }) {
   const [choice, setChoice] = useState<{ service?: string; search?: string }>();
+  const [typed, setTyped] = useState('');
   const { service = '', search = '' } = choice ?? {};
   const services = useLoad((signal) => logLabelValues('service_name', signal), [], { isTimeless: true }).data ?? [];
   const lines = logQuery(
@@ -61,12 +62,9 @@ export function LogPicker({ variables, showsLines, onPick }: PickerProps & { sho
   useLayoutEffect(() => void (query && onPick(query)), [query]);
   return (
     <div class="side-by-side">
-      <TextField
-        name="Words to find"
-        hint="words, field:value"
-        value={search}
-        onChange={(text) => setChoice({ service, search: text })}
-      />
+      <div onChange={() => setChoice({ service, search: typed })}>
+        <LogSearchInput value={typed} onInput={setTyped} />
+      </div>
       <Select
         label="Service"
         value={service}

@@ -2,7 +2,7 @@
 import type { Source } from '../../analysis/source.ts';
 import { literalPattern, matcher, quote } from '../../model/queries.ts';
 import type { Labels } from '../../model/series.ts';
-import { type Definition, type ListedRule, recorded } from './objective-rules.ts';
+import { type Definition, type ListedRule, recorded, teamLabel } from './objective-rules.ts';
 
 interface ListedGroup {
   readonly name: string;
@@ -37,7 +37,6 @@ export interface Budget {
 export const budgetLeft = ({ target, failedShare }: Objective & Budget): number => 1 - failedShare / (1 - target);
 
 const slothRatio = 'slo:sli_error:ratio_rate';
-const teamLabel = 'signaldb_team';
 const keysOf = (isSloth: boolean) =>
   isSloth ? (['sloth_service', 'sloth_slo'] as const) : (['service_name', 'objective'] as const);
 const constantOf = (rule: ListedRule | undefined): number => Number(/^vector\((.*)\)/.exec(rule?.query ?? '')?.[1]);
@@ -47,7 +46,7 @@ function objectivesIn(groups: readonly ListedGroup[]): Objective[] {
   const related = Map.groupBy(placed, ({ group, labels, query }) => {
     // Sloth's alerts have the id only in their queries.
     const slothId = labels?.sloth_id ?? /sloth_id="([^"]*)"/.exec(query)?.[1];
-    return slothId ? JSON.stringify([group.file, slothId]) : group;
+    return slothId ? JSON.stringify([group.file, group.owner, slothId]) : group;
   });
   return [...related.values()].flatMap((rules) => {
     const named = (record: string) => rules.find(({ name }) => name === record);
@@ -72,10 +71,12 @@ const windowOf = ({ windowDays }: Objective): string => `${Math.round(windowDays
 
 /** Objectives of one kind and one window share their queries. */
 async function withBudgets(source: Source, alike: readonly Objective[]): Promise<(Objective & Budget)[]> {
-  const [{ isSloth }, window] = [alike[0]!, windowOf(alike[0]!)];
+  const [{ isSloth, group: first }, window] = [alike[0]!, windowOf(alike[0]!)];
   const keys = [...keysOf(isSloth), teamLabel];
   const services = [...new Set(alike.map(({ service }) => literalPattern(service)))];
-  const selector = services.length <= 20 ? `{${keys[0]}=~${quote(services.join('|'))}}` : '';
+  const ofServices = services.length <= 20 ? `, ${keys[0]}=~${quote(services.join('|'))}` : '';
+  // A team sees its label only if a matcher requires it.
+  const selector = `{${teamLabel}${first.owner ? '=~' : '!~'}".+"${ofServices}}`;
   async function lookup(aggregation: string, query: string): Promise<(one: Objective) => number> {
     const samples = await samplesOf(source, `${aggregation} by (${keys}) (${query})`);
     const values = new Map(
@@ -126,7 +127,7 @@ export async function loadObjectives(source: Source, service?: string): Promise<
     exclude_alerts: 'true',
   });
   const found = objectivesIn(data.groups).filter((one) => service === undefined || one.service === service);
-  const kinds = Map.groupBy(found, ({ isSloth, windowDays }) => `${isSloth} ${windowDays}`);
+  const kinds = Map.groupBy(found, ({ isSloth, windowDays, group }) => `${isSloth} ${windowDays} ${!group.owner}`);
   return (await Promise.all(Array.from(kinds.values(), (alike) => withBudgets(source, alike)))).flat();
 }
 

@@ -3,7 +3,7 @@ import { spanConditions } from '../../analysis/service-filter.ts';
 import { scopeOf, serviceField } from '../../analysis/services.ts';
 import { spanTotals } from '../../analysis/source.ts';
 import { defaultOwner, getJson, request } from '../../client/http.ts';
-import { getRules } from '../../client/rules.ts';
+import { getRules, pathOf } from '../../client/rules.ts';
 import { serviceFilter } from '../../client/service-filter.ts';
 import { tagValues } from '../../client/tempo.ts';
 import { useAction } from '../../client/use-action.ts';
@@ -14,12 +14,12 @@ import { quote } from '../../model/queries.ts';
 import { Button, Form, TextInput } from '../../ui/controls.tsx';
 import { OwnerSelect } from '../../ui/owner-select.tsx';
 import { Notice } from '../../ui/states.tsx';
+import { Audience } from '../alerts/audience.tsx';
 import { Choice, Field } from '../dashboard-editor/fields.tsx';
 import { type Objective, samplesOf } from './budgets.ts';
 import { type Draft, defaultName, definitionOf, draftOf } from './objective-draft.ts';
-import { countQueries, type Definition, groupOfObjective } from './objective-rules.ts';
+import { alertNames, countQueries, type Definition, groupOfObjective } from './objective-rules.ts';
 
-const namespace = 'objectives';
 const kinds = {
   availability: 'Availability, from spans',
   latency: 'Latency, from spans',
@@ -43,10 +43,9 @@ async function preview({ indicator }: Definition): Promise<string> {
   return `In the last hour, ${formatShare(1 - failures / requests, 5)} of ${formatNumber(requests)} requests were good.`;
 }
 
-const pathOf = (...names: string[]): string => `api/rules/${names.map(encodeURIComponent).join('/')}`;
-
 async function save(definition: Definition, owner: string, stored: Objective | undefined): Promise<void> {
   await preview(definition);
+  const namespace = owner ? `objectives-${owner}` : 'objectives';
   const group = groupOfObjective(definition);
   if (!stored && (await getRules({ 'file[]': namespace, 'rule_group[]': group.name })).rules.length > 0)
     throw new Error('This service has an objective of this name. Choose another name, or edit that objective.');
@@ -70,7 +69,7 @@ interface FormProps {
 /** Makes, changes or deletes an objective. Its names and its owner stay, because they identify its recorded series. */
 export function ObjectiveForm({ service, stored, onClose }: FormProps) {
   const [draft, setDraft] = useState(draftOf(stored?.service ?? service ?? '', stored));
-  const [owner, setOwner] = useState(defaultOwner());
+  const [owner, setOwner] = useState(stored ? (stored.group.owner ?? '') : defaultOwner());
   const [tried, setTried] = useState<{ draft: Draft; text: string }>();
   const { error, run } = useAction();
   const set = (key: keyof Draft) => (value: string) => setDraft((before) => ({ ...before, [key]: value }));
@@ -157,6 +156,11 @@ export function ObjectiveForm({ service, stored, onClose }: FormProps) {
         </Field>
       )}
       {text('runbook', 'Runbook', 'https://…')}
+      <Audience
+        name={alertNames.critical}
+        labels={{ severity: 'critical', service_name: draft.service, objective: draft.name || defaultName(draft) }}
+        owner={owner}
+      />
       {error && <Notice tone="bad">{error.message}</Notice>}
       {tried?.draft === draft && <p role="status">{tried.text}</p>}
       <div class="row wrap">

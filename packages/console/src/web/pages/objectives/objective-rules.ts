@@ -11,6 +11,9 @@ export const recorded = {
   burnRate: (window: string): string => `objective:burn_rate:ratio${window}`,
 };
 
+/** The series that a team's rules record have this label, but those rules themselves don't see it. */
+export const teamLabel = 'signaldb_team';
+
 /** How requests and failures are counted. `spans` is a TraceQL condition, and the PromQL queries return rates per second. */
 export type Indicator =
   | { readonly kind: 'availability'; readonly spans: string }
@@ -47,7 +50,8 @@ const burns = [
   { severity: 'warning', spent: 0.1, long: '1d', short: '2h' },
   { severity: 'warning', spent: 0.1, long: '3d', short: '6h' },
 ] as const;
-const alertNames = { critical: 'ErrorBudgetBurnsFast', warning: 'ErrorBudgetBurnsSlowly' };
+/** By severity. */
+export const alertNames = { critical: 'ErrorBudgetBurnsFast', warning: 'ErrorBudgetBurnsSlowly' };
 
 const rounded = (value: number): number => +value.toFixed(10);
 
@@ -98,7 +102,8 @@ function alertsOf({ target, windowDays, runbook }: Definition, selector: string)
 export function groupOfObjective(definition: Definition) {
   const { service, name, target, windowDays, indicator } = definition;
   const labels = { service_name: service, objective: name };
-  const selector = `{${matcher('service_name', service)}, ${matcher('objective', name)}}`;
+  // Rules without an owner could otherwise read the series of a team's objective that has the same names.
+  const selector = `{${matcher('service_name', service)}, ${matcher('objective', name)}, ${teamLabel}=""}`;
   const [requests, failures] = countQueries(indicator);
   const counted = indicator.kind === 'promql' ? { language: 'promql' } : { language: 'traceql', range: '1m' };
   const burnRates = Object.entries(minutesOf).map(([window, minutes]) => {

@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Source } from '../../analysis/source.ts';
-import { getJson, mayChange, mayEdit } from '../../client/http.ts';
+import { getJson, isRestricted, mayEdit } from '../../client/http.ts';
+import { mayChangeOwned } from '../../client/rules.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select } from '../../client/view.ts';
 import { formatMs, formatNumber, formatShare } from '../../model/format.ts';
@@ -55,6 +56,10 @@ function Row({ one, onEdit }: { one: Objective & Budget; onEdit(): void }) {
     counts,
     one.isSloth && 'from Sloth',
     !one.isWeighted && 'not weighted by requests',
+    Number.isNaN(left) &&
+      (isRestricted() && !group.owner
+        ? 'it has no owner, so your selectors may hide its data'
+        : 'no requests counted yet'),
   ];
   return (
     <div class="objective">
@@ -76,7 +81,7 @@ function Row({ one, onEdit }: { one: Objective & Budget; onEdit(): void }) {
               <Badge tone="warn">a rule fails</Badge>
             </a>
           )}
-          {indicator && group.source === 'signaldb' && mayChange(group.owner) && (
+          {indicator && group.source === 'signaldb' && mayChangeOwned(group) && (
             <Button kind="quiet" icon="edit" label={`Edit ${service}: ${name}`} onClick={onEdit} />
           )}
         </div>
