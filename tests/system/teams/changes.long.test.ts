@@ -3,7 +3,15 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { WebSocket } from 'ws';
+import { budgetLeft, loadObjectives, samplesOf } from '../../../packages/console/src/web/pages/objectives/budgets.ts';
+import { definitionOf, draftOf } from '../../../packages/console/src/web/pages/objectives/objective-draft.ts';
+import { groupOfObjective } from '../../../packages/console/src/web/pages/objectives/objective-rules.ts';
 import { type Cluster, startCluster } from '../cluster.ts';
+import { startReceiver } from '../rule-client.ts';
+import { firstAnswer, until } from '../until.ts';
+import { attempts, board, folder, group, reading, rulers, save, search, silence } from './changes.ts';
+import { denied } from './routes.ts';
 
 const editorIn = (...teams: string[]) => ({ tenants: ['default'], role: 'editor', teams });
 const accounts = {
@@ -19,17 +27,18 @@ const auth = {
 
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-changes-'));
 let cluster: Cluster;
-/** The ids that the server has given to objects of `shop`. A request names one as `{annotation}`. */
+let webhook: Awaited<ReturnType<typeof startReceiver>>;
+/** The ids that the server has given to objects. A request names one as `{annotation}`. */
 const ids: Record<string, string> = {};
 
 /** `request` is a method and a path. */
-async function send(name: keyof typeof accounts, request: string, json?: object) {
+async function send(name: keyof typeof accounts, request: string, json?: object | string) {
   const withIds = (text: string) => text.replace(/\{(\w+)\}/g, (_, key) => ids[key]!);
   const [method, path] = withIds(request).split(' ') as [string, string];
   const response = await fetch(`http://127.0.0.1:${cluster.ports.routerHttp}${path}`, {
     method,
     headers: { authorization: `Bearer token-of-${name}`, ...(json && { 'content-type': 'application/json' }) },
-    body: json ? withIds(JSON.stringify(json)) : null,
+    body: json ? withIds(typeof json === 'string' ? json : JSON.stringify(json)) : null,
   });
   const text = await response.text();
   return { status: response.status, body: /^[[{]/.test(text) ? JSON.parse(text) : text };
@@ -40,15 +49,6 @@ async function done(...request: Parameters<typeof send>) {
   if (status >= 300) throw new Error(`${request[0]} got ${status} for ${request[1]}: ${JSON.stringify(body)}`);
   return body;
 }
-
-const save = 'POST /api/dashboards/db';
-const board = (uid: string, folderUid?: string) => ({
-  dashboard: { uid, title: uid, panels: [] },
-  folderUid,
-  overwrite: true,
-});
-const folder = (uid: string, parentUid?: string) => ({ uid, title: uid, parentUid });
-const search = { name: 'Errors', signal: 'logs', params: 'text=level:error' };
 
 beforeAll(async () => {
   const processes = process.env.PROCESSES === 'five' ? 'five' : 'one';
@@ -62,71 +62,68 @@ beforeAll(async () => {
   for (const one of [board('top'), board('top'), board('nested', 'inner'), board('binned', 'implied')])
     await done('shop', save, one);
   await done('shop', 'DELETE /api/dashboards/uid/binned');
-  await done('shop', 'PUT /api/searches/errors', search);
   ids.annotation = (await done('shop', 'POST /api/annotations', { text: 'v2' })).id;
+  await done('shop', 'PUT /api/searches/errors', search);
+  for (const base of rulers)
+    for (const name of ['shop', 'bank', 'admin'] as const)
+      await done(name, `POST ${base}/${name === 'admin' ? 'platform' : name}`, group('g'));
+  ids.silence = (await done('shop', 'POST /api/silences', silence('namespace', 'shop'))).id;
+  webhook = await startReceiver();
+  ids.url = webhook.url;
+  for (const name of ['shop', 'bank'])
+    ids[`${name}Receiver`] = (await done('admin', `POST /api/receivers?owner=${name}`, { name, url: webhook.url })).id;
+  await done('admin', 'POST /api/sql', 'CREATE VIEW kept AS SELECT 1');
 }, 180_000);
 
 afterAll(async () => {
   await cluster?.stop('SIGKILL');
+  webhook?.close();
   rmSync(dir, { recursive: true, force: true });
 });
 
-type Attempt = readonly [request: string, body?: object];
-
-const sameTitle = { dashboard: { title: 'top', panels: [] }, folderUid: undefined, overwrite: true };
-const saves = [
-  board('top'),
-  board('top', 'bank'),
-  sameTitle,
-  board('binned'),
-  board('new', 'shop'),
-  board('of-bank', 'shop'),
+const lists = [
+  'dashboards/search',
+  'dashboards/search?deleted=true',
+  'annotations',
+  'searches',
+  'rules',
+  'silences',
+  'receivers',
 ];
+const everything = () => Promise.all(lists.map((path) => done('admin', `GET /api/${path}`)));
 
-/** Each gets 403. */
-const attempts: readonly Attempt[] = [
-  ...saves.flatMap((body): Attempt[] => [
-    [save, body],
-    ['POST /api/dashboards/import', body],
-    [`POST /api/dashboards?overwrite=true&folderUid=${body.folderUid ?? ''}`, body.dashboard],
-  ]),
-  [`${save}?owner=shop`, board('new')],
-  [`${save}?owner=shop`, board('of-bank')],
-  [`${save}?owner=bank`, board('top')],
-  [`${save}?owner=bank`, board('unowned')],
-  [`${save}?owner=bank`, board('new', 'shop')],
-  [`${save}?owner=`, board('top')],
-  ['DELETE /api/dashboards/uid/top'],
-  ['POST /api/dashboards/uid/top/restore', { version: 1 }],
-  ['PATCH /api/dashboards/uid/binned/trash'],
-  ['DELETE /api/dashboards/uid/binned/trash'],
-  ['POST /api/folders?owner=bank', folder('new', 'shop')],
-  ['POST /api/folders?owner=shop', folder('new')],
-  ['PUT /api/folders/shop', { title: 'Renamed', overwrite: true }],
-  ['PUT /api/folders/outer?owner=bank', { title: 'outer' }],
-  ['POST /api/folders/bank/move', { parentUid: 'shop' }],
-  ...['shop', 'implied', 'outer', 'teams'].flatMap((uid): Attempt[] => [
-    [`DELETE /api/folders/${uid}`],
-    [`POST /api/folders/${uid}/move`, { parentUid: 'bank' }],
-  ]),
-  ['PUT /api/searches/errors?owner=bank', search],
-  ['PUT /api/searches/new?owner=shop', search],
-  ['DELETE /api/searches/errors'],
-  ['POST /api/annotations?owner=bank', { text: 'x', dashboardUID: 'top' }],
-  ['POST /api/annotations?owner=shop', { text: 'x' }],
-  ['POST /api/annotations/graphite?owner=shop', { what: 'x' }],
-  ['PUT /api/annotations/{annotation}', { text: 'x' }],
-  ['PATCH /api/annotations/{annotation}', { text: 'x' }],
-  ['DELETE /api/annotations/{annotation}'],
-];
-
-const lists = ['/api/dashboards/search', '/api/dashboards/search?deleted=true', '/api/annotations'];
-const everything = () => Promise.all(lists.map((path) => done('admin', `GET ${path}`)));
+it('knows every route that may change something', async () => {
+  const routes: string[] = (await done('admin', 'GET /status/endpoints')).trim().split('\n');
+  const isTried = (route: string) =>
+    attempts.some(([request]) => new RegExp(`^${route.replace(/:\w+/g, '[^/?]+')}(\\?|$)`).test(request));
+  const others = routes.filter((route) => !route.startsWith('GET ') && !reading.includes(route) && !isTried(route));
+  expect(others.filter((route) => !denied.includes(route.split(' ')[1]!))).toEqual([]);
+  for (const route of others) expect({ route, ...(await send('bank', route)) }).toMatchObject({ route, status: 403 });
+});
 
 it("rejects each change of another team's objects", async () => {
+  // A tail is a query that runs until it is cancelled.
+  const tail = new WebSocket(`ws://127.0.0.1:${cluster.ports.routerHttp}/loki/api/v1/tail?query={a="b"}`, {
+    headers: { authorization: 'Bearer token-of-shop' },
+  });
+  const running = async () => (await done('shop', 'GET /api/queries')).queries[0]?.id;
+  ids.query = await until(running, Boolean, 60_000);
   const before = await everything();
-  for (const attempt of attempts)
-    expect({ attempt, ...(await send('bank', ...attempt)) }).toMatchObject({ attempt, status: 403 });
+  const unexpected: object[] = [];
+  for (const [request, body, status = 403] of attempts) {
+    const response = await send('bank', request, body);
+    if (response.status !== status) unexpected.push({ request, body, response });
+  }
+  expect(unexpected).toEqual([]);
+  expect(await everything()).toEqual(before);
+  await done('shop', 'DELETE /api/queries/{query}');
+  tail.close();
+});
+
+it("keeps another team's groups in a namespace that is replaced or deleted", async () => {
+  const before = await everything();
+  await done('bank', 'POST /api/rules?namespace=shop', { groups: [group('other')] });
+  await done('bank', 'DELETE /api/rules/shop');
   expect(await everything()).toEqual(before);
 });
 
@@ -177,4 +174,42 @@ it("restores a dashboard to the top level if its folder is now another team's", 
   await done('shop', 'DELETE /api/folders/implied');
   await done('bank', 'POST /api/folders', folder('implied'));
   expect(await done('shop', 'PATCH /api/dashboards/uid/binned/trash')).toMatchObject({ owner: 'shop', folderUid: '' });
+});
+
+it('keeps apart the budgets of objectives with the same names', async () => {
+  for (const [name, failed] of [
+    ['shop', 1],
+    ['bank', 50],
+    ['admin', 0],
+  ] as const) {
+    const draft = {
+      ...draftOf('api'),
+      kind: 'promql',
+      percent: '96',
+      requests: 'vector(100)',
+      failures: `vector(${failed})`,
+    };
+    await done(name, `POST /api/rules/objectives-${name}`, {
+      ...groupOfObjective(definitionOf(draft)),
+      interval: '2s',
+    });
+  }
+  const sourceOf = (name: keyof typeof accounts) => ({
+    ...{ fromMs: 0, toMs: Date.now() },
+    get: (path: string, params: object) => done(name, `GET /${path}?${new URLSearchParams({ ...params })}`),
+  });
+  await until(
+    () => samplesOf(sourceOf('admin'), 'count_over_time(objective:burn_rate:ratio1h[1h]) > 1'),
+    ({ length }) => length === 3,
+    100_000,
+  );
+  const budgets = async (name: keyof typeof accounts) =>
+    (await loadObjectives(sourceOf(name)))
+      .map((one) => `${one.group.owner} ${budgetLeft(one).toFixed(2)} ${one.burnRate > 0}`)
+      .sort();
+  // A query may fall between the writes of one evaluation.
+  const become = (name: keyof typeof accounts, ...expected: string[]) =>
+    firstAnswer(async () => expect(await budgets(name)).toEqual(expected));
+  await become('admin', 'bank -11.50 true', 'shop 0.75 true', 'undefined 1.00 false');
+  await become('shop', 'shop 0.75 true', 'undefined NaN false');
 });
