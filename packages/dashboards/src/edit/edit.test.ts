@@ -72,6 +72,8 @@ describe.each(Object.entries(forms))('%s', (name, original) => {
     '+m': (json) =>
       edit.withNewPanel(json, { title: 'm', type: 'stat', unit: '', language: 'promql', query: '' }, 1).json,
     '+c': (json) => edit.withDuplicate(json, 3).json,
+    '-c': (json) => edit.withoutPanel(json, 3),
+    row: (json) => edit.withDuplicateRow(json, 1),
     swap: (json) => edit.withSwapped(json, 1, 2),
     down: (json) => edit.withBox(json, 1, {}, 1),
   };
@@ -83,6 +85,8 @@ describe.each(Object.entries(forms))('%s', (name, original) => {
     ['+m', '+c', 'ab|ccm', ''],
     ['-a', '+m', 'b|cm', ''],
     ['b→x', '-b', 'ax|c', 'Panel “x”'],
+    ['swap', 'row', 'ba|c|c', 'Layout'],
+    ['c→z', '-c +m', 'ab|zm', 'Panel “z”'],
     ['a→x', 'down', 'b|cx', ''],
     ['down', 'a→y c→z', 'b|zy', ''],
     ['swap a→x', 'down a→y +m', 'bx|cm', 'Panel “x”,Layout'],
@@ -92,6 +96,21 @@ describe.each(Object.entries(forms))('%s', (name, original) => {
     const result = edit.merged(base, after(mine, { title: 'Mine' }), after(theirs, { tags: ['theirs'] }))!;
     expect([titles(result.json), String(result.conflicts)]).toEqual([expected, conflicts]);
     expect(readDashboard(result.json)).toMatchObject({ title: 'Mine', tags: ['theirs'] });
+  });
+
+  test('merges variables and markers by their names', () => {
+    function withNamed(json: Json, name: string): Json {
+      const added = edit.withNewVariable(edit.withMarkedTags(json, [name]));
+      return edit.withVariable(added.json, added.index, { name });
+    }
+    const start = withNamed(base, 'old');
+    const { json, conflicts } = edit.merged(
+      start,
+      edit.withoutVariable(withNamed(start, 'env'), 0),
+      withNamed(start, 'pod'),
+    )!;
+    const { variables, annotations } = readDashboard(json);
+    expect([variables.map(({ name }) => name), annotations.length, conflicts]).toEqual([['pod', 'env'], 3, []]);
   });
 
   test('duplicates a row with its panels', () => {

@@ -1,10 +1,10 @@
 // Compares two versions of a dashboard, and merges two that were made from the same one. The units are its parts: each
-// panel without its place, each setting, and the layout.
-import { entryOf, type Json, type JsonPath, objectOf } from '../json.ts';
+// panel without its place, each variable, marker and setting, and the layout.
+import { entryOf, type Json, type JsonPath, objectOf, placedObjectsOf } from '../json.ts';
 import { readDashboard } from '../read/dashboard.ts';
 import { atEnd, freeId, placeOf, withItem, withoutPanel } from './layout-edits.ts';
-import { rowsOf } from './row-edits.ts';
-import { valueAt, withValue } from './update.ts';
+import { rowsOf, withNewRow, withRow } from './row-edits.ts';
+import { valueAt, withAppended, withValue } from './update.ts';
 
 /** A value that differs. `path` is as in `targets.0.expr`. */
 export interface Difference {
@@ -15,7 +15,7 @@ export interface Difference {
 
 /** A part that differs between two versions. */
 export interface Change {
-  /** A panel's id, or the key of a setting. */
+  /** A panel's id, the key of a setting, or the name of another part. */
   readonly key: number | string;
   readonly name: string;
   readonly kind: 'added' | 'removed' | 'changed';
@@ -23,23 +23,37 @@ export interface Change {
 }
 
 const placeKeys = ['id', 'gridPos', 'span', 'height'];
-const otherThanSettings = ['id', 'uid', 'version', 'panels', 'rows', 'elements', 'layout'];
-const settingNames = {
-  templating: 'Variables',
-  variables: 'Variables',
-  annotations: 'Markers',
-  time: 'Default range',
-  title: 'Title',
-};
+const otherThanSettings = [
+  'id',
+  'uid',
+  'version',
+  'panels',
+  'rows',
+  'elements',
+  'layout',
+  'templating',
+  'variables',
+  'annotations',
+];
+const settingNames = { time: 'Default range', title: 'Title' };
 
 const membersOf = (value: unknown, isKept: (key: string) => boolean): Json =>
   Object.fromEntries(Object.entries(objectOf(value)).filter(([key]) => isKept(key)));
 
 function partsOf(json: Json): Map<Change['key'], { name: string; path: JsonPath; value: unknown }> {
-  const { path: root, panels } = readDashboard(json);
+  const { path: root, panels, schema } = readDashboard(json);
   const parts: ReturnType<typeof partsOf> = new Map();
   for (const [key, value] of Object.entries(membersOf(valueAt(json, root), (key) => !otherThanSettings.includes(key))))
     parts.set(key, { name: entryOf(settingNames, key) ?? `Setting “${key}”`, path: [...root, key], value });
+  const lists =
+    schema === 1
+      ? { Variable: ['templating', 'list'], Marker: ['annotations', 'list'] }
+      : { Variable: ['variables'], Marker: ['annotations'] };
+  for (const [noun, list] of Object.entries(lists))
+    for (const [value, path] of placedObjectsOf(valueAt(json, [...root, ...list]), [...root, ...list])) {
+      const name = `${noun} “${(value.spec ?? value).name}”`;
+      parts.set(parts.has(name) ? `${name} ${path.at(-1)}` : name, { name, path, value });
+    }
   for (const { id, title, path } of panels)
     parts.set(id, {
       name: `Panel “${title || id}”`,
@@ -57,22 +71,24 @@ function differencesOf(before: unknown, after: unknown, path: readonly string[] 
   return keys.flatMap((key) => differencesOf(valueAt(before, [key]), valueAt(after, [key]), [...path, key]));
 }
 
-/** The rows, and the order, columns and sizes of the panels that both versions have. */
+/** The rows. Of the parts that both versions have, also the places of panels and the order of variables. */
 function layoutOf(json: Json, other: ReadonlyMap<unknown, unknown>): unknown {
   const { schema } = readDashboard(json);
-  return rowsOf(json).map(({ title, section, isAutomatic, items }) => ({
+  const variables = [...partsOf(json).keys()].filter((key) => String(key).startsWith('Variable ') && other.has(key));
+  const rows = rowsOf(json).map(({ title, section, isAutomatic, items }) => ({
     ...{ ...section, title, isAutomatic, path: undefined, layout: undefined },
     items: items
       .filter(({ id }) => other.has(id))
       .map(({ id, box, json: item }) => ({ ...(schema === 2 && item.spec), id, ...box, y: undefined })),
   }));
+  return { variables, rows };
 }
 
 /** What has changed from one version to another. */
 export function changesOf(before: Json, after: Json): Change[] {
   const [earlier, later] = [partsOf(before), partsOf(after)];
   const changes = [...new Map([...earlier, ...later])].flatMap(([key, { name }]): Change[] => {
-    if (typeof key === 'number' && earlier.has(key) !== later.has(key))
+    if ((typeof key === 'number' || key === name) && earlier.has(key) !== later.has(key))
       return [{ key, name, kind: later.has(key) ? 'added' : 'removed', differences: [] }];
     const differences = differencesOf(earlier.get(key)?.value, later.get(key)?.value);
     return differences.length > 0 ? [{ key, name, kind: 'changed', differences }] : [];
@@ -84,7 +100,11 @@ export function changesOf(before: Json, after: Json): Change[] {
 /** Repeats in `json` a change that the version `from` has. */
 function withChange(json: Json, from: Json, { key, kind }: Change): Json {
   const [part, replaced] = [partsOf(from).get(key), partsOf(json).get(key)];
-  if (typeof key === 'string') return withValue(json, [...readDashboard(json).path, key], part?.value);
+  if (typeof key === 'string') {
+    if (replaced || !part) return replaced ? withValue(json, replaced.path, part?.value) : json;
+    const isEntry = typeof part.path.at(-1) === 'number';
+    return isEntry ? withAppended(json, part.path.slice(0, -1), part.value) : withValue(json, part.path, part.value);
+  }
   if (!part) return replaced ? withoutPanel(json, key) : json;
   if (replaced && kind === 'changed') {
     const place = membersOf(valueAt(json, replaced.path), (name) => placeKeys.includes(name));
@@ -104,6 +124,25 @@ function withChange(json: Json, from: Json, { key, kind }: Change): Json {
   return withItem(json, row, objectOf(part.value), placed);
 }
 
+/** Adds the rows that the version `from` has added, so that its new panels have their place. */
+function withAddedRows(json: Json, base: Json, from: Json): Json {
+  const known = new Set([base, json].flatMap(rowsOf).map(({ title }) => title));
+  const earlier = partsOf(base);
+  return rowsOf(from)
+    .filter(
+      ({ title, section, items }) =>
+        section?.hasHeader && !known.has(title) && items.some(({ id }) => !earlier.has(id)),
+    )
+    .reduce((before, { section }) => {
+      const added = withNewRow(before, '');
+      return withRow(added, rowsOf(added).length - 1, section!);
+    }, json);
+}
+
+/** A new panel may get the id of a removed one. It then has another title and other queries. */
+const isReplacement = ({ differences }: Change): boolean =>
+  [/^(spec\.)?title$/, /^(targets|spec\.data)\./].every((member) => differences.some(({ path }) => member.test(path)));
+
 /**
  * A three-way merge. `conflicts` names the parts that both have changed differently, and in which `mine` prevails.
  * Undefined if the versions have different schemas.
@@ -113,7 +152,10 @@ export function merged(base: Json, mine: Json, theirs: Json): { json: Json; conf
   const [myChanges, theirChanges, between] = [changesOf(base, mine), changesOf(base, theirs), changesOf(mine, theirs)];
   const isIn = (changes: readonly Change[], { key }: Pick<Change, 'key'>) => changes.some((other) => other.key === key);
   const conflicts = myChanges.filter(
-    (change) => change.kind !== 'added' && isIn(theirChanges, change) && isIn(between, change),
+    (change) =>
+      !(change.kind === 'added' && typeof change.key === 'number') &&
+      isIn(theirChanges, change) &&
+      isIn(between, change),
   );
   // A change of the layout can't be repeated, so the result begins as the version that has one.
   const beginsAsMine = isIn(myChanges, { key: 'layout' });
@@ -121,8 +163,13 @@ export function merged(base: Json, mine: Json, theirs: Json): { json: Json; conf
     (change) => change.key !== 'layout' && isIn(between, change),
   );
   const [start, other] = beginsAsMine ? [mine, theirs] : [theirs, mine];
+  const combined = repeated.reduce(
+    (json, change) => withChange(json, other, change),
+    withAddedRows(start, base, other),
+  );
+  const replacements = theirChanges.filter((change) => isIn(conflicts, change) && isReplacement(change));
   return {
-    json: repeated.reduce((json, change) => withChange(json, other, change), start),
+    json: replacements.reduce((json, change) => withChange(json, theirs, { ...change, kind: 'added' }), combined),
     conflicts: conflicts.map(({ name }) => name),
   };
 }
