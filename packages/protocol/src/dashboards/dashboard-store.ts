@@ -12,6 +12,8 @@ export const dashboardLimits = {
   storedChars: 1 << 20,
   tenantDashboards: 1000,
   tenantChars: 16 << 20,
+  /** The part of its tenant's dashboards and folders that one team may have. */
+  teamShare: 0.25,
   /** Each snapshot and backup of the state has all dashboards. */
   allDashboards: 10_000,
   allChars: 64 << 20,

@@ -200,3 +200,17 @@ it("keeps a team's bin and annotations while another team fills them", async () 
     { toMs: 1 },
   ]);
 });
+
+it("gives a team a quarter of its tenant's dashboards and folders", async () => {
+  const { store, change } = open();
+  const content = 'x'.repeat(dashboardLimits.storedChars);
+  const put = (uid: string, owner: string) => store.put(dashboard({ uid, origin: uid, owner, content }));
+  const add = (uid: string, owner: string) =>
+    change({ kind: 'put-folder', folder: { uid, title: uid, parentUid: '', version: 1, owner } });
+  for (const uid of 'abc') await put(uid, 'flood');
+  for (let i = 0; i < 250; i++) await add(`f${i}`, 'flood');
+  for (const make of [put, add]) {
+    await expect(make('d', 'flood')).rejects.toThrow('team');
+    await make('d', 'shop');
+  }
+});

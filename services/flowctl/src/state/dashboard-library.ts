@@ -5,6 +5,7 @@ import {
   type DashboardFolder,
   type DashboardRecord,
   dashboardId,
+  dashboardLimits,
   libraryLimits,
 } from '@signaldb/protocol';
 import { type CommandOf, done, refused, type Step } from './command.ts';
@@ -126,6 +127,9 @@ function putFolder(state: FlowState, tenant: string, folder: DashboardFolder): S
     const message = `a tenant may have ${tenantFolders} folders, and all tenants ${allFolders}. Delete some`;
     return [state, refused('FAILED_PRECONDITION', message)];
   }
+  const teamFolders = dashboardLimits.teamShare * tenantFolders;
+  if (!before && folder.owner && stored.filter(({ owner }) => owner === folder.owner).length >= teamFolders)
+    return [state, refused('FAILED_PRECONDITION', `a team may have ${teamFolders} folders. Delete some`)];
   const folders = [...stored.filter((one) => one !== before), withOwner(folder, before)];
   const reachable = subtreeOf(folders, '');
   if (!folders.every(({ uid }) => reachable.has(uid))) {

@@ -8,10 +8,14 @@ export const entryOf = ({ format: _, content: __, ...entry }: DashboardRecord): 
 export const charsOf = ({ content, origin, title, tags }: DashboardRecord): number =>
   content.length + origin.length + title.length + tags.join().length;
 
-function excessOf(all: readonly DashboardRecord[], tenant: string): string | undefined {
+function excessOf(all: readonly DashboardRecord[], { tenant, owner }: DashboardRecord): string | undefined {
   const own = all.filter((dashboard) => dashboard.tenant === tenant);
+  const ofTeam = own.filter((dashboard) => owner && dashboard.owner === owner);
+  const { teamShare } = dashboardLimits;
   const total = (dashboards: readonly DashboardRecord[]) => dashboards.reduce((sum, one) => sum + charsOf(one), 0);
   const amounts = [
+    ['the team', ofTeam.length, teamShare * dashboardLimits.tenantDashboards, 'dashboards'],
+    ['the team', total(ofTeam), teamShare * dashboardLimits.tenantChars, 'bytes of compressed dashboards'],
     ['the tenant', own.length, dashboardLimits.tenantDashboards, 'dashboards'],
     ['the tenant', total(own), dashboardLimits.tenantChars, 'bytes of compressed dashboards'],
     ['all tenants', all.length, dashboardLimits.allDashboards, 'dashboards'],
@@ -38,7 +42,7 @@ export function putDashboard(
   const { id = state.nextEpoch, version = 0, createdAtMs = atMs } = before ?? previous ?? {};
   const after = { ...given, id, version: version + 1, createdAtMs, updatedAtMs: atMs };
   const dashboards = withEntry(state.dashboards, key, after);
-  const excess = excessOf([...dashboards.values()], given.tenant);
+  const excess = excessOf([...dashboards.values()], after);
   if (excess) return [state, refused('FAILED_PRECONDITION', excess)];
   return [{ ...state, dashboards, nextEpoch: state.nextEpoch + 1 }, done(entryOf(after))];
 }
