@@ -24,6 +24,7 @@ const statusesByPath: Readonly<Record<string, Readonly<Record<number, number>>>>
     [Status.ALREADY_EXISTS]: 409,
     [Status.ABORTED]: 409,
   },
+  '/api/receivers': { [Status.NOT_FOUND]: 404 },
   '/api/silences': { [Status.NOT_FOUND]: 404 },
   '/api/pipeline': { [Status.NOT_FOUND]: 404, [Status.FAILED_PRECONDITION]: 409, [Status.ABORTED]: 409 },
 };
