@@ -1,7 +1,13 @@
+import assert from 'node:assert/strict';
 import type { ClusterPorts } from '../../system/ports.ts';
 import { prometheusClientOf } from '../../system/prometheus-client.ts';
 import type { Tab } from './browser.ts';
 import { fill } from './building-walks.ts';
+
+async function confirming(tab: Tab, button: string, question: RegExp): Promise<void> {
+  const asked = tab.page.waitForEvent('dialog').then((dialog) => dialog.accept().then(() => dialog.message()));
+  assert.match((await Promise.all([asked, tab.click('button', button)]))[0], question);
+}
 
 /** Makes an objective for a service of the demo, and one whose counts exist already. */
 export async function makeObjectives(tab: Tab, ports: ClusterPorts): Promise<void> {
@@ -34,16 +40,15 @@ export async function makeObjectives(tab: Tab, ports: ClusterPorts): Promise<voi
   await tab.click('button', 'Save');
   await tab.sees('more failed requests than requests');
   await fill(tab, { [failed]: 'rate(edge_total{code="500"}[5m])' });
-  await tab.click('button', 'Save');
+  await confirming(tab, 'Save', /no such requests/);
   await tab.sees(/Budget left60%Good requests99.96%.*2 min of 30 d/);
   await tab.click('button', 'Edit edge: Availability');
   await fill(tab, { 'Target, in percent': '99.99' });
   await tab.screenshot('objective-queries');
-  await tab.click('button', 'Save');
+  await confirming(tab, 'Save', /no such requests/);
   await tab.sees('-300%');
   await tab.click('button', 'Edit payment: Latency');
   await tab.check('objectives');
-  tab.page.once('dialog', (dialog) => dialog.accept());
-  await tab.click('button', 'Delete the objective');
-  await tab.page.getByText('payment: Latency').waitFor({ state: 'detached' });
+  await confirming(tab, 'Delete the objective', /with its alerts/);
+  await tab.page.getByRole('link', { name: 'payment: Latency' }).waitFor({ state: 'detached' });
 }

@@ -103,7 +103,7 @@ async function checkSlothBudgets(origin: string): Promise<void> {
   assert.deepEqual(found, {
     burning: '-19, 2 firing',
     flawless: '1, 0 firing',
-    idle: 'NaN, 0 firing',
+    idle: 'unweighted, 0 firing',
     recovered: '0.75, 0 firing',
     ratio: 'unweighted, 2 firing',
   });

@@ -146,15 +146,15 @@ function eventQueries({ rules }: Objective, window: string): string[] {
 export async function weighted(source: Source, one: Objective & Budget): Promise<Partial<Budget>> {
   const queries = one.isSloth ? eventQueries(one, windowOf(one)) : [];
   if (queries.length === 0) return {};
-  const hours = `count_over_time(${eventQueries(one, '1h')[1]}[${windowOf(one)}:1h])`;
-  const [failures = 0, requests = Number.NaN, hoursWithData = 0] = await Promise.all(
-    [...queries, hours].map(async (query) => (await samplesOf(source, query))[0]?.value),
-  );
-  return {
-    failedShare: failures / requests,
-    isWeighted: true,
-    minutesWithData: 60 * hoursWithData || one.minutesWithData,
-  };
+  const valueOfQuery = async (query: string) => (await samplesOf(source, query))[0]?.value ?? 0;
+  const [failures = 0, requests = 0] = await Promise.all(queries.map(valueOfQuery));
+  // Only the recorded series may be stored, or permitted.
+  if (!(requests > 0)) return {};
+  const figures = { failedShare: failures / requests, isWeighted: true };
+  if (one.minutesWithData >= 0.99 * 1440 * one.windowDays) return figures;
+  // The original series may be older than the rules.
+  const hours = await valueOfQuery(`count_over_time(${eventQueries(one, '1h')[1]}[${windowOf(one)}:1h])`);
+  return { ...figures, minutesWithData: 60 * hours || one.minutesWithData };
 }
 
 /** The query for a chart of an objective's burn rate. */

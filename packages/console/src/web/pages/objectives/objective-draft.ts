@@ -8,7 +8,7 @@ import { type Definition, type Indicator, indicatorOf } from './objective-rules.
 /** `spans` is empty for all requests of the service. */
 export type Draft = Readonly<
   Record<
-    'service' | 'name' | 'kind' | 'percent' | 'days' | 'spans' | 'limit' | 'requests' | 'failures' | 'runbook',
+    'service' | 'name' | 'kind' | 'percent' | 'days' | 'wait' | 'spans' | 'limit' | 'requests' | 'failures' | 'runbook',
     string
   >
 >;
@@ -24,6 +24,7 @@ export function draftOf(service: string, stored?: Objective): Draft {
     name: stored?.name ?? '',
     percent: percentOf(stored?.target ?? 0.999),
     days: String(stored?.windowDays ?? 30),
+    wait: stored?.rules.find(({ labels }) => labels?.wait)?.labels?.wait ?? '1m',
     limit: `${indicator?.kind === 'latency' ? indicator.limitMs : 500}ms`,
     runbook: stored?.rules.at(-1)?.annotations?.runbook_url ?? '',
   };
@@ -67,6 +68,7 @@ export function definitionOf(draft: Draft): Definition {
     name: draft.name.trim() || defaultName(draft),
     target: percent / 100,
     windowDays: Number(draft.days),
+    waitMinutes: Number.parseInt(draft.wait, 10),
     indicator: indicatorIn(draft),
     runbook: draft.runbook.trim(),
   };

@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { spanConditions } from '../../analysis/service-filter.ts';
 import { scopeOf, serviceField } from '../../analysis/services.ts';
 import { spanTotals } from '../../analysis/source.ts';
@@ -9,7 +9,7 @@ import { tagValues } from '../../client/tempo.ts';
 import { useAction } from '../../client/use-action.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { Editor } from '../../editor/editor.tsx';
-import { formatNumber, formatShare } from '../../model/format.ts';
+import { formatCount, formatNumber, formatShare } from '../../model/format.ts';
 import { quote } from '../../model/queries.ts';
 import { Button, Form, TextInput } from '../../ui/controls.tsx';
 import { OwnerSelect } from '../../ui/owner-select.tsx';
@@ -18,7 +18,7 @@ import { Audience } from '../alerts/audience.tsx';
 import { Choice, Field } from '../dashboard-editor/fields.tsx';
 import { type Objective, samplesOf } from './budgets.ts';
 import { type Draft, defaultName, definitionOf, draftOf } from './objective-draft.ts';
-import { alertNames, countQueries, type Definition, groupOfObjective } from './objective-rules.ts';
+import { alertNames, countQueries, type Definition, groupOfObjective, offsetSecondsOf } from './objective-rules.ts';
 
 const kinds = {
   availability: 'Availability, from spans',
@@ -26,25 +26,34 @@ const kinds = {
   promql: 'Two PromQL queries',
 };
 
-/** Says what the objective would have counted in the last hour. Rejects if its queries can't be right. */
-async function preview({ indicator }: Definition): Promise<string> {
+/** What the objective would have counted in the last hour, or why it may never alert. Rejects if its queries can't be right. */
+async function preview(definition: Definition): Promise<{ text: string; isDoubtful: boolean }> {
+  const { indicator } = definition;
   const toMs = Date.now();
   const source = { fromMs: toMs - 3_600_000, toMs, get: getJson };
   const count = async (query: string) =>
     indicator.kind === 'promql'
       ? samplesOf(source, `sum_over_time((${query})[1h:1m])`)
       : (await spanTotals(source, query)).totals;
-  const [requests = 0, failures = 0] = (await Promise.all(countQueries(indicator).map(count))).map(
-    ([one]) => one?.value,
-  );
-  if (indicator.kind === 'promql' && failures > 1.01 * requests)
+  const queries: string[] = countQueries(indicator);
+  if (indicator.kind !== 'promql')
+    queries.push(countQueries({ ...indicator, kind: 'latency', limitMs: 1000 * offsetSecondsOf(definition) })[1]);
+  const [requests = 0, failures, tooLong] = (await Promise.all(queries.map(count))).map(([one]) => one?.value);
+  const doubt = (text: string) => ({ text, isDoubtful: true });
+  if (indicator.kind === 'promql' && (failures ?? 0) > 1.01 * requests)
     throw new Error('The queries find more failed requests than requests. Check that they are in the right fields.');
-  if (requests === 0) return 'The last hour has no such requests.';
-  return `In the last hour, ${formatShare(1 - failures / requests, 5)} of ${formatNumber(requests)} requests were good.`;
+  if (requests === 0) return doubt('The last hour has no such requests.');
+  if (indicator.kind === 'promql' && failures === undefined)
+    return doubt('The query for failed requests returns no series. Unless none has failed yet, check its labels.');
+  if (tooLong)
+    return doubt(
+      `In the last hour, ${formatCount(tooLong, 'request')} took too long to be counted. Wait longer for spans.`,
+    );
+  const good = formatShare(1 - (failures ?? 0) / requests, 5);
+  return { text: `In the last hour, ${good} of ${formatNumber(requests)} requests were good.`, isDoubtful: false };
 }
 
 async function save(definition: Definition, owner: string, stored: Objective | undefined): Promise<void> {
-  await preview(definition);
   const namespace = owner ? `objectives-${owner}` : 'objectives';
   const group = groupOfObjective(definition);
   if (!stored && (await getRules({ 'file[]': namespace, 'rule_group[]': group.name })).rules.length > 0)
@@ -70,12 +79,15 @@ interface FormProps {
 export function ObjectiveForm({ service, stored, onClose }: FormProps) {
   const [draft, setDraft] = useState(draftOf(stored?.service ?? service ?? '', stored));
   const [owner, setOwner] = useState(stored ? (stored.group.owner ?? '') : defaultOwner());
-  const [tried, setTried] = useState<{ draft: Draft; text: string }>();
+  const [tried, setTried] = useState<{ draft: Draft; text: string; isDoubtful: boolean }>();
   const { error, run } = useAction();
-  const set = (key: keyof Draft) => (value: string) => setDraft((before) => ({ ...before, [key]: value }));
+  // The form is above the list, which may be long.
+  useLayoutEffect(() => document.querySelector<HTMLElement>('.objective-form :is(input, select)')?.focus(), []);
+  const set = (key: keyof Draft) => (value: string) =>
+    setDraft((before) => ({ ...before, ...(key === 'service' && { spans: '' }), [key]: value }));
   const spans = draft.spans.trim() || spansOf(draft.service);
   const definition = () => definitionOf({ ...draft, spans });
-  const tryIt = () => run(async () => setTried({ draft, text: await preview(definition()) }));
+  const tryIt = () => run(async () => setTried({ draft, ...(await preview(definition())) }));
   const services = useLoad((signal) => tagValues(serviceField, '', signal), [], { isTimeless: true }).data ?? [];
   const scope = services.includes(draft.service) && `{ ${spansOf(draft.service)} }`;
   const operations =
@@ -83,6 +95,12 @@ export function ObjectiveForm({ service, stored, onClose }: FormProps) {
     [];
   const choices = ['', ...operations].map((name) => [spansOf(draft.service, name), name || 'All operations'] as const);
 
+  async function submit(): Promise<void> {
+    const { text, isDoubtful } = await preview(definition());
+    if (isDoubtful && !confirm(`${text} Save the objective anyway?`)) return;
+    await save(definition(), owner, stored);
+    onClose();
+  }
   async function remove({ name, group }: Objective): Promise<void> {
     if (!confirm(`Delete the objective “${name}” with its alerts?`)) return;
     await request(pathOf(group.file, group.name), {}, { method: 'DELETE' });
@@ -111,10 +129,7 @@ export function ObjectiveForm({ service, stored, onClose }: FormProps) {
     </Field>
   );
   return (
-    <Form
-      class="fields padded objective-form"
-      onSubmit={() => run(() => save(definition(), owner, stored).then(onClose))}
-    >
+    <Form class="fields padded objective-form" onSubmit={() => run(submit)}>
       <h3>{stored ? `${stored.service}: ${stored.name}` : 'New objective'}</h3>
       <div class="field-grid">
         {!stored && service === undefined && text('service', 'Service')}
@@ -134,6 +149,14 @@ export function ObjectiveForm({ service, stored, onClose }: FormProps) {
             value={spans}
             options={choices.some(([value]) => value === spans) ? choices : [[spans, 'As below'], ...choices]}
             onChange={set('spans')}
+          />
+        )}
+        {draft.kind !== 'promql' && (
+          <Choice
+            name="Wait for spans"
+            value={draft.wait}
+            options={['1m', '2m', '3m', '6m', '15m']}
+            onChange={set('wait')}
           />
         )}
       </div>
@@ -162,7 +185,7 @@ export function ObjectiveForm({ service, stored, onClose }: FormProps) {
         owner={owner}
       />
       {error && <Notice tone="bad">{error.message}</Notice>}
-      {tried?.draft === draft && <p role="status">{tried.text}</p>}
+      {tried?.draft === draft && <Notice tone={tried.isDoubtful ? 'warn' : 'good'}>{tried.text}</Notice>}
       <div class="row wrap">
         {!stored && <OwnerSelect value={owner} onChange={setOwner} />}
         <Button kind="primary">Save</Button>

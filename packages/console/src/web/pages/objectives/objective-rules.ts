@@ -29,6 +29,8 @@ export interface Definition {
   readonly windowDays: number;
   readonly indicator: Indicator;
   readonly runbook: string;
+  /** How long after its start a span may arrive, beyond the limit on latency. */
+  readonly waitMinutes: number;
 }
 
 /** A rule as Prometheus' API lists it. */
@@ -38,6 +40,7 @@ export interface ListedRule {
   readonly labels?: Labels;
   readonly annotations?: Labels;
   readonly state?: string;
+  readonly isPaused?: boolean;
   readonly lastError?: string;
 }
 
@@ -98,9 +101,13 @@ function alertsOf({ target, windowDays, runbook }: Definition, selector: string)
   );
 }
 
+/** A span counts at its start, but arrives after its end. One that takes longer than this may never be counted. */
+export const offsetSecondsOf = ({ waitMinutes, indicator }: Definition): number =>
+  60 * waitMinutes + (indicator.kind === 'latency' ? Math.ceil(indicator.limitMs / 1000) : 0);
+
 /** The rule group of an objective, as rule files have it. */
 export function groupOfObjective(definition: Definition) {
-  const { service, name, target, windowDays, indicator } = definition;
+  const { service, name, target, windowDays, waitMinutes, indicator } = definition;
   const labels = { service_name: service, objective: name };
   // Rules without an owner could otherwise read the series of a team's objective that has the same names.
   const selector = `{${matcher('service_name', service)}, ${matcher('objective', name)}, ${teamLabel}=""}`;
@@ -113,16 +120,18 @@ export function groupOfObjective(definition: Definition) {
     const observed = `${over('count', recorded.target)} / ${minutes}`;
     return { record: recorded.burnRate(window), expr: `${failed}\n* ${observed} / ${rounded(1 - target)}`, labels };
   });
-  // A span counts at its start, but arrives after its end.
-  const offsetSeconds = 60 + (indicator.kind === 'latency' ? Math.ceil(indicator.limitMs / 1000) : 0);
   return {
     name: `${service}: ${name}`,
     interval: '1m',
-    ...(indicator.kind !== 'promql' && { query_offset: `${offsetSeconds}s` }),
+    ...(indicator.kind !== 'promql' && { query_offset: `${offsetSecondsOf(definition)}s` }),
     rules: [
       { record: recorded.requests, expr: requests, ...counted, labels },
       { record: recorded.failures, expr: failures, ...counted, labels },
-      { record: recorded.target, expr: `vector(${rounded(target)})`, labels: { ...labels, window: `${windowDays}d` } },
+      {
+        record: recorded.target,
+        expr: `vector(${rounded(target)})`,
+        labels: { ...labels, window: `${windowDays}d`, wait: `${waitMinutes}m` },
+      },
       ...burnRates,
       ...alertsOf(definition, selector),
     ],

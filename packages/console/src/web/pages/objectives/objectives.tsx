@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Source } from '../../analysis/source.ts';
-import { getJson, isRestricted, mayEdit } from '../../client/http.ts';
+import { getJson, isRestricted, mayEdit, tenant } from '../../client/http.ts';
 import { mayChangeOwned } from '../../client/rules.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { linkTo, param, select } from '../../client/view.ts';
@@ -18,7 +18,9 @@ import { indicatorOf } from './objective-rules.ts';
 const ObjectiveForm = lazy(async () => (await import('./objective-form.tsx')).ObjectiveForm);
 
 /** Weighting one of Sloth's objectives reads a month of its series. */
-const weightedMax = 20;
+const [weightedMax, weightedForMs] = [20, 600_000];
+/** It outlasts searches and visits of other pages. */
+const weightings = new Map<string, Partial<Budget> & { readonly atMs: number; readonly problem?: string }>();
 
 /** Budgets end now, whatever range the page shows. */
 const presentOf = (signal: AbortSignal): Source => ({
@@ -27,8 +29,27 @@ const presentOf = (signal: AbortSignal): Source => ({
   get: (path, params) => getJson(path, params, signal),
 });
 
-const idOf = ({ group, service, name }: Objective): string => JSON.stringify([group.source, group.file, service, name]);
+const idOf = ({ group, service, name }: Objective): string =>
+  JSON.stringify([tenant(), group.source, group.file, service, name]);
 const rankOf = (one: Objective & Budget): number => (Number.isNaN(budgetLeft(one)) ? 2 : budgetLeft(one));
+
+/** Weights Sloth's objectives one after the other. Each has its new figures as soon as they are known. */
+function useWeighted(found: readonly (Objective & Budget)[]) {
+  const unweighted = found.filter(({ isWeighted }) => !isWeighted).slice(0, weightedMax);
+  const next =
+    unweighted.find((one) => !weightings.has(idOf(one))) ??
+    unweighted.find((one) => Date.now() - weightings.get(idOf(one))!.atMs > weightedForMs);
+  useLoad(
+    async (signal) => {
+      if (!next) return;
+      const figures = await weighted(presentOf(signal), next).catch((error: Error) => ({ problem: error.message }));
+      if (!signal.aborted) weightings.set(idOf(next), { ...figures, atMs: Date.now() });
+    },
+    [next && idOf(next)],
+    { isTimeless: true },
+  );
+  return found.map((one) => ({ ...one, ...weightings.get(idOf(one)) }));
+}
 
 const ruleLink = ({ group, name, query }: Objective['rules'][number]): string => {
   const twin = group.rules.filter((rule) => rule.name === name).findIndex((rule) => rule.query === query);
@@ -46,6 +67,7 @@ function Row({ one, onEdit }: { one: Objective & Budget; onEdit(): void }) {
   const left = budgetLeft(one);
   const firing = rules.find(({ state }) => state === 'firing');
   const failing = rules.find(({ lastError }) => lastError);
+  const paused = rules.find(({ isPaused }) => isPaused);
   const indicator = indicatorOf(rules);
   const limit = indicator?.kind === 'latency' ? ` within ${formatMs(indicator.limitMs)}` : '';
   const counts = requests
@@ -74,6 +96,11 @@ function Row({ one, onEdit }: { one: Objective & Budget; onEdit(): void }) {
           {firing && (
             <a href={ruleLink(firing)}>
               <Badge tone="bad">firing</Badge>
+            </a>
+          )}
+          {paused && (
+            <a href={ruleLink(paused)}>
+              <Badge tone="warn">an alert is paused</Badge>
             </a>
           )}
           {failing && (
@@ -120,29 +147,12 @@ export function Objectives({ service, search = '' }: { service?: string; search?
   const found = (load.data ?? [])
     .filter((one) => hasAllWords(`${one.service} ${one.name} ${one.group.owner ?? ''}`, search))
     .sort((a, b) => rankOf(a) - rankOf(b));
-  const unweighted = found.filter(({ isWeighted }) => !isWeighted).slice(0, weightedMax);
-  const exact = useLoad(
-    async (signal) => {
-      const outcomes = new Map<string, Partial<Budget> & { problem?: string }>();
-      for (const one of unweighted)
-        outcomes.set(
-          idOf(one),
-          await weighted(presentOf(signal), one).catch((error: Error) => ({
-            problem: `${one.service}: ${one.name} could not be weighted by requests: ${error.message}`,
-          })),
-        );
-      return outcomes;
-    },
-    unweighted.map(idOf).sort(),
-    { isTimeless: true, everyMs: 600_000 },
-  );
-  const problem = [...(exact.data?.values() ?? [])].find((one) => one.problem)?.problem;
-  const rows = found.map((one) => ({ ...one, ...exact.data?.get(idOf(one)) })).sort((a, b) => rankOf(a) - rankOf(b));
+  const rows = useWeighted(found).sort((a, b) => rankOf(a) - rankOf(b));
+  const failed = rows.find(({ problem }) => problem);
   function close(): void {
     setForm(undefined);
     load.retry();
   }
-  const formFor = (stored?: Objective) => <ObjectiveForm {...{ service, stored }} onClose={close} />;
   return (
     <Panel
       title="Objectives"
@@ -155,20 +165,18 @@ export function Objectives({ service, search = '' }: { service?: string; search?
         )
       }
     >
-      {form && !form.stored && formFor()}
-      {problem && <Notice>{problem}</Notice>}
+      {form && (
+        <ObjectiveForm key={form.stored && idOf(form.stored)} service={service} stored={form.stored} onClose={close} />
+      )}
+      {failed && (
+        <Notice>
+          {failed.service}: {failed.name} could not be weighted by requests: {failed.problem}
+        </Notice>
+      )}
       <Loaded load={load}>
         {() =>
           rows.length > 0
-            ? rows.map((one) => (
-                <div key={idOf(one)}>
-                  {form?.stored && idOf(form.stored) === idOf(one) ? (
-                    formFor(one)
-                  ) : (
-                    <Row one={one} onEdit={() => setForm({ stored: one })} />
-                  )}
-                </div>
-              ))
+            ? rows.map((one) => <Row key={idOf(one)} one={one} onEdit={() => setForm({ stored: one })} />)
             : !form && (
                 <p class="padded muted">
                   None were found. An objective says which share of requests has to succeed, and alerts if too many
