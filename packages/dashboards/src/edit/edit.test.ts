@@ -73,7 +73,12 @@ describe.each(Object.entries(forms))('%s', (name, original) => {
       edit.withNewPanel(json, { title: 'm', type: 'stat', unit: '', language: 'promql', query: '' }, 1).json,
     '+c': (json) => edit.withDuplicate(json, 3).json,
     '-c': (json) => edit.withoutPanel(json, 3),
-    row: (json) => edit.withDuplicateRow(json, 1),
+    row: (json) =>
+      edit.withNewPanel(
+        edit.withNewRow(json, 'New'),
+        { title: 'n', type: 'stat', unit: '', language: 'promql', query: '' },
+        2,
+      ).json,
     swap: (json) => edit.withSwapped(json, 1, 2),
     down: (json) => edit.withBox(json, 1, {}, 1),
   };
@@ -85,7 +90,7 @@ describe.each(Object.entries(forms))('%s', (name, original) => {
     ['+m', '+c', 'ab|ccm', ''],
     ['-a', '+m', 'b|cm', ''],
     ['b→x', '-b', 'ax|c', 'Panel “x”'],
-    ['swap', 'row', 'ba|c|c', 'Layout'],
+    ['swap', 'row', 'ba|c|n', 'Layout'],
     ['c→z', '-c +m', 'ab|zm', 'Panel “z”'],
     ['a→x', 'down', 'b|cx', ''],
     ['down', 'a→y c→z', 'b|zy', ''],
