@@ -212,7 +212,7 @@ test('a heatmap keeps the buckets of a native histogram, even if it is to calcul
   expect(rows.map(({ bound }: Json) => bound)).toEqual([0.5, 2]);
 });
 
-test.each([
+test.each<[Json, string]>([
   [{}, '200 /cart,200 /pay,502 /pay'],
   [{ xField: 'route' }, '/cart,/pay,/pay'],
 ])('a bar chart of several labels with %j has the names %s', (options, expected) => {

@@ -106,8 +106,8 @@ it("rejects each change of another team's objects", async () => {
   const tail = new WebSocket(`ws://127.0.0.1:${cluster.ports.routerHttp}/loki/api/v1/tail?query={a="b"}`, {
     headers: { authorization: 'Bearer token-of-shop' },
   });
-  const running = async () => (await done('shop', 'GET /api/queries')).queries[0]?.id;
-  ids.query = await until(running, Boolean, 60_000);
+  const running = async (): Promise<string> => (await done('shop', 'GET /api/queries')).queries[0]?.id;
+  ids.query = await until(running, (id) => id !== undefined, 60_000);
   const before = await everything();
   const unexpected: object[] = [];
   for (const [request, body, status = 403] of attempts) {

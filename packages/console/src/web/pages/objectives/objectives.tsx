@@ -118,7 +118,7 @@ function Row({ one, onEdit }: { one: Objective & Budget; onEdit(): void }) {
         figures={[
           [
             'Budget left',
-            <span class={left < 0 ? 'bad-text' : ''}>
+            <span key="left" class={left < 0 ? 'bad-text' : ''}>
               {formatShare(+left.toFixed(6))}
               <Meter share={Math.max(0, left)} />
             </span>,
@@ -126,7 +126,11 @@ function Row({ one, onEdit }: { one: Objective & Budget; onEdit(): void }) {
           ['Good requests', formatShare(1 - one.failedShare, 6)],
           [
             'Burn rate, 1 h',
-            <a href={linkTo('metrics', { q: burnRateQuery(one), from: 'now-24h', to: '' })} title="Show a chart">
+            <a
+              key="rate"
+              href={linkTo('metrics', { q: burnRateQuery(one), from: 'now-24h', to: '' })}
+              title="Show a chart"
+            >
               {formatNumber(one.burnRate)}
             </a>,
           ],
