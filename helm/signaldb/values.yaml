@@ -59,7 +59,7 @@ collect:
     stateDirectory: /var/lib/signaldb-collector # of each node, for the queue and the read positions. Empty: in the pod
     dockerDirectory: /var/lib/docker/containers # only nodes with Docker as their runtime need it
   # Takes applications' signals at the Service NAME-otlp, and adds their pods' attributes. Without honorLabels, a metric's own `namespace` becomes `exported_namespace` unless it is the pod's.
-  otlp: { enabled: true, honorLabels: false }
+  otlp: { enabled: true, honorLabels: auto } # auto: false if `auth` has selectors
   zipkin: { enabled: false } # at the Service NAME-zipkin
   jaeger: { enabled: false } # at the Service NAME-jaeger
   syslog: { enabled: false, protocol: rfc5424 } # or rfc3164, at the Service NAME-syslog. It takes `service`, as the acceptor does

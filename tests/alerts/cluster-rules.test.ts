@@ -66,9 +66,9 @@ test.each([
   const own = plainYaml(parseYaml(read('../../helm/signaldb/files/alerts.yaml'))!) as { alert: string; expr: string }[];
   const series = Object.entries({
     writer_retention_bytes_max: '864000x60',
-    'acceptor_accepted_bytes_total{signal="logs"}': '0+6000x49 300000+66000x10',
-    'acceptor_namespace_bytes_total{signal="logs", source_namespace="large"}': '0+6000x60',
-    'acceptor_namespace_bytes_total{signal="logs", source_namespace="flood"}': '_x50 0+60000x10',
+    'acceptor_accepted_bytes_total{signal="logs"}': '0+6000x49 300000+17000x10',
+    'acceptor_namespace_bytes_total{signal="logs", source_namespace="large"}': '0+6000x49 300000+8000x10',
+    'acceptor_namespace_bytes_total{signal="logs", source_namespace="flood"}': '_x50 0+9000x10',
     'acceptor_accepted_bytes_total{signal="traces"}': '0x49 0+60x10',
     'acceptor_namespace_bytes_total{signal="traces", source_namespace="small"}': '_x50 0+60x10',
     'acceptor_namespace_rejected_total{source_namespace="flood"}': '0+1x60',

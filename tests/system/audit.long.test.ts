@@ -194,7 +194,7 @@ describe.each(['one', 'five'] as const)('as %s', (processes) => {
       await call(credentials, 'POST /api/session', {});
     const done = { event: 'change', account: 'ada', address: '127.0.0.1', tenant: 'default', outcome: 'done' };
     await expectRecords(
-      { ...done, action: 'POST /api/dashboards/db', target: 'sales', version: 1 },
+      { ...done, action: 'POST /api/dashboards/db', target: 'sales', title: 'Sales', version: 1 },
       { ...done, action: 'DELETE /api/dashboards/uid/:uid', target: 'sales' },
       ...['sales', '1', 'copy', '/v1/namespaces/default'].map((target) => ({
         account: 'shop',
@@ -231,6 +231,15 @@ describe.each(['one', 'five'] as const)('as %s', (processes) => {
           outcome,
         })),
       );
+    });
+
+  if (processes === 'one')
+    it('records what a silence mutes', async () => {
+      const silence = { matchers: [{ name: 'job', value: 'a|b', isRegex: true }], duration: '1h', comment: secret };
+      const { id } = JSON.parse((await call(ada, 'POST /api/silences', silence)).text);
+      await call(ada, `DELETE /api/silences/${id}`);
+      const actions = ['POST /api/silences', 'DELETE /api/silences/:id'];
+      await expectRecords(...actions.map((action) => ({ action, target: id, matchers: 'job=~"a|b"' })));
     });
 
   it('shows an invalid authentication file until it is corrected', async () => {

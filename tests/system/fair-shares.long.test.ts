@@ -139,8 +139,8 @@ describe.each(['one', 'five'] as const)('fair shares in %s', (processes) => {
     const running = (count: number) =>
       until(async () => (await call('admin', '/api/queries')).split('range(1').length > count, 'queries run', 60_000);
     const endless = { sql: 'SELECT max(hash(range)) FROM range(1000000000000)' };
-    for (const _ of range(6)) call('shop', '/api/sql', endless).catch(() => {});
-    await running(6);
+    for (const _ of range(20)) call('shop', '/api/sql', endless).catch(() => {});
+    await running(2);
     expect(await call('bank', '/api/sql', { sql: 'SELECT count(*) FROM logs' })).toMatch(/^200 .*\b7\b/s);
     expect(await call('bank', '/prometheus/api/v1/query?query=count(up)')).toContain('"5"');
 

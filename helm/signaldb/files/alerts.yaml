@@ -109,10 +109,10 @@
   labels: { severity: warning, check: cardinality_limit }
   annotations: { summary: "The limit {{ $labels.limit }} rejects data of the tenant {{ $labels.tenant }}: the label {{ $labels.label }}{{ with $labels.metric }} of {{ . }}{{ end }} has the most values" }
 - alert: SignalDBNamespaceFloods
-  expr: sum by (namespace, tenant, signal, source_namespace) (rate(signaldb_acceptor_namespace_bytes_total[5m])) > on (namespace) group_left () max by (namespace) (signaldb_writer_retention_bytes_max > 0) / 86400 > on (namespace, signal) group_left () 2 * avg_over_time(sum by (namespace, signal) (rate(signaldb_acceptor_accepted_bytes_total[5m]))[1d:5m] offset 30m)
+  expr: (sum by (namespace, tenant, signal, source_namespace) (rate(signaldb_acceptor_namespace_bytes_total[5m])) - avg_over_time(sum by (namespace, tenant, signal, source_namespace) (rate(signaldb_acceptor_namespace_bytes_total[5m]))[1d:5m] offset 30m) or sum by (namespace, tenant, signal, source_namespace) (rate(signaldb_acceptor_namespace_bytes_total[5m]))) > on (namespace) group_left () max by (namespace) (signaldb_writer_retention_bytes_max > 0) / 86400 > on (namespace, signal) group_left () avg_over_time(sum by (namespace, signal) (rate(signaldb_acceptor_accepted_bytes_total[5m]))[1d:5m] offset 30m)
   for: 5m
   labels: { severity: warning }
-  annotations: { summary: "The namespace {{ $labels.source_namespace }} sends {{ $value | humanize }}B of {{ $labels.signal }} a second, so all {{ $labels.signal }} of the tenant {{ $labels.tenant }} will expire early" }
+  annotations: { summary: "The namespace {{ $labels.source_namespace }} sends {{ $value | humanize }}B of {{ $labels.signal }} a second more than usual, so all {{ $labels.signal }} of the tenant {{ $labels.tenant }} will expire early" }
 - alert: SignalDBNamespaceOverQuota
   expr: sum by (namespace, tenant, source_namespace, limit) (rate(signaldb_acceptor_namespace_rejected_total[5m])) > 0
   for: 1m

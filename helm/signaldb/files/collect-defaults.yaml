@@ -13,7 +13,7 @@ logs:
   queueSize: 1Gi
   stateDirectory: /var/lib/signaldb-collector
   dockerDirectory: /var/lib/docker/containers
-otlp: { enabled: true, honorLabels: false }
+otlp: { enabled: true, honorLabels: auto }
 zipkin: { enabled: false }
 jaeger: { enabled: false }
 syslog: { enabled: false, protocol: rfc5424 }

@@ -70,7 +70,7 @@ export interface Intake {
   remoteWrite(request: RemoteWriteRequest): Promise<AppendResult>;
   readonly batch: BatchIntake;
   /** Throws a Refusal if the tenant is beyond its rate limit. Call it before a request is converted. */
-  checkRate(tenant: string): void;
+  checkRate(tenant: string, bodyBytes: number): void;
   /** The highest LSN that was returned to a client while its data was only in memory. */
   readonly acknowledgedInMemory: number;
   /** The highest LSN whose write may have been acknowledged at the level `disk`. */
@@ -155,7 +155,7 @@ export function createIntake(options: IntakeOptions): Intake {
       throw new Refusal('no_memory', `${memory.shortage}; try again later`);
   }
 
-  const checkRate = (tenant: string): void => limits?.checkRate(tenant);
+  const checkRate = (tenant: string, bodyBytes: number): void => limits?.checkRate(tenant, bodyBytes);
 
   function countedRefusal(error: unknown): unknown {
     const refusal = toRefusal(error);
@@ -317,7 +317,7 @@ export function createIntake(options: IntakeOptions): Intake {
     const started = performance.now();
     let read: ReadRequest | undefined;
     try {
-      checkRate(tenant);
+      checkRate(tenant, body.length);
       admit(encoding === 'json' ? 2 * body.length : body.length); // JSON is parsed into objects first
       read = readRequest(signals[signal].service.request, body, encoding);
       const identity = () => `${protocol}:${requestIdentity(otlpKind(signal, encoding), body)}`;

@@ -76,6 +76,9 @@ async function checkAccounts(render: RenderObjects): Promise<void> {
   const file = parseAccessFile(named(withTeam, 'Secret', 'auth').stringData!['auth.yaml']!, 'auth.yaml');
   assert.deepEqual(file.users.get('alice')!.bindings![0]!.selectors, teams[0]!.selectors);
   assert.deepEqual(file.users.get('grafana')!.tenants, ['default']);
+  const renames = (all: Manifest[]) =>
+    JSON.stringify(named(all, 'ConfigMap', 'node-collector')).includes('exported_namespace');
+  assert.deepEqual([objects, withTeam].map(renames), [false, true]);
 }
 
 /** A preset sizes the Collectors, and adds nothing of the database. */

@@ -4,6 +4,9 @@
 {{- $exportsOtlp := or $hasPodSignals .collect.syslog.enabled }}
 {{- $stackTraces := and .collect.logs.enabled .collect.logs.joinStackTraces | ternary (tpl (.root.Files.Get "files/collector/stack-traces.yaml") .) "" | fromYaml }}
 {{- with $stackTraces.Error }}{{ fail . }}{{ end }}
+{{- $hasSelectors := regexMatch `"selectors":` (toJson .root.Values.auth) }}
+{{- $honorLabels := toString .collect.otlp.honorLabels }}
+{{- $renamesNamespace := or (eq $honorLabels "false") (and (ne $honorLabels "true") $hasSelectors) }}
 receivers:
   {{- if .collect.otlp.enabled }}
   otlp:
@@ -236,7 +239,7 @@ processors:
       {{- end }}
   {{- end }}
   {{- if .collect.otlp.enabled }}
-  {{- if not .collect.otlp.honorLabels }}
+  {{- if $renamesNamespace }}
   # For permissions, a point's attributes win over its resource. So they get the prefix that a scrape gives to such labels.
   transform/own-namespace:
     error_mode: ignore
@@ -273,7 +276,7 @@ service:
     {{- end }}
     {{- if .collect.otlp.enabled }}
     {{- range list "traces" "logs" "metrics" }}
-    {{ . }}/pods: { receivers: [otlp], processors: [memory_limiter, transform/unnamed, k8s_attributes, transform{{ if and (eq . "metrics") (not $.collect.otlp.honorLabels) }}, transform/own-namespace{{ end }}], exporters: [otlp_http] }
+    {{ . }}/pods: { receivers: [otlp], processors: [memory_limiter, transform/unnamed, k8s_attributes, transform{{ if and (eq . "metrics") $renamesNamespace }}, transform/own-namespace{{ end }}], exporters: [otlp_http] }
     {{- end }}
     {{- end }}
     {{- range list "zipkin" "jaeger" }}

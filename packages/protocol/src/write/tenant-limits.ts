@@ -12,6 +12,8 @@ const cardinalityLimit = z.enum(['activeSeries', 'logStreams']);
 export type CardinalityLimit = z.output<typeof cardinalityLimit>;
 
 const quotaName = z.enum(['bytesPerSecond', 'bytesPerDay']);
+/** The quotas that have cut a request. */
+const quotas = z.array(fields({ namespace: z.string(), limit: quotaName })).optional();
 /** For each series, the hash of its namespace in 4 bytes. Release 0.5 sends none. */
 const namespaces = z.string().optional();
 
@@ -30,7 +32,7 @@ export const usageMessage = requestMessage(
       /** What a namespace has taken of a quota since the last message, or with `isTotal` what is missing from it. */
       quota: fields({ namespace: z.string(), limit: quotaName, bytes: count, isTotal: z.boolean() }).optional(),
       /** A request that was stored in part, and a bit for each of its entries that is set if that was rejected. */
-      partial: fields({ request: z.string(), rejected: z.string() }).optional(),
+      partial: fields({ request: z.string(), rejected: z.string(), quotas }).optional(),
     }),
   ),
 );

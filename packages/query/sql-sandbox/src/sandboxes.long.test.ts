@@ -64,3 +64,18 @@ it('the tenant that takes the most memory is ended when all of them take too muc
   expect(sandboxes.residentBytes).toBeLessThan(700 * MiB);
   expect(await run('greedy', 'SELECT 2')).toEqual([2]);
 });
+
+it('asks for memory only for queries that have a place, and frees the place if there is none', async () => {
+  const memory = Promise.withResolvers<void>();
+  let asked = 0;
+  const onTurn = () => {
+    asked++;
+    return memory.promise;
+  };
+  const origin = { id: '', account: '', owner: '', share: 'shop' };
+  const lent = Array.from({ length: 10 }, () => sandboxes.lend('a', undefined, origin, onTurn).catch(String));
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(asked).toBe(4);
+  memory.reject('no memory');
+  expect([...new Set(await Promise.all(lent)), sandboxes.running]).toEqual(['no memory', 0]);
+});

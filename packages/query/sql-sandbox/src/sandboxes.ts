@@ -93,10 +93,23 @@ export class Sandboxes {
 
   /**
    * Waits for the query's turn and returns the tenant's sandbox. Rules have a queue of their own. Call `release` afterwards.
+   * @param onTurn is awaited once the query has its place, and before a process starts for it
    * @throws GrpcError RESOURCE_EXHAUSTED if too many queries are running; the signal's reason if it aborts
    */
-  async lend(tenant: string, signal?: AbortSignal, origin?: QueryOrigin): Promise<LentSandbox> {
-    return this.#lent(tenant, await this.#queueOf(origin).enter(tenant, signal, origin?.share));
+  async lend(
+    tenant: string,
+    signal?: AbortSignal,
+    origin?: QueryOrigin,
+    onTurn?: () => Promise<void>,
+  ): Promise<LentSandbox> {
+    const leave = await this.#queueOf(origin).enter(tenant, signal, origin?.share);
+    try {
+      await onTurn?.();
+      return this.#lent(tenant, leave);
+    } catch (error) {
+      leave();
+      throw error;
+    }
   }
 
   #queueOf(origin: QueryOrigin | undefined): QueryQueue {

@@ -180,9 +180,11 @@ test('a tenant that has sent too many bytes is told when to retry', async () => 
   // Prometheus would drop the samples after a 429.
   expect(await send(acceptor, [0], 1)).toMatchObject({ status: 503, message: expect.stringMatching(/bytesPerSecond/) });
   expect((await spans('b')).status).toBe(200);
-  // The limit applies before a request is converted.
+  // The limit applies before a large request is converted.
   for (const path of ['/v1/logs', '/loki/api/v1/push'])
-    expect(await (await acceptor.otlp.http(path, Buffer.from('{'), headersOf())).text()).toMatch(/bytesPerSecond/);
+    expect(await (await acceptor.otlp.http(path, Buffer.alloc(1e5, '{'), headersOf())).text()).toMatch(
+      /bytesPerSecond/,
+    );
 });
 
 test('imports that wait for their tenant’s rate leave the memory and the turns to other tenants', async () => {
@@ -212,4 +214,39 @@ test('new tenants are rejected beyond their limit, and those of the catalog coun
   for (const tenant of ['a', 'b', 'old', 'a']) outcomes.push(await send(acceptor, [0], Date.now(), tenant));
   expect(outcomes.map(({ status }) => status)).toEqual([204, 403, 204, 204]);
   expect(outcomes[1]!.message).toContain('acceptor.tenantsMax');
+});
+
+function pushOf(
+  acceptor: RunningAcceptor,
+  bytesByNamespace: Record<string, number>,
+  timeMs = Date.now(),
+): Promise<Outcome> {
+  const streams = Object.entries(bytesByNamespace).map(([namespace, bytes]) => ({
+    labels: { namespace, pod: `${bytes}` },
+    entries: [[BigInt(timeMs) * 1_000_000n, 'x'.repeat(bytes)] as const],
+  }));
+  return acceptor.otlp.http('/loki/api/v1/push', jsonPush(streams), headersOf()).then(plainOutcome);
+}
+
+test('the first line of a namespace passes a flood that has none', async () => {
+  const acceptor = await start('defaults: {bytesPerSecond: 200}');
+  await pushOf(acceptor, { '': 1e5 });
+  expect(await pushOf(acceptor, { '': 1e4 })).toMatchObject({ status: 503 });
+  expect(await pushOf(acceptor, { shop: 1 })).toMatchObject({ status: 204 });
+});
+
+test('each cause of a cut is named, also to a retry after the quota was raised', async () => {
+  const limitsWith = (quota: string) => `defaults: {logStreams: 1, namespaces: {"*": {bytesPerDay: ${quota}}}}`;
+  const [first, now] = [await start(limitsWith('5kB')), Date.now()];
+  await pushOf(first, { web: 1 });
+  const cardinality = await pushOf(first, { shop: 1e4, web: 2 });
+  expect(cardinality.message).toMatch(/"shop".*bytesPerDay.*logStreams.*"web"/);
+  const mixed = { shop: 1e4, search: 1e4, web: 1 };
+  const outcome = { rejected: 2, message: expect.stringMatching(/"shop".*bytesPerDay.*"search".*bytesPerDay/) };
+  expect(await pushOf(first, mixed, now)).toMatchObject(outcome);
+  expect(
+    await metricOf(first, 'namespace_rejected_total{tenant="a",source_namespace="search",limit="bytesPerDay"}'),
+  ).toBe(1);
+  await first.close();
+  expect(await pushOf(await start(limitsWith('5MB')), mixed, now)).toMatchObject(outcome);
 });

@@ -29,7 +29,7 @@ it('logs the first rejection of each tenant and limit, without the values of lab
   try {
     limits.takeBytes('shop', 1000);
     for (const attempt of ['1', '2']) {
-      expect(() => limits.checkRate('shop')).toThrow('bytesPerSecond');
+      expect(() => limits.checkRate('shop', 1e6)).toThrow('bytesPerSecond');
       const series = ['ada', 'bob'].map((user) => ({
         labels: { __name__: 'm', user },
         samples: [[Date.now(), 1] as const],

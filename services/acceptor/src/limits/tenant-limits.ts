@@ -15,10 +15,11 @@ import type { SignalName } from '@signaldb/tables';
 import { Refusal } from '../refusal.ts';
 import { activeMinutes } from './active-set.ts';
 import { limitMetrics } from './limit-metrics.ts';
-import { type LimitsOf, quotaOf, readLimitsFile } from './limits-file.ts';
+import { type LimitsOf, readLimitsFile } from './limits-file.ts';
 import { bytesByNamespace } from './namespace-bytes.ts';
 import type { Quota } from './namespace-quotas.ts';
 import { Peers, type PeersOptions } from './peers.ts';
+import { RejectionReasons } from './rejection-reasons.ts';
 import type { Rejections } from './rejections.ts';
 import { type Cardinality, chunkSeriesMax, toBase64, Usage } from './usage.ts';
 import { openUsageFile } from './usage-file.ts';
@@ -52,8 +53,6 @@ export interface Remainder {
   countRejected(rows: number): void;
 }
 
-type Rejection = Pick<Remainder, 'reason' | 'countRejected'>;
-
 /** What the limits have decided about a request. */
 export interface Admission {
   /** Absent if all of it fits. */
@@ -63,8 +62,8 @@ export interface Admission {
 }
 
 export interface TenantLimits {
-  /** @throws Refusal if the tenant has sent too many bytes, whatever the next request contains */
-  checkRate(tenant: string): void;
+  /** @throws Refusal if the tenant has sent too many bytes, and the request isn't worth reading */
+  checkRate(tenant: string, bodyBytes: number): void;
   /** Counts the bytes of a request. @throws Refusal if the tenant has sent too many */
   takeBytes(tenant: string, bytes: number): void;
   /**
@@ -82,8 +81,8 @@ const shareIntervalMs = 500;
 /** Clients give up if they are told to wait for much longer. */
 const retryAfterMsMax = 30_000;
 const streamLabels = { attributes: streamAttributes, allInScope: pushScope };
-const nouns = { activeSeries: 'series', logStreams: 'log streams' };
-const ofNamespace = (name: string | undefined): string => (name ? ` of the namespace ${JSON.stringify(name)}` : '');
+/** Smaller requests are read even beyond the rate limit, because they may be the first of a quiet namespace. */
+const unreadBytesMin = 64 << 10;
 
 /** @param isCounted whether the hashes of log streams are needed */
 function readEntries({ signal, payload, encoding }: LimitedRequest, isCounted: boolean): RequestSeries {
@@ -116,10 +115,10 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     void peers.share();
     saved.saveIfDue();
   };
-  const logged = new Set<string>();
+  const reasons = new RejectionReasons({ ...options, metrics, usage, limitsOf });
   const expire = () => {
     usage.expire();
-    logged.clear();
+    reasons.logAgain();
   };
   const timers = [setInterval(tick, shareIntervalMs).unref(), setInterval(expire, 60_000).unref()];
 
@@ -170,15 +169,17 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
   }
 
   /** Adds the entries beyond a limit of cardinality to those beyond a quota, and tells the other acceptors. */
-  async function decide(request: LimitedRequest, series: RequestSeries, overQuota: readonly number[]) {
+  async function decide(request: LimitedRequest, series: RequestSeries, exceeded: readonly Quota[]) {
     const { tenant } = request;
+    const names = new Set(exceeded.map(({ namespace }) => namespace));
+    const overQuota = names.size > 0 ? series.namespaces.flatMap(({ name }, i) => (names.has(name) ? i : [])) : [];
     const { limit, max } = cardinalityLimitOf(request);
     const found = max
       ? await rejectedSeries(series, usage.cardinalityOf(tenant, limit), max, new Set(overQuota))
       : undefined;
     const rejected = found ? [...overQuota, ...found.rejected].sort((a, b) => a - b) : overQuota;
     if (rejected.length === series.namespaces.length) return rejected;
-    if (rejected.length > 0) usage.notePartial(tenant, request.bodyIdentity(), rejected);
+    if (rejected.length > 0) usage.notePartial(tenant, request.bodyIdentity(), rejected, exceeded);
     // Before anything is logged, so that a retry at another acceptor gets the same decision.
     if (rejected.length > 0 || found?.hasNew) await peers.share();
     return rejected;
@@ -189,13 +190,6 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     return { limit, max: signal === 'logs' || signal === 'metrics' ? limitsOf(tenant)[limit] : undefined };
   }
 
-  /** Many senders show no rejection. So it is logged, once a minute for each tenant and limit. */
-  function logRejection(tenant: string, limit: string, reason: string): void {
-    if (logged.has(`${limit}/${tenant}`)) return;
-    logged.add(`${limit}/${tenant}`);
-    logger.warn({ tenant, limit, reason }, 'a limit rejects writes of a tenant');
-  }
-
   function takeBytes(tenant: string, bytes: number, namespaceOf?: () => string): void {
     const { bytesPerSecond } = limitsOf(tenant);
     if (bytesPerSecond === undefined) return;
@@ -204,50 +198,9 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
       metrics.bytes.inc({ tenant }, bytes);
       return;
     }
-    metrics.rejected.inc({ tenant, limit: 'bytesPerSecond' });
-    const whose = ofNamespace(namespaceOf?.());
-    const refusal = new Refusal(
-      'rate_limited',
-      `the tenant "${tenant}" has exceeded its limit of ${bytesPerSecond} bytes per second (bytesPerSecond)${whose && `, so requests${whose} have to wait`}. Retry later, send less, or ask the operator to raise the limit`,
-    );
-    logRejection(tenant, 'bytesPerSecond', refusal.message);
+    const refusal = new Refusal('rate_limited', reasons.ofRate(tenant, namespaceOf?.()));
     refusal.retryAfterMs = Math.min(waitMs, retryAfterMsMax);
     throw refusal;
-  }
-
-  function quotaRejection({ tenant, namespace, limit }: Quota): Rejection {
-    const max = quotaOf(limitsOf(tenant), namespace, limit);
-    const reason = `the namespace ${JSON.stringify(namespace)} of the tenant "${tenant}" has used up its quota of ${max} bytes (${limit}), so its log lines and spans are rejected. Send less, or ask the operator to raise the quota`;
-    logRejection(tenant, `namespaces.${limit}`, reason);
-    return {
-      reason,
-      countRejected: (rows) => metrics.overQuota.inc({ tenant, source_namespace: namespace, limit }, rows),
-    };
-  }
-
-  function cardinalityRejection(
-    request: LimitedRequest,
-    series: RequestSeries,
-    rejected: readonly number[],
-  ): Rejection {
-    const { tenant } = request;
-    const { limit, max } = cardinalityLimitOf(request);
-    if (max === undefined)
-      return { reason: 'a limit has rejected this part of the request before', countRejected() {} };
-    const { newLabels } = usage.cardinalityOf(tenant, limit);
-    if (newLabels.isEmpty) newLabels.add(series.labelsOf(spread(rejected)));
-    const noun = nouns[limit];
-    const whose = ofNamespace(series.namespaces[rejected[0]!]!.name);
-    const reached = `the tenant "${tenant}" has reached its limit of ${max} active ${noun} (${limit}), so new ${noun}${whose} are rejected`;
-    // The example of a series is left out, because its labels may be personal data.
-    logRejection(tenant, limit, reached);
-    return {
-      reason: `${reached}. ${newLabels.describe(noun)}. Send fewer values of it, or ask the operator to raise the limit`,
-      countRejected(rows) {
-        metrics.rejected.inc({ tenant, limit }, rows);
-        options.rejections.add(tenant, limit, rows, newLabels);
-      },
-    };
   }
 
   /** Quotas come first, so that what they reject takes nothing of the tenant's limits. */
@@ -258,7 +211,11 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     let entries: RequestSeries | undefined;
     const read = (): RequestSeries => (entries ??= readEntries(request, isCounted));
     const sizes = new Map(hasQuotas ? bytesByNamespace(read(), bytes) : []);
-    const exceeded = [...sizes].flatMap(([namespace, size]) => usage.quotas.exceeded(tenant, namespace, size) ?? []);
+    // If an attempt was stored in part, the same entries are rejected again.
+    const earlier = hasQuotas || isCounted ? usage.rejectedOf(tenant, request.bodyIdentity) : undefined;
+    const exceeded =
+      earlier?.quotas ??
+      [...sizes].flatMap(([namespace, size]) => usage.quotas.exceeded(tenant, namespace, size) ?? []);
     for (const { namespace } of exceeded) sizes.delete(namespace);
     const keptBytes = exceeded.length === 0 ? bytes : [...sizes.values()].reduce((sum, size) => sum + size, 0);
     const largest = (): string => (hasQuotas ? [...sizes] : bytesByNamespace(read(), bytes))[0]?.[0] ?? '';
@@ -266,23 +223,21 @@ export async function openTenantLimits(options: TenantLimitsOptions): Promise<Te
     if (!hasQuotas && !isCounted) return {};
 
     const series = read();
-    const overQuota = exceeded.length > 0 ? series.namespaces.flatMap(({ name }, i) => (sizes.has(name) ? [] : i)) : [];
-    // If an attempt was stored in part, the same entries are rejected again.
-    const rejected = usage.rejectedOf(tenant, request.bodyIdentity) ?? (await decide(request, series, overQuota));
+    const rejected = earlier?.entries ?? (await decide(request, series, exceeded));
     const onStored = (): void => {
       for (const [namespace, size] of sizes) usage.quotas.take(tenant, namespace, size);
       usage.revision += sizes.size;
     };
     if (rejected.length === 0) return { onStored };
-    const rejection = exceeded[0] ? quotaRejection(exceeded[0]) : cardinalityRejection(request, series, rejected);
+    const rejection = reasons.ofCut({ tenant, limit: cardinalityLimitOf(request).limit, series, rejected, exceeded });
     const digest = hash('sha256', Int32Array.from(rejected), 'base64url').slice(0, 16);
     return { onStored, remainder: { ...rejection, payload: series.without(rejected), digest } };
   }
 
   return {
-    checkRate(tenant) {
+    checkRate(tenant, bodyBytes) {
       // A name that never becomes a tenant must leave nothing behind.
-      if (usage.sendsWithoutNamespaces(tenant)) takeBytes(tenant, 0);
+      if (bodyBytes >= unreadBytesMin && usage.sendsWithoutNamespaces(tenant)) takeBytes(tenant, 0);
     },
     takeBytes,
     admit: admitRequest,

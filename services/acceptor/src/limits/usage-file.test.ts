@@ -19,5 +19,5 @@ test('reads a file of format 1', async () => {
   await openUsageFile(dir, usage, createLogger({ level: 'silent' }));
 
   expect(usage.cardinalityOf('shop', 'activeSeries').active.minuteOf(1, 2)).toBe(7);
-  expect(usage.rejectedOf('shop', () => 'r')).toEqual([0, 2]);
+  expect(usage.rejectedOf('shop', () => 'r')?.entries).toEqual([0, 2]);
 });

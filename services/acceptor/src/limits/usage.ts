@@ -2,7 +2,7 @@ import type { AdmitRequest, CardinalityLimit, UsageRecord } from '@signaldb/prot
 import { Cache } from '@signaldb/runtime/cache';
 import { ActiveSet, renewalMinutes } from './active-set.ts';
 import type { LimitsOf } from './limits-file.ts';
-import { NamespaceQuotas } from './namespace-quotas.ts';
+import { NamespaceQuotas, type Quota } from './namespace-quotas.ts';
 import { NamespaceRates } from './namespace-rates.ts';
 import { burstSeconds, TokenBucket } from './token-bucket.ts';
 import { LabelSample } from './worst-label.ts';
@@ -13,6 +13,12 @@ const ceiling = 1.3;
 export const chunkSeriesMax = 20_000;
 /** The memory for remembering which parts of requests were rejected. */
 const partialsBytesMax = 8 << 20;
+
+/** So many of the quotas that one request exceeds are named in its response and in the metrics. */
+export const namedQuotasMax = 10;
+
+const sizeOf = (partial: UsageRecord['partial']): number =>
+  partial ? partial.rejected.length + 120 * (partial.quotas?.length ?? 0) : 0;
 
 export const toBase64 = ({ buffer, byteOffset, byteLength }: ArrayBufferView): string =>
   Buffer.from(buffer, byteOffset, byteLength).toString('base64');
@@ -152,19 +158,21 @@ export class Usage {
     });
   }
 
-  /** The entries that were rejected when a request was stored in part, or undefined if that isn't known. */
-  rejectedOf(tenant: string, request: () => string): number[] | undefined {
+  /** What was rejected when a request was stored in part, or undefined if that isn't known. */
+  rejectedOf(tenant: string, request: () => string): { entries: number[]; quotas: Quota[] } | undefined {
     const known = this.#partials.size > 0 && this.#partials.get(`${tenant}/${request()}`);
     if (!known) return undefined;
     const bits = Buffer.from(known.partial.rejected, 'base64');
-    return Array.from({ length: 8 * bits.length }, (_, i) => i).filter((i) => (bits[i >> 3]! >> (i & 7)) & 1);
+    const entries = Array.from({ length: 8 * bits.length }, (_, i) => i).filter((i) => (bits[i >> 3]! >> (i & 7)) & 1);
+    return { entries, quotas: known.partial.quotas?.map((quota) => ({ tenant, ...quota })) ?? [] };
   }
 
   /** @param rejected in ascending order */
-  notePartial(tenant: string, request: string, rejected: readonly number[]): void {
+  notePartial(tenant: string, request: string, rejected: readonly number[], exceeded: readonly Quota[]): void {
+    const quotas = exceeded.slice(0, namedQuotasMax).map(({ namespace, limit }) => ({ namespace, limit }));
     const bits = new Uint8Array((rejected.at(-1)! >> 3) + 1);
     for (const entry of rejected) bits[entry >> 3]! |= 1 << (entry & 7);
-    const record = { tenant, partial: { request, rejected: toBase64(bits) } };
+    const record = { tenant, partial: { request, rejected: toBase64(bits), quotas } };
     this.merge([record]);
     this.#unsharedPartials.push(record);
   }
@@ -176,8 +184,7 @@ export class Usage {
       if (bytes && bytesPerSecond) this.#rateOf(tenant, bytesPerSecond).bucket.bytes -= bytes;
       if (rate && bytesPerSecond) this.#rateOf(tenant, bytesPerSecond).namespaces.merge(rate, this.#nowMs());
       if (quota) this.quotas.merge(tenant, quota);
-      if (partial)
-        this.#partials.set(`${tenant}/${partial.request}`, { tenant, partial }, partial.rejected.length + 300);
+      if (partial) this.#partials.set(`${tenant}/${partial.request}`, { tenant, partial }, sizeOf(partial) + 300);
       if (partial || active || quota) this.revision++;
       if (!active) continue;
       const set = this.cardinalityOf(tenant, active.limit).active;
@@ -237,7 +244,7 @@ export function* inMessages(records: Iterable<UsageRecord>): Generator<UsageReco
   let characters = 0;
   for (const record of records) {
     message.push(record);
-    characters += 200 + (4 / 3) * (record.active?.entries.length ?? 0) + (record.partial?.rejected.length ?? 0);
+    characters += 200 + (4 / 3) * (record.active?.entries.length ?? 0) + sizeOf(record.partial);
     if (characters < 300_000) continue;
     yield message;
     [message, characters] = [[], 0];

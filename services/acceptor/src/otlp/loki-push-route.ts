@@ -28,7 +28,7 @@ export function lokiPushRoute(intake: SignalIntake, requestBytesMax: number): Pu
       return {
         encoding,
         async write(tenant, sent) {
-          intake.checkRate(tenant);
+          intake.checkRate(tenant, sent.length);
           const { otlp, rejected } = pushToOtlp(
             format === 'json' || encoding === 'snappy' ? sent : uncompress(sent),
             format,

@@ -135,9 +135,12 @@ async function* answer(
   using execution = new Execution(options, ticket, callSignal, limit);
   const { run } = execution;
   try {
-    if (isSql) await execution.admit();
+    // A query that waits for its turn books no memory, or a team's flood would delay all other queries.
+    if (isSql && ticket.kind !== 'sql') await execution.admit();
     if (ticket.kind === 'sql')
-      yield* sql.restrictedTo(selectorsIn(ticket, ticket.tenant)).query(ticket, run.outcome, run.signal);
+      yield* sql
+        .restrictedTo(selectorsIn(ticket, ticket.tenant))
+        .query(ticket, run.outcome, run.signal, () => execution.admit());
     else if (ticket.kind === 'step') yield* sql.step(ticket, ticket.tables, run.outcome, run.signal);
     else if (ticket.kind === 'share') yield* sql.share(ticket, run.outcome, run.signal);
     else if (ticket.kind === 'write') yield* sql.write(ticket, run.outcome, run.signal);

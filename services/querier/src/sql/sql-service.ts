@@ -83,10 +83,15 @@ export class SqlService {
     return this.#options.sandboxes.close();
   }
 
-  /** Runs a query. The first message has the schema, and says if rows may be missing. */
-  async *query(ticket: TicketOf<'sql'>, outcome: Outcome, signal: AbortSignal): AsyncGenerator<FlightMessage> {
+  /** Runs a query. The first message has the schema, and says if rows may be missing. For `onTurn`, see `Sandboxes.lend`. */
+  async *query(
+    ticket: TicketOf<'sql'>,
+    outcome: Outcome,
+    signal: AbortSignal,
+    onTurn?: () => Promise<void>,
+  ): AsyncGenerator<FlightMessage> {
     const announcement = ticket.announcement === undefined ? undefined : announcementOf(ticket.announcement);
-    yield* this.#streamed({ ...ticket, announcement }, outcome, signal, (query) =>
+    yield* this.#streamed({ ...ticket, announcement, onTurn }, outcome, signal, (query) =>
       this.#start({ ...query, announcement }),
     );
   }
@@ -203,12 +208,18 @@ export class SqlService {
   }
 
   async *#streamed(
-    ticket: Pick<TicketOf<'sql'>, 'tenant' | 'sql' | 'parameters' | 'origin'> & QueryPlace,
+    ticket: Pick<TicketOf<'sql'>, 'tenant' | 'sql' | 'parameters' | 'origin'> &
+      QueryPlace & { readonly onTurn?: (() => Promise<void>) | undefined },
     outcome: Outcome,
     signal: AbortSignal,
     start: (query: QueryToStart) => Promise<Started<SandboxResult>>,
   ): AsyncGenerator<FlightMessage> {
-    const { sandbox, release } = await this.#options.sandboxes.lend(ticket.tenant, signal, ticket.origin);
+    const { sandbox, release } = await this.#options.sandboxes.lend(
+      ticket.tenant,
+      signal,
+      ticket.origin,
+      ticket.onTurn,
+    );
     const left = new AbortController();
     const leaveToOthers = (reason: GrpcError) => {
       left.abort(reason);

@@ -23,6 +23,7 @@ import {
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { reject } from '../http/params.ts';
+import { noteChange } from '../http/record-requests.ts';
 import { accountOf, clientGone, singleTenant } from '../http/request.ts';
 import type { RulesApiOptions } from './call.ts';
 import { checkedOwner, requestedOwner, teamNamed } from './change-groups.ts';
@@ -91,6 +92,14 @@ function confined(request: FastifyRequest, options: RulesApiOptions, matchers: A
   return exact ?? choices[0];
 }
 
+const matchersText = (matchers: readonly AlertMatcher[]): string =>
+  matchers
+    .map(({ name, value, isEqual, isRegex }) => {
+      const operator = isRegex ? (isEqual ? '=~' : '!~') : isEqual ? '=' : '!=';
+      return `${name}${operator}${JSON.stringify(value)}`;
+    })
+    .join(', ');
+
 export async function create(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
   const example = '{"matchers": [{"name": "job", "value": "shop"}], "duration": "2h"}';
   const { matchers, startsAt, endsAt, duration, comment } = jsonInBody(request, newSilence, {
@@ -113,6 +122,7 @@ export async function create(request: FastifyRequest, reply: FastifyReply, optio
     reject('a silence must end in the future, after its start, and within 10 years');
   const { isNarrowed, ...own } = confined(request, options, matchers);
   const silence = { ...own, startsAtMs, endsAtMs: fromMs + lengthMs, comment, createdBy: accountOf(request).name };
+  noteChange(request, { matchers: matchersText(own.matchers), ends_at: new Date(silence.endsAtMs).toISOString() });
   const { items, warnings } = await askRunner({ kind: 'create', ...scopeOf(request), ...silence }, reply, options);
   if (isNarrowed)
     warnings.push(
@@ -139,8 +149,12 @@ export async function list(request: FastifyRequest, reply: FastifyReply, options
 
 export async function end(request: FastifyRequest, reply: FastifyReply, options: RulesApiOptions) {
   const { id } = request.params as { id: string };
-  if (!mayEditAll(accountOf(request), singleTenant(request))) {
-    const silence = (await list(request, reply, options)).silences.find(({ ids }) => ids.includes(id));
+  const mayEndAll = mayEditAll(accountOf(request), singleTenant(request));
+  // For such an account, only the audit needs the list.
+  const listed = await list(request, reply, options).catch((error) => (mayEndAll ? undefined : Promise.reject(error)));
+  const silence = listed?.silences.find(({ ids }) => ids.includes(id));
+  noteChange(request, { matchers: silence && matchersText(silence.matchers) });
+  if (!mayEndAll) {
     if (!silence) throw new GrpcError(Status.NOT_FOUND, 'the tenant has no such silence');
     checkedOwner(request, { owner: ownerOfSilence(silence.matchers) });
   }
