@@ -4,7 +4,8 @@ import { Fields, tenantsIn } from './fields.ts';
 import { type OidcSettings, oidcSettingsOf } from './oidc-settings.ts';
 import { isPasswordHash } from './password-hash.ts';
 import { type Permissions, permissionsOfRoles } from './roles.ts';
-import { declaredTeams, rolesIn, separateTeamsOfOne, type Team } from './teams.ts';
+import { declaredTeams, rolesIn, separateTeamsOfOne } from './teams.ts';
+import type { Team } from './owners.ts';
 
 /** The name and rights that every entry of the file has. */
 export type Rights = Permissions & {

@@ -28,7 +28,7 @@ import { follow, type OpenCall } from './grant.ts';
 import { OidcAccounts } from './oidc-accounts.ts';
 import type { SignIn } from './oidc-sign-in.ts';
 import type { Purpose } from './roles.ts';
-import type { Team } from './teams.ts';
+import type { Team } from './owners.ts';
 
 export interface AccessOptions {
   readonly config: AuthConfig;

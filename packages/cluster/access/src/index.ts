@@ -37,7 +37,7 @@ export {
 } from './owners.ts';
 export { requireClusterKey } from './require-cluster-key.ts';
 export { forPurpose, unfilteredError } from './roles.ts';
-export type { Team } from './teams.ts';
+export type { Team } from './owners.ts';
 export {
   checkEdit,
   checkOperator,

@@ -2,7 +2,15 @@
 import { GrpcError, Status } from '@signaldb/grpc';
 import { ownerSelector } from '@signaldb/query-kit/policy';
 import { type Account, bindingsOn, mayName, mayWrite, selectorsOf } from './account.ts';
-import type { Team } from './teams.ts';
+
+/** An owner of rules, dashboards and other objects. */
+export interface Team {
+  readonly name: string;
+  readonly selectors: readonly string[];
+  readonly tenants: readonly string[] | '*';
+  /** False for the team of one that an entry with its own selectors is. */
+  readonly isDeclared: boolean;
+}
 
 /** A change is denied because of the object's owner. */
 export class OwnerError extends GrpcError {

@@ -3,15 +3,7 @@ import { hash } from 'node:crypto';
 import { InputError, nearest, type YamlNode } from '@signaldb/runtime';
 import type { RoleBinding } from './account.ts';
 import { Fields, roleIn, selectorsIn } from './fields.ts';
-
-/** An owner of rules, dashboards and other objects. */
-export interface Team {
-  readonly name: string;
-  readonly selectors: readonly string[];
-  readonly tenants: readonly string[] | '*';
-  /** False for the team of one that an entry with its own selectors is. */
-  readonly isDeclared: boolean;
-}
+import type { Team } from './owners.ts';
 
 /** It has no colon, so it can't be the name of a team of one. */
 const teamName = /^[A-Za-z0-9][\w.-]{0,62}$/;
