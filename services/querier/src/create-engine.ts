@@ -33,12 +33,13 @@ import { countSqlProcessEnds, createQuerierMetrics, watchRanges } from './metric
 import { preload } from './preload.ts';
 import { RangeReader } from './ranges/range-reader.ts';
 import { deletedRows } from './row-groups/deleted-rows.ts';
-import { createTeamQueue, uncounted } from './serve/execution.ts';
+import { uncounted } from './serve/execution.ts';
 import type { QuerierService } from './serve/flight-service.ts';
 import { createFlightService, type FlightServiceOptions } from './serve/flight-service.ts';
 import { createQuerierProbes, type QuerierProbes } from './serve/health.ts';
 import { createLocalQuerier } from './serve/local-querier.ts';
 import { RunningQueries } from './serve/running-queries.ts';
+import { TeamQueue } from './serve/team-queue.ts';
 import { ArrowTypes } from './sql/metadata/arrow-types.ts';
 import { TableList } from './sql/metadata/table-list.ts';
 import { OverflowNumbers } from './sql/schemas/overflow-numbers.ts';
@@ -210,7 +211,7 @@ export function createEngine(
     guard,
     inFlight: queries,
     running: new RunningQueries(),
-    teams: createTeamQueue(config),
+    teams: new TeamQueue(config),
     answer(ticket, run) {
       if (ticket.kind === 'promql' && promqlQueries++ === 0) firstPromql.abort();
       return threads.placement.answer(ticket, run);

@@ -18,4 +18,4 @@ export { longRange, markDoubles, markLongs } from './number-range.ts';
 export { type ReadAheadOptions, readAhead } from './read-ahead.ts';
 export { countUpTo, type RowLists, rowsByKey } from './sorted.ts';
 export { detached, isSameText, markEqual, markTexts, type TextValues, textOf, viewOf } from './texts.ts';
-export { TimeSlice } from './time-slice.ts';
+export { TimeSlice, untilIdle } from './time-slice.ts';

@@ -21,8 +21,8 @@ let sharedPause: Promise<void> | undefined;
 /** The length of all such pauses so far. It doesn't count as work. */
 let sharedPausesMs = 0;
 
-/** A request needs many turns of the event loop to arrive. With one for each slice, ingest would nearly stop. */
-async function whileOthersWork(msMax: number): Promise<void> {
+/** Resolves when this thread has had an idle moment, or after `msMax`. */
+export async function untilIdle(msMax: number): Promise<void> {
   const beganMs = performance.now();
   let share: number;
   do {
@@ -30,6 +30,12 @@ async function whileOthersWork(msMax: number): Promise<void> {
     await sleep(2);
     share = performance.eventLoopUtilization(before).utilization;
   } while (share > busyShareMin && performance.now() - beganMs < msMax);
+}
+
+/** A request needs many turns of the event loop to arrive. With one for each slice, ingest would nearly stop. */
+async function whileOthersWork(msMax: number): Promise<void> {
+  const beganMs = performance.now();
+  await untilIdle(msMax);
   sharedPause = undefined;
   sharedPausesMs += performance.now() - beganMs;
 }

@@ -4,12 +4,12 @@ import { busyHeader, type DescribedTicket } from '@signaldb/protocol';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
 import type { Logger, MemoryGuard } from '@signaldb/runtime';
 import type { InFlight } from '@signaldb/runtime/async';
-import { QueryQueue } from '@signaldb/sql-sandbox';
 import type { QuerierConfig } from '../config.ts';
 import type { QuerierMetrics, QueryEnd } from '../metrics.ts';
 import type { QueryRun } from '../query/answers.ts';
 import { Outcome } from '../query/outcome.ts';
 import type { RunningQueries } from './running-queries.ts';
+import type { TeamQueue } from './team-queue.ts';
 
 export interface ExecutionOptions {
   readonly guard: Pick<MemoryGuard, 'admitQuery' | 'mayEnd' | 'growthFromNow'>;
@@ -17,8 +17,7 @@ export interface ExecutionOptions {
   readonly inFlight?: InFlight | undefined;
   /** Lists them, and cancels them. */
   readonly running?: RunningQueries | undefined;
-  /** See `createTeamQueue`. */
-  readonly teams?: QueryQueue | undefined;
+  readonly teams?: TeamQueue | undefined;
   readonly metrics: Pick<QuerierMetrics, 'started'>;
   readonly logger: Logger;
   /** Returns a text without what clients must not see, such as local folders. */
@@ -34,16 +33,6 @@ export const uncounted = {
   teams: undefined,
   metrics: { started: () => () => {} },
 };
-
-/** Limits the queries that each team runs in this process, so that one team leaves processor time and memory to others. */
-export const createTeamQueue = ({ teamQueriesMax, queryTimeoutMs }: QuerierConfig): QueryQueue =>
-  new QueryQueue({
-    runningMax: Number.POSITIVE_INFINITY,
-    shareRunningMax: teamQueriesMax,
-    waitingMax: 64 * teamQueriesMax,
-    waitMs: 0.75 * queryTimeoutMs,
-    rejection: `too many queries: this team runs ${teamQueriesMax} (setting querier.teamQueriesMax), and others are waiting; try again in a moment`,
-  });
 
 /** What every query has from its start to its end: its time limit, its memory and its metrics. */
 export class Execution {

@@ -3,10 +3,10 @@ import { Status } from '@signaldb/grpc';
 import { parsePromqlResult, referTo, ruleOrigin } from '@signaldb/protocol';
 import { createLogger, MemoryBudget } from '@signaldb/runtime';
 import { querierConfig, withMemory } from '../config.ts';
-import { createTeamQueue } from './execution.ts';
 import type { FlightServiceOptions } from './flight-service.ts';
 import { createLocalQuerier } from './local-querier.ts';
 import { RunningQueries } from './running-queries.ts';
+import { TeamQueue } from './team-queue.ts';
 
 const ticket = { kind: 'promql', tenant: 'default', q: '1', startMs: 0, endMs: 0 } as const;
 const limits = { signal: new AbortController().signal, timeoutMs: 60_000, tooLong: 'the caller’s limit' };
@@ -19,7 +19,7 @@ function querierOf(answer: FlightServiceOptions['answer'], queryTimeoutMs = 120_
   const config = withMemory(querierConfig.parse({ queryTimeoutMs, teamQueriesMax: 2 }), memory);
   const querier = createLocalQuerier({
     config,
-    teams: createTeamQueue(config),
+    teams: new TeamQueue(config),
     answer,
     running,
     guard: memory.guard,
