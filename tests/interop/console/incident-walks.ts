@@ -126,11 +126,11 @@ export async function teamAlert(tab: Tab, ports: ClusterPorts): Promise<void> {
   for (const text of ['cart-0 restarts', 'to about', 'threshold > 3', 'no memory in shop']) await tab.sees(text);
   await panel(tab, 'Around its start').getByText('BackOff in shop').waitFor();
   await tab.check('resolved-alert');
-  assert.doesNotMatch(await page.locator('main').innerText(), /payroll/);
+  assert.doesNotMatch(String(await page.locator('main').textContent()), /payroll/);
   await page.goto(page.url().replace('=shop', '=payroll'));
   await tab.sees("selectors don't permit");
   await tab.settled();
-  assert.doesNotMatch(await page.locator('main').innerText(), /in payroll/);
+  assert.doesNotMatch(String(await page.locator('main').textContent()), /in payroll/);
   await report('shop', 9);
   await page.goBack();
   await tab.sees('This page is about an earlier firing');

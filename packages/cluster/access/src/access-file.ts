@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import { InputError, operatorYamlLimits, parseYaml, readTextFile, StartupError } from '@signaldb/runtime';
 import { Fields, tenantsIn } from './fields.ts';
 import { type OidcSettings, oidcSettingsOf } from './oidc-settings.ts';
+import type { Team } from './owners.ts';
 import { isPasswordHash } from './password-hash.ts';
 import { type Permissions, permissionsOfRoles } from './roles.ts';
 import { declaredTeams, rolesIn, separateTeamsOfOne } from './teams.ts';
-import type { Team } from './owners.ts';
 
 /** The name and rights that every entry of the file has. */
 export type Rights = Permissions & {

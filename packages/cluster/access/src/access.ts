@@ -27,8 +27,8 @@ import { warningsOf } from './file-warnings.ts';
 import { follow, type OpenCall } from './grant.ts';
 import { OidcAccounts } from './oidc-accounts.ts';
 import type { SignIn } from './oidc-sign-in.ts';
-import type { Purpose } from './roles.ts';
 import type { Team } from './owners.ts';
+import type { Purpose } from './roles.ts';
 
 export interface AccessOptions {
   readonly config: AuthConfig;

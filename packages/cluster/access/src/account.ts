@@ -76,9 +76,6 @@ export function selectorsOf(account: Account, tenant: string): readonly string[]
   return [...new Set(bindings.flatMap(({ selectors }) => selectors!))].sort();
 }
 
-/** What editors change. `dashboards` includes folders and annotations, and `rules` includes silences. */
-export type Editable = 'dashboards' | 'rules';
-
-/** Whether the account may change any such objects. `ownerAfterChange` decides about a particular one. */
-export const mayEdit = (account: Account, tenant: string, _what?: Editable): boolean =>
+/** Whether the account may change any dashboards, rules and the like. `ownerAfterChange` decides about a particular one. */
+export const mayEdit = (account: Account, tenant: string): boolean =>
   mayWrite(account, tenant) || bindingsOn(account, tenant).some(({ role }) => role === 'editor');

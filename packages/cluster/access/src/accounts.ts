@@ -8,8 +8,8 @@ import { type AccessFile, type Rights, tokenDigest, type UserEntry } from './acc
 import type { Account } from './account.ts';
 import { deniedTo } from './caller.ts';
 import { grant } from './grant.ts';
-import { hashOfNothing, verifyPassword } from './password-hash.ts';
 import type { Team } from './owners.ts';
+import { hashOfNothing, verifyPassword } from './password-hash.ts';
 
 /** Checking a password takes much CPU time, so only a few are checked at once, and only a limited number may wait. */
 const checksMax = 2;

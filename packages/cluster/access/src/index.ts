@@ -24,6 +24,7 @@ export { entriesOf, type FileEntry } from './file-entries.ts';
 export { warningsOf } from './file-warnings.ts';
 export { identityOf, type OpenCall } from './grant.ts';
 export { hashCommands } from './hashes.ts';
+export type { Team } from './owners.ts';
 export {
   editedOwnersOf,
   findTeam,
@@ -37,7 +38,6 @@ export {
 } from './owners.ts';
 export { requireClusterKey } from './require-cluster-key.ts';
 export { forPurpose, unfilteredError } from './roles.ts';
-export type { Team } from './owners.ts';
 export {
   checkEdit,
   checkOperator,

@@ -4,8 +4,8 @@ import { InputError, type YamlNode } from '@signaldb/runtime';
 import type { RoleBinding } from './account.ts';
 import { Fields, tenantsIn } from './fields.ts';
 import { standardIssuer } from './oidc-google.ts';
-import { rolesIn } from './teams.ts';
 import type { Team } from './owners.ts';
+import { rolesIn } from './teams.ts';
 
 /** Gives permissions to the tokens whose claims match. */
 export interface Mapping extends RoleBinding {

@@ -93,7 +93,7 @@ it('gives restricted tenants only to endpoints that filter, and unites the selec
   expect(tenantOf(follow(mixed, undefined, 'filtered')!, undefined)).toBe('default');
   expect(() => tenantOf(follow(mixed, undefined)!, undefined)).toThrow('has selectors');
   expect(tenantOf(follow(mixed, undefined)!, 'own')).toBe('own');
-  expect(['default', 'x', 'own'].map((tenant) => mayEdit(mixed, tenant, 'dashboards'))).toEqual([true, false, true]);
+  expect(['default', 'x', 'own'].map((tenant) => mayEdit(mixed, tenant))).toEqual([true, false, true]);
   expect(['default', 'x', 'own'].map((tenant) => mayEditAll(mixed, tenant))).toEqual([false, false, true]);
   expect(selectorsOf(member('shop', 'all'), 'default')).toBeUndefined();
   expect(mayEditAll(member('shop', 'all'), 'default')).toBe(false);

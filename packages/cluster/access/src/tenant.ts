@@ -1,6 +1,6 @@
 import { GrpcError, type Metadata, Status } from '@signaldb/grpc';
 import { tenantHeader, tenantPattern } from '@signaldb/protocol';
-import { type Account, type Editable, isOperator, mayEdit, mayName, selectorsOf } from './account.ts';
+import { type Account, isOperator, mayEdit, mayName, selectorsOf } from './account.ts';
 import { isOnlyReadable, notedTenants, noteTenant, noteWrite, wasAdmittedTo } from './grant.ts';
 import { unfilteredError } from './roles.ts';
 
@@ -47,9 +47,9 @@ export function checkWrite(account: Account): void {
 }
 
 /** @throws PERMISSION_DENIED unless the account is a writer or an editor of the tenant that the header names */
-export function checkEdit(account: Account, header: string | undefined, what: Editable): void {
+export function checkEdit(account: Account, header: string | undefined): void {
   const isEditor = account.bindings?.some(({ role }) => role === 'editor');
-  if (isEditor && mayEdit(account, tenantOf(account, header), what)) return;
+  if (isEditor && mayEdit(account, tenantOf(account, header))) return;
   checkWrite(account);
 }
 

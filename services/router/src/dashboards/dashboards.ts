@@ -67,7 +67,7 @@ export async function get(call: Call) {
   const dashboard = stored ? await contentOf(stored) : withIdentity(builtIn!.json, record);
   const place = placeJson(stored?.folder ? folderOf(stored, await foldersOf(call, [stored])) : undefined);
   const { version, source, origin, updatedBy, folder, owner } = record;
-  const canSave = source === 'api' && mayEdit(account, tenant, 'dashboards') && mayChange(call, record);
+  const canSave = source === 'api' && mayEdit(account, tenant) && mayChange(call, record);
   const meta = {
     ...{ type: 'db', ...addressOf(record), version, folderTitle: folder || 'General', ...place },
     ...{ canSave, canEdit: canSave, canDelete: canSave, provisioned: source !== 'api', source, origin },

@@ -101,7 +101,7 @@ export async function addDashboardsApi(app: FastifyInstance, options: Dashboards
       api.route({
         method,
         url,
-        ...permit(method === 'GET' ? 'reader' : 'dashboard-editor', 'shared'),
+        ...permit(method === 'GET' ? 'reader' : 'editor', 'shared'),
         handler: async (request: FastifyRequest, reply: FastifyReply) =>
           (await import('./handlers.ts'))[name](callOf(request, reply.header('cache-control', 'no-store'), options)),
       });

@@ -32,8 +32,8 @@ const routes = [
   ['GET', '/undeclared', {}, 'reader editor writer operator'],
   ['POST', '/undeclared', {}, 'writer operator'],
   ['DELETE', '/undeclared', {}, 'writer operator'],
-  ['POST', '/dashboard', permit('dashboard-editor', 'shared'), 'team-editor editor writer operator'],
-  ['POST', '/rule', permit('rule-editor', 'shared'), 'editor writer operator'],
+  ['POST', '/dashboard', permit('editor', 'shared'), 'team-editor editor writer operator'],
+  ['POST', '/rule', permit('editor', 'shared'), 'editor writer operator'],
   ['POST', '/rows', permit('writer', 'shared'), 'writer operator'],
   ['GET', '/cluster', permit('operator', 'denied'), 'operator'],
 ] as const;

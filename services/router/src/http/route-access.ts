@@ -11,7 +11,7 @@ import type { FastifyRequest } from 'fastify';
 export type RouteRows = 'filtered' | 'shared' | 'denied';
 
 /** Who may call a route. Writers are also editors. */
-export type RouteRole = 'reader' | 'dashboard-editor' | 'rule-editor' | 'writer' | 'operator';
+export type RouteRole = 'reader' | 'editor' | 'writer' | 'operator';
 
 interface RouteAccess {
   readonly rows: RouteRows;
@@ -32,8 +32,7 @@ export function accessOf({ routeOptions, method, is404 }: FastifyRequest): Route
 
 /** @throws GrpcError PERMISSION_DENIED unless the account has the role on the tenant that the header names */
 export function checkRole(account: Account, role: RouteRole, header: string | undefined): void {
-  if (role === 'dashboard-editor') checkEdit(account, header, 'dashboards');
-  else if (role === 'rule-editor') checkEdit(account, header, 'rules');
+  if (role === 'editor') checkEdit(account, header);
   else if (role === 'writer') checkWrite(account);
   else if (role === 'operator') checkOperator(account, 'see the whole cluster');
 }

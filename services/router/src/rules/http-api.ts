@@ -41,7 +41,7 @@ export async function addRulesApi(app: FastifyInstance, options: RulesApiOptions
       if (error instanceof GrpcError && error.code === Status.FAILED_PRECONDITION) reject(error.details);
       throw error;
     });
-    const route = (method: HTTPMethods, url: string, handler: Handler, access = permit('rule-editor', 'filtered')) =>
+    const route = (method: HTTPMethods, url: string, handler: Handler, access = permit('editor', 'filtered')) =>
       api.route({ method, url, handler, ...access });
 
     for (const [base, source] of rulerApis) {

@@ -45,8 +45,7 @@ export const rolesHere = () =>
   );
 
 /** Whether the user may make dashboards, rules and the like. `mayChange` decides about a stored one. */
-export const mayEdit = (_what?: 'dashboards' | 'rules'): boolean =>
-  mayWrite() || rolesHere().some(({ role }) => role === 'editor');
+export const mayEdit = (): boolean => mayWrite() || rolesHere().some(({ role }) => role === 'editor');
 
 /** Whether the user may change the objects of all teams, and their owners. */
 export const mayEditAll = (): boolean =>

@@ -11,7 +11,7 @@ interface Props
 
 /** Leads from a chart or a search to a new panel with its query. `type` and `unit` have Grafana's names. */
 export function DashboardLink({ query, ...params }: Props) {
-  if (!query || !mayEdit('dashboards')) return null;
+  if (!query || !mayEdit()) return null;
   const label = 'Add to dashboard';
   return (
     <a class="button quiet" href={linkTo('dashboards/add', { ...params, q: query })} title={label} aria-label={label}>

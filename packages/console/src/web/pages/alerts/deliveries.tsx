@@ -68,7 +68,7 @@ export function DeliveryBadges({ alert, delivery }: { alert: Alert; delivery: De
           </span>
         );
       })}
-      {mayEdit('rules') && !byState.has('silenced') && (
+      {mayEdit() && !byState.has('silenced') && (
         <a href={linkTo('alerts/silences', { new: JSON.stringify(delivery?.sentLabels ?? alert.labels) })}>Silence</a>
       )}
     </span>

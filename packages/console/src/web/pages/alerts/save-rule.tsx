@@ -80,7 +80,7 @@ export function Saving({
   const save = () => {
     const missing = problem ?? (named.name ? labelProblem(filled, severity) : 'Give the rule a name');
     setFailure(missing ? `${missing}.` : '');
-    if (missing || !mayEdit('rules')) return;
+    if (missing || !mayEdit()) return;
     (edited ? replaceRule(edited, named) : addRule(named, owner)).then(
       (place) => go(linkTo('alerts/rule', { ...place, twin: place.twin || '', source: 'signaldb' })),
       (error: Error) => setFailure(error.message),
@@ -91,7 +91,7 @@ export function Saving({
     <Panel
       title="Save"
       note={
-        mayEdit('rules')
+        mayEdit()
           ? edited && `Replaces ${edited.name}. The interval applies to its whole group`
           : 'Saving needs permission to write. You can copy the rule for someone who has it'
       }
@@ -111,7 +111,7 @@ export function Saving({
             Add a label
           </Button>
           {edited ? <OwnerBadge owner={owner} /> : <OwnerSelect value={owner} onChange={onOwner} />}
-          {mayEdit('rules') && (
+          {mayEdit() && (
             <Button kind="primary" icon="bell">
               Save
             </Button>

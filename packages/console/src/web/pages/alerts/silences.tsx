@@ -62,12 +62,12 @@ export function Silences() {
   ];
   return (
     <>
-      {param('new') && mayEdit('rules') ? (
+      {param('new') && mayEdit() ? (
         <NewSilence key={param('new')} firing={deliveries.map(({ sentLabels }) => sentLabels)} onCreated={noteChange} />
       ) : (
         <div class="row">
           <TextInput label="Find silences" hint="Find by matcher, author or comment" value={text} onInput={setText} />
-          {mayEdit('rules') && (
+          {mayEdit() && (
             <a class="button" href={linkWith({ new: '{"alertname":""}' })}>
               <Icon name="plus" /> New silence
             </a>

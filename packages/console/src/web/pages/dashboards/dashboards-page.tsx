@@ -94,7 +94,7 @@ function DashboardList() {
   });
   const { error, run } = useAction();
   const change = (action: () => Promise<void>) => run(() => action().finally(load.retry));
-  const canEdit = mayEdit('dashboards');
+  const canEdit = mayEdit();
 
   const folders = [...named, general, builtIn];
   const folderOf = ({ source, folderUid }: ListedDashboard): Folder =>

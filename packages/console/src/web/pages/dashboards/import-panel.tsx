@@ -41,7 +41,7 @@ export function useImports(onStored: () => void, onStart: () => void, { folderUi
     setRounds((count) => count + 1);
   }
   useEffect(() => {
-    if (!mayEdit('dashboards')) return;
+    if (!mayEdit()) return;
     const closed = new AbortController();
     const { signal } = closed;
     const take = (event: Event, contents: readonly Content[]) => {
