@@ -33,7 +33,7 @@ const routes = [
   ['POST', '/undeclared', {}, 'writer operator'],
   ['DELETE', '/undeclared', {}, 'writer operator'],
   ['POST', '/dashboard', permit('editor', 'shared'), 'team-editor editor writer operator'],
-  ['POST', '/rule', permit('editor', 'shared'), 'editor writer operator'],
+  ['POST', '/unfiltered', permit('editor', 'denied'), 'editor writer operator'],
   ['POST', '/rows', permit('writer', 'shared'), 'writer operator'],
   ['GET', '/cluster', permit('operator', 'denied'), 'operator'],
 ] as const;
@@ -65,12 +65,23 @@ app.get('/alerts', permit('reader', 'filtered'), async (request) => {
 });
 
 const matcher = { name: 'namespace', value: 'shop', isEqual: true, isRegex: false };
-const silences = [{}, { value: 'bank' }, { isEqual: false }, { isRegex: true }].map((change) => ({
+const silences = [
+  {},
+  { value: 'bank' },
+  { isEqual: false },
+  { isRegex: true },
+  { name: 'alertname' },
+  ...['account:team-reader', 'bank'].map((value) => ({ name: 'signaldb_team', value })),
+].map((change, i) => ({
+  ids: [String(i)],
   matchers: [{ ...matcher, ...change }],
 }));
 const delivered = ['shop', 'bank'].map((namespace) => ({
   labels: { namespace },
-  receivers: [{ error: 'about bank' }],
+  receivers: [
+    { error: 'about bank', silencedBy: namespace === 'shop' ? ['4', '6'] : ['1'] },
+    { owner: 'bank', silencedBy: [] },
+  ],
 }));
 const runner = actionService([
   actionHandler(manageSilences, async () => ({ items: silences, warnings: [] })),
@@ -110,6 +121,8 @@ it.each([
 
 it('shows a team only its own silences and deliveries', async () => {
   const get = async (url: string) => (await app.inject({ url, headers: headersOf('team-reader') })).json();
-  expect((await get('/list')).silences).toEqual([silences[0]]);
-  expect((await get('/deliveries')).alerts).toEqual([{ ...delivered[0], receivers: [{ error: hiddenError }] }]);
+  expect((await get('/list')).silences).toEqual([silences[0], silences[4], silences[5]]);
+  expect((await get('/deliveries')).alerts).toEqual([
+    { ...delivered[0], receivers: [{ error: hiddenError, silencedBy: ['4', '6'] }] },
+  ]);
 });
