@@ -64,7 +64,7 @@ export async function editDashboard(tab: Tab): Promise<void> {
   await field(tab, 'Query A').fill('vector(2048)');
   await field(tab, 'Height').focus();
   await tab.sees('KiB');
-  await tab.check('editor');
+  await tab.check('dashboard-editor');
   await tab.click('button', 'JSON');
   await field(tab, 'The dashboard’s JSON').fill('{');
   await tab.click('button', 'Save');

@@ -97,7 +97,7 @@ async function stoppedTraffic(tab: Tab, range: Record<string, string>): Promise<
   const alerts = page.getByRole('group', { name: 'Alerts over time' });
   const below = { ...range, op: '<', threshold: '0.5', for: '0' };
   for (const [queries, labels] of [
-    [totalsByLanguage, '{}'],
+    [totalsByLanguage, 'no labels'],
     [countsByLanguage, '="mailer"'],
   ] as const)
     for (const [language, q] of Object.entries(queries)) {

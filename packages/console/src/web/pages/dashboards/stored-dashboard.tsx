@@ -34,7 +34,7 @@ let editor: typeof import('../dashboard-editor/index.tsx');
 
 async function loadEditor(): Promise<typeof editor> {
   if (editor) return editor;
-  [editor] = await Promise.all([import('../dashboard-editor/index.tsx'), loadStyles('editor')]).catch(() => {
+  [editor] = await Promise.all([import('../dashboard-editor/index.tsx'), loadStyles('dashboard-editor')]).catch(() => {
     throw new Error('The editor could not be loaded. Reload the page.');
   });
   return editor;
