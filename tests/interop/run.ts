@@ -51,7 +51,7 @@ async function runSuite({ name }: Suite): Promise<void> {
   const [code, signal] = await once(child, 'close');
   if (code !== 0 && !errors.has(name)) errors.set(name, `its process ended with ${signal ?? `exit code ${code}`}`);
   const seconds = ((performance.now() - began) / 1000).toFixed(1);
-  console.log(code === 0 ? `${name}: passed in ${seconds} s` : `${name}: FAILED`);
+  console.log(code === 0 ? `${name}: passed in ${seconds} s` : `${name}: FAILED\n${errors.get(name)}`);
 }
 
 const suites = await loadSuites();
@@ -79,7 +79,7 @@ for (const suite of chosen) {
   if (missing.length > 0) notRun.push(suite.name);
   else await runSuite(suite);
 }
-// The causes come last, because the end of a long log is what gets read.
+// The causes are repeated last, because the end of a long log is what gets read.
 for (const [name, error] of errors) console.log(`${name} has failed:`, error);
 const failed = [...errors.keys()];
 console.log(`${chosen.length - failed.length - notRun.length} of ${chosen.length} suites passed`);

@@ -83,7 +83,6 @@ it('keeps a URL and its token through an edit, and shows them nowhere', async ()
 });
 
 it('keeps receivers and silences through a crash, and sends the end of a silenced alert', async () => {
-  expect((await client.call('POST', '/api/silences', { matchers: named('.*'), duration: '1h' })).status).toBe(400);
   await client.json('POST', '/api/receivers', {
     name: 'hook',
     url: `${webhook.url}/hook`,

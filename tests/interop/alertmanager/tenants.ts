@@ -71,7 +71,7 @@ const rejected: [body: object | string, message: RegExp][] = [
   [{ ...valid, id: 'another' }, /Unrecognized key: "id"/],
   [{ ...valid, matchers: [] }, /at least one matcher/],
   [{ ...valid, matchers: [named('A'), named('B')] }, /two values of "alertname"/],
-  [{ ...valid, matchers: [{ ...named('('), isRegex: true }] }, /Alertmanager .*missing closing/],
+  [{ ...valid, matchers: [{ ...named('('), isRegex: true }] }, /invalid regular expression: missing closing/],
   [{ ...valid, matchers: [{ name: 'signaldb_tenant', value: 'b' }] }, /can't name signaldb_tenant/],
   [{ ...valid, matchers: [{ name: 'signaldb.tenant', value: '.*', isRegex: true }] }, /can't name signaldb_tenant/],
   [{ ...valid, duration: 'soon' }, /such as 30m/],

@@ -14,7 +14,6 @@ import { parseDurationMs } from '@signaldb/query-kit/time';
 import {
   type AlertMatcher,
   type ConfinedSilence,
-  compileMatchers,
   confineSilence,
   ownerLabel,
   ownerOfSilence,
@@ -106,8 +105,6 @@ export async function create(request: FastifyRequest, reply: FastifyReply, optio
     noun: 'silence',
     example,
   });
-  if (matchers.every((matcher) => matcher.isEqual && compileMatchers([matcher])({})))
-    reject('at least one matcher must not match the empty string, or else the silence mutes all alerts');
   const equalities = matchers.filter(({ isEqual, isRegex }) => isEqual && !isRegex);
   for (const [name, same] of Map.groupBy(equalities, ({ name }) => name))
     if (same.some(({ value }) => value !== same[0]!.value))
