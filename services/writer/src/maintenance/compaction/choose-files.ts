@@ -1,4 +1,4 @@
-import { type DataFile, hasFormerNames, type PlannedFile } from '@signaldb/iceberg';
+import { type DataFile, hasFormerNames, type PlannedFile, totalBytes } from '@signaldb/iceberg';
 import { timeColumnOf } from '@signaldb/tables';
 import { hasRenamedColumns } from '../../columns/current-columns.ts';
 import { isOfFormerSpec, partitionKey } from '../../columns/partitioning.ts';
@@ -16,6 +16,16 @@ const filesMax = 64;
 /** This long after the time of its rows, a partition hardly changes any more. */
 const settledMs = 3_600_000;
 
+/** Groups consecutive files that have the same key. */
+function neighbours(files: readonly DataFile[], keyOf: (file: DataFile) => unknown): DataFile[][] {
+  const groups: DataFile[][] = [];
+  for (const [i, file] of files.entries()) {
+    if (i === 0 || keyOf(file) !== keyOf(files[i - 1]!)) groups.push([]);
+    groups.at(-1)!.push(file);
+  }
+  return groups;
+}
+
 /**
  * Chooses files to combine: the largest group of files that belong to one partition and have similar sizes, limited to
  * what can be combined at a time. Files with a former partition spec are rewritten even if they are alone.
@@ -31,8 +41,8 @@ export function chooseSmallFiles(
   const bytesMax = Math.min(config.combineBytesMax ?? Infinity, tableBytesMax * retentionShareMax);
   const column = timeColumnOf(metadata, state.signal !== undefined);
   const settledBeforeMs = now() - settledMs;
-  const isSettled = (file: DataFile) =>
-    column !== undefined && (endOfRows(file, metadata, column) ?? Number.POSITIVE_INFINITY) < settledBeforeMs;
+  const endOf = (file: DataFile): number => (column && endOfRows(file, metadata, column)) ?? Number.MAX_VALUE;
+  const isSettled = (file: DataFile) => endOf(file) < settledBeforeMs;
   const filesMin = ([first]: readonly DataFile[]) => {
     if (isOfFormerSpec(first!, metadata)) return 1;
     // Few further rows are expected for the past, so it is worth combining two files.
@@ -40,14 +50,21 @@ export function chooseSmallFiles(
   };
   // If columns were renamed, row groups are copied. This wouldn't give the rows their new partitions, so the same files would be chosen again and again.
   const repartitionedRowsMax = hasRenamedColumns(metadata) ? 0 : sortedRowsMax;
-  const possible = files.filter(
-    (file) =>
-      file['file-size-in-bytes'] < Math.min(config.compactFileBytesMax, bytesMax / 2) &&
-      (!isOfFormerSpec(file, metadata) || file['record-count'] <= repartitionedRowsMax),
+  const isPossible = (file: DataFile): boolean =>
+    file['file-size-in-bytes'] < Math.min(config.compactFileBytesMax, bytesMax / 2) &&
+    (!isOfFormerSpec(file, metadata) || file['record-count'] <= repartitionedRowsMax);
+  const classOf = (file: DataFile): number | undefined => (isPossible(file) ? sizeClass(file) : undefined);
+  // The size limit removes a large partition file by file. Old rows in a file with newer ones would outlast those between.
+  const groups = [...Map.groupBy(files, partitionKey).values()].flatMap((own) =>
+    totalBytes(own) > tableBytesMax * retentionShareMax
+      ? neighbours(
+          own.sort((a, b) => endOf(a) - endOf(b)),
+          classOf,
+        )
+      : [...Map.groupBy(own, classOf).values()],
   );
-  const groups = Map.groupBy(possible, (file) => `${partitionKey(file)} ${sizeClass(file)}`);
-  const chosen = [...groups.values()]
-    .filter((group) => group.length >= filesMin(group))
+  const chosen = groups
+    .filter((group) => isPossible(group[0]!) && group.length >= filesMin(group))
     .reduce<DataFile[]>((best, group) => (group.length > best.length ? group : best), []);
   if (chosen.length === 0) return undefined;
   const fitting = firstWithin(chosen.slice(0, filesMax), bytesMax, (file) => file['file-size-in-bytes']);

@@ -1,0 +1,34 @@
+import { expect, it } from '@jest/globals';
+import type { DataFile } from '@signaldb/iceberg';
+import { timeColumnOf } from '@signaldb/tables';
+import { firstHour, openListedTables } from '../../testing/listed-tables.ts';
+import { chooseSmallFiles } from './choose-files.ts';
+
+/** The sizes of an hour's files, oldest first. */
+const sizes = [100, 9000, 100, 100, 100, 10, 100];
+
+it.each([
+  [0, [0, 2, 3, 4, 6]],
+  [1_000_000, [0, 2, 3, 4, 6]],
+  [20_000, [2, 3, 4]],
+  [2500, [2, 3]],
+])('with a size limit of %d, combines the files %j', async (retentionBytesMax, expected) => {
+  await using tables = await openListedTables();
+  const logs = await tables.create('logs');
+  await logs.add([0]);
+  const [listed] = await logs.files();
+  const { id, unitsPerMs } = timeColumnOf((await logs.load()).metadata, true)!;
+  const files = sizes.map((size, i): DataFile => {
+    const end = BigInt64Array.of(BigInt(firstHour * 3_600_000 + 1000 * i) * BigInt(unitsPerMs));
+    return {
+      ...listed!,
+      'file-size-in-bytes': size,
+      'null-value-counts': new Map([[id, 0]]),
+      'upper-bounds': new Map([[id, new Uint8Array(end.buffer)]]),
+    };
+  });
+  const chosen = await logs.maintain({ retentionBytesMax, compactFilesMin: 3 }, async (context, table) =>
+    chooseSmallFiles(context, table, files.toReversed()),
+  );
+  expect(chosen?.map((file) => files.indexOf(file)).sort()).toEqual(expected);
+});
