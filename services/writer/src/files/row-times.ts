@@ -1,6 +1,13 @@
 // How old the rows of a table's data files are, as far as the manifests tell.
-import { type ColumnRange, type DataFile, deserializeValue, type TableMetadata } from '@signaldb/iceberg';
-import type { TimeColumn } from '@signaldb/tables';
+import {
+  type ColumnRange,
+  columnByName,
+  currentSchema,
+  type DataFile,
+  deserializeValue,
+  type TableMetadata,
+} from '@signaldb/iceberg';
+import type { SignalTable, TimeColumn } from '@signaldb/tables';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;
@@ -48,4 +55,17 @@ function endOfValues(file: DataFile, { id, type, unitsPerMs, spanMs }: TimeColum
   const greatest = file['upper-bounds']?.get(id);
   if (!greatest || file['null-value-counts']?.get(id) !== 0) return undefined;
   return Math.floor(Number(deserializeValue(type, greatest)) / unitsPerMs) + (spanMs || 1);
+}
+
+/** The id of the column with the exact times of a signal's rows. Retention's own column has only their hours. */
+export const exactTimeIdOf = (metadata: TableMetadata, signal: SignalTable | undefined): number | undefined =>
+  signal && columnByName(currentSchema(metadata), signal.timeColumn)?.id;
+
+/** Orders files by the greatest value of that column, oldest first. A file without a bound counts as the oldest. */
+export function byNewestRow(timeId: number | undefined): (a: DataFile, b: DataFile) => number {
+  const newestOf = (file: DataFile): number => {
+    const bound = timeId === undefined ? undefined : file['upper-bounds']?.get(timeId);
+    return bound?.length === 8 ? Number(deserializeValue('long', bound)) : 0;
+  };
+  return (a, b) => newestOf(a) - newestOf(b);
 }

@@ -4,6 +4,7 @@ import { appendFiles, newTableRequest, planFiles, removeFiles } from '@signaldb/
 import { createLogger } from '@signaldb/runtime';
 import { newTableOf, signalTableOf } from '@signaldb/tables';
 import { writerConfig } from '../config.ts';
+import { exactTimeIdOf } from '../files/row-times.ts';
 import { withTools } from '../maintenance/tools.ts';
 import { type MaintainedTable, maintainedTable } from '../table/maintained-table.ts';
 import type { MaintenanceContext } from '../writer-context.ts';
@@ -42,14 +43,29 @@ export async function openListedTables(options?: HarnessOptions) {
       location: metadata.location,
       load,
       files,
-      /** Commits a file of 1,000 bytes for each hour. Returns their URIs. */
-      async add(hours: readonly number[], nameOf = (_index: number) => `${randomUUID()}.parquet`): Promise<string[]> {
+      /** Commits a file of 1,000 bytes for each hour. `newest` has the times of their last rows. Returns their URIs. */
+      async add(
+        hours: readonly number[],
+        nameOf = (_index: number) => `${randomUUID()}.parquet`,
+        newest: readonly number[] = [],
+      ): Promise<string[]> {
         const uris = hours.map((_, i) => `${metadata.location}/data/${nameOf(i)}`);
         await Promise.all(uris.map((uri) => store.put(store.keyOf(uri), Buffer.from('x'))));
         const sizes = { 'file-size-in-bytes': 1000, 'record-count': 1 };
+        const boundsOf = (i: number) =>
+          i < newest.length && {
+            'upper-bounds': new Map([
+              [exactTimeIdOf(metadata, signal)!, new Uint8Array(BigInt64Array.of(BigInt(newest[i]!)).buffer)],
+            ]),
+          };
         await appendFiles({
           ...target,
-          files: hours.map((hour, i) => ({ ...sizes, 'file-path': uris[i]!, partition: [firstHour + hour] })),
+          files: hours.map((hour, i) => ({
+            ...sizes,
+            ...boundsOf(i),
+            'file-path': uris[i]!,
+            partition: [firstHour + hour],
+          })),
         });
         return uris;
       },

@@ -1,7 +1,5 @@
 import { expect, it } from '@jest/globals';
-import type { DataFile } from '@signaldb/iceberg';
-import { timeColumnOf } from '@signaldb/tables';
-import { firstHour, openListedTables } from '../../testing/listed-tables.ts';
+import { openListedTables } from '../../testing/listed-tables.ts';
 import { chooseSmallFiles } from './choose-files.ts';
 
 /** The sizes of an hour's files, oldest first. */
@@ -15,18 +13,12 @@ it.each([
 ])('with a size limit of %d, combines the files %j', async (retentionBytesMax, expected) => {
   await using tables = await openListedTables();
   const logs = await tables.create('logs');
-  await logs.add([0]);
-  const [listed] = await logs.files();
-  const { id, unitsPerMs } = timeColumnOf((await logs.load()).metadata, true)!;
-  const files = sizes.map((size, i): DataFile => {
-    const end = BigInt64Array.of(BigInt(firstHour * 3_600_000 + 1000 * i) * BigInt(unitsPerMs));
-    return {
-      ...listed!,
-      'file-size-in-bytes': size,
-      'null-value-counts': new Map([[id, 0]]),
-      'upper-bounds': new Map([[id, new Uint8Array(end.buffer)]]),
-    };
-  });
+  await logs.add(
+    sizes.map(() => 0),
+    undefined,
+    [...sizes.keys()],
+  );
+  const files = (await logs.files()).map((file, i) => ({ ...file, 'file-size-in-bytes': sizes[i]! }));
   const chosen = await logs.maintain({ retentionBytesMax, compactFilesMin: 3 }, async (context, table) =>
     chooseSmallFiles(context, table, files.toReversed()),
   );

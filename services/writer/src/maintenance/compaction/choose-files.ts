@@ -2,7 +2,7 @@ import { type DataFile, hasFormerNames, type PlannedFile, totalBytes } from '@si
 import { timeColumnOf } from '@signaldb/tables';
 import { hasRenamedColumns } from '../../columns/current-columns.ts';
 import { isOfFormerSpec, partitionKey } from '../../columns/partitioning.ts';
-import { endOfRows } from '../../files/row-times.ts';
+import { byNewestRow, endOfRows, exactTimeIdOf } from '../../files/row-times.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { retentionShareMax } from './choose-hours.ts';
@@ -41,8 +41,8 @@ export function chooseSmallFiles(
   const bytesMax = Math.min(config.combineBytesMax ?? Infinity, tableBytesMax * retentionShareMax);
   const column = timeColumnOf(metadata, state.signal !== undefined);
   const settledBeforeMs = now() - settledMs;
-  const endOf = (file: DataFile): number => (column && endOfRows(file, metadata, column)) ?? Number.MAX_VALUE;
-  const isSettled = (file: DataFile) => endOf(file) < settledBeforeMs;
+  const isSettled = (file: DataFile) =>
+    column !== undefined && (endOfRows(file, metadata, column) ?? Number.POSITIVE_INFINITY) < settledBeforeMs;
   const filesMin = ([first]: readonly DataFile[]) => {
     if (isOfFormerSpec(first!, metadata)) return 1;
     // Few further rows are expected for the past, so it is worth combining two files.
@@ -57,10 +57,7 @@ export function chooseSmallFiles(
   // The size limit removes a large partition file by file. Old rows in a file with newer ones would outlast those between.
   const groups = [...Map.groupBy(files, partitionKey).values()].flatMap((own) =>
     totalBytes(own) > tableBytesMax * retentionShareMax
-      ? neighbours(
-          own.sort((a, b) => endOf(a) - endOf(b)),
-          classOf,
-        )
+      ? neighbours(own.sort(byNewestRow(exactTimeIdOf(metadata, state.signal))), classOf)
       : [...Map.groupBy(own, classOf).values()],
   );
   const chosen = groups

@@ -65,6 +65,15 @@ it('removes a sorted run whole, by the time of its newest file', async () => {
   expect(await table.maintain({ retentionBytesMax: 2000 }, expire)).toEqual([1, 3]);
 });
 
+it('removes the oldest rows of an hour first, even if compaction has committed them last', async () => {
+  await using tables = await openListedTables();
+  const table = await tables.create('logs');
+  const newer = await table.add([1], undefined, [20]);
+  await table.add([1], undefined, [10]);
+  await table.maintain({ retentionBytesMax: 1000 }, expire);
+  expect((await table.files()).map((file) => file['file-path'])).toEqual(newer);
+});
+
 it('divides the total limit among the signals, and takes from the largest tables first', async () => {
   await using tables = await openListedTables();
   const orders = await tables.create('orders');

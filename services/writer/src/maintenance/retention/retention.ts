@@ -13,7 +13,7 @@ import {
   totalRows,
 } from '@signaldb/iceberg';
 import { holdOf, retainedSignalOf, retentionProperty, sortedRunOf, timeColumnOf } from '@signaldb/tables';
-import { since, until } from '../../files/row-times.ts';
+import { byNewestRow, exactTimeIdOf, since, until } from '../../files/row-times.ts';
 import { limitsOf, parseRetentionRules } from '../../retention-rules.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import { commitTo } from '../../table/maintained-table.ts';
@@ -47,13 +47,15 @@ export async function findExpired(
   stored: StoredTimes = new Map(),
 ): Promise<ExpiredFiles> {
   const { metadata } = state;
-  const isSignal = retainedSignalOf(name, metadata.properties) !== undefined;
+  const signal = retainedSignalOf(name, metadata.properties);
+  const isSignal = signal !== undefined;
   const hold = holdOf(metadata.properties, nowMs);
   const rules = parseRetentionRules(config.retention);
   const limits = limitsOf(rules, { tenant, name, isSignal }, metadata.properties[retentionProperty]);
   const column = timeColumnOf(metadata, isSignal);
   const times = new FileTimes(store, metadata, column, nowMs, stored);
-  const metricsOf = column ? [column.id] : [];
+  const timeId = exactTimeIdOf(metadata, signal);
+  const metricsOf = [column?.id, timeId].filter((id) => id !== undefined);
   const old = limits.ageMsMax === undefined || hold ? [] : await findOld(limits.ageMsMax);
   const files = [...old, ...(await findExcess(old))].slice(0, filesMax);
   times.forgetOthers();
@@ -84,11 +86,11 @@ export async function findExpired(
     if (excess <= 0) return [];
     const paths = new Set(gone.map((file) => file['file-path']));
     let read: DatedFile[] = [];
-    let oldest = oldestFiles(read, excess);
+    let oldest = oldestFiles(read, excess, timeId);
     for (const { plan, firstEndMs } of manifests.sort((a, b) => a.firstEndMs - b.firstEndMs)) {
       if (firstEndMs > oldest.untilMs) break;
       read = read.concat(await times.of((await plan()).files.filter(({ file }) => !paths.has(file['file-path']))));
-      oldest = oldestFiles(read, excess);
+      oldest = oldestFiles(read, excess, timeId);
     }
     return oldest.files;
   }
@@ -101,8 +103,15 @@ export function storedBytes(metadata: TableMetadata): number | undefined {
 }
 
 /** The oldest files that have `bytes` together. Further files could change them only if they end by `untilMs`. */
-function oldestFiles(dated: DatedFile[], bytes: number): { readonly files: DataFile[]; readonly untilMs: number } {
-  const newestFirst = dated.sort((a, b) => a.endMs - b.endMs || a.sequence - b.sequence).toReversed();
+function oldestFiles(
+  dated: DatedFile[],
+  bytes: number,
+  timeId: number | undefined,
+): { readonly files: DataFile[]; readonly untilMs: number } {
+  const withinHour = byNewestRow(timeId);
+  const newestFirst = dated
+    .sort((a, b) => a.endMs - b.endMs || withinHour(a.file, b.file) || a.sequence - b.sequence)
+    .toReversed();
   // Each file of a sorted run has other series. Removing only some would give wrong sums for the run's time.
   const runs = Map.groupBy(newestFirst, ({ file }) => sortedRunOf(file['file-path'])?.uuid ?? file);
   const files: DataFile[] = [];
