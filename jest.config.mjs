@@ -1,6 +1,8 @@
 // Node itself loads the tests and the sources (scripts/jest/run-test-file.mjs), so nothing is compiled.
 // `npm test` leaves out `*.long.test.ts`; `npm run test:long` runs only those.
 const isLong = process.env.TEST_SELECTION === 'long';
+// SKIP_TESTS lists long tests to leave out, with commas: their paths without `.long.test.ts`.
+const skipped = (process.env.SKIP_TESTS?.split(',') ?? []).map((path) => `<rootDir>/${path}\\.long\\.test\\.ts$`);
 
 export default {
   testEnvironment: '<rootDir>/scripts/jest/environment.mjs',
@@ -20,7 +22,7 @@ export default {
     '<rootDir>/tests/verify',
   ],
   testMatch: [isLong ? '**/*.long.test.ts' : '**/*.test.ts'],
-  testPathIgnorePatterns: ['/node_modules/', ...(isLong ? [] : ['\\.long\\.test\\.ts$'])],
+  testPathIgnorePatterns: ['/node_modules/', ...(isLong ? skipped : ['\\.long\\.test\\.ts$'])],
   moduleFileExtensions: ['ts', 'mjs', 'js', 'cjs', 'json', 'node'],
   transform: {},
   testRunner: '<rootDir>/scripts/jest/run-test-file.mjs',

@@ -13,13 +13,15 @@ it('runs in CI each guard that CONTRIBUTING.md names for a promise', () => {
   const ci = read('.ci/run');
   const listed = execFileSync(process.execPath, ['tests/interop/run.ts', '--quick', '--list'], { cwd: root });
   const suites = String(listed).split('\n');
+  const skipped = /release_tests=\(([^)]*)\)/.exec(ci)![1]!.split(/\s+/);
   const isRun = (guard: string) =>
     guard.includes('/')
-      ? ['.test.ts', '.long.test.ts'].some((ending) => existsSync(join(root, guard + ending)))
+      ? !skipped.includes(guard) &&
+        ['.test.ts', '.long.test.ts'].some((ending) => existsSync(join(root, guard + ending)))
       : suites.includes(guard) || new RegExp(`npm run ${guard}\\s`).test(ci);
   expect(guards.length).toBeGreaterThan(40);
   expect(guards.filter((guard) => !isRun(guard))).toEqual([]);
-  // Without arguments, no test file is left out.
+  // Without arguments, no further test file is left out.
   expect(ci).toMatch(/ npm test\n/);
   expect(ci).toMatch(/ npm run test:long\n/);
   expect(ci).toContain('npm run test:interop -- --quick >');

@@ -30,15 +30,16 @@ console.log(error instanceof GrpcError ? 'one class' : error);`;
 
 /**
  * Packs the libraries. Then compiles and runs a program with each tarball alone, one with all of them, and one for each
- * release, which imports all that the release exported.
+ * release, which imports all that the release exported. The short form installs only the client alone.
  */
-export async function checkLibraries(dir: string, { cacheDir, log }: SuiteContext): Promise<void> {
+export async function checkLibraries(dir: string, { cacheDir, isShort, log }: SuiteContext): Promise<void> {
   const folder = join(dir, 'tarballs');
   const all = await newProject(join(dir, 'all'));
   await all.run(process.execPath, join(root, 'scripts', 'pack.ts'), folder);
   const tarballs = await readdir(folder);
   assert.equal(tarballs.length, Object.keys(libraries).length);
-  for (const [name, [entry, value]] of Object.entries(libraries)) {
+  const alone = Object.entries(libraries).filter(([name]) => !isShort || name === 'client');
+  for (const [name, [entry, value]] of alone) {
     const project = await newProject(join(dir, name));
     await project.install(join(folder, tarballs.find((file) => new RegExp(`^signaldb-${name}-\\d`).test(file))!));
     const program = `import { ${value} } from '${entry}';\nconsole.log(${value} !== undefined);`;
@@ -46,7 +47,7 @@ export async function checkLibraries(dir: string, { cacheDir, log }: SuiteContex
   }
   await all.install(...tarballs.map((file) => join(folder, file)));
   assert.equal(await compileAndRun(all, together), 'one class\n');
-  log(`alone and together, with their types: ${Object.keys(libraries).join(', ')}`);
+  log(`with their types, all together and alone: ${alone.map(([name]) => name).join(', ')}`);
   for (const { commit } of releases) log(`${commit}: ${await checkImports(all, await checkOut(commit, cacheDir))}`);
   log(`this version: ${await checkImports(all, repository)}`);
 }
