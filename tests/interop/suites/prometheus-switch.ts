@@ -118,9 +118,9 @@ export async function run(context: SuiteContext): Promise<void> {
     async function checkFederation(origin: string): Promise<void> {
       const central = connectPrometheus(origin, origin);
       await ours.write([{ labels: { __name__: 'sent:once', job: 'once' }, samples: [[Date.now() - 9000, 7]] }]);
+      const both = 'count(carts{instance="a"}) and count({job="once"})';
       await until(
-        async () =>
-          (await central.ask('query', { query: 'count(carts) and count({job="once"})' })).data.result.length > 0,
+        async () => (await central.ask('query', { query: both })).data.result.length > 0,
         'series are federated',
         120_000,
       );
