@@ -193,6 +193,8 @@ export async function run(context: SuiteContext): Promise<void> {
             (lines) => lines.length === rules.length && lines.every((line) => line.endsWith(' ok')),
           );
           log(`${rules.length} rules are healthy on both sides`);
+          // Because of the offset, the first evaluations find no samples, and both sides agree on nothing.
+          await agreed('recorded series', recorded, (lines) => lines.some((line) => !line.includes('"ALERTS"')));
           await compare('at first', /^firing/);
           const compared = await compareValues(...clients, rules);
           ok(compared > 0, 'no values were recorded');
