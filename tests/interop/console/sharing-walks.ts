@@ -66,7 +66,7 @@ async function pickQueries(tab: Tab): Promise<void> {
   assert.match(await declined(tab, () => tab.click('button', 'Remove service')), /used by Served, Slow, Slow\./);
 }
 
-/** It needs the data of `sendDashboardData`. */
+/** Two users change one dashboard, and the second merges the changes. Call `sendDashboardData` first. */
 export async function editTogether(tab: Tab): Promise<void> {
   const headers = { 'x-scope-orgid': tenant };
   await store(tab, headers, { dashboard: pair('Ready') });

@@ -45,7 +45,8 @@ function teamsIn(fields: Fields, teams: readonly Team[]): Team[] {
 }
 
 /**
- * Reads the keys `role`, `write`, `teams` and `selectors` of an entry. It has its role once for each team.
+ * Reads the keys `role`, `write`, `teams` and `selectors` of an entry in the authentication file.
+ * Returns one role binding for each of its teams, and one for its own selectors.
  * @param ownName the owner's name for the entry's own selectors
  */
 export function rolesIn(fields: Fields, teams: readonly Team[], ownName: string): Omit<RoleBinding, 'tenants'>[] {

@@ -32,7 +32,10 @@ export async function untilIdle(msMax: number): Promise<void> {
   } while (share > busyShareMin && performance.now() - beganMs < msMax);
 }
 
-/** A request needs many turns of the event loop to arrive. With one for each slice, ingest would nearly stop. */
+/**
+ * Pauses long queries until the event loop is idle. Receiving a request takes many turns of the loop, so ingest would
+ * nearly stop if queries yielded only one turn after each time slice.
+ */
 async function whileOthersWork(msMax: number): Promise<void> {
   const beganMs = performance.now();
   await untilIdle(msMax);

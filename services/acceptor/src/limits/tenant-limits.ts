@@ -67,7 +67,7 @@ export interface TenantLimits {
   /** Counts the bytes of a request. @throws Refusal if the tenant has sent too many */
   takeBytes(tenant: string, bytes: number): void;
   /**
-   * Counts the bytes of a request with signals, and makes its series or streams active as far as they fit.
+   * Counts a request against the tenant's rate limit, and admits its new series or log streams up to their limits.
    * @throws Refusal if the tenant has sent too many bytes; OtlpDecodeError
    */
   admit(request: LimitedRequest, bytes: number): Promise<Admission>;

@@ -29,7 +29,10 @@ function fairShare(sizes: readonly number[], limits: { tenantChars: number; allC
   return limits.tenantChars;
 }
 
-/** Removes items until the rest fits. Each group has those of one owner, most dispensable first, and a fair share. */
+/**
+ * Removes items from the owners that exceed their fair share of `chars`, and returns the rest.
+ * @param byOwner each owner's items, in the order in which to remove them
+ */
 function fitted<T>(
   items: readonly T[],
   sizeOf: (item: T) => number,
