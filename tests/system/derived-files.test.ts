@@ -1,15 +1,15 @@
-// The trace index and bundles never change a result: not while they are partial, outdated or damaged either.
-// trace-index.long.test.ts and bundles.long.test.ts count the requests that they save.
-import { randomBytes, randomUUID } from 'node:crypto';
+// The day index never changes a result: not while it is partial, outdated or damaged either.
+// trace-index.long.test.ts and day-index.long.test.ts count the requests that it saves.
+import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { createLogger } from '@signaldb/runtime';
 import { epochNs, traceIdOf, tracesOf } from '../../services/querier/src/testing/spans.ts';
 import { TestQuerier } from '../../services/querier/src/testing/test-querier.ts';
 import { TestWorld } from '../../services/querier/src/testing/test-world.ts';
 import { type MaintenanceStep, maintainTables, writerConfig } from '../../services/writer/src/index.ts';
+import { rollUpKinds } from '../../services/writer/src/side-files/roll-up-kinds.ts';
 
 const hourNs = 3_600_000_000_000n;
-/** One bundle, and the files of the last hours. */
 const hours = 68;
 const endMs = Number((epochNs + BigInt(hours) * hourNs) / 1_000_000n);
 /** A search looks back for a day at most. */
@@ -28,8 +28,6 @@ async function commit(inHours: readonly number[]): Promise<void> {
     name: span.id,
     at: BigInt(span.hour) * hourNs + 7n,
     durationNs,
-    // One file is larger than its excerpt.
-    attributes: span.hour === 45 ? { text: randomBytes(80_000).toString('base64') } : {},
   });
   await world.write('traces', tracesOf(added.map(spanOf)));
   await world.commit();
@@ -56,7 +54,7 @@ async function keysLike(pattern: RegExp): Promise<string[]> {
   for await (const { key } of world.store.list('')) if (pattern.test(key)) keys.push(key);
   return keys;
 }
-const derivedKeys = () => keysLike(/\/(bundles|trace-index)\//);
+const derivedKeys = () => keysLike(/\/trace-index\//);
 
 /** Asks a querier with empty caches. */
 async function expectAllSpans({ readsAllFiles = false } = {}): Promise<void> {
@@ -77,23 +75,17 @@ async function expectAllSpans({ readsAllFiles = false } = {}): Promise<void> {
 
 beforeAll(async () => {
   world = await TestWorld.open();
-  // Only remote stores get bundles, and small tables only if they had some before.
   world.store.uri = (key) => `s3://bucket/${key}`;
   world.store.keyOf = (uri) => uri.slice('s3://bucket/'.length);
   await commit([...Array(hours).keys()]);
-  const updates = { 'signaldb.bundles': `${randomUUID()} 0000000000000/a` };
-  await world.catalog.commitTable('default', 'traces', {
-    requirements: [],
-    updates: [{ action: 'set-properties', updates }],
-  });
-  await maintain(['trace-index', 'bundles']);
+  await maintain(['trace-index', 'roll-ups']);
 });
 afterAll(() => world.close());
 
 it('keeps them when orphans are deleted', async () => {
   const keys = await derivedKeys();
-  // Two roots, a bundle, and a segment for each day.
-  expect(keys).toHaveLength(6);
+  // The root, and for each of three days a segment of ids and one of each kind of roll-up.
+  expect(keys).toHaveLength(1 + 3 * (1 + rollUpKinds.filter(({ tables }) => tables.includes('traces')).length));
   await maintain(['orphans'], { orphanAgeMsMin: 0 }, Date.now() + 60_000);
   expect(await derivedKeys()).toEqual(keys);
 });
@@ -119,14 +111,21 @@ it('follows the removal of files', async () => {
   await expectAllSpans();
 });
 
-it('does without damaged segments and bundles', async () => {
+it('does without damaged segments', async () => {
   const roots = JSON.stringify((await world.catalog.loadTable('default', 'traces')).metadata.properties);
   for (const key of await derivedKeys())
     if (!roots.includes(key.slice(-36))) await world.store.put(key, (await world.store.get(key)).fill(0xff, 8));
   await expectAllSpans({ readsAllFiles: true });
 });
 
-it('deletes a bundle that has excerpts of removed files', async () => {
-  await maintain(['bundles']);
+it('deletes the bundles of version 0.5', async () => {
+  const updates = { 'signaldb.bundles': `${randomUUID()} 0000000000000/a` };
+  const { metadata } = await world.catalog.commitTable('default', 'traces', {
+    requirements: [],
+    updates: [{ action: 'set-properties', updates }],
+  });
+  await world.store.put(`${world.store.keyOf(metadata.location)}/bundles/${randomUUID()}`, new Uint8Array(1));
+  await maintain(['roll-ups']);
   expect(await keysLike(/\/bundles\//)).toEqual([]);
+  expect((await world.catalog.loadTable('default', 'traces')).metadata.properties['signaldb.bundles']).toBeUndefined();
 });

@@ -63,9 +63,9 @@ export const maintain = defineCommand({
   },
 });
 
-/** Parses a list of steps. Returns no steps if one of them doesn't exist. */
+/** Parses a list of steps. Returns no steps if one of them doesn't exist. `bundles` is the name in version 0.5. */
 function stepsOf(text: string): MaintenanceStep[] {
-  const names = text.split(',').map((name) => name.trim());
+  const names = text.split(',').map((name) => name.trim().replace(/^bundles$/, 'roll-ups'));
   const steps = maintenanceSteps.filter((step) => names.includes(step));
   return steps.length === new Set(names).size ? steps : [];
 }
@@ -75,7 +75,7 @@ const actions: Readonly<Record<MaintenanceStep, readonly [would: string, did: st
   compaction: ['would compact', 'compacted', 'small files'],
   snapshots: ['would expire', 'expired', 'snapshots'],
   'trace-index': ['would add', 'added', 'files to the trace index'],
-  bundles: ['would add', 'added', 'files to bundles'],
+  'roll-ups': ['would roll up', 'rolled up', 'hours'],
   orphans: ['would delete', 'will delete', 'files that the table does not refer to'],
 };
 

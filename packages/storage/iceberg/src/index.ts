@@ -66,7 +66,14 @@ export {
 } from './metadata/change-columns.ts';
 export { withRenamesCounted } from './metadata/column-history.ts';
 export type { DataFile, FileMetrics, NewDataFile, NewDeleteFile } from './metadata/data-file.ts';
-export { droppedColumns, FileProjection, fileStampOf, hasDefault, isOwnDataFile } from './metadata/file-projection.ts';
+export {
+  columnRevisionOf,
+  droppedColumns,
+  FileProjection,
+  fileStampOf,
+  hasDefault,
+  isOwnDataFile,
+} from './metadata/file-projection.ts';
 export { hasWrongChecksum, withChecksum } from './metadata/json-checksum.ts';
 export {
   copiedMarks,

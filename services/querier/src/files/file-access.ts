@@ -5,7 +5,6 @@ import type { ByteReader } from '@signaldb/parquet';
 import { openDiskFile } from '@signaldb/parquet';
 import { orAborted } from '@signaldb/runtime/async';
 import type { SideFileKind } from '@signaldb/side-files';
-import { dataKind } from '@signaldb/side-files/bundle';
 import type { Needs } from '@signaldb/side-files/word-index';
 import pMap from 'p-map';
 import { type Caches, forgetFiles } from './caches.ts';
@@ -46,8 +45,6 @@ export interface FileAccessOptions extends SideFilesOptions {
   readonly caches: Caches;
 }
 
-/** Bundles take far fewer requests, but more bytes. */
-const unbundledFilesMax = 256;
 /** The plans of a larger scan would evict all others. */
 const cachedPlansMax = 2048;
 
@@ -83,11 +80,7 @@ export class FileAccess {
 
   /** Finds columns in a committed file, which is one of `files` in its scan. */
   async plan(file: TableFile, choice: ColumnChoice, files: number): Promise<Extract> {
-    const { size, read } = objectReader(this.#store, file);
-    const original = {
-      size,
-      read: files > unbundledFilesMax ? this.sideFiles.bundles.reader(file, dataKind, read) : read,
-    };
+    const original = objectReader(this.#store, file);
     const id = `${fileId(file.source)} ${file.projection?.revision ?? 'plain'} ${choice.id}`;
     const plan = () => namingDamage(file.source, planExtract(original, file, choice, id));
     const planned = files > cachedPlansMax ? plan() : this.#caches.footers.load(id, plan, planBytesOf);

@@ -10,7 +10,6 @@ import type { ReadRange, SideFileKind } from '@signaldb/side-files';
 import { traceFilterKind } from '@signaldb/side-files/trace-index';
 import { sideFileOf, stampFileOf, stampText, wantedProperty, wantedSinceMs } from '@signaldb/tables';
 import { noteBytesRead } from '../query/query-stages.ts';
-import { type BundledFile, Bundles } from './bundles.ts';
 import type { Caches } from './caches.ts';
 import { type FileOrigins, isFileGone, readWhole } from './fetch-file.ts';
 import { fileId, type StoredSource, sideFileSource, type TableFile } from './table-file.ts';
@@ -46,12 +45,10 @@ const gapBytesMax = 64 << 10;
 
 /** Fetches side files, and keeps the most recently used ones in memory. */
 export class SideFiles {
-  readonly bundles: Bundles;
   readonly #options: SideFilesOptions;
 
   constructor(options: SideFilesOptions) {
     this.#options = options;
-    this.bundles = new Bundles(this.getOfIndex.bind(this), options.caches.traceFilters.bytesMax);
   }
 
   /**
@@ -79,25 +76,20 @@ export class SideFiles {
    * @param open calls `onDamaged` for a part that it can't decode, now or later
    */
   async getInParts<T extends { readonly bytes: number }>(
-    file: BundledFile,
+    { source }: Pick<TableFile, 'source'>,
     { name, key }: { readonly name: string; readonly key: string },
     open: (read: ReadRange, onDamaged: OnDamaged) => Promise<T | undefined>,
   ): Promise<T | undefined> {
-    const { source } = file;
     if (source.kind !== 'object') return undefined;
     if (source.stamp !== undefined && !(await this.#isStamped(source))) return undefined;
     return this.#cached(this.#options.caches.sideFiles, `${key} ${name}`, async (onUnavailable) => {
-      const opened = await this.#openInParts(
-        { ...source, uri: sideFileOf(source.uri, name) },
-        onUnavailable,
-        (read, onDamaged) => open(this.bundles.reader(file, name, read), onDamaged),
-      );
+      const opened = await this.#openInParts({ ...source, uri: sideFileOf(source.uri, name) }, onUnavailable, open);
       return { opened, bytes: opened?.bytes ?? 0 };
     });
   }
 
   /**
-   * Like `get`, for a part of a bundle, or of an object of a table's trace index.
+   * Like `get`, for a part of an object of a table's day index.
    * @param part identifies the result of `open` within the object
    */
   getOfIndex<T>(
@@ -110,6 +102,12 @@ export class SideFiles {
       const opened = await this.#openInParts({ kind: 'object', uri }, onUnavailable, open);
       return { opened, bytes: opened === undefined ? 0 : bytesOf(opened) };
     });
+  }
+
+  /** Like `getOfIndex`, for a part that isn't worth a place in memory. */
+  readOfIndex<T>(uri: string, open: (read: ReadRange) => Promise<T>): Promise<T | undefined> {
+    const onUnavailable: OnUnavailable = ({ message }) => this.#options.onFallback?.('side_file_unavailable', message);
+    return this.#openInParts({ kind: 'object', uri }, onUnavailable, open);
   }
 
   #openInParts<T>(

@@ -4,8 +4,6 @@ import { coalescingReader } from '@signaldb/columns';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { ByteReader } from '@signaldb/parquet';
 import { blockingReader } from '@signaldb/parquet/thread';
-import { dataKind } from '@signaldb/side-files/bundle';
-import type { Bundles } from '../files/bundles.ts';
 import { type FileOrigins, localPathOf, readWhole } from '../files/fetch-file.ts';
 import type { StoredSource, TableFile } from '../files/table-file.ts';
 import { noteBytesRead } from '../query/query-stages.ts';
@@ -20,24 +18,18 @@ export const isFetchedWhole = ({ source, bytes }: TableFile): boolean =>
 type FileReader = ByteReader & { readonly bytesInMemory?: number };
 
 /** `bytesInMemory` is set if the whole file was fetched. */
-export async function fileReader(
-  origins: FileOrigins,
-  file: TableFile,
-  source: StoredSource,
-  bundles: Bundles | undefined,
-): Promise<FileReader> {
+export async function fileReader(origins: FileOrigins, file: TableFile, source: StoredSource): Promise<FileReader> {
   if (source.kind === 'hot') {
     const local = localReader(source.path, file.bytes);
     // The path that a writer on another machine names doesn't exist here.
     return (await canRead(local)) ? local : memoryReader(await readWhole(origins, source));
   }
   const { store } = origins;
-  const readObject = (start: number, end: number) => {
+  const read = (start: number, end: number) => {
     noteBytesRead(end - start);
     const range = { offset: start, length: end - start };
     return store.get(store.keyOf(source.uri), { range, version: source.stamp ?? '', gapBytesMax });
   };
-  const read = bundles?.reader(file, dataKind, readObject) ?? readObject;
   if (isFetchedWhole(file)) return memoryReader(await read(0, file.bytes));
   return coalescingReader({ size: file.bytes, read }, gapOf(source));
 }

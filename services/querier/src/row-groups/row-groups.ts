@@ -22,7 +22,6 @@ import type { Caches } from '../files/caches.ts';
 import { namingDamage, ownUriOf } from '../files/damaged-files.ts';
 import type { FileOrigins } from '../files/fetch-file.ts';
 import { type ReadBatchesOptions, readBatches } from '../files/read-batches.ts';
-import type { SideFiles } from '../files/side-files.ts';
 import { fileId, storedSource, type TableFile, unrestricted } from '../files/table-file.ts';
 import { fileReader, gapOf } from './file-reader.ts';
 import { withoutHiddenRows } from './hidden-rows.ts';
@@ -31,8 +30,6 @@ export interface RowGroupsOptions {
   /** The numbers of a file's deleted rows, in ascending order. */
   readonly deletedRows: (tenant: string, file: TableFile) => Promise<Uint32Array>;
   readonly origins: FileOrigins;
-  /** Without them, each file is opened with a request of its own. */
-  readonly sideFiles?: Pick<SideFiles, 'bundles'>;
   /** Default: `readBatches`. */
   readonly fetchBatches?: RowGroups['fetchBatches'] | undefined;
   readonly caches: Pick<Caches, 'columns' | 'results' | 'footers'>;
@@ -121,10 +118,7 @@ export class RowGroups {
     open: (reader: ByteReader, options: OpenOptions) => Promise<T>,
   ) {
     const source = storedSource(file);
-    const reader = await namingDamage(
-      source,
-      fileReader(this.#options.origins, file, source, this.#options.sideFiles?.bundles),
-    );
+    const reader = await namingDamage(source, fileReader(this.#options.origins, file, source));
     let constants: ReadonlyMap<string, Constant> = new Map();
     let isAltered = false;
     const rename = (stored: readonly SchemaElement[]) => {

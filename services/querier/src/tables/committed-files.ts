@@ -74,12 +74,13 @@ export async function committedManifests(
   const planned = await unlessDamaged(options, table, planManifests(planOptions(options, table)));
   const timesOf = manifestTimes(table);
   const manifests = planned.map(
-    ({ manifest, plan }): TableManifest => ({
+    ({ manifest, plan, hasDeletes }): TableManifest => ({
       path: manifest['manifest-path'],
       times: timesOf(manifest),
       fileCount: manifest['added-files-count'] + manifest['existing-files-count'],
       rows: manifest['added-rows-count'] + manifest['existing-rows-count'],
       sequenceNumber: manifest['sequence-number'],
+      hasDeletes,
       async files() {
         const files = coldFiles(table, supportedFiles(await unlessDamaged(options, table, plan())));
         return files.filter((file) => overlaps(file.times, table.times));

@@ -14,6 +14,8 @@ export interface TableManifest {
   readonly rows: number;
   /** No file in it was added by a later commit. */
   readonly sequenceNumber: number;
+  /** Whether delete files may apply to its files. */
+  readonly hasDeletes?: boolean;
   /** Its files within the requested times. A query gets the same objects from each call. */
   files(): Promise<readonly TableFile[]>;
 }

@@ -8,7 +8,6 @@ import {
   type IndexRoot,
   indexIdOf,
   indexObjectOf,
-  parseRoot,
   readIndexedFiles,
   rootNameOf,
   type Segment,
@@ -16,6 +15,7 @@ import {
 import pMap from 'p-map';
 import type { SideFiles } from '../files/side-files.ts';
 import type { TableFile } from '../files/table-file.ts';
+import { readIndexRoot } from '../index/index-root.ts';
 import type { LazyFiles, TableManifest } from '../tables/lazy-files.ts';
 import type { TableSnapshot } from '../tables/table-snapshot.ts';
 
@@ -23,9 +23,7 @@ import type { TableSnapshot } from '../tables/table-snapshot.ts';
 type Hits = ReadonlyMap<Segment, readonly IndexedFile[] | undefined>;
 
 const readsAtOnce = 64;
-/** Enough for 20,000 segments and as many manifests. */
-const rootBytesMax = 4 << 20;
-/** The memory of a file, a manifest or a segment in a list. */
+/** The memory of a file in a list. */
 const itemBytes = 160;
 /** Reading a file's filter costs as much as this many look-ups in a segment. */
 const lookUpsPerFile = 32;
@@ -129,13 +127,8 @@ export class TraceIndex {
     );
   }
 
-  async #root(): Promise<IndexRoot> {
-    const bytesOf = ({ segments, manifests }: IndexRoot) =>
-      itemBytes * (segments.length + Object.keys(manifests).length);
-    const root =
-      this.#rootName &&
-      (await this.#read(this.#rootName, 'root', async (read) => parseRoot(await read(0, rootBytesMax)), bytesOf));
-    return root || { segments: [], manifests: {} };
+  #root(): Promise<IndexRoot> {
+    return readIndexRoot(this.#reader, this.#table);
   }
 
   readonly #read: SideFiles['getOfIndex'] = (name, ...rest) =>

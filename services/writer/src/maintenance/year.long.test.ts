@@ -5,7 +5,7 @@ import { sideFileOf } from '@signaldb/tables';
 import { openStream, spansOf } from '../testing/acceptor.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
 import { type Harness, openHarness } from '../testing/harness.ts';
-import { StoredIndex } from './trace-index/stored-index.ts';
+import { StoredIndex } from './index/stored-index.ts';
 
 const hourMs = 3_600_000;
 const dayMs = 24 * hourMs;

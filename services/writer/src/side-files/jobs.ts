@@ -10,7 +10,9 @@ import {
   type SortFilesOptions,
   sortFiles,
 } from '@signaldb/parquet/thread';
+import type { BuildOutcome, RollUpBuild, RollUpFile, RollUpMerge } from '@signaldb/side-files/day-index';
 import { kinds } from './kinds.ts';
+import { rollUpKinds } from './roll-up-kinds.ts';
 
 interface InFolder {
   /** An empty folder for the new files. The caller deletes it. */
@@ -31,12 +33,26 @@ function storageIn(folder: string) {
   return { open: async (path: string) => diskReader(path), write, remove: (path: string) => rm(path) };
 }
 
-export interface SideFileJob {
-  readonly name: string;
-  readonly table: string;
+/** A data file on this machine's disk. */
+export interface NamedFile {
   readonly path: string;
   /** The end of a Parquet file, which takes the place of the file's own footer and gives its columns the table's names. */
   readonly footer: Uint8Array;
+}
+
+export interface SideFileJob extends NamedFile {
+  readonly name: string;
+  readonly table: string;
+}
+
+/** An input of a roll-up on this machine's disk. */
+export interface FetchedFile extends Pick<RollUpFile, 'uri' | 'rows' | 'minMs' | 'maxMs'> {
+  readonly data: NamedFile | undefined;
+  readonly sideFile: string | undefined;
+}
+
+interface OfKind {
+  readonly kind: string;
 }
 
 export const jobs = {
@@ -45,16 +61,38 @@ export const jobs = {
   regroup: (job: RegroupJob): Promise<readonly string[]> => regroupFiles(storageIn(job.folder), job),
 
   /** Builds a side file of a data file. Throws ParquetError. */
-  sideFile({ name, table, path, footer }: SideFileJob): Promise<Uint8Array> {
-    const file = diskReader(path);
-    const read = async (start: number, end: number): Promise<Uint8Array> => {
-      if (end <= file.size) return file.read(start, end);
-      const own = await file.read(Math.min(start, file.size), file.size);
-      return Buffer.concat([own, footer.subarray(Math.max(0, start - file.size), end - file.size)]);
-    };
-    return kinds[name]!.build({ size: file.size + footer.length, read }, table, file);
+  sideFile: (job: SideFileJob): Promise<Uint8Array> =>
+    kinds[job.name]!.build(withFooter(job), job.table, diskReader(job.path)),
+
+  async buildRollUp(job: RollUpBuild<FetchedFile> & OfKind): Promise<BuildOutcome> {
+    const [files, neighbours] = [job.files.map(openFetched), job.neighbours.map(openFetched)];
+    return (await builderOf(job)).build({ ...job, files, neighbours });
+  },
+
+  async mergeRollUps(job: RollUpMerge<string> & OfKind): Promise<void> {
+    const inputs = job.inputs.map((input) => ({ ...input, file: diskReader(input.file) }));
+    await (await builderOf(job)).merge({ ...job, inputs });
   },
 };
+
+const builderOf = ({ kind }: OfKind) => rollUpKinds.find(({ name }) => name === kind)!.load();
+
+const openFetched = ({ data, sideFile, ...file }: FetchedFile): RollUpFile => ({
+  ...file,
+  data: data && withFooter(data),
+  stored: data && diskReader(data.path),
+  sideFile: sideFile === undefined ? undefined : diskReader(sideFile),
+});
+
+function withFooter({ path, footer }: NamedFile): ByteReader {
+  const file = diskReader(path);
+  const read = async (start: number, end: number): Promise<Uint8Array> => {
+    if (end <= file.size) return file.read(start, end);
+    const own = await file.read(Math.min(start, file.size), file.size);
+    return Buffer.concat([own, footer.subarray(Math.max(0, start - file.size), end - file.size)]);
+  };
+  return { size: file.size + footer.length, read };
+}
 
 /** Keeps no file open, because a sort may read thousands. */
 const diskReader = (path: string): ByteReader => blockingReader(path, statSync(path).size);

@@ -29,6 +29,13 @@ const fieldIdMax = 2_147_483_447;
 const mappings = new WeakMap<TableMetadata, readonly MappedField[]>();
 const revisions = new WeakMap<TableMetadata, string>();
 
+/** The `revision` of all files of a table. */
+export function columnRevisionOf(metadata: TableMetadata): string {
+  const revision = revisions.get(metadata) ?? revisionOf(metadata, tableNameMapping(metadata));
+  revisions.set(metadata, revision);
+  return revision;
+}
+
 /** How one data file is read in one version of its table. Nothing is computed before it is needed. */
 export class FileProjection {
   readonly #metadata: TableMetadata;
@@ -68,9 +75,7 @@ export class FileProjection {
    * columns were only added.
    */
   get revision(): string {
-    const revision = revisions.get(this.#metadata) ?? revisionOf(this.#metadata, this.#mapping);
-    revisions.set(this.#metadata, revision);
-    return revision;
+    return columnRevisionOf(this.#metadata);
   }
 
   /** Whether the file is read correctly by the ids of its columns or, if they have none, by their names alone. */

@@ -1,12 +1,13 @@
-// The root of a table's trace index names its segments. It states only facts about immutable files and manifests, so an
+// The root of a table's day index names its segments. It states only facts about immutable files and manifests, so an
 // outdated root makes a look-up slower, but never wrong. docs/formats/trace-index.md describes it.
 
 import { hash } from 'node:crypto';
 import { ParquetError } from '@signaldb/parquet/thread';
+import type { HourRange, RollUpSegment } from '../day-index/index.ts';
 import { withHeader, withoutHeader } from '../header.ts';
 import type { SegmentSize } from './segment.ts';
 
-/** A segment, as the root lists it. */
+/** A segment of ids, as the root lists it. */
 export interface Segment extends SegmentSize {
   /** A UUID. */
   readonly name: string;
@@ -20,6 +21,9 @@ export interface IndexRoot {
   readonly segments: readonly Segment[];
   /** By `indexIdOf`, the manifests whose data files are all in these segments, each with a bound of its spans' ends. */
   readonly manifests: Readonly<Record<string, number>>;
+  readonly rollUps?: readonly RollUpSegment[];
+  /** By `indexIdOf`, the hours and digests of manifests' data files. */
+  readonly hours?: Readonly<Record<string, readonly HourRange[]>>;
 }
 
 /** The table property with the name of the root. */
@@ -48,9 +52,14 @@ export function parseRoot(bytes: Uint8Array): IndexRoot {
   const text = Buffer.from(withoutHeader(format, bytes)).toString();
   const isValid = ({ name, files, entries, minMs, maxMs }: Segment): boolean =>
     isName(name) && [files, entries, minMs, maxMs].every(Number.isSafeInteger) && files >= 0 && entries >= 0;
+  const isRollUp = ({ name, bytes, baseHour, digests }: RollUpSegment): boolean =>
+    isName(name) && [bytes, baseHour].every(Number.isSafeInteger) && Array.isArray(digests) && digests.length <= 24;
+  const isRange = (range: HourRange): boolean => range.length === 3 && range.every(Number.isSafeInteger);
   try {
     const root: IndexRoot = JSON.parse(text);
-    if (root.segments.every(isValid) && Object.values(root.manifests).every(Number.isFinite)) return root;
+    const { segments, manifests, rollUps = [], hours = {} } = root;
+    const hasIds = segments.every(isValid) && Object.values(manifests).every(Number.isFinite);
+    if (hasIds && rollUps.every(isRollUp) && Object.values(hours).every((own) => own.every(isRange))) return root;
   } catch {
     // It isn't JSON, or has another shape.
   }

@@ -5,8 +5,7 @@ import type { ObjectStat } from '@signaldb/object-store';
 import { withSideFiles } from '@signaldb/tables';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
-import { usedBundleKeys } from '../bundles/update-bundles.ts';
-import { StoredIndex } from '../trace-index/stored-index.ts';
+import { StoredIndex } from '../index/stored-index.ts';
 import { expectManifests } from './missing-manifests.ts';
 
 /** How many files are compared with the table's files at a time, because all of them are in memory. */
@@ -35,7 +34,6 @@ export async function findOrphans(context: OrphanContext, table: MaintainedTable
     if (`${store.keyOf(metadata.location)}/` !== folder || !mayDeleteFiles(metadata)) candidates.clear();
     for await (const key of filesOf(context, table)) candidates.delete(key);
     for (const key of await new StoredIndex(context, metadata).usedKeys()) candidates.delete(key);
-    for (const key of await usedBundleKeys(context, metadata)) candidates.delete(key);
     orphans.push(...candidates.values());
     candidates.clear();
   };
@@ -49,7 +47,7 @@ export async function findOrphans(context: OrphanContext, table: MaintainedTable
   return orphans.length === 0 || (await isSharedFolder(context, table, folder)) ? [] : orphans;
 }
 
-/** Whether a file has a type that Iceberg tables use, or is a bundle or a part of a trace index. Other files may not belong to the table. */
+/** Whether a file has a type that Iceberg tables use, or is of a day index or of 0.5's bundles. Other files may not belong to the table. */
 const isTableFile = (name: string): boolean =>
   /^(data|metadata)\/.*\.(parquet|avro|orc|puffin|stats|metadata\.json)(\.[a-z-]+)?$/.test(name) ||
   /^(trace-index|bundles)\/[0-9a-f-]{36}$/.test(name);

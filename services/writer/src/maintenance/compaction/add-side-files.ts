@@ -11,7 +11,7 @@ import {
   type TableMetadata,
 } from '@signaldb/iceberg';
 import { ifPresent } from '@signaldb/object-store';
-import { bytesReader, ParquetError, selectColumns, verifyCopy, writeFooter } from '@signaldb/parquet';
+import { verifyCopy } from '@signaldb/parquet';
 import {
   formerSideFilesOf,
   isSortedFile,
@@ -24,15 +24,14 @@ import {
 import pMap from 'p-map';
 import { isOfMergedHours } from '../../columns/partitioning.ts';
 import type { StoreOptions } from '../../commit/cold-files.ts';
-import { type FileToRead, openDataFile, storedColumns } from '../../files/foreign-files.ts';
+import { type FileToRead, openDataFile } from '../../files/foreign-files.ts';
 import { ScratchFiles } from '../../files/scratch-files.ts';
 import { isTransient } from '../../pacing/retry-budget.ts';
 import { isBuiltFromFile, kinds } from '../../side-files/kinds.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
-import { forgetSideFile } from '../bundles/update-bundles.ts';
+import { withTableNames } from '../named-file.ts';
 import { noteDamage } from '../note-damage.ts';
-import { fieldIdOf } from '../trace-index/span-files.ts';
 
 /** The data files whose side files were checked, by the manifests that list them. */
 export interface CheckedFiles {
@@ -70,7 +69,7 @@ function builtSinceMs(
   return isLarge ? Math.min(askedMs, (Math.floor(nowMs / lastHoursMs) - 1) * lastHoursMs) : askedMs;
 }
 
-/** The time of a file's first or last row. A file that doesn't state it counts as new. */
+/** The time of a file's last row. A file that doesn't state it counts as new. */
 function timeMsOf(bounds: DataFile['upper-bounds'], timeField: number | undefined): number {
   const bound = timeField === undefined ? undefined : bounds?.get(timeField);
   return bound ? Number((deserializeValue('long', bound) as bigint) / 1_000_000n) : Number.MAX_VALUE;
@@ -201,9 +200,6 @@ async function addSideFile(
   if (!bytes) return false;
   const former = formerSideFilesOf(key, name);
   if (former.length > 0) await store.delete(former, { signal });
-  const { metadata } = table.state;
-  const minMs = timeMsOf(file['lower-bounds'], fieldIdOf(metadata, table.state.signal!.timeColumn));
-  await forgetSideFile(context, metadata, { uri: file['file-path'], minMs, kind: name });
   await store.put(sideKey, bytes, { signal });
   // The data file may have been erased meanwhile.
   if (!(await isFound(store.stat(key, { signal })))) await store.delete([sideKey], { signal });
@@ -238,18 +234,7 @@ async function buildSideFile(
   { name, ...file }: FileToRead & { readonly name: string },
 ): Promise<Uint8Array | undefined> {
   try {
-    const { fields } = currentSchema(table.state.metadata);
-    const stored = storedColumns(file, fields);
-    const constant = fields.find(
-      (field, i) => !stored[i] && (file.projection?.withPartitionValues(field) ?? field)['initial-default'] != null,
-    );
-    if (constant) throw new ParquetError(`the values of the column ${constant.name} aren't in the file`);
-    const names = new Map(stored.map((column, i) => [column?.name, fields[i]!.name]));
-    const { footer } = selectColumns(
-      { footer: file.footer, reader: bytesReader(new Uint8Array()) },
-      (element, isColumn) => (isColumn ? names.get(element.name) : element.name),
-    );
-    const job = { name, table: table.state.signal!.name, path: file.path, footer: writeFooter(footer) };
+    const job = { name, table: table.state.signal!.name, ...withTableNames(file, table.state.metadata) };
     return await context.jobs.run('sideFile', job, context.stopping);
   } catch (error) {
     return giveUp(context, table, error);

@@ -9,12 +9,11 @@ import { ScratchFiles } from '../../files/scratch-files.ts';
 import { hasUniqueKeys } from '../../keys/key-indexes.ts';
 import { commitTo, type MaintainedTable, maintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
-import { purgeBundles } from '../bundles/update-bundles.ts';
 import { expectManifests } from '../cleanup/missing-manifests.ts';
 import { findOrphans } from '../cleanup/orphans.ts';
 import { countIn, countRowsOf } from '../count-rows.ts';
+import { purgeIndex } from '../index/purge-index.ts';
 import { type StoredData, withTools } from '../tools.ts';
-import { purgeTraceIndex } from '../trace-index/update-index.ts';
 import { conditionOnFiles, FileEraser, fetchesAtOnce } from './erase-files.ts';
 import type { EraseScope } from './erase-scope.ts';
 
@@ -89,8 +88,7 @@ export async function eraseFromTable(options: EraseOptions): Promise<ErasureResu
     if (deletions.count > 0) report();
     const timer = setInterval(report, waitReportMs);
     await deletions.finish(signal).finally(() => clearInterval(timer));
-    await purgeTraceIndex(context, table);
-    await purgeBundles(context, table, filesToDelete);
+    await purgeIndex(context, table, filesToDelete);
     const left = [
       ...(await setAsideRows(context, table)),
       ...(await replacedRows(context, table, options.where)),

@@ -1,18 +1,20 @@
 // The steps of a table's maintenance. A writer applies them in the background, and the command plans and applies them.
 import { totalBytes } from '@signaldb/iceberg';
-import { countUnbundled, updateBundles } from '../bundles/update-bundles.ts';
 import { MissingManifestsError } from '../cleanup/missing-manifests.ts';
 import { findOrphans } from '../cleanup/orphans.ts';
 import { countExpiring, expireOldSnapshots, expiryDelayMs } from '../cleanup/snapshots.ts';
 import { compactTable, findFilesToCompact } from '../compaction/compaction.ts';
+import { deleteBundles } from '../index/purge-index.ts';
+import { NoRoomError } from '../index/roll-up-writer.ts';
+import { countUnindexed, updateTraceIndex } from '../index/update-ids.ts';
+import { countMissingHours, updateRollUps } from '../index/update-roll-ups.ts';
 import { type ExpiredRows, expireRows } from '../retention/expire-rows.ts';
 import { findExpired, removeExpired } from '../retention/retention.ts';
-import { countUnindexed, updateTraceIndex } from '../trace-index/update-index.ts';
 import { type Visit, warnRarely } from './visits.ts';
 
 /** What a step does to a table, or would do. */
 export interface StepCount {
-  /** The number of files or snapshots. */
+  /** The number of files, hours or snapshots. */
   readonly count: number;
   readonly bytes?: number;
   /** For retention: what rules with conditions remove from files that stay. */
@@ -86,15 +88,28 @@ const compaction: Step = {
 const traceIndex: Step = {
   plan: async ({ context, table }) => ({ count: await countUnindexed(context, table) }),
   apply: async ({ context, table, visits }) => ({
-    hasMore: await updateTraceIndex(context, table, visits.traceIndex, visits.compaction.isByHand),
+    hasMore: await updateTraceIndex(context, table, visits.index, visits.compaction.isByHand),
   }),
 };
 
-const bundles: Step = {
-  plan: async ({ context, table }) => ({ count: await countUnbundled(context, table) }),
-  apply: async ({ context, table, visits }) => ({
-    hasMore: await updateBundles(context, table, visits.bundles, !visits.behind.has('compaction')),
-  }),
+/** A table counts as settled if its next roll-up is further away. */
+const soonMs = 2 * 3_600_000;
+
+const rollUps: Step = {
+  plan: async ({ context, table }) => ({ count: await countMissingHours(context, table) }),
+  async apply({ context, table, visits }) {
+    await deleteBundles(context, table);
+    const {
+      index: notes,
+      rollUps: histories,
+      compaction: { isByHand },
+    } = visits;
+    const { dueInMs } = await updateRollUps({ context, table, notes, histories, isByHand });
+    return { hasMore: dueInMs <= 0, isUnsettled: dueInMs < soonMs };
+  },
+  // Compaction would replace the files of these hours.
+  isDue: ({ visits }) => !visits.behind.has('compaction'),
+  warningFor: (error) => error instanceof NoRoomError && 'hours cannot be rolled up, so long queries are slow',
 };
 
 const warningOfDamage = (error: unknown): string | false =>
@@ -157,6 +172,13 @@ const orphans: Step = {
 };
 
 /** All steps by their names, in their order. */
-export const steps = { retention, compaction, 'trace-index': traceIndex, bundles, snapshots, orphans } as const;
+export const steps = {
+  retention,
+  compaction,
+  'trace-index': traceIndex,
+  'roll-ups': rollUps,
+  snapshots,
+  orphans,
+} as const;
 export type MaintenanceStep = keyof typeof steps;
 export const maintenanceSteps = Object.keys(steps) as readonly MaintenanceStep[];

@@ -1,15 +1,15 @@
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
-import { BundleNotes } from '../bundles/update-bundles.ts';
 import { CompactionNotes } from '../compaction/compaction.ts';
+import { IndexNotes } from '../index/index-notes.ts';
+import type { RollUpHistories } from '../index/update-roll-ups.ts';
 import type { StoredTimes } from '../retention/file-times.ts';
-import { TraceIndexNotes } from '../trace-index/update-index.ts';
 
 /** What is remembered about a table between two visits. */
 export class Visits {
   readonly compaction = new CompactionNotes();
-  readonly traceIndex = new TraceIndexNotes();
-  readonly bundles = new BundleNotes();
+  readonly index = new IndexNotes();
+  readonly rollUps: RollUpHistories = new Map();
   /** The table's metadata file after the last visit that found nothing more to do. */
   done: string | undefined;
   /** The steps that the last visit has stopped at a limit. */

@@ -1,4 +1,4 @@
-// The objects of a table's trace index: reads, builds, merges and deletes them.
+// The objects of a table's day index: reads, builds, merges and deletes them.
 
 import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
@@ -64,8 +64,12 @@ export class StoredIndex {
   /** The keys of the root and its segments. */
   async usedKeys(): Promise<string[]> {
     const name = rootNameOf(this.#metadata.properties);
-    if (name === undefined) return [];
-    return [{ name }, ...((await this.readRoot(name))?.segments ?? [])].map((one) => this.keyOf(one.name));
+    return name === undefined ? [] : this.keysOf(name, await this.readRoot(name));
+  }
+
+  /** The keys of any root and its segments. */
+  keysOf(name: string | undefined, { segments = [], rollUps = [] }: Partial<IndexRoot> = {}): string[] {
+    return name === undefined ? [] : [{ name }, ...segments, ...rollUps].map((one) => this.keyOf(one.name));
   }
 
   /** Undefined if it is missing or damaged. */

@@ -1,4 +1,4 @@
-// The data files of a signal's table, as far as its trace index and its bundles need them.
+// The data files of a signal's table, as far as its day index needs them.
 
 import {
   currentSchema,
@@ -27,6 +27,8 @@ export interface SpanFile {
   readonly isOwn: boolean;
   /** Whether columns without field ids have the table's names. */
   readonly isPlain: boolean;
+  /** Its entry in the manifest, with few of the columns' statistics. */
+  readonly file: DataFile;
 }
 
 /** Data files by the ids of their manifests. */
@@ -60,6 +62,7 @@ export async function listSpanFiles(
       endMs: maxMs + Math.max(0, msOf(file['upper-bounds']?.get(duration), 0n)) + 1,
       isOwn: stamp === undefined,
       isPlain: new FileProjection(metadata, file).isPlain,
+      file,
     };
   }
   async function filesOf(manifest: (typeof manifests)[number]): Promise<[string, readonly SpanFile[]]> {

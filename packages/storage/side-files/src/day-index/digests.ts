@@ -1,0 +1,61 @@
+// An hour's digest is the sum of its files' hashes. So it can be added up from one sum for each manifest, and it stays
+// the same when manifests are merged.
+
+import { hourMs, type RollUpKind } from './roll-up.ts';
+
+/** The first and last hour of some files, and the sum of their hashes. NaN matches no roll-up. */
+export type HourRange = readonly [first: number, last: number, digest: number];
+
+/** Consecutive hours that share no file with any other hour. Usually this is one hour. */
+export interface Period {
+  readonly first: number;
+  readonly last: number;
+  readonly digest: number;
+}
+
+const modulus = 2 ** 52;
+/** SignalDB stores the rows of other times than the years 2000 to 2099 in files of their own, in the hour 0. */
+const [datedFromMs, datedUntilMs] = [946_684_800_000, 4_102_444_800_000];
+
+interface DatedFile {
+  /** See `indexIdOf`. Without it, no roll-up counts for the file's hours. */
+  readonly id: string | undefined;
+  /** The times of its first and last row, rounded down. */
+  readonly minMs: number;
+  readonly maxMs: number;
+  /** Whether SignalDB has committed it. */
+  readonly isOwn: boolean;
+}
+
+/** The hours and the hash of a file. */
+export function hourRangeOf({ id, minMs, maxMs, isOwn }: DatedFile): HourRange {
+  const digest = id === undefined ? Number.NaN : Number.parseInt(id.slice(0, 13), 16);
+  const isUndated = isOwn && [minMs, maxMs].every((ms) => ms < datedFromMs || ms >= datedUntilMs);
+  return isUndated ? [0, 0, digest] : [Math.floor(minMs / hourMs), Math.floor(maxMs / hourMs), digest];
+}
+
+/** Joins ranges that share an hour. The result is in ascending order. */
+export function periodsOf(ranges: readonly HourRange[]): Period[] {
+  const periods: { first: number; last: number; digest: number }[] = [];
+  for (const [first, last, digest] of ranges.toSorted((a, b) => a[0] - b[0])) {
+    const open = periods.at(-1);
+    if (open && first <= open.last) {
+      open.last = Math.max(open.last, last);
+      open.digest = (open.digest + digest) % modulus;
+    } else periods.push({ first, last, digest });
+  }
+  return periods;
+}
+
+/** A shorter list of ranges that gives the same periods. */
+export const sumByHours = (ranges: readonly HourRange[]): HourRange[] =>
+  periodsOf(ranges).map(({ first, last, digest }) => [first, last, digest]);
+
+/** The digest that a kind's roll-up needs for each hour of the period at an index. */
+export function digestOfHour({ readsNeighbours }: RollUpKind, periods: readonly Period[], index: number): number {
+  const { first, last, digest } = periods[index]!;
+  if (!readsNeighbours) return digest;
+  const [before, after] = [periods[index - 1], periods[index + 1]];
+  const sum = (digest + (before?.last === first - 1 ? before.digest : 0)) % modulus;
+  return (sum + (after?.first === last + 1 ? after.digest : 0)) % modulus;
+}

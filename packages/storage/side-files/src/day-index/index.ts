@@ -1,0 +1,11 @@
+export { digestOfHour, type HourRange, hourRangeOf, type Period, periodsOf, sumByHours } from './digests.ts';
+export type {
+  BuildOutcome,
+  RollUpBuild,
+  RollUpBuilder,
+  RollUpFile,
+  RollUpKind,
+  RollUpMerge,
+  RollUpSegment,
+} from './roll-up.ts';
+export { hourMs, hoursOfSegment } from './roll-up.ts';

@@ -1,0 +1,156 @@
+// Divides a table's rows between the roll-ups that match its snapshot and the files of all other hours.
+// docs/design/day-index.md has the reasons.
+
+import { columnRevisionOf } from '@signaldb/iceberg';
+import { earliest, latest, nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
+import type { ReadRange } from '@signaldb/side-files';
+import {
+  digestOfHour,
+  type HourRange,
+  hourMs,
+  hourRangeOf,
+  hoursOfSegment,
+  periodsOf,
+  type RollUpKind,
+  type RollUpSegment,
+} from '@signaldb/side-files/day-index';
+import { type IndexRoot, indexIdOf, indexObjectOf } from '@signaldb/side-files/trace-index';
+import pMap from 'p-map';
+import type { SideFiles } from '../files/side-files.ts';
+import type { TableFile } from '../files/table-file.ts';
+import { type LazyFiles, readOnce } from '../tables/lazy-files.ts';
+import type { TableSnapshot } from '../tables/table-snapshot.ts';
+import { readIndexRoot } from './index-root.ts';
+
+/** A segment of roll-ups, for one query. It describes hidden rows too. */
+export interface MatchingSegment {
+  /** Never used again for other content. */
+  readonly uri: string;
+  readonly bytes: number;
+  readonly baseHour: number;
+  /** The hours that count, in ascending order. */
+  readonly hours: readonly number[];
+  /** All hours that it has. */
+  readonly allHours: readonly number[];
+  /** Reads a part and keeps it in memory. Undefined if the object is missing or unavailable, or `open` throws ParquetError. */
+  get<T>(part: string, open: (read: ReadRange) => Promise<T>, bytesOf: (opened: T) => number): Promise<T | undefined>;
+  /** The same for a large part, of which only the bytes are cached. */
+  read<T>(open: (read: ReadRange) => Promise<T>): Promise<T | undefined>;
+}
+
+/** Each row of a table is either in the `hours` of one segment, or in `rest`. */
+export interface RollUps {
+  /** In the order of their first hours. The hours of one day's segments may alternate. */
+  readonly segments: readonly MatchingSegment[];
+  readonly rest: LazyFiles;
+  /** Returns the rest for a query that uses only some of the segments. */
+  restWithout(used: readonly MatchingSegment[]): LazyFiles;
+}
+
+export interface RollUpOptions {
+  /** Only hours that lie wholly within these count. The table's listing has to include them, and any neighbours. */
+  readonly times: TimeRange;
+  /** Excludes further hours, such as those that a step divides. */
+  readonly isWanted?: (hour: number) => boolean;
+  /** The hours of a segment that it rejects are in the rest. It is called for several segments at once. */
+  readonly accepts?: (segment: MatchingSegment) => Promise<boolean> | boolean;
+  /** Set if rows never repeat or replace others. Uncommitted rows are then in the rest, and their hours still count. */
+  readonly isAdditive?: boolean;
+}
+
+type IndexReader = Pick<SideFiles, 'getOfIndex' | 'readOfIndex'>;
+
+const readsAtOnce = 64;
+const hourNs = BigInt(hourMs) * nsPerMs;
+
+const isCommitted = ({ source }: TableFile): boolean => source.kind === 'object';
+
+/** Finds the roll-ups of a kind in a table, which may be listed lazily or whole. */
+export async function findRollUps(
+  reader: IndexReader,
+  table: TableSnapshot,
+  kind: RollUpKind,
+  { times: { min = 0n, max = latest }, isWanted = () => true, accepts = () => true, isAdditive = false }: RollUpOptions,
+): Promise<RollUps> {
+  const none = { segments: [], rest: table, restWithout: () => table };
+  const [firstHour, endHour] = [Number((min + hourNs - 1n) / hourNs), Number((max + 1n) / hourNs)];
+  if (!table.metadata || firstHour >= endHour) return none;
+  const root = await readIndexRoot(reader, table);
+  const revision = columnRevisionOf(table.metadata);
+  const candidates = (root.rollUps ?? [])
+    .filter((segment) => segment.kind === kind.name && segment.revision === revision)
+    .filter(({ baseHour, digests }) => baseHour < endHour && baseHour + digests.length > firstHour);
+  if (candidates.length === 0) return none;
+
+  const ofManifests = await rangesOfManifests(table, root);
+  const listed = isAdditive ? table.files.filter(isCommitted) : table.files;
+  const periods = periodsOf([...ofManifests.flat(), ...listed.map(rangeOfFile)]);
+  const ofDays = Map.groupBy(candidates, ({ baseHour }) => Math.floor(baseHour / 24));
+  const matching = new Map<RollUpSegment, number[]>();
+  for (const [i, { first, last }] of periods.entries()) {
+    if (first < firstHour || last >= endHour) continue;
+    const digest = digestOfHour(kind, periods, i);
+    const segment = ofDays.get(Math.floor(first / 24))?.find((one) => one.digests[first - one.baseHour] === digest);
+    if (!segment) continue;
+    const hours = Array.from({ length: last - first + 1 }, (_, k) => first + k);
+    if (hours.every((hour) => isWanted(hour))) matching.set(segment, [...(matching.get(segment) ?? []), ...hours]);
+  }
+
+  const { location } = table.metadata;
+  const opened = Array.from(matching, ([segment, hours]) => openSegment(reader, location, segment, hours));
+  const accepted = await pMap(opened, (segment) => accepts(segment), { concurrency: readsAtOnce });
+  const segments = opened.filter((_, i) => accepted[i]);
+  const restWithout = (used: readonly MatchingSegment[]): LazyFiles =>
+    withoutHours(table, ofManifests, new Set(used.flatMap(({ hours }) => hours)));
+  return { segments, rest: restWithout(segments), restWithout };
+}
+
+/** Reads only the manifests that are newer than the root, or have deleted rows. */
+function rangesOfManifests({ manifests }: LazyFiles, { hours = {} }: IndexRoot): Promise<(readonly HourRange[])[]> {
+  return pMap(
+    manifests,
+    async (one) => (!one.hasDeletes && hours[indexIdOf(one.path)]) || (await one.files()).map(rangeOfFile),
+    { concurrency: readsAtOnce },
+  );
+}
+
+function rangeOfFile({ source, deletes, times: { min = earliest, max = latest } }: TableFile): HourRange {
+  return hourRangeOf({
+    id: source.kind === 'object' && !deletes ? indexIdOf(source.uri, source.stamp) : undefined,
+    minMs: Number(min / nsPerMs),
+    maxMs: Number(max / nsPerMs),
+    isOwn: source.kind === 'object' && source.stamp === undefined,
+  });
+}
+
+function openSegment(reader: IndexReader, table: string, segment: RollUpSegment, hours: number[]): MatchingSegment {
+  const uri = indexObjectOf(table, segment.name);
+  return {
+    uri,
+    bytes: segment.bytes,
+    baseHour: segment.baseHour,
+    hours,
+    allHours: hoursOfSegment(segment),
+    get: (...part) => reader.getOfIndex(uri, ...part),
+    read: (open) => reader.readOfIndex(uri, open),
+  };
+}
+
+/** A manifest that loses some files keeps its counts, but gets the times of the others. */
+function withoutHours(
+  table: LazyFiles,
+  ofManifests: readonly (readonly HourRange[])[],
+  hours: ReadonlySet<number>,
+): LazyFiles {
+  const isLeft = (file: TableFile): boolean => !isCommitted(file) || !hours.has(rangeOfFile(file)[0]);
+  const manifests = table.manifests.flatMap((manifest, i) => {
+    const left = ofManifests[i]!.filter(([first]) => !hours.has(first));
+    if (left.length === 0) return [];
+    if (left.length === ofManifests[i]!.length) return manifest;
+    const periods = periodsOf(left);
+    const [min, max] = [BigInt(periods[0]!.first) * hourNs, BigInt(periods.at(-1)!.last + 1) * hourNs - 1n];
+    const times = min > 0n ? { min, max } : manifest.times;
+    return readOnce({ ...manifest, times }, async () => (await manifest.files()).filter(isLeft));
+  });
+  return { files: table.files.filter(isLeft), manifests };
+}

@@ -1,0 +1,172 @@
+// Keeps the roll-ups in a table's day index up to date. docs/design/day-index.md has the reasons.
+
+import { columnRevisionOf, currentSnapshot } from '@signaldb/iceberg';
+import { hourMs, hoursOfSegment, type RollUpSegment } from '@signaldb/side-files/day-index';
+import { rootNameOf } from '@signaldb/side-files/trace-index';
+import { wantedProperty, wantedSinceMs } from '@signaldb/tables';
+import { type BuiltRollUp, rollUpKinds } from '../../side-files/roll-up-kinds.ts';
+import type { MaintainedTable } from '../../table/maintained-table.ts';
+import type { MaintenanceContext } from '../../writer-context.ts';
+import { commitRoot, IndexNotes, mayHaveIndex, openIndex, tableFilesMin, updateMsMax } from './index-notes.ts';
+import {
+  type DayPlan,
+  HourHistory,
+  isOutdated,
+  type LiveRollUp,
+  nextMerge,
+  type Pace,
+  planDays,
+  type WantedHours,
+} from './plan-roll-ups.ts';
+import { NoRoomError, RollUpWriter } from './roll-up-writer.ts';
+
+/** What is remembered about a table's roll-ups between two updates, by kind. */
+export type RollUpHistories = Map<string, HourHistory>;
+
+/** One visit of a table. */
+export interface RollUpVisit {
+  readonly context: MaintenanceContext;
+  readonly table: MaintainedTable;
+  readonly notes: IndexNotes;
+  readonly histories: RollUpHistories;
+  /** Whether an operator has asked for it. It then waits only for an hour's end. */
+  readonly isByHand: boolean;
+}
+
+interface Day extends DayPlan {
+  readonly kind: BuiltRollUp;
+  readonly history: HourHistory;
+}
+
+/** `true` gives a small table roll-ups too, and `false` removes those of any table. */
+const property = wantedProperty('rollUps');
+/** A table with so many rows gets roll-ups, however few its files are. */
+const tableRowsMin = 2_000_000;
+/** A new root is committed when queries would have to read the manifests of this many files. */
+const relistedMin = 256;
+
+function hasRollUps(table: MaintainedTable): boolean {
+  const { metadata } = table.state;
+  if (!mayHaveIndex(table)) return false;
+  if (rootNameOf(metadata.properties) !== undefined || metadata.properties[property] === 'true') return true;
+  const summary = currentSnapshot(metadata)?.summary;
+  const isLarge =
+    Number(summary?.['total-data-files']) >= tableFilesMin || Number(summary?.['total-records']) >= tableRowsMin;
+  return isLarge && kindsOf(table).length > 0;
+}
+
+const kindsOf = ({ name, state }: MaintainedTable): BuiltRollUp[] =>
+  state.metadata.properties[property] === 'false' ? [] : rollUpKinds.filter(({ tables }) => tables.includes(name));
+
+/** The days of all kinds, newest first. */
+async function planTable({ context, table, notes, histories, isByHand }: RollUpVisit): Promise<Day[]> {
+  await openIndex(context, table, notes, isByHand);
+  const [files, revision] = [[...notes.manifests.values()].flat(), columnRevisionOf(table.state.metadata)];
+  const days = kindsOf(table).flatMap((kind) => {
+    const history = histories.get(kind.name) ?? new HourHistory();
+    histories.set(kind.name, history);
+    const stored = notes.rollUps.filter((segment) => segment.kind === kind.name && segment.revision === revision);
+    const own = planDays(kind, files, stored);
+    history.keepOnly(own);
+    const sinceMs = kind.wantedAs ? wantedSinceMs(table.state.metadata.properties, kind.wantedAs) : 0;
+    const isWanted = ({ hours }: WantedHours): boolean => (hours.at(-1)! + 1) * hourMs > sinceMs;
+    return own.map((day) => ({ ...day, missing: day.missing.filter(isWanted), kind, history }));
+  });
+  return days.sort((a, b) => b.day - a.day);
+}
+
+/** Returns the number of past hours that lack a roll-up. */
+export async function countMissingHours(context: MaintenanceContext, table: MaintainedTable): Promise<number> {
+  if (!hasRollUps(table)) return 0;
+  const days = await planTable({ context, table, notes: new IndexNotes(), histories: new Map(), isByHand: true });
+  const missing = days.flatMap((day) => day.missing.flatMap(({ hours }) => hours));
+  return new Set(missing.filter((hour) => (hour + 1) * hourMs <= context.now())).size;
+}
+
+/**
+ * Rolls up hours and merges segments for a limited time. Returns when there is more to do, which may be never.
+ * @throws ObjectStoreError, CatalogError, NoRoomError
+ */
+export async function updateRollUps(visit: RollUpVisit): Promise<{ readonly dueInMs: number }> {
+  const { context, table, isByHand } = visit;
+  if (!hasRollUps(table)) return { dueInMs: Number.POSITIVE_INFINITY };
+  const days = await planTable(visit);
+  const pace = { nowMs: context.now(), roundMs: isByHand ? 0 : context.config.maintenanceIntervalMs };
+  const untilMs = performance.now() + updateMsMax;
+  let isFull: NoRoomError | undefined;
+  try {
+    for (const day of days)
+      await updateDay(visit, day, pace, untilMs).catch((error) => {
+        if (!(error instanceof NoRoomError)) throw error;
+        isFull = error;
+      });
+  } finally {
+    if (!context.stopping.aborted) await publish(visit, days);
+  }
+  if (isFull) throw isFull;
+  const dueMsOf = (day: Day): number =>
+    Math.min(nextMerge(day, pace).atMs, ...day.missing.map((hours) => day.history.buildTimeMs(hours, pace)));
+  return { dueInMs: Math.min(...days.map(dueMsOf)) - pace.nowMs };
+}
+
+/** Changes the day's plan to the state after the work. */
+async function updateDay(visit: RollUpVisit, day: Day, pace: Pace, untilMs: number): Promise<void> {
+  const { kind, history, missing, live } = day;
+  const due = missing.filter((hours) => history.buildTimeMs(hours, pace) <= pace.nowMs);
+  if (due.length > 0 && performance.now() < untilMs) {
+    await using writer = new RollUpWriter(visit.context, visit.table, kind);
+    const files = [...visit.notes.manifests.values()].flat();
+    const tried: typeof due = [];
+    while (due.length > 0 && performance.now() < untilMs) {
+      await writer.addHours(due[0]!, files);
+      tried.push(due.shift()!);
+    }
+    const added = asLive(await writer.finish());
+    live.push(...added);
+    for (const one of tried) {
+      history.noteBuild(one, added[0]?.hours.includes(one.hours[0]!) ?? false);
+      missing.splice(missing.indexOf(one), 1);
+    }
+  }
+  const { inputs, atMs } = nextMerge(day, pace);
+  if (due.length === 0 && performance.now() < untilMs && atMs <= pace.nowMs) await merge(visit, day, inputs);
+}
+
+const asLive = (segment: RollUpSegment | undefined): LiveRollUp[] =>
+  segment ? [{ segment, hours: hoursOfSegment(segment) }] : [];
+
+/** If the segments can't be merged, they are dropped, and a later update builds their hours again. */
+async function merge({ context, table, notes }: RollUpVisit, day: Day, inputs: readonly LiveRollUp[]): Promise<void> {
+  await using writer = new RollUpWriter(context, table, day.kind);
+  replace(day, inputs, asLive(await writer.merge(inputs)));
+  await writer.discard(inputs.map(({ segment }) => segment).filter((segment) => !notes.rollUps.includes(segment)));
+}
+
+function replace({ live }: Day, inputs: readonly LiveRollUp[], merged: readonly LiveRollUp[]): void {
+  live.splice(0, live.length, ...live.filter((one) => !inputs.includes(one)), ...merged);
+}
+
+async function publish({ context, table, notes }: RollUpVisit, days: readonly Day[]): Promise<void> {
+  const rollUps = days.flatMap(({ live }) => live.map(({ segment }) => segment));
+  const listed = new Set(notes.root?.rollUps);
+  const relisted = [...notes.manifests].flatMap(([id, files]) => (notes.root?.hours?.[id] ? [] : files));
+  const isSame = rollUps.length === listed.size && rollUps.every((segment) => listed.has(segment));
+  if (!isSame || (rollUps.length > 0 && relisted.length >= relistedMin))
+    await commitRoot(context, table, notes, { rollUps });
+}
+
+/** Commits a root whose roll-ups have nothing of files that have left the table. */
+export async function purgeRollUps(
+  context: MaintenanceContext,
+  table: MaintainedTable,
+  notes: IndexNotes,
+): Promise<void> {
+  const visit = { context, table, notes, histories: new Map(), isByHand: true };
+  const days = await planTable(visit);
+  for (const day of days)
+    for (const one of day.live.filter(isOutdated))
+      await merge(visit, day, [one]).catch((error) =>
+        error instanceof NoRoomError ? replace(day, [one], []) : Promise.reject(error),
+      );
+  await publish(visit, days);
+}

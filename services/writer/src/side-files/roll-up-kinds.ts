@@ -1,0 +1,19 @@
+// The kinds of roll-ups in the day index. Their builders are loaded at their first use.
+import type { RollUpBuilder, RollUpKind } from '@signaldb/side-files/day-index';
+
+/** A kind of roll-up, with what maintenance needs to build it. */
+export interface BuiltRollUp extends RollUpKind {
+  /** The names of the tables that get it. */
+  readonly tables: readonly string[];
+  /** The name of the side file that it is built from. A file without one comes with its rows. */
+  readonly sideFile?: string;
+  /** Whether it needs the rows of files with a side file too. */
+  readonly needsRows?: boolean;
+  /** With `readsNeighbours`: it gets the files that have rows this close to its hours. At most an hour. */
+  readonly reachMs?: number;
+  /** If set, it is built only for the times for which a query has asked for this name. See `wantedSinceMs`. */
+  readonly wantedAs?: string;
+  load(): Promise<RollUpBuilder>;
+}
+
+export const rollUpKinds: readonly BuiltRollUp[] = [];
