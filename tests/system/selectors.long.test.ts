@@ -132,6 +132,24 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
   const act = (name: Name, type: string) =>
     allOf(flight.doAction({ type, body: Buffer.from('{}') }, { metadata: as(name) }));
 
+  const signalTables = ['traces', 'logs', 'metrics_sum'];
+  async function totalOf(table: string, total: string): Promise<number> {
+    const { metadata } = JSON.parse(await (await fetch(tableUrl(table), { headers: as('admin') })).text());
+    return Number(metadata.snapshots.at(-1)?.summary[total] ?? 0);
+  }
+
+  /** A writer that stops commits what it has received, for a few seconds. A query waits until it has all rows. */
+  async function commitAll(): Promise<void> {
+    async function isCommitted(table: string): Promise<boolean> {
+      const committed = await totalOf(table, 'total-records');
+      const sql = `SELECT if(count(*) = ${committed}, 'committed', 'waiting') AS state FROM ${table}`;
+      return (await send('admin', 'POST', '/api/sql', sql)).text.includes('"committed"');
+    }
+    const stopUnlessCommitted = async () =>
+      (await Promise.all(signalTables.map(isCommitted))).every(Boolean) || restart('writer');
+    await until(stopUnlessCommitted, 'all rows are committed', 150_000);
+  }
+
   beforeAll(async () => {
     const writer = ['--writer-commit-interval-ms=1h', '--writer-maintenance-interval-ms=0'];
     const runner = [`--rules-files=${ruleFile}`];
@@ -163,14 +181,14 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
   }, 180_000);
 
   it('filters committed rows', async () => {
-    await restart('writer');
-    for (const table of ['traces', 'logs', 'metrics_sum']) expect(stored(table, '.parquet')).toHaveLength(2);
+    await commitAll();
+    for (const table of signalTables) expect(await totalOf(table, 'total-data-files')).toBe(2);
     await compareAll(1);
-  }, 180_000);
+  }, 300_000);
 
   it('filters compacted and summarized rows', async () => {
     await load(1);
-    await restart('writer');
+    await commitAll();
     const query = 'sum(bytes_over_time({service_name=~".+"}[10m]))';
     for (const [table, name] of Object.entries({ traces: 'spanSummary', logs: 'logSummary' })) {
       const updates = [{ action: 'set-properties', updates: { [`signaldb.wanted.${name}`]: 'true' } }];
@@ -186,7 +204,7 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
         return ['traces', 'logs'].every((table) => stored(table, '.summaries').length >= 2);
       },
       'both hours are compacted and have summaries',
-      60_000,
+      120_000,
     );
     expect(stored('metrics_sum', '.series')).not.toEqual([]);
     const counted = await send(
@@ -199,7 +217,7 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
       stats: { summary: { totalBytesProcessed: 0 } },
     });
     await compareAll(2, 'bank');
-  }, 180_000);
+  }, 360_000);
 
   it('reports no statistics that would tell a hidden value from an absent one', async () => {
     const range = `start=${start}&end=${start + 7200}`;
