@@ -108,6 +108,8 @@ export const hotFiles = defineAction({
           ...uncommittedRows,
           /** Whether the rows are read with `headAction` instead. */
           isGeneration: z.boolean().optional(),
+          /** The partitions of the rows, in hours of Unix time. Absent if they may be in any hour of their times. */
+          hours: z.array(count).optional(),
           /** When the oldest row of a generation was accepted. */
           firstAcceptedMs: count.optional(),
         }),

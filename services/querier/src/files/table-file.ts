@@ -55,6 +55,8 @@ export interface TableFile {
   readonly bytes: number;
   /** The time range of the rows. An end that isn't known is undefined. */
   readonly times: TimeRange;
+  /** For rows in memory whose times are far apart: their partitions, in hours of Unix time. */
+  readonly hours?: readonly number[];
   /** The duration of the longest span in nanoseconds, if this is a committed file of spans that says it. */
   readonly longestNs?: bigint | undefined;
   readonly hasTraceFilter: boolean;

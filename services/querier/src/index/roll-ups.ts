@@ -42,6 +42,7 @@ export interface MatchingSegment {
 export interface RollUps {
   /** In the order of their first hours. The hours of one day's segments may alternate. */
   readonly segments: readonly MatchingSegment[];
+  /** The `times` of rows in memory may enclose rolled-up hours. */
   readonly rest: LazyFiles;
   /** Returns the rest for a query that uses only some of the segments. */
   restWithout(used: readonly MatchingSegment[]): LazyFiles;
@@ -84,7 +85,7 @@ export async function findRollUps(
 
   const ofManifests = await rangesOfManifests(table, root);
   const listed = isAdditive ? table.files.filter(isCommitted) : table.files;
-  const periods = periodsOf([...ofManifests.flat(), ...listed.map(rangeOfFile)]);
+  const periods = periodsOf([...ofManifests.flat(), ...listed.flatMap(rangesOfRows)]);
   const ofDays = Map.groupBy(candidates, ({ baseHour }) => Math.floor(baseHour / 24));
   const matching = new Map<RollUpSegment, number[]>();
   for (const [i, { first, last }] of periods.entries()) {
@@ -114,12 +115,15 @@ function rangesOfManifests({ manifests }: LazyFiles, { hours = {} }: IndexRoot):
   );
 }
 
+const rangesOfRows = (file: TableFile): HourRange[] =>
+  file.hours?.map((hour) => [hour, hour, Number.NaN]) ?? [rangeOfFile(file)];
+
 function rangeOfFile({ source, deletes, times: { min = earliest, max = latest } }: TableFile): HourRange {
   return hourRangeOf({
     id: source.kind === 'object' && !deletes ? indexIdOf(source.uri, source.stamp) : undefined,
     minMs: Number(min / nsPerMs),
     maxMs: Number(max / nsPerMs),
-    isOwn: source.kind === 'object' && source.stamp === undefined,
+    isOwn: source.kind === 'hot' || (source.kind === 'object' && source.stamp === undefined),
   });
 }
 

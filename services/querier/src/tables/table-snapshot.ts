@@ -135,7 +135,9 @@ function hotTableFile(file: HotFile | RecentBatch, isKeyed: boolean): TableFile 
       ? [{ kind: 'hot', name, path: file.path, location } as const, file.traceIndex]
       : [{ kind: 'batch', name, location } as const, false];
   const generation = 'path' in file || !file.isGeneration ? undefined : { name, location };
-  return { source, rows, bytes, times, hasTraceFilter, hasKeys: isKeyed, ...(generation && { generation }) };
+  const hours = 'path' in file ? undefined : file.hours;
+  const optional = { ...(generation && { generation }), ...(hours && { hours }) };
+  return { source, rows, bytes, times, hasTraceFilter, hasKeys: isKeyed, ...optional };
 }
 
 /**

@@ -12,6 +12,7 @@ import type { Heads } from '../head/heads.ts';
 import type { UncommittedPoints } from '../head/uncommitted-points.ts';
 import type { LogTable } from '../rows/log-table.ts';
 import type { ReceivedRows } from '../rows/runs.ts';
+import { listedHours } from './listed-hours.ts';
 
 const timesOf = ({ minTimeMs, maxTimeMs }: Pick<Generation, 'minTimeMs' | 'maxTimeMs'>) => ({
   minTime: BigInt(minTimeMs) * nsPerMs,
@@ -37,6 +38,7 @@ export function listUncommitted({
       acceptedMs: last.runs.at(-1)!.acceptedMs || undefined,
       firstAcceptedMs: first.runs[0]!.acceptedMs || undefined,
       isGeneration: true,
+      ...listedHours(timesOf(generation), generation),
     };
   };
   const ofCuts = cuts.flatMap(({ points: own, received, spareOf }) =>

@@ -7,6 +7,7 @@ import { RecentBatch } from '../recent/recent-batch.ts';
 import { rowsOfTrace } from '../recent/rows-of-trace.ts';
 import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
+import { listedHours } from './listed-hours.ts';
 
 /** The rows of a signal's table that are in memory and not in a hot file yet. */
 export function listBatches(
@@ -24,10 +25,13 @@ export function listBatches(
     return groups
       .filter((rows) => rows.length > 0)
       .flatMap((rows) => recentBatches.list(rows, { signal, planned: state.planned }))
-      .map(({ name: batchName, firstLsn, lastLsn, acceptedMs, rows, bytes, times }) => ({
-        ...{ tenant, table: name, tableUuid: uuid, logId, epoch },
-        ...{ firstLsn, lastLsn, acceptedMs, rows, bytes, ...times, name: batchName },
-      }));
+      .map((batch) => {
+        const { name: batchName, firstLsn, lastLsn, acceptedMs, rows, bytes, times } = batch;
+        return {
+          ...{ tenant, table: name, tableUuid: uuid, logId, epoch },
+          ...{ firstLsn, lastLsn, acceptedMs, rows, bytes, ...times, ...listedHours(times, batch), name: batchName },
+        };
+      });
   });
 }
 

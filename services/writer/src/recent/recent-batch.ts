@@ -1,5 +1,5 @@
 import { concatColumns, recordBatchOf } from '@signaldb/flight';
-import { nullsOf, zerosFor } from '@signaldb/tables';
+import { hourColumn, nullsOf, zerosFor } from '@signaldb/tables';
 import { type Data, Field, type RecordBatch, Schema } from 'apache-arrow';
 import type { RowTimeBounds } from '../rows/log-table.ts';
 import { newestAcceptedMs, type ReceivedRows } from '../rows/runs.ts';
@@ -25,6 +25,7 @@ export class RecentBatch {
   readonly times: RowTimeBounds;
   /** When the newest row was accepted. See `newestAcceptedMs`. */
   readonly acceptedMs: number | undefined;
+  #hours: Set<number> | undefined;
   #fields: ReadonlyMap<string, Field> | undefined;
   readonly #joined = new Map<string, Data>();
 
@@ -43,6 +44,12 @@ export class RecentBatch {
 
   get lastLsn(): number {
     return this.parts.at(-1)!.received.lastLsn;
+  }
+
+  /** The partitions of the rows, in hours of Unix time. */
+  get hours(): ReadonlySet<number> {
+    this.#hours ??= new Set(this.parts.flatMap(({ batch }) => hoursOf(batch)));
+    return this.#hours;
   }
 
   /**
@@ -75,6 +82,11 @@ export class RecentBatch {
 
 export const rowsOf = (parts: readonly FittedRows[]): number =>
   parts.reduce((sum, { batch }) => sum + batch.numRows, 0);
+
+function hoursOf(batch: RecordBatch): number[] {
+  const microseconds = new Set(batch.getChild(hourColumn)!.data[0]!.values as BigInt64Array);
+  return Array.from(microseconds, (start) => Number(start / 3_600_000_000n));
+}
 
 /** The columns of all parts. If a part lacks a column, it is null there. */
 function unionOf(parts: readonly FittedRows[]): Map<string, Field> {

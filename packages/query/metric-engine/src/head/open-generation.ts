@@ -11,6 +11,7 @@ import { gatherColumn, ValueWriter, wordsOf } from './arrow-values.ts';
 import { Bytes } from './bytes.ts';
 import { batchOf } from './definitions.ts';
 import { type Generation, writeBase } from './generation.ts';
+import { hourOf, isOneHour } from './hours.ts';
 import type { SampleCopier } from './sample-copier.ts';
 import { type OtherColumn, otherFields, RunReader, RunWriter } from './sample-runs.ts';
 import type { SeriesTable } from './series-table.ts';
@@ -67,6 +68,8 @@ function staleRows(value: ValueWriter, flags: ValueWriter | undefined, rows: num
 export class OpenGeneration {
   readonly series: SeriesTable;
   readonly targets = new Map<number, Interval[]>();
+  /** The partitions of its points. See `hourOf`. */
+  readonly hours = new Set<number>();
   rows = 0;
   minTimeMs = Infinity;
   maxTimeMs = -Infinity;
@@ -156,6 +159,7 @@ export class OpenGeneration {
       const timeMs = millisecondsOf(times, row);
       const target = targetOf[id]!;
       if (timeMs === lastMs && target === lastTarget) continue;
+      if (!isOneHour(timeMs, lastMs)) this.hours.add(hourOf(timeMs));
       lastMs = timeMs;
       lastTarget = target;
       if (timeMs < this.minTimeMs) this.minTimeMs = Math.max(timeMs, timeMsMin);
