@@ -9,7 +9,7 @@ import { createOtlpCaller } from '../chaos/clients/otlp-call.ts';
 import { createSystemClient, type SystemClient } from './client.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import { shopTrace } from './shop-trace.ts';
-import { until } from './until.ts';
+import { patientQueries, until } from './until.ts';
 
 /** The only node of the control plane is killed under load, and comes back later. */
 describe('without the control plane', () => {
@@ -19,7 +19,14 @@ describe('without the control plane', () => {
   const acknowledged: string[] = [];
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-away-'));
-    cluster = await startCluster({ dir, ports: 'free', queriers: 2, acceptors: 2, writers: 2 });
+    cluster = await startCluster({
+      dir,
+      ports: 'free',
+      queriers: 2,
+      acceptors: 2,
+      writers: 2,
+      flags: { querier: [patientQueries] },
+    });
     await cluster.ready();
     user = createSystemClient({ ports: cluster.ports });
   });

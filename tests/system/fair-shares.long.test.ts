@@ -7,7 +7,7 @@ import { sendRemoteWrite } from '@signaldb/otlp-rows/testing/remote-write';
 import { type Cluster, startCluster } from './cluster.ts';
 import { lokiClient } from './loki-client.ts';
 import { runSignaldb } from './signaldb-command.ts';
-import { until } from './until.ts';
+import { patientQueries, until } from './until.ts';
 
 const as = (name: string) => ({ authorization: `Bearer token-of-${name}` });
 const auth = {
@@ -58,7 +58,12 @@ describe.each(['one', 'five'] as const)('fair shares in %s', (processes) => {
     writeFileSync(join(dir, 'limits.json'), JSON.stringify({ defaults: limits }));
     const own = {
       acceptor: [`--acceptor-limits-file=${join(dir, 'limits.json')}`],
-      querier: ['--querier-sql-concurrent-max=4', '--querier-sql-timeout-ms=5m', '--querier-team-queries-max=1'],
+      querier: [
+        '--querier-sql-concurrent-max=4',
+        '--querier-sql-timeout-ms=5m',
+        '--querier-team-queries-max=1',
+        patientQueries,
+      ],
       router: ['--router-tails-max=4'],
     };
     const flags = { ...own, signaldb: Object.values(own).flat() };

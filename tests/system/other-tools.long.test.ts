@@ -10,7 +10,7 @@ import { freePorts } from '@signaldb/runtime/testing/free-ports';
 import { parse } from 'yaml';
 import { type Cluster, startCluster } from './cluster.ts';
 import { connectPrometheus, type PrometheusClient } from './prometheus-client.ts';
-import { firstAnswer } from './until.ts';
+import { firstAnswer, patientQueries } from './until.ts';
 
 const admin = { authorization: 'Bearer admin-token', 'x-scope-orgid': 'shop' };
 const json = { 'content-type': 'application/json' };
@@ -28,7 +28,12 @@ describe.each(['one', 'five'] as const)('in %s process(es)', (processes) => {
     cluster = await startCluster({
       ...{ dir, processes, ports: 'free', queriers: processes === 'five' ? 2 : 1 },
       auth: { tokens: [{ name: 'admin', token: 'admin-token', tenants: '*', write: true }] },
-      flags: { router: [...router, '--router-split-after-ms=0'], writer, signaldb: [...router, ...writer] },
+      flags: {
+        router: [...router, '--router-split-after-ms=0'],
+        writer,
+        querier: [patientQueries],
+        signaldb: [...router, ...writer, patientQueries],
+      },
     });
     await cluster.ready();
     [origin, anonymous] = [`http://127.0.0.1:${cluster.ports.routerHttp}`, `http://127.0.0.1:${port}`];

@@ -9,6 +9,7 @@ import { createSystemClient, type SystemClient } from './client.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import { programOf } from './programs.ts';
 import { type ShopTrace, shopTrace } from './shop-trace.ts';
+import { until } from './until.ts';
 
 let base: string;
 const opened: { close(): Promise<unknown> }[] = [];
@@ -89,6 +90,11 @@ describe('a data directory', () => {
     const trace = shopTrace('a');
     const first = await start(dir);
     await first.user.sendTracesGrpc(trace.request);
+    const table = `http://127.0.0.1:${first.cluster.ports.flowctlHttp}/v1/namespaces/default/tables/traces`;
+    await until(
+      async () => (await fetch(table)).text(),
+      (text) => text.includes('"total-records"'),
+    );
     await first.cluster.stop('SIGTERM');
     const journal = join(dir, 'flowctl', 'journal');
     const segment = join(journal, readdirSync(journal).find((name) => name.endsWith('.wal'))!);

@@ -14,7 +14,7 @@ import { searchByStream } from './search-stream.ts';
 import { members, teams, testOwnRules } from './teams/own-rules.ts';
 import { current, denied, filtered, type Request, shared, testedApart } from './teams/routes.ts';
 import { selectors, sendRows, start, traceIdOf } from './teams/rows.ts';
-import { until } from './until.ts';
+import { patientQueries, until } from './until.ts';
 
 const seed = Number(process.env.SEED ?? 1);
 const accounts = {
@@ -156,11 +156,11 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
     writeFileSync(ruleFile, 'groups: []');
     // Each query is divided among two queriers, which run it in a thread.
     const flags = {
-      signaldb: [...writer, ...runner],
+      signaldb: [...writer, ...runner, patientQueries],
       runner,
       writer,
       router: ['--router-split-after-ms=0'],
-      querier: ['--querier-engine-thread-after-ms=0', '--querier-engine-threads-max=1'],
+      querier: ['--querier-engine-thread-after-ms=0', '--querier-engine-threads-max=1', patientQueries],
     };
     const counts = processes === 'five' && { queriers: 2, runners: 1 };
     cluster = await startCluster({ dir, processes, ports: 'free', auth: fileOf(accounts), flags, ...counts });

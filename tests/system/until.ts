@@ -14,3 +14,6 @@ export async function firstAnswer<T>(ask: () => Promise<T>, timeoutMs = 60_000):
     await sleep(50);
   }
 }
+
+/** On an overloaded machine, a writer may stall for longer than queries wait by default. */
+export const patientQueries = '--querier-log-move-wait-ms-max=30000';

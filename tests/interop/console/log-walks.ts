@@ -52,6 +52,7 @@ async function fieldsAndCharts(tab: Tab): Promise<void> {
 
 async function tail(tab: Tab, push: Push, disconnect: (during: () => Promise<unknown>) => Promise<void>) {
   await tab.visit('logs', { tenant, live: '1' });
+  await tab.sees('live, newest first');
   await tab.page.getByRole('listbox').evaluate((list) => list.scrollTo(0, 600));
   await tab.sees('held while you read');
   await tab.settled();

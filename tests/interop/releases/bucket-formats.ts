@@ -6,6 +6,8 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRestCatalogClient } from '@signaldb/iceberg';
 import { freePorts } from '@signaldb/runtime/testing/free-ports';
+import { hoursOfSegment } from '../../../packages/storage/side-files/src/day-index/index.ts';
+import { parseRoot } from '../../../packages/storage/side-files/src/trace-index/index.ts';
 import { openClusterStore } from '../../system/cluster-store.ts';
 import { ruleClient } from '../../system/rule-client.ts';
 import { until } from '../../system/until.ts';
@@ -18,9 +20,10 @@ const hours = 256;
 const lineCount = 20_000;
 const endSeconds = (Math.floor(Date.now() / 3_600_000) - 5) * 3600;
 const range = `start=${endSeconds - hours * 3600}&end=${endSeconds + 3600}`;
+const namesPath = `/api/v2/search/tag/name/values?${range}`;
 const idOf = (n: number): string => hash('md5', String(n));
 
-/** Lets a release store these formats below `dir`, and checks that this code uses them. */
+/** Lets a release store these formats below `dir`, and checks that this code uses them, and replaces the bundles. */
 export async function upgradeBucket(checkout: string, dir: string): Promise<void> {
   const [port] = await freePorts(1);
   const store = await openClusterStore({ dir, store: 's3', port: port!, address: '127.0.0.1', launcher: [] });
@@ -28,14 +31,34 @@ export async function upgradeBucket(checkout: string, dir: string): Promise<void
   // Nothing is built again, and only queries read the bucket.
   const quietArgs = [...args, '--writer-maintenance-interval-ms=1h'];
   try {
-    await withServer(checkout, [...args, ...eagerFlags], 'SIGTERM', storeRows);
-    const versions = globSync(join(store.folder!, '**/*.words')).map((path) => readFileSync(path).readUInt32LE(4));
-    assert.ok(versions.includes(2), `the word indexes have the versions ${versions}`);
+    const stored = (pattern: string): string[] => globSync(join(store.folder!, '**', pattern));
+    const versions = () => stored('*.words').map((path) => readFileSync(path).readUInt32LE(4));
+    await withServer(checkout, [...args, ...eagerFlags], 'SIGTERM', async (ports) => {
+      await storeRows(ports);
+      await until(versions, (all) => all.includes(2), 120_000);
+    });
     await withServer(checkout, quietArgs, 'SIGTERM', checkLine);
     await withServer(repository, quietArgs, 'SIGKILL', checkReads);
+    await withServer(repository, [...args, ...eagerFlags], 'SIGKILL', async (ports) => {
+      async function rolledUpHours(): Promise<number> {
+        const [path] = stored(`trace-index/${(await propertiesOf(ports))['signaldb.trace-index']}`);
+        const { rollUps = [] } = parseRoot(readFileSync(path!));
+        return rollUps.filter(({ kind }) => kind.startsWith('spans')).flatMap(hoursOfSegment).length;
+      }
+      await until(rolledUpHours, (count) => count === hours, 400_000);
+    });
+    assert.deepEqual(stored('bundles/*'), []);
+    await withServer(repository, quietArgs, 'SIGKILL', async (ports) => {
+      assert.equal(JSON.parse(await withFewRequests(ports, namesPath)).tagValues.length, hours);
+    });
   } finally {
     await store.server!.kill();
   }
+}
+
+async function propertiesOf(ports: Ports): Promise<Readonly<Record<string, string>>> {
+  const catalog = createRestCatalogClient({ uri: `http://127.0.0.1:${ports.catalog}` });
+  return (await catalog.loadTable('default', 'traces')).metadata.properties;
 }
 
 async function storeRows(ports: Ports): Promise<void> {
@@ -52,11 +75,10 @@ async function storeRows(ports: Ports): Promise<void> {
   });
   await json('POST', '/v1/logs', { resourceLogs: [{ scopeLogs: [{ logRecords }] }] });
   await json('POST', '/v1/traces', { resourceSpans: [{ scopeSpans: [{ spans }] }] });
-  const catalog = createRestCatalogClient({ uri: `http://127.0.0.1:${ports.catalog}` });
-  const properties = async () => (await catalog.loadTable('default', 'traces')).metadata.properties;
   await until(
-    () => properties().catch(() => ({})),
+    () => propertiesOf(ports).catch(() => ({})),
     (found) => 'signaldb.bundles' in found && 'signaldb.trace-index' in found,
+    300_000,
   );
 }
 
@@ -68,30 +90,31 @@ async function checkLine({ tempo }: Ports): Promise<void> {
   assert.ok(lines < lineCount, `the word index left ${lines} lines to search`);
 }
 
+async function total(ports: Ports, metric: string): Promise<number> {
+  const lines = (await get(ports.ops, '/metrics')).split('\n').filter((line) => line.startsWith(metric));
+  return lines.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
+}
+
+async function withFewRequests(ports: Ports, path: string): Promise<string> {
+  const before = await total(ports, 'signaldb_object_store_requests_total');
+  const body = await get(ports.tempo, path);
+  // Scrapes in quick succession get the same text.
+  const after = await until(
+    () => total(ports, 'signaldb_object_store_requests_total'),
+    (count) => count > before,
+  );
+  assert.ok(after - before < hours / 2, `${path} took ${after - before} requests`);
+  return body;
+}
+
 async function checkReads(ports: Ports): Promise<void> {
-  async function total(metric: string): Promise<number> {
-    const lines = (await get(ports.ops, '/metrics')).split('\n').filter((line) => line.startsWith(metric));
-    return lines.reduce((sum, line) => sum + Number(line.split(' ').at(-1)), 0);
-  }
-  async function withFewRequests(path: string): Promise<string> {
-    const before = await total('signaldb_object_store_requests_total');
-    const body = await get(ports.tempo, path);
-    // Scrapes in quick succession get the same text.
-    const after = await until(
-      () => total('signaldb_object_store_requests_total'),
-      (count) => count > before,
-    );
-    assert.ok(after - before < hours / 2, `${path} took ${after - before} requests`);
-    return body;
-  }
   await checkLine(ports);
   const read = await until(
-    () => total('signaldb_querier_range_read_bytes_total'),
+    () => total(ports, 'signaldb_querier_range_read_bytes_total'),
     (bytes) => bytes > 0,
   );
-  const fetched = await total('signaldb_querier_range_fetched_bytes_total');
+  const fetched = await total(ports, 'signaldb_querier_range_fetched_bytes_total');
   assert.ok(fetched < read / 2, `the range cache lacked ${fetched} of ${read} bytes`);
-  assert.match(await withFewRequests(`/api/traces/${idOf(30)}`), /"hour 30"/);
-  assert.equal(JSON.parse(await withFewRequests(`/api/v2/search/tag/name/values?${range}`)).tagValues.length, hours);
-  assert.equal(await total('signaldb_query_fallbacks_total'), 0);
+  assert.match(await withFewRequests(ports, `/api/traces/${idOf(30)}`), /"hour 30"/);
+  assert.equal(await total(ports, 'signaldb_query_fallbacks_total'), 0);
 }

@@ -88,10 +88,10 @@ export async function run({ log }: SuiteContext): Promise<void> {
       await storeOddRules(originOf(ports.routerHttp));
       for (const walk of [
         demoAlerts,
-        quickTyping,
-        tour,
         causes,
         // The walks above need the demo's alert, which ends five minutes after its data.
+        quickTyping,
+        tour,
         withoutAlertmanager,
         queries,
         sql,

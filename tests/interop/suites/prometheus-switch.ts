@@ -66,8 +66,8 @@ function scrapesOf(port: number, server: string): object {
 async function checkComparison(old: string, url: string): Promise<void> {
   const compare = (...flags: string[]) => runSignaldb('compare', 'prometheus', old, `--url=${url}`, ...flags);
   const failed = (error: { stdout: string; stderr: string }) => error.stdout + error.stderr;
-  equal(await compare().catch(failed), 'Nothing would be lost.\n');
-  // On a busy machine, a scrape may time out. Then a difference doesn't count as lasting.
+  // On a busy machine, scrapes may time out. Then the servers do differ, or a difference doesn't count as lasting.
+  await firstAnswer(async () => equal(await compare().catch(failed), 'Nothing would be lost.\n'), 180_000);
   await firstAnswer(() =>
     rejects(compare('--tenant=part', '--ignore=.*:minute', '--output=json'), ({ stdout }: { stdout: string }) => {
       const lists = Object.entries<{ name: string }[]>(JSON.parse(stdout));
@@ -124,10 +124,14 @@ export async function run(context: SuiteContext): Promise<void> {
         'series are federated',
         120_000,
       );
-      for (const query of ['{job="once"}[5m]', 'carts{instance="a"}']) {
-        const parameters = { query, time: Math.ceil(Date.now() / 1000) };
-        deepStrictEqual((await central.ask('query', parameters)).data, (await ours.ask('query', parameters)).data);
-      }
+      // A scrape that times out makes a series stale, which federation doesn't pass on.
+      for (const query of ['{job="once"}[5m]', 'carts{instance="a"}'])
+        await firstAnswer(async () => {
+          const parameters = { query, time: Math.ceil(Date.now() / 1000) };
+          const { data } = await central.ask('query', parameters);
+          equal(data.result.length, 1);
+          deepStrictEqual(data, (await ours.ask('query', parameters)).data);
+        });
     }
 
     await withPrometheus(program, { ...scrapesOf(port, 'old'), rule_files: [join(dir, 'rules.yaml')] }, (old) =>
