@@ -873,6 +873,9 @@ importers:
       '@signaldb/runtime':
         specifier: workspace:*
         version: link:../../platform/runtime
+      '@signaldb/side-files':
+        specifier: workspace:*
+        version: link:../../storage/side-files
       '@signaldb/tables':
         specifier: workspace:*
         version: link:../../storage/tables
@@ -886,6 +889,9 @@ importers:
 
   packages/query/promql:
     dependencies:
+      '@signaldb/hash':
+        specifier: workspace:*
+        version: link:../../platform/hash
       '@signaldb/query-kit':
         specifier: workspace:*
         version: link:../query-kit

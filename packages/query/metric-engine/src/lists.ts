@@ -1,7 +1,8 @@
 // The lists of Prometheus' API. They come from the indexes, and the names of metrics mostly from their summaries.
 
-import { compareLabels, type Labels, type Matcher } from '@signaldb/promql';
+import { compareLabels, isBoundName, LabelGroups, type Labels, type Matcher, plainBound } from '@signaldb/promql';
 import { QueryError } from '@signaldb/query-kit/errors';
+import { listSegments, nameCollector, seriesCollector, valueCollector } from './roll-up/list-segments.ts';
 import { timeMsAt } from './rows/cells.ts';
 import type { Metric } from './rows/metric.ts';
 import { FoundSeries } from './select/found-series.ts';
@@ -135,10 +136,38 @@ export async function listSeries(store: MetricStore, listing: Listing, limit = I
       },
     );
   await visit(async () => recent);
-  for (const { groups } of partsOf(store))
-    if (found.size <= limit) await visit((times) => groups(times, choiceOf(selectors)));
-  return found.allLabels().sort(compareLabels);
+  const { all, add } = distinctSeries(listing);
+  const isFull = () => Math.max(all.length, found.size) > limit;
+  const rest = await listSegments(
+    store,
+    listing,
+    matchersOf(listing),
+    seriesCollector(rulesOf(store, listing), add, isFull),
+  );
+  for (const { groups } of partsOf(rest)) if (!isFull()) await visit((times) => groups(times, choiceOf(selectors)));
+  if (all.length === 0) return found.allLabels().sort(compareLabels);
+  for (const labels of found.allLabels()) if (all.length <= limit) add(labels);
+  return all.sort(compareLabels);
 }
+
+/** Collects series. Of two that differ only in the spelling of a bound, the plain one counts. */
+function distinctSeries(listing: Listing): { readonly all: Labels[]; add(labels: Labels): void } {
+  const numbers = new LabelGroups();
+  const all: Labels[] = [];
+  const add = (labels: Labels) => {
+    const at = labels.findIndex((name, i) => i % 2 === 0 && isBoundName(name)) + 1;
+    const isPlain = at === 0 || plainBound(labels[at]!) === labels[at];
+    const number = numbers.numberOf(isPlain ? labels : labels.with(at, plainBound(labels[at]!)));
+    if (isPlain || number === all.length) all[number] = isPlain ? numbers.labelsOf(number) : labels;
+    checkSize(all.length, listing, 'series');
+  };
+  return { all, add };
+}
+
+const limited = (entries: Set<string>, listing: Listing) => ({
+  has: (entry: string) => entries.has(entry),
+  add: (entry: string) => checkSize(entries.add(entry).size, listing, 'entries'),
+});
 
 const isWithin = (
   { minTimeMs, maxTimeMs }: Pick<GroupSummary, 'minTimeMs' | 'maxTimeMs'>,
@@ -243,7 +272,9 @@ export async function listLabelNames(store: MetricStore, listing: Listing): Prom
       };
     },
   };
-  for (const part of partsOf(store)) await collect(part, listing, entries, collector);
+  const ofSegments = nameCollector(rulesOf(store, listing), limited(entries, listing));
+  for (const part of partsOf(await listSegments(store, listing, matchersOf(listing), ofSegments)))
+    await collect(part, listing, entries, collector);
   return [...entries].sort().filter((name) => !replicaLabels?.includes(name));
 }
 
@@ -280,7 +311,8 @@ export async function listLabelValues(store: MetricStore, listing: Listing, labe
     return left.some(([, key]) => mayHaveLabel(labelFilter, key));
   };
   await entriesOfHeads(store, listing, { wanted: 'values', label }, { entries, ofMetric });
-  for (const part of partsOf(store))
+  const ofSegments = valueCollector(store, label, limited(entries, listing));
+  for (const part of partsOf(await listSegments(store, listing, matchersOf(listing), ofSegments)))
     if (label === '__name__') await collect(part, listing, entries, { ofMetric, dependsOn });
     else await collectValues(part, listing, { label, entries }, { ofMetric, dependsOn, mayAdd, ofStreams });
   return [...entries].sort();

@@ -1,6 +1,7 @@
 import type { Labels, StoredSeries } from '@signaldb/promql';
 import type { CopyStream, Times } from './select/head-request.ts';
 import type { HeadShare } from './select/lone-streams.ts';
+import type { MetricStore } from './select/point-groups.ts';
 import type { SelectedMetric } from './select/selected-metric.ts';
 import { StreamSamples } from './select/stream-samples.ts';
 import { assembleLabels, StreamDescription } from './select/stream-source.ts';
@@ -9,18 +10,20 @@ import { type OutputOptions, StreamOutputs, seriesPerYield } from './stream-outp
 /** The numbers of a batch, unless one stream needs more. */
 const batchSizeMax = 1 << 16;
 
+type LoneOptions = OutputOptions & { readonly store: MetricStore };
+
 /** Reads lone streams one after the other. */
 export class LoneSeries {
   readonly #share: HeadShare;
   readonly #times: Times;
-  readonly #options: OutputOptions;
+  readonly #options: LoneOptions;
   readonly #description = new StreamDescription();
   #numbers = new Float64Array(0);
   #copy: CopyStream | undefined;
   #selected: SelectedMetric | undefined;
   #next = 0;
 
-  constructor(share: HeadShare, times: Times, options: OutputOptions) {
+  constructor(share: HeadShare, times: Times, options: LoneOptions) {
     this.#share = share;
     this.#times = times;
     this.#options = options;

@@ -4,6 +4,8 @@ import type { Labels, Selection, SeriesSource, StoredSeries } from '@signaldb/pr
 import { LoneSeries } from './lone-series.ts';
 import { mergeFamilies, type Part } from './merge/merge-family.ts';
 import { type BatchPlan, planSelection } from './plan-selection.ts';
+import { withoutEmptyHours } from './roll-up/selected-days.ts';
+import { walkHours } from './roll-up/walk.ts';
 import { type Batch, divide } from './select/batches.ts';
 import { samplePaths } from './select/copy-samples.ts';
 import type { CopyStream } from './select/head-request.ts';
@@ -147,7 +149,7 @@ async function* readBatches(store: MetricStore, selection: Selection, plan: Batc
 }
 
 async function* select(store: MetricStore, selection: Selection): AsyncGenerator<StoredSeries[]> {
-  const { times, lone, batched } = await planSelection(store, selection);
+  const { times, lone, batched } = await planSelection(withoutEmptyHours(store, selection.matchers), selection);
   for (const share of lone)
     for (const reader = new LoneSeries(share, times, { store, warn: selection.warn }); !reader.isDone; ) {
       const series = reader.nextBatch();
@@ -163,5 +165,9 @@ export const seriesSourceOf = (store: MetricStore): SeriesSource => ({
     // Heads send only these labels and `quantile`, and `hashPlainBound` needs the bounds.
     const usedLabels = selection.usedLabels?.concat('le');
     return select(withRequiredReplicas({ ...store, usedLabels }, selection.matchers), selection);
+  },
+  walk(walk) {
+    const own = withRequiredReplicas(store, walk.matchers);
+    return walkHours(own, walk, (selection) => select(own, selection));
   },
 });

@@ -41,6 +41,29 @@ export function sourceOfTenants(stores: TenantStores): SeriesSource {
           yield batch.map((series) => ({ ...series, labels: shownLabels(series.labels, tenant) }));
       }
     },
+    async walk(walk) {
+      // Tenants without segments mustn't keep the others from using theirs.
+      let isBegun = false;
+      const segmentsOf = ({ rollUps }: MetricStore) => rollUps?.segments.length ?? 0;
+      for (const [tenant, store] of [...stores].sort(([, a], [, b]) => segmentsOf(b) - segmentsOf(a))) {
+        const matchers = matchersFor(tenant, walk.matchers);
+        if (!matchers) continue;
+        const usedLabels = walk.usedLabels?.map(storedName);
+        const groupOf = (labels: Labels) => walk.groupOf(shownLabels(labels, tenant));
+        if (
+          !(await seriesSourceOf(store).walk!({
+            ...walk,
+            matchers,
+            usedLabels,
+            groupOf,
+            isPreferred: walk.isPreferred || isBegun,
+          }))
+        )
+          return false;
+        isBegun = true;
+      }
+      return true;
+    },
   };
 }
 

@@ -12,7 +12,7 @@ export const seriesPerYield = 512;
 
 /** What the series of one selector depend on, beside their samples. */
 export interface OutputOptions extends Pick<Selection, 'warn'> {
-  readonly store: MetricStore;
+  readonly store: Pick<MetricStore, 'usesStartTimes'>;
 }
 
 /** The start time of each sample of a stream. That of a delta is its own time if it is unknown or later. */

@@ -7,6 +7,8 @@ import {
   labelValuesOfTenants,
   listMetadata,
   listUnlabelledMetadata,
+  type MetricStore,
+  narrowedMsMin,
   pointDelayMsMax,
   seriesOfTenants,
   sourceOfTenants,
@@ -19,6 +21,8 @@ import {
   parseQuery,
   parseSelector,
   rangeQuery,
+  selectorsOf,
+  walkedMsMin,
   withOneSpelling,
 } from '@signaldb/promql';
 import {
@@ -35,6 +39,7 @@ import {
 import { parseSelectors } from '@signaldb/query-kit/syntax';
 import { nsPerMs } from '@signaldb/query-kit/time';
 import { Cache } from '@signaldb/runtime/cache';
+import { hourMs } from '@signaldb/side-files/day-index';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
 import type { TenantTables } from '../row-groups/scan-tables.ts';
@@ -74,6 +79,15 @@ function isMostlyInHeads({ tables }: TenantTables): boolean {
   return balance > 0;
 }
 
+/** About five hours of a million series. A byte of a segment stands for a few rows. */
+const manyRows = 600_000_000;
+
+function hasManyRows({ rollUps }: MetricStore, { tables }: TenantTables): boolean {
+  let count = rollUps?.segments.reduce((sum, { file }) => sum + 4 * file.size, 0) ?? 0;
+  for (const { files } of tables.values()) for (const { rows } of files) count += rows;
+  return count > manyRows;
+}
+
 async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run: QueryRun): Promise<RecordBatch[]> {
   const { tenant, otherTenants, q, endMs, stepMs, lookbackMs, view, isRepeated } = ticket;
   const startMs = stepMs === undefined ? endMs : ticket.startMs;
@@ -89,9 +103,15 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
           )
         : parseQuery(q);
   const times = timesRead(expression, { startMs, endMs }, lookbackMs);
-  const result = await useMetrics(context, { tenant, otherTenants, times, view }, run, (store, listed, stores) => {
+  // Other steps can't use cells, and only skip the hours that lack their series.
+  const isHourly = stepMs === undefined || (stepMs % hourMs === 0 && (startMs % hourMs === 0 || stepMs > 2 * hourMs));
+  const usesRollUps = selectorsOf(expression, { startMs, endMs }, lookbackMs).some(
+    (one) => one.endMs - one.startMs + 1 >= (isHourly ? walkedMsMin : narrowedMsMin),
+  );
+  const request = { tenant, otherTenants, times, view, usesRollUps };
+  const result = await useMetrics(context, request, run, (store, listed, stores) => {
     // A thread would first have to copy these samples from the writers, with the labels of all their series.
-    if (isMostlyInHeads(listed)) run.stayOnMainThread?.();
+    if (!store.rollUps && isMostlyInHeads(listed)) run.stayOnMainThread?.();
     const options = {
       expression,
       keepsSampleTimes: ticket.keepsSampleTimes,
@@ -107,10 +127,18 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
       withOneSpelling(stored, (source) =>
         rangeQuery(q, { ...steps, stepMs }, { ...options, source, ...(onUsage && { onUsage }) }),
       );
-    const ofSteps = dependsOnRange(expression) ? whole : inFittingParts(whole, { stepMs, seriesMax, samplesMax });
+    const isLarge = !isHourly && times.endMs - times.startMs < endMs - startMs + hourMs && hasManyRows(store, listed);
+    const ofSteps = dependsOnRange(expression)
+      ? whole
+      : inFittingParts(whole, { stepMs, seriesMax, samplesMax, isLarge });
     // The cache knows the files of one tenant, with all of their permitted series.
     if (stores.size > 1 || ticket.hidesTeams) return ofSteps({ startMs, endMs });
-    return cachedSteps(context.rowGroups.results, listed, { ...ticket, stepMs, expression, stepsMax }, ofSteps);
+    return cachedSteps(
+      context.rowGroups.results,
+      { ...listed, rollUps: store.rollUps },
+      { ...ticket, stepMs, expression, stepsMax },
+      ofSteps,
+    );
   });
   const limited = 'series' in result ? { ...result, series: cut(result.series, ticket.limit, run) } : result;
   return run.isLocal ? referTo(limited) : encodePromqlResult(limited);
@@ -118,7 +146,14 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
 
 function list<T>(
   context: MetricContext,
-  { tenant, otherTenants, match, startMs = -Infinity, endMs = Infinity }: Omit<TicketOf<'metric_exemplars'>, 'kind'>,
+  {
+    kind,
+    tenant,
+    otherTenants,
+    match,
+    startMs = -Infinity,
+    endMs = Infinity,
+  }: Omit<TicketOf<'metric_exemplars'>, 'kind'> & { readonly kind: MetricKind },
   run: QueryRun,
   work: (stores: TenantStores, listing: Listing) => Promise<T>,
 ): Promise<T> {
@@ -126,7 +161,10 @@ function list<T>(
   const listing = { selectors, startMs, endMs, seriesMax: context.config.promqlSeriesMax };
   // Exemplars are in the rows of later points.
   const times = { startMs, endMs: endMs + pointDelayMsMax };
-  return useMetrics(context, { tenant, otherTenants, times }, run, (_, __, stores) => work(stores, listing));
+  const usesRollUps = kind !== 'metric_exemplars' && endMs - startMs >= walkedMsMin;
+  return useMetrics(context, { tenant, otherTenants, times, usesRollUps }, run, (_, __, stores) =>
+    work(stores, listing),
+  );
 }
 
 /** Calls `find` with the newest points of a tenant. */

@@ -1,5 +1,5 @@
 // Range queries through the cache of partial results: only steps that are new, or whose files have changed, are evaluated.
-import { contextMs, type Times } from '@signaldb/metric-engine';
+import { contextMs, type MetricStore, type Times } from '@signaldb/metric-engine';
 import {
   dependsOnRange,
   type Expression,
@@ -16,6 +16,7 @@ import { nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
 import { sourceOf } from '../row-groups/row-groups.ts';
 import type { TenantTables } from '../row-groups/scan-tables.ts';
 import type { EvaluateSteps } from './churned-steps.ts';
+import { sourcesOf } from './rolled-up-points.ts';
 
 interface RangeQuery extends Pick<TicketOf<'promql'>, 'tenant' | 'q' | 'lookbackMs'>, Times {
   readonly stepMs: number;
@@ -71,7 +72,7 @@ function bytesOf(result: QueryResult): number | undefined {
  */
 export async function cachedSteps(
   results: PartialResults,
-  { tables, policy }: TenantTables,
+  { tables, policy, rollUps }: TenantTables & Pick<MetricStore, 'rollUps'>,
   query: RangeQuery,
   evaluate: EvaluateSteps,
 ): Promise<QueryResult> {
@@ -88,7 +89,9 @@ export async function cachedSteps(
     key: JSON.stringify(['promql', tenant, q, lookbackMs, policy?.key]),
     steps: { firstNs: BigInt(startMs) * nsPerMs, stepNs: BigInt(stepMs) * nsPerMs, count },
     reach: reachOf(query),
-    sources: [...tables.values()].flatMap(({ files }) => files.map(sourceOf)),
+    sources: [...tables.values()]
+      .flatMap(({ files }) => files.map(sourceOf))
+      .concat(rollUps?.segments.flatMap(sourcesOf) ?? []),
     async compute(steps) {
       let usage!: Usage;
       const result = await evaluate(timesOf(steps), (used) => {

@@ -1,7 +1,7 @@
 // The files and batches of the tables of metrics, as row groups for the metric engine. They have all rows, because
 // the engine applies `MetricStore.policy` to the series in their indexes.
-import { type GroupChoice, type PointGroup, pointGroupOf } from '@signaldb/metric-engine';
-import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
+import { type GroupChoice, type MetricStore, type PointGroup, pointGroupOf, type Times } from '@signaldb/metric-engine';
+import { nsPerMs, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import pMap from 'p-map';
 import { fileId, type TableFile, unrestricted } from '../files/table-file.ts';
 import type { ScanContext, TenantTables } from '../row-groups/scan-tables.ts';
@@ -32,8 +32,18 @@ const opensAtOnce = 128;
 /** A list may hold all row groups of this many files. */
 const partFiles = 256;
 
-/** Returns the groups that may have rows of some times. */
-export type GroupsAt = (times: TimeRange, choose?: GroupChoice) => Promise<PointGroup[]>;
+/** Stored times are 64-bit nanoseconds, so none is further from 0 than this. */
+const storedMsMax = 9_223_372_036_853;
+
+/** The same times in nanoseconds. */
+export function rangeOf({ startMs, endMs }: Times): TimeRange {
+  return {
+    min: startMs < -storedMsMax ? undefined : BigInt(Math.min(startMs, storedMsMax)) * nsPerMs,
+    max: endMs > storedMsMax ? undefined : BigInt(Math.max(endMs, -storedMsMax) + 1) * nsPerMs - 1n,
+  };
+}
+
+type GroupsAt = MetricStore['groups'];
 
 interface StoredFile {
   readonly table: TableSnapshot;
@@ -48,7 +58,7 @@ export function pointGroups(
   context: ScanContext,
   listed: TenantTables,
   signal: AbortSignal,
-): { readonly all: GroupsAt; parts(): GroupsAt[] } {
+): { readonly groups: GroupsAt; parts(): GroupsAt[] } {
   const tables = [...listed.tables.values()];
   const hasBatches = tables.some(({ files }) => files.some(isBatch));
   const stored = tables.flatMap((table) =>
@@ -66,7 +76,8 @@ export function pointGroups(
 
   const among =
     (files: readonly StoredFile[], withBatches: boolean): GroupsAt =>
-    async (times, choose) => {
+    async (within, choose) => {
+      const times = rangeOf(within);
       const wanted = files.filter(({ file }) => overlaps(file.times, times));
       if (wanted.length === 0 && !withBatches) return [];
       // Writers keep a listed batch for a short time only, so the first selector fetches all of them.
@@ -87,5 +98,5 @@ export function pointGroups(
     return found;
   }
 
-  return { all: among(stored, hasBatches), parts };
+  return { groups: among(stored, hasBatches), parts };
 }

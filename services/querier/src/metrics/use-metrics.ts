@@ -1,34 +1,45 @@
-import { labelNameOf, type MetricStore, metricTables, type TenantStores, type Times } from '@signaldb/metric-engine';
+import {
+  DamagedSegment,
+  labelNameOf,
+  type MetricStore,
+  metricTables,
+  type TenantStores,
+  type Times,
+} from '@signaldb/metric-engine';
 import { TimeSlice } from '@signaldb/query-kit';
 import { ownerLabel } from '@signaldb/query-kit/policy';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
-import { nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
+import { hourMs } from '@signaldb/side-files/day-index';
 import type { QuerierConfig } from '../config.ts';
 import type { QueryRun } from '../query/answers.ts';
 import { type ScanContext, scanTables, type TenantTables, tenantsOf } from '../row-groups/scan-tables.ts';
 import type { ReadRequest } from '../tables/table-reader.ts';
-import { type GroupsAt, pointGroups } from './point-files.ts';
+import { pointGroups, rangeOf } from './point-files.ts';
 import { type HeadOrigins, headReader } from './read-heads.ts';
+import { rolledUpPoints, type StoredPoints } from './rolled-up-points.ts';
 
 /** The parts of the querier that serve queries of metrics. */
 export interface MetricContext extends ScanContext, HeadOrigins {
   readonly config: QuerierConfig;
 }
 
-/** Stored times are 64-bit nanoseconds, so none is further from 0 than this. */
-const storedMsMax = 9_223_372_036_853;
-
-function rangeOf({ startMs, endMs }: Times): TimeRange {
-  return {
-    min: startMs < -storedMsMax ? undefined : BigInt(Math.min(startMs, storedMsMax)) * nsPerMs,
-    max: endMs > storedMsMax ? undefined : BigInt(Math.max(endMs, -storedMsMax) + 1) * nsPerMs - 1n,
-  };
+interface MetricRequest extends Pick<ReadRequest, 'view'> {
+  readonly tenant: string;
+  readonly otherTenants?: readonly string[] | undefined;
+  readonly times: Times;
+  /** Whether the stores get segments. The listed files are then only those that are in none. */
+  readonly usesRollUps?: boolean;
 }
 
-const inMs =
-  (groupsAt: GroupsAt): MetricStore['groups'] =>
-  (times, choose) =>
-    groupsAt(rangeOf(times), choose);
+const dayMs = 24 * hourMs;
+/** After this many unusable segments, a query does without all of them. */
+const damagedSegmentsMax = 8;
+
+/** Whole days, with the hours next to the times. A segment counts only if all files of its hours are listed. */
+const withNeighbours = ({ startMs, endMs }: Times): Times => ({
+  startMs: Math.floor((startMs - hourMs) / dayMs) * dayMs,
+  endMs: (Math.floor((endMs + hourMs) / dayMs) + 1) * dayMs - 1,
+});
 
 /**
  * Opens the metrics of one or several tenants for `work`, with the rows in the writers' memory, and closes them
@@ -36,7 +47,7 @@ const inMs =
  */
 export function useMetrics<T>(
   context: MetricContext,
-  { times, view, ...tenants }: Parameters<typeof tenantsOf>[0] & Pick<ReadRequest, 'view'> & { readonly times: Times },
+  { times: wanted, view, usesRollUps = false, ...tenants }: MetricRequest,
   run: QueryRun,
   work: (store: MetricStore, listed: TenantTables, all: TenantStores) => Promise<T>,
 ): Promise<T> {
@@ -49,11 +60,17 @@ export function useMetrics<T>(
   } = context.config;
   const options = { resourceLabels, hasScopeLabel, replicaLabels, usesStartTimes, samplesMax };
   const { signal } = run;
-  const requests = tenantsOf(tenants).map((tenant) => ({ tenant, tables: metricTables, times: rangeOf(times), view }));
-  return scanTables(context, requests, run, (listed) => {
+  const times = rangeOf(usesRollUps ? withNeighbours(wanted) : wanted);
+  const requests = tenantsOf(tenants).map((tenant) => ({
+    tenant,
+    tables: metricTables,
+    times,
+    view,
+    isLazy: usesRollUps,
+  }));
+  return scanTables(context, requests, run, async (listed) => {
     const slice = new TimeSlice(signal);
-    const storeOf = (tables: TenantTables): MetricStore => {
-      const { all, parts } = pointGroups(context, tables, signal);
+    const storeOf = ({ listed: tables, store }: StoredPoints): MetricStore => {
       const head = headReader(context, tables, { slice, signal });
       return {
         ...options,
@@ -62,14 +79,30 @@ export function useMetrics<T>(
         // One team sees its recorded series without its label, so that they match other series in binary operations.
         ...(tables.policy?.owners.length === 1 &&
           tables.policy.owners[0]!.operator === '=' && { replicaLabels: [...replicaLabels, ownerLabel] }),
-        groups: inMs(all),
-        parts: () => parts().map(inMs),
+        ...store,
         slice,
         signal,
       };
     };
-    const stores = new Map(listed.map((tables) => [tables.tenant, storeOf(tables)]));
-    return work(stores.get(tenants.tenant)!, listed[0]!, stores);
+    const workOn = (points: readonly StoredPoints[]): Promise<T> => {
+      const stores = new Map(points.map((one) => [one.listed.tenant, storeOf(one)]));
+      return work(stores.get(tenants.tenant)!, points[0]!.listed, stores);
+    };
+    if (!usesRollUps) return workOn(listed.map((one) => ({ listed: one, store: pointGroups(context, one, signal) })));
+    const damaged = new Set<string>();
+    const isUsable = (key: string) => damaged.size < damagedSegmentsMax && !damaged.has(key);
+    while (true) {
+      const points = await Promise.all(listed.map((one) => rolledUpPoints(context, one, { times, signal, isUsable })));
+      try {
+        return await workOn(points);
+      } catch (error) {
+        if (!(error instanceof DamagedSegment)) throw error;
+        const segments = points.flatMap(({ store }) => store.rollUps?.segments ?? []);
+        const segment = segments.find(({ file }) => file === error.file)!;
+        damaged.add(segment.key);
+        await segment.onDamaged?.(error);
+      }
+    }
   });
 }
 

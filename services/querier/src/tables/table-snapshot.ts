@@ -19,7 +19,7 @@ import {
 import type { TableKeys } from './current-rows.ts';
 import type { TableManifest } from './lazy-files.ts';
 import { listedRowsOf, TailMovedError } from './listed-rows.ts';
-import { withGenerations } from './with-generations.ts';
+import { manifestsWithGenerations, withGenerations } from './with-generations.ts';
 
 /**
  * All rows of a table at one moment. They are in immutable files and batches, and each row is in exactly one of them.
@@ -82,7 +82,9 @@ export async function takeSnapshot(
     columns: metadata === undefined ? baseColumns(signal!) : columnsOf(metadata, signal),
     keys: metadata && signal === undefined ? keysOf(metadata, uncommitted) : undefined,
     files: [...wanted.map((file) => hotTableFile(file, isKeyed)), ...withGenerations(cold, table.name, tail)],
-    ...(loaded && table.isLazy ? await committedManifests(options, loaded) : noManifests),
+    ...(loaded && table.isLazy
+      ? manifestsWithGenerations(await committedManifests(options, loaded), table.name, tail)
+      : noManifests),
     uncommitted: uncommitted.map((file) => hotTableFile(file, isKeyed)),
     reasons: gaps.flatMap(({ reason, isSetAside }) => (isSetAside ? [] : [reason])),
     setAside: gaps.flatMap(({ reason, isSetAside }) => (isSetAside ? [reason] : [])),

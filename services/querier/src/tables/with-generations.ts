@@ -1,6 +1,7 @@
 import type { Tail } from '../barrier/ask-logs.ts';
 import type { TableFile } from '../files/table-file.ts';
 import { uriOf } from './current-rows.ts';
+import type { LazyFiles } from './lazy-files.ts';
 
 /** Whether a file has the rows that its writer has committed. */
 const isWhole = ({ source, deletes }: TableFile): boolean =>
@@ -21,4 +22,18 @@ export function withGenerations(files: TableFile[], table: string, { generations
     const generation = byUri.get(uriOf(file));
     return generation ? { ...file, generation } : file;
   });
+}
+
+/** The same for a lazy listing. A generation whose files are in several manifests stands for none of them. */
+export function manifestsWithGenerations<T extends Pick<LazyFiles, 'manifests'>>(
+  listing: T,
+  table: string,
+  tail: Tail,
+): T {
+  if (!tail.generations?.some((generation) => generation.table === table)) return listing;
+  const manifests = listing.manifests.map((manifest) => ({
+    ...manifest,
+    files: async () => withGenerations([...(await manifest.files())], table, tail),
+  }));
+  return { ...listing, manifests };
 }

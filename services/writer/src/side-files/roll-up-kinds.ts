@@ -1,5 +1,7 @@
 // The kinds of roll-ups in the day index. Their builders are loaded at their first use.
+import { metricRollUps } from '@signaldb/metric-engine/roll-up-kind';
 import type { RollUpBuilder, RollUpKind } from '@signaldb/side-files/day-index';
+import { signals } from '@signaldb/tables';
 
 /** A kind of roll-up, with what maintenance needs to build it. */
 export interface BuiltRollUp extends RollUpKind {
@@ -16,4 +18,12 @@ export interface BuiltRollUp extends RollUpKind {
   load(): Promise<RollUpBuilder>;
 }
 
-export const rollUpKinds: readonly BuiltRollUp[] = [];
+export const rollUpKinds: readonly BuiltRollUp[] = [
+  {
+    ...metricRollUps,
+    tables: signals.metrics.tables.map(({ name }) => name),
+    sideFile: 'seriesIndex',
+    needsRows: true,
+    load: async () => (await import('@signaldb/metric-engine/roll-up-builder')).metricRollUpBuilder,
+  },
+];

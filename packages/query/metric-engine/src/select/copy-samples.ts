@@ -10,6 +10,12 @@ import type { Times } from './point-groups.ts';
 import type { SelectedMetric } from './selected-metric.ts';
 import { firstOutputSection, type StreamSamples, timesSection } from './stream-samples.ts';
 
+/** What copying needs to know about the runs of a row group. */
+type CopiedRead = Pick<
+  PlannedRead,
+  'starts' | 'lengths' | 'times' | 'timeLists' | 'startKeys' | 'isAscending' | 'fromRow' | 'maxTimeMs'
+>;
+
 const quantileValuePath = pathOf('quantiles', 'value');
 const nullCode = 0;
 
@@ -28,7 +34,7 @@ function pathsOf({ metric: { kind }, outputs }: SelectedMetric): string[] {
 export function samplePaths(
   metrics: readonly SelectedMetric[],
   usesStarts: boolean,
-): (read: PlannedRead, rows: RowGroup) => string[] {
+): (read: CopiedRead, rows: RowGroup) => string[] {
   const ofValues = [...new Set(metrics.flatMap(pathsOf))];
   const hasDeltas = metrics.some(({ metric }) => metric.isDelta);
   return ({ times, startKeys }, rows) => {
@@ -39,7 +45,7 @@ export function samplePaths(
 }
 
 /** What stands for the start time of a run if the column isn't read. */
-export const startOfRun = ({ startKeys, maxTimeMs }: PlannedRead, run: number): number =>
+export const startOfRun = ({ startKeys, maxTimeMs }: CopiedRead, run: number): number =>
   startWithKey(startKeys[run]!, maxTimeMs);
 
 /** The selection vector: the rows whose values are being copied. */
@@ -87,7 +93,7 @@ function addBucket(
 
 /** Copies runs of one read. */
 export class RunCopier {
-  readonly #read: PlannedRead;
+  readonly #read: CopiedRead;
   readonly #columns: Columns;
   readonly #order: Codes | undefined;
   readonly #numbers: Float64Array;
@@ -99,7 +105,7 @@ export class RunCopier {
   readonly #value: Column | undefined;
   readonly #starts: Column | undefined;
 
-  constructor(read: PlannedRead, { columns, order }: FetchedRows, numbers: Float64Array, times: Times) {
+  constructor(read: CopiedRead, { columns, order }: FetchedRows, numbers: Float64Array, times: Times) {
     this.#read = read;
     this.#columns = columns;
     this.#order = order;

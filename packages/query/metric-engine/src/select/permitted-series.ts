@@ -37,7 +37,7 @@ function seriesTest(sets: LabelSets, { pointKeys, resourceKeys, matches }: Label
 }
 
 /** The test for the series of one metric. */
-export function permittedSeries(policy: Policy, sets: LabelSets, metric: Metric): SeriesTest {
+export function permittedSeries(policy: Policy, sets: LabelSets, metric: Pick<Metric, 'name' | 'kind'>): SeriesTest {
   const byLabels = anySelector({ ...policy, owners: [] }, sets, metric);
   const owner = sets.nameNumber(ownerLabel);
   if (owner < 0) return byLabels;
@@ -45,7 +45,7 @@ export function permittedSeries(policy: Policy, sets: LabelSets, metric: Metric)
   return (point, resource) => (sets.labelIn(point, owner) === noLabel ? byLabels : byOwner)(point, resource);
 }
 
-function anySelector(policy: Policy, sets: LabelSets, metric: Metric): SeriesTest {
+function anySelector(policy: Policy, sets: LabelSets, metric: Pick<Metric, 'name' | 'kind'>): SeriesTest {
   const selectors = selectorsFor(policy, [metric]).map((tests) =>
     tests.map((test) => seriesTest(sets, test, metric.kind === 'target')),
   );

@@ -1,8 +1,10 @@
 // The row groups that a query reads, and their indexes.
 
 import type { RowGroup } from '@signaldb/columns';
+import type { ByteReader } from '@signaldb/parquet/scan';
 import type { TimeSlice } from '@signaldb/query-kit';
 import { readAhead } from '@signaldb/query-kit';
+import type { Cache } from '@signaldb/runtime/cache';
 import { type Metric, namingPaths } from '../rows/metric.ts';
 import { buildIndex, sourcePaths } from '../series-index/build-index.ts';
 import { bytesOfSummary, type GroupIndex, type GroupSummary } from '../series-index/group-index.ts';
@@ -48,6 +50,34 @@ export interface GroupChoice {
   readonly metricNames?: () => ReadonlySet<string> | undefined;
 }
 
+/** A segment with the cells of one table, for some hours of one day. Hours are Unix times. */
+export interface StoredSegment {
+  readonly table: string;
+  /** Identifies its content. */
+  readonly key: string;
+  readonly file: ByteReader;
+  readonly baseHour: number;
+  /** Those of `allHours` that match the table's rows, in ascending order. */
+  readonly hours: readonly number[];
+  readonly allHours: readonly number[];
+  /** For the caller that catches a `DamagedSegment`: reports it to the operator. */
+  onDamaged?(error: Error): Promise<unknown>;
+}
+
+/** The segments of a store, from an hour before a query's times to an hour after them. */
+export interface StoredRollUps {
+  readonly segments: readonly StoredSegment[];
+  readonly cache: Cache;
+  /** A row that is in no segment is within `rawTimes`, or in a group of `smallTables`. */
+  readonly rawTimes: readonly Times[];
+  readonly smallTables: MetricStore['groups'];
+  /** The groups that are in no segment, and those of some rolled-up hours within some times. */
+  withHours(
+    isWanted: (table: string, hour: number) => boolean,
+    times: Times,
+  ): Promise<Pick<MetricStore, 'groups' | 'parts'>>;
+}
+
 /** The metrics of one tenant at one moment, as one query reads them. */
 export interface MetricStore extends LabelRules {
   /**
@@ -60,6 +90,8 @@ export interface MetricStore extends LabelRules {
    * doesn't grow with its times, and what it has found saves reads. Default: one part.
    */
   readonly parts?: () => Iterable<MetricStore['groups']>;
+  /** They repeat rows of `groups`. */
+  readonly rollUps?: StoredRollUps | undefined;
   /** Asks for the points that writers have in memory, which are in none of the groups. */
   readonly head?: ((request: HeadRequest) => Promise<HeadAnswer>) | undefined;
   /** Whether a counter gets a sample with the value 0 at its start time. */

@@ -58,6 +58,10 @@ export async function withOneSpelling(
     return firstByStored.get(bound)!;
   }
   const result = await run({
+    walk:
+      source.walk &&
+      ((walk) =>
+        source.walk!({ ...walk, groupOf: (labels) => walk.groupOf(respell({ labels }, firstSpelling).labels) })),
     async *select(selection) {
       for await (const batch of source.select(selection)) yield batch.map((series) => respell(series, firstSpelling));
     },

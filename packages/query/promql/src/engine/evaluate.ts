@@ -5,6 +5,7 @@ import { absent, checkLabelName } from '../functions/label-functions.ts';
 import { constantTimeFunctions, type RangeFunctionName, rangeFunctions } from '../functions/over-time.ts';
 import type { SampledSeries } from '../functions/range.ts';
 import { type ModifiedRanges, modifiedFunction } from '../functions/range-modifiers.ts';
+import { runFunctions } from '../functions/run-functions.ts';
 import { isSetOperator } from '../operators.ts';
 import type {
   Aggregate,
@@ -42,6 +43,7 @@ import {
   withoutStale,
 } from './select.ts';
 import { usedSamplesOf, type WindowUse } from './used-samples.ts';
+import { walkWindows } from './walk-windows.ts';
 
 const subqueryStepMsDefault = 60_000;
 /** The times of a subquery's series take memory, so they are made in batches of about this many. */
@@ -81,7 +83,7 @@ async function evaluateNode(scope: Scope, node: Expression): Promise<Vector | Sc
     case 'number':
       return frame.scalar(node.value);
     case 'selector':
-      return selectInstant(scope, node, 'values');
+      return (await evaluateByWalk(scope, node)) ?? selectInstant(scope, node, 'values');
     case 'negation': {
       const operand = await evaluate(scope, node.operand);
       return Array.isArray(operand) ? negate(frame, operand) : operand.map((value) => -value);
@@ -91,7 +93,7 @@ async function evaluateNode(scope: Scope, node: Expression): Promise<Vector | Sc
     case 'aggregate':
       return evaluateAggregate(scope, node);
     case 'call':
-      return evaluateCall(scope, node);
+      return (await evaluateByWalk(scope, node)) ?? evaluateCall(scope, node);
     default:
       throw new TypeError(`a ${node.type} has no value at each step`);
   }
@@ -115,7 +117,10 @@ async function evaluateBinary(scope: Scope, frame: Frame, node: Binary): Promise
 async function evaluateAggregate(scope: Scope, { operator, grouping, parameter, operand }: Aggregate): Promise<Vector> {
   const frame = scope.session.frame(scope.grid, operand.start);
   if (canFold(operator) && yieldsSingly(operand)) {
-    const fold = new Fold(frame, operator, grouping, operand.kind === 'call' && !keepsName(operand.name));
+    const createFold = () => new Fold(frame, operator, grouping, operand.kind === 'call' && !keepsName(operand.name));
+    const walked = await evaluateByWalk(scope, operand, createFold);
+    if (walked) return walked;
+    const fold = createFold();
     await (operand.kind === 'call'
       ? evaluateCall(scope, operand, fold)
       : selectInstant(scope, operand, 'values', fold));
@@ -156,6 +161,26 @@ function yieldsSingly(node: Expression): node is InstantSelector | Call {
   const range = node.args.find((arg) => arg.kind === 'range');
   if (!range || node.name === 'absent_over_time') return false;
   return keepsName(node.name) || range.matchers.some(({ name, values }) => name === '__name__' && values?.size === 1);
+}
+
+/** Returns nothing unless both the source and the function support a walk through time. */
+async function evaluateByWalk(
+  scope: Scope,
+  node: InstantSelector | Call,
+  createFold?: () => Fold,
+): Promise<Vector | undefined> {
+  if (!scope.session.options.source.walk) return undefined;
+  const name = node.kind === 'call' ? node.name : 'last_over_time';
+  const selector = node.kind === 'call' ? node.args.find((arg) => arg.kind === 'range') : node;
+  const runFunction = isRangeFunction(name) && runFunctions[name];
+  if (!runFunction || !selector || selector.modifier) return undefined;
+  const frame = scope.session.frame(scope.grid, selector.start);
+  const walked = await walkWindows(scope, frame, { selector, runFunction, createFold });
+  if (!walked) return undefined;
+  const checkedNames = new Set(['']);
+  for (const series of name === 'rate' || name === 'increase' ? walked.vector : [])
+    checkCounterName(frame, createFold ? { ...series, labels: ['__name__', walked.name] } : series, checkedNames);
+  return createFold || keepsName(name) ? walked.vector : dropNames(frame, walked.vector);
 }
 
 async function evaluateCall(scope: Scope, node: Call, fold?: Fold): Promise<Vector | Scalar> {

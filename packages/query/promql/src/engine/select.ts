@@ -73,21 +73,21 @@ function withTotalsOnly(series: StoredSeries, firstHint: ResetHint): StoredSerie
 /** What the operators above a selector use of its series. Default: everything. */
 export type SeriesUse = Pick<Selection, 'usedLabels' | 'usedSamples'>;
 
-/** Reads the series of a selector for all steps. */
-export async function* readSeries(
+/** What a selector asks of the source for all steps. */
+export function selectionOf(
   scope: Scope,
   node: InstantSelector | RangeSelector,
   { usedLabels, usedSamples }: SeriesUse = {},
-): AsyncGenerator<readonly StoredSeries[]> {
+): Selection {
   const { session, histogramUse } = scope;
   const { kind, matchers, start } = node;
-  const { source, signal } = session.options;
+  const { signal } = session.options;
   const ends = shiftedGrid(scope, node);
   const { beforeMs, afterMs } = reachOf(node, lookbackOf(scope));
   const times = { startMs: ends.startMs - beforeMs + 1, endMs: lastTimeMs(ends) + afterMs };
   const usesLastOnly =
     kind === 'selector' && !node.modifier && !histogramUse && (ends.steps === 1 || ends.stepMs === 0);
-  const selection = {
+  return {
     matchers,
     ...times,
     usesLastOnly,
@@ -95,11 +95,21 @@ export async function* readSeries(
     usedSamples,
     seriesMax: session.seriesAvailable,
     signal,
+    warn: (message) => session.frame(ends, start).annotate(`PromQL warning: ${message}`),
   };
-  const warn = (message: string) => session.frame(ends, start).annotate(`PromQL warning: ${message}`);
+}
+
+/** Reads the series of a selector for all steps. */
+export async function* readSeries(
+  scope: Scope,
+  node: InstantSelector | RangeSelector,
+  use?: SeriesUse,
+): AsyncGenerator<readonly StoredSeries[]> {
+  const { session, histogramUse } = scope;
+  const { source, signal } = session.options;
   // A range usually begins in the middle of a counter. Prometheus knows that from its storage, and warns accordingly.
-  const firstHint = kind === 'range' ? 'not_reset' : 'unknown';
-  for await (const batch of source.select({ ...selection, warn })) {
+  const firstHint = node.kind === 'range' ? 'not_reset' : 'unknown';
+  for await (const batch of source.select(selectionOf(scope, node, use))) {
     signal?.throwIfAborted();
     session.countSeries(batch.length);
     const size = sizeOf(batch);

@@ -1,6 +1,8 @@
 // The interface through which a query reads its samples.
 import type { Matcher } from '@signaldb/query-kit/patterns';
+import type { OpenWindows } from '../functions/open-windows.ts';
 import type { SampledSeries } from '../functions/range.ts';
+import type { Labels } from '../vector/labels.ts';
 import type { UsedSamples } from './used-samples.ts';
 
 /** A series as it is stored. The evaluator never changes it, so its arrays may be views into a cache. */
@@ -29,6 +31,15 @@ export interface Selection {
   readonly warn: (message: string) => void;
 }
 
+/** A selection whose samples may be added in runs, in the order of time. */
+export interface Walk extends Selection {
+  readonly windows: OpenWindows;
+  /** Whether the walk is worthwhile even if the source has to read all samples. */
+  readonly isPreferred: boolean;
+  /** The group of a series, for `windows`. */
+  readonly groupOf: (labels: Labels) => number;
+}
+
 /** The stored samples of one tenant. */
 export interface SeriesSource {
   /**
@@ -36,4 +47,9 @@ export interface SeriesSource {
    * for the next, so small batches save memory.
    */
   select(selection: Selection): AsyncIterable<readonly StoredSeries[]>;
+  /**
+   * Adds all selected samples to the walk's windows, and advances these to the end. It may give up at any point and
+   * return false. The evaluator then discards the results, and calls `select`.
+   */
+  readonly walk?: ((walk: Walk) => Promise<boolean>) | undefined;
 }

@@ -77,7 +77,15 @@ interface Extensions {
 
 const knownExtensions = new WeakMap<Windows, Extensions>();
 
-/** A series that begins or ends within a window is extended by half an interval only. */
+/**
+ * The seconds by which a change is extended towards an edge of its window. A series that begins or ends within the
+ * window is extended by half an interval only.
+ */
+export function extensionOf(distanceMs: number, interval: number): number {
+  const seconds = distanceMs / 1000;
+  return seconds >= interval * 1.1 ? interval / 2 : seconds;
+}
+
 function extensionsOf({ windows, input }: RangeCall, seconds: number): Extensions {
   const { timesMs } = input;
   const { from: froms, to: tos, rangeMs } = windows;
@@ -97,10 +105,8 @@ function extensionsOf({ windows, input }: RangeCall, seconds: number): Extension
     const endMs = startMs + windows.steps[window]! * stepMs;
     const sampled = (timesMs[to - 1]! - timesMs[from]!) / 1000;
     const interval = intervalOf(input, from, to);
-    let before = (timesMs[from]! - (endMs - rangeMs)) / 1000;
-    let after = (endMs - timesMs[to - 1]!) / 1000;
-    if (before >= interval * 1.1) before = interval / 2;
-    if (after >= interval * 1.1) after = interval / 2;
+    const before = extensionOf(timesMs[from]! - (endMs - rangeMs), interval);
+    const after = extensionOf(endMs - timesMs[to - 1]!, interval);
     known.sampled[window] = sampled;
     known.before[window] = before;
     known.after[window] = after;

@@ -108,19 +108,29 @@ function addFloats(
 
 /** One aggregation, while its operand is computed. */
 export class Fold {
+  /** Whether `addSample` got an infinite value. */
+  hasInfinity = false;
   readonly #frame: Frame;
   readonly #operator: FoldedOperator;
-  readonly #grouping: Grouping;
+  readonly #grouping: Grouping | undefined;
   readonly #dropsName: boolean;
   readonly #groups: LabelGroups;
   readonly #cells: StepCells;
   readonly #stretches = new Map<number, Stretch>();
   /** Series with the histograms that were added. Those are merged at the end. */
   readonly #histograms: Vector = [];
+  readonly #width: number;
+  readonly #addRun: AddRun;
+  readonly #sample = { steps: new Int32Array(1), values: new Float64Array(1) };
 
-  /** @param dropsName whether the operand removes the metric's name, which the added series still have */
-  constructor(frame: Frame, operator: FoldedOperator, grouping: Grouping, dropsName = false) {
-    const isKept = keptBy(grouping);
+  /**
+   * @param grouping without one, each series is a group. It must then have no histograms
+   * @param dropsName whether the operand removes the metric's name, which the added series still have
+   */
+  constructor(frame: Frame, operator: FoldedOperator, grouping: Grouping | undefined, dropsName = false) {
+    const isKept = grouping ? keptBy(grouping) : () => true;
+    this.#width = widths[operator];
+    this.#addRun = adders[operator];
     this.#frame = frame;
     this.#operator = operator;
     this.#grouping = grouping;
@@ -131,16 +141,32 @@ export class Fold {
 
   /** The labels that it needs of its series. Undefined stands for all. */
   get usedLabels(): readonly string[] | undefined {
-    return this.#grouping.without ? undefined : this.#grouping.names;
+    return this.#grouping?.without ? undefined : this.#grouping?.names;
+  }
+
+  /** The number of groups. */
+  get size(): number {
+    return this.#groups.size;
+  }
+
+  /** Adds one float to a result of `groupOf`. Steps may come in any order. */
+  addSample(group: number, step: number, value: number): void {
+    const cells = this.#cells;
+    const { count } = cells;
+    const cell = cells.cellOf(group, step);
+    if (cells.count > count) this.#frame.budget.reserve((cells.count - count) * this.#width);
+    if (Math.abs(value) === Infinity) this.hasInfinity = true;
+    this.#sample.values[0] = value;
+    this.#addRun(cells.numbers, cell, this.#sample, 0, 1);
   }
 
   /** Adds a series, which may be a borrowed one. */
   add(series: Series): void {
     const frame = this.#frame;
-    const width = widths[this.#operator];
+    const width = this.#width;
     const cellsBefore = this.#cells.count;
     const floats = series.histograms && width > valueAt ? this.#setHistogramsAside(series) : series;
-    addFloats(this.#cells, this.#stretches, this.#groupOf(series.labels), floats, adders[this.#operator]);
+    addFloats(this.#cells, this.#stretches, this.groupOf(series.labels), floats, this.#addRun);
     frame.budget.reserve((this.#cells.count - cellsBefore) * width);
   }
 
@@ -156,7 +182,7 @@ export class Fold {
 
   async finish(): Promise<Vector> {
     const frame = this.#frame;
-    const width = widths[this.#operator];
+    const width = this.#width;
     // The results take the place of the cells.
     frame.budget.used -= this.#cells.count * width + this.#groups.size * floatsSize(1, frame.steps);
     const results = Array.from({ length: this.#groups.size }, (_, group) => {
@@ -165,7 +191,7 @@ export class Fold {
     });
     const floats = results.filter(hasSamples);
     if (this.#histograms.length === 0) return floats;
-    return reduce(frame, this.#operator, this.#grouping, [...floats, ...this.#histograms]);
+    return reduce(frame, this.#operator, this.#grouping!, [...floats, ...this.#histograms]);
   }
 
   #resultAt(at: number): number {
@@ -179,7 +205,8 @@ export class Fold {
     return Number.isFinite(sum) ? sum / count : (numbers[at + scaledSumAt]! / count) * scale;
   }
 
-  #groupOf(labels: Labels): number {
+  /** The number of a series' group. */
+  groupOf(labels: Labels): number {
     const { size } = this.#groups;
     const group = this.#groups.numberOf(labels);
     if (group === size) this.#frame.budget.reserve(floatsSize(1, this.#frame.steps));

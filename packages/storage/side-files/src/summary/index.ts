@@ -1,5 +1,5 @@
 export { type Cells, numberCells, type RowCells, sumByCell } from './cells.ts';
-export { encodePart, type Numbers, type Part, type PartInput, type StoredValue } from './part.ts';
+export { encodePart, type Numbers, Part, type PartInput, type StoredValue } from './part.ts';
 export {
   type Block,
   type BlockInput,

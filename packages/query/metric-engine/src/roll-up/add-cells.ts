@@ -1,0 +1,190 @@
+// Adds the cells of whole hours to the windows that contain them.
+import { type OpenWindows, SampleRun, type Walk } from '@signaldb/promql';
+import { readAhead } from '@signaldb/query-kit';
+import { hourMs } from '@signaldb/side-files/day-index';
+import { mixedSenders } from '../merge/merge-family.ts';
+import type { MetricStore } from '../select/point-groups.ts';
+import {
+  countHours,
+  endsStale,
+  fields,
+  firstHourIn,
+  flagsField,
+  hasSamples,
+  lastField,
+  lastMsField,
+  lastTwo,
+  maxField,
+  minField,
+  mixesSenders,
+  startField,
+  startsStale,
+  startsWithSample,
+  sumField,
+  type Tail,
+  tails,
+  wholeHour,
+} from './cell.ts';
+import { labelOfColumn, nameColumn } from './segment.ts';
+import { isShown, labelSetsIn } from './select-rows.ts';
+import type { SelectedDay, SelectedRows } from './selected-days.ts';
+
+/** How the windows use an hour's cells. */
+export interface HourPlan {
+  readonly startMs: number;
+  /** The steps whose windows have the hour's very start. */
+  readonly ofStart: { readonly from: number; readonly to: number };
+  /** The steps whose windows have its end. Those before `cutFrom` have the whole hour. */
+  readonly from: number;
+  readonly cutFrom: number;
+  readonly to: number;
+  /** For a function of the change: what each step from `cutFrom` on has of the hour. */
+  readonly cuts: readonly Tail[];
+}
+
+/** Undefined if a window begins or ends at a time for which cells have no sample. */
+export function planHour(windows: OpenWindows, hour: number): HourPlan | undefined {
+  const startMs = hour * hourMs;
+  const ofStart = windows.stepsWith(startMs, startMs);
+  const { from, to } = windows.stepsWith(startMs + 1, startMs + hourMs - 1);
+  if (from < to && windows.endOf(from) < startMs + hourMs - 1) return undefined;
+  const cutFrom = windows.stepsWith(startMs + 1, startMs + 1).to;
+  const cuts: Tail[] = [];
+  for (let step = cutFrom; step < to && windows.use !== 'last' && windows.use !== 'lastTwo'; step++) {
+    const tail = tails.find(({ lengthMs }) => startMs + hourMs - lengthMs === windows.endOf(step) - windows.rangeMs);
+    if (!tail || windows.use === 'totals') return undefined;
+    cuts.push(tail);
+  }
+  return { startMs, ofStart, from, cutFrom, to, cuts };
+}
+
+/** The parts with the fields that some plans read. */
+function partsOf({ use }: OpenWindows, plans: readonly HourPlan[]): Set<string> {
+  const parts = new Set(['last']);
+  if (use === 'lastTwo') parts.add(lastTwo.part);
+  else if (use === 'totals') parts.add(wholeHour.part).add('totals');
+  else if (use === 'change')
+    for (const { from, cutFrom, cuts } of plans)
+      for (const { part } of from < cutFrom ? [wholeHour, ...cuts] : cuts) parts.add(part);
+  return parts;
+}
+
+const blocksAheadMax = 16;
+
+/** Reads the cells of one walk. */
+export class CellReader {
+  readonly #store: MetricStore;
+  readonly #walk: Walk;
+  readonly #windows: OpenWindows;
+  readonly #plans: ReadonlyMap<number, HourPlan>;
+  readonly #parts: ReadonlySet<string>;
+  readonly #run = new SampleRun();
+  #cells = fields.map(() => new Float64Array(0));
+
+  /** @param plans by hour */
+  constructor(store: MetricStore, walk: Walk, plans: ReadonlyMap<number, HourPlan>) {
+    this.#store = store;
+    this.#walk = walk;
+    this.#windows = walk.windows;
+    this.#plans = plans;
+    this.#parts = partsOf(walk.windows, [...plans.values()]);
+  }
+
+  /** Whether it reads a part of the blocks. */
+  readonly needs = (part: string): boolean =>
+    this.#parts.has(part) ||
+    part === nameColumn ||
+    (isShown(this.#store, part) && (this.#walk.usedLabels?.includes(labelOfColumn(part)!) ?? true));
+
+  /** @param hours a mask of the day's hours */
+  async add({ firstHour, blocks }: SelectedDay, hours: number): Promise<void> {
+    const plans = Array.from({ length: 24 }, (_, hour) => this.#plans.get(firstHour + hour));
+    const planned = plans.reduce((mask, plan, hour) => (plan ? mask | (1 << hour) : mask), 0) & hours;
+    const used = blocks.filter(({ usedHours }) => usedHours & planned);
+    const open = ({ block }: SelectedRows) => block.fetch(this.needs);
+    for await (const [rows] of readAhead(used, { open, aheadMax: () => blocksAheadMax })) {
+      const count = rows.firstCells.at(-1)! + countHours(rows.hours.at(-1)!);
+      if (count > this.#cells[0]!.length)
+        this.#cells = fields.map(({ part }) => new Float64Array(this.#parts.has(part) ? 2 * count : 0));
+      rows.block.readCells((part) => this.#parts.has(part), count, this.#cells);
+      this.#addRows(rows, planned & rows.validHours, plans);
+      rows.block.release();
+      await this.#store.slice.pause();
+    }
+  }
+
+  #addRows(
+    { block, rows, low, high, hours, firstCells }: SelectedRows,
+    wanted: number,
+    plans: readonly (HourPlan | undefined)[],
+  ): void {
+    const { setOf, labelsOf } = labelSetsIn(this.#store, block, rows, this.needs);
+    const groups = new Int32Array(rows.length).fill(-1);
+    const flags = this.#cells[flagsField]!;
+    for (let i = 0; i < rows.length; i++) {
+      if ((hours[i]! & wanted) === 0) continue;
+      if (groups[setOf[i]!]! < 0) groups[setOf[i]!] = this.#walk.groupOf(labelsOf(rows[i]!));
+      const series = this.#windows.seriesOf(low[i]!, high[i]!, groups[setOf[i]!]!);
+      if (series < 0) continue;
+      let allFlags = 0;
+      for (let left = hours[i]!, cell = firstCells[i]!; left !== 0; left &= left - 1, cell++) {
+        if ((left & -left & wanted) === 0) continue;
+        const own = flags[cell]! | 0;
+        const plan = plans[firstHourIn(left)]!;
+        allFlags |= own;
+        if (own & (startsWithSample | startsStale)) this.#addStart(series, cell, own, plan);
+        if (own & endsStale && this.#windows.usesStale) this.#addMarker(series, plan);
+        else if (own & hasSamples) this.#addSamples(series, cell, plan);
+      }
+      if (allFlags & mixesSenders) this.#walk.warn(mixedSenders(labelsOf(rows[i]!)));
+    }
+  }
+
+  #addMarker(series: number, { from, to }: HourPlan['ofStart']): void {
+    this.#run.count = 0;
+    for (let step = from; step < to; step++) this.#windows.add(series, step, this.#run);
+  }
+
+  #addStart(series: number, cell: number, flags: number, { startMs, ofStart }: HourPlan): void {
+    if (flags & startsWithSample) {
+      this.#run.setSample(startMs, this.#cells[startField]![cell]!);
+      for (let step = ofStart.from; step < ofStart.to; step++) this.#windows.add(series, step, this.#run);
+    } else if (this.#windows.usesStale) this.#addMarker(series, ofStart);
+  }
+
+  #addSamples(series: number, cell: number, { startMs, from, cutFrom, to, cuts }: HourPlan): void {
+    const cells = this.#cells;
+    const windows = this.#windows;
+    const run = this.#run;
+    const { use } = windows;
+    run.count = 1;
+    run.lastMs = startMs + cells[lastMsField]![cell]!;
+    run.last = cells[lastField]![cell]!;
+    if (use === 'totals') {
+      run.sum = cells[sumField]![cell]!;
+      run.min = cells[minField]![cell]!;
+      run.max = cells[maxField]![cell]!;
+    }
+    if (use === 'lastTwo') this.#readTail(lastTwo, cell, startMs);
+    else if (use !== 'last' && from < cutFrom) this.#readTail(wholeHour, cell, startMs);
+    for (let step = from; step < to; step++) {
+      if (step >= cutFrom) {
+        const afterMs = windows.endOf(step) - windows.rangeMs;
+        if (run.lastMs <= afterMs) return;
+        if (use === 'change') this.#readTail(cuts[step - cutFrom]!, cell, startMs);
+        else if (run.firstMs <= afterMs) run.count = 1;
+      }
+      windows.add(series, step, run);
+    }
+  }
+
+  #readTail(tail: Tail, cell: number, startMs: number): void {
+    const cells = this.#cells;
+    const run = this.#run;
+    run.count = cells[tail.count]![cell]!;
+    run.firstMs = startMs + cells[tail.firstMs]![cell]!;
+    run.first = cells[tail.first]![cell]!;
+    run.correction = cells[tail.correction]![cell]!;
+    run.gapMs = cells[tail.gapMs]![cell]!;
+  }
+}

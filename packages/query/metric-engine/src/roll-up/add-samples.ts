@@ -1,0 +1,108 @@
+// Adds the raw samples of some times to the windows of a walk, in pieces whose series fit into memory.
+import { isBoundName, type Labels, plainBound, type SeriesSource, type Walk } from '@signaldb/promql';
+import { QueryError } from '@signaldb/query-kit/errors';
+import { hourMs } from '@signaldb/side-files/day-index';
+import { contextMs } from '../merge/times.ts';
+import type { Times } from '../select/point-groups.ts';
+import { hashLabel } from '../series-index/hashes.ts';
+
+/** A piece should have about this many samples. More need batches that read the same pages again. */
+const pieceSamples = 8_000_000;
+const firstPieceHours = 6;
+const growthMax = 4;
+
+/** Computes the hash by which segments know a series. Neighbouring series share most labels. */
+class SeriesHasher {
+  low = 0;
+  high = 0;
+  #previous: Labels = [];
+  #hashes = new Int32Array(0);
+
+  take(labels: Labels): void {
+    if (labels.length > this.#hashes.length) {
+      this.#hashes = new Int32Array(labels.length);
+      this.#previous = [];
+    }
+    this.low = this.high = 0;
+    for (let i = 0, hasBound = false; i < labels.length; i += 2) {
+      const name = labels[i]!;
+      // As in `hashPlainBound`, only the first bound is respelled.
+      if (isBoundName(name))
+        hashLabel(name, hasBound ? labels[i + 1]! : plainBound(labels[i + 1]!), this.#hashes, i / 2);
+      else if (name !== this.#previous[i] || labels[i + 1] !== this.#previous[i + 1])
+        hashLabel(name, labels[i + 1]!, this.#hashes, i / 2);
+      hasBound ||= isBoundName(name);
+      this.low = (this.low + this.#hashes[i]!) | 0;
+      this.high = (this.high + this.#hashes[i + 1]!) | 0;
+    }
+    this.#previous = labels;
+  }
+}
+
+/** Reads the samples of one walk. */
+export class SampleReader {
+  readonly #select: SeriesSource['select'];
+  readonly #walk: Walk;
+  readonly #hasher = new SeriesHasher();
+  #pieceHours = firstPieceHours;
+
+  constructor(select: SeriesSource['select'], walk: Walk) {
+    this.#select = select;
+    this.#walk = walk;
+  }
+
+  /** Returns false if a series has histograms or deltas. */
+  async add(times: Times): Promise<boolean> {
+    const { windows } = this.#walk;
+    for (let { startMs } = times; startMs <= times.endMs; ) {
+      const { from, to } = windows.stepsWith(startMs, times.endMs);
+      if (from >= to) break;
+      startMs = Math.max(startMs, windows.endOf(from) - windows.rangeMs + 1);
+      const endMs = Math.min(
+        times.endMs,
+        windows.endOf(to - 1),
+        (Math.floor(startMs / hourMs) + this.#pieceHours) * hourMs - 1,
+      );
+      const hours = Math.floor(endMs / hourMs) - Math.floor(startMs / hourMs) + 1;
+      try {
+        const share = await this.#addPiece({ startMs, endMs }, startMs > times.startMs);
+        if (share === undefined) return false;
+        this.#pieceHours = Math.ceil(hours * Math.min(growthMax, 1 / share));
+      } catch (error) {
+        if (!(error instanceof PieceTooLarge)) throw error;
+        if (hours === 1) throw error.cause;
+        this.#pieceHours = Math.ceil(hours / growthMax);
+        continue;
+      }
+      windows.advance(endMs);
+      startMs = endMs + 1;
+    }
+    return true;
+  }
+
+  /** Returns its size as a share of the ideal one. */
+  async #addPiece(times: Times, isContinued: boolean): Promise<number | undefined> {
+    const { windows, matchers, seriesMax, signal, warn, groupOf } = this.#walk;
+    // A replica or a sibling in the previous piece affects this one. Cells are used only where there is none.
+    const startMs = Math.max(this.#walk.startMs, times.startMs - (isContinued ? contextMs : 0));
+    let seriesCount = 0;
+    let samples = 0;
+    try {
+      for await (const batch of this.#select({ matchers, startMs, endMs: times.endMs, seriesMax, signal, warn }))
+        for (const stored of batch) {
+          if (stored.histograms || stored.deltaStartsMs) return undefined;
+          seriesCount++;
+          samples += stored.values.length;
+          this.#hasher.take(stored.labels);
+          const series = windows.seriesOf(this.#hasher.low, this.#hasher.high, groupOf(stored.labels));
+          if (series >= 0) windows.addSamples(series, stored, times);
+        }
+    } catch (cause) {
+      throw seriesCount === 0 && cause instanceof QueryError && cause.limit ? new PieceTooLarge('', { cause }) : cause;
+    }
+    return Math.max(samples / pieceSamples, (2 * seriesCount) / seriesMax);
+  }
+}
+
+/** The plan of a piece exceeds a limit. None of its samples was added. */
+class PieceTooLarge extends Error {}

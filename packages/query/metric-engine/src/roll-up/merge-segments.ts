@@ -1,0 +1,156 @@
+// A k-way merge of segments, with one block of each in memory.
+import type { RollUpMerge } from '@signaldb/side-files/day-index';
+import { type Cells, countHours, createCells, firstHourIn, maskOf } from './cell.ts';
+import { type Block, openSegment, type Segment } from './segment.ts';
+import { SegmentWriter, type SeriesRow } from './write-segment.ts';
+
+type Place = Pick<SeriesRow, 'key' | 'low' | 'high'>;
+
+/** The order of the rows in a segment. */
+export const compareRows = (a: Place, b: Place): number =>
+  a.key === b.key ? a.low - b.low || a.high - b.high : a.key < b.key ? -1 : 1;
+
+/** Returns a function that assembles the rows of a block. */
+function rowsOf(block: Block): (row: number, place: Place) => SeriesRow {
+  const [series, siblings] = [block.part('series'), block.part('siblings')];
+  const columns = block.columns.map((name) => ({ name, ...block.column(name) }));
+  return (row, { key, low, high }) => {
+    const labels: string[] = [];
+    for (const { name, codes, strings } of columns) if (codes[row] !== 0) labels.push(name, strings[codes[row]!]!);
+    return {
+      key,
+      low,
+      high,
+      siblingsLow: siblings.numbers('low')[row]!,
+      siblingsHigh: siblings.numbers('high')[row]!,
+      kind: series.numbers('kinds')[row]!,
+      metric: series.strings('metrics')[series.numbers('metrics')[row]!]!,
+      labels,
+    };
+  };
+}
+
+/** The current row of an input. */
+class Cursor implements Place {
+  key = '';
+  low = 0;
+  high = 0;
+  /** The hours of the row that are kept, relative to the result's base. */
+  keptHours = 0;
+  isDone = false;
+  readonly #segment: Segment;
+  readonly #mask: number;
+  readonly #shift: number;
+  #nextBlock = 0;
+  #block!: Block;
+  #rows!: Record<'low' | 'high' | 'hours', Uint32Array> & ReturnType<Block['column']>;
+  #rowAt: ReturnType<typeof rowsOf> | undefined;
+  #cells: Cells = createCells(0);
+  #row = 0;
+  #cell = 0;
+
+  constructor(segment: Segment, input: RollUpMerge['inputs'][number], baseHour: number) {
+    this.#segment = segment;
+    this.#mask = maskOf(input.hours, input.baseHour);
+    this.#shift = input.baseHour - baseHour;
+  }
+
+  row(): SeriesRow {
+    this.#rowAt ??= rowsOf(this.#block);
+    return this.#rowAt(this.#row, this);
+  }
+
+  copyCell(hour: number, writer: SegmentWriter): void {
+    const earlier = this.#rows.hours[this.#row]! & ((1 << (hour - this.#shift)) - 1);
+    writer.addCell(hour, this.#cells, this.#cell + countHours(earlier));
+  }
+
+  /** Returns false at the end of the block. */
+  nextRow(): boolean {
+    this.#cell += countHours(this.#rows.hours[this.#row++]!);
+    if (this.#row === this.#rows.hours.length) return false;
+    this.#readRow();
+    return true;
+  }
+
+  async nextBlock(): Promise<void> {
+    this.isDone = this.#nextBlock === this.#segment.directory.blocks.length;
+    if (this.isDone) return;
+    this.#block = this.#segment.block(this.#nextBlock++);
+    await this.#block.fetch(() => true);
+    const series = this.#block.part('series');
+    const numbers = (name: string) => new Uint32Array(series.numbers(name));
+    this.#rows = { low: numbers('low'), high: numbers('high'), hours: numbers('hours'), ...this.#block.column('keys') };
+    const count = this.#rows.hours.reduce((sum, hours) => sum + countHours(hours), 0);
+    if (count > this.#cells[0]!.length) this.#cells = createCells(count);
+    this.#block.readCells(() => true, count, this.#cells);
+    this.#rowAt = undefined;
+    this.#row = this.#cell = 0;
+    this.#readRow();
+  }
+
+  #readRow(): void {
+    const { low, high, hours, codes, strings } = this.#rows;
+    const kept = hours[this.#row]! & this.#mask;
+    this.key = strings[codes[this.#row]!]!;
+    this.low = low[this.#row]!;
+    this.high = high[this.#row]!;
+    this.keptHours = this.#shift < 0 ? kept >> -this.#shift : kept << this.#shift;
+  }
+}
+
+/** The cursors that come first in some order. */
+function least(cursors: readonly Cursor[], compare: (a: Cursor, b: Cursor) => number): Cursor[] {
+  let found = [cursors[0]!];
+  for (let i = 1; i < cursors.length; i++) {
+    const order = compare(cursors[i]!, found[0]!);
+    if (order < 0) found = [cursors[i]!];
+    else if (order === 0) found.push(cursors[i]!);
+  }
+  return found;
+}
+
+const byKey = (a: Cursor, b: Cursor): number => (a.key === b.key ? 0 : a.key < b.key ? -1 : 1);
+const byHash = (a: Cursor, b: Cursor): number => a.low - b.low || a.high - b.high;
+
+/** Writes the row that these cursors have in common, unless none of its hours is kept. */
+function writeRow(cursors: readonly Cursor[], writer: SegmentWriter): void {
+  let hours = 0;
+  for (const { keptHours } of cursors) hours |= keptHours;
+  if (hours !== 0) writer.addRow(cursors[0]!.row());
+  for (let i = 0; hours !== 0; hours &= hours - 1) {
+    while ((cursors[i]!.keptHours & hours & -hours) === 0) i = (i + 1) % cursors.length;
+    cursors[i]!.copyCell(firstHourIn(hours), writer);
+  }
+}
+
+/**
+ * Joins segments of one day. No two inputs may keep the same hour of a row.
+ * @throws DamagedSegment
+ */
+export async function mergeSegments(
+  { inputs, baseHour, path }: Omit<RollUpMerge, 'table'>,
+  isTemporary = false,
+): Promise<void> {
+  const writer = new SegmentWriter(path, isTemporary);
+  const cursors: Cursor[] = [];
+  for (const input of inputs) {
+    cursors.push(new Cursor(await openSegment(input.file), input, baseHour));
+    await cursors.at(-1)!.nextBlock();
+  }
+  const unfinished = () => cursors.filter(({ isDone }) => !isDone);
+  // Keys are long, so they are compared once for all their rows.
+  for (let left = unfinished(); left.length > 0; left = unfinished())
+    for (let ofKey = least(left, byKey); ofKey.length > 0; ) {
+      const ofRow = least(ofKey, byHash);
+      writeRow(ofRow, writer);
+      const ended: Cursor[] = [];
+      for (const cursor of ofRow) {
+        const { key } = cursor;
+        if (!cursor.nextRow()) await cursor.nextBlock();
+        if (cursor.isDone || cursor.key !== key) ended.push(cursor);
+      }
+      if (ended.length > 0) ofKey = ended.length === ofKey.length ? [] : ofKey.filter((one) => !ended.includes(one));
+    }
+  writer.finish();
+}

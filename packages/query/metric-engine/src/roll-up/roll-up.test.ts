@@ -1,0 +1,210 @@
+// Random points give the same results with and without segments. `SEED=n` tries other points.
+import { beforeAll, describe, expect, it } from '@jest/globals';
+import { RandomOtlp } from '@signaldb/otlp-rows/testing/random-otlp';
+import { parseSelector, rangeQuery, type SeriesSource, withOneSpelling } from '@signaldb/promql';
+import { policyOf } from '@signaldb/query-kit/policy';
+import { hourMs } from '@signaldb/side-files/day-index';
+import { listLabelNames, listLabelValues, listSeries } from '../lists.ts';
+import type { MetricStore, PointGroup, StoredSegment } from '../select/point-groups.ts';
+import { seriesSourceOf } from '../series-source.ts';
+import { sourceOfTenants } from '../several-tenants.ts';
+import { inScope, otlpMetric, otlpRequest, type TestPoint } from '../testing/otlp-points.ts';
+import { rolledUpStore, segmentsOf } from '../testing/rolled-up-store.ts';
+import { inBatches, storeOf, textOf } from '../testing/test-store.ts';
+
+/** Ten hours around midnight. */
+const t0 = Date.UTC(2026, 0, 1, 19);
+const hours = Array.from({ length: 10 }, (_, i) => t0 / hourMs + i);
+const random = new RandomOtlp(Number(process.env.SEED ?? 1));
+const byHour = new Map<number, PointGroup[]>();
+let segments: StoredSegment[];
+
+/** A counter with gaps, resets and stale markers. Its samples are dense around whole hours, and often at a window's edge. */
+function pointsOf(fromHour: number, toHour: number, attributes: Record<string, string> = {}): TestPoint[] {
+  const points: TestPoint[] = [];
+  for (let timeMs = t0 + fromHour * hourMs, count = 0; timeMs < t0 + toHour * hourMs; timeMs += 15_000) {
+    const isNearHour = (timeMs + 330_000) % hourMs < 400_000;
+    if (points.length > 0 && random.next() > (isNearHour ? 0.6 : 0.02)) continue;
+    count = random.pick([0, 1, 7]) + (random.next() < 0.05 ? 0 : count);
+    const jitterMs = points.length > 0 ? random.pick([0, 0, 1, -1, 4321]) : 0;
+    const buckets = { count: 2 * count, sum: count / 7, bucketCounts: [count, count], explicitBounds: [1] };
+    points.push({
+      timeMs: timeMs + jitterMs,
+      attributes,
+      asDouble: count / 100,
+      flags: Number(random.next() < 0.08),
+      ...buckets,
+    });
+  }
+  return points;
+}
+
+beforeAll(async () => {
+  type Kind = Parameters<typeof otlpMetric>[0];
+  const sent = (kind: Kind, name: string, points: TestPoint[]) => ({
+    kind,
+    name,
+    points,
+    resource: {},
+    scope: 'prometheus.remote_write',
+  });
+  const exported = (kind: Kind, name: string, pid: string, points: TestPoint[]) => {
+    const resource = {
+      'service.name': 'shop',
+      'service.instance.id': 'i',
+      'process.pid': pid,
+      'k8s.namespace.name': 'a',
+      zone: `z${pid}`,
+    };
+    return { kind, name, points, resource, scope: 'library' };
+  };
+  const streams = [
+    sent('counter', 'x', pointsOf(0, 10, { namespace: 'a', pod: 'steady', replica: 'only' })),
+    sent('counter', 'x', pointsOf(0, 1.25, { namespace: 'a', pod: 'early', old: '1' })),
+    sent('counter', 'x', pointsOf(2.5, 8, { namespace: 'b', pod: 'late' })),
+    sent('counter', 'x', pointsOf(3, 7, { namespace: 'a', signaldb_team: 'blue' })),
+    // It changes its table twice.
+    sent('gauge', 'x', [...pointsOf(0, 2, { pod: 'moved' }), ...pointsOf(4, 7, { pod: 'moved' })]),
+    sent('counter', 'x', pointsOf(2, 4, { pod: 'moved' })),
+    sent('counter', 'pair', pointsOf(0, 5, { replica: 'a' })),
+    sent('counter', 'pair', [...pointsOf(0.5, 1.5, { replica: 'b' }), ...pointsOf(5, 10, { replica: 'b' })]),
+    sent('counter', 'spelled', pointsOf(0, 3.5, { le: '1.0' })),
+    sent('counter', 'spelled', pointsOf(3.25, 10, { le: '1' })),
+    sent('counter', 'mixed', [...pointsOf(0, 4), ...pointsOf(2, 3)]),
+    exported('gauge', 'g', '1', pointsOf(0, 5)),
+    exported('gauge', 'g', '2', pointsOf(5, 10)),
+    exported('histogram', 'h', '1', pointsOf(2, 5)),
+    exported('histogram', 'h', '3', pointsOf(5, 7, { zone: 'own' })),
+    exported('deltaCounter', 'd', '2', pointsOf(7, 9)),
+  ];
+  for (const hour of hours) {
+    const groupsWith = (isKept: (i: number) => boolean) =>
+      inBatches(
+        ...streams.map(({ kind, name, points, resource, scope }) => {
+          const own = points.filter(({ timeMs }, i) => Math.floor(timeMs / hourMs) === hour && isKept(i));
+          return inScope(scope, otlpRequest(resource, otlpMetric(kind, name, own)));
+        }),
+      );
+    // The second groups have late and resent points.
+    byHour.set(hour, [...groupsWith((i) => i % 7 !== 0), ...groupsWith((i) => i % 7 < 2)]);
+  }
+  segments = await segmentsOf(byHour);
+}, 60_000);
+
+const hourly = { startMs: t0, endMs: t0 + 11 * hourMs, stepMs: hourMs };
+const unaligned = { startMs: t0 + 9.25 * hourMs, endMs: t0 + 9.25 * hourMs, stepMs: 1 };
+
+async function expectSame(source: SeriesSource, query: string, range = hourly): Promise<void> {
+  const evaluate = async (from: SeriesSource) => {
+    const result = await withOneSpelling(from, (own) => rangeQuery(query, range, { source: own }));
+    const series = 'series' in result ? result.series : [];
+    const points = series.map(({ labels, timesMs }) => `${textOf(labels)} ${timesMs.map((ms) => (ms - t0) / hourMs)}`);
+    return {
+      query,
+      points,
+      notes: [...result.warnings, ...result.infos].sort(),
+      values: series.flatMap(({ values }) => [...values]),
+    };
+  };
+  const [actual, raw] = [await evaluate(source), await evaluate({ select: source.select })];
+  const values = actual.values.map((value, i) => (Math.abs(value - raw.values[i]!) < 1e-12 ? raw.values[i] : value));
+  expect({ ...actual, values }).toEqual(raw);
+}
+
+const storeWith = (options: Parameters<typeof rolledUpStore>[2] = {}) =>
+  rolledUpStore(byHour, segments, { replicaLabels: ['replica'], ...options });
+
+const ofCells = [
+  ...['X', 'sum by (namespace) (X offset 1h)', 'avg without (pod) (rate(X[5m]))', 'increase(X[1m])', 'delta(X[3h])'],
+  ...['1h', '1h15s', '1h30s', '2h1m'].map((range) => `rate(X[${range}])`),
+  ...['irate(X[40s])', 'idelta(X[2h])', 'count_over_time(X[65m])', 'last_over_time(X[7s])', 'present_over_time(X[9s])'],
+  ...['sum', 'avg', 'min', 'max'].map((name) => `${name}_over_time(X[2h])`),
+];
+
+describe('PromQL', () => {
+  it.each(ofCells)('takes %s from cells alone', async (template) => {
+    const [store, query] = [storeWith(), template.replace('X', 'x')];
+    const result = await rangeQuery(query, hourly, { source: seriesSourceOf(store) });
+    expect('series' in result && result.series.length).toBeGreaterThan(0);
+    expect([...store.listedHours]).toEqual([]);
+    for (const name of ['x', 'pair']) await expectSame(seriesSourceOf(store), template.replace('X', name));
+  });
+
+  it('reads only the two hours that an unaligned window cuts', async () => {
+    const store = storeWith();
+    await rangeQuery('increase(x{pod!="steady"}[5h] offset 2h)', unaligned, { source: seriesSourceOf(store) });
+    expect([...store.readHours]).toEqual([hours[2], hours[7]]);
+  });
+
+  it('skips the hours without the selected series for other functions', async () => {
+    const store = storeWith();
+    const evaluate = (own: MetricStore) =>
+      rangeQuery('changes(x{pod="early"}[2d])', unaligned, { source: seriesSourceOf(own) });
+    expect(await evaluate(store)).toEqual(await evaluate(storeOf([...byHour.values()].flat())));
+    expect([...store.listedHours]).toEqual(hours.slice(0, 2));
+  });
+
+  it('keeps the series of tenants apart', () =>
+    expectSame(
+      sourceOfTenants(
+        new Map([
+          ['a', storeOf([...byHour.values()].flat())],
+          ['b', storeWith()],
+        ]),
+      ),
+      'sum by (__tenant_id__) (rate(x[2h]))',
+    ));
+});
+
+describe.each<[string, Parameters<typeof storeWith>[0]]>([
+  ['the defaults', {}],
+  ['an outdated hour', { rawHours: [hours[5]!] }],
+  ['other labels', { resourceLabels: new Set(), hasScopeLabel: true, replicaLabels: [] }],
+  ['a selector', { policy: policyOf(['{namespace="a"}']) }],
+  ['a team', { policy: policyOf(['{__name__="h"}', '{signaldb_team="blue"}']), replicaLabels: ['signaldb_team'] }],
+])('with %s', (_, options) => {
+  it('gives the results of the samples', async () => {
+    const source = seriesSourceOf(storeWith(options));
+    for (const selector of [
+      'x',
+      'pair',
+      'pair{replica="b"}',
+      'spelled',
+      'mixed',
+      'g',
+      'h_bucket{le="1.0"}',
+      'h_sum{zone=~"own|z1"}',
+      'd_total',
+      'target_info',
+    ]) {
+      await expectSame(source, selector);
+      await expectSame(source, `sum by (le, zone) (increase(${selector}[8h]))`, unaligned);
+    }
+    for (const query of ['rate(x[2h7m])', 'max_over_time(x[5m])'])
+      await expectSame(source, query, { ...hourly, stepMs: 3 * hourMs });
+  });
+
+  it.each([
+    [-Infinity, Infinity],
+    [1.5, 7.5],
+  ])('lists the same from hour %d to %d', async (from, to) => {
+    const store = storeWith(options);
+    const listsOf = async (own: MetricStore) => {
+      const lists = [];
+      for (const match of [[], ['x{pod!="late"}', '{zone="own"}']]) {
+        const listing = {
+          startMs: t0 + from * hourMs,
+          endMs: t0 + to * hourMs,
+          seriesMax: 100,
+          selectors: match.map((one) => parseSelector(one)),
+        };
+        lists.push((await listSeries(own, listing)).map(textOf), await listLabelNames(own, listing));
+        for (const label of ['__name__', 'pod', 'zone', 'le']) lists.push(await listLabelValues(own, listing, label));
+      }
+      return lists;
+    };
+    const actual = await listsOf(store);
+    expect([...store.listedHours]).toEqual([...(options?.rawHours ?? []), ...(to < Infinity ? [hours[7]] : [])]);
+    expect(actual).toEqual(await listsOf({ ...store, rollUps: undefined }));
+  });
+});

@@ -1,0 +1,102 @@
+// Walks through the hours of a selection. It takes an hour from its cells if these give exactly the result of its
+// samples, and from the samples otherwise. docs/design/metric-roll-ups.md has the rules.
+import type { SeriesSource, Walk } from '@signaldb/promql';
+import { hourMs } from '@signaldb/side-files/day-index';
+import { contextMs } from '../merge/times.ts';
+import { type MetricStore, type Times, visitIndexes } from '../select/point-groups.ts';
+import { choiceOf, Selector } from '../select/selector.ts';
+import { CellReader, type HourPlan, planHour } from './add-cells.ts';
+import { SampleReader } from './add-samples.ts';
+import { type DayInContext, mergedHours } from './merged-hours.ts';
+import { type SelectedDay, selectDays } from './selected-days.ts';
+
+/** With more raw hours than this for each hour of cells, reading all samples at once is faster. */
+const rawHoursPerPlanMax = 4;
+
+/** The times of the rows that are in no segment, and that the selector may match. */
+async function rawTimesOf(store: MetricStore, { matchers }: Walk, times: Times): Promise<Times[]> {
+  const { rawTimes, smallTables } = store.rollUps!;
+  const selector = new Selector(store, matchers);
+  const found = [...rawTimes];
+  await visitIndexes(
+    { ...store, groups: () => smallTables(times, choiceOf([selector])) },
+    times,
+    (summary) => selector.mayMatch(summary),
+    ({ summary }) => void found.push({ startMs: summary.minTimeMs, endMs: summary.maxTimeMs }),
+    selector.names,
+  );
+  return found;
+}
+
+/** Plans the hours of the days that have segments. An hour that no window touches is in neither result. */
+async function planHours(store: MetricStore, walk: Walk, times: Times) {
+  const { windows } = walk;
+  const plans = new Map<number, HourPlan>();
+  const rawHours = new Set<number>();
+  const days = new Set(store.rollUps!.segments.map(({ baseHour }) => baseHour - (baseHour % 24)));
+  for (const firstHour of days)
+    for (let hour = firstHour; hour < firstHour + 24; hour++) {
+      const { from, to } = windows.stepsWith(hour * hourMs, (hour + 1) * hourMs - 1);
+      if (from >= to) continue;
+      const plan = store.usesStartTimes ? undefined : planHour(windows, hour);
+      if (plan) plans.set(hour, plan);
+      else rawHours.add(hour);
+    }
+  const [firstHour, lastHour] = [Math.min(...days), Math.max(...days) + 23];
+  // Only segments can show that no stream of a neighbouring hour has to be merged with those of this one.
+  for (const { startMs, endMs } of plans.size > 0 ? await rawTimesOf(store, walk, times) : [])
+    for (
+      let hour = Math.max(firstHour, Math.floor((startMs - contextMs) / hourMs));
+      hour <= Math.min(lastHour, (endMs + contextMs) / hourMs);
+      hour++
+    )
+      if (plans.delete(hour)) rawHours.add(hour);
+  return { plans, rawHours };
+}
+
+async function* inContext(days: AsyncIterable<SelectedDay>): AsyncGenerator<DayInContext> {
+  let before: SelectedDay | undefined;
+  let day: SelectedDay | undefined;
+  for await (const after of days) {
+    if (day) yield [before, day, after];
+    [before, day] = [day, after];
+  }
+  if (day) yield [before, day, undefined];
+}
+
+/**
+ * See `SeriesSource.walk`.
+ * @param select reads the samples of the same store
+ * @throws DamagedSegment
+ */
+export async function walkHours(store: MetricStore, walk: Walk, select: SeriesSource['select']): Promise<boolean> {
+  const { windows, matchers } = walk;
+  const times = { startMs: walk.startMs - hourMs, endMs: walk.endMs + hourMs };
+  const planned = store.rollUps && (await planHours(store, walk, times));
+  const usesCells =
+    planned && planned.plans.size > 0 && rawHoursPerPlanMax * planned.plans.size >= planned.rawHours.size;
+  if (!usesCells && !walk.isPreferred) return false;
+  const samples = new SampleReader(select, walk);
+  let nextMs = walk.startMs;
+  if (usesCells) {
+    const cells = new CellReader(store, walk, planned.plans);
+    const request = { ...times, matchers, usesSiblings: windows.usesStale, willFetch: cells.needs };
+    for await (const days of inContext(selectDays(store, request))) {
+      const [, day] = days;
+      if (!day.blocks.every(({ hasOnlyFloats }) => hasOnlyFloats)) return false;
+      const { merged, changes } = mergedHours(days);
+      const isRaw = (hour: number) => planned.rawHours.has(day.firstHour + hour) || (merged & (1 << hour)) !== 0;
+      for (let from = 0, to = 1; from < 24; from = to++) {
+        if (isRaw(from)) continue;
+        while (to < 24 && !isRaw(to) && (changes & (1 << to)) === 0) to++;
+        if (!(await samples.add({ startMs: nextMs, endMs: (day.firstHour + from) * hourMs - 1 }))) return false;
+        await cells.add(day, (1 << to) - (1 << from));
+        nextMs = (day.firstHour + to) * hourMs;
+        windows.advance(nextMs - 1);
+      }
+    }
+  }
+  if (!(await samples.add({ startMs: nextMs, endMs: walk.endMs }))) return false;
+  windows.advance(Infinity);
+  return true;
+}

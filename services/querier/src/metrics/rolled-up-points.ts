@@ -1,0 +1,141 @@
+// The metrics of a long range. Only the files that no segment covers are listed at once.
+import { appliesToSegments, type MetricStore, type StoredSegment, type Times } from '@signaldb/metric-engine';
+import { metricRollUps } from '@signaldb/metric-engine/roll-up-kind';
+import { countUpTo } from '@signaldb/query-kit';
+import type { Source } from '@signaldb/query-kit/partial-results';
+import { earliest, latest, nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
+import { hourMs } from '@signaldb/side-files/day-index';
+import { fileId, type TableFile } from '../files/table-file.ts';
+import { findRollUps, type MatchingSegment } from '../index/roll-ups.ts';
+import type { ScanContext, TenantTables } from '../row-groups/scan-tables.ts';
+import { filesIn } from '../tables/lazy-files.ts';
+import type { TableSnapshot } from '../tables/table-snapshot.ts';
+import { pointGroups, rangeOf } from './point-files.ts';
+
+/** A tenant's rows outside the heads. */
+export interface StoredPoints {
+  /** With the files that are in no segment. */
+  readonly listed: TenantTables;
+  readonly store: Pick<MetricStore, 'groups' | 'parts' | 'rollUps'>;
+}
+
+/** Small tables get no segments. With up to this many files, a query checks whether these have its metric. */
+const smallTableFilesMax = 64;
+
+const timesOfHours = (first: number, last: number): Times => ({
+  startMs: first * hourMs,
+  endMs: (last + 1) * hourMs - 1,
+});
+
+const timesOf = ({ min = earliest, max = latest }: TimeRange): Times => ({
+  startMs: Number(min / nsPerMs),
+  endMs: Number(max / nsPerMs),
+});
+
+/** What cached results depend on in a segment: each stretch of its hours. */
+export function sourcesOf({ key, hours }: StoredSegment): Source[] {
+  const lasts = hours.filter((hour, i) => hours[i + 1] !== hour + 1);
+  return hours
+    .filter((hour, i) => hours[i - 1] !== hour - 1)
+    .map((first, i) => ({ key: `${key} ${first} ${lasts[i]}`, times: rangeOf(timesOfHours(first, lasts[i]!)) }));
+}
+
+function storedSegment(table: string, segment: MatchingSegment): StoredSegment {
+  const { uri: key, bytes: size, baseHour, hours, allHours } = segment;
+  // The engine reports missing bytes as damage.
+  const read = async (start: number, end: number) =>
+    (await segment.read((range) => range(start, end))) ?? new Uint8Array(0);
+  return {
+    table,
+    key,
+    baseHour,
+    hours,
+    allHours,
+    file: { size, read },
+    onDamaged: (error) => segment.read(() => Promise.reject(error)),
+  };
+}
+
+/** The files of some rolled-up hours, which are in ascending order. */
+async function filesOfHours(
+  { manifests }: TableSnapshot,
+  hours: readonly number[],
+  times: Times,
+): Promise<TableFile[]> {
+  const isWanted = (one: { readonly times: TimeRange }): boolean => {
+    const { startMs, endMs } = timesOf(one.times);
+    return countUpTo(hours, endMs / hourMs) > countUpTo(hours, startMs / hourMs - 1);
+  };
+  return (await filesIn({ files: [], manifests: manifests.filter(isWanted) }, rangeOf(times))).filter(isWanted);
+}
+
+/**
+ * Divides lazily listed tables into segments and other files.
+ * @param isUsable tests a segment by its key
+ */
+export async function rolledUpPoints(
+  context: ScanContext,
+  lazy: TenantTables,
+  {
+    times,
+    signal,
+    isUsable,
+  }: { readonly times: TimeRange; readonly signal: AbortSignal; isUsable(key: string): boolean },
+): Promise<StoredPoints> {
+  const accepts = ({ uri }: MatchingSegment) => appliesToSegments(lazy.policy) && isUsable(uri);
+  const tables = await Promise.all(
+    Array.from(lazy.tables.values(), async (table) => {
+      const { segments, rest } = await findRollUps(context.sideFiles, table, metricRollUps, { times, accepts });
+      const files = await filesIn(rest, times);
+      const isSmall = segments.length === 0 && files.length <= smallTableFilesMax;
+      return {
+        table,
+        files,
+        ids: new Set(files.map(({ source }) => fileId(source))),
+        segments: segments.map((segment) => storedSegment(table.name, segment)),
+        hours: segments.flatMap(({ hours }) => hours).sort((a, b) => a - b),
+        small: files.filter(({ source, generation }) => isSmall && source.kind === 'object' && !generation),
+      };
+    }),
+  );
+  const withFiles = (files: readonly (readonly TableFile[])[]): TenantTables => ({
+    ...lazy,
+    tables: new Map(tables.map(({ table }, i) => [table.name, { ...table, files: files[i]!, manifests: [] }])),
+  });
+  const listed = withFiles(tables.map(({ files }) => files));
+  const segments = tables.flatMap((table) => table.segments);
+  if (segments.length === 0) return { listed, store: pointGroups(context, listed, signal) };
+
+  // The heads are asked only for these generations, each of which stands for all its files.
+  const generations = new Set(tables.flatMap(({ files }) => files.flatMap(({ generation }) => generation?.name ?? [])));
+  async function withHours(isWanted: (table: string, hour: number) => boolean, within: Times) {
+    const all = tables.map(async ({ table, files, ids, hours }) =>
+      (
+        await filesOfHours(
+          table,
+          hours.filter((hour) => isWanted(table.name, hour)),
+          within,
+        )
+      )
+        .filter(
+          ({ source, generation }) => !ids.has(fileId(source)) && !(generation && generations.has(generation.name)),
+        )
+        .map(({ generation: _, ...file }): TableFile => file)
+        .concat(files),
+    );
+    return pointGroups(context, withFiles(await Promise.all(all)), signal);
+  }
+  const rollUps = {
+    segments,
+    cache: context.rowGroups.cache,
+    withHours,
+    smallTables: pointGroups(context, withFiles(tables.map(({ small }) => small)), signal).groups,
+    rawTimes: tables
+      .flatMap(({ files, small }) => files.filter((file) => !small.includes(file)))
+      .flatMap((file) => file.hours?.map((hour) => timesOfHours(hour, hour)) ?? timesOf(file.times)),
+  };
+  return {
+    listed,
+    store: { rollUps, groups: async (within, choose) => (await withHours(() => true, within)).groups(within, choose) },
+  };
+}
