@@ -4,10 +4,11 @@ import { contextMs } from './merge/times.ts';
 import type { HeadStreams } from './select/head-request.ts';
 import { HeadRuns } from './select/head-runs.ts';
 import { findLoneStreams, type HeadShare } from './select/lone-streams.ts';
-import { type Plan, planReads } from './select/plan.ts';
+import { type Plan, type PlanOptions, planReads, tooManySeries } from './select/plan.ts';
 import { askHead, type MetricStore, type Times } from './select/point-groups.ts';
 import { type SelectedMetric, selectedFloat } from './select/selected-metric.ts';
 import { choiceOfOne, Selector } from './select/selector.ts';
+import { isInShare, type Share } from './select/shares.ts';
 
 /** The streams that are read in batches. */
 export interface BatchPlan extends Plan {
@@ -34,17 +35,20 @@ const hasDeltas = ({ metrics, usedMetrics }: HeadStreams): boolean =>
   usedMetrics.some((metric) => metrics[metric]!.isDelta);
 
 /** A head has applied the matchers, except that it doesn't choose among the series of a histogram. */
-function shareOf(head: HeadStreams, selector: () => Selector): HeadShare {
+function shareOf(head: HeadStreams, selector: () => Selector, isWanted: PlanOptions['isWanted']): HeadShare {
   const selected: SelectedMetric[] = new Array(head.metrics.length);
   for (const number of head.usedMetrics) {
     const metric = head.metrics[number]!;
     selected[number] = metric.kind === 'float' ? selectedFloat(metric) : selector().selected(metric)!;
   }
-  return { head, ids: head.ids, selected };
+  const ids = isWanted
+    ? head.ids.filter((id) => isWanted(head.source, id, head.metrics[head.metricOf[id]!]!))
+    : head.ids;
+  return { head, ids, selected };
 }
 
 /** Plans the reads for the selection's own times, or also for the context around them if its series need that. */
-export async function planSelection(store: MetricStore, selection: Selection): Promise<SelectionPlan> {
+export async function planSelection(store: MetricStore, selection: Selection, share?: Share): Promise<SelectionPlan> {
   const { matchers, startMs, endMs, seriesMax } = selection;
   const withContext = { startMs: startMs - contextMs, endMs: endMs + contextMs };
   // Most selections of recent times need none.
@@ -55,6 +59,14 @@ export async function planSelection(store: MetricStore, selection: Selection): P
   };
   const stored = await store.groups(withContext, choiceOfOne(selectorOf));
 
+  const isWanted: PlanOptions['isWanted'] =
+    share &&
+    ((...stream) => {
+      const isIn = isInShare(share, ...stream);
+      if (isIn === undefined) throw tooManySeries(seriesMax);
+      return isIn;
+    });
+
   /** With a context, it gives up as soon as it finds that the series need it. */
   async function planFor(times: Times, context?: Times): Promise<SelectionPlan | undefined> {
     const usesLastOnly = context && selection.usesLastOnly;
@@ -63,10 +75,10 @@ export async function planSelection(store: MetricStore, selection: Selection): P
     const hasGroups = groups.length > 0;
     if (context && (recent.streams.some(hasDeltas) || hasSeveralReplicas(recent.streams, hasGroups))) return undefined;
     const planGroups = () =>
-      planReads({ ...store, groups: async () => groups }, selectorOf(), times, { seriesMax, context });
+      planReads({ ...store, groups: async () => groups }, selectorOf(), times, { seriesMax, context, isWanted });
     let plan = hasGroups ? await planGroups() : undefined;
     if (context && plan?.found.needsContext) return undefined;
-    const all = recent.streams.map((head) => shareOf(head, selectorOf));
+    const all = recent.streams.map((head) => shareOf(head, selectorOf, isWanted));
     const { lone, shared } = plan?.found.size ? { lone: [], shared: all } : await findLoneStreams(store, all);
     if (!plan?.found.size && shared.length === 0) return { times, lone };
     plan ??= await planGroups();

@@ -1,6 +1,7 @@
 // The samples of a selector, in batches of whole series: plan the reads from the indexes, divide the streams into batches,
 // copy each batch's rows into one array, and return its series as views into that array.
 import type { Labels, Selection, SeriesSource, StoredSeries } from '@signaldb/promql';
+import { QueryError } from '@signaldb/query-kit/errors';
 import { LoneSeries } from './lone-series.ts';
 import { mergeFamilies, type Part } from './merge/merge-family.ts';
 import { type BatchPlan, planSelection } from './plan-selection.ts';
@@ -12,6 +13,7 @@ import type { CopyStream } from './select/head-request.ts';
 import type { Plan } from './select/plan.ts';
 import type { MetricStore, Times } from './select/point-groups.ts';
 import { BatchReader } from './select/read-batches.ts';
+import { type Share, sharesMax, splitShare } from './select/shares.ts';
 import { withRequiredReplicas } from './select/stream-labels.ts';
 import { firstOutputSection, StreamSamples, timesSection } from './select/stream-samples.ts';
 import { thinningOf } from './select/thinning.ts';
@@ -148,10 +150,18 @@ async function* readBatches(store: MetricStore, selection: Selection, plan: Batc
   reader.release();
 }
 
-async function* select(store: MetricStore, selection: Selection): AsyncGenerator<StoredSeries[]> {
-  const { times, lone, batched } = await planSelection(withoutEmptyHours(store, selection.matchers), selection);
-  for (const share of lone)
-    for (const reader = new LoneSeries(share, times, { store, warn: selection.warn }); !reader.isDone; ) {
+async function* select(store: MetricStore, selection: Selection, share?: Share): AsyncGenerator<StoredSeries[]> {
+  const plan = await planSelection(withoutEmptyHours(store, selection.matchers), selection, share).catch((error) => {
+    const hasTooManySeries = error instanceof QueryError && error.limit === 'seriesMax';
+    if (!hasTooManySeries || !selection.isStreamed || share?.count === sharesMax) throw error;
+  });
+  if (!plan) {
+    for (const smaller of splitShare(share)) yield* select(store, selection, smaller);
+    return;
+  }
+  const { times, lone, batched } = plan;
+  for (const streams of lone)
+    for (const reader = new LoneSeries(streams, times, { store, warn: selection.warn }); !reader.isDone; ) {
       const series = reader.nextBatch();
       if (series.length > 0) yield series;
       await store.slice.pause();

@@ -1,12 +1,13 @@
 // Plans the reads of a selector from indexes alone: which streams match, and which rows of which row groups they have.
 import type { Codes, Columns, RowGroup } from '@signaldb/columns';
 import { QueryError } from '@signaldb/query-kit/errors';
-import { isSpread } from '../rows/metric.ts';
+import { isSpread, type Metric } from '../rows/metric.ts';
 import { type GroupIndex, type GroupSummary, severalStarts, startKeyOf } from '../series-index/group-index.ts';
 import { TimeLists } from '../series-index/time-lists.ts';
 import { FoundSeries } from './found-series.ts';
 import { indexOf, type MetricStore, overlaps, type PointGroup, type Times, visitIndexes } from './point-groups.ts';
 import type { Selector } from './selector.ts';
+import { IndexStreams, type StreamSource } from './stream-source.ts';
 
 /** A run is the rows of one stream in one row group. Each array has an element for each run. */
 interface Runs {
@@ -104,6 +105,8 @@ export interface PlanOptions {
   readonly context?: Times | undefined;
   /** Whether runs keep their rows of other times, even if the index knows the times. */
   readonly keepsAllRows?: boolean;
+  /** Leaves out further streams. */
+  readonly isWanted?: ((source: StreamSource, stream: number, metric: Metric) => boolean) | undefined;
 }
 
 /** @throws QueryError if the selector exceeds a limit */
@@ -111,7 +114,7 @@ export async function planReads(
   store: MetricStore,
   selector: Selector,
   times: Times,
-  { seriesMax, context, keepsAllRows }: PlanOptions,
+  { seriesMax, context, keepsAllRows, isWanted }: PlanOptions,
 ): Promise<Plan> {
   const found = new FoundSeries(store);
   const reads: PlannedRead[] = [];
@@ -145,7 +148,9 @@ export async function planReads(
         scratch = mapRuns(scratch, () => new Uint32Array(rowStarts.length));
       const { streams, starts, lengths, timeLists, ticks, rising, startKeys } = scratch;
       let count = 0;
+      const source = isWanted && new IndexStreams(index, store);
       selector.visitStreams(index, times, (stream, selected) => {
+        if (source && !isWanted(source, stream, selected.metric)) return;
         const number = found.add(index, stream, selected);
         if (found.size > seriesMax) throw tooManySeries(seriesMax);
         if (++runCount > store.samplesMax) throw tooManySamples(store.samplesMax);

@@ -43,7 +43,7 @@ import {
   withoutStale,
 } from './select.ts';
 import { usedSamplesOf, type WindowUse } from './used-samples.ts';
-import { walkWindows } from './walk-windows.ts';
+import { longWindowMsMin, walkWindows } from './walk-windows.ts';
 
 const subqueryStepMsDefault = 60_000;
 /** The times of a subquery's series take memory, so they are made in batches of about this many. */
@@ -232,7 +232,9 @@ async function evaluateRangeCall(
   const aheadMs = modified ? 0 : Math.max(0, deltaSpreadMsMax - range.rangeMs);
   const hasConstantCost = !modified && constantTimeFunctions.has(name);
   const usedSamples = usedSamplesOf(windows, ranges ? undefined : windowUses[name]);
-  for await (const batch of evaluateRange(scope, range, { usedLabels: fold?.usedLabels, usedSamples })) {
+  const isStreamed = fold !== undefined && range.rangeMs >= longWindowMsMin;
+  for await (const batch of evaluateRange(scope, range, { usedLabels: fold?.usedLabels, usedSamples, isStreamed })) {
+    const groups = fold?.size ?? 0;
     for (const input of batch) {
       // The rate of a window may come from a delta that ends after it.
       windows.locate(input.timesMs, input.deltaStartsMs && name === 'rate' ? aheadMs : 0);
@@ -250,6 +252,7 @@ async function evaluateRangeCall(
       if (name === 'rate' || name === 'increase') checkCounterName(frame, result, checkedNames);
       if (budget.recordWork(work)) await budget.pause();
     }
+    if (isStreamed) scope.session.countSeries(fold.size - groups);
   }
   if (name === 'absent_over_time') return absent(frame, vector, range);
   return keepsName(name) ? vector : dropNames(frame, vector);

@@ -71,13 +71,13 @@ function withTotalsOnly(series: StoredSeries, firstHint: ResetHint): StoredSerie
 }
 
 /** What the operators above a selector use of its series. Default: everything. */
-export type SeriesUse = Pick<Selection, 'usedLabels' | 'usedSamples'>;
+export type SeriesUse = Pick<Selection, 'usedLabels' | 'usedSamples' | 'isStreamed'>;
 
 /** What a selector asks of the source for all steps. */
 export function selectionOf(
   scope: Scope,
   node: InstantSelector | RangeSelector,
-  { usedLabels, usedSamples }: SeriesUse = {},
+  { usedLabels, usedSamples, isStreamed }: SeriesUse = {},
 ): Selection {
   const { session, histogramUse } = scope;
   const { kind, matchers, start } = node;
@@ -93,6 +93,7 @@ export function selectionOf(
     usesLastOnly,
     usedLabels,
     usedSamples,
+    isStreamed,
     seriesMax: session.seriesAvailable,
     signal,
     warn: (message) => session.frame(ends, start).annotate(`PromQL warning: ${message}`),
@@ -111,7 +112,7 @@ export async function* readSeries(
   const firstHint = node.kind === 'range' ? 'not_reset' : 'unknown';
   for await (const batch of source.select(selectionOf(scope, node, use))) {
     signal?.throwIfAborted();
-    session.countSeries(batch.length);
+    if (!use?.isStreamed) session.countSeries(batch.length);
     const size = sizeOf(batch);
     session.budget.reserve(size);
     yield histogramUse === 'totals' ? batch.map((series) => withTotalsOnly(series, firstHint)) : batch;

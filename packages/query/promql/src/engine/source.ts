@@ -26,6 +26,8 @@ export interface Selection {
   readonly usedSamples?: UsedSamples | undefined;
   /** The query fails if it gets more series than this, so a source may stop after one more. */
   readonly seriesMax: number;
+  /** If set, the evaluator keeps nothing of a series. `seriesMax` then limits only those that a source holds at once. */
+  readonly isStreamed?: boolean | undefined;
   readonly signal: AbortSignal | undefined;
   /** Adds a warning to the result, such as that the samples of a series are unreliable. */
   readonly warn: (message: string) => void;

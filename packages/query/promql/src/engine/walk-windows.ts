@@ -13,7 +13,8 @@ import { lastTimeMs, type Scope, selectionOf, windowsOf } from './select.ts';
 /** Shorter selections are read at once. */
 export const walkedMsMin = 3 * 3_600_000;
 /** An aggregation of such windows may have many times the series of any moment, and can't be divided by steps. */
-const longWindowMsMin = 6 * 3_600_000;
+export const longWindowMsMin = 6 * 3_600_000;
+/** With more overlapping windows, walking through raw samples is slower than reading whole series. */
 const overlapMax = 4;
 const sharesFactor = 3;
 const sharesMax = sharesFactor ** 5;

@@ -1,0 +1,91 @@
+import { expect, it } from '@jest/globals';
+import { bytesReader } from '@signaldb/parquet';
+import { hourMs } from '@signaldb/side-files/day-index';
+import { encodePart, Part } from '@signaldb/side-files/summary';
+import { otlpMetric, otlpRequest } from '../testing/otlp-points.ts';
+import { rolledUpStore, segmentsOf, written } from '../testing/rolled-up-store.ts';
+import { ask, inBatches } from '../testing/test-store.ts';
+import { buildSegment } from './build-segment.ts';
+import { decodeFloats, encodeFloats } from './floats.ts';
+import { mergeSegments } from './merge-segments.ts';
+import { DamagedSegment, openSegment } from './segment.ts';
+
+const hour = Date.UTC(2026, 0, 1, 3) / hourMs;
+
+/** Each pod has its number as its value. */
+function groupsOf(at: number, pods: readonly number[]) {
+  const points = pods.map((pod) => ({ timeMs: (at + 0.5) * hourMs, asInt: pod, attributes: { instance: `p${pod}` } }));
+  return inBatches(otlpRequest({}, otlpMetric('counter', 'c', points)));
+}
+
+it.each([
+  [[0, -0, 0, NaN, 1, Infinity, -Infinity, 5e-324, 1e308, -1e308, 2 ** 53, 2 ** 53 + 2]],
+  [[0.01, 0.07, -3.5, 1 / 3, 0.1 + 0.2, 123456789.12, 0.01]],
+  [[1, 2 ** 23, 2 ** 24, 2 ** 45, 0, 2 ** 46 - 1, 0, 2 ** 46, 2 ** 47]],
+  [[0, 0]],
+])('stores %p without loss', (numbers) => {
+  const values = new Float64Array(numbers);
+  for (const bases of [undefined, values, values.toReversed()]) {
+    const decoded = new Float64Array(values.length).fill(7);
+    decodeFloats(new Part(encodePart(encodeFloats('v', values, bases))), 'v', values.length, bases, decoded);
+    expect([...decoded]).toEqual(numbers);
+  }
+});
+
+it('sorts more series than a block, a run and a merge hold', async () => {
+  const byHour = new Map([
+    [
+      hour,
+      groupsOf(
+        hour,
+        Array.from({ length: 4200 }, (_, pod) => pod),
+      ),
+    ],
+    [hour + 1, groupsOf(hour + 1, [1, 999])],
+  ]);
+  const segments = await segmentsOf(byHour, 125);
+  const store = rolledUpStore(byHour, segments);
+  const total = (selector: string) => ask(store, `sum(sum_over_time(${selector}[4h]))`, (hour + 3) * hourMs);
+  expect((await openSegment(segments[0]!.file)).directory.blocks).toHaveLength(2);
+  expect(await total('c_total')).toEqual({ '{}': [2100 * 4199 + 1000] });
+  expect(await total('c_total{instance="p999"}')).toEqual({ '{}': [1998] });
+  expect(store.listedHours.size).toBe(0);
+});
+
+it('keeps nothing of the hours that a merge leaves out', async () => {
+  const [early, late] = [groupsOf(hour, [1, 2]), groupsOf(hour + 1, [2, 3])];
+  const file = await written((path) =>
+    buildSegment([...early, ...late], { baseHour: hour, hours: [hour, hour + 1], path }),
+  );
+  const kept = { baseHour: hour + 1, hours: [hour + 1] };
+  const merged = await written((path) => mergeSegments({ ...kept, inputs: [{ ...kept, file, baseHour: hour }], path }));
+  const built = await written((path) => buildSegment(late, { ...kept, path }));
+  expect(merged.size).toBeLessThan(file.size);
+  const contentOf = async (own: typeof file) => {
+    const segment = await openSegment(own);
+    const block = segment.block(0);
+    await block.fetch(() => true);
+    return [
+      block.column('point.instance').strings,
+      (await segment.postings('point.instance'))!.strings('values'),
+      block.column('keys').strings,
+      block.part('series').numbers('hours'),
+    ];
+  };
+  expect(await contentOf(merged)).toEqual(await contentOf(built));
+});
+
+it('reports damage, and never gives another result', async () => {
+  const byHour = new Map([[hour, groupsOf(hour, [5])]]);
+  const [segment] = await segmentsOf(byHour);
+  const bytes = await segment!.file.read(0, segment!.file.size);
+  const outcomes = new Set<string>();
+  for (let at = bytes.length - 1; at >= 0; at -= 53) {
+    const store = rolledUpStore(byHour, [{ ...segment!, file: bytesReader(bytes.with(at, ~bytes[at]!)) }]);
+    const asked = ask(store, 'sum_over_time(c_total[4h])', (hour + 3) * hourMs);
+    outcomes.add(
+      await asked.then(JSON.stringify, (error) => (error instanceof DamagedSegment ? 'damaged' : String(error))),
+    );
+  }
+  expect([...outcomes]).toEqual(['damaged', '{"{instance=p5}":[5]}']);
+});
