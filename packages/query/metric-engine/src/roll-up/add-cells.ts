@@ -22,54 +22,23 @@ import {
   startsWithSample,
   sumField,
   type Tail,
-  tails,
   wholeHour,
 } from './cell.ts';
+import { type HourPlan, partsOf } from './hour-plan.ts';
+import { CellJoiner, type Piece } from './join-cells.ts';
 import { labelOfColumn, nameColumn } from './segment.ts';
 import { isShown, labelSetsIn } from './select-rows.ts';
 import type { SelectedDay, SelectedRows } from './selected-days.ts';
 
-/** How the windows use an hour's cells. */
-export interface HourPlan {
-  readonly startMs: number;
-  /** The steps whose windows have the hour's very start. */
-  readonly ofStart: { readonly from: number; readonly to: number };
-  /** The steps whose windows have its end. Those before `cutFrom` have the whole hour. */
-  readonly from: number;
-  readonly cutFrom: number;
-  readonly to: number;
-  /** For a function of the change: what each step from `cutFrom` on has of the hour. */
-  readonly cuts: readonly Tail[];
-}
-
-/** Undefined if a window begins or ends at a time for which cells have no sample. */
-export function planHour(windows: OpenWindows, hour: number): HourPlan | undefined {
-  const startMs = hour * hourMs;
-  const ofStart = windows.stepsWith(startMs, startMs);
-  const { from, to } = windows.stepsWith(startMs + 1, startMs + hourMs - 1);
-  if (from < to && windows.endOf(from) < startMs + hourMs - 1) return undefined;
-  const cutFrom = windows.stepsWith(startMs + 1, startMs + 1).to;
-  const cuts: Tail[] = [];
-  for (let step = cutFrom; step < to && windows.use !== 'last' && windows.use !== 'lastTwo'; step++) {
-    const tail = tails.find(({ lengthMs }) => startMs + hourMs - lengthMs === windows.endOf(step) - windows.rangeMs);
-    if (!tail || windows.use === 'totals') return undefined;
-    cuts.push(tail);
-  }
-  return { startMs, ofStart, from, cutFrom, to, cuts };
-}
-
-/** The parts with the fields that some plans read. */
-function partsOf({ use }: OpenWindows, plans: readonly HourPlan[]): Set<string> {
-  const parts = new Set(['last']);
-  if (use === 'lastTwo') parts.add(lastTwo.part);
-  else if (use === 'totals') parts.add(wholeHour.part).add('totals');
-  else if (use === 'change')
-    for (const { from, cutFrom, cuts } of plans)
-      for (const { part } of from < cutFrom ? [wholeHour, ...cuts] : cuts) parts.add(part);
-  return parts;
-}
-
 const blocksAheadMax = 16;
+
+/** The flags that any wanted cell of a row has. */
+function flagsOfRow(flags: Float64Array, hours: number, wanted: number, firstCell: number): number {
+  let all = 0;
+  for (let left = hours, cell = firstCell; left !== 0; left &= left - 1, cell++)
+    if (left & -left & wanted) all |= flags[cell]!;
+  return all;
+}
 
 /** Reads the cells of one walk. */
 export class CellReader {
@@ -96,8 +65,8 @@ export class CellReader {
     part === nameColumn ||
     (isShown(this.#store, part) && (this.#walk.usedLabels?.includes(labelOfColumn(part)!) ?? true));
 
-  /** @param hours a mask of the day's hours */
-  async add({ firstHour, blocks }: SelectedDay, hours: number): Promise<void> {
+  async add({ firstHour, blocks }: SelectedDay, piece: Piece): Promise<void> {
+    const hours = (1 << piece.to) - (1 << piece.from);
     const plans = Array.from({ length: 24 }, (_, hour) => this.#plans.get(firstHour + hour));
     const planned = plans.reduce((mask, plan, hour) => (plan ? mask | (1 << hour) : mask), 0) & hours;
     const used = blocks.filter(({ usedHours }) => usedHours & planned);
@@ -107,7 +76,11 @@ export class CellReader {
       if (count > this.#cells[0]!.length)
         this.#cells = fields.map(({ part }) => new Float64Array(this.#parts.has(part) ? 2 * count : 0));
       rows.block.readCells((part) => this.#parts.has(part), count, this.#cells);
-      this.#addRows(rows, planned & rows.validHours, plans);
+      const joiner =
+        this.#windows.use === 'change'
+          ? new CellJoiner(this.#windows, this.#cells, firstHour * hourMs, piece, plans)
+          : undefined;
+      this.#addRows(rows, planned & rows.validHours, plans, joiner);
       rows.block.release();
       await this.#store.slice.pause();
     }
@@ -117,6 +90,7 @@ export class CellReader {
     { block, rows, low, high, hours, firstCells }: SelectedRows,
     wanted: number,
     plans: readonly (HourPlan | undefined)[],
+    joiner: CellJoiner | undefined,
   ): void {
     const { setOf, labelsOf } = labelSetsIn(this.#store, block, rows, this.needs);
     const groups = new Int32Array(rows.length).fill(-1);
@@ -126,17 +100,28 @@ export class CellReader {
       if (groups[setOf[i]!]! < 0) groups[setOf[i]!] = this.#walk.groupOf(labelsOf(rows[i]!));
       const series = this.#windows.seriesOf(low[i]!, high[i]!, groups[setOf[i]!]!);
       if (series < 0) continue;
-      let allFlags = 0;
-      for (let left = hours[i]!, cell = firstCells[i]!; left !== 0; left &= left - 1, cell++) {
-        if ((left & -left & wanted) === 0) continue;
-        const own = flags[cell]! | 0;
-        const plan = plans[firstHourIn(left)]!;
-        allFlags |= own;
-        if (own & (startsWithSample | startsStale)) this.#addStart(series, cell, own, plan);
-        if (own & endsStale && this.#windows.usesStale) this.#addMarker(series, plan);
-        else if (own & hasSamples) this.#addSamples(series, cell, plan);
-      }
+      const allFlags = flagsOfRow(flags, hours[i]!, wanted, firstCells[i]!);
+      if (joiner && !(allFlags & startsWithSample)) joiner.addRow(series, hours[i]!, wanted, firstCells[i]!);
+      else this.#addRow(series, hours[i]!, wanted, firstCells[i]!, plans);
       if (allFlags & mixesSenders) this.#walk.warn(mixedSenders(labelsOf(rows[i]!)));
+    }
+  }
+
+  #addRow(
+    series: number,
+    hours: number,
+    wanted: number,
+    firstCell: number,
+    plans: readonly (HourPlan | undefined)[],
+  ): void {
+    const flags = this.#cells[flagsField]!;
+    for (let left = hours, cell = firstCell; left !== 0; left &= left - 1, cell++) {
+      if ((left & -left & wanted) === 0) continue;
+      const own = flags[cell]! | 0;
+      const plan = plans[firstHourIn(left)]!;
+      if (own & (startsWithSample | startsStale)) this.#addStart(series, cell, own, plan);
+      if (own & endsStale && this.#windows.usesStale) this.#addMarker(series, plan);
+      else if (own & hasSamples) this.#addSamples(series, cell, plan);
     }
   }
 

@@ -44,6 +44,62 @@ export function encodeFloats(name: string, values: Float64Array, bases: Float64A
   return { [name]: codes, [`${name}.floats`]: others };
 }
 
+/** Codes are decoded in chunks. V8 needs no checks for a constant array, and it stays in the processor's cache. */
+const chunkSize = 4096;
+const planesMax = 6;
+const chunk = new Uint8Array(planesMax * chunkSize);
+const chunkWords = new Int32Array(chunk.buffer);
+const changed = new Uint16Array(chunkSize + 4);
+
+/** Lists the positions in the chunk whose code isn't `sameCode`, and returns their number. It tests four at a time. */
+function findChanged(length: number, width: number): number {
+  let count = 0;
+  for (let i = 0; i < length; i += 4) {
+    let any = 0;
+    for (let plane = 0; plane < width; plane++) any |= chunkWords[(plane * chunkSize + i) >> 2]!;
+    for (let at = i; any !== 0 && at < length; any >>>= 8, at++) if (any & 0xff) changed[count++] = at;
+  }
+  return count;
+}
+
+/** Decodes the changed values of the chunk that begins at `start`. */
+function decodeChunk(column: Decoding, start: number, count: number): void {
+  const { into, floats, hasBases, width } = column;
+  const scale = floats[0]!;
+  let next = column.next;
+  let value = next > 0 ? into[next - 1]! : 0;
+  for (let k = 0; k < count; k++) {
+    const i = changed[k]!;
+    const at = start + i;
+    // Two halves of 24 bits keep the arithmetic in integers.
+    const low = chunk[i]! | (chunk[chunkSize + i]! << 8) | (chunk[2 * chunkSize + i]! << 16);
+    const high =
+      width > 3 ? chunk[3 * chunkSize + i]! | (chunk[4 * chunkSize + i]! << 8) | (chunk[5 * chunkSize + i]! << 16) : 0;
+    if (hasBases) value = into[at]!;
+    else if (at - next > 64) into.fill(value, next, at);
+    else while (next < at) into[next++] = value;
+    if (high === 0 && low === exceptionCode) value = floats[column.exception++]!;
+    else {
+      const half = high * 0x800000 + (low >> 1);
+      value = (wholeOf(value, scale) + (low & 1 ? -half : half - 1)) / scale;
+    }
+    into[at] = value;
+    next = at + 1;
+  }
+  column.next = next;
+}
+
+/** A column while it is decoded. With bases, `into` has these at first. */
+interface Decoding {
+  readonly into: Float64Array;
+  readonly floats: Float64Array;
+  readonly hasBases: boolean;
+  readonly width: number;
+  /** The positions after the last changed value, and after the last exception. */
+  next: number;
+  exception: number;
+}
+
 /** Writes the first `count` values of a column to `into`. */
 export function decodeFloats(
   part: Part,
@@ -53,26 +109,15 @@ export function decodeFloats(
   into: Float64Array,
 ): void {
   const planes = part.planes(name);
-  if (planes.length === 0) {
-    if (bases) into.set(bases.subarray(0, count));
-    else into.fill(0, 0, count);
-    return;
-  }
   const floats = new Float64Array(new Uint8Array(part.numbers(`${name}.floats`)).buffer);
-  const scale = floats[0]!;
-  const width = planes.length;
-  const [a, b, c, d, e, f] = planes;
-  let value = 0;
-  for (let i = 0, exception = 1; i < count; i++) {
-    // Two halves of 24 bits keep the arithmetic in integers.
-    const low = a![i]! | (width > 1 ? b![i]! << 8 : 0) | (width > 2 ? c![i]! << 16 : 0);
-    const high = width > 3 ? d![i]! | (width > 4 ? e![i]! << 8 : 0) | (width > 5 ? f![i]! << 16 : 0) : 0;
-    if (bases) value = bases[i]!;
-    if (high > 0 || low >= firstDifferenceCode) {
-      const half = high * 0x800000 + (low >> 1);
-      const whole = wholeOf(value, scale) + (low & 1 ? -half : half - 1);
-      value = scale === 1 ? whole : whole / scale;
-    } else if (low === exceptionCode) value = floats[exception++]!;
-    into[i] = value;
+  const column = { into, floats, hasBases: !!bases, width: planes.length, next: 0, exception: 1 };
+  if (bases) into.set(bases.subarray(0, count));
+  if (planes.length > 0) chunk.fill(0, planes.length * chunkSize);
+  for (let start = 0; planes.length > 0 && start < count; start += chunkSize) {
+    const end = Math.min(count, start + chunkSize);
+    for (let plane = 0; plane < planes.length; plane++)
+      chunk.set(planes[plane]!.subarray(start, end), plane * chunkSize);
+    decodeChunk(column, start, findChanged(end - start, planes.length));
   }
+  if (!bases) into.fill(column.next > 0 ? into[column.next - 1]! : 0, column.next, count);
 }

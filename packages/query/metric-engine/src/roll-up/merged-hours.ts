@@ -36,14 +36,15 @@ function findMeetings(days: DayInContext, familiesOf: (rows: SelectedRows) => Fa
           merged |= (widened(others) & hours) | (others & widened(hours));
           senderOf[family] = NaN;
         }
-        // The rows of a series are read in the order of their blocks, which may not be that of their hours.
+        // Usually the earlier row has ended, and one boundary is enough.
         if (others > (hours & -hours)) changes |= (hours & ~(hours << 1)) | (others & ~(others << 1));
+        else if (others > 1 && place === 1) changes |= hours & -hours;
       }
     }
   return { merged, changes };
 }
 
-/** Masks of the day's hours: those that need their samples, and those before which all earlier ones have to be read. */
+/** Masks of the day's hours: those that need their samples, and those at which a series changes its row. */
 export function mergedHours(days: DayInContext): { readonly merged: number; readonly changes: number } {
   const all = days.flatMap((day) => day?.blocks ?? []);
   const hasSenders = all.some(({ hasHidden }) => hasHidden);

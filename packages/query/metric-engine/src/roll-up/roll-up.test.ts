@@ -22,11 +22,15 @@ let segments: StoredSegment[];
 /** A counter with gaps, resets and stale markers. Its samples are dense around whole hours, and often at a window's edge. */
 function pointsOf(fromHour: number, toHour: number, attributes: Record<string, string> = {}): TestPoint[] {
   const points: TestPoint[] = [];
+  // Rows without a sample at the start of an hour take a faster way.
+  const jittersMs = ['steady', 'moved', 'b'].includes(attributes.pod ?? attributes.replica!)
+    ? [1, -1, 4321]
+    : [0, 0, 1, -1, 4321];
   for (let timeMs = t0 + fromHour * hourMs, count = 0; timeMs < t0 + toHour * hourMs; timeMs += 15_000) {
     const isNearHour = (timeMs + 330_000) % hourMs < 400_000;
     if (points.length > 0 && random.next() > (isNearHour ? 0.6 : 0.02)) continue;
     count = random.pick([0, 1, 7]) + (random.next() < 0.05 ? 0 : count);
-    const jitterMs = points.length > 0 ? random.pick([0, 0, 1, -1, 4321]) : 0;
+    const jitterMs = points.length > 0 ? random.pick(jittersMs) : 0;
     const buckets = { count: 2 * count, sum: count / 7, bucketCounts: [count, count], explicitBounds: [1] };
     points.push({
       timeMs: timeMs + jitterMs,

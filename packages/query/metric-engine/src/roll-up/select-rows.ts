@@ -53,20 +53,23 @@ export function labelIn(rules: LabelRules, block: Block, name: string): ReturnTy
   };
 }
 
+/** Divides the sets of some rows by a further column. */
+function refineSets(setOf: Int32Array, rows: Uint32Array, codes: ArrayLike<number>): void {
+  const pairs = new PairIndex();
+  for (let i = 0, lastSet = -1, lastCode = -1, next = 0; i < rows.length; setOf[i++] = next) {
+    if (setOf[i] === lastSet && codes[rows[i]!] === lastCode) continue;
+    lastSet = setOf[i]!;
+    lastCode = codes[rows[i]!]!;
+    next = pairs.numberOf(lastSet, lastCode);
+  }
+}
+
 /** Numbers the distinct label sets of some rows. They have the labels of the used columns, which must have been fetched. */
 export function labelSetsIn(rules: LabelRules, block: Block, rows: Uint32Array, isUsed: (column: string) => boolean) {
   const names = [...new Set(block.columns.filter(isUsed).map((column) => labelOfColumn(column)!))].sort();
   const columns = names.map((name) => ({ name, ...labelIn(rules, block, name)! }));
   const setOf = new Int32Array(rows.length);
-  for (const { codes } of columns) {
-    const pairs = new PairIndex();
-    for (let i = 0, lastSet = -1, lastCode = -1, next = 0; i < rows.length; setOf[i++] = next) {
-      if (setOf[i] === lastSet && codes[rows[i]!] === lastCode) continue;
-      lastSet = setOf[i]!;
-      lastCode = codes[rows[i]!]!;
-      next = pairs.numberOf(lastSet, lastCode);
-    }
-  }
+  for (const { codes } of columns) refineSets(setOf, rows, codes);
   const labelsOf = (row: number): Labels => {
     const labels: string[] = [];
     for (const { name, codes, strings } of columns)

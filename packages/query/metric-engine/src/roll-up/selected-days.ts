@@ -2,6 +2,7 @@
 import type { Matcher } from '@signaldb/promql';
 import { readAhead } from '@signaldb/query-kit';
 import { hourMs } from '@signaldb/side-files/day-index';
+import type { Part } from '@signaldb/side-files/summary';
 import type { MetricStore, StoredSegment, Times } from '../select/point-groups.ts';
 import { hashLabel } from '../series-index/hashes.ts';
 import { countHours, maskOf } from './cell.ts';
@@ -72,6 +73,21 @@ function hideColumn({ block, rows, low, high, hidden }: SelectedRows, column: st
   }
 }
 
+/** @param shift the hour of the day at which the segment begins */
+function cellsOf(series: Part, rows: Uint32Array, shift: number, validHours: number) {
+  const [masks, kinds] = [series.numbers('hours'), series.numbers('kinds')];
+  const [hours, firstCells] = [new Int32Array(rows.length), new Int32Array(rows.length)];
+  const found = { hours, validHours, firstCells, usedHours: 0, hasOnlyFloats: true };
+  for (let i = 0, row = 0, cell = 0; i < rows.length; i++) {
+    while (row < rows[i]!) cell += countHours(masks[row++]!);
+    firstCells[i] = cell;
+    hours[i] = masks[row]! << shift;
+    found.usedHours |= hours[i]! & validHours;
+    if (kinds[row] !== floatKind) found.hasOnlyFloats = false;
+  }
+  return found;
+}
+
 function selectIn(
   store: MetricStore,
   selector: RowSelector,
@@ -84,18 +100,7 @@ function selectIn(
   const validHours = maskOf(stored.hours, stored.baseHour - shift);
   const rows = selector.rowsIn(block, series, validHours >> shift).slice();
   if (rows.length === 0) return undefined;
-  const [masks, kinds] = [series.numbers('hours'), series.numbers('kinds')];
-  const [hours, firstCells] = [new Int32Array(rows.length), new Int32Array(rows.length)];
-  let usedHours = 0;
-  let hasOnlyFloats = true;
-  for (let i = 0, row = 0, cell = 0; i < rows.length; i++) {
-    while (row < rows[i]!) cell += countHours(masks[row++]!);
-    firstCells[i] = cell;
-    hours[i] = masks[row]! << shift;
-    usedHours |= hours[i]! & validHours;
-    if (kinds[row] !== floatKind) hasOnlyFloats = false;
-  }
-  const hashesIn = (part: typeof series) => ({
+  const hashesIn = (part: Part) => ({
     low: pick(part.numbers('low'), rows),
     high: pick(part.numbers('high'), rows),
   });
@@ -111,11 +116,7 @@ function selectIn(
     hidden,
     hasHidden: hiddenColumns.length > 0,
     siblings,
-    hours,
-    validHours,
-    firstCells,
-    usedHours,
-    hasOnlyFloats,
+    ...cellsOf(series, rows, shift, validHours),
   };
   for (const column of hiddenColumns) hideColumn(selected, column);
   return selected;

@@ -5,8 +5,9 @@ import { hourMs } from '@signaldb/side-files/day-index';
 import { contextMs } from '../merge/times.ts';
 import { type MetricStore, type Times, visitIndexes } from '../select/point-groups.ts';
 import { choiceOf, Selector } from '../select/selector.ts';
-import { CellReader, type HourPlan, planHour } from './add-cells.ts';
+import { CellReader } from './add-cells.ts';
 import { SampleReader } from './add-samples.ts';
+import { type HourPlan, planHour } from './hour-plan.ts';
 import { type DayInContext, mergedHours } from './merged-hours.ts';
 import { type SelectedDay, selectDays } from './selected-days.ts';
 
@@ -90,7 +91,7 @@ export async function walkHours(store: MetricStore, walk: Walk, select: SeriesSo
         if (isRaw(from)) continue;
         while (to < 24 && !isRaw(to) && (changes & (1 << to)) === 0) to++;
         if (!(await samples.add({ startMs: nextMs, endMs: (day.firstHour + from) * hourMs - 1 }))) return false;
-        await cells.add(day, (1 << to) - (1 << from));
+        await cells.add(day, { from, to });
         nextMs = (day.firstHour + to) * hourMs;
         windows.advance(nextMs - 1);
       }

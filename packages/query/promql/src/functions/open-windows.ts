@@ -101,6 +101,14 @@ export class OpenWindows {
     this.#function.add(numbers, slot + 1, run);
   }
 
+  /** The same for a run that has all samples of its window. */
+  addComplete(series: number, step: number, run: SampleRun): void {
+    const { ofRun, samplesMin } = this.#function;
+    if (!ofRun) this.add(series, step, run);
+    else if (run.count >= samplesMin)
+      this.#options.results.addSample(this.#numbers[series]! | 0, step, ofRun(run, this.endOf(step), this.rangeMs));
+  }
+
   /** Adds the floats from `startMs` to `endMs`, both included, to all their windows. */
   addSamples(
     series: number,

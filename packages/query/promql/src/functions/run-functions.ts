@@ -2,7 +2,7 @@
 import { roundingError } from '../statistics.ts';
 import type { RangeFunctionName } from './over-time.ts';
 import { extensionOf } from './rate.ts';
-import { correctionOf, type RunUse, type SampleRun } from './sample-run.ts';
+import { correctionOf, type RunUse, SampleRun } from './sample-run.ts';
 
 /** The state of a window is `width` numbers from `at` on. The first counts its samples; while it is 0, the others are invalid. */
 export interface RunFunction {
@@ -12,6 +12,8 @@ export interface RunFunction {
   readonly samplesMin: number;
   add(state: Float64Array, at: number, run: SampleRun): void;
   result(state: Float64Array, at: number, endMs: number, rangeMs: number): number;
+  /** The result of a window that has only this run. */
+  ofRun?(run: SampleRun, endMs: number, rangeMs: number): number;
 }
 
 const [valueAt, lastMsAt, firstAt, firstMsAt, correctionAt, gapMsAt, changesReplicaAt] = [1, 2, 3, 4, 5, 6, 7];
@@ -34,26 +36,42 @@ function addChange(state: Float64Array, at: number, run: SampleRun): void {
   state[at + lastMsAt] = run.lastMs;
 }
 
-const extrapolatedChange = (kind: 'rate' | 'increase' | 'delta'): RunFunction => ({
-  use: 'change',
-  width: changesReplicaAt + 1,
-  samplesMin: 2,
-  add: addChange,
-  result(state, at, endMs, rangeMs) {
-    const first = state[at + firstAt]!;
-    const sampled = (state[at + lastMsAt]! - state[at + firstMsAt]!) / 1000;
-    const interval = state[at + changesReplicaAt] === 1 ? state[at + gapMsAt]! / 1000 : sampled / (state[at]! - 1);
-    const after = extensionOf(endMs - state[at + lastMsAt]!, interval);
-    let before = extensionOf(state[at + firstMsAt]! - (endMs - rangeMs), interval);
-    let change = state[at + valueAt]! - first;
-    if (kind !== 'delta') {
-      change += state[at + correctionAt]!;
-      const toZero = sampled * (first / change);
-      if (change > 0 && first >= 0 && toZero < before) before = toZero;
-    }
-    return change * ((sampled + before + after) / sampled / (kind === 'rate' ? rangeMs / 1000 : 1));
-  },
-});
+const joined = new SampleRun();
+
+function extrapolatedChange(kind: 'rate' | 'increase' | 'delta'): RunFunction {
+  const [isCounter, isRate] = [kind !== 'delta', kind === 'rate'];
+  function ofRun(run: SampleRun, endMs: number, rangeMs: number): number {
+    const { first, firstMs, lastMs } = run;
+    const sampled = (lastMs - firstMs) / 1000;
+    const interval = run.changesReplica ? run.gapMs / 1000 : sampled / (run.count - 1);
+    const change = isCounter ? run.last - first + run.correction : run.last - first;
+    let before = extensionOf(firstMs - (endMs - rangeMs), interval);
+    // As in `floatChanges`, a counter isn't extended beyond the time at which it was zero.
+    if (isCounter && sampled * first <= 2 * before * change && change > 0 && first >= 0)
+      before = sampled * (first / change) < before ? sampled * (first / change) : before;
+    return (
+      change * ((sampled + before + extensionOf(endMs - lastMs, interval)) / sampled / (isRate ? rangeMs / 1000 : 1))
+    );
+  }
+  return {
+    use: 'change',
+    width: changesReplicaAt + 1,
+    samplesMin: 2,
+    add: addChange,
+    ofRun,
+    result(state, at, endMs, rangeMs) {
+      joined.count = state[at]!;
+      joined.first = state[at + firstAt]!;
+      joined.firstMs = state[at + firstMsAt]!;
+      joined.last = state[at + valueAt]!;
+      joined.lastMs = state[at + lastMsAt]!;
+      joined.correction = state[at + correctionAt]!;
+      joined.gapMs = state[at + gapMsAt]!;
+      joined.changesReplica = state[at + changesReplicaAt] === 1;
+      return ofRun(joined, endMs, rangeMs);
+    },
+  };
+}
 
 const instantChange = (kind: 'irate' | 'idelta'): RunFunction => ({
   use: 'lastTwo',
