@@ -34,7 +34,7 @@ interface Read {
 }
 
 /** 80 MB a second, for each connection. */
-const bytesPerMs = 80_000;
+export const bytesPerMs = 80_000;
 const stallMs = 5000;
 
 /** The settings for the S3 server or proxy on this port. */

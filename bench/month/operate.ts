@@ -1,4 +1,5 @@
-// Measures the operations on a copy of the month.
+// Measures the operations on a month of 40,000 mostly tiny files in MinIO. They change or copy all files, which the
+// copies of the real hour are too large for.
 import { execFile } from 'node:child_process';
 import { cp, mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,24 +7,45 @@ import { promisify } from 'node:util';
 import { minioProcess, startMinio } from '../../tests/system/minio.ts';
 import { cpuOf, peakMemoryOf, untilIdle } from '../process-usage.ts';
 import { figure } from '../report.ts';
-import { type SlowProxy, startSlowProxy } from '../slow-proxy.ts';
+import { type SlowProxy, startSlowProxy, storeEnvOf } from '../slow-proxy.ts';
 import { emptyDiskCache, freePorts } from '../system.ts';
 import { type Operation, operations, type Place } from './operations.ts';
 import type { Month } from './rows.ts';
-import { withSystem } from './stored.ts';
+import { maintain, storedMonth, withSystem } from './stored.ts';
 
 export interface OperateOptions {
   /** The directory of the month, which stays as it is. */
   readonly dir: string;
-  readonly month: Month;
+  readonly sizes: Omit<Month, 'end'>;
   /** MinIO's program. */
   readonly binary: string;
   readonly latencyMs: number;
   readonly only: RegExp;
 }
 
+/** Returns its port. */
+async function runMinio(binary: string, dir: string, cleanUp: AsyncDisposableStack): Promise<number> {
+  const [port] = (await freePorts(1)) as [number];
+  const minio = minioProcess({ binary, dir: join(dir, 'minio'), port });
+  cleanUp.defer(async () => void (await minio.kill('SIGTERM')));
+  // MinIO has a process group of its own, so no signal for this one reaches it.
+  process.once('exit', () => void minio.kill('SIGTERM'));
+  await startMinio(minio, port);
+  return port;
+}
+
+async function prepare({ dir, binary, sizes }: OperateOptions): Promise<Month> {
+  await using cleanUp = new AsyncDisposableStack();
+  const store = storeEnvOf(await runMinio(binary, dir, cleanUp));
+  const month = await storedMonth(dir, store, sizes);
+  await maintain(dir, store);
+  return month;
+}
+
 /** Returns a table. Each operation follows a start of its own, with an empty cache. */
-export async function operate({ dir: original, month, binary, latencyMs, only }: OperateOptions): Promise<string[][]> {
+export async function operate(options: OperateOptions): Promise<string[][]> {
+  const { dir: original, binary, latencyMs, only } = options;
+  const month = await prepare(options);
   await using cleanUp = new AsyncDisposableStack();
   const dir = join(original, 'copy');
   const deleteCopy = (): Promise<unknown> => promisify(execFile)('rm', ['-rf', dir]);
@@ -34,11 +56,7 @@ export async function operate({ dir: original, month, binary, latencyMs, only }:
   await promisify(execFile)('cp', ['-al', join(original, 'minio'), dir]);
   await rm(join(dir, 'minio', '.minio.sys', 'tmp'), { recursive: true, force: true });
   await cp(join(original, 'data'), join(dir, 'data'), { recursive: true });
-  const [port] = (await freePorts(1)) as [number];
-  const minio = minioProcess({ binary, dir: join(dir, 'minio'), port });
-  cleanUp.defer(async () => void (await minio.kill('SIGTERM')));
-  process.once('exit', () => void minio.kill('SIGTERM'));
-  await startMinio(minio, port);
+  const port = await runMinio(binary, dir, cleanUp);
   const proxy = cleanUp.use(await startSlowProxy(port, latencyMs));
   const rows = [['operation', 's', 'reads', 'MB', 'CPU of the server, s', 'its peak MiB', "the command's"]];
   for (const [name, operation] of Object.entries(operations)) {

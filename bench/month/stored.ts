@@ -10,9 +10,6 @@ import { gridsOf, hour, type Month } from './rows.ts';
 
 export type Env = Readonly<Record<string, string>>;
 
-/** The tenant `day` has only the tiny files of the last day. */
-export const lastDayOf = (month: Month): Month => ({ ...month, days: 1, dense: { traces: 0, logs: 0 } });
-
 /** Runs the single process with 2 GiB on the directory's data. */
 export async function withSystem<T>(dir: string, env: Env, use: (system: System) => Promise<T>): Promise<T> {
   const system = await startSystem({
@@ -41,7 +38,6 @@ export async function storedMonth(dir: string, store: Env, sizes: Omit<Month, 'e
   const month: Month = JSON.parse(await readFile(begun, 'utf8'));
   await withSystem(dir, { ...store, ...commitEachRequest }, async (system) => {
     await untilIdle(system, 3000);
-    await sendDay({ ...system, tenant: 'day' }, lastDayOf(month), 0);
     for (let daysAgo = month.days - 1; daysAgo >= 0; daysAgo--) {
       console.error(`storing day ${month.days - daysAgo} of ${month.days} …`);
       await sendDay({ ...system, tenant: 'default' }, month, daysAgo);

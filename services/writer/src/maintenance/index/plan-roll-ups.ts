@@ -34,7 +34,7 @@ export interface DayPlan {
 /** During a day, this many hours are merged, because each segment repeats its labels and costs a query some requests. */
 const hoursMin = 4;
 /** A merge needs four times its inputs' size on the writer's disk. */
-const mergedBytesMax = 2 ** 30;
+export const mergedBytesMax = 2 ** 30;
 /** Senders may be late, and compaction sorts an hour 15 minutes after its end. */
 const afterEndMs = 15 * 60_000;
 /** Hours that change again, through late rows or retention, wait for this many rounds of maintenance. So do merges. */

@@ -1,0 +1,91 @@
+// What each part of the benchmark measures.
+import assert from 'node:assert/strict';
+import { draw } from '../../console/draw.ts';
+import { uncompressed } from '../../post.ts';
+import type { Original } from '../copies/original.ts';
+import type { Signal } from '../hour/ingest.ts';
+import { day, hour, type Range } from '../rows.ts';
+import { cpuByNamespace, type Queries, type Query, queriesOf, rateQueries } from './queries.ts';
+import type { Work } from './stage.ts';
+
+export interface Case {
+  readonly name: string;
+  /** Those whose tables it needs. */
+  readonly signals: readonly Signal[];
+  /** @param original that of its first signal */
+  workOn(original: Original): Work;
+}
+
+/** How long metrics are kept. */
+export const metricDays = 395;
+
+const caseOf = (name: string, { signal, path, check }: Query): Case => ({
+  name,
+  signals: [signal],
+  workOn:
+    (original) =>
+    async ({ tempoUrl }) => {
+      const url = tempoUrl + path(original);
+      const beganMs = performance.now();
+      const response = await fetch(url, { headers: uncompressed });
+      const text = await response.text();
+      return {
+        ms: performance.now() - beganMs,
+        check: () =>
+          response.ok ? check(JSON.parse(text), original) : assert.fail(`status ${response.status}: ${text}`),
+      };
+    },
+});
+
+const pageOf = (name: string, link: string, { start, end }: Range, printsRequests: boolean): Case => ({
+  name,
+  signals: ['traces', 'logs', 'metrics'],
+  workOn:
+    () =>
+    async ({ tempoUrl }) => {
+      const { startBrowser, Tab } = await import('../../../tests/interop/console/browser.ts');
+      await using browser = await startBrowser();
+      const tab = await Tab.open(browser, tempoUrl);
+      // Without a GPU, animations take most of a core from the server.
+      await tab.page.emulateMedia({ reducedMotion: 'reduce' });
+      const { completeMs, problems, requests } = await draw(
+        tab,
+        `#/${link}&from=now-${(end - start) / 60}m&to=now`,
+        'tbody tr',
+      );
+      for (const { url, startMs, endMs } of printsRequests ? requests : [])
+        console.log(`from ${Math.round(startMs)} to ${Math.round(endMs)} ms: ${url}`);
+      return { ms: completeMs, check: () => assert.deepEqual(problems, []) };
+    },
+});
+
+/** Any request. `START` and `END` in its path stand for the range. */
+export function customCase(path: string, end: number, days: number): Case {
+  const signal = path.startsWith('/loki') ? 'logs' : path.startsWith('/prometheus') ? 'metrics' : 'traces';
+  return caseOf('the request', {
+    signal,
+    path: () => path.replaceAll('START', `${end - days * day}`).replaceAll('END', `${end}`),
+    check: (body) => console.log(JSON.stringify(body).slice(0, 1000)),
+  });
+}
+
+/** By the names of the parts. All ranges end at the Unix time `end`. */
+export function casesOf(end: number, days: number, printsRequests: boolean): Readonly<Record<string, readonly Case[]>> {
+  const last = (seconds: number): Range => ({ start: end - seconds, end });
+  const named = (title: string, queries: Queries): Case[] =>
+    Object.entries(queries).map(([name, query]) => caseOf(`${title}: ${name}`, query));
+  const pageRanges = { '15 minutes': 900, 'an hour': hour, 'a day': day, 'a week': 7 * day, 'a month': 30 * day };
+  return {
+    recent: named('15 minutes', queriesOf(last(900))),
+    dense: named('6 hours', queriesOf(last(6 * hour))),
+    month: named(`${days} days`, queriesOf(last(days * day))),
+    year: named(`${metricDays} days`, rateQueries(last(metricDays * day), hour)),
+    steps: [1, 7].map((count) =>
+      caseOf(`${24 * count} hours: CPU by namespace, at steps of 5 minutes`, cpuByNamespace(last(count * day), 300)),
+    ),
+    console: Object.entries(pageRanges).flatMap(([title, seconds]) => [
+      pageOf(`${title}: the first page`, '?', last(seconds), printsRequests),
+      pageOf(`${title}: a service's page`, 'service?name=svc-3', last(seconds), printsRequests),
+    ]),
+  };
+}

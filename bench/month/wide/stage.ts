@@ -1,0 +1,138 @@
+// Runs the single process on the copies, and measures what one query or page costs it.
+import { cp, rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { createRestCatalogClient } from '@signaldb/iceberg';
+import { sendRemoteWrite } from '@signaldb/otlp-rows/testing/remote-write';
+import { postUntilAccepted } from '../../post.ts';
+import { cpuOf, peakMemoryOf, untilIdle } from '../../process-usage.ts';
+import { figure } from '../../report.ts';
+import { storeEnvOf } from '../../slow-proxy.ts';
+import { emptyDiskCache, type System, startSystem } from '../../system.ts';
+import { type Read, startBucket } from '../copies/bucket.ts';
+import type { CopiedTable } from '../copies/table.ts';
+import { madeFiles } from '../hour/kept.ts';
+import { arriving } from './queries.ts';
+
+export interface StageOptions {
+  /** An empty directory. */
+  readonly dir: string;
+  readonly tables: readonly CopiedTable[];
+  readonly latencyMs: number;
+  /** A directory for the CPU profiles of the server's threads. */
+  readonly profile: string | undefined;
+  readonly printsReads: boolean;
+}
+
+/** Returns its milliseconds, and a check of its result, which runs after the measurement. */
+export type Work = (system: System) => Promise<{ readonly ms: number; check(): void }>;
+
+export const figureTitles = ['ms', 'CPU ms', 'requests', 'MB', 'peak MiB', 'requests of the start'];
+
+/** Sends a span, a line and a sample of this moment. */
+async function sendRows({ otlpHttpUrl }: System): Promise<void> {
+  const time = `${Date.now()}000000`;
+  const resource = {
+    attributes: ['service.name', 'k8s.namespace.name'].map((key) => ({ key, value: { stringValue: arriving } })),
+  };
+  const ids = { traceId: time.padStart(32, 'a'), spanId: time.slice(0, 16) };
+  const span = { ...ids, name: arriving, startTimeUnixNano: time, endTimeUnixNano: time };
+  const post = (signal: string, body: object) =>
+    postUntilAccepted(
+      `${otlpHttpUrl}/v1/${signal}`,
+      { 'content-type': 'application/json' },
+      Buffer.from(JSON.stringify(body)),
+    );
+  await post('traces', { resourceSpans: [{ resource, scopeSpans: [{ spans: [span] }] }] });
+  await post('logs', {
+    resourceLogs: [
+      { resource, scopeLogs: [{ logRecords: [{ timeUnixNano: time, body: { stringValue: arriving } }] }] },
+    ],
+  });
+  await sendRemoteWrite(otlpHttpUrl, [{ labels: { __name__: 'up', job: arriving }, samples: [[Date.now(), 1]] }]);
+}
+
+function printReads(reads: readonly Read[], tables: readonly CopiedTable[]): void {
+  for (const { key, start, bytes, beganMs } of reads) {
+    const title = tables.map((table) => table.titleOf(key)).find(Boolean) ?? basename(key);
+    console.log(`at ${Math.round(beganMs - reads[0]!.beganMs)} ms: ${bytes} bytes from ${start} of ${title}`);
+  }
+}
+
+/** Starts the bucket, and a process with 2 GiB. */
+async function start({ tables, latencyMs, profile }: StageOptions, dir: string, cleanUp: AsyncDisposableStack) {
+  const copyOf = async (key: string) => tables.map((table) => table.open(key)).find(Boolean);
+  const bucket = cleanUp.use(await startBucket({ dir: join(dir, 'bucket'), latencyMs, copyOf }));
+  const env = {
+    ...storeEnvOf(bucket.port),
+    SIGNALDB_MEMORY_BYTES_MAX: '2GiB',
+    SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '0',
+  };
+  const nodeFlags = profile ? ['--cpu-prof', `--cpu-prof-dir=${profile}`] : [];
+  const system = await startSystem({ dir: join(dir, 'data'), env, nodeFlags });
+  const kill = () => void system.end('SIGKILL');
+  process.once('exit', kill);
+  cleanUp.defer(() => system.end(profile ? 'SIGTERM' : 'SIGKILL').finally(() => process.off('exit', kill)));
+  return { bucket, system };
+}
+
+/** Prepares the state from which each measurement starts. */
+export async function registerTables(options: StageOptions): Promise<void> {
+  await using cleanUp = new AsyncDisposableStack();
+  const dir = join(options.dir, 'registered');
+  const { system } = await start({ ...options, latencyMs: 0, profile: undefined }, dir, cleanUp);
+  const catalog = createRestCatalogClient({ uri: system.catalogUrl });
+  if (!(await catalog.namespaceExists('default'))) await catalog.createNamespace('default');
+  for (const { original, metadataLocation } of options.tables)
+    await catalog.registerTable('default', original.table, metadataLocation);
+  await system.end();
+  await emptyDiskCache(system.dir);
+}
+
+async function measureOnce(options: StageOptions, work: Work) {
+  await using cleanUp = new AsyncDisposableStack();
+  const dir = cleanUp.adopt(join(options.dir, 'running'), (path) => rm(path, { recursive: true, maxRetries: 3 }));
+  await cp(join(options.dir, 'registered'), dir, {
+    recursive: true,
+    filter: (path) => !basename(path).includes('ballast'),
+  });
+  const { bucket, system } = await start(options, dir, cleanUp);
+  await sendRows(system);
+  await untilIdle(system);
+  cleanUp.adopt(
+    setInterval(() => sendRows(system).catch(() => {}), 1000),
+    clearInterval,
+  );
+  const before = { reads: bucket.take().length, cpu: cpuOf(system.pid).total, made: madeFiles.count };
+  const { ms, check } = await work(system);
+  const reads = bucket.take();
+  const megabytes = reads.reduce((sum, { bytes }) => sum + bytes, 0) / 1e6;
+  const cpuMs = 1000 * (cpuOf(system.pid).total - before.cpu);
+  const figures = [
+    figure(ms),
+    figure(cpuMs),
+    `${reads.length}`,
+    figure(megabytes),
+    figure(peakMemoryOf(system.pid) / 2 ** 20),
+    `${before.reads}`,
+  ];
+  return { figures, reads, check, hasMadeCopies: madeFiles.count > before.made };
+}
+
+/** Returns a row of figures. The work is repeated if it had to wait for bytes of copies to be made. */
+export async function measure(options: StageOptions, name: string, work: Work): Promise<string[]> {
+  let run = await measureOnce(options, work);
+  if (run.hasMadeCopies) {
+    console.error(`${name}, while copies were made | ${run.figures.join(' | ')}`);
+    run = await measureOnce(options, work);
+  }
+  if (options.printsReads) printReads(run.reads, options.tables);
+  try {
+    run.check();
+  } catch (error) {
+    console.log(`${name}: ${(error as Error).message.slice(0, 1000)}`);
+    process.exitCode = 1;
+    run.figures[0] = `failed after ${run.figures[0]}`;
+  }
+  console.error([name, ...run.figures].join(' | '));
+  return [name, ...run.figures];
+}
