@@ -70,7 +70,9 @@ it('reads many files at once, and only those with the selected series and times'
 it('aggregates a range with ten times the series that a query may select', async () => {
   const limit = { promqlSeriesMax: 28 };
   expect(valuesOf(await ask({ ...steps, q: 'sum(queue)' }, limit))).toEqual([hours.map((hour) => 2 * hour)]);
-  for (const q of ['queue', 'sum(last_over_time(queue[2d]))', 'sum(queue) - sum(queue @ start())'])
+  const inWindows = await ask({ ...steps, q: 'count(last_over_time(queue[2d]))' }, limit);
+  expect(valuesOf(inWindows)).toEqual([hours.map((hour) => 1 + Math.min(48, hour + 1))]);
+  for (const q of ['queue', 'last_over_time(queue[2d])', 'sum(queue) - sum(queue @ start())'])
     await expect(ask({ ...steps, q }, limit)).rejects.toThrow('querier.promqlSeriesMax');
 });
 

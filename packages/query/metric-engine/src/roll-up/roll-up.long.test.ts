@@ -72,6 +72,9 @@ beforeAll(async () => {
     sent('counter', 'x', pointsOf(2, 4, { pod: 'moved' })),
     sent('counter', 'pair', pointsOf(0, 5, { replica: 'a' })),
     sent('counter', 'pair', [...pointsOf(0.5, 1.5, { replica: 'b' }), ...pointsOf(5, 10, { replica: 'b' })]),
+    // A slightly lower value from another replica is no reset, also in the next day's segment.
+    sent('counter', 'pair', [{ timeMs: t0 + 5 * hourMs - 9000, asInt: 10, attributes: { replica: 'a', pod: 'p' } }]),
+    sent('counter', 'pair', [{ timeMs: t0 + 5 * hourMs + 9000, asInt: 9, attributes: { replica: 'b', pod: 'p' } }]),
     sent('counter', 'spelled', pointsOf(0, 3.5, { le: '1.0' })),
     sent('counter', 'spelled', pointsOf(3.25, 10, { le: '1' })),
     sent('counter', 'mixed', [...pointsOf(0, 4), ...pointsOf(2, 3)]),

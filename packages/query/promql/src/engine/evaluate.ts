@@ -1,4 +1,5 @@
 // Evaluates a syntax tree from its leaves up. Each node is visited once, and computes all steps.
+import { QueryError } from '@signaldb/query-kit/errors';
 import { deltaSpreadMsMax, ofDeltas } from '../functions/deltas.ts';
 import { instantFunctions } from '../functions/instant.ts';
 import { absent, checkLabelName } from '../functions/label-functions.ts';
@@ -43,7 +44,7 @@ import {
   withoutStale,
 } from './select.ts';
 import { usedSamplesOf, type WindowUse } from './used-samples.ts';
-import { longWindowMsMin, walkWindows } from './walk-windows.ts';
+import { longWindowMsMin, type WalkedCall, walkWindows } from './walk-windows.ts';
 
 const subqueryStepMsDefault = 60_000;
 /** The times of a subquery's series take memory, so they are made in batches of about this many. */
@@ -118,13 +119,7 @@ async function evaluateAggregate(scope: Scope, { operator, grouping, parameter, 
   const frame = scope.session.frame(scope.grid, operand.start);
   if (canFold(operator) && yieldsSingly(operand)) {
     const createFold = () => new Fold(frame, operator, grouping, operand.kind === 'call' && !keepsName(operand.name));
-    const walked = await evaluateByWalk(scope, operand, createFold);
-    if (walked) return walked;
-    const fold = createFold();
-    await (operand.kind === 'call'
-      ? evaluateCall(scope, operand, fold)
-      : selectInstant(scope, operand, 'values', fold));
-    return fold.finish();
+    return evaluateFolded(scope, operand, createFold);
   }
   const vector = await evaluateVector(scope, operand);
   switch (operator) {
@@ -151,6 +146,23 @@ async function evaluateAggregate(scope: Scope, { operator, grouping, parameter, 
   }
 }
 
+async function evaluateFolded(scope: Scope, operand: InstantSelector | Call, createFold: () => Fold): Promise<Vector> {
+  const walked = await evaluateByWalk(scope, operand, { createFold });
+  if (walked) return walked;
+  const fold = createFold();
+  try {
+    await (operand.kind === 'call'
+      ? evaluateCall(scope, operand, fold)
+      : selectInstant(scope, operand, 'values', fold));
+  } catch (error) {
+    const hasTooManySeries = error instanceof QueryError && error.limit === 'seriesMax' && fold.size === 0;
+    const retried = hasTooManySeries && (await evaluateByWalk(scope, operand, { createFold, hasTooManySeries }));
+    if (retried) return retried;
+    throw error;
+  }
+  return fold.finish();
+}
+
 const isRangeFunction = (name: string): name is RangeFunctionName => name in rangeFunctions;
 
 const keepsName = (name: string): boolean => name === 'first_over_time' || name === 'last_over_time';
@@ -167,7 +179,7 @@ function yieldsSingly(node: Expression): node is InstantSelector | Call {
 async function evaluateByWalk(
   scope: Scope,
   node: InstantSelector | Call,
-  createFold?: () => Fold,
+  { createFold, hasTooManySeries }: Pick<WalkedCall, 'createFold' | 'hasTooManySeries'> = {},
 ): Promise<Vector | undefined> {
   if (!scope.session.options.source.walk) return undefined;
   const name = node.kind === 'call' ? node.name : 'last_over_time';
@@ -175,7 +187,7 @@ async function evaluateByWalk(
   const runFunction = isRangeFunction(name) && runFunctions[name];
   if (!runFunction || !selector || selector.modifier) return undefined;
   const frame = scope.session.frame(scope.grid, selector.start);
-  const walked = await walkWindows(scope, frame, { selector, runFunction, createFold });
+  const walked = await walkWindows(scope, frame, { selector, runFunction, createFold, hasTooManySeries });
   if (!walked) return undefined;
   const checkedNames = new Set(['']);
   for (const series of name === 'rate' || name === 'increase' ? walked.vector : [])

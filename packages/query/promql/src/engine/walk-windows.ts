@@ -19,11 +19,14 @@ const overlapMax = 4;
 const sharesFactor = 3;
 const sharesMax = sharesFactor ** 5;
 
-interface WalkedCall {
+/** A selector with what is computed from it. */
+export interface WalkedCall {
   readonly selector: InstantSelector | RangeSelector;
   readonly runFunction: RunFunction;
   /** Creates the aggregation of the results, if there is one. */
-  readonly createFold: (() => Fold) | undefined;
+  readonly createFold?: (() => Fold) | undefined;
+  /** Whether reading whole series has failed. */
+  readonly hasTooManySeries?: boolean | undefined;
 }
 
 interface Walked {
@@ -60,7 +63,8 @@ async function walkShares(scope: Scope, frame: Frame, call: WalkedCall, shares: 
       numbersMax: Math.floor(0.75 * (session.limits.samplesMax - frame.budget.used)),
       results: fold,
     });
-    const isPreferred = !!createFold && rangeMs >= longWindowMsMin && windows.overlap <= overlapMax;
+    const isPreferred =
+      !!createFold && rangeMs >= longWindowMsMin && (call.hasTooManySeries || windows.overlap <= overlapMax);
     if (!(await session.options.source.walk!({ ...selection, windows, isPreferred, groupOf }))) return undefined;
   }
   const vector = await fold.finish();
