@@ -36,6 +36,8 @@ export interface SearchTerm {
   readonly labelTests: readonly LineTest[];
   /** What the word index is asked for in place of `test.needs`. */
   readonly indexNeeds: Needs | undefined;
+  /** The same without the name of the field. A label that passes has it too. */
+  readonly valueNeeds?: Needs | undefined;
   readonly field?: {
     readonly name: string;
     /** If a line has this label, its text isn't tested. */

@@ -1,6 +1,7 @@
 // The one way in which queries get side files. A side file only saves work: if it is missing, unavailable, damaged or
 // of an unknown version, the query reads the data file instead.
 
+import type { TableMetadata } from '@signaldb/iceberg';
 import { isStoreFailure, ObjectStoreError } from '@signaldb/object-store';
 import { ParquetError } from '@signaldb/parquet';
 import { nsPerMs } from '@signaldb/query-kit/time';
@@ -95,7 +96,7 @@ export class SideFiles {
   getOfIndex<T>(
     uri: string,
     part: string,
-    open: (read: ReadRange) => Promise<T>,
+    open: (read: ReadRange, onDamaged: OnDamaged) => Promise<T>,
     bytesOf: (opened: T) => number,
   ): Promise<T | undefined> {
     return this.#cached(this.#options.caches.traceFilters, `${uri} ${part}`, async (onUnavailable) => {
@@ -129,7 +130,10 @@ export class SideFiles {
 
   /** Call this if a committed file lacks a side file that maintenance builds only on demand. */
   noteMissing(
-    { projection, times }: Pick<TableFile, 'projection' | 'times'>,
+    {
+      projection,
+      times,
+    }: Pick<TableFile, 'times'> & { readonly projection?: { readonly metadata: TableMetadata } | undefined },
     wanted: Omit<WantedSideFile, 'sinceMs'>,
   ): void {
     if (projection === undefined) return;

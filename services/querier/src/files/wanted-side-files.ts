@@ -7,6 +7,8 @@ import { signalTables, wantedProperty, wantedSinceProperty } from '@signaldb/tab
 export interface WantedSideFile {
   readonly tenant: string;
   readonly name: string;
+  /** Set for a kind of roll-up, which no table lists among its side files. */
+  readonly table?: string;
   /** The time of the file's last row, in Unix milliseconds. */
   readonly sinceMs: number;
 }
@@ -26,7 +28,7 @@ export function askForSideFiles(
   onError: (error: unknown) => void,
 ): (wanted: WantedSideFile) => void {
   const asked = new Cache<{ sinceMs: number; commits: Promise<void> }>({ entriesMax: tenantsMax, ageMsMax: retryMs });
-  return ({ tenant, name, sinceMs: exactMs }) => {
+  return ({ tenant, name, table: named, sinceMs: exactMs }) => {
     const sinceMs = Math.floor(exactMs / hourMs) * hourMs;
     const earliest = asked.memo(`${tenant}/${name}`, () => ({
       sinceMs: Number.POSITIVE_INFINITY,
@@ -34,12 +36,12 @@ export function askForSideFiles(
     }));
     if (earliest.sinceMs <= sinceMs) return;
     earliest.sinceMs = sinceMs;
-    const table = signalTables.find(({ sideFiles }) => name in sideFiles)!;
+    const table = named ?? signalTables.find(({ sideFiles }) => name in sideFiles)!.name;
     const updates = { [wantedProperty(name)]: 'true', [wantedSinceProperty(name)]: String(sinceMs) };
     const commit = async (): Promise<void> => {
       // A query misses many files. Of the requests that have waited, only the last one is sent.
       if (earliest.sinceMs !== sinceMs) return;
-      await catalog.commitTable(tenant, table.name, {
+      await catalog.commitTable(tenant, table, {
         requirements: [],
         updates: [{ action: 'set-properties', updates }],
       });

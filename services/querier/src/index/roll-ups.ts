@@ -33,7 +33,11 @@ export interface MatchingSegment {
   /** All hours that it has. */
   readonly allHours: readonly number[];
   /** Reads a part and keeps it in memory. Undefined if the object is missing or unavailable, or `open` throws ParquetError. */
-  get<T>(part: string, open: (read: ReadRange) => Promise<T>, bytesOf: (opened: T) => number): Promise<T | undefined>;
+  get<T>(
+    part: string,
+    open: (read: ReadRange, onDamaged: (error: unknown) => void) => Promise<T>,
+    bytesOf: (opened: T) => number,
+  ): Promise<T | undefined>;
   /** The same for a large part, of which only the bytes are cached. */
   read<T>(open: (read: ReadRange) => Promise<T>): Promise<T | undefined>;
 }

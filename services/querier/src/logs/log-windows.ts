@@ -1,11 +1,19 @@
 // Opens the files of logs window by window, so that a query holds the footers of a few hundred files however long its
 // range is, and a search opens none beyond its last result.
-import { type LogGroup, type LogWindow, type LogWindows, withTenantLabel } from '@signaldb/log-engine';
+import {
+  idSearchOf,
+  type LogGroup,
+  type LogWindow,
+  type LogWindows,
+  type WindowRequest,
+  withTenantLabel,
+} from '@signaldb/log-engine';
 import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { TableFile } from '../files/table-file.ts';
 import { allGroups, type ScanContext, type TenantTables } from '../row-groups/scan-tables.ts';
-import { timeWindows } from '../tables/lazy-files.ts';
+import { type LazyFiles, type TimeWindow, timeWindows } from '../tables/lazy-files.ts';
 import { logOpener } from './log-groups.ts';
+import { isLongRange, LogIndex } from './log-index.ts';
 
 const [filesOfFirstSearch, filesMax] = [32, 256];
 /** A footer grows with the row groups, of which a file has more with more rows, and with more merged hours. */
@@ -28,24 +36,53 @@ function uncommittedRows(context: ScanContext, { tenant, tables, open }: TenantT
   };
 }
 
+/** The files that a query has to open after it has used the day index. */
+async function filesToOpen(index: LogIndex, { times, plan, rollUps }: WindowRequest): Promise<LazyFiles> {
+  if (!isLongRange(times)) return index.table;
+  const { rest = index.table, isComplete = false } = rollUps ? await index.addRollUps(rollUps, times) : {};
+  return isComplete ? rest : index.narrow(rest, plan, times);
+}
+
+async function* fileWindows(indexes: readonly LogIndex[], request: WindowRequest): AsyncGenerator<TimeWindow> {
+  const { direction, plan, mayEndEarly } = request;
+  const options = { direction, filesFirst: mayEndEarly ? filesOfFirstSearch : filesMax, filesMax, weightOf };
+  let { times } = request;
+  // Most searches end in their first window, so that doesn't wait for the index.
+  if (mayEndEarly && isLongRange(times) && !idSearchOf(plan)) {
+    const first: TimeWindow = (
+      await timeWindows(
+        indexes.map(({ table }) => table),
+        times,
+        options,
+      ).next()
+    ).value;
+    yield first;
+    times =
+      direction === 'backward' ? { ...times, max: first.times.min - 1n } : { ...times, min: first.times.max + 1n };
+    if (times.min > times.max) return;
+    options.filesFirst *= 4;
+  }
+  yield* timeWindows(
+    await Promise.all(indexes.map((index) => filesToOpen(index, { ...request, times }))),
+    times,
+    options,
+  );
+}
+
 /** The lines in the lazy listings of some tenants. If there are several, each line has its tenant as a label. */
 export function logWindows(context: ScanContext, tenants: readonly TenantTables[]): LogWindows {
-  const tables = tenants.map(({ tables }) => tables.get('logs')!);
+  const indexes = tenants.map((logs) => new LogIndex(context, logs, { hasTenantLabel: tenants.length > 1 }));
   const uncommitted = tenants.map((tenant) => uncommittedRows(context, tenant));
   const labelled = (group: LogGroup, tenant: string): LogGroup =>
     tenants.length > 1
       ? { ...group, key: `${group.key} with tenant`, rows: withTenantLabel(group.rows, tenant), summary: undefined }
       : group;
 
-  return async function* ({ times, direction, needs, mayEndEarly }) {
+  return async function* (request) {
+    const { times, plan, mayEndEarly } = request;
     // Writers keep these rows only for a short time, so they can't wait for their window. That gets any failure.
     for (const open of uncommitted) open(times).catch(() => {});
-    const walk = timeWindows(tables, times, {
-      direction,
-      filesFirst: mayEndEarly ? filesOfFirstSearch : filesMax,
-      filesMax,
-      weightOf,
-    });
+    const walk = fileWindows(indexes, request);
     async function openNext(): Promise<LogWindow | undefined> {
       const next = await walk.next();
       if (next.done) return undefined;
@@ -53,7 +90,7 @@ export function logWindows(context: ScanContext, tenants: readonly TenantTables[
         const committed = next.value.files[i]!.filter(({ source }) => source.kind === 'object');
         const groups = await Promise.all([
           uncommitted[i]!(next.value.times),
-          open(logOpener(context, tenant, needs), committed).then(allGroups),
+          open(logOpener(context, tenant, plan.textNeeds), committed).then(allGroups),
         ]);
         return groups.flat().map((group) => labelled(group, tenant));
       });

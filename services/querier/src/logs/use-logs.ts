@@ -2,10 +2,9 @@ import { type RunOptions, Stats } from '@signaldb/log-engine';
 import type { Source } from '@signaldb/query-kit/partial-results';
 import type { TimeRange } from '@signaldb/query-kit/time';
 import type { QueryRun } from '../query/answers.ts';
-import { sourceOf } from '../row-groups/row-groups.ts';
 import { scanTables, tenantsOf } from '../row-groups/scan-tables.ts';
-import { filesIn } from '../tables/lazy-files.ts';
 import type { LogContext } from './context.ts';
+import { LogIndex } from './log-index.ts';
 import { logWindows } from './log-windows.ts';
 
 export interface UseLogsOptions {
@@ -37,8 +36,7 @@ export function useLogs<T>(
     const result = await work({
       rows: { windows: logWindows(context, tenants), signal, stats, memoryBytesMax: context.queryBytesMax },
       async sourcesIn(wanted) {
-        const files = await Promise.all(tenants.map(({ tables }) => filesIn(tables.get('logs')!, wanted)));
-        return files.flat().map(sourceOf);
+        return (await Promise.all(tenants.map((logs) => new LogIndex(context, logs).sourcesIn(wanted)))).flat();
       },
     });
     outcome.inspectedBytes = stats.bytes;

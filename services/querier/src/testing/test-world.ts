@@ -76,6 +76,8 @@ export class TestWorld {
   hasSummaries = false;
   /** The greatest number of rows in a row group of the signals' files. */
   rowGroupRowsMax = 131_072;
+  /** If set, the manifests claim that each new file has this many rows. */
+  claimedRows: number | undefined;
   readonly #encoder = createEncoder({ workers: 0, sideFiles: signalSideFiles });
   #lsn = 0;
   #serial = 0;
@@ -258,6 +260,7 @@ export class TestWorld {
           await this.store.put(sideFileOf(key, sideFile), bytes);
         return {
           ...dataFileMetrics(file.footer),
+          ...(this.claimedRows && { 'record-count': this.claimedRows }),
           'file-path': this.store.uri(key),
           'file-size-in-bytes': file.size,
           partition: [encoded.hour!],

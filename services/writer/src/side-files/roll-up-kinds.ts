@@ -1,4 +1,5 @@
 // The kinds of roll-ups in the day index. Their builders are loaded at their first use.
+import { logCountsKind, logIdsKind } from '@signaldb/log-engine/roll-up-kinds';
 import { metricRollUps } from '@signaldb/metric-engine/roll-up-kind';
 import type { RollUpBuilder, RollUpKind } from '@signaldb/side-files/day-index';
 import { signals } from '@signaldb/tables';
@@ -19,6 +20,14 @@ export interface BuiltRollUp extends RollUpKind {
 }
 
 export const rollUpKinds: readonly BuiltRollUp[] = [
+  {
+    ...logCountsKind,
+    tables: ['logs'],
+    sideFile: 'logSummary',
+    needsRows: true,
+    load: async () => (await import('@signaldb/log-engine/build-roll-up')).logCountsBuilder,
+  },
+  { ...logIdsKind, tables: ['logs'], load: async () => (await import('@signaldb/log-engine/build-ids')).logIdsBuilder },
   {
     ...metricRollUps,
     tables: signals.metrics.tables.map(({ name }) => name),

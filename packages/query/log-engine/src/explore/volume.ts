@@ -1,5 +1,6 @@
 // How many lines and bytes a selector has. The bytes are those of the lines, as for `bytes_over_time`.
 
+import { hash } from 'node:crypto';
 import type { RowGroup } from '@signaldb/columns';
 import type { LogQuery, MetricResult } from '@signaldb/logql';
 import {
@@ -19,10 +20,12 @@ import { addNew } from './streams.ts';
 import { scanUnsummarized } from './summarized.ts';
 import { stepsOf, Totals } from './totals.ts';
 
-/** Counts streams, groups (as `chunks`), lines and their bytes. */
+/** Counts streams, groups and roll-ups (as `chunks`), lines and their bytes. */
 export async function countLogs(query: LogQuery, options: ScanOptions) {
   const run = new Run(options);
   const streams = new Set<string>();
+  // The labels of a month's streams would exceed the query's memory.
+  const addStream = (stream: LabelSet) => addNew(streams, hash('sha1', streamKey(stream), 'base64'), run);
   const groups = new Set<string>();
   let [entries, bytes] = [0, 0];
   const addLines: AddLines = (_, ownLines, ownBytes, { key }) => {
@@ -31,7 +34,7 @@ export async function countLogs(query: LogQuery, options: ScanOptions) {
     groups.add(key);
   };
   const open = ({ stream }: SummarizedLabels) => {
-    addNew(streams, streamKey(stream), run);
+    addStream(stream);
     return addLines;
   };
   const readAhead = (slice: RowGroup) => Promise.all([readStreams(slice, run.signal), readLengths(slice, run)]);
@@ -42,7 +45,7 @@ export async function countLogs(query: LogQuery, options: ScanOptions) {
     open,
   )) {
     const { codes, labels } = await readStreams(slice, run.signal);
-    for (const code of codesIn(codes, labels.length, rows)) addNew(streams, streamKey(labels[code]!), run);
+    for (const code of codesIn(codes, labels.length, rows)) addStream(labels[code]!);
     const lengths = await readLengths(slice, run);
     for (const row of rows) bytes += lengths[row]!;
     entries += rows.length;

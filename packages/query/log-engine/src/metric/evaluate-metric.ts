@@ -23,14 +23,15 @@ import type { Lines } from '../labels/index.ts';
 import { ClassResults } from '../select/class-results.ts';
 import { Duplicates } from '../select/duplicates.ts';
 import { type LineOrder, readOrders } from '../select/line-order.ts';
-import type { LogGroup, RunOptions } from '../select/log-group.ts';
+import type { RunOptions } from '../select/log-group.ts';
 import { planOf } from '../select/plan.ts';
 import { RowPipeline, type Selected } from '../select/row-pipeline.ts';
 import type { Rows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { outside, Segments, WindowCursor } from '../select/segments.ts';
 import { type SelectOptions, selectParts } from '../select/select-parts.ts';
-import { addSummaries } from '../summary/add-summaries.ts';
+import { rollUpReader } from '../summary/add-roll-ups.ts';
+import { addSummaries, type SummaryQuery } from '../summary/add-summaries.ts';
 import type { AddLines, SummarizedLabels } from '../summary/adders.ts';
 import { addByClass, addEachLine } from './add-samples.ts';
 import type { Collector } from './collector.ts';
@@ -130,18 +131,21 @@ class RangeEvaluation {
   /** Reads the lines until the end, or until there are more than `seriesMax` series. */
   async scan(seriesMax: number): Promise<void> {
     const isCut = () => this.#sampler.count > seriesMax;
+    const summarized = this.#summaryQuery();
+    const rollUps = summarized && rollUpReader(summarized, this.#run);
     // The newest rows come first, because their files are the first to be replaced.
-    const request = { times: this.#segments.range, direction: 'backward', needs: this.#select.plan.textNeeds } as const;
+    const request = { times: this.#segments.range, direction: 'backward', plan: this.#select.plan, rollUps } as const;
     for await (const window of this.#run.windows(request)) {
-      await this.#scanWindow(window, isCut);
+      await this.#scanWindow(window, summarized, isCut);
       if (isCut()) break;
     }
   }
 
-  async #scanWindow(window: BoundedRange, isCut: () => boolean): Promise<void> {
-    const select = { ...this.#select, range: () => window, duplicates: new Duplicates(this.#select.plan, this.#run) };
+  async #scanWindow(window: BoundedRange, summarized: SummaryQuery | undefined, isCut: () => boolean): Promise<void> {
+    const duplicates = new Duplicates(this.#select.plan, this.#run);
+    const select = { ...this.#select, range: () => window, duplicates };
     const { whole, cut } = this.#run.groupsIn(window, this.#segments.range);
-    const unsummarized = await this.#addSummaries(whole, select);
+    const unsummarized = summarized ? await addSummaries(whole, { ...summarized, duplicates }, this.#run) : whole;
     const groups = [...((await this.#groupResults?.addKept(unsummarized)) ?? unsummarized), ...cut];
     for await (const part of selectParts({ ...select, groups }, this.#run)) {
       await this.#addPart(part);
@@ -151,11 +155,11 @@ class RangeEvaluation {
     if (!isCut()) this.#groupResults?.endScan();
   }
 
-  /** Returns the groups that have to be scanned. */
-  async #addSummaries(groups: readonly LogGroup[], { plan, duplicates }: SelectOptions): Promise<readonly LogGroup[]> {
+  /** Undefined if the samples don't follow from counts of lines and bytes. */
+  #summaryQuery(): SummaryQuery | undefined {
     const { wanted: names, value } = this.#sampling;
     const { line, readsLines } = this.#pipeline;
-    if (readsLines || !names || typeof value === 'object') return groups;
+    if (readsLines || !names || typeof value === 'object') return undefined;
     const open = ({ stream, levels }: SummarizedLabels): AddLines => {
       line.reset(noBytes, 0, 0);
       loadLabels(line, { stream, metadata: levels });
@@ -165,8 +169,8 @@ class RangeEvaluation {
       };
     };
     const segments = this.#segments;
-    const query = { plan, names, duplicates, segments, open, needsBytes: value === 'bytes' };
-    return addSummaries(groups, { ...query, bucketOf: (times) => segments.ofRange(times) }, this.#run);
+    const query = { plan: this.#select.plan, names, segments, open, needsBytes: value === 'bytes' };
+    return { ...query, bucketOf: (times) => segments.ofRange(times) };
   }
 
   async #addPart(part: Selected): Promise<void> {

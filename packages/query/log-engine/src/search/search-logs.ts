@@ -16,6 +16,8 @@ import type { Part } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
 import { type SelectOptions, selectParts } from '../select/select-parts.ts';
 import { highOf, lowOf } from '../select/times.ts';
+import { rollUpReader } from '../summary/add-roll-ups.ts';
+import { addSummaries, type SummaryQuery } from '../summary/add-summaries.ts';
 import { FirstRows, type Hit } from './first-rows.ts';
 import { bytesOfEntry, readEntries } from './read-entries.ts';
 
@@ -139,7 +141,7 @@ export async function searchLogs(query: LogQuery, options: SearchOptions): Promi
   const request = {
     times: { min: startNs, max: endNs - 1n },
     direction,
-    needs: planOf(query.matchers, query.stages).textNeeds,
+    plan: planOf(query.matchers, query.stages),
   };
   let entries: LogEntry[] = [];
   let hits: Hit[] = [];
@@ -168,15 +170,15 @@ export async function searchLogs(query: LogQuery, options: SearchOptions): Promi
   return entries;
 }
 
-/** Takes groups whose rows of the query's range are all in the current window. Returns those that have to be scanned. */
-type TakeGroups = (groups: LogGroup[], plan: Plan, duplicates: Duplicates | undefined) => Promise<LogGroup[]>;
-
-/** Yields the rows that pass a query, newest group first. A group or slice may come several times, with other rows. */
+/**
+ * Yields the rows that pass a query, newest group first. A group or slice may come several times, with other rows.
+ * @param counted takes the lines that summaries and roll-ups have. Their rows aren't yielded
+ */
 export async function* scanLogs(
   query: LogQuery,
   options: ScanOptions,
   run = new Run(options),
-  take: TakeGroups = async (groups) => groups,
+  counted?: Omit<SummaryQuery, 'plan'>,
 ): AsyncGenerator<Part & { readonly group: LogGroup }> {
   const plan = planOf(query.matchers, query.stages);
   const filter = new RowFilter(plan.stages, run);
@@ -184,11 +186,13 @@ export async function* scanLogs(
   const readAhead = async ({ isRemote }: LogGroup, slice: RowGroup) =>
     isRemote && Promise.all([options.readAhead?.(slice), filter.readAhead(slice)]);
   const select = { plan, direction: 'backward', readsLines: filter.readsLines, readAhead } as const;
+  const summarized = counted && plan.stages.length === 0 ? { ...counted, plan } : undefined;
+  const rollUps = summarized && rollUpReader(summarized, run);
   async function* allParts(): AsyncGenerator<Selected> {
-    for await (const window of run.windows({ times, direction: 'backward', needs: plan.textNeeds })) {
+    for await (const window of run.windows({ times, direction: 'backward', plan, rollUps })) {
       const duplicates = options.keepsDuplicates ? undefined : new Duplicates(plan, run);
       const { whole, cut } = run.groupsIn(window, times);
-      const groups = [...(await take(whole, plan, duplicates)), ...cut];
+      const groups = [...(summarized ? await addSummaries(whole, { ...summarized, duplicates }, run) : whole), ...cut];
       yield* selectParts({ ...select, groups, range: () => window, duplicates }, run);
     }
   }

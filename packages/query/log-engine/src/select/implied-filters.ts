@@ -55,6 +55,9 @@ function impliedBy(filter: LabelFilter, before: readonly Stage[]): ImpliedFilter
   return a && b ? withFewTexts([...new Set([...a.names, ...b.names])], { type: 'or', of: [a.needs, b.needs] }) : [];
 }
 
+/** JSON and logfmt may write any character as `\u…`. */
+export const anyEscape = needsText('\\u');
+
 /** Each filter takes a search through the lines. */
 const filtersMax = 4;
 
@@ -63,8 +66,7 @@ export function impliedFilters(stages: readonly Stage[]): ImpliedFilter[] {
   const all = stages.flatMap((stage, i) => {
     const before = stages.slice(0, i);
     if (stage.type !== 'label-filter' || !before.some(isParser) || before.some(changesLine)) return [];
-    // JSON and logfmt may write any character as `\u…`.
-    const escapes = before.some(({ type }) => type === 'json' || type === 'logfmt') ? [needsText('\\u')] : [];
+    const escapes = before.some(({ type }) => type === 'json' || type === 'logfmt') ? [anyEscape] : [];
     return impliedBy(stage.filter, before).map(({ names, needs }) => ({
       names,
       needs: joinNeeds('or', [needs, ...escapes])!,

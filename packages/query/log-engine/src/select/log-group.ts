@@ -2,8 +2,10 @@ import type { RowGroup, RowRange } from '@signaldb/columns';
 import type { Needs } from '@signaldb/logql';
 import type { Policy } from '@signaldb/query-kit/policy';
 import { type BoundedRange, earliest, latest, type TimeRange } from '@signaldb/query-kit/time';
+import type { RollUpReader } from './log-roll-up.ts';
 import type { LogSummary } from './log-summary.ts';
 import { restrictedSummary } from './permitted-streams.ts';
+import type { Plan } from './plan.ts';
 
 /** A row group of a file of `logs`, or a batch of recent rows. */
 export interface LogGroup {
@@ -76,8 +78,10 @@ export interface LogWindow {
 export interface WindowRequest {
   readonly times: BoundedRange;
   readonly direction: 'backward' | 'forward';
-  /** Groups without such lines may be left out. */
-  readonly needs: Needs | undefined;
+  /** Groups without lines that pass it may be left out. */
+  readonly plan: Plan;
+  /** Set if the query can use roll-ups. The windows then lack the rows that it has taken from them. */
+  readonly rollUps?: RollUpReader | undefined;
   /** Whether the query stops when it has enough lines. */
   readonly mayEndEarly?: boolean;
 }

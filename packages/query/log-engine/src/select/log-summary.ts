@@ -45,6 +45,8 @@ export interface LogSummary {
   readonly info: SummaryInfo;
   /** Set if the query may see only some streams. */
   readonly policy?: Policy | undefined;
+  /** Set in a query of several tenants, whose streams have it as a label. */
+  readonly tenant?: string | undefined;
   /** Its place: an object that stands for its file, and the number of its row group. */
   readonly file: object;
   readonly rowGroup: number;

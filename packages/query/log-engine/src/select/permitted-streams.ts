@@ -1,5 +1,4 @@
 // Applies an account's policy to the streams of a summary, with the result that a test of the rows' resources has.
-import type { RowGroup } from '@signaldb/columns';
 import { labelName, streamAttributes, unknownService } from '@signaldb/loki-streams';
 import { type LabelTest, type Policy, resourceColumnOf } from '@signaldb/query-kit/policy';
 import { overflowPaths } from '../labels/overflow.ts';
@@ -9,7 +8,7 @@ import type { StreamTable } from './stream-table.ts';
 /** Undefined if the policy tests an attribute that the resources of some rows may have outside their stream's labels. */
 export function restrictedSummary(
   summary: LogSummary | undefined,
-  { leaves }: RowGroup,
+  { leaves }: { readonly leaves: { has(path: string): boolean } },
   policy: Policy,
 ): LogSummary | undefined {
   if (!summary) return undefined;

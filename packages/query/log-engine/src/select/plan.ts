@@ -20,7 +20,12 @@ import { type ImpliedFilter, impliedFilters } from './implied-filters.ts';
 
 /** Matchers of stored labels, joined by `and` and `or`. */
 export type Condition =
-  | { readonly type: 'matcher'; readonly matcher: Matcher; readonly ignoresDerivedIds?: boolean }
+  | {
+      readonly type: 'matcher';
+      readonly matcher: Matcher;
+      readonly ignoresDerivedIds?: boolean;
+      readonly isOfSelector?: boolean;
+    }
   | { readonly type: 'and' | 'or'; readonly left: Condition; readonly right: Condition };
 
 export interface Plan {
@@ -54,6 +59,13 @@ function traceNeedsOf(condition: Condition): Needs | undefined {
 const selectsAll = ({ name, operator, value }: Matcher): boolean =>
   name === 'service_name' && ((operator === '=~' && value === '.+') || (operator === '!=' && value === ''));
 
+/** Grafana's query builder begins with such a filter, and so does a dashboard whose search field is empty. */
+const passesAll = ({ operator, tests }: LineFilter): boolean =>
+  tests.some(
+    ({ text, label }) =>
+      !label && (operator === '|~' ? /^(?:\(\?i\))?(?:\.\*)*$/.test(text) : operator === '|=' && text === ''),
+  );
+
 /** The labels of a clause's fields that a row may lack. */
 export const optionalLabelsOf = (clause: SearchFilter): string[] =>
   termsOf(clause)
@@ -83,7 +95,7 @@ function conditionOf(filter: SearchFilter): Condition | undefined {
 export function planOf(matchers: readonly Matcher[], all: readonly Stage[]): Plan {
   const conditions = matchers
     .filter((matcher) => !selectsAll(matcher))
-    .map((matcher): Condition => ({ type: 'matcher', matcher }));
+    .map((matcher): Condition => ({ type: 'matcher', matcher, isOfSelector: true }));
   const lineFilters: LineFilter[] = [];
   const stages: Stage[] = [];
   const isStored = (name: string) => !stages.some((stage) => mayChange(stage, name));
@@ -99,6 +111,7 @@ export function planOf(matchers: readonly Matcher[], all: readonly Stage[]): Pla
   }
   const searches = storedSearches(all);
   for (const stage of all) {
+    if (stage.type === 'line-filter' && passesAll(stage)) continue;
     if (stage.type === 'search' && searches.includes(stage)) addSearch(stage.filter);
     else if (stage.type === 'line-filter' && seesStored(stage)) lineFilters.push(stage);
     else if (stage.type === 'label-filter' && isCondition(stage.filter) && namesInFilter(stage.filter).every(isStored))

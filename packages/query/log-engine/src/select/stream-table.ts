@@ -2,7 +2,8 @@
 // once, and works on the numbers of streams otherwise. docs/formats/summaries.md describes the arrays.
 import { crc32 } from 'node:zlib';
 import type { Numbers, Part } from '@signaldb/side-files/summary';
-import { TextNumbers } from '../labels/label-column.ts';
+import { type LabelSet, TextNumbers } from '../labels/label-column.ts';
+import { tenantLabel } from '../labels/sources.ts';
 import type { LogSummary } from './log-summary.ts';
 
 /** The name of a label's column begins with this. */
@@ -45,10 +46,34 @@ export async function readStreamTable(summary: LogSummary): Promise<StreamTable 
     const labels = part.has('streams') ? labelsOfVersion1(part) : labelsOf(part);
     tables.set(part, labels && { ...labels, part, baseUs: Number(BigInt(summary.info.baseNs) / 1000n) });
   }
-  return tables.get(part);
+  const table = tables.get(part);
+  return table && summary.tenant !== undefined ? withTenant(table, summary) : table;
 }
 
-function labelsOf(part: Part): Labels {
+/** Undefined if a sender has used the tenant's label, because queries then rename the sender's. */
+function withTenant(table: StreamTable, { tenant, info }: LogSummary): StreamTable | undefined {
+  if (table.names.includes(tenantLabel) || info.otherNames.includes(tenantLabel)) return undefined;
+  const constant = { codes: new Uint8Array(table.count).fill(1), texts: ['', tenant!] };
+  return {
+    ...table,
+    names: [...table.names, tenantLabel].sort(),
+    label: (name) => (name === tenantLabel ? constant : table.label(name)),
+    mayContain: (name, text) => name === tenantLabel || table.mayContain(name, text),
+  };
+}
+
+/** Returns a function that gives the labels of a stream. */
+export function streamLabels({ names, label }: Labels): (stream: number) => LabelSet {
+  const columns = names.map((name) => ({ name, ...label(name)! }));
+  return (stream) => {
+    const labels = new Map<string, string>();
+    for (const { name, codes, texts } of columns) if (codes[stream] !== 0) labels.set(name, texts[codes[stream]!]!);
+    return labels;
+  };
+}
+
+/** The labels in a part `groups`. */
+export function labelsOf(part: Part): Labels {
   const names = part.names.filter((name) => name.startsWith(labelPrefix)).map((name) => name.slice(labelPrefix.length));
   return {
     names,

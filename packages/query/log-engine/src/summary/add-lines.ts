@@ -8,8 +8,8 @@ import type { Selection } from '../select/summarized-streams.ts';
 import type { Times } from '../select/times.ts';
 import type { AdderOf } from './adders.ts';
 
-export interface SelectedGroup extends Selection {
-  readonly group: LogGroup;
+export interface SelectedGroup<Group = LogGroup> extends Selection {
+  readonly group: Group;
   readonly needsBytes: boolean;
   readonly needsLevels: boolean;
 }
@@ -33,7 +33,12 @@ export function addTotals({ group, table, streams, needsBytes }: SelectedGroup, 
  * Adds consecutive cells of a bucket together.
  * @param buckets for each slot of time, its bucket or -1
  */
-export function addCells(selected: SelectedGroup, cells: Part, buckets: Int32Array, adderOf: AdderOf): number {
+export function addCells(
+  selected: SelectedGroup<Pick<LogGroup, 'key'>>,
+  cells: Pick<Part, 'numbers'>,
+  buckets: Int32Array,
+  adderOf: AdderOf,
+): number {
   const { group, table, streams, needsBytes, needsLevels } = selected;
   const [lengths, distances, counts] = [cells.numbers('lengths'), cells.numbers('distances'), cells.numbers('counts')];
   const sizes = needsBytes ? cells.numbers('bytes') : undefined;

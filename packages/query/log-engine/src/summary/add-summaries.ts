@@ -13,19 +13,26 @@ import type { Run } from '../select/run.ts';
 import { isDecidedByStreams } from '../select/search-clauses.ts';
 import type { Segments } from '../select/segments.ts';
 import { partsIn } from '../select/select-rows.ts';
+import type { StreamTable } from '../select/stream-table.ts';
 import { rowsOfStreams, type Selection, selectStreams, streamsWithin } from '../select/summarized-streams.ts';
 import { addCells, addRows, addTotals, levelsOf, type SelectedGroup } from './add-lines.ts';
-import { type AdderOf, Adders, type LabelQuery } from './adders.ts';
+import { Adders, type LabelQuery } from './adders.ts';
+
+/** A query that only lists the labels that have lines in a range. */
+export interface StreamList {
+  readonly times: BoundedRange;
+  /** Takes streams with such lines in place of `open`. */
+  addStreams(table: StreamTable, streams: Uint32Array): void;
+}
 
 export interface SummaryQuery extends LabelQuery {
   /** It must have no stage that reads lines. */
   readonly plan: Plan;
   /** If false, the bytes of lines aren't decoded, and count as 0. */
   readonly needsBytes?: boolean;
-  /** If set, the query only lists the labels that have lines in this range. Their lines may never be added. */
-  readonly listedTimes?: BoundedRange | undefined;
+  readonly list?: StreamList | undefined;
   /** Without it, duplicates count too. */
-  readonly duplicates: Duplicates | undefined;
+  readonly duplicates?: Duplicates | undefined;
   /** The number of the step or segment that has all of a range, or -1 if none has any of it. Otherwise undefined. */
   bucketOf(range: BoundedRange): number | undefined;
   /** The buckets of a metric query. */
@@ -34,11 +41,9 @@ export interface SummaryQuery extends LabelQuery {
 
 /** Summaries are fetched for this many row groups at a time. */
 const groupsAtOnce = 256;
-/** The sets of labels are forgotten beyond this number. */
-const setsMax = 200_000;
 
 /** Adds the lines of a group, and returns their number. */
-type Add = (adderOf: AdderOf) => number;
+type Add = (adders: Adders) => number;
 
 interface Fetched {
   readonly selection: Selection;
@@ -46,11 +51,17 @@ interface Fetched {
   open(): Add | Promise<Add>;
 }
 
+/** The labels that a query reads. Undefined if it needs lines. */
+export function summarizedNames({ plan, names }: SummaryQuery): Set<string> | undefined {
+  if (plan.lineFilters.length > 0 || !plan.clauses.every(hasOnlyFields)) return undefined;
+  return new Set([...names, ...plan.conditions.flatMap(namesInFilter)]);
+}
+
 /** Adds what the summaries of some groups have. Returns the groups that have to be scanned. */
 export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery, run: Run): Promise<LogGroup[]> {
-  if (query.plan.lineFilters.length > 0 || !query.plan.clauses.every(hasOnlyFields)) return [...all];
-  const names = new Set([...query.names, ...query.plan.conditions.flatMap(namesInFilter)]);
-  let adders = new Adders(query);
+  const names = summarizedNames(query);
+  if (!names) return [...all];
+  const adders = new Adders(query);
   const rest: LogGroup[] = [];
   for (let from = 0; from < all.length; from += groupsAtOnce) {
     const groups = all.slice(from, from + groupsAtOnce);
@@ -63,10 +74,9 @@ export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery
     };
     const selected = groups.filter((group) => fetched.get(group)?.selection.streams.length !== 0);
     for await (const [group, add] of openAhead(selected, { open, costOf: (group) => group })) {
-      if (adders.size > setsMax) adders = new Adders(query);
       if (add) {
         run.stats.groupsRead++;
-        run.stats.lines += add(adders.of(fetched.get(group)!.selection));
+        run.stats.lines += add(adders);
       } else rest.push(group);
       await run.pause();
     }
@@ -75,7 +85,7 @@ export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery
 }
 
 /** With a suffix, a name stands for metadata that clashes with a stream label. */
-const readsLevels = (names: ReadonlySet<string>): boolean =>
+export const readsLevels = (names: ReadonlySet<string>): boolean =>
   [...names].some((name) => summarizedMetadata.some((own) => name.startsWith(own)));
 
 /** Chooses the cheapest way to add a group's lines. Undefined if the group has to be scanned. */
@@ -85,32 +95,32 @@ async function fetchSummary(
   query: SummaryQuery,
   run: Run,
 ): Promise<Fetched | undefined> {
-  const { listedTimes, needsBytes = true, segments } = query;
+  const { list, needsBytes = true, segments } = query;
   const summary = await group.summary?.();
   if (!summary || summary.info.otherNames.some((name) => names.has(name))) return undefined;
   const needsLevels = readsLevels(names);
   const whole = query.bucketOf(group.times);
   const byUnit = coarsestUnit(group.times, summary, query);
-  const mayUseTotals = !needsLevels && (whole !== undefined || listedTimes !== undefined);
+  const mayUseTotals = !needsLevels && (whole !== undefined || list !== undefined);
   const mayUseRows = segments !== undefined && !needsBytes && group.isByStream && summary.has('rows');
   const selection = (byUnit || mayUseTotals || mayUseRows) && (await selectStreams(summary, query.plan.conditions));
   if (!selection || !query.plan.clauses.every((clause) => isDecidedByStreams(clause, selection))) return undefined;
   if (selection.streams.length === 0 || whole === -1) return listOf(selection, firstRows(0));
   const selected = { ...selection, group, needsBytes, needsLevels };
-  if (mayUseTotals && listedTimes) {
-    const streams = whole === undefined ? streamsWithLines(selection, listedTimes) : selection.streams;
-    if (streams) return listOf(selection, streams);
+  if (mayUseTotals && list) {
+    const streams = whole === undefined ? streamsWithLines(selection, list.times) : selection.streams;
+    if (streams) return listOf(selection, streams, list);
   } else if (mayUseTotals && selection.table.part.has('lines'))
-    return { selection, open: () => (adderOf) => addTotals(selected, whole!, adderOf) };
+    return { selection, open: () => (adders) => addTotals(selected, whole!, adders.of(selected)) };
   if (!byUnit) return mayUseRows ? fetchRows(selected, segments, run) : undefined;
   const cells = await summary.read(byUnit.unit);
-  return cells && { selection, open: () => (adderOf) => addCells(selected, cells, byUnit.buckets, adderOf) };
+  return cells && { selection, open: () => (adders) => addCells(selected, cells, byUnit.buckets, adders.of(selected)) };
 }
 
 /** Shows the labels of some streams to the query, and adds no lines. */
-function listOf(selection: Selection, streams: Uint32Array): Fetched {
-  const add: Add = (adderOf) => {
-    for (let i = 0; i < streams.length; i++) adderOf(streams[i]!);
+function listOf(selection: Selection, streams: Uint32Array, list?: StreamList): Fetched {
+  const add: Add = () => {
+    list?.addStreams(selection.table, streams);
     return 0;
   };
   return { selection: { ...selection, streams }, open: () => add };
@@ -127,7 +137,7 @@ async function fetchRows(selected: SelectedGroup, segments: NonNullable<SummaryQ
     const slices = await Promise.all(
       parts.map(async ({ slice, first }) => ({ first, rows: slice.rows, times: await run.timesOf(slice) })),
     );
-    return (adderOf) => addRows(selected, { slices, segments, levels: part && levelsOf(part) }, adderOf);
+    return (adders) => addRows(selected, { slices, segments, levels: part && levelsOf(part) }, adders.of(selected));
   }
   return { selection: selected, open };
 }

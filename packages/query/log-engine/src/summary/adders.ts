@@ -1,7 +1,7 @@
 // Finds where a query adds the lines of a stream. The query is asked once for each set of the labels that it reads.
 //
 // The sets are numbered across all row groups. A value is looked up once in each row group that has it, and the number of
-// a set is a fold over those of its values, as in a trie. The empty set has the number 0.
+// a set is a fold over those of its values, as in a trie.
 import { PairIndex } from '@signaldb/hash';
 import { namesInFilter } from '@signaldb/logql';
 import type { LabelSet } from '../labels/index.ts';
@@ -16,8 +16,8 @@ export interface SummarizedLabels {
   readonly levels: LabelSet;
 }
 
-/** Adds lines of a row group that are in one bucket. */
-export type AddLines = (bucket: number, lines: number, bytes: number, group: LogGroup) => void;
+/** Adds lines of a row group or roll-up that are in one bucket. */
+export type AddLines = (bucket: number, lines: number, bytes: number, group: Pick<LogGroup, 'key'>) => void;
 
 export interface LabelQuery {
   /** The labels that it reads, besides those of its conditions. */
@@ -44,6 +44,8 @@ function meets(labels: SummarizedLabels, condition: Condition): boolean {
 }
 
 const noLabels: LabelSet = new Map();
+/** The sets of labels are forgotten beyond this number. */
+const setsMax = 200_000;
 
 export class Adders {
   readonly #query: LabelQuery;
@@ -51,25 +53,26 @@ export class Adders {
   readonly #values = new Map<string, Map<string, number>>();
   readonly #levels = new Map<string, number>();
   #valueCount = 0;
-  readonly #sets = new PairIndex();
+  #sets = new PairIndex();
   readonly #adders = new Map<number, AddLines | false>();
 
   constructor(query: LabelQuery) {
     this.#query = query;
   }
 
-  /** The number of sets that it remembers. */
-  get size(): number {
-    return this.#sets.size;
-  }
-
-  /** For the streams of one row group. */
+  /** For the streams of one row group. The result is valid until the next call. */
   of({ table, streams, rest }: Selection): AdderOf {
+    if (this.#sets.size > setsMax) {
+      this.#sets = new PairIndex();
+      for (const known of [this.#values, this.#levels, this.#adders]) known.clear();
+    }
+    // Row groups leave different conditions to be tested here, so equal labels may have different results.
+    const root = this.#numberOf(this.#levels, `tested ${rest.flatMap(namesInFilter)}`);
     const wanted = new Set([...this.#query.names, ...rest.flatMap(namesInFilter)]);
     const labels = table.names
       .filter((name) => this.#query.readsStreamLabel?.(name) || wanted.has(name))
       .map((name) => ({ name, ...table.label(name)! }));
-    const sets = new Uint32Array(table.count);
+    const sets = new Uint32Array(table.count).fill(1 + this.#sets.numberOf(0, root));
     for (const label of labels) this.#addLabel(sets, streams, label);
 
     const open = (number: number, levels: string | undefined) => {

@@ -126,7 +126,7 @@ async function groupsOf(rows: RowGroup) {
 }
 
 /** For each row, its nanoseconds since the base. */
-function offsetsOf({ codes, words }: Times, rows: number, baseNs: bigint): Float64Array {
+export function offsetsOf({ codes, words }: Times, rows: number, baseNs: bigint): Float64Array {
   const [high, low] = [highOf(baseNs), lowOf(baseNs)];
   const offsets = new Float64Array(rows);
   for (let row = 0; row < rows; row++)
@@ -138,7 +138,7 @@ function offsetsOf({ codes, words }: Times, rows: number, baseNs: bigint): Float
  * Each unit has two slots: one for the rows exactly at its start, and one for the others. A window of LogQL includes its
  * end, and a range of Loki's other endpoints includes its start.
  */
-function slotsOf(offsets: Float64Array, unitNs: number): Uint32Array {
+export function slotsOf(offsets: Float64Array, unitNs: number): Uint32Array {
   const slots = new Uint32Array(offsets.length);
   for (let row = 0; row < slots.length; row++) {
     const unit = Math.floor(offsets[row]! / unitNs);

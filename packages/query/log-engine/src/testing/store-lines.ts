@@ -7,6 +7,7 @@ import { bytesReader } from '@signaldb/parquet';
 import { encode } from '@signaldb/parquet/testing/batches';
 import { textOf } from '@signaldb/query-kit';
 import { Cache } from '@signaldb/runtime/cache';
+import type { RollUpFile } from '@signaldb/side-files/day-index';
 import { openSummary } from '@signaldb/side-files/summary';
 import { buildWordIndex, openWordIndex } from '@signaldb/side-files/word-index';
 import { encodeOptionsOf, signalTableOf } from '@signaldb/tables';
@@ -25,6 +26,26 @@ let [stored, pushed] = [0, 0];
 export const storeLines = (streams: readonly Stream[], form: Form = 'batch'): Promise<LogGroup[]> =>
   storeRequests([streams], form, [++pushed]);
 
+function batchesOf(requests: readonly (readonly Stream[])[], lsns: readonly number[]) {
+  const appender = createSignalAppender({ signal: 'logs' });
+  for (const [i, streams] of requests.entries()) {
+    appender.append(pushToOtlp(jsonPush(streams), 'json').otlp, 'protobuf');
+    appender.commit(lsns[i]!, arrivalMs);
+  }
+  return appender.seal().map(({ batch }) => batch);
+}
+
+/** The file of a push, as maintenance passes it to a roll-up. */
+export async function rollUpFileOf(streams: readonly Stream[], { hasSummary = false } = {}): Promise<RollUpFile> {
+  const { bytes, rows, minTime, maxTime } = encode(
+    batchesOf([streams], [++pushed]),
+    encodeOptionsOf(signalTableOf('logs')!),
+  )[0]!;
+  const [data, minMs, maxMs] = [bytesReader(bytes), Number(minTime! / 1_000_000n), Number(maxTime! / 1_000_000n)];
+  const sideFile = hasSummary ? bytesReader(await buildLogSummary(data)) : undefined;
+  return { uri: `file ${++stored}`, rows, minMs, maxMs, data, stored: data, sideFile };
+}
+
 /** Stores several pushes together. They arrived in one millisecond, in the order of their LSNs. */
 export async function storeRequests(
   requests: readonly (readonly Stream[])[],
@@ -32,12 +53,7 @@ export async function storeRequests(
   lsns: readonly number[] = [...requests.keys()],
   rowGroupRowsMax?: number,
 ): Promise<LogGroup[]> {
-  const appender = createSignalAppender({ signal: 'logs' });
-  for (const [i, streams] of requests.entries()) {
-    appender.append(pushToOtlp(jsonPush(streams), 'json').otlp, 'protobuf');
-    appender.commit(lsns[i]!, arrivalMs);
-  }
-  const batches = appender.seal().map(({ batch }) => batch);
+  const batches = batchesOf(requests, lsns);
   const named = (rows: RowGroup) => logGroup(`group ${++stored}`, rows);
   if (form === 'batch') return batches.map((batch) => named(rowGroupOfBatch(batch)));
   const [file] = encode(batches, {

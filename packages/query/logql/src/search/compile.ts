@@ -84,7 +84,8 @@ function wordTerm({ text, isPhrase }: Term, isNegated: boolean): SearchTerm {
   const test: LineTest = { kind: isWord ? 'word' : 'term', text: JSON.stringify(parts), matches, needs };
   const idLabels = /^[0-9a-f]{8,32}$/i.test(text) ? ['trace_id', ...(text.length <= 16 ? ['span_id'] : [])] : [];
   const labelTests = [undefined, ...idLabels].map((name) => ({ ...test, label: { name } }));
-  return { type: 'term', isNegated, test, labelTests, indexNeeds: indexNeedsOf(parts) };
+  const indexNeeds = indexNeedsOf(parts);
+  return { type: 'term', isNegated, test, labelTests, indexNeeds, valueNeeds: indexNeeds };
 }
 
 /** How a field's value is tested. `parts` are strings that each passing value has. */
@@ -135,6 +136,7 @@ function fieldTerm(field: Field, isNegated: boolean, given?: ValueTest): SearchT
     test,
     labelTests: [{ ...test, matches: matchesLabel, label: { name: label } }],
     indexNeeds: indexNeedsOf([...parts, ...keysOfField(name).at(-1)!.split('.')]),
+    valueNeeds: indexNeedsOf(parts),
     field: { name, label, isExact, threshold },
   };
 }

@@ -12,6 +12,7 @@ export { openRangedFilter, type RangedTraceFilter } from './ranged-filter.ts';
 export {
   entriesOfSegment,
   entrySource,
+  findHashInSegment,
   findInSegment,
   type IndexedFile,
   readIndexedFiles,
@@ -29,4 +30,4 @@ export {
   traceFilterKind,
   traceFingerprint,
 } from './trace-filter.ts';
-export { hashesOfFile } from './trace-hashes.ts';
+export { hashesOfFile, withoutRepeats } from './trace-hashes.ts';

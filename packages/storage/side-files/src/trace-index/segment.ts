@@ -167,8 +167,11 @@ async function readPages(read: ReadRange, size: SegmentSize, first: number, coun
 }
 
 /** The numbers of the files that may have spans of a trace. Throws ParquetError. */
-export async function findInSegment(read: ReadRange, size: SegmentSize, traceId: string): Promise<Set<number>> {
-  const least = hashOfTraceId(traceId);
+export const findInSegment = (read: ReadRange, size: SegmentSize, traceId: string): Promise<Set<number>> =>
+  findHashInSegment(read, size, hashOfTraceId(traceId));
+
+/** The numbers of the files with a hash. @param least the entry that it has for the file with the number 0 */
+export async function findHashInSegment(read: ReadRange, size: SegmentSize, least: bigint): Promise<Set<number>> {
   const greatest = least | 0xffffn;
   const found = new Set<number>();
   for (let page = homeOf(Number(least >> 32n), homePages(size)), count = 2; ; page += count, count *= 4) {

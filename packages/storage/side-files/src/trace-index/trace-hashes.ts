@@ -54,7 +54,8 @@ function usualForm(id: Uint8Array): DataView {
   return new DataView(new TextEncoder().encode(text).buffer);
 }
 
-function withoutRepeats(hashes: BigUint64Array): BigUint64Array {
+/** Removes adjacent repetitions in place. */
+export function withoutRepeats(hashes: BigUint64Array): BigUint64Array {
   const words = wordsOf(hashes);
   let kept = Math.min(2, words.length);
   for (let i = 2; i < words.length; i += 2) {

@@ -1,0 +1,164 @@
+// Builds and merges the roll-ups of logs. A build is a query that counts all lines, so resent lines count once.
+import { writeFile } from 'node:fs/promises';
+import { openRowGroups } from '@signaldb/columns';
+import { type ByteReader, ParquetError } from '@signaldb/parquet/scan';
+import { QueryError } from '@signaldb/query-kit/errors';
+import type { BoundedRange } from '@signaldb/query-kit/time';
+import { Cache } from '@signaldb/runtime/cache';
+import type { RollUpBuild, RollUpBuilder, RollUpFile, RollUpMerge } from '@signaldb/side-files/day-index';
+import { openSummary, type Part } from '@signaldb/side-files/summary';
+import { combinationsOf, readMetadata, readNames, readStreams, streamKey } from '../labels/index.ts';
+import { distinct } from '../labels/label-column.ts';
+import { scanLogs } from '../search/search-logs.ts';
+import { readLengths } from '../select/line-pages.ts';
+import { type LogGroup, logGroup } from '../select/log-group.ts';
+import { maskOf, type RollUpInfo, slotsPerHour } from '../select/log-roll-up.ts';
+import { columnsSignature, logSummaries, summarizedMetadata, unitsNs } from '../select/log-summary.ts';
+import type { Part as RowsPart } from '../select/rows.ts';
+import { Run } from '../select/run.ts';
+import { labelsOf, streamLabels } from '../select/stream-table.ts';
+import { levelsOf } from '../summary/add-lines.ts';
+import type { AddLines, SummarizedLabels } from '../summary/adders.ts';
+import { offsetsOf, slotsOf } from '../summary/build-summary.ts';
+import { LineCounts } from './line-counts.ts';
+import { writeRollUp } from './write-roll-up.ts';
+
+const unitNs = 5n * unitsNs.minutes;
+const cacheBytesMax = 64 << 20;
+/** Each query reads the names of metadata. */
+const namesMax = 2000;
+/** For the counts of one hour. A merge has those of a day in memory. */
+const hourBytesMax = 24 << 20;
+
+const summaryIn = <Info>(file: ByteReader, place: { readonly cache: Cache; readonly key: string }) =>
+  openSummary<Info>((start, end) => file.read(Math.min(start, file.size), Math.min(end, file.size)), place);
+
+async function groupsOf({ uri: key, data, sideFile }: RollUpFile, cache: Cache): Promise<LogGroup[]> {
+  const summaryOf = logSummaries(async () => sideFile && summaryIn(sideFile, { cache, key }));
+  const all = await openRowGroups(data!, { cache, key });
+  return all.flatMap((rows, i) => {
+    const summary = () => summaryOf(i).then((own) => (own?.info.columns === columnsSignature(rows) ? own : undefined));
+    const bytes = data!.size / all.length;
+    // Rows may have differed only in a column that was dropped.
+    return rows.rows > 0 ? logGroup(`${key} ${i}`, rows, { summary, bytes, ignoresMark: true }) : [];
+  });
+}
+
+/** @param metadata the names by which lines are grouped, besides their streams */
+async function countLines(groups: readonly LogGroup[], metadata: readonly string[], { baseHour, hours }: RollUpBuild) {
+  const counts = new LineCounts();
+  const run = new Run({ groups, memoryBytesMax: hours.length * hourBytesMax });
+  const checkMemory = () => run.checkMemory(counts.bytes, 'send fewer streams');
+  const startNs = BigInt(baseHour) * unitsNs.hours;
+  const slotOf = (ns: bigint) => 2 * Number((ns - startNs) / unitNs) + Number(ns % unitNs > 0n);
+  const bucketOf = ({ min, max }: BoundedRange) => (slotOf(min) === slotOf(max) ? slotOf(min) : undefined);
+
+  function open({ stream, levels }: SummarizedLabels): AddLines {
+    const group = counts.groupOf(counts.streamOf(streamKey(stream)), streamKey(levels));
+    checkMemory();
+    return (slot, lines, bytes) => counts.add(group, slot, lines, bytes);
+  }
+
+  async function addRows({ slice, rows }: RowsPart): Promise<void> {
+    const [streams, lengths] = [await readStreams(slice), await readLengths(slice, run)];
+    const columns = await Promise.all(metadata.map((name) => readMetadata(slice, name)));
+    const levels = columns.flatMap((column, i) => (column ? { name: metadata[i]!, ...distinct(column).value } : []));
+    const slots = slotsOf(offsetsOf(await run.timesOf(slice), slice.rows, startNs), Number(unitNs));
+    const { numbers, count } = combinationsOf(
+      [{ codes: streams.codes, count: streams.labels.length }, ...levels],
+      rows,
+    );
+    const streamNumbers = new Uint32Array(streams.labels.length);
+    const groupOf = new Int32Array(count).fill(-1);
+    for (let i = 0; i < rows.length; i++) {
+      const row = rows[i]!;
+      if (groupOf[numbers[i]!]! < 0) {
+        const code = streams.codes[row]!;
+        streamNumbers[code] ||= counts.streamOf(streamKey(streams.labels[code]!));
+        const pairs = levels.flatMap(({ name, codes, text }) => (codes[row] ? [[name, text(codes[row])]] : []));
+        groupOf[numbers[i]!] = counts.groupOf(streamNumbers[code]!, JSON.stringify(pairs));
+      }
+      counts.add(groupOf[numbers[i]!]!, slots[row]!, 1, lengths[row]!);
+    }
+    checkMemory();
+  }
+
+  const range = { startNs, endNs: startNs + BigInt(hours.length) * unitsNs.hours };
+  const counted = { names: metadata, readsStreamLabel: () => true, bucketOf, open };
+  for await (const part of scanLogs({ type: 'logs', matchers: [], stages: [] }, range, run, counted))
+    await addRows(part);
+  return counts;
+}
+
+const unlessTooLarge = (error: unknown): undefined | Promise<never> =>
+  error instanceof QueryError && error.code === 'LIMIT' ? undefined : Promise.reject(error);
+
+const build: RollUpBuilder['build'] = async (input) => {
+  const cache = new Cache({ bytesMax: cacheBytesMax });
+  const groups = (await Promise.all(input.files.map((file) => groupsOf(file, cache)))).flat();
+  const [labels, metadata, resource] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  for (const { rows } of groups) {
+    const names = await readNames(rows);
+    for (const name of names.stream) labels.add(name);
+    for (const name of names.metadata) if (!summarizedMetadata.includes(name)) metadata.add(name);
+    for (const path of rows.leaves.keys()) if (path.startsWith('resource')) resource.add(path);
+    if (rows.leaves.get('time') !== 'long' || labels.size + metadata.size > namesMax) return 'declined';
+  }
+  // A few lines that have a stream label's name as metadata would make all queries for that label read the files.
+  const clashing = [...metadata].filter((name) => labels.has(name)).sort();
+  for (const grouped of clashing.length > 0 ? [clashing, []] : [clashing]) {
+    const counts = await countLines(groups, [...summarizedMetadata, ...grouped], input).catch(unlessTooLarge);
+    if (!counts) continue;
+    for (const name of metadata) counts.addName(grouped.includes(name) ? 'grouped' : 'other', name, maskOf(input));
+    for (const path of resource) counts.addName('resource', path, maskOf(input));
+    await writeFile(input.path, writeRollUp(counts, input.hours.length));
+    return 'built';
+  }
+  return 'declined';
+};
+
+/** Adds some hours of a block. @param shift its base hour minus the new one */
+function addBlock(
+  counts: LineCounts,
+  [groups, cells, sizes]: readonly [Part, Part, Part],
+  mask: number,
+  shift: number,
+) {
+  const [labels, levels] = [streamLabels(labelsOf(groups)), levelsOf(groups)];
+  const [streams, groupHours] = [groups.numbers('streamNumbers'), groups.numbers('groupHours')];
+  const numbers = Array.from(
+    groups.numbers('streamHours'),
+    (hours, i) => hours & mask && counts.streamOf(streamKey(labels(i))),
+  );
+  const [lengths, distances] = [cells.numbers('lengths'), cells.numbers('distances')];
+  const [lines, bytes] = [cells.numbers('counts'), sizes.numbers('bytes')];
+  const slots = slotsPerHour['five minutes'];
+  for (let i = 0, from = 0; i < lengths.length; from += lengths[i++]!) {
+    if (!(groupHours[i]! & mask)) continue;
+    const group = counts.groupOf(numbers[streams[i]!]!, levels.texts[levels.codes[i]!]!);
+    for (let cell = from, slot = 0; cell < from + lengths[i]!; cell++) {
+      slot += distances[cell]!;
+      if (mask & (1 << Math.floor(slot / slots))) counts.add(group, slot + shift * slots, lines[cell]!, bytes[cell]!);
+    }
+  }
+}
+
+async function merge({ inputs, baseHour, path }: RollUpMerge): Promise<void> {
+  const counts = new LineCounts();
+  for (const input of inputs) {
+    const { blocks, read } = await summaryIn<RollUpInfo>(input.file, { cache: new Cache({ entriesMax: 1 }), key: '' });
+    const [mask, shift] = [maskOf(input), input.baseHour - baseHour];
+    for (const [kind, name, hours] of blocks[0]!.info.names!) counts.addName(kind, name, (hours & mask) * 2 ** shift);
+    for (const block of blocks.filter(({ info }) => info.set === 'streams')) {
+      const partOf = async (name: string): Promise<Part> =>
+        (await read(name, [block]))?.[0] ??
+        Promise.reject(new ParquetError(`a roll-up is damaged in its part ${name}`));
+      const parts = await Promise.all([partOf('groups'), partOf('five minutes'), partOf('five minutes bytes')]);
+      addBlock(counts, parts, mask, shift);
+    }
+  }
+  await writeFile(path, writeRollUp(counts, Math.max(...inputs.flatMap(({ hours }) => hours)) + 1 - baseHour));
+}
+
+/** It needs the rows of all files, and declines hours with too many streams or names. */
+export const logCountsBuilder: RollUpBuilder = { build, merge };
