@@ -11,4 +11,5 @@ export { TraceLimit } from './run/trace-limit.ts';
 export { anyValueOf, scalarValueOf } from './search/any-value.ts';
 export type { FoundSpanset, FoundTrace } from './search/describe-traces.ts';
 export { searchTraces } from './search/search-traces.ts';
-export { type AttributePlace, attributeNames, fieldValues } from './tags.ts';
+export type { AttributePlace } from './summary/attribute-names.ts';
+export { attributeNames, fieldValues } from './tags.ts';

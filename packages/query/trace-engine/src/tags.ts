@@ -1,6 +1,6 @@
 // Data for autocompletion: the names of attributes, and the values of a field.
 
-import { type Column, pathOf, type RowGroup } from '@signaldb/columns';
+import type { Column, RowGroup } from '@signaldb/columns';
 import { allRows, isEmpty, type Mask, type TextValues, TimeSlice, textOf } from '@signaldb/query-kit';
 import { isWithin, type TimeRange } from '@signaldb/query-kit/time';
 import { type Field, type FieldExpression, formatExpression, isOfSpanAlone } from '@signaldb/traceql';
@@ -10,23 +10,13 @@ import { type Found, PipelineRun, type PipelineRunOptions } from './run/pipeline
 import { groupsAhead } from './run/read-ahead.ts';
 import { groupsOfFiles, type SpanFile } from './run/span-file.ts';
 import { type Inspected, inspectedOf, readSpans, type SpanGroup } from './run/span-group.ts';
-import { partNames } from './run/summary-format.ts';
+import { namesColumn, type SetName } from './run/summary-format.ts';
 import { type SpansOfTenant, TenantSpans } from './run/tenant-spans.ts';
 import { groupsRunningIn, keepRunningIn } from './run/times.ts';
+import { type AttributePlace, ownColumns, places } from './summary/attribute-names.ts';
 import { findBlocks, visitBlocks } from './summary/find-blocks.ts';
-import { needsOf, selectGroups, setsFor, timesOf } from './summary/read-summary.ts';
+import { type Needs, needsOf, type SelectedGroups, setsFor, timesOf } from './summary/read-summary.ts';
 import { addValues, elementsOfRows, type FieldValue, usedCodes } from './tag-values.ts';
-
-export type AttributePlace = 'span' | 'resource' | 'instrumentation' | 'event' | 'link';
-
-/** For each kind of attribute, the prefix of its columns and the columns that list the keys of others. */
-const places: Readonly<Record<AttributePlace, { readonly prefix?: string; readonly keys: string }>> = {
-  span: { prefix: 'span.', keys: pathOf('span_overflow', 'key') },
-  resource: { prefix: 'resource.', keys: pathOf('resource_overflow', 'key') },
-  instrumentation: { prefix: 'scope.', keys: pathOf('scope_overflow', 'key') },
-  event: { keys: pathOf('events', 'attributes', 'key') },
-  link: { keys: pathOf('links', 'attributes', 'key') },
-};
 
 interface TaggedSpans extends SpansOfTenant {
   /** If set, only spans that meet this resolved condition are considered. */
@@ -54,6 +44,15 @@ export async function attributeNames(
   const tenant = new TenantSpans(options);
   const names = new Map(wanted.map((place) => [place, new Set<string>()]));
   const inspected: Inspected[] = [];
+  const lists = new Set<string>();
+  const reader: GroupReader = {
+    needs: needsOf([condition]),
+    sets: ['names'],
+    add({ groups, selected }) {
+      for (const column of groups.columns(namesColumn))
+        for (const code of codesIn(column, selected)) lists.add(textOf(column.values as TextValues, code));
+    },
+  };
   let filesRead = -tenant.groups.length;
   for await (const files of tenant.windows(times, { direction: 'backward', withLongSpans: true })) {
     if (usesMetadata && tableColumns && filesRead >= namedFilesMax) {
@@ -61,10 +60,14 @@ export async function attributeNames(
       break;
     }
     filesRead += files.length;
-    const groups = groupsRunningIn(await groupsOfFiles(files), times);
+    const groups = groupsRunningIn(await addSummarized(files, reader, options), times);
     for (const group of groups) inspected.push(inspectedOf(group));
     if (!usesMetadata) await addNamesOfMatching(names, tenant, { ...options, groups });
     else await addNamesOfGroups(names, groups, signal);
+  }
+  for (const tag of new Set([...lists].flatMap((list): string[] => JSON.parse(list)))) {
+    const dot = tag.indexOf('.');
+    names.get(tag.slice(0, dot) as AttributePlace)?.add(tag.slice(dot + 1));
   }
   return { names, inspected };
 }
@@ -111,18 +114,6 @@ async function addNamesOfMatching(names: NameSets, tenant: TenantSpans, options:
   }
 }
 
-/** The column of each attribute that has its own, by the attribute's name. */
-function ownColumns(place: AttributePlace, paths: Iterable<string>): ReadonlyMap<string, string> {
-  const { prefix } = places[place];
-  const columns = new Map<string, string>();
-  if (prefix === undefined) return columns;
-  for (const path of paths) {
-    if (path.startsWith(prefix)) columns.set(path.slice(prefix.length), path);
-    else if (place === 'resource' && path === 'service_name') columns.set('service.name', path);
-  }
-  return columns;
-}
-
 /** The different codes of a column in the selected rows, except 0. */
 const codesIn = (column: Column, mask: Mask): Uint32Array =>
   usedCodes(column, elementsOfRows(column, mask)).filter((code) => code > 0);
@@ -165,8 +156,12 @@ export async function fieldValues(
   const takesAll = (group: SpanGroup) =>
     condition === undefined && isOfSpanAlone(field) && isWithin(group.times, times);
   const inspected: Inspected[] = [];
+  const reader: GroupReader = {
+    needs: needsOf([field, condition]),
+    add: ({ groups, selected }) => addValues(found, groups, field, selected),
+  };
   for await (const files of tenant.windows(times, { withLongSpans: true })) {
-    const groups = groupsRunningIn(await addSummarizedValues(field, files, options, found), times);
+    const groups = groupsRunningIn(await addSummarized(files, reader, options), times);
     for (const group of groups) inspected.push(inspectedOf(group));
     await addValuesOfGroups(found, groups.filter(takesAll), field, options);
     const others = groups.filter((group) => !takesAll(group));
@@ -176,29 +171,31 @@ export async function fieldValues(
   return { values: found.sorted(), inspected };
 }
 
-/** Adds the values of the blocks of summaries that lie within the times. Returns the other row groups of the files. */
-async function addSummarizedValues(
-  field: Field,
+/** Takes tags or values from the groups of summaries. */
+interface GroupReader {
+  /** Undefined if summaries don't have them. */
+  readonly needs: Needs | undefined;
+  /** Default: all that have counts. */
+  readonly sets?: readonly SetName[];
+  add(groups: SelectedGroups): void;
+}
+
+/** Adds the blocks of summaries that lie within the times. Returns the other row groups of the files. */
+async function addSummarized(
   files: readonly SpanFile[],
+  { needs, sets, add }: GroupReader,
   { condition, times, signal }: TaggedSpans,
-  found: FirstValues<FieldValue>,
 ): Promise<SpanGroup[]> {
-  const needs = needsOf([field, condition]);
   if (needs === undefined) return groupsOfFiles(files);
   // Spans that start before the times may still be running.
   const { summarized, scanned } = await findBlocks(files, { max: times.max }, (summary, block) => {
-    const [set] = isWithin(timesOf(block), times) ? setsFor(summary, block, needs) : [];
-    return set && { set, parts: [partNames.groups(set)] };
+    const [set] = isWithin(timesOf(block), times) ? setsFor(summary, block, needs, sets) : [];
+    const { columns } = block.info;
+    const isAltered = (path: string) => summary.isUnchanged?.(path, columns) === false;
+    return set === 'names' && Object.keys(columns).some(isAltered) ? undefined : set && { set, parts: [] };
   });
-  const damaged = await visitBlocks(
-    summarized,
-    (use, parts) => {
-      const { groups, selected } = selectGroups(use, parts.get(partNames.groups(use.set))!, condition);
-      addValues(found, groups, field, selected);
-    },
-    signal,
-  );
-  return [...scanned, ...damaged.keys()];
+  const unusable = await visitBlocks(summarized, { condition, needs }, (_, groups) => add(groups), signal);
+  return [...scanned, ...unusable.keys()];
 }
 
 /** Of a row group with more different values than this, the list isn't kept. */

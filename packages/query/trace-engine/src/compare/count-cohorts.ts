@@ -127,7 +127,9 @@ export class CohortCounter {
       const [part, cells] = await Promise.all(names.map(async (name) => (await summary.read(name, [block]))?.[0]));
       if (!part || !cells) return undefined;
       await this.#slice.pause();
-      const { groups, selected: isFound } = selectGroups({ block, policy: summary.policy, set }, part, this.#found);
+      const selection = selectGroups({ summary, block, set }, part, { condition: this.#found, needs });
+      if (selection === undefined) return undefined;
+      const { groups, selected: isFound } = selection;
       const isSelected = selectSpans(groups, this.#selection);
       const lengths = cells.numbers('lengths');
       const counts = cells.numbers('counts');

@@ -38,7 +38,7 @@ export interface Observations {
   /** Counts don't use them. */
   readonly values: Float64Array;
   /** How many spans each observation stands for, whose sum or maximum its value is. Default: one. Not for quantiles. */
-  readonly weights?: Uint32Array | undefined;
+  readonly weights?: Uint32Array | Float64Array | undefined;
 }
 
 export class Accumulators {

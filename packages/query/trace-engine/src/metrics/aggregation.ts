@@ -17,8 +17,8 @@ import {
   type TimeSteps,
 } from '@signaldb/traceql';
 import type { Spans } from '../spans/spans.ts';
-import { MergedSketch } from '../summary/merged-sketch.ts';
-import { type Runs, totalsOfRuns } from '../summary/runs.ts';
+import { entriesOf, MergedSketch } from '../summary/merged-sketch.ts';
+import { totalsOfRuns } from '../summary/runs.ts';
 import { Accumulators } from './accumulators.ts';
 import { Exemplars, ranksByDuration } from './exemplars.ts';
 import { Groups } from './groups.ts';
@@ -103,16 +103,17 @@ export class Aggregation {
 
   /** @param isLast whether nothing more will be added to a step */
   addSummarized(spans: SummarizedSpans, isLast: (step: number) => boolean): void {
-    const { runs, sketch, totals } = spans;
+    const { runs, measure, pages } = spans;
     if (runs.rows.length === 0) return;
     const groups = this.#groups.ofRows(spans.groups, spans.used, runs.rows);
     const groupOfRow = new Uint32Array(spans.groups.rows);
     for (let run = 0; run < groups.length; run++) groupOfRow[runs.rows[run]!] = groups[run]!;
-    if (sketch) this.#addSketches(groups, runs, new MergedSketch(sketch), isLast);
+    if (measure === 'sketch' || measure === 'powers') this.#addSketches(groups, spans, isLast);
     else {
-      const values = totals
-        ? totalsOfRuns(runs, totals, this.#metrics.function === 'max_over_time')
-        : new Float64Array(0);
+      const values =
+        measure === 'totals'
+          ? totalsOfRuns(runs, pages, this.#metrics.function === 'max_over_time')
+          : new Float64Array(0);
       this.#accumulators.add({ series: groups, steps: runs.steps, values, weights: runs.counts });
     }
     spans.forEachExemplar((row, step, duration, create) => {
@@ -127,7 +128,13 @@ export class Aggregation {
   }
 
   /** Merges the runs of each group and step first. */
-  #addSketches(groups: Uint32Array, runs: Runs, sketch: MergedSketch, isLast: (step: number) => boolean): void {
+  #addSketches(
+    groups: Uint32Array,
+    { runs, measure, pages }: SummarizedSpans,
+    isLast: (step: number) => boolean,
+  ): void {
+    const sketch = new MergedSketch(measure);
+    const entries = pages.map(({ durations }) => entriesOf(durations));
     const pairs = new PairIndex();
     const pairOfRun = new Uint32Array(groups.length);
     for (let run = 0; run < groups.length; run++) pairOfRun[run] = pairs.numberOf(groups[run]!, runs.steps[run]!);
@@ -138,8 +145,9 @@ export class Aggregation {
         const [group, step] = [pairs.firstOf(pair), pairs.secondOf(pair)];
         let count = 0;
         for (let i = starts[pair]!; i < starts[pair + 1]!; i++) {
-          sketch.add(runs.starts[ordered[i]!]!, runs.ends[ordered[i]!]!);
-          count += runs.counts[ordered[i]!]!;
+          const run = ordered[i]!;
+          sketch.add(entries[runs.pages[run]!]!, runs.starts[run]!, runs.ends[run]!);
+          count += runs.counts[run]!;
         }
         if (this.#buckets === undefined) this.#accumulators.addSketch(group, step, sketch, count, isLast(step));
         else
@@ -154,7 +162,7 @@ export class Aggregation {
       sketch.clear();
     }
     const observed = { series: Uint32Array.from(series), steps: Uint32Array.from(steps), values: new Float64Array(0) };
-    this.#accumulators.add({ ...observed, weights: Uint32Array.from(weights) });
+    this.#accumulators.add({ ...observed, weights: Float64Array.from(weights) });
   }
 
   /** Adds the part of another aggregation that is within the steps. Its steps have the same length and alignment. */

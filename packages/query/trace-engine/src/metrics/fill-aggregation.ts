@@ -1,13 +1,12 @@
 // Adds the spans of some steps to an aggregation: from summaries where these fit, and from row groups elsewhere.
 import type { PartialResults } from '@signaldb/query-kit/partial-results';
 import { earliest, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
-import type { Part } from '@signaldb/side-files/summary';
-import { isOfSpanAlone, type Metrics, stepOf, type TimeSteps } from '@signaldb/traceql';
+import { isOfSpanAlone, type Metrics, planOf, stepOf, type TimeSteps } from '@signaldb/traceql';
 import { pathsOfMetrics } from '../run/paths.ts';
 import type { SpanGroup } from '../run/span-group.ts';
 import type { SpanSummary } from '../run/summary-format.ts';
 import type { TenantSpans } from '../run/tenant-spans.ts';
-import { findBlocks, visitBlocks } from '../summary/find-blocks.ts';
+import { type FetchedBlock, findBlocks, visitBlocks } from '../summary/find-blocks.ts';
 import { type SpanBlock, timesOf } from '../summary/read-summary.ts';
 import type { Aggregation, AggregationOptions } from './aggregation.ts';
 import { type CollectOptions, type Collector, collect, startsOfSteps } from './collect.ts';
@@ -62,7 +61,8 @@ export async function fill(
 ): Promise<void> {
   const times = startsOfSteps(steps);
   const needs = needsOfMetrics(metrics);
-  const use = needs && { metrics, needs, steps, hasExemplars: exemplarsMax > 0, isExact };
+  const condition = planOf(metrics.pipeline).found;
+  const use = needs && { metrics, condition, needs, steps, hasExemplars: exemplarsMax > 0, isExact };
   const useOf = use && ((summary: SpanSummary, block: SpanBlock) => useOfBlock(summary, block, use));
   const scan = (tenant: TenantSpans, inspected: readonly SpanGroup[], adding: Pick<Collector, 'add' | 'cached'>) =>
     collect(
@@ -88,8 +88,8 @@ export async function fill(
   };
   for (const part of tenants.flatMap(({ groups, files }) => [...groups, ...files]))
     if (overlaps(part.times, times)) count(part.times, 1);
-  const addBlock = (own: UsedBlock, parts: ReadonlyMap<string, Part>): void => {
-    aggregation.addSummarized(selectInBlock(own, parts, metrics), (step) => partsLeft[step] === 1);
+  const addBlock = (own: UsedBlock, fetched: FetchedBlock): void => {
+    aggregation.addSummarized(selectInBlock(own, fetched), (step) => partsLeft[step] === 1);
     for (let { from, to } = stepsBetween(steps, timesOf(own.block)); from < to; from++)
       if (--partsLeft[from]! === 0) aggregation.closeStep(from);
   };
@@ -100,7 +100,7 @@ export async function fill(
       await scanBlocks(tenant, await groupsToScan(summarized), true);
       for (const file of files) count(file.times, -1);
       for (const { block } of summarized.flatMap(({ blocks }) => blocks)) count(timesOf(block), 1);
-      await scanBlocks(tenant, await visitBlocks(summarized, addBlock, signal), false);
+      if (use) await scanBlocks(tenant, await visitBlocks(summarized, use, addBlock, signal), false);
     }
   }
 }

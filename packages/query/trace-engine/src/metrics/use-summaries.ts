@@ -1,39 +1,39 @@
 // Decides whether a metrics function gets the samples of a scan from a block of a summary, and prepares the block for it.
-import { type Mask, maskOf, noRows, type TextValues, textOf } from '@signaldb/query-kit';
+import { type Mask, maskOf, noRows } from '@signaldb/query-kit';
 import { type BoundedRange, nsPerSecond } from '@signaldb/query-kit/time';
-import type { Part } from '@signaldb/side-files/summary';
 import { type Exemplar, type Metrics, type MetricsFunction, planOf, stepOf, type TimeSteps } from '@signaldb/traceql';
 import type { SpanGroup } from '../run/span-group.ts';
-import type { SpanSummary } from '../run/summary-format.ts';
-import { partNames, type SetName } from '../run/summary-format.ts';
+import { type Measure, partNames, type SpanSummary } from '../run/summary-format.ts';
 import type { Spans } from '../spans/spans.ts';
-import { type BlockUse, type FoundBlocks, isIn } from '../summary/find-blocks.ts';
 import {
-  type Needs,
-  needsOf,
+  type BlockUse,
+  type FetchedBlock,
+  type FoundBlocks,
+  isIn,
   type PermittedBlock,
-  type SpanBlock,
-  selectGroups,
-  setsFor,
-  timesOf,
-} from '../summary/read-summary.ts';
-import { fitsSteps, type Runs, runsOf, scanned, stepsOfIntervals } from '../summary/runs.ts';
-import { secondOf, secondsOfRows } from '../summary/seconds.ts';
+} from '../summary/find-blocks.ts';
+import { type GroupQuery, type Needs, needsOf, type SpanBlock, setsFor, timesOf } from '../summary/read-summary.ts';
+import { fitsSteps, type Page, type Runs, runsOf, scanned, stepsOfIntervals } from '../summary/runs.ts';
+import { intervalAt, secondOf, secondsOfRows } from '../summary/seconds.ts';
+import { type PageNames, pagesOf, partsOf, type SetTable, tablesOf } from '../summary/tables.ts';
 
-/** The part with what a function needs to know of durations. */
-const durationParts: Partial<Record<MetricsFunction, (set: SetName) => string>> = {
-  quantile_over_time: partNames.sketch,
-  histogram_over_time: partNames.sketch,
-  sum_over_time: partNames.totals,
-  avg_over_time: partNames.totals,
-  max_over_time: partNames.totals,
+/** The tables that have what a function needs, the smaller ones first. */
+export const measuresOf: Readonly<Record<MetricsFunction, readonly Measure[]>> = {
+  rate: ['counts'],
+  count_over_time: ['counts'],
+  quantile_over_time: ['sketch'],
+  histogram_over_time: ['powers', 'sketch'],
+  sum_over_time: ['totals'],
+  avg_over_time: ['totals'],
+  max_over_time: ['totals'],
+  min_over_time: [],
 };
 
 /** Undefined if no summary serves a function. */
 export function needsOfMetrics({ function: name, field, by, pipeline }: Metrics): Needs | undefined {
   const { isOfSpanAlone, found } = planOf(pipeline);
   const isDuration = field?.node === 'intrinsic' && field.intrinsic === 'span:duration';
-  const isServed = field === undefined || (isDuration && name in durationParts);
+  const isServed = field === undefined || (isDuration && measuresOf[name].length > 0);
   return isOfSpanAlone && isServed ? needsOf([found, ...by]) : undefined;
 }
 
@@ -43,16 +43,20 @@ export const stepsBetween = (steps: TimeSteps, { min, max }: BoundedRange) => ({
   to: Math.min(steps.count, stepOf(steps, max) + 1),
 });
 
-export interface MetricsUse extends BlockUse {
-  readonly set: SetName;
-  readonly seconds: number;
+/** A table, and how its intervals relate to the steps of a query. */
+export interface SteppedTable extends SetTable {
   /** See `stepsOfIntervals`. Those of exact steps are `scanned` too. */
   readonly stepOfInterval: Int32Array;
+  /** The time from which the starts of exemplars count, and the interval of such a start. */
+  readonly baseNs: bigint;
+  intervalAt(ns: number): number;
 }
 
-interface UseOptions {
+export type MetricsUse = BlockUse & SteppedTable;
+
+/** What a metrics function asks of summaries. */
+export interface UseOptions extends GroupQuery {
   readonly metrics: Metrics;
-  readonly needs: Needs;
   readonly steps: TimeSteps;
   readonly hasExemplars: boolean;
   /** For quantiles: the steps that need exact durations, which a sketch doesn't have. */
@@ -69,22 +73,29 @@ export function useOfBlock(summary: SpanSummary, block: SpanBlock, options: UseO
   const { min, max } = timesOf(block);
   const stepEnds = Math.min(steps.count, stepOf(steps, max)) - Math.max(-1, stepOf(steps, min));
   const mayDivideCells = 2 * stepEnds <= block.rowGroups;
-  for (const set of setsFor(summary, block, needs)) {
-    const durations = metrics.field && durationParts[metrics.function]!(set);
-    if (durations && !(durations in block.parts)) continue;
-    const lengths = block.info.sets[set]!.seconds.slice(0, durations ? 1 : undefined);
-    const seconds =
-      lengths.findLast((length) => fitsSteps(block, length, steps)) ?? (mayDivideCells ? lengths[0] : undefined);
-    if (seconds === undefined) continue;
-    const optional = [...(durations ? [durations] : []), ...(hasExemplars ? [partNames.exemplars] : [])];
-    const parts = [partNames.groups(set), partNames.cells(set, seconds), ...optional];
-    const stepOfInterval = stepsOfIntervals(block, seconds, steps);
-    if (isExact)
-      for (const [i, step] of stepOfInterval.entries()) if (step >= 0 && isExact[step]) stepOfInterval[i] = scanned;
-    return { set, seconds, stepOfInterval, parts };
-  }
-  return undefined;
+  const tables = tablesOf(block, setsFor(summary, block, needs), measuresOf[metrics.function]);
+  const table =
+    tables.find(({ seconds }) => fitsSteps(block, seconds, steps)) ??
+    (mayDivideCells ? tables.sort((a, b) => a.seconds - b.seconds)[0] : undefined);
+  if (table === undefined) return undefined;
+  const stepOfInterval = stepsOfIntervals(block, table.seconds, steps);
+  if (isExact)
+    for (const [i, step] of stepOfInterval.entries()) if (step >= 0 && isExact[step]) stepOfInterval[i] = scanned;
+  return {
+    ...table,
+    stepOfInterval,
+    baseNs: BigInt(block.info.base) * nsPerSecond,
+    intervalAt: (ns) => intervalAt(ns, table.seconds),
+    parts: firstPartsOf(table, hasExemplars),
+    laterParts: (selected) => partsOf(pagesOf(table, selected)),
+  };
 }
+
+/** The parts that a query can fetch before it has selected groups. */
+export const firstPartsOf = (table: SetTable, hasExemplars: boolean): string[] => [
+  ...(table.pages.length === 1 ? partsOf(pagesOf(table)) : []),
+  ...(hasExemplars ? [partNames.exemplars] : []),
+];
 
 export type UsedBlock = MetricsUse & PermittedBlock;
 
@@ -119,47 +130,45 @@ export interface SummarizedSpans {
   readonly groups: Spans;
   readonly used: Mask;
   readonly runs: Runs;
-  readonly sketch: Part | undefined;
-  readonly totals: Part | undefined;
+  readonly measure: Measure;
+  readonly pages: readonly Page[];
   /** Visits some of the spans, with the row of their group. The value of an exemplar is its duration. */
   forEachExemplar(visit: (row: number, step: number, duration: number, create: () => Exemplar) => void): void;
 }
 
+/** The selected spans in some pages of a table. They are valid until the next call. */
 export function selectInBlock(
-  { block, policy, set, seconds, stepOfInterval }: UsedBlock,
-  parts: ReadonlyMap<string, Part>,
-  metrics: Metrics,
+  table: SteppedTable,
+  { groups, selected, parts }: FetchedBlock,
+  names: readonly PageNames[] = pagesOf(table, selected),
 ): SummarizedSpans {
-  const { groups, selected } = selectGroups(
-    { block, policy, set },
-    parts.get(partNames.groups(set))!,
-    planOf(metrics.pipeline).found,
-  );
-  const sketch = parts.get(partNames.sketch(set));
-  const runs = runsOf(parts.get(partNames.cells(set, seconds))!, sketch, selected, stepOfInterval);
+  const { set, measure, stepOfInterval } = table;
+  const pages = names.map((page) => ({
+    ...page,
+    cells: parts.get(page.cells)!,
+    durations: parts.get(page.durations)!,
+  }));
+  const runs = runsOf(pages, measure, selected, stepOfInterval);
   const used = noRows(groups.rows);
   for (let run = 0; run < runs.rows.length; run++) used[runs.rows[run]!] = 1;
   return {
     groups,
     used,
     runs,
-    sketch,
-    totals: parts.get(partNames.totals(set)),
+    measure,
+    pages,
     forEachExemplar(visit) {
       const part = parts.get(partNames.exemplars);
       if (part === undefined) return;
       const [rows, starts, durations] = [part.numbers(set), part.numbers('starts'), part.numbers('durations')];
       const create = (i: number): Exemplar => {
-        const { values, codes } = part.column('ids')!;
-        const [traceId, spanId] = textOf(values as TextValues, codes[i]!).split(' ') as [string, string];
-        const startNs = BigInt(block.info.base) * nsPerSecond + BigInt(starts[i]!);
+        const [traceId, spanId] = part.strings('ids')[part.numbers('ids')[i]!]!.split(' ') as [string, string];
+        const startNs = table.baseNs + BigInt(starts[i]!);
         return { traceId, spanId, startNs, value: durations[i]! };
       };
-      const lengthNs = seconds * 1e9;
       for (let i = 0; i < rows.length; i++) {
         if (used[rows[i]!] === 0) continue;
-        const whole = Math.floor(starts[i]! / lengthNs);
-        const step = stepOfInterval[whole * lengthNs < starts[i]! ? whole + 1 : whole]!;
+        const step = stepOfInterval[table.intervalAt(starts[i]!)]!;
         if (step >= 0) visit(rows[i]!, step, durations[i]!, () => create(i));
       }
     },

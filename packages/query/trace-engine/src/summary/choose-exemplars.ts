@@ -5,7 +5,7 @@ import { mix } from '@signaldb/hash';
 import { nsPerSecond } from '@signaldb/query-kit/time';
 import type { PartInput } from '@signaldb/side-files/summary';
 import { readSpans, spanGroup } from '../run/span-group.ts';
-import { type SetName, setNames } from '../run/summary-format.ts';
+import { countedSets, type SetName } from '../run/summary-format.ts';
 import { spanReader } from '../spans/column-readers.ts';
 import type { Grouping } from './grouping.ts';
 
@@ -36,7 +36,9 @@ export async function chooseExemplars(
     from = to;
   }
   return {
-    ...Object.fromEntries(setNames.map((set) => [set, Uint32Array.from(chosen, ({ row }) => sets[set].ofRow[row]!)])),
+    ...Object.fromEntries(
+      countedSets.map((set) => [set, Uint32Array.from(chosen, ({ row }) => sets[set].ofRow[row]!)]),
+    ),
     ids: chosen.map(({ traceId, spanId }) => `${traceId} ${spanId}`),
     starts: Float64Array.from(chosen, ({ start }) => start),
     durations: Float64Array.from(chosen, ({ row }) => durations[row]!),

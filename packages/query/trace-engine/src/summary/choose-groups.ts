@@ -1,63 +1,84 @@
-// Groups the spans of a block in three ways. The number of groups is bounded, so a query for a column that a set has left
-// out uses another set, or scans.
-import type { RowGroup } from '@signaldb/columns';
-import type { SetName } from '../run/summary-format.ts';
-import { readCodedColumn, readParentColumn } from './coded-column.ts';
+// Chooses the columns of the grouping sets. The number of groups is bounded, so a query for a column that a set has left
+// out uses another set, or scans. An important column is left out only for the base groups in which it has too many values.
+import type { Mask } from '@signaldb/query-kit';
+import { namesColumn, type SetName } from '../run/summary-format.ts';
+import { type CodedColumn, type ColumnSource, readCodedColumn, readParentColumn } from './coded-column.ts';
 import { eventColumns, readEventColumn } from './event-columns.ts';
 import { Grouping } from './grouping.ts';
 
-const groupsMax = 8192;
-/** If the groups have fewer spans on average, a summary saves too little. */
-const spansPerGroupMin = 8;
-
-const commonPaths = ['service_name', 'kind', 'status_code'];
+const basePaths = ['service_name', 'kind', 'status_code'];
+const environmentPaths = ['deployment.environment.name', 'deployment.environment', 'service.namespace']
+  .concat('k8s.cluster.name', 'k8s.namespace.name')
+  .map((name) => `resource.${name}`);
 /** What dashboards most often select or group by, in OpenTelemetry's current and former names. They are tried first. */
 const preferredPaths = [
+  ...environmentPaths,
   'name',
   ...['http.route', 'http.response.status_code', 'http.status_code', 'http.request.method', 'http.method']
-    .concat('rpc.service', 'rpc.method', 'rpc.grpc.status_code', 'error.type', 'peer.service')
+    .concat('rpc.service', 'rpc.method', 'rpc.grpc.status_code', 'error.type', 'service.peer.name', 'peer.service')
     .concat('db.system.name', 'db.system', 'db.operation.name', 'db.operation', 'messaging.destination.name')
+    .concat('messaging.system', 'messaging.operation.type', 'messaging.operation')
+    .concat('server.address', 'net.peer.name', 'http.host', 'server.port')
     .map((name) => `span.${name}`),
-  ...['deployment.environment.name', 'deployment.environment', 'service.namespace', 'k8s.cluster.name']
-    .concat('k8s.namespace.name')
-    .map((name) => `resource.${name}`),
+  ...eventColumns,
 ];
 /** By this factor, any other column may increase the groups of `operations`. */
 const growthMax = 1.1;
-/** The same for a field of events. */
-const eventGrowthMax = 2;
+/** The same for `services` and a column of `environmentPaths`. */
+const environmentGrowthMax = 4;
 
 const isOptional = (path: string): boolean =>
   /^((span|resource|scope)\.[^\0]*|name|status_message|scope_name|scope_version)$/s.test(path);
 
-/** Undefined if even the common columns make too many groups. */
-export async function chooseGroups(
-  groups: readonly RowGroup[],
-  rows: number,
-): Promise<Record<SetName, Grouping> | undefined> {
-  const limit = Math.min(groupsMax, rows / spansPerGroupMin);
-  const codes = new Uint16Array(rows);
-  const services = new Grouping(rows);
-  for (const path of commonPaths) {
-    const column = await readCodedColumn(groups, path, codes);
-    if (column === undefined || !services.divide(column, limit)) return undefined;
+/** Groups rows by service, kind, status and having a parent. Undefined if that makes too many groups. */
+export async function baseGroups(sources: readonly ColumnSource[], groupsMax: number): Promise<Grouping | undefined> {
+  const codes = new Uint16Array(sources.reduce((sum, { rows }) => sum + rows, 0));
+  const base = new Grouping(codes.length);
+  for (const path of basePaths) {
+    const column = await readCodedColumn(sources, path, codes);
+    if (column === undefined || !base.divide(column, groupsMax)) return undefined;
   }
-  if (!services.divide(await readParentColumn(groups, codes), limit)) return undefined;
+  return base.divide(await readParentColumn(sources, codes), groupsMax) ? base : undefined;
+}
 
-  const [resources, operations] = [services.copy(), services.copy()];
-  const present = new Set(groups.flatMap(({ leaves }) => [...leaves.keys()].filter(isOptional)));
-  for (const path of new Set([...preferredPaths.filter((one) => present.has(one)), ...present])) {
-    const column = await readCodedColumn(groups, path, codes);
-    if (column === undefined) continue;
-    operations.divide(column, preferredPaths.includes(path) ? limit : Math.min(limit, growthMax * operations.count));
-    if (!path.startsWith('resource.')) continue;
-    services.divide(column, services.count);
-    resources.divide(column, limit);
+interface ChoiceOptions {
+  readonly base: Grouping;
+  /** The columns that are tried. */
+  readonly paths: ReadonlySet<string>;
+  readonly groupsMax: number;
+  /** If the rows are groups of other summaries: those that have left out a column. */
+  readonly lacking?: (path: string) => Mask | undefined;
+}
+
+/** Adds columns to grouping sets, which begin as copies of the base groups. */
+export async function chooseColumns(
+  sources: readonly ColumnSource[],
+  { services, resources, operations, names }: Partial<Record<SetName, Grouping>>,
+  { base, paths, groupsMax, lacking }: ChoiceOptions,
+): Promise<void> {
+  const codes = new Uint16Array(base.ofRow.length);
+  // Half of the remaining groups are kept for the later columns.
+  const addPartly = (set: Grouping | undefined, column: CodedColumn) =>
+    set?.dividePartly(column, base, (set.count + groupsMax) / 2);
+  const addWhole = (set: Grouping | undefined, column: CodedColumn, growth: number) =>
+    column.leftOut?.includes(1) || set?.divide(column, Math.min(groupsMax, growth * set.count));
+  for (const path of new Set([...preferredPaths, namesColumn, ...[...paths].filter(isOptional).sort()])) {
+    if (!paths.has(path)) continue;
+    const isPreferred = preferredPaths.includes(path);
+    const isResource = path.startsWith('resource.');
+    const leftOut = new Uint8Array(base.count);
+    for (const [row, lacks] of lacking?.(path)?.entries() ?? []) leftOut[base.ofRow[row]!]! |= lacks;
+    const bases = isPreferred || isResource || path === namesColumn ? { ofRow: base.ofRow, leftOut } : undefined;
+    const read = eventColumns.includes(path) ? readEventColumn : readCodedColumn;
+    const coded = await read(sources, path, codes, bases);
+    if (coded === undefined) continue;
+    const column = { ...coded, leftOut };
+    if (path === namesColumn) addPartly(names, column);
+    else if (isPreferred) addPartly(operations, column);
+    else addWhole(operations, column, growthMax);
+    if (!isResource) continue;
+    addWhole(services, column, isPreferred ? environmentGrowthMax : 1);
+    addPartly(resources, column);
+    addWhole(names, column, isPreferred ? environmentGrowthMax : growthMax);
   }
-  for (const path of eventColumns) {
-    const column = await readEventColumn(groups, path, codes);
-    if (column) operations.divide(column, Math.min(limit, eventGrowthMax * operations.count));
-  }
-  for (const grouping of [services, resources, operations]) grouping.sort();
-  return { services, resources, operations };
 }

@@ -1,11 +1,11 @@
 // The fields of events by which a summary groups spans. A span has a list of values for each, so while grouping, the
 // JSON of the list is its value. Conditions and `by()` see only these lists, not which event has which element.
-import { type Column, columnOf, pathOf, type RowGroup } from '@signaldb/columns';
+import { type Column, columnOf, pathOf } from '@signaldb/columns';
 import { type TextValues, textOf } from '@signaldb/query-kit';
 import type { Part, PartInput, StoredValue } from '@signaldb/side-files/summary';
 import { elementsWithKey } from '../fields/match-field.ts';
 import type { Source } from '../spans/sources.ts';
-import { type CodedColumn, Dictionary } from './coded-column.ts';
+import { type CodedColumn, type ColumnSource, Dictionary } from './coded-column.ts';
 
 const [names, keys, values] = [
   pathOf('events', 'name'),
@@ -26,7 +26,7 @@ export function eventColumnOf(source: Source): string | undefined {
 
 /** Like `readCodedColumn`, for one of `eventColumns`. */
 export async function readEventColumn(
-  groups: readonly RowGroup[],
+  groups: readonly ColumnSource[],
   path: string,
   codes: Uint16Array,
 ): Promise<CodedColumn | undefined> {

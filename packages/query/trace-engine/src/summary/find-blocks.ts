@@ -1,15 +1,30 @@
 // Divides the files of a query into blocks of summaries and row groups that have to be scanned, and fetches the blocks.
-import { readAhead, TimeSlice } from '@signaldb/query-kit';
+import { type Mask, readAhead, TimeSlice } from '@signaldb/query-kit';
 import { overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import type { Part } from '@signaldb/side-files/summary';
 import { forFiles, type SpanFile } from '../run/span-file.ts';
 import type { SpanGroup } from '../run/span-group.ts';
-import type { SpanSummary } from '../run/summary-format.ts';
-import { covers, type PermittedBlock, type SpanBlock, timesOf } from './read-summary.ts';
+import { partNames, type SetName, type SpanSummary } from '../run/summary-format.ts';
+import { covers, type GroupQuery, type SelectedGroups, type SpanBlock, selectGroups, timesOf } from './read-summary.ts';
 
 /** What a query reads of a block. */
 export interface BlockUse {
+  readonly set: SetName;
+  /** The parts that are fetched with the set's groups. */
   readonly parts: readonly string[];
+  /** The parts that depend on the selected groups. */
+  laterParts?(selected: Mask): readonly string[];
+}
+
+/** A block, with the summary that has it. */
+export interface PermittedBlock {
+  readonly summary: SpanSummary;
+  readonly block: SpanBlock;
+}
+
+/** The selected groups of a block, and the parts that a query has asked for. */
+export interface FetchedBlock extends SelectedGroups {
+  readonly parts: ReadonlyMap<string, Part>;
 }
 
 export interface FoundBlocks<Use extends BlockUse> {
@@ -38,7 +53,7 @@ export async function findBlocks<Use extends BlockUse>(
       const isOutside = !overlaps(timesOf(block), times);
       const use = isOutside ? undefined : useOf!(summary!, block);
       if (isOutside || use) unscanned.push(block);
-      return use ? [{ ...use, block, policy: summary!.policy }] : [];
+      return use ? [{ ...use, block, summary: summary! }] : [];
     });
     if (blocks.length > 0) summarized.push({ file, summary: summary!, blocks });
     if (unscanned.reduce((rows, { info }) => rows + info.rows, 0) === file.rows) return [];
@@ -51,39 +66,51 @@ export const isIn = (blocks: readonly SpanBlock[], { ordinal }: SpanGroup): bool
   blocks.some((block) => covers(block, ordinal!));
 
 /** The parts of this many files are fetched while one is being visited. */
-const filesAhead = 12;
+const filesAhead = 32;
 
-/** Visits each block with its parts. Returns the row groups of blocks that are damaged or gone, each with its block. */
+/** Visits each block with its parts. Returns the row groups of blocks that turn out to be unusable, each with its block. */
 export async function visitBlocks<Use extends BlockUse>(
   found: readonly FoundBlocks<Use>[],
-  visit: (use: Use & PermittedBlock, parts: ReadonlyMap<string, Part>) => void,
+  query: GroupQuery,
+  visit: (use: Use & PermittedBlock, fetched: FetchedBlock) => void,
   signal: AbortSignal | undefined,
 ): Promise<Map<SpanGroup, Use & PermittedBlock>> {
   const slice = new TimeSlice(signal);
   const scanned = new Map<SpanGroup, Use & PermittedBlock>();
-  const ahead = { open: (one: FoundBlocks<Use>) => fetchParts(one), aheadMax: () => filesAhead };
-  for await (const [{ file, blocks }, parts] of readAhead(found, ahead)) {
-    if (parts === undefined) {
-      for (const group of await file.groups())
-        for (const use of blocks) if (isIn([use.block], group)) scanned.set(group, use);
-      continue;
-    }
-    for (const use of blocks) {
+  const ahead = { open: (one: FoundBlocks<Use>) => fetchBlocks(one, query, slice), aheadMax: () => filesAhead };
+  for await (const [{ file, blocks }, fetched] of readAhead(found, ahead)) {
+    for (const [i, use] of blocks.entries()) {
       signal?.throwIfAborted();
       await slice.pause();
-      visit(use, parts.shift()!);
+      if (fetched[i]) visit(use, fetched[i]);
+      else for (const group of await file.groups()) if (isIn([use.block], group)) scanned.set(group, use);
     }
   }
   return scanned;
 }
 
-async function fetchParts({ summary, blocks }: FoundBlocks<BlockUse>): Promise<Map<string, Part>[] | undefined> {
-  const found = new Map(blocks.map(({ block }) => [block, new Map<string, Part>()]));
-  const reads = [...new Set(blocks.flatMap(({ parts }) => parts))].map(async (name) => {
-    const own = blocks.filter(({ parts }) => parts.includes(name)).map(({ block }) => block);
-    const parts = await summary.read(name, own);
-    for (const [i, part] of parts?.entries() ?? []) found.get(own[i]!)!.set(name, part);
-    return parts !== undefined;
-  });
-  return (await Promise.all(reads)).includes(false) ? undefined : [...found.values()];
+/** Has no element for a block that is damaged, gone, or lacks a column. */
+async function fetchBlocks(
+  { summary, blocks }: FoundBlocks<BlockUse>,
+  query: GroupQuery,
+  slice: TimeSlice,
+): Promise<(FetchedBlock | undefined)[]> {
+  const parts = blocks.map(() => new Map<string, Part>());
+  async function fetch(namesOfBlocks: readonly (readonly string[])[]): Promise<boolean> {
+    const reads = [...new Set(namesOfBlocks.flat())].map(async (name) => {
+      const own = [...blocks.keys()].filter((i) => namesOfBlocks[i]!.includes(name) && !parts[i]!.has(name));
+      const read = await summary.read(
+        name,
+        own.map((i) => blocks[i]!.block),
+      );
+      for (const [i, part] of read?.entries() ?? []) parts[own[i]!]!.set(name, part);
+      return read !== undefined;
+    });
+    return !(await Promise.all(reads)).includes(false);
+  }
+  if (!(await fetch(blocks.map((use) => [partNames.groups(use.set), ...use.parts])))) return [];
+  await slice.pause();
+  const found = blocks.map((use, i) => selectGroups(use, parts[i]!.get(partNames.groups(use.set))!, query));
+  if (!(await fetch(blocks.map((use, i) => (found[i] && use.laterParts?.(found[i].selected)) ?? [])))) return [];
+  return found.map((own, i) => own && { ...own, parts: parts[i]! });
 }

@@ -1,35 +1,44 @@
 // Adds up the sketches of several runs in a dense array of buckets.
 import type { Numbers, Part } from '@signaldb/side-files/summary';
 import { bucketNumberOf } from '@signaldb/traceql';
-import { bucketCount, durationInBucket } from './sketch.ts';
+import type { Measure } from '../run/summary-format.ts';
+import { bucketCount, durationInBucket, durationInPower, nextBucket } from './sketch.ts';
 
-const counts = new Uint32Array(bucketCount);
-let durations: Float64Array | undefined;
+const counts = new Float64Array(bucketCount);
+const durations: Partial<Record<Measure, Float64Array>> = {};
+
+/** The entries of a page with buckets. */
+export interface Entries {
+  /** The low and the high byte of each entry. See `nextBucket`. */
+  readonly low: Uint8Array;
+  readonly high: Uint8Array;
+  readonly further: Numbers;
+}
+
+/** Decodes the entries of a page. */
+export function entriesOf(page: Part): Entries {
+  const further = page.numbers('further');
+  const [low = new Uint8Array(further.length), high = new Uint8Array(further.length)] = page.planes('buckets');
+  return { low, high, further };
+}
 
 /** All objects share their memory, so only one may have entries at a time. */
 export class MergedSketch {
-  /** The low and the high byte of each entry's bucket number. */
-  readonly #low: Uint8Array;
-  readonly #high: Uint8Array;
-  readonly #further: Numbers;
   readonly #durations: Float64Array;
   #min = bucketCount;
   #max = -1;
 
-  constructor(sketch: Part) {
-    this.#further = sketch.numbers('further');
-    const [low, high] = sketch.planes('buckets');
-    this.#low = low ?? new Uint8Array(this.#further.length);
-    this.#high = high ?? new Uint8Array(this.#further.length);
-    durations ??= new Float64Array(bucketCount).map((_, bucket) => durationInBucket(bucket));
-    this.#durations = durations;
+  constructor(measure: Measure) {
+    const durationIn = measure === 'powers' ? durationInPower : durationInBucket;
+    durations[measure] ??= new Float64Array(bucketCount).map((_, bucket) => durationIn(bucket));
+    this.#durations = durations[measure];
   }
 
-  add(start: number, end: number): void {
-    const [low, high, further] = [this.#low, this.#high, this.#further];
-    let [min, max] = [this.#min, this.#max];
-    for (let entry = start; entry < end; entry++) {
-      const bucket = low[entry]! | (high[entry]! << 8);
+  add({ low, high, further }: Entries, start: number, end: number): void {
+    let min = this.#min;
+    let max = this.#max;
+    for (let entry = start, bucket = 0; entry < end; entry++) {
+      bucket = nextBucket(bucket, low[entry]! | (high[entry]! << 8));
       counts[bucket]! += 1 + further[entry]!;
       if (bucket < min) min = bucket;
       if (bucket > max) max = bucket;

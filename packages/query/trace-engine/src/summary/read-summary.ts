@@ -1,12 +1,22 @@
 // Reads the summary of a file of spans. The groups of a grouping set look like spans with a few columns, so conditions
 // and `by()` run over them as over any row group.
-import { and, type Mask } from '@signaldb/query-kit';
+import type { Column } from '@signaldb/columns';
+import { allRows, and, type Mask, or, textOf } from '@signaldb/query-kit';
 import { type Policy, permittedRows, resourceColumnOf } from '@signaldb/query-kit/policy';
 import type { BoundedRange } from '@signaldb/query-kit/time';
 import type { Block, Part } from '@signaldb/side-files/summary';
 import { type FieldExpression, isField } from '@signaldb/traceql';
 import { selectSpans } from '../filter/select-spans.ts';
-import { type BlockInfo, overflowColumns, type SetName, type SpanSummary, setNames } from '../run/summary-format.ts';
+import {
+  type BlockContent,
+  type BlockInfo,
+  countedSets,
+  namesColumn,
+  overflowColumns,
+  partNames,
+  type SetName,
+  type SpanSummary,
+} from '../run/summary-format.ts';
 import { type Source, sourcesOf } from '../spans/sources.ts';
 import { Spans } from '../spans/spans.ts';
 import { eventColumnOf, eventsOfGroups } from './event-columns.ts';
@@ -46,10 +56,24 @@ function sourcesIn(expression: FieldExpression | undefined): readonly (Source | 
   return sourcesIn(operand);
 }
 
-/** The grouping sets of a block that have what is needed, those with fewer groups first. */
-export function setsFor({ isUnchanged, policy }: SpanSummary, { info }: SpanBlock, needs: Needs): SetName[] {
+/** How a query sees the blocks of a file or a roll-up. */
+export type SummaryView = Pick<SpanSummary, 'isUnchanged' | 'policy' | 'onLeftOut'>;
+
+const keysOf = (policy: Policy | undefined): string[] =>
+  policy?.selectors.flat().flatMap(({ resourceKeys }) => resourceKeys) ?? [];
+
+/**
+ * The grouping sets of a block that have what is needed, those with fewer groups first. If none has it for all its groups,
+ * those that have it for some.
+ */
+export function setsFor(
+  { isUnchanged, policy }: SummaryView,
+  { info }: Block<BlockContent>,
+  needs: Needs,
+  among: readonly SetName[] = countedSets,
+): SetName[] {
   const paths: string[] = [];
-  for (const key of policy?.selectors.flat().flatMap(({ resourceKeys }) => resourceKeys) ?? []) {
+  for (const key of keysOf(policy)) {
     const [path, overflow] = [resourceColumnOf(key), info.overflow.resource_overflow];
     if (isUnchanged?.(path, info.columns) === false || overflow === null || overflow?.includes(key)) return [];
     if (Object.hasOwn(info.columns, path)) paths.push(path);
@@ -69,7 +93,12 @@ export function setsFor({ isUnchanged, policy }: SpanSummary, { info }: SpanBloc
     const keys = info.overflow[listOf(source.keys)];
     if (keys === null || keys?.includes(source.key)) return [];
   }
-  return setNames.filter((set) => info.sets[set] && paths.every((path) => info.sets[set]!.columns.includes(path)));
+  const lacked = (set: SetName) => paths.filter((path) => !info.sets[set]!.columns.includes(path));
+  const some = among.filter(
+    (set) => info.sets[set] && lacked(set).every((path) => info.sets[set]!.partial?.includes(path)),
+  );
+  const whole = some.filter((set) => lacked(set).length === 0);
+  return whole.length > 0 ? whole : some;
 }
 
 export const timesOf = ({ info: { times } }: SpanBlock): BoundedRange => ({
@@ -81,38 +110,75 @@ export const timesOf = ({ info: { times } }: SpanBlock): BoundedRange => ({
 export const covers = ({ firstRowGroup, rowGroups }: SpanBlock, rowGroup: number): boolean =>
   rowGroup >= firstRowGroup && rowGroup < firstRowGroup + rowGroups;
 
-/** The groups of a set, as one span each. They have no ids, times or durations. */
-function spansOfGroups({ info }: SpanBlock, set: SetName, groups: Part): Spans {
-  return new Spans({
-    rows: info.sets[set]!.groups,
-    epoch: 0n,
-    columns(path) {
-      const column = path.includes('\0') ? eventsOfGroups(groups, path) : groups.column(path);
-      return column === undefined || column.values.count === 0 ? [] : [column];
-    },
-  });
+/** A column of a set's groups, as if each were a span. Undefined if none has a value. */
+export function columnOfGroups(groups: Part, path: string): Column | undefined {
+  const column = path.includes('\0') ? eventsOfGroups(groups, path) : groups.column(path);
+  return column?.values.count === 0 ? undefined : column;
 }
 
-/** A block, with the policy of the query that reads it. */
-export interface PermittedBlock {
-  readonly block: SpanBlock;
-  readonly policy: Policy | undefined;
+/** The operands of the outermost `&&`. */
+export const conjunctsOf = (condition: FieldExpression): readonly FieldExpression[] =>
+  condition.node === 'logical' && condition.operator === '&&' ? condition.operands.flatMap(conjunctsOf) : [condition];
+
+/** A grouping set of a block, as a query sees it. */
+export interface UsedSet {
+  readonly summary: SummaryView;
+  readonly block: Block<BlockContent>;
+  readonly set: SetName;
 }
 
-/** The groups of a set, and those of them that are permitted and meet a condition. */
-export function selectGroups(
-  { block, policy, set }: PermittedBlock & { readonly set: SetName },
+/** The groups of a set, as one span each, and those that a query selects. They have no ids, times or durations. */
+export interface SelectedGroups {
+  readonly groups: Spans;
+  readonly selected: Mask;
+}
+
+const columnsOf = (needs: Needs): string[] =>
+  needs.flatMap((source) => eventColumnOf(source) ?? (source.place === 'column' ? source.path : []));
+
+/** Selects the groups that are permitted and meet a condition. A test of a column that a group has left out counts as met. */
+export function selectPossibleGroups(
+  { summary: { policy }, block, set }: UsedSet,
   part: Part,
   condition: FieldExpression | undefined,
-): { readonly groups: Spans; readonly selected: Mask } {
-  const groups = spansOfGroups(block, set, part);
-  const selected = selectSpans(groups, condition);
-  if (!policy) return { groups, selected };
-  return {
-    groups,
-    selected: and(
-      permittedRows(policy, groups.rows, (path) => part.column(path)),
-      selected,
-    ),
+): SelectedGroups {
+  const { groups: rows, partial = [] } = block.info.sets[set]!;
+  const groups = new Spans({ rows, epoch: 0n, columns: (path) => [columnOfGroups(part, path) ?? []].flat() });
+  const selected = allRows(rows);
+  const narrow = (mask: Mask, tested: readonly string[]): void => {
+    const lacking = tested.filter((path) => partial.includes(path)).map((path) => leftOutIn(part, path));
+    and(selected, lacking.reduce(or, mask.slice()));
   };
+  for (const one of condition ? conjunctsOf(condition) : [])
+    narrow(selectSpans(groups, one), columnsOf(needsOf([one])!));
+  if (policy)
+    narrow(
+      permittedRows(policy, rows, (path) => part.column(path)),
+      keysOf(policy).map(resourceColumnOf),
+    );
+  return { groups, selected };
+}
+
+/** The groups that have left out one of a set's `partial` columns. It must not be changed. */
+export const leftOutIn = (groups: Part, path: string): Mask => groups.numbers(partNames.leftOut(path)) as Mask;
+
+/** What a query selects, and all that it reads of the groups. */
+export interface GroupQuery {
+  readonly condition: FieldExpression | undefined;
+  readonly needs: Needs;
+}
+
+/** Like `selectPossibleGroups`. Undefined if one of these groups has left out a column that the query needs. */
+export function selectGroups(use: UsedSet, part: Part, { condition, needs }: GroupQuery): SelectedGroups | undefined {
+  const { summary, block, set } = use;
+  const found = selectPossibleGroups(use, part, condition);
+  const needed = [namesColumn, ...columnsOf(needs), ...keysOf(summary.policy).map(resourceColumnOf)];
+  for (const path of block.info.sets[set]!.partial ?? []) {
+    const row = needed.includes(path) ? and(found.selected.slice(), leftOutIn(part, path)).indexOf(1) : -1;
+    if (row < 0) continue;
+    const { values, codes } = part.column('service_name')!;
+    summary.onLeftOut?.(path, values.kind === 'text' ? textOf(values, codes[row]!) : '');
+    return undefined;
+  }
+  return found;
 }

@@ -4,13 +4,10 @@ import { type FieldExpression, joined } from '@signaldb/traceql';
 import type { SpanGroup } from '../run/span-group.ts';
 import { partNames, type SpanSummary } from '../run/summary-format.ts';
 import { isIn } from './find-blocks.ts';
-import { needsOf, type SpanBlock, selectGroups, setsFor } from './read-summary.ts';
+import { conjunctsOf, needsOf, type SpanBlock, selectPossibleGroups, setsFor } from './read-summary.ts';
 
 /** It has the most columns. */
 const set = 'operations';
-
-const conjunctsOf = (condition: FieldExpression): readonly FieldExpression[] =>
-  condition.node === 'logical' && condition.operator === '&&' ? condition.operands.flatMap(conjunctsOf) : [condition];
 
 /** A summary takes two requests to the store, and a row group one. So it pays only for more than two of a file's. */
 export const ofLargeFiles = (groups: readonly SpanGroup[]): SpanGroup[] =>
@@ -36,11 +33,11 @@ export async function ruleOut(
       await slice.pause();
       const block = blocks[i]!;
       const operands = conjuncts
-        .filter(({ needs }) => setsFor(summary, block, needs).includes(set))
+        .filter(({ needs }) => setsFor(summary, block, needs, [set]).length > 0)
         .map(({ conjunct }) => conjunct);
       // Then the set may also lack the attributes that the policy tests.
       if (operands.length === 0) continue;
-      const { selected } = selectGroups({ block, set, policy: summary.policy }, part, joined('&&', operands));
+      const { selected } = selectPossibleGroups({ summary, block, set }, part, joined('&&', operands));
       if (isEmpty(selected)) empty.push(block);
     }
     return own.filter((group) => isIn(empty, group));

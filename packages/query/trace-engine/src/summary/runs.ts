@@ -4,7 +4,16 @@ import type { Mask } from '@signaldb/query-kit';
 import { nsPerSecond } from '@signaldb/query-kit/time';
 import type { Numbers, Part } from '@signaldb/side-files/summary';
 import { stepOf, type TimeSteps } from '@signaldb/traceql';
+import type { Measure } from '../run/summary-format.ts';
 import { type SpanBlock, timesOf } from './read-summary.ts';
+
+/** A fetched page of a table. */
+export interface Page {
+  readonly firstGroup: number;
+  readonly cells: Part;
+  /** The part with the durations of the cells. */
+  readonly durations: Part;
+}
 
 /** Element i of each array describes one run. */
 export interface Runs {
@@ -12,7 +21,9 @@ export interface Runs {
   readonly rows: Uint32Array;
   readonly steps: Uint32Array;
   /** The number of spans. */
-  readonly counts: Uint32Array;
+  readonly counts: Float64Array;
+  /** Its position among the pages. */
+  readonly pages: Uint32Array;
   /** Its cells or, if there is a sketch, its entries. The end isn't included. */
   readonly starts: Uint32Array;
   readonly ends: Uint32Array;
@@ -46,25 +57,51 @@ export function stepsOfIntervals(block: SpanBlock, seconds: number, steps: TimeS
 }
 
 /** The runs of the selected groups. They are valid until the next call. */
-export function runsOf(cells: Part, sketch: Part | undefined, selected: Mask, stepOfInterval: Int32Array): Runs {
-  const [lengths, distances, counts] = [cells.numbers('lengths'), cells.numbers('distances'), cells.numbers('counts')];
-  if (scratch.rows.length < counts.length) scratch = newRuns(counts.length);
-  const ofSketch = sketch && { groups: sketch.numbers('entriesOfGroup'), further: sketch.numbers('furtherOfCell') };
-  const source = { distances, counts, further: ofSketch?.further, stepOfInterval };
+export function runsOf(pages: readonly Page[], measure: Measure, selected: Mask, stepOfInterval: Int32Array): Runs {
+  const cellCount = pages.reduce((sum, { cells }) => sum + cells.numbers('counts').length, 0);
+  if (scratch.rows.length < cellCount) scratch = newRuns(cellCount);
+  const hasEntries = measure === 'sketch' || measure === 'powers';
   let size = 0;
-  for (let row = 0, cell = 0, at = 0; row < lengths.length; row++) {
-    if (selected[row] === 1) size = addRuns(source, row, cell, cell + lengths[row]!, at, size);
-    cell += lengths[row]!;
-    at += (ofSketch?.groups ?? lengths)[row]!;
+  for (const [page, { firstGroup, cells, durations }] of pages.entries()) {
+    const [lengths, distances, counts] = [
+      cells.numbers('lengths'),
+      cells.numbers('distances'),
+      cells.numbers('counts'),
+    ];
+    const sizes = hasEntries ? durations.numbers('entriesOfGroup') : lengths;
+    const further = hasEntries ? durations.numbers('furtherOfCell') : undefined;
+    const source = { distances, counts, further, stepOfInterval, joinsCells: measure !== 'totals' };
+    const sizeBefore = size;
+    for (let i = 0, cell = 0, at = 0; i < lengths.length; i++) {
+      if (selected[firstGroup + i] === 1) size = addRuns(source, firstGroup + i, cell, cell + lengths[i]!, at, size);
+      cell += lengths[i]!;
+      at += sizes[i]!;
+    }
+    scratch.pages.fill(page, sizeBefore, size);
   }
   const { rows, steps, starts, ends } = scratch;
   const used = (array: Uint32Array) => array.subarray(0, size);
-  return { rows: used(rows), steps: used(steps), counts: used(scratch.counts), starts: used(starts), ends: used(ends) };
+  const counts = scratch.counts.subarray(0, size);
+  return {
+    rows: used(rows),
+    steps: used(steps),
+    counts,
+    pages: used(scratch.pages),
+    starts: used(starts),
+    ends: used(ends),
+  };
 }
 
 function newRuns(size: number): Runs {
   const array = () => new Uint32Array(size);
-  return { rows: array(), steps: array(), counts: array(), starts: array(), ends: array() };
+  return {
+    rows: array(),
+    steps: array(),
+    counts: new Float64Array(size),
+    pages: array(),
+    starts: array(),
+    ends: array(),
+  };
 }
 
 let scratch = newRuns(0);
@@ -74,22 +111,24 @@ interface RunSource {
   readonly counts: Numbers;
   readonly further: Numbers | undefined;
   readonly stepOfInterval: Int32Array;
+  /** The sum of several cells might be rounded, so each cell with totals is a run of its own. */
+  readonly joinsCells: boolean;
 }
 
 /** Adds the runs of one group, whose first cell or entry is `at`. Returns the new number of runs. */
 function addRuns(source: RunSource, row: number, cell: number, end: number, at: number, size: number): number {
-  const { distances, counts, further, stepOfInterval } = source;
+  const { distances, counts, further, stepOfInterval, joinsCells } = source;
   const runs = scratch;
   for (let interval = 0, previous = -1; cell < end; cell++) {
     interval += distances[cell]!;
     const step = stepOfInterval[interval]!;
-    if (step >= 0 && step !== previous) {
+    if (step >= 0 && (step !== previous || !joinsCells)) {
       runs.rows[size] = row;
       runs.steps[size] = step;
       runs.counts[size] = 0;
       runs.starts[size++] = at;
-      previous = step;
     }
+    previous = step;
     at += further === undefined ? 1 : counts[cell]! - further[cell]!;
     if (step < 0) continue;
     runs.counts[size - 1]! += counts[cell]!;
@@ -99,11 +138,9 @@ function addRuns(source: RunSource, row: number, cell: number, end: number, at: 
 }
 
 /** The sum or the maximum of the durations in each run. */
-export function totalsOfRuns({ starts, ends }: Runs, totals: Part, isMaximum: boolean): Float64Array {
-  const ofCells = totals.numbers(isMaximum ? 'maxima' : 'sums');
-  const values = new Float64Array(starts.length);
-  for (let run = 0; run < values.length; run++)
-    for (let cell = starts[run]!; cell < ends[run]!; cell++)
-      values[run] = isMaximum ? Math.max(values[run]!, ofCells[cell]!) : values[run]! + ofCells[cell]!;
+export function totalsOfRuns(runs: Runs, pages: readonly Page[], isMaximum: boolean): Float64Array {
+  const ofCells = pages.map(({ durations }) => durations.numbers(isMaximum ? 'maxima' : 'sums'));
+  const values = new Float64Array(runs.starts.length);
+  for (let run = 0; run < values.length; run++) values[run] = ofCells[runs.pages[run]!]![runs.starts[run]!]!;
   return values;
 }

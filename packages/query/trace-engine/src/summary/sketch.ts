@@ -1,7 +1,6 @@
 // The sketch of durations: a log-linear histogram with the buckets of `metrics/quantiles.ts`, 128 between two powers of
 // two. The twist: a power of two has a bucket of its own, because `histogram_over_time` counts it with smaller values.
-import { rowsByKey } from '@signaldb/query-kit';
-import type { PartInput, RowCells } from '@signaldb/side-files/summary';
+import { bucketNumberOf } from '@signaldb/traceql';
 
 const bucketsPerPower = 129;
 /** The bucket of 0. Those of negative durations are below it. */
@@ -34,34 +33,15 @@ export function durationInBucket(bucket: number): number {
   return Math.sign(bucket - zeroBucket) * 2 ** ((distance - within) / bucketsPerPower) * factor;
 }
 
-/** The sketches of all cells. A cell has an entry for each bucket that isn't empty, the greatest first. */
-export function sketchOf({ cells, cellOfRow }: RowCells, durations: Float64Array): PartInput {
-  const keys = new Uint32Array(durations.length);
-  for (let row = 0; row < keys.length; row++) keys[row] = bucketCount - 1 - bucketOfDuration(durations[row]!);
-  const { rows: byBucket } = rowsByKey(keys, bucketCount);
-  const ends = new Uint32Array(cells.counts.length);
-  for (let cell = 1; cell < ends.length; cell++) ends[cell] = ends[cell - 1]! + cells.counts[cell - 1]!;
-  const buckets = new Uint16Array(keys.length);
-  for (let i = 0; i < byBucket.length; i++)
-    buckets[ends[cellOfRow[byBucket[i]!]!]!++] = bucketCount - 1 - keys[byBucket[i]!]!;
+/** The bucket of a duration in a table of `powers`: 0 up to 0, and otherwise 1 plus its logarithm, rounded up. */
+export const powerOfDuration = (ns: number): number => (ns <= 0 ? 0 : bucketNumberOf(ns) - exponentBias + 1);
 
-  // Equal buckets of a cell become one entry. Most entries have one span, so only further ones are counted.
-  const further = new Uint32Array(buckets.length);
-  const furtherOfCell = new Uint32Array(ends.length);
-  const entriesOfGroup = new Uint32Array(cells.lengths.length);
-  let size = 0;
-  for (let group = 0, cell = 0, at = 0; group < entriesOfGroup.length; group++) {
-    const sizeBefore = size;
-    for (const end = cell + cells.lengths[group]!; cell < end; cell++) {
-      for (const first = at; at < ends[cell]!; at++) {
-        if (at === first || buckets[at] !== buckets[size - 1]) buckets[size++] = buckets[at]!;
-        else {
-          further[size - 1]!++;
-          furtherOfCell[cell]!++;
-        }
-      }
-    }
-    entriesOfGroup[group] = size - sizeBefore;
-  }
-  return { entriesOfGroup, furtherOfCell, buckets: buckets.subarray(0, size), further: further.subarray(0, size) };
-}
+/** The greatest number in such a bucket. */
+export const durationInPower = (power: number): number => (power === 0 ? 0 : 2 ** (power - 1));
+
+/** An entry with this bit has its distance from the previous bucket, which compresses better than the bucket. */
+export const gapFlag = 0x8000;
+
+/** The bucket of a stored entry. */
+export const nextBucket = (previous: number, entry: number): number =>
+  entry < gapFlag ? entry : previous + gapFlag - entry;
