@@ -16,5 +16,6 @@ it('counts every fallback, and logs the first of each kind', async () => {
     '{reason="range_cache_failed"} 0',
     '{reason="division_failed"} 1',
     '{reason="bundle_failed"} 0',
+    '{reason="summary_lacks_column"} 0',
   ]);
 });

@@ -9,11 +9,13 @@ const messages = {
     'the disk cache is damaged or its disk is full; queries read the object store, which takes longer',
   division_failed: 'a long query could not be divided; it runs as a whole, which takes longer',
   bundle_failed: 'the code of query threads could not be bundled; they load the sources, which takes longer',
+  summary_lacks_column:
+    'a column of a service has too many values for summaries; queries of it scan spans, which takes longer',
 };
 
 export type Fallback = keyof typeof messages;
 
-/** Reports a failure that changes no result, but makes queries slower. */
+/** Reports a failure or a limit that changes no result, but makes queries slower. */
 export type OnFallback = (fallback: Fallback, cause: string) => void;
 
 const logIntervalMs = 60_000;

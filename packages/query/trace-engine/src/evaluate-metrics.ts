@@ -17,6 +17,7 @@ import { startsOfSteps } from './metrics/collect.ts';
 import { evaluateFunction, scanOfAll } from './metrics/evaluate-function.ts';
 import type { FunctionOptions } from './metrics/fill-aggregation.ts';
 import { withStoppedSeries } from './metrics/lookback.ts';
+import { needsOfMetrics } from './metrics/use-summaries.ts';
 import { spanNodes } from './run/paths.ts';
 import type { Inspected } from './run/span-group.ts';
 import { type SpansOfTenant, TenantSpans } from './run/tenant-spans.ts';
@@ -52,6 +53,10 @@ export interface MetricsResult {
   readonly inspected: readonly Inspected[];
 }
 
+/** Whether summaries and roll-ups may have all that a query reads. */
+export const isSummarized = ({ series }: MetricsQuery): boolean =>
+  spanNodes(series).every((node) => node.node === 'metrics' && needsOfMetrics(node) !== undefined);
+
 /** Evaluates a metrics query. @throws QueryError */
 export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsResult> {
   const { query, signal } = options;
@@ -72,7 +77,7 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
     cache: options.cache,
     signal,
   };
-  const hasSpans = options.hasOtherSpans || tenants.some(({ groups, files }) => groups.length + files.length > 0);
+  const hasSpans = options.hasOtherSpans || tenants.some(({ sources }) => sources.length > 0);
   const { sampleShareMin: shareMin } = query;
   const sample =
     query.series.node === 'compare' && shareMin !== undefined && tenants.length === 1
@@ -89,7 +94,10 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
       samplesIn: ({ extent }) => extent.to - extent.from,
     },
   );
-  const listed = tenants.flatMap(({ groups, files }) => [...groups, ...files.map((file) => ({ ...file, rows: file }))]);
+  const listed = tenants.flatMap(({ groups, files, rollUps }) => [
+    ...groups,
+    ...[...files, ...rollUps].map((file) => ({ ...file, rows: file })),
+  ]);
   return {
     series,
     isCut,

@@ -1,8 +1,9 @@
-export { evaluateMetrics } from './evaluate-metrics.ts';
+export { evaluateMetrics, isSummarized } from './evaluate-metrics.ts';
 export { readTrace } from './read-trace.ts';
 export { columnsOfMetrics, columnsOfSearch, spanNodes } from './run/paths.ts';
 export type { SpanFile } from './run/span-file.ts';
 export { type SpanGroup, spanGroup } from './run/span-group.ts';
+export { type RollUpInfo, type SpanRollUp, spanRollUpKind } from './run/span-roll-up.ts';
 export type { SpanSummary } from './run/summary-format.ts';
 export { type BlockInfo, summarizedRowsMin } from './run/summary-format.ts';
 export { listingOf, type SpanListing, type SpansOfTenant } from './run/tenant-spans.ts';
@@ -12,4 +13,5 @@ export { anyValueOf, scalarValueOf } from './search/any-value.ts';
 export type { FoundSpanset, FoundTrace } from './search/describe-traces.ts';
 export { searchTraces } from './search/search-traces.ts';
 export type { AttributePlace } from './summary/attribute-names.ts';
+export { needsOf } from './summary/read-summary.ts';
 export { attributeNames, fieldValues } from './tags.ts';

@@ -5,10 +5,11 @@ import { allRows, isEmpty, type Mask, type TextValues, TimeSlice, textOf } from 
 import { isWithin, type TimeRange } from '@signaldb/query-kit/time';
 import { type Field, type FieldExpression, formatExpression, isOfSpanAlone } from '@signaldb/traceql';
 import { FirstValues } from './first-values.ts';
+import { selectPresent } from './roll-up/read-roll-up.ts';
 import { pathsOfExpression, pathsOfField } from './run/paths.ts';
 import { type Found, PipelineRun, type PipelineRunOptions } from './run/pipeline-run.ts';
 import { groupsAhead } from './run/read-ahead.ts';
-import { groupsOfFiles, type SpanFile } from './run/span-file.ts';
+import { forFiles, groupsOfFiles, type SpanFile } from './run/span-file.ts';
 import { type Inspected, inspectedOf, readSpans, type SpanGroup } from './run/span-group.ts';
 import { namesColumn, type SetName } from './run/summary-format.ts';
 import { type SpansOfTenant, TenantSpans } from './run/tenant-spans.ts';
@@ -53,6 +54,7 @@ export async function attributeNames(
         for (const code of codesIn(column, selected)) lists.add(textOf(column.values as TextValues, code));
     },
   };
+  await addRolledUp(tenant, reader, options);
   let filesRead = -tenant.groups.length;
   for await (const files of tenant.windows(times, { direction: 'backward', withLongSpans: true })) {
     if (usesMetadata && tableColumns && filesRead >= namedFilesMax) {
@@ -160,6 +162,7 @@ export async function fieldValues(
     needs: needsOf([field, condition]),
     add: ({ groups, selected }) => addValues(found, groups, field, selected),
   };
+  await addRolledUp(tenant, reader, options);
   for await (const files of tenant.windows(times, { withLongSpans: true })) {
     const groups = groupsRunningIn(await addSummarized(files, reader, options), times);
     for (const group of groups) inspected.push(inspectedOf(group));
@@ -178,6 +181,23 @@ interface GroupReader {
   /** Default: all that have counts. */
   readonly sets?: readonly SetName[];
   add(groups: SelectedGroups): void;
+}
+
+/** Adds the tenant's roll-ups, whose hours lie within the times. Those that lack something are replaced by their files. */
+async function addRolledUp(
+  tenant: TenantSpans,
+  { needs, sets, add }: GroupReader,
+  { condition, signal }: TaggedSpans,
+): Promise<void> {
+  const slice = new TimeSlice(signal);
+  const unusable = await forFiles(tenant.rollUps, async (rollUp) => {
+    const [set] = needs ? setsFor(rollUp.summary, rollUp.summary.blocks[0]!, needs, sets) : [];
+    const groups = needs && set && (await selectPresent(rollUp, set, { condition, needs }));
+    await slice.pause();
+    if (groups) add(groups);
+    return groups ? [] : [rollUp];
+  });
+  await tenant.replaceRollUps(unusable.flat());
 }
 
 /** Adds the blocks of summaries that lie within the times. Returns the other row groups of the files. */

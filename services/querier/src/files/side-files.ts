@@ -144,6 +144,11 @@ export class SideFiles {
       this.#options.onWanted?.({ ...wanted, sinceMs });
   }
 
+  /** Call this if a query can't use a summary, because it has left out a column. */
+  noteLeftOut(cause: string): void {
+    this.#options.onFallback?.('summary_lacks_column', cause);
+  }
+
   #noteDamage(name: string, error: unknown): void {
     this.#options.onFallback?.('side_file_damaged', `${name}: ${(error as Error).message}`);
   }

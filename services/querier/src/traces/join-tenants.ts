@@ -21,6 +21,7 @@ export function joinTenants(tenants: readonly SpansOfTenant[]): SpansOfTenant {
     ...(isLazy
       ? { listing: joinListings(tenants.map(({ listing, files = [] }) => listing ?? listingOf(files))) }
       : { files: owned(tenants.map(({ files = [] }) => files)) }),
+    rollUps: tenants.flatMap(({ rollUps = [] }) => rollUps),
     lookAroundNs: tenants.find(({ lookAroundNs }) => lookAroundNs !== undefined)?.lookAroundNs,
     withTraces: tenants.some((tenant) => tenant.withTraces) ? withTraces : undefined,
     placesCache: first.placesCache,

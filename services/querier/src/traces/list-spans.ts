@@ -8,6 +8,7 @@ import { filesByTime, filesIn, type LazyFiles } from '../tables/lazy-files.ts';
 import type { QueryContext } from './context.ts';
 import { longSpanTimes, withoutEndedFiles } from './long-spans.ts';
 import type { ListedSpanFile } from './span-groups.ts';
+import { openRollUps, type WantedHours } from './span-roll-ups.ts';
 import { TraceIndex } from './trace-index.ts';
 
 export interface ListOptions {
@@ -16,6 +17,8 @@ export interface ListOptions {
   readonly columns?: readonly string[] | undefined;
   /** A metrics query needs all its files at once, but none with spans that started long before its times. */
   readonly isMetrics?: boolean;
+  /** If set, roll-ups take the place of these hours' files. */
+  readonly rolledUp?: WantedHours | undefined;
   /** If set, the query needs no spans of other traces. */
   readonly traceIds?: readonly string[] | undefined;
 }
@@ -56,14 +59,15 @@ export async function listSpans(
   tables: TenantTables,
   options: ListOptions,
 ): Promise<ListedSpans> {
-  const { times, columns, isMetrics, traceIds } = options;
+  const { times, columns, isMetrics, traceIds, rolledUp } = options;
   const whole = tables.tables.get('traces')!;
   const index = new TraceIndex(context.sideFiles, whole);
   const starts = longSpanTimes(widen(times, lookAroundOf(context)));
+  const divided = rolledUp && (await openRollUps(context, tables, rolledUp, times));
   const table: LazyFiles =
     traceIds && index.exists
       ? { files: await filesIn(await index.narrowTo(traceIds, starts), starts), manifests: [] }
-      : whole;
+      : (divided?.rest ?? whole);
   const around = fits(sizeOf(table), tinyTable) ? allTime : widen(times, lookAroundOf(context));
   const near = table.manifests.filter((manifest) => overlaps(manifest.times, around));
   const isLazy = !isMetrics && sizeOf({ files: [], manifests: near }).files > listedAtOnceMax;
@@ -85,6 +89,7 @@ export async function listSpans(
       ...(isLazy
         ? { listing: listingOf(committed, index, unopened) }
         : { files: files.filter(isCommitted).map(unopened) }),
+      rollUps: divided?.rollUps,
       lookAroundNs: isSmall ? undefined : lookAroundOf(context),
       withTraces: index.exists ? (some, ids) => withTraces(index, some, ids) : undefined,
       placesCache: context.placesCache,

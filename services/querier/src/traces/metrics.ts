@@ -8,6 +8,7 @@ import { scopesOf, tenantsOf } from '../row-groups/scan-tables.ts';
 import type { QueryContext } from './context.ts';
 import { joinTenants } from './join-tenants.ts';
 import { readQuery } from './read-query.ts';
+import { hoursOfMetrics } from './span-roll-ups.ts';
 import { useSpansOf } from './use-spans.ts';
 
 /**
@@ -30,7 +31,7 @@ export async function queryMetrics(
   const range = { startNs, endNs, ...(stepNs !== undefined && { stepNs }) };
   // The first and the last step reach beyond the range.
   const times = widen({ min: startNs - (query.lookbackNs ?? 0n), max: endNs }, 2n * (stepNs ?? 0n));
-  const options = { times, columns: columnsOfMetrics(query), isMetrics: true };
+  const options = { times, columns: columnsOfMetrics(query), isMetrics: true, rolledUp: hoursOfMetrics(query, range) };
   const names = tenantsOf(ticket);
   return useSpansOf(context, names, options, run, async (tenants) => {
     const files = tenants.flatMap(({ files = [] }) => files).filter((file) => overlaps(file.times, times));

@@ -19,10 +19,16 @@ export async function summaryOf(
   if (summary === undefined) sideFiles.noteMissing(file, { tenant, name: 'spanSummary' });
   // The columns of other engines' files may have no ids, so they can't be compared one by one.
   const isForeign = file.source.kind === 'object' && file.source.stamp !== undefined;
-  const permitted = summary && { ...summary, policy: file.policy };
+  const permitted = summary && { ...summary, policy: file.policy, onLeftOut: reportLeftOut(sideFiles, tenant) };
   if (permitted === undefined || (isForeign && !file.projection?.revision)) return permitted;
   return { ...permitted, isUnchanged: (path, stored) => isUnchanged(path, stored, columns) };
 }
+
+/** Returns the `onLeftOut` of a tenant's summaries. */
+export const reportLeftOut =
+  (sideFiles: ScanContext['sideFiles'], tenant: string): SpanSummary['onLeftOut'] =>
+  (column, service) =>
+    sideFiles.noteLeftOut(`the column ${column} of the service ${JSON.stringify(service)} in the tenant ${tenant}`);
 
 /** A summary has the names of the time at which it was built. Columns may have been renamed, dropped or added since. */
 export function isUnchanged(path: string, stored: BlockInfo['columns'], columns: readonly TableColumn[]): boolean {

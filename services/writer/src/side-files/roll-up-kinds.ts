@@ -3,6 +3,7 @@ import { logCountsKind, logIdsKind } from '@signaldb/log-engine/roll-up-kinds';
 import { metricRollUps } from '@signaldb/metric-engine/roll-up-kind';
 import type { RollUpBuilder, RollUpKind } from '@signaldb/side-files/day-index';
 import { signals } from '@signaldb/tables';
+import { spanRollUpKind } from '@signaldb/trace-engine/span-roll-up';
 
 /** A kind of roll-up, with what maintenance needs to build it. */
 export interface BuiltRollUp extends RollUpKind {
@@ -34,5 +35,11 @@ export const rollUpKinds: readonly BuiltRollUp[] = [
     sideFile: 'seriesIndex',
     needsRows: true,
     load: async () => (await import('@signaldb/metric-engine/roll-up-builder')).metricRollUpBuilder,
+  },
+  {
+    ...spanRollUpKind,
+    tables: ['traces'],
+    needsRows: true,
+    load: async () => (await import('@signaldb/trace-engine/build-roll-up')).spanRollUpBuilder,
   },
 ];

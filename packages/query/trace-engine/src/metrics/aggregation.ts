@@ -101,8 +101,8 @@ export class Aggregation {
     this.#exemplars.offerRows(spans, { rows, groups, steps, values: ranks }, group?.key);
   }
 
-  /** @param isLast whether nothing more will be added to a step */
-  addSummarized(spans: SummarizedSpans, isLast: (step: number) => boolean): void {
+  /** @param isLast whether nothing more will be added to a step of a row's group */
+  addSummarized(spans: SummarizedSpans, isLast: (step: number, row: number) => boolean): void {
     const { runs, measure, pages } = spans;
     if (runs.rows.length === 0) return;
     const groups = this.#groups.ofRows(spans.groups, spans.used, runs.rows);
@@ -131,7 +131,7 @@ export class Aggregation {
   #addSketches(
     groups: Uint32Array,
     { runs, measure, pages }: SummarizedSpans,
-    isLast: (step: number) => boolean,
+    isLast: (step: number, row: number) => boolean,
   ): void {
     const sketch = new MergedSketch(measure);
     const entries = pages.map(({ durations }) => entriesOf(durations));
@@ -149,7 +149,8 @@ export class Aggregation {
           sketch.add(entries[runs.pages[run]!]!, runs.starts[run]!, runs.ends[run]!);
           count += runs.counts[run]!;
         }
-        if (this.#buckets === undefined) this.#accumulators.addSketch(group, step, sketch, count, isLast(step));
+        const row = runs.rows[ordered[starts[pair]!]!]!;
+        if (this.#buckets === undefined) this.#accumulators.addSketch(group, step, sketch, count, isLast(step, row));
         else
           sketch.forEachPowerOfTwo((bucket, weight) => {
             series.push(this.#buckets!.numberOf(group, bucket));

@@ -11,10 +11,13 @@ import { FirstGroups } from './first-groups.ts';
 import { undefinedIfTooMany } from './groups.ts';
 import { exactMax } from './quantiles.ts';
 import { smallSteps } from './step-sizes.ts';
+import { LostRollUpError } from './use-roll-ups.ts';
 import { needsOfMetrics } from './use-summaries.ts';
 
 /** At least this many groups may be aggregated although others then take their place among the first. */
 const passedGroupsMin = 20_000;
+/** With more spans, aggregating these groups from summaries takes less time than the scan that finds the first ones. */
+const rescannedRowsMax = 1_000_000;
 
 /** Returns the first `seriesMax` series in the order of their labels. They must not be changed. */
 export async function evaluateFunction(metrics: Metrics, options: FunctionOptions): Promise<readonly SparseSeries[]> {
@@ -39,7 +42,7 @@ export async function evaluateFunction(metrics: Metrics, options: FunctionOption
     steps: { firstNs: steps.first, stepNs: steps.stepNs, count: steps.count },
     // The other spans of a trace may be in any file.
     reach: isPerSpan ? { min: 1n - steps.stepNs, max: 0n } : {},
-    sources: tenants.flatMap(({ groups, files }) => [...groups, ...files]),
+    sources: tenants.flatMap(({ sources }) => sources),
     compute: ({ from, to }) =>
       evaluate({ ...steps, first: steps.first + BigInt(from) * steps.stepNs, count: to - from }),
     join(parts) {
@@ -63,7 +66,10 @@ async function aggregate(metrics: Metrics, options: FunctionOptions): Promise<It
   const { steps, seriesMax, exemplarsMax, signal } = options;
   const isExact = await exactSteps(metrics, options);
   const limits = { steps, groupsMax: seriesMax, accumulatorsMax, exemplarsMax };
-  const all = await withinLimits(metrics, limits, (aggregation) =>
+  const wideLimits = { ...limits, groupsMax: 4 * seriesMax + passedGroupsMin };
+  const stored = options.tenants.flatMap(({ files, rollUps }) => [...files, ...rollUps]);
+  const isWide = needsOfMetrics(metrics) && stored.reduce((sum, { rows }) => sum + rows, 0) > rescannedRowsMax;
+  const all = await withinLimits(metrics, isWide ? wideLimits : limits, (aggregation) =>
     fill(aggregation, metrics, limits, options, isExact),
   );
   if (all) return all.results(isExact);
@@ -72,10 +78,7 @@ async function aggregate(metrics: Metrics, options: FunctionOptions): Promise<It
   const scan = { tenants: scanOfAll(options), signal };
   const first = new FirstGroups(metrics, steps, seriesMax + 1);
   // It also gets groups that are among the first only for a while. Their samples are incomplete, but they come last.
-  let likely: Aggregation | undefined = new Aggregation(metrics, {
-    ...limits,
-    groupsMax: 4 * seriesMax + passedGroupsMin,
-  });
+  let likely: Aggregation | undefined = new Aggregation(metrics, wideLimits);
   const add: Collector['add'] = (spans, mask, origin) => {
     const kept = first.add(spans, mask);
     try {
@@ -143,5 +146,8 @@ async function withinLimits(
   add: (aggregation: Aggregation) => Promise<void>,
 ): Promise<Aggregation | undefined> {
   const aggregation = new Aggregation(metrics, limits);
-  return add(aggregation).then(() => aggregation, undefinedIfTooMany);
+  return add(aggregation).then(
+    () => aggregation,
+    (error) => (error instanceof LostRollUpError ? withinLimits(metrics, limits, add) : undefinedIfTooMany(error)),
+  );
 }

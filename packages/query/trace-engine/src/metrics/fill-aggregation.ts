@@ -1,6 +1,6 @@
 // Adds the spans of some steps to an aggregation: from summaries where these fit, and from row groups elsewhere.
 import type { PartialResults } from '@signaldb/query-kit/partial-results';
-import { earliest, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
+import { type BoundedRange, earliest, latest, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import { isOfSpanAlone, type Metrics, planOf, stepOf, type TimeSteps } from '@signaldb/traceql';
 import { pathsOfMetrics } from '../run/paths.ts';
 import type { SpanGroup } from '../run/span-group.ts';
@@ -12,6 +12,7 @@ import type { Aggregation, AggregationOptions } from './aggregation.ts';
 import { type CollectOptions, type Collector, collect, startsOfSteps } from './collect.ts';
 import { ranksByDuration } from './exemplars.ts';
 import { cachingCollector } from './partial-results.ts';
+import { addRollUps, chooseRollUps } from './use-roll-ups.ts';
 import {
   groupsToScan,
   inIntervals,
@@ -51,7 +52,10 @@ export function needsOfScan(
   return { paths, needsWholeTraces: needsWholeTraces(metrics) };
 }
 
-/** @param isExact for quantiles: 1 for the steps that must be scanned */
+/**
+ * @param isExact for quantiles: 1 for the steps that must be scanned
+ * @throws LostRollUpError
+ */
 export async function fill(
   aggregation: Aggregation,
   metrics: Metrics,
@@ -86,13 +90,18 @@ export async function fill(
   const count = ({ min = earliest, max = latest }: TimeRange, change: 1 | -1): void => {
     for (let { from, to } = stepsBetween(steps, { min, max }); from < to; from++) partsLeft[from]! += change;
   };
-  for (const part of tenants.flatMap(({ groups, files }) => [...groups, ...files]))
-    if (overlaps(part.times, times)) count(part.times, 1);
-  const addBlock = (own: UsedBlock, fetched: FetchedBlock): void => {
-    aggregation.addSummarized(selectInBlock(own, fetched), (step) => partsLeft[step] === 1);
-    for (let { from, to } = stepsBetween(steps, timesOf(own.block)); from < to; from++)
+  const rollUps = use ? (await Promise.all(tenants.map((tenant) => chooseRollUps(tenant, use)))).flat() : [];
+  for (const part of tenants.flatMap(({ sources }) => sources)) if (overlaps(part.times, times)) count(part.times, 1);
+  const isLast = (step: number): boolean => partsLeft[step] === 1;
+  const complete = (added: BoundedRange): void => {
+    for (let { from, to } = stepsBetween(steps, added); from < to; from++)
       if (--partsLeft[from]! === 0) aggregation.closeStep(from);
   };
+  const addBlock = (own: UsedBlock, fetched: FetchedBlock): void => {
+    aggregation.addSummarized(selectInBlock(own, fetched), isLast);
+    complete(timesOf(own.block));
+  };
+  await addRollUps(aggregation, rollUps, { metrics, isLast, onAdded: (rollUp) => complete(rollUp.times), signal });
   for (const tenant of tenants) {
     for await (const files of tenant.windows(times)) {
       const { scanned, summarized } = await findBlocks(files, times, useOf);

@@ -1,6 +1,6 @@
 import { earliest, latest } from '@signaldb/query-kit/time';
 import { stepOf, type TimeSteps } from '@signaldb/traceql';
-import { fileOfGroup } from '../run/span-file.ts';
+import { fileOfGroup, type SpanFile } from '../run/span-file.ts';
 import type { TenantSpans } from '../run/tenant-spans.ts';
 import { stepsBetween } from './use-summaries.ts';
 
@@ -23,7 +23,11 @@ export function smallSteps(
   spansMax: number,
 ): { readonly isSmall: Uint8Array; readonly undecided: readonly StepRange[] } {
   const [least, most] = [new Float64Array(steps.count), new Float64Array(steps.count)];
-  const all = tenants.flatMap(({ groups, files }) => [...groups.map(fileOfGroup), ...files]);
+  const all = tenants.flatMap(({ groups, files, rollUps }): Pick<SpanFile, 'times' | 'rows' | 'showsAllRows'>[] => [
+    ...groups.map(fileOfGroup),
+    ...files,
+    ...rollUps,
+  ]);
   for (const {
     times: { min = earliest, max = latest },
     rows,

@@ -24,7 +24,7 @@ export interface SpanFile extends Source {
 const filesAtOnce = 64;
 
 /** Calls a function for each file, with a limited number of calls at a time. */
-export function forFiles<T>(files: readonly SpanFile[], read: (file: SpanFile) => Promise<T>): Promise<T[]> {
+export function forFiles<File, T>(files: readonly File[], read: (file: File) => Promise<T>): Promise<T[]> {
   const turns = new Turns({ atOnce: filesAtOnce });
   return Promise.all(files.map((file) => turns.run(() => read(file))));
 }

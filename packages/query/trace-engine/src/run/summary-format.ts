@@ -85,4 +85,6 @@ export const partNames = {
   /** An array in the part of groups. */
   leftOut: (column: string) => `left out ${column}`,
   exemplars: 'exemplars',
+  /** In a roll-up: the columns of each hour. */
+  hours: 'hours',
 };

@@ -11,6 +11,7 @@ import {
 import type { Cache } from '@signaldb/runtime/cache';
 import { fileOfGroup, groupsOfFiles, type SpanFile } from './span-file.ts';
 import type { SpanGroup } from './span-group.ts';
+import type { SpanRollUp } from './span-roll-up.ts';
 import { extentOfFile, joinRanges } from './times.ts';
 import type { TraceLimit } from './trace-limit.ts';
 
@@ -32,6 +33,8 @@ export interface SpansOfTenant {
   readonly files?: readonly SpanFile[] | undefined;
   /** Takes the place of `files`. Metrics queries don't use it, because their cache has to know all files. */
   readonly listing?: SpanListing | undefined;
+  /** They are in addition to all of these. Only for queries that summaries can serve: see `isSummarized`. */
+  readonly rollUps?: readonly SpanRollUp[] | undefined;
   /** How far from a span the rest of its trace is looked for. Default: in all groups and files. */
   readonly lookAroundNs?: bigint | undefined;
   /** Leaves out files that an index knows to have none of some traces. */
@@ -74,7 +77,9 @@ const rangeNsMax = 25n * 3_600_000_000_000n;
 export class TenantSpans {
   readonly listed: SpansOfTenant;
   readonly groups: readonly SpanGroup[];
-  readonly files: readonly SpanFile[];
+  readonly files: SpanFile[] = [];
+  /** `windows` lacks their spans. */
+  rollUps: readonly SpanRollUp[];
   readonly traceLimit: TraceLimit | undefined;
   readonly windowSizes: typeof defaultWindows;
   readonly #open: readonly SpanFile[];
@@ -85,11 +90,27 @@ export class TenantSpans {
   constructor(listed: SpansOfTenant) {
     this.listed = listed;
     this.groups = listed.groups;
-    this.files = (listed.files ?? []).map((file) => ({ ...file, groups: () => this.#openFile(file) }));
+    this.#addFiles(listed.files ?? []);
+    this.rollUps = listed.rollUps ?? [];
     this.traceLimit = listed.traceLimit;
     this.windowSizes = listed.windowSizes ?? defaultWindows;
     this.#open = this.groups.map(fileOfGroup);
     this.#listing = listed.listing ?? listingOf(this.files);
+  }
+
+  /** All that has spans, unless there is a `listing`. */
+  get sources(): (SpanGroup | SpanFile | SpanRollUp)[] {
+    return [...this.groups, ...this.files, ...this.rollUps];
+  }
+
+  /** Replaces roll-ups by their files, for the rest of the query. */
+  async replaceRollUps(replaced: readonly SpanRollUp[]): Promise<void> {
+    this.#addFiles((await Promise.all(replaced.map((rollUp) => rollUp.files()))).flat());
+    this.rollUps = this.rollUps.filter((rollUp) => !replaced.includes(rollUp));
+  }
+
+  #addFiles(files: readonly SpanFile[]): void {
+    for (const file of files) this.files.push({ ...file, groups: () => this.#openFile(file) });
   }
 
   /** Yields the files with spans of some times, a limited number at a time. The first window has the open groups. */
@@ -113,6 +134,7 @@ export class TenantSpans {
 
   /** Yields the row groups that may have spans which start within some times, window by window. */
   async *groupsIn(times: TimeRange, options?: WindowOptions): AsyncGenerator<SpanGroup[]> {
+    await this.replaceRollUps(this.rollUps.filter((rollUp) => overlaps(rollUp.times, times)));
     for await (const files of this.windows(times, options))
       yield (await groupsOfFiles(files)).filter((group) => overlaps(group.times, times));
   }
@@ -189,6 +211,7 @@ export class TenantSpans {
     { direction = 'forward', withLongSpans }: WindowOptions,
   ): AsyncGenerator<SpanFile> {
     yield* this.#listing.byTime(direction, times);
+    if (this.listed.listing) yield* listingOf(this.files).byTime(direction, times);
     if (!withLongSpans || times.min === undefined) return;
     const atStart = await this.#listing.runningIn({ min: times.min, max: times.min });
     yield* atStart.filter((file) => !overlaps(file.times, times));

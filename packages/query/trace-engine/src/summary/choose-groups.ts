@@ -1,6 +1,6 @@
 // Chooses the columns of the grouping sets. The number of groups is bounded, so a query for a column that a set has left
 // out uses another set, or scans. An important column is left out only for the base groups in which it has too many values.
-import type { Mask } from '@signaldb/query-kit';
+import { type Mask, rowsIn } from '@signaldb/query-kit';
 import { namesColumn, type SetName } from '../run/summary-format.ts';
 import { type CodedColumn, type ColumnSource, readCodedColumn, readParentColumn } from './coded-column.ts';
 import { eventColumns, readEventColumn } from './event-columns.ts';
@@ -47,7 +47,7 @@ interface ChoiceOptions {
   readonly paths: ReadonlySet<string>;
   readonly groupsMax: number;
   /** If the rows are groups of other summaries: those that have left out a column. */
-  readonly lacking?: (path: string) => Mask | undefined;
+  readonly lacking?: (path: string) => Mask;
 }
 
 /** Adds columns to grouping sets, which begin as copies of the base groups. */
@@ -67,7 +67,7 @@ export async function chooseColumns(
     const isPreferred = preferredPaths.includes(path);
     const isResource = path.startsWith('resource.');
     const leftOut = new Uint8Array(base.count);
-    for (const [row, lacks] of lacking?.(path)?.entries() ?? []) leftOut[base.ofRow[row]!]! |= lacks;
+    for (const row of lacking ? rowsIn(lacking(path)) : []) leftOut[base.ofRow[row]!] = 1;
     const bases = isPreferred || isResource || path === namesColumn ? { ofRow: base.ofRow, leftOut } : undefined;
     const read = eventColumns.includes(path) ? readEventColumn : readCodedColumn;
     const coded = await read(sources, path, codes, bases);

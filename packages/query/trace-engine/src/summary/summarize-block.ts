@@ -29,7 +29,7 @@ export interface BlockLayout {
   /** See `BlockInfo.base`. */
   readonly base: number;
   readonly groupsMax: number;
-  /** The shortest interval that contains a time, which is in nanoseconds after the base. */
+  /** The shortest interval that contains a time, which is in nanoseconds after the base. It is called once for each span. */
   tickOf(ns: number): number;
   intervalOf(tick: number, seconds: number): number;
   /** Undefined if the set is left out. */

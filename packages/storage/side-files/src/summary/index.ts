@@ -6,5 +6,6 @@ export {
   mergeSummaries,
   openSummary,
   type Summary,
+  writeLargeSummary,
   writeSummary,
 } from './summary-file.ts';

@@ -2,6 +2,8 @@
 // for some row groups, and a block has named parts. Parts with the same name lie together, so one request fetches what a
 // query needs of all blocks.
 
+import { appendFileSync, createReadStream } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
 import { crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { ParquetError } from '@signaldb/parquet/thread';
 import type { Cache } from '@signaldb/runtime/cache';
@@ -64,9 +66,38 @@ export function writeSummary<Info>(blocks: readonly BlockInput<Info>[], version:
       at += bytes.length;
     }
   }
+  return new Uint8Array(Buffer.concat([headOf(directory, version), ...contents]));
+}
+
+/**
+ * Writes a file with one block, whose parts needn't fit into memory together.
+ * @param fill adds the results of `encodePart`, and returns the block's `info`
+ */
+export async function writeLargeSummary<Info>(
+  path: string,
+  fill: (addPart: (name: string, bytes: Uint8Array) => void) => Promise<Info>,
+): Promise<void> {
+  const contents = `${path}.parts`;
+  const parts: Record<string, readonly number[]> = {};
+  let at = 0;
+  try {
+    await writeFile(contents, '');
+    const info = await fill((name, bytes) => {
+      appendFileSync(contents, bytes);
+      parts[name] = [at, bytes.length, crc32(bytes)];
+      at += bytes.length;
+    });
+    await writeFile(path, headOf([{ firstRowGroup: 0, rowGroups: 0, info, parts }], 1));
+    await writeFile(path, createReadStream(contents, { highWaterMark: 1 << 20 }), { flag: 'a' });
+  } finally {
+    await rm(contents, { force: true });
+  }
+}
+
+function headOf(directory: readonly object[], version: Version): Uint8Array {
   const head = Buffer.concat([Buffer.alloc(4), zstdCompressSync(JSON.stringify(directory))]);
   head.writeUInt32LE(lengthAt + head.length);
-  return new Uint8Array(Buffer.concat([withHeader(formatOf(version), head), ...contents]));
+  return withHeader(formatOf(version), head);
 }
 
 const headLengthOf = (bytes: Uint8Array): number =>

@@ -1,7 +1,7 @@
 import type { TicketOf } from '@signaldb/protocol';
 import { tagRows, tagValueBytesMax, tagValueRows } from '@signaldb/protocol';
 import type { AttributePlace } from '@signaldb/trace-engine';
-import { attributeNames, fieldValues } from '@signaldb/trace-engine';
+import { attributeNames, fieldValues, needsOf } from '@signaldb/trace-engine';
 import { parseUnfinished } from '@signaldb/traceql';
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../../query/answers.ts';
@@ -19,7 +19,11 @@ function useTagged(
   const condition = ticket.q === undefined ? undefined : parseUnfinished(ticket.q);
   const times = { min: ticket.start, max: ticket.end };
   const limit = Math.min(ticket.limit, context.config.tagsLimitMax);
-  return useSpans(context, { ticket, times }, run, (spans) => list({ ...spans, ...run, condition, times, limit }));
+  const field = ticket.kind === 'tag_values' ? fieldOfTag(ticket.tag) : undefined;
+  const rolledUp = needsOf([field, condition]) && { times };
+  return useSpans(context, { ticket, times, rolledUp }, run, (spans) =>
+    list({ ...spans, ...run, condition, times, limit }),
+  );
 }
 
 /** Finds the names of the attributes that spans have. Returns at most `limit` names for each scope. */
