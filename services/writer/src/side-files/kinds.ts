@@ -11,8 +11,8 @@ interface Builder {
    * @param stored the same file with its own footer
    */
   build(file: ByteReader, table: string, stored: ByteReader): Promise<Uint8Array>;
-  /** Merges side files for a file that `concatFiles` created. Throws ParquetError. */
-  merge?(parts: readonly SideFilePart[]): Promise<Uint8Array>;
+  /** Merges side files for a file that `concatFiles` created. Undefined if it should get a new one. Throws ParquetError. */
+  merge?(parts: readonly SideFilePart[]): Promise<Uint8Array | undefined>;
   /** Files with fewer rows get none. */
   readonly rowsMin?: number;
   /** If set, new files get it only after a query of the tenant has missed it, or also after an import. */
@@ -27,7 +27,7 @@ export const kinds: Readonly<Record<string, Builder>> = {
   },
   spanSummary: {
     build: async (file) => (await import('@signaldb/trace-engine/build-summary')).buildSummary(file),
-    merge: async (parts) => (await import('@signaldb/side-files/summary')).mergeSummaries(parts),
+    merge: async (parts) => (await import('@signaldb/trace-engine/build-summary')).joinSummaries(parts),
     rowsMin: summarizedRowsMin,
     waitsFor: 'query',
   },

@@ -22,7 +22,8 @@ export async function mergeSideFiles(parts: readonly SideFilesPart[]): Promise<S
   for (const [name, { merge }] of Object.entries(kinds)) {
     if (!merge || !allHave(name)) continue;
     try {
-      merged[name] = await merge(partsOf(name));
+      const bytes = await merge(partsOf(name));
+      if (bytes) merged[name] = bytes;
     } catch (error) {
       if (!(error instanceof ParquetError)) throw error;
     }

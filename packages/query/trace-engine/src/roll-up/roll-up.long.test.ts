@@ -6,6 +6,7 @@ import { openRowGroups } from '@signaldb/columns';
 import { bytesReader, createEncoder } from '@signaldb/parquet';
 import { policyOf } from '@signaldb/query-kit/policy';
 import { Cache } from '@signaldb/runtime/cache';
+import { writeSummary } from '@signaldb/side-files/summary';
 import { keyOfLabels, type Metrics, parseMetricsQuery, planOf } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
 import { type DataType, Field, Int32, Int64, List, Struct, Table, Utf8, vectorFromArray } from 'apache-arrow';
@@ -14,6 +15,7 @@ import { spanGroup } from '../run/span-group.ts';
 import type { SpanRollUp } from '../run/span-roll-up.ts';
 import type { SpanSummary } from '../run/summary-format.ts';
 import type { SpansOfTenant } from '../run/tenant-spans.ts';
+import { joinSummaries } from '../summary/build-summary.ts';
 import { attributeNames, fieldValues } from '../tags.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { fileOf, summarize, summaryIn } from '../testing/summarize.ts';
@@ -221,6 +223,16 @@ it.each([
   const parts = await Promise.all(Object.keys(blocks[0]!.parts).map(async (name) => (await read(name, blocks))![0]!));
   const strings = parts.flatMap((part) => part.names.map((name) => [name, part.column(name) && part.strings(name)]));
   expect(/secret|s199|s0-1/.test(JSON.stringify([blocks, strings]))).toBe(expected);
+});
+
+it.each([
+  [0, true],
+  [1, false],
+])('joins three summaries like that of hour %s: %s', async (period, isJoined) => {
+  const { blocks } = (await files[period]!.summary())!;
+  const bytes = writeSummary(blocks.map((block) => ({ ...block, parts: {} })));
+  const joined = await joinSummaries([0, 2, 4].map((firstRowGroup) => ({ bytes, firstRowGroup })));
+  expect(joined !== undefined).toBe(isJoined);
 });
 
 it('rolls up more blocks than it merges at a time', async () => {

@@ -3,7 +3,9 @@
 import { openRowGroups, type RowGroup } from '@signaldb/columns';
 import type { ByteReader } from '@signaldb/parquet';
 import { type BoundedRange, nsPerSecond } from '@signaldb/query-kit/time';
-import { type BlockInput, writeSummary } from '@signaldb/side-files/summary';
+import { Cache } from '@signaldb/runtime/cache';
+import type { SideFilePart } from '@signaldb/side-files';
+import { type BlockInput, mergeSummaries, openSummary, writeSummary } from '@signaldb/side-files/summary';
 import { type SpanGroup, spanGroup } from '../run/span-group.ts';
 import { type BlockInfo, shapesOf } from '../run/summary-format.ts';
 import { intervalAt, secondOf } from './seconds.ts';
@@ -17,7 +19,9 @@ const shortSeconds = [1, 5, 15];
 /** A short interval needs this many spans for each group, on average. Further groups are taken to be rare ones. */
 const [spansPerShortCellMin, busyGroupsMax] = [4, 8192];
 /** A further table of durations is stored only if its cells have this many spans on average. */
-const spansPerCellMin = { totals: 8, powers: 16, sketch: 64 };
+const spansPerCellMin = { totals: 8, powers: 8, sketch: 64 };
+/** It is also left out unless its cells have this many times the spans of the next shorter ones. */
+const cellGrowthMin = 3;
 /** If the groups have fewer spans on average, a summary saves too little. */
 const spansPerGroupMin = 4;
 const groupsMax = 1 << 16;
@@ -34,6 +38,19 @@ export async function buildSummary(file: ByteReader): Promise<Uint8Array> {
     blocks.push({ firstRowGroup: from, rowGroups: to - from, info, parts: block.parts });
   }
   return writeSummary(blocks);
+}
+
+/**
+ * Joins the summaries of concatenated files. Undefined if a new summary would be much better, because many small blocks
+ * repeat many groups. Throws ParquetError.
+ */
+export async function joinSummaries(files: readonly SideFilePart[]): Promise<Uint8Array | undefined> {
+  const bytes = mergeSummaries(files);
+  const cached = { cache: new Cache({ bytesMax: 1 }), key: '' };
+  const { blocks } = await openSummary<BlockInfo>(async (start, end) => bytes.subarray(start, end), cached);
+  const small = blocks.filter(({ info }) => info.rows < blockRowsMax / 4);
+  const groups = small.reduce((sum, { info }) => sum + info.sets.operations!.groups, 0);
+  return small.length > 2 && groups > busyGroupsMax ? undefined : bytes;
 }
 
 const canBeSummarized = ({ times, rows }: SpanGroup): boolean =>
@@ -58,29 +75,29 @@ export function blocksOf(groups: readonly RowGroup[], rowsMax: number) {
   return blocks;
 }
 
-function layoutOf(rows: number, { min, max }: BoundedRange): BlockLayout {
-  const extentSeconds = Number(max - min) / 1e9 + 1;
-  const spansIn = (seconds: number) => (rows * seconds) / extentSeconds;
+function layoutOf(rows: number, { min }: BoundedRange): BlockLayout {
   return {
     base: 3600 * Math.floor((Number(secondOf(min)) - 1) / 3600),
     groupsMax: Math.min(groupsMax, rows / spansPerGroupMin),
     tickOf: (ns) => intervalAt(ns, 1),
     intervalOf: (tick, seconds) => Math.ceil(tick / seconds),
-    tablesOf(set, { [set]: { count, paths }, services }) {
+    tablesOf(set, { [set]: { count, paths }, services }, ticks) {
+      // A compacted file may have long gaps, so only intervals with spans count.
+      const spansIn = (seconds: number) => rows / new Set(ticks.map((tick) => Math.ceil(tick / seconds))).size;
       if (set === 'names') return [];
       if (set === 'resources' && paths.length === services.paths.length) return undefined;
       const short = shortSeconds.find((one) => spansIn(one) >= spansPerShortCellMin * Math.min(count, busyGroupsMax));
       const counts = [...(short ? [short] : []), 60, 3600];
       if (set === 'resources') return shapesOf({ counts });
-      const dense = (measure: keyof typeof spansPerCellMin, lengths: readonly number[]) =>
-        lengths
-          .filter((seconds) => seconds < 3600 || extentSeconds > 300)
-          .filter((seconds) => Math.min(rows, spansIn(seconds)) >= spansPerCellMin[measure] * count);
+      const dense = (measure: keyof typeof spansPerCellMin, lengths: readonly number[]) => {
+        const all = lengths.filter((seconds) => spansIn(seconds) >= spansPerCellMin[measure] * count);
+        return all.filter((seconds, i) => i === 0 || spansIn(seconds) > cellGrowthMin * spansIn(all[i - 1]!));
+      };
       if (set === 'operations')
         return shapesOf({ counts, powers: dense('powers', [60, 3600]), sketch: counts.slice(0, 1) });
       return shapesOf({
         counts,
-        totals: [...new Set([...(short ? [short] : []), ...dense('totals', counts)])],
+        totals: counts.filter((seconds) => seconds === short || spansIn(seconds) >= spansPerCellMin.totals * count),
         powers: dense('powers', [5, 60, 3600]),
         sketch: dense('sketch', [60, 3600]),
       });

@@ -32,8 +32,12 @@ export interface BlockLayout {
   /** The shortest interval that contains a time, which is in nanoseconds after the base. It is called once for each span. */
   tickOf(ns: number): number;
   intervalOf(tick: number, seconds: number): number;
-  /** Undefined if the set is left out. */
-  tablesOf(set: SetName, groupings: Readonly<Record<SetName, Grouping>>): readonly TableShape[] | undefined;
+  /** Undefined if the set is left out. `ticks` are those that have spans. */
+  tablesOf(
+    set: SetName,
+    groupings: Readonly<Record<SetName, Grouping>>,
+    ticks: readonly number[],
+  ): readonly TableShape[] | undefined;
 }
 
 /** A summarized block with its encoded parts. */
@@ -75,9 +79,11 @@ export async function summarizeBlock(
     parts[name] = bytes;
   };
   const sets: Partial<Record<SetName, GroupingSet>> = {};
-  const byTick = rowsByKey(ticks, ticks.reduce((a, b) => Math.max(a, b)) + 1).rows;
+  const { starts, rows: byTick } = rowsByKey(ticks, ticks.reduce((a, b) => Math.max(a, b)) + 1);
+  const usedTicks: number[] = [];
+  for (let i = 0; i < rows; i = starts[usedTicks.at(-1)! + 1]!) usedTicks.push(ticks[byTick[i]!]!);
   for (const set of setNames) {
-    const shapes = layout.tablesOf(set, all);
+    const shapes = layout.tablesOf(set, all, usedTicks);
     if (shapes === undefined) continue;
     all[set].sort();
     const described = writeGroups(set, all[set], addPart);
@@ -116,15 +122,22 @@ interface SortedSpans {
   readonly durations: Float64Array;
 }
 
-function sortSpans({ ofRow, count }: Grouping, byTick: Uint32Array, ticks: Uint32Array, durations: Float64Array) {
-  const keys = new Uint32Array(byTick.length);
-  for (let i = 0; i < keys.length; i++) keys[i] = ofRow[byTick[i]!]!;
-  const { starts, rows } = rowsByKey(keys, count);
-  const sorted: SortedSpans = { starts, ticks: keys, durations: new Float64Array(rows.length) };
-  for (let i = 0; i < rows.length; i++) {
-    const row = byTick[rows[i]!]!;
-    sorted.ticks[i] = ticks[row]!;
-    sorted.durations[i] = durations[row]!;
+function sortSpans(
+  { ofRow, count }: Grouping,
+  byTick: Uint32Array,
+  ticks: Uint32Array,
+  durations: Float64Array,
+): SortedSpans {
+  const starts = new Uint32Array(count + 1);
+  for (let row = 0; row < ofRow.length; row++) starts[ofRow[row]! + 1]!++;
+  for (let group = 0; group < count; group++) starts[group + 1]! += starts[group]!;
+  const next = starts.slice();
+  const sorted = { starts, ticks: new Uint32Array(ofRow.length), durations: new Float64Array(ofRow.length) };
+  for (let i = 0; i < byTick.length; i++) {
+    const row = byTick[i]!;
+    const to = next[ofRow[row]!]!++;
+    sorted.ticks[to] = ticks[row]!;
+    sorted.durations[to] = durations[row]!;
   }
   return sorted;
 }
