@@ -21,12 +21,27 @@ const tables = {
   names: shapesOf({ counts: [3600] }),
 };
 
-const blockRowsMax = 1_250_000;
-/** So many blocks are merged at a time. Each takes up to about 3 MB. */
-const blocksMax = 32;
+const usualLimits = {
+  blockRowsMax: 1_250_000,
+  /** So many blocks are merged at a time. Each takes up to about 3 MB. */
+  blocksMax: 32,
+};
 
-async function build({ table, baseHour, hours, files, path }: RollUpBuild): Promise<BuildOutcome> {
+const rowsOf = (all: readonly { readonly rows: number }[]): number => all.reduce((sum, { rows }) => sum + rows, 0);
+
+/** See `RollUpBuilder.build`. */
+export async function buildRollUp(
+  { table, baseHour, hours, files, path }: RollUpBuild,
+  limits = usualLimits,
+): Promise<BuildOutcome> {
   const times = { min: BigInt(baseHour) * hourNs, max: BigInt(baseHour + hours.length) * hourNs - 1n };
+  const groups: RowGroup[] = [];
+  for (const { data } of files) {
+    if (data === undefined) return 'needs rows';
+    groups.push(...(await openRowGroups(data)));
+  }
+  const blocks = blocksOf(groups, limits.blockRowsMax).filter((block) => isWithin(block.times, times));
+  if (blocks.length === 0 || rowsOf(blocks) !== rowsOf(files)) return 'declined';
   const pending: ByteReader[] = [];
   const merge = (target: string) =>
     mergeRollUps({
@@ -37,23 +52,16 @@ async function build({ table, baseHour, hours, files, path }: RollUpBuild): Prom
     });
   const scratchPaths = [`${path}.a`, `${path}.b`];
   try {
-    for (const { data, rows } of files) {
-      if (data === undefined) return 'needs rows';
-      const groups = await openRowGroups(data);
-      const blocks = blocksOf(groups, blockRowsMax).filter((block) => isWithin(block.times, times));
-      if (blocks.reduce((sum, block) => sum + block.rows, 0) !== rows) return 'declined';
-      for (const { from, to } of blocks) {
-        if (pending.length === blocksMax) {
-          const target = scratchPaths.reverse()[0]!;
-          await merge(target);
-          pending.push(blockingReader(target, (await stat(target)).size));
-        }
-        const segment = await rollUpBlock(groups.slice(from, to), baseHour, hours.length);
-        if (segment === undefined) return 'declined';
-        pending.push(bytesReader(segment));
+    for (const { from, to } of blocks) {
+      if (pending.length === limits.blocksMax) {
+        const target = scratchPaths.reverse()[0]!;
+        await merge(target);
+        pending.push(blockingReader(target, (await stat(target)).size));
       }
+      const segment = await rollUpBlock(groups.slice(from, to), baseHour, hours.length);
+      if (segment === undefined) return 'declined';
+      pending.push(bytesReader(segment));
     }
-    if (pending.length === 0) return 'declined';
     await merge(path);
     return 'built';
   } finally {
@@ -80,4 +88,4 @@ async function rollUpBlock(groups: readonly RowGroup[], baseHour: number, hours:
 }
 
 /** Builds and merges the segments of `spanRollUpKind`. */
-export const spanRollUpBuilder: RollUpBuilder = { build, merge: mergeRollUps };
+export const spanRollUpBuilder: RollUpBuilder = { build: buildRollUp, merge: mergeRollUps };

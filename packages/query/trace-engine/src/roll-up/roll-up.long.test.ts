@@ -19,7 +19,7 @@ import { joinSummaries } from '../summary/build-summary.ts';
 import { attributeNames, fieldValues } from '../tags.ts';
 import { evaluateDense } from '../testing/dense-metrics.ts';
 import { fileOf, summarize, summaryIn } from '../testing/summarize.ts';
-import { spanRollUpBuilder } from './build-roll-up.ts';
+import { buildRollUp, spanRollUpBuilder } from './build-roll-up.ts';
 import { hourNs } from './intervals.ts';
 
 const baseHour = 480_000;
@@ -80,7 +80,7 @@ const stored: Record<string, Partial<SpansOfTenant>> = {};
 const events = new Set<string>();
 const onLeftOut: SpanSummary['onLeftOut'] = (column, service) => events.add(`${service} lacks ${column}`);
 
-async function build(hours: number[], parquets: Uint8Array[], rows: number) {
+async function build(hours: number[], parquets: Uint8Array[], rows: number, blockRowsMax = 50_000) {
   const own = parquets.map((bytes) => ({
     uri: '',
     rows,
@@ -91,7 +91,9 @@ async function build(hours: number[], parquets: Uint8Array[], rows: number) {
     sideFile: undefined,
   }));
   const input = { baseHour: baseHour + hours[0]!, hours: hours.map((hour) => baseHour + hour) };
-  expect(await spanRollUpBuilder.build({ ...input, table: 'traces', files: own, neighbours: [], path })).toBe('built');
+  expect(
+    await buildRollUp({ ...input, table: 'traces', files: own, neighbours: [], path }, { blockRowsMax, blocksMax: 2 }),
+  ).toBe('built');
   return { ...input, file: bytesReader(await readFile(path)) };
 }
 
@@ -236,7 +238,7 @@ it.each([
 });
 
 it('rolls up more blocks than it merges at a time', async () => {
-  await build([0], new Array(70).fill(await parquetOf([{ ...spans[0]!, start: nsAt(1) }])), 1);
+  await build([0], new Array(5).fill(await parquetOf([{ ...spans[0]!, start: nsAt(1) }])), 1, 1);
   const [total] = await measure('{} | count_over_time()', { rollUps: [await rollUpOf(0)] });
-  expect(total!.samples).toEqual([70]);
-}, 60_000);
+  expect(total!.samples).toEqual([5]);
+});

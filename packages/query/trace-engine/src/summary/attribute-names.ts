@@ -35,21 +35,24 @@ const namesMax = 1000;
 /** A column whose value is a JSON array with `PLACE.NAME` for each attribute in the row's base group. */
 export async function readNamesColumn(groups: readonly RowGroup[], base: Grouping): Promise<CodedColumn> {
   const names = Array.from({ length: base.count }, () => new Set<string>());
+  const counts = new Map<string, Uint32Array>();
   for (let i = 0, at = 0; i < groups.length; at += groups[i++]!.rows) {
     const group = groups[i]!;
     const bases = base.ofRow.subarray(at, at + group.rows);
     for (const place of Object.keys(places) as AttributePlace[]) {
       for (const [name, path] of ownColumns(place, group.leaves.keys())) {
         const tag = `${place}.${name}`;
-        for (const column of (await group.read([path])).values()) addNames(names, bases, column, () => tag, 1);
+        if (!counts.has(tag)) counts.set(tag, new Uint32Array(base.count));
+        for (const column of (await group.read([path])).values()) countValues(bases, column, counts.get(tag)!);
       }
       for (const column of (await group.read([places[place].keys])).values()) {
         const tags: string[] = [];
         const tagOf = (code: number) => (tags[code] ??= `${place}.${textOf(column.values as TextValues, code)}`);
-        if (column.values.kind === 'text') addNames(names, bases, column, tagOf, column.length);
+        if (column.values.kind === 'text') addNames(names, bases, column, tagOf);
       }
     }
   }
+  for (const [tag, ofBases] of counts) for (const [i, own] of names.entries()) if (ofBases[i]! > 0) own.add(tag);
   const dictionary = new Dictionary(wideLimits);
   const ofBase = Uint16Array.from(names, (own) =>
     own.size > namesMax ? 0 : (dictionary.codeOf(JSON.stringify([...own].sort())) ?? 0),
@@ -59,23 +62,29 @@ export async function readNamesColumn(groups: readonly RowGroup[], base: Groupin
   return { path: namesColumn, codes, values: dictionary.values, leftOut };
 }
 
-/** Adds the names of each base group's first `elementsMax` elements that aren't null. */
+/** The base group of each element of a column. */
+function basesOfElements(bases: Uint32Array, { lists }: Column): Uint32Array {
+  return lists.reduce((outer, offsets) => {
+    const inner = new Uint32Array(offsets.at(-1)!);
+    for (let item = 0; item < outer.length; item++)
+      for (let i = offsets[item]!; i < offsets[item + 1]!; i++) inner[i] = outer[item]!;
+    return inner;
+  }, bases);
+}
+
+function countValues(bases: Uint32Array, column: Column, counts: Uint32Array): void {
+  const ofElements = basesOfElements(bases, column);
+  const { codes } = column;
+  for (let i = 0; i < ofElements.length; i++) if (codes[i] !== 0) counts[ofElements[i]!]!++;
+}
+
 function addNames(
   names: readonly Set<string>[],
   bases: Uint32Array,
-  { codes, lists }: Column,
+  keys: Column,
   nameOf: (code: number) => string,
-  elementsMax: number,
 ): void {
-  const seen = new Uint32Array(names.length);
-  const offsets = lists.length === 0 ? undefined : lists.reduce((outer, inner) => outer.map((at) => inner[at]!));
-  for (let row = 0; row < bases.length; row++) {
-    const base = bases[row]!;
-    const end = offsets ? offsets[row + 1]! : row + 1;
-    for (let i = offsets ? offsets[row]! : row; i < end && seen[base]! < elementsMax; i++) {
-      if (codes[i] === 0 || names[base]!.size > namesMax) continue;
-      names[base]!.add(nameOf(codes[i]!));
-      seen[base]!++;
-    }
-  }
+  const { codes } = keys;
+  for (const [i, base] of basesOfElements(bases, keys).entries())
+    if (codes[i] !== 0 && names[base]!.size <= namesMax) names[base]!.add(nameOf(codes[i]!));
 }

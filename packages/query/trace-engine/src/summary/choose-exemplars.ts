@@ -26,10 +26,12 @@ export async function chooseExemplars(
   for (const group of groups) {
     const to = from + group.rows;
     const longest = (set: SetName) => longestRows(sets[set], durations, from, to).sort((a, b) => mix(a) - mix(b));
-    const rows = [...new Set([...longest('services'), ...longest('operations')])];
+    const wanted = Math.ceil(group.rows / spansPerExemplar);
+    const first = longest('services');
+    const rows = first.length >= wanted ? first : [...new Set([...first, ...longest('operations')])];
     const spans = await readSpans(spanGroup('', group), ['trace_id', 'span_id', 'start_time']);
     const describe = spanReader(spans);
-    for (const row of rows.slice(0, Math.ceil(group.rows / spansPerExemplar))) {
+    for (const row of rows.slice(0, wanted)) {
       const { traceId, spanId, startNs } = describe(row - from);
       chosen.push({ row, traceId, spanId, start: Number(startNs - BigInt(base) * nsPerSecond) });
     }
