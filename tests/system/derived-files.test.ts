@@ -1,7 +1,7 @@
 // The day index never changes a result: not while it is partial, outdated or damaged either.
 // trace-index.long.test.ts and day-index.long.test.ts count the requests that it saves.
 import { randomUUID } from 'node:crypto';
-import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, expect, it, jest } from '@jest/globals';
 import { createLogger } from '@signaldb/runtime';
 import { epochNs, traceIdOf, tracesOf } from '../../services/querier/src/testing/spans.ts';
 import { TestQuerier } from '../../services/querier/src/testing/test-querier.ts';
@@ -88,6 +88,22 @@ it('keeps them when orphans are deleted', async () => {
   expect(keys).toHaveLength(1 + 3 * (1 + rollUpKinds.filter(({ tables }) => tables.includes('traces')).length));
   await maintain(['orphans'], { orphanAgeMsMin: 0 }, Date.now() + 60_000);
   expect(await derivedKeys()).toEqual(keys);
+});
+
+it('counts spans from roll-ups, and from files if the steps divide their intervals', async () => {
+  const querier = new TestQuerier(world, { engineThreadsMax: 0 }, `${world.dir}/${randomUUID()}`);
+  await using _ = { [Symbol.asyncDispose]: () => querier.close() };
+  const range = { start: epochNs, end: epochNs + 3n * hourNs - hourNs / 2n, exemplars: 0 };
+  const get = jest.spyOn(world.store, 'get');
+  for (const step of [hourNs, hourNs / 30n]) {
+    const { rows } = await querier.get({ kind: 'metrics', q: '{} | count_over_time() by (name)', ...range, step });
+    const totals = rows.map(({ samples }) => [...(samples as number[])].reduce((a, b) => a + b));
+    expect([totals.slice(0, 3), get.mock.calls.some(([key]) => key.includes('/data/'))]).toEqual([
+      [1, 1, 1],
+      step < hourNs,
+    ]);
+  }
+  get.mockRestore();
 });
 
 it('finds new spans while none, some or all of their files are indexed', async () => {

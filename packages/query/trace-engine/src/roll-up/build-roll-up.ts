@@ -1,6 +1,6 @@
 // Builds roll-ups from the rows of data files, so that they don't depend on what a file's summary has left out. Each block
 // of rows becomes a small segment in memory, and these are merged like any others.
-import { rm, stat } from 'node:fs/promises';
+import { rm, stat, writeFile } from 'node:fs/promises';
 import { openRowGroups, type RowGroup } from '@signaldb/columns';
 import { type ByteReader, bytesReader } from '@signaldb/parquet';
 import { blockingReader } from '@signaldb/parquet/thread';
@@ -60,6 +60,7 @@ export async function buildRollUp(
       }
       const segment = await rollUpBlock(groups.slice(from, to), baseHour, hours.length);
       if (segment === undefined) return 'declined';
+      if (blocks.length === 1) return await writeFile(path, segment).then(() => 'built');
       pending.push(bytesReader(segment));
     }
     await merge(path);

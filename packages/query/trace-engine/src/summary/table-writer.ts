@@ -5,7 +5,7 @@ import { type CellTable, partNames, type SetName, type TableShape } from '../run
 import { bucketCount, gapFlag } from './sketch.ts';
 
 class NumberList {
-  array = new Float64Array(64);
+  array = new Float64Array(8);
   length = 0;
 
   push(value: number): void {
@@ -27,6 +27,10 @@ export type AddPart = (name: string, bytes: Uint8Array) => void;
 /** Up to this many buckets of a cell are sorted by insertion. More are found by a pass over their range. */
 const insertedMax = 40;
 
+/** The buckets of the open cell. All writers share them, so a cell has to be written without a pause. */
+const countOfBucket = new Float64Array(bucketCount);
+const usedBuckets = new Uint16Array(bucketCount);
+
 /** Takes the cells in the order of their groups and intervals. */
 export class TableWriter {
   readonly #set: SetName;
@@ -47,8 +51,6 @@ export class TableWriter {
   #group = { cells: 0, entries: 0, interval: 0 };
   /** The open cell. */
   readonly #cell = { count: 0, sum: 0, max: 0, buckets: 0 };
-  readonly #countOfBucket = new Float64Array(bucketCount);
-  readonly #usedBuckets = new Uint16Array(bucketCount);
 
   /** @param pageSize a page ends after the group with which it reaches this many cells and entries */
   constructor(set: SetName, shape: TableShape, pageSize: number, addPart: AddPart) {
@@ -69,8 +71,8 @@ export class TableWriter {
 
   /** The same for a table with buckets. */
   addBucket(bucket: number, count: number): void {
-    if (this.#countOfBucket[bucket] === 0) this.#usedBuckets[this.#cell.buckets++] = bucket;
-    this.#countOfBucket[bucket]! += count;
+    if (countOfBucket[bucket] === 0) usedBuckets[this.#cell.buckets++] = bucket;
+    countOfBucket[bucket]! += count;
     this.#cell.count += count;
   }
 
@@ -104,13 +106,13 @@ export class TableWriter {
   #writeBuckets(): void {
     const { buckets: size, count } = this.#cell;
     const { buckets, further, furtherOfCell } = this.#sketch;
-    const used = this.#usedBuckets;
+    const used = usedBuckets;
     const hasGaps = this.#shape.measure === 'sketch';
-    sortBuckets(used, size, this.#countOfBucket);
+    sortBuckets(used, size, countOfBucket);
     for (let i = 0; i < size; i++) {
       buckets.push(hasGaps && i > 0 ? gapFlag + used[i - 1]! - used[i]! : used[i]!);
-      further.push(this.#countOfBucket[used[i]!]! - 1);
-      this.#countOfBucket[used[i]!] = 0;
+      further.push(countOfBucket[used[i]!]! - 1);
+      countOfBucket[used[i]!] = 0;
     }
     furtherOfCell.push(count - size);
     this.#group.entries += size;
