@@ -1,7 +1,8 @@
 import { expect, it } from '@jest/globals';
 import { parseUnfinished } from '@signaldb/traceql';
 import { seededRandom } from '@signaldb/traceql/reference';
-import { type AttributePlace, attributeNames } from './tags.ts';
+import type { AttributePlace } from './summary/attribute-names.ts';
+import { attributeNames } from './tags.ts';
 import { epochNs, plainSpan, spanIdOf } from './testing/plain-span.ts';
 import { storeTraces } from './testing/store-traces.ts';
 
