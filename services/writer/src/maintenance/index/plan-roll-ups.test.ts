@@ -57,15 +57,20 @@ describe('merges', () => {
     const both = { ...first!, digests: [...first!.digests, ...second!.digests] };
     expect(mergeOf(stored.slice(0, 2), [both])[1]).toBe(Infinity);
     expect(mergeOf(stored.slice(1, 2), [both])).toEqual([1, paceAt(9, 10).nowMs]);
+    expect(mergeOf(stored.slice(1, 2), [{ ...both, bytes: 2 ** 30 }])).toEqual([1, paceAt(12).nowMs]);
   });
 });
 
-it('waits for the end of an hour, longer after a change, and for other files after a failure', () => {
+it('waits for the end of an hour, longer after a change or a failure, and for other files if these are declined', () => {
   const history = new HourHistory();
   const wanted = (digest: number) => ({ hours: [base], digest });
   expect(history.buildTimeMs(wanted(1), paceAt(0))).toBe(paceAt(1, 15).nowMs);
   expect(history.buildTimeMs(wanted(2), paceAt(2))).toBe(paceAt(2, 0.5).nowMs);
-  history.noteBuild(wanted(2), false);
+  expect(history.buildTimeMs(wanted(2), { ...paceAt(2), isCompacting: true })).toBe(paceAt(2, 10).nowMs);
+  history.noteBuild(wanted(2), 'failed', paceAt(2, 1));
+  expect(history.buildTimeMs(wanted(2), paceAt(2, 2))).toBe(paceAt(2, 11).nowMs);
+  history.noteBuild(wanted(2), 'declined', paceAt(3));
   expect(history.buildTimeMs(wanted(2), paceAt(3))).toBe(Infinity);
   expect(history.buildTimeMs(wanted(3), paceAt(3))).toBe(paceAt(3, 10).nowMs);
+  expect(history.buildTimeMs({ hours: [base, base + 1], digest: 4 }, paceAt(4))).toBe(paceAt(4, 0.5).nowMs);
 });

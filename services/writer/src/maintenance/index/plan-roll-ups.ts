@@ -37,8 +37,11 @@ const hoursMin = 4;
 export const mergedBytesMax = 2 ** 30;
 /** Senders may be late, and compaction sorts an hour 15 minutes after its end. */
 const afterEndMs = 15 * 60_000;
-/** Hours that change again, through late rows or retention, wait for this many rounds of maintenance. So do merges. */
+/** Hours that change again, through late rows or retention, wait for this many rounds of maintenance. */
 const patientRounds = 10;
+
+/** Retention changes the oldest day every hour, and writing a large segment again takes a while. */
+const keptRoundsOf = ({ bytes }: RollUpSegment): number => Math.min(180, Math.max(patientRounds, bytes / 2 ** 21));
 
 const dayOf = (hour: number): number => Math.floor(hour / 24);
 
@@ -71,6 +74,8 @@ export interface Pace {
   readonly nowMs: number;
   /** The interval of maintenance. It is 0 if an operator has asked for the work. */
   readonly roundMs: number;
+  /** Whether compaction is behind, so that it may yet replace any hour's files. */
+  readonly isCompacting?: boolean;
 }
 
 /** The next segments of a day that should be replaced by one, and from when. That time may be infinite. */
@@ -82,7 +87,7 @@ export function nextMerge({ day, live }: DayPlan, { nowMs, roundMs }: Pace): { i
       bytes += segment.bytes;
       return bytes <= mergedBytesMax;
     });
-  const quietMs = roundMs && Math.max(...live.map(({ segment }) => segment.builtMs)) + patientRounds * roundMs;
+  const quietMs = roundMs && Math.max(...live.map(({ segment }) => segment.builtMs + keptRoundsOf(segment) * roundMs));
   const dayEndMs = roundMs && (24 * (day + 1) + 1) * hourMs;
   const short = fitting.filter(({ hours }) => hours.length < hoursMin);
   const outdated = live.filter(isOutdated).slice(0, 1);
@@ -95,35 +100,39 @@ export function nextMerge({ day, live }: DayPlan, { nowMs, roundMs }: Pace): { i
 }
 
 interface Seen {
+  readonly day: number;
   readonly digest: number;
-  readonly sinceMs: number;
-  wasTried: boolean;
-  isDeclined: boolean;
+  sinceMs: number;
+  outcome: 'built' | 'declined' | 'failed' | undefined;
 }
 
 /** Remembers since when hours have had their files, so that they aren't rolled up while they still change. */
 export class HourHistory {
-  readonly #seen = new Map<number, Seen>();
+  /** By the list of hours. */
+  readonly #seen = new Map<string, Seen>();
 
-  /** The time from which some hours should be rolled up. It is infinite if that has failed for the same files. */
-  buildTimeMs({ hours, digest }: WantedHours, { nowMs, roundMs }: Pace): number {
-    const before = this.#seen.get(hours[0]!);
-    if (before?.digest !== digest)
-      this.#seen.set(hours[0]!, { digest, sinceMs: nowMs, wasTried: before?.wasTried ?? false, isDeclined: false });
-    const { sinceMs, wasTried, isDeclined } = this.#seen.get(hours[0]!)!;
+  /** The time from which some hours should be rolled up. It is infinite if the same files were declined. */
+  buildTimeMs({ hours, digest }: WantedHours, { nowMs, roundMs, isCompacting }: Pace): number {
+    const before = this.#seen.get(`${hours}`);
+    const seen: Seen =
+      before?.digest === digest
+        ? before
+        : { day: dayOf(hours[0]!), digest, sinceMs: nowMs, outcome: before?.outcome && 'built' };
+    this.#seen.set(`${hours}`, seen);
+    if (seen.outcome === 'declined') return Number.POSITIVE_INFINITY;
     const endMs = (hours.at(-1)! + 1) * hourMs;
-    if (isDeclined) return Number.POSITIVE_INFINITY;
-    return roundMs === 0 ? endMs : Math.max(endMs + afterEndMs, sinceMs + (wasTried ? patientRounds : 0.5) * roundMs);
+    const rounds = seen.outcome || isCompacting ? patientRounds : 0.5;
+    return roundMs === 0 ? endMs : Math.max(endMs + afterEndMs, seen.sinceMs + rounds * roundMs);
   }
 
-  /** Records a build of hours that `buildTimeMs` has seen. */
-  noteBuild({ hours }: WantedHours, isBuilt: boolean): void {
-    Object.assign(this.#seen.get(hours[0]!)!, { wasTried: true, isDeclined: !isBuilt });
+  /** Records an attempt at hours that `buildTimeMs` has seen. */
+  noteBuild({ hours }: WantedHours, outcome: Seen['outcome'], { nowMs }: Pace): void {
+    Object.assign(this.#seen.get(`${hours}`)!, { outcome, sinceMs: nowMs });
   }
 
   /** Forgets the hours of all other days. */
   keepOnly(days: readonly DayPlan[]): void {
     const kept = new Set(days.map(({ day }) => day));
-    for (const hour of this.#seen.keys()) if (!kept.has(dayOf(hour))) this.#seen.delete(hour);
+    for (const [key, { day }] of this.#seen) if (!kept.has(day)) this.#seen.delete(key);
   }
 }

@@ -31,6 +31,8 @@ export interface RollUpVisit {
   readonly histories: RollUpHistories;
   /** Whether an operator has asked for it. It then waits only for an hour's end. */
   readonly isByHand: boolean;
+  /** See `Pace`. */
+  readonly isCompacting?: boolean;
 }
 
 interface Day extends DayPlan {
@@ -88,22 +90,19 @@ export async function countMissingHours(context: MaintenanceContext, table: Main
  * @throws ObjectStoreError, CatalogError, NoRoomError
  */
 export async function updateRollUps(visit: RollUpVisit): Promise<{ readonly dueInMs: number }> {
-  const { context, table, isByHand } = visit;
+  const { context, table, isByHand, isCompacting = false } = visit;
   if (!hasRollUps(table)) return { dueInMs: Number.POSITIVE_INFINITY };
   const days = await planTable(visit);
-  const pace = { nowMs: context.now(), roundMs: isByHand ? 0 : context.config.maintenanceIntervalMs };
+  const pace = { nowMs: context.now(), roundMs: isByHand ? 0 : context.config.maintenanceIntervalMs, isCompacting };
   const untilMs = performance.now() + updateMsMax;
-  let isFull: NoRoomError | undefined;
-  try {
-    for (const day of days)
-      await updateDay(visit, day, pace, untilMs).catch((error) => {
-        if (!(error instanceof NoRoomError)) throw error;
-        isFull = error;
-      });
-  } finally {
-    if (!context.stopping.aborted) await publish(visit, days);
+  // One day's failure neither stops the others nor discards their work.
+  const errors: unknown[] = [];
+  for (const day of days) {
+    await updateDay(visit, day, pace, untilMs).catch((error) => errors.push(error));
+    context.stopping.throwIfAborted();
   }
-  if (isFull) throw isFull;
+  await publish(visit, days);
+  if (errors.length > 0) throw errors[0];
   const dueMsOf = (day: Day): number =>
     Math.min(nextMerge(day, pace).atMs, ...day.missing.map((hours) => day.history.buildTimeMs(hours, pace)));
   return { dueInMs: Math.min(...days.map(dueMsOf)) - pace.nowMs };
@@ -117,15 +116,19 @@ async function updateDay(visit: RollUpVisit, day: Day, pace: Pace, untilMs: numb
     await using writer = new RollUpWriter(visit.context, visit.table, kind);
     const files = [...visit.notes.manifests.values()].flat();
     const tried: typeof due = [];
-    while (due.length > 0 && performance.now() < untilMs) {
-      await writer.addHours(due[0]!, files);
-      tried.push(due.shift()!);
-    }
-    const added = asLive(await writer.finish());
-    live.push(...added);
-    for (const one of tried) {
-      history.noteBuild(one, added[0]?.hours.includes(one.hours[0]!) ?? false);
-      missing.splice(missing.indexOf(one), 1);
+    try {
+      while (due.length > 0 && performance.now() < untilMs) {
+        history.noteBuild(due[0]!, 'failed', pace);
+        await writer.addHours(due[0]!, files);
+        tried.push(due.shift()!);
+      }
+    } finally {
+      const added = asLive(await writer.finish());
+      live.push(...added);
+      for (const one of tried) {
+        history.noteBuild(one, added[0]?.hours.includes(one.hours[0]!) ? 'built' : 'declined', pace);
+        missing.splice(missing.indexOf(one), 1);
+      }
     }
   }
   const { inputs, atMs } = nextMerge(day, pace);

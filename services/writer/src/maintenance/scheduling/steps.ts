@@ -104,11 +104,10 @@ const rollUps: Step = {
       rollUps: histories,
       compaction: { isByHand },
     } = visits;
-    const { dueInMs } = await updateRollUps({ context, table, notes, histories, isByHand });
+    const isCompacting = visits.behind.has('compaction');
+    const { dueInMs } = await updateRollUps({ context, table, notes, histories, isByHand, isCompacting });
     return { hasMore: dueInMs <= 0, isUnsettled: dueInMs < soonMs };
   },
-  // Compaction would replace the files of these hours.
-  isDue: ({ visits }) => !visits.behind.has('compaction'),
   warningFor: (error) => error instanceof NoRoomError && 'hours cannot be rolled up, so long queries are slow',
 };
 
