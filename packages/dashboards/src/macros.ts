@@ -13,6 +13,9 @@ export const assumedSampleMs = 60_000;
 /** Grafana's default for the time between samples, and so the least step of PromQL. */
 export const scrapeIntervalMs = 15_000;
 
+/** Whether a range is longer than any day. Its steps are then whole hours, which the server reads from roll-ups. */
+export const isLongRange = ({ fromMs, toMs }: RangeMs): boolean => toMs - fromMs > 25 * 3_600_000;
+
 type Macros = Readonly<Record<string, string | number>>;
 
 /** The values of the variables. `sampleMs` is the time between two samples of a series. */

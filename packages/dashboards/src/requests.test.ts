@@ -115,3 +115,14 @@ test.each([
   ['?var-pod=a', '?var-pod=a'],
   ['/alerting/list', '#/alerts'],
 ])('the link %s leads to %j', (url, target) => expect(decodeURIComponent(linkTarget(url) ?? '')).toBe(target));
+
+test.each([
+  [1, {}, 1],
+  [7, {}, 60],
+  [30, { interval: '90m' }, 120],
+  [7, { maxDataPoints: 1000 }, 10],
+])('over %d days, a panel with %j has steps of %d minutes', (days, own, minutes) => {
+  const [panel] = readDashboard({ panels: [{ ...own, targets: [{ expr: 'up' }] }] }).panels;
+  const options = { scope, range: { fromMs: 0, toMs: days * 86_400_000 }, selections: [], widthPixels: 1000 };
+  expect(requestsOf(panel!, options)[0]!.stepMs).toBe(minutes * 60_000);
+});

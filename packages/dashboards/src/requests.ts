@@ -1,4 +1,5 @@
-// Turns a panel's queries into what is sent, with the steps that Grafana would choose.
+// Turns a panel's queries into what is sent, with the steps that Grafana would choose. Over long ranges, they are
+// rounded up to whole hours, unless the panel has its own number of points.
 
 import { durationMs, roundStepMs } from './durations.ts';
 import { clamp, numberOf, stringOf } from './json.ts';
@@ -6,6 +7,7 @@ import {
   assumedSampleMs,
   expandMacros,
   hasStepMacro,
+  isLongRange,
   leastWindowMs,
   type RangeMs,
   scrapeIntervalMs,
@@ -29,6 +31,7 @@ export interface Request extends RangeMs {
 }
 
 const stepsMax = 11_000;
+const hourMs = 3_600_000;
 
 /** Adds the built-in variables that depend on a range and a step. */
 export const withTimes = (scope: Scope, range: RangeMs, stepMs: number): Scope =>
@@ -86,14 +89,15 @@ export function requestsOf(
     const { target } = query;
     const language = query.language!;
     const defaultMs = language === 'promql' ? promqlMs : 0;
-    const outer = withTimes(scope, range, Math.max(fittedMs, defaultMs));
+    const unitMs = isLongRange(range) && language !== 'sql' && panel.maxDataPoints === undefined ? hourMs : 1;
+    const outer = withTimes(scope, range, Math.max(fittedMs, defaultMs, unitMs));
     const duration = (text: unknown) => durationMs(interpolate(withVariables(text), outer));
     const ownMs = language === 'promql' ? duration(target.interval) : 0;
     const factor = clamp(numberOf(language === 'promql' ? target.intervalFactor : target.resolution) ?? 1, 1, 10);
     const leastMs = ownMs || duration(panel.interval) || defaultMs;
     // `step` of a PromQL query is left over from old versions, and has no effect.
     const fixedMs = language !== 'promql' && typeof target.step === 'string' ? duration(target.step) : 0;
-    const wantedMs = fixedMs || Math.max(fittedMs, leastMs) * factor;
+    const wantedMs = fixedMs || Math.ceil((Math.max(fittedMs, leastMs) * factor) / unitMs) * unitMs;
     const stepMs = Math.ceil(Math.max(wantedMs, rangeMs / (stepsMax - 1)) / 1000) * 1000;
     const asksInstant =
       target.queryType === 'instant' || target.metricsQueryType === 'instant' || target.instant === true;

@@ -34,7 +34,7 @@ export const routerConfig = defineConfig({
   spansPerSpanSetMax: positive(100).describe('Largest number of spans per trace that a search may ask for'),
   tagsMax: positive(10_000).describe('Largest number of tag names of each scope, or of tag values, in a response'),
   seriesMax: positive(1_000).describe(
-    'Most series in the response to a TraceQL metrics query; of more, the response has the first ones and the status PARTIAL. topk() and comparisons can select them from ten times as many',
+    'Most series in the response to a TraceQL metrics query; of more, the response has the first ones and the status PARTIAL. topk() and comparisons can select them from ten times as many. With few steps, the parameter maxSeries can ask for up to 20 times as many',
   ),
   exemplarsMax: nonNegative(100).describe('Most exemplars of a series that a metrics query may ask for'),
   logLinesMax: positive(5000).describe('Largest number of lines that a LogQL query may ask for'),

@@ -154,7 +154,7 @@ export async function longRange(tab: Tab): Promise<void> {
     await tab.settled();
     await tab.page.getByRole('cell', { name: '1.00098 GiB' }).waitFor();
   }
-  await tab.sees('Step 30 min');
+  await tab.sees('Step 1 h');
   const q = ['traces', 'spans'].map((name) => `(SELECT count(*) FROM ${name} WHERE start_time BETWEEN $from AND $to)`);
   await tab.visit('sql', { tenant, q: `SELECT ${q.join(' + ')} AS n` });
   await tab.page.getByRole('cell', { name: String(2 * (services + 1)) }).waitFor();

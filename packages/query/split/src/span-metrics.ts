@@ -9,7 +9,9 @@ const counting: readonly string[] = ['rate', 'count_over_time', 'histogram_over_
 
 /** Only a query that ends with its metrics function is split. `topk()` and others also see series that a sub-query lacks. */
 export function splitSpanMetrics(ticket: TicketOf<'metrics'>): Split | undefined {
-  const { series: node } = parseMetricsQuery(ticket.q);
+  const { series: node, isWithoutScan } = parseMetricsQuery(ticket.q);
+  // It would lose an hour that a boundary divides.
+  if (isWithoutScan) return undefined;
   if (node.node === 'compare') return splitAttributes(ticket);
   if (node.node !== 'metrics') return undefined;
   return ticket.step === undefined ? splitWindow(ticket, node) : splitSteps(ticket, node, ticket.step);

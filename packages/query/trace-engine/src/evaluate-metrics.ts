@@ -38,6 +38,8 @@ export interface MetricsOptions {
   readonly exemplarsMax: number;
   /** Whether the tenants have spans besides those in `tenants`. */
   readonly hasOtherSpans?: boolean;
+  /** Replaces `evaluateFunction`. */
+  readonly evaluate?: typeof evaluateFunction;
   readonly cache?: FunctionOptions['cache'];
   readonly signal?: AbortSignal | undefined;
 }
@@ -85,7 +87,7 @@ export async function evaluateMetrics(options: MetricsOptions): Promise<MetricsR
       : undefined;
   const found = new Map<Metrics | Compare, readonly SparseSeries[]>();
   for (const node of spanNodes(query.series))
-    found.set(node, sample?.series ?? (await seriesOf(node, functionOptions, hasSpans, query.lookbackNs)));
+    found.set(node, sample?.series ?? (await seriesOf(node, functionOptions, hasSpans, options)));
   const series = firstSeries(
     evaluateSeries(query.series, (node) => found.get(node)!, onCut),
     onCut,
@@ -111,10 +113,10 @@ async function seriesOf(
   node: Metrics | Compare,
   options: FunctionOptions,
   hasSpans: boolean,
-  lookbackNs: bigint | undefined,
+  { query: { lookbackNs }, evaluate = evaluateFunction }: MetricsOptions,
 ): Promise<readonly SparseSeries[]> {
   if (node.node === 'compare') return evaluateCompare(node, { ...options, tenants: scanOfAll(options) });
-  const series = await evaluateFunction(node, options);
+  const series = await evaluate(node, options);
   if (node.field !== undefined) return series;
   if (node.by.length > 0) return lookbackNs ? withStoppedSeries(series, node, lookbackNs, options) : series;
   // A count without `by()` is 0 if no span matches, as in Tempo. Without any spans, that needs a lookback.

@@ -1,4 +1,9 @@
-export { evaluateMetrics, isSummarized } from './evaluate-metrics.ts';
+export type { CallSegment, CallsInfo } from './calls/format.ts';
+export { callsKind } from './calls/kind.ts';
+export { fitsCalls, readsParents } from './calls/select-pairs.ts';
+export { evaluateCalls } from './evaluate-calls.ts';
+export { evaluateMetrics, isSummarized, type MetricsOptions, type MetricsResult } from './evaluate-metrics.ts';
+export { startsOfSteps } from './metrics/collect.ts';
 export { readTrace } from './read-trace.ts';
 export { columnsOfMetrics, columnsOfSearch, spanNodes } from './run/paths.ts';
 export type { SpanFile } from './run/span-file.ts';

@@ -46,6 +46,8 @@ export interface MetricsQuery {
   readonly lookbackNs?: bigint;
   /** `with(sample=0.1)`: `compare()` may count only this share of the spans. It is 0 for `sample=true`. */
   readonly sampleShareMin?: number;
+  /** `with(scan=false)`: only the hours count that the roll-up of calls can answer. */
+  readonly isWithoutScan?: boolean;
 }
 
 /** Parses and checks a query for traces. @throws ParseError with the position and the reason */
@@ -69,12 +71,13 @@ export function parseMetricsQuery(text: string): MetricsQuery {
       query.pipeline.spansets.at,
       'this is a query for traces: a metrics query ends in a metrics function, as in {} | rate()',
     );
-  const { exemplars, lookback } = query.hints;
+  const { exemplars, lookback, scan } = query.hints;
   const sampleShareMin = query.series.node === 'compare' ? sampleShareOf(query.hints) : undefined;
   return {
     series: new QueryChecker().series(query.series),
     exemplarsMax: exemplarsOf(exemplars),
     ...(lookback && { lookbackNs: lookbackOf(lookback, text) }),
+    ...(scan?.type === 'bool' && !scan.value && { isWithoutScan: true }),
     ...(sampleShareMin !== undefined && { sampleShareMin }),
   };
 }

@@ -50,6 +50,9 @@ const sizeOf = ({ files, manifests }: LazyFiles): Size => ({
   rows: [...files, ...manifests].reduce((sum, { rows }) => sum + rows, 0),
 });
 
+/** Whether the rest of a trace is looked for in the whole table. */
+export const isTiny = (table: LazyFiles): boolean => fits(sizeOf(table), tinyTable);
+
 /** How far from a span the rest of its trace is looked for. */
 export const lookAroundOf = ({ config }: QueryContext): bigint => BigInt(config.traceLookAroundMs) * nsPerMs;
 

@@ -5,6 +5,7 @@ import { type Labels, parseMetricsQuery, type SparseSeries } from '@signaldb/tra
 import type { RecordBatch } from 'apache-arrow';
 import type { QueryRun } from '../query/answers.ts';
 import { scopesOf, tenantsOf } from '../row-groups/scan-tables.ts';
+import { queryCalls } from './calls.ts';
 import type { QueryContext } from './context.ts';
 import { joinTenants } from './join-tenants.ts';
 import { readQuery } from './read-query.ts';
@@ -33,23 +34,26 @@ export async function queryMetrics(
   const times = widen({ min: startNs - (query.lookbackNs ?? 0n), max: endNs }, 2n * (stepNs ?? 0n));
   const options = { times, columns: columnsOfMetrics(query), isMetrics: true, rolledUp: hoursOfMetrics(query, range) };
   const names = tenantsOf(ticket);
+  const cache = { results: context.rowGroups.results, scope: JSON.stringify(scopesOf(ticket)) };
+  const common = { query, range, seriesMax: ticket.limit, exemplarsMax: ticket.exemplars, cache, signal: run.signal };
+  const calls = await queryCalls(context, names, common, run);
+  if (calls) {
+    run.outcome.isCut = calls.isCut;
+    return toBatch(calls.series, calls.steps.first, calls.steps.stepNs);
+  }
   return useSpansOf(context, names, options, run, async (tenants) => {
     const files = tenants.flatMap(({ files = [] }) => files).filter((file) => overlaps(file.times, times));
     const isSmall = query.sampleShareMin === 0 || files.reduce((sum, { rows }) => sum + rows, 0) <= undividedRowsMax;
     if (query.series.node === 'compare' && isSmall) run.stayOnMainThread?.();
     const { series, isCut, sampled, steps, inspected } = await run.outcome.stages.run('measure', () =>
       evaluateMetrics({
+        ...common,
         query:
           ticket.share && query.series.node === 'compare'
             ? { ...query, series: { ...query.series, share: ticket.share } }
             : query,
         tenants: [joinTenants(tenants)],
         hasOtherSpans: tenants.some(({ table }) => table.files.length + table.manifests.length > 0),
-        range,
-        seriesMax: ticket.limit,
-        exemplarsMax: ticket.exemplars,
-        cache: { results: context.rowGroups.results, scope: JSON.stringify(scopesOf(ticket)) },
-        signal: run.signal,
       }),
     );
     run.outcome.addGroups(inspected);

@@ -118,12 +118,13 @@ const service = defineTool(
   { service: serviceInput, ...filterInputs, ...rangeInputs },
   async (call, { service, environment, namespace }) => {
     const source = filteredSource(call, { environment, namespace });
-    const [{ found, rows, note }, { callers, dependencies, period, message }, versions, changed] = await Promise.all([
-      requestsOf(source, call.stepSeconds, service),
-      loadNeighbours(source, service, call.stepSeconds),
-      loadVersions(source, service, call.stepSeconds),
-      loadChangedServices(source),
-    ]);
+    const [{ found, rows, note }, { callers, dependencies, period, wholeHours, message }, versions, changed] =
+      await Promise.all([
+        requestsOf(source, call.stepSeconds, service),
+        loadNeighbours(source, service, call.stepSeconds),
+        loadVersions(source, service, call.stepSeconds),
+        loadChangedServices(source),
+      ]);
     const changes = changed.services.find((one) => one.service === service)?.changes ?? [];
     if (found.length + callers.length + dependencies.length + changes.length === 0)
       throw new Error(
@@ -139,6 +140,7 @@ const service = defineTool(
       overTime: seriesResult([total('requests', 'counts'), total('errors', 'failures')], call.stepSeconds),
       operations: rows,
       callsReadIn: period && { from: timeOf(period.fromMs), to: timeOf(period.toMs) },
+      callsAlsoReadInWholeHours: wholeHours || undefined,
       callsMissing: message,
       callers: callers.map(neighbourOf),
       dependencies: dependencies.map(neighbourOf),

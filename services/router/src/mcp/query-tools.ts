@@ -12,6 +12,7 @@ import {
   secondsOf,
   seriesOfMatrix,
   spanSteps,
+  stepsUpToEnd,
   unixNs,
   withRange,
 } from '@signaldb/console/analysis';
@@ -31,10 +32,13 @@ function stepOf({ fromMs, toMs, stepSeconds }: ToolCall, given = stepSeconds): n
   return given;
 }
 
-/** The last step is the end of the range. */
-function stepsOf(call: ToolCall, step: number) {
-  const { start, end } = secondsOf(call);
-  return { start: end - Math.floor((end - start) / step) * step, end, step };
+/** The values at the end of a range, if its steps end earlier. */
+async function valuesAtEnd(call: ToolCall, api: 'loki' | 'prometheus', query: string, step: number) {
+  const { end } = secondsOf(call);
+  if (stepsUpToEnd(call, step).end === end) return {};
+  const params = { query, limit: 1000, start: end, end, step };
+  const { data } = await call.get<{ data: { result: Matrix } }>(`${api}/api/v1/query_range`, params);
+  return { atEnd: seriesResult(seriesOfMatrix(data.result), step).series };
 }
 
 const traceql = defineTool(
@@ -76,12 +80,26 @@ const logql = defineTool(
   async (call, { query, limit, stepSeconds, oldest }) => {
     type Result = { resultType: 'streams'; result: Streams } | { resultType: 'matrix'; result: Matrix };
     const step = stepOf(call, stepSeconds);
+    // A query for lines begins with its selector, and keeps the exact range.
+    const hasHourlySteps = step % 3600 === 0 && !/^[\s(]*[{#]/.test(query);
+    const startMs = hasHourlySteps ? stepsUpToEnd(call, step).start * 1000 : call.fromMs;
     const { data, warnings } = await call.get<{ data: Result; warnings?: string[] }>('loki/api/v1/query_range', {
-      ...{ query, limit, step, start: unixNs(call.fromMs), end: unixNs(call.toMs) },
+      ...{
+        query,
+        limit,
+        step,
+        start: unixNs(startMs),
+        end: unixNs(hasHourlySteps ? secondsOf(call).end * 1000 : call.toMs),
+      },
       direction: oldest ? 'forward' : 'backward',
     });
     const about = { link: call.link('logs', { q: query }), note: warnings?.join('; ') };
-    if (data.resultType === 'matrix') return { ...about, ...seriesResult(seriesOfMatrix(data.result), step) };
+    if (data.resultType === 'matrix')
+      return {
+        ...about,
+        ...(await valuesAtEnd(call, 'loki', query, step)),
+        ...seriesResult(seriesOfMatrix(data.result), step),
+      };
     const found = oldest ? messagesOf(data.result).reverse() : messagesOf(data.result);
     const isCommon = ([name, value]: [string, string]) => found.every(({ labels }) => labels[name] === value);
     const labelsIf = (labels: object, common: boolean) =>
@@ -109,12 +127,16 @@ const promql = defineTool(
     const step = stepOf(call, stepSeconds);
     const { data, warnings = [] } = await call.get<{ data: { result: Result }; warnings?: string[] }>(
       'prometheus/api/v1/query_range',
-      { query, limit: 1000, ...stepsOf(call, step) },
+      { query, limit: 1000, ...stepsUpToEnd(call, step) },
     );
     if (data.result.some(({ histograms }) => histograms))
       warnings.push('native histograms are left out: use histogram_quantile, histogram_count or histogram_sum');
     const about = { link: call.link('metrics', { q: query }), note: warnings.join('; ') || undefined };
-    return { ...about, ...seriesResult(seriesOfMatrix(data.result), step) };
+    return {
+      ...about,
+      ...(await valuesAtEnd(call, 'prometheus', query, step)),
+      ...seriesResult(seriesOfMatrix(data.result), step),
+    };
   },
 );
 

@@ -76,6 +76,18 @@ it('runs PromQL in the caller’s tenant without its permission to write, and li
   ]);
 });
 
+it.each([
+  ['promql', 'prometheus'],
+  ['logql', 'loki'],
+])('%s has steps at whole hours over days, and the values at the end', async (tool, api) => {
+  const result = [{ metric: {}, values: [[endSeconds, '7']] }];
+  responses[`/${api}/api/v1/query_range`] = { data: { resultType: 'matrix', result } };
+  const input = { query: 'vector(7)', from: '2025-12-25T01:55:00Z', to: '2026-01-01T01:55:00Z' };
+  expect(await call(tool, input)).toMatchObject({ atEnd: [{ values: [7] }] });
+  const starts = [endSeconds - 162 * 3600, endSeconds + 55 * 60];
+  expect(requests).toMatchObject(starts.map((start) => ({ query: { start: expect.stringMatching(`^${start}`) } })));
+});
+
 it('states the labels that all lines share once', async () => {
   const stream = (pod: string, time: number) => ({
     stream: { app: 'cart', pod },

@@ -498,6 +498,18 @@ describe('queriers', () => {
   });
 });
 
+it.each([
+  ['query?', 1000],
+  ['query?maxSeries=1500', 1500],
+  ['query?maxSeries=1000000', 20_000],
+  ['query_range?maxSeries=1000000&step=20s', 8000],
+  ['query_range?maxSeries=1000000&step=1s', 1000],
+])('%s over ten minutes may have %d series', async (request, limit) => {
+  const { get, asked } = api(() => [outcome('COMPLETE')]);
+  await get(`/api/metrics/${request}&q=%7B%7D%7Crate()&start=600&end=1200`);
+  expect(asked).toMatchObject([{ limit }]);
+});
+
 describe('exemplars', () => {
   it.each([
     ['', '', 20],

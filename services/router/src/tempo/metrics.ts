@@ -80,7 +80,11 @@ async function evaluate(
   steps: { start: bigint; end: bigint; step?: bigint | undefined; exemplars: number },
 ): Promise<TempoResult<SeriesList>> {
   // A querier measures all tenants together, since averages and quantiles can't be calculated from those of each.
-  const limit = call.config.seriesMax;
+  const limit = seriesLimit(
+    call.config.seriesMax,
+    seriesWanted,
+    steps.step ? (steps.end - steps.start) / steps.step : 1n,
+  );
   const { batches, outcome } = await call.run({ kind: 'metrics', ...call.ofTenants, q, ...steps, limit });
   call.checkComplete(outcome);
   const list = firstSeries(
@@ -95,6 +99,15 @@ async function evaluate(
     `sampled ${sampled.selection} spans of the selection and ${sampled.baseline} of the baseline, so the counts are estimates`;
   const message = [estimated, isCut ? tooMany : list.message].filter(Boolean).join('; ');
   return { ...list, ...(isCut && { status: 'PARTIAL' }), ...(message && { message }), outcome };
+}
+
+/** A client that asks for more series than the setting allows may trade steps for series, up to this factor. */
+const seriesFactorMax = 20;
+const defaultSteps = 240;
+
+function seriesLimit(seriesMax: number, wanted: number, steps: bigint): number {
+  const factor = Math.min(seriesFactorMax, Math.floor(defaultSteps / Number(steps)));
+  return Math.max(seriesMax, Math.min(wanted, factor * seriesMax));
 }
 
 /** The first series in the order of their labels, so that the same query always gets the same ones. */
@@ -124,7 +137,7 @@ const shortStepNs = 50n * nsPerMs;
 
 /** The default step for charts. It gives 240 samples or a few more. */
 function defaultStep(startNs: bigint, endNs: bigint): bigint {
-  const stepNs = (endNs - startNs) / 240n;
+  const stepNs = (endNs - startNs) / BigInt(defaultSteps);
   const units = endNs - startNs < 60n * nsPerSecond ? [shortStepNs] : stepUnits.map((unit) => unit * nsPerSecond);
   const unit = units.find((some) => some < stepNs);
   return unit === undefined ? units.at(-1)! : stepNs - (stepNs % unit);

@@ -3,6 +3,7 @@ import { logCountsKind, logIdsKind } from '@signaldb/log-engine/roll-up-kinds';
 import { metricRollUps } from '@signaldb/metric-engine/roll-up-kind';
 import type { RollUpBuilder, RollUpKind } from '@signaldb/side-files/day-index';
 import { signals } from '@signaldb/tables';
+import { callsKind } from '@signaldb/trace-engine/calls-kind';
 import { spanRollUpKind } from '@signaldb/trace-engine/span-roll-up';
 
 /** A kind of roll-up, with what maintenance needs to build it. */
@@ -41,5 +42,12 @@ export const rollUpKinds: readonly BuiltRollUp[] = [
     tables: ['traces'],
     needsRows: true,
     load: async () => (await import('@signaldb/trace-engine/build-roll-up')).spanRollUpBuilder,
+  },
+  {
+    ...callsKind,
+    tables: ['traces'],
+    sideFile: 'traceFilter',
+    needsRows: true,
+    load: async () => (await import('@signaldb/trace-engine/calls-builder')).callsBuilder,
   },
 ];

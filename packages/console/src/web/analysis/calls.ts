@@ -2,8 +2,8 @@
 import { quote } from '../model/queries.ts';
 import { totalOf } from '../model/series.ts';
 import { filterOf, loadPeerCalls, type Peer, type PeerCalls, type ReadSeries } from './peers.ts';
-import { callsStartMs, lastRequestMs, loadRequests, scopeOf, serviceField } from './services.ts';
-import { type Source, spanTotals } from './source.ts';
+import { serviceField } from './services.ts';
+import { type Source, spanTotals, withManySeries } from './source.ts';
 
 export interface Call {
   readonly from: string;
@@ -18,6 +18,9 @@ export interface Call {
   /** The spans of the calls: those of the called service, unless only the client spans show all calls or errors. */
   readonly spans: { readonly service: string; readonly filter: string };
 }
+
+/** The name of a peer that client spans don't name. */
+export const noAddress = '(no address)';
 
 const parent = `parent.${serviceField}`;
 const p95 = 'quantile_over_time(duration, .95)';
@@ -34,7 +37,7 @@ function callToPeer(peer: PeerCalls): Omit<Call, 'perSecond'> {
   const { from, name, kind, filter, counts, answered, failedUnanswered } = peer;
   const isWhole = name !== '' && (answered === 0 || kind !== 'external');
   return {
-    ...{ from, kind, to: name || '(no address)', spans: { service: from, filter } },
+    ...{ from, kind, to: name || noAddress, spans: { service: from, filter } },
     count: isWhole ? totalOf([{ points: counts }]) : failedUnanswered,
     errors: isWhole ? errorsOf(peer) : failedUnanswered,
     p95Seconds: isWhole ? p95Of([peer]) : Number.NaN,
@@ -52,7 +55,7 @@ export async function loadCalls(
 ): Promise<{ calls: Call[]; message: string | undefined }> {
   let message: string | undefined;
   const read: ReadSeries = async (condition, call, fields) => {
-    const found = await spanTotals(source, `{ ${condition} } | ${call} by(${fields})`);
+    const found = await spanTotals(withManySeries(source), `{ ${condition} } | ${call} by(${fields})`);
     message ??= found.message;
     return found.totals.map(({ labels, value }) => ({ labels, points: new Map([[source.toMs / 1000, value]]) }));
   };
@@ -97,32 +100,4 @@ export async function loadCalls(
     .filter(({ from, to, count }) => from && to && count > 0)
     .map((call) => ({ ...call, perSecond: call.count / ((source.toMs - source.fromMs) / 1000) }));
   return { calls, message };
-}
-
-export interface Neighbour extends Call {
-  /** The other end. */
-  readonly name: string;
-}
-
-/**
- * The callers and dependencies of a service, those with the greatest share of errors first. Unless `isWhole`, a busy
- * tenant's calls are read only in a `period` around the service's last request.
- */
-export async function loadNeighbours(source: Source, service: string, stepSeconds: number, isWhole = false) {
-  const all = isWhole ? { found: [], stepSeconds } : await loadRequests(source, scopeOf(), stepSeconds);
-  const lastMs = await lastRequestMs(source, all, service);
-  const fromMs = await callsStartMs({ ...source, toMs: lastMs }, all);
-  // The calls to a service that has stopped fail after its last request.
-  const afterMs = fromMs === undefined ? 0 : (lastMs - fromMs) / 2;
-  const period = fromMs === undefined ? undefined : { fromMs, toMs: Math.min(source.toMs, lastMs + afterMs) };
-  const { calls, message } = await loadCalls({ ...source, ...period }, service);
-  const neighbours = calls
-    .sort((a, b) => b.errors / b.count - a.errors / a.count || b.count - a.count)
-    .map((call): Neighbour => ({ ...call, name: call.from === service ? call.to : call.from }));
-  return {
-    period,
-    message,
-    callers: neighbours.filter(({ to, kind }) => to === service && kind === 'service'),
-    dependencies: neighbours.filter(({ from }) => from === service),
-  };
 }

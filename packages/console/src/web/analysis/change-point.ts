@@ -79,6 +79,10 @@ function chanceOfOutliers(
 export function findChange(all: readonly Step[], rule: ChangeRule, earliestMs: number): ChangePoint | undefined {
   const steps = all.filter(({ weight }) => weight > 0);
   const count = steps.length;
+  // Most series are steady. No two means differ more than the extremes do.
+  const means = steps.map(({ sum, weight }) => Math.max(0, sum / weight) + rule.offset);
+  const mayBeNew = rule.reportsNew && steps[0]?.sum === 0 && steps.some(({ sum }) => sum > 0);
+  if (!mayBeNew && Math.max(...means) < rule.ratioMin * Math.min(...means)) return undefined;
   const sign = rule.direction === 'up' ? 1 : -1;
   const scaled = ({ sum, weight }: Step) =>
     rule.scale === 'seconds' ? Math.log(Math.max(0, sum / weight) + rule.offset) : sum / weight;
@@ -108,7 +112,7 @@ export function findChange(all: readonly Step[], rule: ChangeRule, earliestMs: n
       // A change has ended only if that fits clearly better.
       const penalty = end === count ? 1 : 1.25;
       const fit = t / penalty;
-      if (best && fit <= best.t) continue;
+      if ((best && fit <= best.t) || (fit < tMin && !mayBeNew)) continue;
       const sum = sums[end]! - sums[first]!;
       const after = Math.max(0, sum / weight);
       const size = sign * Math.log2((after + rule.offset) / (before + rule.offset));

@@ -1,12 +1,15 @@
 // Percentiles of the durations of spans. Exact ones read every span. For many spans, they are estimated from a histogram,
 // which the server can count from the summaries of its files.
 import { quantileOfBuckets, type Series, sumOf } from '../model/series.ts';
+import { fittedStep } from '../model/time-range.ts';
 import type { RequestScope } from './services.ts';
-import { type Source, spanSteps, spanTotals } from './source.ts';
+import { type Source, spanCounts, spanSteps, spanTotals, withManySeries } from './source.ts';
 
 interface Durations {
   readonly isEstimated: boolean;
   readonly stepSeconds: number;
+  /** Why some groups are missing, if they are. */
+  readonly message?: string | undefined;
   /** In seconds, with the quantile as the label `p`. */
   readonly series: readonly Series[];
   readonly totals: readonly { readonly labels: Series['labels']; readonly value: number }[];
@@ -24,18 +27,23 @@ interface DurationQuery {
 
 /** The percentiles of more spans are estimated. */
 export const exactSpansMax = 100_000;
+const groupedStepsMax = 30;
 
 export async function loadDurations(source: Source, query: DurationQuery, estimates: boolean): Promise<Durations> {
   const { spans, by, charted, totalled = [], stepSeconds } = query;
   const measured = (call: string) => `${spans}\n| ${call}${by ? ` by(${by})` : ''}`;
-  // A histogram has a dozen series for each line. Longer steps keep its response small.
-  const histogram = estimates && (await spanSteps(source, measured('histogram_over_time(duration)'), 2 * stepSeconds));
-  if (histogram && !histogram.message)
-    return { isEstimated: true, stepSeconds: 2 * stepSeconds, ...estimated(histogram.series, query) };
+  if (estimates) {
+    // A histogram has a dozen series for each line. Longer steps keep its response small.
+    const step = Math.max(2 * stepSeconds, by ? fittedStep(source, groupedStepsMax) : 0);
+    const { series, message } = await spanCounts(source, measured('histogram_over_time(duration)'), step);
+    // A response that is cut may lack some buckets of its last group.
+    const whole = series.filter(({ labels }) => !(message && by && labels[by] === series.at(-1)!.labels[by]));
+    return { isEstimated: true, stepSeconds: step, message, ...estimated(whole, query) };
+  }
   const exact = (quantiles: readonly number[]) => measured(`quantile_over_time(duration, ${quantiles})`);
   const [{ series }, { totals }] = await Promise.all([
     charted.length > 0 ? spanSteps(source, exact(charted), stepSeconds) : { series: [] },
-    totalled.length > 0 ? spanTotals(source, exact(totalled)) : { totals: [] },
+    totalled.length > 0 ? spanTotals(withManySeries(source), exact(totalled)) : { totals: [] },
   ]);
   return { isEstimated: false, stepSeconds, series, totals };
 }

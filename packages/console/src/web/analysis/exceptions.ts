@@ -3,7 +3,7 @@
 import { msOfNs } from '../model/format.ts';
 import { allLogs, quote } from '../model/queries.ts';
 import { type Series, sumOf, totalOf } from '../model/series.ts';
-import { fittedStep } from '../model/time-range.ts';
+import { fittedStep, overviewStep } from '../model/time-range.ts';
 import { type Period, samplePeriod } from './samples.ts';
 import { type ServiceFilter, spanConditions, withLineConditions } from './service-filter.ts';
 import { serviceField } from './services.ts';
@@ -15,7 +15,7 @@ import {
   type Matrix,
   type Source,
   seriesOfMatrix,
-  spanSteps,
+  spanCounts,
   unixNs,
 } from './source.ts';
 
@@ -107,7 +107,7 @@ const sampledLinesMax = 100_000;
 
 /** The period with the newest lines, if the range has many. The server counts them from its summaries. */
 async function sampleOfLines(source: Source, service: string | undefined): Promise<Period | undefined> {
-  const stepSeconds = fittedStep(source, trendSteps);
+  const stepSeconds = overviewStep(source, fittedStep(source, trendSteps));
   const [start, end] = [source.fromMs, source.toMs].map((ms) => Math.ceil(ms / 1000 / stepSeconds) * stepSeconds);
   const { data } = await source.get<{ data: { result: Matrix } }>('loki/api/v1/query_range', {
     query: `sum(count_over_time(${linesOf(service)} [${stepSeconds}s]))`,
@@ -123,13 +123,13 @@ async function sampleOfLines(source: Source, service: string | undefined): Promi
  */
 export async function loadExceptions(source: Source, service?: string, isWhole = true) {
   const scope = service === undefined ? {} : { service };
-  const spanStep = fittedStep(source, trendSteps);
+  const spanStep = overviewStep(source, fittedStep(source, trendSteps));
   const loadLines = async () => {
     const period = isWhole ? undefined : await sampleOfLines(source, service);
     return { period, ...(await countLines({ ...source, ...period }, exceptionLines(scope))) };
   };
   const [spans, lines] = await Promise.all([
-    spanSteps(source, `${exceptionSpans(scope)} | count_over_time() by(${serviceField}, ${typeField})`, spanStep),
+    spanCounts(source, `${exceptionSpans(scope)} | count_over_time() by(${serviceField}, ${typeField})`, spanStep),
     loadLines(),
   ]);
   const spanParts = spans.series.flatMap(({ labels, points }) =>

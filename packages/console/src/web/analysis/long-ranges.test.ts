@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
-import { loadNeighbours } from './calls.ts';
 import { countQueue, orLastDay } from './long-ranges.ts';
+import { loadNeighbours } from './sampled-calls.ts';
 import { findTraces, type Source, spanSteps } from './source.ts';
 
 const nextTurn = () => new Promise((resolve) => setTimeout(resolve));

@@ -3,7 +3,7 @@ import { type Series, sumOf } from '../model/series.ts';
 import { type ChangeKind, changeKinds } from './change-kinds.ts';
 import { type ChangePoint, findChange, type Step } from './change-point.ts';
 import type { ReadSeries } from './peers.ts';
-import { type Matrix, type Source, seriesOfMatrix, spanSteps, unixNs } from './source.ts';
+import { type Matrix, type Source, seriesOfMatrix, spanSteps, unixNs, withManySeries } from './source.ts';
 
 export interface Change extends ChangePoint {
   readonly kind: ChangeKind;
@@ -54,7 +54,11 @@ export class Measures {
   spans(condition: string, call: string, ...fields: string[]): Promise<Map<string, Points>> {
     return this.#read(fields, async ({ start, end, step }) => {
       const source = { ...this.#source, fromMs: start * 1000, toMs: end * 1000 };
-      const { series, message } = await spanSteps(source, `{ ${condition} } | ${call} by(${fields})`, step);
+      const { series, message } = await spanSteps(
+        withManySeries(source),
+        `{ ${condition} } | ${call} by(${fields})`,
+        step,
+      );
       this.message ??= message;
       return series;
     });

@@ -1,8 +1,8 @@
 // Rates and errors of services, counted from their spans.
 import { isRequest, quote } from '../model/queries.ts';
 import { type Series, sumOf, totalOf } from '../model/series.ts';
-import { fittedStep } from '../model/time-range.ts';
-import { activePeriod, type Source, spanSteps } from './source.ts';
+import { finestStep, hourSeconds, overviewStep } from '../model/time-range.ts';
+import { activePeriod, type Source, spanCounts } from './source.ts';
 
 export const serviceField = 'resource.service.name';
 
@@ -31,17 +31,25 @@ export interface RequestFigures {
   readonly failures: Series['points'];
 }
 
+/** The time in which requests are counted. Steps of hours reach noticeably beyond the range, but not into the future. */
+function countedSeconds({ fromMs, toMs }: Source, stepSeconds: number): number {
+  const stepMs = stepSeconds < hourSeconds ? 1 : stepSeconds * 1000;
+  const endMs = Math.min(Math.ceil(toMs / stepMs) * stepMs, Math.max(toMs, Date.now()));
+  return (endMs - Math.floor(fromMs / stepMs) * stepMs) / 1000;
+}
+
 /** The groups with the greatest share of errors come first. `message` says why some are missing, if they are. */
-export async function loadRequests(source: Source, { condition, by }: RequestScope, stepSeconds: number) {
+export async function loadRequests(source: Source, { condition, by }: RequestScope, leastStepSeconds: number) {
+  const stepSeconds = overviewStep(source, leastStepSeconds);
   const query = `{ ${condition} } | count_over_time() by(${by}, status)`;
-  const { series, message } = await spanSteps(source, query, stepSeconds);
+  const { series, message } = await spanCounts(source, query, stepSeconds);
   const found = [...Map.groupBy(series, ({ labels }) => labels[by] ?? '')]
     .map(([name, own]): RequestFigures => {
       const failed = own.filter(({ labels }) => labels.status === 'error');
       const [requests, counts] = [totalOf(own), sumOf(own)];
       return {
         ...{ name, requests, counts, errors: totalOf(failed), failures: sumOf(failed) },
-        perSecond: requests / ((source.toMs - source.fromMs) / 1000),
+        perSecond: requests / countedSeconds(source, stepSeconds),
         ...activePeriod(source, counts, stepSeconds),
       };
     })
@@ -68,33 +76,31 @@ export interface AllRequests {
 const countsOf = ({ found }: AllRequests): Series['points'] => sumOf(found.map(({ counts }) => ({ points: counts })));
 
 /** Whether a step has far too many requests to read their calls, and can be divided. */
-const isCrowded = (count: number, stepSeconds: number): boolean => count > 8 * mappedRequestsMax && stepSeconds > 1;
+const isCrowded = (count: number, stepSeconds: number): boolean => count > 3 * mappedRequestsMax && stepSeconds > 1;
 
 /** The step that ends at `time`, and its requests by shorter steps. */
 async function zoomInto(source: Source, time: number, stepSeconds: number): Promise<[Source, AllRequests]> {
   const fromMs = Math.max(source.fromMs, (time - stepSeconds) * 1000);
   const step = { ...source, fromMs, toMs: Math.min(source.toMs, time * 1000) };
-  return [step, await loadRequests(step, scopeOf(), fittedStep({ fromMs: 0, toMs: stepSeconds * 1000 }, 60))];
+  const shorter = stepSeconds > hourSeconds ? hourSeconds : finestStep({ fromMs: 0, toMs: stepSeconds * 1000 }, 60);
+  return [step, await loadRequests(step, scopeOf(), shorter)];
 }
 
 /** When the newest requests of the source begin whose calls are read at first. Undefined if all of them are read. */
-export async function callsStartMs(
-  source: Source,
-  all: AllRequests,
-  wanted = mappedRequestsMax,
-): Promise<number | undefined> {
+export async function callsStartMs(source: Source, all: AllRequests): Promise<number | undefined> {
   let requests = 0;
-  for (const [time, count] of [...countsOf(all)].sort(([a], [b]) => b - a)) {
-    if (time * 1000 <= source.fromMs || (time - all.stepSeconds) * 1000 >= source.toMs) continue;
-    if (requests >= wanted && count > 0) return time * 1000;
-    if (isCrowded(count, all.stepSeconds)) {
-      const [step, inStep] = await zoomInto(source, time, all.stepSeconds);
-      const startMs = await callsStartMs(step, inStep, wanted - requests);
-      if (startMs !== undefined) return startMs;
-      for (const [end, own] of countsOf(inStep)) if (end * 1000 > step.fromMs) requests += own;
-    } else requests += count;
+  async function walkBack(range: Source, steps: AllRequests): Promise<number | undefined> {
+    for (const [time, count] of [...countsOf(steps)].sort(([a], [b]) => b - a)) {
+      if (time * 1000 <= range.fromMs || (time - steps.stepSeconds) * 1000 >= range.toMs) continue;
+      if (requests >= mappedRequestsMax && count > 0) return time * 1000;
+      if (isCrowded(count, steps.stepSeconds)) {
+        const startMs = await walkBack(...(await zoomInto(range, time, steps.stepSeconds)));
+        if (startMs !== undefined) return startMs;
+      } else requests += count;
+    }
+    return undefined;
   }
-  return undefined;
+  return walkBack(source, all);
 }
 
 /** The end of a step with the service's last request. The step is short enough for its calls to be read. */

@@ -4,7 +4,7 @@ import { idsOf, jsonFields, messageKey, withoutColors } from '../model/log-text.
 import { hasHints } from '../model/queries.ts';
 import type { Labels, Series } from '../model/series.ts';
 import { type Attributes, valueText } from '../model/span-tree.ts';
-import { secondsOf } from '../model/time-range.ts';
+import { hourSeconds, secondsOf } from '../model/time-range.ts';
 
 /** One tenant's data in a time range. */
 export interface Source {
@@ -49,6 +49,12 @@ export async function findTraces(source: Source, q: string, limit: number, spss 
 /** The parameter `exemplars` can't turn them off: 0 means the default. */
 const withoutExemplars = (q: string): string => (hasHints(q) ? q : `${q}\nwith(exemplars=false)`);
 
+/** A source whose TraceQL metrics queries get as many series as the server allows for their number of steps. */
+export const withManySeries = ({ fromMs, toMs, get }: Source): Source => ({
+  ...{ fromMs, toMs },
+  get: (path, params) => get(path, { ...params, maxSeries: 1_000_000 }),
+});
+
 /** Runs a TraceQL metrics query. `message` says why series are missing, if some are. */
 export async function spanSteps(source: Source, q: string, stepSeconds: number) {
   const params = { q: withoutExemplars(q), step: `${stepSeconds}s`, ...secondsOf(source) };
@@ -58,6 +64,14 @@ export async function spanSteps(source: Source, q: string, stepSeconds: number) 
     points: new Map(samples?.map(({ timestampMs, value = 0 }) => [Number(timestampMs) / 1000, Number(value)])),
   }));
   return { series, message: found.message };
+}
+
+/** The same for counts that are added up. The server's first step ends before the range, so a long one is left out. */
+export async function spanCounts(source: Source, q: string, stepSeconds: number): ReturnType<typeof spanSteps> {
+  const found = await spanSteps(withManySeries(source), q, stepSeconds);
+  if (stepSeconds < hourSeconds) return found;
+  const within = (points: Series['points']) => new Map([...points].filter(([time]) => time * 1000 > source.fromMs));
+  return { ...found, series: found.series.map(({ labels, points }) => ({ labels, points: within(points) })) };
 }
 
 /** Runs a TraceQL metrics query as one step, so that each series has one value. `typed` has the labels with their types. */

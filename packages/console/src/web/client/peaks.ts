@@ -1,25 +1,39 @@
 // A query for series has one value for each step, and so skips what happens between the steps. These functions load
 // that too, after the chart has been drawn once.
+import { isLongRange } from '@signaldb/dashboards/macros';
 import { meanOf, reduced, type Series, seriesName } from '../model/series.ts';
-import { fittedStep, secondsOf } from '../model/time-range.ts';
+import { finestStep, secondsOf } from '../model/time-range.ts';
 import { view } from './view.ts';
 
 /** Loads the series of a query at a step in seconds. */
-type LoadSeries = (query: string, stepSeconds: number) => Promise<readonly Series[]>;
+type LoadSeries = (query: string, stepSeconds: number, signal?: AbortSignal) => Promise<readonly Series[]>;
 
 /** The APIs allow 11,000 steps. */
 const [stepsMax, pointsMax, finestSeconds] = [10_800, 250_000, 15];
 
-/** Runs the query with as many steps as its number of series allows. `coarse` is its result at the view's step. */
+/** Short steps can't use roll-ups, so a long range gets only this much time for them. */
+const patienceMs = 10_000;
+
+/**
+ * Runs the query with as many steps as its number of series allows. `coarse` is its result at the view's step, which is
+ * returned if a long range takes too long.
+ */
 export async function withPeaks(
   query: string,
   coarse: readonly Series[],
   load: LoadSeries,
+  signal: AbortSignal,
 ): Promise<readonly Series[]> {
   const { stepSeconds } = view.range;
-  const fine = Math.max(finestSeconds, fittedStep(view.range, Math.min(stepsMax, pointsMax / coarse.length)));
+  const fine = Math.max(finestSeconds, finestStep(view.range, Math.min(stepsMax, pointsMax / coarse.length)));
   if (fine >= stepSeconds) return coarse;
-  return (await load(query, fine)).map((series) => reduced(series, stepSeconds, secondsOf(view.range).end));
+  const limited = isLongRange(view.range) ? AbortSignal.any([signal, AbortSignal.timeout(patienceMs)]) : signal;
+  try {
+    return (await load(query, fine, limited)).map((series) => reduced(series, stepSeconds, secondsOf(view.range).end));
+  } catch (error) {
+    if (limited.aborted && !signal.aborted) return coarse;
+    throw error;
+  }
 }
 
 /** For a PromQL selector of the metric `name`, every sample counts. */

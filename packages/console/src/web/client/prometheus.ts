@@ -1,8 +1,9 @@
 // The Prometheus API: docs/query/promql.md.
+import { isLongRange } from '@signaldb/dashboards/macros';
 import { type Matrix, seriesOfMatrix } from '../analysis/source.ts';
 import { intervalQuery } from '../model/metric-query.ts';
-import type { Labels } from '../model/series.ts';
-import { secondsOf } from '../model/time-range.ts';
+import { type Labels, type Series, seriesName, sumOf } from '../model/series.ts';
+import { hourSeconds, secondsOf, stepsUpToEnd } from '../model/time-range.ts';
 import { getJson } from './http.ts';
 import { type Params, view } from './view.ts';
 
@@ -21,19 +22,24 @@ const get = <T>(path: string, params: Params, signal?: AbortSignal) =>
   );
 
 export async function metricSeries(query: string, limit: number, signal: AbortSignal, step = view.range.stepSeconds) {
-  // The last step is the end of the range, so that the newest sample is shown at once.
-  const { start, end } = secondsOf(view.range);
-  const params = { query, limit, start: end - Math.floor((end - start) / step) * step, end, step };
-  const { data, warnings = [] } = await get<{ result: Matrix }>('query_range', params, signal);
-  return { series: seriesOfMatrix(data.result), warnings };
+  const steps = stepsUpToEnd(view.range, step);
+  const { end } = secondsOf(view.range);
+  const load = (times: Params) => get<{ result: Matrix }>('query_range', { query, limit, ...times }, signal);
+  // The end of the range always has a point, so that the newest sample is shown at once.
+  const responses = await Promise.all([steps, ...(steps.end < end ? [{ start: end, end, step }] : [])].map(load));
+  const parts = responses.flatMap(({ data }) => seriesOfMatrix(data.result));
+  const series = [...Map.groupBy(parts, ({ labels }) => seriesName(labels)).values()]
+    .slice(0, limit)
+    .map((own): Series => ({ labels: own[0]!.labels, points: sumOf(own) }));
+  return { series, warnings: [...new Set(responses.flatMap(({ warnings = [] }) => warnings))] };
 }
 
 /** The mean time between the samples of a selector's sparsest series, in seconds. 0 if no series has two. */
 export async function sampleInterval(selector: string, signal: AbortSignal): Promise<number> {
   const { start, end } = secondsOf(view.range);
-  // The second attempt finds senders that export as rarely as once a day.
-  for (const earlierSeconds of [900, 2 * 86_400]) {
-    const params = { query: intervalQuery(selector, end - start + earlierSeconds), time: end };
+  // A long range is first measured at its end. The last attempt finds senders that export as rarely as once a day.
+  for (const seconds of [isLongRange(view.range) ? hourSeconds : end - start + 900, end - start + 2 * 86_400]) {
+    const params = { query: intervalQuery(selector, seconds), time: end };
     const [found] = (await get<{ result: { value: [number, string] }[] }>('query', params, signal)).data.result;
     if (found) return Number(found.value[1]);
   }

@@ -2,7 +2,7 @@ import { afterEach, expect, it } from '@jest/globals';
 import { clock, zoneNamed } from './clock.ts';
 import { timeParameter } from './pasted.ts';
 import { presetRanges, stepped, typedRange, zoomedOut } from './range-choices.ts';
-import { fittedStep, parseRange, secondsOf } from './time-range.ts';
+import { finestStep, parseRange, secondsOf } from './time-range.ts';
 
 const [hourMs, dayMs] = [3_600_000, 86_400_000];
 const nowMs = 400 * dayMs;
@@ -33,7 +33,7 @@ it.each([
   [7 * dayMs, 100, 7200],
   [7 * dayMs, 10_800, 60],
 ])('fits the step of %d ms to %d steps', (toMs, steps, step) =>
-  expect(fittedStep({ fromMs: 0, toMs }, steps)).toBe(step),
+  expect(finestStep({ fromMs: 0, toMs }, steps)).toBe(step),
 );
 
 it.each([

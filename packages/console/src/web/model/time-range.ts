@@ -1,3 +1,4 @@
+import { isLongRange, type RangeMs } from '@signaldb/dashboards/macros';
 import { clock, instantOf, wallOf } from './clock.ts';
 
 /** The times that a page shows, with the step of a chart that is as wide as the page. */
@@ -15,9 +16,26 @@ const unitsMonths: Readonly<Record<string, number>> = { M: 1, Q: 3, y: 12, fQ: 3
 const steps = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10_800, 21_600, 43_200, 86_400];
 
 /** The shortest round step, in seconds, that divides a range into at most this many. */
-export function fittedStep({ fromMs, toMs }: Pick<ViewRangeMs, 'fromMs' | 'toMs'>, stepsMax: number): number {
+export function finestStep({ fromMs, toMs }: RangeMs, stepsMax: number): number {
   const leastSeconds = (toMs - fromMs) / 1000 / stepsMax;
   return steps.find((step) => step >= leastSeconds) ?? Math.ceil(leastSeconds / 86_400) * 86_400;
+}
+
+export const hourSeconds = 3600;
+
+/** The same, but in whole hours for a long range. */
+export const fittedStep = (range: RangeMs, stepsMax: number): number =>
+  Math.max(finestStep(range, stepsMax), isLongRange(range) ? hourSeconds : 0);
+
+/** The pages of services send a dozen counts, so their steps are whole hours from a range of a day on. */
+export const overviewStep = ({ fromMs, toMs }: RangeMs, stepSeconds: number): number =>
+  Math.max(stepSeconds, toMs - fromMs > 22 * hourSeconds * 1000 ? hourSeconds : 0);
+
+/** The parameters for steps up to the end of a range. Steps of whole hours in a long range end at its last whole hour. */
+export function stepsUpToEnd(range: RangeMs, step: number): { start: number; end: number; step: number } {
+  const { start, end: last } = secondsOf(range);
+  const end = isLongRange(range) && step % hourSeconds === 0 ? last - (last % hourSeconds) : last;
+  return { start: end - Math.floor((end - start) / step) * step, end, step };
 }
 
 /** Moves a time by a number of units. Days and longer units keep the time of day. */

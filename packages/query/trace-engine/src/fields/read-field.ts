@@ -28,7 +28,10 @@ export function fieldReader(spans: Spans, field: Field): FieldReader {
   if (field.node === 'parent') {
     const read = fieldReader(spans, field.field);
     const { links } = spans;
-    return (row) => valueOfParents(Array.from(parentsOf(links, row), read));
+    return (row) => {
+      const parents = parentsOf(links, row);
+      return parents.length === 1 ? read(parents[0]!) : valueOfParents(Array.from(parents, read));
+    };
   }
   const [own, other] = sourcesOf(field).map((sources) => sourcesReader(spans, sources));
   return other === undefined ? own! : (row) => own!(row) ?? other(row);
@@ -48,7 +51,7 @@ export function itemsReader(spans: Spans, field: OwnField): (row: number) => rea
 }
 
 /** If several spans have the parent's id, all of their different values count. */
-function valueOfParents(values: readonly Value[]): Value {
+export function valueOfParents(values: readonly Value[]): Value {
   const found = values.filter((value) => value !== undefined);
   if (found.length <= 1) return found[0];
   return valueOfMany(differentScalars(found));

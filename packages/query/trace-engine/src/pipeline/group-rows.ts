@@ -54,7 +54,8 @@ export function codesOfRows(spans: Spans, expression: FieldExpression, mask: Mas
 /** Looks up the code of each row's parent. Undefined if a parent may have several values, or a row several parents. */
 function codesOfParents(spans: Spans, field: FieldExpression, mask: Mask): RowCodes | undefined {
   const main = mainColumn(spans, field);
-  if (main?.column === undefined || main.exceptions !== undefined) return undefined;
+  if (main === undefined || main.exceptions !== undefined) return undefined;
+  if (main.column === undefined) return { codeMax: 0, valueAt: () => undefined };
   const { nodeOf, parentNodeOf, spansOf } = spans.links;
   // The code 0 is for rows without a parent. It may differ from a parent's null, which can mean a default.
   const codes = new Uint32Array(spans.rows);

@@ -40,8 +40,8 @@ export function LogsPage() {
   const isLive = param('live') !== '' && !isMetric;
   const found = useLoad(
     async (signal) => {
-      const load = (text: string, step?: number) => logSeries(text, signal, step);
-      if (isMetric) return { series: await withPeaks(query, await load(query), load) };
+      const load = (text: string, step?: number, own = signal) => logSeries(text, own, step);
+      if (isMetric) return { series: await withPeaks(query, await load(query), load, signal) };
       return { pages: await withMoreLines(query, noPages(isOldestFirst()), isLive ? 1 : linesToLoad(), signal) };
     },
     [query, isLive, isOldestFirst()],

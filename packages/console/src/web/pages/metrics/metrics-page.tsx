@@ -1,3 +1,4 @@
+import { isLongRange } from '@signaldb/dashboards/macros';
 import { useMemo, useState } from 'preact/hooks';
 import { metricExemplars, metricLabelValues, metricMetadata, sampleInterval } from '../../client/prometheus.ts';
 import { useLoad } from '../../client/use-load.ts';
@@ -129,6 +130,9 @@ export function MetricsPage() {
         ))}
         {selector && !isGauge(choice) && found.data?.series.length === 0 && interval.data === 0 && (
           <Notice>A rate needs two samples of one series, and no series has two.</Notice>
+        )}
+        {isLongRange(view.range) && peaks.data?.some(({ spread }) => !spread) && (
+          <Notice>Values between the steps are missing. Choose a shorter range to see them.</Notice>
         )}
         {peaks.error && !found.error && <Notice>Values between the steps are missing: {peaks.error}</Notice>}
         <Panel

@@ -36,8 +36,9 @@ export async function loadSeries(query: string, signal: AbortSignal): Promise<Qu
 
 /** The same series with what happens between the steps. */
 export async function loadPeaks({ text, series }: QuerySeries, signal: AbortSignal): Promise<Series[]> {
-  const load = async (query: string, step: number) => (await metricSeries(query, seriesMax, signal, step)).series;
+  const load = async (query: string, step: number, own = signal) =>
+    (await metricSeries(query, seriesMax, own, step)).series;
   const metric = selectedMetric(text);
-  const loading = metric ? withSampledPeaks(metric, text.trim(), series, load) : withPeaks(text, series, load);
+  const loading = metric ? withSampledPeaks(metric, text.trim(), series, load) : withPeaks(text, series, load, signal);
   return (await loading).slice(0, seriesMax);
 }

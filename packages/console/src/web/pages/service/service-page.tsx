@@ -1,4 +1,4 @@
-import { loadNeighbours, type Neighbour } from '../../analysis/calls.ts';
+import { loadNeighbours, type Neighbour, sampleText } from '../../analysis/sampled-calls.ts';
 import { withLineConditions } from '../../analysis/service-filter.ts';
 import { loadRequests, loadVersions, type RequestFigures, scopeOf } from '../../analysis/services.ts';
 import { loadWorkload } from '../../analysis/workload.ts';
@@ -134,9 +134,11 @@ function Neighbours({ service, after }: PartProps) {
     <Panel
       title={title}
       class="bounded"
-      note={period && `${formatSecond(period.fromMs).slice(5, 16)} to ${formatSecond(period.toMs).slice(5, 16)}`}
-      actions={period && <Button onClick={() => select({ map: 'all' })}>Read the whole range</Button>}
+      actions={
+        period && load.data?.canReadAll && <Button onClick={() => select({ map: 'all' })}>Read the whole range</Button>
+      }
     >
+      {period && <None>{`Estimated from ${sampleText(load.data!)}. p95 is that of the sample.`}</None>}
       {load.data?.message && <Notice>Some calls are missing: {load.data.message}</Notice>}
       <Loaded load={load}>
         {({ [of]: rows }) =>

@@ -17,7 +17,7 @@ import { DashboardLink } from '../../ui/dashboard-link.tsx';
 import { ExactButton } from '../../ui/exact-button.tsx';
 import { type Column, DataTable } from '../../ui/lists.tsx';
 import { Meter, Panel, ServiceName } from '../../ui/panel.tsx';
-import { Loaded } from '../../ui/states.tsx';
+import { Loaded, Notice } from '../../ui/states.tsx';
 import { useDeployments } from './use-deployments.ts';
 
 const chartedMax = 12;
@@ -164,6 +164,7 @@ export function Requests(props: {
   const size = { height: 150, stepSeconds, events: useDeployments(view.range, service, after) };
   return (
     <>
+      {durations.data?.message && <Notice>Some durations are missing: {durations.data.message}</Notice>}
       <div class="columns three">
         <Panel title="Requests" note={note} actions={linksOf(measured('rate()'), 'Requests', 'reqps')}>
           <Chart label={`Requests a second by ${noun}`} lines={charted.rates} format={formatRate} {...size} />

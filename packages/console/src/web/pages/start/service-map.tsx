@@ -1,12 +1,13 @@
 import { useMemo } from 'preact/hooks';
-import { type Call, loadCalls } from '../../analysis/calls.ts';
+import type { Call } from '../../analysis/calls.ts';
 import { filterOf } from '../../analysis/peers.ts';
-import { type AllRequests, callsStartMs, type RequestFigures } from '../../analysis/services.ts';
+import { loadMap, sampleText } from '../../analysis/sampled-calls.ts';
+import type { AllRequests, RequestFigures } from '../../analysis/services.ts';
 import { filteredLink } from '../../client/service-filter.ts';
 import { sourceOf } from '../../client/tempo.ts';
 import { type Load, useLoad } from '../../client/use-load.ts';
 import { param, select } from '../../client/view.ts';
-import { formatRate, formatSecond, formatShare } from '../../model/format.ts';
+import { formatRate, formatShare } from '../../model/format.ts';
 import { edgesThrough } from '../../model/graph-layout.ts';
 import { colorOf } from '../../model/series.ts';
 import { Button, Select } from '../../ui/controls.tsx';
@@ -21,16 +22,8 @@ const failingShare = 0.02;
 export function ServiceMap({ requests, after }: { requests: AllRequests; after: Load<unknown> }) {
   const services = requests.found;
   const isWhole = param('map') !== '';
-  const load = useLoad(
-    async (signal) => {
-      const source = sourceOf(signal);
-      const sinceMs = isWhole ? undefined : await callsStartMs(source, requests);
-      return { sinceMs, ...(await loadCalls({ ...source, fromMs: sinceMs ?? source.fromMs })) };
-    },
-    [isWhole],
-    { after },
-  );
-  const { sinceMs, calls = [], message } = load.data ?? {};
+  const load = useLoad((signal) => loadMap(sourceOf(signal), requests, isWhole), [isWhole], { after });
+  const { period, calls = [], message } = load.data ?? {};
   const focus = param('focus');
   const shown = useMemo(() => {
     if (!focus) return { services, calls };
@@ -39,7 +32,7 @@ export function ServiceMap({ requests, after }: { requests: AllRequests; after: 
     return { services: services.filter(({ name }) => names.has(name)), calls: own };
   }, [services, load.data, focus]);
   const notes = [
-    sinceMs === undefined ? 'who calls whom' : `who has called whom since ${formatSecond(sinceMs)}`,
+    period ? `estimated from ${sampleText(load.data!)}` : 'who calls whom',
     focus && `the callers and dependencies of ${focus}`,
     shown.services.length > servicesMax && `the first ${servicesMax} services`,
     shown.calls.length > callsMax && `the ${callsMax} busiest connections`,
@@ -50,7 +43,9 @@ export function ServiceMap({ requests, after }: { requests: AllRequests; after: 
       note={notes.filter(Boolean).join(' · ')}
       actions={
         <>
-          {sinceMs !== undefined && <Button onClick={() => select({ map: 'all' })}>Read the whole range</Button>}
+          {period && load.data?.canReadAll && (
+            <Button onClick={() => select({ map: 'all' })}>Read the whole range</Button>
+          )}
           <Select
             label="Service to focus on"
             value={focus}

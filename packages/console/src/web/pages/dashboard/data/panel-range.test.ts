@@ -62,3 +62,8 @@ it.each([
   clock.zone = 'UTC';
   expect(minuteOf(instantMsOf({ ...parseRange(day, day, nowMs)!, text }, nowMs))).toBe(expected);
 });
+
+it('puts hourly steps at whole hours of UTC', () => {
+  clock.zone = 'Asia/Kolkata';
+  expect(stepsOf({ ...parseRange('now-7d', 'now', nowMs)!, stepMs: 3_600_000, language: 'promql' }).end % 3600).toBe(0);
+});

@@ -46,10 +46,11 @@ export function panelRange(
 
 /**
  * A request's steps, in seconds. They lie on multiples of their length in wall time, so that a chart keeps its shape
- * when it is refreshed, and a step of a day ends at midnight.
+ * when it is refreshed, and a step of a day ends at midnight. Steps of some hours end at whole hours of UTC, as roll-ups do.
  */
 export function stepsOf({ fromMs, toMs, stepMs, language }: Pick<Request, 'fromMs' | 'toMs' | 'stepMs' | 'language'>) {
-  const aheadMs = offsetMs(toMs);
+  const unitMs = stepMs % 3_600_000 === 0 && stepMs < 86_400_000 ? 3_600_000 : 1;
+  const aheadMs = Math.floor(offsetMs(toMs) / unitMs) * unitMs;
   const [first, last] = [Math.floor((fromMs + aheadMs) / stepMs), (toMs + aheadMs) / stepMs];
   const secondsAt = (index: number) => (index * stepMs - aheadMs) / 1000;
   // LogQL counts the lines before each step, so its steps lie after the ends of the range.

@@ -1,0 +1,98 @@
+// Answers counts of spans by their parents from the roll-up of calls: docs/formats/calls.md.
+import { toGrpcError } from '@signaldb/query-kit/statuses';
+import { allTime, widen } from '@signaldb/query-kit/time';
+import { openSummary } from '@signaldb/side-files/summary';
+import {
+  type CallSegment,
+  type CallsInfo,
+  callsKind,
+  columnsOfMetrics,
+  evaluateCalls,
+  extentOfFile,
+  fitsCalls,
+  type MetricsOptions,
+  type MetricsResult,
+  readsParents,
+  spanNodes,
+  startsOfSteps,
+} from '@signaldb/trace-engine';
+import { timeSteps } from '@signaldb/traceql';
+import { findRollUps, type MatchingSegment } from '../index/roll-ups.ts';
+import type { QueryRun } from '../query/answers.ts';
+import { scanTables } from '../row-groups/scan-tables.ts';
+import { filesIn } from '../tables/lazy-files.ts';
+import type { QueryContext } from './context.ts';
+import { isTiny } from './list-spans.ts';
+import { useSpansOf } from './use-spans.ts';
+
+const hourNs = 3_600_000_000_000n;
+
+/** Undefined if the query has to be evaluated without this roll-up. */
+export async function queryCalls(
+  context: QueryContext,
+  tenants: readonly string[],
+  options: Omit<MetricsOptions, 'tenants'>,
+  run: QueryRun,
+): Promise<MetricsResult | undefined> {
+  const found = await findSegments(context, tenants, options, run);
+  if (!found?.segments.length && !options.query.isWithoutScan) return undefined;
+  const columns = columnsOfMetrics(options.query);
+  return evaluateCalls({
+    ...options,
+    segments: found?.segments ?? [],
+    policy: found?.policy,
+    otherExtents: found?.otherExtents,
+    // Rows count only outside the hours that were used, so a later snapshot counts no span twice.
+    useSpans: (times, work) => useSpansOf(context, tenants, { times, columns, isMetrics: true }, run, work),
+  }).catch((error) => Promise.reject(toGrpcError(error)));
+}
+
+async function findSegments(
+  context: QueryContext,
+  [tenant, ...others]: readonly string[],
+  { query, range, exemplarsMax }: Omit<MetricsOptions, 'tenants'>,
+  run: QueryRun,
+) {
+  const nodes = spanNodes(query.series);
+  const steps = timeSteps(range);
+  if (!nodes.every((node) => node.node === 'metrics') || !nodes.every((node) => fitsCalls(node))) return undefined;
+  // A trace may cross tenants, and the roll-up has no exemplars.
+  const isWanted = query.isWithoutScan || (exemplarsMax === 0 && nodes.some(readsParents));
+  if (!isWanted || others.length > 0 || query.lookbackNs || steps.stepNs < hourNs) return undefined;
+  if (context.config.traceLookAroundMs !== callsKind.reachMs) return undefined;
+  return scanTables(
+    context,
+    [{ tenant: tenant!, tables: ['traces'], times: allTime, isLazy: true }],
+    run,
+    async ([own]) => {
+      const { tables, policy } = own!;
+      const table = tables.get('traces')!;
+      if (!nodes.every((node) => fitsCalls(node, policy)) || (isTiny(table) && !query.isWithoutScan)) return undefined;
+      // Hours are counted one by one, also where a merged file links them with others of their day.
+      const times = widen(startsOfSteps(steps), 24n * hourNs);
+      const { segments, rest } = await findRollUps(context.sideFiles, table, callsKind, { times });
+      const around = widen(startsOfSteps(steps), hourNs);
+      const otherFiles = segments.length === 0 || query.isWithoutScan ? [] : await filesIn(rest, around);
+      return {
+        policy,
+        otherExtents: otherFiles.map(extentOfFile),
+        segments: segments.map((segment) => callSegmentOf(context, segment)),
+      };
+    },
+  );
+}
+
+/** A segment is small, so one request fetches all of it. */
+function callSegmentOf({ rowGroups: { cache } }: QueryContext, segment: MatchingSegment): CallSegment {
+  const { baseHour, hours, uri: key, bytes: size } = segment;
+  const open: CallSegment['open'] = () =>
+    segment.get(
+      'calls',
+      async (read) => {
+        const bytes = await read(0, size);
+        return openSummary<CallsInfo>(async (start, end) => bytes.subarray(start, end), { cache, key });
+      },
+      () => size,
+    );
+  return { baseHour, hours, open };
+}
