@@ -19,8 +19,14 @@ export interface StoredPoints {
   readonly store: Pick<MetricStore, 'groups' | 'parts' | 'rollUps'>;
 }
 
-/** Small tables get no segments. With up to this many files, a query checks whether these have its metric. */
-const smallTableFilesMax = 64;
+/**
+ * A small table has no segments, and another may lack some. With up to this many such files, a query checks whether they
+ * have its metric, so that it can use the cells of other tables. Recent hours have no cells anyway.
+ */
+const checkedFilesMax = 256;
+const recentMs = 2 * hourMs;
+/** After this many damaged segments, a query does without all of them. */
+const damagedSegmentsMax = 8;
 
 const timesOfHours = (first: number, last: number): Times => ({
   startMs: first * hourMs,
@@ -69,32 +75,51 @@ async function filesOfHours(
   return (await filesIn({ files: [], manifests: manifests.filter(isWanted) }, rangeOf(times))).filter(isWanted);
 }
 
-/**
- * Divides lazily listed tables into segments and other files.
- * @param isUsable tests a segment by its key
- */
+interface RolledUpRequest {
+  /** Those of the query. */
+  readonly times: Times;
+  readonly signal: AbortSignal;
+  /** The keys of the segments that this query has found unusable. */
+  readonly damaged: ReadonlySet<string>;
+}
+
+const withNeighbours = ({ startMs, endMs }: Times): Times => ({ startMs: startMs - hourMs, endMs: endMs + hourMs });
+
+/** The times to list for a query: whole days, because hours that share a file count only together. */
+export function listedTimesOf(times: Times): Times {
+  const { startMs, endMs } = withNeighbours(times);
+  return timesOfHours(24 * Math.floor(startMs / hourMs / 24), 24 * Math.floor(endMs / hourMs / 24) + 23);
+}
+
+/** Divides lazily listed tables into segments and other files. */
 export async function rolledUpPoints(
   context: ScanContext,
   lazy: TenantTables,
-  {
-    times,
-    signal,
-    isUsable,
-  }: { readonly times: TimeRange; readonly signal: AbortSignal; isUsable(key: string): boolean },
+  { times, signal, damaged }: RolledUpRequest,
 ): Promise<StoredPoints> {
-  const accepts = ({ uri }: MatchingSegment) => appliesToSegments(lazy.policy) && isUsable(uri);
+  async function accepts({ uri, bytes, read }: MatchingSegment): Promise<boolean> {
+    if (!appliesToSegments(lazy.policy) || damaged.has(uri) || damaged.size >= damagedSegmentsMax) return false;
+    // Segments are often missing together, and each one that is found later restarts the query.
+    return damaged.size === 0 || (await read((range) => range(bytes - 1, bytes)))?.length === 1;
+  }
   const tables = await Promise.all(
     Array.from(lazy.tables.values(), async (table) => {
-      const { segments, rest } = await findRollUps(context.sideFiles, table, metricRollUps, { times, accepts });
-      const files = await filesIn(rest, times);
-      const isSmall = segments.length === 0 && files.length <= smallTableFilesMax;
+      const { segments, rest } = await findRollUps(context.sideFiles, table, metricRollUps, {
+        times: rangeOf(listedTimesOf(times)),
+        accepts,
+      });
+      const files = await filesIn(rest, rangeOf(withNeighbours(times)));
+      const old = files.filter(
+        (file) =>
+          file.source.kind === 'object' && !file.generation && timesOf(file.times).startMs < Date.now() - recentMs,
+      );
       return {
         table,
         files,
         ids: new Set(files.map(({ source }) => fileId(source))),
         segments: segments.map((segment) => storedSegment(table.name, segment)),
         hours: segments.flatMap(({ hours }) => hours).sort((a, b) => a - b),
-        small: files.filter(({ source, generation }) => isSmall && source.kind === 'object' && !generation),
+        checked: old.length <= checkedFilesMax ? old : [],
       };
     }),
   );
@@ -129,9 +154,9 @@ export async function rolledUpPoints(
     segments,
     cache: context.rowGroups.cache,
     withHours,
-    smallTables: pointGroups(context, withFiles(tables.map(({ small }) => small)), signal).groups,
+    checkedGroups: pointGroups(context, withFiles(tables.map(({ checked }) => checked)), signal).groups,
     rawTimes: tables
-      .flatMap(({ files, small }) => files.filter((file) => !small.includes(file)))
+      .flatMap(({ files, checked }) => files.filter((file) => !checked.includes(file)))
       .flatMap((file) => file.hours?.map((hour) => timesOfHours(hour, hour)) ?? timesOf(file.times)),
   };
   return {

@@ -9,14 +9,13 @@ import {
 import { TimeSlice } from '@signaldb/query-kit';
 import { ownerLabel } from '@signaldb/query-kit/policy';
 import { toGrpcError } from '@signaldb/query-kit/statuses';
-import { hourMs } from '@signaldb/side-files/day-index';
 import type { QuerierConfig } from '../config.ts';
 import type { QueryRun } from '../query/answers.ts';
 import { type ScanContext, scanTables, type TenantTables, tenantsOf } from '../row-groups/scan-tables.ts';
 import type { ReadRequest } from '../tables/table-reader.ts';
 import { pointGroups, rangeOf } from './point-files.ts';
 import { type HeadOrigins, headReader } from './read-heads.ts';
-import { rolledUpPoints, type StoredPoints } from './rolled-up-points.ts';
+import { listedTimesOf, rolledUpPoints, type StoredPoints } from './rolled-up-points.ts';
 
 /** The parts of the querier that serve queries of metrics. */
 export interface MetricContext extends ScanContext, HeadOrigins {
@@ -30,16 +29,6 @@ interface MetricRequest extends Pick<ReadRequest, 'view'> {
   /** Whether the stores get segments. The listed files are then only those that are in none. */
   readonly usesRollUps?: boolean;
 }
-
-const dayMs = 24 * hourMs;
-/** After this many unusable segments, a query does without all of them. */
-const damagedSegmentsMax = 8;
-
-/** Whole days, with the hours next to the times. A segment counts only if all files of its hours are listed. */
-const withNeighbours = ({ startMs, endMs }: Times): Times => ({
-  startMs: Math.floor((startMs - hourMs) / dayMs) * dayMs,
-  endMs: (Math.floor((endMs + hourMs) / dayMs) + 1) * dayMs - 1,
-});
 
 /**
  * Opens the metrics of one or several tenants for `work`, with the rows in the writers' memory, and closes them
@@ -60,7 +49,7 @@ export function useMetrics<T>(
   } = context.config;
   const options = { resourceLabels, hasScopeLabel, replicaLabels, usesStartTimes, samplesMax };
   const { signal } = run;
-  const times = rangeOf(usesRollUps ? withNeighbours(wanted) : wanted);
+  const times = rangeOf(usesRollUps ? listedTimesOf(wanted) : wanted);
   const requests = tenantsOf(tenants).map((tenant) => ({
     tenant,
     tables: metricTables,
@@ -90,9 +79,10 @@ export function useMetrics<T>(
     };
     if (!usesRollUps) return workOn(listed.map((one) => ({ listed: one, store: pointGroups(context, one, signal) })));
     const damaged = new Set<string>();
-    const isUsable = (key: string) => damaged.size < damagedSegmentsMax && !damaged.has(key);
     while (true) {
-      const points = await Promise.all(listed.map((one) => rolledUpPoints(context, one, { times, signal, isUsable })));
+      const points = await Promise.all(
+        listed.map((one) => rolledUpPoints(context, one, { times: wanted, signal, damaged })),
+      );
       try {
         return await workOn(points);
       } catch (error) {

@@ -76,10 +76,17 @@ export class CellJoiner {
     const lasts = this.#last;
     const lastTimes = this.#lastMs;
     const run = this.#run;
+    // The hours that `run` has whole. Long windows that overlap have the same.
+    let joined = 0;
     for (let i = 0; i < overlaps.length; i++) {
       const overlap = overlaps[i]!;
       let left = hours & overlap.hours;
       if (left === 0) continue;
+      const whole = !overlap.isComplete && overlap.ofFirst === this.#whole ? left : 0;
+      if (whole === joined && whole !== 0) {
+        this.#windows.add(series, overlap.step, run);
+        continue;
+      }
       let count = 0;
       let last = 0;
       let lastMs = 0;
@@ -105,6 +112,7 @@ export class CellJoiner {
         lastMs = startMs + lastTimes[cell]!;
       }
       if (count === 0) continue;
+      joined = whole;
       run.count = count;
       run.last = last;
       run.lastMs = this.#dayMs + lastMs;

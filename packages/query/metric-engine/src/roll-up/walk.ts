@@ -16,11 +16,11 @@ const rawHoursPerPlanMax = 4;
 
 /** The times of the rows that are in no segment, and that the selector may match. */
 async function rawTimesOf(store: MetricStore, { matchers }: Walk, times: Times): Promise<Times[]> {
-  const { rawTimes, smallTables } = store.rollUps!;
+  const { rawTimes, checkedGroups } = store.rollUps!;
   const selector = new Selector(store, matchers);
   const found = [...rawTimes];
   await visitIndexes(
-    { ...store, groups: () => smallTables(times, choiceOf([selector])) },
+    { ...store, groups: () => checkedGroups(times, choiceOf([selector])) },
     times,
     (summary) => selector.mayMatch(summary),
     ({ summary }) => void found.push({ startMs: summary.minTimeMs, endMs: summary.maxTimeMs }),

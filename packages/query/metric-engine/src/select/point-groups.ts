@@ -68,9 +68,9 @@ export interface StoredSegment {
 export interface StoredRollUps {
   readonly segments: readonly StoredSegment[];
   readonly cache: Cache;
-  /** A row that is in no segment is within `rawTimes`, or in a group of `smallTables`. */
+  /** A row that is in no segment is within `rawTimes`, or in a group of `checkedGroups`. */
   readonly rawTimes: readonly Times[];
-  readonly smallTables: MetricStore['groups'];
+  readonly checkedGroups: MetricStore['groups'];
   /** The groups that are in no segment, and those of some rolled-up hours within some times. */
   withHours(
     isWanted: (table: string, hour: number) => boolean,

@@ -70,7 +70,7 @@ export function rolledUpStore(
       .filter(({ hours }) => hours.length > 0),
     cache: new Cache({ bytesMax: Infinity }),
     rawTimes: rawHours.map(timesOf),
-    smallTables: async () => [],
+    checkedGroups: async () => [],
     withHours: async (isWanted) => ({ groups: groupsOf(isWanted) }),
   };
   return { ...storeOf([], options), groups: groupsOf(() => true), rollUps, readHours, listedHours };

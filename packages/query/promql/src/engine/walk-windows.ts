@@ -14,7 +14,8 @@ import { lastTimeMs, type Scope, selectionOf, windowsOf } from './select.ts';
 export const walkedMsMin = 3 * 3_600_000;
 /** An aggregation of such windows may have many times the series of any moment, and can't be divided by steps. */
 export const longWindowMsMin = 6 * 3_600_000;
-/** With more overlapping windows, walking through raw samples is slower than reading whole series. */
+/** With shorter or more overlapping windows, walking through raw samples is slower than reading whole series. */
+const walkedWindowMsMin = 24 * 3_600_000;
 const overlapMax = 4;
 const sharesFactor = 3;
 const sharesMax = sharesFactor ** 5;
@@ -64,7 +65,9 @@ async function walkShares(scope: Scope, frame: Frame, call: WalkedCall, shares: 
       results: fold,
     });
     const isPreferred =
-      !!createFold && rangeMs >= longWindowMsMin && (call.hasTooManySeries || windows.overlap <= overlapMax);
+      !!createFold &&
+      rangeMs >= longWindowMsMin &&
+      (call.hasTooManySeries || (rangeMs >= walkedWindowMsMin && windows.overlap <= overlapMax));
     if (!(await session.options.source.walk!({ ...selection, windows, isPreferred, groupOf }))) return undefined;
   }
   const vector = await fold.finish();
