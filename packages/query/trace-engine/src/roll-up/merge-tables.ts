@@ -5,6 +5,7 @@ import type { RollUpInfo } from '../run/span-roll-up.ts';
 import type { CellTable, SetName, TableShape } from '../run/summary-format.ts';
 import type { Grouping } from '../summary/grouping.ts';
 import { type Entries, entriesOf } from '../summary/merged-sketch.ts';
+import { totalsOf } from '../summary/runs.ts';
 import { nextBucket } from '../summary/sketch.ts';
 import { type AddPart, TableWriter } from '../summary/table-writer.ts';
 import { pagesOf, tablesOf } from '../summary/tables.ts';
@@ -46,8 +47,7 @@ export async function mergeTables(
     if (!pages.every((own) => own !== undefined)) continue;
     const writer = new TableWriter(set, { measure, seconds }, pageSizes[measure], addPart);
     await mergeCells(pages.flat(), grouping, writer);
-    const table = writer.finish();
-    if (table) tables.push(table);
+    tables.push(writer.finish());
   }
   return tables;
 }
@@ -131,7 +131,7 @@ class OpenPage {
     this.#firstCells = offsetsOf(part.numbers('lengths'));
     this.#distances = part.numbers('distances');
     this.#counts = part.numbers('counts');
-    if (part.has('sums')) this.#totals = { sums: part.numbers('sums'), maxima: part.numbers('maxima') };
+    if (part.has('sums')) this.#totals = { sums: totalsOf(part, 'sums'), maxima: totalsOf(part, 'maxima') };
     if (!part.has('buckets')) return;
     const firsts = offsetsOf(part.numbers('entriesOfGroup'));
     this.#entries = { firsts, furtherOfCell: part.numbers('furtherOfCell'), ...entriesOf(part) };

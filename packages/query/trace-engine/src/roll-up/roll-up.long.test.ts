@@ -46,7 +46,9 @@ const spans = periods.flatMap(({ hours, rows }, period) =>
       pod: `${service}-${period}`,
       status: service === 's0' ? pick(0, 2) : 0,
       start: nsAt(60 * pick(...hours) + random(60)) + pick(0n, 1n, 59_999_999_999n),
-      duration: pick(0n, 1024n, 1025n, BigInt(random(1e4)), BigInt(random(1e9))),
+      duration:
+        i % 500 === 0 ? pick(-7n, 2n ** 53n - 1n) : pick(0n, 1024n, 1025n, BigInt(random(1e4)), BigInt(random(1e9))),
+      address: service === 's0' && period === 0 ? `10.0.${random(500)}` : 'db',
       secret: period === 1 && service === 's0' ? 'yes' : null,
       events: service === 's1' && period === 2 ? pick(null, [{ name: 'retry' }]) : null,
     };
@@ -67,6 +69,7 @@ async function parquetOf(own: typeof spans): Promise<Uint8Array> {
     duration_ns: column('duration', new Int64()),
     'resource.k8s.namespace.name': column('namespace'),
     'resource.k8s.pod.name': column('pod'),
+    'span.server.address': column('address'),
     'span.secret': column('secret'),
     events: column('events', new List(new Field('element', new Struct([new Field('name', new Utf8())]), true))),
   });
@@ -170,6 +173,7 @@ it.each<[string, number | undefined]>([
 
 it.each<[string, number, string[], number?]>([
   ['{ name =~ ".*/7" } | rate()', 60, ['ids lacks name', 'files', 'rows']],
+  ['{} | rate() by (span.server.address)', 60, ['s0 lacks span.server.address', 'files', 'rows']],
   ['{} | histogram_over_time(duration)', 2, ['files']],
   ['{} | rate() by (resource.service.name)', 60, ['files', 'rows'], 5],
 ])('reads files for %s by %s minutes', async (text, step, read, seriesMax = 1e5) => {
@@ -192,12 +196,12 @@ it('applies selectors', async () => {
 
 it('has exemplars that are spans of their series', async () => {
   const series = await measure('{} | rate() by (status)', { rollUps: stored.outdated!.rollUps }, 60);
-  expect(series.map(({ exemplars }) => exemplars.length)).toEqual([3, 3]);
-  for (const [i, { exemplars }] of series.entries())
-    for (const { spanId, startNs: start } of exemplars) {
-      const span = spans.find(({ id }) => id === spanId)!;
-      expect([span.start, span.period === 1, span.status]).toEqual([start, false, 2 * i]);
-    }
+  expect(series).toHaveLength(2);
+  for (const [i, { exemplars }] of series.entries()) {
+    const found = exemplars.map(({ spanId }) => spans.find(({ id }) => id === spanId)!);
+    expect(found).toMatchObject(exemplars.map(({ startNs }) => ({ start: startNs, status: 2 * i })));
+    expect(new Set(found.map(({ period }) => period))).toEqual(new Set([0, 2]));
+  }
 });
 
 it.each([

@@ -10,6 +10,16 @@ const basePaths = ['service_name', 'kind', 'status_code'];
 const environmentPaths = ['deployment.environment.name', 'deployment.environment', 'service.namespace']
   .concat('k8s.cluster.name', 'k8s.namespace.name')
   .map((name) => `resource.${name}`);
+/** These may multiply the groups of all services, as the address of a pod does in its server spans. */
+const variedPaths = [
+  ...eventColumns,
+  'span.server.address',
+  'span.net.peer.name',
+  'span.http.host',
+  'span.server.port',
+];
+/** By this factor, one of them may increase the groups of `operations`. So may a resource attribute over many blocks. */
+const variedGrowthMax = 2;
 /** What dashboards most often select or group by, in OpenTelemetry's current and former names. They are tried first. */
 const preferredPaths = [
   ...environmentPaths,
@@ -18,9 +28,8 @@ const preferredPaths = [
     .concat('rpc.service', 'rpc.method', 'rpc.grpc.status_code', 'error.type', 'service.peer.name', 'peer.service')
     .concat('db.system.name', 'db.system', 'db.operation.name', 'db.operation', 'messaging.destination.name')
     .concat('messaging.system', 'messaging.operation.type', 'messaging.operation')
-    .concat('server.address', 'net.peer.name', 'http.host', 'server.port')
     .map((name) => `span.${name}`),
-  ...eventColumns,
+  ...variedPaths,
 ];
 /** By this factor, any other column may increase the groups of `operations`. */
 const growthMax = 1.1;
@@ -58,8 +67,8 @@ export async function chooseColumns(
 ): Promise<void> {
   const codes = new Uint16Array(base.ofRow.length);
   // Half of the remaining groups are kept for the later columns.
-  const addPartly = (set: Grouping | undefined, column: CodedColumn) =>
-    set?.dividePartly(column, base, (set.count + groupsMax) / 2);
+  const addPartly = (set: Grouping | undefined, column: CodedColumn, growth = Infinity) =>
+    set?.dividePartly(column, base, Math.min((set.count + groupsMax) / 2, growth * set.count));
   const addWhole = (set: Grouping | undefined, column: CodedColumn, growth: number) =>
     column.leftOut?.includes(1) || set?.divide(column, Math.min(groupsMax, growth * set.count));
   for (const path of new Set([...preferredPaths, namesColumn, ...[...paths].filter(isOptional).sort()])) {
@@ -73,11 +82,13 @@ export async function chooseColumns(
     const coded = await read(sources, path, codes, bases);
     if (coded === undefined) continue;
     const column = { ...coded, leftOut };
+    // A rollout gives a service two versions in a day, though hardly any block has both.
+    const mergedGrowth = isResource && lacking ? variedGrowthMax : undefined;
     if (path === namesColumn) addPartly(names, column);
-    else if (isPreferred) addPartly(operations, column);
-    else addWhole(operations, column, growthMax);
+    else if (isPreferred) addPartly(operations, column, variedPaths.includes(path) ? variedGrowthMax : Infinity);
+    else addWhole(operations, column, mergedGrowth ?? growthMax);
     if (!isResource) continue;
-    addWhole(services, column, isPreferred ? environmentGrowthMax : 1);
+    addWhole(services, column, isPreferred ? environmentGrowthMax : (mergedGrowth ?? 1));
     addPartly(resources, column);
     addWhole(names, column, isPreferred ? environmentGrowthMax : growthMax);
   }

@@ -137,9 +137,16 @@ function addRuns(source: RunSource, row: number, cell: number, end: number, at: 
   return size;
 }
 
+/** The sums or the maxima of a page's cells, with their signs. */
+export function totalsOf(page: Part, name: 'sums' | 'maxima'): Numbers {
+  if (!page.has('isNegative') || page.planes('isNegative').length === 0) return page.numbers(name);
+  const isNegative = page.numbers('isNegative');
+  return Float64Array.from(page.numbers(name), (total, cell) => (isNegative[cell] === 1 ? -total : total));
+}
+
 /** The sum or the maximum of the durations in each run. */
 export function totalsOfRuns(runs: Runs, pages: readonly Page[], isMaximum: boolean): Float64Array {
-  const ofCells = pages.map(({ durations }) => durations.numbers(isMaximum ? 'maxima' : 'sums'));
+  const ofCells = pages.map(({ durations }) => totalsOf(durations, isMaximum ? 'maxima' : 'sums'));
   const values = new Float64Array(runs.starts.length);
   for (let run = 0; run < values.length; run++) values[run] = ofCells[runs.pages[run]!]![runs.starts[run]!]!;
   return values;

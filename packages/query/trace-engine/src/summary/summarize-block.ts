@@ -88,10 +88,10 @@ export async function summarizeBlock(
     all[set].sort();
     const described = writeGroups(set, all[set], addPart);
     let sorted: SortedSpans | undefined;
-    const tables = shapes.flatMap((shape) => {
+    const tables = shapes.map((shape) => {
       sorted ??= sortSpans(all[set], byTick, ticks, durations);
       const writer = new TableWriter(set, shape, shape.measure === 'counts' ? Infinity : pageSize, addPart);
-      return writeTable(writer, shape, sorted, layout) ?? [];
+      return writeTable(writer, shape, sorted, layout);
     });
     // Version 0.5 reads these counts, which have one page.
     const seconds = tables.filter(({ measure }) => measure === 'counts').map((table) => table.seconds);
@@ -147,7 +147,7 @@ function writeTable(
   { seconds, measure }: TableShape,
   { starts, ticks, durations }: SortedSpans,
   { intervalOf }: BlockLayout,
-): CellTable | undefined {
+): CellTable {
   for (let group = 1, from = 0; group < starts.length; group++) {
     for (const end = starts[group]!; from < end; ) {
       const interval = intervalOf(ticks[from]!, seconds);

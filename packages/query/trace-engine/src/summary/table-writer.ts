@@ -38,7 +38,7 @@ export class TableWriter {
   readonly #pageSize: number;
   readonly #addPart: AddPart;
   readonly #cells = { lengths: new NumberList(), distances: new NumberList(), counts: new NumberList() };
-  readonly #totals = { sums: new NumberList(), maxima: new NumberList() };
+  readonly #totals = { sums: new NumberList(), maxima: new NumberList(), isNegative: new NumberList() };
   readonly #sketch = {
     entriesOfGroup: new NumberList(),
     furtherOfCell: new NumberList(),
@@ -46,9 +46,10 @@ export class TableWriter {
     further: new NumberList(),
   };
   readonly #pages: number[] = [];
-  #hasExactSums = true;
   /** The open group. */
   #group = { cells: 0, entries: 0, interval: 0 };
+  /** Totals that the open cell can't take. They become further cells of its interval. */
+  readonly #spilled: { count: number; sum: number; max: number }[] = [];
   /** The open cell. */
   readonly #cell = { count: 0, sum: 0, max: 0, buckets: 0 };
 
@@ -63,10 +64,14 @@ export class TableWriter {
   /** Adds spans to the open cell of a table of counts or totals. */
   addSpans(count: number, sum: number, max: number): void {
     const cell = this.#cell;
+    const isExact = sum < 0 === cell.sum < 0 && Math.abs(cell.sum + sum) <= Number.MAX_SAFE_INTEGER;
+    if (cell.count > 0 && !isExact) {
+      this.#spilled.push({ ...cell });
+      cell.count = cell.sum = 0;
+    }
+    if (cell.count === 0 || max > cell.max) cell.max = max;
     cell.count += count;
     cell.sum += sum;
-    if (max > cell.max) cell.max = max;
-    if (sum < 0 || cell.sum > Number.MAX_SAFE_INTEGER) this.#hasExactSums = false;
   }
 
   /** The same for a table with buckets. */
@@ -77,6 +82,14 @@ export class TableWriter {
   }
 
   endCell(interval: number): void {
+    this.#writeCell(interval);
+    while (this.#spilled.length > 0) {
+      Object.assign(this.#cell, this.#spilled.pop());
+      this.#writeCell(interval);
+    }
+  }
+
+  #writeCell(interval: number): void {
     const cell = this.#cell;
     this.#cells.distances.push(interval - this.#group.interval);
     this.#cells.counts.push(cell.count);
@@ -84,8 +97,9 @@ export class TableWriter {
     this.#group.cells++;
     if (cell.buckets > 0) this.#writeBuckets();
     else if (this.#shape.measure === 'totals') {
-      this.#totals.sums.push(cell.sum);
-      this.#totals.maxima.push(cell.max);
+      this.#totals.sums.push(Math.abs(cell.sum));
+      this.#totals.maxima.push(Math.abs(cell.max));
+      this.#totals.isNegative.push(cell.sum < 0 ? 1 : 0);
     }
     cell.count = cell.sum = cell.max = cell.buckets = 0;
   }
@@ -97,10 +111,9 @@ export class TableWriter {
     if (this.#cells.counts.length + this.#sketch.buckets.length >= this.#pageSize) this.#endPage();
   }
 
-  /** Undefined if a duration is negative or a sum isn't exact as a double, and the table needs them. */
-  finish(): CellTable | undefined {
+  finish(): CellTable {
     if (this.#cells.lengths.length > 0) this.#endPage();
-    return this.#hasExactSums || this.#shape.measure !== 'totals' ? { ...this.#shape, pages: this.#pages } : undefined;
+    return { ...this.#shape, pages: this.#pages };
   }
 
   #writeBuckets(): void {
