@@ -17,8 +17,9 @@ it('sends counts over weeks one at a time, also after a failure, and other queri
   void spanSteps(source(), 'second', day);
   void spanSteps({ ...source(), toMs: day * 1000 }, 'short', 60);
   void findTraces(source(), 'search', 1);
+  void spanSteps(source(), 'rolled up\nwith(scan=false)', day);
   await nextTurn();
-  expect([...sent.keys()]).toEqual(['short', 'search', 'first']);
+  expect([...sent.keys()]).toEqual(['short', 'search', 'rolled up', 'first']);
   sent.get('first')(new Error('too slow'));
   await expect(first).rejects.toThrow('too slow');
   await nextTurn();

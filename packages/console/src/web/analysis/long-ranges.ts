@@ -6,10 +6,10 @@ import type { Source } from './source.ts';
 const dayMs = 86_400_000;
 const isLong = (ms: number): boolean => ms > 3 * dayMs;
 
-/** Searches are left out, because they end early. */
-function isLongCount(...[path, { start, end, step }]: Parameters<Source['get']>): boolean {
+/** Searches are left out, because they end early. So are counts that read only roll-ups. */
+function isLongCount(...[path, { q, start, end, step }]: Parameters<Source['get']>): boolean {
   const length = Number(end) - Number(start);
-  if (path.startsWith('api/metrics/')) return isLong(length * 1000);
+  if (path.startsWith('api/metrics/')) return isLong(length * 1000) && !String(q).endsWith('scan=false)');
   return path.startsWith('loki/') && step !== undefined && isLong(length / 1e6);
 }
 

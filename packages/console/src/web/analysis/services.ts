@@ -78,12 +78,19 @@ const countsOf = ({ found }: AllRequests): Series['points'] => sumOf(found.map((
 /** Whether a step has far too many requests to read their calls, and can be divided. */
 const isCrowded = (count: number, stepSeconds: number): boolean => count > 3 * mappedRequestsMax && stepSeconds > 1;
 
+/** Finding the end of a sample and finding its start divide the same steps, so each is loaded once. */
+const dividedSteps = new WeakMap<AllRequests, Map<number, AllRequests>>();
+
 /** The step that ends at `time`, and its requests by shorter steps. */
-async function zoomInto(source: Source, time: number, stepSeconds: number): Promise<[Source, AllRequests]> {
+async function zoomInto(source: Source, time: number, all: AllRequests): Promise<[Source, AllRequests]> {
+  const { stepSeconds } = all;
   const fromMs = Math.max(source.fromMs, (time - stepSeconds) * 1000);
   const step = { ...source, fromMs, toMs: Math.min(source.toMs, time * 1000) };
   const shorter = stepSeconds > hourSeconds ? hourSeconds : finestStep({ fromMs: 0, toMs: stepSeconds * 1000 }, 60);
-  return [step, await loadRequests(step, scopeOf(), shorter)];
+  const known = dividedSteps.get(all) ?? new Map<number, AllRequests>();
+  const divided = known.get(time) ?? (await loadRequests(step, scopeOf(), shorter));
+  dividedSteps.set(all, known.set(time, divided));
+  return [step, divided];
 }
 
 /** When the newest requests of the source begin whose calls are read at first. Undefined if all of them are read. */
@@ -94,7 +101,7 @@ export async function callsStartMs(source: Source, all: AllRequests): Promise<nu
       if (time * 1000 <= range.fromMs || (time - steps.stepSeconds) * 1000 >= range.toMs) continue;
       if (requests >= mappedRequestsMax && count > 0) return time * 1000;
       if (isCrowded(count, steps.stepSeconds)) {
-        const startMs = await walkBack(...(await zoomInto(range, time, steps.stepSeconds)));
+        const startMs = await walkBack(...(await zoomInto(range, time, steps)));
         if (startMs !== undefined) return startMs;
       } else requests += count;
     }
@@ -109,5 +116,5 @@ export async function lastRequestMs(source: Source, all: AllRequests, service: s
   if (lastMs === undefined || lastMs <= source.fromMs) return source.toMs;
   const time = Math.ceil(lastMs / 1000 / all.stepSeconds) * all.stepSeconds;
   if (!isCrowded(countsOf(all).get(time) ?? 0, all.stepSeconds)) return lastMs;
-  return lastRequestMs(...(await zoomInto(source, time, all.stepSeconds)), service);
+  return lastRequestMs(...(await zoomInto(source, time, all)), service);
 }
