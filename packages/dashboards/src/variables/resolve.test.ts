@@ -104,7 +104,7 @@ test('variables that double each other fail', async () => {
 test.each<[Json, Json, number, string, number]>([
   [{}, { expr: '$__rate_interval $__range' }, 1, '4m 3600s', 15],
   [{}, { expr: '$__interval' }, 1, '1m', 60],
-  [{}, { expr: '$__rate_interval', step: 240 }, 168, '16m', 900],
+  [{}, { expr: '$__rate_interval', step: 240 }, 168, '61m', 3600],
   [{}, { expr: '$__rate_interval', interval: '10s' }, 1, '40s', 10],
   [{ interval: '>5m' }, { expr: '$__interval_ms' }, 1, '300000', 300],
   [{ maxDataPoints: 100 }, { expr: 'a', intervalFactor: 2 }, 24, 'a', 1800],
