@@ -75,9 +75,9 @@ it('gives the same results from few files', async () => {
     [{ kind: 'log_label_values', ...all, label: 'service_name', start: timeOf(3.75) }, 0],
     [count('{service_name="batch"} |= "id"'), 1],
     // The first window doesn't wait for the index.
-    [search('{service_name="batch"}'), 8],
-    [search(`${all.q} |= "${idOf(30)}"`), 1],
-    [search(`${all.q} | search "${idOf(-1)}"`), 0],
+    [search('{service_name="batch"}'), 7 + 1],
+    [search(`${all.q} |= "${idOf(30)}"`), 2 + 1],
+    [search(`${all.q} | search "${idOf(-1)}"`), 2],
   ];
   const expected = [];
   for (const [ticket, files] of cases) expected.push([(await ask(ticket))[0], files]);

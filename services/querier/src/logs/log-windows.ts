@@ -48,7 +48,9 @@ async function* fileWindows(indexes: readonly LogIndex[], request: WindowRequest
   const options = { direction, filesFirst: mayEndEarly ? filesOfFirstSearch : filesMax, filesMax, weightOf };
   let { times } = request;
   // Most searches end in their first window, so that doesn't wait for the index.
-  if (mayEndEarly && isLongRange(times) && !idSearchOf(plan)) {
+  if (mayEndEarly && isLongRange(times)) {
+    // Most ids are rare, so a search for one relies on the index sooner.
+    if (idSearchOf(plan)) options.filesFirst /= 4;
     const first: TimeWindow = (
       await timeWindows(
         indexes.map(({ table }) => table),
@@ -60,7 +62,7 @@ async function* fileWindows(indexes: readonly LogIndex[], request: WindowRequest
     times =
       direction === 'backward' ? { ...times, max: first.times.min - 1n } : { ...times, min: first.times.max + 1n };
     if (times.min > times.max) return;
-    options.filesFirst *= 4;
+    options.filesFirst = 4 * filesOfFirstSearch;
   }
   yield* timeWindows(
     await Promise.all(indexes.map((index) => filesToOpen(index, { ...request, times }))),

@@ -32,6 +32,7 @@ const stream = (pod: string, from: number, lines: number, metadata = {}): Stream
   ]),
 });
 
+const items = Object.fromEntries(Array.from({ length: 110 }, (_, i) => [`cart_item_${i}`, '1']));
 let files: RollUpFile[];
 let day: TestSegment;
 
@@ -41,7 +42,7 @@ beforeAll(async () => {
     await rollUpFileOf([stream('a1', 60, 200), stream('a2', 70, 100)], { hasSummary: true }),
     // It repeats 100 lines.
     await rollUpFileOf([stream('a2', 70, 150)], { hasSummary: true }),
-    await rollUpFileOf([{ ...stream('e1', 130, 2, { team: 'red' }), labels: { app: 'e' } }]),
+    await rollUpFileOf([{ ...stream('e1', 130, 2, { team: 'red', env: 'test', ...items }), labels: { app: 'e' } }]),
     await rollUpFileOf(Array.from({ length: 1100 }, (_, i) => stream(`${'bc'[i % 2]}${i}`, 120 + (i % 60), 1))),
   ];
   day = await buildDay(logCountsBuilder, files);
@@ -108,6 +109,8 @@ test.each<[string, string, Query, View?]>([
   ['windows with gaps', 'workloads, five minutes: 0 1 2', metric('sum(rate({app="a"} [5m] offset 10m))', 60)],
   ['empty filters', 'workloads, hours: 0 1 2', count('app', 60, '{app="a"} |= `` |~ "(?i)" |~ ".*"')],
   ['a negated empty filter', 'none', count('app', 60, '{app="a"} != ``')],
+  ["the console's filter", 'workloads, hours: 0 1 2', count('app', 60, '{app=~".+"} | env="test" or app="a"')],
+  ['one of many names', 'none', count('cart_item_99', 60)],
   ['steps within cells', 'none', count('app', 7)],
   ['other metadata', 'none', count('user', 60)],
   ['a line filter', 'none', count('app', 60, '{app="a"} |= "xx"')],
@@ -121,7 +124,12 @@ test.each<[string, string, Query, View?]>([
   ['labels', 'streams, groups: 0 1', (rows) => listLabels(all, { ...rows, ...between(0, 120), countsValues: true })],
   ['values', 'workloads, groups: 1', (rows) => listLabelValues(all, 'app', { ...rows, ...between(60, 120) })],
   ['a policy', 'streams, hours: 0 1 2', count('app', 60), { policy: policyOf(['{pod=~".2"}']) }],
-  ['a policy on a label that is also metadata', 'none', count('app', 60), { policy: policyOf(['{team="red"}']) }],
+  [
+    'a policy on a label that is also metadata',
+    'workloads, hours: 0 1 2',
+    count('app', 60),
+    { policy: policyOf(['{team="red"}']) },
+  ],
   ['tenants', 'workloads, hours: 0 1 2', count('__tenant_id__', 60, '{__tenant_id__="t"}'), { tenant: 't' }],
 ])('%s', async (_, expected, query, view = {}) => {
   expect(await compare(query, view)).toBe(expected);

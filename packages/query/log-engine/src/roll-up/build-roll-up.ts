@@ -7,7 +7,7 @@ import type { BoundedRange } from '@signaldb/query-kit/time';
 import { Cache } from '@signaldb/runtime/cache';
 import type { RollUpBuild, RollUpBuilder, RollUpFile, RollUpMerge } from '@signaldb/side-files/day-index';
 import { openSummary, type Part } from '@signaldb/side-files/summary';
-import { combinationsOf, readMetadata, readNames, readStreams, streamKey } from '../labels/index.ts';
+import { combinationsOf, readMetadata, readStreams, streamKey } from '../labels/index.ts';
 import { distinct } from '../labels/label-column.ts';
 import { scanLogs } from '../search/search-logs.ts';
 import { readLengths } from '../select/line-pages.ts';
@@ -21,12 +21,11 @@ import { levelsOf } from '../summary/add-lines.ts';
 import type { AddLines, SummarizedLabels } from '../summary/adders.ts';
 import { offsetsOf, slotsOf } from '../summary/build-summary.ts';
 import { LineCounts } from './line-counts.ts';
+import { readRollUpNames } from './roll-up-names.ts';
 import { writeRollUp } from './write-roll-up.ts';
 
 const unitNs = 5n * unitsNs.minutes;
 const cacheBytesMax = 64 << 20;
-/** Each query reads the names of metadata. */
-const namesMax = 2000;
 /** For the counts of one hour. A merge has those of a day in memory. */
 const hourBytesMax = 24 << 20;
 
@@ -96,21 +95,14 @@ const unlessTooLarge = (error: unknown): undefined | Promise<never> =>
 const build: RollUpBuilder['build'] = async (input) => {
   const cache = new Cache({ bytesMax: cacheBytesMax });
   const groups = (await Promise.all(input.files.map((file) => groupsOf(file, cache)))).flat();
-  const [labels, metadata, resource] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  for (const { rows } of groups) {
-    const names = await readNames(rows);
-    for (const name of names.stream) labels.add(name);
-    for (const name of names.metadata) if (!summarizedMetadata.includes(name)) metadata.add(name);
-    for (const path of rows.leaves.keys()) if (path.startsWith('resource')) resource.add(path);
-    if (rows.leaves.get('time') !== 'long' || labels.size + metadata.size > namesMax) return 'declined';
-  }
-  // A few lines that have a stream label's name as metadata would make all queries for that label read the files.
-  const clashing = [...metadata].filter((name) => labels.has(name)).sort();
-  for (const grouped of clashing.length > 0 ? [clashing, []] : [clashing]) {
+  const names = groups.every(({ rows }) => rows.leaves.get('time') === 'long') && (await readRollUpNames(groups));
+  if (!names) return 'declined';
+  for (const grouped of names.grouped.length > 0 ? [names.grouped, []] : [names.grouped]) {
     const counts = await countLines(groups, [...summarizedMetadata, ...grouped], input).catch(unlessTooLarge);
     if (!counts) continue;
-    for (const name of metadata) counts.addName(grouped.includes(name) ? 'grouped' : 'other', name, maskOf(input));
-    for (const path of resource) counts.addName('resource', path, maskOf(input));
+    for (const name of [...names.grouped, ...names.other])
+      counts.addName(grouped.includes(name) ? 'grouped' : 'other', name, maskOf(input));
+    for (const path of names.resource) counts.addName('resource', path, maskOf(input));
     await writeFile(input.path, writeRollUp(counts, input.hours.length));
     return 'built';
   }

@@ -11,7 +11,7 @@ import { type AddKey, forEachId, longWindows, shortWindows, tiers, viewOf, winno
 import { unindexedLabel } from './id-search.ts';
 
 /** The keys that a file may have: for each row, in addition, and in all. */
-const [keysPerRow, keysFree, keysMax] = [4, 1024, 1 << 23];
+const [keysPerRow, keysFree, keysMax] = [6, 1024, 10_000_000];
 const runKeys = 1 << 19;
 
 /** The keys of one tier, in sorted runs. */

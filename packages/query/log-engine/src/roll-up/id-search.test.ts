@@ -87,7 +87,7 @@ test('finds each part of an id', async () => {
 });
 
 test('a file with too many ids is ruled out only for long ones', async () => {
-  const lines = Array.from({ length: 300 }, (_, i) => [`${hex(`a${i}`, 32)} ${hex(`b${i}`, 32)}`] as const);
+  const lines = Array.from({ length: 400 }, (_, i) => [`${hex(`a${i}`, 32)} ${hex(`b${i}`, 32)}`] as const);
   const segment = await buildDay(logIdsBuilder, [await fileOf(lines, 0)]);
   const found = [hex('b7', 32), trace, request].map((id) => find(`|= "${id}"`, segment));
   expect(await Promise.all(found)).toEqual([[0], [], [0]]);

@@ -15,8 +15,8 @@ export type HourMask = number;
 /**
  * What a roll-up records about the columns of its rows:
  * - `grouped`: structured metadata that `levels` has besides the levels
- * - `other`: all further structured metadata
- * - `resource`: the paths of the resources' columns, which policies test
+ * - `other`: all further structured metadata. A final `*` stands for any ending
+ * - `resource`: the paths of the resources' columns that are structured metadata in some rows. Policies test them
  */
 export type NameKind = 'grouped' | 'other' | 'resource';
 
@@ -64,6 +64,12 @@ export function namesOf(rollUp: LogRollUp, kind: NameKind): string[] {
   );
 }
 
+/** Returns a function that says whether lines may have metadata of a name by which the roll-up doesn't group. */
+export function otherNameTest(rollUp: LogRollUp): (name: string) => boolean {
+  const all = namesOf(rollUp, 'other');
+  return (name) => all.some((own) => (own.endsWith('*') ? name.startsWith(own.slice(0, -1)) : name === own));
+}
+
 /** The selected streams or workloads of a block. Some may have lines only in hours that don't count. */
 export interface BlockSelection extends Selection {
   readonly block: Block<RollUpInfo>;
@@ -75,6 +81,7 @@ const testedLabels = (policy: Policy | undefined): string[] =>
 /**
  * Selects workloads if they have all labels that the query reads, and otherwise streams. Undefined if the roll-up is
  * damaged or gone, or doesn't show which streams are permitted.
+ * @param conditions they must read no name that passes `otherNameTest`
  */
 export async function selectBlocks(
   rollUp: LogRollUp,
@@ -86,7 +93,7 @@ export async function selectBlocks(
   const tested = [...testedLabels(policy), tenantLabel];
   const set = !omitted || omitted.some((name) => readsLabel(name) || tested.includes(name)) ? 'streams' : 'workloads';
   const blocks = file.blocks.filter(({ info }) => info.set === set);
-  const otherNames = [...namesOf(rollUp, 'grouped'), ...namesOf(rollUp, 'other')];
+  const otherNames = [...namesOf(rollUp, 'grouped'), ...tested.filter(otherNameTest(rollUp))];
   const info = { baseNs: '0', otherNames, isDistinct: true };
   const whole: LogSummary = { info, tenant, file, rowGroup: 0, has: () => false, read: async () => undefined };
   const summary = policy ? restrictedSummary(whole, { leaves: new Set(namesOf(rollUp, 'resource')) }, policy) : whole;

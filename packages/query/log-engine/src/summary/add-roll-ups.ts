@@ -6,6 +6,7 @@ import {
   type LogRollUp,
   maskOf,
   namesOf,
+  otherNameTest,
   type RollUpReader,
   type RollUpUnit,
   selectBlocks,
@@ -61,7 +62,7 @@ export function rollUpReader(query: SummaryQuery, run: Run): RollUpReader | unde
       );
     },
     async open(rollUp) {
-      if (namesOf(rollUp, 'other').some((name) => names.has(name))) return undefined;
+      if ([...names].some(otherNameTest(rollUp))) return undefined;
       const selected = await selectBlocks(rollUp, plan.conditions, readsLabel);
       if (!selected?.every((one) => plan.clauses.every((clause) => isDecidedByStreams(clause, one)))) return undefined;
       const needsLevels = readsLevels(names) || namesOf(rollUp, 'grouped').some((name) => names.has(name));
@@ -96,8 +97,8 @@ function bucketsOf(hour: number, unit: RollUpUnit, { bucketOf }: SummaryQuery): 
 
 /** Returns the hours in which no permitted line meets a plan's conditions on stream labels and levels. */
 export async function hoursWithoutLines(rollUp: LogRollUp, plan: Plan): Promise<number[]> {
-  const otherNames = new Set(namesOf(rollUp, 'other'));
-  const conditions = plan.conditions.filter((one) => !namesInFilter(one).some((name) => otherNames.has(name)));
+  const isOther = otherNameTest(rollUp);
+  const conditions = plan.conditions.filter((one) => !namesInFilter(one).some(isOther));
   const names = new Set(conditions.flatMap(namesInFilter));
   const selected = await selectBlocks(rollUp, conditions, (name) => names.has(name));
   if (!selected) return [];
