@@ -18,7 +18,10 @@ const filesRead = new Set<string>();
 async function write(times: readonly number[]): Promise<void> {
   const resourceLogs = times.map((hour) => ({
     resource: {
-      attributes: [{ key: 'service.name', value: { stringValue: Math.floor(hour) === 3 ? 'batch' : 'shop' } }],
+      attributes: [
+        { key: 'team', value: { stringValue: 'red' } },
+        { key: 'service.name', value: { stringValue: Math.floor(hour) === 3 ? 'batch' : 'shop' } },
+      ],
     },
     scopeLogs: [{ logRecords: [{ timeUnixNano: `${timeOf(hour)}`, body: { stringValue: `id=${idOf(hour)}` } }] }],
   }));
@@ -74,6 +77,9 @@ it('gives the same results from few files', async () => {
     [count(all.q), 0],
     [{ kind: 'log_label_values', ...all, label: 'service_name', start: timeOf(3.75) }, 0],
     [count('{service_name="batch"} |= "id"'), 1],
+    [{ ...count(all.q), restrictions: [{ tenant: 'default', selectors: ['{service_name="batch"}'] }] }, 0],
+    // This attribute isn't a stream label.
+    [{ ...count(all.q), restrictions: [{ tenant: 'default', selectors: ['{team="red"}'] }] }, hours],
     // The first window doesn't wait for the index.
     [search('{service_name="batch"}'), 7 + 1],
     [search(`${all.q} |= "${idOf(30)}"`), 2 + 1],

@@ -12,7 +12,7 @@ const namesMax = 2000;
 /** Some senders put ids into names. If more names begin alike, only their beginning is listed. */
 const [alikeMax, prefixLength] = [100, 6];
 /** The console's filter by namespace and environment tests these names, whether or not streams have them. */
-const filteredNames = /^(?:k8s_|service_|deployment_)?(?:namespace|env|environment|cluster)(?:_name)?$/;
+const filteredNames = /^(?:k8s_|service_|deployment_)?(?:namespace|env|environment)(?:_name)?$/;
 
 /** The resources of pushed rows have only stream labels. */
 async function resourceMetadataOf(rows: RowGroup): Promise<string[]> {

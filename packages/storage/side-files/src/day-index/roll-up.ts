@@ -11,6 +11,8 @@ export interface RollUpKind {
   readonly name: string;
   /** Whether an hour's roll-up also depends on the rows of the hours before and after it. */
   readonly readsNeighbours?: boolean;
+  /** Limits the size of a merge's inputs, for a kind that merges in memory. */
+  readonly mergedBytesMax?: number;
 }
 
 /** An object with the roll-ups of some hours of one day, as the index's root lists it. */

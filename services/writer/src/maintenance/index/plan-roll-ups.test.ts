@@ -52,6 +52,11 @@ describe('merges', () => {
     expect(mergeOf(stored, segmentsOf(plain, stored, 2 ** 30))[1]).toBe(Infinity);
   });
 
+  it("keeps to a kind's own limit", () => {
+    const [plan] = planDays({ ...plain, mergedBytesMax: 2 }, stored, segmentsOf(plain, stored));
+    expect(nextMerge(plan!, paceAt(25)).inputs).toHaveLength(2);
+  });
+
   it('writes a segment again without its expired hour', () => {
     const [second, first] = segmentsOf(plain, stored.slice(0, 2));
     const both = { ...first!, digests: [...first!.digests, ...second!.digests] };

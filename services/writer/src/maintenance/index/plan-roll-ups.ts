@@ -29,6 +29,8 @@ export interface DayPlan {
   /** Newest first. */
   readonly missing: WantedHours[];
   readonly live: LiveRollUp[];
+  /** The greatest size of a merge's inputs. */
+  readonly bytesMax: number;
 }
 
 /** During a day, this many hours are merged, because each segment repeats its labels and costs a query some requests. */
@@ -62,7 +64,12 @@ export function planDays(kind: RollUpKind, files: readonly SpanFile[], segments:
     const live = [...found].flatMap(([segment, own]) =>
       segment ? { segment, hours: own.flatMap(({ hours }) => hours) } : [],
     );
-    return { day, missing: found.get(undefined)?.reverse() ?? [], live };
+    return {
+      day,
+      missing: found.get(undefined)?.reverse() ?? [],
+      live,
+      bytesMax: kind.mergedBytesMax ?? mergedBytesMax,
+    };
   });
 }
 
@@ -79,13 +86,16 @@ export interface Pace {
 }
 
 /** The next segments of a day that should be replaced by one, and from when. That time may be infinite. */
-export function nextMerge({ day, live }: DayPlan, { nowMs, roundMs }: Pace): { inputs: LiveRollUp[]; atMs: number } {
+export function nextMerge(
+  { day, live, bytesMax }: DayPlan,
+  { nowMs, roundMs }: Pace,
+): { inputs: LiveRollUp[]; atMs: number } {
   let bytes = 0;
   const fitting = live
     .toSorted((a, b) => a.segment.bytes - b.segment.bytes)
     .filter(({ segment }) => {
       bytes += segment.bytes;
-      return bytes <= mergedBytesMax;
+      return bytes <= bytesMax;
     });
   const quietMs = roundMs && Math.max(...live.map(({ segment }) => segment.builtMs + keptRoundsOf(segment) * roundMs));
   const dayEndMs = roundMs && (24 * (day + 1) + 1) * hourMs;
