@@ -30,7 +30,7 @@ async function write(times: readonly number[]): Promise<void> {
 
 const rollUp = () =>
   maintainTables({
-    config: writerConfig.parse({ encoderThreads: 0 }),
+    config: writerConfig.parse({ encoderThreads: 0, deleteGraceMs: 0 }),
     catalog: world.catalog,
     store: world.store,
     logger: createLogger({ level: 'silent' }),
