@@ -30,6 +30,8 @@ export async function main(args: string[]): Promise<void> {
       parts: text('maintain,recent,month,year,steps,console,narrow'),
       // Only the queries whose names match this regular expression.
       only: text(''),
+      minute: text(`${new Date().getUTCMinutes()}`),
+      once: { type: 'boolean', default: false },
       path: text(''),
       signals: text(allSignals.join()),
       segments: text(''),
@@ -45,7 +47,7 @@ export async function main(args: string[]): Promise<void> {
   const dir = userPath(values.dir);
   const [days, latencyMs] = [Number(values.days), Number(values.latency)];
   const only = new RegExp(values.only);
-  const end = 60 * Math.floor(Date.now() / 60_000);
+  const end = hour * Math.floor(Date.now() / 1000 / hour) + 60 * Number(values.minute);
   const byPart = casesOf(end, days, values.reads);
   const parts = values.path ? [] : values.parts.split(',');
   const known = ['maintain', ...Object.keys(byPart), 'narrow', 'operations'];
@@ -74,7 +76,14 @@ export async function main(args: string[]): Promise<void> {
   if (parts.includes('maintain')) printTable(costsOf(tables));
   if (cases.length > 0) {
     const profile = values.profile ? userPath(values.profile) : undefined;
-    const stage = { dir: await mkdtemp(join(dir, 'run-')), tables, latencyMs, profile, printsReads: values.reads };
+    const stage = {
+      dir: await mkdtemp(join(dir, 'run-')),
+      tables,
+      latencyMs,
+      profile,
+      printsReads: values.reads,
+      mayRepeat: !values.once,
+    };
     process.once('exit', () => rmSync(stage.dir, { recursive: true, force: true, maxRetries: 3 }));
     await registerTables(stage);
     const rows = [['query', ...figureTitles]];

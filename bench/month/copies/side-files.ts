@@ -3,11 +3,11 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { constants, crc32, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { openRowGroups } from '@signaldb/columns';
-import type { ByteReader } from '@signaldb/parquet';
+import { type ByteReader, bytesReader } from '@signaldb/parquet';
 import { traceFingerprint } from '@signaldb/side-files/trace-index';
 import { keptFile } from '../hour/kept.ts';
 import { type Copy, changeId, dayOf, movedNsOf, renamePods } from './changes.ts';
-import { fileContent, joinContents, readRange } from './content.ts';
+import { fileContent, joinContents, madeContent, readRange } from './content.ts';
 import type { Layout } from './data-file.ts';
 import { withRenamedParts } from './parts.ts';
 
@@ -19,8 +19,11 @@ interface SideFile {
 }
 
 const parse = (frame: Uint8Array) => JSON.parse(zstdDecompressSync(frame).toString());
-const pack = (content: Uint8Array | string): Buffer =>
-  zstdCompressSync(content, { params: { [constants.ZSTD_c_checksumFlag]: 1 } });
+const pack = (content: Uint8Array | string, level = 3): Buffer =>
+  zstdCompressSync(content, {
+    pledgedSrcSize: Buffer.byteLength(content),
+    params: { [constants.ZSTD_c_checksumFlag]: 1, [constants.ZSTD_c_compressionLevel]: level },
+  });
 
 async function summary({ path, dir }: SideFile, copy: Copy): Promise<ByteReader> {
   const header = readRange(path, 0, 16);
@@ -45,47 +48,59 @@ interface SeriesDirectory {
   readonly groups: { length: number; minTimeMs: number; maxTimeMs: number }[];
 }
 
-function openSeriesIndex(path: string) {
+/** Lengthens a zstd frame by empty blocks of three bytes, and by the dictionary id 0 (RFC 8878, section 3.1.1). */
+function padFrame(frame: Buffer, size: number): Buffer {
+  const spare = size - frame.length;
+  const isSingleSegment = (frame[4]! & 0x20) !== 0;
+  const idAt = isSingleSegment ? 5 : 6;
+  const blocksAt = idAt + [Number(isSingleSegment), 2, 4, 8][frame[4]! >> 6]!;
+  const [id, blocks] = [Buffer.alloc(spare % 3), Buffer.alloc(spare - (spare % 3))];
+  const padded = Buffer.concat([
+    frame.subarray(0, idAt),
+    id,
+    frame.subarray(idAt, blocksAt),
+    blocks,
+    frame.subarray(blocksAt),
+  ]);
+  padded[4]! |= id.length;
+  return padded;
+}
+
+function renamedFrame(frame: Buffer, day: number, size: number): Buffer {
+  const raw = zstdDecompressSync(frame);
+  if (!renamePods(raw.subarray(4, 4 + raw.readUInt32LE()), day)) return padFrame(frame, size);
+  for (const level of [1, 3, 9, 19]) {
+    const packed = pack(raw, level);
+    if (packed.length <= size) return padFrame(packed, size);
+  }
+  throw new RangeError(`a section with other pods needs more than ${size} bytes`);
+}
+
+async function seriesIndex({ path, layout, dir }: SideFile, { hour, movedHours }: Copy): Promise<ByteReader> {
   const header = readRange(path, 0, 12);
-  const end = 12 + header.readUInt32LE(8);
-  const directory: SeriesDirectory = parse(readRange(path, 12, end));
-  const encodeHead = (): Buffer => {
-    const head = Buffer.concat([header, pack(JSON.stringify(directory))]);
-    head.writeUInt32LE(head.length - 12, 8);
-    return head;
-  };
-  return { directory, end, encodeHead };
-}
-
-function seriesIndexOfDay({ path, layout }: SideFile, day: number): Buffer {
-  const { directory, end, encodeHead } = openSeriesIndex(path);
-  const frames: Buffer[] = [];
-  let at = end;
-  const renameNext = (length: number): number => {
+  let at = 12 + header.readUInt32LE(8);
+  const directory: SeriesDirectory = parse(readRange(path, 12, at));
+  const frames: ByteReader[] = [];
+  const addFrame = (length: number): number => {
     if (length === 0) return 0;
-    const frame = readRange(path, at, at + length);
+    const [start, size] = [at, Math.ceil(1.01 * length) + 16];
     at += length;
-    const raw = zstdDecompressSync(frame);
-    frames.push(renamePods(raw.subarray(4, 4 + raw.readUInt32LE()), day) ? pack(raw) : frame);
-    return frames.at(-1)!.length;
+    frames.push(
+      madeContent(`${dir}/${dayOf(hour)}-${start}`, size, async () =>
+        renamedFrame(readRange(path, start, start + length), dayOf(hour), size),
+      ),
+    );
+    return size;
   };
-  for (const posting of directory.postings) posting[1] = renameNext(posting[1]);
-  for (const group of directory.groups) group.length = renameNext(group.length);
-  Object.assign(directory, { footer: layout.places });
-  return Buffer.concat([encodeHead(), ...frames]);
-}
-
-async function seriesIndex(file: SideFile, { hour, movedHours }: Copy): Promise<ByteReader> {
-  const ofDay = await keptFile(`${file.dir}/day-${dayOf(hour)}`, async () => seriesIndexOfDay(file, dayOf(hour)));
-  const head = await keptFile(`${file.dir}/${hour}`, async () => {
-    const { directory, encodeHead } = openSeriesIndex(ofDay);
-    for (const group of directory.groups) {
-      group.minTimeMs += movedHours * 3_600_000;
-      group.maxTimeMs += movedHours * 3_600_000;
-    }
-    return encodeHead();
-  });
-  return joinContents([fileContent(head), fileContent(ofDay, 12 + readRange(ofDay, 8, 12).readUInt32LE())]);
+  for (const posting of directory.postings) posting[1] = addFrame(posting[1]);
+  for (const group of directory.groups) {
+    group.length = addFrame(group.length);
+    group.minTimeMs += movedHours * 3_600_000;
+    group.maxTimeMs += movedHours * 3_600_000;
+  }
+  const head = Buffer.concat([header, pack(JSON.stringify({ ...directory, footer: layout.places }))]);
+  head.writeUInt32LE(head.length - 12, 8);
+  return joinContents([bytesReader(head), ...frames]);
 }
 
 /** Fingerprints, first rows, numbers of rows, row groups, first times and last times. */

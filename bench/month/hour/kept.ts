@@ -2,7 +2,9 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 
+let turn = Promise.resolve();
 const pending = new Map<string, Promise<void>>();
 
 /** Counts the files that this process had to make. */
@@ -10,6 +12,9 @@ export const madeFiles = { count: 0 };
 
 async function write(path: string, make: () => Promise<Uint8Array | string>): Promise<void> {
   madeFiles.count++;
+  // One begins in each turn of the event loop, so that the bucket goes on responding.
+  turn = turn.then(() => nextTurn());
+  await turn;
   const content = await make();
   await mkdir(dirname(path), { recursive: true });
   await writeFile(`${path}.${process.pid}`, content);

@@ -50,7 +50,7 @@ const pageOf = (name: string, link: string, { start, end }: Range, printsRequest
       await tab.page.emulateMedia({ reducedMotion: 'reduce' });
       const { completeMs, problems, requests } = await draw(
         tab,
-        `#/${link}&from=now-${(end - start) / 60}m&to=now`,
+        `#/${link}&from=${1000 * start}&to=${1000 * end}`,
         'tbody tr',
       );
       for (const { url, startMs, endMs } of printsRequests ? requests : [])

@@ -6,7 +6,7 @@ import type { CopiedTable } from '../copies/table.ts';
 
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 
-/** A table for one hour. A merged segment counts with its share for one of its hours. */
+/** A table for one hour. Merges count with an hour's share of their time, but not with their bytes, which copies flatter. */
 export function costsOf(tables: readonly CopiedTable[]): string[][] {
   const rows = tables.flatMap(({ original, rollUps }) => {
     const paths = original.files.flatMap(({ layout }) => withSideFiles(layout.path));
@@ -25,7 +25,7 @@ export function costsOf(tables: readonly CopiedTable[]): string[][] {
       ...rollUps.map(({ kind, segments }) =>
         row(
           `segments ${kind.name}`,
-          segments[0]!.bytes / segments[0]!.hours,
+          segments.at(-1)!.bytes,
           sum(segments.map(({ cpuSeconds, hours }) => cpuSeconds / hours)),
         ),
       ),

@@ -1,8 +1,9 @@
 // Runs the single process on the copies, and measures what one query or page costs it.
 import { cp, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { createRestCatalogClient } from '@signaldb/iceberg';
+import { createRestCatalogClient, writeManifestList } from '@signaldb/iceberg';
 import { sendRemoteWrite } from '@signaldb/otlp-rows/testing/remote-write';
+import { bytesReader } from '@signaldb/parquet';
 import { postUntilAccepted } from '../../post.ts';
 import { cpuOf, peakMemoryOf, untilIdle } from '../../process-usage.ts';
 import { figure } from '../../report.ts';
@@ -21,6 +22,7 @@ export interface StageOptions {
   /** A directory for the CPU profiles of the server's threads. */
   readonly profile: string | undefined;
   readonly printsReads: boolean;
+  readonly mayRepeat: boolean;
 }
 
 /** Returns its milliseconds, and a check of its result, which runs after the measurement. */
@@ -79,7 +81,15 @@ async function start({ tables, latencyMs, profile }: StageOptions, dir: string, 
 export async function registerTables(options: StageOptions): Promise<void> {
   await using cleanUp = new AsyncDisposableStack();
   const dir = join(options.dir, 'registered');
-  const { system } = await start({ ...options, latencyMs: 0, profile: undefined }, dir, cleanUp);
+  // The catalog would check the path of each file, which takes long. So it gets an empty list of manifests.
+  const empty = Promise.resolve(
+    bytesReader(await writeManifestList({ snapshotId: 1, sequenceNumber: 1, manifests: [] })),
+  );
+  const tables = options.tables.map((table) => ({
+    ...table,
+    open: (key: string) => (key.endsWith('.avro') ? empty : table.open(key)),
+  }));
+  const { system } = await start({ ...options, tables, latencyMs: 0, profile: undefined }, dir, cleanUp);
   const catalog = createRestCatalogClient({ uri: system.catalogUrl });
   if (!(await catalog.namespaceExists('default'))) await catalog.createNamespace('default');
   for (const { original, metadataLocation } of options.tables)
@@ -121,10 +131,11 @@ async function measureOnce(options: StageOptions, work: Work) {
 /** Returns a row of figures. The work is repeated if it had to wait for bytes of copies to be made. */
 export async function measure(options: StageOptions, name: string, work: Work): Promise<string[]> {
   let run = await measureOnce(options, work);
-  if (run.hasMadeCopies) {
+  if (run.hasMadeCopies && options.mayRepeat) {
     console.error(`${name}, while copies were made | ${run.figures.join(' | ')}`);
     run = await measureOnce(options, work);
   }
+  if (run.hasMadeCopies) run.figures[0] += ', while copies were made';
   if (options.printsReads) printReads(run.reads, options.tables);
   try {
     run.check();

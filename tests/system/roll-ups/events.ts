@@ -6,7 +6,7 @@ import { appendFiles, createManifestReader, currentSchema, type DataFile, listFi
 import { addDeleteFile } from '@signaldb/iceberg/testing/add-delete-file';
 import type { Random } from '../../../bench/shop/random.ts';
 import { openDatabase } from '../../../packages/query/duckdb/src/index.ts';
-import { eraseFromTable } from '../../../services/writer/src/index.ts';
+import { eraseFromTable, surveyForErasure } from '../../../services/writer/src/index.ts';
 import { hourMs, type Period, pairIn, type Rows, send, services } from './rows.ts';
 import { type Table, type Tenant, type Twins, tables, tenants } from './twins.ts';
 
@@ -39,7 +39,10 @@ async function partitionOf(
 ): Promise<DataFile[]> {
   const { metadata } = await catalog.loadTable(tenant, table);
   const files = (await listFiles(metadata, createManifestReader({ store }))).data.map(({ file }) => file);
-  const partitions = Map.groupBy(files, (file) => `${file['spec-id']} ${file.partition}`);
+  const partitions = Map.groupBy(
+    files.filter(({ partition }) => Number(partition[0]) * hourMs < Date.now()),
+    (file) => `${file['spec-id']} ${file.partition}`,
+  );
   return partitions.get([...partitions.keys()].sort()[Math.floor(choice * partitions.size)]!)!;
 }
 
@@ -48,10 +51,13 @@ const besides = (file: DataFile): string => file['file-path'].replace(/[^/]*$/, 
 async function erase({ twins, random, period }: World): Promise<void> {
   await twins.commit();
   const [service, { startMs, endMs }] = [random.pick(services), anyHourOf(random, period)];
-  await forAllTables((tenant, table) => {
+  await forAllTables(async (tenant, table) => {
     const column = table === 'metrics_gauge' ? '"metric.job"' : 'service_name';
     const where = `${column} = '${service}' AND ${timeColumnOf(table)} BETWEEN ${startMs}000000 AND ${endMs - 1}000000`;
-    return eraseFromTable({ ...twins.storedData(), tenant, table, where, countRows: async () => 0 });
+    const { metadata } = await twins.catalog.loadTable(tenant, table);
+    const survey = await surveyForErasure({ name: table, metadata, store: twins.store });
+    const scope = { ...survey!, found: [{ min: BigInt(startMs) * 1_000_000n, max: BigInt(endMs - 1) * 1_000_000n }] };
+    return eraseFromTable({ ...twins.storedData(), tenant, table, where, scope, countRows: async () => 0 });
   });
 }
 

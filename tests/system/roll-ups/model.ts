@@ -5,7 +5,7 @@ import { createRandom, type Random } from '../../../bench/shop/random.ts';
 import { differenceOf } from './compare.ts';
 import { anyHourOf, events, type World } from './events.ts';
 import { probesOf, randomQueries } from './queries.ts';
-import { divide, hourMs, type Period, type Rows, rowsIn, send } from './rows.ts';
+import { divide, futureRows, hourMs, type Period, type Rows, rowsIn, send } from './rows.ts';
 import { type Account, Twins, tenants } from './twins.ts';
 
 export interface ModelOptions {
@@ -42,6 +42,7 @@ async function ingest(
   const [lateMs, sentMs] = [anyHourOf(random, period).startMs, anyHourOf(random, period).startMs];
   let late: Rows | undefined;
   let sent: Rows | undefined;
+  await send(twins, futureRows(random));
   for (let startMs = period.startMs; startMs < endMs; startMs += pieceMs) {
     const has = (ms: number): boolean => ms >= startMs && ms < startMs + pieceMs;
     let rows = rowsIn(random, { startMs, endMs: startMs + pieceMs }, width);

@@ -136,6 +136,13 @@ export const pairIn = (random: Random, period: Period): Rows => ({
   ),
 });
 
+/** A trace in each of 17 hours that maintenance leaves alone. A table with fewer files doesn't use its roll-ups of calls. */
+export function futureRows(random: Random): Rows {
+  const starts = listOf(17, (hour) => Date.UTC(2099, 0, 1, hour));
+  const resourceSpans = starts.map((startMs) => traceIn(random, { startMs, endMs: startMs + hourMs })[0]!);
+  return { resourceSpans, resourceLogs: [], series: [] };
+}
+
 /** Returns most of the rows, and some of the hour that begins at `startMs`. */
 export function divide(random: Random, { resourceSpans, resourceLogs, series }: Rows, startMs: number): [Rows, Rows] {
   const all = [...resourceSpans, ...resourceLogs, ...series.flatMap(({ samples }) => samples!)];
