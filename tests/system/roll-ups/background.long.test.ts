@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { createRestCatalogClient } from '@signaldb/iceberg';
-import { hoursOfSegment } from '../../packages/storage/side-files/src/day-index/index.ts';
-import { parseRoot, rootNameOf } from '../../packages/storage/side-files/src/trace-index/index.ts';
-import { type Cluster, startCluster } from './cluster.ts';
-import { attributesOf, sendOtlp } from './teams/rows.ts';
-import { patientQueries, until } from './until.ts';
+import { hoursOfSegment } from '../../../packages/storage/side-files/src/day-index/index.ts';
+import { parseRoot, rootNameOf } from '../../../packages/storage/side-files/src/trace-index/index.ts';
+import { type Cluster, startCluster } from '../cluster.ts';
+import { attributesOf, sendOtlp } from '../teams/rows.ts';
+import { patientQueries, until } from '../until.ts';
 
 const hours = 14;
 /** In seconds. The rows are in one day. */
