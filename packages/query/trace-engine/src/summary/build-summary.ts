@@ -17,7 +17,7 @@ const extentNsMax = 100n * 86_400n * nsPerSecond;
 /** Usual steps of less than a minute are multiples of these. */
 const shortSeconds = [1, 5, 15];
 /** A short interval needs this many spans for each group, on average. Further groups are taken to be rare ones. */
-const [spansPerShortCellMin, busyGroupsMax] = [4, 8192];
+const [spansPerShortCellMin, busyGroupsMax] = [4, 4096];
 /** A further table of durations is stored only if its cells have this many spans on average. */
 const spansPerCellMin = { totals: 8, powers: 8, sketch: 64 };
 /** It is also left out unless its cells have this many times the spans of the next shorter ones. */
