@@ -181,7 +181,8 @@ function joinPlanes(stored: StoredArray): Numbers {
   if (low === undefined) return new Uint8Array(length);
   if (high === undefined) return new Uint8Array(low.buffer, low.byteOffset, length);
   if (planes.length === 2) return joinTwo(low, high);
-  const numbers = planes.length <= 4 ? new Uint32Array(length) : new Float64Array(length);
+  if (planes.length <= 4) return joinFour(low, high, planes[2]!, planes[3] ?? Buffer.alloc(length));
+  const numbers = new Float64Array(length);
   for (const [at, plane] of planes.entries()) addPlane(numbers, plane, 256 ** at);
   return numbers;
 }
@@ -192,7 +193,13 @@ function joinTwo(low: Uint8Array, high: Uint8Array): Uint16Array {
   return numbers;
 }
 
-function addPlane(numbers: Numbers, plane: Uint8Array, unit: number): void {
+function joinFour(a: Uint8Array, b: Uint8Array, c: Uint8Array, d: Uint8Array): Uint32Array {
+  const numbers = new Uint32Array(a.length);
+  for (let i = 0; i < numbers.length; i++) numbers[i] = a[i]! | (b[i]! << 8) | (c[i]! << 16) | (d[i]! << 24);
+  return numbers;
+}
+
+function addPlane(numbers: Float64Array, plane: Uint8Array, unit: number): void {
   for (let i = 0; i < numbers.length; i++) numbers[i]! += plane[i]! * unit;
 }
 
