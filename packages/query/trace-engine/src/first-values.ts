@@ -45,6 +45,12 @@ export class FirstValues<V extends TypedText> {
     return this.#list.length;
   }
 
+  /** Whether adding a value would change nothing. */
+  covers(value: V): boolean {
+    const isKnown = this.#values.get(value.text)?.some(({ type }) => type === value.type);
+    return isKnown || (this.#last !== undefined && compare(value, this.#last) > 0);
+  }
+
   add(value: V): void {
     const { text, type } = value;
     const known = this.#values.get(text);

@@ -29,7 +29,7 @@ const sliceCodes = 8192;
 
 /** Adds the values of a field in the selected rows, except for most of those that follow `found.last`. */
 export function addValues(
-  found: FirstValues<FieldValue>,
+  found: Pick<FirstValues<FieldValue>, 'add' | 'last'>,
   spans: Spans,
   field: Field,
   mask: Mask,

@@ -15,7 +15,7 @@ import { namesColumn, type SetName } from './run/summary-format.ts';
 import { type SpansOfTenant, TenantSpans } from './run/tenant-spans.ts';
 import { groupsRunningIn, keepRunningIn } from './run/times.ts';
 import { type AttributePlace, ownColumns, places } from './summary/attribute-names.ts';
-import { findBlocks, visitBlocks } from './summary/find-blocks.ts';
+import { findBlocks, type PermittedBlock, visitBlocks } from './summary/find-blocks.ts';
 import { type Needs, needsOf, type SelectedGroups, setsFor, timesOf } from './summary/read-summary.ts';
 import { addValues, elementsOfRows, type FieldValue, usedCodes } from './tag-values.ts';
 
@@ -45,14 +45,13 @@ export async function attributeNames(
   const tenant = new TenantSpans(options);
   const names = new Map(wanted.map((place) => [place, new Set<string>()]));
   const inspected: Inspected[] = [];
-  const lists = new Set<string>();
   const reader: GroupReader = {
     needs: needsOf([condition]),
     sets: ['names'],
-    add({ groups, selected }) {
-      for (const column of groups.columns(namesColumn))
-        for (const code of codesIn(column, selected)) lists.add(textOf(column.values as TextValues, code));
+    add(groups) {
+      for (const [place, name] of namesOf(groups)) names.get(place)?.add(name);
     },
+    areKnown: (groups) => namesOf(groups).every(([place, name]) => names.get(place)?.has(name) !== false),
   };
   await addRolledUp(tenant, reader, options);
   let filesRead = -tenant.groups.length;
@@ -67,11 +66,18 @@ export async function attributeNames(
     if (!usesMetadata) await addNamesOfMatching(names, tenant, { ...options, groups });
     else await addNamesOfGroups(names, groups, signal);
   }
-  for (const tag of new Set([...lists].flatMap((list): string[] => JSON.parse(list)))) {
-    const dot = tag.indexOf('.');
-    names.get(tag.slice(0, dot) as AttributePlace)?.add(tag.slice(dot + 1));
-  }
   return { names, inspected };
+}
+
+/** The attributes of the selected groups of the set `names`. */
+function namesOf({ groups, selected }: SelectedGroups): [AttributePlace, string][] {
+  const lists = groups
+    .columns(namesColumn)
+    .flatMap((column) => Array.from(codesIn(column, selected), (code) => textOf(column.values as TextValues, code)));
+  return Array.from(new Set(lists.flatMap((list): string[] => JSON.parse(list))), (tag) => {
+    const dot = tag.indexOf('.');
+    return [tag.slice(0, dot) as AttributePlace, tag.slice(dot + 1)];
+  });
 }
 
 async function addNamesOfGroups(
@@ -161,6 +167,11 @@ export async function fieldValues(
   const reader: GroupReader = {
     needs: needsOf([field, condition]),
     add: ({ groups, selected }) => addValues(found, groups, field, selected),
+    areKnown({ groups, selected }) {
+      const values: FieldValue[] = [];
+      addValues({ last: found.last, add: (value) => values.push(value) }, groups, field, selected);
+      return values.every((value) => found.covers(value));
+    },
   };
   await addRolledUp(tenant, reader, options);
   for await (const files of tenant.windows(times, { withLongSpans: true })) {
@@ -181,6 +192,8 @@ interface GroupReader {
   /** Default: all that have counts. */
   readonly sets?: readonly SetName[];
   add(groups: SelectedGroups): void;
+  /** Whether `add` would change nothing. */
+  areKnown(groups: SelectedGroups): boolean;
 }
 
 /** Adds the tenant's roll-ups, whose hours lie within the times. Those that lack something are replaced by their files. */
@@ -200,21 +213,29 @@ async function addRolledUp(
   await tenant.replaceRollUps(unusable.flat());
 }
 
-/** Adds the blocks of summaries that lie within the times. Returns the other row groups of the files. */
+/**
+ * Adds the blocks of summaries that lie within the times. Returns the other row groups of the files. After roll-ups, the
+ * blocks at the ends of the times rarely have anything new, and are then left out.
+ */
 async function addSummarized(
   files: readonly SpanFile[],
-  { needs, sets, add }: GroupReader,
-  { condition, times, signal }: TaggedSpans,
+  { needs, sets, add, areKnown }: GroupReader,
+  { condition, times, rollUps = [], signal }: TaggedSpans,
 ): Promise<SpanGroup[]> {
   if (needs === undefined) return groupsOfFiles(files);
   // Spans that start before the times may still be running.
   const { summarized, scanned } = await findBlocks(files, { max: times.max }, (summary, block) => {
-    const [set] = isWithin(timesOf(block), times) ? setsFor(summary, block, needs, sets) : [];
+    const [set] = rollUps.length > 0 || isWithin(timesOf(block), times) ? setsFor(summary, block, needs, sets) : [];
     const { columns } = block.info;
     const isAltered = (path: string) => summary.isUnchanged?.(path, columns) === false;
     return set === 'names' && Object.keys(columns).some(isAltered) ? undefined : set && { set, parts: [] };
   });
-  const unusable = await visitBlocks(summarized, { condition, needs }, (_, groups) => add(groups), signal);
+  const visit = ({ block }: PermittedBlock, groups: SelectedGroups): undefined | 'scan' => {
+    if (!isWithin(timesOf(block), times)) return areKnown(groups) ? undefined : 'scan';
+    add(groups);
+    return undefined;
+  };
+  const unusable = await visitBlocks(summarized, { condition, needs }, visit, signal);
   return [...scanned, ...unusable.keys()];
 }
 

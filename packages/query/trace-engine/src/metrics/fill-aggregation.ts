@@ -97,7 +97,7 @@ export async function fill(
     for (let { from, to } = stepsBetween(steps, added); from < to; from++)
       if (--partsLeft[from]! === 0) aggregation.closeStep(from);
   };
-  const addBlock = (own: UsedBlock, fetched: FetchedBlock): void => {
+  const addBlock = (own: UsedBlock, fetched: FetchedBlock): undefined => {
     aggregation.addSummarized(selectInBlock(own, fetched), isLast);
     complete(timesOf(own.block));
   };

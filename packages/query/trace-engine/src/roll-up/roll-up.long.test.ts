@@ -241,6 +241,19 @@ it.each([
   expect(joined !== undefined).toBe(isJoined);
 });
 
+it.each([
+  ['resource.k8s.namespace.name', []],
+  ['resource.k8s.pod.name', ['rows']],
+])('reads the end of a range only for new values of %s', async (tag, read) => {
+  const [field] = (parseMetricsQuery(`{} | rate() by (${tag})`).series as Metrics).by;
+  const options = { condition: undefined, times: { max: nsAt(60) }, limit: 500, groups: [] };
+  const { values: expected } = await fieldValues(field!, { ...options, ...raw() });
+  const rollUps = [{ ...stored.merged!.rollUps![0]!, hours: [0] }];
+  events.clear();
+  const { values } = await fieldValues(field!, { ...options, rollUps, files: [files[1]!] });
+  expect([values, [...events]]).toEqual([expected, read]);
+});
+
 it('rolls up more blocks than it merges at a time', async () => {
   await build([0], new Array(5).fill(await parquetOf([{ ...spans[0]!, start: nsAt(1) }])), 1, 1);
   const [total] = await measure('{} | count_over_time()', { rollUps: [await rollUpOf(0)] });

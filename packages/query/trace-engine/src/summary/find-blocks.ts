@@ -72,7 +72,7 @@ const filesAhead = 32;
 export async function visitBlocks<Use extends BlockUse>(
   found: readonly FoundBlocks<Use>[],
   query: GroupQuery,
-  visit: (use: Use & PermittedBlock, fetched: FetchedBlock) => void,
+  visit: (use: Use & PermittedBlock, fetched: FetchedBlock) => undefined | 'scan',
   signal: AbortSignal | undefined,
 ): Promise<Map<SpanGroup, Use & PermittedBlock>> {
   const slice = new TimeSlice(signal);
@@ -82,8 +82,8 @@ export async function visitBlocks<Use extends BlockUse>(
     for (const [i, use] of blocks.entries()) {
       signal?.throwIfAborted();
       await slice.pause();
-      if (fetched[i]) visit(use, fetched[i]);
-      else for (const group of await file.groups()) if (isIn([use.block], group)) scanned.set(group, use);
+      if (fetched[i] && visit(use, fetched[i]) !== 'scan') continue;
+      for (const group of await file.groups()) if (isIn([use.block], group)) scanned.set(group, use);
     }
   }
   return scanned;
