@@ -16,7 +16,7 @@ import { spansPerTrace } from '../hour/spans.ts';
 import { dayOf } from './changes.ts';
 import type { Original } from './original.ts';
 import { type BuiltSegment, hoursFrom, type RollUps } from './roll-ups.ts';
-import { segmentOfIds, soughtTrace } from './trace-ids.ts';
+import { hasSoughtTrace, segmentOfIds, soughtTraceId } from './trace-ids.ts';
 
 export interface ListedFile {
   /** See `indexIdOf`. */
@@ -76,13 +76,16 @@ function rollUpSegments(
 
 /** One for each earlier day, and for each four hours of today. */
 function idSegments({ original, presentHour, serve }: IndexOptions, all: readonly ListedFile[]): Segment[] {
-  const trace = soughtTrace(hourOfSoughtTrace(presentHour), original.hour);
+  const traceId = soughtTraceId(hourOfSoughtTrace(presentHour), original.hour);
+  const isHolder = all.length > 0 ? original.files.map(({ layout }) => hasSoughtTrace(layout.path)) : [];
   const groups = Map.groupBy(all, ({ hour }) => hour - (hour % (dayOf(hour) < dayOf(presentHour) ? 24 : 4)));
   return Array.from(groups, ([hour, own]) => {
     const name = randomUUID();
     const files = own.map(({ id, minMs, rows }) => ({ id, timeMs: minMs, entries: Math.ceil(rows / spansPerTrace) }));
-    const holders = own.flatMap(({ minMs, maxMs }, i) => (minMs <= trace.timeMs && trace.timeMs <= maxMs ? i : []));
-    serve(name, `trace ids from ${hour}`, () => segmentOfIds(files, trace.id, holders));
+    const holders = own.flatMap((file, i) =>
+      file.hour === hourOfSoughtTrace(presentHour) && isHolder[i % isHolder.length] ? i : [],
+    );
+    serve(name, `trace ids from ${hour}`, () => segmentOfIds(files, traceId, holders));
     return {
       name,
       ...sizeOfSegment(files),

@@ -1,7 +1,8 @@
 // A month's segments of trace ids would take 22 GB. These stand-ins have the real size and the real list of files, and a
 // look-up reads as much of them. But all their pages are the same, with made-up entries and that of one real trace.
+import { readFileSync } from 'node:fs';
 import { type ByteReader, bytesReader } from '@signaldb/parquet';
-import { type IndexedFile, sizeOfSegment, writeSegment } from '@signaldb/side-files/trace-index';
+import { type IndexedFile, openTraceFilter, sizeOfSegment, writeSegment } from '@signaldb/side-files/trace-index';
 import { withHeader } from '../../../packages/storage/side-files/src/header.ts';
 import { hashOfTraceId } from '../../../packages/storage/side-files/src/trace-index/trace-hashes.ts';
 import { spansOf, traceIdOf } from '../hour/spans.ts';
@@ -11,14 +12,18 @@ import { joinContents } from './content.ts';
 const pageBytes = 4096;
 const pageEntries = 470;
 
-/** The trace that is looked up: its id in the copy of an hour, and a time within its file. */
-export function soughtTrace(hour: number, realHour: number): { readonly id: string; readonly timeMs: number } {
-  const second = 1234;
-  const span = spansOf(second)[5000]!;
-  const id = Buffer.from(traceIdOf(span));
+const realId = traceIdOf(spansOf(1234, 1)[0]!);
+
+/** The id of the trace that is looked up, in the copy of an hour. */
+export function soughtTraceId(hour: number, realHour: number): string {
+  const id = Buffer.from(realId);
   changeId(id, id.length, { hour, movedHours: hour - realHour });
-  return { id: id.toString(), timeMs: 1000 * (3600 * hour + second) + span.startUs / 1000 };
+  return id.toString();
 }
+
+/** Whether a file of the real hour has that trace. */
+export const hasSoughtTrace = (path: string): boolean =>
+  openTraceFilter(readFileSync(`${path}.trace-filter`)).lookup(realId).length > 0;
 
 /** @param holders the positions of the files that have the trace */
 export async function segmentOfIds(

@@ -7,8 +7,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 let turn = Promise.resolve();
 const pending = new Map<string, Promise<void>>();
 
-/** Counts the files that this process had to make. */
-export const madeFiles = { count: 0 };
+/** Counts the files that this process had to make, and has those that it is making. */
+export const madeFiles = { count: 0, pending };
 
 async function write(path: string, make: () => Promise<Uint8Array | string>): Promise<void> {
   madeFiles.count++;

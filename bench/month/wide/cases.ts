@@ -1,5 +1,7 @@
 // What each part of the benchmark measures.
 import assert from 'node:assert/strict';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { draw } from '../../console/draw.ts';
 import { uncompressed } from '../../post.ts';
 import type { Original } from '../copies/original.ts';
@@ -55,7 +57,9 @@ const pageOf = (name: string, link: string, { start, end }: Range, printsRequest
       );
       for (const { url, startMs, endMs } of printsRequests ? requests : [])
         console.log(`from ${Math.round(startMs)} to ${Math.round(endMs)} ms: ${url}`);
-      return { ms: completeMs, check: () => assert.deepEqual(problems, []) };
+      if (printsRequests) await tab.page.screenshot({ path: join(tmpdir(), `${name.replace(/\W+/g, '-')}.png`) });
+      const gaps = await tab.page.getByText(/ (is|are) missing/).allTextContents();
+      return { ms: completeMs, check: () => assert.deepEqual([...problems, ...gaps], []) };
     },
 });
 

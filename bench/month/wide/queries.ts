@@ -5,7 +5,7 @@ import { dayOf, withPodsOf } from '../copies/changes.ts';
 import { hourOfSoughtTrace } from '../copies/day-index.ts';
 import { type Original, soughtRequestId } from '../copies/original.ts';
 import { hoursFrom as numbersFrom } from '../copies/roll-ups.ts';
-import { soughtTrace } from '../copies/trace-ids.ts';
+import { soughtTraceId } from '../copies/trace-ids.ts';
 import type { Counts, Signal } from '../hour/ingest.ts';
 import { services, spansPerTrace } from '../hour/spans.ts';
 import { day, hour, type Range } from '../rows.ts';
@@ -131,7 +131,7 @@ function spanQueries(range: Range, step: number): Queries {
     'a trace by its id': {
       signal: 'traces',
       path: (original) =>
-        `/api/v2/traces/${soughtTrace(hourOfSoughtTrace(Math.floor(range.end / hour)), original.hour).id}`,
+        `/api/v2/traces/${soughtTraceId(hourOfSoughtTrace(Math.floor(range.end / hour)), original.hour)}`,
       check: ({ trace }) =>
         assert.equal(
           trace.resourceSpans.flatMap(({ scopeSpans }) => scopeSpans.flatMap(({ spans }) => spans)).length,

@@ -67,6 +67,8 @@ async function start({ tables, latencyMs, profile }: StageOptions, dir: string, 
   const env = {
     ...storeEnvOf(bucket.port),
     SIGNALDB_MEMORY_BYTES_MAX: '2GiB',
+    // Otherwise the writer would fetch 5 GB meanwhile: its copies of the last two hours, which a running one already has.
+    SIGNALDB_WRITER_HOT_BYTES_MAX: '1MiB',
     SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '0',
   };
   const nodeFlags = profile ? ['--cpu-prof', `--cpu-prof-dir=${profile}`] : [];
@@ -107,12 +109,17 @@ async function measureOnce(options: StageOptions, work: Work) {
   });
   const { bucket, system } = await start(options, dir, cleanUp);
   await sendRows(system);
-  await untilIdle(system);
+  // While it preloads, the process may be waiting for the bucket.
+  let readsOfStart = 0;
+  for (let count = 1; count > 0 || madeFiles.pending.size > 0; readsOfStart += count) {
+    await untilIdle(system, 500);
+    count = bucket.take().length;
+  }
   cleanUp.adopt(
     setInterval(() => sendRows(system).catch(() => {}), 1000),
     clearInterval,
   );
-  const before = { reads: bucket.take().length, cpu: cpuOf(system.pid).total, made: madeFiles.count };
+  const before = { reads: readsOfStart, cpu: cpuOf(system.pid).total, made: madeFiles.count };
   const { ms, check } = await work(system);
   const reads = bucket.take();
   const megabytes = reads.reduce((sum, { bytes }) => sum + bytes, 0) / 1e6;

@@ -32,7 +32,7 @@ export function probesOf({ startMs, endMs }: Period): string[] {
     traceql('{} | rate() by (resource.service.name)', steps),
     traceql(calls, steps),
     logql(`sum by (detected_level) (count_over_time(${allLines} [1h]))`, steps),
-    logql(`${allLines} |= "0123456789abcdef"`, steps),
+    logql(`sum(count_over_time(${allLines} |= "0123456789abcdef" [1h]))`, steps),
     promql('sum by (job) (avg_over_time(queue_length[1h]))', steps),
   ];
 }
