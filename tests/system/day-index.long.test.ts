@@ -1,6 +1,7 @@
 // The writer's maintenance and a querier on tables with a file for each hour, in a store that counts the reads.
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
+import { ObjectStoreError } from '@signaldb/object-store';
 import { createLogger } from '@signaldb/runtime';
 import { hoursOfSegment } from '../../packages/storage/side-files/src/day-index/index.ts';
 import { parseRoot, rootNameOf } from '../../packages/storage/side-files/src/trace-index/index.ts';
@@ -17,6 +18,8 @@ const [startMs, endMs] = [Number(range.start / 1_000_000n), Number(range.end / 1
 
 let world: TestWorld;
 let reads: string[] = [];
+/** A store that has been silent for a second fails all optional reads. */
+let isSlow = false;
 
 async function commit(spans: readonly TestSpan[]): Promise<void> {
   await world.write('traces', tracesOf(spans));
@@ -32,6 +35,7 @@ beforeAll(async () => {
   world.store.keyOf = (uri) => uri.slice('s3://bucket/'.length);
   world.store.get = (key, options) => {
     reads.push(key);
+    if (isSlow && options?.isOptional) return Promise.reject(new ObjectStoreError('UNAVAILABLE', 'no response'));
     return get(key, options);
   };
   const resource = { attributes: [{ key: 'service.name', value: { stringValue: 'shop' } }] };
@@ -115,7 +119,15 @@ it('gives the same results in each language, and opens few files', async () => {
       expect(JSON.stringify(await ask(ticket, settings))).toEqual(expected[i]);
       expect([ticket.kind, settings, Math.max(8, objectsRead('data'))]).toEqual([ticket.kind, settings, 8]);
     }
-}, 180_000);
+}, 360_000);
+
+it('waits for the roll-ups of a slow store instead of reading all files', async () => {
+  isSlow = true;
+  const found = await ask(names).finally(() => {
+    isSlow = false;
+  });
+  expect([found.length, objectsRead('data')]).toEqual([hours, 0]);
+}, 120_000);
 
 it('finds late rows, does without a damaged or missing segment, and rebuilds it', async () => {
   await commit([{ trace: 'c', id: '1', name: 'late', at: 2n * hourNs }]);

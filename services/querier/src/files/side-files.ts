@@ -92,33 +92,36 @@ export class SideFiles {
   /**
    * Like `get`, for a part of an object of a table's day index.
    * @param part identifies the result of `open` within the object
+   * @param isOptional false: it waits for a slow store like a data file, because doing without would take far longer
    */
   getOfIndex<T>(
     uri: string,
     part: string,
     open: (read: ReadRange, onDamaged: OnDamaged) => Promise<T>,
     bytesOf: (opened: T) => number,
+    isOptional = true,
   ): Promise<T | undefined> {
     return this.#cached(this.#options.caches.traceFilters, `${uri} ${part}`, async (onUnavailable) => {
-      const opened = await this.#openInParts({ kind: 'object', uri }, onUnavailable, open);
+      const opened = await this.#openInParts({ kind: 'object', uri }, onUnavailable, open, isOptional);
       return { opened, bytes: opened === undefined ? 0 : bytesOf(opened) };
     });
   }
 
-  /** Like `getOfIndex`, for a part that isn't worth a place in memory. */
+  /** Like `getOfIndex`, for a part that isn't worth a place in memory. It waits for a slow store. */
   readOfIndex<T>(uri: string, open: (read: ReadRange) => Promise<T>): Promise<T | undefined> {
     const onUnavailable: OnUnavailable = ({ message }) => this.#options.onFallback?.('side_file_unavailable', message);
-    return this.#openInParts({ kind: 'object', uri }, onUnavailable, open);
+    return this.#openInParts({ kind: 'object', uri }, onUnavailable, open, false);
   }
 
   #openInParts<T>(
     source: StoredSource & { readonly kind: 'object' },
     onUnavailable: OnUnavailable,
     open: (read: ReadRange, onDamaged: OnDamaged) => Promise<T>,
+    isOptional = true,
   ): Promise<T | undefined> {
     let isGone = false;
     const read: ReadRange = (start, end) =>
-      readRange(this.#options.origins, source, start, end).catch((error) => {
+      readRange(this.#options.origins, source, start, end, isOptional).catch((error) => {
         if (isStoreFailure(error)) onUnavailable(error);
         isGone = isFileGone(error) || isStoreFailure(error);
         if (isGone || (error instanceof ObjectStoreError && error.code === 'INVALID_RANGE')) return new Uint8Array(0);
@@ -199,12 +202,13 @@ async function readRange(
   { uri, stamp }: StoredSource & { readonly kind: 'object' },
   start: number,
   end: number,
+  isOptional: boolean,
 ): Promise<Uint8Array> {
   const bytes = await store.get(store.keyOf(uri), {
     range: { offset: start, length: end - start },
     version: stamp ?? '',
     gapBytesMax,
-    isOptional: true,
+    isOptional,
   });
   noteBytesRead(bytes.length);
   return bytes;

@@ -65,6 +65,8 @@ export interface RollUpOptions {
 
 type IndexReader = Pick<SideFiles, 'getOfIndex' | 'readOfIndex'>;
 
+/** During an outage of the store, a query of so few hours reads the writers' copies instead of waiting. */
+const copiedHours = 2;
 const readsAtOnce = 64;
 const hourNs = BigInt(hourMs) * nsPerMs;
 
@@ -80,7 +82,7 @@ export async function findRollUps(
   const none = { segments: [], rest: table, restWithout: () => table };
   const [firstHour, endHour] = [Number((min + hourNs - 1n) / hourNs), Number((max + 1n) / hourNs)];
   if (!table.metadata || firstHour >= endHour) return none;
-  const root = await readIndexRoot(reader, table);
+  const root = await readIndexRoot(reader, table, endHour - firstHour <= copiedHours);
   const revision = columnRevisionOf(table.metadata);
   const candidates = (root.rollUps ?? [])
     .filter((segment) => segment.kind === kind.name && segment.revision === revision)
@@ -139,7 +141,7 @@ function openSegment(reader: IndexReader, table: string, segment: RollUpSegment,
     baseHour: segment.baseHour,
     hours,
     allHours: hoursOfSegment(segment),
-    get: (...part) => reader.getOfIndex(uri, ...part),
+    get: (...part) => reader.getOfIndex(uri, ...part, false),
     read: (open) => reader.readOfIndex(uri, open),
   };
 }
