@@ -9,7 +9,7 @@ export async function compareNarrowMonth(days: number): Promise<void> {
   const { problems, counts } = await runModel({
     seed: 1,
     hours: 24 * days,
-    width: 1,
+    width: 3,
     rounds: 1,
     eventsAtOnce: 4,
     flags: [],

@@ -60,7 +60,7 @@ export async function storedMonth(dir: string, store: Env, sizes: Omit<Month, 'e
   return month;
 }
 
-/** Lets maintenance sort the metrics and add the indexes and bundles. */
+/** Lets maintenance sort the metrics and add the indexes. */
 export function maintain(dir: string, store: Env): Promise<void> {
   console.error('maintaining …');
   const soon = { SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '2000', SIGNALDB_WRITER_ALL_TABLES_INTERVAL_MS: '2000' };

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { draw } from '../../console/draw.ts';
 import { uncompressed } from '../../post.ts';
 import type { Original } from '../copies/original.ts';
@@ -20,6 +21,7 @@ export interface Case {
 
 /** How long metrics are kept. */
 export const metricDays = 395;
+const pageMsMax = 30_000;
 
 const caseOf = (name: string, { signal, path, check }: Query): Case => ({
   name,
@@ -50,13 +52,19 @@ const pageOf = (name: string, link: string, { start, end }: Range, printsRequest
       const tab = await Tab.open(browser, tempoUrl);
       // Without a GPU, animations take most of a core from the server.
       await tab.page.emulateMedia({ reducedMotion: 'reduce' });
-      const { completeMs, problems, requests } = await draw(
-        tab,
-        `#/${link}&from=${1000 * start}&to=${1000 * end}`,
-        'tbody tr',
-      );
-      for (const { url, startMs, endMs } of printsRequests ? requests : [])
-        console.log(`from ${Math.round(startMs)} to ${Math.round(endMs)} ms: ${url}`);
+      const beganMs = performance.now();
+      const print = (what: string, url: string) =>
+        printsRequests &&
+        console.log(
+          `${what} after ${Math.round(performance.now() - beganMs)} ms: ${decodeURIComponent(url.slice(tempoUrl.length).replaceAll('+', ' '))}`,
+        );
+      tab.page
+        .on('request', (request) => print('asked', request.url()))
+        .on('response', (response) => print('got', response.url()));
+      const { completeMs, problems } = await Promise.race([
+        draw(tab, `#/${link}&from=${1000 * start}&to=${1000 * end}`, 'tbody tr'),
+        sleep(pageMsMax, { completeMs: pageMsMax, problems: ['the page is incomplete'] }, { ref: false }),
+      ]);
       if (printsRequests) await tab.page.screenshot({ path: join(tmpdir(), `${name.replace(/\W+/g, '-')}.png`) });
       const gaps = await tab.page.getByText(/ (is|are) missing/).allTextContents();
       return { ms: completeMs, check: () => assert.deepEqual([...problems, ...gaps], []) };

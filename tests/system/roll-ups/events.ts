@@ -19,8 +19,14 @@ export interface World {
   readonly sent: Rows;
 }
 
+/** Each 24 hours of a period have rows only at their end. The time of maintenance grows with the hours, not the rows. */
+export const busyMsOf = ({ startMs, endMs }: Period): number =>
+  endMs - startMs > 24 * hourMs ? 3 * hourMs : endMs - startMs;
+
+/** An hour that has rows. */
 export function anyHourOf(random: Random, { startMs, endMs }: Period): Period {
-  const hour = random.between(startMs / hourMs, endMs / hourMs - 1);
+  const daysBack = random.between(0, Math.ceil((endMs - startMs) / hourMs / 24) - 1);
+  const hour = endMs / hourMs - 24 * daysBack - random.between(1, busyMsOf({ startMs, endMs }) / hourMs);
   return { startMs: hour * hourMs, endMs: (hour + 1) * hourMs };
 }
 

@@ -3,7 +3,7 @@ import { globSync, renameSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { createRandom, type Random } from '../../../bench/shop/random.ts';
 import { differenceOf } from './compare.ts';
-import { anyHourOf, events, type World } from './events.ts';
+import { anyHourOf, busyMsOf, events, type World } from './events.ts';
 import { probesOf, randomQueries } from './queries.ts';
 import { divide, futureRows, hourMs, type Period, type Rows, rowsIn, send } from './rows.ts';
 import { type Account, Twins, tenants } from './twins.ts';
@@ -38,14 +38,14 @@ async function ingest(
   { counts }: ModelResult,
 ): Promise<World> {
   const period: Period = { startMs: endMs - hours * hourMs, endMs };
-  const pieceMs = hourMs * Math.min(24, hours / 2);
+  const pieceMs = hourMs * Math.min(24, hours);
   const [lateMs, sentMs] = [anyHourOf(random, period).startMs, anyHourOf(random, period).startMs];
   let late: Rows | undefined;
   let sent: Rows | undefined;
   await send(twins, futureRows(random));
   for (let startMs = period.startMs; startMs < endMs; startMs += pieceMs) {
     const has = (ms: number): boolean => ms >= startMs && ms < startMs + pieceMs;
-    let rows = rowsIn(random, { startMs, endMs: startMs + pieceMs }, width);
+    let rows = rowsIn(random, { startMs: startMs + pieceMs - busyMsOf(period), endMs: startMs + pieceMs }, width);
     counts.spans += rows.resourceSpans.length;
     counts.lines += rows.resourceLogs.length;
     for (const { samples } of rows.series) counts.samples += samples!.length;
