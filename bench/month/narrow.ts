@@ -1,7 +1,7 @@
 // A month of few services that is really ingested and maintained, in one tenant with roll-ups and in one without.
 import { runModel } from '../../tests/system/roll-ups/model.ts';
 
-/** Prints the differences between their responses. Any difference fails the run. */
+/** Prints the differences between their responses. Any difference or unused roll-up fails the run. */
 export async function compareNarrowMonth(days: number): Promise<void> {
   const beganMs = performance.now();
   const seconds = (): number => Math.round((performance.now() - beganMs) / 1000);
@@ -19,7 +19,9 @@ export async function compareNarrowMonth(days: number): Promise<void> {
     `\n${days} ingested days have ${counts.spans} spans, ${counts.lines} lines and ${counts.samples} samples.`,
   );
   console.log(
-    [`${problems.length} of ${counts.responses} responses differ; it took ${seconds()} s.`, ...problems].join('\n'),
+    [`${counts.responses} responses were compared in ${seconds()} s. Problems: ${problems.length}.`, ...problems].join(
+      '\n',
+    ),
   );
   if (problems.length > 0) process.exitCode = 1;
 }
