@@ -52,7 +52,7 @@ export interface SampledCalls {
 }
 
 /** Reads the calls of `period` and of the rolled-up hours, or all calls without one. Durations are those of the period. */
-export async function loadSampledCalls(
+async function loadSampledCalls(
   source: Source,
   { period, requests, timed }: { period: Period | undefined; requests: AllRequests; timed?: string },
 ): Promise<SampledCalls> {

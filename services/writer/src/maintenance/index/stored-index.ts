@@ -36,7 +36,7 @@ export const isUnreadable = (error: unknown): boolean =>
   (error instanceof ObjectStoreError && error.code === 'INVALID_RANGE');
 
 /** Resolves to undefined if an object is missing or damaged. */
-export const unlessUnreadable = <T>(reading: Promise<T>): Promise<T | undefined> =>
+const unlessUnreadable = <T>(reading: Promise<T>): Promise<T | undefined> =>
   reading.catch((error) => (isUnreadable(error) ? undefined : Promise.reject(error)));
 
 /** All methods throw ObjectStoreError. */
