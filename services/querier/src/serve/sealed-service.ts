@@ -9,8 +9,12 @@ import {
 } from '@signaldb/flight';
 import { createHmacSeal, type TicketSeal } from '@signaldb/flight-sql';
 import { ticketKeyPurpose } from '@signaldb/protocol';
+import { pause } from '@signaldb/runtime/async';
 import type { QuerierService } from './flight-service.ts';
 import { rowsForClients } from './rows-for-clients.ts';
+
+/** Routers may learn of a new querier before the response to its registration brings it the cluster's key. */
+const [keyWaitMsMax, keyPollMs] = [5000, 20];
 
 /**
  * Accepts only tickets and actions that were sealed with the cluster's key. So the port can be open to clients: they
@@ -20,7 +24,9 @@ import { rowsForClients } from './rows-for-clients.ts';
  */
 export function sealedService(service: QuerierService, access: Access): Partial<FlightService> {
   const { clusterKey } = access;
-  const open = (sealed: Uint8Array, { trust }: CallContext) => {
+  const open = async (sealed: Uint8Array, { trust, signal }: CallContext) => {
+    const untilMs = performance.now() + keyWaitMsMax;
+    while (!clusterKey.known && !signal.aborted && performance.now() < untilMs) await pause(keyPollMs, signal);
     const opened = sealOf(clusterKey).open(sealed);
     trust?.();
     return opened;
@@ -29,7 +35,7 @@ export function sealedService(service: QuerierService, access: Access): Partial<
   return {
     handshake: openHandshake(),
     async *doGet(ticket, context) {
-      const messages = service.doGet(open(ticket, context), context);
+      const messages = service.doGet(await open(ticket, context), context);
       yield* isOfCluster(context, clusterKey) ? messages : rowsForClients(messages, context);
     },
     doExchange(messages, context) {
@@ -37,14 +43,14 @@ export function sealedService(service: QuerierService, access: Access): Partial<
         let isOpened = false;
         for await (const message of messages) {
           const { appMetadata = new Uint8Array() } = message;
-          yield isOpened ? message : { appMetadata: open(appMetadata, context) };
+          yield isOpened ? message : { appMetadata: await open(appMetadata, context) };
           isOpened = true;
         }
       }
       return service.doExchange(withOpenedQuery(), context);
     },
     async *doAction({ type, body }, context) {
-      yield* service.doAction({ type, body: open(body, context) }, context);
+      yield* service.doAction({ type, body: await open(body, context) }, context);
     },
     ...(listActions && { listActions }),
   };
