@@ -17,8 +17,8 @@ export function mergeSmallChunks({ outputs }: Metafile, directory: string, main:
   const names = Object.keys(outputs).filter((name) => name.endsWith('.js'));
   const ofMain = importsOf(names.find((name) => outputs[name]!.entryPoint === main)!);
   // This package declares that it has no side effects, so importing its modules doesn't move them.
-  const isMovable = (name: string): boolean =>
-    !Object.keys(outputs[name]!.inputs).some((path) => path.includes('/dashboards/src/'));
+  const isPure = (path: string): boolean => path.includes('/dashboards/src/');
+  const isMovable = (name: string): boolean => !Object.keys(outputs[name]!.inputs).some(isPure);
   const isMerged = (name: string): boolean =>
     ofMain.includes(name) ||
     (!outputs[name]!.entryPoint &&
@@ -26,7 +26,10 @@ export function mergeSmallChunks({ outputs }: Metafile, directory: string, main:
       isMovable(name) &&
       importsOf(name).every(isMerged));
   const modules = names.filter(isMerged).flatMap((name) => Object.keys(outputs[name]!.inputs).filter(isOwn));
-  const imports = modules.map((path) => `import ${JSON.stringify(join(directory, path))};`).join('');
+  const imports = modules
+    .filter((path) => !isPure(path))
+    .map((path) => `import ${JSON.stringify(join(directory, path))};`)
+    .join('');
   const pages = names.flatMap((name) => outputs[name]!.entryPoint ?? []).filter((path) => !path.startsWith('..'));
   const pagePaths = new Set(pages.map((path) => join(directory, path)));
   return {
