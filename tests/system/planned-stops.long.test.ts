@@ -15,7 +15,7 @@ import { until } from './until.ts';
 
 const timeoutMs = 300_000;
 /** After this time, a router or querier has cancelled all calls that aren't queries or writes. */
-const otherCallsEndMs = 6500;
+const otherCallsEndMs = 8500;
 
 describe('planned stops, with two processes of each service and three of the control plane', () => {
   let dir: string;
@@ -29,8 +29,15 @@ describe('planned stops, with two processes of each service and three of the con
       ...{ dir, series: 1000 },
       flags: {
         flowctl: ['--flowctl-lease-ms', '3600000'],
-        router: ['--router-stop-delay-ms', '2000'],
-        acceptor: ['--acceptor-drain-ms-max', '60000', '--acceptor-rebalance-delay-ms', '500'],
+        router: ['--router-stop-delay-ms', '4000'],
+        acceptor: [
+          '--acceptor-drain-ms-max',
+          '60000',
+          '--acceptor-rebalance-delay-ms',
+          '500',
+          '--acceptor-stop-delay-ms',
+          '4000',
+        ],
         querier: ['--querier-log-move-wait-ms-max', '30000'],
       },
     });

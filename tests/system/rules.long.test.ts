@@ -12,7 +12,7 @@ import { connectPrometheus, type PrometheusClient } from './prometheus-client.ts
 import { ruleClient, startReceiver } from './rule-client.ts';
 import { shopTrace } from './shop-trace.ts';
 import { runSignaldb } from './signaldb-command.ts';
-import { until } from './until.ts';
+import { occasionalSenders, until } from './until.ts';
 
 const timeoutMs = 300_000;
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-rules-'));
@@ -64,6 +64,7 @@ beforeAll(async () => {
   const signaldb = [
     `--rules-files=${ruleDir}`,
     '--rules-removal-grace-ms=1000',
+    occasionalSenders,
     `--rules-alertmanagers=${receiver.url.replace('//', '//user:secret@')}`,
     `--rules-webhooks=${receiver.url}/hook#bearer_token=secret,slack+${receiver.url}/slack`,
   ];

@@ -14,7 +14,7 @@ import { searchByStream } from './search-stream.ts';
 import { members, teams, testOwnRules } from './teams/own-rules.ts';
 import { current, denied, filtered, type Request, shared, testedApart } from './teams/routes.ts';
 import { selectors, sendRows, start, traceIdOf } from './teams/rows.ts';
-import { patientQueries, until } from './until.ts';
+import { occasionalSenders, patientQueries, until } from './until.ts';
 
 const seed = Number(process.env.SEED ?? 1);
 const accounts = {
@@ -152,7 +152,7 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
 
   beforeAll(async () => {
     const writer = ['--writer-commit-interval-ms=1h', '--writer-maintenance-interval-ms=0'];
-    const runner = [`--rules-files=${ruleFile}`];
+    const runner = [`--rules-files=${ruleFile}`, occasionalSenders];
     writeFileSync(ruleFile, 'groups: []');
     // Each query is divided among two queriers, which run it in a thread.
     const flags = {

@@ -17,3 +17,6 @@ export async function firstAnswer<T>(ask: () => Promise<T>, timeoutMs = 60_000):
 
 /** On an overloaded machine, a writer may stall for longer than queries wait by default. */
 export const patientQueries = '--querier-log-move-wait-ms-max=30000';
+
+/** A test's occasional writes may look like a steady sender, whose silence would hold the rules for minutes. */
+export const occasionalSenders = '--rules-sender-backoff-ms-max=5000';
