@@ -53,7 +53,7 @@ async function visit(count: number, config: Partial<WriterConfig> = {}): Promise
   });
 }
 
-it('a commit during a visit makes another visit due', async () => {
+it.each(['files', 'properties'])('a commit of %s during a visit makes another visit due', async (change) => {
   const { catalog, store } = harness;
   const config = { ...writerConfig.parse({}), encoderThreads: 0 };
   const logger = createLogger({ level: 'silent' });
@@ -62,11 +62,16 @@ it('a commit during a visit makes another visit due', async () => {
     async (context) => {
       const table = maintainedTable(context, 'default', 'own', await catalog.loadTable('default', 'own'));
       const file = { 'file-path': store.uri(unusedKey), 'file-size-in-bytes': 1, 'record-count': 1, partition: [] };
-      const files = [file];
+      const updates = [{ action: 'set-properties' as const, updates: { wanted: 'true' } }];
+      const commit = () =>
+        change === 'files'
+          ? appendFiles({ catalog, store, ns: 'default', table: 'own', files: [file] })
+          : catalog.commitTable('default', 'own', { requirements: [], updates });
+      let committed: Promise<unknown> | undefined;
       // The search for unused files comes after compaction.
       async function* list(prefix: string) {
-        if (files.length > 0)
-          await appendFiles({ catalog, store, ns: 'default', table: 'own', files: files.splice(0) });
+        committed ??= commit();
+        await committed;
         await table.state.refresh();
         yield* store.list(prefix);
       }

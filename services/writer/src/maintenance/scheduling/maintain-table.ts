@@ -21,7 +21,7 @@ export async function maintainTable(
   visits: Visits,
 ): Promise<void> {
   const visit = { context, table, visits, expiringMsMax };
-  const seenSnapshot = table.state.metadata['current-snapshot-id'];
+  const seen = table.state.base['metadata-location'];
   const errors: unknown[] = [];
   let isSettled = true;
   visits.lookedMs = performance.now();
@@ -40,7 +40,6 @@ export async function maintainTable(
   }
   await forgetRestored(context, table);
   if (errors.length > 0) throw errors[0];
-  // The steps may not have seen the files of a commit that came during the visit.
-  const isUnchanged = table.state.metadata['current-snapshot-id'] === seenSnapshot;
-  visits.done = isSettled && isUnchanged ? table.state.base['metadata-location'] : undefined;
+  // A commit during the visit makes another one due, because earlier steps haven't seen its files or properties.
+  visits.done = isSettled ? seen : undefined;
 }

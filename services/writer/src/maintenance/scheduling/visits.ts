@@ -10,7 +10,7 @@ export class Visits {
   readonly compaction = new CompactionNotes();
   readonly index = new IndexNotes();
   readonly rollUps: RollUpHistories = new Map();
-  /** The table's metadata file after the last visit that found nothing more to do. */
+  /** The table's metadata file at the start of the last visit that found nothing more to do. */
   done: string | undefined;
   /** The steps that the last visit has stopped at a limit. */
   readonly behind = new Set<string>();
