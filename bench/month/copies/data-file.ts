@@ -3,7 +3,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { type ByteReader, type FileMetaData, readFooter, writeFooter } from '@signaldb/parquet';
+import { type ByteReader, readFooter, writeFooter } from '@signaldb/parquet';
 import {
   type ColumnMetaData,
   chunkStart,
@@ -18,10 +18,16 @@ import {
   placePages,
 } from '../../../packages/storage/parquet/src/decode/pages.ts';
 import { compressZstd } from '../../../packages/storage/parquet/src/encode/compress.ts';
-import { Codec, PageType, pageHeaderType, Repetition } from '../../../packages/storage/parquet/src/format/format.ts';
+import {
+  Codec,
+  fileMetaDataType,
+  PageType,
+  pageHeaderType,
+  Repetition,
+} from '../../../packages/storage/parquet/src/format/format.ts';
 import { readOffsetIndexes } from '../../../packages/storage/parquet/src/format/offset-index.ts';
 import { type LooseChunk, placeChunks } from '../../../packages/storage/parquet/src/format/place-chunks.ts';
-import { writeThrift } from '../../../packages/storage/parquet/src/format/thrift.ts';
+import { readThrift, writeThrift } from '../../../packages/storage/parquet/src/format/thrift.ts';
 import { type Change, type Copy, changedBound, changeId, changeOf, dayOf, moveTimes, renamePods } from './changes.ts';
 import { fileContent, joinContents, madeContent, readRange } from './content.ts';
 
@@ -158,16 +164,28 @@ function changedPage(page: PlacedPage, chunk: ChangedChunk, copy: Copy, requestI
   throw new RangeError(`a page of ${page.body.length} bytes has grown too much by its other ${chunk.change}s`);
 }
 
-function changedFooter(footer: FileMetaData, copy: Copy): Uint8Array {
-  for (const { columns } of footer.row_groups)
-    for (const {
-      meta_data: { path_in_schema: path, statistics: bounds },
-    } of columns) {
+/** The real footer, and the bounds that change, as views into it. Parsing it for each copy would take minutes. */
+async function boundsOfFooter({ tailPath, footerBytes }: Layout) {
+  const real = (await readFile(tailPath)).subarray(-footerBytes);
+  const bounds = readThrift(fileMetaDataType, real)
+    .value.row_groups.flatMap(({ columns }) => columns)
+    .flatMap(({ meta_data: { path_in_schema: path, statistics: own } }) => {
       const change = changeOf(path[0]!);
-      for (const bound of change ? [bounds?.min, bounds?.max, bounds?.min_value, bounds?.max_value] : [])
-        bound?.set(changedBound(bound, change, copy));
-    }
-  return writeFooter(footer);
+      const all = change ? [own?.min, own?.max, own?.min_value, own?.max_value] : [];
+      return all.flatMap((bound) => (bound ? { bound, change } : []));
+    });
+  return { real, bounds };
+}
+
+const footers = new WeakMap<Layout, ReturnType<typeof boundsOfFooter>>();
+
+async function changedFooter(layout: Layout, copy: Copy): Promise<Uint8Array> {
+  if (!footers.has(layout)) footers.set(layout, boundsOfFooter(layout));
+  const { real, bounds } = await footers.get(layout)!;
+  const footer = Buffer.from(real);
+  for (const { bound, change } of bounds)
+    footer.set(changedBound(bound, change, copy), bound.byteOffset - real.byteOffset);
+  return footer;
 }
 
 /** @param dir keeps the pieces of this file's copies that have been made */
@@ -184,8 +202,6 @@ export function copyOfDataFile(layout: Layout, copy: Copy, dir: string): ByteRea
         ),
     );
   });
-  const footer = madeContent(join(dir, `${copy.hour}-footer`), layout.footerBytes, async () =>
-    changedFooter(await readFooter(Buffer.concat([Buffer.alloc(4), await readFile(tailPath)])), copy),
-  );
+  const footer = madeContent(join(dir, `${copy.hour}-footer`), layout.footerBytes, () => changedFooter(layout, copy));
   return joinContents([...chunks, fileContent(tailPath, 0, layout.indexBytes), footer]);
 }

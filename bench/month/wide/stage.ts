@@ -71,7 +71,8 @@ async function start({ tables, latencyMs, profile }: StageOptions, dir: string, 
     SIGNALDB_WRITER_HOT_BYTES_MAX: '1MiB',
     SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '0',
   };
-  const nodeFlags = profile ? ['--cpu-prof', `--cpu-prof-dir=${profile}`] : [];
+  // With more frequent samples, the process would never be idle.
+  const nodeFlags = profile ? ['--cpu-prof', '--cpu-prof-interval=5000', `--cpu-prof-dir=${profile}`] : [];
   const system = await startSystem({ dir: join(dir, 'data'), env, nodeFlags });
   const kill = () => void system.end('SIGKILL');
   process.once('exit', kill);
