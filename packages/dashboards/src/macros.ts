@@ -16,12 +16,16 @@ export const scrapeIntervalMs = 15_000;
 /** Whether a range is longer than any day. Its steps are then whole hours, which the server reads from roll-ups. */
 export const isLongRange = ({ fromMs, toMs }: RangeMs): boolean => toMs - fromMs > 25 * 3_600_000;
 
+/** Roll-ups serve a window of whole hours plus one of these. */
+const rolledUpTailsMs = [15, 30, 60, 120, 300, 600, 900].map((seconds) => 1000 * seconds);
+
 type Macros = Readonly<Record<string, string | number>>;
 
 /** The values of the variables. `sampleMs` is the time between two samples of a series. */
 export function timeMacros({ fromMs, toMs }: RangeMs, stepMs: number, sampleMs: number = assumedSampleMs): Macros {
   const rangeSeconds = Math.round((toMs - fromMs) / 1000);
-  const rateMs = Math.max(stepMs + sampleMs, 4 * sampleMs);
+  const overlapMs = (stepMs % 3_600_000 === 0 && rolledUpTailsMs.find((ms) => ms >= sampleMs)) || sampleMs;
+  const rateMs = Math.max(stepMs + overlapMs, 4 * sampleMs);
   return {
     ...{ __from: fromMs, __to: toMs, __range: `${rangeSeconds}s`, __range_s: rangeSeconds, __range_ms: toMs - fromMs },
     ...{ __interval: durationText(stepMs), __interval_ms: stepMs, __auto: durationText(stepMs) },

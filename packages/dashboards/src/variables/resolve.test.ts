@@ -105,6 +105,7 @@ test.each<[Json, Json, number, string, number]>([
   [{}, { expr: '$__rate_interval $__range' }, 1, '4m 3600s', 15],
   [{}, { expr: '$__interval' }, 1, '1m', 60],
   [{}, { expr: '$__rate_interval', step: 240 }, 168, '61m', 3600],
+  [{}, { expr: '$__rate_interval', interval: '20s' }, 168, '3630s', 3600],
   [{}, { expr: '$__rate_interval', interval: '10s' }, 1, '40s', 10],
   [{ interval: '>5m' }, { expr: '$__interval_ms' }, 1, '300000', 300],
   [{ maxDataPoints: 100 }, { expr: 'a', intervalFactor: 2 }, 24, 'a', 1800],

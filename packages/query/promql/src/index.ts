@@ -13,6 +13,7 @@ export { deltaSpreadMsMax } from './functions/deltas.ts';
 export type { OpenWindows } from './functions/open-windows.ts';
 export { filterSamples } from './functions/range.ts';
 export { isCounterReset } from './functions/rate.ts';
+export { changeState } from './functions/run-functions.ts';
 export { SampleRun } from './functions/sample-run.ts';
 export { add as addHistograms } from './histogram/arithmetic.ts';
 export { type Buckets, bucketsOf, type Histogram, noBuckets } from './histogram/histogram.ts';

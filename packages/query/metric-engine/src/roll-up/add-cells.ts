@@ -7,7 +7,6 @@ import type { MetricStore } from '../select/point-groups.ts';
 import {
   countHours,
   endsStale,
-  fields,
   firstHourIn,
   flagsField,
   hasSamples,
@@ -24,16 +23,21 @@ import {
   type Tail,
   wholeHour,
 } from './cell.ts';
+import { CellDecoder } from './decode-cells.ts';
+import { chunkValuesMax } from './floats.ts';
 import { type HourPlan, partsOf } from './hour-plan.ts';
-import { CellJoiner, type Piece } from './join-cells.ts';
+import { CellJoiner, sharedChunk, type Piece } from './join-cells.ts';
 import { labelOfColumn, nameColumn } from './segment.ts';
 import { isShown, labelSetsIn } from './select-rows.ts';
 import type { SelectedDay, SelectedRows } from './selected-days.ts';
 
 const blocksAheadMax = 16;
 
+const cells = sharedChunk;
+const flags = cells[flagsField]!;
+
 /** The flags that any wanted cell of a row has. */
-function flagsOfRow(flags: Float64Array, hours: number, wanted: number, firstCell: number): number {
+function flagsOfRow(hours: number, wanted: number, firstCell: number): number {
   let all = 0;
   for (let left = hours, cell = firstCell; left !== 0; left &= left - 1, cell++)
     if (left & -left & wanted) all |= flags[cell]!;
@@ -48,7 +52,6 @@ export class CellReader {
   readonly #plans: ReadonlyMap<number, HourPlan>;
   readonly #parts: ReadonlySet<string>;
   readonly #run = new SampleRun();
-  #cells = fields.map(() => new Float64Array(0));
 
   /** @param plans by hour */
   constructor(store: MetricStore, walk: Walk, plans: ReadonlyMap<number, HourPlan>) {
@@ -71,15 +74,9 @@ export class CellReader {
     const planned = plans.reduce((mask, plan, hour) => (plan ? mask | (1 << hour) : mask), 0) & hours;
     const used = blocks.filter(({ usedHours }) => usedHours & planned);
     const open = ({ block }: SelectedRows) => block.fetch(this.needs);
+    const joiner =
+      this.#windows.use === 'change' ? new CellJoiner(this.#windows, firstHour * hourMs, piece, plans) : undefined;
     for await (const [rows] of readAhead(used, { open, aheadMax: () => blocksAheadMax })) {
-      const count = rows.firstCells.at(-1)! + countHours(rows.hours.at(-1)!);
-      if (count > this.#cells[0]!.length)
-        this.#cells = fields.map(({ part }) => new Float64Array(this.#parts.has(part) ? 2 * count : 0));
-      rows.block.readCells((part) => this.#parts.has(part), count, this.#cells);
-      const joiner =
-        this.#windows.use === 'change'
-          ? new CellJoiner(this.#windows, this.#cells, firstHour * hourMs, piece, plans)
-          : undefined;
       this.#addRows(rows, planned & rows.validHours, plans, joiner);
       rows.block.release();
       await this.#store.slice.pause();
@@ -94,15 +91,22 @@ export class CellReader {
   ): void {
     const { setOf, labelsOf } = labelSetsIn(this.#store, block, rows, this.needs);
     const groups = new Int32Array(rows.length).fill(-1);
-    const flags = this.#cells[flagsField]!;
-    for (let i = 0; i < rows.length; i++) {
+    const decoder = new CellDecoder(block, (part) => this.#parts.has(part), cells);
+    for (let i = 0, endOfChunk = 0, firstOfChunk = 0; i < rows.length; i++) {
       if ((hours[i]! & wanted) === 0) continue;
+      if (i >= endOfChunk) {
+        firstOfChunk = firstCells[i]!;
+        while (endOfChunk < rows.length && firstCells[endOfChunk]! + 24 <= firstOfChunk + chunkValuesMax) endOfChunk++;
+        decoder.read(firstOfChunk, firstCells[endOfChunk - 1]! + countHours(hours[endOfChunk - 1]!));
+      }
       if (groups[setOf[i]!]! < 0) groups[setOf[i]!] = this.#walk.groupOf(labelsOf(rows[i]!));
-      const series = this.#windows.seriesOf(low[i]!, high[i]!, groups[setOf[i]!]!);
+      const group = groups[setOf[i]!]!;
+      const series = this.#windows.seriesOf(low[i]!, high[i]!, group);
       if (series < 0) continue;
-      const allFlags = flagsOfRow(flags, hours[i]!, wanted, firstCells[i]!);
-      if (joiner && !(allFlags & startsWithSample)) joiner.addRow(series, hours[i]!, wanted, firstCells[i]!);
-      else this.#addRow(series, hours[i]!, wanted, firstCells[i]!, plans);
+      const cell = firstCells[i]! - firstOfChunk;
+      const allFlags = flagsOfRow(hours[i]!, wanted, cell);
+      if (joiner && !(allFlags & startsWithSample)) joiner.addRow(series, group, hours[i]!, wanted, cell);
+      else this.#addRow(series, hours[i]!, wanted, cell, plans);
       if (allFlags & mixesSenders) this.#walk.warn(mixedSenders(labelsOf(rows[i]!)));
     }
   }
@@ -114,7 +118,6 @@ export class CellReader {
     firstCell: number,
     plans: readonly (HourPlan | undefined)[],
   ): void {
-    const flags = this.#cells[flagsField]!;
     for (let left = hours, cell = firstCell; left !== 0; left &= left - 1, cell++) {
       if ((left & -left & wanted) === 0) continue;
       const own = flags[cell]! | 0;
@@ -130,15 +133,14 @@ export class CellReader {
     for (let step = from; step < to; step++) this.#windows.add(series, step, this.#run);
   }
 
-  #addStart(series: number, cell: number, flags: number, { startMs, ofStart }: HourPlan): void {
-    if (flags & startsWithSample) {
-      this.#run.setSample(startMs, this.#cells[startField]![cell]!);
+  #addStart(series: number, cell: number, own: number, { startMs, ofStart }: HourPlan): void {
+    if (own & startsWithSample) {
+      this.#run.setSample(startMs, cells[startField]![cell]!);
       for (let step = ofStart.from; step < ofStart.to; step++) this.#windows.add(series, step, this.#run);
     } else if (this.#windows.usesStale) this.#addMarker(series, ofStart);
   }
 
   #addSamples(series: number, cell: number, { startMs, from, cutFrom, to, cuts }: HourPlan): void {
-    const cells = this.#cells;
     const windows = this.#windows;
     const run = this.#run;
     const { use } = windows;
@@ -164,7 +166,6 @@ export class CellReader {
   }
 
   #readTail(tail: Tail, cell: number, startMs: number): void {
-    const cells = this.#cells;
     const run = this.#run;
     run.count = cells[tail.count]![cell]!;
     run.firstMs = startMs + cells[tail.firstMs]![cell]!;

@@ -36,6 +36,13 @@ function rowsIn(index: GroupIndex): (whole: WholeStream) => SeriesRow[] {
   const description = new StreamDescription();
   const [ofResources, ofPoints] = [resourcePrefix, pointPrefix].map((prefix) => names.map((name) => prefix + name));
   const sortRanks = names.map((name) => sortLabels.indexOf(name));
+  // Neighbouring rows mostly have equal keys. As the same string, these are also compared faster.
+  let last = { name: '', sortValues: [''], variant: '', key: '' };
+  function keyOf(name: string, sortValues: string[], variant: string): string {
+    if (name !== last.name || variant !== last.variant || sortValues.some((value, i) => value !== last.sortValues[i]))
+      last = { name, sortValues, variant, key: [name, ...sortValues, variant].join('\t') };
+    return last.key;
+  }
   return ({ stream, selected: { metric, outputs, boundLabel, hash } }) => {
     const labels: string[] = [];
     const sortValues = sortLabels.map(() => '');
@@ -57,14 +64,15 @@ function rowsIn(index: GroupIndex): (whole: WholeStream) => SeriesRow[] {
       ? `${hash[0]} ${isRespelled}`
       : `${index.setHashes[2 * resources[stream]!]} ${hash[0]} ${(source.hashOf(stream, 0) - hashes[0]!) | 0}`;
     return outputs.map(({ name, bound, hash: own }) => ({
-      key: [name, ...sortValues, variant].join('\t'),
+      key: keyOf(name, sortValues, variant),
       low: (hashes[0]! + own[0]!) >>> 0,
       high: (hashes[1]! + own[1]!) >>> 0,
       siblingsLow: mayHaveSiblings(metric) ? (hashes[2]! + hash[0]!) >>> 0 : 0,
       siblingsHigh: mayHaveSiblings(metric) ? (hashes[3]! + hash[1]!) >>> 0 : 0,
       kind: metric.kind === 'target' ? targetKind : hasCells(metric) ? floatKind : otherKind,
       metric: metric.name,
-      labels: labels.concat(nameColumn, name, bound === '' ? [] : [pointPrefix + boundLabel, bound]),
+      labels:
+        bound === '' ? [...labels, nameColumn, name] : [...labels, nameColumn, name, pointPrefix + boundLabel, bound],
     }));
   };
 }

@@ -37,8 +37,10 @@ const tailOf = (part: string, lengthMs: number) => ({
 /** The fields about the samples in the last `lengthMs` of the hour. */
 export type Tail = ReturnType<typeof tailOf>;
 
-/** The short ones are for Grafana's `$__rate_interval`, which is a step plus a scrape interval. */
-export const tails: readonly Tail[] = [300, 3600, 15, 30, 60].map((seconds) => tailOf(`${seconds}s`, 1000 * seconds));
+/** The usual windows, and the usual remainders of Grafana's `$__rate_interval`, which is a step plus a scrape interval. */
+export const tails: readonly Tail[] = [300, 3600, 15, 30, 60, 120, 600, 900, 1800].map((seconds) =>
+  tailOf(`${seconds}s`, 1000 * seconds),
+);
 export const wholeHour = tails[1]!;
 export const lastTwo = tailOf('lastTwo', hourMs);
 const allTails = [...tails, lastTwo];
@@ -49,10 +51,17 @@ export const maxField = field('totals', 'max', lastField);
 /** The time of the last row, which may be a stale marker or the sample at the start. */
 export const endMsField = field('end', 'endMs', lastMsField);
 
-/** For each field, its values by cell. */
-export type Cells = readonly Float64Array[];
+/** For each field, its values by cell. These arrays follow each other in `numbers`. */
+export type Cells = readonly Float64Array[] & { readonly numbers: Float64Array };
 
-export const createCells = (capacity: number): Cells => fields.map(() => new Float64Array(capacity));
+/** @param capacity should be no multiple of 512, or all fields of a cell compete for one set of the processor's cache */
+export function createCells(capacity: number): Cells {
+  const numbers = new Float64Array(fields.length * capacity);
+  return Object.assign(
+    fields.map((_, i) => numbers.subarray(i * capacity, (i + 1) * capacity)),
+    { numbers },
+  );
+}
 
 const run = new SampleRun();
 

@@ -11,7 +11,7 @@ const sampledMax = 64;
 const wholeOf = (value: number, scale: number): number => Math.floor(value * scale + 0.5);
 
 function codeOf(value: number, base: number, scale: number): number {
-  if (value === base && (value !== 0 || 1 / value === 1 / base)) return sameCode;
+  if (value === base && (value !== 0 || Object.is(value, -0) === Object.is(base, -0))) return sameCode;
   const from = wholeOf(base, scale);
   const difference = wholeOf(value, scale) - from;
   const isExact = (from + difference) / scale === value && (value !== 0 || 1 / value > 0);
@@ -34,90 +34,90 @@ function scaleOf(values: Float64Array, bases: Float64Array | undefined): number 
 /** The arrays of a column. Without `bases`, the base of a value is the previous one. */
 export function encodeFloats(name: string, values: Float64Array, bases: Float64Array | undefined): PartInput {
   const scale = scaleOf(values, bases);
-  const codes = new Float64Array(values.length);
+  let codes: Uint32Array | Float64Array = new Uint32Array(values.length);
   const exceptions: number[] = [];
   for (let i = 0, previous = 0; i < values.length; previous = values[i++]!) {
-    codes[i] = codeOf(values[i]!, bases ? bases[i]! : previous, scale);
-    if (codes[i] === exceptionCode) exceptions.push(values[i]!);
+    const code = codeOf(values[i]!, bases ? bases[i]! : previous, scale);
+    if (code === sameCode) continue;
+    if (code === exceptionCode) exceptions.push(values[i]!);
+    if (code >= 2 ** 32 && codes instanceof Uint32Array) codes = new Float64Array(codes);
+    codes[i] = code;
   }
   const others = new Uint8Array(new Float64Array([scale].concat(exceptions)).buffer);
   return { [name]: codes, [`${name}.floats`]: others };
 }
 
-/** Codes are decoded in chunks. V8 needs no checks for a constant array, and it stays in the processor's cache. */
-const chunkSize = 4096;
+/** The most values that are decoded at a time. They stay in the processor's cache. */
+const chunkSize = 2000;
+/** V8 folds a constant into the code only if it isn't exported. */
+export const chunkValuesMax = chunkSize;
 const planesMax = 6;
-const chunk = new Uint8Array(planesMax * chunkSize);
-const chunkWords = new Int32Array(chunk.buffer);
-const changed = new Uint16Array(chunkSize + 4);
+/** V8 needs no checks for a constant array. */
+const codeBytes = new Uint8Array(planesMax * chunkSize);
+const codeWords = new Int32Array(codeBytes.buffer);
+const planeWords = chunkSize / 4;
 
-/** Lists the positions in the chunk whose code isn't `sameCode`, and returns their number. It tests four at a time. */
-function findChanged(length: number, width: number): number {
-  let count = 0;
-  for (let i = 0; i < length; i += 4) {
-    let any = 0;
-    for (let plane = 0; plane < width; plane++) any |= chunkWords[(plane * chunkSize + i) >> 2]!;
-    for (let at = i; any !== 0 && at < length; any >>>= 8, at++) if (any & 0xff) changed[count++] = at;
+const halfAt = (at: number): number =>
+  codeBytes[at]! | (codeBytes[chunkSize + at]! << 8) | (codeBytes[2 * chunkSize + at]! << 16);
+
+/** Decodes a column from its beginning, chunk by chunk. */
+export class FloatDecoder {
+  readonly #planes: readonly Uint8Array[];
+  readonly #floats: Float64Array;
+  #position = 0;
+  #exception = 1;
+  #previous = 0;
+
+  constructor(part: Part, name: string) {
+    this.#planes = part.planes(name);
+    this.#floats = new Float64Array(new Uint8Array(part.numbers(`${name}.floats`)).buffer);
   }
-  return count;
-}
 
-/** Decodes the changed values of the chunk that begins at `start`. */
-function decodeChunk(column: Decoding, start: number, count: number): void {
-  const { into, floats, hasBases, width } = column;
-  const scale = floats[0]!;
-  let next = column.next;
-  let value = next > 0 ? into[next - 1]! : 0;
-  for (let k = 0; k < count; k++) {
-    const i = changed[k]!;
-    const at = start + i;
-    // Two halves of 24 bits keep the arithmetic in integers.
-    const low = chunk[i]! | (chunk[chunkSize + i]! << 8) | (chunk[2 * chunkSize + i]! << 16);
-    const high =
-      width > 3 ? chunk[3 * chunkSize + i]! | (chunk[4 * chunkSize + i]! << 8) | (chunk[5 * chunkSize + i]! << 16) : 0;
-    if (hasBases) value = into[at]!;
-    else if (at - next > 64) into.fill(value, next, at);
-    else while (next < at) into[next++] = value;
-    if (high === 0 && low === exceptionCode) value = floats[column.exception++]!;
-    else {
-      const half = high * 0x800000 + (low >> 1);
-      value = (wholeOf(value, scale) + (low & 1 ? -half : half - 1)) / scale;
-    }
-    into[at] = value;
-    next = at + 1;
-  }
-  column.next = next;
-}
-
-/** A column while it is decoded. With bases, `into` has these at first. */
-interface Decoding {
-  readonly into: Float64Array;
-  readonly floats: Float64Array;
-  readonly hasBases: boolean;
-  readonly width: number;
-  /** The positions after the last changed value, and after the last exception. */
-  next: number;
-  exception: number;
-}
-
-/** Writes the first `count` values of a column to `into`. */
-export function decodeFloats(
-  part: Part,
-  name: string,
-  count: number,
-  bases: Float64Array | undefined,
-  into: Float64Array,
-): void {
-  const planes = part.planes(name);
-  const floats = new Float64Array(new Uint8Array(part.numbers(`${name}.floats`)).buffer);
-  const column = { into, floats, hasBases: !!bases, width: planes.length, next: 0, exception: 1 };
-  if (bases) into.set(bases.subarray(0, count));
-  if (planes.length > 0) chunk.fill(0, planes.length * chunkSize);
-  for (let start = 0; planes.length > 0 && start < count; start += chunkSize) {
-    const end = Math.min(count, start + chunkSize);
+  /** Writes the next values to `into`, which has `chunkSize` elements. The other elements become invalid. */
+  read(count: number, bases: Float64Array | undefined, into: Float64Array): void {
+    const planes = this.#planes;
+    if (bases) into.set(bases);
+    else if (planes.length === 0) into.fill(0);
+    if (planes.length === 0) return;
+    codeBytes.fill(0, 0, planes.length > 3 ? codeBytes.length : 3 * chunkSize);
     for (let plane = 0; plane < planes.length; plane++)
-      chunk.set(planes[plane]!.subarray(start, end), plane * chunkSize);
-    decodeChunk(column, start, findChanged(end - start, planes.length));
+      codeBytes.set(planes[plane]!.subarray(this.#position, this.#position + count), plane * chunkSize);
+    this.#position += count;
+    this.#decode(count, bases !== undefined, planes.length > 3, into);
   }
-  if (!bases) into.fill(column.next > 0 ? into[column.next - 1]! : 0, column.next, count);
+
+  /** The same if the values aren't needed. */
+  skip(count: number, bases: Float64Array | undefined, into: Float64Array): void {
+    if (this.#planes.length === 0 || (bases && this.#exception === this.#floats.length)) this.#position += count;
+    else this.read(count, bases, into);
+  }
+
+  #decode(count: number, hasBases: boolean, isWide: boolean, into: Float64Array): void {
+    const floats = this.#floats;
+    const scale = floats[0]!;
+    let value = +this.#previous;
+    for (let word = 0, at = 0; at < count; word++, at += 4) {
+      let changed = codeWords[word]! | codeWords[planeWords + word]! | codeWords[2 * planeWords + word]!;
+      if (isWide)
+        changed |=
+          codeWords[3 * planeWords + word]! | codeWords[4 * planeWords + word]! | codeWords[5 * planeWords + word]!;
+      if (changed === sameCode) {
+        if (!hasBases) into[at] = into[at + 1] = into[at + 2] = into[at + 3] = value;
+        continue;
+      }
+      for (let i = at; i < at + 4; i++, changed >>= 8) {
+        if (hasBases) value = into[i]!;
+        if ((changed & 0xff) !== sameCode) {
+          // Two halves of 24 bits keep the arithmetic in integers.
+          const low = halfAt(i);
+          const high = isWide ? halfAt(3 * chunkSize + i) : 0;
+          const half = high * 0x800000 + (low >> 1);
+          if (high === 0 && low === exceptionCode) value = floats[this.#exception++]!;
+          else value = (wholeOf(value, scale) + (low & 1 ? 0 - half : half - 1)) / scale;
+        }
+        into[i] = value;
+      }
+    }
+    this.#previous = value;
+  }
 }

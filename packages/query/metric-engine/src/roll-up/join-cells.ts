@@ -1,19 +1,36 @@
 // The fast way for `rate` and its relatives. It joins a row's cells into one run for each window, in local variables.
-// A window that no other piece adds to needs no state at all.
-import { type OpenWindows, SampleRun } from '@signaldb/promql';
+// A window that no other piece adds to is closed at once.
+import { changeState, type OpenWindows, SampleRun } from '@signaldb/promql';
 import { hourMs } from '@signaldb/side-files/day-index';
-import { type Cells, countHours, lastField, lastMsField, type Tail, wholeHour } from './cell.ts';
+import { createCells, lastField, lastMsField, wholeHour } from './cell.ts';
+import { chunkValuesMax } from './floats.ts';
 import type { HourPlan } from './hour-plan.ts';
 
-type TailColumns = Readonly<Record<'count' | 'firstMs' | 'first' | 'correction' | 'gapMs', Float64Array>>;
+/** The cells that are being added. All queries of a thread share them, so they are invalid after an `await`. */
+export const sharedChunk = createCells(chunkValuesMax);
+
+// V8 folds constants of this module into the code, and needs no checks for such arrays.
+const { numbers } = sharedChunk;
+const { lastAt, lastMsAt, firstAt, firstMsAt, correctionAt, changesReplicaAt } = changeState;
+const cellMs = hourMs;
+/** Where fields begin in `numbers`. Those of a tail are relative to its counts. */
+const lasts = lastField * chunkValuesMax;
+const lastTimes = lastMsField * chunkValuesMax;
+const wholeCounts = wholeHour.count * chunkValuesMax;
+const firsts = wholeHour.first * chunkValuesMax - wholeCounts;
+const firstTimes = wholeHour.firstMs * chunkValuesMax - wholeCounts;
+const corrections = wholeHour.correction * chunkValuesMax - wholeCounts;
+const gaps = wholeHour.gapMs * chunkValuesMax - wholeCounts;
+/** For each hour of the current row, the number of its earlier cells. */
+const cellsBefore = new Uint8Array(32);
 
 /** What a window has of a piece's hours. */
 interface Overlap {
   readonly step: number;
   hours: number;
-  /** The bit of the first of them, and what it has of that hour. */
-  readonly firstBit: number;
-  readonly ofFirst: TailColumns;
+  /** The first of them, and where the counts of its tail begin in `numbers`. */
+  readonly firstHour: number;
+  readonly firstCounts: number;
   readonly isComplete: boolean;
 }
 
@@ -23,44 +40,25 @@ export interface Piece {
   readonly to: number;
 }
 
-/** Adds the cells of one block. */
+/** Adds the cells of one piece. */
 export class CellJoiner {
   readonly #windows: OpenWindows;
   readonly #overlaps: Overlap[] = [];
   readonly #dayMs: number;
-  readonly #whole: TailColumns;
-  readonly #lastMs: Float64Array;
-  readonly #last: Float64Array;
   readonly #run = new SampleRun();
 
   /** @param plans by the hour of the day */
-  constructor(
-    windows: OpenWindows,
-    cells: Cells,
-    dayMs: number,
-    { from, to }: Piece,
-    plans: readonly (HourPlan | undefined)[],
-  ) {
-    const columnsOf = (tail: Tail): TailColumns => ({
-      count: cells[tail.count]!,
-      firstMs: cells[tail.firstMs]!,
-      first: cells[tail.first]!,
-      correction: cells[tail.correction]!,
-      gapMs: cells[tail.gapMs]!,
-    });
+  constructor(windows: OpenWindows, dayMs: number, { from, to }: Piece, plans: readonly (HourPlan | undefined)[]) {
     this.#windows = windows;
     this.#dayMs = dayMs;
-    this.#whole = columnsOf(wholeHour);
-    this.#lastMs = cells[lastMsField]!;
-    this.#last = cells[lastField]!;
     const byStep = new Map<number, Overlap>();
     for (let hour = from; hour < to; hour++)
       for (let plan = plans[hour], step = plan?.from ?? 0; plan && step < plan.to; step++) {
         if (!byStep.has(step)) {
           const endMs = windows.endOf(step) - dayMs;
-          const isComplete = endMs - windows.rangeMs >= from * hourMs && endMs < to * hourMs;
-          const ofFirst = step < plan.cutFrom ? this.#whole : columnsOf(plan.cuts[step - plan.cutFrom]!);
-          byStep.set(step, { step, hours: 0, firstBit: 1 << hour, ofFirst, isComplete });
+          const isComplete = windows.hasChangeState && endMs - windows.rangeMs >= from * hourMs && endMs < to * hourMs;
+          const tail = step < plan.cutFrom ? wholeHour : plan.cuts[step - plan.cutFrom]!;
+          byStep.set(step, { step, hours: 0, firstHour: hour, firstCounts: tail.count * chunkValuesMax, isComplete });
           this.#overlaps.push(byStep.get(step)!);
         }
         byStep.get(step)!.hours |= 1 << hour;
@@ -71,55 +69,69 @@ export class CellJoiner {
    * Adds a row that has no sample at the start of an hour.
    * @param hours those of all its cells, of which only the `wanted` ones count
    */
-  addRow(series: number, hours: number, wanted: number, firstCell: number): void {
+  addRow(series: number, group: number, hours: number, wanted: number, firstCell: number): void {
     const overlaps = this.#overlaps;
-    const lasts = this.#last;
-    const lastTimes = this.#lastMs;
+    const windows = this.#windows;
+    const states = windows.closedStates;
+    const dayMs = this.#dayMs;
     const run = this.#run;
+    for (let hour = 0, count = 0; hour < 24; count += (hours >> hour++) & 1) cellsBefore[hour] = count;
     // The hours that `run` has whole. Long windows that overlap have the same.
     let joined = 0;
     for (let i = 0; i < overlaps.length; i++) {
-      const overlap = overlaps[i]!;
-      let left = hours & overlap.hours;
+      const { step, hours: overlapping, firstHour, firstCounts, isComplete } = overlaps[i]!;
+      let left = hours & wanted & overlapping;
       if (left === 0) continue;
-      const whole = !overlap.isComplete && overlap.ofFirst === this.#whole ? left : 0;
+      const whole = !isComplete && firstCounts === wholeCounts ? left : 0;
       if (whole === joined && whole !== 0) {
-        this.#windows.add(series, overlap.step, run);
+        windows.add(series, step, run);
         continue;
       }
       let count = 0;
+      let first = 0;
+      let firstMs = 0;
       let last = 0;
       let lastMs = 0;
       let correction = 0;
       let gapMs = 0;
-      for (let cell = firstCell + countHours(hours & ((left & -left) - 1)); left !== 0; left &= left - 1, cell++) {
-        const bit = left & -left;
-        const tail = bit === overlap.firstBit ? overlap.ofFirst : this.#whole;
-        const added = tail.count[cell]!;
-        if (added === 0 || (bit & wanted) === 0) continue;
-        const startMs = (31 - Math.clz32(bit)) * hourMs;
-        const first = tail.first[cell]!;
-        const firstMs = startMs + tail.firstMs[cell]!;
+      for (; left !== 0; left &= left - 1) {
+        const hour = 31 - Math.clz32(left & -left);
+        const cell = firstCell + cellsBefore[hour]!;
+        const tail = cell + (hour === firstHour ? firstCounts : wholeCounts);
+        const added = numbers[tail]!;
+        if (added === 0) continue;
+        const startMs = hour * cellMs;
         if (count === 0) {
-          run.first = first;
-          run.firstMs = this.#dayMs + firstMs;
-        } else if (first < last) correction += last;
+          first = numbers[tail + firsts]!;
+          lastMs = firstMs = startMs + numbers[tail + firstTimes]!;
+        } else if (numbers[tail + firsts]! < last) correction += last;
         // Only a change of the replica needs the gaps, and cells have none.
-        if (!overlap.isComplete) gapMs = Math.max(gapMs, tail.gapMs[cell]!, count === 0 ? 0 : firstMs - lastMs);
+        if (!isComplete) gapMs = Math.max(gapMs, numbers[tail + gaps]!, startMs + numbers[tail + firstTimes]! - lastMs);
         count += added;
-        correction += tail.correction[cell]!;
-        last = lasts[cell]!;
-        lastMs = startMs + lastTimes[cell]!;
+        correction += numbers[tail + corrections]!;
+        last = numbers[cell + lasts]!;
+        lastMs = startMs + numbers[cell + lastTimes]!;
       }
-      if (count === 0) continue;
-      joined = whole;
-      run.count = count;
-      run.last = last;
-      run.lastMs = this.#dayMs + lastMs;
-      run.correction = correction;
-      run.gapMs = gapMs;
-      if (overlap.isComplete) this.#windows.addComplete(series, overlap.step, run);
-      else this.#windows.add(series, overlap.step, run);
+      if (isComplete && count > 1) {
+        const at = windows.addClosed(group, step);
+        states[at] = count;
+        states[at + lastAt] = last;
+        states[at + lastMsAt] = dayMs + lastMs;
+        states[at + firstAt] = first;
+        states[at + firstMsAt] = dayMs + firstMs;
+        states[at + correctionAt] = correction;
+        states[at + changesReplicaAt] = 0;
+      } else if (!isComplete && count > 0) {
+        joined = whole;
+        run.count = count;
+        run.first = first;
+        run.firstMs = dayMs + firstMs;
+        run.last = last;
+        run.lastMs = dayMs + lastMs;
+        run.correction = correction;
+        run.gapMs = gapMs;
+        windows.add(series, step, run);
+      }
     }
   }
 }

@@ -1,6 +1,8 @@
 // A k-way merge of segments, with one block of each in memory.
 import type { RollUpMerge } from '@signaldb/side-files/day-index';
-import { type Cells, countHours, createCells, firstHourIn, maskOf } from './cell.ts';
+import { countHours, createCells, firstHourIn, maskOf } from './cell.ts';
+import { CellDecoder } from './decode-cells.ts';
+import { chunkValuesMax } from './floats.ts';
 import { type Block, openSegment, type Segment } from './segment.ts';
 import { SegmentWriter, type SeriesRow } from './write-segment.ts';
 
@@ -14,6 +16,8 @@ export const compareRows = (a: Place, b: Place): number =>
 function rowsOf(block: Block): (row: number, place: Place) => SeriesRow {
   const [series, siblings] = [block.part('series'), block.part('siblings')];
   const columns = block.columns.map((name) => ({ name, ...block.column(name) }));
+  const [siblingsLow, siblingsHigh] = [siblings.numbers('low'), siblings.numbers('high')];
+  const [kinds, metrics, names] = [series.numbers('kinds'), series.numbers('metrics'), series.strings('metrics')];
   return (row, { key, low, high }) => {
     const labels: string[] = [];
     for (const { name, codes, strings } of columns) if (codes[row] !== 0) labels.push(name, strings[codes[row]!]!);
@@ -21,10 +25,10 @@ function rowsOf(block: Block): (row: number, place: Place) => SeriesRow {
       key,
       low,
       high,
-      siblingsLow: siblings.numbers('low')[row]!,
-      siblingsHigh: siblings.numbers('high')[row]!,
-      kind: series.numbers('kinds')[row]!,
-      metric: series.strings('metrics')[series.numbers('metrics')[row]!]!,
+      siblingsLow: siblingsLow[row]!,
+      siblingsHigh: siblingsHigh[row]!,
+      kind: kinds[row]!,
+      metric: names[metrics[row]!]!,
       labels,
     };
   };
@@ -45,9 +49,13 @@ class Cursor implements Place {
   #block!: Block;
   #rows!: Record<'low' | 'high' | 'hours', Uint32Array> & ReturnType<Block['column']>;
   #rowAt: ReturnType<typeof rowsOf> | undefined;
-  #cells: Cells = createCells(0);
+  #decoder!: CellDecoder;
+  readonly #cells = createCells(chunkValuesMax);
   #row = 0;
+  /** The row's first cell in the chunk, and the row and the cell of the block that follow the chunk. */
   #cell = 0;
+  #endRow = 0;
+  #endCell = 0;
 
   constructor(segment: Segment, input: RollUpMerge['inputs'][number], baseHour: number) {
     this.#segment = segment;
@@ -81,15 +89,23 @@ class Cursor implements Place {
     const series = this.#block.part('series');
     const numbers = (name: string) => new Uint32Array(series.numbers(name));
     this.#rows = { low: numbers('low'), high: numbers('high'), hours: numbers('hours'), ...this.#block.column('keys') };
-    const count = this.#rows.hours.reduce((sum, hours) => sum + countHours(hours), 0);
-    if (count > this.#cells[0]!.length) this.#cells = createCells(count);
-    this.#block.readCells(() => true, count, this.#cells);
+    this.#decoder = new CellDecoder(this.#block, () => true, this.#cells);
     this.#rowAt = undefined;
-    this.#row = this.#cell = 0;
+    this.#row = this.#endRow = this.#endCell = 0;
     this.#readRow();
   }
 
+  #readChunk(): void {
+    const { hours } = this.#rows;
+    const from = this.#endCell;
+    while (this.#endRow < hours.length && this.#endCell + 24 <= from + chunkValuesMax)
+      this.#endCell += countHours(hours[this.#endRow++]!);
+    this.#decoder.read(from, this.#endCell);
+    this.#cell = 0;
+  }
+
   #readRow(): void {
+    if (this.#row === this.#endRow) this.#readChunk();
     const { low, high, hours, codes, strings } = this.#rows;
     const kept = hours[this.#row]! & this.#mask;
     this.key = strings[codes[this.#row]!]!;

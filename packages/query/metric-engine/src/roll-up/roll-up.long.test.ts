@@ -123,7 +123,7 @@ const storeWith = (options: Parameters<typeof rolledUpStore>[2] = {}) =>
 
 const ofCells = [
   ...['X', 'sum by (namespace) (X offset 1h)', 'avg without (pod) (rate(X[5m]))', 'increase(X[1m])', 'delta(X[3h])'],
-  ...['1h', '1h15s', '1h30s', '2h1m'].map((range) => `rate(X[${range}])`),
+  ...['1h', '1h15s', '1h30s', '2h1m', '2m', '10m', '15m', '90m'].map((range) => `rate(X[${range}])`),
   ...['irate(X[40s])', 'idelta(X[2h])', 'count_over_time(X[65m])', 'last_over_time(X[7s])', 'present_over_time(X[9s])'],
   ...['sum', 'avg', 'min', 'max'].map((name) => `${name}_over_time(X[2h])`),
 ];

@@ -6,7 +6,7 @@ import { otlpMetric, otlpRequest } from '../testing/otlp-points.ts';
 import { rolledUpStore, segmentsOf, written } from '../testing/rolled-up-store.ts';
 import { ask, inBatches } from '../testing/test-store.ts';
 import { buildSegment } from './build-segment.ts';
-import { decodeFloats, encodeFloats } from './floats.ts';
+import { chunkValuesMax, encodeFloats, FloatDecoder } from './floats.ts';
 import { mergeSegments } from './merge-segments.ts';
 import { DamagedSegment, openSegment } from './segment.ts';
 
@@ -27,9 +27,17 @@ it.each([
 ])('stores column %# without loss', (numbers) => {
   const values = new Float64Array(numbers);
   for (const bases of [undefined, values, values.toReversed()]) {
-    const decoded = new Float64Array(values.length).fill(7);
-    decodeFloats(new Part(encodePart(encodeFloats('v', values, bases))), 'v', values.length, bases, decoded);
-    expect([...decoded]).toEqual(numbers);
+    const decoder = new FloatDecoder(new Part(encodePart(encodeFloats('v', values, bases))), 'v');
+    const decoded = new Float64Array(chunkValuesMax).fill(7);
+    for (let from = 0, chunk = 0; from < values.length; chunk++) {
+      const to = Math.min(values.length, from + chunkValuesMax - chunk);
+      if (chunk === 1) decoder.skip(to - from, bases && decoded, decoded);
+      else {
+        decoder.read(to - from, bases?.subarray(from, to), decoded);
+        expect([...decoded.subarray(0, to - from)]).toEqual(numbers.slice(from, to));
+      }
+      from = to;
+    }
   }
 });
 
@@ -50,6 +58,8 @@ it('sorts more series than a block, a run and a merge hold', async () => {
   expect((await openSegment(segments[0]!.file)).directory.blocks).toHaveLength(2);
   expect(await total('c_total')).toEqual({ '{}': [2100 * 4199 + 1000] });
   expect(await total('c_total{instance="p999"}')).toEqual({ '{}': [1998] });
+  // The cells between these pods are skipped.
+  expect(await total('c_total{instance=~"p1|p3999|p8"}')).toEqual({ '{}': [4009] });
   expect(store.listedHours.size).toBe(0);
 });
 

@@ -5,8 +5,6 @@ import type { ByteReader } from '@signaldb/parquet/scan';
 import { ParquetError } from '@signaldb/parquet/thread';
 import { Part } from '@signaldb/side-files/summary';
 import { decompress } from '../series-index/frames.ts';
-import { type Cells, fields } from './cell.ts';
-import { decodeFloats } from './floats.ts';
 
 /** The file ends with the length of its directory and these bytes, of which the last is the version. */
 export const magic = Buffer.from('SDBCELL\x01', 'latin1');
@@ -98,6 +96,7 @@ export class Block {
 
   /** A fetched part. @throws DamagedSegment */
   part(name: string): Part {
+    if (!this.has(name)) throw new DamagedSegment(this.#file, `a block lacks the part ${name}`);
     return openPart(this.#file, this.#places.get(name)!.bytes!);
   }
 
@@ -105,16 +104,6 @@ export class Block {
   column(name: string): { readonly codes: ArrayLike<number>; readonly strings: readonly string[] } {
     const part = this.part(name);
     return { codes: part.numbers('values'), strings: part.strings('values') };
-  }
-
-  /** Decodes the first `count` cells, with the fields of some fetched parts. These have to include the fields' bases. */
-  readCells(isWanted: (part: string) => boolean, count: number, into: Cells): void {
-    let opened: Part | undefined;
-    for (const [i, { part, name, base }] of fields.entries()) {
-      if (!isWanted(part)) continue;
-      if (part !== fields[i - 1]?.part) opened = this.part(part);
-      decodeFloats(opened!, name, count, base === undefined ? undefined : into[base], into[i]!);
-    }
   }
 }
 

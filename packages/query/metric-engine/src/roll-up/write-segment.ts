@@ -80,7 +80,7 @@ export class SegmentWriter {
   constructor(path: string, isTemporary = false) {
     this.#path = path;
     this.#isTemporary = isTemporary;
-    this.#cells = createCells(isTemporary ? blockRowsMax + 24 : blockRowsMax * 24);
+    this.#cells = createCells(blockRowsMax * (isTemporary ? 1 : 24) + 24);
     writeFileSync(path, '');
   }
 
@@ -93,9 +93,12 @@ export class SegmentWriter {
 
   /** @param hour relative to the segment's base */
   addCell(hour: number, from: Cells, cell: number): void {
-    const cells = this.#cells;
-    const to = this.#cellCount++;
-    for (let field = 0; field < cells.length; field++) cells[field]![to] = from[field]![cell]!;
+    const source = from.numbers;
+    const target = this.#cells.numbers;
+    const sourceStride = from[0]!.length | 0;
+    const targetStride = this.#cells[0]!.length | 0;
+    for (let at = cell, to = this.#cellCount++; at < source.length; at += sourceStride, to += targetStride)
+      target[to] = source[at]!;
     this.#hours[this.#rows.length - 1]! |= 1 << hour;
     this.#endMs[this.#rows.length - 1] = hour * hourMs + from[endMsField]![cell]!;
   }
@@ -152,12 +155,18 @@ export class SegmentWriter {
 
   #encodeLabels(): { name: string; bytes: Uint8Array }[] {
     const columns = new Map<string, (string | undefined)[]>();
-    for (const [row, { labels }] of this.#rows.entries())
+    // Neighbouring rows mostly have the same columns, at the same positions.
+    const byPosition: (string | undefined)[][] = [];
+    let previous: readonly string[] = [];
+    for (const [row, { labels }] of this.#rows.entries()) {
       for (let i = 0; i < labels.length; i += 2) {
-        const column =
-          columns.get(labels[i]!) ?? columns.set(labels[i]!, new Array(this.#rows.length)).get(labels[i]!)!;
-        column[row] = labels[i + 1];
+        const name = labels[i]!;
+        if (i >= previous.length || name !== previous[i])
+          byPosition[i >> 1] = columns.get(name) ?? columns.set(name, new Array(this.#rows.length)).get(name)!;
+        byPosition[i >> 1]![row] = labels[i + 1];
       }
+      previous = labels;
+    }
     return Array.from(columns, ([name, values]) => {
       const overriding = name.startsWith(resourcePrefix) ? columns.get(pointPrefix + labelOfColumn(name)) : undefined;
       if (!this.#isTemporary) this.#addPostings(name, values, overriding);

@@ -19,11 +19,12 @@ export function stepHigh(hash: number, unit: number): number {
 export function hashLabel(name: string, value: string, into: Int32Array, at: number): void {
   let low = mix(name.length + 1);
   let high = mix(~name.length);
-  for (let i = 0; i < name.length + value.length; i++) {
-    const unit = i < name.length ? name.charCodeAt(i) : value.charCodeAt(i - name.length);
-    low = stepLow(low, unit);
-    high = stepHigh(high, unit);
-  }
+  for (let part = 0, text = name; part < 2; part++, text = value)
+    for (let i = 0, { length } = text; i < length; i++) {
+      const unit = text.charCodeAt(i);
+      low = stepLow(low, unit);
+      high = stepHigh(high, unit) | 0;
+    }
   into[2 * at] = mix(low + value.length);
   into[2 * at + 1] = mix(high ^ low);
 }

@@ -1,10 +1,12 @@
 // The windows that a walk through time has entered and not yet left. Each series has a ring with a slot for each window
-// that can be open at once. A window's result is computed when its slot is needed again, or when the series is dropped.
+// that can be open at once. A window is closed when its slot is needed again, or when the series is dropped. The results
+// of closed windows are computed in batches.
 import { PairIndex } from '@signaldb/hash';
 import { countUpTo } from '@signaldb/query-kit';
+import type { Fold } from '../vector/fold.ts';
 import type { Grid } from '../vector/frame.ts';
 import { filterSamples, type SampledSeries, Windows } from './range.ts';
-import type { RunFunction } from './run-functions.ts';
+import type { ClosedWindows, RunFunction } from './run-functions.ts';
 import { type RunUse, SampleRun } from './sample-run.ts';
 
 /** The open windows exceed their memory. The walk has to be repeated in more shares. */
@@ -20,11 +22,12 @@ interface OpenWindowsOptions {
   readonly share: number;
   readonly shares: number;
   readonly numbersMax: number;
-  readonly results: { addSample(group: number, step: number, value: number): void };
+  readonly results: Pick<Fold, 'addSamples'>;
 }
 
 /** With fewer series, dropping the finished ones costs more than it saves. */
 const droppedSeriesMin = 1 << 16;
+const closedMax = 256;
 
 /** Computes one function. The runs of each series have to be added in the order of time. */
 export class OpenWindows {
@@ -35,6 +38,14 @@ export class OpenWindows {
   readonly usesStale: boolean;
   /** The most windows that contain one time. */
   readonly overlap: number;
+  /** Whether the function's state is `changeState`. */
+  readonly hasChangeState: boolean;
+  /** The states of the closed windows. */
+  readonly closedStates: Float64Array;
+  readonly #closed: ClosedWindows;
+  readonly #closedGroups = new Int32Array(closedMax);
+  readonly #closedSteps = new Int32Array(closedMax);
+  #closedCount = 0;
   readonly #options: OpenWindowsOptions;
   readonly #function: RunFunction;
   /** A series has its group and then its slots. A slot has its step and then the function's state. */
@@ -57,6 +68,14 @@ export class OpenWindows {
     this.#slotSize = 1 + options.runFunction.width;
     this.#seriesSize = 1 + this.overlap * this.#slotSize;
     this.#windows = new Windows(this.ends, this.rangeMs);
+    this.hasChangeState = options.runFunction.hasChangeState ?? false;
+    this.closedStates = new Float64Array(closedMax * options.runFunction.width);
+    this.#closed = {
+      ends: this.ends,
+      rangeMs: this.rangeMs,
+      steps: this.#closedSteps,
+      values: new Float64Array(closedMax),
+    };
   }
 
   /** The time at which the window of a step ends. */
@@ -101,12 +120,13 @@ export class OpenWindows {
     this.#function.add(numbers, slot + 1, run);
   }
 
-  /** The same for a run that has all samples of its window. */
-  addComplete(series: number, step: number, run: SampleRun): void {
-    const { ofRun, samplesMin } = this.#function;
-    if (!ofRun) this.add(series, step, run);
-    else if (run.count >= samplesMin)
-      this.#options.results.addSample(this.#numbers[series]! | 0, step, ofRun(run, this.endOf(step), this.rangeMs));
+  /** Adds a whole window with enough samples for a result. The caller writes `closedStates` at the returned position. */
+  addClosed(group: number, step: number): number {
+    if (this.#closedCount === closedMax) this.#flush();
+    const position = this.#closedCount++;
+    this.#closedGroups[position] = group;
+    this.#closedSteps[position] = step;
+    return position * (this.#slotSize - 1);
   }
 
   /** Adds the floats from `startMs` to `endMs`, both included, to all their windows. */
@@ -150,14 +170,21 @@ export class OpenWindows {
     }
     this.#keptSeries = this.#series.size;
     numbers.fill(0, this.#keptSeries * size, before.size * size);
+    this.#flush();
+  }
+
+  #flush(): void {
+    const { steps, values } = this.#closed;
+    this.#function.results(this.closedStates, this.#closedCount, this.#closed);
+    this.#options.results.addSamples(this.#closedGroups, { steps, values }, this.#closedCount);
+    this.#closedCount = 0;
   }
 
   #close(series: number, slot: number): void {
     const numbers = this.#numbers;
     if (numbers[slot + 1]! >= this.#function.samplesMin) {
-      const step = numbers[slot]! | 0;
-      const value = this.#function.result(numbers, slot + 1, this.endOf(step), this.rangeMs);
-      this.#options.results.addSample(numbers[series]! | 0, step, value);
+      const at = this.addClosed(numbers[series]! | 0, numbers[slot]! | 0);
+      for (let i = 0, width = this.#slotSize - 1; i < width; i++) this.closedStates[at + i] = numbers[slot + 1 + i]!;
     }
     numbers[slot + 1] = 0;
   }

@@ -123,10 +123,21 @@ export const histogramsIn = ({ histograms }: SampledSeries, from: number, to: nu
 /** Returns a series with only the samples whose index passes a test. */
 export function filterSamples(series: SampledSeries, keep: (index: number) => boolean): SampledSeries {
   const { labels, timesMs, values, histograms, deltaStartsMs, baselines } = series;
+  const { length } = timesMs;
+  let count = 0;
+  while (count < length && keep(count)) count++;
+  // Usually only a stale marker at the end is removed, so no sample moves.
+  let [keptTimes, keptValues] = [timesMs, values];
+  for (let i = count + 1; i < length; i++) {
+    if (!keep(i)) continue;
+    if (keptTimes === timesMs) [keptTimes, keptValues] = [timesMs.slice(), values.slice()];
+    keptTimes[count] = timesMs[i]!;
+    keptValues[count++] = values[i]!;
+  }
   return {
     labels,
-    timesMs: timesMs.filter((_, i) => keep(i)),
-    values: values.filter((_, i) => keep(i)),
+    timesMs: keptTimes.slice(0, count),
+    values: keptValues.slice(0, count),
     histograms: histograms && Array.from(histograms).filter((_, i) => keep(i)),
     ...(deltaStartsMs && { deltaStartsMs: deltaStartsMs.filter((_, i) => keep(i)) }),
     ...(baselines && { baselines: Array.from(baselines).filter((_, i) => keep(i)) }),

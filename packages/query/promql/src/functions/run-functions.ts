@@ -1,8 +1,9 @@
 // The functions that can take a window run by run, in the order of time. They keep a few numbers instead of its samples.
 import { roundingError } from '../statistics.ts';
+import type { Grid } from '../vector/frame.ts';
 import type { RangeFunctionName } from './over-time.ts';
 import { extensionOf } from './rate.ts';
-import { correctionOf, type RunUse, SampleRun } from './sample-run.ts';
+import { correctionOf, type RunUse, type SampleRun } from './sample-run.ts';
 
 /** The state of a window is `width` numbers from `at` on. The first counts its samples; while it is 0, the others are invalid. */
 export interface RunFunction {
@@ -10,13 +11,35 @@ export interface RunFunction {
   readonly width: number;
   /** A window with fewer samples has no result. */
   readonly samplesMin: number;
+  /** Whether its state is `changeState`. */
+  readonly hasChangeState?: boolean;
   add(state: Float64Array, at: number, run: SampleRun): void;
-  result(state: Float64Array, at: number, endMs: number, rangeMs: number): number;
-  /** The result of a window that has only this run. */
-  ofRun?(run: SampleRun, endMs: number, rangeMs: number): number;
+  /** Computes the results of `count` windows, whose states follow each other. */
+  results(states: Float64Array, count: number, windows: ClosedWindows): void;
 }
 
-const [valueAt, lastMsAt, firstAt, firstMsAt, correctionAt, gapMsAt, changesReplicaAt] = [1, 2, 3, 4, 5, 6, 7];
+/** Windows that have all their samples. */
+export interface ClosedWindows {
+  readonly ends: Grid;
+  readonly rangeMs: number;
+  readonly steps: Int32Array;
+  /** Gets their results. */
+  readonly values: Float64Array;
+}
+
+/** The state of `rate`, `increase` and `delta`: the fields of a `SampleRun` at these positions, after its count. */
+export const changeState = {
+  lastAt: 1,
+  lastMsAt: 2,
+  firstAt: 3,
+  firstMsAt: 4,
+  correctionAt: 5,
+  gapMsAt: 6,
+  changesReplicaAt: 7,
+} as const;
+
+const { lastAt: valueAt, lastMsAt, firstAt, firstMsAt, correctionAt, gapMsAt, changesReplicaAt } = changeState;
+const changeWidth = changesReplicaAt + 1;
 const errorAt = 2;
 
 function addChange(state: Float64Array, at: number, run: SampleRun): void {
@@ -36,42 +59,50 @@ function addChange(state: Float64Array, at: number, run: SampleRun): void {
   state[at + lastMsAt] = run.lastMs;
 }
 
-const joined = new SampleRun();
-
-function extrapolatedChange(kind: 'rate' | 'increase' | 'delta'): RunFunction {
-  const [isCounter, isRate] = [kind !== 'delta', kind === 'rate'];
-  function ofRun(run: SampleRun, endMs: number, rangeMs: number): number {
-    const { first, firstMs, lastMs } = run;
-    const sampled = (lastMs - firstMs) / 1000;
-    const interval = run.changesReplica ? run.gapMs / 1000 : sampled / (run.count - 1);
-    const change = isCounter ? run.last - first + run.correction : run.last - first;
-    let before = extensionOf(firstMs - (endMs - rangeMs), interval);
-    // As in `floatChanges`, a counter isn't extended beyond the time at which it was zero.
-    if (isCounter && sampled * first <= 2 * before * change && change > 0 && first >= 0)
-      before = sampled * (first / change) < before ? sampled * (first / change) : before;
-    return (
-      change * ((sampled + before + extensionOf(endMs - lastMs, interval)) / sampled / (isRate ? rangeMs / 1000 : 1))
-    );
-  }
-  return {
-    use: 'change',
-    width: changesReplicaAt + 1,
-    samplesMin: 2,
-    add: addChange,
-    ofRun,
-    result(state, at, endMs, rangeMs) {
-      joined.count = state[at]!;
-      joined.first = state[at + firstAt]!;
-      joined.firstMs = state[at + firstMsAt]!;
-      joined.last = state[at + valueAt]!;
-      joined.lastMs = state[at + lastMsAt]!;
-      joined.correction = state[at + correctionAt]!;
-      joined.gapMs = state[at + gapMsAt]!;
-      joined.changesReplica = state[at + changesReplicaAt] === 1;
-      return ofRun(joined, endMs, rangeMs);
-    },
-  };
-}
+const extrapolatedChange = (kind: 'rate' | 'increase' | 'delta'): RunFunction => ({
+  use: 'change',
+  width: changeWidth,
+  samplesMin: 2,
+  hasChangeState: true,
+  add: addChange,
+  results(states, count, { ends: { startMs, stepMs }, rangeMs, steps, values }) {
+    const isCounter = kind !== 'delta';
+    const divisor = kind === 'rate' ? rangeMs / 1000 : 1;
+    let samples = 0;
+    let firstAgeMs = 0;
+    let lastAgeMs = 0;
+    let sampled = 0;
+    let before = 0;
+    let after = 0;
+    let factor = 0;
+    for (let i = 0, at = 0; i < count; i++, at += changeWidth) {
+      const endMs = startMs + steps[i]! * stepMs;
+      const firstMs = states[at + firstMsAt]!;
+      const lastMs = states[at + lastMsAt]!;
+      const changesReplica = states[at + changesReplicaAt] === 1;
+      // With regular scrapes, consecutive windows have the same factor.
+      if (changesReplica || states[at] !== samples || endMs - firstMs !== firstAgeMs || endMs - lastMs !== lastAgeMs) {
+        samples = changesReplica ? 0 : states[at]!;
+        firstAgeMs = endMs - firstMs;
+        lastAgeMs = endMs - lastMs;
+        sampled = (lastMs - firstMs) / 1000;
+        const interval = changesReplica ? states[at + gapMsAt]! / 1000 : sampled / (samples - 1);
+        before = extensionOf(rangeMs - firstAgeMs, interval);
+        after = extensionOf(lastAgeMs, interval);
+        factor = (sampled + before + after) / sampled / divisor;
+      }
+      const first = states[at + firstAt]!;
+      const difference = states[at + valueAt]! - first;
+      const change = isCounter ? difference + states[at + correctionAt]! : difference;
+      values[i] = change * factor;
+      // As in `floatChanges`, a counter isn't extended beyond the time at which it was zero.
+      if (isCounter && sampled * first <= 2 * before * change && change > 0 && first >= 0) {
+        const untilZero = sampled * (first / change);
+        if (untilZero < before) values[i] = change * ((sampled + untilZero + after) / sampled / divisor);
+      }
+    }
+  },
+});
 
 const instantChange = (kind: 'irate' | 'idelta'): RunFunction => ({
   use: 'lastTwo',
@@ -85,11 +116,13 @@ const instantChange = (kind: 'irate' | 'idelta'): RunFunction => ({
     state[at + lastMsAt] = run.lastMs;
     state[at]! += run.count;
   },
-  result(state, at) {
-    const previous = state[at + firstAt]!;
-    const last = state[at + valueAt]!;
-    if (kind === 'idelta') return last - previous;
-    return (last < previous ? last : last - previous) / ((state[at + lastMsAt]! - state[at + firstMsAt]!) / 1000);
+  results(states, count, { values }) {
+    for (let i = 0, at = 0; i < count; i++, at += this.width) {
+      const previous = states[at + firstAt]!;
+      const last = states[at + valueAt]!;
+      const seconds = (states[at + lastMsAt]! - states[at + firstMsAt]!) / 1000;
+      values[i] = kind === 'idelta' ? last - previous : (last < previous ? last : last - previous) / seconds;
+    }
   },
 });
 
@@ -102,7 +135,9 @@ const ofValue = (use: RunUse, next: (value: number, run: SampleRun) => number): 
     state[at + valueAt] = next(state[at] === 0 ? NaN : state[at + valueAt]!, run);
     state[at] = run.count;
   },
-  result: (state, at) => state[at + valueAt]!,
+  results(states, count, { values }) {
+    for (let i = 0; i < count; i++) values[i] = states[i * this.width + valueAt]!;
+  },
 });
 
 const ofSum = (kind: 'sum' | 'avg'): RunFunction => ({
@@ -116,7 +151,10 @@ const ofSum = (kind: 'sum' | 'avg'): RunFunction => ({
     state[at + valueAt] = before + run.sum;
     state[at]! += run.count;
   },
-  result: (state, at) => (state[at + valueAt]! + state[at + errorAt]!) / (kind === 'avg' ? state[at]! : 1),
+  results(states, count, { values }) {
+    for (let i = 0, at = 0; i < count; i++, at += this.width)
+      values[i] = (states[at + valueAt]! + states[at + errorAt]!) / (kind === 'avg' ? states[at]! : 1);
+  },
 });
 
 /** By their names. An instant selector is `last_over_time` with stale markers. */

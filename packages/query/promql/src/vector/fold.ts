@@ -108,7 +108,7 @@ function addFloats(
 
 /** One aggregation, while its operand is computed. */
 export class Fold {
-  /** Whether `addSample` got an infinite value. */
+  /** Whether `addSamples` got an infinite value. */
   hasInfinity = false;
   readonly #frame: Frame;
   readonly #operator: FoldedOperator;
@@ -121,7 +121,6 @@ export class Fold {
   readonly #histograms: Vector = [];
   readonly #width: number;
   readonly #addRun: AddRun;
-  readonly #sample = { steps: new Int32Array(1), values: new Float64Array(1) };
 
   /**
    * @param grouping without one, each series is a group. It must then have no histograms
@@ -149,15 +148,23 @@ export class Fold {
     return this.#groups.size;
   }
 
-  /** Adds one float to a result of `groupOf`. Steps may come in any order. */
-  addSample(group: number, step: number, value: number): void {
+  /** Adds the first `count` floats to their results of `groupOf`. Their steps may have any order, and are overwritten. */
+  addSamples(groups: Int32Array, samples: StepSamples, count: number): void {
     const cells = this.#cells;
-    const { count } = cells;
-    const cell = cells.cellOf(group, step);
-    if (cells.count > count) this.#frame.budget.reserve((cells.count - count) * this.#width);
-    if (Math.abs(value) === Infinity) this.hasInfinity = true;
-    this.#sample.values[0] = value;
-    this.#addRun(cells.numbers, cell, this.#sample, 0, 1);
+    const cellsBefore = cells.count;
+    const { steps, values } = samples;
+    for (let i = 0, group = -1, endOfPage = 0, first = 0; i < count; i++) {
+      const step = steps[i]!;
+      if (groups[i] !== group || StepCells.endOfPage(step) !== endOfPage) {
+        group = groups[i]!;
+        endOfPage = StepCells.endOfPage(step);
+        first = cells.cellOf(group, step) - step;
+      }
+      steps[i] = first + step;
+      if (Math.abs(values[i]!) === Infinity) this.hasInfinity = true;
+    }
+    this.#frame.budget.reserve((cells.count - cellsBefore) * this.#width);
+    this.#addRun(cells.numbers, 0, samples, 0, count);
   }
 
   /** Adds a series, which may be a borrowed one. */
