@@ -41,7 +41,7 @@ export const querierConfig = defineConfig({
     .min(0)
     .optional()
     .describe(
-      'How long a query may keep the main thread busy before it moves to these threads. With 0, queries start there, except look-ups by trace id and tails. Default: 2s, and less if the threads are many or warm',
+      'How long a query may keep the main thread busy before it moves to these threads. With 0, queries start there, except look-ups by trace id and tails. Default: 4s, and less if the threads are many or warm',
     ),
   engineThreadIdleMs: milliseconds(600_000).describe(
     'How long such a thread and its caches are kept after its last query',

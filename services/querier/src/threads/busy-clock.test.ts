@@ -18,3 +18,13 @@ it.each([
   }
   expect(clock.readMs()).toBe(expected);
 });
+
+it('divides the time among the queries that run at once', () => {
+  const times = { cpuMs: 0, idleMs: 0 };
+  const clock = new BusyClock(
+    () => ({ ...times }),
+    () => 3,
+  );
+  times.cpuMs = 900;
+  expect(clock.readMs()).toBe(300);
+});

@@ -17,10 +17,13 @@ const ownTimes = (): ThreadTimes => ({ cpuMs: threadCpuMs(), idleMs: performance
  */
 export class BusyClock {
   readonly #times: () => ThreadTimes;
+  readonly #sharers: () => number;
   #last: ThreadTimes;
   #busyMs = 0;
 
-  constructor(times: () => ThreadTimes = ownTimes) {
+  /** @param sharers the number of tasks among which the time is divided */
+  constructor(times: () => ThreadTimes = ownTimes, sharers = (): number => 1) {
+    this.#sharers = sharers;
     this.#times = times;
     this.#last = times();
   }
@@ -28,7 +31,8 @@ export class BusyClock {
   /** Adds the time since the last reading, and returns the total. */
   readMs(): number {
     const now = this.#times();
-    this.#busyMs = Math.max(0, this.#busyMs + (now.cpuMs - this.#last.cpuMs) - (now.idleMs - this.#last.idleMs));
+    const netMs = now.cpuMs - this.#last.cpuMs - (now.idleMs - this.#last.idleMs);
+    this.#busyMs = Math.max(0, this.#busyMs + netMs / this.#sharers());
     this.#last = now;
     return this.#busyMs;
   }

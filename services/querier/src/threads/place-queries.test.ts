@@ -120,10 +120,10 @@ function withThreads(size: number): (cost: Cost) => Promise<number> {
 }
 
 it.each([
-  [1, { cpuMs: 2100 }, 1],
-  [2, { cpuMs: 1900 }, 0],
-  [2, { cpuMs: 2100 }, 2],
-  [8, { cpuMs: 600 }, 8],
+  [1, { cpuMs: 4100 }, 1],
+  [2, { cpuMs: 3900 }, 0],
+  [2, { cpuMs: 4100 }, 2],
+  [8, { cpuMs: 1100 }, 8],
   [2, { cpuMs: 9000, idleMs: 9000 }, 0],
 ])('with %d cold threads, moves a query that has taken %j to %d', async (size, cost, expected) => {
   expect(await withThreads(size)(cost)).toBe(expected);
@@ -132,7 +132,7 @@ it.each([
 it('moves a query sooner to threads that have run its kind, unless it has to stay', async () => {
   const ask = withThreads(2);
   const moved: number[] = [];
-  for (const cpuMs of [600, 2100, 600, 400]) moved.push(await ask({ cpuMs }));
+  for (const cpuMs of [600, 4100, 600, 400]) moved.push(await ask({ cpuMs }));
   expect(moved).toEqual([0, 2, 2, 0]);
   expect(await ask({ cpuMs: 9000, stays: true })).toBe(0);
 });

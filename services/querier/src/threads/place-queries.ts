@@ -29,13 +29,16 @@ export interface PlacementOptions {
 
 /**
  * How long a query keeps the main thread busy before it moves. Moving discards its work, which more threads make up for
- * sooner. Threads are warm if they share the query, and have run one of its kind. Cold ones each compile its code again.
+ * sooner. Threads are warm if they share the query, and have run one of its kind. Cold ones each compile its code again,
+ * which takes seconds.
  */
 function moveAfterMs(threads: number, warmth: 'warm' | 'cold'): number {
-  return { warm: 1000, cold: 4000 }[warmth] / Math.min(Math.max(threads, 2), 8);
+  return { warm: 1000, cold: 8000 }[warmth] / Math.min(Math.max(threads, 2), 8);
 }
 
 const partRowsMin = 250_000;
+/** The short queries of a page run at once, and shouldn't move for each other's time. Many long ones still have to. */
+const sharersMax = 3;
 
 interface Plan {
   /** The thread of each sub-query, or the one of the whole query. */
@@ -49,6 +52,7 @@ export class QueryPlacement {
   readonly #moved = new Cache<number>({ bytesMax: 1 << 20, ageMsMax: 1_800_000 });
   /** The kinds of tickets that have run in threads. */
   readonly #kindsInThreads = new Set<string>();
+  #queriesOnMain = 0;
 
   constructor(options: PlacementOptions) {
     this.#options = options;
@@ -77,7 +81,9 @@ export class QueryPlacement {
     run.signal.throwIfAborted();
     const cancel = new AbortController();
     using _ = addAbortListener(run.signal, () => cancel.abort(run.signal.reason));
-    const clock = new BusyClock(times);
+    this.#queriesOnMain++;
+    using _counted = { [Symbol.dispose]: () => void this.#queriesOnMain-- };
+    const clock = new BusyClock(times, () => Math.min(this.#queriesOnMain, sharersMax));
     let mayMove = true;
     const stayOnMainThread = (): void => {
       mayMove = false;

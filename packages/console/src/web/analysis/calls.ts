@@ -64,7 +64,7 @@ export async function loadCalls(
   const [children, durations, peers] = await Promise.all([
     read(isCall, 'count_over_time()', [...ends, 'status']),
     timed === undefined ? [] : read(`${isCall} && (${isTimed})`, p95, ends),
-    loadPeerCalls(source, read, timed === undefined ? undefined : p95),
+    loadPeerCalls(source, read, timed === undefined ? undefined : { call: p95, service: timed }),
   ]);
   // A response such as 401 is an error only for the client.
   const isRefused = `parent.kind = client && parent.status = error && status != error && ${isCall}`;

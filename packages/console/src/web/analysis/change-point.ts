@@ -45,7 +45,7 @@ const newEventsMin = 3;
 const newChanceMax = { lasting: 0.01, ended: 0.001 };
 const outlierChanceMax = 0.0001;
 /** Thousands of runs are tried in each series, so this is far above the usual 2. */
-const tMin = 4.5;
+const usualTMin = 4.5;
 /** Even equal requests differ by this much, as a variance of the natural logarithms of their durations. */
 const logVarianceMin = 0.1;
 
@@ -75,8 +75,17 @@ function chanceOfOutliers(
   return ((reaching(values) - within) / (values.length - (end - first))) ** within;
 }
 
-/** The clearest change, if it lasts beyond `earliestMs`. Steps are in order; those without weight are ignored. */
-export function findChange(all: readonly Step[], rule: ChangeRule, earliestMs: number): ChangePoint | undefined {
+/**
+ * The clearest change, if it lasts beyond `earliestMs`. Steps are in order; those without weight are ignored.
+ * @param strictness divides the probability of a chance finding, as in Bonferroni's correction
+ */
+export function findChange(
+  all: readonly Step[],
+  rule: ChangeRule,
+  earliestMs: number,
+  strictness = 1,
+): ChangePoint | undefined {
+  const tMin = Math.sqrt(usualTMin ** 2 + 2 * Math.log(strictness));
   const steps = all.filter(({ weight }) => weight > 0);
   const count = steps.length;
   // Most series are steady. No two means differ more than the extremes do.
@@ -118,7 +127,8 @@ export function findChange(all: readonly Step[], rule: ChangeRule, earliestMs: n
       const size = sign * Math.log2((after + rule.offset) / (before + rule.offset));
       const share = weight / totalWeight;
       const isOnly = sum === sums[count] && sum >= newEventsMin;
-      const isNew = rule.reportsNew && isOnly && share ** sum <= newChanceMax[end === count ? 'lasting' : 'ended'];
+      const isNew =
+        rule.reportsNew && isOnly && strictness * share ** sum <= newChanceMax[end === count ? 'lasting' : 'ended'];
       if (!isNew && (fit < tMin || size < Math.log2(rule.ratioMin))) continue;
       const isRise = rule.scale === 'count' && rule.direction === 'up';
       if (!isNew && isRise && Math.sqrt(devianceOf(sum, sums[count]!, share)) / penalty < tMin) continue;

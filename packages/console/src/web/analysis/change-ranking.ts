@@ -178,14 +178,17 @@ export function rankChanges(found: readonly Change[], calls: readonly Edge[] = [
 export async function loadChangedServices(source: Source, { reachesBack = true } = {}) {
   const found = await loadServiceChanges(source);
   const { hasHistory, silentSinceMs, failing } = found;
-  if (!hasHistory) return { services: [], hasHistory, silentSinceMs, failing, message: found.message };
+  if (!hasHistory)
+    return { services: [], hasHistory, silentSinceMs, failing, message: found.message, isSampled: false };
   const earlier = reachesBack ? await loadEarlierChanges(source, found) : [];
   const ofServices = [found, ...earlier].flatMap(({ changes }) => changes);
   const comparisonOf = (change: Change | undefined) =>
     earlier.find(({ changes }) => changes.some(({ points }) => points === change?.points)) ?? found;
-  const around = rankChanges(ofServices)[0]?.changes[0] ?? ofServices.find(({ kind }) => kind !== 'recovery');
+  const ranked = rankChanges(ofServices);
+  const suspects = [...ranked, ...ofServices].map(({ service }) => service);
+  const around = ranked[0]?.changes[0] ?? ofServices.find(({ kind }) => kind !== 'recovery');
   const [ofCalls, ofQueues] = await Promise.all([
-    loadCallChanges(source, comparisonOf(around), around),
+    loadCallChanges(source, comparisonOf(around), around, suspects),
     loadQueueChanges(source, found.period, found.consumed),
   ]);
   const services = rankChanges([...ofServices, ...ofCalls.changes, ...ofQueues.changes], ofCalls.calls);
@@ -207,7 +210,7 @@ export async function loadChangedServices(source: Source, { reachesBack = true }
     }
   };
   await Promise.all(causes.map(examine));
-  return { services, hasHistory, silentSinceMs, failing, message };
+  return { services, hasHistory, silentSinceMs, failing, message, isSampled: ofCalls.isSampled };
 }
 
 /** Such as "version 1.5.0, pod cart-2". Empty if the change isn't confined. */

@@ -1,18 +1,30 @@
 // Finds the measures of services that have changed in a time range, against the time before.
-import { allLogs, isRequest } from '../model/queries.ts';
+import { allLogs, anyOfPattern, isRequest } from '../model/queries.ts';
 import { sumOf, totalOf } from '../model/series.ts';
-import { fittedStep } from '../model/time-range.ts';
+import { fittedStep, overviewStep } from '../model/time-range.ts';
 import { type ChangePoint, earlierStepsMin } from './change-point.ts';
 import { exceptionLines, typeInSpans } from './exceptions.ts';
-import { type Change, endsOf, keyOf, Measures, minus, type Period, type Points, valuesOf } from './measures.ts';
+import {
+  type Change,
+  endsOf,
+  keyOf,
+  Measures,
+  manyServicesMin,
+  minus,
+  type Period,
+  type Points,
+  valuesOf,
+} from './measures.ts';
 import { filterOf, loadPeerCalls, type PeerCalls } from './peers.ts';
 import { serviceField } from './services.ts';
 import type { Source } from './source.ts';
 
-const stepsMax = 120;
+const [minuteStepsMin, stepsMax] = [20, 120];
+const busyRowsMin = 2_000_000;
 /** Spans are matched with their parents by a scan, which reads about this many requests on each side of a change. */
 const sampledRequests = 10_000;
 const sampledSteps = 8;
+const examinedMax = { suspects: 5, all: 20 };
 /** A scan reads this many log lines in the time of one request. */
 const linesPerRequest = 10;
 const parentField = `parent.${serviceField}`;
@@ -55,9 +67,21 @@ function failingServices(requests: Map<string, Points>, failures: Map<string, Po
     .sort((a, b) => b.share - a.share);
 }
 
+/** Summaries count log lines by the minute. Shorter steps read the lines themselves, so a busy tenant gets none. */
+async function stepOfComparison(source: Source): Promise<number> {
+  const step = overviewStep(source, fittedStep(source, stepsMax));
+  const minutes = (source.toMs - source.fromMs) / 60_000;
+  if (step >= 60 || minutes < minuteStepsMin) return step;
+  const end = 60 * Math.floor(source.toMs / 60_000);
+  const lastMinute = new Measures(source, [{ start: end - 60, end, step: 60 }]);
+  const counts = await Promise.all([lastMinute.spans('', 'count_over_time()', 'kind'), lastMinute.lines(allLogs)]);
+  const rows = totalOf(counts.flatMap((series) => [...series.values()].map((points) => ({ points }))));
+  return rows * minutes > busyRowsMin ? 60 : step;
+}
+
 /** The changes that summaries can show: those of each service's requests and log lines. The comparison begins at `fromMs`. */
 export async function loadServiceChanges(source: Source, fromMs = Math.max(0, 2 * source.fromMs - source.toMs)) {
-  const step = fittedStep({ fromMs, toMs: source.toMs }, stepsMax);
+  const step = await stepOfComparison({ ...source, fromMs });
   const [start, end] = [Math.floor(fromMs / 1000 / step) * step, Math.ceil(source.toMs / 1000 / step) * step];
   const measures = new Measures(source, [{ start, end, step }]);
   const [requests, failures, rejections, seconds, calls, failedCalls, waited, lines, errorLines, consumed] =
@@ -105,7 +129,8 @@ export async function loadServiceChanges(source: Source, fromMs = Math.max(0, 2 
   const { changes, message } = measures;
   const hasHistory = lengths.size > earlierStepsMin + 1;
   const failing = failingServices(requests, failures, source.fromMs);
-  return { changes, message, hasHistory, failing, allRequests, consumed, period, silentSinceMs };
+  const hasManyServices = measures.services.size >= manyServicesMin;
+  return { changes, message, hasManyServices, hasHistory, failing, allRequests, consumed, period, silentSinceMs };
 }
 
 /** One comparison. */
@@ -149,11 +174,27 @@ function comparePeers(measures: Measures, peers: readonly PeerCalls[]): void {
   }
 }
 
-/** The changes between spans and their parents, around the time of a change. `calls` has who calls whom. */
-export async function loadCallChanges(source: Source, found: ServiceChanges, around?: ChangePoint) {
+/** The likeliest causes and their callers, as a quoted pattern. */
+function patternOfExamined(suspects: readonly string[], calls: ReadonlyMap<string, Points>): string {
+  const first = [...new Set(suspects)].slice(0, examinedMax.suspects);
+  const edges = [...calls.keys()].map(valuesOf);
+  const callers = first.flatMap((suspect) => edges.flatMap(([to, from]) => (to === suspect ? from : [])));
+  return anyOfPattern([...new Set([...first, ...callers])].slice(0, examinedMax.all));
+}
+
+/**
+ * The changes between spans and their parents, around the time of a change. `calls` has who calls whom.
+ * @param suspects the changed services, the likeliest cause first
+ */
+export async function loadCallChanges(
+  source: Source,
+  found: ServiceChanges,
+  around: ChangePoint | undefined,
+  suspects: readonly string[],
+) {
   // Without a time to look at, two small samples of a long range would hardly find a change.
   if (!around && totalOf([{ points: found.allRequests }]) > 20 * sampledRequests)
-    return { changes: [], calls: [], message: undefined };
+    return { changes: [], calls: [], message: undefined, isSampled: false };
   const { start, end, step } = found.period;
   const lastMs = Math.min(source.toMs, end * 1000);
   const fromMs = around?.fromMs ?? (Math.max(source.fromMs, start * 1000) + lastMs) / 2;
@@ -162,16 +203,28 @@ export async function loadCallChanges(source: Source, found: ServiceChanges, aro
   const isCall = `${parentField} != ${serviceField}`;
   const callFields = [serviceField, parentField, 'parent.kind'];
   const lastSample = { ...source, fromMs: periods.at(-1)!.start * 1000, toMs: periods.at(-1)!.end * 1000 };
-  const [peers, calls, sent, served, runs, children, thrown, logged] = await Promise.all([
+  const calls = await measures.spans(isCall, 'count_over_time()', ...callFields);
+  const isSampled = periods.length > 1;
+  const examined =
+    isSampled && found.hasManyServices && suspects.some(Boolean) && patternOfExamined(suspects.filter(Boolean), calls);
+  const ofExamined = (condition: string): string =>
+    [examined && `${serviceField} =~ ${examined}`, condition].filter(Boolean).join(' && ');
+  const errorLines = exceptionLines({}).replace(allLogs, (all) => (examined ? `{service_name=~${examined}}` : all));
+  const [peers, sent, served, runs, children, thrown, logged] = await Promise.all([
     // A dependency that fails or slows down also changes its callers' totals, which have been compared.
-    around ? loadPeerCalls(lastSample, measures.series, 'sum_over_time(duration)') : [],
-    measures.spans(isCall, 'count_over_time()', ...callFields),
+    around ? loadPeerCalls(lastSample, measures.series, { call: 'sum_over_time(duration)' }) : [],
     measures.spans(isCall, 'sum_over_time(parent.duration)', ...callFields),
     measures.spans(isCall, 'sum_over_time(duration)', ...callFields),
-    measures.spans('', 'count_over_time()', serviceField, 'name'),
-    measures.spans(`${parentField} = ${serviceField}`, 'count_over_time()', serviceField, 'parent.name', 'name'),
+    measures.spans(ofExamined(''), 'count_over_time()', serviceField, 'name'),
+    measures.spans(
+      ofExamined(`${parentField} = ${serviceField}`),
+      'count_over_time()',
+      serviceField,
+      'parent.name',
+      'name',
+    ),
     measures.spans('event:name = "exception"', 'count_over_time()', serviceField, 'event.exception.type'),
-    measures.lines(exceptionLines({}), 'service_name', 'exception_type', 'thrown'),
+    measures.lines(errorLines, 'service_name', 'exception_type', 'thrown'),
   ]);
   comparePeers(measures, peers);
   for (const [key, counts] of calls) {
@@ -198,10 +251,11 @@ export async function loadCallChanges(source: Source, found: ServiceChanges, aro
     if (name) measures.compare({ kind: 'exceptions', service, name }, counts, lengths);
   }
   // Two samples don't show when a change began between them.
-  const isBetween = ({ fromMs }: Change) => periods.length > 1 && fromMs <= periods[1]!.start * 1000 + step * 1000;
+  const isBetween = ({ fromMs }: Change) => isSampled && fromMs <= periods[1]!.start * 1000 + step * 1000;
   return {
     changes: measures.changes.map((change) => (around && isBetween(change) ? { ...change, fromMs } : change)),
     message: measures.message,
+    isSampled,
     calls: [
       ...[...calls.keys()].map(valuesOf).map(([to, from, parentKind]) => ({ from, to, parentKind })),
       ...peers.flatMap(({ from, service: to }) => (to && to !== from ? { from, to, parentKind: 'client' } : [])),

@@ -28,6 +28,9 @@ export interface Period {
   readonly step: number;
 }
 
+/** From this number of services on, changes have to be clearer, and only some services are examined in detail. */
+export const manyServicesMin = 50;
+
 const none: Points = new Map();
 
 export const endsOf = ({ start, end, step }: Period): number[] =>
@@ -42,6 +45,8 @@ export class Measures {
   readonly changes: Change[] = [];
   /** Why some series are missing. */
   message: string | undefined;
+  /** The values of the series' first labels, which name their services. */
+  readonly services = new Set<string>();
   readonly #source: Source;
   readonly #periods: readonly Period[];
 
@@ -93,6 +98,7 @@ export class Measures {
       })),
     );
     const groups = Map.groupBy((await Promise.all(parts)).flat(), ({ key }) => key);
+    for (const key of groups.keys()) this.services.add(valuesOf(key)[0]);
     return new Map([...groups].map(([key, own]) => [key, sumOf(own)]));
   }
 
@@ -113,7 +119,9 @@ export class Measures {
     const { rule } = changeKinds[subject.kind];
     // What a sample lacks may have occurred at another time.
     const reportsNew = rule.reportsNew === true && this.#periods.length === 1;
-    const change = findChange(steps, { ...rule, reportsNew }, this.#source.fromMs);
+    // Among hundreds of services, a few would always seem to have changed.
+    const strictness = Math.max(1, (this.services.size / manyServicesMin) ** 2);
+    const change = findChange(steps, { ...rule, reportsNew }, this.#source.fromMs, strictness);
     if (!change) return;
     const points = steps.filter(({ weight }) => weight > 0).map(({ end, sum, weight }) => [end, sum / weight] as const);
     this.changes.push({ ...subject, ...change, points: new Map(points) });

@@ -1,6 +1,6 @@
 // What services call, known from their own client spans. These also show the calls that no span answers: those to a
 // database, to an external API, or to a service that has stopped.
-import { literalPattern, quote } from '../model/queries.ts';
+import { anyOfPattern, literalPattern, quote } from '../model/queries.ts';
 import { type Labels, type Series, sumOf, totalOf } from '../model/series.ts';
 import { serviceField } from './services.ts';
 import { findTraces, labelsOf, type Source } from './source.ts';
@@ -24,7 +24,7 @@ export interface PeerCalls extends Peer {
   /** The calls that a service's span has answered, and the failed calls that none has. */
   readonly answered: number;
   readonly failedUnanswered: number;
-  /** The series of `durationCall`. There are several if spans name the peer in several ways. */
+  /** The series of `Timing.call`. There are several if spans name the peer in several ways. */
   readonly durations: readonly Series[];
 }
 
@@ -168,13 +168,28 @@ async function countCalls(read: ReadSeries, selection: Selection): Promise<Part[
   return series.map((one) => partOf('calls', selection, one));
 }
 
+/** Which durations are read. */
+interface Timing {
+  /** A TraceQL function. */
+  readonly call: string;
+  /** If set, only the calls of this service, and those to a peer with its name, are sure to get durations. */
+  readonly service?: string;
+}
+
+const namedCallersMax = 30;
+
 /** The durations and answers of a selection's calls. Answers need a scan, so they are read only if they can matter. */
-async function readDetails(read: ReadSeries, selection: Selection, calls: readonly Part[], durationCall?: string) {
+async function readDetails(read: ReadSeries, selection: Selection, calls: readonly Part[], timing?: Timing) {
   const fields = [serviceField, ...selection.fields];
   const answerFields = [serviceField, ...[...fields, 'status'].map((field) => `parent.${field}`)];
   const mayBeService = calls.some(({ peer }) => peer.kind === 'external');
+  const service = timing?.service ?? '';
+  const timed = calls.filter(({ labels, peer }) => labels[serviceField] === service || peer.name.includes(service));
+  const callers = [...new Set(timed.map(({ labels }) => labels[serviceField] ?? ''))];
+  const isTimed =
+    service && callers.length <= namedCallersMax ? `${serviceField} =~ ${anyOfPattern(callers)} && ${isCall}` : isCall;
   const [durations, answers] = await Promise.all([
-    durationCall && calls.length > 0 ? read(where(isCall, selection), durationCall, fields) : [],
+    timing && callers.length > 0 ? read(where(isTimed, selection), timing.call, fields) : [],
     mayBeService ? read(where(isAnswer, selection, 'parent.'), 'count_over_time()', answerFields) : [],
   ]);
   return [
@@ -186,12 +201,12 @@ async function readDetails(read: ReadSeries, selection: Selection, calls: readon
   ];
 }
 
-async function readParts(source: Source, read: ReadSeries, durationCall?: string): Promise<Part[]> {
+async function readParts(source: Source, read: ReadSeries, timing?: Timing): Promise<Part[]> {
   const all = await countCalls(read, allSpans);
   const addresses = all.some(({ peer }) => peer.name === '') ? await findAddresses(source) : [];
   const parts = (addresses.length > 0 ? selectionsOf(addresses) : [allSpans]).map(async (selection) => {
     const calls = selection === allSpans ? all : await countCalls(read, selection);
-    return [...calls, ...(await readDetails(read, selection, calls, durationCall))];
+    return [...calls, ...(await readDetails(read, selection, calls, timing))];
   });
   return (await Promise.all(parts)).flat();
 }
@@ -220,8 +235,8 @@ export function serviceOf(
 }
 
 /** The calls of each service by peer. Addresses in URLs are searched for in the source's range. */
-export async function loadPeerCalls(source: Source, read: ReadSeries, durationCall?: string): Promise<PeerCalls[]> {
-  const parts = await readParts(source, read, durationCall);
+export async function loadPeerCalls(source: Source, read: ReadSeries, timing?: Timing): Promise<PeerCalls[]> {
+  const parts = await readParts(source, read, timing);
   const services = new Set(parts.flatMap(({ labels, to }) => [labels[serviceField] ?? '', to ?? '']));
   const groups = Map.groupBy(parts, ({ labels, peer }) => JSON.stringify([labels[serviceField], peer.kind, peer.name]));
   const failed = (some: readonly Part[]) => some.filter(({ labels }) => labels.status === 'error');

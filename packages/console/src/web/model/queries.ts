@@ -93,3 +93,6 @@ export function errorOffset(query: string, message: string): number | undefined 
   const name = /"([^"\n]+)"/.exec(message)?.[1];
   return name && query.includes(name) ? query.indexOf(name) : undefined;
 }
+
+/** A quoted regular expression that matches any of some texts. */
+export const anyOfPattern = (texts: readonly string[]): string => quote(texts.map(literalPattern).join('|'));

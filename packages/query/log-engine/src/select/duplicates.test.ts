@@ -1,7 +1,7 @@
 // Resent lines and lines with the same time, in each way of storing the same requests.
 
 import { readFileSync } from 'node:fs';
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { openRowGroups } from '@signaldb/columns';
 import { type MetricQuery, parseLogQuery, parseQuery } from '@signaldb/logql';
 import type { Stream } from '@signaldb/loki-streams/testing/push-request';
@@ -36,6 +36,13 @@ const layouts: Record<string, (requests: Stream[][]) => Promise<LogGroup[]>> = {
   'one batch': (requests) => storeRequests(requests, 'batch'),
   'a batch for each request': (requests) => apart(requests, 'batch'),
   'a file for each request': (requests) => apart(requests, 'file'),
+  'a summarized file and batches': async ([first, ...others]) => {
+    const filler = [...'abcdefghijklmnopqrstuvwxyz'].map(
+      (pod): Stream => ({ labels: { pod }, entries: [[epochNs, pod]] }),
+    );
+    const batches = await Promise.all(others.map((request, i) => storeRequests([request], 'batch', [i + 1])));
+    return [...(await storeRequests([[...first!, ...filler]], 'summarized', [0])), ...batches.flat()];
+  },
   'a compacted file': (requests) => storeRequests(requests.toReversed(), 'file', [...requests.keys()].reverse()),
 };
 
@@ -159,4 +166,19 @@ test('tenants have a label of their own, so their equal lines are not duplicates
   const [first] = await listStreams([all], { groups, ...range });
   expect(Object.fromEntries(first!)).toMatchObject({ __tenant_id__: 't0', original___tenant_id__: 't1' });
   expect(await listStreams([all], { groups: stored, ...range })).toEqual(plain);
+});
+
+test.each([
+  ['another stream', 'a20@q', ['body', 'time']],
+  ['one of its streams', 'b20', ['body']],
+])('a late line of %s leaves a count by level to the summary', async (_, late, unread) => {
+  const lines = Array.from({ length: 40 }, (_, i) => `a${i + 1}`).join(' ');
+  const [stored] = await storeRequests([requestOf(lines)], 'summarized', [0]);
+  const read = jest.spyOn(stored!.rows, 'read');
+  const request = requestOf(late).map(
+    ({ labels, entries }): Stream => ({ labels, entries: [[entries[0]![0] + 1n, 'b']] }),
+  );
+  const groups = [stored!, ...(await storeRequests([request], 'batch', [1]))];
+  expect(await metric(groups, 'sum(count_over_time({app="shop"} | detected_level!="info" [2m]))')).toEqual(['41']);
+  expect(read.mock.calls.flatMap(([paths]) => paths).filter((path) => unread.includes(path))).toEqual([]);
 });

@@ -8,6 +8,7 @@
 import { hash } from 'node:crypto';
 import { countBelow } from '@signaldb/columns';
 import { hashBytes, PairIndex } from '@signaldb/hash';
+import { namesInFilter } from '@signaldb/logql';
 import { textOf } from '@signaldb/query-kit';
 import type { TimeRange } from '@signaldb/query-kit/time';
 import { Cache } from '@signaldb/runtime/cache';
@@ -19,7 +20,7 @@ import type { Plan } from './plan.ts';
 import { firstRows, narrowed, type Part, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
 import { matchingParts, partsIn } from './select-rows.ts';
-import { mayShareStreams, sharedStreams } from './shared-streams.ts';
+import { mayShareStreams, sharedStreams, streamsAmong } from './shared-streams.ts';
 import { rowsOfStreams, type Selection, type StreamTimes, selectStreams, streamsWithin } from './summarized-streams.ts';
 import { joinKeys, type Outline, readKeys } from './time-keys.ts';
 import { rowsWithin } from './times.ts';
@@ -96,7 +97,9 @@ export class Duplicates {
     for (const [i, other] of around.entries()) {
       const ofOther = ofOthers[i];
       if (selection && ofOther && !mayShareStreams(selection, ofOther)) continue;
-      const [own, side] = sidesOf({ group, selection }, { group: other, selection: ofOther });
+      let [own, side] = sidesOf({ group, selection }, { group: other, selection: ofOther });
+      if (!ofOther) own = await this.#withStreamsOf(other, own);
+      else if (!selection) side = await this.#withStreamsOf(group, side);
       if (own.streams?.length === 0 || side.streams?.length === 0) continue;
       if (!(own.streams && side.streams) && !(await this.#mayShare(own, side))) continue;
       pairs.push([own, side]);
@@ -116,6 +119,13 @@ export class Duplicates {
       const value = Uint32Array.from(new Set(found.flatMap((rows) => [...rows]))).sort();
       return { value, bytes: entryBytes + value.byteLength };
     });
+  }
+
+  /** Narrows a summarized group to the streams of a much smaller one. Late lines mostly belong to few streams. */
+  async #withStreamsOf({ rows }: LogGroup, side: Side): Promise<Side> {
+    if (!side.streams?.length || 4 * rows.rows > side.group.rows.rows) return side;
+    const { labels } = await readStreams(rows, this.#run.signal);
+    return { ...side, streams: streamsAmong({ table: side.selection!.table, times: side.streams }, labels) };
   }
 
   /** Whether two groups may have equal lines, by the outlines of those that have no summary. */
@@ -139,7 +149,10 @@ export class Duplicates {
   async #keysOf({ group, selection, streams }: Side): ReturnType<typeof readKeys> {
     const ranges = streams && (await rowsOfStreams(selection!, streams))?.ranges;
     const { rows } = group.rows;
-    if (!ranges || ranges.reduce((sum, { from, to }) => sum + to - from, 0) > rows / 2) return this.#readKeys(group);
+    if (!ranges) return this.#readKeys(group);
+    const isMuch = ranges.reduce((sum, { from, to }) => sum + to - from, 0) > rows / 2;
+    // Selecting rows by their level would read their lines, which a count takes from the summary.
+    if (isMuch && !selection!.rest.flatMap(namesInFilter).includes('detected_level')) return this.#readKeys(group);
     const minUs = streams.reduce((least, times) => Math.min(least, times.minUs), Infinity);
     const maxUs = streams.reduce((greatest, times) => Math.max(greatest, times.maxUs), 0);
     const range = { min: BigInt(minUs) * 1000n, max: BigInt(maxUs) * 1000n + 999n };

@@ -1,6 +1,7 @@
 // Where two summarized row groups may have equal lines: a hash join of their streams. Different streams may have the same
 // hash, which only makes more rows candidates.
 import { HashIndex } from '@signaldb/hash';
+import type { LabelSet } from '../labels/label-column.ts';
 import { areDistinct } from './log-summary.ts';
 import type { StreamTable } from './stream-table.ts';
 import type { Selection, StreamTimes } from './summarized-streams.ts';
@@ -15,6 +16,16 @@ export const mayShareStreams = (a: Selection, b: Selection): boolean =>
 interface Streams {
   readonly table: StreamTable;
   readonly times: readonly StreamTimes[];
+}
+
+/** The streams in which each label has a value that it also has in one of some other streams. */
+export function streamsAmong({ table, times }: Streams, others: readonly LabelSet[]): readonly StreamTimes[] {
+  return table.names.reduce((kept, name) => {
+    if (kept.length === 0) return kept;
+    const values = new Set(others.map((labels) => labels.get(name) ?? ''));
+    const { codes, texts } = table.label(name)!;
+    return kept.filter(({ stream }) => values.has(texts[codes[stream]!]!));
+  }, times);
 }
 
 /** The times at which a stream has lines in both groups, by its number in `a` and by that in `b`. */

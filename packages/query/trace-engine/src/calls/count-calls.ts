@@ -116,7 +116,8 @@ async function addSegments(
       selections = [];
     }
     const { part, baseHour } = read;
-    const pairs = Uint32Array.from(part.numbers('spans').keys(), all.translator(part));
+    const translate = all.translator(part);
+    const pairs = new Uint32Array(part.numbers('spans').length).map((_, pair) => translate(pair));
     while (selections.length < all.pairs.size) {
       const selection = select(selections.length);
       selections.push(typeof selection === 'string' ? selection : seriesOf(selection));

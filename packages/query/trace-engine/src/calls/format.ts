@@ -41,7 +41,11 @@ export function encodeValue(value: Value): string {
 
 /** Parses a JSON object whose values come from `encodeValue`. */
 export const decodeGroup = (json: string): Group =>
-  JSON.parse(json, (_, value) => (value.int ? BigInt(value.int) : value.double ? Number(value.double) : value));
+  // Parsing with a function takes several times as long.
+  JSON.parse(json, /"(int|double)":/.test(json) ? decodeNumber : undefined);
+
+const decodeNumber = (_: string, value: { int?: string; double?: string }): unknown =>
+  value.int ? BigInt(value.int) : value.double ? Number(value.double) : value;
 
 /** The number of the group without values, which stands for a missing parent. */
 export const noParent = 0;

@@ -28,9 +28,13 @@ export function fieldReader(spans: Spans, field: Field): FieldReader {
   if (field.node === 'parent') {
     const read = fieldReader(spans, field.field);
     const { links } = spans;
+    const { nodeOf, parentNodeOf, spansOf } = links;
     return (row) => {
-      const parents = parentsOf(links, row);
-      return parents.length === 1 ? read(parents[0]!) : valueOfParents(Array.from(parents, read));
+      const parent = parentNodeOf[row]!;
+      if (parent < 0 || parent === nodeOf[row]) return undefined;
+      const first = spansOf.starts[parent]!;
+      if (spansOf.starts[parent + 1] === first + 1) return read(spansOf.rows[first]!);
+      return valueOfParents(Array.from(parentsOf(links, row), read));
     };
   }
   const [own, other] = sourcesOf(field).map((sources) => sourcesReader(spans, sources));
@@ -129,8 +133,11 @@ export function scalarReader(column: Column, meaning: Meaning): (code: number) =
   const known = new Map<number, string>();
   return (code) => {
     if (code === 0) return missing;
-    const text = known.get(code) ?? textOf(values, code);
-    known.set(code, text);
+    let text = known.get(code);
+    if (text === undefined) {
+      text = textOf(values, code);
+      known.set(code, text);
+    }
     return text;
   };
 }

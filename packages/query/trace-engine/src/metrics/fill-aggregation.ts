@@ -21,6 +21,7 @@ import {
   stepsBetween,
   type UsedBlock,
   useOfBlock,
+  withFewerExemplars,
 } from './use-summaries.ts';
 
 export interface FunctionOptions extends Omit<CollectOptions, 'tenants'> {
@@ -102,6 +103,7 @@ export async function fill(
     complete(timesOf(own.block));
   };
   await addRollUps(aggregation, rollUps, { metrics, isLast, onAdded: (rollUp) => complete(rollUp.times), signal });
+  const windowNs = (times.max - times.min) / BigInt(exemplarsMax || 1);
   for (const tenant of tenants) {
     for await (const files of tenant.windows(times)) {
       const { scanned, summarized } = await findBlocks(files, times, useOf);
@@ -109,7 +111,8 @@ export async function fill(
       await scanBlocks(tenant, await groupsToScan(summarized), true);
       for (const file of files) count(file.times, -1);
       for (const { block } of summarized.flatMap(({ blocks }) => blocks)) count(timesOf(block), 1);
-      if (use) await scanBlocks(tenant, await visitBlocks(summarized, use, addBlock, signal), false);
+      const read = metrics.field ? summarized : withFewerExemplars(summarized, windowNs);
+      if (use) await scanBlocks(tenant, await visitBlocks(read, use, addBlock, signal), false);
     }
   }
 }

@@ -3,7 +3,6 @@
 import type { Codes } from '@signaldb/columns';
 import { PairIndex } from '@signaldb/hash';
 import type { Mask } from '@signaldb/query-kit';
-import { SeriesTable } from '@signaldb/query-kit/series';
 import { type Field, keyOf, type Labels, labelOf, type Value } from '@signaldb/traceql';
 import { codesOfRows } from '../pipeline/group-rows.ts';
 import type { Spans } from '../spans/spans.ts';
@@ -37,9 +36,13 @@ export function undefinedIfTooMany(error: unknown): undefined {
   if (!(error instanceof TooManySeriesError)) throw error;
 }
 
+const keyPartOf = (value: Value): string => (value === undefined ? ',' : `${keyOf(value)},`);
+
 /** Numbers groups from 0. */
 export class Groups {
-  readonly #table = new SeriesTable<Labels>();
+  readonly #labels: Labels[] = [];
+  /** By the keys of the labels' values, each followed by a comma. */
+  readonly #numbers = new Map<string, number>();
   readonly #fields: readonly Field[];
   readonly #groupsMax: number;
 
@@ -50,16 +53,19 @@ export class Groups {
 
   /** The labels of each group. */
   get labels(): readonly Labels[] {
-    return this.#table.labels;
+    return this.#labels;
   }
 
   /** @throws TooManySeriesError */
   numberOf(labels: Labels): number {
-    const key = [labels.map(([, value]) => keyOf(value)).join()];
-    const known = this.#table.find(key);
-    if (known >= 0) return known;
-    if (this.labels.length >= this.#groupsMax) throw new TooManySeriesError();
-    return this.#table.add(key, labels);
+    const key = labels.map(([, value]) => keyPartOf(value)).join('');
+    return this.#numbers.get(key) ?? this.#add(key, labels);
+  }
+
+  #add(key: string, labels: Labels): number {
+    if (this.#labels.length >= this.#groupsMax) throw new TooManySeriesError();
+    this.#numbers.set(key, this.#labels.length);
+    return this.#labels.push(labels) - 1;
   }
 
   /** The group of each of `rows`, which are in the mask. The result is valid until the next call. @throws TooManySeriesError */
@@ -100,8 +106,17 @@ export class Groups {
     groups.fill(0);
     const combinations = columns.reduce((count, column) => addColumn(groups, count, column, rows), 1);
     const known = takeKnown(combinations).fill(-1);
-    for (let i = replaceKnown(groups, known, 0); i < rows.length; i = replaceKnown(groups, known, i))
-      known[groups[i]!] = this.numberOf(columns.map(({ name, codes, valueAt }) => [name, valueAt(codes[rows[i]!]!)]));
+    const keyParts = columns.map((): string[] => []);
+    const labelsAt = (row: number): Labels => columns.map(({ name, codes, valueAt }) => [name, valueAt(codes[row]!)]);
+    for (let i = replaceKnown(groups, known, 0); i < rows.length; i = replaceKnown(groups, known, i)) {
+      let key = '';
+      for (let at = 0; at < columns.length; at++) {
+        const code = columns[at]!.codes[rows[i]!]!;
+        keyParts[at]![code] ??= keyPartOf(columns[at]!.valueAt(code));
+        key += keyParts[at]![code];
+      }
+      known[groups[i]!] = this.#numbers.get(key) ?? this.#add(key, labelsAt(rows[i]!));
+    }
     return groups;
   }
 }
@@ -127,6 +142,7 @@ function addColumn(
   { codes, count }: GroupedColumn,
   rows: Uint32Array,
 ): number {
+  if (count === 1) return combinations;
   if (combinations * count < combinationsMax) {
     for (let i = 0; i < rows.length; i++) ofRows[i] = Math.imul(ofRows[i]!, count) + codes[rows[i]!]!;
     return combinations * count;

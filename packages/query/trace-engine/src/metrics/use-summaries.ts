@@ -1,6 +1,6 @@
 // Decides whether a metrics function gets the samples of a scan from a block of a summary, and prepares the block for it.
 import { type Mask, maskOf, noRows } from '@signaldb/query-kit';
-import { type BoundedRange, nsPerSecond } from '@signaldb/query-kit/time';
+import { type BoundedRange, latest, nsPerSecond } from '@signaldb/query-kit/time';
 import { type Exemplar, type Metrics, type MetricsFunction, planOf, stepOf, type TimeSteps } from '@signaldb/traceql';
 import type { SpanGroup } from '../run/span-group.ts';
 import { type Measure, partNames, type SpanSummary } from '../run/summary-format.ts';
@@ -96,6 +96,32 @@ export const firstPartsOf = (table: SetTable, hasExemplars: boolean): string[] =
   ...(table.pages.length === 1 ? partsOf(pagesOf(table)) : []),
   ...(hasExemplars ? [partNames.exemplars] : []),
 ];
+
+/** The exemplars of a smaller file are cheap to read. */
+const largeFileRowsMin = 250_000;
+const filesPerExemplar = 4n;
+
+/**
+ * Any span can be the exemplar of a count, and exemplars are the largest part that a count reads. So only a few large files
+ * supply them for each window of time, beginning with the newest.
+ */
+export function withFewerExemplars<Use extends BlockUse>(
+  oldestFirst: readonly FoundBlocks<Use>[],
+  windowNs: bigint,
+): FoundBlocks<Use>[] {
+  let nextNs = latest;
+  const thinned = oldestFirst.toReversed().map((found) => {
+    const { rows, times } = found.file;
+    if (rows < largeFileRowsMin || times.min === undefined) return found;
+    if (times.min <= nextNs) {
+      nextNs = times.min - windowNs / filesPerExemplar;
+      return found;
+    }
+    const isKept = (name: string): boolean => name !== partNames.exemplars;
+    return { ...found, blocks: found.blocks.map((block) => ({ ...block, parts: block.parts.filter(isKept) })) };
+  });
+  return thinned.reverse();
+}
 
 export type UsedBlock = MetricsUse & PermittedBlock;
 

@@ -68,7 +68,9 @@ export function valueOfLiteral(literal: Literal): Scalar | undefined {
  *   one has the right type.
  */
 export function compareValues(operator: OrderOperator, left: Value, right: Value): boolean {
-  // The most frequent case.
+  // The most frequent cases.
+  if (typeof left === 'string' && typeof right === 'string' && (operator === '=' || operator === '!='))
+    return (left === right) === (operator === '=');
   if (isNumber(left) && isNumber(right))
     return operator === '!=' ? !passes('=', left, right) : passes(operator, left, right);
   if (operator !== '!=') return someComparable(left, right, (a, b) => passes(operator, a, b));

@@ -163,7 +163,9 @@ export class Part {
   column(name: string): Column | undefined {
     const dictionary = this.#stored.get(name)?.dictionary;
     if (dictionary !== undefined && !this.#columns.has(name)) {
-      const values = valuesOf(dictionary.type, JSON.parse(dictionary.json.toString()));
+      const { type, json } = dictionary;
+      const isPlain = type === 'string' && !json.includes('\\');
+      const values = isPlain ? quotedTexts(json) : valuesOf(type, JSON.parse(json.toString()));
       this.#columns.set(name, columnOf(values, this.numbers(name) as Column['codes']));
       this.#charge(dictionary.json.length + 8 * values.count);
     }
@@ -201,6 +203,19 @@ function joinFour(a: Uint8Array, b: Uint8Array, c: Uint8Array, d: Uint8Array): U
 
 function addPlane(numbers: Float64Array, plane: Uint8Array, unit: number): void {
   for (let i = 0; i < numbers.length; i++) numbers[i]! += plane[i]! * unit;
+}
+
+const quote = 0x22;
+
+/** The strings of a JSON array without escapes. They stay in its bytes. */
+function quotedTexts(bytes: Buffer): Values {
+  const [starts, ends] = [[0], [0]];
+  for (let at = 0; at < bytes.length; at++) {
+    if (bytes[at] !== quote) continue;
+    if (starts.length === ends.length) starts.push(at + 1);
+    else ends.push(at);
+  }
+  return { kind: 'text', count: ends.length - 1, bytes, starts: new Uint32Array(starts), ends: new Uint32Array(ends) };
 }
 
 function valuesOf(type: string, strings: readonly string[]): Values {

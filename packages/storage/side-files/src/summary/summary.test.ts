@@ -25,6 +25,7 @@ describe('a part', () => {
 
   it.each<[StoredValue[]]>([
     [['a', undefined, '', 'é😀', 'a', '"\0']],
+    [['[a, b]', undefined, '', 'é😀', ',']],
     [[1n, -(2n ** 63n), undefined]],
     [[0, -0, Number.NaN, Number.NEGATIVE_INFINITY, 0.1]],
     [[true, undefined, false]],

@@ -171,7 +171,7 @@ export function ChangesPanel(props: {
   return (
     <Panel
       title="What changed"
-      note={`${isOwnRange ? `${formatMoment(period.fromMs)} to ${formatMoment(period.toMs)} ` : ''}against the time before${service === undefined ? ', the likeliest cause first' : ''}`}
+      note={`${isOwnRange ? `${formatMoment(period.fromMs)} to ${formatMoment(period.toMs)} ` : ''}against the time before${service === undefined ? ', the likeliest cause first' : ''}${load.data?.isSampled ? ' · calls and exceptions from samples' : ''}`}
       class="changes"
       actions={
         <>
