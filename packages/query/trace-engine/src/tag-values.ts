@@ -1,8 +1,10 @@
 // Collects the values of a field from the dictionaries of its columns. Only values that may be among the first become strings.
 
 import type { CodedRows, Codes, Column } from '@signaldb/columns';
-import { and, andNot, isEmpty, type Mask, noRows, rowsIn } from '@signaldb/query-kit';
+import { and, andNot, isEmpty, type Mask, noRows, rowsIn, type TextValues, viewOf } from '@signaldb/query-kit';
 import { type Field, type Scalar, scalarsOf, type Value } from '@signaldb/traceql';
+import { ValueDictionary } from './compare/value-dictionary.ts';
+import { keyTypes, ValueKey } from './compare/value-key.ts';
 import { elementsWithKey, haveValue } from './fields/match-field.ts';
 import { scalarReader } from './fields/read-field.ts';
 import { type FirstValues, followsTest, textFollows } from './first-values.ts';
@@ -23,6 +25,33 @@ interface UsedValues {
   readonly valueAt: (code: number) => Value;
   /** See `followsTest`. */
   readonly follows?: (last: string) => (code: number) => boolean;
+  /** The values by their codes, if they are plain strings. */
+  readonly texts?: TextValues | undefined;
+}
+
+const seenBytesMax = 4 << 20;
+
+/** Most blocks have the same texts. Recognizing their bytes takes far less time than making strings of them again. */
+export class SeenTexts {
+  readonly #dictionary = new ValueDictionary();
+
+  /** The codes whose texts are new. With `remembers`, they no longer are. */
+  newOf(codes: Uint32Array, { bytes, starts, ends }: TextValues, remembers: boolean): Uint32Array {
+    const [dictionary, key, view] = [this.#dictionary, new ValueKey(), viewOf(bytes)];
+    return codes.filter((code) => {
+      if (code === 0) return true;
+      const { hash } = key.setBytes(keyTypes.string, view, starts[code]!, ends[code]!);
+      if (dictionary.find(key, hash) >= 0) return false;
+      if (remembers && dictionary.bytes < seenBytesMax) dictionary.add(key, hash);
+      return true;
+    });
+  }
+}
+
+interface AddOptions {
+  readonly onAdd?: (value: FieldValue) => void;
+  /** May leave out texts that were added before. */
+  readonly newOf?: (codes: Uint32Array, texts: TextValues) => Uint32Array;
 }
 
 const sliceCodes = 8192;
@@ -33,9 +62,10 @@ export function addValues(
   spans: Spans,
   field: Field,
   mask: Mask,
-  onAdd?: (value: FieldValue) => void,
+  { onAdd, newOf }: AddOptions = {},
 ): void {
-  for (const { codes, valueAt, follows } of usedValues(spans, field, mask)) {
+  for (const { codes: used, valueAt, follows, texts } of usedValues(spans, field, mask)) {
+    const codes = texts && newOf ? newOf(used, texts) : used;
     // The bound gets lower from slice to slice.
     for (let from = 0; from < codes.length; from += sliceCodes) {
       const slice = codes.subarray(from, from + sliceCodes);
@@ -84,6 +114,7 @@ function usedIn(spans: Spans, source: Source, mask: Mask): readonly UsedValues[]
       codes: usedCodes(column, elementsOfRows(column, mask)),
       valueAt: scalarReader(column, meaning),
       follows: (last) => followsTest(column.values, last),
+      texts: column.values.kind === 'text' ? column.values : undefined,
     }));
   }
   const [[keys], [column]] = [spans.columns(source.keys), spans.columns(source.values)];

@@ -17,7 +17,7 @@ import { groupsRunningIn, keepRunningIn } from './run/times.ts';
 import { type AttributePlace, ownColumns, places } from './summary/attribute-names.ts';
 import { findBlocks, type PermittedBlock, visitBlocks } from './summary/find-blocks.ts';
 import { type Needs, needsOf, type SelectedGroups, setsFor, timesOf } from './summary/read-summary.ts';
-import { addValues, elementsOfRows, type FieldValue, usedCodes } from './tag-values.ts';
+import { addValues, elementsOfRows, type FieldValue, SeenTexts, usedCodes } from './tag-values.ts';
 
 interface TaggedSpans extends SpansOfTenant {
   /** If set, only spans that meet this resolved condition are considered. */
@@ -164,12 +164,16 @@ export async function fieldValues(
   const takesAll = (group: SpanGroup) =>
     condition === undefined && isOfSpanAlone(field) && isWithin(group.times, times);
   const inspected: Inspected[] = [];
+  const seen = new SeenTexts();
   const reader: GroupReader = {
     needs: needsOf([field, condition]),
-    add: ({ groups, selected }) => addValues(found, groups, field, selected),
+    add: ({ groups, selected }) =>
+      addValues(found, groups, field, selected, { newOf: (...all) => seen.newOf(...all, true) }),
     areKnown({ groups, selected }) {
       const values: FieldValue[] = [];
-      addValues({ last: found.last, add: (value) => values.push(value) }, groups, field, selected);
+      addValues({ last: found.last, add: (value) => values.push(value) }, groups, field, selected, {
+        newOf: (...all) => seen.newOf(...all, false),
+      });
       return values.every((value) => found.covers(value));
     },
   };
@@ -260,7 +264,7 @@ async function addValuesOfGroups(
     await slice.pause();
     const spans = await readSpans(group, paths, signal);
     const value: FieldValue[] = [];
-    addValues(found, spans, field, allRows(spans.rows), (one) => !found.last && value.push(one));
+    addValues(found, spans, field, allRows(spans.rows), { onAdd: (one) => !found.last && value.push(one) });
     const bytes = value.reduce((sum, { text }) => sum + 64 + 2 * text.length, 256);
     // Without a last value, none was left out.
     if (found.last === undefined && value.length <= keptValuesMax) spans.derived(key, () => ({ value, bytes }));

@@ -557,6 +557,16 @@ describe('the time between samples', () => {
     await get(`/api/metrics/query_range?q=%7B%7D%7Crate()&${parameters}`);
     expect(asked.map((ticket) => (ticket as TicketOf<'metrics'>).step)).toEqual([step]);
   });
+
+  it.each([
+    [1, 300n],
+    [7, 3600n],
+    [30, 10_800n],
+  ])('a quantile over %d days has the default step %d', async (days, seconds) => {
+    const { get, asked } = api(() => [outcome('COMPLETE')]);
+    await get(`/api/metrics/query_range?q=%7B%7D%7Cquantile_over_time(duration,.9)&start=0&end=${86_400 * days}`);
+    expect(asked).toMatchObject([{ step: seconds * second }]);
+  });
 });
 
 describe('tag values', () => {

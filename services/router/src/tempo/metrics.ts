@@ -53,7 +53,7 @@ function rangeOf({ startNs, endNs = nowNs(), sinceNs = 3600n * nsPerSecond }: Me
 /** Evaluates a metrics query at each step of a range. */
 export async function queryRange(call: QueryCall, query: MetricsQuery): Promise<TempoResult<SeriesList>> {
   const { start, end } = rangeOf(query);
-  const stepNs = query.stepNs || defaultStep(start, end);
+  const stepNs = query.stepNs || defaultStep(query.q, start, end);
   const step = isWholeRange(stepNs, start, end) ? undefined : stepNs;
   // The steps around a single moment still have a length.
   if (start !== end || step === undefined) checkRange({ start, end });
@@ -134,10 +134,13 @@ const isWholeRange = (stepNs: bigint, startNs: bigint, endNs: bigint): boolean =
 const stepUnits = [3600n, 300n, 60n, 15n, 5n, 1n];
 /** The same for ranges of less than a minute. */
 const shortStepNs = 50n * nsPerMs;
+const hourNs = 3600n * nsPerSecond;
 
 /** The default step for charts. It gives 240 samples or a few more. */
-function defaultStep(startNs: bigint, endNs: bigint): bigint {
+function defaultStep(q: string, startNs: bigint, endNs: bigint): bigint {
   const stepNs = (endNs - startNs) / BigInt(defaultSteps);
+  // Roll-ups have quantiles only by the hour, and days of a cluster can't be read without them.
+  if (nameOf(q) === 'quantile_over_time' && endNs - startNs >= 48n * hourNs && stepNs < hourNs) return hourNs;
   const units = endNs - startNs < 60n * nsPerSecond ? [shortStepNs] : stepUnits.map((unit) => unit * nsPerSecond);
   const unit = units.find((some) => some < stepNs);
   return unit === undefined ? units.at(-1)! : stepNs - (stepNs % unit);

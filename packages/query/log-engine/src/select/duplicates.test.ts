@@ -169,9 +169,9 @@ test('tenants have a label of their own, so their equal lines are not duplicates
 });
 
 test.each([
-  ['another stream', 'a20@q', ['body', 'time']],
-  ['one of its streams', 'b20', ['body']],
-])('a late line of %s leaves a count by level to the summary', async (_, late, unread) => {
+  ['another stream', 'a20@q', []],
+  ['one of its streams', 'b20', ['service_name', 'time']],
+])('a late line of %s leaves a count by level to the summary', async (_, late, columns) => {
   const lines = Array.from({ length: 40 }, (_, i) => `a${i + 1}`).join(' ');
   const [stored] = await storeRequests([requestOf(lines)], 'summarized', [0]);
   const read = jest.spyOn(stored!.rows, 'read');
@@ -180,5 +180,5 @@ test.each([
   );
   const groups = [stored!, ...(await storeRequests([request], 'batch', [1]))];
   expect(await metric(groups, 'sum(count_over_time({app="shop"} | detected_level!="info" [2m]))')).toEqual(['41']);
-  expect(read.mock.calls.flatMap(([paths]) => paths).filter((path) => unread.includes(path))).toEqual([]);
+  expect(new Set(read.mock.calls.flatMap(([paths]) => paths))).toEqual(new Set(columns));
 });

@@ -105,6 +105,13 @@ export class Accumulators {
     return accumulators;
   }
 
+  /** How many of the longest spans `addSketch` needs of the last sketch of a step. @throws TooManySeriesError */
+  neededOfLast(series: number, step: number, count: number): number {
+    const accumulator = this.#accumulatorOf(series, step);
+    if (this.#table.numbers[accumulator] !== 0) return count;
+    return count + 1 - rankOfQuantile(Math.min(...this.#quantiles), count);
+  }
+
   /**
    * For quantiles: adds the spans of a sketch.
    * @param isLast whether nothing more will be added to the step

@@ -144,13 +144,14 @@ export class Aggregation {
       for (let pair = 0; pair < pairs.size; pair++) {
         const [group, step] = [pairs.firstOf(pair), pairs.secondOf(pair)];
         let count = 0;
+        for (let i = starts[pair]!; i < starts[pair + 1]!; i++) count += runs.counts[ordered[i]!]!;
+        const isFinal = this.#buckets === undefined && isLast(step, runs.rows[ordered[starts[pair]!]!]!);
+        const longest = isFinal ? this.#accumulators.neededOfLast(group, step, count) : count;
         for (let i = starts[pair]!; i < starts[pair + 1]!; i++) {
           const run = ordered[i]!;
-          sketch.add(entries[runs.pages[run]!]!, runs.starts[run]!, runs.ends[run]!);
-          count += runs.counts[run]!;
+          sketch.add(entries[runs.pages[run]!]!, runs.starts[run]!, runs.ends[run]!, longest);
         }
-        const row = runs.rows[ordered[starts[pair]!]!]!;
-        if (this.#buckets === undefined) this.#accumulators.addSketch(group, step, sketch, count, isLast(step, row));
+        if (this.#buckets === undefined) this.#accumulators.addSketch(group, step, sketch, count, isFinal);
         else
           sketch.forEachPowerOfTwo((bucket, weight) => {
             series.push(this.#buckets!.numberOf(group, bucket));

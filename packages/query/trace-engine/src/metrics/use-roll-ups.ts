@@ -1,4 +1,4 @@
-// Decides which roll-ups serve a metrics function, and adds them page by page. The others are replaced by their files.
+// Decides which roll-ups serve a metrics function, and adds them a few pages at a time. The others are replaced by their files.
 import { readAhead, rowsIn, TimeSlice } from '@signaldb/query-kit';
 import { overlaps } from '@signaldb/query-kit/time';
 import { type Metrics, stepOf } from '@signaldb/traceql';
@@ -58,8 +58,8 @@ function chooseTable(rollUp: SpanRollUp, { metrics, needs, steps, isExact }: Use
   return undefined;
 }
 
-/** A page has up to about 300 kB. */
-const pagesAhead = 64;
+/** A page has up to about 300 kB. Those that are added together share a request, and divide no series between them. */
+const [pagesAtOnce, pagesAhead] = [8, 64];
 
 interface AddOptions {
   readonly metrics: Metrics;
@@ -80,19 +80,25 @@ export async function addRollUps(
     if (pages.length === 0) onAdded(used.rollUp);
     const hasSharedGroups = pages.length > 1 && metrics.function === 'quantile_over_time';
     const lastRows = hasSharedGroups ? lastRowsOfGroups(metrics, used.fetched) : undefined;
-    return pages.map((page, i) => ({ ...used, page, lastRows, nextRow: pages[i + 1]?.firstGroup }));
+    return Array.from({ length: Math.ceil(pages.length / pagesAtOnce) }, (_, i) => {
+      const end = (i + 1) * pagesAtOnce;
+      return { ...used, pages: pages.slice(end - pagesAtOnce, end), lastRows, nextRow: pages[end]?.firstGroup };
+    });
   });
   const slice = new TimeSlice(signal);
-  const open = ({ rollUp, page }: (typeof reads)[number]) => partOf(rollUp, page.cells);
-  for await (const [read, part] of readAhead(reads, { open, aheadMax: () => pagesAhead })) {
-    const { tenant, rollUp, table, fetched, page, lastRows, nextRow } = read;
+  const open = ({ rollUp, pages }: (typeof reads)[number]) =>
+    Promise.all(pages.map(({ cells }) => partOf(rollUp, cells)));
+  const readsAhead = Math.floor(pagesAhead / reads.reduce((most, { pages }) => Math.max(most, pages.length), 1));
+  for await (const [read, parts] of readAhead(reads, { open, aheadMax: () => readsAhead })) {
+    const { tenant, rollUp, table, fetched, pages, lastRows, nextRow } = read;
     signal?.throwIfAborted();
-    if (part === undefined) {
+    if (parts.includes(undefined)) {
       await tenant.replaceRollUps([rollUp]);
       throw new LostRollUpError();
     }
     await slice.pause();
-    const spans = selectInBlock(table, { ...fetched, parts: new Map(fetched.parts).set(page.cells, part) }, [page]);
+    const named = pages.map(({ cells }, i) => [cells, parts[i]!] as const);
+    const spans = selectInBlock(table, { ...fetched, parts: new Map([...fetched.parts, ...named]) }, pages);
     aggregation.addSummarized(
       spans,
       (step, row) => isLast(step) && (nextRow === undefined || lastRows![row]! < nextRow),

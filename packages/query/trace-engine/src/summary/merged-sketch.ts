@@ -2,8 +2,9 @@
 import type { Numbers, Part } from '@signaldb/side-files/summary';
 import { bucketNumberOf } from '@signaldb/traceql';
 import type { Measure } from '../run/summary-format.ts';
-import { bucketCount, durationInBucket, durationInPower, nextBucket } from './sketch.ts';
+import { bucketCount, durationInBucket, durationInPower, gapFlag, nextBucket } from './sketch.ts';
 
+const gapByte = gapFlag >> 8;
 const counts = new Float64Array(bucketCount);
 const durations: Partial<Record<Measure, Float64Array>> = {};
 
@@ -27,6 +28,8 @@ export class MergedSketch {
   readonly #durations: Float64Array;
   #min = bucketCount;
   #max = -1;
+  /** No lower bucket is needed. */
+  #floor = -1;
 
   constructor(measure: Measure) {
     const durationIn = measure === 'powers' ? durationInPower : durationInBucket;
@@ -34,23 +37,35 @@ export class MergedSketch {
     this.#durations = durations[measure];
   }
 
-  add({ low, high, further }: Entries, start: number, end: number): void {
+  /** @param longest only so many of the longest spans of all runs are needed, so shorter ones may be left out */
+  add({ low, high, further }: Entries, start: number, end: number, longest = Number.POSITIVE_INFINITY): void {
     let min = this.#min;
     let max = this.#max;
-    for (let entry = start, bucket = 0; entry < end; entry++) {
-      bucket = nextBucket(bucket, low[entry]! | (high[entry]! << 8));
-      counts[bucket]! += 1 + further[entry]!;
-      if (bucket < min) min = bucket;
+    let floor = this.#floor;
+    for (let entry = start; entry < end; ) {
+      // The entries with gaps that follow one without have descending buckets.
+      let bucket = low[entry]! | (high[entry]! << 8);
       if (bucket > max) max = bucket;
+      for (let seen = 0; ; bucket = nextBucket(bucket, low[entry]! | (high[entry]! << 8))) {
+        const count = 1 + further[entry++]!;
+        counts[bucket]! += count;
+        seen += count;
+        if (seen >= longest && bucket > floor) floor = bucket;
+        if (bucket <= floor || entry === end || high[entry]! < gapByte) break;
+      }
+      if (bucket < min) min = bucket;
+      while (entry < end && high[entry]! >= gapByte) entry++;
     }
     this.#min = min;
     this.#max = max;
+    this.#floor = floor;
   }
 
   clear(): void {
     counts.fill(0, this.#min, this.#max + 1);
     this.#min = bucketCount;
     this.#max = -1;
+    this.#floor = -1;
   }
 
   /** A duration in the bucket of the n-th longest span, counted from 1. */

@@ -132,6 +132,8 @@ export async function openSummary<Info>(
       const start = Math.min(...missing.map(([at]) => at));
       const bytes = await read(partsAt + start, partsAt + Math.max(...missing.map(([at, length]) => at + length)));
       for (const [i, block] of blocks.entries()) {
+        // Another query may have fetched it meanwhile, and decoded its arrays.
+        parts[i] ??= cache.get<Part>(keys[i]!);
         if (parts[i] !== undefined) continue;
         const [at, length, checksum] = block.parts[name]!;
         const own = bytes.subarray(at - start, at - start + length);

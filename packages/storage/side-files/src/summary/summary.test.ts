@@ -87,6 +87,13 @@ describe('a summary', () => {
     expect(reads).toBe(3);
   });
 
+  it('decodes a part once for queries that fetch it at the same time', async () => {
+    const place = { cache: new Cache({ bytesMax: 1 << 20 }), key: 'file' };
+    const summary = await openSummary(async (start, end) => file.subarray(start, end), place);
+    const [a, b] = await Promise.all([summary.read('a', summary.blocks), summary.read('a', summary.blocks)]);
+    expect(a![0]).toBe(b![0]);
+  });
+
   it('notices any damaged or missing byte', async () => {
     for (let at = 0; at < file.length; at += 3) {
       for (const bytes of [file.with(at, file[at]! ^ 1), file.subarray(0, at)]) {

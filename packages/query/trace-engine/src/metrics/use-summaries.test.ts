@@ -1,0 +1,17 @@
+import { expect, it } from '@jest/globals';
+import type { BlockUse, FoundBlocks } from '../summary/find-blocks.ts';
+import { withFewerExemplars } from './use-summaries.ts';
+
+it.each([
+  [1e6, 4n, '111111'],
+  [1e6, 12n, '001001'],
+  [1e6, 1000n, '000001'],
+  [1000, 1000n, '111111'],
+])('of files with %d spans and windows of %d files, a count takes the exemplars %s', (rows, window, expected) => {
+  const files = [...expected].map((_, i) => ({
+    file: { rows, times: { min: BigInt(i) } },
+    blocks: [{ parts: ['cells', 'exemplars'] }],
+  }));
+  const read = withFewerExemplars(files as unknown as FoundBlocks<BlockUse>[], window);
+  expect(read.map(({ blocks }) => blocks[0]!.parts.length - 1).join('')).toBe(expected);
+});
