@@ -55,18 +55,26 @@ function dictionaryOf(values: readonly StoredValue[]) {
   const numbers = new Map<string, number>();
   const codes = new Uint32Array(values.length);
   let type = 'string';
-  for (const [i, value] of values.entries()) {
+  for (let i = 0; i < values.length; i++) {
+    const value = values[i];
     if (value === undefined) continue;
+    if (i > 0 && Object.is(value, values[i - 1])) {
+      codes[i] = codes[i - 1]!;
+      continue;
+    }
     type = typeof value;
     if (type === 'boolean') {
       codes[i] = value ? 2 : 1;
       continue;
     }
     const string = Object.is(value, -0) ? '-0' : String(value);
-    if (!numbers.has(string)) numbers.set(string, numbers.size + 1);
-    codes[i] = numbers.get(string)!;
+    codes[i] = numbers.get(string) ?? numbers.set(string, numbers.size + 1).size;
   }
   return { type, codes, strings: [...numbers.keys()] };
+}
+
+function shiftInto(plane: Uint8Array, numbers: Uint32Array, bits: number): void {
+  for (let i = 0; i < plane.length; i++) plane[i] = numbers[i]! >> bits;
 }
 
 function planesOf(numbers: Numbers): Uint8Array[] {
@@ -77,7 +85,9 @@ function planesOf(numbers: Numbers): Uint8Array[] {
     const plane = new Uint8Array(numbers.length);
     const factor = 1 / unit;
     // Storing a number in a byte drops its fraction and its higher bits.
-    for (let i = 0; i < plane.length; i++) plane[i] = numbers[i]! * factor;
+    if (unit === 1) plane.set(numbers);
+    else if (numbers instanceof Uint32Array) shiftInto(plane, numbers, 8 * planes.length);
+    else for (let i = 0; i < plane.length; i++) plane[i] = numbers[i]! * factor;
     planes.push(plane);
   }
   return planes;
