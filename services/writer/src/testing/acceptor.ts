@@ -35,10 +35,15 @@ export interface LogRows {
 }
 
 const defaultHour = 490_000;
-const startedMs = Date.now();
+let startedMs = Date.now();
 
 /** A clock for which the spans of `spansOf` happen now. */
 export const timeOfSpans = (): number => defaultHour * 3_600_000 + Date.now() - startedMs;
+
+/** Test files share this module. Without a reset between them, the clock's hour would end during one of their tests. */
+export function resetTimeOfSpans(): void {
+  if (Date.now() - startedMs > 600_000) startedMs = Date.now();
+}
 
 /**
  * Creates spans for each LSN, two by default. Each span has a different trace id, which contains its LSN and its place.

@@ -13,6 +13,7 @@ import { type ClusterState, emptyClusterState, type ServiceInfo } from '@signald
 import { createLogger, createMetrics, createReadiness, type Logger, type MemoryBudget } from '@signaldb/runtime';
 import { noteDrops } from '@signaldb/tables';
 import { createWriter, type Writer, type WriterConfig, writerConfig } from '../index.ts';
+import { resetTimeOfSpans } from './acceptor.ts';
 
 export interface Harness {
   readonly dir: string;
@@ -69,6 +70,7 @@ export async function openHarness({
   logs = [],
   hasCopies,
 }: HarnessOptions = {}): Promise<Harness> {
+  resetTimeOfSpans();
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-writer-'));
   const local = createLocalStore({ dir: join(dir, 'warehouse'), fsync: now === undefined });
   const store = createFaultyStore(now ? withClock(local, now) : local);
