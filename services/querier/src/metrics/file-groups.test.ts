@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from '@jest/globals';
+import type { GroupChoice } from '@signaldb/metric-engine';
 import { buildSeriesIndex } from '@signaldb/metric-engine/index-file';
 import { ask, storeOf } from '@signaldb/metric-engine/testing/test-store';
 import { createLocalStore, type ObjectStore } from '@signaldb/object-store';
@@ -34,8 +35,8 @@ const [{ bytes } = { bytes: new Uint8Array() }] = await createEncoder({ workers:
 });
 const index = await buildSeriesIndex(bytesReader(bytes), table.name);
 
-/** The result of a query over a stored file, and how many of the file's bytes it has read. */
-async function queryOver(stored: Uint8Array, query: string, storedIndex = index) {
+/** Stores a file, and counts the bytes that are read of it. */
+async function storeFile(stored: Uint8Array, storedIndex = index) {
   const local = createLocalStore({ dir: await mkdtemp(join(dir, 'store-')), fsync: false });
   const key = sortedFileName('0'.repeat(36), 0);
   await local.put(key, stored);
@@ -54,13 +55,26 @@ async function queryOver(stored: Uint8Array, query: string, storedIndex = index)
   const file = { source: { kind: 'object', uri: local.uri(key) }, bytes: stored.length } as TableFile;
   const open = () => rowGroups.ofFile('default', file, []);
   const context = { rowGroups, sideFiles } as ScanContext;
-  const result = await ask(
-    storeOf([], { groups: (_, choose) => openPointFile(context, file, open, table, choose) }),
-    query,
-    1000,
-  );
-  return { result, bytesRead, fallbacks: [...fallbacks] };
+  return {
+    groupsOf: (choose?: GroupChoice) => openPointFile(context, file, open, table, choose),
+    usage: () => ({ bytesRead, fallbacks: [...fallbacks] }),
+  };
 }
+
+async function queryOver(stored: Uint8Array, query: string, storedIndex = index) {
+  const { groupsOf, usage } = await storeFile(stored, storedIndex);
+  const result = await ask(storeOf([], { groups: (_, choose) => groupsOf(choose) }), query, 1000);
+  return { result, ...usage() };
+}
+
+it('reads the metadata of neighbouring row groups together', async () => {
+  const { groupsOf, usage } = await storeFile(bytes);
+  const groups = await groupsOf(async () => [3, 4, 5]);
+  await groups[0]!.open();
+  const before = usage();
+  await groups[2]!.open();
+  expect(usage()).toEqual(before);
+});
 
 it('reads only the metadata and the rows of the row group that has a series', async () => {
   const { result, bytesRead } = await queryOver(bytes, '{pod=~"pod-50[01]"}');

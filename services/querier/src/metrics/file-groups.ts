@@ -62,11 +62,13 @@ export async function openPointFile(
     const chosen = choose && index?.isComplete ? await choose(index) : [...all.keys()];
     return chosen.filter((i) => groups[i]!.rows > 0).map((i) => all[i]!);
   }
-  const groupAt = indexedGroups(context.rowGroups, file, open, { name: table, columns }, own);
-  return (choose ? await choose(own) : own.groupsWith(() => true)).map((ordinal) =>
-    groupAt(ordinal, own.group(ordinal)),
-  );
+  const chosen = choose ? await choose(own) : own.groupsWith(() => true);
+  const groupAt = indexedGroups(context.rowGroups, file, open, { name: table, columns }, own, chosen);
+  return chosen.map((ordinal) => groupAt(ordinal, own.group(ordinal)));
 }
+
+/** Up to this many consecutive groups are opened together, because one request then has the metadata of all. */
+const openedTogetherMax = 32;
 
 /** A plan keeps the groups of thousands of files. So they refer neither to the index's directory nor to opened rows. */
 function indexedGroups(
@@ -75,11 +77,19 @@ function indexedGroups(
   open: () => Promise<StoredRows>,
   { name: table, columns }: Pick<TableSnapshot, 'name' | 'columns'>,
   { footer, count }: SeriesIndexFile,
+  chosen: readonly number[],
 ): (ordinal: number, stored: PointGroup['stored']) => PointGroup {
   const { key } = sourceOf(file);
+  const { length } = chosen;
+  const areNeighbours = length > 1 && length <= openedTogetherMax && chosen.at(-1)! - chosen[0]! < length;
+  let cached: Promise<void> | undefined;
   const openGroup = async (ordinal: number) => {
-    if (footer?.fileBytes === file.bytes && !isFetchedWhole(file))
-      return rowGroups.singleOfFile(file, columns, footer, ordinal);
+    if (footer?.fileBytes === file.bytes && !isFetchedWhole(file)) {
+      const single = (one: number) => rowGroups.singleOfFile(file, columns, footer, one);
+      if (areNeighbours) cached ??= Promise.all(chosen.map(single)).then(() => {});
+      await cached;
+      return single(ordinal);
+    }
     const { groups } = await open();
     if (groups.length === count) return groups[ordinal]!;
     throw new ParquetError(

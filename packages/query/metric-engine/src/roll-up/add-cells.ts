@@ -26,7 +26,7 @@ import {
 import { CellDecoder } from './decode-cells.ts';
 import { chunkValuesMax } from './floats.ts';
 import { type HourPlan, partsOf } from './hour-plan.ts';
-import { CellJoiner, sharedChunk, type Piece } from './join-cells.ts';
+import { type Join, joinRow, type Piece, planJoin, sharedChunk } from './join-cells.ts';
 import { labelOfColumn, nameColumn } from './segment.ts';
 import { isShown, labelSetsIn } from './select-rows.ts';
 import type { SelectedDay, SelectedRows } from './selected-days.ts';
@@ -74,10 +74,9 @@ export class CellReader {
     const planned = plans.reduce((mask, plan, hour) => (plan ? mask | (1 << hour) : mask), 0) & hours;
     const used = blocks.filter(({ usedHours }) => usedHours & planned);
     const open = ({ block }: SelectedRows) => block.fetch(this.needs);
-    const joiner =
-      this.#windows.use === 'change' ? new CellJoiner(this.#windows, firstHour * hourMs, piece, plans) : undefined;
+    const join = this.#windows.use === 'change' ? planJoin(this.#windows, firstHour * hourMs, piece, plans) : undefined;
     for await (const [rows] of readAhead(used, { open, aheadMax: () => blocksAheadMax })) {
-      this.#addRows(rows, planned & rows.validHours, plans, joiner);
+      this.#addRows(rows, planned & rows.validHours, plans, join);
       rows.block.release();
       await this.#store.slice.pause();
     }
@@ -87,7 +86,7 @@ export class CellReader {
     { block, rows, low, high, hours, firstCells }: SelectedRows,
     wanted: number,
     plans: readonly (HourPlan | undefined)[],
-    joiner: CellJoiner | undefined,
+    join: Join | undefined,
   ): void {
     const { setOf, labelsOf } = labelSetsIn(this.#store, block, rows, this.needs);
     const groups = new Int32Array(rows.length).fill(-1);
@@ -105,7 +104,7 @@ export class CellReader {
       if (series < 0) continue;
       const cell = firstCells[i]! - firstOfChunk;
       const allFlags = flagsOfRow(hours[i]!, wanted, cell);
-      if (joiner && !(allFlags & startsWithSample)) joiner.addRow(series, group, hours[i]!, wanted, cell);
+      if (join && !(allFlags & startsWithSample)) joinRow(join, series, group, hours[i]!, wanted, cell);
       else this.#addRow(series, hours[i]!, wanted, cell, plans);
       if (allFlags & mixesSenders) this.#walk.warn(mixedSenders(labelsOf(rows[i]!)));
     }

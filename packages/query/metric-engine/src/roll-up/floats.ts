@@ -48,17 +48,11 @@ export function encodeFloats(name: string, values: Float64Array, bases: Float64A
 }
 
 /** The most values that are decoded at a time. They stay in the processor's cache. */
-const chunkSize = 2000;
-/** V8 folds a constant into the code only if it isn't exported. */
-export const chunkValuesMax = chunkSize;
+export const chunkValuesMax = 2000;
 const planesMax = 6;
-/** V8 needs no checks for a constant array. */
-const codeBytes = new Uint8Array(planesMax * chunkSize);
+/** The planes of a chunk, so that four codes can be tested at once. */
+const codeBytes = new Uint8Array(planesMax * chunkValuesMax);
 const codeWords = new Int32Array(codeBytes.buffer);
-const planeWords = chunkSize / 4;
-
-const halfAt = (at: number): number =>
-  codeBytes[at]! | (codeBytes[chunkSize + at]! << 8) | (codeBytes[2 * chunkSize + at]! << 16);
 
 /** Decodes a column from its beginning, chunk by chunk. */
 export class FloatDecoder {
@@ -73,46 +67,59 @@ export class FloatDecoder {
     this.#floats = new Float64Array(new Uint8Array(part.numbers(`${name}.floats`)).buffer);
   }
 
-  /** Writes the next values to `into`, which has `chunkSize` elements. The other elements become invalid. */
+  /** Writes the next values to `into`, which has `chunkValuesMax` elements. The other elements become invalid. */
   read(count: number, bases: Float64Array | undefined, into: Float64Array): void {
-    const planes = this.#planes;
     if (bases) into.set(bases);
-    else if (planes.length === 0) into.fill(0);
-    if (planes.length === 0) return;
-    codeBytes.fill(0, 0, planes.length > 3 ? codeBytes.length : 3 * chunkSize);
-    for (let plane = 0; plane < planes.length; plane++)
-      codeBytes.set(planes[plane]!.subarray(this.#position, this.#position + count), plane * chunkSize);
-    this.#position += count;
-    this.#decode(count, bases !== undefined, planes.length > 3, into);
+    else if (this.#planes.length === 0) into.fill(0);
+    if (this.#planes.length > 0) this.#decode(this.#load(count), !!bases, !bases, into);
   }
 
   /** The same if the values aren't needed. */
   skip(count: number, bases: Float64Array | undefined, into: Float64Array): void {
     if (this.#planes.length === 0 || (bases && this.#exception === this.#floats.length)) this.#position += count;
-    else this.read(count, bases, into);
+    else this.#decode(this.#load(count), !!bases, false, into);
   }
 
-  #decode(count: number, hasBases: boolean, isWide: boolean, into: Float64Array): void {
+  /** Copies the next codes, and returns the words of each plane. */
+  #load(count: number): number {
+    const planes = this.#planes;
+    const words = (count + 3) >> 2;
+    codeWords.fill(0, 0, words * (planes.length > 3 ? planesMax : 3));
+    for (let plane = 0; plane < planes.length; plane++)
+      codeBytes.set(planes[plane]!.subarray(this.#position, this.#position + count), 4 * plane * words);
+    this.#position += count;
+    return words;
+  }
+
+  #decode(words: number, hasBases: boolean, repeats: boolean, into: Float64Array): void {
+    const codes = codeWords;
     const floats = this.#floats;
     const scale = floats[0]!;
+    const isWide = this.#planes.length > 3;
     let value = +this.#previous;
-    for (let word = 0, at = 0; at < count; word++, at += 4) {
-      let changed = codeWords[word]! | codeWords[planeWords + word]! | codeWords[2 * planeWords + word]!;
-      if (isWide)
-        changed |=
-          codeWords[3 * planeWords + word]! | codeWords[4 * planeWords + word]! | codeWords[5 * planeWords + word]!;
-      if (changed === sameCode) {
-        if (!hasBases) into[at] = into[at + 1] = into[at + 2] = into[at + 3] = value;
+    for (let word = 0; word < words; word++) {
+      const at = word << 2;
+      const a = codes[word]!;
+      const b = codes[words + word]!;
+      const c = codes[2 * words + word]!;
+      const d = isWide ? codes[3 * words + word]! : 0;
+      const e = isWide ? codes[4 * words + word]! : 0;
+      const f = isWide ? codes[5 * words + word]! : 0;
+      const changed = a | b | c | d | e | f;
+      if (changed === 0) {
+        if (repeats === true) into[at] = into[at + 1] = into[at + 2] = into[at + 3] = value;
         continue;
       }
-      for (let i = at; i < at + 4; i++, changed >>= 8) {
-        if (hasBases) value = into[i]!;
-        if ((changed & 0xff) !== sameCode) {
+      for (let i = at, shift = 0; shift < 32; i++, shift += 8) {
+        if (hasBases === true) value = into[i]!;
+        if (((changed >> shift) & 0xff) !== 0) {
           // Two halves of 24 bits keep the arithmetic in integers.
-          const low = halfAt(i);
-          const high = isWide ? halfAt(3 * chunkSize + i) : 0;
+          const low = ((a >> shift) & 0xff) | (((b >> shift) & 0xff) << 8) | (((c >> shift) & 0xff) << 16);
+          const high = isWide
+            ? ((d >> shift) & 0xff) | (((e >> shift) & 0xff) << 8) | (((f >> shift) & 0xff) << 16)
+            : 0;
           const half = high * 0x800000 + (low >> 1);
-          if (high === 0 && low === exceptionCode) value = floats[this.#exception++]!;
+          if (low === exceptionCode && high === 0) value = floats[this.#exception++]!;
           else value = (wholeOf(value, scale) + (low & 1 ? 0 - half : half - 1)) / scale;
         }
         into[i] = value;

@@ -9,21 +9,6 @@ import type { HourPlan } from './hour-plan.ts';
 /** The cells that are being added. All queries of a thread share them, so they are invalid after an `await`. */
 export const sharedChunk = createCells(chunkValuesMax);
 
-// V8 folds constants of this module into the code, and needs no checks for such arrays.
-const { numbers } = sharedChunk;
-const { lastAt, lastMsAt, firstAt, firstMsAt, correctionAt, changesReplicaAt } = changeState;
-const cellMs = hourMs;
-/** Where fields begin in `numbers`. Those of a tail are relative to its counts. */
-const lasts = lastField * chunkValuesMax;
-const lastTimes = lastMsField * chunkValuesMax;
-const wholeCounts = wholeHour.count * chunkValuesMax;
-const firsts = wholeHour.first * chunkValuesMax - wholeCounts;
-const firstTimes = wholeHour.firstMs * chunkValuesMax - wholeCounts;
-const corrections = wholeHour.correction * chunkValuesMax - wholeCounts;
-const gaps = wholeHour.gapMs * chunkValuesMax - wholeCounts;
-/** For each hour of the current row, the number of its earlier cells. */
-const cellsBefore = new Uint8Array(32);
-
 /** What a window has of a piece's hours. */
 interface Overlap {
   readonly step: number;
@@ -40,41 +25,60 @@ export interface Piece {
   readonly to: number;
 }
 
-/** Adds the cells of one piece. */
-export class CellJoiner {
-  readonly #windows: OpenWindows;
-  readonly #overlaps: Overlap[] = [];
-  readonly #dayMs: number;
-  readonly #run = new SampleRun();
+/** The windows of one piece. */
+export interface Join {
+  readonly windows: OpenWindows;
+  readonly overlaps: readonly Overlap[];
+  readonly dayMs: number;
+}
 
-  /** @param plans by the hour of the day */
-  constructor(windows: OpenWindows, dayMs: number, { from, to }: Piece, plans: readonly (HourPlan | undefined)[]) {
-    this.#windows = windows;
-    this.#dayMs = dayMs;
-    const byStep = new Map<number, Overlap>();
-    for (let hour = from; hour < to; hour++)
-      for (let plan = plans[hour], step = plan?.from ?? 0; plan && step < plan.to; step++) {
-        if (!byStep.has(step)) {
-          const endMs = windows.endOf(step) - dayMs;
-          const isComplete = windows.hasChangeState && endMs - windows.rangeMs >= from * hourMs && endMs < to * hourMs;
-          const tail = step < plan.cutFrom ? wholeHour : plan.cuts[step - plan.cutFrom]!;
-          byStep.set(step, { step, hours: 0, firstHour: hour, firstCounts: tail.count * chunkValuesMax, isComplete });
-          this.#overlaps.push(byStep.get(step)!);
-        }
-        byStep.get(step)!.hours |= 1 << hour;
+/** @param plans by the hour of the day */
+export function planJoin(
+  windows: OpenWindows,
+  dayMs: number,
+  { from, to }: Piece,
+  plans: readonly (HourPlan | undefined)[],
+): Join {
+  const byStep = new Map<number, Overlap>();
+  for (let hour = from; hour < to; hour++)
+    for (let plan = plans[hour], step = plan?.from ?? 0; plan && step < plan.to; step++) {
+      if (!byStep.has(step)) {
+        const endMs = windows.endOf(step) - dayMs;
+        const isComplete = windows.hasChangeState && endMs - windows.rangeMs >= from * hourMs && endMs < to * hourMs;
+        const tail = step < plan.cutFrom ? wholeHour : plan.cuts[step - plan.cutFrom]!;
+        byStep.set(step, { step, hours: 0, firstHour: hour, firstCounts: tail.count * chunkValuesMax, isComplete });
       }
-  }
+      byStep.get(step)!.hours |= 1 << hour;
+    }
+  return { windows, overlaps: [...byStep.values()], dayMs };
+}
 
-  /**
-   * Adds a row that has no sample at the start of an hour.
-   * @param hours those of all its cells, of which only the `wanted` ones count
-   */
-  addRow(series: number, group: number, hours: number, wanted: number, firstCell: number): void {
-    const overlaps = this.#overlaps;
-    const windows = this.#windows;
+/** V8 folds the constants of a closure into its code. In a bundle, those of a module are variables. */
+function createJoinRow() {
+  const { numbers } = sharedChunk;
+  const { lastAt, lastMsAt, firstAt, firstMsAt, correctionAt, changesReplicaAt } = changeState;
+  const cellMs = hourMs;
+  /** Where fields begin in `numbers`. Those of a tail are relative to its counts. */
+  const lasts = lastField * chunkValuesMax;
+  const lastTimes = lastMsField * chunkValuesMax;
+  const wholeCounts = wholeHour.count * chunkValuesMax;
+  const firsts = wholeHour.first * chunkValuesMax - wholeCounts;
+  const firstTimes = wholeHour.firstMs * chunkValuesMax - wholeCounts;
+  const corrections = wholeHour.correction * chunkValuesMax - wholeCounts;
+  const gaps = wholeHour.gapMs * chunkValuesMax - wholeCounts;
+  /** For each hour of the current row, the number of its earlier cells. */
+  const cellsBefore = new Uint8Array(32);
+  const run = new SampleRun();
+
+  return (
+    { windows, overlaps, dayMs }: Join,
+    series: number,
+    group: number,
+    hours: number,
+    wanted: number,
+    firstCell: number,
+  ): void => {
     const states = windows.closedStates;
-    const dayMs = this.#dayMs;
-    const run = this.#run;
     for (let hour = 0, count = 0; hour < 24; count += (hours >> hour++) & 1) cellsBefore[hour] = count;
     // The hours that `run` has whole. Long windows that overlap have the same.
     let joined = 0;
@@ -133,5 +137,8 @@ export class CellJoiner {
         windows.add(series, step, run);
       }
     }
-  }
+  };
 }
+
+/** Adds a row that has no sample at the start of an hour. Of its cells' `hours`, only the `wanted` ones count. */
+export const joinRow = createJoinRow();

@@ -23,6 +23,7 @@ it.each([
   [[0.01, 0.07, -3.5, 1 / 3, 0.1 + 0.2, 123456789.12, 0.01]],
   [[1, 2 ** 23, 2 ** 24, 2 ** 45, 0, 2 ** 46 - 1, 0, 2 ** 46, 2 ** 47]],
   [[0, 0]],
+  [Array.from({ length: 4100 }, (_, i) => i / 100)],
   [Array.from({ length: 9001 }, (_, i) => Math.floor(i / 1000) / 3 + Number(i % 4096 < 2))],
 ])('stores column %# without loss', (numbers) => {
   const values = new Float64Array(numbers);

@@ -66,6 +66,8 @@ const extrapolatedChange = (kind: 'rate' | 'increase' | 'delta'): RunFunction =>
   hasChangeState: true,
   add: addChange,
   results(states, count, { ends: { startMs, stepMs }, rangeMs, steps, values }) {
+    // In a bundle, the module's constants are variables, which V8 would load for each window.
+    const { lastAt, lastMsAt, firstAt, firstMsAt, correctionAt, gapMsAt, changesReplicaAt } = changeState;
     const isCounter = kind !== 'delta';
     const divisor = kind === 'rate' ? rangeMs / 1000 : 1;
     let samples = 0;
@@ -92,7 +94,7 @@ const extrapolatedChange = (kind: 'rate' | 'increase' | 'delta'): RunFunction =>
         factor = (sampled + before + after) / sampled / divisor;
       }
       const first = states[at + firstAt]!;
-      const difference = states[at + valueAt]! - first;
+      const difference = states[at + lastAt]! - first;
       const change = isCounter ? difference + states[at + correctionAt]! : difference;
       values[i] = change * factor;
       // As in `floatChanges`, a counter isn't extended beyond the time at which it was zero.
