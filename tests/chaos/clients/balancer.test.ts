@@ -35,6 +35,15 @@ it('takes turns, and passes over servers that are unavailable', async () => {
   expect([await ask(), await ask()]).toEqual(['b', 'b']);
 });
 
+it('keeps a connection that is established while its own process stalls', async () => {
+  const address = await serverThatSays('a');
+  balancer = await startBalancer(() => {
+    setImmediate(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1100));
+    return [address];
+  });
+  expect(await ask()).toBe('a');
+});
+
 it('breaks open connections when it is cut', async () => {
   const address = await serverThatSays('hello', true);
   balancer = await startBalancer(() => [address]);

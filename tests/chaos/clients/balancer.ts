@@ -59,7 +59,8 @@ function reach({ host, port }: Address): Promise<Socket | undefined> {
       socket.destroy();
       resolve(undefined);
     };
-    const timer = setTimeout(giveUp, connectMsMax);
+    // If this process was busy, the connection may be waiting in the next turn of the event loop.
+    const timer = setTimeout(() => setImmediate(() => socket.connecting && giveUp()), connectMsMax);
     socket.once('error', giveUp);
     socket.once('connect', () => {
       clearTimeout(timer);
