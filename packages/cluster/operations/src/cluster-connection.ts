@@ -36,8 +36,10 @@ export async function withCluster<T>(
   const own = clientTls(config);
   const plane = connectControlPlane(address, { clusterKey: credentials.key, ...own });
   const catalog = createRestCatalogClient({ uri: catalogUri, fetch: clusterFetch(credentials.key, own.tls) });
-  const unreachable = async (subject: string, url: string, setting: string, reason: string) =>
-    new Error(`${subject}: ${(await diagnose({ url, setting: `controlPlane.${setting}`, ...own, reason })).text}`);
+  const unreachable = async (subject: string, url: string, setting: string, reason: string, cause: unknown) =>
+    new Error(`${subject}: ${(await diagnose({ url, setting: `controlPlane.${setting}`, ...own, reason })).text}`, {
+      cause,
+    });
   try {
     // Only the control plane refuses an account with too few rights. The catalog would show it fewer tables.
     if (credentials.source && !credentials.key.known) await plane.listServices();
@@ -47,10 +49,10 @@ export async function withCluster<T>(
     const reason =
       connectionFailure(error) ?? (grpc?.code === Status.DEADLINE_EXCEEDED ? 'no response in time' : undefined);
     if (reason !== undefined)
-      throw await unreachable(`The control plane at ${address} can't be reached`, address, 'address', reason);
+      throw await unreachable(`The control plane at ${address} can't be reached`, address, 'address', reason, error);
     if (isUnanswered(error)) {
       const cause = error.message.replace(/^No answer from the catalog at \S+ /, '');
-      throw await unreachable(`No answer from the catalog at ${catalogUri}`, catalogUri, 'catalogUri', cause);
+      throw await unreachable(`No answer from the catalog at ${catalogUri}`, catalogUri, 'catalogUri', cause, error);
     }
     if (grpc?.code === Status.UNAUTHENTICATED || isCatalogError(error, 'NotAuthorizedException'))
       throw notAuthenticated(credentials);
