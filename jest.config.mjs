@@ -30,5 +30,5 @@ export default {
   // A long test may start a whole cluster of processes.
   maxWorkers: isLong ? 2 : '100%',
   // Only ends a test that hangs. A busy machine may take twenty times as long as an idle one.
-  testTimeout: 120_000,
+  testTimeout: isLong ? 300_000 : 120_000,
 };

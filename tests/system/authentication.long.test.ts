@@ -58,6 +58,7 @@ describe.each(['one', 'five'] as const)('SignalDB with authentication, as %s', (
       dir,
       processes,
       ports: 'free',
+      isPatient: true,
       auth,
       onLine,
       ...(processes === 'five' && { flags }),

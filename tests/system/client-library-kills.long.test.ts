@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { connect, type SignaldbClient, Status } from '@signaldb/client';
 import { type Cluster, type ProcessName, startCluster } from './cluster.ts';
+import { isShort } from './short-form.ts';
 import { until } from './until.ts';
 
 const auth = {
@@ -22,7 +23,7 @@ describe.each<['one' | 'five', ProcessName[]]>([
   let db: SignaldbClient;
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-client-'));
-    cluster = await startCluster({ dir, processes, ports: 'free', auth });
+    cluster = await startCluster({ dir, processes, ports: 'free', isPatient: true, auth });
     await cluster.ready();
     db = connect(address(), { user: 'ada', password: auth.users[0]!.password });
   });
@@ -40,15 +41,17 @@ describe.each<['one' | 'five', ProcessName[]]>([
     const onRetry = (error: Error) => retries.push(error.message);
     const events = db.writeStream('events', { durability: 'iceberg_committed', onRetry });
     const latest = db.writeStream('latest', { onRetry });
+    let rows = 0;
     const killing = (async () => {
-      for (const victim of [...victims, ...victims]) {
-        await sleep(1000);
+      for (const victim of isShort ? victims : [...victims, ...victims]) {
+        const before = rows;
+        await Promise.all([sleep(1000), until(() => rows > before + 20, 'both streams are in use')]);
         await cluster.process(victim).restart('SIGKILL');
       }
     })();
-    let rows = 0;
+
     for (let isOver = false; !isOver; ) {
-      isOver = await Promise.race([killing.then(() => true), sleep(5, false)]);
+      isOver = await Promise.race([killing.then(() => true), sleep(isShort ? 25 : 5, false)]);
       await events.write([{ id: rows++ }, { id: rows++ }]);
       await latest.write([{ id: rows % 10, value: rows }]);
     }
@@ -68,7 +71,7 @@ describe.each<['one' | 'five', ProcessName[]]>([
     expect(counted).toEqual([{ total: BigInt(rows), ids: BigInt(rows) }]);
     const values = await answer('SELECT value FROM latest ORDER BY value DESC');
     expect(values).toEqual(Array.from({ length: 5 }, (_, i) => ({ value: BigInt(rows - 2 * i) })));
-  }, 180_000);
+  });
 
   it('gives up on a server that stays unavailable, and says so', async () => {
     const stream = db.writeStream('events', { retryMsMax: 2000 });

@@ -55,7 +55,7 @@ export function createSystemClient({ ports, tenant, authorization }: SystemClien
           responseDeserialize,
           request,
           metadata,
-          { deadline: Date.now() + 20_000 },
+          { deadline: Date.now() + 60_000 },
           (error) => (error ? reject(error) : resolve()),
         );
       });
@@ -86,10 +86,10 @@ export function createSystemClient({ ports, tenant, authorization }: SystemClien
       const descriptor = commandDescriptor(
         packAny('CommandStatementQuery', CommandStatementQuery.encode({ query }).finish()),
       );
-      const info = await flight.getFlightInfo(descriptor, { metadata: headers, timeoutMs: 20_000 });
+      const info = await flight.getFlightInfo(descriptor, { metadata: headers, timeoutMs: 60_000 });
       const batches: RecordBatch[] = [];
       for (const { ticket } of info.endpoints) {
-        for await (const { batch } of flight.doGet(ticket, { metadata: headers, timeoutMs: 20_000 }))
+        for await (const { batch } of flight.doGet(ticket, { metadata: headers, timeoutMs: 60_000 }))
           if (batch) batches.push(batch);
       }
       return batches.length === 0 ? [] : new Table(batches).toArray().map((row) => row.toJSON());

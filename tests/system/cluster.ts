@@ -17,6 +17,7 @@ import {
 import { programOf } from './programs.ts';
 import { portFlags, serviceFlags } from './service-flags.ts';
 import { ServiceProcess } from './service-process.ts';
+import { occasionalSenders, patientQueries } from './until.ts';
 
 export type { ClusterPorts, Replicated, ServiceName } from './ports.ts';
 export { ServiceProcess } from './service-process.ts';
@@ -79,6 +80,8 @@ export interface StartClusterOptions {
   readonly network?: ClusterNetwork;
   /** For `five`: routers and acceptors serve for their default `stopDelayMs` after SIGTERM. Default: they stop at once. */
   readonly hasStopDelays?: boolean;
+  /** Sets `patientQueries` and `occasionalSenders`. Suits every test that expects complete results. Default: false. */
+  readonly isPatient?: boolean;
   /** Services that aren't started at first. */
   readonly without?: readonly ServiceName[];
   readonly onLine?: (process: ProcessName, line: string) => void;
@@ -118,6 +121,12 @@ export interface Cluster {
   stop(signal?: NodeJS.Signals): Promise<void>;
 }
 
+const patientFlags: NonNullable<StartClusterOptions['flags']> = {
+  querier: [patientQueries],
+  runner: [occasionalSenders],
+  signaldb: [patientQueries, occasionalSenders],
+};
+
 /** Starts SignalDB as processes. Resolves when they run. Call `ready` to wait until they can be used. */
 export async function startCluster(options: StartClusterOptions): Promise<Cluster> {
   const { dir, processes: mode = 'five', without = [], flags = {}, network, onLine } = options;
@@ -149,6 +158,7 @@ export async function startCluster(options: StartClusterOptions): Promise<Cluste
   ) => {
     const address = addressOf(name);
     const common = ['--ops-host', address, '--ops-port', String(opsPort), '--log-format', 'json', ...authFlags];
+    if (options.isPatient) common.push(...(patientFlags[service] ?? []));
     const process = new ServiceProcess({
       name,
       commandFlags: serverFlags,

@@ -17,7 +17,14 @@ beforeAll(async () => {
     { name: 'auditor', token: 'auditor-token', tenants: '*' },
   ];
   const flags = { signaldb: ['--writer-retention', 'a/events=2d'] };
-  cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth: { users, tokens }, flags });
+  cluster = await startCluster({
+    dir,
+    processes: 'one',
+    ports: 'free',
+    isPatient: true,
+    auth: { users, tokens },
+    flags,
+  });
   await cluster.ready();
   expect((await call('/api/sql', ada, { method: 'POST', body: 'CREATE TABLE events (ts TIMESTAMP)' })).status).toBe(
     200,

@@ -8,6 +8,7 @@ import { createSystemClient, type SystemClient } from './client.ts';
 import { type Cluster, type ProcessName, startCluster } from './cluster.ts';
 import { programOf } from './programs.ts';
 import { shopTrace } from './shop-trace.ts';
+import { isShort } from './short-form.ts';
 import { firstAnswer, until } from './until.ts';
 
 const flowctlProgram = programOf('flowctl');
@@ -23,7 +24,7 @@ describe('a control plane on three nodes', () => {
   const acknowledged = new Set<string>();
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-nodes-'));
-    cluster = await startCluster({ dir, ports: 'free', controlPlanes: 3 });
+    cluster = await startCluster({ dir, ports: 'free', isPatient: true, controlPlanes: 3 });
     await cluster.ready();
     user = createSystemClient({ ports: cluster.ports });
   });
@@ -72,13 +73,16 @@ describe('a control plane on three nodes', () => {
     await expectAll();
     for (const name of names) {
       const { flowctlHttp } = cluster.portsOf(name);
-      const response = await fetch(`http://127.0.0.1:${flowctlHttp}/v1/namespaces`);
-      expect(await response.json()).toEqual({ namespaces: [['default']] });
+      // A query can see the rows before their table exists.
+      await firstAnswer(async () => {
+        const response = await fetch(`http://127.0.0.1:${flowctlHttp}/v1/namespaces`);
+        expect(await response.json()).toEqual({ namespaces: [['default']] });
+      });
     }
   });
 
   it('goes on when the node that serves it is killed, and takes it back without its disk', async () => {
-    for (let round = 0; round < 3; round++) {
+    for (let round = 0; round < (isShort ? 1 : 3); round++) {
       const lost = await leader();
       await cluster.process(lost).kill('SIGKILL');
       await write();
@@ -90,7 +94,7 @@ describe('a control plane on three nodes', () => {
       await write();
       await expectAll();
     }
-  }, 240_000);
+  });
 
   it('hands over in order', async () => {
     const former = await leader();
@@ -107,7 +111,7 @@ it('turns one node into three, and goes back to one from what a single node has'
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-nodes-'));
   const acknowledged: string[] = [];
   const use = async (controlPlanes: number, check: (cluster: Cluster, user: SystemClient) => Promise<void>) => {
-    const cluster = await startCluster({ dir, ports: 'free', controlPlanes });
+    const cluster = await startCluster({ dir, ports: 'free', isPatient: true, controlPlanes });
     const user = createSystemClient({ ports: cluster.ports });
     try {
       await cluster.ready();
@@ -130,7 +134,7 @@ it('turns one node into three, and goes back to one from what a single node has'
     await use(3, async (cluster) => {
       for (const name of names) expect(cluster.process(name).running).toBe(true);
     });
-    await use(3, async () => {});
+    if (!isShort) await use(3, async () => {});
     const restore = (...args: string[]) =>
       execFileSync(process.execPath, [flowctlProgram, 'restore', ...args], { encoding: 'utf8' });
     rmSync(join(dir, 'flowctl'), { recursive: true });
@@ -141,7 +145,7 @@ it('turns one node into three, and goes back to one from what a single node has'
   } finally {
     rmSync(dir, { recursive: true, force: true });
   }
-}, 240_000);
+});
 
 it('replicates with TLS and authentication only among its own nodes', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-nodes-'));
@@ -150,6 +154,7 @@ it('replicates with TLS and authentication only among its own nodes', async () =
   const cluster = await startCluster({
     dir,
     ports: 'free',
+    isPatient: true,
     controlPlanes: 3,
     without: ['writer', 'acceptor', 'querier', 'router'],
     auth: { tokens: [{ name: 'root', token: 'a token of some length', tenants: '*', write: true }] },

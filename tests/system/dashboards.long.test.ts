@@ -91,10 +91,12 @@ beforeAll(async () => {
   cluster = await startCluster({
     dir: join(dir, 'data'),
     ports: 'free',
+    isPatient: true,
     controlPlanes: 3,
     runners: 1,
     auth,
-    flags: { runner },
+    // A change of the leader would fail the request in progress.
+    flags: { runner, flowctl: ['--flowctl-election-timeout-ms=6000'] },
   });
   await cluster.ready();
 }, timeoutMs);

@@ -20,7 +20,7 @@ export function describeSystem(processes: 'one' | 'five'): void {
     let user: SystemClient;
     beforeAll(async () => {
       dir = mkdtempSync(join(tmpdir(), 'signaldb-system-'));
-      cluster = await startCluster({ dir, processes, ports: 'free', store: 'local' });
+      cluster = await startCluster({ dir, processes, ports: 'free', isPatient: true, store: 'local' });
       await cluster.ready();
       user = createSystemClient({ ports: cluster.ports });
     });

@@ -20,9 +20,16 @@ beforeAll(async () => {
   const writer = ['--writer-commit-interval-ms', '200', '--writer-maintenance-interval-ms', '0'];
   const acceptor = ['--acceptor-recover-after-ms', '1000'];
   const auth = { tokens: [{ name: 'operator', token, tenants: '*', write: true }] };
-  cluster = await startCluster({ dir, ports: 'free', acceptors: 2, auth, flags: { writer, acceptor } });
+  cluster = await startCluster({
+    dir,
+    ports: 'free',
+    isPatient: true,
+    acceptors: 2,
+    auth,
+    flags: { writer, acceptor },
+  });
   await cluster.ready(180_000);
-}, 180_000);
+});
 afterAll(async () => {
   await cluster?.stop('SIGKILL');
   rmSync(dir, { recursive: true, force: true });
@@ -103,7 +110,7 @@ it('removes values of every type from the table, WALs, their copies, hot files a
   expect(await erase(`"log.user.id" = '42'`)).toContain('Erased 2 rows');
   expect(places()).toEqual([]);
   expect(await bodies()).toEqual(['another user']);
-}, 300_000);
+});
 
 it('fails for a misspelt attribute, and names the rows that it leaves', async () => {
   await expect(erase('"log.usr.id" IS NULL')).rejects.toMatchObject({
@@ -116,7 +123,7 @@ it('fails for a misspelt attribute, and names the rows that it leaves', async ()
   });
   expect(await bodies()).toEqual(['a list']);
   expect(await erase(`log_overflow::VARCHAR LIKE '%bob%'`)).toContain('Erased 1 rows');
-}, 300_000);
+});
 
 it('counts a large table period by period, and erases from earlier hours', async () => {
   const times = [4, 3, 2, 1].map((hours) => BigInt(Date.now() - hours * 3_600_000) * 1_000_000n);
@@ -142,7 +149,7 @@ it('counts a large table period by period, and erases from earlier hours', async
     await flight.close();
   }
   expect(await erase(`body LIKE 'old %'`)).toContain('Erased 4 rows');
-}, 300_000);
+});
 
 it('finds values of another type in a copy of the table, as a pipeline makes it', async () => {
   const query = async (sql: string) => (await post(cluster.ports.routerHttp, '/api/sql', { sql })).json();
@@ -152,7 +159,7 @@ it('finds values of another type in a copy of the table, as a pipeline makes it'
   await query(`INSERT INTO kept VALUES ('a string', NULL, ${asString}), ('no id', NULL, NULL)`);
   expect(await erase('"log.user.id" = 7', 'kept')).toContain('Erased 1 rows');
   expect(await query('SELECT body FROM kept')).toMatchObject({ rows: [{ body: 'no id' }] });
-}, 300_000);
+});
 
 it('leaves WALs that survive a restart, and names an acceptor that was lost with its disk', async () => {
   await cluster.process('acceptor').kill();
@@ -165,4 +172,4 @@ it('leaves WALs that survive a restart, and names an acceptor that was lost with
   await until(outcome, (said) => /Not erased: the disk of the acceptor.*\nsignaldb: Erased 0 rows/.test(said), 240_000);
   expect(await bodies()).toEqual(['after a restart']);
   expect(JSON.parse(await signaldbCommand(cluster, 'status', '--json', ...connection())).lostRecords).toEqual([]);
-}, 300_000);
+});

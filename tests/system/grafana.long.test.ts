@@ -33,7 +33,7 @@ describe('Grafana', () => {
   const [start, end] = [Math.floor(Date.now() / 1000) - 3600, Math.floor(Date.now() / 1000) + 600];
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-grafana-'));
-    cluster = await startCluster({ dir, processes: 'one', ports: 'free' });
+    cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true });
     await cluster.ready();
     user = createSystemClient({ ports: cluster.ports });
     client = new Client(`127.0.0.1:${cluster.ports.routerHttp}`, credentials.createInsecure());

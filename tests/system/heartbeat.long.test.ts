@@ -28,7 +28,13 @@ it('calls the heartbeat URL, and tells a webhook only of other alerts', async ()
     `--rules-heartbeat-url=${url}/ping`,
     `--rules-webhooks=${url}/team`,
   ];
-  const cluster = await startCluster({ dir: join(dir, 'data'), processes: 'one', ports: 'free', flags: { signaldb } });
+  const cluster = await startCluster({
+    dir: join(dir, 'data'),
+    processes: 'one',
+    ports: 'free',
+    isPatient: true,
+    flags: { signaldb },
+  });
   try {
     await cluster.ready();
     await until(async () => received.has('/ping Watchdog') && received.has('/team Later'), Boolean);
@@ -38,4 +44,4 @@ it('calls the heartbeat URL, and tells a webhook only of other alerts', async ()
     server.close().closeAllConnections();
     rmSync(dir, { recursive: true, force: true });
   }
-}, 300_000);
+});

@@ -96,7 +96,8 @@ async function listedFor(account: string): Promise<string[]> {
 }
 
 it('lists them for operators, for their tenant and in the status', async () => {
-  const hasSettled = (found: string[]) => found.filter((text) => text.startsWith('PrometheusRule')).length === 2;
+  const hasSettled = (found: string[]) =>
+    found.length >= 7 && found.filter((text) => text.startsWith('PrometheusRule')).length === 2;
   const all = await until(() => listedFor('admin'), hasSettled, 150_000);
   expect(all).toEqual([
     'AlertmanagerConfig team/pager',

@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { programOf } from './programs.ts';
+import { isShort } from './short-form.ts';
 
 /** Starts an import in a directory. `ended` has its exit code and all that it printed. */
 export function startImport(cwd: string, args: readonly string[]) {
@@ -34,7 +35,10 @@ export async function runMigration(
     join(cwd, 'loki-rules.yaml'),
     group({ alert: 'ShopPanics', expr: 'rate({app="shop"} |= "panic" [5m]) > 0' }),
   );
-  const script = ['set -e', 'signaldb() { "$NODE" "$PROGRAM" "$@"; }', ...migrationBlocks('sh', urls)].join('\n');
+  const commands = migrationBlocks('sh', urls).map((code) =>
+    isShort ? code.replace(/--start \d+d/g, '--start 1d') : code,
+  );
+  const script = ['set -e', 'signaldb() { "$NODE" "$PROGRAM" "$@"; }', ...commands].join('\n');
   const env = {
     ...process.env,
     SIGNALDB_SOURCE_TOKEN: 'other commands ignore it',

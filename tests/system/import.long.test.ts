@@ -13,6 +13,7 @@ import { type Cluster, startCluster } from './cluster.ts';
 import { migrationBlocks, runMigration, startImport } from './import-command.ts';
 import { lokiClient } from './loki-client.ts';
 import { prometheusClientOf } from './prometheus-client.ts';
+import { isShort } from './short-form.ts';
 
 const hourMs = 3_600_000;
 const t0 = (Math.floor(Date.now() / hourMs) - 4) * hourMs;
@@ -20,11 +21,15 @@ const ns = (ms: number) => BigInt(t0 + ms) * 1_000_000n;
 const range = ['--start', String(t0 / 1000), '--end', String(t0 / 1000 + 3 * 3600)];
 const numbers = (length: number) => Array.from({ length }, (_, i) => i);
 
+const samplesPerHour = isShort ? 720 : 7200;
+/** The samples of some hours and some more, as the command prints the number. */
+const printed = (hours: number, more = 0) => (hours * samplesPerHour + more).toLocaleString('en-US');
+
 const histogram = { schema: 1, count: 3, sum: 4.5, positive: { indexes: [0, 3], counts: [1, 2] } };
 const series: SentSeries[] = [
   {
     labels: { __name__: 'up', job: 'shop', Job: "it's" },
-    samples: numbers(21_600).map((i) => [t0 + 500 * i, i % 9 ? i : 'stale']),
+    samples: numbers(3 * samplesPerHour).map((i) => [t0 + (hourMs / samplesPerHour) * i, i % 9 ? i : 'stale']),
   },
   {
     labels: { __name__: 'up', job: 'shop' },
@@ -122,7 +127,13 @@ describe('signaldb import', () => {
         "brief/metrics_gauge=1h where metric.job LIKE 'sh%', brief/traces=1h where span.n = 179 AND kind = 2",
       ].join(),
     ];
-    cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags: { signaldb: limits } });
+    cluster = await startCluster({
+      dir,
+      processes: 'one',
+      ports: 'free',
+      isPatient: true,
+      flags: { signaldb: limits },
+    });
     await once(old.listen(0, '127.0.0.1'), 'listening');
     oldUrl = `http://127.0.0.1:${(old.address() as AddressInfo).port}`;
     url = `http://127.0.0.1:${cluster.ports.routerHttp}`;
@@ -136,7 +147,7 @@ describe('signaldb import', () => {
       body,
       headers: { 'content-type': 'application/json', 'x-scope-orgid': 'old' },
     });
-  }, 180_000);
+  });
   afterAll(async () => {
     old.close().closeAllConnections();
     await cluster.stop('SIGKILL');
@@ -158,24 +169,29 @@ describe('signaldb import', () => {
     const { code, output } = await startImport(dir, args).ended;
     expect([code, output]).toEqual([
       0,
-      expect.stringMatching(/continuing at .*source: +21,604 samples\n.* 21,604 \(7,200 written/s),
+      expect.stringMatching(
+        new RegExp(
+          `continuing at .*source: +${printed(3, 4)} samples\n.* ${printed(3, 4)} \\(${printed(1)} written`,
+          's',
+        ),
+      ),
     ]);
     expect(await rowsOf('killed', ...metricTables)).toEqual(await rowsOf('old', ...metricTables));
     expect(readdirSync(dir).filter((name) => name.startsWith('signaldb-import'))).toEqual([]);
-  }, 180_000);
+  });
 
   it('runs the commands of migrate.md, with some rows already written to both systems', async () => {
     await prometheusClientOf(cluster.ports).write([{ ...series[0]!, samples: series[0]!.samples!.slice(-100) }]);
     await lokiClient(cluster.ports).push(streams.slice(-20));
     const output = await runMigration(dir, { signaldb: url, prometheus: oldUrl, loki: oldUrl, tempo: oldUrl });
     expect([...output.matchAll(/^Found in SignalDB: +(.*) written/gm)].map(([, counts]) => counts)).toEqual([
-      ...['21,604 (21,504', '260 (240', '18 (18'],
-      ...['21,604 (0', '260 (0', '18 (0'],
+      ...[`${printed(3, 4)} (${printed(3, 4 - 100)}`, '260 (240', '18 (18'],
+      ...[`${printed(3, 4)} (0`, '260 (0', '18 (0'],
     ]);
     expect(output).toMatch(/ShopDown/);
     for (const tables of [metricTables, ['logs'], ['traces']])
       expect(await rowsOf('default', ...tables)).toEqual(await rowsOf('old', ...tables));
-  }, 180_000);
+  });
 
   it('names endpoints in migrate.md that take writes', async () => {
     const urls = migrationBlocks('yaml', { signaldb: url })
@@ -205,7 +221,7 @@ describe('signaldb import', () => {
     expect(output).not.toContain('cret');
     expect([...seen]).toEqual([`old Basic ${btoa('ann:s@cret')}`]);
     expect(await rowsOf('dry', 'logs')).toEqual([]);
-  }, 60_000);
+  });
 
   it('rejects a start before the retention, and imports nothing', async () => {
     const { code, output } = await run('loki', oldUrl, ...range, '--tenant', 'short');
@@ -216,7 +232,7 @@ describe('signaldb import', () => {
       ),
     ]);
     expect(await rowsOf('short', 'logs')).toEqual([]);
-  }, 60_000);
+  });
 
   // Expired rows of an earlier import count too, so each tenant's successful import comes first.
   it.each([
@@ -224,16 +240,12 @@ describe('signaldb import', () => {
     ['loki', 'short', '{app="cart"}', 1, /won't keep 120 lines.* 2h, except where service_name = 'burst'/],
     ['loki', 'brief', '{app="burst"}', 0, /has all lines of the source/],
     ['loki', 'brief', '{app="cart"}', 1, /won't keep 2 lines.* 1h where severity_number = 5/],
-    ['prometheus', 'brief', 'up', 1, /won't keep 21,602 samples/],
+    ['prometheus', 'brief', 'up', 1, new RegExp(`won't keep ${printed(3, 2)} samples`)],
     ['tempo', 'brief', '{}', 1, /won't keep 1 spans/],
-  ])(
-    'succeeds only if the retention keeps the rows: %s, %s, %s',
-    async (source, tenant, match, status, message) => {
-      const { code, output } = await run(source, oldUrl, ...range, '--tenant', tenant, '--match', match);
-      expect([code, output]).toEqual([status, expect.stringMatching(message)]);
-    },
-    60_000,
-  );
+  ])('succeeds only if the retention keeps the rows: %s, %s, %s', async (source, tenant, match, status, message) => {
+    const { code, output } = await run(source, oldUrl, ...range, '--tenant', tenant, '--match', match);
+    expect([code, output]).toEqual([status, expect.stringMatching(message)]);
+  });
 
   it('rejects deeply nested JSON in SQL and in the catalog before it is parsed', async () => {
     const init = { method: 'POST', body: `{"sql":${'['.repeat(2_000_000)}` };

@@ -24,7 +24,11 @@ describe('while acknowledged rows can’t be read', () => {
     await cluster.ready();
     user = createSystemClient({ ports: cluster.ports });
     await user.sendTracesGrpc(before.request);
-    expect((await user.tempo('/api/search')).body.traces).toHaveLength(1);
+    const { body } = await until(
+      () => user.tempo('/api/search'),
+      ({ status }) => status !== 503,
+    );
+    expect(body.traces).toHaveLength(1);
     await cluster.process('writer').kill();
     await user.sendTracesGrpc(after.request);
   });
@@ -48,14 +52,10 @@ describe('while acknowledged rows can’t be read', () => {
     '/api/v2/search/tag/resource.service.name/values',
     `/api/traces/${after.traceId}`,
     `/api/v2/traces/${after.traceId}`,
-  ])(
-    '%s is an error that names the reason',
-    async (path) => {
-      const { status, body } = await user.tempo(path);
-      expect([status, body]).toEqual([503, expect.stringMatching(/^the response would be incomplete: .*writer/)]);
-    },
-    30_000,
-  );
+  ])('%s is an error that names the reason', async (path) => {
+    const { status, body } = await user.tempo(path);
+    expect([status, body]).toEqual([503, expect.stringMatching(/^the response would be incomplete: .*writer/)]);
+  });
 
   it('so is Grafana’s streaming search', async () => {
     const client = new Client(`127.0.0.1:${cluster.ports.routerHttp}`, credentials.createInsecure());
@@ -93,7 +93,6 @@ describe('while acknowledged rows can’t be read', () => {
     const { body } = await until(
       () => user.tempo('/api/search'),
       ({ status }) => status === 200,
-      30_000,
     );
     expect(body.traces).toHaveLength(2);
     await until(

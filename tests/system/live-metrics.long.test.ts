@@ -21,10 +21,11 @@ describe.each(['one', 'five'] as const)('metrics in %s process(es)', (processes)
   let rounds = 0;
 
   beforeAll(async () => {
-    const flags = { querier: ['--querier-log-move-wait-ms-max', '30000'] };
+    const flags = { acceptor: ['--acceptor-drain-ms-max=60000'] };
     cluster = await startCluster({
       dir,
       ports: 'free',
+      isPatient: true,
       processes,
       flags,
       ...(isCluster && { acceptors: 2, writers: 2 }),
@@ -60,7 +61,7 @@ describe.each(['one', 'five'] as const)('metrics in %s process(es)', (processes)
     Number((await firstAnswer(() => user.sql('SELECT count(*) AS n FROM metrics_gauge')))[0]!.n);
 
   async function committed(): Promise<number> {
-    const { metadata } = await catalog.loadTable('default', 'metrics_gauge');
+    const { metadata } = await firstAnswer(() => catalog.loadTable('default', 'metrics_gauge'));
     return Math.max(0, ...metadata.snapshots.map(({ summary }) => Number(summary?.['total-records'])));
   }
 

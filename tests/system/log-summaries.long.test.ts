@@ -15,7 +15,7 @@ let cluster: Cluster | undefined;
 afterAll(async () => {
   await cluster?.stop('SIGKILL');
   rmSync(dir, { recursive: true, force: true });
-}, 60_000);
+});
 
 /** Ten lines a second, of four bytes each. */
 const stream = (app: string, from: number, to: number) => ({
@@ -28,7 +28,7 @@ const stream = (app: string, from: number, to: number) => ({
 
 it('counts from a summary, and again after late and resent lines', async () => {
   const flags = { signaldb: ['maintenance', 'all-tables', 'commit'].map((name) => `--writer-${name}-interval-ms=300`) };
-  cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags });
+  cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, flags });
   await cluster.ready();
   const loki = lokiClient(cluster.ports);
   async function bytesByStep(selector: string) {
@@ -53,4 +53,4 @@ it('counts from a summary, and again after late and resent lines', async () => {
   expect(await bytesByStep('{app=~".+"}')).toEqual({ values: [24_000, 12_000], read: 0 });
   await loki.push([stream('mail', 0, 10), stream('shop', 8990, 9005)]);
   expect((await bytesByStep('{app=~".+"}')).values).toEqual([24_040, 12_020]);
-}, 120_000);
+});

@@ -47,7 +47,7 @@ describe('Loki’s API', () => {
     const flags = {
       signaldb: ['--router-log-series-max', '3', '--router-tails-max', '2', '--writer-commit-interval-ms', '300'],
     };
-    cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth: { tokens }, flags });
+    cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, auth: { tokens }, flags });
     await cluster.ready();
     loki = clientOf('shop');
     await loki.push([
@@ -72,11 +72,11 @@ describe('Loki’s API', () => {
       headers: { authorization: `Bearer ${token}`, 'x-scope-orgid': 'shop', 'content-type': 'application/json' },
       body: JSON.stringify({ resourceLogs: [{ resource, scopeLogs: [{ logRecords }] }] }),
     });
-  }, 120_000);
+  });
   afterAll(async () => {
     await cluster?.stop('SIGKILL');
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   const success = (data: unknown) => ({ status: 'success', data });
   const result = (resultType: string, result: unknown) => success({ resultType, result, stats: expect.any(Object) });
@@ -394,7 +394,7 @@ describe('Loki’s API', () => {
     writeFileSync(`${file}.new`, JSON.stringify({ tokens: tokens.slice(0, 1) }), { mode: 0o600 });
     renameSync(`${file}.new`, file);
     expect(await tail.closed).toBe(1006);
-  }, 30_000);
+  });
 
   it('tails each line once, also late and resent ones, for a client that pauses; and stops with tails open', async () => {
     const live = clientOf('live');
@@ -427,5 +427,5 @@ describe('Loki’s API', () => {
     expect(await cluster.process('signaldb').kill('SIGTERM')).toBe(0);
     // Grafana connects again after this code.
     expect(await tail.closed).toBe(1006);
-  }, 90_000);
+  });
 });

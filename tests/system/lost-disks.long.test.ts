@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
 import { createSystemClient, type SystemClient } from './client.ts';
 import { type Cluster, type ProcessName, startCluster } from './cluster.ts';
@@ -19,7 +20,7 @@ describe('a cluster that loses disks', () => {
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-lost-disks-'));
     const flags = { acceptor: ['--acceptor-durability', 'replicated', '--acceptor-recover-after-ms', '1000'] };
-    cluster = await startCluster({ dir, ports: 'free', acceptors: 3, flags });
+    cluster = await startCluster({ dir, ports: 'free', isPatient: true, acceptors: 3, flags });
     await cluster.ready();
     user = createSystemClient({ ports: cluster.ports });
     await until(logs, (all) => all.length === 3 && all.every(({ copies }) => copies.length === 2));
@@ -47,7 +48,7 @@ describe('a cluster that loses disks', () => {
         const { traceId, request } = shopTrace();
         await client.sendTracesGrpc(request).then(
           () => acknowledged.add(traceId),
-          () => {},
+          () => sleep(50),
         );
       }
     };

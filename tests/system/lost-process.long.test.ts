@@ -18,10 +18,10 @@ describe('a cluster that loses a process', () => {
   const acknowledged = new Set<string>();
   beforeAll(async () => {
     dir = mkdtempSync(join(tmpdir(), 'signaldb-lost-'));
-    cluster = await startCluster({ dir, ports: 'free', acceptors: 3, writers: 2 });
+    cluster = await startCluster({ dir, ports: 'free', isPatient: true, acceptors: 3, writers: 2 });
     await cluster.ready();
     user = createSystemClient({ ports: cluster.ports });
-  }, 180_000);
+  });
   afterAll(async () => {
     await user?.close();
     for (const process of cluster?.processes.values() ?? []) process.signal('SIGCONT');
@@ -69,25 +69,21 @@ describe('a cluster that loses a process', () => {
     ['an acceptor stands still', 'acceptor-3', 'SIGSTOP'],
     ['a writer is killed', 'writer-2', 'SIGKILL'],
     ['an acceptor and a writer that are left stop in order', 'acceptor', 'SIGTERM'],
-  ])(
-    'answers completely when %s',
-    async (_what, name, signal) => {
-      const acceptors = (['acceptor', 'acceptor-2', 'acceptor-3'] as const).filter(
-        (each) => cluster.process(each).running,
-      );
-      const loads = acceptors.map(load);
-      const before = acknowledged.size;
-      await until(
-        async () => acknowledged.size,
-        (size) => size > before + 100,
-      );
-      cluster.process(name).signal(signal);
-      await expectAll();
-      await Promise.all(loads.map((each) => each.stop()));
-      await expectAll();
-      // The rows of a frozen acceptor depend on the writer that has received them, and the next case removes a writer.
-      if (signal === 'SIGSTOP') cluster.process(name).signal('SIGKILL');
-    },
-    180_000,
-  );
+  ])('answers completely when %s', async (_what, name, signal) => {
+    const acceptors = (['acceptor', 'acceptor-2', 'acceptor-3'] as const).filter(
+      (each) => cluster.process(each).running,
+    );
+    const loads = acceptors.map(load);
+    const before = acknowledged.size;
+    await until(
+      async () => acknowledged.size,
+      (size) => size > before + 100,
+    );
+    cluster.process(name).signal(signal);
+    await expectAll();
+    await Promise.all(loads.map((each) => each.stop()));
+    await expectAll();
+    // The rows of a frozen acceptor depend on the writer that has received them, and the next case removes a writer.
+    if (signal === 'SIGSTOP') cluster.process(name).signal('SIGKILL');
+  });
 });

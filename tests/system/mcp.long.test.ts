@@ -10,6 +10,7 @@ import { type Cluster, startCluster } from './cluster.ts';
 import { sendDemo } from './demo.ts';
 import { callingService, type Fault, faultyService, faultyServices } from './faulty-services.ts';
 import { type PartialFault, partialFault, type QueueFault, queueFault } from './partial-faults.ts';
+import { until } from './until.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-mcp-'));
 const clients: Client[] = [];
@@ -41,7 +42,7 @@ beforeAll(async () => {
     { name: 'shop', token: 'shop-token', tenants: ['shop'], write: true },
     { name: 'other', token: 'other-token', tenants: ['other'] },
   ];
-  cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth: { tokens } });
+  cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, auth: { tokens } });
   await cluster.ready(180_000);
   origin = `http://127.0.0.1:${cluster.ports.routerHttp}`;
   await sendDemo(cluster.ports, { OTEL_EXPORTER_OTLP_HEADERS: 'authorization=Bearer shop-token' }, [
@@ -51,7 +52,7 @@ beforeAll(async () => {
   const rules = readFileSync(join(import.meta.dirname, '../../deploy/demo/rules.yaml'), 'utf8');
   expect((await post('/api/rules?namespace=demo', rules.replace('interval: 10s', 'interval: 1s'))).ok).toBe(true);
   assistant = await connect({ authorization: 'Bearer shop-token' });
-}, 300_000);
+});
 
 afterAll(async () => {
   await Promise.all(clients.map((client) => client.close()));
@@ -111,10 +112,23 @@ it("finds the demo's fault, with each input taken from an earlier result", async
     limit: 1,
   });
   expect(lines[0].line).toBe('configuration reloaded: db.pool.size changed from 50 to 5');
-}, 120_000);
+});
+
+it('lists the alerts of a service', async () => {
+  const { alerts } = await until(
+    () => call('alerts', { service: 'payment' }),
+    (found) => found.alerts.length > 0,
+    180_000,
+  );
+  expect(alerts).toMatchObject([{ name: 'PaymentsFail', labels: { severity: 'critical' } }]);
+  expect((await call('alerts', { service: 'cart' })).alerts).toEqual([]);
+});
 
 it('explains an alert in one call', async () => {
-  while ((await call('alerts')).alerts.length === 0);
+  await until(
+    () => call('alerts'),
+    ({ alerts }) => alerts.length > 0,
+  );
   const alert = await call('alert', { name: 'PaymentsFail' });
   expect(alert).toMatchObject({ notes: [], values: [{ operator: '>', threshold: 0.1, min: 0 }] });
   expect(alert.link).toMatch(/#\/alert\?.*since=\d+&l.resource_service_name=payment/);
@@ -182,13 +196,6 @@ it('lists the firings of a resolved alert, and finds its rule among namesakes an
   expect(otherFirings.map((firing: { since: string }) => Date.parse(firing.since))).toEqual([startOf(60)]);
 });
 
-it('lists the alerts of a service', async () => {
-  let alerts = [];
-  while (alerts.length === 0) ({ alerts } = await call('alerts', { service: 'payment' }));
-  expect(alerts).toMatchObject([{ name: 'PaymentsFail', labels: { severity: 'critical' } }]);
-  expect((await call('alerts', { service: 'cart' })).alerts).toEqual([]);
-}, 120_000);
-
 it('gives the same count in three languages, and finds metrics for the fourth', async () => {
   const sum = ({ series }: { series: { values: number[] }[] }) => series[0]!.values.reduce((a, b) => a + b, 0);
   const errors = sum(
@@ -210,7 +217,7 @@ it('gives the same count in three languages, and finds metrics for the fourth', 
   const { names } = await call('names', { of: 'metrics', search: 'requests total' });
   const { series } = await call('promql', { query: `sum by (http_response_status_code) (${names[0]})` });
   expect(series.map(({ labels }: { labels: object }) => Object.values(labels)[0])).toEqual(['200', '502']);
-}, 120_000);
+});
 
 it('has filters and queries in its results that find their spans and lines', async () => {
   const { differences } = await call('differences', { selection: 'slow' });
@@ -221,7 +228,7 @@ it('has filters and queries in its results that find their spans and lines', asy
     expect(await call(traceql ? 'traceql' : 'logql', { query: traceql ?? logql, limit: 1 })).toMatchObject({
       mayHaveMore: true,
     });
-}, 120_000);
+});
 
 it.each([
   ['logql', { query: '{service_name=~".+"}', limit: 200 }, { omitted: { lines: expect.any(Number) } }],
@@ -266,22 +273,18 @@ it.each<[Fault, number, string | undefined, RegExp]>([
   ['throws', 300, faultyService, /Exception java.lang.IllegalStateException/],
   ['skips', 300, faultyService, /^Spans "VerifyCodeRepository/],
   ['unused', 300, callingService, /^Spans "HTTP GET"/],
-])(
-  'ranks the cause of the fault %j first, in %d traces',
-  async (fault, traces, service, what) => {
-    const toMs = startedMs - hoursAgo++ * 3_600_000;
-    const body = JSON.stringify(faultyServices(fault, toMs, traces));
-    expect((await post('/v1/traces', body, { 'content-type': 'application/json' })).status).toBe(200);
-    // Unix time in seconds, and a date without a zone.
-    const range = { from: String(toMs / 1000 - 600), to: new Date(toMs).toISOString().slice(0, -1) };
-    const { changed, note } = await call('services', range);
-    expect([changed[0]?.service, note]).toEqual([service, undefined]);
-    const { changes } = await call('service', { service: service ?? faultyService, ...range });
-    expect(changes.map((change: { what: string }) => change.what).join()).toMatch(what);
-    for (const { since } of changes) expect(Date.parse(since)).toBe(toMs - 240_000);
-  },
-  120_000,
-);
+])('ranks the cause of the fault %j first, in %d traces', async (fault, traces, service, what) => {
+  const toMs = startedMs - hoursAgo++ * 3_600_000;
+  const body = JSON.stringify(faultyServices(fault, toMs, traces));
+  expect((await post('/v1/traces', body, { 'content-type': 'application/json' })).status).toBe(200);
+  // Unix time in seconds, and a date without a zone.
+  const range = { from: String(toMs / 1000 - 600), to: new Date(toMs).toISOString().slice(0, -1) };
+  const { changed, note } = await call('services', range);
+  expect([changed[0]?.service, note]).toEqual([service, undefined]);
+  const { changes } = await call('service', { service: service ?? faultyService, ...range });
+  expect(changes.map((change: { what: string }) => change.what).join()).toMatch(what);
+  for (const { since } of changes) expect(Date.parse(since)).toBe(toMs - 240_000);
+});
 
 /** Sends ten minutes of traces at a time of their own, and returns their range. */
 async function sendCalls(...requests: ((toMs: number) => object)[]) {
@@ -302,14 +305,10 @@ it.each<[PartialFault, string | undefined]>([
   [{ symptom: 'delay', pods: [0, 1, 2, 3, 4, 5], isRollout: true }, 'version 2'],
   [{ symptom: 'errors', pods: [0, 1, 2, 3, 4, 5] }, undefined],
   [{ symptom: 'errors', pods: [1, 4] }, undefined],
-])(
-  'confines the fault %j to %s',
-  async (fault, part) => {
-    const { changed, note } = await call('services', await sendCalls((toMs) => partialFault(fault, toMs)));
-    expect([changed[0].service, changed[0].changes[0].onlyIn, note]).toEqual(['price', part, undefined]);
-  },
-  120_000,
-);
+])('confines the fault %j to %s', async (fault, part) => {
+  const { changed, note } = await call('services', await sendCalls((toMs) => partialFault(fault, toMs)));
+  expect([changed[0].service, changed[0].changes[0].onlyIn, note]).toEqual(['price', part, undefined]);
+});
 
 it.each<[string, QueueFault, boolean]>([
   ['a growing wait', { by: 'parent', waitMs: (ms) => 20 + ms / 5 }, true],
@@ -317,15 +316,11 @@ it.each<[string, QueueFault, boolean]>([
   ['a wait that jumps to 3 s', { by: 'parent', waitMs: (ms) => (ms > 0 ? 3000 : 20) }, true],
   ['a wait that is always long', { by: 'parent', waitMs: () => 5000 }, false],
   ['messages whose senders have no spans', { by: 'lost', waitMs: () => 20 }, false],
-])(
-  'judges %s in a queue',
-  async (_, fault, isLag) => {
-    const { changed = [], note } = await call('services', await sendCalls((toMs) => queueFault(fault, toMs)));
-    const lag = { service: 'mailer', changes: [{ what: 'Wait in the queue mail' }] };
-    expect([changed, note]).toMatchObject([isLag ? [lag] : [], undefined]);
-  },
-  120_000,
-);
+])('judges %s in a queue', async (_, fault, isLag) => {
+  const { changed = [], note } = await call('services', await sendCalls((toMs) => queueFault(fault, toMs)));
+  const lag = { service: 'mailer', changes: [{ what: 'Wait in the queue mail' }] };
+  expect([changed, note]).toMatchObject([isLag ? [lag] : [], undefined]);
+});
 
 it.each<[CallFault, Naming, string, string, object]>([
   ['stopped', 'current', 'stock', 'Failed calls from shop', { name: 'stock', errors: 120 }],
@@ -348,25 +343,21 @@ it.each<[CallFault, Naming, string, string, object]>([
     { isDatabase: true, p95Ms: expect.closeTo(600, -1) },
   ],
   ['broker', 'current', 'shop', 'Failed calls to kafka', { name: 'kafka', kind: 'broker', errors: 120 }],
-])(
-  'finds the fault %j in client spans with %s attributes',
-  async (fault, naming, service, what, dependency) => {
-    const range = await sendCalls((toMs) => callFaults({ fault, naming, toMs }));
-    const { changed, note } = await call('services', range);
-    expect([changed[0].service, changed[0].changes[0].what, note]).toEqual([service, what, undefined]);
-    expect(JSON.stringify(changed[0])).not.toContain('explainedBy');
-    for (const { changes } of changed.slice(1)) expect(changes[0].explainedBy).toBeDefined();
+])('finds the fault %j in client spans with %s attributes', async (fault, naming, service, what, dependency) => {
+  const range = await sendCalls((toMs) => callFaults({ fault, naming, toMs }));
+  const { changed, note } = await call('services', range);
+  expect([changed[0].service, changed[0].changes[0].what, note]).toEqual([service, what, undefined]);
+  expect(JSON.stringify(changed[0])).not.toContain('explainedBy');
+  for (const { changes } of changed.slice(1)) expect(changes[0].explainedBy).toBeDefined();
 
-    const { dependencies } = await call('service', { service: 'shop', ...range });
-    expect(dependencies.map(({ calls }: { calls: number }) => calls)).toEqual([300, 300, 300, 300]);
-    expect(dependencies).toContainEqual(expect.objectContaining(dependency));
-    for (const { traceql: query, errors } of dependencies.filter(({ errors }: { errors: number }) => errors > 0)) {
-      const { series } = await call('traceql', { query: `${query} | count_over_time()`, ...range });
-      expect(series[0].values.reduce((a: number, b: number) => a + b)).toBe(errors);
-    }
-  },
-  120_000,
-);
+  const { dependencies } = await call('service', { service: 'shop', ...range });
+  expect(dependencies.map(({ calls }: { calls: number }) => calls)).toEqual([300, 300, 300, 300]);
+  expect(dependencies).toContainEqual(expect.objectContaining(dependency));
+  for (const { traceql: query, errors } of dependencies.filter(({ errors }: { errors: number }) => errors > 0)) {
+    const { series } = await call('traceql', { query: `${query} | count_over_time()`, ...range });
+    expect(series[0].values.reduce((a: number, b: number) => a + b)).toBe(errors);
+  }
+});
 
 it('keeps environments and namespaces apart', async () => {
   const range = await sendCalls(
@@ -386,7 +377,7 @@ it('keeps environments and namespaces apart', async () => {
     environments: ['production', 'staging'],
     namespaces: ['shop-production', 'shop-staging'],
   });
-}, 120_000);
+});
 
 it('finds changes in log lines without any requests', async () => {
   const toMs = startedMs - hoursAgo++ * 3_600_000;
@@ -409,7 +400,7 @@ it('finds changes in log lines without any requests', async () => {
   expect((await call('exceptions', { environment: 'staging', ...range })).exceptions).toMatchObject([
     { service: 'mailer', logLines: 240, logql: expect.stringContaining('env="staging"') },
   ]);
-}, 120_000);
+});
 
 it("reads only the caller's tenant, also for a client with the handshake of 2025", async () => {
   const other = await connect({ authorization: 'Bearer other-token' }, 'legacy');
@@ -423,7 +414,7 @@ it("reads only the caller's tenant, also for a client with the handshake of 2025
   expect(
     (await post('/api/sql', 'SELECT 1', { authorization: '', 'x-signaldb-inner-request': 'undefined' })).status,
   ).toBe(401);
-}, 120_000);
+});
 
 it("links to the proxy's address", async () => {
   const proxy = { 'x-forwarded-proto': 'https', 'x-forwarded-host': 'example.com', 'x-forwarded-prefix': '/signaldb/' };
@@ -435,7 +426,7 @@ it('cuts errors about inputs and names of any size', async () => {
   const inputs = Object.fromEntries(Array.from({ length: 10_000 }, (_, i) => [`input${i}`, 1]));
   for (const failing of [() => call('sql', { query: 'SELECT 1', ...inputs }), () => call('x'.repeat(100_000))])
     await expect(failing()).rejects.toThrow(/^.{2000,2100}… \(\d+ characters\)$/s);
-}, 60_000);
+});
 
 it('rejects a GET from a foreign origin', async () => {
   const statusOf = async (headers: object) =>

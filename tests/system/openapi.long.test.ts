@@ -58,7 +58,14 @@ let cluster: Cluster;
 
 beforeAll(async () => {
   const tokens = accounts.map(({ meets: _, ...one }) => ({ tenants: ['other'], token: `${one.name}-token`, ...one }));
-  cluster = await startCluster({ dir, processes: 'one', ports: 'free', store: 'local', auth: { tokens } });
+  cluster = await startCluster({
+    dir,
+    processes: 'one',
+    ports: 'free',
+    isPatient: true,
+    store: 'local',
+    auth: { tokens },
+  });
   await cluster.ready();
 });
 

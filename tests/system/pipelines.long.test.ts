@@ -44,7 +44,7 @@ beforeAll(async () => {
     ],
   };
   const flags = { signaldb: ['--writer-commit-interval-ms=100'] };
-  cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth, flags });
+  cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, auth, flags });
   await cluster.ready();
   url = `http://127.0.0.1:${cluster.ports.routerHttp}`;
   client = as('owner');

@@ -11,6 +11,7 @@ import { type RedundantCluster, type Role, startRedundant } from '../../bench/st
 import { noRepeats } from '../chaos/checks/repeats.ts';
 import { findViolations } from '../chaos/checks/violations.ts';
 import type { Cluster } from './cluster.ts';
+import { isShort } from './short-form.ts';
 import { until } from './until.ts';
 
 const timeoutMs = 300_000;
@@ -56,9 +57,12 @@ describe('planned stops, with two processes of each service and three of the con
     return outcomes.flatMap(({ failure }) => failure ?? []);
   }
 
-  it.each<[string, Role[]]>([
+  const pairs: [string, Role[]][] = [
     ['a writer and the leader', ['writer', 'leader']],
     ['an acceptor and a querier', ['acceptor', 'querier']],
+  ];
+  it.each<[string, Role[]]>([
+    ...(isShort ? [] : pairs),
     ['one of each kind, as in an upgrade', ['router', 'querier', 'acceptor', 'writer', 'leader']],
     ['the majority of the control plane', ['follower', 'follower']],
     ['all queriers and writers', ['querier', 'querier', 'writer', 'writer']],
@@ -103,7 +107,7 @@ describe('planned stops, with two processes of each service and three of the con
       const url = `http://127.0.0.1:${cluster.portsOf('router-2').routerHttp}/v1/logs`;
       const write = request(url, { method: 'POST', headers: { 'content-type': 'application/json' } });
       const responded = once(write, 'response');
-      write.write('{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"body":');
+      await new Promise((sent) => write.write('{"resourceLogs":[{"scopeLogs":[{"logRecords":[{"body":', sent));
       const stopped = cluster.process('router-2').kill('SIGTERM');
       await sleep(otherCallsEndMs);
       write.end('{"stringValue":"late"}}]}]}]}');

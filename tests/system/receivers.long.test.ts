@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { type Cluster, startCluster } from './cluster.ts';
 import { type Receiver, ruleClient, startReceiver } from './rule-client.ts';
-import { occasionalSenders, until } from './until.ts';
+import { until } from './until.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-receivers-'));
 let cluster: Cluster;
@@ -17,7 +17,8 @@ beforeAll(async () => {
     dir,
     processes: 'one',
     ports: 'free',
-    flags: { signaldb: ['--rules-removal-grace-ms=0', occasionalSenders] },
+    isPatient: true,
+    flags: { signaldb: ['--rules-removal-grace-ms=0'] },
   });
   await cluster.ready(120_000);
   client = ruleClient(`http://127.0.0.1:${cluster.ports.routerHttp}`);

@@ -9,6 +9,7 @@ import { createSystemClient, type SystemClient } from './client.ts';
 import { type Cluster, startCluster } from './cluster.ts';
 import { programOf } from './programs.ts';
 import { type ShopTrace, shopTrace } from './shop-trace.ts';
+import { isShort } from './short-form.ts';
 import { until } from './until.ts';
 
 let base: string;
@@ -23,7 +24,7 @@ afterEach(async () => {
 
 async function start(dir: string): Promise<{ cluster: Cluster; user: SystemClient }> {
   const flags = { signaldb: ['--writer-commit-interval-ms', '300'] };
-  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags });
+  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, flags });
   opened.push({ close: () => cluster.stop('SIGKILL') });
   await cluster.ready();
   const user = createSystemClient({ ports: cluster.ports });
@@ -33,7 +34,7 @@ async function start(dir: string): Promise<{ cluster: Cluster; user: SystemClien
 
 /** Starts the single process, which has to refuse the folder. Returns its output. */
 async function refusal(dir: string): Promise<string> {
-  const cluster = await startCluster({ dir, processes: 'one', ports: 'free' });
+  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true });
   const signaldb = cluster.process('signaldb');
   expect(await signaldb.exited).toBe(1);
   return signaldb.output;
@@ -53,7 +54,7 @@ async function expectAll(user: SystemClient, traces: readonly ShopTrace[]): Prom
 }
 
 describe('a data directory', () => {
-  it.each(['SIGTERM', 'SIGKILL'] as const)(
+  it.each<NodeJS.Signals>(isShort ? ['SIGKILL'] : ['SIGTERM', 'SIGKILL'])(
     'works under another path after %s',
     async (signal) => {
       const traces = [shopTrace('a'), shopTrace('b'), shopTrace('c')];
@@ -82,7 +83,6 @@ describe('a data directory', () => {
       await expectAll(fourth.user, traces);
       expect(await fourth.user.sql("SELECT id FROM people WHERE name = 'tim'")).toEqual([{ id: 3 }]);
     },
-    120_000,
   );
 
   it('is repaired by the command that the error names', async () => {

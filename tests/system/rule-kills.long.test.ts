@@ -29,7 +29,7 @@ it(
       runner: [`--rules-alertmanagers=${receiver.url}`, `--rules-webhooks=${receiver.url}/hook`],
       flowctl: ['--flowctl-lease-ms=3000'],
     };
-    cluster = await startCluster({ dir, ports: 'free', runners: 2, flags });
+    cluster = await startCluster({ dir, ports: 'free', isPatient: true, runners: 2, flags });
     await cluster.ready();
     const client = ruleClient(`http://127.0.0.1:${cluster.ports.routerHttp}`);
     const setLoad = (value: number) => {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { type Cluster, startCluster } from './cluster.ts';
 import { ruleClient } from './rule-client.ts';
-import { occasionalSenders, until } from './until.ts';
+import { until } from './until.ts';
 
 const timeoutMs = 300_000;
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-rule-objects-'));
@@ -63,13 +63,14 @@ let cluster: Cluster | undefined;
 
 async function start(...flags: string[]): Promise<void> {
   await cluster?.stop();
-  const signaldb = [
-    `--rules-kubeconfig=${kubeconfig}`,
-    '--rules-kubernetes-selector=role=alerts',
-    occasionalSenders,
-    ...flags,
-  ];
-  cluster = await startCluster({ dir: join(dir, 'data'), processes: 'one', ports: 'free', flags: { signaldb } });
+  const signaldb = [`--rules-kubeconfig=${kubeconfig}`, '--rules-kubernetes-selector=role=alerts', ...flags];
+  cluster = await startCluster({
+    dir: join(dir, 'data'),
+    processes: 'one',
+    ports: 'free',
+    isPatient: true,
+    flags: { signaldb },
+  });
   await cluster.ready();
 }
 

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, it } from '@jest/globals';
 import { type Cluster, startCluster } from './cluster.ts';
 import { ruleClient } from './rule-client.ts';
 import { runSignaldb } from './signaldb-command.ts';
-import { occasionalSenders, until } from './until.ts';
+import { until } from './until.ts';
 
 const timeoutMs = 300_000;
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-rule-sources-'));
@@ -44,9 +44,8 @@ beforeAll(async () => {
   const signaldb = [
     `--rules-files=${ruleDir},${join(dir, 'loki')}`,
     '--rules-alertmanagers=http://user:secret@127.0.0.1:1/secret',
-    occasionalSenders,
   ];
-  cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags: { signaldb } });
+  cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, flags: { signaldb } });
   await cluster.ready();
   url = `http://127.0.0.1:${cluster.ports.routerHttp}`;
 }, timeoutMs);

@@ -12,7 +12,7 @@ import { connectPrometheus, type PrometheusClient } from './prometheus-client.ts
 import { ruleClient, startReceiver } from './rule-client.ts';
 import { shopTrace } from './shop-trace.ts';
 import { runSignaldb } from './signaldb-command.ts';
-import { occasionalSenders, until } from './until.ts';
+import { until } from './until.ts';
 
 const timeoutMs = 300_000;
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-rules-'));
@@ -64,11 +64,17 @@ beforeAll(async () => {
   const signaldb = [
     `--rules-files=${ruleDir}`,
     '--rules-removal-grace-ms=1000',
-    occasionalSenders,
     `--rules-alertmanagers=${receiver.url.replace('//', '//user:secret@')}`,
     `--rules-webhooks=${receiver.url}/hook#bearer_token=secret,slack+${receiver.url}/slack`,
   ];
-  cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth: { tokens }, flags: { signaldb } });
+  cluster = await startCluster({
+    dir,
+    processes: 'one',
+    ports: 'free',
+    isPatient: true,
+    auth: { tokens },
+    flags: { signaldb },
+  });
   await cluster.ready();
   url = `http://127.0.0.1:${cluster.ports.routerHttp}`;
   client = ruleClient(url, bearer('owner'));
@@ -119,6 +125,7 @@ it(
       (last) => last?.endsAt === resolved!.endsAt,
     );
     const first = (path: string) => receiver.requests.find((request) => request.path === path)!;
+    await until(() => first('/slack'), 'Slack is notified');
     expect(first('/api/v2/alerts').headers.authorization).toBe(`Basic ${btoa('user:secret')}`);
     expect(first('/hook').headers.authorization).toBe('Bearer secret');
     expect(first('/slack').body.attachments[0].title).toBe('&lt;!channel&gt; has 11');

@@ -11,6 +11,7 @@ import { type Cluster, type ProcessName, startCluster } from './cluster.ts';
 import { lokiClient } from './loki-client.ts';
 import { connectPrometheus } from './prometheus-client.ts';
 import { searchByStream } from './search-stream.ts';
+import { isShort } from './short-form.ts';
 import { members, teams, testOwnRules } from './teams/own-rules.ts';
 import { current, denied, filtered, type Request, shared, testedApart } from './teams/routes.ts';
 import { selectors, sendRows, start, traceIdOf } from './teams/rows.ts';
@@ -167,24 +168,24 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
     flight = connectFlight(`grpc://127.0.0.1:${cluster.ports.routerFlight}`);
     await cluster.ready(120_000);
     await load(0);
-  }, 180_000);
+  });
 
   afterAll(async () => {
     await flight?.close();
     await cluster?.stop('SIGKILL');
     rmSync(dir, { recursive: true, force: true });
-  }, 60_000);
+  });
 
   it('filters rows in the writer’s memory', async () => {
     await compareAll(1);
     expect(stored('traces', '.parquet')).toEqual([]);
-  }, 180_000);
+  });
 
   it('filters committed rows', async () => {
     await commitAll();
     for (const table of signalTables) expect(await totalOf(table, 'total-data-files')).toBe(2);
-    await compareAll(1);
-  }, 300_000);
+    if (!isShort || processes === 'one') await compareAll(1);
+  });
 
   it('filters compacted and summarized rows', async () => {
     await load(1);
@@ -355,7 +356,7 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
       expect(text).toContain('shop-now');
       expect(text).not.toContain('secret');
     }
-  }, 180_000);
+  });
 
   it('filters a tail, and ends it when the selectors change', async () => {
     const push = (line: string) =>
@@ -374,6 +375,7 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
     expect(tail.lines).toEqual(['before shop', 'after shop']);
   });
 
+  if (isShort && processes === 'one') return;
   describe('with teams', () => {
     testOwnRules({
       seed,

@@ -99,7 +99,7 @@ export class ServiceProcess {
       if (!this.running) throw new Error(`${this.name} ended before it was ready:\n${this.output}`);
       if (performance.now() > deadline)
         throw new Error(`${this.name} was not ready after ${timeoutMs} ms: ${await this.#readiness()}\n${this.output}`);
-      await sleep(50);
+      await sleep(100);
     }
   }
 

@@ -24,7 +24,7 @@ beforeAll(async () => {
   };
   // The first router splits every query, and the second none.
   const environment = (name: string) => ({ SIGNALDB_ROUTER_SPLIT_AFTER_MS: name === 'router' ? '0' : '1h' });
-  cluster = await startCluster({ dir, ports: 'free', queriers: 3, routers: 2, flags, environment });
+  cluster = await startCluster({ dir, ports: 'free', isPatient: true, queriers: 3, routers: 2, flags, environment });
   await cluster.ready();
   const user = createSystemClient({ ports: cluster.ports });
   const resourceSpans = seconds.flatMap((second, i) => {

@@ -18,7 +18,7 @@ beforeAll(async () => {
     { name: 'writer', token: writer, tenants: ['a'], write: true },
     { name: 'reader', token: reader, tenants: ['a', 'b'], write: false },
   ];
-  cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth: { tokens } });
+  cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, auth: { tokens } });
   await cluster.ready();
   url = `http://127.0.0.1:${cluster.ports.routerHttp}`;
 });

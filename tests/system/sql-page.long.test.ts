@@ -34,7 +34,7 @@ async function sendAttributes(port: number): Promise<void> {
 
 it('work as they are written', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-page-'));
-  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', store: 'local' });
+  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, store: 'local' });
   const flight = connectFlight(`grpc://127.0.0.1:${cluster.ports.routerFlight}`);
   const client = createFlightSqlClient(flight);
   const errors: Record<string, string> = {};

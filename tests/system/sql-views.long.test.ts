@@ -9,7 +9,7 @@ import { startCluster } from './cluster.ts';
 
 it('are read with the rows that are there now, replaced and dropped', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-views-'));
-  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', store: 'local' });
+  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, store: 'local' });
   const flight = connectFlight(`grpc://127.0.0.1:${cluster.ports.routerFlight}`);
   const client = createFlightSqlClient(flight);
   const rows = async (sql: string) => {

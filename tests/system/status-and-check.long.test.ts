@@ -11,7 +11,7 @@ let dir: string;
 let cluster: Cluster;
 beforeAll(async () => {
   dir = mkdtempSync(join(tmpdir(), 'signaldb-status-'));
-  cluster = await startCluster({ dir, processes: 'five', ports: 'free', store: 'local' });
+  cluster = await startCluster({ dir, processes: 'five', ports: 'free', isPatient: true, store: 'local' });
   await cluster.ready();
 });
 afterAll(async () => {
@@ -53,4 +53,4 @@ it('signaldb check finds its own trace, and signaldb status shows the cluster af
   expect(status.storage).toContainEqual(
     expect.objectContaining({ tenant: 'default', table: 'traces', rows: 1, files: 1 }),
   );
-}, 180_000);
+});

@@ -6,6 +6,7 @@ import { afterEach, expect, it } from '@jest/globals';
 import { type Cluster, type ProcessName, type StartClusterOptions, startCluster } from './cluster.ts';
 import { lokiClient } from './loki-client.ts';
 import { prometheusClientOf } from './prometheus-client.ts';
+import { signaldbCommand } from './signaldb-command.ts';
 import { firstAnswer, until } from './until.ts';
 
 let cluster: Cluster;
@@ -32,7 +33,8 @@ const compacting = [
 async function start(options: Omit<StartClusterOptions, 'dir'>): Promise<void> {
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-store-outages-'));
   const writer = [...writerFlags, ...compacting];
-  cluster = await startCluster({ dir, ports: 'free', store: 's3', flags: { writer, signaldb: writer }, ...options });
+  const flags = { writer, signaldb: writer, acceptor: ['--acceptor-rebalance-delay-ms=200'] };
+  cluster = await startCluster({ dir, ports: 'free', isPatient: true, store: 's3', flags, ...options });
   await cluster.ready();
   sent = 0;
 }
@@ -136,10 +138,15 @@ it('serves the last hour in one process that restarts while the store rejects co
   await committed();
   await expectCounts(48, sent);
   expect(await firstAnswer(() => summaryOf('metrics_sum'))).toMatchObject({ 'total-records': '1' });
-}, 240_000);
+});
 
 it('serves the last hour in a cluster whose store hangs, after a writer has lost its disk', async () => {
   await start({ acceptors: 2, writers: 2 });
+  // A writer notices the outage when it uploads, so each needs a WAL, and rows during the outage.
+  await until(
+    async (): Promise<{ writerId: string }[]> => JSON.parse(await signaldbCommand(cluster, 'logs', 'list', '--json')),
+    (logs) => new Set(logs.flatMap(({ writerId }) => writerId || [])).size === 2,
+  );
   await send([...oldTimes, Date.now()]).then(committed);
   await send([Date.now()], cluster.portsOf('acceptor-2')).then(committed);
   await send([Date.now()]).then(committed);
@@ -149,14 +156,15 @@ it('serves the last hour in a cluster whose store hangs, after a writer has lost
   );
 
   cluster.process('s3').signal('SIGSTOP');
+  await send([Date.now()]);
   await send([Date.now()], cluster.portsOf('acceptor-2'));
-  expect(await Promise.all(counts(1))).toEqual(Array(4).fill([4, null]));
+  expect(await Promise.all(counts(1))).toEqual(Array(4).fill([5, null]));
 
   await firstAnswer(async () => expect(cluster.process('writer-2').output).toMatch(/isStoreFailing\W+true/));
   await Promise.all([restart('writer', '.'), restart('querier', '.'), restart('flowctl')]);
-  await expectCounts(1, 4);
+  await expectCounts(1, 5);
 
   cluster.process('s3').signal('SIGCONT');
   await committed();
   await expectCounts(48, sent);
-}, 240_000);
+});

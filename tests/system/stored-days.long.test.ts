@@ -8,12 +8,13 @@ import { commitEachRequest, keepFiles, sendDay } from '../../bench/month/request
 import { day, hour } from '../../bench/month/rows.ts';
 import { type SlowStore, startSlowStore } from '../../bench/slow-store.ts';
 import { type Cluster, startCluster } from './cluster.ts';
+import { isShort } from './short-form.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-stored-days-'));
 // A querier preloads the last day whenever it is first idle, so older data keeps the counts apart from that.
 const end = Math.floor(Date.now() / 1000 / day) * day - 2 * day + 12 * hour;
 const monthOf = (days: number) => ({ end, days, filesPerHour: { traces: 1, logs: 1 }, dense: { traces: 0, logs: 0 } });
-const tenants = { one: monthOf(1), ten: monthOf(10) };
+const tenants = { one: monthOf(1), many: monthOf(isShort ? 4 : 10) };
 const recent = { start: end - 900, end };
 let store: SlowStore;
 let cluster: Cluster;
@@ -22,14 +23,14 @@ let url: string;
 beforeAll(async () => {
   store = await startSlowStore(dir, 0);
   const environment = () => ({ ...store.env, ...keepFiles, ...commitEachRequest });
-  cluster = await startCluster({ dir, ports: 'free', storeFlags: [], environment });
+  cluster = await startCluster({ dir, ports: 'free', isPatient: true, storeFlags: [], environment });
   await cluster.ready();
   url = `http://127.0.0.1:${cluster.ports.routerHttp}`;
   const catalogUrl = `http://127.0.0.1:${cluster.ports.flowctlHttp}`;
   for (const [tenant, month] of Object.entries(tenants))
     for (let daysAgo = month.days - 1; daysAgo >= 0; daysAgo--)
       await sendDay({ otlpHttpUrl: url, tempoUrl: url, catalogUrl, tenant }, month, daysAgo);
-}, 300_000);
+});
 
 afterAll(async () => {
   await cluster?.stop('SIGKILL');
@@ -47,16 +48,16 @@ async function costOf(tenant: keyof typeof tenants, name: string) {
 
 const names = Object.keys(questionsOf(tenants.one, recent));
 
-it('reads as much for the last 15 minutes of ten days as for those of one', async () => {
+it('reads as much for the last 15 minutes of many days as for those of one', async () => {
   // Queries share what they read, so the sums up to each query are compared.
-  const sums = { one: { objects: 0, bytes: 0 }, ten: { objects: 0, bytes: 0 } };
+  const sums = { one: { objects: 0, bytes: 0 }, many: { objects: 0, bytes: 0 } };
   const dearer = [];
   for (const name of names) {
-    for (const tenant of ['one', 'ten'] as const) {
+    for (const tenant of ['one', 'many'] as const) {
       const { objects, bytes } = await costOf(tenant, name);
       sums[tenant] = { objects: sums[tenant].objects + objects, bytes: sums[tenant].bytes + bytes };
     }
-    if (sums.ten.objects > 1.2 * sums.one.objects || sums.ten.bytes > 1.2 * sums.one.bytes)
+    if (sums.many.objects > 1.2 * sums.one.objects || sums.many.bytes > 1.2 * sums.one.bytes)
       dearer.push(`${name}: ${JSON.stringify(sums)}`);
   }
   expect(sums.one.bytes).toBeGreaterThan(0);
@@ -67,14 +68,14 @@ it('fetches nothing for the same queries after a restart', async () => {
   await cluster.process('querier').kill('SIGTERM');
   cluster.process('querier').start();
   await cluster.ready();
-  for (const name of names) expect([name, (await costOf('ten', name)).bytes]).toEqual([name, 0]);
+  for (const name of names) expect([name, (await costOf('many', name)).bytes]).toEqual([name, 0]);
 });
 
 const overAllDays = {
-  ...timelessQuestionsOf(tenants.ten),
-  ...questionsOf(tenants.ten, { start: end - 10 * day, end }),
+  ...timelessQuestionsOf(tenants.many),
+  ...questionsOf(tenants.many, { start: end - tenants.many.days * day, end }),
 };
 
 it.each(Object.keys(overAllDays))("has the generator's result over all days: %s", async (name) => {
-  await expect(ask(url, 'ten', overAllDays[name]!)).resolves.toBeDefined();
+  await expect(ask(url, 'many', overAllDays[name]!)).resolves.toBeDefined();
 });

@@ -33,7 +33,14 @@ afterAll(async () => {
 
 async function start(name: string, tenant: string): Promise<Site> {
   const flags = { signaldb: ['--writer-commit-interval-ms', '300'] };
-  const cluster = await startCluster({ dir: join(dir, name), processes: 'one', ports: 'free', store: 'local', flags });
+  const cluster = await startCluster({
+    dir: join(dir, name),
+    processes: 'one',
+    ports: 'free',
+    isPatient: true,
+    store: 'local',
+    flags,
+  });
   await cluster.ready();
   const flight = connectFlight(`grpc://127.0.0.1:${cluster.ports.routerFlight}`, {
     headers: { 'x-scope-orgid': tenant },
@@ -166,7 +173,7 @@ it('copies tables while rows are written, and restores them anywhere', async () 
   const ids = [traceId, second.traceId, third.traceId];
   expect(await Promise.all(ids.map((id) => countOf('traces', id)))).toEqual([true, false, true]);
   expect(await Promise.all(ids.map((id) => countOf(formerName!, id)))).toEqual([true, true, false]);
-}, 240_000);
+});
 
 it('queries and status name a damaged file, and a repair needs no restart', async () => {
   rmSync(join(dir, 'backup'), { recursive: true, force: true });
@@ -201,4 +208,4 @@ it('queries and status name a damaged file, and a repair needs no restart', asyn
   await command(site, 'restore');
   await site.sql.update(/ALTER TABLE.*\)/.exec(await status())![0]);
   expect(await status()).not.toMatch(/is damaged|Retention spares/);
-}, 240_000);
+});

@@ -47,7 +47,7 @@ async function writeShop(timeMs: number, users: number): Promise<void> {
 
 beforeAll(async () => {
   const flags = { signaldb: ['--writer-commit-interval-ms', '200'] };
-  cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags });
+  cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, flags });
   await cluster.ready();
   const metadata = { type: 'gauge', help: 'Whether it runs' } as const;
   const exemplars = [{ labels: { trace_id: 'ab'.repeat(16) }, value: 1, timeMs: nowMs }];

@@ -94,7 +94,7 @@ describe('five services with TLS among themselves, whose clients show certificat
     const flags = Object.fromEntries(
       services.map((service) => [service, service === 'flowctl' ? tls : [...tls, ...controlPlane]]),
     );
-    cluster = await startCluster({ dir, ports, auth, flags });
+    cluster = await startCluster({ dir, ports, isPatient: true, auth, flags });
     await cluster.ready();
   });
   afterAll(async () => {

@@ -1,17 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { pollPauseMs } from '../../packages/platform/runtime/src/testing/until.ts';
 
 export { until } from '../../packages/platform/runtime/src/testing/until.ts';
 
 /** Repeats a request until it succeeds. After a while, it fails with the last error. */
 export async function firstAnswer<T>(ask: () => Promise<T>, timeoutMs = 60_000): Promise<T> {
-  const deadline = performance.now() + timeoutMs;
+  const firstMs = performance.now();
   for (;;) {
+    const lastMs = performance.now();
     try {
       return await ask();
     } catch (error) {
-      if (performance.now() > deadline) throw error;
+      if (lastMs > firstMs + timeoutMs) throw error;
     }
-    await sleep(50);
+    await sleep(pollPauseMs(firstMs, lastMs));
   }
 }
 

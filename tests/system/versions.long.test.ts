@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from '@jest/globals';
@@ -27,14 +27,25 @@ async function replace(name: ProcessName, version: string): Promise<void> {
   await process.ready(readyWithinMs);
 }
 
+/** Compiled programs have their version built in. Returns the directory of copies that read it from a file instead. */
+function withClaimedVersions(programs: string): string {
+  const copies = `${programs}-versions`;
+  const claimed = "programVersion=require('node:fs').readFileSync(process.env.CLAIMED_VERSION_FILE,'utf8')";
+  cpSync(programs, copies, { recursive: true });
+  for (const path of globSync(join(copies, '*.js')))
+    writeFileSync(path, readFileSync(path, 'utf8').replace(/programVersion=\s*\w+\.\s*version/, claimed));
+  return copies;
+}
+
 beforeAll(async () => {
-  // A compiled program has its version built in.
-  delete process.env.TEST_PROGRAMS;
+  const programs = process.env.TEST_PROGRAMS;
+  if (programs) process.env.TEST_PROGRAMS = withClaimedVersions(programs);
   dir = mkdtempSync(join(tmpdir(), 'signaldb-versions-'));
-  const preload = `--import=${join(import.meta.dirname, 'claim-version.ts')}`;
+  const preload = programs ? '' : `--import=${join(import.meta.dirname, 'claim-version.ts')}`;
   cluster = await startCluster({
     dir,
     ports: 'free',
+    isPatient: true,
     environment(name) {
       writeFileSync(versionFile(name), newest);
       return { NODE_OPTIONS: preload, CLAIMED_VERSION_FILE: versionFile(name) };

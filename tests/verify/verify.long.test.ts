@@ -14,7 +14,7 @@ const dir = mkdtempSync(join(tmpdir(), 'signaldb-verify-test-'));
 let cluster: Cluster;
 
 beforeAll(async () => {
-  cluster = await startCluster({ dir, processes: 'one', ports: 'free' });
+  cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true });
   await cluster.ready(60_000);
 });
 

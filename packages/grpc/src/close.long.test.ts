@@ -41,7 +41,7 @@ describe('close', () => {
     const client = test.client();
     const pending = unary(client, Buffer.from(''));
     await until(() => answer.length > 0, 'the handler runs');
-    const closed = test.server.close({ graceMs: 10_000 });
+    const closed = test.server.close({ graceMs: 100_000 });
     expect(test.server.closing.aborted).toBe(true);
     await expect(rawCall(test.port, [frame('')])).rejects.toThrow();
     answer(Buffer.from('late'));
@@ -68,7 +68,7 @@ describe('close', () => {
     };
     const first = call();
     await until(() => answer.length > 0, 'the first handler runs');
-    const closed = test.server.close({ graceMs: 10_000 });
+    const closed = test.server.close({ graceMs: 100_000 });
     await expect(call()).rejects.toThrow('NGHTTP2_REFUSED_STREAM');
     answer(Buffer.from('late'));
     expect(Buffer.concat(await first)).toEqual(frame('late'));
@@ -137,7 +137,7 @@ describe('keep-alive', () => {
   });
 
   it('closes connections without calls gracefully', async () => {
-    test = await startServer({ unary: () => new Promise(() => {}) }, { keepAlive: { connectionIdleMsMax: 50 } });
+    test = await startServer({ unary: () => new Promise(() => {}) }, { keepAlive: { connectionIdleMsMax: 1000 } });
     const busy = http2.connect(`http://127.0.0.1:${test.port}`);
     const stream = busy.request({
       ':method': 'POST',

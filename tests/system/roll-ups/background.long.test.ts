@@ -96,7 +96,7 @@ it('needs no file of the hours between a late row and a new one', async () => {
   const middle = new Date((start + 7 * 3600) * 1000).toISOString().slice(0, 13).replace('T', '-');
   const removed = filesLike(`*/data/*${middle}/*`);
   expect(removed.length).toBeGreaterThanOrEqual(tables.length);
-  for (const path of removed) rmSync(path);
+  for (const path of removed) rmSync(path, { force: true });
   const before = await resultsOf('twin');
   // The first row is sent again.
   await send([3607, 3630, (hours - 1) * 3600 + 30]);

@@ -11,7 +11,7 @@ import { wantedProperty } from '@signaldb/tables';
 import { type MaintenanceStep, maintainTables } from '../../../services/writer/src/index.ts';
 import type { StoredData } from '../../../services/writer/src/maintenance/tools.ts';
 import { rollUpKinds } from '../../../services/writer/src/side-files/roll-up-kinds.ts';
-import { until } from '../until.ts';
+import { patientQueries, until } from '../until.ts';
 
 export const tenants = ['rolled', 'raw'] as const;
 export type Tenant = (typeof tenants)[number];
@@ -29,6 +29,7 @@ const ports =
   'acceptor-otlp-grpc acceptor-otlp-http acceptor-flight router-http router-flight flowctl-grpc flowctl-http';
 const settings = [
   ...ports.split(' ').map((name) => `--${name}-port=0`),
+  patientQueries,
   '--acceptor-log-fsync=false',
   '--acceptor-repeat-ms-max=0',
   '--writer-commit-interval-ms=1h',

@@ -52,7 +52,14 @@ async function done(...request: Parameters<typeof send>) {
 
 beforeAll(async () => {
   const processes = process.env.PROCESSES === 'five' ? 'five' : 'one';
-  cluster = await startCluster({ dir, processes, ports: 'free', auth, ...(processes === 'five' && { runners: 1 }) });
+  cluster = await startCluster({
+    dir,
+    processes,
+    ports: 'free',
+    isPatient: true,
+    auth,
+    ...(processes === 'five' && { runners: 1 }),
+  });
   await cluster.ready(120_000);
   for (const shared of [folder('outer'), folder('inner', 'outer'), folder('teams')])
     await done('admin', 'POST /api/folders', shared);
@@ -73,7 +80,7 @@ beforeAll(async () => {
   for (const name of ['shop', 'bank'])
     ids[`${name}Receiver`] = (await done('admin', `POST /api/receivers?owner=${name}`, { name, url: webhook.url })).id;
   await done('admin', 'POST /api/sql', 'CREATE VIEW kept AS SELECT 1');
-}, 180_000);
+});
 
 afterAll(async () => {
   await cluster?.stop('SIGKILL');

@@ -109,7 +109,7 @@ export function testOwnRules({ seed, ruleFile, ports, setTeams }: Scene): void {
     expect(await readByOperator('queue:sum')).toBe(0);
     expect((await shop.call('POST', '/loki/api/v1/rules/secret', groupOf('all', rules[4]!))).status).toBe(403);
     for (const path of ['/api/rules', '/prometheus/api/v1/rules', '/api/alert-deliveries', '/api/receivers']) {
-      expect((await as('admin').call('GET', path)).text).toContain('secret');
+      await soon(async () => (await as('admin').call('GET', path)).text.includes('secret'), `${path} has both teams`);
       expect((await shop.call('GET', path)).text).not.toMatch(/secret|127\.0\.0\.1:\d+\/shop/);
     }
     await soon(
@@ -153,7 +153,10 @@ export function testOwnRules({ seed, ruleFile, ports, setTeams }: Scene): void {
     ];
     await as('admin').json('POST', '/api/rules/shared', groupOf('shared', ...shared));
     await soon(() => namesAt('/', 'Shared').length && namesAt('/', 'Total').length, 'the other alerts are sent');
-    expect((await as('shop').call('GET', '/api/alert-deliveries')).text).toContain(`"silencedBy":["${id}"]`);
+    await soon(
+      async () => (await as('shop').call('GET', '/api/alert-deliveries')).text.includes(`"silencedBy":["${id}"]`),
+      'the delivery names the silence',
+    );
     expect([namesAt('/', 'Shared'), namesAt('/shop', 'Shared')]).toEqual([['secret'], []]);
     expect(await as('shop').rule('Total')).toMatchObject({ state: 'unknown', alerts: [] });
     expect((await as('secret').json('GET', '/api/silences')).silences).toEqual([]);

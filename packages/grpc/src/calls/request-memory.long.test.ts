@@ -134,7 +134,7 @@ describe('a request that stops arriving', () => {
       }
       return Buffer.from(String(bytes));
     };
-    test = await startServer({ upload }, { limits: { requestStallMsMax: 50, receiveBufferBytes: 1000 } });
+    test = await startServer({ upload }, { limits: { requestStallMsMax: 500, receiveBufferBytes: 1000 } });
     const client = test.client();
     const answers = [0, 1].map(
       () =>
@@ -152,7 +152,7 @@ describe('a request that stops arriving', () => {
 });
 
 it('a client that doesn’t read its responses may take its time', async () => {
-  test = await startServer({}, { limits: { requestStallMsMax: 50 } });
+  test = await startServer({}, { limits: { requestStallMsMax: 500 } });
   const large = frame(Buffer.alloc(3_000_000));
   const chat = connect().request({
     ':method': 'POST',
@@ -187,16 +187,12 @@ describe('stalled requests that hold all the memory', () => {
     for (let i = 0; i < 8; i++) again(hogs[i % connections]!);
     const client = test.client();
     let served = 0;
-    await until(
-      () => {
-        void unary(client, Buffer.alloc(100_000)).then((answer) => {
-          if (answer.length === 100_000) served++;
-        });
-        return served >= 20;
-      },
-      'an honest client was served 20 times',
-      20_000,
-    );
+    await until(() => {
+      void unary(client, Buffer.alloc(100_000)).then((answer) => {
+        if (answer.length === 100_000) served++;
+      });
+      return served >= 20;
+    }, 'an honest client was served 20 times');
   });
 
   it('leave room for the first request of another connection at once', async () => {

@@ -59,7 +59,7 @@ describe('an S3 server that fails', () => {
     ['silence', [hang, good], 2],
   ])('is asked again after %s', async (_name, answers, requests) => {
     // A busy machine may answer late, too, so only the silent server has a short time.
-    const { store, seen } = await storeOf(answers, answers.includes(hang) ? { silenceMsMax: 500 } : {});
+    const { store, seen } = await storeOf(answers, answers.includes(hang) ? { silenceMsMax: 2000 } : {});
     expect(Buffer.from(await store.get('key')).toString()).toBe('hello');
     expect(seen).toHaveLength(requests);
     await store.close();
@@ -83,7 +83,7 @@ describe('an S3 server that fails', () => {
     ['silence', hang, 'UNAVAILABLE', 3],
     ['half answers', cutOff, 'UNAVAILABLE', 3],
   ])('is an error after %s', async (_name, answer, code, requests) => {
-    const { store, seen } = await storeOf([answer], answer === hang ? { silenceMsMax: 60 } : {});
+    const { store, seen } = await storeOf([answer], answer === hang ? { silenceMsMax: 1000 } : {});
     await expect(store.get('key')).rejects.toMatchObject({ code, message: expect.stringContaining('s3://bucket/key') });
     expect(seen).toHaveLength(requests);
     await store.close();
@@ -104,7 +104,7 @@ describe('an S3 server that fails', () => {
       if (waiting.push(res) === 4) for (const one of waiting) good(req, one);
     };
     const onlyNew = (req: IncomingMessage, res: ServerResponse) => (dead.has(req.socket) ? hang() : good(req, res));
-    const { store } = await storeOf([...Array(4).fill(openFour), onlyNew], { silenceMsMax: 500 });
+    const { store } = await storeOf([...Array(4).fill(openFour), onlyNew], { silenceMsMax: 2000 });
     await Promise.all([1, 2, 3, 4].map(() => store.get('key')));
     await new Promise(setImmediate); // The connections return to the pool.
 

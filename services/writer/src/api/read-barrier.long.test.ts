@@ -1,9 +1,11 @@
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
 import type { FlightClient } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
 import { callAction, fetchHotFile, type HotFilesAnswer } from '@signaldb/protocol';
+import { until } from '@signaldb/runtime/testing/until';
 import { openTraceFilter } from '@signaldb/side-files/trace-index';
 import { askHotFiles, openStream, spansOf } from '../testing/acceptor.ts';
 import { type DuckDbReader, openDuckDbReader } from '../testing/duckdb.ts';
@@ -21,7 +23,7 @@ beforeEach(async () => {
 afterEach(() => harness.close());
 
 /** Nothing is cut or committed unless asked for. */
-const still = { cutIntervalMs: 100_000, commitIntervalMs: 100_000, barrierTimeoutMs: 2000 };
+const still = { cutIntervalMs: 100_000, commitIntervalMs: 100_000, barrierTimeoutMs: 30_000 };
 
 type Request = Parameters<typeof askHotFiles>[1];
 const hotFiles = (client: FlightClient, request: Request) => askHotFiles(client, { tables: ['traces'], ...request });
@@ -87,7 +89,7 @@ describe('the read barrier', () => {
   });
 
   it('shares cuts: many queries, few files', async () => {
-    const { client } = await harness.start({ ...still, barrierIntervalMs: 50 });
+    const { client } = await harness.start({ ...still, barrierIntervalMs: 1000 });
     const stream = openStream(client, { logId: 'a', epoch: 1 });
     for (let lsn = 1; lsn <= 30; lsn++) {
       stream.send(spansOf([lsn]));
@@ -190,7 +192,7 @@ describe('the read barrier', () => {
   });
 
   it('lists committed files until their grace is over', async () => {
-    const { client, writer } = await harness.start({ ...still, hotFileGraceMs: 200 });
+    const { client, writer } = await harness.start({ ...still, hotFileGraceMs: 3000 });
     const stream = openStream(client, { logId: 'a', epoch: 1 });
     stream.send(spansOf([1]));
     stream.through(1);
@@ -200,7 +202,7 @@ describe('the read barrier', () => {
     const { files } = await hotFiles(client, { logs });
     expect(files).toHaveLength(1);
     while ((await hotFiles(client, { logs })).files.length > 0) await new Promise((resolve) => setTimeout(resolve, 50));
-    await expect(readFile(files[0]!.path)).rejects.toMatchObject({ code: 'ENOENT' });
+    await until(() => !existsSync(files[0]!.path), 'the file is deleted');
   });
 
   it('no longer lists what a replaced stream brought, but keeps it for who listed it', async () => {

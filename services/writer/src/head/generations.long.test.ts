@@ -139,4 +139,4 @@ it('sets points aside as whole rows if their table cannot be opened', async () =
     ['m', 'b', 2, BigInt(hourMs) * 1_000_000n, hourMs, 0n],
     ['m', 'c', 3, BigInt(hourMs + 1) * 1_000_000n, hourMs, 0n],
   ]);
-}, 30_000);
+});

@@ -46,13 +46,13 @@ describe('compare()', () => {
     const { found, expected } = await compared(withOwnNames(900, 10));
     expect(found).toHaveLength(expected.length);
     expect(found).toEqual(expected);
-  }, 30_000);
+  });
 
   it('rejects more attributes than memory is kept for', async () => {
     const attributes = withOwnNames(1100, 10);
     await expect(compared(attributes)).rejects.toThrow(QueryError);
     await expect(compared(attributes)).rejects.toThrow('more than 10000 different attributes');
-  }, 30_000);
+  });
 
   it('forgets rare values if their texts take too much memory', async () => {
     const spans = Array.from({ length: 30 }, (_, i) =>

@@ -47,7 +47,7 @@ it('relates spans within thousands of spansets of a trace', async () => {
   expect(await matched('{} | by(.n) | {} >> {}')).toBe(8000);
   expect(await matched('{} | by(.n) | {} << {}')).toBe(8000);
   expect(await matched('{} | by(.n) | {} &>> {}')).toBe(12_000);
-}, 30_000);
+});
 
 it('refuses to relate so many where the trace is no tree', async () => {
   const { spans } = chain(12_000, 12_000);
@@ -55,4 +55,4 @@ it('refuses to relate so many where the trace is no tree', async () => {
   const matched = store(cycle);
   await expect(matched('{} | by(.n) | {} >> {}')).rejects.toThrow(QueryError);
   expect(await matched('{} | by(name) | {} >> {}')).toBe(12_000);
-}, 30_000);
+});
