@@ -105,10 +105,13 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
   const times = timesRead(expression, { startMs, endMs }, lookbackMs);
   // Other steps can't use cells, and only skip the hours that lack their series.
   const isHourly = stepMs === undefined || (stepMs % hourMs === 0 && (startMs % hourMs === 0 || stepMs > 2 * hourMs));
-  const usesRollUps = selectorsOf(expression, { startMs, endMs }, lookbackMs).some(
-    (one) => one.endMs - one.startMs + 1 >= (isHourly ? walkedMsMin : narrowedMsMin),
-  );
-  const request = { tenant, otherTenants, times, view, usesRollUps };
+  const selectors = selectorsOf(expression, { startMs, endMs }, lookbackMs);
+  const usesRollUps = selectors.some((one) => one.endMs - one.startMs + 1 >= (isHourly ? walkedMsMin : narrowedMsMin));
+  let walks = 0;
+  const onHalfWalked = () => {
+    if (++walks > selectors.length / 2) run.onHalfDone?.();
+  };
+  const request = { tenant, otherTenants, times, view, usesRollUps, onHalfWalked };
   const result = await useMetrics(context, request, run, (store, listed, stores) => {
     // A thread would first have to copy these samples from the writers, with the labels of all their series.
     if (!store.rollUps && isMostlyInHeads(listed)) run.stayOnMainThread?.();

@@ -22,7 +22,7 @@ export interface MetricContext extends ScanContext, HeadOrigins {
   readonly config: QuerierConfig;
 }
 
-interface MetricRequest extends Pick<ReadRequest, 'view'> {
+interface MetricRequest extends Pick<ReadRequest, 'view'>, Pick<MetricStore, 'onHalfWalked'> {
   readonly tenant: string;
   readonly otherTenants?: readonly string[] | undefined;
   readonly times: Times;
@@ -36,7 +36,7 @@ interface MetricRequest extends Pick<ReadRequest, 'view'> {
  */
 export function useMetrics<T>(
   context: MetricContext,
-  { times: wanted, view, usesRollUps = false, ...tenants }: MetricRequest,
+  { times: wanted, view, usesRollUps = false, onHalfWalked, ...tenants }: MetricRequest,
   run: QueryRun,
   work: (store: MetricStore, listed: TenantTables, all: TenantStores) => Promise<T>,
 ): Promise<T> {
@@ -47,7 +47,7 @@ export function useMetrics<T>(
     promqlReplicaLabels: replicaLabels,
     promqlStartTimes: usesStartTimes,
   } = context.config;
-  const options = { resourceLabels, hasScopeLabel, replicaLabels, usesStartTimes, samplesMax };
+  const options = { resourceLabels, hasScopeLabel, replicaLabels, usesStartTimes, samplesMax, onHalfWalked };
   const { signal } = run;
   const times = rangeOf(usesRollUps ? listedTimesOf(wanted) : wanted);
   const requests = tenantsOf(tenants).map((tenant) => ({

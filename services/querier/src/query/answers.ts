@@ -9,6 +9,8 @@ export interface QueryRun extends Restricted {
   readonly signal: AbortSignal;
   /** Keeps the query from moving to query threads, however long it takes. */
   readonly stayOnMainThread?: (() => void) | undefined;
+  /** Reports that about half of the work is done. Starting again in query threads then rarely pays. */
+  readonly onHalfDone?: (() => void) | undefined;
   /** Whether the result may be passed with `referTo`. */
   readonly isLocal?: boolean | undefined;
 }

@@ -72,6 +72,7 @@ interface Cost {
   readonly cpuMs: number;
   readonly idleMs?: number;
   readonly stays?: boolean;
+  readonly isHalfDone?: boolean;
 }
 
 /** Returns a function that runs a new query with some cost, and returns the number of threads to which it has moved. */
@@ -79,12 +80,13 @@ function withThreads(size: number): (cost: Cost) => Promise<number> {
   let now = { cpuMs: 0, idleMs: 0 };
   let current: Cost;
   let [readings, parts, queries] = [0, 0, 0];
-  async function log_metrics(_: unknown, { signal, stayOnMainThread }: QueryRun) {
-    const { cpuMs, idleMs = 0, stays } = current;
+  async function log_metrics(_: unknown, { signal, stayOnMainThread, onHalfDone }: QueryRun) {
+    const { cpuMs, idleMs = 0, stays, isHalfDone } = current;
+    if (isHalfDone) onHalfDone!();
     if (stays) stayOnMainThread!();
     now = { cpuMs: now.cpuMs + cpuMs, idleMs: now.idleMs + idleMs };
-    // A move takes three readings of the clock, and nothing reads it again for a query that has to stay.
-    for (readings = 0; readings < (stays ? 1 : 4); ) await setImmediate(undefined, { signal });
+    // A move takes three readings of the clock, or six if half done. Nothing reads it again for a query that has to stay.
+    for (readings = 0; readings < (stays ? 1 : isHalfDone ? 7 : 4); ) await setImmediate(undefined, { signal });
     return [];
   }
   const pool: PlacementOptions['pool'] = {
@@ -123,6 +125,8 @@ it.each([
   [1, { cpuMs: 4100 }, 1],
   [2, { cpuMs: 3900 }, 0],
   [2, { cpuMs: 4100 }, 2],
+  [2, { cpuMs: 11_900, isHalfDone: true }, 0],
+  [2, { cpuMs: 12_100, isHalfDone: true }, 2],
   [8, { cpuMs: 1100 }, 8],
   [2, { cpuMs: 9000, idleMs: 9000 }, 0],
 ])('with %d cold threads, moves a query that has taken %j to %d', async (size, cost, expected) => {

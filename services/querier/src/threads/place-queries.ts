@@ -36,6 +36,8 @@ function moveAfterMs(threads: number, warmth: 'warm' | 'cold'): number {
   return { warm: 1000, cold: 8000 }[warmth] / Math.min(Math.max(threads, 2), 8);
 }
 
+/** A query that is half done may take this many times as long. Its other half may be the more expensive one. */
+const halfDoneFactor = 3;
 const partRowsMin = 250_000;
 /** The short queries of a page run at once, and shouldn't move for each other's time. Many long ones still have to. */
 const sharersMax = 3;
@@ -88,9 +90,16 @@ export class QueryPlacement {
     const stayOnMainThread = (): void => {
       mayMove = false;
     };
-    const work = answerTicket(answers, ticket, { ...run, signal: cancel.signal, stayOnMainThread });
+    let isHalfDone = false;
+    const onHalfDone = (): void => {
+      isHalfDone = true;
+    };
+    const work = answerTicket(answers, ticket, { ...run, signal: cancel.signal, stayOnMainThread, onHalfDone });
     /** The query's result, or undefined if it is time to move. */
-    const runFor = async (ms: number) => (await clock.until(afterMs ?? ms, work)) ?? (mayMove ? undefined : work);
+    const runFor = async (ms: number) => {
+      const result = (await clock.until(afterMs ?? ms, work)) ?? (mayMove ? undefined : work);
+      return result ?? (isHalfDone ? clock.until(afterMs ?? halfDoneFactor * ms, work) : undefined);
+    };
     const early = await runFor(moveAfterMs(pool.size, 'warm'));
     if (early) return early;
 

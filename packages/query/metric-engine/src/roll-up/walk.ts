@@ -80,6 +80,7 @@ export async function walkHours(store: MetricStore, walk: Walk, select: SeriesSo
   const samples = new SampleReader(select, walk);
   let nextMs = walk.startMs;
   if (usesCells) {
+    const middleMs = (walk.startMs + walk.endMs) / 2;
     const cells = new CellReader(store, walk, planned.plans);
     const request = { ...times, matchers, usesSiblings: windows.usesStale, willFetch: cells.needs };
     for await (const days of inContext(selectDays(store, request))) {
@@ -92,7 +93,9 @@ export async function walkHours(store: MetricStore, walk: Walk, select: SeriesSo
         while (to < 24 && !isRaw(to) && (changes & (1 << to)) === 0) to++;
         if (!(await samples.add({ startMs: nextMs, endMs: (day.firstHour + from) * hourMs - 1 }))) return false;
         await cells.add(day, { from, to });
+        const wasBeforeMiddle = nextMs <= middleMs;
         nextMs = (day.firstHour + to) * hourMs;
+        if (wasBeforeMiddle && nextMs > middleMs) store.onHalfWalked?.();
         windows.advance(nextMs - 1);
       }
     }

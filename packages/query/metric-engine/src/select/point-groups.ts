@@ -98,6 +98,8 @@ export interface MetricStore extends LabelRules {
   readonly usesStartTimes?: boolean | undefined;
   /** The number of samples that may be in memory at one time. */
   readonly samplesMax: number;
+  /** Called when a walk over cells has passed the middle of its times. */
+  readonly onHalfWalked?: (() => void) | undefined;
   readonly slice: TimeSlice;
   readonly signal?: AbortSignal | undefined;
 }
