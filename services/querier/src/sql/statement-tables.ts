@@ -1,6 +1,7 @@
-import type { Parameter } from '@signaldb/duckdb';
+import { DuckDbError, type Parameter } from '@signaldb/duckdb';
 import type { Policy } from '@signaldb/query-kit/policy';
 import { allTime } from '@signaldb/query-kit/time';
+import type { Sandbox } from '@signaldb/sql-sandbox';
 import type { TableColumn } from '../columns/table-columns.ts';
 import { Outcome } from '../query/outcome.ts';
 import { KeyIndexes } from '../tables/key-indexes.ts';
@@ -15,6 +16,8 @@ import type { StatementAtHand } from './errors/sql-errors.ts';
 import type { ListedTable, TableList } from './metadata/table-list.ts';
 import { countedRows, countsRangeOfTime } from './scan/counted-rows.ts';
 import { findFirstRows, firstRowsOf } from './scan/first-rows.ts';
+import { layersSql, parameterCount } from './scan/layers-sql.ts';
+import { readsRowsOf } from './scan/unread-tables.ts';
 import { type WantedFiles, wantedFiles } from './scan/wanted-files.ts';
 import { type Announcement, announcedTable } from './schemas/announcement.ts';
 import type { OverflowNumbers } from './schemas/overflow-numbers.ts';
@@ -40,6 +43,7 @@ export interface RowQuery
   extends MarkingQuery,
     Pick<RowsRequest, 'announcement' | 'areTypesKnown'>,
     Pick<ReadRequest, 'part'> {
+  readonly sandbox: Pick<Sandbox, 'query' | 'parse'>;
   readonly tenant: string;
   readonly statement: CheckedStatement;
   readonly outcome: Outcome;
@@ -130,26 +134,47 @@ export class StatementTables {
   async #wantedOf(table: TableSnapshot, bounds: RowBounds, query: RowQuery & ScanRequest): Promise<WantedFiles> {
     const { statement, open } = query;
     if (table.keys !== undefined || bounds.traceIds || query.part) return wantedFiles(open, table, bounds);
+    const isQuery = query.at !== undefined && !statement.isExplain;
+    if (isQuery && !readsRowsOf(statement, table.name)) return { files: [], times: bounds.times };
     // Manifests count hidden rows too.
     const used = this.#options.policy ? undefined : await this.views.usedOf(table, query);
     if (used?.length === 0) return countedRows(table, bounds.times, bounds.times);
     if (used?.length === 1 && bounds.certainTimes && countsRangeOfTime(statement))
       return countedRows(table, bounds.times, bounds.certainTimes);
-    const first = query.at && (await firstRowsOf(statement, table, bounds.times, () => functionFacts(query.sandbox)));
-    const found = first && (await findFirstRows(table, bounds.times, first, (part) => this.#try(table, part, query)));
+    const found = isQuery ? await this.#firstRows(table, bounds, query) : undefined;
     return found ?? wantedFiles(open, table, bounds);
   }
 
-  /** Runs a query on a part of its only table, and counts the rows of the result. */
-  async #try(table: TableSnapshot, part: WantedFiles, query: RowQuery & ScanRequest): Promise<number> {
+  async #firstRows(
+    table: TableSnapshot,
+    { times }: RowBounds,
+    query: RowQuery & ScanRequest,
+  ): Promise<WantedFiles | undefined> {
+    const { statement, sandbox, signal } = query;
+    const first = await firstRowsOf(statement, table, times, () => functionFacts(sandbox));
+    if (first === undefined) return undefined;
+    const find = (sql: string, params = query.params) =>
+      findFirstRows(table, times, first, (part) => this.#try(sql, table, part, { ...query, params }));
+    if (first.layers[0]!.select === statement.tree && statement.tables.length === 1) return find(statement.sql);
+    try {
+      const sql = await layersSql(first.layers, (text) => sandbox.parse(text));
+      return sql === undefined ? undefined : await find(sql, query.params?.slice(0, parameterCount(first.layers)));
+    } catch (error) {
+      // The subquery may depend on the rest of the statement, which reports any real error at its own position.
+      if (error instanceof DuckDbError && !signal.aborted) return undefined;
+      throw error;
+    }
+  }
+
+  /** Runs a SELECT of a query on a part of its only table, and counts the rows of the result. */
+  async #try(sql: string, table: TableSnapshot, part: WantedFiles, query: RowQuery & ScanRequest): Promise<number> {
     const { tenant, statement, sandbox, params = [], signal, at } = query;
     const files = query.open.files.part();
     try {
       const views = [await this.views.forRows(table, part, { ...query, open: { ...query.open, files } })];
       const session = withWindows(await this.sessionSql(tenant, statement, views, at), views);
       let rows = 0;
-      for await (const batch of (await sandbox.query(session, statement.sql, params, signal)).batches)
-        rows += batch.numRows;
+      for await (const batch of (await sandbox.query(session, sql, params, signal)).batches) rows += batch.numRows;
       return rows;
     } finally {
       files.close();

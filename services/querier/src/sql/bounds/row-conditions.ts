@@ -55,7 +55,8 @@ export function hasOnlyTimeConditions(statement: CheckedStatement): boolean {
   );
 }
 
-function tableOf(meaning: TableMeaning): string | undefined {
+/** The table that a name reads itself, or as a built-in view. */
+export function tableOf(meaning: TableMeaning): string | undefined {
   if (meaning.kind === 'table') return meaning.name;
   return meaning.kind === 'view' ? meaning.view.reads : undefined;
 }

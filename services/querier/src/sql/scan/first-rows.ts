@@ -1,6 +1,7 @@
 // A statement such as `SELECT … WHERE … ORDER BY time DESC LIMIT 10` is tried on a growing number of the newest files.
-// Once it returns all of its rows, the other files can't change the result, and aren't even listed.
-import { isNode, isPlainSelect, nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
+// Once it returns all of its rows, the other files can't change the result, and aren't even listed. The same holds for
+// a subquery, if nothing else reads its table.
+import { isNode, nodesOf, type TreeNode } from '@signaldb/duckdb/syntax';
 import { intersection, overlaps, type TimeRange } from '@signaldb/query-kit/time';
 import { signalTableOf } from '@signaldb/tables';
 import type { TableFile } from '../../files/table-file.ts';
@@ -8,12 +9,16 @@ import { filesByTime } from '../../tables/lazy-files.ts';
 import type { TableSnapshot } from '../../tables/table-snapshot.ts';
 import { type FunctionFacts, factsFor, integerOf } from '../bounds/constants.ts';
 import { isOfOneRow } from '../bounds/one-row.ts';
+import { rowConditionsOf } from '../bounds/row-conditions.ts';
 import { scalarFunctionOf } from '../builtins/builtins.ts';
 import type { CheckedStatement } from '../statement/checked-statement.ts';
+import { type Layer, layersOf, queriesOf } from './select-layers.ts';
 import type { WantedFiles } from './wanted-files.ts';
 
-/** A statement that returns the first rows of one table. */
+/** A SELECT that returns the first rows of one table. */
 export interface FirstRows {
+  /** From the SELECT with the limit down to the one that names the table. */
+  readonly layers: readonly Layer[];
   readonly limit: number;
   readonly isFiltered: boolean;
   readonly offset: number;
@@ -29,50 +34,88 @@ const growth = 16;
 /** An attempt reads at most this part of a table, so that attempts in vain add little. */
 const triedShareMax = 1 / 8;
 const nsPerUs = 1000n;
+/** Bounds the work for a statement with very many subqueries. */
+const limitsMax = 16;
 
-/** The direction of an ORDER BY that begins with the table's time. */
-function orderOf({ orders }: TreeNode, select: TreeNode, time: string | undefined): FirstRows['order'] {
-  const { type, expression } = (orders as TreeNode[])[0]!;
-  const path = (expression as TreeNode).column_names?.map((name) => name.toLowerCase()) ?? [];
+const modifiersOf = ({ modifiers = [] }: TreeNode) => modifiers as TreeNode[];
+
+function isSource(name: unknown, select: TreeNode): boolean {
   const { alias, table_name: table } = select.from_table as TreeNode;
-  const isOfTable = path.length === 1 || (path.length === 2 && path[0] === (alias || table)?.toLowerCase());
-  const mayRedefine = (node: TreeNode): boolean =>
-    node.alias?.toLowerCase() === time ||
+  return String(name).toLowerCase() === (alias || table)?.toLowerCase();
+}
+
+/** Whether an expression is a certain column of what a SELECT reads. */
+const isColumn = ({ column_names: path = [] }: TreeNode, name: string, select: TreeNode): boolean =>
+  path.at(-1)?.toLowerCase() === name && (path.length === 1 || (path.length === 2 && isSource(path[0], select)));
+
+/** The direction of the first layer's ORDER BY, if it begins with the table's time. */
+function orderOf({ orders }: TreeNode, layers: readonly Layer[], time: string | undefined): FirstRows['order'] {
+  const { type, expression } = (orders as TreeNode[])[0]!;
+  if (time === undefined || !isColumn(expression as TreeNode, time, layers[0]!.select)) return undefined;
+  const mayRedefine = (node: TreeNode, select: TreeNode): boolean =>
+    ((node.alias || node.column_names?.at(-1))?.toLowerCase() === time && !isColumn(node, time, select)) ||
+    (Boolean(node.relation_name) && !isSource(node.relation_name, select)) ||
     node.columns === true ||
     [node.replace_list ?? [], node.rename_list ?? []].flat().length > 0;
-  if (!isOfTable || path.at(-1) !== time || [...nodesOf(select.select_list)].some(mayRedefine)) return undefined;
+  const isAmbiguous = ({ select }: Layer): boolean =>
+    isSource(time, select) || [...nodesOf(select.select_list)].some((node) => mayRedefine(node, select));
+  if (layers.some(isAmbiguous)) return undefined;
   return type === 'DESCENDING' ? 'backward' : 'forward';
 }
 
-/** Undefined if the statement has another form, or if its table is small. */
+/**
+ * A subquery that uses a column of an outer query fails when it is tried by itself. These names wouldn't, because they
+ * are also functions.
+ */
+function mayHideOuterColumn({ select, within }: Layer): boolean {
+  const isFunction = ({ column_names: path }: TreeNode) =>
+    /^(current_|localtime|(session_)?user$)/i.test(path?.at(-1) ?? '');
+  if (![...nodesOf(select)].some(isFunction)) return false;
+  return ![...nodesOf(within.tree, (node) => node.type !== 'JOIN' && node.class !== 'SUBQUERY')].includes(select);
+}
+
+async function firstRowsOfLayers(
+  layers: readonly Layer[],
+  table: string,
+  factsOf: () => Promise<FunctionFacts>,
+): Promise<FirstRows | undefined> {
+  const [last, sort, ...others] = layers.flatMap(({ select }) => modifiersOf(select).toReversed());
+  if (!isNode(last?.limit) || others.length > 0 || layers.some(mayHideOuterColumn)) return undefined;
+  const limit = Number(integerOf(last.limit));
+  const offset = isNode(last.offset) ? Number(integerOf(last.offset)) : 0;
+  const sorted = layers.slice(layers.findIndex(({ select }) => modifiersOf(select).includes(sort!)));
+  const order = sort?.type === 'ORDER_MODIFIER' ? orderOf(sort, sorted, signalTableOf(table)?.timeColumn) : undefined;
+  if (!(limit + offset <= limitMax) || (sort !== undefined && order === undefined)) return undefined;
+
+  // Aggregates and window functions need all rows. With `random()`, an attempt says nothing about the next run.
+  const expressions = [sort, ...layers.map(({ select }) => [select.select_list, select.where_clause])];
+  const nodes = [...nodesOf(expressions)].filter(({ function_name: name = '' }) => !scalarFunctionOf(name));
+  const facts = await factsFor(expressions, factsOf);
+  if (!nodes.every((node) => isOfOneRow(node, facts) || facts.ofNow.has(String(node.function_name)))) return undefined;
+  return { layers, limit, offset, order, isFiltered: layers.some(({ select }) => isNode(select.where_clause)) };
+}
+
+/** Undefined if the statement reads the table in another way too, or if the table is small. */
 export async function firstRowsOf(
-  { tree, isExplain, references, meanings }: CheckedStatement,
+  statement: CheckedStatement,
   table: TableSnapshot,
   times: TimeRange,
   factsOf: () => Promise<FunctionFacts>,
 ): Promise<FirstRows | undefined> {
   const size = sizeOf(table, times);
   if (size.files <= small.files && size.rows <= small.rows) return undefined;
-  if (isExplain || references.tables.length !== 1 || !isPlainSelect({ ...tree, modifiers: [] })) return undefined;
-  const meaning = meanings.get(tree.from_table as TreeNode);
-  const isRenamed = Boolean((tree.from_table as TreeNode).column_name_alias?.length);
-  if (isRenamed || !(meaning?.kind === 'table' || (meaning?.kind === 'view' && meaning.view.timeColumn)))
-    return undefined;
-
-  const [last, sort, ...others] = (tree.modifiers as TreeNode[]).toReversed();
-  if (last?.type !== 'LIMIT_MODIFIER' || !isNode(last.limit) || others.length > 0) return undefined;
-  const limit = Number(integerOf(last.limit));
-  const offset = isNode(last.offset) ? Number(integerOf(last.offset)) : 0;
-  const order =
-    sort?.type === 'ORDER_MODIFIER' ? orderOf(sort, tree, signalTableOf(table.name)?.timeColumn) : undefined;
-  if (!(limit + offset <= limitMax) || (sort !== undefined && order === undefined)) return undefined;
-
-  // Aggregates and window functions need all rows. With `random()`, an attempt says nothing about the next run.
-  const expressions = [tree.select_list, tree.where_clause, sort];
-  const nodes = [...nodesOf(expressions)].filter(({ function_name: name = '' }) => !scalarFunctionOf(name));
-  const facts = await factsFor(expressions, factsOf);
-  if (!nodes.every((node) => isOfOneRow(node, facts) || facts.ofNow.has(String(node.function_name)))) return undefined;
-  return { limit, offset, order, isFiltered: isNode(tree.where_clause) || times.max !== undefined };
+  if (rowConditionsOf(statement).get(table.name)?.length !== 1) return undefined;
+  const limited = queriesOf(statement).flatMap((within) =>
+    [...nodesOf(within.tree)]
+      .filter((node) => modifiersOf(node).at(-1)?.type === 'LIMIT_MODIFIER')
+      .map((select) => ({ select, within })),
+  );
+  for (const top of limited.slice(0, limitsMax)) {
+    const layers = layersOf(top, statement, table.name);
+    const first = layers && (await firstRowsOfLayers(layers, table.name, factsOf));
+    if (first) return { ...first, isFiltered: first.isFiltered || times.max !== undefined };
+  }
+  return undefined;
 }
 
 function sizeOf(table: TableSnapshot, times: TimeRange): { readonly files: number; readonly rows: number } {
@@ -115,7 +158,7 @@ async function* partsOf(table: TableSnapshot, times: TimeRange, first: FirstRows
 
 /**
  * A small part of the table for which the statement has a right result. Undefined if there is none.
- * @param countRows runs the statement on a part
+ * @param countRows runs the SELECT on a part
  */
 export async function findFirstRows(
   table: TableSnapshot,
@@ -123,7 +166,6 @@ export async function findFirstRows(
   first: FirstRows,
   countRows: (part: WantedFiles) => Promise<number>,
 ): Promise<WantedFiles | undefined> {
-  if (first.limit === 0) return { files: [], times };
   for await (const part of partsOf(table, times, first)) {
     const hasEnough = !first.isFiltered && first.order === undefined && part.files.every(({ deletes }) => !deletes);
     if (hasEnough || (await countRows(part)) === first.limit) return part;

@@ -4,10 +4,12 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from '@jest/globals';
 import { openDatabase } from '@signaldb/duckdb';
+import { encodeIpcStream } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
 import { ObjectStoreError } from '@signaldb/object-store';
 import { describeStatement } from '@signaldb/protocol';
 import { retry } from '@signaldb/runtime/async';
+import { tableFromArrays } from 'apache-arrow';
 import { epochNs } from '../../testing/spans.ts';
 import { TestQuerier } from '../../testing/test-querier.ts';
 import { TestWorld } from '../../testing/test-world.ts';
@@ -149,10 +151,67 @@ describe('what is fetched', () => {
     [2, `SELECT body FROM logs WHERE severity_text = 'ERROR' ORDER BY time DESC LIMIT 20`],
     [2, `SELECT "log.odd" FROM logs WHERE "log.odd" LIKE '%23' LIMIT 20`],
     [0, 'SELECT body FROM logs LIMIT 0'],
+    [2, 'SELECT count(body) FROM (SELECT * FROM logs LIMIT 10)'],
   ])('is at most %i files for %s', async (files, sql) => {
     const { rows, outcome } = await large.sql(sql);
     expect(textOf(rows)).toBe(textOf(await plainRows(sql)));
     expect(Math.max(filesRead(), outcome.metrics.inspectedFiles)).toBeLessThanOrEqual(files);
+  });
+});
+
+describe('a wrapped query', () => {
+  const all = 'SELECT "log.n" AS n, time FROM logs';
+  const newest = `${all} ORDER BY time DESC LIMIT 3`;
+  /** Compares the result with that of plain DuckDB, and returns the number of files that were read. */
+  async function filesOf(sql: string): Promise<number> {
+    const { rows, outcome } = await large.sql(sql);
+    expect(textOf(rows)).toBe(textOf(await plainRows(sql)));
+    return outcome.metrics.inspectedFiles;
+  }
+
+  it.each([
+    [2, `SELECT count(n) FROM (${all} LIMIT 1 OFFSET 1) WHERE n > 0`],
+    [2, `SELECT sum(n), 'ééé)(' FROM (${all} WHERE time > ${at(0)} ORDER BY time LIMIT (3)) t LIMIT 1000`],
+    [2, `SELECT * FROM (${all} ORDER BY time DESC) t LIMIT 3`],
+    [2, 'SELECT t.n FROM (SELECT "log.n" AS n, logs.time AS time FROM logs) t ORDER BY t.time DESC LIMIT 3'],
+    [2, `WITH t AS MATERIALIZED (${newest}) SELECT sum(a.n * b.n) FROM t a, t b`],
+    [2, `WITH a AS (${all}), b AS (FROM a WHERE n % 2 = 0 ORDER BY time LIMIT 2) SELECT sum(n) FROM b`],
+    [2, `SELECT i FROM range(200000) r(i) JOIN (${newest}) ON i = n ORDER BY 1`],
+    [0, `SELECT * FROM (SELECT max(n) FROM (${all}) UNION SELECT time FROM logs) LIMIT 0`],
+    [0, `WITH t AS (${all}) SELECT count(n) FROM t WHERE n > 0 AND 1=0`],
+    [0, `${all} WHERE false`],
+  ])('reads at most %d files for %s', async (files, sql) => expect(await filesOf(sql)).toBeLessThanOrEqual(files));
+
+  it.each([
+    `SELECT count(n) FROM (${all} WHERE n = 50 LIMIT 1)`,
+    `SELECT n FROM (${all}) WHERE n = 50 LIMIT 1`,
+    `SELECT * FROM (SELECT min(n) FROM (${all})) LIMIT 1`,
+    `SELECT n FROM (${all} ORDER BY n) LIMIT 2`,
+    `SELECT n FROM (${all} ORDER BY time DESC OFFSET 30000) LIMIT 2`,
+    `SELECT sum(n) FROM ((${newest}) UNION ALL ${all})`,
+    `WITH t AS (${all}) SELECT count(n) + (SELECT sum(n) FROM t) FROM (FROM t LIMIT 1)`,
+    `SELECT n FROM (SELECT n, s.time FROM (SELECT n, '{"time":0}'::STRUCT(time INT) s FROM (${all}))) ORDER BY time, -n LIMIT 2`,
+    'SELECT n FROM (SELECT "log.n", -time FROM logs) t(n, time) ORDER BY time LIMIT 2',
+    'WITH t(n, time) AS (SELECT "log.n", -time FROM logs) SELECT n FROM t ORDER BY time LIMIT 2',
+    `SELECT n FROM range(50, 52) r(i), (${all} WHERE "log.n" = i ORDER BY time LIMIT 1) ORDER BY 1`,
+    `SELECT n FROM (SELECT repeat('x', 50) AS "user"), (${all} WHERE "log.n" = length(user) * 1000 - 6000 ORDER BY time LIMIT 1)`,
+    `WITH t AS (${all}) SELECT count(*) + (SELECT sum(n) FROM t) FROM t WHERE 1 = 0`,
+    `SELECT sum(n) FROM (${all}) WHERE (1 = 0 OR true) AND 1 = 1 AND 9007199254740993 <> 9007199254740992`,
+  ])('reads all files for %s', async (sql) => expect(await filesOf(sql)).toBeGreaterThan(4));
+
+  it('may have a parameter, and read a view of the catalog', async () => {
+    const representations = [{ type: 'sql' as const, sql: all, dialect: 'duckdb' }];
+    const version = { 'version-id': 1, 'timestamp-ms': 1, 'schema-id': 0, summary: {}, representations };
+    await world.catalog.createView('default', {
+      name: 'numbers',
+      schema: { type: 'struct', 'schema-id': 0, fields: [{ id: 1, name: 'n', required: false, type: 'long' }] },
+      'view-version': { ...version, 'default-namespace': ['default'] },
+    });
+    const { schema, batches } = tableFromArrays({ a: Int32Array.of(10), b: Int32Array.of(11) });
+    const parameters = Buffer.concat(encodeIpcStream({ schema, batches })).toString('base64');
+    const sql = 'SELECT n FROM (FROM numbers WHERE n > ? ORDER BY time LIMIT 2) WHERE n > ?';
+    const { rows, outcome } = await large.sql(sql, { parameters });
+    expect([textOf(rows), outcome.metrics.inspectedFiles]).toEqual(['[{"n":"12"}]', 1]);
   });
 });
 
@@ -187,7 +246,7 @@ describe('results equal those of plain DuckDB', () => {
     'SELECT count(*), max(a.body || b.body) FROM logs a JOIN logs b ON a."log.n" = b."log.n" + 60000',
     `SELECT body, log_overflow FROM logs WHERE time >= ${at(5.75)} ORDER BY body LIMIT 3000`,
     'SELECT count(*) FROM (SELECT * FROM logs)',
-    'SELECT count(body) FROM (SELECT * FROM logs LIMIT 3000)',
+    'SELECT count(body) FROM (SELECT * FROM logs WHERE random() < 2 LIMIT 3000)',
     `WITH RECURSIVE r(b, i) AS (SELECT '', 0 UNION ALL SELECT (SELECT min(body) FROM logs WHERE body > b), i + 1 FROM r WHERE i < 2) FROM r`,
   ])('in windows: %s', (sql) => expectRight(small, sql));
 });
