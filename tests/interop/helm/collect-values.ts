@@ -153,9 +153,11 @@ async function checkCredentials(render: RenderObjects): Promise<void> {
     const { template } = named(objects, name === 'node-collector' ? 'DaemonSet' : 'Deployment', name).spec;
     assert.equal(template.metadata.annotations['checksum/authority'], authority);
     const { exporters, service } = parse(named(objects, 'ConfigMap', name).data!['collector.yaml']!);
+    const variable = { 'node-collector': 'NODE_NAME', 'monitor-collector': 'POD_NAME' }[name];
+    const sender = variable ? `${name}/\${env:${variable}}` : name;
     for (const { auth, headers } of [exporters.prometheus_remote_write.http, exporters.otlp_http ?? []].flat()) {
       assert.ok(service.extensions.includes(auth.authenticator));
-      assert.deepEqual(headers, { 'x-signaldb-retry-unauthenticated': 'true' });
+      assert.deepEqual(headers, { 'x-signaldb-retry-unauthenticated': 'true', 'x-signaldb-sender': sender });
     }
   }
 }

@@ -31,7 +31,7 @@ exporters:
   prometheus_remote_write:
     http:
       endpoint: {{ include "signaldb.collectorEndpoint" .root }}/api/v1/write
-      {{- include "signaldb.collectorClient" .root | nindent 6 }}
+      {{- include "signaldb.collectorClient" . | nindent 6 }}
     translation_strategy: UnderscoreEscapingWithoutSuffixes
     send_metadata: true
     {{- with .collect.clusterName }}

@@ -93,7 +93,7 @@ processors:
           - 'set(log.body, Concat([log.cache["reason"], log.cache["note"]], ": ")) where log.cache["note"] != nil'
 
 exporters:
-  otlp_http: {{- include "signaldb.collectorOtlpExport" .root | nindent 4 }}
+  otlp_http: {{- include "signaldb.collectorOtlpExport" . | nindent 4 }}
 {{- end }}
 
 service:

@@ -170,7 +170,7 @@ extensions:
   file_storage: {{- include "signaldb.collectorStorage" . | nindent 4 }}
 
 exporters:
-  otlp_http: {{- include "signaldb.collectorOtlpExport" .root | nindent 4 }}
+  otlp_http: {{- include "signaldb.collectorOtlpExport" . | nindent 4 }}
 {{- end }}
 
 {{- if $hasPodSignals }}

@@ -123,14 +123,18 @@ data:
 {{- end }}
 {{- end }}
 
-{{/* The root: how an exporter connects to SignalDB. */}}
+{{/* { root, component, collect }: how an exporter connects to SignalDB. */}}
 {{- define "signaldb.collectorClient" -}}
-{{- if .Values.auth.enabled }}
+{{- /* The name keeps a Collector's series in one acceptor, whatever its address is. Where it can, it outlasts the pod. */}}
+{{- $instance := get (dict "node-collector" "${env:NODE_NAME}" "monitor-collector" "${env:POD_NAME}") .component }}
+headers:
+  x-signaldb-sender: {{ list (.collect.clusterName | default "" | urlquery) .component $instance | compact | join "/" | quote }}
+{{- if .root.Values.auth.enabled }}
+  {{- /* Each pod gets a changed Secret at another time, and a Collector would discard what gets 401. */}}
+  x-signaldb-retry-unauthenticated: "true"
 auth: { authenticator: bearertokenauth/signaldb }
-{{- /* Each pod gets a changed Secret at another time, and a Collector would discard what gets 401. */}}
-headers: { x-signaldb-retry-unauthenticated: "true" }
 {{- end }}
-{{- if include "signaldb.sendsWithReleaseTls" . }}
+{{- if include "signaldb.sendsWithReleaseTls" .root }}
 tls: { ca_file: /etc/signaldb/tls/ca.crt }
 {{- end }}
 timeout: 1m
@@ -141,16 +145,16 @@ timeout: 1m
 {{- else }}{{ ternary "https" "http" .Values.tls.enabled }}://{{ include "signaldb.serviceHost" (dict "root" . "component" "acceptor") }}:4318{{ end }}
 {{- end }}
 
-{{/* The root: the exporter of OTLP, and the storage of its queue. */}}
+{{/* { root, component, collect }: the exporter of OTLP, and the storage of its queue. */}}
 {{- define "signaldb.collectorOtlpExport" -}}
-endpoint: {{ include "signaldb.collectorEndpoint" . }}
+endpoint: {{ include "signaldb.collectorEndpoint" .root }}
 {{- include "signaldb.collectorClient" . }}
 retry_on_failure: { initial_interval: 1s, max_interval: 10s, max_elapsed_time: 0s }
 {{- /* SignalDB recognizes a repeated request by its bytes. Batches behind the queue would differ after a restart, and be stored twice. */}}
 sending_queue:
   storage: file_storage
   sizer: bytes
-  queue_size: {{ include "signaldb.bytes" (include "signaldb.collect" . | fromYaml).logs.queueSize }}
+  queue_size: {{ include "signaldb.bytes" .collect.logs.queueSize }}
   block_on_overflow: true
   num_consumers: 4
 {{- end }}
