@@ -16,6 +16,7 @@ const parts: Readonly<Record<string, readonly string[]>> = {
   model: ['model -- --rounds 1 --readers --seed 1480091834'],
   fuzz: ['fuzz -- flight --cases 150000 --minutes 0.4 --seed 1', 'fuzz -- flight-stress --cases 1 --seed 5'],
   chaos: ['chaos -- --faults 100 --minutes 20'],
+  divided: ['chaos -- --faults 30 --minutes 6 --target cluster --acceptors 3 --writers 2 --divided'],
   soak: ['soak -- --minutes 20', 'soak -- --hostile --minutes 3'],
   cluster: ['test:cluster'],
 };

@@ -22,6 +22,8 @@ export interface ChaosOptions {
   readonly writers: number;
   readonly queriers: number;
   readonly controlPlanes: number;
+  /** Whether some senders of metrics are so large that the acceptors of a cluster divide them by series. */
+  readonly divided: boolean;
   /** Undefined means `s3` for a cluster and `local` for the single process. */
   readonly store: 'local' | 's3' | undefined;
   /** The folder for the data. Undefined means a temporary folder, which is removed if there are no problems. */
@@ -50,6 +52,7 @@ ${kindLines}
   --writers N      default 1; with more, a retry may count twice during a fault (see docs/run/durability.md)
   --queriers N     default 1
   --control-planes N  nodes of the control plane; default 1
+  --divided        some senders of metrics outgrow their acceptor, and are divided by series
   --store KIND     local: a directory; s3: a small S3 server, which gets its share of the faults.
                    Default s3 for a cluster, local for the single process
   --dir FOLDER     data and logs; default a temporary directory
@@ -73,6 +76,7 @@ export function parseOptions(args: readonly string[]): ChaosOptions {
       writers: { type: 'string', default: '1' },
       queriers: { type: 'string', default: '1' },
       'control-planes': { type: 'string', default: '1' },
+      divided: { type: 'boolean', default: false },
       store: { type: 'string' },
       dir: { type: 'string' },
     },
@@ -92,6 +96,7 @@ export function parseOptions(args: readonly string[]): ChaosOptions {
     writers: wholeNumber('writers', values.writers, 1),
     queriers: wholeNumber('queriers', values.queriers, 1),
     controlPlanes: wholeNumber('control-planes', values['control-planes'], 1),
+    divided: values.divided,
     store,
     dir: values.dir,
   };

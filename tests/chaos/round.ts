@@ -18,6 +18,7 @@ import { committedRows } from './checks/table-files.ts';
 import { verify } from './checks/verify.ts';
 import { clock, type Violation } from './checks/violations.ts';
 import { type ClientBalancers, openClientBalancers } from './client-balancers.ts';
+import { largeSenders, sendLargeRequests, seriesLimitFlag } from './clients/large-senders.ts';
 import { lokiPush, otlpSums, type PushLoadOptions, remoteWrite, startPushLoad } from './clients/push-load.ts';
 import { createOrdersTable, ordersTable, startRowLoad } from './clients/row-load.ts';
 import { startSpanLoad } from './clients/span-load.ts';
@@ -60,6 +61,9 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
   const ruleFlags = [`--rules-webhooks=${receiver.url}/`, '--rules-sender-backoff-ms-max=16000'];
   const repeats = createRepeats(options.processes === 'five' ? options.writers : 1);
   const flags = options.writers > 1 ? severalWritersFlags : shortIntervalFlags;
+  const dividedSenders = options.divided && options.processes === 'five' ? largeSenders : [];
+  const undivided = new Set(dividedSenders);
+  const acceptor = [...flags.acceptor!, ...(options.divided ? [seriesLimitFlag] : [])];
   const writeLine = logFiles(join(dir, 'logs'));
   const cluster = await startCluster({
     ...options,
@@ -67,9 +71,10 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
     ...(shim && { environment: shim.environment }),
     ...(network && { network }),
     ports: 'free',
-    flags: { ...flags, runner: ruleFlags, signaldb: [...flags.signaldb!, ...ruleFlags] },
+    flags: { ...flags, acceptor, runner: ruleFlags, signaldb: [...flags.signaldb!, ...ruleFlags] },
     onLine(name, line) {
       if (line.includes('take the metrics of an unavailable one')) repeats.noteRelayFailure();
+      if (line.includes('a large sender is divided')) undivided.delete(JSON.parse(line).sender);
       writeLine(name, line);
     },
   });
@@ -82,10 +87,16 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
   try {
     await cluster.ready(settleMsMax);
     await createOrdersTable(balancers.flight.port);
+    if (undivided.size > 0)
+      await until(
+        () => sendLargeRequests(balancers.push.port),
+        () => undivided.size === 0,
+        settleMsMax,
+      );
     const spans = { table: { name: 'traces', idColumn: 'span_id' }, ledger: createLedger() };
     const rows = { table: { name: ordersTable, idColumn: 'id' }, ledger: createLedger() };
     const routers = `http://127.0.0.1:${balancers.tempo.port}`;
-    const pushed = pushedTables(routers);
+    const pushed = pushedTables(routers, dividedSenders);
     const pages = await startPages({
       writePort: balancers.push.port,
       queryPort: balancers.tempo.port,
@@ -130,15 +141,15 @@ export async function runRound(options: RoundOptions): Promise<Violation[]> {
 }
 
 /** A table, how its rows are sent, and the language that reads them. */
-type PushedTable = Required<CheckedLedger> & Pick<PushLoadOptions, 'encode'>;
+type PushedTable = Required<CheckedLedger> & Pick<PushLoadOptions, 'encode' | 'dividedSenders'>;
 
-function pushedTables(routers: string): PushedTable[] {
+function pushedTables(routers: string, dividedSenders: readonly string[]): PushedTable[] {
   const idColumn = 'value::BIGINT::VARCHAR';
   return [
     { table: { name: 'logs', idColumn: 'body' }, encode: lokiPush, language: logql(routers, '{job="chaos"}') },
     { table: { name: 'metrics_gauge', idColumn }, encode: remoteWrite, language: promql(routers, 'chaos_sample') },
     { table: { name: 'metrics_sum', idColumn }, encode: otlpSums, language: promql(routers, 'chaos_point') },
-  ].map((each) => ({ ...each, ledger: createLedger() }));
+  ].map((each) => ({ ...each, ledger: createLedger(), ...(each.encode !== lokiPush && { dividedSenders }) }));
 }
 
 interface Round {

@@ -29,7 +29,7 @@ beforeAll(async () => {
   cluster = await startCluster({
     ...{ dir, ports: 'free', acceptors: 2, writers: 2 },
     auth: { tokens: [{ name: 'test', token, tenants: ['default'], write: true }] },
-    flags: { acceptor: ['--acceptor-rebalance-delay-ms', '200'] },
+    flags: { acceptor: ['--acceptor-rebalance-delay-ms', '200', '--acceptor-series-max', '20000'] },
     onLine(name, line) {
       if (line.includes('sending the log to a writer')) writerOf.set(name, JSON.parse(line).writerId);
       if (line.includes('"stack"') && /^(acceptor|writer)/.test(name)) warnings.push(line);
@@ -149,6 +149,20 @@ it('balances the WALs and the senders again after a rolling restart, without a s
   await balanced();
   expect(await resultOf('count(probe)')).toBe(round * senders.length);
   expect(warnings).toEqual([]);
+});
+
+it('divides a large sender behind a router, and stores its retries at any acceptor once', async () => {
+  const samples = [[Date.now(), 1] as const];
+  const series = Array.from({ length: 5100 }, (_, i) => ({ labels: { __name__: 'wide', i: `${i}` }, samples }));
+  for (const name of ['router', ...acceptors] as const) {
+    const response = await sendRemoteWrite(originOf(name), series, 2, { ...login, 'x-signaldb-sender': 'large' });
+    expect([response.status, response.headers.get('x-prometheus-remote-write-samples-written')]).toEqual([204, '5100']);
+  }
+  await until(liveSeries, (counts) => Math.min(...counts) > 2000);
+  const body = "SELECT count(*) AS n FROM metrics_gauge WHERE name = 'wide'";
+  const count = async () =>
+    (await fetch(`${originOf('router')}/api/sql?format=csv`, { method: 'POST', headers: login, body })).text();
+  await until(count, (csv) => /^n\s+5100\s*$/.test(csv));
 });
 
 it('stores the deltas of an acceptor that hangs once, although it gets them too', async () => {

@@ -236,7 +236,16 @@ export {
   type SeriesMemory,
   writerStopping,
 } from './write/log-stream.ts';
-export { type RelayedRequest, relayedRequest, relayHeader, relayKey, relayResponse } from './write/relay.ts';
+export {
+  type DividedSender,
+  partsKey,
+  type RelayedRequest,
+  relayedRequest,
+  relayHeader,
+  relayKey,
+  relayResponse,
+  shareDividedSenders,
+} from './write/relay.ts';
 export {
   type AlterTableRequest,
   alterTable,

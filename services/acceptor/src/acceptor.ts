@@ -11,7 +11,7 @@ import {
 import type { HttpHandler } from '@signaldb/grpc';
 import { endpointMetadata } from '@signaldb/http-writes';
 import type { Catalog } from '@signaldb/iceberg';
-import { relayKey } from '@signaldb/protocol';
+import { partsKey, relayKey } from '@signaldb/protocol';
 import { createShutdown, MemoryBudget, StartupError } from '@signaldb/runtime';
 import { orAfter } from '@signaldb/runtime/async';
 import { createAdmission } from './admission.ts';
@@ -36,6 +36,7 @@ import { openTenantLimits } from './limits/tenant-limits.ts';
 import { openListeners } from './listeners.ts';
 import { acceptorGauges, acceptorMetrics, oldestAgeSeconds } from './metrics.ts';
 import { createRefusalRecord } from './refusal-record.ts';
+import { openDividedSenders } from './relay/divided-senders.ts';
 import { relayMetrics } from './relay/relay-metrics.ts';
 import { reportedLoad } from './reported-load.ts';
 import { createUserTables } from './user-tables/user-tables.ts';
@@ -200,7 +201,16 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       'trimmer',
       startLogTrimmer({ sender, log, admitted: admission.admitted, copies, logger }),
     );
+    // Without keys, a request whose owner fails to respond could be stored twice.
+    const relays = !inproc && config.relayMetrics && repeatMsMax > 0;
+    const senders = relays
+      ? opened.add('senders', await openDividedSenders({ ...cluster, dataDir, logger }))
+      : undefined;
+    const { registry } = seriesLimit;
+    const relay =
+      senders && relayMetrics(intake, { ...cluster, senders, registry, arrivals, metrics: deps.metrics, logger });
     const flight = createAcceptorFlight({
+      storeMetrics: relay?.store,
       write,
       intake,
       tables,
@@ -210,14 +220,12 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
       trim: trimmer.trim,
       copies: copies?.kept,
       tenants,
-      limitActions: [...(tenantLimits?.actions ?? []), ...(cuts ? [cuts.action] : [])],
+      limitActions: [tenantLimits?.actions ?? [], cuts?.action ?? [], senders?.action ?? []].flat(),
     });
     const requests = createRequestMetrics('acceptor', deps.metrics, logger);
-    // Without keys, a request whose owner fails to respond could be stored twice.
-    const relays = !inproc && config.relayMetrics && repeatMsMax > 0;
     const listeners = await openListeners({
       config,
-      intake: relays ? relayMetrics(intake, { ...cluster, metrics: deps.metrics, logger }) : intake,
+      intake: relay ?? intake,
       isWriterBehind: () => !live.isOpen || live.waitingBytes > config.forwardBytesMax / 4,
       flight,
       access,
@@ -258,7 +266,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
         supportedSchemas: events.schemas,
         metadata: {
           ...tenantLimits?.metadata,
-          ...(relays && { [relayKey]: '1' }),
+          ...(relays && { [relayKey]: '1', [partsKey]: '1' }),
           log_id: log.id,
           otlp_grpc: advertisedAddress(config, ports.otlpGrpcPort),
           ...endpointMetadata({

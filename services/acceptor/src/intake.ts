@@ -71,6 +71,13 @@ export interface Intake {
   readonly batch: BatchIntake;
   /** Throws a Refusal if the tenant is beyond its rate limit. Call it before a request is converted. */
   checkRate(tenant: string, bodyBytes: number): void;
+  /** Does the same, and also checks the memory. Call it before a request is divided. */
+  checkRoom(tenant: string, bytes: number): void;
+  /**
+   * Counts a divided request against its tenant's rate limit. If each part counted by itself, the first parts of every
+   * retry could use up what the last ones wait for. @throws Refusal
+   */
+  admitDivided(tenant: string, bytes: number, namespaceOf: () => string): Promise<void>;
   /** The highest LSN that was returned to a client while its data was only in memory. */
   readonly acknowledgedInMemory: number;
   /** The highest LSN whose write may have been acknowledged at the level `disk`. */
@@ -103,12 +110,16 @@ export interface OtlpRequest {
   readonly body: Uint8Array;
   /** If present, metrics go to this sender's acceptor. */
   readonly sender?: string | undefined;
+  /** Whether a router has chosen this acceptor for the sender. */
+  readonly isRouted?: boolean | undefined;
+  /** Whether it is a part of a request that `admitDivided` has counted. */
+  readonly isPart?: boolean | undefined;
   /** Names the sender for the watermarks of rules. Absent for SignalDB's own rows. */
   readonly origin?: string | undefined;
 }
 
 /** A request of Prometheus' remote write as the client sent it. */
-interface RemoteWriteRequest extends Pick<OtlpRequest, 'sender' | 'origin'> {
+interface RemoteWriteRequest extends Pick<OtlpRequest, 'sender' | 'origin' | 'isRouted' | 'isPart'> {
   readonly tenant: string;
   readonly encoding: RemoteWriteEncoding;
   readonly body: Uint8Array;
@@ -117,7 +128,7 @@ interface RemoteWriteRequest extends Pick<OtlpRequest, 'sender' | 'origin'> {
 }
 
 /** A request of a signal, ready to be decoded and logged. */
-interface SignalWrite extends LimitedRequest, Pick<OtlpRequest, 'origin'> {
+interface SignalWrite extends LimitedRequest, Pick<OtlpRequest, 'origin' | 'isPart'> {
   /** The kind of its WAL record, which has the payload. */
   readonly kind: number;
   /** The size of the uncompressed request. */
@@ -140,6 +151,8 @@ interface LoggedRequest {
   /** Present if the request is a retry. */
   readonly first?: KnownWrite | undefined;
 }
+
+const rejectedOf = ({ rejected }: AppendResult) => rejected;
 
 export function createIntake(options: IntakeOptions): Intake {
   const { log, live, durability, recognisesRepeats, wasDropped, coverage, copies, memory, tenants, limits, metrics } =
@@ -224,7 +237,7 @@ export function createIntake(options: IntakeOptions): Intake {
 
   async function takeRequest(request: SignalWrite, started: number): Promise<AppendResult> {
     if (tenants && !tenants.has(request.tenant)) await tenants.admit(request.tenant);
-    return logRequest(request, limits ? await limits.admit(request, request.bytes) : {}, started);
+    return logRequest(request, limits ? await limits.admit(request, request.isPart ? 0 : request.bytes) : {}, started);
   }
 
   /**
@@ -313,18 +326,19 @@ export function createIntake(options: IntakeOptions): Intake {
     if (durability === 'replicated') copies?.check();
   }
 
-  async function takeOtlp({ tenant, protocol, signal, encoding, body, origin }: OtlpRequest): Promise<AppendResult> {
+  async function takeOtlp(request: OtlpRequest): Promise<AppendResult> {
+    const { tenant, protocol, signal, encoding, body, origin, isPart } = request;
     const started = performance.now();
     let read: ReadRequest | undefined;
     try {
-      checkRate(tenant, body.length);
+      if (!isPart) checkRate(tenant, body.length);
       admit(encoding === 'json' ? 2 * body.length : body.length); // JSON is parsed into objects first
       read = readRequest(signals[signal].service.request, body, encoding);
       const identity = () => `${protocol}:${requestIdentity(otlpKind(signal, encoding), body)}`;
-      const about = { tenant, origin, signal, bytes: body.length, identity, bodyIdentity: identity };
+      const about = { tenant, origin, isPart, signal, bytes: body.length, identity, bodyIdentity: identity };
       // JSON is converted before it is written, so that every release reads the same rows from the record.
       const logged = { kind: otlpKind(signal, 'protobuf'), payload: read.protobuf, encoding: 'protobuf' } as const;
-      return await takeRequest({ ...about, ...logged, check: read.check }, started);
+      return await takeRequest({ ...about, ...logged, check: isPart ? rejectedOf : read.check }, started);
     } catch (error) {
       throw countedRefusal(read?.explain(error) ?? error);
     }
@@ -336,6 +350,7 @@ export function createIntake(options: IntakeOptions): Intake {
     body,
     isSnappy,
     origin,
+    isPart,
   }: RemoteWriteRequest): Promise<AppendResult> {
     const started = performance.now();
     try {
@@ -346,9 +361,8 @@ export function createIntake(options: IntakeOptions): Intake {
       const bodyIdentity = () => requestIdentity(kind, body);
       // Samples that were too far ahead the first time may be valid now, and then the request is a new one.
       const identity = ({ rows }: AppendResult) => `${bodyIdentity()}:${rows}`;
-      const check = ({ rejected }: AppendResult) => rejected;
-      const logged = { signal: 'metrics', kind, payload, encoding } as const;
-      return await takeRequest({ tenant, origin, ...logged, bytes, identity, bodyIdentity, check }, started);
+      const logged = { signal: 'metrics', kind, payload, encoding, check: rejectedOf } as const;
+      return await takeRequest({ tenant, origin, isPart, ...logged, bytes, identity, bodyIdentity }, started);
     } catch (error) {
       throw countedRefusal(error);
     }
@@ -358,6 +372,16 @@ export function createIntake(options: IntakeOptions): Intake {
     otlp: takeOtlp,
     remoteWrite: takeRemoteWrite,
     checkRate,
+
+    checkRoom(tenant, bytes) {
+      checkRate(tenant, bytes);
+      checkMemory(bytes);
+    },
+
+    async admitDivided(tenant, bytes, namespaceOf) {
+      await tenants?.admit(tenant);
+      limits?.takeBytes(tenant, bytes, namespaceOf);
+    },
 
     batch: createBatchIntake(options, {
       checkMemory,

@@ -8,6 +8,8 @@ export type RequestState = 'under way' | 'acknowledged' | 'given up';
 export interface RequestContent {
   /** The ids of its spans or rows. */
   readonly ids: readonly string[];
+  /** Whether it is stored in parts, of which some may be missing until it is acknowledged. */
+  readonly isDivided?: boolean;
   /** Only for spans: their traces. */
   readonly traces?: ReadonlyMap<string, TraceShare>;
 }

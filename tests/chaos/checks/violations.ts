@@ -22,7 +22,8 @@ export function findViolations(
     const what = describe(request);
     if (doubled > 0 && !repeats.mayBeStoredTwice(request))
       violations.push(`${doubled} of ${counts.length} rows are stored more than once: ${what}`);
-    if (missing === 0 || (missing === counts.length && request.state !== 'acknowledged')) continue;
+    const mayBeMissing = request.state !== 'acknowledged' && (missing === counts.length || request.isDivided);
+    if (missing === 0 || mayBeMissing) continue;
     violations.push(`${missing} of ${counts.length} rows are missing: ${what}`);
   }
   const strangers = [...stored.keys()].filter((id) => !ledger.requestOf(id));

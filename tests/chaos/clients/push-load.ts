@@ -23,6 +23,8 @@ export interface PushLoadOptions extends RetryOptions {
   /** The HTTP port of the acceptors. Each attempt has a new connection, so senders keep changing their acceptor. */
   readonly port: number;
   readonly ledger: Ledger;
+  /** The senders whose requests of this load are divided by series. */
+  readonly dividedSenders?: readonly string[];
   readonly encode: (items: readonly Item[], timeMs: number, requestNumber: number) => Push;
 }
 
@@ -39,9 +41,11 @@ export function startPushLoad(options: PushLoadOptions): Load {
     // A series has at most one sample for each millisecond.
     timeMs = Math.max(Date.now(), timeMs + 1);
     const items = Array.from({ length: pods }, (_, i) => ({ id: number * pods + i, pod: `pod-${number + i}` }));
-    const request = ledger.send({ ids: items.map(({ id }) => String(id)) });
+    const sender = `sender-${number % senders}`;
+    const isDivided = options.dividedSenders?.includes(sender) ?? false;
+    const request = ledger.send({ ids: items.map(({ id }) => String(id)), isDivided });
     const { path, headers, body } = encode(items, timeMs, number);
-    const own = { ...headers, connection: 'close', 'x-signaldb-sender': `sender-${number % senders}` };
+    const own = { ...headers, connection: 'close', 'x-signaldb-sender': sender };
     const isAcknowledged = await sendWithRetries(() => {
       request.attempts++;
       return postOnce(`http://127.0.0.1:${port}${path}`, own, body);

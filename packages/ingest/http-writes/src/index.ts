@@ -3,4 +3,12 @@ export { endpointMetadata, endpointOf, type WriteEndpoint } from './endpoint.ts'
 export { mediaType, otlpContentType, otlpEncodingOf } from './media-types.ts';
 export { healthPath, mainPaths, pushPaths, signalsByPath, writePathOf } from './paths.ts';
 export { fullHeader, plainText, send, sendWriteError, type WriteError } from './responses.ts';
-export { anySender, httpSourceOf, type RequestSource, senderHeader, senderKey, sourceOf } from './sender.ts';
+export {
+  anySender,
+  httpSourceOf,
+  type RequestSource,
+  routedSenderHeader,
+  senderHeader,
+  senderKey,
+  sourceOf,
+} from './sender.ts';

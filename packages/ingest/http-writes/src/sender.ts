@@ -5,6 +5,8 @@ import type { IncomingMessage } from 'node:http';
 export const senderHeader = 'x-signaldb-sender';
 /** With this value of the header, a request is stored by the acceptor that receives it. */
 export const anySender = 'any';
+/** Names the sender for which a router has chosen the acceptor. That acceptor may still divide the request. */
+export const routedSenderHeader = 'x-signaldb-routed-sender';
 
 /**
  * Who has sent a request: its header, else the address that a proxy has forwarded, else the peer's address. Clients can
@@ -26,10 +28,14 @@ export interface RequestSource {
   readonly origin: string;
   /** The same name, by which the sender's acceptor is chosen. Undefined if any acceptor may take the request. */
   readonly sender: string | undefined;
+  /** Whether a router has chosen the acceptor already. */
+  readonly isRouted?: boolean;
 }
 
 /** Identifies the sender of a request. */
 export function sourceOf(header: (name: string) => unknown, peerAddress?: string): RequestSource {
+  const routed = header(routedSenderHeader);
+  if (typeof routed === 'string') return { origin: routed, sender: routed, isRouted: true };
   const origin = originOf(header, peerAddress);
   return { origin, sender: header(senderHeader) === anySender ? undefined : origin };
 }

@@ -12,8 +12,9 @@ export { encodeLogs, encodeTraces } from './encode/items.ts';
 export { encodeMetrics } from './encode/metrics.ts';
 export { FairShares } from './numbering/fair-shares.ts';
 export { NamespaceShares } from './numbering/namespace-shares.ts';
-export { SeriesRegistry, type SeriesSession } from './numbering/series-registry.ts';
+export { liveSeconds, SeriesRegistry, type SeriesSession } from './numbering/series-registry.ts';
 export { type RemoteWriteEncoding, remoteWritePayload } from './remote-write/payload.ts';
+export { type DividedSeries, divideSeries, seriesParts } from './series/divide-series.ts';
 export { hasDeltas } from './series/has-deltas.ts';
 export {
   labelsOfExcess,

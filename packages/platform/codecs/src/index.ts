@@ -1,5 +1,5 @@
 export { ByteCursor } from './byte-cursor.ts';
 export { ByteSink } from './byte-sink.ts';
 export { decompressLz4Block } from './lz4-block.ts';
-export { decompressSnappy, snappySize } from './snappy.ts';
+export { compressSnappy, decompressSnappy, snappySize } from './snappy.ts';
 export { varintBytes, writeVarint } from './varint.ts';

@@ -1,6 +1,7 @@
 // Snappy's block format: the decompressed size, and then literals and copies of earlier output.
 // https://github.com/google/snappy/blob/main/format_description.txt
 import { ByteCursor, type Damaged } from './byte-cursor.ts';
+import { writeVarint } from './varint.ts';
 
 /** Three bytes give at most 64. */
 const growthMax = 22;
@@ -8,7 +9,7 @@ const growthMax = 22;
 const block = 16;
 
 /** The kinds of elements, in the two lowest bits of their tag. A copy's distance takes 1, 2 or 4 further bytes. */
-const [literal, nearCopy, farCopy] = [0, 1, 3];
+const [literal, nearCopy, copy, farCopy] = [0, 1, 2, 3];
 /** A literal's tag holds lengths up to this. Greater ones say in how many further bytes the length is. */
 const shortLiteralMax = 60;
 
@@ -70,4 +71,40 @@ function copyBlocks(source: DataView, from: number, target: DataView, to: number
     target.setInt32((q + 8) | 0, source.getInt32((p + 8) | 0, true), true);
     target.setInt32((q + 12) | 0, source.getInt32((p + 12) | 0, true), true);
   }
+}
+
+/** By the hash of four bytes, their last position. */
+const positions = new Int32Array(1 << 12);
+
+/** Compresses greedily. Retries of divided requests are recognised by the result, so it must never change. */
+export function compressSnappy(input: Uint8Array): Uint8Array {
+  const end = input.length | 0;
+  const source = new DataView(input.buffer, input.byteOffset, end);
+  const output = Buffer.allocUnsafe(end + (end >> 5) + 8);
+  let written = writeVarint(output, 0, end);
+  let done = 0;
+  function writeLiterals(until: number): void {
+    while (done < until) {
+      const length = Math.min(until - done, shortLiteralMax);
+      output[written++] = (length - 1) << 2;
+      for (let i = 0; i < length; i++) output[written++] = input[done++]!;
+    }
+  }
+  positions.fill(0);
+  for (let at = 1; at + 4 <= end; at = Math.max(at + 1, done)) {
+    const word = source.getInt32(at, true);
+    const slot = Math.imul(word, 0x9e3779b1 | 0) >>> 20;
+    const from = positions[slot]!;
+    positions[slot] = at;
+    if (at - from > 0xffff || source.getInt32(from, true) !== word) continue;
+    const lengthMax = Math.min(64, end - at);
+    let length = 4;
+    while (length < lengthMax && input[from + length] === input[at + length]) length++;
+    writeLiterals(at);
+    output[written++] = ((length - 1) << 2) | copy;
+    written = output.writeUInt16LE(at - from, written);
+    done = at + length;
+  }
+  writeLiterals(end);
+  return output.subarray(0, written);
 }

@@ -18,6 +18,6 @@ export { writeLabel, writeSample } from './remote-write.ts';
 export { type ReadRequest, readRequest } from './request/read-request.ts';
 export { encodeExportResponse, encodeStatus, type RejectedItems, type RpcStatus } from './responses.ts';
 export { WireReader } from './wire/reader.ts';
-export { decompressSnappy, snappySize } from './wire/snappy.ts';
+export { compressSnappy, decompressSnappy, snappySize } from './wire/snappy.ts';
 export { validUtf8, wellFormedUtf8 } from './wire/utf8.ts';
 export { WireWriter } from './wire/writer.ts';

@@ -29,7 +29,7 @@ import type { KeptCopies } from '../copies/kept-copies.ts';
 import type { SignalIntake } from '../intake.ts';
 import type { TenantCount } from '../limits/tenant-count.ts';
 import { toGrpcError } from '../refusal.ts';
-import { serveRelay } from '../relay/serve-relay.ts';
+import { type StoreMetrics, serveRelay, storeRelayed } from '../relay/serve-relay.ts';
 import { alterTable } from '../user-tables/alter-table.ts';
 import { describeTable } from '../user-tables/describe-table.ts';
 import type { UserTables } from '../user-tables/user-tables.ts';
@@ -42,6 +42,8 @@ import type { WriteStream } from './writes.ts';
 export interface AcceptorFlightOptions {
   readonly write: WriteStream;
   readonly intake: SignalIntake;
+  /** Takes what other acceptors relay. Default: it is stored as it is. */
+  readonly storeMetrics?: StoreMetrics | undefined;
   readonly tables: UserTables;
   /** The ends of this acceptor's log, and of those that it recovers. */
   readonly barrier: (tenant?: string) => AsyncIterable<LogEnd>;
@@ -73,6 +75,7 @@ function listHandler(tables: UserTables): ActionHandler {
  */
 export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<FlightService> {
   const { write, intake, tables, catalog, barrier, copies, tenants, limitActions } = options;
+  const storeMetrics: StoreMetrics = options.storeMetrics ?? ((...relayed) => storeRelayed(intake, ...relayed));
   const admitTenant = (tenant: string) => tenants.admit(tenant).catch((error) => Promise.reject(toGrpcError(error, 0)));
   return {
     async *doPut(messages, context) {
@@ -85,7 +88,7 @@ export function createAcceptorFlight(options: AcceptorFlightOptions): Partial<Fl
       if (context.metadata.get(relayHeader) !== undefined) {
         if (!accountOf(context).internal)
           throw new GrpcError(Status.PERMISSION_DENIED, 'only the services of the cluster may relay requests');
-        yield await serveRelay(intake, messages);
+        yield await serveRelay(storeMetrics, messages);
         return;
       }
       if (copies && context.metadata.get(logCopyHeader) !== undefined) {

@@ -65,7 +65,7 @@ export interface TenantLimits {
   /** @throws Refusal if the tenant has sent too many bytes, and the request isn't worth reading */
   checkRate(tenant: string, bodyBytes: number): void;
   /** Counts the bytes of a request. @throws Refusal if the tenant has sent too many */
-  takeBytes(tenant: string, bytes: number): void;
+  takeBytes(tenant: string, bytes: number, namespaceOf?: () => string): void;
   /**
    * Counts a request against the tenant's rate limit, and admits its new series or log streams up to their limits.
    * @throws Refusal if the tenant has sent too many bytes; OtlpDecodeError

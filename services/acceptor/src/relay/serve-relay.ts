@@ -4,22 +4,36 @@ import type { AppendResult } from '@signaldb/otlp-rows';
 import { type RelayedRequest, relayedRequest, relayResponse } from '@signaldb/protocol';
 import type { SignalIntake } from '../intake.ts';
 import { Refusal } from '../refusal.ts';
+import { joinResults } from './request-parts.ts';
 
-/** Stores a request with metrics in this acceptor's WAL. @throws Refusal */
-export const storeRelayed = (intake: SignalIntake, request: RelayedRequest, body: Uint8Array): Promise<AppendResult> =>
-  'protocol' in request
-    ? intake.otlp({ ...request, signal: 'metrics', body })
-    : intake.remoteWrite({ ...request, body });
+/** Stores a request with metrics, or some parts of one. @throws Refusal */
+export type StoreMetrics = (request: RelayedRequest, bodies: readonly Uint8Array[]) => Promise<AppendResult>;
+
+/** Stores a request with metrics, or some parts of one, in this acceptor's WAL. @throws Refusal */
+export function storeRelayed(
+  intake: SignalIntake,
+  request: RelayedRequest,
+  bodies: readonly Uint8Array[],
+): Promise<AppendResult> {
+  const isPart = request.parts !== undefined;
+  const writes = bodies.map((body) =>
+    'protocol' in request
+      ? intake.otlp({ ...request, signal: 'metrics', body, isPart })
+      : intake.remoteWrite({ ...request, body, isPart }),
+  );
+  return isPart ? joinResults(writes) : writes[0]!;
+}
 
 /** Stores the request that another acceptor has relayed, and returns the response. */
-export async function serveRelay(intake: SignalIntake, messages: AsyncIterable<FlightMessage>): Promise<FlightMessage> {
+export async function serveRelay(store: StoreMetrics, messages: AsyncIterable<FlightMessage>): Promise<FlightMessage> {
   let request: RelayedRequest | undefined;
+  const bodies: Uint8Array[] = [];
   for await (const { appMetadata = new Uint8Array() } of messages) {
-    if (request) {
-      const outcome = await storeRelayed(intake, request, appMetadata).then((result) => ({ result }), refusalOf);
+    if (!request) request = relayedRequest.parse(appMetadata);
+    else if (bodies.push(appMetadata) === (request.parts ?? 1)) {
+      const outcome = await store(request, bodies).then((result) => ({ result }), refusalOf);
       return { appMetadata: relayResponse.encode(outcome) };
     }
-    request = relayedRequest.parse(appMetadata);
   }
   throw new GrpcError(Status.INVALID_ARGUMENT, 'a relayed request has no body');
 }

@@ -9,6 +9,7 @@ import {
   corsHeaders,
   httpSourceOf,
   pushPaths,
+  routedSenderHeader,
   send,
   senderHeader,
   senderKey,
@@ -95,6 +96,7 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
         ...(authorization && { authorization }),
         [tenantHeader]: tenant,
         [senderHeader]: anySender, // The acceptor is chosen here.
+        ...(sender && { [routedSenderHeader]: sender }),
         'x-forwarded-for': source.origin,
       };
       const url = path + new URL(request.url!.replace(/^[^?]*/, ''), 'http://router').search;

@@ -1,14 +1,6 @@
 import { OtlpDecodeError, WireError, WireReader, WireWriter } from '@signaldb/otlp';
 import { openPayload, type RemoteWriteEncoding, remoteWritePayload } from '../remote-write/payload.ts';
-import {
-  type LabelPairs,
-  logsWalk,
-  metricsWalk,
-  remoteWriteWalk,
-  type SeriesWalk,
-  type StreamLabels,
-  scopesWalk,
-} from './series-walk.ts';
+import { type LabelPairs, logsWalk, type SeriesWalk, type StreamLabels, scopesWalk, walkOf } from './series-walk.ts';
 
 /**
  * The series or log streams of a request. An entry is a part of the request that belongs to one of them. Entries are
@@ -55,9 +47,6 @@ const opened = (payload: Uint8Array, encoding: 'protobuf' | RemoteWriteEncoding)
           release();
         }
       };
-
-const walkOf = (encoding: 'protobuf' | RemoteWriteEncoding): SeriesWalk =>
-  encoding === 'protobuf' ? metricsWalk : remoteWriteWalk(encoding === 'remote-write-1' ? 1 : 2);
 
 function labelsAt(open: Open, walk: SeriesWalk, positions: readonly number[]): LabelPairs[] {
   const wanted = new Set(positions);

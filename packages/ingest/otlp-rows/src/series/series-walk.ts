@@ -8,6 +8,7 @@ import { metricTypes } from '../metric-types.ts';
 import { NamespaceCursor } from '../numbering/namespace-cursor.ts';
 import { Labels, Symbols } from '../remote-write/labels.ts';
 import { readInteger } from '../remote-write/numbers.ts';
+import type { RemoteWriteEncoding } from '../remote-write/payload.ts';
 
 export type LabelPairs = [name: string, value: string][];
 
@@ -75,13 +76,13 @@ function timeMsOf(wire: WireReader, [start, end]: Range, tag: number): number {
   for (wire.pos = start; wire.pos < end; ) {
     const found = wire.tag(end);
     wire.skip(found, end);
-    if (found === tag && wire.hi !== 0) return ((wire.hi >>> 0) * 2 ** 32) / 1e6;
+    if (found === tag && wire.hi !== 0) return ((wire.hi >>> 0) * 2 ** 32 + (wire.lo >>> 0)) / 1e6;
   }
   return Number.POSITIVE_INFINITY;
 }
 
 /** Visits each `TimeSeries` of remote write. */
-export const remoteWriteWalk =
+const remoteWriteWalk =
   (version: 1 | 2): SeriesWalk =>
   (wire, visit) => {
     const [field, labels, symbols] = [new SeriesField(), new Labels(), new Symbols()];
@@ -181,7 +182,7 @@ const attributeTags = new Map(
 );
 
 /** Visits each data point of OTLP. Its series is the metric's name with the attributes of point and resource. */
-export const metricsWalk: SeriesWalk = (wire, visit) => {
+const metricsWalk: SeriesWalk = (wire, visit) => {
   const field = new SeriesField();
   eachResource(wire, (group, ofResource) => {
     const resource = new SeriesField();
@@ -217,6 +218,10 @@ export const metricsWalk: SeriesWalk = (wire, visit) => {
     eachField(wire, group, 0x12, (scope) => eachField(wire, scope, 0x12, visitMetric));
   });
 };
+
+/** The walk over a request with metrics. */
+export const walkOf = (encoding: 'protobuf' | RemoteWriteEncoding): SeriesWalk =>
+  encoding === 'protobuf' ? metricsWalk : remoteWriteWalk(encoding === 'remote-write-1' ? 1 : 2);
 
 /** Visits each `ScopeLogs` of OTLP. */
 export const logsWalk =

@@ -11,3 +11,5 @@ export const snappySize = (body: Uint8Array): number => codecs.snappySize(body, 
 /** Decompresses a body. The caller checks `snappySize` against its limit first. @throws OtlpDecodeError */
 export const decompressSnappy = (body: Uint8Array, scratch?: Buffer): Buffer =>
   codecs.decompressSnappy(body, damaged, scratch);
+
+export { compressSnappy } from '@signaldb/codecs';
