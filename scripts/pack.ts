@@ -129,9 +129,10 @@ try {
       cpSync(join(work, 'staged', own), join(folder, 'node_modules', own), { recursive: true });
     const manifest: Manifest = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
     writeFileSync(join(folder, 'package.json'), JSON.stringify({ ...manifest, ...dependenciesOf(name) }, undefined, 2));
-    run('npm', ['pack', '--pack-destination', target, '--loglevel', 'error'], folder);
-    console.log(`${name} ${manifest.version}`);
   }
+  const folders = libraries.map((name) => join(work, 'packed', name));
+  run('npm', ['pack', '--pack-destination', target, '--loglevel', 'error', ...folders], work);
+  for (const name of libraries) console.log(`${name} ${manifestOf(name).version}`);
 } finally {
   for (const dir of [work, join(root, 'proto', protoOutput)]) rmSync(dir, { recursive: true, force: true });
 }

@@ -5,8 +5,8 @@ import { plantedBugs } from './planted-bugs.ts';
 
 it.each(Object.entries(plantedBugs))(
   'the simulation finds %s',
-  async (name, { violation }) => {
-    const args = [join(import.meta.dirname, 'main.ts'), '--seed', '1', '--histories', '300', '--plant', name];
+  async (name, { violation, firstSeed = 1 }) => {
+    const args = [join(import.meta.dirname, 'main.ts'), `--seed=${firstSeed}`, '--histories', '300', '--plant', name];
     const output = await new Promise<string>((resolve) => {
       execFile(process.execPath, args, (_error, stdout, stderr) => resolve(stdout + stderr));
     });

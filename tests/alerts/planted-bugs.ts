@@ -3,8 +3,14 @@ import { type PlantedBug, plant } from '../raft/planted-bugs.ts';
 const runner = 'services/runner/src/rules';
 const evaluate = 'packages/pipelines/rules/src/evaluate';
 
+interface AlertBug extends PlantedBug {
+  readonly violation: RegExp;
+  /** Where the search begins, because earlier histories don't show the bug. Default: 1. */
+  readonly firstSeed?: number;
+}
+
 /** Bugs that the simulation has to find, each with the violation that it causes. */
-export const plantedBugs: Readonly<Record<string, PlantedBug & { readonly violation: RegExp }>> = {
+export const plantedBugs: Readonly<Record<string, AlertBug>> = {
   'shared-query-slots': {
     file: `${runner}/query-scheduler.ts`,
     from: 'this.#known.get(text) ?? this.#trial',
@@ -16,6 +22,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug & { readonly violat
     from: 'overdue: overdue.promise,',
     to: '',
     violation: /(lost|late) page/,
+    firstSeed: 3,
   },
   'failed-message-blocks-others': {
     file: `${runner}/notifier.ts`,
@@ -28,6 +35,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug & { readonly violat
     from: "if (alert.unsent?.includes(id)) return 'firing';",
     to: '',
     violation: /lost page/,
+    firstSeed: 3,
   },
   'no-wait-for-senders': {
     file: 'packages/pipelines/rules/src/watermark/signal-watermark.ts',
@@ -46,6 +54,7 @@ export const plantedBugs: Readonly<Record<string, PlantedBug & { readonly violat
     from: 'mayBeHole ?',
     to: 'false ?',
     violation: /false page/,
+    firstSeed: 4,
   },
   'evaluation-before-its-data': {
     file: `${evaluate}/evaluation.ts`,
@@ -76,18 +85,21 @@ export const plantedBugs: Readonly<Record<string, PlantedBug & { readonly violat
     from: 'checkResultSize(rule, length, this.#owner);',
     to: 'if (length > (this.#owner.group.limit || Infinity)) return { samples: [], isComplete: true };',
     violation: /false resolution/,
+    firstSeed: 2,
   },
   'rename-starts-over': {
     file: `${evaluate}/group-evaluator.ts`,
     from: 'isOwnRule(active) || !inherit(active, neighbours)',
     to: 'true',
     violation: /second page/,
+    firstSeed: 10,
   },
   'no-grace-period': {
     file: `${evaluate}/group-evaluator.ts`,
     from: 'const graceEndsAtMs = nowMs +',
     to: 'const graceEndsAtMs = nowMs + 0 *',
     violation: /false resolution/,
+    firstSeed: 7,
   },
   'no-offset-for-logs': {
     file: 'packages/pipelines/rules/src/files/rule-group.ts',

@@ -33,6 +33,8 @@ export async function serveCatalog(folder: string): Promise<CatalogServer> {
     });
     response.writeHead(answer.status, answer.headers).end(answer.body);
   });
+  // A stalled client would otherwise send on a connection that the server has closed meanwhile.
+  server.keepAliveTimeout = 0;
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const uri = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const catalog = createRestCatalogClient({ uri });

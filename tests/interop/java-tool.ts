@@ -8,6 +8,9 @@ import { install } from './install.ts';
 
 const execute = promisify(execFile);
 
+/** A short run takes less time without the optimizing compiler and the concurrent garbage collector. */
+export const quickJavaFlags: readonly string[] = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+
 /**
  * A jar from Maven's central repository (`group:artifact:version`, or with `:jar:classifier`), or a file of
  * another type (`:tar.gz`). It is downloaded once into the cache folder.
@@ -48,7 +51,7 @@ export async function mavenClassPath(cacheDir: string, folder: string, log: (lin
  * fails.
  */
 export async function runJava(jar: string, source: string, args: readonly string[]): Promise<string> {
-  const options = ['--add-opens=java.base/java.nio=ALL-UNNAMED', '-cp', jar, source, ...args];
+  const options = [...quickJavaFlags, '--add-opens=java.base/java.nio=ALL-UNNAMED', '-cp', jar, source, ...args];
   const { stdout } = await execute('java', options, { timeout: 600_000, maxBuffer: 16 << 20 });
   return stdout;
 }

@@ -25,6 +25,7 @@ const releaseSuites = [
   'ipc-rust',
   'jdbc',
   'objectives',
+  'primary-keys',
   'prometheus-pair',
   'promql-random',
   'release',

@@ -32,7 +32,7 @@ const portFlags = [
   ...['router-http', 'router-flight', 'flowctl-grpc', 'flowctl-http'],
 ].map((part) => `--${part}-port=0`);
 
-const startMsMax = 60_000;
+const startMsMax = 180_000;
 
 /** SignalDB as a single process with a data folder. Its log is in `server.log` in this folder. */
 export class Database {

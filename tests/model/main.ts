@@ -18,7 +18,7 @@ const options = readArguments(usage, parseModelOptions);
 /** Further findings of a round usually have the same causes as the first ones. */
 const findingsShown = 20;
 
-const { seed: firstSeed, rounds, minutes, questions, readers, only } = options;
+const { seed: firstSeed, rounds, minutes, questions, readers, only, isShort } = options;
 const checks = only === undefined ? Object.values(allChecks) : [allChecks[only]!];
 const dir = options.dir
   ? resolve(process.env.SIGNALDB_CALLER_DIR ?? process.cwd(), options.dir)
@@ -47,6 +47,7 @@ async function tryRound(seed: number): Promise<boolean> {
       seed,
       dir: folder,
       questions,
+      ...(isShort && { steps: ['write', 'commit', 'write', 'kill', 'commit', 'compact'] as const }),
       report,
       log: console.log,
       checks: [...checks, ...(venv ? [filesCheck(venv, join(folder, 'readers'))] : [])],
@@ -55,9 +56,9 @@ async function tryRound(seed: number): Promise<boolean> {
     findings++;
     console.error(`FOUND the round could not be finished: ${(error as Error).stack}`);
   }
+  const flags = `--seed ${seed} --rounds 1 --questions ${questions}${isShort ? ' --short' : ''}`;
   if (findings === 0) rmSync(folder, { recursive: true, force: true });
-  else
-    console.error(`${findings} findings. Data and log: ${folder}. Again: npm run model -- --seed ${seed} --rounds 1`);
+  else console.error(`${findings} findings. Data and log: ${folder}. Again: npm run model -- ${flags}`);
   return findings === 0;
 }
 

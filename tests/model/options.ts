@@ -9,6 +9,8 @@ export interface ModelOptions {
   readonly minutes: number;
   /** The number of random questions for each interface in each state. */
   readonly questions: number;
+  /** Whether a round has the same few steps, whatever its seed. */
+  readonly isShort: boolean;
   /** The name of the only check to run. Undefined: all checks. */
   readonly only: string | undefined;
   /** Whether PyIceberg, pyarrow and DuckDB read the committed files too. */
@@ -27,6 +29,7 @@ Exit code 1 when a response is wrong; then the data directory is kept.
   --rounds N     default 1000: as many as there is time for
   --minutes M    no round begins after that; default 5
   --questions N  random questions for each interface in each state, default 6
+  --short        only these steps: write, commit, write, kill, commit, compact
   --only CHECK   one of ${Object.keys(allChecks).join(', ')}; default all
   --readers      have PyIceberg, pyarrow and DuckDB read the committed files (needs Python 3; packages are installed once)
   --dir FOLDER   data; default a temporary directory`;
@@ -40,6 +43,7 @@ export function parseModelOptions(args: readonly string[]): ModelOptions {
       rounds: { type: 'string', default: '1000' },
       minutes: { type: 'string', default: '5' },
       questions: { type: 'string', default: '6' },
+      short: { type: 'boolean', default: false },
       only: { type: 'string' },
       readers: { type: 'boolean', default: false },
       dir: { type: 'string' },
@@ -54,6 +58,7 @@ export function parseModelOptions(args: readonly string[]): ModelOptions {
     rounds: wholeNumber('rounds', values.rounds),
     minutes,
     questions: wholeNumber('questions', values.questions),
+    isShort: values.short,
     only: values.only,
     readers: values.readers,
     dir: values.dir,

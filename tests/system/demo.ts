@@ -11,7 +11,14 @@ export async function sendDemo(
 ): Promise<void> {
   const [endpoint, http] = [ports.otlpGrpc, ports.routerHttp].map((port) => `http://127.0.0.1:${port}`);
   const demo = spawn(process.execPath, [join(import.meta.dirname, '../../deploy/demo/main.ts'), ...flags], {
-    env: { ...process.env, OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, SIGNALDB_HTTP: http, ...more },
+    // By default, an export fails if the server stalls for 10 s.
+    env: {
+      ...process.env,
+      OTEL_EXPORTER_OTLP_TIMEOUT: '60000',
+      OTEL_EXPORTER_OTLP_ENDPOINT: endpoint,
+      SIGNALDB_HTTP: http,
+      ...more,
+    },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   let output = '';

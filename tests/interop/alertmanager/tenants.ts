@@ -96,7 +96,7 @@ export async function silencesOfTenants(origin: string, { peers, secured }: Aler
   await a.sees({ Down: 'silenced', Cause: 'delivered', Effect: 'inhibited', Noise: 'dropped' });
   await until(
     async () => notified('Down'),
-    (tenants) => tenants.length >= 2,
+    (tenants) => new Set(tenants).size >= 2,
   );
   assert.deepEqual(new Set(notified('Down')), new Set(['b', 'default']));
   // The cluster has one copy, and the third Alertmanager another.

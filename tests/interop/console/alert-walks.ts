@@ -18,7 +18,7 @@ async function preview(tab: Tab, threshold: string, label: string): Promise<void
   await tab.page.getByRole('group', { name: 'Alerts over time' }).getByText(label).first().waitFor();
 }
 
-/** The demo's rule, and a preview from a chart in each language. */
+/** The demo's alert and its rule. */
 export async function demoAlerts(tab: Tab): Promise<void> {
   await tab.visit('alerts');
   await tab.sees('1 firing, 0 pending');
@@ -32,7 +32,10 @@ export async function demoAlerts(tab: Tab): Promise<void> {
   await tab.check('rule');
   await tab.click('link', 'Example trace');
   await tab.sees('payment/Charge');
+}
 
+/** Previews a rule from a chart in each language. */
+export async function previews(tab: Tab): Promise<void> {
   await tab.visit('');
   await alertOn(tab, 'Error rate');
   await preview(tab, '0.2', 'resource_service_name="payment"');

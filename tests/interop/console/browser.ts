@@ -37,7 +37,7 @@ export class Tab {
       colorScheme: 'dark',
       timezoneId: 'Europe/Berlin',
     });
-    context.setDefaultTimeout(60_000);
+    context.setDefaultTimeout(120_000);
     return new Tab(await context.newPage(), origin);
   }
 

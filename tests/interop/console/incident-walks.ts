@@ -22,7 +22,7 @@ async function linkOf(receiver: Receiver, name: string): Promise<string> {
   return receiver.alertsAt('/', name)[0]!.generatorURL;
 }
 
-/** The demo's fault is 40 minutes old. The server has no flags, and the receiver and the rules are made in the console. */
+/** The demo's fault is 40 minutes old. The receiver and the rules are made in the console. */
 export async function incident(tab: Tab, ports: ClusterPorts, receiver: Receiver): Promise<void> {
   const { page } = tab;
   const deployment = { text: 'Settings 7', tags: ['deploy', 'payment'], time: Date.now() - 41 * 60_000 };

@@ -67,6 +67,19 @@ export const combinations: readonly ChartValues[] = choices.reduce<ChartValues[]
   [{ name: '', set: [] }],
 );
 
+/** Nine combinations, in which any two of the main values occur together. */
+export const pairwiseCombinations: readonly ChartValues[] = [
+  'single+auth+no-tls+everything',
+  'single+own-auth+tls+plain',
+  'single+no-auth+cert-manager+everything',
+  'seaweedfs+auth+tls+everything',
+  'seaweedfs+own-auth+cert-manager+everything',
+  'seaweedfs+no-auth+no-tls+plain',
+  's3+auth+cert-manager+plain',
+  's3+own-auth+no-tls+everything',
+  's3+no-auth+tls+everything',
+].map((wanted) => combinations.find(({ name }) => name === wanted)!);
+
 /** The chart's own files with values, used as in the documentation, and values that the combinations lack. */
 export const valueFiles: readonly ChartValues[] = [
   { name: 'minio', set: ['minio.enabled=true'] },

@@ -25,7 +25,7 @@ const filesOf = (manifests: readonly Manifest[], name: string) =>
   manifests.flatMap(({ data }) => (data?.[name] ? [parse(data[name])] : []));
 
 /** Throws at the first fault. Returns a file with rendered objects, for the check against Kubernetes' schemas. */
-export async function checkCollect(helm: Helm, chart: string, dir: string): Promise<string> {
+export async function checkCollect(helm: Helm, chart: string, dir: string, isShort = false): Promise<string> {
   const render = (set: string, from = chart, ...flags: string[]) =>
     helm('template', 'signaldb', from, '--namespace', 'signaldb', '--set', set, ...flags);
   const all = await render(
@@ -50,7 +50,7 @@ export async function checkCollect(helm: Helm, chart: string, dir: string): Prom
     podsOf(nothing).map(({ owner }) => owner),
     podsOf(manifestsIn(await render('mode=single'))).map(({ owner }) => owner),
   );
-  for (const part of parts) {
+  for (const part of isShort ? [] : parts) {
     const alone = manifestsIn(await render(only(part)));
     assert.ok(alone.length > nothing.length, `collect.${part} installs nothing`);
     checkPipelines(alone);

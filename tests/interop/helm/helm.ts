@@ -28,5 +28,7 @@ export async function installHelm(cacheDir: string, log: (line: string) => void)
       await rm(draft, { recursive: true, force: true });
     }
   }
-  return async (...args) => (await execute(program, args, { maxBuffer: 64 * 2 ** 20, timeout: 600_000 })).stdout;
+  // Each run is short, and would spend a quarter of its time on garbage collection.
+  const env = { ...process.env, GOGC: '800' };
+  return async (...args) => (await execute(program, args, { env, maxBuffer: 64 * 2 ** 20, timeout: 600_000 })).stdout;
 }

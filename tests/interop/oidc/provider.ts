@@ -11,6 +11,8 @@ const collectorSecret = 'the-secret-of-the-collector';
 
 /** Listens on a free port of loopback, and returns the origin. */
 export async function listen(server: Server): Promise<string> {
+  // A stalled client would otherwise send on a connection that the server has closed meanwhile.
+  server.keepAliveTimeout = 0;
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }

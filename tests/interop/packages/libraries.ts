@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { checkOut, repository } from '../releases/checkout.ts';
+import { promisify } from 'node:util';
+import { checkOut, environmentOf, repository } from '../releases/checkout.ts';
 import { subpaths } from '../releases/names.ts';
-import { releases } from '../releases/releases.ts';
+import { releases, shortReleases } from '../releases/releases.ts';
 import type { SuiteContext } from '../suite.ts';
 import { newProject, type Project, root } from './project.ts';
 
@@ -30,17 +32,20 @@ console.log(error instanceof GrpcError ? 'one class' : error);`;
 
 /**
  * Packs the libraries. Then compiles and runs a program with each tarball alone, one with all of them, and one for each
- * release, which imports all that the release exported. The short form installs only the client alone.
+ * release, which imports all that the release exported. The short form installs only the client alone, and has
+ * only the first and the last release.
  */
 export async function checkLibraries(dir: string, { cacheDir, isShort, log }: SuiteContext): Promise<void> {
   const folder = join(dir, 'tarballs');
   const all = await newProject(join(dir, 'all'));
-  await all.run(process.execPath, join(root, 'scripts', 'pack.ts'), folder);
+  await runSources(repository, 'scripts/pack.ts', folder);
+  log('the libraries are packed');
   const tarballs = await readdir(folder);
   assert.equal(tarballs.length, Object.keys(libraries).length);
   const alone = Object.entries(libraries).filter(([name]) => !isShort || name === 'client');
   for (const [name, [entry, value]] of alone) {
-    const project = await newProject(join(dir, name));
+    // The short form adds the others to the client's project, so that their dependencies are installed once.
+    const project = isShort ? all : await newProject(join(dir, name));
     await project.install(join(folder, tarballs.find((file) => new RegExp(`^signaldb-${name}-\\d`).test(file))!));
     const program = `import { ${value} } from '${entry}';\nconsole.log(${value} !== undefined);`;
     assert.equal(await compileAndRun(project, program), 'true\n');
@@ -48,8 +53,13 @@ export async function checkLibraries(dir: string, { cacheDir, isShort, log }: Su
   await all.install(...tarballs.map((file) => join(folder, file)));
   assert.equal(await compileAndRun(all, together), 'one class\n');
   log(`with their types, all together and alone: ${alone.map(([name]) => name).join(', ')}`);
-  for (const { commit } of releases) log(`${commit}: ${await checkImports(all, await checkOut(commit, cacheDir))}`);
+  for (const { commit } of isShort ? shortReleases : releases)
+    log(`${commit}: ${await checkImports(all, await checkOut(commit, cacheDir))}`);
   log(`this version: ${await checkImports(all, repository)}`);
+}
+
+async function runSources(cwd: string, ...args: string[]): Promise<string> {
+  return (await promisify(execFile)(process.execPath, args, { cwd, env: environmentOf(cwd) })).stdout;
 }
 
 /** Prints the names that each of the modules in its arguments exports. */
@@ -60,7 +70,7 @@ console.log(JSON.stringify(modules.map(Object.keys)));`;
 async function checkImports(project: Project, checkout: string): Promise<string> {
   const all = subpaths(checkout);
   const files = all.map(({ file }) => join(checkout, file));
-  const values: string[][] = JSON.parse(await project.run(process.execPath, '--eval', listValues, ...files));
+  const values: string[][] = JSON.parse(await runSources(checkout, '--eval', listValues, ...files));
   const statements = all.map(({ specifier }, i) => {
     const names = values[i]!.map((name) => `${name} as ${name}_${i}`);
     return `import { ${names.join(', ')} } from '${specifier}';`;

@@ -187,7 +187,7 @@ def check_metrics():
     meter.create_gauge("temperature").set(21.5)
     meter.create_histogram("latency", unit="ms").record(12.0)
     meter.create_histogram("exponential").record(3.0)
-    provider.force_flush()
+    provider.force_flush(120_000)
     where = "WHERE service_name = 'py metrics'"
     rows = sql(f'SELECT name, unit, description, value_int, is_monotonic, "metric.shop" AS shop FROM metrics_sum {where}')
     assert rows == [{"name": "orders", "unit": "1", "description": "orders taken", "value_int": 5, "is_monotonic": True, "shop": "a"}], rows

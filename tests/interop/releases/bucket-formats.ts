@@ -10,7 +10,7 @@ import { hoursOfSegment } from '../../../packages/storage/side-files/src/day-ind
 import { parseRoot } from '../../../packages/storage/side-files/src/trace-index/index.ts';
 import { openClusterStore } from '../../system/cluster-store.ts';
 import { ruleClient } from '../../system/rule-client.ts';
-import { until } from '../../system/until.ts';
+import { firstAnswer, until } from '../../system/until.ts';
 import { repository } from './checkout.ts';
 import { get, type Ports, withServer } from './server.ts';
 import { eagerFlags } from './stored-formats.ts';
@@ -45,7 +45,15 @@ export async function upgradeBucket(checkout: string, dir: string): Promise<void
         const { rollUps = [] } = parseRoot(readFileSync(path!));
         return rollUps.filter(({ kind }) => kind.startsWith('spans')).flatMap(hoursOfSegment).length;
       }
-      await until(rolledUpHours, (count) => count === hours, 400_000);
+      await until(
+        () => firstAnswer(rolledUpHours),
+        (count) => count === hours,
+        400_000,
+      );
+      await until(
+        () => stored('bundles/*'),
+        (left) => left.length === 0,
+      );
     });
     assert.deepEqual(stored('bundles/*'), []);
     await withServer(repository, quietArgs, 'SIGKILL', async (ports) => {

@@ -1,12 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { programOf } from '../../system/programs.ts';
 import { install } from '../install.ts';
 
 export const repository = join(import.meta.dirname, '../../..');
 
-/** Unpacks a commit of this repository's history into the cache, installs it, and returns its folder. */
-export async function checkOut(commit: string, cacheDir: string): Promise<string> {
+/** Unpacks a commit of this repository's history into the cache, and returns its folder. */
+export function unpack(commit: string, cacheDir: string): string {
   const folder = join(cacheDir, `release-${commit}`);
   const done = join(folder, '.unpacked');
   if (!existsSync(done)) {
@@ -14,10 +15,29 @@ export async function checkOut(commit: string, cacheDir: string): Promise<string
     execFileSync('tar', ['-x', '-C', folder], { input: archiveOf(commit) });
     writeFileSync(done, '');
   }
-  // Every task of a release installs what is missing first. This one does little else.
-  await install(process.execPath, ['scripts/run.mjs', 'auth-hash', 'token'], { cwd: folder });
   return folder;
 }
+
+/** Unpacks a commit and installs its dependencies. Returns its folder. */
+export async function checkOut(commit: string, cacheDir: string): Promise<string> {
+  const folder = unpack(commit, cacheDir);
+  // Every task of a release installs what is missing first. This one does little else.
+  await install(process.execPath, ['scripts/run.mjs', 'auth-hash', 'token'], {
+    cwd: folder,
+    env: environmentOf(folder),
+  });
+  return folder;
+}
+
+/** The file that starts the program `signaldb` of a checkout. */
+export const programIn = (checkout: string): string =>
+  checkout === repository ? programOf('signaldb') : join(checkout, 'services/signaldb/src/main.ts');
+
+/** The environment for a checkout's sources. Their compiled code stays with them, for later runs. */
+export const environmentOf = (checkout: string): NodeJS.ProcessEnv => ({
+  ...process.env,
+  NODE_COMPILE_CACHE: join(checkout, 'node_modules/.cache/compiled'),
+});
 
 function archiveOf(commit: string): Buffer {
   try {

@@ -6,8 +6,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { ruleClient } from '../../system/rule-client.ts';
-import { until } from '../../system/until.ts';
-import { repository } from './checkout.ts';
+import { firstAnswer, until } from '../../system/until.ts';
+import { environmentOf, programIn, repository } from './checkout.ts';
 import { type Ports, withServer } from './server.ts';
 import { sendSignals } from './signals.ts';
 import { eagerFlags } from './stored-formats.ts';
@@ -26,8 +26,9 @@ export async function upgradeDirectory(checkout: string, dir: string): Promise<v
       `--control-plane-address=grpc://127.0.0.1:${ports.control}`,
       `--control-plane-catalog-uri=http://127.0.0.1:${ports.catalog}`,
     ];
-    return promisify(execFile)(process.execPath, ['services/signaldb/src/main.ts', 'tables', ...command, ...flags], {
+    return promisify(execFile)(process.execPath, [programIn(cwd), 'tables', ...command, ...flags], {
       cwd,
+      env: environmentOf(cwd),
     });
   }
   /** Returns a time for `--as-of`. */
@@ -45,7 +46,10 @@ export async function upgradeDirectory(checkout: string, dir: string): Promise<v
     await storeFolder(ports);
     const time = await backUp(checkout, ports, 'a');
     await backUp(checkout, ports, 'b');
-    await until(waitingFiles, (files) => files.length > 0);
+    await until(
+      () => firstAnswer(waitingFiles),
+      (files) => files.length > 0,
+    );
     return time;
   });
   const waiting = await waitingFiles();

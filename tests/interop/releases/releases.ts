@@ -34,3 +34,6 @@ export const releases: readonly Release[] = [
     hasBundles: true,
   },
 ];
+
+/** The releases whose code runs in the short form of a suite: the first and the last. */
+export const shortReleases: readonly Release[] = [releases[0]!, releases.at(-1)!];

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { freePorts } from '@signaldb/runtime/testing/free-ports';
 import { ServiceProcess } from '../../system/service-process.ts';
+import { environmentOf, programIn } from './checkout.ts';
 
 /** The ports of a running server. */
 export type Ports = Readonly<Record<'otlp' | 'tempo' | 'flight' | 'ops' | 'catalog' | 'control', number>>;
@@ -19,9 +20,10 @@ export async function withServer<T>(
   const hosts = ['acceptor', 'writer', 'querier', 'router', 'flowctl', 'ops'].map((part) => `--${part}-host=127.0.0.1`);
   const server = new ServiceProcess({
     name: checkout,
-    program: 'services/signaldb/src/main.ts',
+    program: programIn(checkout),
     args: [...args, ...hosts, ...[...named, ...others].map((name, i) => `--${name}-port=${free[i]}`)],
     cwd: checkout,
+    env: environmentOf(checkout),
     readyUrl: `http://127.0.0.1:${ops}/readyz`,
   });
   server.start();

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { type Cluster, type StartClusterOptions, startCluster } from '../../system/cluster.ts';
 import { sendDemo } from '../../system/demo.ts';
 import { startReceiver } from '../../system/rule-client.ts';
-import { demoAlerts, failingRule, ownRule, quickTyping } from '../console/alert-walks.ts';
+import { occasionalSenders, patientQueries } from '../../system/until.ts';
+import { demoAlerts, failingRule, ownRule, previews, quickTyping } from '../console/alert-walks.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { buildDashboard } from '../console/building-walks.ts';
 import { causes, whatChanged } from '../console/cause-walks.ts';
@@ -29,7 +30,7 @@ import type { SuiteContext } from '../suite.ts';
 
 /**
  * Uses the console in Chromium: every page in the single process, and the sign-in in a cluster. No view may log an
- * error or have a finding of axe-core.
+ * error or have a finding of axe-core. `CONSOLE_WALKS` names the walks to run, with commas.
  */
 export const name = 'console';
 
@@ -41,20 +42,20 @@ const auth = {
 
 const originOf = (port: number) => `http://127.0.0.1:${port}`;
 
-/** CONSOLE_WALKS names the walks to run, with commas. Without it, all run. */
-const named = process.env.CONSOLE_WALKS?.split(',');
-const known = new Set<string>();
+/** The walks of the short form: from an alert to its cause, queries, dashboards, markup and accounts. */
+const shortWalks = ['demoAlerts', 'causes', 'tour', 'queries', 'hostileData', 'viewDashboards', 'incident', 'signIn'];
 
-function isChosen(walk: { readonly name: string }): boolean {
-  known.add(walk.name);
-  return named?.includes(walk.name) ?? true;
-}
-
-export async function run({ log }: SuiteContext): Promise<void> {
+export async function run({ isShort, log }: SuiteContext): Promise<void> {
+  const named = process.env.CONSOLE_WALKS?.split(',') ?? (isShort ? shortWalks : undefined);
+  const known = new Set<string>();
+  function isChosen(walk: { readonly name: string }): boolean {
+    known.add(walk.name);
+    return named?.includes(walk.name) ?? true;
+  }
   await using browser = await startBrowser();
   const failures: unknown[] = [];
   await withCluster(
-    { processes: 'one', flags: { signaldb: ['--writer-retention', '*/logs=14d'] } },
+    { processes: 'one', flags: { signaldb: ['--writer-retention', '*/logs=14d', occasionalSenders] } },
     async ({ ports }) => {
       const tab = await Tab.open(browser, originOf(ports.routerHttp));
       await tab.visit('');
@@ -90,8 +91,9 @@ export async function run({ log }: SuiteContext): Promise<void> {
         demoAlerts,
         causes,
         // The walks above need the demo's alert, which ends five minutes after its data.
-        quickTyping,
         tour,
+        previews,
+        quickTyping,
         withoutAlertmanager,
         queries,
         sql,
@@ -133,14 +135,18 @@ export async function run({ log }: SuiteContext): Promise<void> {
   );
   if (isChosen(incident)) {
     const receiver = await startReceiver();
-    await withCluster({ processes: 'one' }, async ({ ports }) => {
+    await withCluster({ processes: 'one', flags: { signaldb: [occasionalSenders] } }, async ({ ports }) => {
       const tab = await Tab.open(browser, originOf(ports.routerHttp));
-      await incident(tab, ports, receiver).catch((error) => failures.push(error));
+      await incident(tab, ports, receiver).then(
+        () => log('incident passed'),
+        (error) => failures.push(error),
+      );
       await tab.page.close();
     }).finally(receiver.close);
   }
+  const flags = { runner: [occasionalSenders], querier: [patientQueries] };
   if (isChosen(signIn))
-    await withCluster({ auth, runners: 1 }, async ({ ports }) => {
+    await withCluster({ auth, runners: 1, flags }, async ({ ports }) => {
       const tab = await Tab.open(browser, originOf(ports.routerHttp));
       await signIn(tab, sender(originOf(ports.otlpHttp), { authorization: 'Bearer collector-token' })).catch((error) =>
         failures.push(error),

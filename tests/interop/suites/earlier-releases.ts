@@ -1,5 +1,6 @@
 // Each earlier release stores data and is killed. This code then opens the data, and serves that release's programs.
-// RELEASE=COMMIT in the environment selects one release.
+// RELEASE=COMMIT in the environment selects one release. The short form compares the names of all releases, but runs
+// only the first and the last, and stores nothing in a bucket.
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { copyFile, mkdtemp, rm } from 'node:fs/promises';
@@ -7,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { upgradeBucket } from '../releases/bucket-formats.ts';
-import { checkOut, repository } from '../releases/checkout.ts';
+import { checkOut, environmentOf, repository, unpack } from '../releases/checkout.ts';
 import { upgradeDirectory } from '../releases/directory-formats.ts';
 import { metricNames, packedProtoNames, publicNames } from '../releases/names.ts';
 import { checkPushes, sendPushes } from '../releases/pushes.ts';
-import { type Release, releases } from '../releases/releases.ts';
+import { type Release, releases, shortReleases } from '../releases/releases.ts';
 import { checkRules, startRules } from '../releases/rules.ts';
 import { get, type Ports, withServer } from '../releases/server.ts';
 import { sendSignals, traceIdOf } from '../releases/signals.ts';
@@ -22,19 +23,20 @@ export const name = 'earlier-releases';
 
 const execute = promisify(execFile);
 
-export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
+export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<void> {
   const names = new Set([...publicNames(repository), ...packedProtoNames(repository)]);
   const selected = releases.filter(({ commit }) => commit.startsWith(process.env.RELEASE ?? ''));
   assert.ok(selected.length > 0, `RELEASE has to be one of ${releases.map(({ commit }) => commit).join(', ')}`);
   for (const release of selected) {
+    assert.deepEqual(missing(publicNames(unpack(release.commit, cacheDir)), names), [], `names of ${release.commit}`);
+    if (isShort && !shortReleases.includes(release)) continue;
     const checkout = await checkOut(release.commit, cacheDir);
-    assert.deepEqual(missing(publicNames(checkout), names), [], `names of ${release.commit}`);
     const dir = await mkdtemp(join(tmpdir(), 'signaldb-release-'));
     try {
       await upgrade(release, checkout, join(dir, 'data'));
       if (release.hasBundles) {
         await upgradeDirectory(checkout, join(dir, 'directory'));
-        await upgradeBucket(checkout, join(dir, 'bucket'));
+        if (!isShort) await upgradeBucket(checkout, join(dir, 'bucket'));
       }
     } finally {
       await rm(dir, { recursive: true, force: true });
@@ -53,7 +55,10 @@ async function upgrade(release: Release, checkout: string, dataDir: string): Pro
   const cwd = join(checkout, 'services/router');
   await copyFile(join(import.meta.dirname, '../releases/program.ts'), join(cwd, 'program.ts'));
   const program = async ({ flight }: Ports, tenant: string, ...rounds: string[]) => {
-    const { stdout } = await execute(process.execPath, ['program.ts', String(flight), tenant, ...rounds], { cwd });
+    const { stdout } = await execute(process.execPath, ['program.ts', String(flight), tenant, ...rounds], {
+      cwd,
+      env: environmentOf(checkout),
+    });
     return JSON.parse(stdout) as Record<string, string[]>;
   };
   const write = (round: string) => async (ports: Ports) => {
@@ -89,7 +94,7 @@ async function upgrade(release: Release, checkout: string, dataDir: string): Pro
     if (alerts) await checkRules(ports, alerts);
     const { orders } = await program(ports, 'shop', 'recreate', 'a');
     assert.deepEqual(orders, ['a'], 'a new table of the same name takes a key of the former one');
-    const env = { ...process.env, SIGNALDB_HOST: `127.0.0.1:${ports.flight}` };
+    const env = { ...environmentOf(checkout), SIGNALDB_HOST: `127.0.0.1:${ports.flight}` };
     const { stdout } = await execute(process.execPath, ['main.ts'], { cwd: examples, env });
     assert.match(stdout, /attic: 2 readings/);
     assert.deepEqual(missing(metrics, metricNames(await get(ports.ops, '/metrics'))), []);

@@ -5,11 +5,14 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { startCluster } from '../../system/cluster.ts';
 import { goPrograms } from '../grpc/go-tool.ts';
-import { mavenClassPath, mavenJar } from '../java-tool.ts';
+import { mavenClassPath, mavenJar, quickJavaFlags } from '../java-tool.ts';
 import { pythonVenv } from '../python-venv.ts';
 import type { SuiteContext } from '../suite.ts';
 
-/** Runs every program in examples/ as a user would: without authentication, with a token, and with a wrong token. */
+/**
+ * Runs every program in examples/ as a user would: without authentication, with a token, and with a wrong token. The
+ * short form runs each once, with the token.
+ */
 export const name = 'examples';
 
 const execute = promisify(execFile);
@@ -25,9 +28,9 @@ interface Example {
   readonly isAll?: boolean;
 }
 
-export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
+export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<void> {
   const examples = await allExamples(cacheDir, log);
-  for (const secured of [false, true]) {
+  for (const secured of isShort ? [true] : [false, true]) {
     const dir = await mkdtemp(join(tmpdir(), 'signaldb-examples-'));
     const auth = { tokens: [{ name: 'examples', token, tenants: ['default'], write: true }] };
     const cluster = await startCluster({ dir, processes: 'one', ports: 'free', ...(secured && { auth }) });
@@ -36,7 +39,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
       const env = { SIGNALDB_HOST: `127.0.0.1:${cluster.ports.routerFlight}` };
       for (const [title, example] of examples) {
         await expectLines(title, example, { ...env, ...(secured && { SIGNALDB_TOKEN: token }) });
-        if (secured) await expectRefusal(title, example, { ...env, SIGNALDB_TOKEN: 'another' });
+        if (secured && !isShort) await expectRefusal(title, example, { ...env, SIGNALDB_TOKEN: 'another' });
       }
       log(`${secured ? 'with a token' : 'without authentication'}: ${[...examples.keys()].join(', ')}`);
     } finally {
@@ -50,7 +53,7 @@ async function allExamples(cacheDir: string, log: (line: string) => void): Promi
   const { python } = await pythonVenv(cacheDir, packages, log);
   const go = await goPrograms(cacheDir, join(folder, 'go'), log);
   const jar = await mavenJar(cacheDir, 'org.apache.arrow:flight-sql-jdbc-driver:18.3.0', log);
-  const java = ['java', '--add-opens=java.base/java.nio=ALL-UNNAMED', '-cp'];
+  const java = ['java', ...quickJavaFlags, '--add-opens=java.base/java.nio=ALL-UNNAMED', '-cp'];
   const flightJars = await mavenClassPath(cacheDir, join(folder, 'java-flight'), log);
   const acknowledged = /^acknowledged: LSN \d+ on disk$/;
   const warmest = /^attic: 2 readings, at most 31.5 °C$/;

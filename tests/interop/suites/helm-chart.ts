@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { loadConfig } from '@signaldb/runtime';
 import { signaldbConfig } from '../../../services/signaldb/src/config.ts';
 import { grafanaAccountFaults, oidcFaults } from '../helm/account-checks.ts';
-import { combinations, refused, valueFiles } from '../helm/chart-values.ts';
+import { combinations, pairwiseCombinations, refused, valueFiles } from '../helm/chart-values.ts';
 import { checkCollect } from '../helm/collect-checks.ts';
 import { checkCollectValues } from '../helm/collect-values.ts';
 import { type Helm, installHelm } from '../helm/helm.ts';
@@ -30,22 +30,25 @@ const kubernetesVersions = '1.29,1.37';
 
 /**
  * Renders the chart with all combinations of its main values, and checks each object against the Kubernetes API and our
- * own rules.
+ * own rules. The short form has each pair of the main values, and every fifth of the wrong values. It doesn't render
+ * each part of `collect` alone.
  */
-export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
+export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<void> {
   const helm = await installHelm(cacheDir, log);
   const python = await pythonVenv(cacheDir, ['kubernetes-validate==1.37.0'], log);
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-chart-'));
+  const valid = isShort ? pairwiseCombinations : combinations;
+  const wrong = refused.filter((_, i) => !isShort || i % 5 === 0);
   try {
     await helm('lint', '--strict', chart, '--set', 'seaweedfs.enabled=true');
-    const rendered = await mapInSlices([...combinations, ...valueFiles], async ({ name: title, file: values, set }) => {
+    const rendered = await mapInSlices([...valid, ...valueFiles], async ({ name: title, file: values, set }) => {
       const file = join(dir, `${title}.yaml`);
       await writeFile(file, await render(helm, set, ...(values ? ['--values', join(chart, values)] : [])));
       return file;
     });
     const collectors = ['gateway.yaml', 'agent.yaml'].map((file) => join(root, 'deploy', 'collector', file));
     const files = [...rendered, ...(await plainManifests(helm)), ...collectors];
-    const collecting = await checkCollect(helm, chart, dir);
+    const collecting = await checkCollect(helm, chart, dir, isShort);
     const script = join(import.meta.dirname, '..', 'helm', 'validate.py');
     const result = (await python.run(script, [kubernetesVersions, ...files, collecting])) as {
       readonly files: Readonly<Record<string, readonly Manifest[]>>;
@@ -66,9 +69,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
         .map((fault) => `${file}: ${fault}`),
     );
     fail([...result.errors, ...faults, ...unknownMetrics(), ...undocumentedAlerts()]);
-    log(
-      `${combinations.length} combinations of values are valid for Kubernetes ${kubernetesVersions.replace(',', ' and ')}`,
-    );
+    log(`${valid.length} combinations of values are valid for Kubernetes ${kubernetesVersions.replace(',', ' and ')}`);
     const renderSet: Render = (set, ...flags) => render(helm, set, ...flags);
     fail([
       ...(await platformFaults(renderSet)),
@@ -80,8 +81,8 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
     ]);
     await checkCollectValues(renderSet, chart);
     log('the chart fits its platforms, its autoscalers, parent charts and skaffold.yaml');
-    await mapInSlices(refused, ([set, sentence]) => expectRefusal(helm, set, sentence));
-    log(`${refused.length} wrong values are rejected with what to do`);
+    await mapInSlices(wrong, ([set, sentence]) => expectRefusal(helm, set, sentence));
+    log(`${wrong.length} wrong values are rejected with what to do`);
   } finally {
     await rm(dir, { recursive: true, force: true });
   }

@@ -5,14 +5,15 @@ import { join } from 'node:path';
 import { freePorts } from '@signaldb/runtime/testing/free-ports';
 import { type Cluster, startCluster } from '../../system/cluster.ts';
 import { type AnsweredStream, lokiClient } from '../../system/loki-client.ts';
-import { until } from '../../system/until.ts';
+import { patientQueries, until } from '../../system/until.ts';
 import { installSenders, senders } from '../loki/senders.ts';
 import { buildCollector, type Collector, runCollector } from '../opentelemetry/collector.ts';
 import type { SuiteContext } from '../suite.ts';
 
 /**
  * Sends lines with pino-loki, winston-loki and the Collector, to a single process and to five. The processes that have
- * the lines are killed in between. Queries have to return each acknowledged line once, and so does a tail.
+ * the lines are killed in between. Queries have to return each acknowledged line once, and so does a tail. The short
+ * form has the five processes.
  */
 export const name = 'loki-senders';
 
@@ -20,12 +21,12 @@ const messagesOf = (round: number, count: number) =>
   Array.from({ length: count }, (_, i) => `message ${round}-${i} "é😀"`);
 const numberOf = (line: string) => /message \d+-\d+/.exec(line)?.[0];
 
-export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
+export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<void> {
   const send = await installSenders(cacheDir);
   const program = await buildCollector(cacheDir, log);
-  for (const processes of ['one', 'five'] as const) {
+  for (const processes of isShort ? (['five'] as const) : (['one', 'five'] as const)) {
     const dir = await mkdtemp(join(tmpdir(), 'signaldb-loki-'));
-    const cluster = await startCluster({ dir, processes, ports: 'free' });
+    const cluster = await startCluster({ dir, processes, ports: 'free', flags: { querier: [patientQueries] } });
     let collector: Collector | undefined;
     try {
       await cluster.ready();

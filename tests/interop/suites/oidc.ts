@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { type ClusterPorts, startCluster } from '../../system/cluster.ts';
-import { until } from '../../system/until.ts';
+import { patientQueries, until } from '../../system/until.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { consoleSecret, startProvider, type TestProvider } from '../oidc/provider.ts';
 import { startProxy } from '../oidc/proxy.ts';
@@ -13,8 +13,8 @@ import { pythonVenv, type Venv } from '../python-venv.ts';
 import type { SuiteContext } from '../suite.ts';
 
 /**
- * A user signs in at `oidc-provider` in Chromium, behind a proxy, and uses her token at every port until it expires.
- * In the single process, and in a cluster with two routers.
+ * A user signs in at `oidc-provider` in Chromium, behind a proxy, and uses her token at every port until it expires. In
+ * the single process, and in a cluster with two routers. The short form has the cluster.
  */
 export const name = 'oidc';
 
@@ -34,10 +34,10 @@ interface Scene {
   readonly tab: Tab;
 }
 
-export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
+export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<void> {
   const python = await pythonVenv(cacheDir, packages, log);
   await using browser = await startBrowser();
-  for (const processes of ['one', 'five'] as const)
+  for (const processes of isShort ? (['five'] as const) : (['one', 'five'] as const))
     await runIn(processes, browser, python, (line) => log(`${processes}: ${line}`));
 }
 
@@ -56,6 +56,7 @@ async function runIn(processes: 'one' | 'five', browser: Browser, python: Venv, 
     processes,
     ports: 'free',
     auth: { oidc },
+    flags: { querier: [patientQueries] },
     ...(processes === 'five' && { routers: 2 }),
     onLine: (_, line) => lines.push(line),
   });
@@ -140,7 +141,8 @@ async function signsOut({ provider, tab }: Scene): Promise<void> {
 
 /** Two tabs share a refresh token that works only once. */
 async function outlastsHerToken({ provider, ports, python, tab }: Scene): Promise<void> {
-  provider.tokenSeconds = 15;
+  // The sign-in has to end and the streams have to open within this time, also on a busy machine.
+  provider.tokenSeconds = 30;
   await signIn(tab);
   await tab.page.getByRole('button', { name: 'Sign out' }).waitFor();
   const [first, ofProvider] = [await tokenOf(tab), provider.accessToken];

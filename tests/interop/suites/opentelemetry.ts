@@ -11,7 +11,7 @@ import type { SuiteContext } from '../suite.ts';
 
 /**
  * Sends data from the OpenTelemetry SDK (Python) and the Collector to SignalDB, as a single process and as five.
- * Queries have to return exactly what was sent.
+ * Queries have to return exactly what was sent. The short form has the single process.
  */
 export const name = 'opentelemetry';
 
@@ -25,10 +25,12 @@ const packages = [
   'adbc-driver-manager==1.13.0',
 ];
 
-export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
+export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<void> {
+  // Python's exporters read seconds. By default, they drop their data if the server stalls for ten.
+  process.env.OTEL_EXPORTER_OTLP_TIMEOUT = '120';
   const venv = await pythonVenv(cacheDir, packages, log);
   const program = await buildCollector(cacheDir, log);
-  for (const processes of ['one', 'five'] as const) {
+  for (const processes of isShort ? (['one'] as const) : (['one', 'five'] as const)) {
     const dir = await mkdtemp(join(tmpdir(), 'signaldb-otel-'));
     const cluster = await startCluster({ dir, processes, ports: 'free' });
     try {

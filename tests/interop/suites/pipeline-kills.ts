@@ -1,5 +1,6 @@
 // A pipeline gives exactly what one query over its input gives, while every process on its way is killed again and again,
 // and while tables are compacted and their snapshots expire. `KILLS=30` makes it longer.
+// The short form kills each process once.
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -60,7 +61,7 @@ const comparisons: Readonly<Record<string, readonly [string, string]>> = {
   ],
 };
 
-export const run: Suite['run'] = async ({ log }) => {
+export const run: Suite['run'] = async ({ isShort, log }) => {
   const dir = mkdtempSync(join(tmpdir(), 'signaldb-kills-'));
   const writer = {
     'commit-interval-ms': 300,
@@ -100,7 +101,7 @@ export const run: Suite['run'] = async ({ log }) => {
     const writing = write();
     await patiently(() => client.json('PUT', 'pipelines/kills', file));
     let round = 1;
-    for (let kill = 0; kill < Number(process.env.KILLS ?? 10); kill++) {
+    for (let kill = 0; kill < Number(process.env.KILLS ?? victims.length * (isShort ? 1 : 2)); kill++) {
       await patiently(
         () => client.status('kills'),
         (status) => {

@@ -68,19 +68,21 @@ async function checkComparison(old: string, url: string): Promise<void> {
   const failed = (error: { stdout: string; stderr: string }) => error.stdout + error.stderr;
   // On a busy machine, scrapes may time out. Then the servers do differ, or a difference doesn't count as lasting.
   await firstAnswer(async () => equal(await compare().catch(failed), 'Nothing would be lost.\n'), 180_000);
-  await firstAnswer(() =>
-    rejects(compare('--tenant=part', '--ignore=.*:minute', '--output=json'), ({ stdout }: { stdout: string }) => {
-      const lists = Object.entries<{ name: string }[]>(JSON.parse(stdout));
-      deepStrictEqual(Object.fromEntries(lists.map(([key, all]) => [key, all.map((one) => one.name)])), {
-        jobs: ['backup', 'shop'],
-        metrics: ['backups_total', 'carts'],
-        rules: ['Busy'],
-        results: ['Busy', 'Quiet', 'job:orders:rate'],
-        uncertain: [],
-        warnings: [],
-      });
-      return true;
-    }),
+  await firstAnswer(
+    () =>
+      rejects(compare('--tenant=part', '--ignore=.*:minute', '--output=json'), ({ stdout }: { stdout: string }) => {
+        const lists = Object.entries<{ name: string }[]>(JSON.parse(stdout));
+        deepStrictEqual(Object.fromEntries(lists.map(([key, all]) => [key, all.map((one) => one.name)])), {
+          jobs: ['backup', 'shop'],
+          metrics: ['backups_total', 'carts'],
+          rules: ['Busy'],
+          results: ['Busy', 'Quiet', 'job:orders:rate'],
+          uncertain: [],
+          warnings: [],
+        });
+        return true;
+      }),
+    180_000,
   );
 }
 

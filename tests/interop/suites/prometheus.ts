@@ -52,7 +52,8 @@ export async function run(context: SuiteContext): Promise<void> {
       remote_write: [
         {
           url: `http://127.0.0.1:${ports.otlpHttp}/api/v1/write`,
-          queue_config: { batch_send_deadline: '200ms', max_backoff: '1s' },
+          // With one shard, a sample's arrival proves that of all earlier ones.
+          queue_config: { batch_send_deadline: '200ms', max_backoff: '1s', max_shards: 1 },
           metadata_config: { send_interval: '2s' },
           ...(isVersion2 && { protobuf_message: 'io.prometheus.write.v2.Request' }),
         },
@@ -94,8 +95,13 @@ export async function run(context: SuiteContext): Promise<void> {
       match(await promtool(program, 'query', 'labels', url, 'job'), /^signaldb$/m);
       const metric = { metric: 'process_cpu_seconds_total' };
       // In version 2.0, Prometheus sends empty metadata by default.
-      if (!isVersion2)
-        deepStrictEqual(await ours.ask('metadata', metric, 'GET'), await theirs.ask('metadata', metric, 'GET'));
+      if (!isVersion2) {
+        const metadata = await until(
+          () => ours.ask('metadata', metric, 'GET'),
+          ({ data }) => metric.metric in data,
+        );
+        deepStrictEqual(metadata, await theirs.ask('metadata', metric, 'GET'));
+      }
       doesNotMatch(prometheus.output, /non-recoverable/);
       const samples = await numberOf(ours, `sum(count_over_time(up[1h] @ ${seconds}))`);
       log(`${expected.length} series of ${samples} scrapes are equal after ${kills} kills`);

@@ -7,7 +7,10 @@ import { type Seen, testService } from '../flight/test-service.ts';
 import { pythonVenv } from '../python-venv.ts';
 import type { SuiteContext } from '../suite.ts';
 
-/** Tests packages/flight with pyarrow.flight (C++) in both roles, client and server: every type and every call. */
+/**
+ * Tests packages/flight with pyarrow.flight (C++) in both roles, client and server: every type and every call. The
+ * short form has one of the server's three default compressions.
+ */
 export const name = 'pyarrow';
 
 const script = join(import.meta.dirname, '../python/pyarrow_checks.py');
@@ -18,9 +21,9 @@ async function listen(server: GrpcServer): Promise<string> {
   return String(port);
 }
 
-export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
+export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<void> {
   const venv = await pythonVenv(cacheDir, ['pyarrow==26.0.1'], log);
-  for (const compression of [undefined, 'lz4', 'zstd'] as const) {
+  for (const compression of isShort ? [undefined] : ([undefined, 'lz4', 'zstd'] as const)) {
     const seen: Seen = { cancelled: 0 };
     const server = createGrpcServer({ limits: { receiveMessageBytesMax: Number.POSITIVE_INFINITY } });
     const guarded = createGrpcServer();

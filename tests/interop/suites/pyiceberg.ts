@@ -39,7 +39,7 @@ export async function run(context: SuiteContext): Promise<void> {
   const script = (file: string) => join(import.meta.dirname, 'pyiceberg', `${file}.py`);
   const python: Setup['python'] = (file, ...args) => venv.run(script(file), args.map(String));
   try {
-    for (const [what, check] of Object.entries(checks)) {
+    for (const [what, check] of Object.entries({ ...checks, ...(!context.isShort && slowChecks) })) {
       const begin = performance.now();
       await check({ ...server, folder, python });
       context.log(`${what}: ${((performance.now() - begin) / 1000).toFixed(1)} s`);
@@ -126,16 +126,8 @@ const checks: Record<string, (setup: Setup) => Promise<void>> = {
     await checkSignalTables(folder, python);
   },
 
-  async 'PyIceberg adds a file again under its old name'({ python, folder }) {
-    await checkImportedAgain(folder, python);
-  },
-
   async 'PyIceberg and DuckDB read and filter merged hours'({ python, folder }) {
     await checkMergedDay(folder, python);
-  },
-
-  async 'tables that are partitioned answer as an undivided one'({ python, folder }) {
-    await checkPartitions(folder, python);
   },
 
   async 'merged manifests and expired snapshots leave the same rows'(setup) {
@@ -155,6 +147,17 @@ const checks: Record<string, (setup: Setup) => Promise<void>> = {
       assert.equal((seen[reader] as { distinct: number }).distinct, 1000, reader);
       assert.equal((seen[reader] as { rows: number }).rows, 1000, reader);
     }
+  },
+};
+
+/** The short form leaves these out. */
+const slowChecks: typeof checks = {
+  async 'PyIceberg adds a file again under its old name'({ python, folder }) {
+    await checkImportedAgain(folder, python);
+  },
+
+  async 'tables that are partitioned answer as an undivided one'({ python, folder }) {
+    await checkPartitions(folder, python);
   },
 
   async 'writers in Python and TypeScript at once lose and double nothing'(setup) {

@@ -16,9 +16,11 @@ import { sendMergedDay } from './pyiceberg/merged-day.ts';
 export const name = 'spark';
 
 const packages = ['pyspark==4.1.4', 'pyarrow==26.0.1'];
+const shortChecks = ['merged_hours', 'primary_keys'];
+const allChecks = ['merged_hours', 'altered_table', 'nested_columns', 'primary_keys', 'format_version_3'];
 const jar = 'org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0';
 
-export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
+export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<void> {
   const venv = await pythonVenv(cacheDir, packages, log);
   const iceberg = await mavenJar(cacheDir, jar, log);
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-spark-'));
@@ -29,7 +31,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
     await sendMergedDay(cluster);
     const { routerFlight, flowctlHttp } = cluster.ports;
     const script = join(import.meta.dirname, 'spark/run.py');
-    const args = [String(routerFlight), String(flowctlHttp), iceberg];
+    const args = [String(routerFlight), String(flowctlHttp), iceberg, ...(isShort ? shortChecks : allChecks)];
     const done = await venv.run(script, args, { timeoutMs: 1_800_000 });
     for (const [check, seconds] of Object.entries(done)) log(`${check}: ${seconds}`);
   } finally {

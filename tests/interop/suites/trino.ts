@@ -18,11 +18,13 @@ import { sendMergedDay } from './pyiceberg/merged-day.ts';
 export const name = 'trino';
 
 const packages = ['trino==0.340.0', 'pyarrow==26.0.1'];
+const shortChecks = ['signals', 'merged_hours'];
+const allChecks = [...shortChecks, 'nested_columns', 'primary_keys', 'own_table'];
 const user = { name: 'trino', password: 'a-password', tenants: ['default'], write: true };
 const authorization = `Basic ${Buffer.from(`${user.name}:${user.password}`).toString('base64')}`;
 const startMsMax = 600_000;
 
-export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
+export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<void> {
   const programs = await installTrino(cacheDir, log);
   const minio = await minioProgram(cacheDir, log);
   const venv = await pythonVenv(cacheDir, packages, log);
@@ -31,8 +33,8 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
     'writer-commit-interval-ms': 300,
     'writer-maintenance-interval-ms': 2000,
     'store-client-role': 'any',
-    // Trino has to renew its token during the checks.
-    'auth-bearer-lifetime-ms': 60_000,
+    // Trino has to renew its token during the checks. Those of the short form end too soon for that.
+    ...(!isShort && { 'auth-bearer-lifetime-ms': 60_000 }),
   };
   const cluster = await startCluster({
     dir,
@@ -65,7 +67,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
     await trino.process.ready(startMsMax);
     log(`Trino started in ${((performance.now() - began) / 1000).toFixed(0)} s`);
     const script = join(import.meta.dirname, 'trino/run.py');
-    const args = [String(routerFlight), String(trino.port), authorization];
+    const args = [String(routerFlight), String(trino.port), authorization, ...(isShort ? shortChecks : allChecks)];
     const done = await venv.run(script, args, { timeoutMs: 1_800_000 });
     for (const [check, seconds] of Object.entries(done)) log(`${check}: ${seconds}`);
   } finally {

@@ -8,7 +8,7 @@ import type { SuiteContext } from '../suite.ts';
 /**
  * Writes every Arrow type to user tables, with ADBC's bulk ingest, DoPut and DoExchange. SQL has to return the values
  * before and after the commit, and PyIceberg has to read them from the committed files. Then tests the limits of each
- * type.
+ * type. The short form leaves out the limits.
  */
 export const name = 'user-tables';
 
@@ -20,14 +20,14 @@ const packages = [
   'pyiceberg-core==0.11.0',
 ];
 
-export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
+export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<void> {
   const venv = await pythonVenv(cacheDir, packages, log);
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-user-tables-'));
   const cluster = await startCluster({ dir, processes: 'one', ports: 'free' });
   try {
     await cluster.ready();
     const { routerFlight, flowctlHttp } = cluster.ports;
-    for (const checks of ['user_tables_checks', 'extreme_values_checks']) {
+    for (const checks of ['user_tables_checks', ...(isShort ? [] : ['extreme_values_checks'])]) {
       const script = join(import.meta.dirname, `../python/${checks}.py`);
       const done = await venv.run(script, [String(routerFlight), String(flowctlHttp)]);
       for (const [check, outcome] of Object.entries(done)) log(`${check}: ${outcome}`);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { createSystemClient } from '../../../system/client.ts';
 import { startCluster } from '../../../system/cluster.ts';
 import { lokiClient } from '../../../system/loki-client.ts';
-import { firstAnswer, until } from '../../../system/until.ts';
+import { until } from '../../../system/until.ts';
 import { type RunPython, whenCommitted } from './signals.ts';
 
 /** A file that is added again under its old name shows its new rows, whatever was cached or built from the old ones. */
@@ -34,7 +34,7 @@ export async function checkImportedAgain(folder: string, python: RunPython): Pro
   try {
     await cluster.ready();
     await loki.push([{ labels: { app: 'first' }, entries: [[firstNs, 'creates the table']] }]);
-    await firstAnswer(() => whenCommitted(cluster, 'logs', 1));
+    await whenCommitted(cluster, 'logs', 1);
     const uri = `http://127.0.0.1:${cluster.ports.flowctlHttp}`;
     let stamp = '';
     for (const [word, rows] of Object.entries({ apple: 9000, melon: 9000, grape: 10_000 })) {
@@ -42,6 +42,7 @@ export async function checkImportedAgain(folder: string, python: RunPython): Pro
       await expectRows(word, rows);
       // With its next commit, the writer learns of the file at once.
       await loki.push([{ labels: { app: 'old' }, entries: [[firstNs - 36_000_000_000_000n, word]] }]);
+      await whenCommitted(cluster, 'logs', rows + 1);
       const readStamp = () => readFile(`${path}.stamp`, 'utf8').catch(() => stamp);
       stamp = await until(readStamp, (found) => found !== stamp);
       await until(() => stat(`${path}.summaries`).catch(() => undefined), Boolean);

@@ -4,7 +4,7 @@ import { createRestCatalogClient, currentSnapshot, type LoadTableResult } from '
 import { makeTraceRequests } from '../../../../bench/spans.ts';
 import { createSystemClient, type SystemClient } from '../../../system/client.ts';
 import { type Cluster, startCluster } from '../../../system/cluster.ts';
-import { until } from '../../../system/until.ts';
+import { firstAnswer, until } from '../../../system/until.ts';
 
 /** The output of a Python script. */
 export type RunPython = (script: string, ...args: (string | number)[]) => Promise<Record<string, unknown>>;
@@ -72,10 +72,15 @@ async function checkDeletedSpans(cluster: Cluster, user: SystemClient, python: R
   }
 }
 
-export async function whenCommitted(cluster: Cluster, table: string, rows: number): Promise<LoadTableResult> {
-  const catalog = createRestCatalogClient({ uri: `http://127.0.0.1:${cluster.ports.flowctlHttp}` });
+export async function whenCommitted(
+  cluster: Cluster,
+  table: string,
+  rows: number,
+  headers: Headers = {},
+): Promise<LoadTableResult> {
+  const catalog = createRestCatalogClient({ uri: `http://127.0.0.1:${cluster.ports.flowctlHttp}`, headers });
   return until(
-    () => catalog.loadTable('default', table),
+    () => firstAnswer(() => catalog.loadTable('default', table)),
     ({ metadata }) => Number(currentSnapshot(metadata)?.summary['total-records'] ?? 0) >= rows,
     60_000,
   );

@@ -8,7 +8,7 @@ from pyspark.sql import SparkSession
 sys.path.append(os.path.join(os.path.dirname(__file__), "../../python"))
 from beside_signaldb import Signaldb, again, expect_same  # noqa: E402
 
-router, catalog_port, jar = sys.argv[1:]
+router, catalog_port, jar, *checks = sys.argv[1:]
 signaldb = Signaldb(router)
 act, write, by_signaldb = signaldb.act, signaldb.write, signaldb.ask
 catalog = "spark.sql.catalog.ice"
@@ -22,6 +22,7 @@ settings = {
     "spark.sql.defaultCatalog": "ice",
     "spark.sql.session.timeZone": "UTC",
     "spark.sql.shuffle.partitions": "2",
+    "spark.driver.extraJavaOptions": "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=256m",
     "spark.ui.enabled": "false",
     "spark.driver.host": "127.0.0.1",
 }

@@ -9,7 +9,7 @@ import trino
 sys.path.append(os.path.join(os.path.dirname(__file__), "../../python"))
 from beside_signaldb import Signaldb, again, expect_same  # noqa: E402
 
-router, trino_port, authorization = sys.argv[1:]
+router, trino_port, authorization, *checks = sys.argv[1:]
 signaldb = Signaldb(router, authorization)
 act, write = signaldb.act, signaldb.write
 connection = trino.dbapi.connect(

@@ -1,6 +1,6 @@
-"""Runs all checks with one Trino. Called with the router's port, Trino's, and the header that SignalDB wants."""
+"""Runs checks with one Trino. Called with the router's port, Trino's, the header that SignalDB wants, and the checks."""
 
-from engines import connection
+from engines import checks, connection
 from beside_signaldb import run_checks
 
-run_checks(("signals", "merged_hours", "nested_columns", "primary_keys", "own_table"), connection.close)
+run_checks(checks, connection.close)
