@@ -107,6 +107,7 @@ test.each<[string, string, Query, View?]>([
   ['a search', 'workloads, hours: 0 1 2', count('app', 60, '{app=~".+"} | search "app:a level:error"')],
   ['an instant', 'workloads, hours bytes: 1 2', metric('sum(bytes_over_time({app=~".+"} [3h]))', 0, 187)],
   ['windows with gaps', 'workloads, five minutes: 0 1 2', metric('sum(rate({app="a"} [5m] offset 10m))', 60)],
+  ['steps longer than their windows', 'workloads, hours: 0 1 2', metric('sum(count_over_time({app="a"} [1h]))', 120)],
   ['empty filters', 'workloads, hours: 0 1 2', count('app', 60, '{app="a"} |= `` |~ "(?i)" |~ ".*"')],
   ['a negated empty filter', 'none', count('app', 60, '{app="a"} != ``')],
   ["the console's filter", 'workloads, hours: 0 1 2', count('app', 60, '{app=~".+"} | env="test" or app="a"')],

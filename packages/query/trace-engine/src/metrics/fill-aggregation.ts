@@ -14,6 +14,7 @@ import { ranksByDuration } from './exemplars.ts';
 import { cachingCollector } from './partial-results.ts';
 import { addRollUps, chooseRollUps } from './use-roll-ups.ts';
 import {
+  countsTraffic,
   groupsToScan,
   inIntervals,
   needsOfMetrics,
@@ -111,7 +112,7 @@ export async function fill(
       await scanBlocks(tenant, await groupsToScan(summarized), true);
       for (const file of files) count(file.times, -1);
       for (const { block } of summarized.flatMap(({ blocks }) => blocks)) count(timesOf(block), 1);
-      const read = metrics.field ? summarized : withFewerExemplars(summarized, windowNs);
+      const read = countsTraffic(metrics) ? withFewerExemplars(summarized, windowNs) : summarized;
       if (use) await scanBlocks(tenant, await visitBlocks(read, use, addBlock, signal), false);
     }
   }

@@ -1,7 +1,16 @@
 // Decides whether a metrics function gets the samples of a scan from a block of a summary, and prepares the block for it.
 import { type Mask, maskOf, noRows } from '@signaldb/query-kit';
 import { type BoundedRange, latest, nsPerSecond } from '@signaldb/query-kit/time';
-import { type Exemplar, type Metrics, type MetricsFunction, planOf, stepOf, type TimeSteps } from '@signaldb/traceql';
+import {
+  type Exemplar,
+  fieldsOf,
+  labelOf,
+  type Metrics,
+  type MetricsFunction,
+  planOf,
+  stepOf,
+  type TimeSteps,
+} from '@signaldb/traceql';
 import type { SpanGroup } from '../run/span-group.ts';
 import { type Measure, partNames, type SpanSummary } from '../run/summary-format.ts';
 import type { Spans } from '../spans/spans.ts';
@@ -101,8 +110,14 @@ export const firstPartsOf = (table: SetTable, hasExemplars: boolean): string[] =
 const largeFileRowsMin = 250_000;
 const filesPerExemplar = 4n;
 
+/** Whether a function counts ordinary spans. Failures come in bursts, and their exemplars are the ones that people open. */
+export function countsTraffic(metrics: Metrics): boolean {
+  const fields = [...fieldsOf(planOf(metrics.pipeline).found), ...metrics.by];
+  return metrics.field === undefined && !fields.some((field) => /status|error|event/.test(labelOf(field)));
+}
+
 /**
- * Any span can be the exemplar of a count, and exemplars are the largest part that a count reads. So only a few large files
+ * Any span can be the exemplar of such a count, and exemplars are the largest part that a count reads. So only a few large files
  * supply them for each window of time, beginning with the newest.
  */
 export function withFewerExemplars<Use extends BlockUse>(

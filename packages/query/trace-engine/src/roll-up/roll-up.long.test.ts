@@ -171,6 +171,12 @@ it.each<[string, number | undefined]>([
     expect([state, await samplesOf(text, own, step), [...events]]).toEqual([state, expected, []]);
 });
 
+it('counts as many spans in one step as in all hourly ones', async () => {
+  const total = async (step?: number) =>
+    (await measure('{} | count_over_time()', stored.merged!, step))[0]!.samples.reduce((a, b) => a! + b!);
+  expect(await total()).toBe(await total(60));
+});
+
 it.each<[string, number, string[], number?]>([
   ['{ name =~ ".*/7" } | rate()', 60, ['ids lacks name', 'files', 'rows']],
   ['{} | rate() by (span.server.address)', 60, ['s0 lacks span.server.address', 'files', 'rows']],
