@@ -204,11 +204,15 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     // Without keys, a request whose owner fails to respond could be stored twice.
     const relays = !inproc && config.relayMetrics && repeatMsMax > 0;
     const senders = relays
-      ? opened.add('senders', await openDividedSenders({ ...cluster, dataDir, logger }))
+      ? opened.add(
+          'senders',
+          await openDividedSenders({ ...cluster, dataDir, logger, timeoutMs: config.copyWaitMsMax }),
+        )
       : undefined;
     const { registry } = seriesLimit;
     const relay =
-      senders && relayMetrics(intake, { ...cluster, senders, registry, arrivals, metrics: deps.metrics, logger });
+      senders &&
+      relayMetrics(intake, { ...cluster, config, senders, registry, arrivals, metrics: deps.metrics, logger });
     const flight = createAcceptorFlight({
       storeMetrics: relay?.store,
       write,

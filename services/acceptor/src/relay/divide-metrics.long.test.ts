@@ -12,8 +12,10 @@ beforeEach(async () => {
 });
 afterEach(() => harness.close());
 
+/** Calls between acceptors may take as long as a copy, so that a busy machine moves no parts. */
+const waits = { writerWaitMsMax: 1, copyWaitMsMax: 60_000 };
 const start = (directory: string, config: Partial<AcceptorConfig> = {}) =>
-  harness.start({ seriesMax: 200, copies: 0, logFsync: false, writerWaitMsMax: 1, ...config }, undefined, directory);
+  harness.start({ seriesMax: 200, copies: 0, logFsync: false, ...waits, ...config }, undefined, directory);
 
 /** The first of the result has started last, so it knows the others. */
 async function startThree(config?: Partial<AcceptorConfig>) {
@@ -102,7 +104,9 @@ it('asks for a retry if a part is rejected for now, and reports no delivery to r
   const all = [await start('a'), busy] as const;
   expect(await send(all[0], range(0, 200))).toEqual([503, 0]);
   expect(await deliveredRows(all)).toBe(0);
-  while ((await send(all[0], range(0, 200)))[0] === 503);
+  // Each attempt stores at least one more part.
+  for (let attempts = 12, status = 503; attempts > 0 && status === 503; attempts--)
+    status = (await send(all[0], range(0, 200)))[0]!;
   expect([sum(await metricOf(all, 'accepted_rows_total')), await deliveredRows(all)]).toEqual([200, 200]);
 });
 

@@ -32,6 +32,9 @@ export interface DivideOptions extends RelayOptions {
 /** No series takes less in a request. */
 const seriesBytesMin = 16;
 
+/** It can be short: a collision only leaves a request whole. */
+const identityOf = (body: Uint8Array): string => requestIdentity(0, body).slice(2, 12);
+
 function countLive({ hashes, newestMs }: RequestSeries): number {
   const sinceMs = Date.now() - liveSeconds * 1000;
   return new Set(newestMs.flatMap((timeMs, i) => (timeMs >= sinceMs ? hashes[2 * i] : []))).size;
@@ -101,7 +104,7 @@ export function divideMetrics(intake: Intake, options: DivideOptions): StoreMetr
 
   async function storeWhole(sender: string, request: RelayedRequest, body: Uint8Array): Promise<AppendResult> {
     const bytes = sizeOf(request, body);
-    senders.noteWhole(sender, requestIdentity(0, body));
+    senders.noteWhole(sender, identityOf(body));
     pendingBytes.set(sender, (pendingBytes.get(sender) ?? 0) + bytes);
     try {
       return await storeHere(request, [body], sender);
@@ -116,7 +119,7 @@ export function divideMetrics(intake: Intake, options: DivideOptions): StoreMetr
     const { tenant, origin } = request;
     const bytes = sizeOf(request, body);
     intake.checkRoom(tenant, bytes);
-    const divided = record.whole.includes(requestIdentity(0, body)) ? undefined : partsOf(request, body);
+    const divided = record.whole.includes(identityOf(body)) ? undefined : partsOf(request, body);
     if (!divided) return storeHere(request, [body]);
     await intake.admitDivided(
       tenant,

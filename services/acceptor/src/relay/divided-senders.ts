@@ -20,6 +20,8 @@ import { everyTick } from '@signaldb/runtime/async';
 export interface DividedSendersOptions {
   readonly membership: Pick<Membership, 'services' | 'serviceId' | 'onChange'>;
   readonly clients: Pick<FlightClients, 'get'>;
+  /** How long another acceptor may take to store the list. */
+  readonly timeoutMs: number;
   readonly dataDir: string;
   readonly logger: Logger;
 }
@@ -40,8 +42,7 @@ const renewMs = 3_600_000;
 /** Clocks may differ by a day. */
 const keptMs = 48 * renewMs;
 const sendersMax = 256;
-const wholeMax = { ofAll: 10_000, ofSender: 500 };
-const timeoutMs = 1000;
+const wholeMax = { ofAll: 10_000, ofSender: 4000 };
 const retryMs = 5000;
 
 /** All acceptors get the same result, in whichever order they learn of two records. */
@@ -56,6 +57,7 @@ function merged(a: DividedSender, b: DividedSender): DividedSender {
 export async function openDividedSenders({
   membership,
   clients,
+  timeoutMs,
   dataDir,
   logger,
 }: DividedSendersOptions): Promise<DividedSenders> {

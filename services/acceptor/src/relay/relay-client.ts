@@ -10,11 +10,13 @@ import {
   tenantHeader,
 } from '@signaldb/protocol';
 import type { Logger, Metrics } from '@signaldb/runtime';
+import type { AcceptorConfig } from '../config.ts';
 import { isRefusalReason, Refusal, type RefusalReason } from '../refusal.ts';
 
 export interface RelayOptions {
   readonly membership: Pick<Membership, 'services' | 'serviceId'>;
   readonly clients: Pick<FlightClients, 'get'>;
+  readonly config: Pick<AcceptorConfig, 'writerWaitMsMax' | 'copyWaitMsMax'>;
   readonly metrics: Metrics;
   readonly logger: Logger;
 }
@@ -23,8 +25,8 @@ export interface RelayOptions {
 const avoidMs = 10_000;
 /** An owner waits up to a second each for its writer and for a copy. A Collector waits for five. */
 const ownerMsMax = 3000;
-/** Shorter, so that an owner can send parts elsewhere before it counts as failed itself. */
-const partsMsMax = 2300;
+/** Shorter by default, so that an owner can send parts elsewhere before it counts as failed itself. */
+const partsMsMaxOf = ({ config }: RelayOptions) => Math.max(2000, config.writerWaitMsMax + config.copyWaitMsMax) + 300;
 
 /** The owner has stored nothing, and another acceptor may be able to. */
 const unableReasons: readonly RefusalReason[] = ['starting', 'closing', 'log_full', 'no_space'];
@@ -68,7 +70,7 @@ export function createRelayClient(options: RelayOptions): RelayClient {
     }
     const call = {
       metadata: { [relayHeader]: '1', [tenantHeader]: request.tenant },
-      timeoutMs: Math.round((request.parts ? partsMsMax : ownerMsMax) + bytes / 1000),
+      timeoutMs: Math.round((request.parts ? partsMsMaxOf(options) : ownerMsMax) + bytes / 1000),
     };
     let response: Uint8Array | undefined;
     for await (const { appMetadata } of clients.get(location).doExchange(messages(), call)) response = appMetadata;

@@ -153,8 +153,11 @@ export class StatementTables {
     const { statement, sandbox, signal } = query;
     const first = await firstRowsOf(statement, table, times, () => functionFacts(sandbox));
     if (first === undefined) return undefined;
+    const isFiltered = first.isFiltered || this.#options.policy !== undefined;
     const find = (sql: string, params = query.params) =>
-      findFirstRows(table, times, first, (part) => this.#try(sql, table, part, { ...query, params }));
+      findFirstRows(table, times, { ...first, isFiltered }, (part) =>
+        this.#try(sql, table, part, { ...query, params }),
+      );
     if (first.layers[0]!.select === statement.tree && statement.tables.length === 1) return find(statement.sql);
     try {
       const sql = await layersSql(first.layers, (text) => sandbox.parse(text));

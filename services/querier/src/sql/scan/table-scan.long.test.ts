@@ -199,6 +199,14 @@ describe('a wrapped query', () => {
     `SELECT sum(n) FROM (${all}) WHERE (1 = 0 OR true) AND 1 = 1 AND 9007199254740993 <> 9007199254740992`,
   ])('reads all files for %s', async (sql) => expect(await filesOf(sql)).toBeGreaterThan(4));
 
+  it.each([`${all} LIMIT 10`, `FROM (${all} LIMIT 10)`])(
+    'has enough rows for an account with selectors: %s',
+    async (sql) => {
+      const restrictions = [{ tenant: 'default', selectors: ['{namespace="team1"}'] }];
+      expect((await large.sql(sql, { restrictions })).rows).toHaveLength(10);
+    },
+  );
+
   it('may have a parameter, and read a view of the catalog', async () => {
     const representations = [{ type: 'sql' as const, sql: all, dialect: 'duckdb' }];
     const version = { 'version-id': 1, 'timestamp-ms': 1, 'schema-id': 0, summary: {}, representations };
