@@ -30,10 +30,11 @@ async function replace(name: ProcessName, version: string): Promise<void> {
 /** Compiled programs have their version built in. Returns the directory of copies that read it from a file instead. */
 function withClaimedVersions(programs: string): string {
   const copies = `${programs}-versions`;
-  const claimed = "programVersion=require('node:fs').readFileSync(process.env.CLAIMED_VERSION_FILE,'utf8')";
+  const file = 'process.env.CLAIMED_VERSION_FILE';
+  const claimed = `programVersion=${file} ? require('node:fs').readFileSync(${file}, 'utf8') : $1`;
   cpSync(programs, copies, { recursive: true });
   for (const path of globSync(join(copies, '*.js')))
-    writeFileSync(path, readFileSync(path, 'utf8').replace(/programVersion=\s*\w+\.\s*version/, claimed));
+    writeFileSync(path, readFileSync(path, 'utf8').replace(/programVersion=\s*(\w+\.\s*version)/, claimed));
   return copies;
 }
 
