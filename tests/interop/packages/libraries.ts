@@ -44,8 +44,7 @@ export async function checkLibraries(dir: string, { cacheDir, isShort, log }: Su
   assert.equal(tarballs.length, Object.keys(libraries).length);
   const alone = Object.entries(libraries).filter(([name]) => !isShort || name === 'client');
   for (const [name, [entry, value]] of alone) {
-    // The short form adds the others to the client's project, so that their dependencies are installed once.
-    const project = isShort ? all : await newProject(join(dir, name));
+    const project = await newProject(join(dir, name));
     await project.install(join(folder, tarballs.find((file) => new RegExp(`^signaldb-${name}-\\d`).test(file))!));
     const program = `import { ${value} } from '${entry}';\nconsole.log(${value} !== undefined);`;
     assert.equal(await compileAndRun(project, program), 'true\n');

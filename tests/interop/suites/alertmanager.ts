@@ -19,7 +19,7 @@ import type { SuiteContext } from '../suite.ts';
 export const name = 'alertmanager';
 
 async function withCluster(options: StartClusterOptions, use: (origin: string) => Promise<void>) {
-  const cluster = await startCluster({ ports: 'free', ...options });
+  const cluster = await startCluster({ ports: 'free', isPatient: true, ...options });
   try {
     await cluster.ready(180_000);
     await use(`http://127.0.0.1:${cluster.ports.routerHttp}`);

@@ -15,7 +15,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
   const venv = await icebergVenv(cacheDir, log);
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-altered-tables-'));
   const flags = { signaldb: ['--writer-commit-interval-ms', '300', '--writer-maintenance-interval-ms', '2000'] };
-  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags });
+  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, flags });
   try {
     await cluster.ready();
     const { routerFlight, flowctlHttp } = cluster.ports;

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { type Cluster, type StartClusterOptions, startCluster } from '../../system/cluster.ts';
 import { sendDemo } from '../../system/demo.ts';
 import { startReceiver } from '../../system/rule-client.ts';
-import { occasionalSenders, patientQueries } from '../../system/until.ts';
 import { demoAlerts, failingRule, ownRule, previews, quickTyping } from '../console/alert-walks.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { buildDashboard } from '../console/building-walks.ts';
@@ -55,7 +54,7 @@ export async function run({ isShort, log }: SuiteContext): Promise<void> {
   await using browser = await startBrowser();
   const failures: unknown[] = [];
   await withCluster(
-    { processes: 'one', flags: { signaldb: ['--writer-retention', '*/logs=14d', occasionalSenders] } },
+    { processes: 'one', isPatient: true, flags: { signaldb: ['--writer-retention', '*/logs=14d'] } },
     async ({ ports }) => {
       const tab = await Tab.open(browser, originOf(ports.routerHttp));
       await tab.visit('');
@@ -135,7 +134,7 @@ export async function run({ isShort, log }: SuiteContext): Promise<void> {
   );
   if (isChosen(incident)) {
     const receiver = await startReceiver();
-    await withCluster({ processes: 'one', flags: { signaldb: [occasionalSenders] } }, async ({ ports }) => {
+    await withCluster({ processes: 'one', isPatient: true }, async ({ ports }) => {
       const tab = await Tab.open(browser, originOf(ports.routerHttp));
       await incident(tab, ports, receiver).then(
         () => log('incident passed'),
@@ -144,9 +143,8 @@ export async function run({ isShort, log }: SuiteContext): Promise<void> {
       await tab.page.close();
     }).finally(receiver.close);
   }
-  const flags = { runner: [occasionalSenders], querier: [patientQueries] };
   if (isChosen(signIn))
-    await withCluster({ auth, runners: 1, flags }, async ({ ports }) => {
+    await withCluster({ auth, runners: 1, isPatient: true }, async ({ ports }) => {
       const tab = await Tab.open(browser, originOf(ports.routerHttp));
       await signIn(tab, sender(originOf(ports.otlpHttp), { authorization: 'Bearer collector-token' })).catch((error) =>
         failures.push(error),

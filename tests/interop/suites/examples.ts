@@ -33,7 +33,13 @@ export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<voi
   for (const secured of isShort ? [true] : [false, true]) {
     const dir = await mkdtemp(join(tmpdir(), 'signaldb-examples-'));
     const auth = { tokens: [{ name: 'examples', token, tenants: ['default'], write: true }] };
-    const cluster = await startCluster({ dir, processes: 'one', ports: 'free', ...(secured && { auth }) });
+    const cluster = await startCluster({
+      dir,
+      processes: 'one',
+      ports: 'free',
+      isPatient: true,
+      ...(secured && { auth }),
+    });
     try {
       await cluster.ready();
       const env = { SIGNALDB_HOST: `127.0.0.1:${cluster.ports.routerFlight}` };

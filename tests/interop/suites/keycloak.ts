@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type ClusterPorts, startCluster } from '../../system/cluster.ts';
 import { sendPods as sendSignals } from '../../system/teams/pods.ts';
-import { occasionalSenders, until } from '../../system/until.ts';
+import { until } from '../../system/until.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { installKeycloak, type Keycloak, startKeycloak, tokensOf } from '../oidc/keycloak.ts';
 import { listen } from '../oidc/provider.ts';
@@ -87,8 +87,8 @@ export async function run(context: SuiteContext): Promise<void> {
   const oidc = { issuer: keycloak.issuerOf('company'), clientId: 'signaldb', clientSecret: secret, mappings };
   const routes = await startTeamRoutes(await alertmanagerProgram(context), dir);
   const auth = { oidc, teams: declaredTeams, tokens: [clusterSender] };
-  const flags = { signaldb: [`--rules-alertmanagers=${routes.url}`, occasionalSenders] };
-  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', auth, flags });
+  const flags = { signaldb: [`--rules-alertmanagers=${routes.url}`] };
+  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, auth, flags });
   try {
     const { ports } = cluster;
     const origin = `http://127.0.0.1:${ports.routerHttp}`;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { freePorts } from '@signaldb/runtime/testing/free-ports';
 import { type Cluster, startCluster } from '../../system/cluster.ts';
 import { type AnsweredStream, lokiClient } from '../../system/loki-client.ts';
-import { patientQueries, until } from '../../system/until.ts';
+import { until } from '../../system/until.ts';
 import { installSenders, senders } from '../loki/senders.ts';
 import { buildCollector, type Collector, runCollector } from '../opentelemetry/collector.ts';
 import type { SuiteContext } from '../suite.ts';
@@ -26,7 +26,7 @@ export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<voi
   const program = await buildCollector(cacheDir, log);
   for (const processes of isShort ? (['five'] as const) : (['one', 'five'] as const)) {
     const dir = await mkdtemp(join(tmpdir(), 'signaldb-loki-'));
-    const cluster = await startCluster({ dir, processes, ports: 'free', flags: { querier: [patientQueries] } });
+    const cluster = await startCluster({ dir, processes, ports: 'free', isPatient: true });
     let collector: Collector | undefined;
     try {
       await cluster.ready();

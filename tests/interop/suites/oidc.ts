@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { type ClusterPorts, startCluster } from '../../system/cluster.ts';
-import { patientQueries, until } from '../../system/until.ts';
+import { until } from '../../system/until.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
 import { consoleSecret, startProvider, type TestProvider } from '../oidc/provider.ts';
 import { startProxy } from '../oidc/proxy.ts';
@@ -56,7 +56,7 @@ async function runIn(processes: 'one' | 'five', browser: Browser, python: Venv, 
     processes,
     ports: 'free',
     auth: { oidc },
-    flags: { querier: [patientQueries] },
+    isPatient: true,
     ...(processes === 'five' && { routers: 2 }),
     onLine: (_, line) => lines.push(line),
   });

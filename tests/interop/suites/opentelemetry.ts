@@ -32,7 +32,7 @@ export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<voi
   const program = await buildCollector(cacheDir, log);
   for (const processes of isShort ? (['one'] as const) : (['one', 'five'] as const)) {
     const dir = await mkdtemp(join(tmpdir(), 'signaldb-otel-'));
-    const cluster = await startCluster({ dir, processes, ports: 'free' });
+    const cluster = await startCluster({ dir, processes, ports: 'free', isPatient: true });
     try {
       await cluster.ready();
       const { otlpGrpc, otlpHttp, routerHttp, routerFlight } = cluster.ports;

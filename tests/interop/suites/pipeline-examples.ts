@@ -29,7 +29,7 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
     PATH: `${dirname(python)}${delimiter}${process.env.PATH}`,
     SIGNALDB_RUNNER_FILES: folders.map((folder) => join(dir, folder, 'pipeline.yaml')).join(','),
   };
-  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', environment: () => env });
+  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, environment: () => env });
   try {
     await cluster.ready();
     const states = async () => {

@@ -66,7 +66,7 @@ export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<voi
 
 async function onCluster(options: Omit<StartClusterOptions, 'dir'>, work: (cluster: Cluster) => Promise<void>) {
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-sql-'));
-  const cluster = await startCluster({ dir, ports: 'free', ...options });
+  const cluster = await startCluster({ dir, ports: 'free', isPatient: true, ...options });
   try {
     await cluster.ready();
     await work(cluster);

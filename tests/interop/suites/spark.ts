@@ -25,7 +25,7 @@ export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<voi
   const iceberg = await mavenJar(cacheDir, jar, log);
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-spark-'));
   const flags = { signaldb: ['--writer-commit-interval-ms', '300', '--writer-maintenance-interval-ms', '2000'] };
-  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', flags });
+  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, flags });
   try {
     await cluster.ready();
     await sendMergedDay(cluster);

@@ -40,6 +40,7 @@ export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<voi
     dir,
     processes: 'one',
     ports: 'free',
+    isPatient: true,
     store: 'minio',
     minio,
     auth: { users: [user] },

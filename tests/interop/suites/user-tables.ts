@@ -23,7 +23,7 @@ const packages = [
 export async function run({ cacheDir, isShort, log }: SuiteContext): Promise<void> {
   const venv = await pythonVenv(cacheDir, packages, log);
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-user-tables-'));
-  const cluster = await startCluster({ dir, processes: 'one', ports: 'free' });
+  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true });
   try {
     await cluster.ready();
     const { routerFlight, flowctlHttp } = cluster.ports;

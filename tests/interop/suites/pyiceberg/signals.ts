@@ -27,7 +27,7 @@ export async function checkSignalTables(folder: string, python: RunPython): Prom
   const dir = join(folder, 'system');
   // Other engines could not delete rows of files that a compaction has just replaced.
   const flags = { signaldb: ['--writer-maintenance-interval-ms', '0'] };
-  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', store: 'local', flags });
+  const cluster = await startCluster({ dir, processes: 'one', ports: 'free', isPatient: true, store: 'local', flags });
   const user = createSystemClient({ ports: cluster.ports });
   try {
     await cluster.ready();
