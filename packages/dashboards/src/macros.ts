@@ -17,7 +17,7 @@ export const scrapeIntervalMs = 15_000;
 export const isLongRange = ({ fromMs, toMs }: RangeMs): boolean => toMs - fromMs > 25 * 3_600_000;
 
 /** Roll-ups serve a window of whole hours plus one of these. */
-const rolledUpTailsMs = [15, 30, 60, 120, 300, 600, 900].map((seconds) => 1000 * seconds);
+const rolledUpTailsMs = [15, 30, 60, 120, 300, 600, 900, 1800].map((seconds) => 1000 * seconds);
 
 type Macros = Readonly<Record<string, string | number>>;
 

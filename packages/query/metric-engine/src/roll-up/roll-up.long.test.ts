@@ -83,6 +83,15 @@ beforeAll(async () => {
     exported('histogram', 'h', '1', pointsOf(2, 5)),
     exported('histogram', 'h', '3', pointsOf(5, 7, { zone: 'own' })),
     exported('deltaCounter', 'd', '2', pointsOf(7, 9)),
+    sent('counter', 'x', pointsOf(4.999, 7, { pod: 'midnight' })),
+    // NaN ends one hour, and is all that another has. In `x`, it would hide the other values of a sum.
+    sent(
+      'counter',
+      'with_nan',
+      Object.entries({ 7180: 5, 7190: 'NaN', 7210: 2, 14380: 'NaN', 14390: 'NaN', 14410: 3 }).map(
+        ([seconds, asDouble]) => ({ timeMs: t0 + 1000 * Number(seconds), asDouble }),
+      ),
+    ),
   ];
   for (const hour of hours) {
     const groupsWith = (isKept: (i: number) => boolean) =>
@@ -124,6 +133,7 @@ const storeWith = (options: Parameters<typeof rolledUpStore>[2] = {}) =>
 const ofCells = [
   ...['X', 'sum by (namespace) (X offset 1h)', 'avg without (pod) (rate(X[5m]))', 'increase(X[1m])', 'delta(X[3h])'],
   ...['1h', '1h15s', '1h30s', '2h1m', '2m', '10m', '15m', '90m'].map((range) => `rate(X[${range}])`),
+  'rate(X[1h] offset -1h)',
   ...['irate(X[40s])', 'idelta(X[2h])', 'count_over_time(X[65m])', 'last_over_time(X[7s])', 'present_over_time(X[9s])'],
   ...['sum', 'avg', 'min', 'max'].map((name) => `${name}_over_time(X[2h])`),
 ];
@@ -134,7 +144,17 @@ describe('PromQL', () => {
     const result = await rangeQuery(query, hourly, { source: seriesSourceOf(store) });
     expect('series' in result && result.series.length).toBeGreaterThan(0);
     expect([...store.listedHours]).toEqual([]);
-    for (const name of ['x', 'pair']) await expectSame(seriesSourceOf(store), template.replace('X', name));
+    for (const name of ['x', 'pair', 'with_nan']) await expectSame(seriesSourceOf(store), template.replace('X', name));
+  });
+
+  it.each([
+    [420_000, 3],
+    [-3 * hourMs, 12],
+    [5 * hourMs, 12],
+  ])('gives the results of the samples from %d ms on, every %d hours', async (fromMs, stepHours) => {
+    const range = { startMs: t0 + fromMs, endMs: t0 + 24 * hourMs, stepMs: stepHours * hourMs };
+    for (const query of ['x', 'rate(x[5m])', 'rate(x[12h30s])'])
+      await expectSame(seriesSourceOf(storeWith()), query, range);
   });
 
   it('reports the middle of a walk once', async () => {
