@@ -1,4 +1,4 @@
-// The querier's selectors.long.test.ts runs the same cases through each language.
+// The querier's selectors.test.ts runs the same cases through each language.
 import { expect, it } from '@jest/globals';
 import { selectorCases, selectorRows } from '../testing/selector-cases.ts';
 import { permitsLabels, policyOf } from './policy.ts';

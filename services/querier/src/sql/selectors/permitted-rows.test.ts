@@ -1,4 +1,4 @@
-// ../../selectors.long.test.ts has the cases that all languages share.
+// ../../selectors.test.ts has the cases that all languages share.
 import { afterAll, expect, it } from '@jest/globals';
 import { openDatabase, quoteIdentifier, quoteLiteral } from '@signaldb/duckdb';
 import { metricNameOf } from '@signaldb/metric-engine/otlp-names';
