@@ -52,8 +52,8 @@ export async function run(context: SuiteContext): Promise<void> {
       remote_write: [
         {
           url: `http://127.0.0.1:${ports.otlpHttp}/api/v1/write`,
-          // With one shard, a sample's arrival proves that of all earlier ones.
-          queue_config: { batch_send_deadline: '200ms', max_backoff: '1s', max_shards: 1 },
+          // With one shard, a sample's arrival proves that of all earlier ones. Large requests let it catch up.
+          queue_config: { batch_send_deadline: '200ms', max_backoff: '1s', max_shards: 1, max_samples_per_send: 2500 },
           metadata_config: { send_interval: '2s' },
           ...(isVersion2 && { protobuf_message: 'io.prometheus.write.v2.Request' }),
         },
