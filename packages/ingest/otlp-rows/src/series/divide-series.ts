@@ -110,7 +110,10 @@ function writeParts(wire: WireReader, entries: readonly Entry[], symbols: Uint16
   function copyField(end: number, parts: readonly number[], isNested: boolean): void {
     const start = wire.pos;
     const tag = wire.tag(end);
-    if (symbols && tag === symbolTag) return copySymbol(parts, symbols[symbol++]!);
+    if (symbols && tag === symbolTag) {
+      copySymbol(parts, symbols[symbol++]!);
+      return;
+    }
     const afterTag = wire.pos;
     wire.skip(tag, end);
     const fieldEnd = wire.pos;
