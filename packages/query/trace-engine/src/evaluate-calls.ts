@@ -12,8 +12,8 @@ export interface CallsOptions
   useSpans<T>(times: BoundedRange, work: (tenants: readonly SpansOfTenant[]) => Promise<T>): Promise<T>;
 }
 
-/** With more gaps between the rolled-up hours, the files of all are listed at once. A month may have one for each night. */
-const listingsMax = 64;
+/** With more gaps between the rolled-up hours, the files of all are listed at once. */
+const listingsMax = 16;
 
 async function flatMapInTurn<T, R>(items: readonly T[], map: (item: T) => Promise<R[]>): Promise<R[]> {
   const results: R[] = [];
