@@ -139,7 +139,7 @@ const hourNs = 3600n * nsPerSecond;
 /** The default step for charts. It gives 240 samples or a few more. */
 function defaultStep(q: string, startNs: bigint, endNs: bigint): bigint {
   const stepNs = (endNs - startNs) / BigInt(defaultSteps);
-  // Roll-ups have quantiles only by the hour, and days of a cluster can't be read without them.
+  // Roll-ups have quantiles only by the hour. A shorter step would open every file of the range, and may time out.
   if (nameOf(q) === 'quantile_over_time' && endNs - startNs >= 48n * hourNs && stepNs < hourNs) return hourNs;
   const units = endNs - startNs < 60n * nsPerSecond ? [shortStepNs] : stepUnits.map((unit) => unit * nsPerSecond);
   const unit = units.find((some) => some < stepNs);
