@@ -157,6 +157,33 @@ describe('a live buffer', () => {
       expect(await runs()).toEqual([[[[2, names.length]], names.length]]);
     });
 
+    it.each([
+      ['is committed', 2, end],
+      [
+        'is followed by the next one',
+        2,
+        (parts: ReturnType<typeof begin>) => {
+          end(parts);
+          begin();
+        },
+      ],
+      [
+        'is rejected',
+        1,
+        (parts: ReturnType<typeof begin>) => expect(() => parts.throw(new Error('invalid'))).toThrow(),
+      ],
+      ['delays a reader', 1, () => live.flush()],
+    ])('and delays a cut by age until it %s', async (_, throughLsn, finish) => {
+      live.open();
+      add(1);
+      const cut = live.next(never);
+      const parts = begin();
+      await jest.advanceTimersByTimeAsync(200);
+      expect(await Promise.race([cut, 'waits'])).toBe('waits');
+      finish(parts);
+      expect((await cut)?.throughLsn).toBe(throughLsn);
+    });
+
     it('also if readers come again and again', async () => {
       live.open();
       const parts = live.stageInParts('t', 'traces', body, 'protobuf');

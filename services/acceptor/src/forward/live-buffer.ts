@@ -34,7 +34,7 @@ export interface LiveBuffer {
   stage: Gatherer['stage'];
   /**
    * Does the same in short parts. Only one request at a time can be decoded like this. Everything else may be called
-   * between the parts. If that needs the rows, decoding starts again from the beginning.
+   * between the parts. If that needs the rows, decoding starts again from the beginning. A cut by age waits instead.
    */
   stageInParts: Gatherer['stageInParts'];
   /** Adds a batch that was just appended to the WAL. */
@@ -78,6 +78,8 @@ export function createLiveBuffer(
   let bytesOf = new WeakMap<Cut, number>();
   let isDue = false;
   let isAwaited = false;
+  /** Whether a cut by age waits for the request that is being decoded. */
+  let isDelayed = false;
   let cutLsn = 0;
   let toldReplacements = 0;
   /** The size of the OTLP requests whose rows the gatherer has. */
@@ -114,6 +116,7 @@ export function createLiveBuffer(
     clearTimeout(timer);
     timer = undefined;
     isDue = false;
+    isDelayed = false;
     const throughLsn = log.nextLsn - 1;
     const numberings = series.replacements === toldReplacements ? undefined : series.numberings;
     if (throughLsn === cutLsn && !numberings) return;
@@ -143,6 +146,7 @@ export function createLiveBuffer(
     valid = new WeakSet();
     bytesOf = new WeakMap();
     isDue = false;
+    isDelayed = false;
     changed.wake();
   }
 
@@ -176,6 +180,8 @@ export function createLiveBuffer(
     },
     *stageInParts(tenant, ...request) {
       for (let restarts = 0; restarts <= restartsMax; restarts++) {
+        // Requests may follow each other without a pause in which `next` could cut.
+        if (isDelayed) cut();
         const into = gatherer;
         parts = into ? into.stageInParts(tenant, ...request) : checker.stageInParts(tenant, ...request);
         let staged: StagedRows | undefined;
@@ -183,6 +189,7 @@ export function createLiveBuffer(
           staged = yield* parts;
         } finally {
           parts = undefined; // Even when it has ended, it keeps the request's body.
+          if (isDelayed) changed.wake();
         }
         if (staged) return into ? keep(into, staged, request[1]) : discard(staged);
       }
@@ -218,7 +225,10 @@ export function createLiveBuffer(
       for (;;) {
         signal.throwIfAborted();
         if (gatherer === undefined) return undefined;
-        if (queue.length === 0 && isDue) cut();
+        if (queue.length === 0 && isDue) {
+          if (parts && !isAwaited) isDelayed = true;
+          else cut();
+        }
         const first = queue.shift();
         if (first) {
           queueBytes -= bytesOf.get(first)!;
