@@ -99,6 +99,36 @@ it('divides a first request that is too large, also after a restart, but no delt
   expect(await metricOf([alone], 'divided_requests_total')).toEqual([1]);
 });
 
+it('responds to an invalid OTLP request of a divided sender as to that of any other', async () => {
+  await start('b');
+  const owner = await start('a');
+  await send(owner, range(0, 300));
+  const json = (metric: object) =>
+    Buffer.from(JSON.stringify({ resourceMetrics: [{ scopeMetrics: [{ metrics: [metric] }] }] }));
+  const field = (tag: number, content: number[]) => [tag, content.length, ...content];
+  const gauge = (point: number[]) =>
+    Buffer.from(field(0x0a, field(0x12, field(0x12, field(0x2a, field(0x0a, point))))));
+  const requests = [
+    ['json', Buffer.from('{"resourceLogs":[{}]}'), 400],
+    ['json', json({ name: 'up', gauge: { points: [{}] } }), 400],
+    ['json', json({ name: 'up', gauge: { dataPoints: [{ asInt: 'one' }] } }), 400],
+    ['x-protobuf', gauge([0x19]), 400],
+    // Only these two are divided: a point with a truncated exemplar, and one without a name, a time and a value.
+    ['x-protobuf', gauge(field(0x2a, [0x11])), 400],
+    ['json', json({ gauge: { dataPoints: [{}] } }), 200],
+  ] as const;
+  for (const [type, body, status] of requests) {
+    const post = async (sender: Record<string, string>) => {
+      const response = await owner.otlp.http('/v1/metrics', body, { ...sender, 'content-type': `application/${type}` });
+      return [response.status, await response.text()];
+    };
+    const undivided = await post({ 'x-signaldb-routed-sender': 'small' });
+    expect(undivided).toEqual([status, expect.any(String)]);
+    expect(await post(routed)).toEqual(undivided);
+  }
+  expect(await metricOf([owner], 'divided_requests_total')).toEqual([3]);
+});
+
 it('asks for a retry if a part is rejected for now, and reports no delivery to rules', async () => {
   const busy = await start('b', { logQueueBytesMax: 1 });
   const all = [await start('a'), busy] as const;
