@@ -72,9 +72,11 @@ async function relay(port: number, first: readonly ('closed' | 'silent')[]): Pro
   return (server.address() as AddressInfo).port;
 }
 
-function connect(...ports: number[]): ControlPlane {
+const connect = (...ports: number[]) => connectWithin(60_000, ...ports);
+
+function connectWithin(timeoutMs: number, ...ports: number[]): ControlPlane {
   const controlPlane = connectControlPlane(ports.map((port) => `grpc://127.0.0.1:${port}`).join(','), {
-    timeoutMs: 1000,
+    timeoutMs,
   });
   open.push(controlPlane);
   return controlPlane;
@@ -196,7 +198,7 @@ describe('connectControlPlane', () => {
   it('leaves a node that has vanished without closing its connections, also with its watch', async () => {
     const fake = createFakeControlPlane();
     fake.publish(state);
-    const controlPlane = connect(await listenInSilence(), (await serve(fake)).port);
+    const controlPlane = connectWithin(1000, await listenInSilence(), (await serve(fake)).port);
     const watched = controlPlane.watch()[Symbol.asyncIterator]();
     const first = watched.next();
     const calls = [1, 2].map(() => controlPlane.register(exampleInfo('a')));
@@ -215,7 +217,7 @@ describe('connectControlPlane', () => {
     async (_when, first) => {
       const fake = createFakeControlPlane();
       fake.publish(state);
-      const controlPlane = connect(await relay((await serve(fake)).port, first));
+      const controlPlane = connectWithin(1000, await relay((await serve(fake)).port, first));
       const watched = controlPlane.watch()[Symbol.asyncIterator]();
       const seen = watched.next();
       // A call on the silent connection ends at its deadline, so this counts how long that connection is kept.

@@ -1,6 +1,6 @@
 import { Client, credentials, type MethodDefinition } from '@grpc/grpc-js';
 import type { Access } from '@signaldb/access';
-import { createLocalStore } from '@signaldb/object-store';
+import { createLocalStore, type ObjectStore } from '@signaldb/object-store';
 import { createLogger, createMetrics, createReadiness, defineConfig, loadConfig } from '@signaldb/runtime';
 import { flowctlConfig } from '../config.ts';
 import { createFlowctl, type Flowctl } from '../flowctl.ts';
@@ -22,10 +22,17 @@ export async function runFlowctl(
       String(value),
     ]),
   });
+  const store = createLocalStore({ dir: `${dir}/warehouse`, fsync: false });
+  const writes: Promise<void>[] = [];
+  const put: ObjectStore['put'] = (...args) => {
+    const write = store.put(...args);
+    writes.push(write);
+    return write;
+  };
   const running = await createFlowctl({
     config: flowctl,
     dataDir: `${dir}/flowctl`,
-    store: createLocalStore({ dir: `${dir}/warehouse` }),
+    store: { ...store, put },
     logger: createLogger({ level: 'silent' }),
     metrics: createMetrics(),
     readiness: createReadiness(),
@@ -44,6 +51,8 @@ export async function runFlowctl(
     async close() {
       client.close();
       await running.close();
+      // A control plane that closes waits only briefly for its last backup, which tests go on to read.
+      await Promise.allSettled(writes);
       access?.close();
     },
   };

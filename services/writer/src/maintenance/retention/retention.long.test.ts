@@ -78,7 +78,8 @@ describe('retention by age', () => {
   it('removes nothing too early although the control plane has a clock that is years ahead', async () => {
     await harness.close();
     harness = await openHarness({ controlPlaneAheadMs: 3650 * dayMs });
-    shiftMs = Date.now() - now();
+    // The test's own clock starts with the real hour, so that its hour doesn't end during the test.
+    shiftMs = Math.floor(Date.now() / hourMs) * hourMs - now();
     const started = await harness.start({ ...still, retention: '*=2d' });
     await commitHours(started, [-72, -24, 0]);
     await started.writer.membership.clock.known;
