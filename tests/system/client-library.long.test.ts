@@ -7,6 +7,7 @@ import { connect, type SignaldbClient, Status } from '@signaldb/client';
 import { createLogger, createMetrics, createReadiness, loadConfig } from '@signaldb/runtime';
 import { createSignaldb, type Signaldb, signaldbConfig } from '@signaldb/signaldb';
 import { Int64, Table, tableFromArrays, Utf8, vectorFromArray } from 'apache-arrow';
+import { patientQueries } from './until.ts';
 
 /** `@signaldb/client` with all services in this process. */
 describe('the client library', () => {
@@ -18,7 +19,7 @@ describe('the client library', () => {
     const names = ['acceptor-otlp-grpc', 'acceptor-otlp-http', 'acceptor-flight', 'router-http', 'router-flight'];
     const ports = [...names, 'flowctl-grpc', 'flowctl-http'].map((name) => `--${name}-port=0`);
     signaldb = await createSignaldb({
-      config: loadConfig(signaldbConfig, { env: {}, argv: [`--data-dir=${dir}`, ...ports] }),
+      config: loadConfig(signaldbConfig, { env: {}, argv: [`--data-dir=${dir}`, patientQueries, ...ports] }),
       logger: createLogger({ level: 'silent' }),
       metrics: createMetrics(),
       readiness: createReadiness(),

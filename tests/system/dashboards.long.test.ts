@@ -118,7 +118,8 @@ it('saves, reads and deletes as Grafana does, and rejects a stale version', asyn
   expect(await save(json.dashboard)).toMatchObject({ code: 412, json: { status: 'version-mismatch' } });
   expect((await call('editor', 'POST', '', { ...dashboard, version: 2 })).code).toBe(412);
   expect((await save(dashboard, { overwrite: true })).json.version).toBe(3);
-  expect((await call('reader', 'GET', '')).json).toMatchObject([{ uid: 'shop', title: 'The shop' }]);
+  // The list has the built-in dashboards too while a querier is slow to say that they lack data.
+  expect(await listed('reader', '/The shop')).toMatchObject([{ uid: 'shop', title: 'The shop' }]);
 
   expect((await call('reader', 'POST', '/db', { dashboard })).code).toBe(403);
   expect((await call('reader', 'DELETE', '/uid/shop')).code).toBe(403);

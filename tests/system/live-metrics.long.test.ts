@@ -31,6 +31,13 @@ describe.each(['one', 'five'] as const)('metrics in %s process(es)', (processes)
       ...(isCluster && { acceptors: 2, writers: 2 }),
     });
     await cluster.ready();
+    // Both WALs may start at one writer. One then moves, which commits its rows.
+    if (isCluster)
+      await until(
+        async (): Promise<{ writerId: string }[]> =>
+          JSON.parse(await signaldbCommand(cluster, 'logs', 'list', '--json')),
+        (logs) => new Set(logs.flatMap(({ writerId }) => writerId || [])).size === 2,
+      );
     catalog = createRestCatalogClient({ uri: `http://127.0.0.1:${cluster.ports.flowctlHttp}` });
     user = createSystemClient({ ports: cluster.ports });
   });

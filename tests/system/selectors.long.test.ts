@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { afterAll, beforeAll, describe, expect, it } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { commandDescriptor, connectFlight, type FlightClient } from '@signaldb/flight';
 import { createSystemClient } from './client.ts';
 import { type Cluster, type ProcessName, startCluster } from './cluster.ts';
@@ -16,6 +16,9 @@ import { members, teams, testOwnRules } from './teams/own-rules.ts';
 import { current, denied, filtered, type Request, shared, testedApart } from './teams/routes.ts';
 import { selectors, sendRows, start, traceIdOf } from './teams/rows.ts';
 import { occasionalSenders, patientQueries, until } from './until.ts';
+
+// Each comparison makes hundreds of queries, which takes minutes on a busy machine.
+jest.setTimeout(600_000);
 
 const seed = Number(process.env.SEED ?? 1);
 const accounts = {
@@ -218,7 +221,7 @@ describe.each(['one', 'five'] as const)(`selectors in %s, with the seed ${seed}`
       stats: { summary: { totalBytesProcessed: 0 } },
     });
     await compareAll(2, 'bank');
-  }, 360_000);
+  });
 
   it('reports no statistics that would tell a hidden value from an absent one', async () => {
     const range = `start=${start}&end=${start + 7200}`;
