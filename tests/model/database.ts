@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { patientQueries } from '../system/until.ts';
 import type { Command, Reply, ServerPorts } from './server-messages.ts';
 
 /**
@@ -66,7 +67,7 @@ export class Database {
     const settings = Object.entries({ ...stillFlags, ...this.#flags }).map(([name, value]) => `--${name}=${value}`);
     const child = fork(
       join(import.meta.dirname, 'server.ts'),
-      ['--data-dir', join(this.#dir, 'data'), ...hostFlags, ...portFlags, ...settings],
+      ['--data-dir', join(this.#dir, 'data'), ...hostFlags, ...portFlags, patientQueries, ...settings],
       { stdio: ['ignore', 'pipe', 'pipe', 'ipc'], execArgv: [] },
     );
     this.#child = child;

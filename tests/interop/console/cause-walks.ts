@@ -12,7 +12,10 @@ export async function causes(tab: Tab): Promise<void> {
   await tab.sees('Service map');
   await tab.settled();
   await tab.click('link', 'checkout');
-  await page.getByRole('group', { name: 'Dependencies' }).getByRole('link', { name: 'payment', exact: true }).click();
+  const payment = page.getByRole('group', { name: 'Dependencies' }).getByRole('link', { name: 'payment', exact: true });
+  await payment.waitFor();
+  await tab.settled();
+  await payment.click();
   await tab.sees('postgresql (database)');
   await tab.sees('1.4.2');
   await page.getByRole('link', { name: 'PaymentsFail' }).waitFor();
@@ -43,6 +46,7 @@ export async function causes(tab: Tab): Promise<void> {
   await page.getByLabel('Find an attribute, or filter by it').fill('shop.card=visa');
   await page.keyboard.press('Enter');
   await tab.sees('.shop.card = "visa"');
+  await tab.settled();
   await tab.click('button', 'Exclude unset');
   await page.getByRole('button', { name: 'Exclude error' }).waitFor();
   await page.getByRole('button', { name: 'Exclude unset' }).waitFor({ state: 'detached' });

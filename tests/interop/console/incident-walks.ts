@@ -122,6 +122,11 @@ export async function teamAlert(tab: Tab, ports: ClusterPorts): Promise<void> {
 
   await report('shop', 0);
   await page.locator('.alert-head.resolved').waitFor();
+  // The state changes before the history is written, which the page loads only once.
+  await until(
+    () => api.query('ALERTS_FOR_STATE{namespace="shop"}'),
+    (series) => series.length === 0,
+  );
   await page.reload();
   for (const text of ['cart-0 restarts', 'to about', 'threshold > 3', 'no memory in shop']) await tab.sees(text);
   await panel(tab, 'Around its start').getByText('BackOff in shop').waitFor();

@@ -118,7 +118,7 @@ export const teamAccounts = {
 };
 
 async function signInAs(tab: Tab, name: string): Promise<void> {
-  await tab.page.getByLabel('Name').fill(name);
+  await tab.page.getByLabel('User name').fill(name);
   await tab.page.getByLabel('Password').fill('password');
   await tab.click('button', 'Sign in');
 }

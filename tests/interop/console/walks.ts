@@ -24,7 +24,8 @@ export async function tour(tab: Tab): Promise<void> {
   await tab.check('log-line');
   await tab.page.goBack();
   await tab.sees('no database connection');
-  await tab.visit('logs');
+  // The fault's first line leaves the default range nine minutes after the demo's start.
+  await tab.visit('logs', { from: 'now-30m' });
   await tab.sees('Volume');
   await tab.check('logs');
   await tab.page.keyboard.press('/');

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { freePorts } from '@signaldb/runtime/testing/free-ports';
 import { stringify } from 'yaml';
 import { type Cluster, ServiceProcess, startCluster } from '../../system/cluster.ts';
+import { patientQueries } from '../../system/until.ts';
 
 /** Runs SignalDB in one process, or in five with `PROCESSES=five`, with these flags of the writer. */
 export async function withSignaldb(
@@ -12,7 +13,7 @@ export async function withSignaldb(
 ): Promise<void> {
   const dir = await mkdtemp(join(tmpdir(), 'signaldb-prometheus-'));
   const processes = process.env.PROCESSES === 'five' ? 'five' : 'one';
-  const flags = { signaldb: writerFlags, writer: writerFlags };
+  const flags = { signaldb: [patientQueries, ...writerFlags], querier: [patientQueries], writer: writerFlags };
   const cluster = await startCluster({ dir, processes, ports: 'free', store: 'local', flags });
   try {
     await cluster.ready();

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { freePorts } from '@signaldb/runtime/testing/free-ports';
 import { ServiceProcess } from '../../system/service-process.ts';
-import { environmentOf, programIn } from './checkout.ts';
+import { patientQueries } from '../../system/until.ts';
+import { environmentOf, programIn, repository } from './checkout.ts';
 
 /** The ports of a running server. */
 export type Ports = Readonly<Record<'otlp' | 'tempo' | 'flight' | 'ops' | 'catalog' | 'control', number>>;
@@ -18,10 +19,12 @@ export async function withServer<T>(
   const free = await freePorts(named.length + others.length);
   const [otlp, tempo, flight, ops, catalog, control] = free as [number, number, number, number, number, number];
   const hosts = ['acceptor', 'writer', 'querier', 'router', 'flowctl', 'ops'].map((part) => `--${part}-host=127.0.0.1`);
+  // The first releases lack this flag.
+  const patience = checkout === repository ? [patientQueries] : [];
   const server = new ServiceProcess({
     name: checkout,
     program: programIn(checkout),
-    args: [...args, ...hosts, ...[...named, ...others].map((name, i) => `--${name}-port=${free[i]}`)],
+    args: [...args, ...patience, ...hosts, ...[...named, ...others].map((name, i) => `--${name}-port=${free[i]}`)],
     cwd: checkout,
     env: environmentOf(checkout),
     readyUrl: `http://127.0.0.1:${ops}/readyz`,

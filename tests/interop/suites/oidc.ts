@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Browser } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { type ClusterPorts, startCluster } from '../../system/cluster.ts';
 import { until } from '../../system/until.ts';
 import { startBrowser, Tab } from '../console/browser.ts';
@@ -139,6 +139,15 @@ async function signsOut({ provider, tab }: Scene): Promise<void> {
   await until(async () => provider.revocations === 1, 'the refresh token is revoked', 120_000);
 }
 
+/**
+ * Waits for a running renewal, and delays the next one until the page is left. A page that is left during a renewal loses
+ * the new refresh token, which only one of the routers remembers.
+ */
+const holdRenewals = (page: Page) =>
+  page.evaluate(
+    "new Promise((held) => navigator.locks.request('signaldb.oidc.renewal', () => new Promise(() => held())))",
+  );
+
 /** Two tabs share a refresh token that works only once. */
 async function outlastsHerToken({ provider, ports, python, tab }: Scene): Promise<void> {
   // The sign-in has to end and the streams have to open within this time, also on a busy machine.
@@ -150,9 +159,11 @@ async function outlastsHerToken({ provider, ports, python, tab }: Scene): Promis
   const other = await tab.page.context().newPage();
   await Promise.all([streamsEndWith(ports, ofProvider, exp * 1000), other.goto(tab.page.url())]);
   for (const token of [first, ofProvider]) assert.deepEqual(await outcomesOf(ports, python, token), afterExpiry);
+  await holdRenewals(tab.page);
   await tab.page.reload();
   await tab.sees('a line of billing');
   assert.equal(provider.revocations, 1);
+  await holdRenewals(other);
   await other.close();
 }
 
