@@ -23,7 +23,7 @@ export type Querier = Pick<FlightClient, 'location' | 'doGet' | 'doAction'>;
 
 /** Knows the available queriers. */
 export interface QuerierSource extends Recording {
-  /** In the order in which to try them. Empty if there are none. */
+  /** Returns the queriers in the order in which to try them. The list may be empty. */
   queriers(): readonly Querier[];
   /**
    * Called when none of these can be reached. Waits at most `msMax` for a querier that can, and returns the queriers to

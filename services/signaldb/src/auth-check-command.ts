@@ -4,7 +4,7 @@ import type { UsageReport } from '@signaldb/protocol';
 import { defineCommand, defineConfig, nearest, z } from '@signaldb/runtime';
 import { type ApiConfig, apiConfig, callApi } from './api-client.ts';
 
-/** By the id of a list of the usage report. */
+/** The title of each list in the usage report, keyed by the list's id. */
 const titles = {
   namespaceSeries: 'Namespaces with series',
   namespaceLogs: 'Namespaces with log lines',

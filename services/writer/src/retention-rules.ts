@@ -86,7 +86,7 @@ const ageOf = (rule: Rule | undefined): number => rule?.limits.ageMsMax ?? Infin
 
 /** How long the operator's rules keep the rows of a table. Infinity stands for forever. */
 export interface RowAges {
-  /** For rows that no condition is true for. */
+  /** The retention of rows that match no condition. */
   readonly defaultMs: number;
   readonly rules: readonly {
     readonly ageMs: number;

@@ -82,7 +82,7 @@ export interface WriterContext {
   readonly now: () => number;
 }
 
-/** What is needed to store files. */
+/** The part of the writer's context that is needed to store files. */
 export type FilesContext = Pick<WriterContext, 'config' | 'store' | 'metrics' | 'logger' | 'stopping'> & {
   readonly hotFiles: Pick<HotFiles, 'scratchPath'>;
 };

@@ -21,7 +21,7 @@ export interface UserEntry extends Rights {
 }
 
 export interface TokenEntry extends Rights {
-  /** In lower case. */
+  /** The hash is in lower case. */
   readonly sha256: string;
 }
 

@@ -7,7 +7,7 @@ const soonMs = 14 * 86_400_000;
 const namespaceNames = ['namespace', 'k8s.namespace.name', 'k8s_namespace_name'];
 
 const testsOf = (selector: string): readonly LabelTest[] => policyOf([selector])!.selectors[0] ?? [];
-/** The same for all spellings of a label. */
+/** Returns a key that is equal for all spellings of a label. */
 const labelOf = ({ name, resourceKeys }: LabelTest): string => resourceKeys[0] ?? name;
 
 function doubtOfMatcher({ name, operator, value }: LabelTest): string | undefined {

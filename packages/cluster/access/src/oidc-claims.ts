@@ -125,7 +125,7 @@ function valuesAt(parent: unknown, path: string): string[] {
   });
 }
 
-/** Of an object, the keys count: Zitadel sends roles in this form. */
+/** Returns the strings in a claim. For an object it returns the keys, because Zitadel sends roles in this form. */
 function stringsOf(value: unknown): string[] {
   if (Array.isArray(value)) return value.filter((item) => typeof item !== 'object').map(String);
   if (value === null || value === undefined) return [];

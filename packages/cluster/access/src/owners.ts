@@ -42,7 +42,7 @@ export const shareOf = (account: Account, tenant: string): string => ownersOf(ac
 export const policyTextsOf = (account: Account, tenant: string): readonly string[] | undefined =>
   selectorsOf(account, tenant)?.concat(ownersOf(account, tenant).map(ownerSelector));
 
-/** The same for the rules of a team. */
+/** Returns the selectors that restrict the rules of a team. */
 export const policyTextsOfTeam = ({ name, selectors }: Team): string[] => [...distinct(selectors), ownerSelector(name)];
 
 /** Finds an owner that may use a tenant. */

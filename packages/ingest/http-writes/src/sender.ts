@@ -1,4 +1,4 @@
-// Who has sent a request. Routers and acceptors have to agree on it: docs/design/scaling.md.
+// Identifies the sender of a request. Routers and acceptors have to agree on it: docs/design/scaling.md.
 import type { IncomingMessage } from 'node:http';
 
 /** Names a sender whose address changes, or is shared with others. */
@@ -40,7 +40,7 @@ export function sourceOf(header: (name: string) => unknown, peerAddress?: string
   return { origin, sender: header(senderHeader) === anySender ? undefined : origin };
 }
 
-/** The same for a request over HTTP. */
+/** Returns the source of an HTTP request. */
 export const httpSourceOf = ({ headers, socket }: IncomingMessage): RequestSource =>
   sourceOf((name) => headers[name], socket.remoteAddress);
 

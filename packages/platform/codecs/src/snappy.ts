@@ -73,7 +73,7 @@ function copyBlocks(source: DataView, from: number, target: DataView, to: number
   }
 }
 
-/** By the hash of four bytes, their last position. */
+/** Maps the hash of four bytes to the position where they last occurred. */
 const positions = new Int32Array(1 << 12);
 
 /** Compresses greedily. Retries of divided requests are recognised by the result, so it must never change. */

@@ -87,7 +87,7 @@ export interface DashboardLibrary {
   /** The earlier versions of a dashboard, or without a uid the dashboards in the bin. The newest come first. */
   archive(request: { tenant: string; uid?: string | undefined }): Promise<readonly DashboardEntry[]>;
   archived(request: { tenant: string; uid: string; version: number }): Promise<DashboardRecord | null>;
-  /** Those that overlap the range, latest first. */
+  /** Returns the annotations that overlap the range, latest first. */
   annotations(search: AnnotationSearch): Promise<readonly DashboardAnnotation[]>;
   /**
    * Returns the id of an annotation that it has stored, or else 0.

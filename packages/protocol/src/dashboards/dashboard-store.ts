@@ -7,7 +7,7 @@ import { count, tenantName, text } from '../values.ts';
 
 /** Stored sizes are in characters, after compression. */
 export const dashboardLimits = {
-  /** Of a file or a request, with its white space. */
+  /** The maximum size of the JSON in a file or a request, including white space. */
   jsonBytes: 8 << 20,
   storedChars: 1 << 20,
   tenantDashboards: 1000,
@@ -40,7 +40,7 @@ const description = {
   title: z.string().max(255),
   tags: z.array(z.string().max(50)).max(50).readonly(),
   folder: z.string().max(255),
-  /** Of a saved dashboard; empty at the top level. A change without it leaves the dashboard in its folder. */
+  /** The folder of a saved dashboard, or empty at the top level. A change that omits it keeps the current folder. */
   folderUid: z.string().max(40).optional(),
   owner: ownerField,
   /** The author's note about this version. */

@@ -32,7 +32,7 @@ export interface MetricsOptions {
   /** Their spans are aggregated together. Traces with the same id in different tenants remain different traces. Several aren't sampled. */
   readonly tenants: readonly SpansOfTenant[];
   readonly range: MetricsRange;
-  /** Of more series, or of series with more than `samplesMax` samples, the first ones in the order of their labels are returned. */
+  /** Beyond this many series or `samplesMax` samples, only the first series in the order of their labels are returned. */
   readonly seriesMax: number;
   /** The greatest number of exemplars per series. The query may ask for fewer. */
   readonly exemplarsMax: number;

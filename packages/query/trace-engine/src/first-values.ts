@@ -68,7 +68,7 @@ export class FirstValues<V extends TypedText> {
     this.#last = this.#list.at(-1);
   }
 
-  /** At most as many values as the limits say. */
+  /** Returns the first values in sorted order, up to the limits on their number and size. */
   sorted(): readonly V[] {
     return firstBytes(this.#list.sort(this.#compare).slice(0, this.#limit), ({ text }) => text, this.#bytesMax);
   }

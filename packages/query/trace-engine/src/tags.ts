@@ -243,7 +243,7 @@ async function addSummarized(
   return [...scanned, ...unusable.keys()];
 }
 
-/** Of a row group with more different values than this, the list isn't kept. */
+/** The list of a row group's values is cached only if it has at most this many distinct values. */
 const keptValuesMax = 1000;
 
 /** Adds the values of a field in all spans of each group. Short lists are kept in the column cache. */

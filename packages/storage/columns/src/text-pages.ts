@@ -20,7 +20,7 @@ export interface StoredTextPages {
   readonly endRow: number;
 }
 
-/** The runs of consecutive pages that have any of some rows, which ascend and count from `first`. */
+/** Returns the runs of consecutive pages that contain any of `rows`. The rows ascend and count from `first`. */
 export function runsOfPages(all: readonly PageLocation[], groupRows: number, first: number, rows: ArrayLike<number>) {
   const runs: { locations: PageLocation[]; endRow: number }[] = [];
   for (const [i, page] of all.entries()) {

@@ -25,7 +25,7 @@ export interface Limits extends Amounts<LimitName> {
   readonly namespaces?: ReadonlyMap<string, Amounts<QuotaName>>;
 }
 
-/** One quota of a namespace, if it has that. Data without a namespace has none. */
+/** Returns a namespace's quota, or undefined if it has none. Data without a namespace has no quota. */
 export function quotaOf({ namespaces }: Limits, namespace: string, name: QuotaName): number | undefined {
   if (namespace === '') return undefined;
   const own = namespaces?.get(namespace);

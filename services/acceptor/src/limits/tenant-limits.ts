@@ -71,7 +71,7 @@ export interface TenantLimits {
    * @throws Refusal if the tenant has sent too many bytes; OtlpDecodeError
    */
   admit(request: LimitedRequest, bytes: number): Promise<Admission>;
-  /** For the other acceptors. */
+  /** The actions that other acceptors call. */
   readonly actions: readonly ActionHandler[];
   readonly metadata: Readonly<Record<string, string>>;
   close(): Promise<void>;

@@ -33,7 +33,7 @@ export interface DividedSenders {
   add(sender: string, acceptorIds: readonly string[]): void;
   /** Notes the identity of a request that is stored whole, in case its sender is divided before a retry. */
   noteWhole(sender: string, identity: string): void;
-  /** For the other acceptors. */
+  /** The action that other acceptors call. */
   readonly action: ActionHandler;
   close(): Promise<void>;
 }

@@ -38,7 +38,7 @@ export function divisibleSeries(request: RelayedRequest, body: Uint8Array): Requ
   }
 }
 
-/** Undefined if a request stays whole. The intake reports a malformed one. */
+/** Divides a request into parts, or returns undefined if it stays whole. The intake reports malformed requests. */
 export function partsOf(request: RelayedRequest, body: Uint8Array): RequestParts | undefined {
   const { tenant } = request;
   try {

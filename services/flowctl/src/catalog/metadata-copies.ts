@@ -12,7 +12,7 @@ export interface MetadataCopiesOptions {
 
 /** The copies of one node. */
 export interface MetadataCopies {
-  /** For the catalog. It reads the copies while the object store fails. */
+  /** The store that the catalog uses. It reads the local copies while the object store fails. */
   readonly store: ObjectStore;
   close(): void;
 }

@@ -80,7 +80,7 @@ export const earlierKeyOf = ({ takenAtMs }: Pick<BackupIndex, 'takenAtMs'>): str
 export interface Backups {
   /** The newest first. */
   readonly indexes: readonly BackupIndex[];
-  /** Those whose index can't be read. The time is Infinity if it is unknown. */
+  /** The backups whose index can't be read. The time is Infinity if it is unknown. */
   readonly unreadable: readonly { readonly takenAtMs: number; readonly damage: DamagedFileError }[];
 }
 

@@ -21,7 +21,7 @@ export interface CopyOptions {
   readonly backup: ObjectStore;
   /** Where the table's metadata file will be. */
   readonly metadataKey: string;
-  /** Of the table's last backup. */
+  /** The checksums of the table's last backup. */
   readonly earlier: Checksums;
   /** Whether copies that an earlier backup has verified are accepted by their size. */
   readonly quick?: boolean | undefined;
@@ -31,14 +31,14 @@ export interface CopyOptions {
 }
 
 export interface Copied {
-  /** Of the shared files that had no sound copy yet. */
+  /** The size of the shared files that had no intact copy yet. */
   newBytes: number;
   readonly checksums: Checksums;
   /** The keys of the copies that have other keys than their originals. */
   readonly renamed: Map<string, string>;
   /** The table's damaged files. */
   readonly damaged: DamagedFileError[];
-  /** Those of them that have no sound copy. */
+  /** The damaged files that have no intact copy. */
   readonly lost: DamagedFileError[];
 }
 

@@ -87,7 +87,7 @@ export class FileAccess {
     return { ...(await planned), file, original };
   }
 
-  /** Drops what is kept of some files, in memory and on disk. The keys begin with the ids of files. */
+  /** Evicts the cached data of matching files from memory and disk. Each key begins with the id of a file. */
   forget(isGone: (key: string) => boolean): void {
     forgetFiles(this.#caches, isGone);
     this.#localFiles.forget(isGone);

@@ -35,7 +35,7 @@ const partFiles = 256;
 /** Stored times are 64-bit nanoseconds, so none is further from 0 than this. */
 const storedMsMax = 9_223_372_036_853;
 
-/** The same times in nanoseconds. */
+/** Converts a time range from milliseconds to nanoseconds. */
 export function rangeOf({ startMs, endMs }: Times): TimeRange {
   return {
     min: startMs < -storedMsMax ? undefined : BigInt(Math.min(startMs, storedMsMax)) * nsPerMs,

@@ -76,7 +76,7 @@ async function filesOfHours(
 }
 
 interface RolledUpRequest {
-  /** Those of the query. */
+  /** The time range of the query. */
   readonly times: Times;
   readonly signal: AbortSignal;
   /** The keys of the segments that this query has found unusable. */

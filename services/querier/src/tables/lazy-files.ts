@@ -44,7 +44,7 @@ export function readOnce(manifest: Omit<TableManifest, 'files'>, read: TableMani
   return { ...manifest, files: () => (files ??= read().catch(forget)) };
 }
 
-/** The files that may have rows of some times. */
+/** Returns the files that may contain rows in this time range. */
 export async function filesIn({ files, manifests }: LazyFiles, times: TimeRange): Promise<TableFile[]> {
   const wanted = manifests.filter((manifest) => overlaps(manifest.times, times));
   const listed = await pMap(wanted, (manifest) => manifest.files(), { concurrency: readsAtOnce });

@@ -46,7 +46,7 @@ export interface ReadRequest {
 
 /** Tables as of one moment, and the files that the query uses. Close this when the query has ended. */
 export interface OpenTables {
-  /** By name. Tables that don't exist are absent. */
+  /** The snapshot of each table, keyed by its name. Tables that don't exist are absent. */
   readonly tables: ReadonlyMap<string, TableSnapshot>;
   readonly files: OpenFiles;
   close(): void;
@@ -194,7 +194,7 @@ export class TableReader {
     }
   }
 
-  /** The same files by manifest. */
+  /** Returns a table's committed files in a time range, grouped by manifest. */
   async committedManifests(tenant: string, name: string, times: TimeRange): Promise<TableSnapshot['manifests']> {
     const taking = takeSnapshot(this.#options, { tenant, name, times, isLazy: true }, { files: [], gaps: [] });
     return (await taking.catch((error) => Promise.reject(readError(error))))?.manifests ?? [];

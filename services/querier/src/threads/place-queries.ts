@@ -145,7 +145,7 @@ export class QueryPlacement {
   }
 }
 
-/** The same for all refreshes of a panel. Of its times, only the length of the range counts, as a power of two. */
+/** Returns a key that is equal for all refreshes of a panel. It includes the range only as its length, as a power of two. */
 function keyOf(ticket: AnsweredTicket): string {
   const { start, end, startMs, endMs, q, match, tag, label } = ticket as Record<string, unknown>;
   const length = Math.round(Math.log2(Number(end ?? endMs) - Number(start ?? startMs)));

@@ -20,7 +20,7 @@ export interface FilterMatch {
 
 export interface TraceFiltersOptions {
   readonly sideFiles: SideFiles;
-  /** For parts of filters, and for fingerprints. */
+  /** Caches parts of filters, and fingerprints. */
   readonly cache: Cache;
   /** The filters of committed files with more rows are read by range. */
   readonly wholeRowsMax: number;

@@ -56,7 +56,7 @@ export class TraceIndex {
     return { ...table, manifests: table.manifests.filter((manifest) => !hasEnded(manifest)) };
   }
 
-  /** The table without the manifests and files that have none of some traces. It is complete within the times. */
+  /** Returns the manifests and files that may contain one of these trace ids. The result is complete within `times`. */
   async narrowTo(ids: readonly string[], times: TimeRange): Promise<LazyFiles> {
     const root = await this.#root();
     const hits = await this.#lookUp(root, ids, times);
@@ -71,7 +71,7 @@ export class TraceIndex {
     return { files: await this.#keep(this.#table.files, hits), manifests };
   }
 
-  /** Those of some files that may have any of some traces. */
+  /** Returns the files that may contain one of these trace ids. */
   async withTraces(files: readonly TableFile[], ids: readonly string[]): Promise<readonly TableFile[]> {
     const times = files.filter(({ source }) => source.kind === 'object').map((file) => file.times);
     if (ids.length > lookUpsPerFile * times.length) return files;

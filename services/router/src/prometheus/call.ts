@@ -14,7 +14,7 @@ const heldBatchesMax = 11;
 /** So few rows are garbage before V8 has to copy them, which would make its young generation grow. */
 const pageRows = 64;
 
-/** One request. */
+/** The state of one request to the Prometheus API. */
 export class Call extends QueryCall {
   readonly params: ReturnType<typeof paramsOf>;
   readonly notes = { warnings: [] as string[], infos: [] as string[] };

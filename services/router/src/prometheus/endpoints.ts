@@ -53,7 +53,7 @@ const headMs = 2 * 3_600_000;
 const missing = (name: string): never => invalid(name, 'it is missing; a range query needs start, end and step');
 const texts = (rows: readonly { text: string }[]) => listParts(rows, ({ text }) => JSON.stringify(text));
 
-/** By path. Each returns `data` of its response, as parts of JSON. */
+/** The handler of each path. It returns the `data` of its response, as parts of JSON. */
 const endpoints = {
   query(call) {
     const ms = timeMs(call.params, 'time') ?? Date.now();

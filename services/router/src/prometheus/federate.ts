@@ -11,7 +11,7 @@ import { Call } from './call.ts';
 import { invalid } from './params.ts';
 import { partLengthMin, valueText } from './result-json.ts';
 
-/** Of all selectors together, because the router holds them. */
+/** The limit applies to all selectors together, because the router holds their series in memory. */
 const seriesMax = 200_000;
 
 const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n')}"`;

@@ -42,7 +42,7 @@ async function* resultsOf(rule: Rule, { tenant, timesMs, stepMs, offsetMs }: Ste
 }
 
 const busy = () => new GrpcError(Status.RESOURCE_EXHAUSTED, 'too many previews are running; try again in a moment');
-/** By tenant and owner, while it has previews. */
+/** Each pair of tenant and owner has a queue while it has previews. */
 const queues = new Map<string, { readonly turns: Turns; count: number }>();
 
 /** An owner's previews run one after the other, and never wait for those of another. */

@@ -18,7 +18,7 @@ export interface ReceiverRequest {
 
 export interface Receiver {
   readonly kind: ReceiverKind;
-  /** The same on all runners. */
+  /** The id is the same on all runners. */
   readonly id: string;
   readonly host: string;
   /** Set if a user has saved it. `matches` tests an alert's labels with its matchers. */

@@ -55,7 +55,7 @@ function readerOf<T>(
 
 /** A tenant's receivers and silences, as of the last `refresh` that has succeeded. */
 export class Routing {
-  /** Those of the settings, and then the saved ones. */
+  /** The receivers from the settings, followed by the saved receivers. */
   receivers: readonly Receiver[];
   #silences: readonly Silence[] = [];
   readonly #tenant: string;

@@ -26,7 +26,7 @@ import { RuleSupervisor } from './supervisor.ts';
 
 /** The runner's part of rules. */
 export interface Rules {
-  /** What routers can ask. */
+  /** The actions that routers call. */
   readonly handlers: readonly ActionHandler[];
   /** Stops the groups, which continue from their checkpoints wherever they run next. */
   close(): Promise<void>;

@@ -26,7 +26,7 @@ export class WatermarkPoller {
   readonly watermarks: TenantWatermarks;
   readonly #tenant: string;
   readonly #rules: RulesHost;
-  /** By the id of the acceptor. */
+  /** The cursor of each acceptor, keyed by the acceptor's id. */
   readonly #cursors = new Map<string, string>();
   #polling: Promise<void> | undefined;
   #polledAtMs = -Infinity;

@@ -22,7 +22,7 @@ type ProblemOf = (object: KubernetesObject) => string | undefined;
 const checkEveryMs = 60_000;
 /** The time that the watch gets to store the rules of a new object. */
 const storingMs = 5000;
-/** Of each kind. Every heartbeat has them. */
+/** At most this many objects of each kind are reported, because every heartbeat includes them. */
 const reportedMax = 50;
 
 async function ruleProblems({ host, rules }: CheckOptions, kubeconfig: string | undefined): Promise<ProblemOf> {

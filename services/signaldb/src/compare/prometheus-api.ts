@@ -4,7 +4,7 @@ import type { Server } from '../import/server.ts';
 /** A series of a result. A native histogram is represented by its count. */
 export interface Series {
   readonly labels: Readonly<Record<string, string>>;
-  /** By Unix time in seconds. */
+  /** Maps a Unix time in seconds to the value at that time. */
   readonly values: ReadonlyMap<number, number>;
 }
 

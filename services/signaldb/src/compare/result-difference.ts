@@ -5,7 +5,7 @@ import type { Pair, Series } from './prometheus-api.ts';
 
 type Values = Series['values'];
 
-/** Of the greater value. */
+/** Two values may differ by this fraction of the greater one. */
 const tolerance = 0.05;
 /** One server's newest sample may be this many steps older than the other's. */
 const lagStepsMax = 2;

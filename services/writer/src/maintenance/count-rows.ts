@@ -41,7 +41,7 @@ export async function countRowsOf(
   return await turns.run(async () => countIn(context, schema, await openDataFile(path, metadata, file), where));
 }
 
-/** The same for a local file. */
+/** Counts the matching rows of a local file. */
 export async function countIn(
   context: MaintenanceContext,
   schema: IcebergSchema,

@@ -19,7 +19,7 @@ interface Builder {
   readonly waitsFor?: 'query' | 'query or import';
 }
 
-/** By the names that the tables in `@signaldb/tables` give them. */
+/** The builders of side files, keyed by the names that the tables in `@signaldb/tables` use. */
 export const kinds: Readonly<Record<string, Builder>> = {
   wordIndex: {
     build: async (file) => (await import('@signaldb/side-files/word-index')).buildWordIndex(file),

@@ -13,7 +13,7 @@ export interface Call {
   readonly perSecond: number;
   /** The calls that have failed at either end. */
   readonly errors: number;
-  /** Of the called service's spans, or else of the client spans. NaN if it is unknown or wasn't read. */
+  /** The 95th percentile of the called service's spans, or else of the client spans. NaN if it is unknown or wasn't read. */
   readonly p95Seconds: number;
   /** The spans of the calls: those of the called service, unless only the client spans show all calls or errors. */
   readonly spans: { readonly service: string; readonly filter: string };

@@ -133,7 +133,7 @@ export async function loadServiceChanges(source: Source, fromMs = Math.max(0, 2 
   return { changes, message, hasManyServices, hasHistory, failing, allRequests, consumed, period, silentSinceMs };
 }
 
-/** One comparison. */
+/** The result of `loadServiceChanges`. */
 export type ServiceChanges = Awaited<ReturnType<typeof loadServiceChanges>>;
 
 /** All of the time if it has few requests. Otherwise, a sample before the change and one within it. */

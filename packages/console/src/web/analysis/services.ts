@@ -26,7 +26,7 @@ export interface RequestFigures {
   /** The steps with the first and the last request. */
   readonly firstMs: number;
   readonly lastMs: number;
-  /** By step: the requests, and the failed ones. */
+  /** The numbers of all requests and of failed requests in each step. */
   readonly counts: Series['points'];
   readonly failures: Series['points'];
 }

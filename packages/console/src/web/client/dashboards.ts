@@ -18,7 +18,7 @@ export interface ListedDashboard extends Place {
 }
 
 export interface StoredDashboard {
-  /** With `uid` and `version`, in both schemas. */
+  /** The dashboard's JSON, which includes `uid` and `version` in both schemas. */
   readonly dashboard: DashboardJson;
   readonly meta: Place & { readonly canSave: boolean; readonly folderUid?: string };
 }
@@ -43,7 +43,7 @@ export const getDashboard = async (uid: string, signal?: AbortSignal, home = ten
 export interface Folder {
   readonly uid: string;
   readonly title: string;
-  /** With the titles of its parents. */
+  /** The folder's path, which includes the titles of its parents. */
   readonly path: string;
   readonly parentUid?: string;
   readonly owner?: string;

@@ -13,7 +13,7 @@ export interface LogLine {
   readonly id: string;
   readonly timeNs: bigint;
   readonly stored: string;
-  /** Without a terminal's colour codes. */
+  /** The text of the line, without a terminal's colour codes. */
   readonly text: string;
   readonly level: string;
   readonly stream: Labels;

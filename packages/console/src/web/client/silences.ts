@@ -18,7 +18,7 @@ export interface Delivery {
 
 export interface Silence {
   readonly id: string;
-  /** Those of its copies in all Alertmanagers. */
+  /** The ids of the silence's copies in all Alertmanagers. */
   readonly ids: readonly string[];
   readonly matchers: readonly Matcher[];
   readonly state: 'active' | 'pending' | 'expired';

@@ -34,7 +34,7 @@ export const statistics: ReadonlyMap<string, string> = new Map([
   ['sum', 'Sum'],
 ]);
 
-/** Without `of`, it is the number of lines. */
+/** A metric that is computed from log lines. If `of` is absent, it counts the lines. */
 export interface LogMetric {
   readonly by?: LogField | undefined;
   /** Keeps only these values of `by`. */

@@ -94,5 +94,5 @@ export function errorOffset(query: string, message: string): number | undefined 
   return name && query.includes(name) ? query.indexOf(name) : undefined;
 }
 
-/** A quoted regular expression that matches any of some texts. */
+/** Returns a quoted regular expression that matches any of these strings. */
 export const anyOfPattern = (texts: readonly string[]): string => quote(texts.map(literalPattern).join('|'));

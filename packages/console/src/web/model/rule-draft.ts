@@ -12,7 +12,7 @@ export interface RuleDraft extends RuleQuery {
   readonly name: string;
   readonly severity: string;
   readonly summary: string;
-  /** Without `severity`. If they are absent, an edited rule keeps its own, and likewise its runbook. */
+  /** The labels other than `severity`. If `labels` or `runbook` is absent, an edited rule keeps its current value. */
   readonly labels?: Readonly<Record<string, string>> | undefined;
   readonly runbook?: string | undefined;
 }

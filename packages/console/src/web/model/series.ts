@@ -3,7 +3,7 @@ export type Labels = Readonly<Record<string, string>>;
 /** Values over time. */
 export interface Series {
   readonly labels: Labels;
-  /** By Unix time in seconds. */
+  /** Maps a Unix time in seconds to the value at that time. */
   readonly points: ReadonlyMap<number, number>;
   /** Set if a step stands for several values. `points` then has the greatest of each step. */
   readonly spread?: { readonly lows: Series['points']; readonly mean: number; readonly last: number };

@@ -44,7 +44,7 @@ export interface SpanRow {
   flaw: string | undefined;
   /** The evidence that its clock differs from its parent's, as a sentence. */
   skew?: string | undefined;
-  /** From the start of the trace. */
+  /** The time from the start of the trace to the start of the span. */
   offsetMs: number;
   depth: number;
   /** The number of the following rows that are below it. */

@@ -18,7 +18,7 @@ import { Dot } from './panel.tsx';
 export interface ChartLine {
   readonly name: string;
   readonly color: string;
-  /** By Unix time in seconds. */
+  /** Maps a Unix time in seconds to the value at that time. */
   readonly points: ReadonlyMap<number, number>;
   /** The least value of each step, if `points` has the greatest. The area between the two is shaded. */
   readonly lows?: ReadonlyMap<number, number> | undefined;

@@ -18,7 +18,7 @@ import { ValueKind } from '../attributes/kinds.ts';
 import { ValueCursor } from '../attributes/value-cursor.ts';
 import type { Envelope } from './envelope.ts';
 
-/** Of several sources of a level, the one with the least rank counts. This is LogQL's order. */
+/** If several fields state a level, the first one in this list wins. This is LogQL's order. */
 const rankedNames = [levelLabel, ...levelNames];
 const rankOfText = rankedNames.indexOf('severity_text');
 /** A Collector that parses a line makes attributes of its keys, such as `levelname`. */

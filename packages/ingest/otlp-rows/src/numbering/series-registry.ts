@@ -40,7 +40,7 @@ export interface SeriesSession {
 /** The series of one tenant. */
 export interface TenantSeries {
   readonly name: string;
-  /** By table. */
+  /** The numbering of each table's series. */
   readonly numberings: Map<string, Numbering>;
   live: number;
   readonly namespaces: NamespaceShares;

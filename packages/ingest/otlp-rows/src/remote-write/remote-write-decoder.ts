@@ -26,7 +26,7 @@ export interface RemoteWriteResult {
   readonly rejected?: RejectedItems;
 }
 
-/** As in Prometheus. */
+/** How far in the future a sample may be. Prometheus has the same limit. */
 const aheadMsMax = 10 * 60_000;
 /** The limit for the memory of a request's rows. Each row has all labels, so a small request can have large rows. */
 const rowsBytesMax = 256 << 20;

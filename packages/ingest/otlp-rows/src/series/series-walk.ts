@@ -176,7 +176,7 @@ function namespaceOfResource(wire: WireReader, group: Range): NamespaceCursor {
   return namespace;
 }
 
-/** By the tag of a metric's data: the tag of the attributes of its points. */
+/** Maps the protobuf tag of a metric's data to the tag of its points' attributes. */
 const attributeTags = new Map(
   metricTypes.map(({ field, point }) => [(field << 3) | 2, (point.byName.get('attributes')!.number << 3) | 2]),
 );

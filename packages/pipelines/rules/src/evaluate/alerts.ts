@@ -31,7 +31,7 @@ export interface Alert {
   readonly resolvedAtMs?: number | undefined;
   /** The first evaluation without a match, while `keep_firing_for` runs. */
   readonly keepFiringSinceMs?: number | undefined;
-  /** By the id of the receiver. */
+  /** The receipt of each receiver, keyed by the receiver's id. */
   readonly receipts: Record<string, Receipt>;
   /** The receivers that haven't yet accepted that it has fired. */
   readonly unsent?: string[] | undefined;

@@ -39,7 +39,7 @@ export interface Bounds {
   readonly signal?: AbortSignal;
   /** The rules of the tenant, the group's own included. */
   readonly neighbours?: Neighbours;
-  /** Without them, all data counts as complete. */
+  /** If there are no watermarks, all data counts as complete. */
   readonly watermarks?: Watermarks;
   readonly now?: () => number;
   /** Resolves when rules shouldn't wait for each other any longer. */
@@ -82,7 +82,7 @@ export class Evaluation {
   #open = new Set<RuleState>();
   #seriesRoom: number;
   #isOverdue = false;
-  /** Only while the rules run in order. */
+  /** This is set only while the rules run in order. */
   #views: Views | undefined;
 
   constructor(
@@ -347,7 +347,7 @@ function interruptOutput(active: ActiveRule, timeMs: number): void {
     active.output = openGap(active.output, timeMs);
 }
 
-/** Those of the metrics that a rule's query names or selects by a pattern. */
+/** Returns the keys of `metrics` that a rule's query names or selects by a pattern. */
 function namedMetrics({ evaluator }: ActiveRule, metrics: ReadonlyMap<string, unknown>): readonly string[] {
   const { language, expr } = evaluator.rule;
   if (language === 'sql') return [...metrics.keys()].filter((metric) => expr.includes(metric));

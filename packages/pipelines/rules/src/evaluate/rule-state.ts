@@ -24,7 +24,7 @@ export interface RuleState {
 }
 
 export interface GroupState {
-  /** By the id of the rule. */
+  /** The state of each rule, keyed by the rule's id. */
   readonly rules: ReadonlyMap<string, RuleState>;
   /** The rules that the group had, until they return or their alerts have ended. */
   readonly removed?: ReadonlyMap<string, RuleState>;

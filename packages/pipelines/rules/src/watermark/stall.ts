@@ -11,7 +11,7 @@ export interface Backlog {
 
 export interface Stall {
   readonly sinceMs: number;
-  /** By the id of the sender. */
+  /** The backlog of each sender, keyed by the sender's id. */
   readonly backlogs: Record<number, Backlog>;
   /** When the first rows arrived again, and when those of the majority did. */
   firstArrivalMs?: number | undefined;

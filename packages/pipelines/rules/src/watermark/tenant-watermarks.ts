@@ -16,7 +16,7 @@ export interface StoredWatermarks {
   readonly signals: Readonly<Record<string, SignalState>>;
 }
 
-/** What rules read. */
+/** Gives rules the watermark of each signal. */
 export interface Watermarks {
   of(signal: string): Watermark;
   /** Whether no acceptor has responded to the last request. */

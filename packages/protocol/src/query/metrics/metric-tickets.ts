@@ -36,7 +36,7 @@ export const metricTickets = {
     stepMs: limit.optional(),
     /** How far back an instant selector looks. Default: 5 minutes. */
     lookbackMs: limit.optional(),
-    /** Of more series, the answer has the first ones, and its outcome says that it is cut. */
+    /** If there are more series, the response has only the first ones, and its outcome sets `isCut`. */
     limit: limit.optional(),
     /** Whether this instant query is a rule's, and is worth keeping parsed. */
     isRepeated: z.boolean().optional(),

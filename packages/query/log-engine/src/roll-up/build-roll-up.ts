@@ -26,7 +26,7 @@ import { writeRollUp } from './write-roll-up.ts';
 
 const unitNs = 5n * unitsNs.minutes;
 const cacheBytesMax = 64 << 20;
-/** For the counts of one hour. A merge has those of a day in memory. */
+/** The memory limit for the counts of one hour. A merge holds the counts of a whole day in memory. */
 const hourBytesMax = 24 << 20;
 
 const summaryIn = <Info>(file: ByteReader, place: { readonly cache: Cache; readonly key: string }) =>

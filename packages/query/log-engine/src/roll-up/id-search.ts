@@ -12,7 +12,7 @@ export type IdSearch =
   | { readonly type: 'key'; readonly key: bigint; readonly tier: number }
   | { readonly type: 'and' | 'or'; readonly of: readonly IdSearch[] };
 
-/** Its 19 digits would give each row further keys. */
+/** This label isn't indexed, because its 19 digits would add keys to every row. */
 export const unindexedLabel = 'observed_timestamp';
 /** Each key costs a request for each segment. */
 const [keysPerIdMax, keysMax] = [2, 64];

@@ -25,7 +25,7 @@ export interface ScanOptions extends RunOptions {
   readonly startNs: bigint;
   /** The first time that isn't included. */
   readonly endNs: bigint;
-  /** For a scan whose result duplicates can't change. It saves the search for them. */
+  /** Skips the search for duplicates. Set it if duplicates can't change the result of the scan. */
   readonly keepsDuplicates?: boolean;
   /** Brings what the caller will read of a slice into the cache. It is called for remote rows. */
   readonly readAhead?: (slice: RowGroup) => Promise<unknown>;

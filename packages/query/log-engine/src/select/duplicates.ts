@@ -31,7 +31,7 @@ interface Candidates extends Part {
   readonly classes: Int32Array;
 }
 
-/** A group that is searched. With a summary, only some times of some of its streams have to be. */
+/** A group that is searched for duplicates. A summary narrows the search to certain streams and times. */
 interface Side {
   readonly group: LogGroup;
   readonly selection: Selection | undefined;

@@ -55,7 +55,7 @@ export function logGroup(key: string, rows: RowGroup, options: LogGroupOptions =
   };
 }
 
-/** What queries have read. */
+/** Counts the data that queries have read. */
 export class Stats {
   /** The lines that the selector has selected. */
   lines = 0;
@@ -89,7 +89,7 @@ export interface WindowRequest {
 /** Divides a range into adjacent windows, in the order of the direction. */
 export type LogWindows = (request: WindowRequest) => AsyncIterable<LogWindow>;
 
-/** What every query needs. */
+/** The options that all log queries share. */
 export interface RunOptions {
   /** The rows, if all are open. */
   readonly groups?: readonly LogGroup[];

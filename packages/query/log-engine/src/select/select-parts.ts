@@ -77,7 +77,7 @@ export interface SelectOptions {
   readonly direction: 'backward' | 'forward';
   /** Whether the caller reads the lines of the parts. */
   readonly readsLines: boolean;
-  /** Without it, duplicates are selected too. */
+  /** Finds the duplicates to leave out. If it is undefined, duplicates are selected too. */
   readonly duplicates: Duplicates | undefined;
   /** Brings the other columns that the caller will read of a slice into the cache. */
   readonly readAhead?: (group: LogGroup, slice: RowGroup) => Promise<unknown>;

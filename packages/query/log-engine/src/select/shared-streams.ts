@@ -18,7 +18,7 @@ interface Streams {
   readonly times: readonly StreamTimes[];
 }
 
-/** The streams in which each label has a value that it also has in one of some other streams. */
+/** Returns the streams in which each label has a value that it also has in one of `others`. */
 export function streamsAmong({ table, times }: Streams, others: readonly LabelSet[]): readonly StreamTimes[] {
   return table.names.reduce((kept, name) => {
     if (kept.length === 0) return kept;

@@ -14,7 +14,7 @@ export interface SelectedGroup<Group = LogGroup> extends Selection {
   readonly needsLevels: boolean;
 }
 
-/** For a group that is in one bucket. */
+/** Adds the totals of a group that lies within one bucket. */
 export function addTotals({ group, table, streams, needsBytes }: SelectedGroup, bucket: number, adderOf: AdderOf) {
   const lines = table.part.numbers('lines');
   const sizes = needsBytes ? table.part.numbers('bytes') : undefined;
@@ -81,7 +81,7 @@ export interface TimedRows {
   /** Slices of the group, in ascending order. They have all selected lines that are in a segment. */
   readonly slices: readonly { readonly first: number; readonly rows: number; readonly times: Times }[];
   readonly segments: Pick<Segments, 'forEachRun'>;
-  /** By row, if the query reads them. */
+  /** The level of each row, if the query reads levels. */
   readonly levels: Levels | undefined;
 }
 

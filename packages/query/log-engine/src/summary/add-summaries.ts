@@ -31,7 +31,7 @@ export interface SummaryQuery extends LabelQuery {
   /** If false, the bytes of lines aren't decoded, and count as 0. */
   readonly needsBytes?: boolean;
   readonly list?: StreamList | undefined;
-  /** Without it, duplicates count too. */
+  /** Finds the duplicates to leave out. If it is undefined, duplicates are counted too. */
   readonly duplicates?: Duplicates | undefined;
   /** The number of the step or segment that has all of a range, or -1 if none has any of it. Otherwise undefined. */
   bucketOf(range: BoundedRange): number | undefined;
@@ -57,7 +57,7 @@ export function summarizedNames({ plan, names }: SummaryQuery): Set<string> | un
   return new Set([...names, ...plan.conditions.flatMap(namesInFilter)]);
 }
 
-/** Adds what the summaries of some groups have. Returns the groups that have to be scanned. */
+/** Adds the counts from the summaries of these groups. Returns the groups that still have to be scanned. */
 export async function addSummaries(all: readonly LogGroup[], query: SummaryQuery, run: Run): Promise<LogGroup[]> {
   const names = summarizedNames(query);
   if (!names) return [...all];

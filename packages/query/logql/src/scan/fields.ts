@@ -93,7 +93,7 @@ function namesIn(stage: Stage): readonly string[] {
 export const unitOf = ({ conversion }: Unwrap): Unit =>
   conversion === undefined ? 'number' : conversion === 'bytes' ? 'bytes' : 'duration';
 
-/** For a pipeline with one parser. */
+/** Returns the measures for a pipeline that has one parser. */
 export function measuresOf({ stages, wanted, labels, unwrap }: Usage): Measure[] {
   const search = stages.find((stage) => stage.type === 'search');
   if (search) return measuresOfSearch(search.filter);

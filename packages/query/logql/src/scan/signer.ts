@@ -87,7 +87,7 @@ function setupOf(
 
 /** The codes of some lines. The arrays are views of the kernel's memory, and valid until its next use. */
 export interface Signed {
-  /** One for each line, from 1 on. */
+  /** The code of each line. Codes start at 1. */
   readonly codes: Uint16Array;
   /** For each code, a number that its signature has in all calls, or `noId`. */
   readonly ids: Int32Array;
@@ -116,7 +116,7 @@ export class KernelSigner implements Signer {
     this.#setup = setup;
   }
 
-  /** Undefined if the kernel can't do it. The signer may have only some of the measures. */
+  /** Creates a signer, or returns undefined if the kernel can't do the work. The signer may omit some of the measures. */
   static of(parser: KernelParser, wanted: ReadonlySet<string>, measures: readonly Measure[]): Signer | undefined {
     const kernel = loadKernel();
     const setup = kernel && setupOf(kernel, parser, measures, wanted);

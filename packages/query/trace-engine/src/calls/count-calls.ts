@@ -148,7 +148,7 @@ function addTo(sums: Float64Array, counts: ArrayLike<number>): void {
   for (let i = 0; i < sums.length; i++) sums[i]! += counts[i]!;
 }
 
-/** The times of some steps without some hours: runs of whole steps, and parts of single ones. */
+/** Yields the times of `steps` that lie outside `hours`, as runs of whole steps and parts of single steps. */
 function* stepsWithout(steps: TimeSteps, hours: readonly number[]): Generator<TimeSteps> {
   const { first, stepNs, count } = steps;
   const starts = hours.toSorted((a, b) => a - b).map((hour) => BigInt(hour) * hourNs);

@@ -38,7 +38,7 @@ function limited<Source extends SpanFile | SpanGroup>(units: Unit<Source>[], lim
   return units.length > wanted ? chooseUnits(units, () => wanted) : units;
 }
 
-/** The share of some times that lies within a range. */
+/** Returns the fraction of the interval from `min` to `max` that lies within `range`. */
 export function shareWithin({ min, max }: BoundedRange, range: TimeRange): number {
   const common = intersection({ min, max }, range) as BoundedRange;
   return Math.max(0, Number(common.max - common.min + 1n)) / Number(max - min + 1n);

@@ -41,7 +41,7 @@ const keyPartOf = (value: Value): string => (value === undefined ? ',' : `${keyO
 /** Numbers groups from 0. */
 export class Groups {
   readonly #labels: Labels[] = [];
-  /** By the keys of the labels' values, each followed by a comma. */
+  /** The number of each group. The map's key joins the keys of the labels' values, each followed by a comma. */
   readonly #numbers = new Map<string, number>();
   readonly #fields: readonly Field[];
   readonly #groupsMax: number;

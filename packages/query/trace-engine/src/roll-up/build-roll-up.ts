@@ -23,7 +23,7 @@ const tables = {
 
 const usualLimits = {
   blockRowsMax: 1_250_000,
-  /** So many blocks are merged at a time. Each takes up to about 3 MB. */
+  /** The maximum number of blocks that are merged at a time. Each takes up to about 3 MB. */
   blocksMax: 32,
 };
 

@@ -4,7 +4,7 @@ import type { RollUpKind } from '@signaldb/side-files/day-index';
 import type { SpanFile } from './span-file.ts';
 import type { BlockContent, SpanSummary } from './summary-format.ts';
 
-/** Its name in the day index. */
+/** Identifies the roll-ups of spans in the day index. */
 export const spanRollUpKind: RollUpKind = { name: 'spans-1' };
 
 /** The `info` of a segment's block. */

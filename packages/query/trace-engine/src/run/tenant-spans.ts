@@ -37,7 +37,7 @@ export interface SpansOfTenant {
   readonly rollUps?: readonly SpanRollUp[] | undefined;
   /** How far from a span the rest of its trace is looked for. Default: in all groups and files. */
   readonly lookAroundNs?: bigint | undefined;
-  /** Leaves out files that an index knows to have none of some traces. */
+  /** Leaves out the files that, according to an index, contain none of these trace ids. */
   readonly withTraces?:
     | ((files: readonly SpanFile[], ids: readonly string[]) => Promise<readonly SpanFile[]>)
     | undefined;
@@ -84,7 +84,7 @@ export class TenantSpans {
   readonly windowSizes: typeof defaultWindows;
   readonly #open: readonly SpanFile[];
   readonly #listing: SpanListing;
-  /** By the keys of their groups, those of `files` that were opened. */
+  /** Maps the key of a row group to its file, for the `files` that were opened. */
   readonly #filesOfGroups = new Map<string, SpanFile>();
 
   constructor(listed: SpansOfTenant) {

@@ -54,7 +54,7 @@ export interface FoundTrace {
   readonly durationNs: bigint;
   /** In the order of their earliest spans. */
   readonly spansets: readonly FoundSpanset[];
-  /** By the name of the service, which is empty if it has none. */
+  /** The counts of each service, keyed by its name. The key is empty for a service without a name. */
   readonly services: Readonly<Record<string, { spanCount: number; errorCount: number }>>;
 }
 

@@ -49,7 +49,7 @@ export interface SearchResult {
   readonly traces: readonly FoundTrace[];
   /** The number of matching traces, if the query requests it. */
   readonly total?: number;
-  /** By the ids of the traces. They are those with the greatest ranks. */
+  /** Maps trace ids to ranks, for the traces with the greatest ranks. */
   readonly ranks: ReadonlyMap<string, bigint>;
   /** The groups that were read. */
   readonly inspected: readonly Inspected[];

@@ -31,7 +31,7 @@ const preferredPaths = [
     .map((name) => `span.${name}`),
   ...variedPaths,
 ];
-/** By this factor, any other column may increase the groups of `operations`. */
+/** Any other column may multiply the number of groups in `operations` by at most this factor. */
 const growthMax = 1.1;
 /** The same for `services` and a column of `environmentPaths`. */
 const environmentGrowthMax = 4;

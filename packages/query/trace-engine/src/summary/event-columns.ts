@@ -14,7 +14,7 @@ const [names, keys, values] = [
 ];
 const typeKey = 'exception.type';
 
-/** Their names in a grouping set. */
+/** The names of the event columns in a grouping set. */
 const [nameColumn, typeColumn] = ['event:name', `event.${typeKey}`];
 export const eventColumns: readonly string[] = [nameColumn, typeColumn];
 

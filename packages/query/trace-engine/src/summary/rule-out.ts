@@ -6,14 +6,14 @@ import { partNames, type SpanSummary } from '../run/summary-format.ts';
 import { isIn } from './find-blocks.ts';
 import { conjunctsOf, needsOf, type SpanBlock, selectPossibleGroups, setsFor } from './read-summary.ts';
 
-/** It has the most columns. */
+/** This grouping set has the most columns. */
 const set = 'operations';
 
 /** A summary takes two requests to the store, and a row group one. So it pays only for more than two of a file's. */
 export const ofLargeFiles = (groups: readonly SpanGroup[]): SpanGroup[] =>
   [...Map.groupBy(groups, ({ summary }) => summary).values()].filter((own) => own.length > 2).flat();
 
-/** Those of some row groups in which no span meets a condition, according to their summaries. */
+/** Returns the row groups whose summaries show that no span meets the condition. */
 export async function ruleOut(
   groups: readonly SpanGroup[],
   condition: FieldExpression,

@@ -38,7 +38,7 @@ export function keyOf(value: Value): string {
   return typeof value === 'string' ? JSON.stringify(value) : `${typeof value} ${value}`;
 }
 
-/** The different scalars of some values, in an order that doesn't depend on that of the values. */
+/** Returns the distinct scalars in these values. Their order doesn't depend on the order of the input. */
 export function differentScalars(values: readonly Value[]): readonly Scalar[] {
   const byKey = new Map(values.flatMap(scalarsOf).map((value) => [keyOf(value), value]));
   return [...byKey].sort(([a], [b]) => compareText(a, b)).map(([, value]) => value);

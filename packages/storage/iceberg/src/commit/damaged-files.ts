@@ -1,4 +1,4 @@
-// Whoever finds a damaged file notes it in a property of its table, where `signaldb status` finds it.
+// A process that finds a damaged file records it in a property of its table, which `signaldb status` reads.
 import { hash } from 'node:crypto';
 import type { Catalog } from '../catalog/catalog.ts';
 import type { Properties } from '../metadata/table-metadata.ts';

@@ -17,7 +17,7 @@ import { checksumOf, type LooseChunk, type PlacedChunks, placeChunks } from '../
 export interface ConcatPart {
   readonly reader: ByteReader;
   readonly footer: FileMetaData;
-  /** By row group and column. Without them, the new file has no offset indexes for the chunks of this part. */
+  /** The page locations for each row group and column. Without them, the chunks of this part get no offset indexes. */
   readonly pages?: readonly (readonly (readonly PageLocation[] | undefined)[])[];
 }
 

@@ -37,7 +37,7 @@ export async function verifyFile(file: ByteReader): Promise<boolean> {
   return checksums !== undefined;
 }
 
-/** The same for the local copy of a stored file. Throws DamagedFileError. */
+/** Verifies the local copy of a stored file. Throws DamagedFileError. */
 export async function verifyCopy(path: string, uri: string): Promise<void> {
   await using file = await openDiskFile(path);
   await verifyFile(file).catch((error) => Promise.reject(errorInFile(uri, error)));

@@ -3,7 +3,7 @@
 
 /** Two CRC-32s, which together cover a file up to its last eight bytes. */
 export interface FileChecksums {
-  /** Of all bytes before the checksums. */
+  /** The checksum of all bytes before the checksums. */
   readonly content: number;
   readonly footer: number;
 }

@@ -7,7 +7,7 @@ import { decompressZstdFrame } from '@signaldb/parquet/scan';
 /** Integers from 0 to 2^53 - 1. A reader gets the narrowest type that holds them. */
 export type Numbers = Uint8Array | Uint16Array | Uint32Array | Float64Array;
 
-/** Undefined is null. The other values of a column have one type. */
+/** `undefined` represents null. All other values of a column have the same type. */
 export type StoredValue = string | bigint | number | boolean | undefined;
 
 export type PartInput = Readonly<Record<string, Numbers | readonly StoredValue[]>>;

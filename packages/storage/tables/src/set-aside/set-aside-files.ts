@@ -41,7 +41,7 @@ export class SetAsideFiles {
     return this.#isComplete;
   }
 
-  /** What the tenant's tables lack. */
+  /** Summarises the set-aside files whose rows are missing from the tenant's tables. */
   missingFor(tenant: string): SetAsideSummary[] {
     return this.#files.size === 0 ? [] : summarise(this.all().filter((file) => file.tenant === tenant));
   }

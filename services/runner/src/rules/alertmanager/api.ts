@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { Receiver } from '../receivers.ts';
 
-/** Its message has no secret. */
+/** A request to an Alertmanager has failed. The message never contains a secret. */
 export class AlertmanagerError extends Error {
   /** Undefined if there was no response. */
   readonly status: number | undefined;

@@ -163,7 +163,7 @@ async function renewStamp({ store, stopping: signal }: MaintenanceContext, file:
   await store.put(stampFileOf(key), Buffer.from(stampText(stamp)), { signal });
 }
 
-/** Those of some kinds of side files that a data file lacks. */
+/** Finds which of the given kinds of side files a data file lacks. */
 async function findMissing(
   context: MaintenanceContext,
   file: DataFile,

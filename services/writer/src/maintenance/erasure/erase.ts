@@ -44,7 +44,7 @@ export interface EraseOptions extends StoredData {
   readonly table: string;
   /** An SQL condition over the table's columns, as they are stored. See `eraseCondition` for the tables of signals. */
   readonly where: string;
-  /** Without it, all files are checked. */
+  /** Limits which files are checked. By default, all files are checked. */
   readonly scope?: EraseScope | undefined;
   /** Returns how many such rows a query finds, including uncommitted ones. */
   readonly countRows: () => Promise<number>;

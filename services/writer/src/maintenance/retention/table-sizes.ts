@@ -45,7 +45,7 @@ export class TableSizes {
     this.update([]);
   }
 
-  /** Takes the present sizes of some tables. */
+  /** Records the current sizes of these tables. */
   update(tables: readonly MaintainedTable[]): void {
     const { retentionBytesMax } = this.#context.config;
     if (!retentionBytesMax) return;

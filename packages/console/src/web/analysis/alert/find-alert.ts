@@ -9,7 +9,7 @@ import { type Matrix, type Source, seriesOfMatrix } from '../source.ts';
 
 /** An alert, which may have resolved. */
 export interface FoundAlert {
-  /** With `alertname`. */
+  /** The alert's labels, including `alertname`. */
   readonly labels: Labels;
   /** The labels that come from the query's result. */
   readonly seriesLabels: Labels;

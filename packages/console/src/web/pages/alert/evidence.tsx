@@ -60,7 +60,7 @@ export function Events(props: { alert: FoundAlert; faultMs: number; load: LoadOf
   );
 }
 
-/** One line of each form. */
+/** Shows one example of each group of similar log lines. */
 export function Lines({ load }: { load: LoadOf<typeof loadAlertLines> }) {
   const { data } = load;
   const all = data && <a href={linkTo('logs', { q: data.query, ...rangeOf(data.period) })}>All lines</a>;

@@ -48,7 +48,7 @@ function addRow({ json, open, onChange }: Editing): void {
 interface BarProps extends Editing {
   /** Whether the stored dashboard can be replaced. */
   readonly isOwn: boolean;
-  /** From the stored state to the present one. */
+  /** The history of edits, from the stored dashboard to the current draft. */
   readonly steps: readonly Draft[];
   /** `undefined` ends the editing. */
   setSteps(steps: readonly Draft[] | undefined): void;

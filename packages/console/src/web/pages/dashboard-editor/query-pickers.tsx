@@ -11,7 +11,7 @@ import { LogSearchInput } from '../../ui/log-search-input.tsx';
 import { type LabelChoice, LabelChoices } from '../metrics/label-choices.tsx';
 
 interface PickerProps {
-  /** Those of the dashboard, each with its `$`. */
+  /** The names of the dashboard's variables, each with its `$`. */
   readonly variables: readonly string[];
   onPick(query: string): void;
 }

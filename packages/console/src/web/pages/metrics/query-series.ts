@@ -6,7 +6,7 @@ import { view } from '../../client/view.ts';
 import { selectedMetric } from '../../model/promql-text.ts';
 import type { Series } from '../../model/series.ts';
 
-/** Of each query. */
+/** The maximum number of series for each query. */
 export const seriesMax = 100;
 
 export interface QuerySeries {

@@ -29,7 +29,7 @@ export interface Budget {
   readonly requests?: number;
   readonly failures?: number;
   readonly minutesWithData: number;
-  /** Of the last hour. At 1, the budget lasts exactly as long as the window. */
+  /** The burn rate of the last hour. At 1, the budget lasts exactly as long as the window. */
   readonly burnRate: number;
 }
 

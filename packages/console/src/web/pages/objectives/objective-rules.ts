@@ -20,7 +20,7 @@ export type Indicator =
   | { readonly kind: 'latency'; readonly spans: string; readonly limitMs: number }
   | { readonly kind: 'promql'; readonly requests: string; readonly failures: string };
 
-/** What the form asks for. */
+/** An objective as the user enters it in the form. */
 export interface Definition {
   readonly service: string;
   readonly name: string;
@@ -53,7 +53,7 @@ const burns = [
   { severity: 'warning', spent: 0.1, long: '1d', short: '2h' },
   { severity: 'warning', spent: 0.1, long: '3d', short: '6h' },
 ] as const;
-/** By severity. */
+/** The name of the alert for each severity. */
 export const alertNames = { critical: 'ErrorBudgetBurnsFast', warning: 'ErrorBudgetBurnsSlowly' };
 
 const rounded = (value: number): number => +value.toFixed(10);

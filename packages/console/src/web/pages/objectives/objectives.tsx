@@ -19,7 +19,7 @@ const ObjectiveForm = lazy(async () => (await import('./objective-form.tsx')).Ob
 
 /** Weighting one of Sloth's objectives reads a month of its series. */
 const [weightedMax, weightedForMs] = [20, 600_000];
-/** It outlasts searches and visits of other pages. */
+/** This cache is kept when the user searches or visits other pages. */
 const weightings = new Map<string, Partial<Budget> & { readonly atMs: number; readonly problem?: string }>();
 
 /** Budgets end now, whatever range the page shows. */
