@@ -1,10 +1,10 @@
 import { expect, it } from '@jest/globals';
 import { parseLogQuery, parseQuery } from '@signaldb/logql';
 import { parseSearch } from '@signaldb/traceql';
-import { conditionsOf, countedLines, measuredSpans, narrowedTo } from './web/model/alert-query.ts';
-import type { RuleLanguage } from './web/model/rule-expression.ts';
+import { conditionsOf, countedLines, measuredSpans, narrowedTo } from './web/model/alerts/alert-query.ts';
+import type { RuleLanguage } from './web/model/alerts/rule-expression.ts';
+import { alertSubjects, subjectLabels } from './web/model/alerts/subjects.ts';
 import type { Labels } from './web/model/series.ts';
-import { alertSubjects, subjectLabels } from './web/model/subjects.ts';
 
 it.each<[RuleLanguage, string, (string | number)[][]]>([
   ['promql', 'up{a!="> 1 or"}==0 # > 2', [['up{a!="> 1 or"}', '==', 0]]],

@@ -8,7 +8,7 @@ import { typeInSpans, typesIn, variantsOf } from './web/analysis/exceptions.ts';
 import { samplePeriod } from './web/analysis/samples.ts';
 import { callsStartMs, type RequestFigures } from './web/analysis/services.ts';
 import type { Source } from './web/analysis/source.ts';
-import type { AnyValue } from './web/model/span-tree.ts';
+import type { AnyValue } from './web/model/traces/span-tree.ts';
 
 const parse = (condition: string) => parseMetricsQuery(`{ ${condition} } | rate()`);
 

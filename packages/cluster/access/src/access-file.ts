@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { InputError, operatorYamlLimits, parseYaml, readTextFile, StartupError } from '@signaldb/runtime';
 import { Fields, tenantsIn } from './fields.ts';
-import { type OidcSettings, oidcSettingsOf } from './oidc-settings.ts';
+import { type OidcSettings, oidcSettingsOf } from './oidc/oidc-settings.ts';
 import type { Team } from './owners.ts';
 import { isPasswordHash } from './password-hash.ts';
 import { type Permissions, permissionsOfRoles } from './roles.ts';

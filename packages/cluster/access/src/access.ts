@@ -25,8 +25,8 @@ import { callerFields, clientOf, deniedAccountOf, deniedTo, sourceOfRequest } fr
 import { entriesOf, expiriesOf } from './file-entries.ts';
 import { warningsOf } from './file-warnings.ts';
 import { follow, type OpenCall } from './grant.ts';
-import { OidcAccounts } from './oidc-accounts.ts';
-import type { SignIn } from './oidc-sign-in.ts';
+import { OidcAccounts } from './oidc/oidc-accounts.ts';
+import type { SignIn } from './oidc/oidc-sign-in.ts';
 import type { Team } from './owners.ts';
 import type { Purpose } from './roles.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 import { parseAccessFile } from './access-file.ts';
-import { permissionsFor } from './oidc-claims.ts';
+import { permissionsFor } from './oidc/oidc-claims.ts';
 import { findTeam, ownerAfterChange, ownersOf, policyTextsOf } from './owners.ts';
 
 const teams = ['shop', 'bank'].map((name) => ({ name, selectors: [`{namespace="${name}"}`] }));

@@ -4,7 +4,7 @@ import { parseAccessFile } from './access-file.ts';
 import { type Account, mayEdit, selectorsOf } from './account.ts';
 import { Accounts } from './accounts.ts';
 import { follow, grant } from './grant.ts';
-import { permissionsFor } from './oidc-claims.ts';
+import { permissionsFor } from './oidc/oidc-claims.ts';
 import { mayEditAll } from './owners.ts';
 import { checkWrite, tenantOf } from './tenant.ts';
 

@@ -1,7 +1,7 @@
 // Active alerts and their rules.
-import type { RuleLanguage } from '../model/rule-expression.ts';
+import type { RuleLanguage } from '../model/alerts/rule-expression.ts';
+import { subjectLabels } from '../model/alerts/subjects.ts';
 import type { Labels } from '../model/series.ts';
-import { subjectLabels } from '../model/subjects.ts';
 import type { Source } from './source.ts';
 
 /** A pending or firing alert, as Prometheus' API has it. */

@@ -1,6 +1,6 @@
 // Conditions of TraceQL on one field, from the labels of a response or from what a user types.
 import { attributeName, quote } from '../model/queries.ts';
-import { type AnyValue, valueText } from '../model/span-tree.ts';
+import { type AnyValue, valueText } from '../model/traces/span-tree.ts';
 
 /** The field that a label of a response stands for. Labels have the names of attributes without quotes. */
 export function fieldOf(label: string): string {

@@ -1,6 +1,6 @@
 // "What is different?": ranks the values that TraceQL's compare() counts in a selection of spans and in the others.
 import { withoutStrings } from '../model/queries.ts';
-import { type AnyValue, type Attributes, valueText } from '../model/span-tree.ts';
+import { type AnyValue, type Attributes, valueText } from '../model/traces/span-tree.ts';
 import { conditionOf } from './conditions.ts';
 import type { Period } from './samples.ts';
 import { type Source, spanTotals, unixNs } from './source.ts';

@@ -4,7 +4,7 @@
 import { msOfNs } from '../model/format.ts';
 import { quote } from '../model/queries.ts';
 import { totalOf } from '../model/series.ts';
-import { hexId, type OtlpTrace } from '../model/span-tree.ts';
+import { hexId, type OtlpTrace } from '../model/traces/span-tree.ts';
 import { changeKinds } from './change-kinds.ts';
 import { endsOf, Measures, type Period, type Points, valuesOf } from './measures.ts';
 import { serviceField } from './services.ts';

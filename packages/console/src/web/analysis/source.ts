@@ -3,8 +3,8 @@ import { msOfNs } from '../model/format.ts';
 import { idsOf, jsonFields, messageKey, withoutColors } from '../model/log-text.ts';
 import { hasHints } from '../model/queries.ts';
 import type { Labels, Series } from '../model/series.ts';
-import { type Attributes, valueText } from '../model/span-tree.ts';
 import { hourSeconds, secondsOf } from '../model/time-range.ts';
+import { type Attributes, valueText } from '../model/traces/span-tree.ts';
 
 /** One tenant's data in a time range. */
 export interface Source {

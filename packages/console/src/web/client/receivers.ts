@@ -1,5 +1,5 @@
 // The receivers of alerts: docs/process/notifications.md.
-import type { Matcher } from '../model/silences.ts';
+import type { Matcher } from '../model/alerts/silences.ts';
 import { getJson, request } from './http.ts';
 
 /** A saved receiver. The server never returns its URL. */

@@ -1,7 +1,13 @@
 // Rules and alerts: docs/process/rules.md.
-import { type Episode, historyQuery, periodsOfEpisodes, periodsOfSeries } from '../model/alert-periods.ts';
-import { draftOfRule, groupOfDraft, type RuleDraft, ruleOfDraft, type WrittenRule } from '../model/rule-draft.ts';
-import type { RuleLanguage } from '../model/rule-expression.ts';
+import { type Episode, historyQuery, periodsOfEpisodes, periodsOfSeries } from '../model/alerts/alert-periods.ts';
+import {
+  draftOfRule,
+  groupOfDraft,
+  type RuleDraft,
+  ruleOfDraft,
+  type WrittenRule,
+} from '../model/alerts/rule-draft.ts';
+import type { RuleLanguage } from '../model/alerts/rule-expression.ts';
 import type { Labels } from '../model/series.ts';
 import { secondsOf } from '../model/time-range.ts';
 import { getJson, mayChange, mayEditAll, request } from './http.ts';

@@ -1,6 +1,7 @@
 // Deliveries of alerts, and silences: docs/process/notifications.md.
+
+import type { Matcher } from '../model/alerts/silences.ts';
 import type { Labels } from '../model/series.ts';
-import type { Matcher } from '../model/silences.ts';
 import { getJson, request } from './http.ts';
 
 export interface Delivery {

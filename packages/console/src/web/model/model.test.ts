@@ -1,11 +1,11 @@
 import { describe, expect, it } from '@jest/globals';
-import { layoutGraph } from './graph-layout.ts';
 import { logQuery } from './log-search.ts';
 import { indented, splitAtWords, withoutColors } from './log-text.ts';
 import { attributeName, errorOffset, hasHints, isTraceMetrics, matcher, sqlName, traceQuery } from './queries.ts';
-import { deepestError, hexId, spanTree, unfoldedRows } from './span-tree.ts';
 import { readSqlAnswer } from './sql-answer.ts';
 import { withRange } from './sql-text.ts';
+import { layoutGraph } from './traces/graph-layout.ts';
+import { deepestError, hexId, spanTree, unfoldedRows } from './traces/span-tree.ts';
 
 describe('queries', () => {
   it('quotes what users choose and type', () => {

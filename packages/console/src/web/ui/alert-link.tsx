@@ -1,5 +1,5 @@
 import { linkTo } from '../client/view.ts';
-import type { RuleLanguage } from '../model/rule-expression.ts';
+import type { RuleLanguage } from '../model/alerts/rule-expression.ts';
 import { Icon } from './icon.tsx';
 
 /** Leads from a chart to a new rule with its query. A narrow panel has only the icon. */

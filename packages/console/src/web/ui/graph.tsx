@@ -1,5 +1,5 @@
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { type Edge, layoutGraph, type Place } from '../model/graph-layout.ts';
+import { type Edge, layoutGraph, type Place } from '../model/traces/graph-layout.ts';
 import { Button } from './controls.tsx';
 import { Dot } from './panel.tsx';
 

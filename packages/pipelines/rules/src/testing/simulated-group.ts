@@ -2,6 +2,7 @@ import { parseSeries } from '@signaldb/promql/notation';
 import { stateOf } from '../evaluate/alerts.ts';
 import type { Bounds } from '../evaluate/evaluation.ts';
 import { GroupEvaluator } from '../evaluate/group-evaluator.ts';
+import { neighboursIn } from '../evaluate/neighbours.ts';
 import { RejectedSamplesError, type RuleStorage, UnavailableError } from '../evaluate/storage.ts';
 import { readRuleGroup } from '../files/read-rules.ts';
 import { groupOf } from '../files/rule-group.ts';
@@ -73,3 +74,14 @@ export function simulate(rules: readonly object[], input: readonly string[], mor
   };
   return world;
 }
+
+/** An alerting rule that fires while `load` is positive. */
+export const high = { alert: 'High', expr: 'load > 0' };
+
+/** Makes the rules of these groups visible to another evaluator. */
+export const neighboursOf = (...groups: GroupEvaluator[]) =>
+  neighboursIn(groups.map(({ group, state }) => ({ rules: group.rules, state })));
+
+/** Returns the states of all alerts that an evaluator reports. */
+export const statesOf = ({ reported }: GroupEvaluator) =>
+  reported.flatMap(({ alerts }) => [...alerts.values()].map(stateOf));

@@ -7,7 +7,7 @@ import type { ScanOptions } from '../search/search-logs.ts';
 import { gatheredRows } from '../select/gathered-rows.ts';
 import { codesIn } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
-import { type StreamTable, streamLabels } from '../select/stream-table.ts';
+import { type StreamTable, streamLabels } from '../select/streams/stream-table.ts';
 import { scanUnsummarized } from './summarized.ts';
 
 /** Takes the streams of a query, some of them repeatedly. */

@@ -1,6 +1,6 @@
 // Adds the samples of a part's rows to a collector, in one of two ways.
 import type { Codes } from '@signaldb/columns';
-import type { ClassResults } from '../select/class-results.ts';
+import type { ClassResults } from '../select/filters/class-results.ts';
 import type { LineOrder } from '../select/line-order.ts';
 import type { RowClasses } from '../select/row-pipeline.ts';
 import type { Rows } from '../select/rows.ts';

@@ -16,7 +16,7 @@ import { maskOf, type RollUpInfo, slotsPerHour } from '../select/log-roll-up.ts'
 import { columnsSignature, logSummaries, summarizedMetadata, unitsNs } from '../select/log-summary.ts';
 import type { Part as RowsPart } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
-import { labelsOf, streamLabels } from '../select/stream-table.ts';
+import { labelsOf, streamLabels } from '../select/streams/stream-table.ts';
 import { levelsOf } from '../summary/add-lines.ts';
 import type { AddLines, SummarizedLabels } from '../summary/adders.ts';
 import { offsetsOf, slotsOf } from '../summary/build-summary.ts';

@@ -2,7 +2,7 @@
 import type { LineTest, Needs, SearchFilter } from '@signaldb/logql';
 import type { ReadRange } from '@signaldb/side-files';
 import { findHashInSegment, type IndexedFile } from '@signaldb/side-files/trace-index';
-import { anyEscape } from '../select/implied-filters.ts';
+import { anyEscape } from '../select/filters/implied-filters.ts';
 import type { Condition, Plan } from '../select/plan.ts';
 import { forEachId, longWindows, shortWindows, tiers, viewOf, type Winnowing, winnow } from './id-keys.ts';
 import { afterHeader, hasTier, type IdDirectory } from './id-segment.ts';

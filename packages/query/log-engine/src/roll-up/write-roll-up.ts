@@ -5,7 +5,7 @@ import { combinationsOf, type LabelSet, streamKey } from '../labels/index.ts';
 import { TextNumbers } from '../labels/label-column.ts';
 import { type NameKind, type RollUpInfo, slotsPerHour } from '../select/log-roll-up.ts';
 import { firstRows } from '../select/rows.ts';
-import { labelPrefix } from '../select/stream-table.ts';
+import { labelPrefix } from '../select/streams/stream-table.ts';
 import type { LineCounts } from './line-counts.ts';
 
 const streamsPerBlock = 1024;

@@ -20,8 +20,14 @@ import type { Plan } from './plan.ts';
 import { firstRows, narrowed, type Part, type Rows } from './rows.ts';
 import type { Run } from './run.ts';
 import { matchingParts, partsIn } from './select-rows.ts';
-import { mayShareStreams, sharedStreams, streamsAmong } from './shared-streams.ts';
-import { rowsOfStreams, type Selection, type StreamTimes, selectStreams, streamsWithin } from './summarized-streams.ts';
+import { mayShareStreams, sharedStreams, streamsAmong } from './streams/shared-streams.ts';
+import {
+  rowsOfStreams,
+  type Selection,
+  type StreamTimes,
+  selectStreams,
+  streamsWithin,
+} from './streams/summarized-streams.ts';
 import { joinKeys, type Outline, readKeys } from './time-keys.ts';
 import { rowsWithin } from './times.ts';
 

@@ -4,8 +4,8 @@ import type { Policy } from '@signaldb/query-kit/policy';
 import { type BoundedRange, earliest, latest, type TimeRange } from '@signaldb/query-kit/time';
 import type { RollUpReader } from './log-roll-up.ts';
 import type { LogSummary } from './log-summary.ts';
-import { restrictedSummary } from './permitted-streams.ts';
 import type { Plan } from './plan.ts';
+import { restrictedSummary } from './streams/permitted-streams.ts';
 
 /** A row group of a file of `logs`, or a batch of recent rows. */
 export interface LogGroup {

@@ -5,9 +5,9 @@ import type { Policy } from '@signaldb/query-kit/policy';
 import type { Block, Summary } from '@signaldb/side-files/summary';
 import { tenantLabel } from '../labels/sources.ts';
 import type { LogSummary } from './log-summary.ts';
-import { restrictedSummary } from './permitted-streams.ts';
 import type { Condition } from './plan.ts';
-import { type Selection, selectStreams } from './summarized-streams.ts';
+import { restrictedSummary } from './streams/permitted-streams.ts';
+import { type Selection, selectStreams } from './streams/summarized-streams.ts';
 
 /** A set of hours. Bit i stands for hour i after the base. */
 export type HourMask = number;

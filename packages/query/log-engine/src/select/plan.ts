@@ -16,7 +16,7 @@ import {
   termsOf,
 } from '@signaldb/logql';
 import { levelLabel } from '@signaldb/loki-streams';
-import { type ImpliedFilter, impliedFilters } from './implied-filters.ts';
+import { type ImpliedFilter, impliedFilters } from './filters/implied-filters.ts';
 
 /** Matchers of stored labels, joined by `and` and `or`. */
 export type Condition =

@@ -12,7 +12,7 @@ import type { LogGroup } from './log-group.ts';
 import type { Condition, Plan } from './plan.ts';
 import { firstRows, narrowed, type Part, sliceOf } from './rows.ts';
 import type { Run } from './run.ts';
-import { rowsOfStreams, selectStreams, streamsWithin } from './summarized-streams.ts';
+import { rowsOfStreams, selectStreams, streamsWithin } from './streams/summarized-streams.ts';
 
 /** Up to this number, all values of a column are decoded and tested, even if some repeat. */
 const fewValues = 256;

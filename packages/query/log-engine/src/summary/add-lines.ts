@@ -4,7 +4,7 @@ import type { Numbers, Part } from '@signaldb/side-files/summary';
 import type { LogGroup } from '../select/log-group.ts';
 import { firstRows } from '../select/rows.ts';
 import type { Segments } from '../select/segments.ts';
-import type { Selection } from '../select/summarized-streams.ts';
+import type { Selection } from '../select/streams/summarized-streams.ts';
 import type { Times } from '../select/times.ts';
 import type { AdderOf } from './adders.ts';
 

@@ -1,5 +1,6 @@
 // Takes lines and bytes from the roll-ups of whole hours, and finds the hours that lack a query's streams.
 import { namesInFilter } from '@signaldb/logql';
+import { isDecidedByStreams } from '../select/filters/search-clauses.ts';
 import {
   type AddRollUp,
   type BlockSelection,
@@ -15,7 +16,6 @@ import {
 import { unitsNs } from '../select/log-summary.ts';
 import type { Plan } from '../select/plan.ts';
 import type { Run } from '../select/run.ts';
-import { isDecidedByStreams } from '../select/search-clauses.ts';
 import { addCells, levelsOf } from './add-lines.ts';
 import { readsLevels, type SummaryQuery, summarizedNames } from './add-summaries.ts';
 import { Adders } from './adders.ts';

@@ -4,17 +4,17 @@
 import { hasOnlyFields, namesInFilter } from '@signaldb/logql';
 import type { BoundedRange } from '@signaldb/query-kit/time';
 import type { Duplicates } from '../select/duplicates.ts';
+import { isDecidedByStreams } from '../select/filters/search-clauses.ts';
 import type { LogGroup } from '../select/log-group.ts';
 import { type LogSummary, summarizedMetadata, type Unit, unitsNs } from '../select/log-summary.ts';
 import { openAhead } from '../select/open-ahead.ts';
 import type { Plan } from '../select/plan.ts';
 import { firstRows } from '../select/rows.ts';
 import type { Run } from '../select/run.ts';
-import { isDecidedByStreams } from '../select/search-clauses.ts';
 import type { Segments } from '../select/segments.ts';
 import { partsIn } from '../select/select-rows.ts';
-import type { StreamTable } from '../select/stream-table.ts';
-import { rowsOfStreams, type Selection, selectStreams, streamsWithin } from '../select/summarized-streams.ts';
+import type { StreamTable } from '../select/streams/stream-table.ts';
+import { rowsOfStreams, type Selection, selectStreams, streamsWithin } from '../select/streams/summarized-streams.ts';
 import { addCells, addRows, addTotals, levelsOf, type SelectedGroup } from './add-lines.ts';
 import { Adders, type LabelQuery } from './adders.ts';
 

@@ -7,8 +7,8 @@ import { namesInFilter } from '@signaldb/logql';
 import type { LabelSet } from '../labels/index.ts';
 import type { LogGroup } from '../select/log-group.ts';
 import type { Condition } from '../select/plan.ts';
-import type { StreamLabel } from '../select/stream-table.ts';
-import type { Selection } from '../select/summarized-streams.ts';
+import type { StreamLabel } from '../select/streams/stream-table.ts';
+import type { Selection } from '../select/streams/summarized-streams.ts';
 
 /** The labels of some lines, as far as the query reads them. `levels` has the metadata by which summaries group. */
 export interface SummarizedLabels {

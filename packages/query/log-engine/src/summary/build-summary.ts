@@ -27,7 +27,7 @@ import {
 import { planOf } from '../select/plan.ts';
 import { firstRows } from '../select/rows.ts';
 import { Run } from '../select/run.ts';
-import { codesMax, labelPrefix } from '../select/stream-table.ts';
+import { codesMax, labelPrefix } from '../select/streams/stream-table.ts';
 import { highOf, lowOf, type Times } from '../select/times.ts';
 
 /** With fewer rows for each group or cell, reading the summary would save little. */

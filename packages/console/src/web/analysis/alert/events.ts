@@ -1,7 +1,15 @@
 // What happened around the start of an alert's fault, from all signals, in the order of time.
+
+import {
+  hostOf,
+  namespaceOf,
+  podOf,
+  type Subject,
+  subjectLabels,
+  subjectQueries,
+} from '../../model/alerts/subjects.ts';
 import { literalPattern, matcher, quote } from '../../model/queries.ts';
 import type { Labels } from '../../model/series.ts';
-import { hostOf, namespaceOf, podOf, type Subject, subjectLabels, subjectQueries } from '../../model/subjects.ts';
 import { alertParams, loadFiringAlerts } from '../alerts.ts';
 import { causeLeadMs, loadDeployments, namesService } from '../deployments.ts';
 import type { Period } from '../samples.ts';

@@ -1,9 +1,9 @@
 // The log lines and traces of an alert: those that its rule counts, or else those of what its labels name. The source's
 // range is the time of the fault.
-import { countedLines, measuredSpans } from '../../model/alert-query.ts';
+import { countedLines, measuredSpans } from '../../model/alerts/alert-query.ts';
+import { alertSubjects, type Subject, subjectLabels } from '../../model/alerts/subjects.ts';
 import { msOfNs } from '../../model/format.ts';
 import { allLogs, isRequest, withFilters } from '../../model/queries.ts';
-import { alertSubjects, type Subject, subjectLabels } from '../../model/subjects.ts';
 import { causeLeadMs } from '../deployments.ts';
 import { serviceField } from '../services.ts';
 import { findLines, findTraces, labelsOf, type Source } from '../source.ts';

@@ -1,8 +1,8 @@
 // One alert by its labels: its rule, its present state, and the times at which it has fired.
-import { alertLabelOf } from '../../model/alert-query.ts';
+import { alertLabelOf } from '../../model/alerts/alert-query.ts';
+import { fixedLabels } from '../../model/alerts/subjects.ts';
 import { matcher } from '../../model/queries.ts';
 import type { Labels } from '../../model/series.ts';
-import { fixedLabels } from '../../model/subjects.ts';
 import { type AlertJson, loadActiveAlerts, loadRules } from '../alerts.ts';
 import type { Period } from '../samples.ts';
 import { type Matrix, type Source, seriesOfMatrix } from '../source.ts';

@@ -1,5 +1,12 @@
 // The values that an alert's rule compares with its threshold, and the time in which they were beyond it.
-import { alertLabelOf, type Condition, conditionsOf, isConstant, narrowedTo, passes } from '../../model/alert-query.ts';
+import {
+  alertLabelOf,
+  type Condition,
+  conditionsOf,
+  isConstant,
+  narrowedTo,
+  passes,
+} from '../../model/alerts/alert-query.ts';
 import { withoutStrings } from '../../model/queries.ts';
 import { type Labels, type Series, seriesName } from '../../model/series.ts';
 import { fittedStep } from '../../model/time-range.ts';

@@ -3,9 +3,9 @@ import { type Alert, getFailureAlerts, getRules, type Rule } from '../../client/
 import type { Delivery } from '../../client/silences.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { linkTo, view } from '../../client/view.ts';
+import { languageNames } from '../../model/alerts/rule-draft.ts';
 import { ageText, formatCount, formatSecond } from '../../model/format.ts';
 import { hasAllWords } from '../../model/queries.ts';
-import { languageNames } from '../../model/rule-draft.ts';
 import { Command, TextInput } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { lazy } from '../../ui/lazy.tsx';

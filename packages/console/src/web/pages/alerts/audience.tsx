@@ -3,8 +3,8 @@ import { session } from '../../client/http.ts';
 import { getReceivers } from '../../client/receivers.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { linkTo } from '../../client/view.ts';
+import { matchersText, openMatchers } from '../../model/alerts/silences.ts';
 import type { Labels } from '../../model/series.ts';
-import { matchersText, openMatchers } from '../../model/silences.ts';
 import { Notice } from '../../ui/states.tsx';
 
 const useReceivers = () => useLoad(getReceivers, [], { isTimeless: true }).data;

@@ -1,4 +1,4 @@
-import { type Matcher, operatorOf, withOperator } from '../../model/silences.ts';
+import { type Matcher, operatorOf, withOperator } from '../../model/alerts/silences.ts';
 import { Button, Select, TextInput } from '../../ui/controls.tsx';
 
 /** The matchers of a form, without its empty rows. */

@@ -9,10 +9,16 @@ import { spanMetrics } from '../../client/tempo.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, linkTo, param, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
+import { languageNames, type RuleDraft } from '../../model/alerts/rule-draft.ts';
+import {
+  needsRange,
+  type RuleLanguage,
+  stoppedChoices,
+  stoppedLimit,
+  valuesOf,
+} from '../../model/alerts/rule-expression.ts';
 import { formatCount, formatMs, formatSeconds } from '../../model/format.ts';
 import { quantityOf } from '../../model/pasted.ts';
-import { languageNames, type RuleDraft } from '../../model/rule-draft.ts';
-import { needsRange, type RuleLanguage, stoppedChoices, stoppedLimit, valuesOf } from '../../model/rule-expression.ts';
 import { colorAt, errorColor, type Series, seriesName } from '../../model/series.ts';
 import { Chart } from '../../ui/chart.tsx';
 import { Button, Form, Select, Tabs, TextInput, useDraft } from '../../ui/controls.tsx';

@@ -5,7 +5,7 @@ import { mayChangeOwned } from '../../client/rules.ts';
 import { useAction } from '../../client/use-action.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { refresh } from '../../client/view.ts';
-import { equalTo, matchersText } from '../../model/silences.ts';
+import { equalTo, matchersText } from '../../model/alerts/silences.ts';
 import { Button, Form, Select, TextInput } from '../../ui/controls.tsx';
 import { OwnerBadge, OwnerSelect } from '../../ui/owner-select.tsx';
 import { Badge, Panel } from '../../ui/panel.tsx';

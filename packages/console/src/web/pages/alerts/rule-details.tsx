@@ -14,9 +14,9 @@ import {
 import type { Delivery } from '../../client/silences.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { go, linkTo, param, refresh } from '../../client/view.ts';
+import { languageNames } from '../../model/alerts/rule-draft.ts';
 import { ageText, formatSecond, formatSeconds } from '../../model/format.ts';
 import { matcher } from '../../model/queries.ts';
-import { languageNames } from '../../model/rule-draft.ts';
 import { Button, Command } from '../../ui/controls.tsx';
 import { DashboardLink } from '../../ui/dashboard-link.tsx';
 import { Figures, Pairs, Panel } from '../../ui/panel.tsx';

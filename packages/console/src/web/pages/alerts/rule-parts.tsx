@@ -2,7 +2,7 @@
 import { alertParams } from '../../analysis/alerts.ts';
 import type { Alert, Rule } from '../../client/rules.ts';
 import { linkTo, view } from '../../client/view.ts';
-import type { AlertPeriod } from '../../model/alert-periods.ts';
+import type { AlertPeriod } from '../../model/alerts/alert-periods.ts';
 import { formatCount, formatNumber, formatSecond } from '../../model/format.ts';
 import type { Labels } from '../../model/series.ts';
 import { type Column, DataTable } from '../../ui/lists.tsx';

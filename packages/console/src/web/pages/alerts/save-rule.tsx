@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { mayEdit } from '../../client/http.ts';
 import { addRule, type RulePlace, replaceRule } from '../../client/rules.ts';
 import { go, linkTo, param } from '../../client/view.ts';
-import { defaultSummary, groupOfDraft, type RuleDraft } from '../../model/rule-draft.ts';
+import { defaultSummary, groupOfDraft, type RuleDraft } from '../../model/alerts/rule-draft.ts';
 import { Button, CopyButton, Form, Select, TextInput, useDraft } from '../../ui/controls.tsx';
 import { OwnerBadge, OwnerSelect } from '../../ui/owner-select.tsx';
 import { Panel } from '../../ui/panel.tsx';

@@ -5,10 +5,10 @@ import { createSilence, endSilence, getSilences, type Silence } from '../../clie
 import { useAction } from '../../client/use-action.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { change, linkWith, param, refresh, view } from '../../client/view.ts';
+import { equalTo, type Matcher, matchersText, matching } from '../../model/alerts/silences.ts';
 import { formatCount, formatSecond } from '../../model/format.ts';
 import { hasAllWords } from '../../model/queries.ts';
 import type { Labels } from '../../model/series.ts';
-import { equalTo, type Matcher, matchersText, matching } from '../../model/silences.ts';
 import { Button, Form, TextInput } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import { type Column, clipped, DataTable } from '../../ui/lists.tsx';

@@ -2,7 +2,7 @@ import { type Json, type Language, type Query, stringOf } from '@signaldb/dashbo
 import * as edit from '@signaldb/dashboards/edit';
 import { useState } from 'preact/hooks';
 import { Editor } from '../../editor/editor.tsx';
-import { languageNames } from '../../model/rule-draft.ts';
+import { languageNames } from '../../model/alerts/rule-draft.ts';
 import { Button, Select, useDraft } from '../../ui/controls.tsx';
 import type { PanelEditing } from './editing.ts';
 import { Switch, TextField } from './fields.tsx';

@@ -2,7 +2,7 @@ import { type Json, type Language, regExpOf, type Variable } from '@signaldb/das
 import * as edit from '@signaldb/dashboards/edit';
 import { useState } from 'preact/hooks';
 import { select, view } from '../../client/view.ts';
-import { languageNames } from '../../model/rule-draft.ts';
+import { languageNames } from '../../model/alerts/rule-draft.ts';
 import { Button } from '../../ui/controls.tsx';
 import { Icon } from '../../ui/icon.tsx';
 import type { Editing } from './editing.ts';

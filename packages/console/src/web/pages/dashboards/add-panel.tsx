@@ -6,7 +6,7 @@ import { defaultOwner, mayChange } from '../../client/http.ts';
 import { useAction } from '../../client/use-action.ts';
 import { useLoad } from '../../client/use-load.ts';
 import { go, linkTo, param, view } from '../../client/view.ts';
-import { languageNames } from '../../model/rule-draft.ts';
+import { languageNames } from '../../model/alerts/rule-draft.ts';
 import { Button, Form, Select, TextInput } from '../../ui/controls.tsx';
 import { OwnerSelect } from '../../ui/owner-select.tsx';
 import { Panel } from '../../ui/panel.tsx';

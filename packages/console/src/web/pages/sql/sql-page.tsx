@@ -3,9 +3,9 @@ import { downloadSql, listTables, runSql, type Table, writesData } from '../../c
 import { useLoad } from '../../client/use-load.ts';
 import { change, param, select, view } from '../../client/view.ts';
 import { Editor } from '../../editor/editor.tsx';
+import { sqlForRule } from '../../model/alerts/rule-draft.ts';
 import { formatCount, formatMs, formatNumber } from '../../model/format.ts';
 import { sqlName } from '../../model/queries.ts';
-import { sqlForRule } from '../../model/rule-draft.ts';
 import { withEnds, withRange } from '../../model/sql-text.ts';
 import { AlertLink } from '../../ui/alert-link.tsx';
 import { Button, Select, Tabs, useDraft } from '../../ui/controls.tsx';

@@ -7,7 +7,7 @@ import { sourceOf, tagScopes } from '../../client/tempo.ts';
 import { type Load, useLoad } from '../../client/use-load.ts';
 import { formatNumber } from '../../model/format.ts';
 import { hasAllWords } from '../../model/queries.ts';
-import { valueText } from '../../model/span-tree.ts';
+import { valueText } from '../../model/traces/span-tree.ts';
 import { addFilter, Button, Form, TextInput } from '../../ui/controls.tsx';
 import { FieldSummary } from '../../ui/field-summary.tsx';
 import { Panel } from '../../ui/panel.tsx';

@@ -1,8 +1,8 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { param, select } from '../../client/view.ts';
 import { colorOf, errorColor } from '../../model/series.ts';
-import type { Period } from '../../model/span-times.ts';
-import type { SpanRow, SpanTree } from '../../model/span-tree.ts';
+import type { Period } from '../../model/traces/span-times.ts';
+import type { SpanRow, SpanTree } from '../../model/traces/span-tree.ts';
 
 export const colorOfSpan = (row: SpanRow) => (row.isError ? errorColor : colorOf(row.service));
 

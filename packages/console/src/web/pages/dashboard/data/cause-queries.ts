@@ -1,7 +1,7 @@
 import { FieldType } from '@grafana/data';
 import type { Request } from '@signaldb/dashboards';
+import { fixedLabels, type Subject, subjectQueries } from '../../../model/alerts/subjects.ts';
 import type { Labels } from '../../../model/series.ts';
-import { fixedLabels, type Subject, subjectQueries } from '../../../model/subjects.ts';
 import type { Place } from './field-scope.ts';
 
 function labelsAt({ frame, field, rowIndex }: Place, requests: readonly Request[]): Labels {
