@@ -12,8 +12,6 @@ export type FuzzCase =
   /** The request's body as it is sent over HTTP/2, so that gRPC's length prefixes are mutated too. */
   | { readonly kind: 'frames'; readonly bytes: Uint8Array };
 
-export const caseKinds = ['stream', 'messages', 'call', 'frames'] as const;
-
 /** The cases of a seed. Each can be created separately. */
 export class CaseMaker {
   readonly #seed: number;

@@ -16,6 +16,6 @@ export {
 } from './mask.ts';
 export { longRange, markDoubles, markLongs } from './number-range.ts';
 export { type ReadAheadOptions, readAhead } from './read-ahead.ts';
-export { countUpTo, type RowLists, rowsByKey } from './sorted.ts';
+export { countUpTo, partitionPoint, type RowLists, rowsByKey } from './sorted.ts';
 export { detached, isSameText, markEqual, markTexts, type TextValues, textOf, viewOf } from './texts.ts';
 export { TimeSlice, untilIdle } from './time-slice.ts';

@@ -25,3 +25,17 @@ export function countUpTo(numbers: ArrayLike<number>, limit: number): number {
   }
   return from;
 }
+
+/**
+ * Counts the items for which `isBefore` is true, by binary search. They must precede all other items.
+ * Each step calls a function, so loops over rows should use `countUpTo` or a search of their own.
+ */
+export function partitionPoint<T>(items: readonly T[], isBefore: (item: T) => boolean): number {
+  let from = 0;
+  for (let to = items.length; from < to; ) {
+    const middle = (from + to) >>> 1;
+    if (isBefore(items[middle]!)) from = middle + 1;
+    else to = middle;
+  }
+  return from;
+}

@@ -1,4 +1,5 @@
 // Plans which bytes of an object to request. A request takes as long as hundreds of kilobytes of its response.
+import { partitionPoint } from '@signaldb/query-kit';
 
 /** The bytes from `start` up to `end`, which is Infinity for the rest of an object of unknown size. */
 export interface Extent {
@@ -14,14 +15,9 @@ export interface WantedExtent extends Extent {
 /** Larger extents are divided, because several connections transfer more than one. */
 const requestBytesMax = 2 << 20;
 
-/** Those of sorted, disjoint extents that overlap another one. */
+/** Returns the extents in `sorted` that overlap the given one. They must be sorted and disjoint. */
 export function overlapping<T extends Extent>(sorted: readonly T[], { start, end }: Extent): T[] {
-  let first = 0;
-  for (let after = sorted.length; first < after; ) {
-    const middle = (first + after) >>> 1;
-    if (sorted[middle]!.end <= start) first = middle + 1;
-    else after = middle;
-  }
+  const first = partitionPoint(sorted, (extent) => extent.end <= start);
   let last = first;
   while (last < sorted.length && sorted[last]!.start < end) last++;
   return sorted.slice(first, last);

@@ -8,6 +8,7 @@ import {
   type SeriesSource,
   type StoredSeries,
 } from '@signaldb/promql';
+import { partitionPoint } from '@signaldb/query-kit';
 import { keyOf } from '../evaluate/alerts.ts';
 import { samplesOf } from '../evaluate/samples.ts';
 import type { RuleQuery, RuleStorage, WrittenSample } from '../evaluate/storage.ts';
@@ -20,13 +21,7 @@ interface Series {
 }
 
 function firstFrom(timesMs: readonly number[], timeMs: number): number {
-  let [low, high] = [0, timesMs.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (timesMs[middle]! < timeMs) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return partitionPoint(timesMs, (sampleMs) => sampleMs < timeMs);
 }
 
 function slice({ labels, timesMs, values }: Series, from: number, to: number): StoredSeries {
