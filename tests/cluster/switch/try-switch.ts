@@ -30,10 +30,12 @@ const values = [
   '--set=auth.tokens[0].name=east,auth.tokens[0].role=sender',
 ];
 
-/** The blocks of commands in a numbered step of the guide. */
-function commandsOf(number: number): string[] {
+/** The code blocks of one language in a numbered step of the guide. */
+function blocksOf(number: number, language: 'sh' | 'text'): string[] {
   const sections = readFileSync(join(root, 'docs/operations/replace-stack.md'), 'utf8').split('\n## ');
-  return [...sections[number]!.matchAll(/```sh\n(.*?)```/gs)].map(([, commands]) => commands!);
+  const blocks = [...sections[number]!.matchAll(/```(\w+)\n(.*?)```/gs)].filter((block) => block[1] === language);
+  assert.notEqual(blocks.length, 0, `step ${number} of the guide has no ${language} block`);
+  return blocks.map((block) => block[2]!);
 }
 
 /** Rejects at the first failure. `definitions` is the directory that defines the operator's kinds. */
@@ -50,7 +52,7 @@ export async function trySwitch(dir: string, definitions: string): Promise<void>
   const command = `signaldb() { "${process.execPath}" "${root}/services/signaldb/src/main.ts" "$@"; }`;
   const shell: Shell = (commands) =>
     promisify(execFile)('bash', ['-eo', 'pipefail', '-c', `${command}\n${commands}`], { cwd: dir });
-  const follow = (number: number) => step(`step ${number} of the guide`, () => shell(commandsOf(number).join('')));
+  const follow = (number: number) => step(`step ${number} of the guide`, () => shell(blocksOf(number, 'sh').join('')));
 
   await step("the stack and a team's objects exist", () => createStack(dir, definitions, webhookUrl));
   const release = await step('helm install', () =>
@@ -134,10 +136,12 @@ async function checkTakeover(api: Api): Promise<void> {
 }
 
 async function checkComparison(shell: Shell): Promise<void> {
-  const [forward, compare] = commandsOf(3);
+  const [forward, compare] = blocksOf(3, 'sh');
+  const [heading] = blocksOf(3, 'text');
+  const report = new RegExp(`${heading}(?:.+\\n)*forgotten `);
   const terminal = spawn('bash', ['-c', forward!], { detached: true, stdio: 'ignore' });
   try {
-    await eventually(() => assert.rejects(shell(compare!), { code: 1, stdout: /forgotten/ }));
+    await eventually(() => assert.rejects(shell(compare!), { code: 1, stdout: report }));
   } finally {
     process.kill(-terminal.pid!);
   }
