@@ -10,7 +10,8 @@ export interface Work {
 /** The work of each step. */
 export type Counts = Readonly<Record<string, Work>>;
 
-const growthMax = { calls: 0.02, bytes: 0.05 };
+/** The most that a step may need. Its bytes differ by up to 160 kB between runs, which is much for a small step. */
+const limitsOf = ({ calls, bytes }: Work) => ({ calls: 1.02 * calls, bytes: Math.max(1.05 * bytes, bytes + 1e6) });
 /** A count below this share of its baseline guards nothing any more, or its step has stopped working. */
 const shareMin = 0.5;
 const keptFunctionsMax = 40;
@@ -50,7 +51,7 @@ export function compareWork(counts: Counts, baseline: Counts): string[] {
     const [work, before] = [counts[step], baseline[step]];
     if (!work || !before) return `${step}: ${work ? 'has no baseline' : 'was not counted'}`;
     const changes = (['calls', 'bytes'] as const)
-      .filter((unit) => work[unit] > before[unit] * (1 + growthMax[unit]) || work[unit] < before[unit] * shareMin)
+      .filter((unit) => work[unit] > limitsOf(before)[unit] || work[unit] < before[unit] * shareMin)
       .map((unit) => `${step}: ${describeCount(work[unit], before[unit])} ${unit}`);
     return changes.length > 0 ? [...changes, ...grownFunctions(work, before)] : [];
   });
