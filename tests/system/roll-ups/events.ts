@@ -19,9 +19,13 @@ export interface World {
   readonly sent: Rows;
 }
 
-/** Each 24 hours of a period have rows only at their end. The time of maintenance grows with the hours, not the rows. */
+/**
+ * Each 24 hours of a period have rows only at their end. The time of maintenance grows with the hours, not the rows.
+ * Probes hide the third of four hours. Calls at the very start of the first belong to an hour without files or roll-up,
+ * so they are scanned, and their parents are looked for up to the start of the second.
+ */
 export const busyMsOf = ({ startMs, endMs }: Period): number =>
-  endMs - startMs > 24 * hourMs ? 3 * hourMs : endMs - startMs;
+  endMs - startMs > 24 * hourMs ? 4 * hourMs : endMs - startMs;
 
 /** An hour that has rows. */
 export function anyHourOf(random: Random, { startMs, endMs }: Period): Period {
