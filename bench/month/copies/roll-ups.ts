@@ -124,7 +124,7 @@ async function rollUp(original: Original, kind: BuiltRollUp): Promise<RollUps> {
   const holders = { ...original, files: original.files.filter(({ layout }) => hasRequest(layout)) };
   const real = hasIds(kind) ? await kept('real', 1, (path) => build(holders, kind, path)) : undefined;
   const four = await merged(one, 4);
-  const count = [6, 3, 2].find((inputs) => inputs * four.bytes <= mergedBytesMax);
+  const count = [6, 3, 2].find((inputs) => inputs * four.bytes <= Math.max(kind.mergedBytesMax ?? 0, mergedBytesMax));
   return { kind, segments: [...(count ? [await merged(four, count)] : []), four, one], real };
 }
 

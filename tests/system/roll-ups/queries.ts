@@ -34,6 +34,7 @@ export function probesOf({ startMs, endMs }: Period): string[] {
     logql(`sum by (detected_level) (count_over_time(${allLines} [1h]))`, steps),
     logql(`sum(count_over_time(${allLines} |= "0123456789abcdef" [1h]))`, steps),
     promql('sum by (job) (avg_over_time(queue_length[1h]))', steps),
+    promql('sum by (job) (rate(requests_total[330s]))', { ...steps, step: 300 }),
   ];
 }
 
@@ -102,7 +103,9 @@ const sampleMetrics: Maker = ({ pick, chance }, steps) => {
   const series = chance(0.15)
     ? pick(selectors)
     : `${name}(${pick(selectors)}[${window}s]${pick(['', '', '', ' offset 1h'])})`;
-  return promql(`${pick(['', 'sum', 'sum by (namespace)', 'max by (job)', 'count'])} (${series})`, steps, chance(0.3));
+  // Steps that aren't hourly use segments only from eight hours on.
+  const long = { ...steps, start: steps.start - (steps.step < 3600 ? 6 * 3600 : 0) };
+  return promql(`${pick(['', 'sum', 'sum by (namespace)', 'max by (job)', 'count'])} (${series})`, long, chance(0.3));
 };
 
 const makers: readonly Maker[] = [

@@ -94,7 +94,10 @@ export class HashIndex {
  * For the columns that callers keep beside an index. Returns the array if it has at least `length` elements, and
  * otherwise a copy that is at least twice as long. The new elements are 0.
  */
-export function withCapacity<T extends Int32Array | Uint32Array | Float64Array>(array: T, length: number): T {
+export function withCapacity<T extends Uint8Array | Int32Array | Uint32Array | Float64Array>(
+  array: T,
+  length: number,
+): T {
   if (length <= array.length) return array;
   const grown = new (array.constructor as new (length: number) => T)(Math.max(length, 2 * array.length));
   grown.set(array);

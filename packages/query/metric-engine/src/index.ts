@@ -4,7 +4,6 @@ export { type Listing, listMetadata, listUnlabelledMetadata } from './lists.ts';
 export { contextMs } from './merge/times.ts';
 export { DamagedSegment } from './roll-up/segment.ts';
 export { appliesToSegments } from './roll-up/select-rows.ts';
-export { narrowedMsMin } from './roll-up/selected-days.ts';
 export { metricTables } from './rows/metric.ts';
 export { labelNameOf } from './rows/otlp-names.ts';
 export type { HeadRequest } from './select/head-request.ts';

@@ -8,7 +8,6 @@ import {
   listMetadata,
   listUnlabelledMetadata,
   type MetricStore,
-  narrowedMsMin,
   pointDelayMsMax,
   seriesOfTenants,
   sourceOfTenants,
@@ -79,11 +78,14 @@ function isMostlyInHeads({ tables }: TenantTables): boolean {
   return balance > 0;
 }
 
-/** About five hours of a million series. A byte of a segment stands for a few rows. */
+/** Steps that aren't hourly use the pages of segments from this range on. A page has a whole day of its series. */
+const pagedMsMin = 8 * hourMs;
+
+/** About five hours of a million series. A byte of a segment stands for one or two rows. */
 const manyRows = 600_000_000;
 
 function hasManyRows({ rollUps }: MetricStore, { tables }: TenantTables): boolean {
-  let count = rollUps?.segments.reduce((sum, { file }) => sum + 4 * file.size, 0) ?? 0;
+  let count = rollUps?.segments.reduce((sum, { file }) => sum + 1.5 * file.size, 0) ?? 0;
   for (const { files } of tables.values()) for (const { rows } of files) count += rows;
   return count > manyRows;
 }
@@ -103,10 +105,9 @@ async function evaluate(context: MetricContext, ticket: TicketOf<'promql'>, run:
           )
         : parseQuery(q);
   const times = timesRead(expression, { startMs, endMs }, lookbackMs);
-  // Other steps can't use cells, and only skip the hours that lack their series.
   const isHourly = stepMs === undefined || (stepMs % hourMs === 0 && (startMs % hourMs === 0 || stepMs > 2 * hourMs));
   const selectors = selectorsOf(expression, { startMs, endMs }, lookbackMs);
-  const usesRollUps = selectors.some((one) => one.endMs - one.startMs + 1 >= (isHourly ? walkedMsMin : narrowedMsMin));
+  const usesRollUps = selectors.some((one) => one.endMs - one.startMs + 1 >= (isHourly ? walkedMsMin : pagedMsMin));
   let walks = 0;
   const onHalfWalked = () => {
     if (++walks > selectors.length / 2) run.onHalfDone?.();

@@ -27,8 +27,7 @@ import { CellDecoder } from './decode-cells.ts';
 import { chunkValuesMax } from './floats.ts';
 import { type HourPlan, partsOf } from './hour-plan.ts';
 import { type Join, joinRow, type Piece, planJoin, sharedChunk } from './join-cells.ts';
-import { labelOfColumn, nameColumn } from './segment.ts';
-import { isShown, labelSetsIn } from './select-rows.ts';
+import { isUsedColumn, labelSetsIn } from './select-rows.ts';
 import type { SelectedDay, SelectedRows } from './selected-days.ts';
 
 const blocksAheadMax = 16;
@@ -49,24 +48,25 @@ export class CellReader {
   readonly #store: MetricStore;
   readonly #walk: Walk;
   readonly #windows: OpenWindows;
-  readonly #plans: ReadonlyMap<number, HourPlan>;
+  readonly #plans: ReadonlyMap<number, HourPlan | undefined>;
   readonly #parts: ReadonlySet<string>;
   readonly #run = new SampleRun();
 
   /** @param plans by hour */
-  constructor(store: MetricStore, walk: Walk, plans: ReadonlyMap<number, HourPlan>) {
+  constructor(store: MetricStore, walk: Walk, plans: ReadonlyMap<number, HourPlan | undefined>) {
     this.#store = store;
     this.#walk = walk;
     this.#windows = walk.windows;
     this.#plans = plans;
-    this.#parts = partsOf(walk.windows, [...plans.values()]);
+    this.#parts = partsOf(
+      walk.windows,
+      [...plans.values()].filter((plan) => plan !== undefined),
+    );
   }
 
   /** Whether it reads a part of the blocks. */
   readonly needs = (part: string): boolean =>
-    this.#parts.has(part) ||
-    part === nameColumn ||
-    (isShown(this.#store, part) && (this.#walk.usedLabels?.includes(labelOfColumn(part)!) ?? true));
+    this.#parts.has(part) || isUsedColumn(this.#store, this.#walk.usedLabels, part);
 
   async add({ firstHour, blocks }: SelectedDay, piece: Piece): Promise<void> {
     const hours = (1 << piece.to) - (1 << piece.from);

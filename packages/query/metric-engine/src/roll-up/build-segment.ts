@@ -12,6 +12,7 @@ import type { GroupIndex } from '../series-index/group-index.ts';
 import { StreamOutputs } from '../stream-outputs.ts';
 import { createCells, endMsField, firstHourIn, flagsField, mixesSenders, writeCell } from './cell.ts';
 import { compareRows, mergeSegments } from './merge-segments.ts';
+import { endOfCell, SamplePacker } from './samples/packed-samples.ts';
 import { floatKind, nameColumn, otherKind, pointPrefix, resourcePrefix, targetKind } from './segment.ts';
 import { hasCells, type WholeStream, wholeStreams } from './whole-streams.ts';
 import { SegmentWriter, type SeriesRow } from './write-segment.ts';
@@ -26,6 +27,7 @@ export interface SegmentTarget {
 }
 
 const mergedRunsMax = 32;
+const sortedSampleBytesMax = 24 << 20;
 /** After the name, rows are sorted by these labels. Most selectors have one of them. */
 const sortLabels = ['job', 'namespace', 'k8s_namespace_name', 'instance'];
 
@@ -82,8 +84,10 @@ class CellSorter {
   readonly #target: SegmentTarget;
   readonly #cellsMax: number;
   readonly #cells;
+  readonly #samples = new SamplePacker();
   #count = 0;
-  #rows: { readonly row: SeriesRow; readonly firstCell: number; readonly hours: number }[] = [];
+  #rows: { readonly row: SeriesRow; readonly firstCell: number; readonly packedAt: number; readonly hours: number }[] =
+    [];
   readonly runPaths: string[] = [];
 
   constructor(target: SegmentTarget) {
@@ -94,18 +98,21 @@ class CellSorter {
 
   /** @param timesMs of the row's points, ascending */
   add(row: SeriesRow, timesMs: Float64Array, floats: StoredSeries | undefined, isMixed: boolean): void {
-    if (this.#count >= this.#cellsMax) this.#write(new SegmentWriter(this.#newRun(), true));
+    if (this.#count >= this.#cellsMax || this.#samples.length >= sortedSampleBytesMax)
+      this.#write(new SegmentWriter(this.#newRun(), true));
     const firstCell = this.#count;
+    const packedAt = this.#samples.length;
     let hours = 0;
     for (let next = 0; next < timesMs.length; this.#count++) {
       const hour = Math.floor(timesMs[next]! / hourMs);
       hours |= 1 << (hour - this.#target.baseHour);
       next = countUpTo(timesMs, (hour + 1) * hourMs - 1);
       if (floats) writeCell(this.#cells, this.#count, floats, hour * hourMs);
+      this.#samples.add(floats, hour * hourMs, isMixed);
       if (isMixed) this.#cells[flagsField]![this.#count]! |= mixesSenders;
       this.#cells[endMsField]![this.#count] = timesMs[next - 1]! - hour * hourMs;
     }
-    if (hours !== 0) this.#rows.push({ row, firstCell, hours });
+    if (hours !== 0) this.#rows.push({ row, firstCell, packedAt, hours });
   }
 
   async finish(): Promise<void> {
@@ -127,15 +134,16 @@ class CellSorter {
   }
 
   #write(writer: SegmentWriter): void {
-    for (const { row, firstCell, hours } of this.#rows.sort((a, b) => compareRows(a.row, b.row))) {
+    const { bytes } = this.#samples;
+    for (const { row, firstCell, packedAt, hours } of this.#rows.sort((a, b) => compareRows(a.row, b.row))) {
       writer.addRow(row);
-      for (let left = hours, cell = firstCell; left !== 0; left &= left - 1)
-        writer.addCell(firstHourIn(left), this.#cells, cell++);
+      for (let left = hours, cell = firstCell, at = packedAt; left !== 0; left &= left - 1, at = endOfCell(bytes, at))
+        writer.addCell(firstHourIn(left), this.#cells, cell++, bytes, at);
     }
     writer.finish();
     for (const field of this.#cells) field.fill(0, 0, this.#count);
     this.#rows = [];
-    this.#count = 0;
+    this.#count = this.#samples.length = 0;
   }
 }
 

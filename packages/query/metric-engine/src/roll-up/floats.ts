@@ -3,7 +3,8 @@
 import type { Part, PartInput } from '@signaldb/side-files/summary';
 
 const [sameCode, exceptionCode, firstDifferenceCode] = [0, 1, 2];
-const scales = [1, 1e2, 1e3, 1e6, 1e9];
+/** The powers of ten that are tried. Packed samples store a position in this list. */
+export const scales: readonly number[] = [1, 1e2, 1e3, 1e6, 1e9];
 const differenceMax = 2 ** 46;
 /** The scale is chosen by about this many values. */
 const sampledMax = 64;

@@ -3,6 +3,7 @@ import type { RollUpMerge } from '@signaldb/side-files/day-index';
 import { countHours, createCells, firstHourIn, maskOf } from './cell.ts';
 import { CellDecoder } from './decode-cells.ts';
 import { chunkValuesMax } from './floats.ts';
+import { OpenPage, type Page, pagesOf, samplesPart } from './samples/pages.ts';
 import { type Block, openSegment, type Segment } from './segment.ts';
 import { SegmentWriter, type SeriesRow } from './write-segment.ts';
 
@@ -51,7 +52,11 @@ class Cursor implements Place {
   #rowAt: ReturnType<typeof rowsOf> | undefined;
   #decoder!: CellDecoder;
   readonly #cells = createCells(chunkValuesMax);
+  #laterPages: Page[] = [];
+  #page!: OpenPage;
   #row = 0;
+  /** The row's first cell in the block. */
+  #firstCell = 0;
   /** The row's first cell in the chunk, and the row and the cell of the block that follow the chunk. */
   #cell = 0;
   #endRow = 0;
@@ -69,30 +74,45 @@ class Cursor implements Place {
   }
 
   copyCell(hour: number, writer: SegmentWriter): void {
-    const earlier = this.#rows.hours[this.#row]! & ((1 << (hour - this.#shift)) - 1);
-    writer.addCell(hour, this.#cells, this.#cell + countHours(earlier));
+    const earlier = countHours(this.#rows.hours[this.#row]! & ((1 << (hour - this.#shift)) - 1));
+    writer.addCell(
+      hour,
+      this.#cells,
+      this.#cell + earlier,
+      this.#page.bytes,
+      this.#page.seek(this.#firstCell + earlier),
+    );
   }
 
-  /** Returns false at the end of the block. */
+  /** Returns false at the end of a page. */
   nextRow(): boolean {
-    this.#cell += countHours(this.#rows.hours[this.#row++]!);
-    if (this.#row === this.#rows.hours.length) return false;
+    const count = countHours(this.#rows.hours[this.#row++]!);
+    this.#cell += count;
+    this.#firstCell += count;
+    if (this.#firstCell === this.#page.endCell) return false;
     this.#readRow();
     return true;
   }
 
-  async nextBlock(): Promise<void> {
-    this.isDone = this.#nextBlock === this.#segment.directory.blocks.length;
+  async nextPage(): Promise<void> {
+    this.isDone = this.#laterPages.length === 0 && this.#nextBlock === this.#segment.directory.blocks.length;
     if (this.isDone) return;
+    if (this.#laterPages.length === 0) await this.#readBlock();
+    const page = this.#laterPages.shift()!;
+    this.#page = new OpenPage(this.#block, page, await this.#block.read(samplesPart, page.start, page.end));
+    this.#readRow();
+  }
+
+  async #readBlock(): Promise<void> {
     this.#block = this.#segment.block(this.#nextBlock++);
-    await this.#block.fetch(() => true);
+    await this.#block.fetch((part) => part !== samplesPart);
     const series = this.#block.part('series');
     const numbers = (name: string) => new Uint32Array(series.numbers(name));
     this.#rows = { low: numbers('low'), high: numbers('high'), hours: numbers('hours'), ...this.#block.column('keys') };
     this.#decoder = new CellDecoder(this.#block, () => true, this.#cells);
     this.#rowAt = undefined;
-    this.#row = this.#endRow = this.#endCell = 0;
-    this.#readRow();
+    this.#row = this.#endRow = this.#endCell = this.#firstCell = 0;
+    this.#laterPages = pagesOf(this.#block);
   }
 
   #readChunk(): void {
@@ -152,7 +172,7 @@ export async function mergeSegments(
   const cursors: Cursor[] = [];
   for (const input of inputs) {
     cursors.push(new Cursor(await openSegment(input.file), input, baseHour));
-    await cursors.at(-1)!.nextBlock();
+    await cursors.at(-1)!.nextPage();
   }
   const unfinished = () => cursors.filter(({ isDone }) => !isDone);
   // Keys are long, so they are compared once for all their rows.
@@ -163,7 +183,7 @@ export async function mergeSegments(
       const ended: Cursor[] = [];
       for (const cursor of ofRow) {
         const { key } = cursor;
-        if (!cursor.nextRow()) await cursor.nextBlock();
+        if (!cursor.nextRow()) await cursor.nextPage();
         if (cursor.isDone || cursor.key !== key) ended.push(cursor);
       }
       if (ended.length > 0) ofKey = ended.length === ofKey.length ? [] : ofKey.filter((one) => !ended.includes(one));

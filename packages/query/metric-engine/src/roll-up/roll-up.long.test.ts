@@ -157,6 +157,20 @@ describe('PromQL', () => {
       await expectSame(seriesSourceOf(storeWith()), query, range);
   });
 
+  it.each([
+    [0, 300_000],
+    [4321, 1_005_000],
+  ])('takes the steps from %d ms on, every %d ms, from pages alone', async (fromMs, stepMs) => {
+    const range = { ...hourly, startMs: t0 + fromMs, stepMs };
+    for (const template of ['X', 'sum(rate(X[5m30s]))', 'increase(X[67m])', 'irate(X[9m])', 'max_over_time(X[7m])']) {
+      const store = storeWith();
+      await rangeQuery(template.replace('X', 'x'), range, { source: seriesSourceOf(store) });
+      expect([...store.listedHours]).toEqual([]);
+      for (const name of ['x', 'pair', 'with_nan'])
+        await expectSame(seriesSourceOf(store), template.replace('X', name), range);
+    }
+  });
+
   it('reports the middle of a walk once', async () => {
     let reports = 0;
     await rangeQuery('x', hourly, { source: seriesSourceOf(storeWith({ onHalfWalked: () => reports++ })) });
@@ -211,6 +225,7 @@ describe.each<[string, Parameters<typeof storeWith>[0]]>([
       'target_info',
     ]) {
       await expectSame(source, selector);
+      await expectSame(source, selector, { ...hourly, stepMs: 200_000 });
       await expectSame(source, `sum by (le, zone) (increase(${selector}[8h]))`, unaligned);
     }
     for (const query of ['rate(x[2h7m])', 'max_over_time(x[5m])'])

@@ -1,13 +1,16 @@
 import { expect, it } from '@jest/globals';
-import { bytesReader } from '@signaldb/parquet';
+import { type ByteReader, bytesReader } from '@signaldb/parquet';
+import { rangeQuery } from '@signaldb/promql';
 import { hourMs } from '@signaldb/side-files/day-index';
 import { encodePart, Part } from '@signaldb/side-files/summary';
+import { seriesSourceOf } from '../series-source.ts';
 import { otlpMetric, otlpRequest } from '../testing/otlp-points.ts';
 import { rolledUpStore, segmentsOf, written } from '../testing/rolled-up-store.ts';
 import { ask, inBatches } from '../testing/test-store.ts';
 import { buildSegment } from './build-segment.ts';
 import { chunkValuesMax, encodeFloats, FloatDecoder } from './floats.ts';
 import { mergeSegments } from './merge-segments.ts';
+import { pagesOf } from './samples/pages.ts';
 import { DamagedSegment, openSegment } from './segment.ts';
 
 const hour = Date.UTC(2026, 0, 1, 3) / hourMs;
@@ -62,6 +65,43 @@ it('sorts more series than a block, a run and a merge hold', async () => {
   // The cells between these pods are skipped.
   expect(await total('c_total{instance=~"p1|p3999|p8"}')).toEqual({ '{}': [4009] });
   expect(store.listedHours.size).toBe(0);
+});
+
+it('merges several pages, fetches only those of the selected series, and reports a damaged one', async () => {
+  const sampled = (at: number) =>
+    Array.from({ length: 6000 }, (_, i) => ({
+      timeMs: at * hourMs + 1 + 500 * i,
+      asDouble: Math.sqrt(i + at),
+      attributes: { instance: `p${i % 10}` },
+    }));
+  const groups = inBatches(otlpRequest({}, otlpMetric('gauge', 'g', sampled(hour))));
+  const repeated = (file: ByteReader, length: number, count: number) => {
+    const inputs = Array.from({ length: count }, (_, i) => hour + i * length).map((baseHour) => ({
+      file,
+      baseHour,
+      hours: Array.from({ length }, (_, i) => baseHour + i),
+    }));
+    return written((path) => mergeSegments({ inputs, baseHour: hour, path }));
+  };
+  const [first] = await segmentsOf(new Map([[hour, groups]]));
+  const file = await repeated(await repeated(first!.file, 1, 4), 4, 2);
+  const block = (await openSegment(file)).block(0);
+  await block.fetch(() => true);
+  expect(pagesOf(block)).toHaveLength(3);
+
+  const hours = Array.from({ length: 8 }, (_, i) => hour + i);
+  const range = { startMs: (hour + 0.9) * hourMs, endMs: (hour + 8) * hourMs, stepMs: hourMs };
+  const valuesOf = async (query: string, own: ByteReader) => {
+    const source = seriesSourceOf(rolledUpStore(new Map(), [{ ...first!, hours, file: own }]));
+    const result = await rangeQuery(query, range, { source });
+    return 'series' in result && result.series.map(({ values }) => [...values]);
+  };
+  const expected = Array.from({ length: 10 }, (_, pod) => hours.map(() => Math.sqrt(5990 + pod + hour)));
+  expect(await valuesOf('g', file)).toEqual(expected);
+  const bytes = await file.read(0, file.size);
+  const damaged = bytesReader(bytes.with(2000, ~bytes[2000]!));
+  expect(await valuesOf('g{instance=~"p5|p9"}', damaged)).toEqual([expected[5], expected[9]]);
+  await expect(valuesOf('g', damaged)).rejects.toThrow(DamagedSegment);
 });
 
 it('keeps nothing of the hours that a merge leaves out', async () => {

@@ -89,6 +89,22 @@ export class Block {
     );
   }
 
+  /** Reads a range of a part, and doesn't keep it. */
+  read(name: string, start: number, end: number): Promise<Uint8Array> {
+    const place = this.#places.get(name)!;
+    return this.#file.read(place.start + start, place.start + end);
+  }
+
+  /** The content of a zstd frame that `read` returned. @throws DamagedSegment */
+  decompress(frame: Uint8Array): Uint8Array {
+    try {
+      const { buffer, byteOffset, length } = decompress(frame);
+      return new Uint8Array(buffer, byteOffset, length);
+    } catch {
+      throw new DamagedSegment(this.#file, 'a page of samples is invalid');
+    }
+  }
+
   /** Drops what it has fetched. */
   release(): void {
     for (const [name, { start, end }] of this.#places) this.#places.set(name, { start, end });

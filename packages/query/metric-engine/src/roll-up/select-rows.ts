@@ -11,6 +11,7 @@ import { noLabel } from '../series-index/group-index.ts';
 import {
   type Block,
   labelOfColumn,
+  nameColumn,
   openSegment,
   pointPrefix,
   resourcePrefix,
@@ -40,6 +41,10 @@ export function isShown(rules: LabelRules, part: string): boolean {
     (part.startsWith(pointPrefix) || isPromoted(rules, name))
   );
 }
+
+/** Whether a part is the column of a label that a result uses. Without `usedLabels`, it uses all. */
+export const isUsedColumn = (rules: LabelRules, usedLabels: readonly string[] | undefined, part: string): boolean =>
+  part === nameColumn || (isShown(rules, part) && (usedLabels?.includes(labelOfColumn(part)!) ?? true));
 
 /** A label of a block's rows, as one column. Undefined if no row has it. */
 export function labelIn(rules: LabelRules, block: Block, name: string): ReturnType<Block['column']> | undefined {

@@ -163,7 +163,7 @@ export async function* selectDays(store: MetricStore, request: DayRequest): Asyn
 }
 
 /** For fewer hours, reading the indexes of their files is as fast as reading segments first. */
-export const narrowedMsMin = 30 * hourMs;
+const narrowedMsMin = 30 * hourMs;
 
 /** The same store, which opens no file of a rolled-up hour that lacks the selected series. */
 export function withoutEmptyHours(store: MetricStore, matchers: readonly Matcher[]): MetricStore {

@@ -1,5 +1,6 @@
 // Walks through the hours of a selection. It takes an hour from its cells if these give exactly the result of its
-// samples, and from the samples otherwise. docs/design/metric-roll-ups.md has the rules.
+// samples. If windows cut many hours, it takes the segments' pages of samples instead. Other hours come from the data
+// files. docs/design/metric-roll-ups.md has the rules.
 import type { SeriesSource, Walk } from '@signaldb/promql';
 import { hourMs } from '@signaldb/side-files/day-index';
 import { contextMs } from '../merge/times.ts';
@@ -7,12 +8,21 @@ import { type MetricStore, type Times, visitIndexes } from '../select/point-grou
 import { choiceOf, Selector } from '../select/selector.ts';
 import { CellReader } from './add-cells.ts';
 import { SampleReader } from './add-samples.ts';
+import { countHours } from './cell.ts';
 import { type HourPlan, planHour } from './hour-plan.ts';
 import { type DayInContext, mergedHours } from './merged-hours.ts';
+import { PageReader } from './samples/add-pages.ts';
 import { type SelectedDay, selectDays } from './selected-days.ts';
 
 /** With more raw hours than this for each hour of cells, reading all samples at once is faster. */
 const rawHoursPerPlanMax = 4;
+/** A page has a whole day of its series. That is too much for a few hours, or for steps that are far apart. */
+const cutHoursMin = 4;
+const pagedStepMsMax = 6 * hourMs;
+/** A walk visits a sample once for each of its windows. */
+const pagedOverlapMax = 24;
+/** If more of a walk's hours need merging, as with a pair of Prometheus servers, whole series are faster than pages. */
+const mergedHoursPerDayMax = 12;
 
 /** The times of the rows that are in no segment, and that the selector may match. */
 async function rawTimesOf(store: MetricStore, { matchers }: Walk, times: Times): Promise<Times[]> {
@@ -29,19 +39,19 @@ async function rawTimesOf(store: MetricStore, { matchers }: Walk, times: Times):
   return found;
 }
 
-/** Plans the hours of the days that have segments. An hour that no window touches is in neither result. */
+/**
+ * Plans the hours of the days that have segments. An hour that no window touches is in neither result. The plan of an
+ * hour is undefined if only pages can serve it.
+ */
 async function planHours(store: MetricStore, walk: Walk, times: Times) {
   const { windows } = walk;
-  const plans = new Map<number, HourPlan>();
+  const plans = new Map<number, HourPlan | undefined>();
   const rawHours = new Set<number>();
   const days = new Set(store.rollUps!.segments.map(({ baseHour }) => baseHour - (baseHour % 24)));
   for (const firstHour of days)
     for (let hour = firstHour; hour < firstHour + 24; hour++) {
       const { from, to } = windows.stepsWith(hour * hourMs, (hour + 1) * hourMs - 1);
-      if (from >= to) continue;
-      const plan = store.usesStartTimes ? undefined : planHour(windows, hour);
-      if (plan) plans.set(hour, plan);
-      else rawHours.add(hour);
+      if (from < to) plans.set(hour, planHour(windows, hour));
     }
   const [firstHour, lastHour] = [Math.min(...days), Math.max(...days) + 23];
   // Only segments can show that no stream of a neighbouring hour has to be merged with those of this one.
@@ -52,7 +62,14 @@ async function planHours(store: MetricStore, walk: Walk, times: Times) {
       hour++
     )
       if (plans.delete(hour)) rawHours.add(hour);
-  return { plans, rawHours };
+  const cutHours = [...plans.keys()].filter((hour) => !plans.get(hour));
+  const usesPages =
+    cutHours.length >= cutHoursMin && windows.ends.stepMs <= pagedStepMsMax && windows.overlap <= pagedOverlapMax;
+  for (const hour of usesPages ? [] : cutHours) {
+    plans.delete(hour);
+    rawHours.add(hour);
+  }
+  return { plans, rawHours, usesPages };
 }
 
 async function* inContext(days: AsyncIterable<SelectedDay>): AsyncGenerator<DayInContext> {
@@ -73,26 +90,29 @@ async function* inContext(days: AsyncIterable<SelectedDay>): AsyncGenerator<DayI
 export async function walkHours(store: MetricStore, walk: Walk, select: SeriesSource['select']): Promise<boolean> {
   const { windows, matchers } = walk;
   const times = { startMs: walk.startMs - hourMs, endMs: walk.endMs + hourMs };
-  const planned = store.rollUps && (await planHours(store, walk, times));
-  const usesCells =
+  const planned = store.rollUps && !store.usesStartTimes && (await planHours(store, walk, times));
+  const usesSegments =
     planned && planned.plans.size > 0 && rawHoursPerPlanMax * planned.plans.size >= planned.rawHours.size;
-  if (!usesCells && !walk.isPreferred) return false;
+  if (!usesSegments && !walk.isPreferred) return false;
   const samples = new SampleReader(select, walk);
   let nextMs = walk.startMs;
-  if (usesCells) {
+  if (usesSegments) {
     const middleMs = (walk.startMs + walk.endMs) / 2;
-    const cells = new CellReader(store, walk, planned.plans);
-    const request = { ...times, matchers, usesSiblings: windows.usesStale, willFetch: cells.needs };
+    const reader = new (planned.usesPages ? PageReader : CellReader)(store, walk, planned.plans);
+    const request = { ...times, matchers, usesSiblings: windows.usesStale, willFetch: reader.needs };
+    let mergedHoursLeft = 0;
     for await (const days of inContext(selectDays(store, request))) {
       const [, day] = days;
       if (!day.blocks.every(({ hasOnlyFloats }) => hasOnlyFloats)) return false;
       const { merged, changes } = mergedHours(days);
+      mergedHoursLeft += mergedHoursPerDayMax - countHours(merged);
+      if (planned.usesPages && !walk.isPreferred && mergedHoursLeft < 0) return false;
       const isRaw = (hour: number) => planned.rawHours.has(day.firstHour + hour) || (merged & (1 << hour)) !== 0;
       for (let from = 0, to = 1; from < 24; from = to++) {
         if (isRaw(from)) continue;
         while (to < 24 && !isRaw(to) && (changes & (1 << to)) === 0) to++;
         if (!(await samples.add({ startMs: nextMs, endMs: (day.firstHour + from) * hourMs - 1 }))) return false;
-        await cells.add(day, { from, to });
+        await reader.add(day, { from, to });
         const wasBeforeMiddle = nextMs <= middleMs;
         nextMs = (day.firstHour + to) * hourMs;
         if (wasBeforeMiddle && nextMs > middleMs) store.onHalfWalked?.();

@@ -6,6 +6,7 @@ import { encodePart, type PartInput } from '@signaldb/side-files/summary';
 import { compress } from '../series-index/frames.ts';
 import { type Cells, createCells, endMsField, fields } from './cell.ts';
 import { encodeFloats } from './floats.ts';
+import { PageWriter, pagesPart, samplesPart } from './samples/pages.ts';
 import { type Directory, labelOfColumn, magic, pointPrefix, resourcePrefix } from './segment.ts';
 
 /** A series as one stream has it. Rows are sorted by `key`, `low` and `high`, which together identify them. */
@@ -66,11 +67,12 @@ export class SegmentWriter {
   readonly #path: string;
   readonly #isTemporary: boolean;
   readonly #cells: Cells;
+  readonly #pages = new PageWriter((page) => this.#append([page]));
   #cellCount = 0;
   #rows: SeriesRow[] = [];
   readonly #hours = new Uint32Array(blockRowsMax);
   readonly #endMs = new Uint32Array(blockRowsMax);
-  readonly #names = new Map<string, number>();
+  readonly #names = new Map([[samplesPart, 0]]);
   readonly #blocks: number[][] = [];
   readonly #postings = new Map<string, ColumnPostings>();
   #postingsBytes = 0;
@@ -88,11 +90,16 @@ export class SegmentWriter {
     const { length } = this.#rows;
     const isFull = (this.#isTemporary ? this.#cellCount : length) >= blockRowsMax;
     if (isFull || (length >= blockRowsMin && row.metric !== this.#rows[length - 1]!.metric)) this.#writeBlock();
+    this.#pages.startRow();
     this.#hours[this.#rows.push(row) - 1] = 0;
   }
 
-  /** @param hour relative to the segment's base */
-  addCell(hour: number, from: Cells, cell: number): void {
+  /**
+   * @param hour relative to the segment's base
+   * @param packed has the cell's samples at `packedAt`
+   */
+  addCell(hour: number, from: Cells, cell: number, packed: Uint8Array, packedAt: number): void {
+    this.#pages.addCell(packed, packedAt);
     const source = from.numbers;
     const target = this.#cells.numbers;
     const sourceStride = from[0]!.length | 0;
@@ -141,6 +148,8 @@ export class SegmentWriter {
       parts[part] = { ...parts[part], ...encodeFloats(name, this.#cells[i]!.subarray(0, this.#cellCount), bases) };
     }
     parts.keys = { values: rows.map(({ key }) => key) };
+    const samples = this.#pages.finishBlock();
+    parts[pagesPart] = samples.pages;
     const encoded = [
       // Most queries use only labels with few values, so these lie next to the cells.
       ...this.#encodeLabels().sort((a, b) => b.bytes.length - a.bytes.length),
@@ -148,7 +157,12 @@ export class SegmentWriter {
     ];
     for (const { name } of encoded) if (!this.#names.has(name)) this.#names.set(name, this.#names.size);
     const start = this.#append(encoded.map(({ bytes }) => bytes));
-    this.#blocks.push([start, ...encoded.flatMap(({ name, bytes }) => [this.#names.get(name)!, bytes.length])]);
+    this.#blocks.push([
+      start - samples.length,
+      this.#names.get(samplesPart)!,
+      samples.length,
+      ...encoded.flatMap(({ name, bytes }) => [this.#names.get(name)!, bytes.length]),
+    ]);
     this.#rows = [];
     this.#cellCount = 0;
   }
