@@ -4,15 +4,16 @@
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { Alternation } from './fleet/alternation.ts';
 import { intervalMs, seriesPerPod } from './fleet/cluster.ts';
 import { measureLogs } from './fleet/logs/measure.ts';
 import { type Measurement, measure, type Plan } from './fleet/measure.ts';
 import { type ProtocolName, protocols } from './fleet/protocols.ts';
 import { peer, processCluster, runningServer, type StartStore, singleProcess } from './fleet/stores.ts';
 import type { StreamOptions } from './fleet/stream.ts';
-import { printAgainstSingle, printComparison, printIngest, printQueries } from './fleet/tables.ts';
+import { printAgainstSingle, printAgainstVersion, printComparison, printIngest, printQueries } from './fleet/tables.ts';
 import { peerNames, titleOf } from './metrics/databases.ts';
 import { programAt, userPath } from './program.ts';
 import { figure, hardware } from './report.ts';
@@ -37,12 +38,12 @@ export async function main(args: string[]): Promise<void> {
   const single: Measurement | undefined =
     singleFile && existsSync(singleFile) ? JSON.parse(await readFile(singleFile, 'utf8')) : undefined;
   const measured: Measurement[] = [];
-  for (const store of stores) {
-    const measurement = await run(store, flags, plan);
-    measured.push(measurement);
+  for (const together of stores) {
+    const measurements = await runTogether(together, flags, plan);
+    measured.push(...measurements);
     if (!flags.save) continue;
     await mkdir(userPath(flags.save), { recursive: true });
-    await writeFile(fileOf(flags.save, store.id), JSON.stringify(measurement));
+    await writeFile(fileOf(flags.save, together[0]!.id), JSON.stringify(measurements[0]));
   }
   const all = [...measured, ...saved];
   if (all.length === 0) throw flagError('there is no store to run or to load');
@@ -53,6 +54,7 @@ export async function main(args: string[]): Promise<void> {
   printIngest(all, seconds);
   printQueries(all);
   if (!printComparison(all)) process.exitCode = 1;
+  if (flags.signaldb && flags.against && !printAgainstVersion(all[0]!, all[1]!)) process.exitCode = 1;
   if (single && !printAgainstSingle(all[0]!, single, shape.protocol === 'remote-write')) process.exitCode = 1;
 }
 
@@ -77,6 +79,7 @@ function flagsOf(args: string[]) {
     // The stores
     signaldb: { type: 'boolean', default: true },
     checkout: text,
+    against: text,
     'node-flag': { type: 'string', multiple: true },
     acceptors: text,
     writers: text,
@@ -144,11 +147,12 @@ function signaldbOf(flags: Flags): NamedStore {
   const { checkout, 'write-url': writeUrl, 'api-url': apiUrl } = flags;
   if (writeUrl || apiUrl) {
     if (!writeUrl || !apiUrl) throw flagError('a server that runs needs both --write-url and --api-url');
+    if (flags.against) throw flagError("--against can't be used with a server that runs");
     if (flags.kill || flags.restart || flags.day) throw flagError("a server that runs can't be restarted");
     return { id: 'server', name: 'server', start: runningServer(writeUrl, apiUrl, flags.pid?.map(Number) ?? []) };
   }
   if (flags.acceptors || flags.writers || flags.queriers) {
-    if (checkout || flags['node-flag']) throw flagError('--checkout and --node-flag apply only to the single process');
+    if (flags['node-flag']) throw flagError('--node-flag applies only to the single process');
     const writers = integerOf(flags, 'writers', 1);
     // An acceptor sends to one writer.
     const counts = {
@@ -156,18 +160,35 @@ function signaldbOf(flags: Flags): NamedStore {
       acceptors: integerOf(flags, 'acceptors', writers),
       queriers: integerOf(flags, 'queriers', 1),
     };
-    const start = processCluster(counts, { hasCopies: flags.copies, isThroughRouter: flags['through-router'] });
+    const start = processCluster(counts, {
+      hasCopies: flags.copies,
+      isThroughRouter: flags['through-router'],
+      checkout: checkout && userPath(checkout),
+    });
     return { id: `cluster-${Object.values(counts).join('-')}`, name: 'SignalDB', start };
   }
   const options = { nodeFlags: flags['node-flag'] ?? [], ...(checkout && { checkout: userPath(checkout) }) };
   return { id: 'signaldb', name: 'SignalDB', start: singleProcess(options) };
 }
 
-function storesOf(flags: Flags): NamedStore[] {
+/** The stores of each group run at the same time. */
+function storesOf(flags: Flags): NamedStore[][] {
   const peers = peerNames.flatMap((id) =>
-    flags[id] ? { id, name: titleOf(id), start: peer(id, programAt(flags[id])) } : [],
+    flags[id] ? [[{ id, name: titleOf(id), start: peer(id, programAt(flags[id])) }]] : [],
   );
-  return flags.signaldb ? [signaldbOf(flags), ...peers] : peers;
+  if (!flags.signaldb) return peers;
+  const { against: checkout } = flags;
+  const other = checkout ? [{ ...signaldbOf({ ...flags, checkout }), id: 'against', name: basename(checkout) }] : [];
+  return [[signaldbOf(flags), ...other], ...peers];
+}
+
+/** The stores get their streams at the same time, and each query in turn. */
+async function runTogether(stores: readonly NamedStore[], flags: Flags, plan: Plan): Promise<Measurement[]> {
+  const turns = new Alternation(stores.length);
+  const runs = stores.map((store) => run(store, flags, plan, turns).finally(() => turns.leave()));
+  // If one fails, the others still have to stop their processes.
+  await Promise.allSettled(runs);
+  return Promise.all(runs);
 }
 
 /** The end of a stream that is sent now. It is a multiple of the interval, so subqueries have the same steps in each run. */
@@ -180,7 +201,12 @@ function endOf({ rounds }: Shape, isRealTime: boolean, crossesHour: boolean): nu
 }
 
 /** With `--dir`, a store that has the stream from an earlier run is only queried. */
-async function run({ id, name, start }: NamedStore, flags: Flags, plan: Plan): Promise<Measurement> {
+async function run(
+  { id, name, start }: NamedStore,
+  flags: Flags,
+  plan: Plan,
+  turns: Alternation,
+): Promise<Measurement> {
   const shape = shapeOf(flags);
   const dir = flags.dir ? join(userPath(flags.dir), id) : await mkdtemp(join(tmpdir(), 'signaldb-bench-fleet-'));
   const [dataDir, streamFile] = [join(dir, 'data'), join(dir, 'stream.json')];
@@ -196,7 +222,7 @@ async function run({ id, name, start }: NamedStore, flags: Flags, plan: Plan): P
   const onSent = (stream: StreamOptions) => writeFile(streamFile, JSON.stringify(stream));
   try {
     return await measure(
-      { name, start, dir: dataDir, stored, newStream: () => ({ ...shape, endMs: newEndMs() }), onSent },
+      { name, start, turns, dir: dataDir, stored, newStream: () => ({ ...shape, endMs: newEndMs() }), onSent },
       plan,
     );
   } finally {

@@ -2,6 +2,7 @@
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { type Cluster, type ProcessName, type ServiceName, startCluster } from '../tests/system/cluster.ts';
+import { compileServices } from '../tests/system/programs.ts';
 import { readArguments } from './arguments.ts';
 
 const usage = `npm run cluster -- [flags]
@@ -64,6 +65,7 @@ let cluster: Cluster;
 try {
   cluster = await startCluster({
     ...counts,
+    programs: compileServices(),
     hasStopDelays: counts.acceptors > 1 || counts.routers > 1,
     dir: resolve(process.env.SIGNALDB_CALLER_DIR ?? process.cwd(), flags.dir),
     store: flags.store,

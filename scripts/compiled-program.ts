@@ -1,5 +1,6 @@
 // `node scripts/compiled-program.ts` prints the path of the single process, compiled from this checkout's present sources.
 // `npm start` and the benchmarks run it, so that they need as little memory as an installed package or an image.
+// With `--services`, it prints the folder that has all services instead, or nothing if that can't be written.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
@@ -16,7 +17,8 @@ import {
 import { join } from 'node:path';
 
 const root = join(import.meta.dirname, '..');
-const builds = join(root, 'node_modules', '.cache', 'program');
+const hasServices = process.argv.includes('--services');
+const builds = join(root, 'node_modules', '.cache', hasServices ? 'services' : 'program');
 
 function* sourcesIn(folder: string): Generator<string> {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
@@ -47,7 +49,9 @@ function compile(folder: string): void {
   markUsed(draft);
   console.error('Compiling SignalDB (once after each change of its sources) …');
   try {
-    execFileSync(process.execPath, [join(root, 'scripts', 'build.ts'), 'signaldb', draft], { stdio: [0, 2, 2] });
+    execFileSync(process.execPath, [join(root, 'scripts', 'build.ts'), hasServices ? 'tests' : 'signaldb', draft], {
+      stdio: [0, 2, 2],
+    });
     writeFileSync(join(draft, 'package.json'), '{ "type": "module" }');
     renameSync(draft, folder);
   } catch (error) {
@@ -67,9 +71,9 @@ try {
   mkdirSync(builds, { recursive: true });
   if (!existsSync(folder)) compile(folder);
   markUsed(folder);
-  console.log(join(folder, 'main.js'));
+  console.log(hasServices ? folder : join(folder, 'main.js'));
 } catch (error) {
   if (!['EACCES', 'EPERM', 'EROFS'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
   console.error(`${builds} is not writable, so SignalDB runs from its sources, which takes more memory.`);
-  console.log(join(root, 'services', 'signaldb', 'src', 'main.ts'));
+  if (!hasServices) console.log(join(root, 'services', 'signaldb', 'src', 'main.ts'));
 }

@@ -2,6 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { uncompressed } from '../post.ts';
 import { cpuOf, peakMemoryOf, runTimeMsOf } from '../process-usage.ts';
+import { watchPss } from '../pss.ts';
+import type { Alternation } from './alternation.ts';
 import { completenessOf, queriesOf } from './queries.ts';
 import { type Result, resultOf } from './results.ts';
 import { type Sent, sendStream } from './send.ts';
@@ -60,6 +62,8 @@ export interface Run {
   readonly name: string;
   readonly start: StartStore;
   readonly dir: string;
+  /** Shared with the stores that run at the same time. */
+  readonly turns: Alternation;
   /** The stream that the directory has already. */
   readonly stored: StreamOptions | undefined;
   /** Chooses the times of a new stream, when the store is ready. */
@@ -73,14 +77,20 @@ const probePauseMs = 250;
 const sumOf = ({ pids }: Store, usage: (pid: number) => number): number =>
   pids.reduce((sum, pid) => sum + usage(pid), 0);
 
-export async function measure({ name, start, dir, stored, newStream, onSent }: Run, plan: Plan): Promise<Measurement> {
-  let store = await start(dir);
+export async function measure(run: Run, plan: Plan): Promise<Measurement> {
+  const { name, start, dir, stored, newStream, onSent, turns } = run;
+  const awaitOthers = () => turns.step(name, async () => {});
+  let store = await turns.step(name, () => start(dir));
+  // The kernel knows the exact peak of one process. Those of several would count different moments and shared pages.
+  using pss = store.pids.length > 1 ? watchPss(() => store.pids) : undefined;
+  const peakSoFar = () => pss?.peakBytes() ?? sumOf(store, peakMemoryOf);
   try {
+    await awaitOthers();
     const stream = stored ?? newStream();
     console.error(
       `${name} (process ${store.pids.join(', ')}): the stream ends at ${new Date(stream.endMs).toISOString()}`,
     );
-    const ingest = stored ? undefined : await measureIngest(store, stream, plan);
+    const ingest = stored ? undefined : { ...(await measureIngest(store, stream, plan)), peakBytes: peakSoFar() };
     await onSent(stream);
     let recovery: Recovery | undefined;
     if (plan.restart) {
@@ -91,15 +101,16 @@ export async function measure({ name, start, dir, stored, newStream, onSent }: R
       if (plan.restart === 'SIGKILL') recovery = await measureRecovery(store, stream, endedAt);
     }
     console.error(`querying ${name} …`);
-    const timings = await measureQueries(store, stream, plan);
-    const peakBytes = Math.max(ingest?.peakBytes ?? 0, sumOf(store, peakMemoryOf));
+    const timings = await measureQueries(store, stream, plan, run);
+    await awaitOthers();
+    const peakBytes = Math.max(ingest?.peakBytes ?? 0, peakSoFar());
     return { name, ingest, recovery, timings, peakBytes };
   } finally {
     await store.end(plan.end);
   }
 }
 
-async function measureIngest(store: Store, stream: StreamOptions, plan: Plan): Promise<Ingest> {
+async function measureIngest(store: Store, stream: StreamOptions, plan: Plan): Promise<Omit<Ingest, 'peakBytes'>> {
   if (plan.isRealTime) await sleep(Math.max(0, startOf(stream) - Date.now()));
   const cpuSeconds = () => sumOf(store, (pid) => cpuOf(pid).total);
   const [startedAt, storeBefore, senderBefore] = [performance.now(), cpuSeconds(), cpuOf(process.pid).total];
@@ -114,7 +125,6 @@ async function measureIngest(store: Store, stream: StreamOptions, plan: Plan): P
     seconds,
     cpuSeconds: cpuSeconds() - storeBefore,
     senderCpuSeconds,
-    peakBytes: sumOf(store, peakMemoryOf),
     writerSeries: await store.writerSeries?.(),
   };
 }
@@ -150,17 +160,24 @@ async function measureRecovery(store: Store, stream: StreamOptions, endedAt: num
   return { seconds: undefined, wrongResponses };
 }
 
-async function measureQueries(store: Store, stream: StreamOptions, { queryRounds, kinds }: Plan): Promise<Timing[]> {
+async function measureQueries(
+  store: Store,
+  stream: StreamOptions,
+  { queryRounds, kinds }: Plan,
+  { name, turns }: Run,
+): Promise<Timing[]> {
   const timings: Timing[] = [];
   for (let round = 0; round < queryRounds; round++) {
     const keys = queriesOf({ ...stream, endMs: 0 }, round);
     for (const [i, { kind, request }] of queriesOf(stream, round).entries()) {
       if (!kinds.test(kind)) continue;
-      const before = sumOf(store, runTimeMsOf);
-      const { ms, result } = await ask(store, request, stream.endMs);
-      // A thread that has ended takes its time out of the sum.
-      const cpuMs = Math.max(0, sumOf(store, runTimeMsOf) - before);
-      timings.push({ kind, round, key: keys[i]!.request, ms, cpuMs, result: result() });
+      await turns.step(name, async () => {
+        const before = sumOf(store, runTimeMsOf);
+        const { ms, result } = await ask(store, request, stream.endMs);
+        // A thread that has ended takes its time out of the sum.
+        const cpuMs = Math.max(0, sumOf(store, runTimeMsOf) - before);
+        timings.push({ kind, round, key: keys[i]!.request, ms, cpuMs, result: result() });
+      });
     }
   }
   return timings;

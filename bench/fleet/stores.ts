@@ -5,6 +5,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type StartClusterOptions, startCluster } from '../../tests/system/cluster.ts';
+import { compileServices } from '../../tests/system/programs.ts';
 import { type PeerName, startPeer } from '../metrics/databases.ts';
 import { type SystemOptions, startSystem } from '../system.ts';
 
@@ -46,29 +47,34 @@ async function seriesOfWriter(opsPort: number): Promise<number> {
   return Number(/^signaldb_writer_series(?:\{.*\})? (\S+)/m.exec(metrics)?.[1]);
 }
 
-/** Has clusters run compiled services, like the single process and the images. Sources cost CPU time when they load. */
-function compileServices(): void {
-  if (process.env.TEST_PROGRAMS) return;
-  const root = join(import.meta.dirname, '..', '..');
-  const folder = join(root, 'node_modules', '.cache', 'fleet-programs');
+/** Compiles the services of another checkout, and returns their folder. */
+function compileServicesOf(checkout: string): string {
+  const folder = join(checkout, 'node_modules', '.cache', 'fleet-programs');
   rmSync(folder, { recursive: true, force: true });
-  execFileSync(process.execPath, [join(root, 'scripts', 'build.ts'), 'tests', folder], { stdio: [0, 2, 2] });
-  process.env.TEST_PROGRAMS = folder;
+  execFileSync(process.execPath, [join(checkout, 'scripts', 'build.ts'), 'tests', folder], { stdio: [0, 2, 2] });
+  return folder;
+}
+
+interface ClusterOptions {
+  readonly hasCopies: boolean;
+  readonly isThroughRouter: boolean;
+  /** Default: this one. */
+  readonly checkout?: string | undefined;
 }
 
 /** The processes of `npm run cluster`, without a runner, and with a directory as their object store. */
 export function processCluster(
   counts: Pick<StartClusterOptions, 'acceptors' | 'writers' | 'queriers'>,
-  { hasCopies, isThroughRouter }: { readonly hasCopies: boolean; readonly isThroughRouter: boolean },
+  { hasCopies, isThroughRouter, checkout }: ClusterOptions,
 ): StartStore {
   // Acceptors that start before the last writer move their WALs before the stream begins.
   const flags = { acceptor: ['--acceptor-rebalance-delay-ms=100', ...(hasCopies ? [] : ['--acceptor-copies=0'])] };
   let stopped: Awaited<ReturnType<typeof startCluster>> | undefined;
+  const programs = checkout ? compileServicesOf(checkout) : compileServices();
   return async (dir) => {
-    compileServices();
     // After a restart, each process has the same address.
     for (const process of stopped?.processes.values() ?? []) process.start();
-    const cluster = stopped ?? (await startCluster({ ...counts, dir, flags, ports: 'free' }));
+    const cluster = stopped ?? (await startCluster({ ...counts, dir, flags, programs, ports: 'free' }));
     await cluster.ready().catch(async (error) => {
       await cluster.stop('SIGKILL');
       throw error;

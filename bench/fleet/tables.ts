@@ -92,12 +92,20 @@ export function printComparison(all: readonly Measurement[]): boolean {
   return isRight;
 }
 
+const meanMs = ({ timings }: Measurement) =>
+  geometricMean(
+    Array.from(Map.groupBy(timings, ({ kind }) => kind).values(), (all) => median(all.map(({ ms }) => ms))),
+  );
+
+/** Prints how a run compares with that of another version. Returns false if results differ. */
+export function printAgainstVersion(own: Measurement, other: Measurement): boolean {
+  if (own.timings.length === 0) return true;
+  console.log(`Against ${other.name}:\n- Queries take ${(meanMs(own) / meanMs(other)).toFixed(2)} times as long.`);
+  return printDifferences(own, other);
+}
+
 /** Prints how a run compares with one of the single process with remote write. Returns false if results differ. */
 export function printAgainstSingle(own: Measurement, single: Measurement, hasSameLabels: boolean): boolean {
-  const meanMs = ({ timings }: Measurement) =>
-    geometricMean(
-      Array.from(Map.groupBy(timings, ({ kind }) => kind).values(), (all) => median(all.map(({ ms }) => ms))),
-    );
   console.log('Against the saved run of the single process with remote write:');
   if (own.ingest && single.ingest)
     console.log(`- Ingest takes ${(own.ingest.cpuSeconds / single.ingest.cpuSeconds).toFixed(2)} times its CPU time.`);
@@ -106,8 +114,11 @@ export function printAgainstSingle(own: Measurement, single: Measurement, hasSam
   console.log(
     `- Queries take ${figure(meanMs(own))} ms against ${figure(meanMs(single))}. The aim is ${figure(aimMs)}.`,
   );
-  if (!hasSameLabels) return true;
-  const expected = new Map(single.timings.map((timing) => [timing.key, timing]));
+  return !hasSameLabels || printDifferences(own, single);
+}
+
+function printDifferences(own: Measurement, other: Measurement): boolean {
+  const expected = new Map(other.timings.map((timing) => [timing.key, timing]));
   const compared = own.timings.filter(({ key }) => expected.has(key));
   const problems = compared.flatMap((timing) => {
     const problem = problemOf(timing, expected.get(timing.key));

@@ -45,6 +45,8 @@ export interface StartClusterOptions {
   readonly processes?: 'five' | 'one';
   /** `free` ports for tests. Default: the usual ones. */
   readonly ports?: 'default' | 'free' | ClusterPorts;
+  /** A folder of compiled services. Default: see `programOf`. */
+  readonly programs?: string;
   /** Default: local. */
   readonly store?: StoreKind;
   /** The path of the program for the store `minio`. Default: the installed one. */
@@ -162,7 +164,7 @@ export async function startCluster(options: StartClusterOptions): Promise<Cluste
     const process = new ServiceProcess({
       name,
       commandFlags: serverFlags,
-      program: programOf(service),
+      program: programOf(service, options.programs),
       args: [...common, ...args, ...(flags[service] ?? []), ...((name !== service && flags[name]) || [])],
       cwd: dir,
       env: { SIGNALDB_CALLER_DIR: dir, ...options.environment?.(name, dataDirOf(name)) },
