@@ -73,6 +73,11 @@ export class Peers {
       const asking = this.#controlPlane!.currentVersions!(request).catch(() => undefined);
       const versions = await orAfter(asking, confirmMsMax);
       this.#note(versions);
+      // The control plane may only have been slow.
+      if (!versions)
+        void asking.then((late) => {
+          if (late) this.#failedUntilMs = 0;
+        });
       return versions?.revision === state.revision ? versions.tables : undefined;
     };
     return { state, confirm };
