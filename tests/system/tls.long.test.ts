@@ -117,7 +117,7 @@ describe('five services with TLS among themselves, whose clients show certificat
   it('reuse open streams for the calls of queries', async () => {
     const sql = connect({ ca: cert, cert, key });
     async function servicesWithLanes(): Promise<ServiceName[]> {
-      await Array.fromAsync(await sql.query('SELECT count(*) FROM t'));
+      for await (const _ of await sql.query('SELECT count(*) FROM t'));
       const metricsOf = async (service: ServiceName) =>
         (await fetch(`http://127.0.0.1:${cluster.ports.ops[service]}/metrics`)).text();
       const texts = await Promise.all(services.map(metricsOf));
