@@ -8,7 +8,7 @@ import { withAuthentication } from '../auth/with-authentication.ts';
 import type { CallOptions } from '../client.ts';
 import { connectFlight } from '../connect.ts';
 import type { CallContext, FlightService } from '../service.ts';
-import { collect } from '../testing/streams.ts';
+import { all } from '../testing/streams.ts';
 import { flightMethods } from './flight-methods.ts';
 import { addFlightService } from './flight-server.ts';
 
@@ -65,7 +65,7 @@ async function connected(options: GrpcServerOptions = {}) {
   });
   closers.push(() => client.close());
   const ask = async (type: string, text = '', call?: CallOptions) =>
-    (await collect(client.doAction({ type, body: Buffer.from(text) }, call))).map(String);
+    (await all(client.doAction({ type, body: Buffer.from(text) }, call))).map(String);
   await ask('echo');
   // These take no lane. The second one is sent after the server has responded to everything before the first.
   for (let i = 0; i < 2; i++) await ask('echo', '', { onHeaders() {} });
@@ -80,7 +80,7 @@ it.each([
   const { ask, client, seen } = await connected(options);
   for (const text of ['', '\0', 'a\nb']) {
     expect(await ask('echo', text)).toEqual([text]);
-    const [first, second] = await collect(client.doGet(Buffer.from(text)));
+    const [first, second] = await all(client.doGet(Buffer.from(text)));
     expect([first!.schema!.names, second!.batch!.get(0)!.text]).toEqual([['text'], text]);
   }
   expect(seen.lanes).toBe(1);
@@ -128,7 +128,7 @@ it.each<[string, string, string, CallOptions]>([
 
 it('sends a request that is too large for a lane as an ordinary call', async () => {
   const { client } = await connected();
-  expect(await collect(client.doGet(Buffer.alloc(70_000, 'x')))).toHaveLength(2);
+  expect(await all(client.doGet(Buffer.alloc(70_000, 'x')))).toHaveLength(2);
 });
 
 it('passes on the deadline and a cancellation', async () => {
@@ -154,7 +154,7 @@ it('slows the server for a slow reader, and keeps the lane', async () => {
   const parts = client.doAction({ type: 'flood', body: Buffer.alloc(0) });
   await sleep(150);
   expect(seen.sentParts).toBeLessThan(25);
-  expect((await collect(parts)).map(({ length }) => length)).toEqual(Array(40).fill(1 << 20));
+  expect((await all(parts)).map(({ length }) => length)).toEqual(Array(40).fill(1 << 20));
   expect(await ask('echo', 'next')).toEqual(['next']);
   expect(seen.reports).toMatchObject([{ isOnLane: true }, { isOnLane: true }]);
 });
