@@ -6,7 +6,7 @@ import { countUpTo } from '@signaldb/query-kit';
 import type { Fold } from '../vector/fold.ts';
 import type { Grid } from '../vector/frame.ts';
 import { filterSamples, type SampledSeries, Windows } from './range.ts';
-import type { ClosedWindows, RunFunction } from './run-functions.ts';
+import { type ClosedWindows, changeState, type RunFunction } from './run-functions.ts';
 import { type RunUse, SampleRun } from './sample-run.ts';
 
 /** The open windows exceed their memory. The walk has to be repeated in more shares. */
@@ -145,6 +145,10 @@ export class OpenWindows {
       const from = Math.max(first, windows.from[i]!);
       const to = Math.min(end, windows.to[i]!);
       if (from >= to) continue;
+      if (from > first && to < end && this.hasChangeState && !input.baselines) {
+        i = this.#closeChanges(this.#numbers[series]! | 0, input, i, end) - 1;
+        continue;
+      }
       if (from !== runFrom || to !== runTo) this.#run.setSamples(input, from, to, this.use);
       runFrom = from;
       runTo = to;
@@ -171,6 +175,35 @@ export class OpenWindows {
     this.#keptSeries = this.#series.size;
     numbers.fill(0, this.#keptSeries * size, before.size * size);
     this.#flush();
+  }
+
+  /**
+   * Closes the located windows from `first` on that end before the sample `end - 1`, and returns the next one. With
+   * samples on both of their sides, no other run adds to them.
+   */
+  #closeChanges(group: number, { timesMs, values }: SampledSeries, first: number, end: number): number {
+    const { lastAt, lastMsAt, firstAt, firstMsAt, correctionAt, changesReplicaAt } = changeState;
+    const { steps, from: froms, to: tos, count } = this.#windows;
+    const states = this.closedStates;
+    let window = first;
+    for (let reset = 0; window < count && tos[window]! < end; window++) {
+      const from = froms[window]!;
+      const to = tos[window]!;
+      if (to - from < 2) continue;
+      if (reset <= from) reset = from + 1;
+      while (reset < end && !(values[reset]! < values[reset - 1]!)) reset++;
+      let correction = 0;
+      for (let i = reset; i < to; i++) if (values[i]! < values[i - 1]!) correction += values[i - 1]!;
+      const at = this.addClosed(group, steps[window]!);
+      states[at] = to - from;
+      states[at + lastAt] = values[to - 1]!;
+      states[at + lastMsAt] = timesMs[to - 1]!;
+      states[at + firstAt] = values[from]!;
+      states[at + firstMsAt] = timesMs[from]!;
+      states[at + correctionAt] = correction;
+      states[at + changesReplicaAt] = 0;
+    }
+    return window;
   }
 
   #flush(): void {

@@ -172,6 +172,8 @@ export class SampleUnpacker {
     const stride = to - from - 1;
     into[from] = whole / scale;
     if (planes === 0 && scale === 1) for (let i = from + 1; i < to; i++) into[i] = whole += least;
+    else if (planes === 1 && scale === 1)
+      for (let i = from + 1, at = this.#at; i < to; i++) into[i] = whole += least + bytes[at++]! * unit;
     else
       for (let i = from + 1, at = this.#at; i < to; i++, at++) {
         let units = 0;
