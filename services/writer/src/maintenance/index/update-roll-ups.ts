@@ -131,8 +131,27 @@ async function updateDay(visit: RollUpVisit, day: Day, pace: Pace, untilMs: numb
       }
     }
   }
+  if (due.length === 0 && performance.now() < untilMs)
+    await mergeNext(day, pace, (inputs) => merge(visit, day, inputs));
+}
+
+/**
+ * Runs the merge that is due. If the disk has no room for it, a smaller one or the rewrite of an outdated segment runs.
+ * @throws NoRoomError also then, so that the operator is warned
+ */
+export async function mergeNext(
+  day: DayPlan,
+  pace: Pace,
+  run: (inputs: readonly LiveRollUp[]) => Promise<void>,
+): Promise<void> {
   const { inputs, atMs } = nextMerge(day, pace);
-  if (due.length === 0 && performance.now() < untilMs && atMs <= pace.nowMs) await merge(visit, day, inputs);
+  try {
+    if (atMs <= pace.nowMs) await run(inputs);
+  } catch (error) {
+    const bytesMax = inputs.reduce((sum, { segment }) => sum + segment.bytes, 0) - 1;
+    if (error instanceof NoRoomError && inputs.length > 1) await mergeNext({ ...day, bytesMax }, pace, run);
+    throw error;
+  }
 }
 
 const asLive = (segment: RollUpSegment | undefined): LiveRollUp[] =>
