@@ -1,11 +1,13 @@
 // The tests' S3 server, whose objects are plain files, behind a slow proxy.
 import { openClusterStore } from '../tests/system/cluster-store.ts';
-import { type SlowProxy, startSlowProxy } from './slow-proxy.ts';
+import { type SlowProxy, startSlowProxy, storeEnvOf } from './slow-proxy.ts';
 import { freePorts } from './system.ts';
 
 export interface SlowStore extends SlowProxy, AsyncDisposable {
   /** The directory that has the objects as files. */
   readonly folder: string;
+  /** The settings with which a process bypasses the proxy. */
+  readonly directEnv: Readonly<Record<string, string>>;
 }
 
 /** Starts the server with its objects below `dir`. */
@@ -15,6 +17,7 @@ export async function startSlowStore(dir: string, latencyMs: number): Promise<Sl
   const proxy = await startSlowProxy(port, latencyMs);
   return Object.assign(proxy, {
     folder: s3.folder!,
+    directEnv: storeEnvOf(port),
     async [Symbol.asyncDispose]() {
       proxy[Symbol.dispose]();
       await s3.server!.kill('SIGKILL');

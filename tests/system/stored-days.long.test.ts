@@ -12,7 +12,7 @@ import { isShort } from './short-form.ts';
 
 const dir = mkdtempSync(join(tmpdir(), 'signaldb-stored-days-'));
 // A querier preloads the last day whenever it is first idle, so older data keeps the counts apart from that.
-const end = Math.floor(Date.now() / 1000 / day) * day - 2 * day + 12 * hour;
+const end = Math.floor(Date.now() / 1000 / day) * day - 4 * day + 12 * hour;
 const monthOf = (days: number) => ({ end, days, filesPerHour: { traces: 1, logs: 1 }, dense: { traces: 0, logs: 0 } });
 const tenants = { one: monthOf(1), many: monthOf(isShort ? 4 : 10) };
 const recent = { start: end - 900, end };
@@ -22,7 +22,12 @@ let url: string;
 
 beforeAll(async () => {
   store = await startSlowStore(dir, 0);
-  const environment = () => ({ ...store.env, ...keepFiles, ...commitEachRequest });
+  // Only the querier's reads are counted.
+  const environment = (name: string) => ({
+    ...(name === 'querier' ? store.env : store.directEnv),
+    ...keepFiles,
+    ...commitEachRequest,
+  });
   cluster = await startCluster({ dir, ports: 'free', isPatient: true, storeFlags: [], environment });
   await cluster.ready();
   url = `http://127.0.0.1:${cluster.ports.routerHttp}`;
@@ -30,6 +35,17 @@ beforeAll(async () => {
   for (const [tenant, month] of Object.entries(tenants))
     for (let daysAgo = month.days - 1; daysAgo >= 0; daysAgo--)
       await sendDay({ otlpHttpUrl: url, tempoUrl: url, catalogUrl, tenant }, month, daysAgo);
+  // The querier's warm-up reads each table's manifest list at a time of its own. Queries of an empty range do so first.
+  for (const tenant of Object.keys(tenants))
+    for (const path of [
+      'api/search?q={}',
+      'loki/api/v1/query_range?query={a="b"}',
+      'prometheus/api/v1/series?match[]={a="b"}',
+    ]) {
+      const range = `start=${end + 2 * day}&end=${end + 2 * day + hour}`;
+      const response = await fetch(`${url}/${path}&${range}`, { headers: { 'x-scope-orgid': tenant } });
+      expect([path, response.status, await response.text()]).toEqual([path, 200, expect.any(String)]);
+    }
 });
 
 afterAll(async () => {
