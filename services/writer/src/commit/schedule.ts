@@ -100,7 +100,11 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
     if (known) return known;
     begunMs.set(table, performance.now());
     const commit = Promise.resolve(cut?.())
-      .then(() => commitTable(context, table))
+      .then(() => {
+        // Encoding a million series may take longer than `stuckMs`, although nothing is stuck.
+        begunMs.set(table, performance.now());
+        return commitTable(context, table);
+      })
       .finally(() => running.delete(table));
     running.set(table, commit);
     return commit;
@@ -167,7 +171,7 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
     const now = performance.now();
     const isEarly = areNotesLarge();
     const freedBytes = [...running.keys()].reduce((sum, table) => sum + pointBytesOf(table), 0);
-    const arePointsLarge = heads.uncommitted.used - freedBytes > heads.uncommitted.bytesMax / 2;
+    const arePointsLarge = heads.uncommitted.used - freedBytes > heads.commitBytes;
     let isCalm = running.size === 0;
     for (const table of tables.all()) {
       if (table.isIdle) continue;

@@ -19,7 +19,7 @@ const rules = {
   'writer.rows': { weight: 6, bytesMax: 256 * MiB, unaskedBytesMax: 192 * MiB },
   'writer.merging': { weight: 2, bytesMax: 64 * MiB },
   'writer.recent-rows': { weight: 2, bytesMax: 64 * MiB },
-  'writer.compaction': { weight: 2, bytesMax: 128 * MiB },
+  'writer.compaction': { weight: 2, bytesMax: 128 * MiB, unaskedBytesMax: 32 * MiB },
   'writer.keys': { weight: 2, bytesMax: 256 * MiB },
   'querier.columns': { weight: 10, unaskedBytesMax: 320 * MiB },
   // 640 MiB are enough for 20,000 to 30,000 files with a hundred columns.
