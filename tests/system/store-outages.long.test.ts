@@ -155,12 +155,19 @@ it('serves the last hour in a cluster whose store hangs, after a writer has lost
     (summary) => Number(summary['total-data-files']) < sent,
   );
 
+  // A short stall may have counted as an outage before.
+  const lastCopying = () =>
+    cluster
+      .process('writer-2')
+      .output.match(/.*isStoreFailing\W+true.*/g)
+      ?.at(-1);
+  const earlier = lastCopying();
   cluster.process('s3').signal('SIGSTOP');
   await send([Date.now()]);
   await send([Date.now()], cluster.portsOf('acceptor-2'));
   expect(await Promise.all(counts(1))).toEqual(Array(4).fill([5, null]));
 
-  await firstAnswer(async () => expect(cluster.process('writer-2').output).toMatch(/isStoreFailing\W+true/));
+  await firstAnswer(async () => expect([undefined, earlier]).not.toContain(lastCopying()));
   await Promise.all([restart('writer', '.'), restart('querier', '.'), restart('flowctl')]);
   await expectCounts(1, 5);
 
