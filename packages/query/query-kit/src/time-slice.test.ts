@@ -12,8 +12,7 @@ beforeEach(() => {
 });
 afterEach(() => void jest.restoreAllMocks());
 
-async function query(name: string, slicesMs: number[]) {
-  const slice = new TimeSlice(undefined);
+async function query(name: string, slicesMs: number[], slice = new TimeSlice(undefined)) {
   for (const ms of slicesMs) {
     events += name;
     nowMs += ms;
@@ -41,6 +40,8 @@ it('leaves half of the time to writes that never end, however many queries run',
 });
 
 it('lets a short query pass a long one, but not for ever', async () => {
-  await Promise.all([query('L', [5000, 20]), query('s', Array(12).fill(20))]);
+  const long = new TimeSlice(undefined);
+  await query('', Array(20).fill(50), long);
+  await Promise.all([query('L', [20, 20], long), query('s', Array(12).fill(20))]);
   expect(events).toMatch(/^Ls{8,10}Ls+$/);
 });

@@ -7,8 +7,8 @@ import { isMainThread } from 'node:worker_threads';
 const [firstSliceMs, laterSliceMs] = [20, 10];
 /** A query that has worked for this long also waits for tasks that pause briefly, such as for a socket or the disk. */
 const longMs = 300;
-/** Other tasks get as much time as the query's last slice took, but at most this much. */
-const pauseMsMax = 100;
+/** A longer slice counts as this long, because the query has probably waited for data. */
+const sliceMsMax = 50;
 /** A query lets others pass that have worked less. That delays it by at most this share of its work, up to a limit. */
 const [delayPerWorkMs, delayMsMax] = [0.2, 200];
 /** Other tasks that use less of the time than this have enough. */
@@ -39,9 +39,9 @@ interface Paused {
 const paused: Paused[] = [];
 let isResuming = false;
 
-/** Lets the event loop turn until it has nothing else to do, or has had its share. */
+/** Lets the event loop turn until it has nothing else to do, or has had as much time as the query's last slice. */
 async function whileOthersWork({ sliceMs, isLong }: Paused): Promise<void> {
-  const endMs = performance.now() + Math.min(sliceMs, pauseMsMax);
+  const endMs = performance.now() + sliceMs;
   for (;;) {
     const beganMs = performance.now();
     await setImmediate();
@@ -78,7 +78,7 @@ export class TimeSlice {
   async pause(): Promise<void> {
     const sliceMs = performance.now() - this.#resumedAtMs;
     if (sliceMs < (this.#workedMs === 0 ? firstSliceMs : laterSliceMs)) return;
-    this.#pause ??= this.#wait(sliceMs);
+    this.#pause ??= this.#wait(Math.min(sliceMs, sliceMsMax));
     await this.#pause;
     this.#signal?.throwIfAborted();
   }

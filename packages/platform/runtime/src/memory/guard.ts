@@ -60,7 +60,7 @@ export class MemoryGuard {
   /** The greatest share that was asked for in vain since the last reclaiming. */
   #wantedShare = 0;
   #reclaimed = { atMs: Number.NEGATIVE_INFINITY, tookMs: 0, share: 0 };
-  #isCollecting = false;
+  #nextStepsAtMs = Number.NEGATIVE_INFINITY;
   #checkedAtMs: number | undefined;
   /** For how long ingest had to wait since memory was last well below that level. */
   #shortMs = 0;
@@ -185,10 +185,13 @@ export class MemoryGuard {
   }
 
   async #collectInSteps(): Promise<void> {
-    if (this.#isCollecting) return;
-    this.#isCollecting = true;
-    await this.#options.process.collectInSteps!();
-    this.#isCollecting = false;
+    const { process, now } = this.#options;
+    const beganMs = now();
+    if (beganMs < this.#nextStepsAtMs) return;
+    this.#nextStepsAtMs = Number.POSITIVE_INFINITY;
+    await process.collectInSteps!();
+    // Other work goes on meanwhile, so these collections may run a third of the time.
+    this.#nextStepsAtMs = now() + 2 * (now() - beganMs);
     this.#onCollected();
     this.#shrinkCaches();
     this.#reclaimed.share = this.#share;
