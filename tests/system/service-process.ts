@@ -45,6 +45,10 @@ export class ServiceProcess {
     return this.running ? this.#child?.pid : undefined;
   }
 
+  get readyUrl(): string {
+    return this.#options.readyUrl;
+  }
+
   get running(): boolean {
     return this.#child !== undefined && this.#child.exitCode === null && this.#child.signalCode === null;
   }

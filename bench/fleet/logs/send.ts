@@ -8,8 +8,8 @@ import { type Line, requestsOf } from './lines.ts';
 const requestsAtOnce = 64;
 const headers = { ...protobufHeaders, 'content-encoding': 'gzip' };
 
-/** `fetch` would take more CPU time than the servers. */
-async function deliver(url: string, body: Buffer, agent: Agent): Promise<void> {
+/** Sends compressed OTLP until it is accepted. `fetch` would take more CPU time than the servers. */
+export async function deliver(url: string, body: Buffer, agent: Agent): Promise<void> {
   for (; ; await pause(200)) {
     const status = await new Promise<number>((resolve, reject) => {
       const call = request(url, { method: 'POST', agent, headers }, (response) =>

@@ -1,0 +1,10 @@
+// Sets the clock back, so that a run needn't wait for the end of an hour.
+
+export const setClockBack = (ms: number): void => {
+  const { now } = Date;
+  Date.now = () => now() - ms;
+};
+
+/** Node's flag that does the same in another process and its threads. */
+export const clockBackFlag = (ms: number): string =>
+  `--import=data:text/javascript,const{now}=Date;Date.now=()=>now()-${ms}`;
