@@ -22,7 +22,7 @@ const podsPerNode = 20;
 const sentRows: Record<Load['signal'], string> = {
   spans: 'traces',
   lines: 'logs',
-  samples: "metrics_gauge WHERE metric_name NOT LIKE '%:%' AND metric_name NOT LIKE 'ALERTS%'",
+  samples: "metrics_gauge WHERE name NOT LIKE '%:%' AND name NOT LIKE 'ALERTS%'",
 };
 const signals = Object.keys(sentRows) as Load['signal'][];
 
@@ -122,6 +122,10 @@ function printWrites(writes: readonly Writes[]): void {
     ['writes, ms', 'median', 'p99', 'worst'],
     ...signals.map((signal, i) => rowOf(signal, durations[i]!)),
     rowOf('**all**', durations.flat()),
+    rowOf(
+      'all, after the first minute',
+      writes.flatMap(({ durationsMs, early }) => durationsMs.slice(early)),
+    ),
   ]);
 }
 

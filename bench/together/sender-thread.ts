@@ -24,6 +24,8 @@ export interface Load {
 export interface Writes {
   readonly rows: number;
   readonly durationsMs: readonly number[];
+  /** How many of these ended in the first minute, when all series are new. */
+  readonly early: number;
   /** Attempts that had to be repeated. */
   readonly failures: number;
 }
@@ -74,7 +76,7 @@ const senders: Record<Load['signal'], () => Promise<number>> = {
 
 const beganMs = new WeakMap<object, number>();
 const durationsMs: number[] = [];
-let failures = 0;
+let [early, failures] = [0, 0];
 subscribe('http.client.request.created', (event) =>
   beganMs.set((event as { request: object }).request, performance.now()),
 );
@@ -82,9 +84,10 @@ subscribe('http.client.request.error', () => failures++);
 subscribe('http.client.response.finish', (event) => {
   const { request, response } = event as { request: object; response: IncomingMessage };
   durationsMs.push(performance.now() - beganMs.get(request)!);
+  if (Date.now() < 1000 * (start + 60)) early++;
   if (response.statusCode! >= 300) failures++;
 });
 
 setClockBack(clockBackMs);
 const rows = await senders[signal]();
-parentPort!.postMessage({ rows, durationsMs, failures } satisfies Writes);
+parentPort!.postMessage({ rows, durationsMs, early, failures } satisfies Writes);
