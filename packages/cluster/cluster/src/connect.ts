@@ -16,7 +16,6 @@ import { createBackoff, retry } from '@signaldb/runtime/async';
 import type { ControlPlane } from './control-plane.ts';
 import { type ChannelOptions, openChannel } from './control-plane-channel.ts';
 import { ipMetadata } from './dial.ts';
-import { VersionsClient } from './versions-client.ts';
 
 const methods = pb.ControlPlaneService;
 
@@ -36,7 +35,6 @@ export function connectControlPlane(
 ): ControlPlane {
   const { timeoutMs = 5000, advertisedIp } = options;
   const channel = openChannel({ ...options, address, timeoutMs });
-  const versions = new VersionsClient({ ...options, timeoutMs });
   const closed = new AbortController();
 
   return {
@@ -76,9 +74,6 @@ export function connectControlPlane(
     async currentState(known) {
       const message = await channel.unary(methods.getClusterState, { knownRevision: BigInt(known.revision) });
       return Number(message.revision) === known.revision ? known : wire.stateFromWire(message);
-    },
-    async currentVersions(request) {
-      return closed.signal.aborted ? undefined : versions.ask(channel.location(), request);
     },
     async tableLocations(tenant) {
       return new Map(Object.entries((await channel.unary(methods.listTableLocations, { tenant })).locations));
@@ -167,7 +162,6 @@ export function connectControlPlane(
     async close() {
       closed.abort();
       channel.close();
-      versions.close();
     },
   };
 
