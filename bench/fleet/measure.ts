@@ -174,7 +174,7 @@ async function measureQueries(
       await turns.step(name, async () => {
         const before = sumOf(store, runTimeMsOf);
         const { ms, result } = await ask(store, request, stream.endMs);
-        // A thread that has ended takes its time out of the sum.
+        // The total falls when a thread ends, because only running threads are counted.
         const cpuMs = Math.max(0, sumOf(store, runTimeMsOf) - before);
         timings.push({ kind, round, key: keys[i]!.request, ms, cpuMs, result: result() });
       });

@@ -28,7 +28,7 @@ interface Block {
 
 const waitMsMax = 180_000;
 /** The working directory in the pages' output. */
-const shownDir = '/home/ada/trial';
+const shownDir = '/srv/trial';
 
 function blocksOf(page: string): Block[] {
   return Array.from(page.matchAll(/^```(\w*)([^\n]*)\n(.*?)^```/gms), ([, language, options, text]) => ({

@@ -10,7 +10,7 @@ export interface Work {
 /** The work of each step. */
 export type Counts = Readonly<Record<string, Work>>;
 
-/** The most that a step may need. Its bytes differ by up to 160 kB between runs, which is much for a small step. */
+/** The limits of a step. Allocated bytes vary by up to 160 kB between runs, so small steps get extra room. */
 const limitsOf = ({ calls, bytes }: Work) => ({ calls: 1.02 * calls, bytes: Math.max(1.05 * bytes, bytes + 1e6) });
 /** A count below this share of its baseline guards nothing any more, or its step has stopped working. */
 const shareMin = 0.5;
