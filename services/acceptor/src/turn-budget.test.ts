@@ -1,5 +1,12 @@
-import { expect, it } from '@jest/globals';
+import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
 import { TurnBudget } from './turn-budget.ts';
+
+let nowMs = 0;
+beforeEach(() => {
+  nowMs = Math.ceil(performance.now());
+  jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+});
+afterEach(() => void jest.restoreAllMocks());
 
 /** Counts turns of the event loop. */
 function countTurns(): { readonly turn: () => number; stop(): void } {
@@ -42,6 +49,22 @@ it('does several pieces in a turn that has time for them', async () => {
   const turns = await Promise.all([1, 2, 3].map(() => budget.run(parts, turn)));
   stop();
   expect(new Set(turns).size).toBe(1);
+});
+
+it.each([
+  [0, 1],
+  [12, 12],
+  [500, 30],
+])('after other tasks have taken %d ms, works for %d ms', async (othersMs, ownMs) => {
+  const { turn, stop } = countTurns();
+  const turns: number[] = [];
+  function* work() {
+    for (; turns.length < 40; nowMs++) yield void turns.push(turn());
+  }
+  const done = new TurnBudget(1).run(work(), stop);
+  nowMs += othersMs;
+  await done;
+  expect(turns.lastIndexOf(turns[0]!)).toBe(ownMs);
 });
 
 it('passes on errors of the parts and of the end, and goes on with other work', async () => {

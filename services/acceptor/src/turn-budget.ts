@@ -1,4 +1,9 @@
-/** Limits the time that one kind of work takes in each turn of the event loop. The work consists of short parts. */
+const catchUpMsMax = 30;
+
+/**
+ * Limits the time that one kind of work takes in each turn of the event loop. The work consists of short parts. After
+ * other tasks have kept it waiting, it may take as long as they did, so that it gets about half of a busy thread.
+ */
 export class TurnBudget {
   readonly #msMax: number;
   /**
@@ -6,6 +11,8 @@ export class TurnBudget {
    * The first tenant has its turn.
    */
   readonly #waiting = new Map<string, (() => boolean)[]>();
+
+  #waitsSinceMs = 0;
 
   constructor(msMax: number) {
     this.#msMax = msMax;
@@ -17,7 +24,7 @@ export class TurnBudget {
    */
   run<Done, Result>(parts: Generator<void, Done>, finish: (done: Done) => Result, tenant = ''): Promise<Result> {
     return new Promise((resolve, reject) => {
-      if (this.#waiting.size === 0) setImmediate(this.#work);
+      if (this.#waiting.size === 0) this.#waitForTurn();
       const pieces = this.#waiting.get(tenant) ?? [];
       this.#waiting.set(tenant, pieces);
       pieces.push(() => {
@@ -33,8 +40,14 @@ export class TurnBudget {
     });
   }
 
+  #waitForTurn(): void {
+    this.#waitsSinceMs = performance.now();
+    setImmediate(this.#work);
+  }
+
   readonly #work = (): void => {
-    const ends = performance.now() + this.#msMax;
+    const nowMs = performance.now();
+    const ends = nowMs + Math.max(this.#msMax, Math.min(nowMs - this.#waitsSinceMs, catchUpMsMax));
     do {
       const [tenant, pieces] = this.#waiting.entries().next().value!;
       if (!pieces[0]!()) continue;
@@ -42,6 +55,6 @@ export class TurnBudget {
       this.#waiting.delete(tenant);
       if (pieces.length > 0) this.#waiting.set(tenant, pieces);
     } while (this.#waiting.size > 0 && performance.now() < ends);
-    if (this.#waiting.size > 0) setImmediate(this.#work);
+    if (this.#waiting.size > 0) this.#waitForTurn();
   };
 }

@@ -153,6 +153,7 @@ export async function createWriter(deps: WriterDeps): Promise<Writer> {
         seriesBytesMax: memory.part('writer.series'),
         uncommittedBytesMax: memory.part('writer.samples'),
         committedBytesMax: memory.part('writer.head'),
+        isFrugal: memory.source === 'machine',
       }),
       setAsideFiles: new SetAsideFiles(store, (hasAny) => copies?.noteSetAside(hasAny)),
       memory: new ByteBudget(config.memoryBytesMax),

@@ -1,13 +1,12 @@
 // The entry point of a query thread.
 
 import { flushCompileCache } from 'node:module';
-import { getPriority, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { v8Collector } from '@signaldb/grpc/garbage';
 import type { MemoryConsumer, MemoryPart } from '@signaldb/runtime';
 import { Cache, cacheUsage } from '@signaldb/runtime/cache';
 import { keepThreadSmall } from '@signaldb/runtime/garbage';
-import { Channel } from '@signaldb/runtime/threads';
+import { Channel, lowerThreadPriority } from '@signaldb/runtime/threads';
 import { createAnswers } from '../create-answers.ts';
 import { createCaches, forgetFiles } from '../files/caches.ts';
 import { SideFiles } from '../files/side-files.ts';
@@ -18,9 +17,7 @@ import { queryErrors } from './errors.ts';
 import { encodeBatch, encodeFile, type MainProcedures, type ThreadOptions, type ThreadProcedures } from './messages.ts';
 import { remoteBatches, remoteLister, remoteOrigins } from './remote-data.ts';
 
-/** Ingest gets a core before queries do. Only on Linux does a priority belong to one thread. */
-const niceness = 5;
-if (process.platform === 'linux') setPriority(Math.min(19, getPriority() + niceness));
+lowerThreadPriority();
 
 const { config, parts, storeDir } = workerData as ThreadOptions;
 const consumers: (readonly [MemoryPart, MemoryConsumer])[] = [];

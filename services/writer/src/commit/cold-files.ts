@@ -23,7 +23,7 @@ import { withCurrentColumns } from '../columns/current-columns.ts';
 import { partitionPath } from '../columns/partition-path.ts';
 import { ScratchFiles } from '../files/scratch-files.ts';
 import { keepTrying } from '../pacing/retry.ts';
-import { mergeSideFiles } from '../side-files/merge.ts';
+import { mergeSideFiles, type SideFilesPart } from '../side-files/merge.ts';
 import type { FilesContext } from '../writer-context.ts';
 import { groupSources, type Source } from './sources.ts';
 
@@ -42,6 +42,8 @@ export interface StoreOptions {
   readonly isFinal?: IsFinal;
   /** Whether tiny files are stored without side files. Compaction will soon replace them. */
   readonly isTrickle?: boolean;
+  /** Replaces `mergeSideFiles`, such as by a job in another thread. */
+  readonly merge?: typeof mergeSideFiles;
   /** Uploads further side files, given the joined file on this machine's disk and its key. Returns their keys. */
   readonly addSideFiles?: (path: string, key: string) => Promise<string[]>;
 }
@@ -121,7 +123,7 @@ async function storeFile(
   context: FilesContext,
   metadata: TableMetadata,
   sources: readonly Source[],
-  { isFinal = () => true, isTrickle, addSideFiles }: StoreOptions,
+  { isFinal = () => true, isTrickle, merge = mergeSideFiles, addSideFiles }: StoreOptions,
   name = `${randomUUID()}.parquet`,
 ): Promise<ColdFile> {
   await using scratch = new ScratchFiles(context);
@@ -154,7 +156,7 @@ async function storeFile(
     await writeFile(path, file.bytes());
     await upload(key, { path });
     const isBare = isTrickle && file.size <= tinyFileBytesMax;
-    const sideFiles = isBare ? {} : await joinedSideFiles(sources, file.firstRowGroups);
+    const sideFiles = isBare ? {} : await merge(await sideFileParts(sources, file.firstRowGroups));
     for (const [sideFile, bytes] of Object.entries(sideFiles)) await upload(sideFileOf(key, sideFile), bytes);
     if (addSideFiles) keys.push(...(await addSideFiles(path, key)));
     return {
@@ -196,11 +198,11 @@ function newKey({ store }: FilesContext, partitionFolder: string, { location }: 
   return `${folder.join('/')}/${name}`;
 }
 
-async function joinedSideFiles(sources: readonly Source[], firstRowGroups: readonly number[]): Promise<SideFiles> {
+async function sideFileParts(sources: readonly Source[], firstRowGroups: readonly number[]): Promise<SideFilesPart[]> {
   const parts = [];
   for (const [i, source] of sources.entries())
     parts.push({ sideFiles: await sideFilesOf(source), firstRowGroup: firstRowGroups[i]! });
-  return mergeSideFiles(parts);
+  return parts;
 }
 
 async function sideFilesOf({ path, encoded, sideFiles }: Source): Promise<SideFiles> {

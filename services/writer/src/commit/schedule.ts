@@ -172,13 +172,14 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
     const isEarly = areNotesLarge();
     const freedBytes = [...running.keys()].reduce((sum, table) => sum + pointBytesOf(table), 0);
     const arePointsLarge = heads.uncommitted.used - freedBytes > heads.uncommitted.bytesMax / 2;
+    const { commitBytes } = heads;
     let isCalm = running.size === 0;
     for (const table of tables.all()) {
       if (table.isIdle) continue;
       isCalm &&= !table.isAwaited && intervalMsOf(table) > config.commitIntervalMs;
       if (table.hasSeries) {
         const isShort = heads.pressure.isHeavy(table.tenant) && now - (begunMs.get(table) ?? 0) >= cutMsMax;
-        tickSeries(table, now, isEarly || arePointsLarge || isShort);
+        tickSeries(table, now, isEarly || arePointsLarge || isShort || pointBytesOf(table) > commitBytes);
       } else tickRows(table, now, isEarly);
     }
     const isLight =

@@ -72,3 +72,13 @@ it('frees the series of a flood that has ended, although memory is not short', a
   await heads.sweep(performance.now() + 360_000);
   expect(heads.series).toBe(10);
 });
+
+it('commits points earlier on a shared machine, by the number of its series', () => {
+  const commitMiB = (series: number, isFrugal: boolean) => {
+    const heads = new Heads({ seriesBytesMax: 1e9, uncommittedBytesMax: 384 << 20, committedBytesMax: 1e9, isFrugal });
+    heads.of('shop', signalTableOf('metrics_gauge')!).series.idsEnd = series;
+    return Math.round(heads.commitBytes / 2 ** 20);
+  };
+  expect([10, 200_000, 1_000_000].map((series) => commitMiB(series, true))).toEqual([24, 98, 192]);
+  expect(commitMiB(10, false)).toBe(192);
+});

@@ -31,6 +31,8 @@ export interface HeadLimits {
   readonly seriesBytesMax: number;
   readonly uncommittedBytesMax: number;
   readonly committedBytesMax: number;
+  /** Whether the process may share its machine, so that it should use less than its limits. */
+  readonly isFrugal?: boolean;
 }
 
 const hourMs = 3_600_000;
@@ -46,6 +48,9 @@ const shortSweepIntervalMs = 2000;
 const measureIntervalMs = 400;
 /** Rules mostly read generations of this age. */
 const recentMs = 5 * 60_000;
+
+/** In a frugal head, the points that wait for a commit take this much: five minutes of scrapes every 15 seconds. */
+const [frugalBytesPerSeries, frugalBytesMin] = [512, 24 << 20];
 
 /** The heads of all tables. */
 export class Heads {
@@ -75,6 +80,12 @@ export class Heads {
 
   get series(): number {
     return [...this.#heads.values()].reduce((sum, { series }) => sum + series.size, 0);
+  }
+
+  /** A table's points are committed when they take this much, however young they are. */
+  get commitBytes(): number {
+    const half = this.uncommitted.bytesMax / 2;
+    return this.#limits.isFrugal ? Math.min(half, Math.max(frugalBytesMin, frugalBytesPerSeries * this.series)) : half;
   }
 
   get seriesBytes(): number {

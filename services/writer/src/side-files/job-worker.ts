@@ -2,12 +2,13 @@
 import { flushCompileCache } from 'node:module';
 import { dropUnusedInts } from '@signaldb/parquet/thread';
 import { keepThreadSmall } from '@signaldb/runtime/garbage';
-import { serveThread } from '@signaldb/runtime/threads';
+import { lowerThreadPriority, serveThread } from '@signaldb/runtime/threads';
 import { jobs } from './jobs.ts';
 
 /** Node would flush the cache at an orderly exit, but this thread is terminated. */
 const withFlush = (job: (request: never) => Promise<unknown>) => (request: never) =>
   job(request).finally(flushCompileCache);
 
+lowerThreadPriority();
 keepThreadSmall(dropUnusedInts);
 serveThread(Object.fromEntries(Object.entries(jobs).map(([name, job]) => [name, withFlush(job)])));

@@ -2,6 +2,7 @@
 import { statSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isMainThread } from 'node:worker_threads';
 import type { ByteReader } from '@signaldb/parquet';
 import {
   blockingReader,
@@ -10,8 +11,10 @@ import {
   type SortFilesOptions,
   sortFiles,
 } from '@signaldb/parquet/thread';
+import { tidyBetweenTasks } from '@signaldb/runtime/garbage';
 import type { BuildOutcome, RollUpBuild, RollUpFile, RollUpMerge } from '@signaldb/side-files/day-index';
 import { kinds } from './kinds.ts';
+import { mergeSideFiles } from './merge.ts';
 import { rollUpKinds } from './roll-up-kinds.ts';
 
 interface InFolder {
@@ -27,6 +30,7 @@ function storageIn(folder: string) {
   let count = 0;
   const write = async (bytes: Uint8Array) => {
     const path = join(folder, `${++count}.parquet`);
+    if (!isMainThread) tidyBetweenTasks();
     await writeFile(path, bytes);
     return path;
   };
@@ -63,6 +67,8 @@ export const jobs = {
   /** Builds a side file of a data file. Throws ParquetError. */
   sideFile: (job: SideFileJob): Promise<Uint8Array> =>
     kinds[job.name]!.build(withFooter(job), job.table, diskReader(job.path)),
+
+  mergeSideFiles,
 
   async buildRollUp(job: RollUpBuild<FetchedFile> & OfKind): Promise<BuildOutcome> {
     const [files, neighbours] = [job.files.map(openFetched), job.neighbours.map(openFetched)];

@@ -32,6 +32,7 @@ describe('the parts of a budget', () => {
 /** A querier with a budget of 1000 MiB, whose memory and clock the test sets. Sizes are in MiB. */
 function querier(held: Partial<Record<'live' | 'garbage' | 'freed' | 'cache' | 'sql' | 'heap', number>>) {
   const state = { live: 0, garbage: 0, freed: 0, cache: 0, sql: 0, heap: 0, nowMs: 0, ...held };
+  const collectGarbage = () => void Object.assign(state, { freed: state.freed + state.garbage, garbage: 0 });
   const memory = new MemoryBudget({
     services: ['querier'],
     bytesMax: 1000 * MiB,
@@ -39,7 +40,8 @@ function querier(held: Partial<Record<'live' | 'garbage' | 'freed' | 'cache' | '
     process: {
       bytes: () => (state.live + state.garbage + state.freed + state.cache) * MiB,
       heapShare: () => state.heap,
-      collectGarbage: () => void Object.assign(state, { freed: state.freed + state.garbage, garbage: 0 }),
+      collectGarbage,
+      collectInSteps: () => Promise.resolve().then(collectGarbage),
       releaseFreed: () => void Object.assign(state, { freed: 0 }),
     },
   });
@@ -90,6 +92,13 @@ describe('the guard', () => {
     const { state, guard } = querier(before);
     expect(state).toMatchObject(after);
     expect(guard.hasRoomFor(MiB)).toBe(true);
+  });
+
+  it('collects in steps while ingest can go on, and shrinks caches only afterwards', async () => {
+    const { state } = querier({ live: 610, garbage: 30, cache: 200 });
+    expect(state).toMatchObject({ garbage: 30, cache: 200 });
+    await new Promise(setImmediate);
+    expect(state).toMatchObject({ freed: 0, cache: 140 });
   });
 
   it('tells child processes how much is left', () => {

@@ -21,14 +21,14 @@ it('collects garbage only in a quiet or large process that has grown, and not ag
   expect(after({})).toEqual([1, 100]);
   expect(after({ garbage: 8 })).toEqual([1, 108]);
   expect(after({ freed: 50 })).toEqual([1, 108]);
-  expect(after({ garbage: 300 }, 'anyProcess')).toEqual([1, 400]);
+  expect(after({ garbage: 150 }, 'anyProcess')).toEqual([1, 250]);
   expect(after({})).toEqual([2, 100]);
   expect(after({ used: 500 })).toEqual([3, 500]);
   expect(after({ garbage: 40 })).toEqual([3, 540]);
 
   const limited = (change: Partial<typeof mib>) => after(change, 'anyProcess');
-  expect(limited({ garbage: 260 })).toEqual([3, 760]);
-  expect(limited({ garbage: 280 })).toEqual([4, 500]);
+  expect(limited({ garbage: 70 })).toEqual([3, 570]);
+  expect(limited({ garbage: 80 })).toEqual([4, 500]);
   expect(limited({ used: 2000 })).toEqual([5, 2000]);
   expect(limited({ garbage: 280 })).toEqual([5, 2280]);
 

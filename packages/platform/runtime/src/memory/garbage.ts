@@ -13,7 +13,7 @@ const MiB = 2 ** 20;
 /** For each situation, the size above which garbage is collected, given the least size since the last collection. */
 const thresholds = {
   quietProcess: (least: number) => least + Math.max(10 * MiB, least / 12),
-  anyProcess: (least: number) => Math.max(768 * MiB, 1.15 * least),
+  anyProcess: (least: number) => Math.max(300 * MiB, 1.15 * least),
   // A thread's heap is small, so a collection takes about 10 ms.
   idleThread: (least: number) => least + Math.max(4 * MiB, least / 4),
   busyThread: (least: number) => least + Math.max(24 * MiB, least / 2),

@@ -60,6 +60,7 @@ export class MemoryGuard {
   /** The greatest share that was asked for in vain since the last reclaiming. */
   #wantedShare = 0;
   #reclaimed = { atMs: Number.NEGATIVE_INFINITY, tookMs: 0, share: 0 };
+  #nextStepsAtMs = Number.NEGATIVE_INFINITY;
   #checkedAtMs: number | undefined;
   /** For how long ingest had to wait since memory was last well below that level. */
   #shortMs = 0;
@@ -164,23 +165,50 @@ export class MemoryGuard {
 
   /** Takes the cheapest steps first, and stops when they have helped. */
   #reclaim(): void {
-    const { process, shrinkCaches, bytesMax, now } = this.#options;
+    const { process, now } = this.#options;
     const beganMs = now();
     const collect = () => {
       process.collectGarbage();
-      process.releaseFreed();
-      this.#measure();
-      this.onAction('collected');
+      this.#onCollected();
     };
     process.releaseFreed();
     this.#measure();
-    if (this.#demand > levels.collect) collect();
-    if (this.#demand > levels.shrink && shrinkCaches((this.#demand - levels.collect) * bytesMax) > 0) {
-      this.onAction('caches_shrunk');
-      if (this.#demand > levels.wait) collect();
+    // A forced collection stops ingest for up to a second, so it is kept for when ingest would have to wait anyway.
+    if (this.#demand > levels.collect && this.#demand <= levels.wait && process.collectInSteps)
+      void this.#collectInSteps();
+    else if (this.#demand > levels.collect) {
+      collect();
+      if (this.#shrinkCaches() && this.#demand > levels.wait) collect();
     }
     this.#wantedShare = 0;
     this.#reclaimed = { atMs: now(), tookMs: now() - beganMs, share: this.#share };
+  }
+
+  async #collectInSteps(): Promise<void> {
+    const { process, now } = this.#options;
+    const beganMs = now();
+    if (beganMs < this.#nextStepsAtMs) return;
+    this.#nextStepsAtMs = Number.POSITIVE_INFINITY;
+    await process.collectInSteps!();
+    // Other work goes on meanwhile, so these collections may run a third of the time.
+    this.#nextStepsAtMs = now() + 2 * (now() - beganMs);
+    this.#onCollected();
+    this.#shrinkCaches();
+    this.#reclaimed.share = this.#share;
+  }
+
+  #onCollected(): void {
+    this.#options.process.releaseFreed();
+    this.#measure();
+    this.onAction('collected');
+  }
+
+  /** Returns whether that was needed and possible. */
+  #shrinkCaches(): boolean {
+    const { shrinkCaches, bytesMax } = this.#options;
+    const isShrunk = this.#demand > levels.shrink && shrinkCaches((this.#demand - levels.collect) * bytesMax) > 0;
+    if (isShrunk) this.onAction('caches_shrunk');
+    return isShrunk;
   }
 
   #endQueryIfNeeded(): void {

@@ -19,7 +19,7 @@ const rules = {
   'writer.rows': { weight: 6, bytesMax: 256 * MiB, unaskedBytesMax: 192 * MiB },
   'writer.merging': { weight: 2, bytesMax: 64 * MiB },
   'writer.recent-rows': { weight: 2, bytesMax: 64 * MiB },
-  'writer.compaction': { weight: 2, bytesMax: 128 * MiB },
+  'writer.compaction': { weight: 2, bytesMax: 128 * MiB, unaskedBytesMax: 32 * MiB },
   'writer.keys': { weight: 2, bytesMax: 256 * MiB },
   'querier.columns': { weight: 10, unaskedBytesMax: 320 * MiB },
   // 640 MiB are enough for 20,000 to 30,000 files with a hundred columns.
@@ -44,7 +44,8 @@ const seriesRules = {
   'acceptor.series': { share: 0.025 },
   // Not a cache: new series are rejected beyond it. A budget of 2 GiB has to hold a million, with churn.
   'writer.series': { share: 0.17, unaskedBytesMax: 2048 * MiB },
-  'writer.samples': { share: 0.06, bytesMax: 384 * MiB },
+  // Each commit writes the labels of all series, so it should have several samples of each.
+  'writer.samples': { share: 0.09, bytesMax: 384 * MiB },
   'writer.head': { share: 0.05, bytesMax: 4096 * MiB, unaskedBytesMax: 256 * MiB },
 } satisfies Record<string, Omit<PartRule, 'weight'> & { readonly share: number }>;
 

@@ -1,2 +1,3 @@
 export { Channel, type ErrorCodec, transferable } from './channel.ts';
 export { LazyThread, serveThread } from './lazy-thread.ts';
+export { lowerThreadPriority } from './priority.ts';

@@ -47,12 +47,14 @@ function* sortedSeries(generation: OpenGeneration): Generator<undefined, Int32Ar
   const { series } = generation;
   const compare = series.definitions.comparison();
   const isPlaced = new Uint8Array(generation.idsEnd);
-  const known = series.lastOrder.filter((id) => generation.has(id));
-  for (let i = 0; i < known.length; i++) isPlaced[known[i]!] = 1;
+  const known = series.lastOrder.slice();
+  let count = 0;
+  for (let i = 0; i < known.length; i++) if (generation.has(known[i]!)) known[count++] = known[i]!;
+  for (let i = 0; i < count; i++) isPlaced[known[i]!] = 1;
   const others: number[] = [];
   for (let id = 0; id < isPlaced.length; id++) if (isPlaced[id] === 0 && generation.has(id)) others.push(id);
   const { definitions } = series;
-  const ids = yield* merged(known, yield* mergeSort(Int32Array.from(others), compare), compare);
+  const ids = yield* merged(known.subarray(0, count), yield* mergeSort(Int32Array.from(others), compare), compare);
   // If series were removed meanwhile, their ids may soon belong to others.
   if (series.definitions === definitions && 2 * ids.length > series.lastOrder.length) series.lastOrder = ids;
   return ids;
@@ -102,18 +104,22 @@ export function* sortedRows(generation: OpenGeneration, rowsMax: number): Genera
       own.add(id, generation.found[i]!);
     }
   };
-  const rowsOf = ([hour, { ids: own, positions, definitionOfPoint, rows }]: [number, Pending]): SortedRows => ({
-    hour,
-    definitions: generation.series.definitions.batchesOf(Int32Array.from(own)),
-    points: generation.pointsAt(positions.subarray(0, rows)),
-    definitionOfPoint: definitionOfPoint.subarray(0, rows),
-  });
+  function* rowsOf([hour, { ids: own, positions, definitionOfPoint, rows }]: [number, Pending]) {
+    const definitions: RecordBatch[] = [];
+    for (let first = 0; first < own.length; first += seriesPerPause) {
+      const some = Int32Array.from(own.slice(first, first + seriesPerPause));
+      definitions.push(...generation.series.definitions.batchesOf(some));
+      yield;
+    }
+    const points = generation.pointsAt(positions.subarray(0, rows));
+    yield { hour, definitions, points, definitionOfPoint: definitionOfPoint.subarray(0, rows) };
+  }
   for (let first = 0; first < ids.length; first += seriesPerPause) {
     ids.subarray(first, first + seriesPerPause).forEach(addSeries);
     yield;
-    for (const group of full.splice(0)) yield rowsOf(group);
+    for (const group of full.splice(0)) yield* rowsOf(group);
   }
-  for (const group of pending) yield rowsOf(group);
+  for (const group of pending) yield* rowsOf(group);
 }
 
 /** Like `find`, in the order of time. */

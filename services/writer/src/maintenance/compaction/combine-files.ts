@@ -6,7 +6,7 @@ import { ParquetError, verifyCopy } from '@signaldb/parquet';
 import { sideFileOf } from '@signaldb/tables';
 import { hasRenamedColumns } from '../../columns/current-columns.ts';
 import { isOfFormerSpec, tupleKey } from '../../columns/partitioning.ts';
-import { discardColdFiles, storeSources, tinyFileBytesMax } from '../../commit/cold-files.ts';
+import { discardColdFiles, type StoreOptions, storeSources, tinyFileBytesMax } from '../../commit/cold-files.ts';
 import type { Source } from '../../commit/sources.ts';
 import { expectRewritable, type FileToRead, isOwnFile, openDataFile, rowsOfFiles } from '../../files/foreign-files.ts';
 import { ScratchFiles } from '../../files/scratch-files.ts';
@@ -23,6 +23,8 @@ const sortedBytesMin = 64 << 20;
 /** A row group with this many bytes before compression gains nothing from further rows. */
 const largeGroupBytes = 4 << 20;
 const downloadsAtOnce = 8;
+/** Merging the side files of this many rows on the main thread would delay writes. */
+const threadRowsMin = 200_000;
 
 /** A data file that was downloaded. */
 export interface LocalFile extends FileToRead {
@@ -64,7 +66,8 @@ export async function combineFiles(
   const sources = isSorted
     ? await sortTogether(context, version, local, scratch)
     : await sourcesToJoin(context, version, local, scratch);
-  const cold = await storeSources(context, metadata, sources);
+  const inThread: StoreOptions = { merge: (parts) => context.jobs.run('mergeSideFiles', parts, context.stopping) };
+  const cold = await storeSources(context, metadata, sources, totalRows(group) >= threadRowsMin ? inThread : {});
   const isRepartitioned = isSorted && isOfFormerSpec(group[0]!, metadata);
   // After a renaming, files are rewritten for their names alone.
   if (!isMisnamed && !isRepartitioned && cold.length >= group.length) {
