@@ -114,6 +114,23 @@ describe('five services with TLS among themselves, whose clients show certificat
     expect(await until(sum, (found) => found !== null)).toBe(3n);
   });
 
+  it('reuse open streams for the calls of queries', async () => {
+    const sql = connect({ ca: cert, cert, key });
+    async function servicesWithLanes(): Promise<ServiceName[]> {
+      for await (const _ of await sql.query('SELECT count(*) FROM t'));
+      const metricsOf = async (service: ServiceName) =>
+        (await fetch(`http://127.0.0.1:${cluster.ports.ops[service]}/metrics`)).text();
+      const texts = await Promise.all(services.map(metricsOf));
+      return services.filter((_, i) => /^signaldb_lane_requests_total\{.*\} [1-9]/m.test(texts[i]!));
+    }
+    expect(await until(servicesWithLanes, ({ length }) => length >= 4)).toEqual([
+      'flowctl',
+      'writer',
+      'acceptor',
+      'querier',
+    ]);
+  });
+
   it('write and read through the client library', async () => {
     await using db = connectClient(`grpc+tls://127.0.0.1:${cluster.ports.routerFlight}`, {
       tls: { ca: cert, cert, key },

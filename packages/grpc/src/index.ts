@@ -1,4 +1,5 @@
 export { type ReadBodyOptions, readBody } from './calls/http-body.ts';
+export type { LaneOptions } from './calls/lanes.ts';
 export type { ServiceOptions } from './calls/method.ts';
 export { type HeldRequest, RequestMemory, type RequestMemoryOptions } from './calls/request-memory.ts';
 export type { CallReport, Interceptor, ServerCall } from './calls/server-call.ts';
@@ -22,6 +23,7 @@ export { createGrpcServer, type GrpcServer, type GrpcServerOptions } from './ser
 export { type Health, ServingStatus } from './services/health.ts';
 export { Decompressor } from './wire/compression.ts';
 export { GrpcError } from './wire/grpc-error.ts';
+export { encodeLaneRequest, isEndOfCall, lanePath, laneRequestBytesMax } from './wire/lane-messages.ts';
 export { MessageDecoder, type PaddingOf } from './wire/message-decoder.ts';
 export { type Serialized, serializedBytes, writeMessage } from './wire/message-encoder.ts';
 export { Metadata, type MetadataValue } from './wire/metadata.ts';

@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import { Call, type CallContext } from './calls/call.ts';
+import { type LaneOptions, Lanes } from './calls/lanes.ts';
 import { MethodTable, type ServiceOptions } from './calls/method.ts';
 import { RequestMemory } from './calls/request-memory.ts';
 import { baseHeaders, trailersOnly } from './calls/responses.ts';
@@ -25,6 +26,7 @@ import { reflectionServices } from './services/reflection.ts';
 import { statusTrailers } from './wire/call-status.ts';
 import { Decompressor } from './wire/compression.ts';
 import { GrpcError } from './wire/grpc-error.ts';
+import { lanePath } from './wire/lane-messages.ts';
 import { Metadata } from './wire/metadata.ts';
 import { Status } from './wire/status.ts';
 
@@ -58,6 +60,8 @@ export interface GrpcServerOptions {
   readonly retryHint?: Metadata;
   /** Called before each call, when its headers have arrived. No message is read before they have accepted the call. */
   readonly interceptors?: readonly Interceptor[];
+  /** Lets clients of `@signaldb/flight` make one call after another on an open stream. Default: they can't. */
+  readonly lanes?: LaneOptions | undefined;
   /** Called when a call has ended. */
   readonly onCallEnd?: (report: CallReport) => void;
 }
@@ -116,6 +120,7 @@ class Http2GrpcServer implements GrpcServer {
   readonly #methods: MethodTable;
   readonly #context: CallContext;
   readonly #listener: Listener;
+  readonly #lanes: Lanes | undefined;
   readonly #calls = new Set<Call>();
   readonly #closing = new AbortController();
   #isOnLoopback = false;
@@ -141,6 +146,7 @@ class Http2GrpcServer implements GrpcServer {
       decompressor: new Decompressor(limits.receiveMessageBytesMax, limits.names.receiveMessageBytesMax),
       onCallEnd: options.onCallEnd,
     };
+    this.#lanes = options.lanes && new Lanes(options.lanes, this.#methods, this.#context);
     this.#listener = new Listener({
       limits,
       logger,
@@ -204,6 +210,7 @@ class Http2GrpcServer implements GrpcServer {
   async #close(graceMs: number, graceAfter: Promise<unknown> | undefined): Promise<void> {
     this.#closing.abort(new GrpcError(Status.UNAVAILABLE, 'The server is closing'));
     this.#health?.close();
+    this.#lanes?.close();
     const done = this.#listener.close();
     if (graceAfter) await Promise.race([done, graceAfter.catch(() => {})]);
     const timer = setTimeout(() => {
@@ -246,7 +253,7 @@ class Http2GrpcServer implements GrpcServer {
       return;
     }
     const path = headers[':path'] as string;
-    const method = this.#methods.get(path);
+    const method = path === lanePath ? this.#lanes?.method : this.#methods.get(path);
     const refusal = method
       ? this.#refusal(headers['content-type'] as string)
       : unimplemented(this.#methods.missing(path));

@@ -38,6 +38,7 @@ export {
 } from './cluster/documents.ts';
 export { type IgnoredObject, ignoredObjectFigures, ignoredObjectsOf } from './cluster/ignored-objects.ts';
 export { versionConflict, versionMetadata } from './cluster/service-version.ts';
+export { currentVersions, type Versions, type VersionsRequest, versionedTablesMax } from './cluster/versions.ts';
 export {
   type AnnotationSearch,
   type DashboardAnnotation,

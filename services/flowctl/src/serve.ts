@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { basename } from 'node:path';
 import { type Access, openAccess, storeAuditRecords } from '@signaldb/access';
-import { ClusterKey, type ControlPlane, createRequestMetrics } from '@signaldb/cluster';
+import { ClusterKey, type ControlPlane, createRequestMetrics, serverLanes } from '@signaldb/cluster';
+import { addFlightService } from '@signaldb/flight';
 import { createGrpcServer, youngGarbageCollector } from '@signaldb/grpc';
 import type { Catalog } from '@signaldb/iceberg';
 import { type CatalogOptions, createCatalog } from '@signaldb/iceberg-catalog';
@@ -28,6 +29,7 @@ import { noteDrops } from '@signaldb/tables';
 import { componentService } from './api/component-service.ts';
 import { createControlPlane } from './api/control-plane.ts';
 import { controlPlaneMethods, controlPlaneService } from './api/control-plane-service.ts';
+import { versionsService } from './api/versions-service.ts';
 import { keepBackups } from './backup/keep-backups.ts';
 import { createCatalogServer } from './catalog/catalog-server.ts';
 import { keepPurging } from './catalog/keep-purging.ts';
@@ -160,6 +162,7 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
       onCallEnd: requests.callEnded,
       collectGarbage: youngGarbageCollector(),
       interceptors: [members.interceptor],
+      lanes: serverLanes(access.clusterKey),
       limits: { receiveMessageBytesMax: requestBytesMax, requestBytesMax: 4 * requestBytesMax },
       ...(tls && { tls }),
     });
@@ -185,6 +188,7 @@ export async function serveControlPlane(deps: ServeOptions): Promise<Flowctl> {
     server.addService(dashboardStoreMethods, dashboardStoreService(controlPlane.dashboards));
     server.addService(dashboardLibraryMethods, controlPlane.dashboardLibrary);
     server.addService(documentStoreMethods, controlPlane.documents);
+    addFlightService(server, versionsService(machine, catalog));
     server.addHealth();
     server.addReflection(fileDescriptorSet);
     const catalogServer = await createCatalogServer({

@@ -90,7 +90,7 @@ export interface Engine {
  */
 export function createEngine(
   { config: settings, memory, dataDir, logger, metrics, catalog, store: warehouse, localHead }: EngineDeps,
-  peers: Pick<Peers, 'currentState' | 'get'> & Partial<Pick<Peers, 'copies'>>,
+  peers: Pick<Peers, 'currentState' | 'get'> & Partial<Pick<Peers, 'copies' | 'watchedState'>>,
 ): Engine {
   const config = withMemory(settings, memory);
   const { guard } = memory;

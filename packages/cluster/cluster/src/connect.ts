@@ -16,6 +16,7 @@ import { createBackoff, retry } from '@signaldb/runtime/async';
 import type { ControlPlane } from './control-plane.ts';
 import { type ChannelOptions, openChannel } from './control-plane-channel.ts';
 import { ipMetadata } from './dial.ts';
+import { VersionsClient } from './versions-client.ts';
 
 const methods = pb.ControlPlaneService;
 
@@ -35,6 +36,7 @@ export function connectControlPlane(
 ): ControlPlane {
   const { timeoutMs = 5000, advertisedIp } = options;
   const channel = openChannel({ ...options, address, timeoutMs });
+  const versions = new VersionsClient({ ...options, timeoutMs });
   const closed = new AbortController();
 
   return {
@@ -74,6 +76,9 @@ export function connectControlPlane(
     async currentState(known) {
       const message = await channel.unary(methods.getClusterState, { knownRevision: BigInt(known.revision) });
       return Number(message.revision) === known.revision ? known : wire.stateFromWire(message);
+    },
+    async currentVersions(request) {
+      return closed.signal.aborted ? undefined : versions.ask(channel.location(), request);
     },
     async tableLocations(tenant) {
       return new Map(Object.entries((await channel.unary(methods.listTableLocations, { tenant })).locations));
@@ -162,6 +167,7 @@ export function connectControlPlane(
     async close() {
       closed.abort();
       channel.close();
+      versions.close();
     },
   };
 

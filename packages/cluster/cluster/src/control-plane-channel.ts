@@ -30,6 +30,8 @@ export interface ControlPlaneChannel {
   ): Promise<Res>;
   /** Ends, without an error, when the signal aborts. */
   stream<Req, Res>(method: MethodDefinition<Req, Res>, request: Req, signal: AbortSignal): AsyncIterable<Res>;
+  /** The address of the node that gets the next call. */
+  location(): string;
   close(): void;
 }
 
@@ -173,6 +175,7 @@ export function openChannel({ address, tls, timeoutMs, clusterKey }: ChannelOpti
 
   return {
     unary,
+    location: () => locations[current]!,
     async *stream(method, request, signal) {
       if (signal.aborted) return;
       const node = current;

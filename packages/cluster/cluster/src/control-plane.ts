@@ -18,6 +18,8 @@ import type {
   SchemaQuery,
   ServiceInfo,
   ServiceStatus,
+  Versions,
+  VersionsRequest,
 } from '@signaldb/protocol';
 import type { SchemaOverview } from './schema-overview.ts';
 
@@ -44,6 +46,8 @@ export interface ControlPlane {
   watch(signal?: AbortSignal): AsyncIterable<ClusterState>;
   /** The state at the time of the call. Returns `known` itself if it is still current. */
   currentState(known: ClusterState): Promise<ClusterState>;
+  /** The state's revision and some tables' metadata files, with one call. Absent where calls cost nothing. */
+  currentVersions?(request: VersionsRequest): Promise<Versions | undefined>;
   /** The metadata files of a tenant's tables and views by name, all as they are at one moment. Empty for an unknown tenant. */
   tableLocations(tenant: string): Promise<ReadonlyMap<string, string>>;
   /**

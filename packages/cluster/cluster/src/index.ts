@@ -11,6 +11,7 @@ export type { ControlPlane } from './control-plane.ts';
 export { dialTimeoutCode, limitDial, lookupIn, ping } from './dial.ts';
 export { createFlightClients, type FlightClients } from './flight-clients.ts';
 export { type JoinedService, joinAsService, prepareService } from './join-as-service.ts';
+export { serverLanes } from './lanes.ts';
 export type { Membership } from './membership.ts';
 export { type OwnCertificate, ownCertificate } from './own-certificate.ts';
 export { refusesConnections } from './refuses-connections.ts';

@@ -39,6 +39,11 @@ export function createRequestMetrics(service: string, metrics: Metrics, logger: 
     labels: ['service', 'protocol', 'route', 'status'],
     buckets: secondsBuckets,
   });
+  const onLanes = metrics.counter({
+    name: 'signaldb_lane_requests_total',
+    help: 'Requests of other services that reused an open stream',
+    labels: ['service'],
+  });
   const logged = new Map<string, { untilMs: number; more: number }>();
 
   const answered: RequestMetrics['answered'] = ({ protocol, route, status, seconds: took }) =>
@@ -59,7 +64,8 @@ export function createRequestMetrics(service: string, metrics: Metrics, logger: 
   return {
     answered,
     failed,
-    callEnded({ path, code, details, durationMs }) {
+    callEnded({ path, code, details, durationMs, isOnLane }) {
+      if (isOnLane) onLanes.inc({ service });
       const status = statusName(code);
       answered({ protocol: 'grpc', route: path, status, seconds: durationMs / 1000 });
       if (serverFailures.has(code)) failed({ route: path, status, reason: details });

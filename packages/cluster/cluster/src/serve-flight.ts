@@ -1,7 +1,9 @@
 import { addFlightService, type FlightService, type InprocNetwork } from '@signaldb/flight';
 import { createGrpcServer, youngGarbageCollector } from '@signaldb/grpc';
 import type { Logger, MemoryBudget, Metrics, Readiness, Shutdown, TlsMaterial } from '@signaldb/runtime';
+import type { ClusterKey } from './cluster-key.ts';
 import type { ControlPlane } from './control-plane.ts';
+import { serverLanes } from './lanes.ts';
 import { createRequestMetrics } from './request-metrics.ts';
 
 /** What every service gets from its process. */
@@ -32,7 +34,13 @@ interface FlightListener {
 
 /** Serves a service's Flight API to the other services, until `opened` runs. Returns its port, unless it is in-process. */
 export async function serveFlight(
-  { logger, metrics, inproc, tls }: ServiceDeps,
+  {
+    logger,
+    metrics,
+    inproc,
+    tls,
+    access,
+  }: ServiceDeps & { readonly access?: { readonly clusterKey: ClusterKey } | undefined },
   opened: Shutdown,
   { role, config, service, guard, graceMs, drain, receiveMessageBytesMax }: FlightListener,
 ): Promise<number | undefined> {
@@ -43,6 +51,7 @@ export async function serveFlight(
   const server = createGrpcServer({
     logger,
     onCallEnd: createRequestMetrics(role, metrics, logger).callEnded,
+    lanes: access && serverLanes(access.clusterKey),
     collectGarbage: youngGarbageCollector(),
     ...(tls && { tls }),
     ...(receiveMessageBytesMax && { limits: { receiveMessageBytesMax } }),

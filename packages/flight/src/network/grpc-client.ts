@@ -18,8 +18,9 @@ import {
   pollInfoFromWire,
 } from '../wire/messages.ts';
 import { flightMethods } from './flight-methods.ts';
-import { Http2Call } from './http2-call.ts';
+import { Http2Call, type RunningCall } from './http2-call.ts';
 import type { Http2Link } from './http2-link.ts';
+import { LanePool, type LaneSettings } from './lane-pool.ts';
 import { sendRequests } from './request-writer.ts';
 import { ResponseStream } from './response-stream.ts';
 
@@ -30,7 +31,12 @@ export interface GrpcClientSettings {
   readonly bufferBytesMax?: number | undefined;
   /** The greatest size of a received message. Default: unlimited. */
   readonly maxMessageBytes?: number | undefined;
+  /** The calls that reuse open streams. Default: none. */
+  readonly lanes?: LaneSettings | undefined;
 }
+
+/** The only request of a call, or a stream of them. */
+type Requests = Buffer | AsyncIterable<EncodedMessage>;
 
 /** A method of the generated service. */
 interface Method<Request, Response> {
@@ -41,20 +47,28 @@ interface Method<Request, Response> {
 
 /** Creates a client for a service on the network. Calls share one connection, up to the number that the server allows on it. */
 export function grpcClient(location: string, link: Http2Link, settings: GrpcClientSettings): FlightClient {
-  const { compression, limits, maxMessageBytes } = settings;
+  const { compression, limits, maxMessageBytes, lanes } = settings;
   const bufferBytesMax = settings.bufferBytesMax ?? 8 << 20;
-  const calls = new Set<Http2Call>();
+  const calls = new Set<RunningCall>();
+  const pool = lanes && new LanePool(link, { ...lanes, maxMessageBytes, paddingOf: paddingForBody });
+  const pooledPaths = new Set<string>(lanes?.calls.map((name) => flightMethods[name].path));
   let isClosed = false;
 
   /** Makes a call of any kind. Answers stay encoded until they are read. They are left out if `map` returns undefined. */
   function start<T>(
     path: string,
-    requests: AsyncIterable<EncodedMessage>,
+    requests: Requests,
     options: CallOptions | undefined = {},
     map: (bytes: Buffer) => T | undefined,
     paddingOf?: typeof paddingForBody,
   ): AsyncIterable<T> {
     if (isClosed || options.signal?.aborted) return failedStream(cancelled());
+    const isStream = Symbol.asyncIterator in requests;
+    if (pool && !isStream && pooledPaths.has(path)) {
+      const pooled = pool.start(path, requests, options);
+      calls.add(pooled);
+      return new ResponseStream(pooled, options, bufferBytesMax, map, () => calls.delete(pooled));
+    }
     const call = new Http2Call(link, path, options, { maxMessageBytes, paddingOf });
     const over = new AbortController();
     calls.add(call);
@@ -62,12 +76,13 @@ export function grpcClient(location: string, link: Http2Link, settings: GrpcClie
       calls.delete(call);
       over.abort('ended'); // The default reason is an exception, whose stack trace is costly.
     });
-    sendRequests(call, requests, bufferBytesMax, over.signal).catch((error) => responses.fail(error));
+    const messages = isStream ? requests : only(requests);
+    sendRequests(call, messages, bufferBytesMax, over.signal).catch((error) => responses.fail(error));
     return responses;
   }
 
   /** Makes a call whose answers are FlightData. */
-  function data(path: string, requests: AsyncIterable<EncodedMessage>, options: CallOptions | undefined) {
+  function data(path: string, requests: Requests, options: CallOptions | undefined) {
     const decoder = new FlightDataDecoder(limits);
     return start(path, requests, options, (bytes) => decoder.decode(bytes), paddingForBody);
   }
@@ -79,7 +94,7 @@ export function grpcClient(location: string, link: Http2Link, settings: GrpcClie
     options: CallOptions | undefined,
     map: (response: Response) => T,
   ): AsyncIterable<T> {
-    return start(path, only(requestSerialize(request)), options, (bytes) => map(responseDeserialize(bytes)));
+    return start(path, requestSerialize(request), options, (bytes) => map(responseDeserialize(bytes)));
   }
 
   const { handshake, listFlights, getFlightInfo, pollFlightInfo, getSchema } = flightMethods;
@@ -100,7 +115,7 @@ export function grpcClient(location: string, link: Http2Link, settings: GrpcClie
       single(stream(pollFlightInfo, descriptorToWire(descriptor), options, pollInfoFromWire)),
     getSchema: async (descriptor, options) =>
       single(stream(getSchema, descriptorToWire(descriptor), options, ({ schema }) => decodeSchemaBytes(schema))),
-    doGet: (ticket, options) => data(doGet.path, only(doGet.requestSerialize({ ticket: asBuffer(ticket) })), options),
+    doGet: (ticket, options) => data(doGet.path, doGet.requestSerialize({ ticket: asBuffer(ticket) }), options),
     doPut(messages, options) {
       const requests = encodeMessages(messages, { compression });
       return start(doPut.path, requests, options, (bytes) => doPut.responseDeserialize(bytes).appMetadata);

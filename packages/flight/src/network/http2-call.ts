@@ -25,11 +25,19 @@ const sentBytesMax = 1 << 20;
 /** `grpc-timeout` has at most eight digits. */
 const timeoutDigitsMax = 99_999_999;
 
-interface CallEvents {
+/** What a call emits. */
+export interface CallEvents {
   metadata: [Metadata];
   data: [Buffer];
   /** The call has ended. Without an error, all messages have arrived. */
   end: [GrpcError | undefined];
+}
+
+/** A call, as the reader of its responses sees it. */
+export interface RunningCall extends EventEmitter<CallEvents> {
+  cancel(): void;
+  pause(): void;
+  resume(): void;
 }
 
 /** The properties of a call, apart from its options. */
@@ -104,6 +112,7 @@ export class Http2Call extends EventEmitter<CallEvents> {
   /** Repeats the call if the server hasn't started to serve it and all sent messages are still available. */
   #openAgain(stream: ClientHttp2Stream, session: Http2Session | undefined): boolean {
     const sent = this.#sent;
+    if (this.#link.isClosed) return false;
     if (!sent || stream.rstCode !== constants.NGHTTP2_REFUSED_STREAM || ++this.#refusals > refusalsMax) return false;
     this.#link.forget(session);
     this.#allRead = false;
@@ -182,6 +191,17 @@ export class Http2Call extends EventEmitter<CallEvents> {
     if (this.#isOver) return;
     this.#stream.close(constants.NGHTTP2_CANCEL);
     this.#over(error);
+  }
+
+  /** Whether the call is open in both directions, on a connection that new calls use too. */
+  get isReusable(): boolean {
+    const { closed, session } = this.#stream;
+    return !this.#isOver && !this.#isSent && !this.#status && !closed && this.#link.uses(session);
+  }
+
+  /** An idle call doesn't keep the process running. */
+  setIdle(isIdle: boolean): void {
+    this.#link.setIdle(this.#stream, isIdle);
   }
 
   cancel(): void {

@@ -96,20 +96,34 @@ export class Http2Link {
     if (this.#isClosed) throw new Error('The client is closed');
     const session = this.#sessionWithRoom();
     const stream = session.request(headers);
-    // A connection keeps the process running as long as it has calls.
     const open = streams.get(session)!;
-    if (++open.count === 1) {
-      session.ref();
-      open.reading = keepReading(open.socket);
-    }
+    open.count++;
+    setBusy(session, stream, true);
     stream.once('close', () => {
       if (stream.rstCode === http2.constants.NGHTTP2_CANCEL && ++open.endedEarly === endedEarlyMax)
         this.forget(session);
-      if (--open.count > 0) return;
-      session.unref();
-      open.reading?.release();
+      open.count--;
+      setBusy(session, stream, false);
     });
     return stream;
+  }
+
+  /** An idle stream doesn't count as a running call. */
+  setIdle(stream: ClientHttp2Stream, isIdle: boolean): void {
+    if (stream.session) setBusy(stream.session as ClientHttp2Session, stream, !isIdle);
+  }
+
+  /** Whether new calls may use this connection. */
+  uses(session: Http2Session | undefined): boolean {
+    return !!session && !session.closed && !session.destroyed && this.#sessions.has(session as ClientHttp2Session);
+  }
+
+  get isConnected(): boolean {
+    return [...this.#sessions].some((session) => this.uses(session));
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
   }
 
   #sessionWithRoom(): ClientHttp2Session {
@@ -146,7 +160,7 @@ export class Http2Link {
     // Each call gets the error through its own stream.
     session.on('error', forget);
     session.unref();
-    streams.set(session, { count: 0, countMax: countMaxAtFirst, endedEarly: 0, socket });
+    streams.set(session, { count: 0, busy: new Set(), countMax: countMaxAtFirst, endedEarly: 0, socket });
     this.#sessions.add(session);
     awaitSettings(session, connectTimeoutMs);
     if (keepAliveMs !== undefined) keepAlive(session, keepAliveMs);
@@ -170,6 +184,8 @@ export class Http2Link {
 /** The running calls of a connection. */
 interface OpenStreams {
   count: number;
+  /** Those that aren't idle. */
+  readonly busy: Set<ClientHttp2Stream>;
   /** How many the server allows, which it says in its settings. */
   countMax: number;
   /** Calls so far that the client ended before the server did. */
@@ -180,11 +196,24 @@ interface OpenStreams {
 
 const streams = new WeakMap<ClientHttp2Session, OpenStreams>();
 
+/** A connection keeps the process running as long as it has busy streams. */
+function setBusy(session: ClientHttp2Session, stream: ClientHttp2Stream, isBusy: boolean): void {
+  const open = streams.get(session)!;
+  if (isBusy) {
+    if (open.busy.add(stream).size > 1) return;
+    session.ref();
+    open.reading = keepReading(open.socket);
+  } else if (open.busy.delete(stream) && open.busy.size === 0) {
+    session.unref();
+    open.reading?.release();
+  }
+}
+
 /** Pings the server while calls are running. If an answer takes longer than the interval, the connection is closed. */
 function keepAlive(session: ClientHttp2Session, everyMs: number): void {
   let isWaiting = false;
   const timer = setInterval(() => {
-    if (streams.get(session)!.count === 0 || session.connecting || session.destroyed) return;
+    if (streams.get(session)!.busy.size === 0 || session.connecting || session.destroyed) return;
     if (isWaiting) session.destroy(new Error(`The server has not answered for ${everyMs} ms`));
     else {
       isWaiting = true;

@@ -1,7 +1,7 @@
 import { cancelled } from '../call-failure.ts';
 import type { CallOptions } from '../client.ts';
 import { BoundedQueue } from '../stream/bounded-queue.ts';
-import type { Http2Call } from './http2-call.ts';
+import type { RunningCall } from './http2-call.ts';
 import { overheadBytes } from './request-writer.ts';
 
 /**
@@ -9,12 +9,12 @@ import { overheadBytes } from './request-writer.ts';
  * cancels the call. `onOver` is called once when the call has ended.
  */
 export class ResponseStream<T> implements AsyncIterable<T>, AsyncIterator<T, undefined> {
-  readonly #call: Http2Call;
+  readonly #call: RunningCall;
   readonly #queue: BoundedQueue<Buffer>;
   readonly #map: (bytes: Buffer) => T | undefined;
 
   constructor(
-    call: Http2Call,
+    call: RunningCall,
     options: CallOptions,
     bytesMax: number,
     map: (bytes: Buffer) => T | undefined,

@@ -8,6 +8,7 @@ import type { GrpcLogger } from '../logger.ts';
 import { statusTrailers, toGrpcError } from '../wire/call-status.ts';
 import { chooseEncoding, type Decompressor, parseEncoding, type RequestEncoding } from '../wire/compression.ts';
 import { GrpcError } from '../wire/grpc-error.ts';
+import { lanePath } from '../wire/lane-messages.ts';
 import { Metadata } from '../wire/metadata.ts';
 import { Status } from '../wire/status.ts';
 import { parseTimeoutMs } from '../wire/timeout.ts';
@@ -27,7 +28,8 @@ export interface CallContext {
   readonly onCallEnd: ((report: CallReport) => void) | undefined;
 }
 
-const timerMsMax = 2 ** 31 - 1;
+/** The longest time of a Node timer. */
+export const timerMsMax = 2 ** 31 - 1;
 /** How long a client may continue to send after its call was refused, before it gets the status. */
 const refusalMsMax = 100;
 const recheckMs = 1000;
@@ -39,6 +41,8 @@ export class Call implements ServerCall {
   readonly peerCertificate: X509Certificate | undefined;
   readonly deadline: Date | undefined;
   compress = false;
+  /** That of the method. A lane has that of the call that it carries. */
+  errorMetadata: BoundMethod['errorMetadata'] | undefined;
   readonly #context: CallContext;
   readonly #stream: ServerHttp2Stream;
   readonly #method: BoundMethod;
@@ -77,6 +81,7 @@ export class Call implements ServerCall {
     this.#connection = connection;
     this.#stream = stream;
     this.#method = method;
+    this.errorMetadata = method.errorMetadata;
     this.#headers = headers;
     this.#rawHeaders = rawHeaders;
     this.#startedMs = context.onCallEnd ? performance.now() : 0;
@@ -91,7 +96,7 @@ export class Call implements ServerCall {
       onEnded: onFailure,
     });
     this.#requests = new Requests(stream, limits, this.#held, pacer, bufferBytes, onFailure, method.definition);
-    this.#responses = new Responses(stream, limits.sendBufferBytes);
+    this.#responses = new Responses(stream, limits.sendBufferBytes, this.path === lanePath);
     const timeoutMs =
       headers['grpc-timeout'] === undefined ? undefined : parseTimeoutMs(headers['grpc-timeout'] as string);
     if (timeoutMs !== undefined) this.deadline = new Date(Date.now() + Math.min(timeoutMs, 8e14));
@@ -147,6 +152,11 @@ export class Call implements ServerCall {
         this.cancel(toGrpcError(error, this.path, this.#context.logger));
       }
     }, recheckMs).unref();
+  }
+
+  /** Ends the handler's stream of requests, without those that it hasn't read. */
+  discardRequests(): void {
+    this.#requests.discard();
   }
 
   /** Starts the call. Its messages are read once the interceptors have accepted it. */
@@ -351,7 +361,7 @@ export class Call implements ServerCall {
     try {
       // If the client doesn't read the earlier messages, it won't get the status either.
       if (error && error === this.#aborted && stream.writableLength > 0) stream.close(constants.NGHTTP2_CANCEL);
-      const errorMetadata = error && this.#method.errorMetadata?.(error);
+      const errorMetadata = error && this.errorMetadata?.(error);
       this.#responses.end(statusTrailers(error, this.#trailers, errorMetadata), error !== undefined, () =>
         this.#stopClient(),
       );
@@ -378,26 +388,31 @@ export class Call implements ServerCall {
   }
 
   #report(code: number, details: string): void {
-    const { onCallEnd, logger } = this.#context;
-    if (!onCallEnd) return;
+    // The calls on a lane are reported instead of the lane.
+    if (!this.#context.onCallEnd || this.path === lanePath) return;
     const { path, peer } = this;
     const { messages: requestMessages, bytes: requestBytes } = this.#requests;
     const { messages: responseMessages, bytes: responseBytes } = this.#responses;
     const durationMs = performance.now() - this.#startedMs;
-    try {
-      onCallEnd({
-        path,
-        peer,
-        code,
-        details,
-        durationMs,
-        requestMessages,
-        requestBytes,
-        responseMessages,
-        responseBytes,
-      });
-    } catch (error) {
-      logger.error({ err: error, path }, 'onCallEnd failed');
-    }
+    reportCall(this.#context, {
+      path,
+      peer,
+      code,
+      details,
+      durationMs,
+      requestMessages,
+      requestBytes,
+      responseMessages,
+      responseBytes,
+    });
+  }
+}
+
+/** Calls `onCallEnd`, and logs what it throws. */
+export function reportCall({ onCallEnd, logger }: CallContext, report: CallReport): void {
+  try {
+    onCallEnd?.(report);
+  } catch (error) {
+    logger.error({ err: error, path: report.path }, 'onCallEnd failed');
   }
 }

@@ -11,14 +11,19 @@ export const trailersOnly = { endStream: true, sendDate: false };
 export class Responses {
   readonly #stream: ServerHttp2Stream;
   readonly #bufferBytes: number;
+  readonly #joinsWrites: boolean;
   #encoding: Encoding | undefined;
   #wake: (() => void) | undefined;
   headersSent = false;
   messages = 0;
   bytes = 0;
 
-  /** @param bufferBytes how much may wait to be sent before `send` returns a promise */
-  constructor(stream: ServerHttp2Stream, bufferBytes: number) {
+  /**
+   * @param bufferBytes how much may wait to be sent before `send` returns a promise
+   * @param joinsWrites whether the messages of one tick leave together. Otherwise the first has a packet of its own
+   */
+  constructor(stream: ServerHttp2Stream, bufferBytes: number, joinsWrites = false) {
+    this.#joinsWrites = joinsWrites;
     this.#stream = stream;
     this.#bufferBytes = bufferBytes;
   }
@@ -55,6 +60,10 @@ export class Responses {
     const bytes = serializedBytes(message);
     this.messages++;
     this.bytes += bytes + 5;
+    if (this.#joinsWrites && !stream.writableCorked) {
+      stream.cork();
+      process.nextTick(() => stream.uncork());
+    }
     writeMessage(stream, message, bytes, compressed);
     if (stream.writableLength < this.#bufferBytes) return undefined;
     return new Promise((resolve) => {

@@ -55,4 +55,6 @@ export interface CallReport {
   readonly requestBytes: number;
   readonly responseMessages: number;
   readonly responseBytes: number;
+  /** Set if the call has reused an open stream. */
+  readonly isOnLane?: boolean;
 }

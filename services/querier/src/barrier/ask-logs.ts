@@ -12,9 +12,10 @@ import {
   type LogEntry,
   type ServiceEntry,
   tenantHeader,
+  type Versions,
 } from '@signaldb/protocol';
 import { nsPerMs, type TimeRange } from '@signaldb/query-kit/time';
-import { createBackoff } from '@signaldb/runtime/async';
+import { createBackoff, orAfter, succeeds } from '@signaldb/runtime/async';
 import type { SetAsideSummary } from '@signaldb/tables/set-aside';
 import type { Gap } from './gap.ts';
 import type { CommittedGeneration, HotFile, RecentBatch } from './hot-file.ts';
@@ -27,6 +28,8 @@ export interface Tail {
   readonly files: readonly (HotFile | RecentBatch)[];
   readonly generations?: readonly CommittedGeneration[] | undefined;
   readonly gaps: readonly Gap[];
+  /** The metadata files of some tables, which were read after everything else. */
+  readonly versions?: Versions['tables'] | undefined;
 }
 
 /** Which uncommitted rows a query needs. */
@@ -56,7 +59,15 @@ export interface KnownState {
   readonly isCurrent: boolean;
 }
 
+/** The last state that was received, which is usually the current one. */
+export interface WatchedState {
+  readonly state: ClusterState;
+  /** Returns the tables' versions if the control plane says that the state is still current. Never rejects. */
+  confirm(request: TailRequest): Promise<Versions['tables'] | undefined>;
+}
+
 export interface AskOptions {
+  readonly watchedState?: () => WatchedState | undefined;
   readonly currentState: () => Promise<KnownState>;
   readonly clients: Pick<FlightClients, 'get'>;
   readonly barrierTimeoutMs: number;
@@ -64,7 +75,7 @@ export interface AskOptions {
   /** How long queries wait for a WAL that moves to another writer, counted from its first failure. */
   readonly logMoveWaitMsMax: number;
   /** Acceptors that didn't answer. */
-  readonly silentAcceptors: RecentFailures;
+  readonly silentAcceptors: Pick<RecentFailures, 'has' | 'add' | 'delete'>;
   /** WALs whose writer couldn't say which rows it has. */
   readonly movingLogs: RecentFailures;
   /** Absent if writes that two writers have received may count twice. */
@@ -75,6 +86,9 @@ export interface AskOptions {
 
 /** How long a query waits for a writer that it can do without. */
 const spareWriterMsMax = 500;
+
+/** A round that takes longer may be waiting for a service that the current state no longer has. */
+const unconfirmedMsMax = 100;
 
 /** Among the ids of `movingLogs`: the wait for the control plane. */
 const controlPlaneKey = 'control plane';
@@ -91,11 +105,12 @@ export async function askLogs(options: AskOptions, request: TailRequest): Promis
   // A WAL may be late in one table only. Queries of other tables then keep removing it from `movingLogs`.
   const ownFailures = new RecentFailures(Infinity);
   const isOverdue = (key: string) => Math.max(movingLogs.ageMs(key), ownFailures.ageMs(key)) >= logMoveWaitMsMax;
-  for (;;) {
-    const known = await options.currentState();
+  for (let watched = options.watchedState?.(); ; watched = undefined) {
     // Each round asks for all WALs. If two of them have brought the same rows, these are listed with one WAL, and which
     // one may change between rounds.
-    const asked = known.state.revision === 0 ? withoutState : await new Round(options, request, known).ask();
+    const { known, asked } = watched
+      ? await askThenConfirm(options, request, watched)
+      : await askBy(options, request, await options.currentState());
     for (const logId of asked.answered) movingLogs.delete(logId);
     for (const logId of asked.moving) movingLogs.add(logId);
     // A service that was replaced while the control plane restarts is found again when that is back.
@@ -108,6 +123,43 @@ export async function askLogs(options: AskOptions, request: TailRequest): Promis
     if (awaited.every(isOverdue)) return withSetAside(options, request, asked);
     await backoff.wait();
   }
+}
+
+interface FinishedRound {
+  readonly known: KnownState;
+  readonly asked: Asked;
+}
+
+async function askBy(options: AskOptions, request: TailRequest, known: KnownState): Promise<FinishedRound> {
+  return { known, asked: known.state.revision === 0 ? withoutState : await new Round(options, request, known).ask() };
+}
+
+/**
+ * Asks by the watched state first and the control plane second, so that the same call can return the tables' versions.
+ * Revisions only rise: a state that is still current was current when the round began. Without that confirmation, the
+ * round is discarded.
+ */
+async function askThenConfirm(
+  options: AskOptions,
+  request: TailRequest,
+  { state, confirm }: WatchedState,
+): Promise<FinishedRound> {
+  // An acceptor that is silent at an outdated address must still be asked at its new one.
+  const silent: string[] = [];
+  const silentAcceptors: AskOptions['silentAcceptors'] = {
+    has: (id) => options.silentAcceptors.has(id),
+    delete: (id) => options.silentAcceptors.delete(id),
+    add: (id) => void silent.push(id),
+  };
+  const known = { state, isCurrent: true };
+  const round = new Round({ ...options, silentAcceptors }, request, known).ask();
+  const isPrompt = await orAfter(succeeds(round), unconfirmedMsMax);
+  const versions = isPrompt ? await confirm(request) : undefined;
+  const current = versions ? known : await options.currentState();
+  if (!current.isCurrent || current.state.revision !== state.revision) return askBy(options, request, current);
+  const asked = { ...(await round), versions };
+  for (const id of silent) options.silentAcceptors.add(id);
+  return { known, asked };
 }
 
 /**
@@ -138,10 +190,11 @@ function noteMissingAcceptors(
  * answer.
  */
 async function withSetAside({ findSetAside }: AskOptions, { tenant }: TailRequest, asked: Asked): Promise<Tail> {
-  const { files, generations, gaps, answered, setAside: told } = asked;
+  const { files, generations, gaps, answered, versions, setAside: told } = asked;
   const isWhole = answered.length > 0 && gaps.length === 0 && !asked.lacksWriters;
   const setAside = await setAsideGaps({ tenant, told, find: isWhole ? undefined : findSetAside });
-  return { files, generations, gaps: [...gaps, ...setAside] };
+  // Rows that the object store no longer lists as set aside may have been committed after the versions were read.
+  return { files, generations, gaps: [...gaps, ...setAside], ...(isWhole && versions && { versions }) };
 }
 
 interface Asked extends Tail {

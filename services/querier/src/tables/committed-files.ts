@@ -33,7 +33,7 @@ import { TailMovedError } from './listed-rows.ts';
 import type { PlannedFiles } from './planned-files.ts';
 
 export interface SnapshotOptions {
-  readonly catalog: Pick<Catalog, 'loadTable'>;
+  readonly catalog: Pick<Catalog, 'loadTable' | 'lastLoaded'>;
   readonly store: ObjectStore;
   readonly reader: ManifestReader;
   readonly planned?: PlannedFiles;

@@ -15,7 +15,7 @@ export interface TableReaderDeps
   extends Pick<TableReaderOptions, 'catalog' | 'store' | 'access' | 'onTable' | 'onFilesGone'> {
   readonly config: Pick<QuerierConfig, 'barrierTimeoutMs' | 'hotFilesTimeoutMs' | 'logMoveWaitMsMax'>;
   /** The acceptors and writers. */
-  readonly peers: Pick<Peers, 'currentState' | 'get'> & Partial<Pick<Peers, 'copies'>>;
+  readonly peers: Pick<Peers, 'currentState' | 'get'> & Partial<Pick<Peers, 'copies' | 'watchedState'>>;
   /** Memory for Iceberg manifests, in bytes. */
   readonly manifestBytesMax: number;
   /** Called after each barrier with its duration and the number of WALs and services that didn't answer. */
@@ -49,6 +49,7 @@ export function createTableReader(deps: TableReaderDeps): TableReader {
   };
   const options = {
     currentState: () => peers.currentState(),
+    watchedState: () => peers.watchedState?.(),
     clients: peers,
     barrierTimeoutMs,
     hotFilesTimeoutMs,

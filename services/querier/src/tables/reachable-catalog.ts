@@ -87,6 +87,8 @@ export function createReachableCatalog(options: ReachableCatalogOptions): Catalo
   return {
     ...catalog,
     loadTable: (tenant, name) => read((from) => from.loadTable(tenant, name)),
+    // After an outage, the next load has to notice its end.
+    lastLoaded: (tenant, name) => (awayUntilMs === undefined ? catalog.lastLoaded?.(tenant, name) : undefined),
     listTables: (tenant) => read((from) => from.listTables(tenant)),
     loadView: (tenant, name) => read((from) => from.loadView(tenant, name)),
     listViews: (tenant) => read((from) => from.listViews(tenant)),

@@ -63,7 +63,7 @@ export async function takeSnapshot(
   table: ReadTable,
   tail: Tail,
 ): Promise<TableSnapshot | undefined> {
-  const metadata = await loadTable(options.catalog, table.tenant, table.name);
+  const metadata = await metadataAfter(options, table, tail);
   const signal = signalTableOf(table.name);
   if (metadata === undefined && signal === undefined) return undefined;
   const hot = await listedRowsOf(tail, table, metadata, options.store);
@@ -89,6 +89,18 @@ export async function takeSnapshot(
     reasons: gaps.flatMap(({ reason, isSetAside }) => (isSetAside ? [] : [reason])),
     setAside: gaps.flatMap(({ reason, isSetAside }) => (isSetAside ? [reason] : [])),
   };
+}
+
+/** The table's metadata of a moment after the tail was listed. The catalog isn't asked for a version that is known. */
+function metadataAfter(
+  { catalog }: SnapshotOptions,
+  { tenant, name }: ReadTable,
+  { versions }: Tail,
+): Promise<TableMetadata | undefined> | TableMetadata | undefined {
+  const location = versions?.find((table) => table.name === name)?.location;
+  if (location === null) return undefined;
+  const last = location === undefined ? undefined : catalog.lastLoaded?.(tenant, name);
+  return last && last['metadata-location'] === location ? last.metadata : loadTable(catalog, tenant, name);
 }
 
 /**

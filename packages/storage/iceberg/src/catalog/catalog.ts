@@ -112,6 +112,8 @@ export interface Catalog extends ViewCatalog {
   listTables(namespace: string): Promise<string[]>;
   /** @throws NoSuchTableException */
   loadTable(namespace: string, table: string): Promise<LoadTableResult>;
+  /** An earlier result of `loadTable`, if a client still has one. It may be outdated. */
+  lastLoaded?(namespace: string, table: string): LoadTableResult | undefined;
   /** @throws NoSuchNamespaceException, AlreadyExistsException */
   createTable(namespace: string, request: CreateTableRequest): Promise<LoadTableResult>;
   /** @throws CommitFailedException if a requirement isn't met; nothing has changed then */

@@ -90,6 +90,7 @@ export function createRestCatalogClient(options: RestCatalogClientOptions): Cata
     registerView: (namespace, name, location) =>
       json('POST', `${namespacePath(namespace)}/register-view`, { name, 'metadata-location': location }),
     loadTable: options.joinsLoads ? jointLoads({ loadTable, known, versions }) : loadTable,
+    lastLoaded: (namespace, name) => known(namespace, name)?.table,
     createTable: (namespace, request) => table('POST', `${namespacePath(namespace)}/tables`, request),
     commitTable: (namespace, name, request) =>
       table('POST', tablePath(namespace, name), { identifier: identifier({ namespace, name }), ...request }).catch(
