@@ -38,3 +38,7 @@ export function summaryRows(times: readonly (readonly number[])[], width: number
     ...(columns.length > width ? [["SignalDB's worst ratio to it", ...columns.map(worstRatio)]] : []),
   ];
 }
+
+/** The value below which a share `q` of the values lies. NaN if there are none. */
+export const quantile = (values: readonly number[], q: number): number =>
+  values.toSorted((a, b) => a - b)[Math.floor(q * (values.length - 1))] ?? Number.NaN;

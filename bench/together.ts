@@ -9,7 +9,7 @@ import { Worker } from 'node:worker_threads';
 import { cpuOf } from './process-usage.ts';
 import { userPath } from './program.ts';
 import { watchPss } from './pss.ts';
-import { figure, geometricMean, hardware, printTable } from './report.ts';
+import { figure, geometricMean, hardware, printTable, quantile } from './report.ts';
 import { pause } from './system.ts';
 import { clockBackFlag, setClockBack } from './together/clock.ts';
 import { type Installation, scrape, startChart, startSingle } from './together/installation.ts';
@@ -18,6 +18,7 @@ import type { Load, Writes } from './together/sender-thread.ts';
 
 const MiB = 2 ** 20;
 const podsPerNode = 20;
+const lateSecondsMax = 60;
 /** Rules write series too. Their names have a colon, or are those of alerts. */
 const sentRows: Record<Load['signal'], string> = {
   spans: 'traces',
@@ -60,12 +61,14 @@ export async function main(args: string[]): Promise<void> {
 }
 
 const sum = (values: Iterable<number>): number => [...values].reduce((a, b) => a + b, 0);
-const quantile = (values: readonly number[], q: number): number =>
-  values.toSorted((a, b) => a - b)[Math.floor(q * (values.length - 1))] ?? Number.NaN;
 
 async function send(load: Load): Promise<Writes> {
   await using worker = new Worker(new URL('together/sender-thread.ts', import.meta.url), { workerData: load });
-  return (await once(worker, 'message'))[0];
+  const signal = AbortSignal.timeout(1000 * (load.seconds + lateSecondsMax));
+  const [writes] = await once(worker, 'message', { signal }).catch((error) => {
+    throw signal.aborted ? new Error(`the ${load.signal} are more than ${lateSecondsMax} s behind their time`) : error;
+  });
+  return writes;
 }
 
 async function countRows({ queryUrl }: Installation, from: string): Promise<number> {

@@ -12,6 +12,7 @@ import { join } from 'node:path';
  * A young generation of 8 MB is as fast as the default, and takes 90 MB less in each busy thread. It is too small to be
  * worth collecting with several threads. Bytecode is kept, because V8 would otherwise discard the query engines whenever
  * nobody has queried for half a minute. When a process becomes quiet, one collection shrinks its heap as well as several.
+ * Two threads mark and compile in the background. Node's four would take a small machine's cores from the main thread.
  */
 export const serverFlags: readonly string[] = JSON.parse(
   readFileSync(join(import.meta.dirname, 'server-flags.json'), 'utf8'),

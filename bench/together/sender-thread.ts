@@ -8,6 +8,7 @@ import { cluster, type Line, linesBySecond } from '../fleet/logs/lines.ts';
 import { deliver, sendLines } from '../fleet/logs/send.ts';
 import { sendStream } from '../fleet/send.ts';
 import { encodeSpans, spansOf, tracesPerSecond } from '../month/hour/spans.ts';
+import { quantile } from '../report.ts';
 import { pause } from '../system.ts';
 import { setClockBack } from './clock.ts';
 
@@ -87,6 +88,13 @@ subscribe('http.client.response.finish', (event) => {
   if (Date.now() < 1000 * (start + 60)) early++;
   if (response.statusCode! >= 300) failures++;
 });
+
+let reported = 0;
+setInterval(() => {
+  const times = [0.5, 0.99, 1].map((q) => Math.round(quantile(durationsMs.slice(reported), q)));
+  reported = durationsMs.length;
+  console.error(`${signal}: median, p99 and worst write ${times.join(', ')} ms; ${failures} failed so far`);
+}, 60_000).unref();
 
 setClockBack(clockBackMs);
 const rows = await senders[signal]();

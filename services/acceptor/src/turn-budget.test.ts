@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { inSlices } from '@signaldb/runtime/async';
 import { TurnBudget } from './turn-budget.ts';
 
 let nowMs = 0;
@@ -94,4 +95,22 @@ it('lets tenants take turns', async () => {
   const run = (name: string) => budget.run((function* () {})(), () => done.push(name), name[0]);
   await Promise.all(['a1', 'a2', 'a3', 'b1', 'c1', 'b2'].map(run));
   expect(done).toEqual(['a1', 'b1', 'c1', 'a2', 'b2', 'a3']);
+});
+
+it.each([
+  ['waits for a burst of writes', 1, /^cw{10}c+$/],
+  ['goes on beside a backlog that lasts', 5000, /^cw+c+w/],
+])('a commit %s', async (_what, writeMs, expected) => {
+  // The limit on one wait is a timer, which must not fire on a slow machine.
+  jest.spyOn(globalThis, 'setTimeout').mockReturnValue(undefined as never);
+  let events = '';
+  function* work(name: string, ms: number) {
+    for (let step = 0; step < 10; step++) {
+      events += name;
+      nowMs += ms;
+      yield;
+    }
+  }
+  await Promise.all([new TurnBudget(1).run(work('w', writeMs), () => {}), inSlices(work('c', 1))]);
+  expect(events).toMatch(expected);
 });

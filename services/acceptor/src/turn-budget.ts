@@ -1,7 +1,9 @@
+import { writePriority } from '@signaldb/runtime/async';
+
 const catchUpMsMax = 30;
 
 /**
- * Limits the time that one kind of work takes in each turn of the event loop. The work consists of short parts. After
+ * Limits the time that decoding requests takes in each turn of the event loop. The work consists of short parts. After
  * other tasks have kept it waiting, it may take as long as they did, so that it gets about half of a busy thread.
  */
 export class TurnBudget {
@@ -24,7 +26,10 @@ export class TurnBudget {
    */
   run<Done, Result>(parts: Generator<void, Done>, finish: (done: Done) => Result, tenant = ''): Promise<Result> {
     return new Promise((resolve, reject) => {
-      if (this.#waiting.size === 0) this.#waitForTurn();
+      if (this.#waiting.size === 0) {
+        writePriority.beginBacklog();
+        this.#waitForTurn();
+      }
       const pieces = this.#waiting.get(tenant) ?? [];
       this.#waiting.set(tenant, pieces);
       pieces.push(() => {
@@ -56,5 +61,6 @@ export class TurnBudget {
       if (pieces.length > 0) this.#waiting.set(tenant, pieces);
     } while (this.#waiting.size > 0 && performance.now() < ends);
     if (this.#waiting.size > 0) this.#waitForTurn();
+    else writePriority.endBacklog();
   };
 }

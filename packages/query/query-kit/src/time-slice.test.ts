@@ -1,5 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
+import { writePriority } from '@signaldb/runtime/async';
 import { TimeSlice } from './time-slice.ts';
 
 let nowMs = 0;
@@ -44,4 +45,12 @@ it('lets a short query pass a long one, but not for ever', async () => {
   await query('', Array(20).fill(50), long);
   await Promise.all([query('L', [20, 20], long), query('s', Array(12).fill(20))]);
   expect(events).toMatch(/^Ls{8,10}Ls+$/);
+});
+
+it('waits for the end of a backlog of writes', async () => {
+  // The limit on one wait is a timer, which must not fire on a slow machine.
+  jest.spyOn(globalThis, 'setTimeout').mockReturnValue(undefined as never);
+  writePriority.beginBacklog();
+  await Promise.all([query('a', [20, 20]), write(60).then(() => writePriority.endBacklog())]);
+  expect(events).toMatch(/^a\.{60}a$/);
 });

@@ -2,6 +2,7 @@
 // slow if each query had a time slice in each turn. Paused queries therefore continue one at a time.
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { isMainThread } from 'node:worker_threads';
+import { writePriority } from '@signaldb/runtime/async';
 
 /** How long a query works before its first pause, which most searches shouldn't need, and before the later ones. */
 const [firstSliceMs, laterSliceMs] = [20, 10];
@@ -57,6 +58,7 @@ async function resumeAll(): Promise<void> {
   for (await setImmediate(); paused.length > 0; await setImmediate()) {
     // Other threads have only queries to do.
     if (isMainThread) await whileOthersWork(paused[0]!);
+    await writePriority.afterBacklog();
     paused.shift()!.resume();
   }
   isResuming = false;

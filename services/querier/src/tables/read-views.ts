@@ -28,7 +28,8 @@ class ReadView {
     const loaded = new Map<string, ReturnType<Catalog['loadTable']>>();
     const loadTable: Catalog['loadTable'] = (namespace, name) =>
       loaded.get(name) ?? loaded.set(name, options.catalog.loadTable(namespace, name)).get(name)!;
-    this.#options = { ...options, catalog: { loadTable } };
+    const lastLoaded: Catalog['lastLoaded'] = (namespace, name) => options.catalog.lastLoaded?.(namespace, name);
+    this.#options = { ...options, catalog: { loadTable, lastLoaded } };
     this.#tail = options.barrier.tail({ tenant, tables, batches, times: allTime });
   }
 

@@ -7,6 +7,8 @@ import type { WriterContext } from '../writer-context.ts';
 
 /** A crash repeats this much work at most, which takes some seconds. See `LogStream.work`. */
 const workMax = 6_000_000;
+/** A commit writes the labels of all series. Without this allowance, a million would be committed every minute beside spans and logs. */
+const workPerSeriesMax = 20;
 /** SQL makes a cut, and every later query has to read each of them. */
 const cutsMax = 32;
 
@@ -31,7 +33,10 @@ export const pointBytesOf = ({ parts }: TableWriter): number =>
 
 function isLarge({ log, cuts, points }: LogTable, cutsAllowed: number): boolean {
   const oldest = cuts.find((cut) => cut.points)?.points ?? points;
-  return cuts.length > cutsAllowed || (oldest !== undefined && log.work - oldest.sinceWork >= workMax);
+  if (cuts.length > cutsAllowed) return true;
+  return (
+    oldest !== undefined && log.work - oldest.sinceWork >= Math.max(workMax, workPerSeriesMax * oldest.head.series.size)
+  );
 }
 
 /** Whether a table has to be committed now, whatever the age of its rows is. */

@@ -5,7 +5,7 @@ import type { RecordBatch, Schema } from 'apache-arrow';
 import type { PlannedColumns } from '../columns/planned-columns.ts';
 import { unionFields } from '../columns/schema-groups.ts';
 import type { EncodedPart, EncodedRows, TableLayout } from '../columns/table-layout.ts';
-import { createTurns } from './turns.ts';
+import { createYieldPoint } from '@signaldb/runtime/async';
 import { piecesOf, wholeRows, withHours } from './whole-rows.ts';
 
 const rowGroupRowsMax = 131_072;
@@ -32,17 +32,15 @@ export async function encodePoints(
     return { parts, schemas };
   }
   const { baseSchema } = generation.series.table;
-  const pause = createTurns();
+  const yieldPoint = createYieldPoint();
   // The next row group is gathered while the encoder's thread has this one.
   let encoding: Promise<void> | undefined;
   for (const rows of sortedRows(generation, rowGroupRowsMax)) {
-    await pause();
+    await yieldPoint();
     signal.throwIfAborted();
     if (rows === undefined) continue;
     const { hour, points, definitionOfPoint: rowOf } = rows;
-    const definitions = rows.definitions.map((batch) =>
-      withHours(planned.fit(batch), baseSchema, new Array(batch.numRows).fill(hour)),
-    );
+    const definitions = rows.definitions.map((batch) => withHours(planned.fit(batch), baseSchema, hour));
     planned.fit(points);
     await encoding;
     encoding = layout.encodeHour(encoder, hour, points, { batches: definitions, rowOf }).then(add);

@@ -7,7 +7,7 @@ import type { SignalTable } from '@signaldb/tables';
 import { ByteBudget } from '../pacing/byte-budget.ts';
 import { SeriesPressure } from './series-pressure.ts';
 import { TableHead } from './table-head.ts';
-import { inTurns } from './turns.ts';
+import { inSlices } from '@signaldb/runtime/async';
 import { UncommittedPoints } from './uncommitted-points.ts';
 
 /** The points of one hour of a commit. */
@@ -126,7 +126,7 @@ export class Heads {
     stored: Pick<CommittedPoints, 'files' | 'revision'>,
   ): Promise<void> {
     if ((hour + 1) * hourMs < Date.now() - committedMsMax) return;
-    const generation = await inTurns(PackedGeneration.of(open, hour));
+    const generation = await inSlices(PackedGeneration.of(open, hour));
     // If its rows were discarded meanwhile, its ids may belong to other series.
     if (!head.generations.has(open)) return;
     const { bytes } = generation;

@@ -4,7 +4,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import { type Generation, OpenGeneration, type PackedGeneration, SeriesTable } from '@signaldb/metric-engine/head';
 import { pointColumns, type SignalTable, seriesColumn } from '@signaldb/tables';
 import { Field, Int32, makeData, type RecordBatch, Schema } from 'apache-arrow';
-import { inTurns } from './turns.ts';
+import { inSlices } from '@signaldb/runtime/async';
 
 /** The ids for the numbers that one stream uses. */
 interface Numbering {
@@ -152,7 +152,7 @@ export class TableHead {
     }
     if (unused === 0 || (!removesAll && unused < unusedShareMin * (used + unused))) return;
     this.#isSweeping = true;
-    await inTurns(series.retain(isUsed)).finally(() => {
+    await inSlices(series.retain(isUsed)).finally(() => {
       this.#isSweeping = false;
     });
   }

@@ -8,18 +8,22 @@ const microsecondsPerHour = 3_600_000_000n;
 /** Further attributes go to the overflow columns. */
 const attributeColumnsMax = 1000;
 
-/** The column `hour` for rows of these hours. */
-function hoursColumn(baseSchema: Schema, hours: readonly number[]): Data {
+/** The hour of all rows, or that of each. */
+type Hours = number | readonly number[];
+
+function hoursColumn(baseSchema: Schema, hours: Hours, length: number): Data {
   const { type } = baseSchema.fields.find(({ name }) => name === hourColumn)!;
-  const data = BigInt64Array.from(hours, (hour) => BigInt(hour) * microsecondsPerHour);
-  return makeData({ type: type as Timestamp, length: hours.length, nullCount: 0, data } as never);
+  const startOf = (hour: number): bigint => BigInt(hour) * microsecondsPerHour;
+  const data =
+    typeof hours === 'number' ? new BigInt64Array(length).fill(startOf(hours)) : BigInt64Array.from(hours, startOf);
+  return makeData({ type: type as Timestamp, length, nullCount: 0, data } as never);
 }
 
-/** Adds a column of the table's base schema to a batch. */
-export const withHours = (batch: RecordBatch, baseSchema: Schema, hours: readonly number[]): RecordBatch =>
+/** Adds the column `hour` to a batch. */
+export const withHours = (batch: RecordBatch, baseSchema: Schema, hours: Hours): RecordBatch =>
   batchOf(
     [...batch.schema.fields, baseSchema.fields.find(({ name }) => name === hourColumn)!],
-    [...batch.data.children, hoursColumn(baseSchema, hours)],
+    [...batch.data.children, hoursColumn(baseSchema, hours, batch.numRows)],
     batch.numRows,
   );
 

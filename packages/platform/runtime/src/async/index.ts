@@ -9,3 +9,5 @@ export { succeeds } from './succeeds.ts';
 export { everyTick, untilTickMs } from './ticks.ts';
 export { orAfter, within } from './time-limit.ts';
 export { Turns } from './turns.ts';
+export { createYieldPoint, inSlices } from './yield-point.ts';
+export { writePriority } from './write-priority.ts';

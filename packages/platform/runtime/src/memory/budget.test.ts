@@ -30,12 +30,15 @@ describe('the parts of a budget', () => {
 });
 
 /** A querier with a budget of 1000 MiB, whose memory and clock the test sets. Sizes are in MiB. */
-function querier(held: Partial<Record<'live' | 'garbage' | 'freed' | 'cache' | 'sql' | 'heap', number>>) {
+function querier(
+  held: Partial<Record<'live' | 'garbage' | 'freed' | 'cache' | 'sql' | 'heap', number>>,
+  budget = 1000,
+) {
   const state = { live: 0, garbage: 0, freed: 0, cache: 0, sql: 0, heap: 0, nowMs: 0, ...held };
   const collectGarbage = () => void Object.assign(state, { freed: state.freed + state.garbage, garbage: 0 });
   const memory = new MemoryBudget({
     services: ['querier'],
-    bytesMax: 1000 * MiB,
+    bytesMax: budget * MiB,
     now: () => state.nowMs,
     process: {
       bytes: () => (state.live + state.garbage + state.freed + state.cache) * MiB,
@@ -99,6 +102,11 @@ describe('the guard', () => {
     expect(state).toMatchObject({ garbage: 30, cache: 200 });
     await new Promise(setImmediate);
     expect(state).toMatchObject({ freed: 0, cache: 140 });
+  });
+
+  it('lets a large budget fill further', () => {
+    const isShortAt = (share: number, budget: number) => querier({ live: share * budget }, budget).guard.isShort;
+    expect([isShortAt(0.87, 1024), isShortAt(0.87, 2048), isShortAt(0.89, 2048)]).toEqual([true, false, true]);
   });
 
   it('tells child processes how much is left', () => {

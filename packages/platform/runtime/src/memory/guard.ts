@@ -29,6 +29,9 @@ export type GuardAction = 'collected' | 'caches_shrunk' | 'query_delayed' | 'que
 
 /** The shares of the budget above which the guard acts. */
 const levels = { collect: 0.75, shrink: 0.8, wait: 0.85, end: 0.92, children: 0.94 };
+/** One task takes a smaller share of a large budget, so less of that has to stay free. */
+const largeLevels = { ...levels, collect: 0.81, shrink: 0.84, wait: 0.88 };
+const largeBytesMin = 2 ** 31;
 /** A shortage that lasts this long ends a query, because ingest comes first. */
 const shortMsMax = 5000;
 /** How long a query waits for memory. */
@@ -49,6 +52,7 @@ interface Waiting {
 export class MemoryGuard {
   onAction: (action: GuardAction) => void = () => {};
   readonly #options: GuardOptions;
+  readonly #levels: typeof levels;
   readonly #startingBytes: number;
   readonly #endable = new Set<Endable>();
   readonly #waiting = new Set<Waiting>();
@@ -68,12 +72,13 @@ export class MemoryGuard {
 
   constructor(options: GuardOptions) {
     this.#options = options;
+    this.#levels = options.bytesMax >= largeBytesMin ? largeLevels : levels;
     this.#startingBytes = Math.min(32 * 2 ** 20, options.bytesMax / 64);
   }
 
   /** Whether ingest and new queries have to wait. */
   get isShort(): boolean {
-    return this.#share > levels.wait;
+    return this.#share > this.#levels.wait;
   }
 
   /** Says that memory is short, and which setting helps. */
@@ -86,7 +91,7 @@ export class MemoryGuard {
   /** Whether work of this size can begin now. Work that is too large for any moment counts as a quarter of the budget. */
   hasRoomFor(bytes: number): boolean {
     const share = Math.min(1 / 4, bytes / this.#options.bytesMax);
-    if (this.#share + share <= levels.wait) return true;
+    if (this.#share + share <= this.#levels.wait) return true;
     this.#wantedShare = Math.max(this.#wantedShare, share);
     return false;
   }
@@ -120,7 +125,7 @@ export class MemoryGuard {
 
   /** How much the process may grow before `check` has anything to do. */
   get spareBytes(): number {
-    return Math.max(0, (levels.collect - this.#demand) * this.#options.bytesMax);
+    return Math.max(0, (this.#levels.collect - this.#demand) * this.#options.bytesMax);
   }
 
   check(): void {
@@ -131,11 +136,11 @@ export class MemoryGuard {
     if (isDue) this.#reclaim();
     this.#checkedAtMs = this.#options.now();
     // Reclaiming that helps only for a moment doesn't end a shortage.
-    if (this.#share <= levels.shrink || this.#endable.size === 0) this.#shortMs = 0;
+    if (this.#share <= this.#levels.shrink || this.#endable.size === 0) this.#shortMs = 0;
     else if (wasShort) this.#shortMs += this.#checkedAtMs - lastMs;
     if (isDue) this.#endQueryIfNeeded();
     const { bytesMax, childBytes, limitChildren } = this.#options;
-    limitChildren(levels.children * bytesMax - this.#ownBytes - childBytes());
+    limitChildren(this.#levels.children * bytesMax - this.#ownBytes - childBytes());
     this.#resumeWaiting();
   }
 
@@ -154,12 +159,12 @@ export class MemoryGuard {
 
   /** Reclaiming may take a tenth of the time. The less memory is left, the more it may take. */
   #isReclaimDue(): boolean {
-    if (this.#demand <= levels.collect) return false;
+    if (this.#demand <= this.#levels.collect) return false;
     const { atMs, tookMs, share } = this.#reclaimed;
     const sinceMs = this.#options.now() - atMs;
     const hasGrown = this.#share > share + 0.02;
-    if (this.#share > levels.end) return hasGrown || sinceMs >= Math.max(tookMs, releaseMs);
-    if (this.#demand > levels.wait) return sinceMs >= Math.max(2 * tookMs, hasGrown ? 0 : 500);
+    if (this.#share > this.#levels.end) return hasGrown || sinceMs >= Math.max(tookMs, releaseMs);
+    if (this.#demand > this.#levels.wait) return sinceMs >= Math.max(2 * tookMs, hasGrown ? 0 : 500);
     return hasGrown && sinceMs >= 9 * tookMs;
   }
 
@@ -174,11 +179,11 @@ export class MemoryGuard {
     process.releaseFreed();
     this.#measure();
     // A forced collection stops ingest for up to a second, so it is kept for when ingest would have to wait anyway.
-    if (this.#demand > levels.collect && this.#demand <= levels.wait && process.collectInSteps)
+    if (this.#demand > this.#levels.collect && this.#demand <= this.#levels.wait && process.collectInSteps)
       void this.#collectInSteps();
-    else if (this.#demand > levels.collect) {
+    else if (this.#demand > this.#levels.collect) {
       collect();
-      if (this.#shrinkCaches() && this.#demand > levels.wait) collect();
+      if (this.#shrinkCaches() && this.#demand > this.#levels.wait) collect();
     }
     this.#wantedShare = 0;
     this.#reclaimed = { atMs: now(), tookMs: now() - beganMs, share: this.#share };
@@ -206,14 +211,15 @@ export class MemoryGuard {
   /** Returns whether that was needed and possible. */
   #shrinkCaches(): boolean {
     const { shrinkCaches, bytesMax } = this.#options;
-    const isShrunk = this.#demand > levels.shrink && shrinkCaches((this.#demand - levels.collect) * bytesMax) > 0;
+    const isShrunk =
+      this.#demand > this.#levels.shrink && shrinkCaches((this.#demand - this.#levels.collect) * bytesMax) > 0;
     if (isShrunk) this.onAction('caches_shrunk');
     return isShrunk;
   }
 
   #endQueryIfNeeded(): void {
     const nowMs = this.#options.now();
-    if (this.#share <= levels.end && this.#shortMs < shortMsMax) return;
+    if (this.#share <= this.#levels.end && this.#shortMs < shortMsMax) return;
     if (this.#endable.size === 0 || nowMs - this.#endedAtMs < releaseMs) return;
     const largest = [...this.#endable].reduce((a, b) => (b.bytes() > a.bytes() ? b : a));
     this.#endable.delete(largest);
@@ -228,7 +234,7 @@ export class MemoryGuard {
     for (const query of this.#starting) if (nowMs - query.sinceMs >= startingMs) this.#starting.delete(query);
     const startingShare = (this.#starting.size * this.#startingBytes) / this.#options.bytesMax;
     const isMeasured = this.#share > 0;
-    return !isMeasured || this.#share + startingShare <= levels.wait;
+    return !isMeasured || this.#share + startingShare <= this.#levels.wait;
   }
 
   #start(): () => void {

@@ -45,7 +45,7 @@ const seriesRules = {
   // Not a cache: new series are rejected beyond it. A budget of 2 GiB has to hold a million, with churn.
   'writer.series': { share: 0.17, unaskedBytesMax: 2048 * MiB },
   // Each commit writes the labels of all series, so it should have several samples of each.
-  'writer.samples': { share: 0.09, bytesMax: 384 * MiB },
+  'writer.samples': { share: 0.12, bytesMax: 384 * MiB },
   'writer.head': { share: 0.05, bytesMax: 4096 * MiB, unaskedBytesMax: 256 * MiB },
 } satisfies Record<string, Omit<PartRule, 'weight'> & { readonly share: number }>;
 

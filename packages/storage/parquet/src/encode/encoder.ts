@@ -1,4 +1,4 @@
-import { setImmediate } from 'node:timers/promises';
+import { createYieldPoint } from '@signaldb/runtime/async';
 import { LazyThread } from '@signaldb/runtime/threads';
 import { type Field, type RecordBatch, Schema } from 'apache-arrow';
 import pLimit from 'p-limit';
@@ -99,24 +99,19 @@ export function createEncoder({ workers = 1, idleMsMax = 75_000, sideFiles }: En
   };
 }
 
-/** How long rows are packed before others may work. */
-const turnMs = 1;
-
 /** @param inputs the rows, and then those that they share */
 async function packInputs(
   inputs: readonly Input[],
   rowOf: Int32Array | undefined,
   memory: Allocator,
-  takesTurns: boolean,
+  mayYield: boolean,
 ): Promise<PackedRows> {
   const data: PackedColumn[] = [];
-  let turnEnds = performance.now() + turnMs;
+  const yieldPoint = createYieldPoint();
   for (const { batches, schema } of inputs)
     for (const column of packColumns(batches, schema, memory)) {
       data.push(column);
-      if (!takesTurns || performance.now() < turnEnds) continue;
-      await setImmediate();
-      turnEnds = performance.now() + turnMs;
+      if (mayYield) await yieldPoint();
     }
   const layouts = inputs.map(({ batches, schema }) => layoutOf(batches, schema));
   const shared = rowOf && { firstColumn: layouts[0]!.columns.length, rowOf };

@@ -1,0 +1,35 @@
+import { setImmediate } from 'node:timers/promises';
+import { orAfter } from './time-limit.ts';
+
+/** Other work gets a time slice at least this often. */
+const waitMsMax = 100;
+/** A backlog that lasts longer is no burst. Commits and queries then need their usual share of the thread. */
+const burstMsMax = 3000;
+
+/** Lets writes that wait for this thread go before commits and queries. See docs/design/priorities.md. */
+class WritePriority {
+  #sinceMs: number | undefined;
+  #ended: PromiseWithResolvers<void> | undefined;
+
+  /** Call this when writes begin to wait. */
+  beginBacklog(): void {
+    this.#sinceMs = performance.now();
+  }
+
+  /** Call this when none waits any more. */
+  endBacklog(): void {
+    this.#ended?.resolve();
+    this.#sinceMs = this.#ended = undefined;
+  }
+
+  /** Other work awaits this before each time slice. It is undefined if that may begin at once. */
+  afterBacklog(): Promise<void> | undefined {
+    if (this.#sinceMs === undefined || performance.now() - this.#sinceMs > burstMsMax) return undefined;
+    this.#ended ??= Promise.withResolvers();
+    // The further turn lets the WAL's write begin.
+    return orAfter(this.#ended.promise, waitMsMax).then(() => setImmediate());
+  }
+}
+
+/** All services of a process share its event loop. */
+export const writePriority = new WritePriority();
