@@ -15,10 +15,12 @@ export function rowsByKey(keys: Uint32Array, keyCount: number): RowLists {
   return { starts, rows };
 }
 
-/** How many of the ascending numbers are at most `limit`, by binary search. */
-export function countUpTo(numbers: ArrayLike<number>, limit: number): number {
-  let from = 0;
-  for (let to = numbers.length; from < to; ) {
+/**
+ * Counts the ascending numbers that are at most `limit`, by binary search.
+ * With a range, it returns the position of the first greater number within that range, or its end.
+ */
+export function countUpTo(numbers: ArrayLike<number>, limit: number, from = 0, to = numbers.length): number {
+  while (from < to) {
     const middle = (from + to) >>> 1;
     if (numbers[middle]! <= limit) from = middle + 1;
     else to = middle;

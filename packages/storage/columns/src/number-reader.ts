@@ -6,6 +6,7 @@ import { CodedNumbers } from './coded-numbers.ts';
 import type { Column, EncodedPages } from './column.ts';
 import { SlicedColumn } from './decoded-column.ts';
 import { addRowStarts } from './elements.ts';
+import { countBelow } from './remaining-rows.ts';
 
 /** Converts `count` numbers of 8 bytes from the byte `start` on, and writes them to `into` from `at` on. */
 export type ConvertNumbers = (view: DataView, start: number, count: number, into: Float64Array, at: number) => void;
@@ -99,13 +100,8 @@ export class NumberReader {
   copy(start: number, end: number, into: Float64Array, at: number): void {
     const { nulls } = this;
     let next = start;
-    let before = 0;
+    let before = countBelow(nulls, start);
     try {
-      for (let to = nulls.length; before < to; ) {
-        const middle = (before + to) >> 1;
-        if (nulls[middle]! < start) before = middle + 1;
-        else to = middle;
-      }
       for (; before < nulls.length && nulls[before]! < end; next = nulls[before++]! + 1) {
         this.#copyValues(next - before, nulls[before]! - before, into, at + next - start);
         into[at + nulls[before]! - start] = this.hasDoubles ? Number.NaN : 0;

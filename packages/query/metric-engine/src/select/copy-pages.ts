@@ -1,6 +1,7 @@
 // Copies the runs of sorted files straight from their pages, without decoding whole columns into the cache.
 import { type Column, type Columns, type ConvertNumbers, countBelow, NumberReader } from '@signaldb/columns';
 import type { UsedSamples } from '@signaldb/promql';
+import { countUpTo } from '@signaldb/query-kit';
 import { isStaleCode, millisecondsOfWords, timeMsAt } from '../rows/cells.ts';
 import { startOfRun } from './copy-samples.ts';
 import { copyUsedBuckets, copyUsedNumbers } from './copy-used-rows.ts';
@@ -18,17 +19,6 @@ const toCounts: ConvertNumbers = (view, start, count, into, at) => {
   for (let i = 0, byte = start; i < count; i++, byte += 8)
     into[at + i] = view.getUint32(byte + 4, true) * 2 ** 32 + view.getUint32(byte, true);
 };
-
-/** Binary search for the first position whose time is after `timeMs`. */
-function firstAfter(timesMs: Float64Array, start: number, end: number, timeMs: number): number {
-  let from = start;
-  for (let to = end; from < to; ) {
-    const middle = (from + to) >>> 1;
-    if (timesMs[middle]! > timeMs) to = middle;
-    else from = middle + 1;
-  }
-  return from;
-}
 
 /** The first row after `from` with another code, or `to`. */
 function endOfCode({ codes }: Column, from: number, to: number): number {
@@ -158,8 +148,8 @@ export class PageCopier {
     if (!time || time.hasDoubles) return false;
     this.#copyColumn(time, row, row + length, stream, timesSection);
     const end = first + length;
-    const from = firstAfter(numbers, first, end, this.#times.startMs - 1);
-    const to = firstAfter(numbers, from, end, this.#times.endMs);
+    const from = countUpTo(numbers, this.#times.startMs - 1, first, end);
+    const to = countUpTo(numbers, this.#times.endMs, from, end);
     if (from > first) numbers.copyWithin(first, from, to);
     if (from === to) return true;
     const timesMs = used && numbers.subarray(first, first + to - from);

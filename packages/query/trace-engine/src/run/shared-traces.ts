@@ -1,11 +1,11 @@
 // Finds the traces of some row groups that have spans in further groups. This is a semi-join by fingerprint: a bitmap of
 // the groups' own fingerprints filters those of the files around them, which pass through memory one by one.
 
+import { countBelow } from '@signaldb/columns';
 import { hash } from 'node:crypto';
 import { withCapacity } from '@signaldb/hash';
 import { readAhead, TimeSlice } from '@signaldb/query-kit';
 import type { Cache } from '@signaldb/runtime/cache';
-import { lowerBound } from '@signaldb/side-files/trace-index';
 import { fileOfGroup, fingerprintsOfFile, type SpanFile } from './span-file.ts';
 import type { SpanGroup } from './span-group.ts';
 import type { TracePlace } from './trace-places.ts';
@@ -51,7 +51,7 @@ export async function findSharedTraces(
     sharedIn: (group) => byGroup.get(group.key)!,
     placesOf(fingerprint) {
       const least = fingerprint * placesMax;
-      return Array.from(pairs.subarray(lowerBound(pairs, least), lowerBound(pairs, least + placesMax)), (pair) => {
+      return Array.from(pairs.subarray(countBelow(pairs, least), countBelow(pairs, least + placesMax)), (pair) => {
         const place = places[pair - least]!;
         return { fingerprint, file: sources[place.file]!, key: place.key };
       });

@@ -1,7 +1,7 @@
 // Finds the row groups that have spans of traces, by the fingerprints of their ids. Traces with the same fingerprint
 // aren't distinguished. So a group that is found may have no span of a trace, but none is missed.
 
-import { lowerBound } from '@signaldb/side-files/trace-index';
+import { countBelow } from '@signaldb/columns';
 import { tracesOfIds } from '../spans/group-traces.ts';
 import { fingerprintsOfFile, forFiles, groupsOfFiles, type SpanFile } from './span-file.ts';
 import type { SpanGroup } from './span-group.ts';
@@ -32,7 +32,7 @@ export async function lookUpTraces(
     if (keys) return fingerprints.flatMap((fingerprint, i) => keys[i]!.map((key) => ({ fingerprint, file, key })));
     return [...(await fingerprintsOfFile(file))].flatMap(([key, sorted]) =>
       fingerprints
-        .filter((fingerprint) => sorted[lowerBound(sorted, fingerprint)] === fingerprint)
+        .filter((fingerprint) => sorted[countBelow(sorted, fingerprint)] === fingerprint)
         .map((fingerprint) => ({ fingerprint, file, key })),
     );
   });

@@ -1,3 +1,4 @@
+import { partitionPoint } from '@signaldb/query-kit';
 import type { BoundedRange } from '@signaldb/query-kit/time';
 
 /** A trace with the values that determine its rank. */
@@ -50,13 +51,6 @@ export class TopTraces {
 
   /** The index at which a trace is, or has to be inserted. */
   #placeOf({ id, rank }: Omit<Ranked, 'times'>): number {
-    let [from, to] = [0, this.#ranked.length];
-    while (from < to) {
-      const middle = (from + to) >> 1;
-      const other = this.#ranked[middle]!;
-      if (other.rank > rank || (other.rank === rank && other.id < id)) from = middle + 1;
-      else to = middle;
-    }
-    return from;
+    return partitionPoint(this.#ranked, (other) => other.rank > rank || (other.rank === rank && other.id < id));
   }
 }

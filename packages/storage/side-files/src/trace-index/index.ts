@@ -22,7 +22,6 @@ export {
   writeSegment,
 } from './segment.ts';
 export {
-  lowerBound,
   mergeTraceFilters,
   openTraceFilter,
   type TraceFilter,

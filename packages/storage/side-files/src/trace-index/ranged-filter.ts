@@ -1,9 +1,10 @@
 // Reads a trace-id filter by byte ranges. Its fingerprints are sorted and uniformly distributed, so interpolation finds
 // one with a single read.
 
+import { countBelow } from '@signaldb/columns';
 import { ParquetError } from '@signaldb/parquet/thread';
 import type { ReadRange } from '../kind.ts';
-import { byRowGroup, headerBytes, lowerBound, readHeader, type TraceMatch } from './trace-filter.ts';
+import { byRowGroup, headerBytes, readHeader, type TraceMatch } from './trace-filter.ts';
 
 /** The parts of `TraceFilter` that need no times. Both throw ParquetError. */
 export interface RangedTraceFilter {
@@ -40,7 +41,7 @@ export async function openRangedFilter(read: ReadRange): Promise<RangedTraceFilt
     for (let margin = 2 * Math.ceil(Math.sqrt(n)) + 1; ; margin *= 8) {
       const [from, to] = [Math.max(0, guess - margin), Math.min(n, guess + margin)];
       const values = await readValues(0, 4, from, to);
-      const [first, end] = [lowerBound(values, fingerprint), lowerBound(values, fingerprint + 1)];
+      const [first, end] = [countBelow(values, fingerprint), countBelow(values, fingerprint + 1)];
       if ((first > 0 || from === 0) && (end < values.length || to === n)) return [from + first, from + end];
     }
   }

@@ -1,6 +1,7 @@
 // The trace-id filter tells which row groups of a file contain a trace, and its times. docs/formats/trace-index.md
 // describes its bytes.
 
+import { countBelow } from '@signaldb/columns';
 import { fnv1aLowerCase, mix } from '@signaldb/hash';
 import { ParquetError } from '@signaldb/parquet/thread';
 import type { SideFileKind, SideFilePart } from '../kind.ts';
@@ -148,7 +149,7 @@ export function openTraceFilter(bytes: Uint8Array): TraceFilter {
   const { n, fingerprints, rowGroups, minTime, maxTime, firstRow, rowCount } = open(bytes);
   const withFingerprint = (wanted: number): TraceMatch[] => {
     const matches: TraceMatch[] = [];
-    for (let i = lowerBound(fingerprints, wanted); i < n && fingerprints[i] === wanted; i++)
+    for (let i = countBelow(fingerprints, wanted); i < n && fingerprints[i] === wanted; i++)
       matches.push({
         rowGroups: [rowGroups[i]!],
         ...(rowCount(i) > 0 && { rows: { from: firstRow(i), to: firstRow(i) + rowCount(i) } }),
@@ -166,17 +167,6 @@ export function openTraceFilter(bytes: Uint8Array): TraceFilter {
     withFingerprint,
     fingerprints: () => byRowGroup(fingerprints, rowGroups),
   };
-}
-
-/** The position of the first of some sorted numbers that isn't less than `wanted`. */
-export function lowerBound(sorted: ArrayLike<number>, wanted: number): number {
-  let low = 0;
-  for (let high = sorted.length; low < high; ) {
-    const middle = (low + high) >>> 1;
-    if (sorted[middle]! < wanted) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** Divides the entries' fingerprints by their row groups. */
