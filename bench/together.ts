@@ -77,6 +77,13 @@ async function countRows({ queryUrl }: Installation, from: string): Promise<numb
   return Number(((await response.json()) as { rows: { n: number }[] }).rows[0]!.n);
 }
 
+async function printRuleErrors({ queryUrl }: Installation): Promise<void> {
+  const response = await fetch(`${queryUrl}/prometheus/api/v1/rules?exclude_alerts=true`);
+  const { data } = (await response.json()) as { data: { groups: { rules: { name: string; lastError?: string }[] }[] } };
+  for (const { name, lastError } of data.groups.flatMap(({ rules }) => rules))
+    if (lastError) console.error(`${name}: ${lastError}`);
+}
+
 async function measure(installation: Installation, load: Omit<Load, 'signal'>): Promise<void> {
   const cpuSeconds = (): number => sum(installation.pids.map((pid) => cpuOf(pid).total));
   const cpuBefore = cpuSeconds();
@@ -86,6 +93,7 @@ async function measure(installation: Installation, load: Omit<Load, 'signal'>): 
     const used = parts.map(([part, bytes]) => `${part} ${Math.round(bytes / MiB)}`).join(', ');
     console.error(`${figure(cpuSeconds())} CPU s; peak ${figure(memory.peakBytes() / MiB)} MiB; now ${used}`);
   }, 60_000);
+  using _rules = setInterval(() => void printRuleErrors(installation).catch(console.error), 20_000);
   const asked: Asked[] = [];
   const endMs = 1000 * (load.start + load.seconds);
   const [writes] = await Promise.all([

@@ -6,4 +6,4 @@ import { signalSideFiles } from './signal-side-files.ts';
 
 keepThreadSmall(dropUnusedInts);
 serveEncoder(signalSideFiles);
-parentPort!.on('message', () => setImmediate(tidyBetweenTasks));
+parentPort!.on('message', () => setImmediate(() => void tidyBetweenTasks()));

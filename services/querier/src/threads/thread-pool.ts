@@ -13,6 +13,8 @@ import { QueryThread, type QueryThreadOptions, ThreadEndedError } from './query-
 export interface ThreadPoolOptions extends Pick<QueryThreadOptions, 'options' | 'procedures' | 'onUsage' | 'onEnd'> {
   /** The greatest number of threads. */
   readonly size: number;
+  /** While this is true, new queries use one thread less. */
+  readonly isCoreReserved?: () => boolean;
   /** How long a thread is kept after its last query. */
   readonly idleMsMax: number;
   readonly stopMsMax?: number;
@@ -27,7 +29,6 @@ const checkMsMax = 5000;
 
 /** Numbered query threads. Each starts when it is asked for, and ends when it has been idle for some time. */
 export class ThreadPool {
-  readonly size: number;
   readonly #options: ThreadPoolOptions;
   /** A thread that runs one query alone has a number beyond the size. */
   readonly #threads = new Map<number, QueryThread>();
@@ -40,7 +41,12 @@ export class ThreadPool {
 
   constructor(options: ThreadPoolOptions) {
     this.#options = options;
-    this.size = options.size;
+  }
+
+  /** The number of threads that new queries may use. */
+  get size(): number {
+    const { size, isCoreReserved } = this.#options;
+    return size > 1 && isCoreReserved?.() ? size - 1 : size;
   }
 
   get count(): number {
@@ -73,7 +79,7 @@ export class ThreadPool {
 
   async #answerAlone(ticket: AnsweredTicket, signal: AbortSignal): Promise<Answer> {
     signal.throwIfAborted();
-    const thread = this.#thread(this.size);
+    const thread = this.#thread(this.#options.size);
     try {
       return await thread.answer(ticket, signal);
     } catch (error) {

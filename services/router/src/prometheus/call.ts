@@ -65,7 +65,7 @@ export class Call extends QueryCall {
         yield* pagesOf(batches);
         // Batches grow old while they wait in the connection, and V8 would keep over 200 MB of them.
         youngGarbageCollector()();
-        tidyBetweenTasks();
+        void tidyBetweenTasks();
       }
     })();
   }

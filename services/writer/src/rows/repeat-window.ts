@@ -49,6 +49,8 @@ const fileName = /^\d{16}\.jsonl$/;
 
 export async function openRepeatWindow({ dir, notesMax, logger }: RepeatWindowOptions): Promise<RepeatWindow> {
   const notes = new Map<string, FirstBrought>(); // The oldest note is first.
+  /** A new iterator would skip all deleted notes again. */
+  let oldest: Iterator<string> | undefined;
   const nameOf = (table: string, key: string) => `${key} ${table}`;
   /** Only the queriers of a cluster with several writers ask for it. */
   let journal: WriteJournal | undefined;
@@ -60,7 +62,9 @@ export async function openRepeatWindow({ dir, notesMax, logger }: RepeatWindowOp
   function remember(name: string, first: FirstBrought): void {
     notes.delete(name);
     notes.set(name, first);
-    if (notes.size > notesMax) notes.delete(notes.keys().next().value!);
+    if (notes.size <= notesMax) return;
+    oldest ??= notes.keys();
+    notes.delete(oldest.next().value!);
   }
 
   /** Reads the notes of earlier runs and joins them in one file. */

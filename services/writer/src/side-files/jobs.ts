@@ -30,8 +30,8 @@ function storageIn(folder: string) {
   let count = 0;
   const write = async (bytes: Uint8Array) => {
     const path = join(folder, `${++count}.parquet`);
-    if (!isMainThread) tidyBetweenTasks();
     await writeFile(path, bytes);
+    if (!isMainThread) await tidyBetweenTasks();
     return path;
   };
   return { open: async (path: string) => diskReader(path), write, remove: (path: string) => rm(path) };

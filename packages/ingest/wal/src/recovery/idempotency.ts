@@ -132,10 +132,16 @@ function fromJson([tenant, key, lsn, timeMs, kind = -1, fingerprint]: JsonEntry)
 
 /** A set of keys with the same limits, in the order of their LSNs. */
 function createKeySet({ keysMax, ageMsMax }: KeyLimits) {
-  const byName = new Map<string, KeyEntry>();
+  // A single map would need a second string for each key.
+  const byTenant = new Map<string, Map<string, KeyEntry>>();
   let inOrder: KeyEntry[] = [];
   let first = 0; // Entries before this one are forgotten.
-  const nameOf = ({ tenant, key }: Pick<KeyEntry, 'tenant' | 'key'>) => `${tenant}\n${key}`;
+  const entryOf = ({ tenant, key }: KeyName): KeyEntry | undefined => byTenant.get(tenant)?.get(key);
+
+  function remove({ tenant, key }: KeyName): void {
+    const own = byTenant.get(tenant);
+    if (own?.delete(key) && own.size === 0) byTenant.delete(tenant);
+  }
 
   /** The index of the first entry whose LSN is at least `lsn`. */
   function placeOf(lsn: number): number {
@@ -149,37 +155,35 @@ function createKeySet({ keysMax, ageMsMax }: KeyLimits) {
   }
 
   function forget(entry: KeyEntry): void {
-    const name = nameOf(entry);
-    if (byName.get(name)?.lsn !== entry.lsn) return;
-    byName.delete(name);
+    if (entryOf(entry)?.lsn !== entry.lsn) return;
+    remove(entry);
     inOrder.splice(placeOf(entry.lsn), 1);
   }
 
   return {
     get size() {
-      return byName.size;
+      return inOrder.length - first;
     },
     get oldestLsn() {
       return inOrder[first]?.lsn ?? Number.POSITIVE_INFINITY;
     },
     find: (name: KeyName, nowMs: number): KeyEntry | undefined => {
-      const entry = byName.get(nameOf(name));
+      const entry = entryOf(name);
       return entry && entry.timeMs >= nowMs - ageMsMax ? entry : undefined;
     },
     add: (entry: KeyEntry): void => {
-      const name = nameOf(entry);
-      const known = byName.get(name);
+      const known = entryOf(entry);
       if (known && known.timeMs >= entry.timeMs - ageMsMax) return;
       if (known) forget(known);
-      byName.set(name, entry);
+      byTenant.set(entry.tenant, (byTenant.get(entry.tenant) ?? new Map()).set(entry.key, entry));
       if (entry.lsn < (inOrder.at(-1)?.lsn ?? 0)) inOrder.splice(placeOf(entry.lsn), 0, entry);
       else inOrder.push(entry);
     },
     forget,
     expire: (nowMs: number): void => {
       for (let entry = inOrder[first]; entry; entry = inOrder[first]) {
-        if (byName.size <= keysMax && entry.timeMs >= nowMs - ageMsMax) break;
-        byName.delete(nameOf(entry));
+        if (inOrder.length - first <= keysMax && entry.timeMs >= nowMs - ageMsMax) break;
+        remove(entry);
         first++;
       }
       if (first <= inOrder.length / 2) return;

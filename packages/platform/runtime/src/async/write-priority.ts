@@ -5,11 +5,25 @@ import { orAfter } from './time-limit.ts';
 const waitMsMax = 100;
 /** A backlog that lasts longer is no burst. Commits and queries then need their usual share of the thread. */
 const burstMsMax = 3000;
+/** Ingest is heavy if writes have waited for this share of about the last half minute. */
+const [heavyShareMin, decayMs] = [0.2, 30_000];
 
 /** Lets writes that wait for this thread go before commits and queries. See docs/design/priorities.md. */
-class WritePriority {
+export class WritePriority {
   #sinceMs: number | undefined;
   #ended: PromiseWithResolvers<void> | undefined;
+  /** The length of earlier backlogs, which decays exponentially from `#endedAtMs` on. */
+  #backlogMs = 0;
+  #endedAtMs = 0;
+
+  /** Whether ingest needs a core of its own. */
+  get isHeavy(): boolean {
+    return this.#recentBacklogMs(performance.now()) > heavyShareMin * decayMs;
+  }
+
+  #recentBacklogMs(nowMs: number): number {
+    return this.#backlogMs * Math.exp((this.#endedAtMs - nowMs) / decayMs) + nowMs - (this.#sinceMs ?? nowMs);
+  }
 
   /** Call this when writes begin to wait. */
   beginBacklog(): void {
@@ -18,6 +32,9 @@ class WritePriority {
 
   /** Call this when none waits any more. */
   endBacklog(): void {
+    const nowMs = performance.now();
+    this.#backlogMs = this.#recentBacklogMs(nowMs);
+    this.#endedAtMs = nowMs;
     this.#ended?.resolve();
     this.#sinceMs = this.#ended = undefined;
   }

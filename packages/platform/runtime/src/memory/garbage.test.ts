@@ -27,8 +27,8 @@ it('collects garbage only in a quiet or large process that has grown, and not ag
   expect(after({ garbage: 40 })).toEqual([3, 540]);
 
   const limited = (change: Partial<typeof mib>) => after(change, 'anyProcess');
-  expect(limited({ garbage: 70 })).toEqual([3, 570]);
-  expect(limited({ garbage: 80 })).toEqual([4, 500]);
+  expect(limited({ garbage: 45 })).toEqual([3, 545]);
+  expect(limited({ garbage: 55 })).toEqual([4, 500]);
   expect(limited({ used: 2000 })).toEqual([5, 2000]);
   expect(limited({ garbage: 280 })).toEqual([5, 2280]);
 

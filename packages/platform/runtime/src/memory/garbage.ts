@@ -13,7 +13,9 @@ const MiB = 2 ** 20;
 /** For each situation, the size above which garbage is collected, given the least size since the last collection. */
 const thresholds = {
   quietProcess: (least: number) => least + Math.max(10 * MiB, least / 12),
-  anyProcess: (least: number) => Math.max(300 * MiB, 1.15 * least),
+  anyProcess: (least: number) => Math.max(280 * MiB, least + 24 * MiB, 1.2 * least - 50 * MiB),
+  // For a process that has just collected, because at full load the rule above would make it collect all the time.
+  largeProcess: (least: number) => Math.max(768 * MiB, 1.15 * least),
   // A thread's heap is small, so a collection takes about 10 ms.
   idleThread: (least: number) => least + Math.max(4 * MiB, least / 4),
   busyThread: (least: number) => least + Math.max(24 * MiB, least / 2),
@@ -37,14 +39,25 @@ export class Tidier {
   readonly #memory: Collectable;
   /** Without the tracked bytes. */
   #leastBytes = Number.NEGATIVE_INFINITY;
-  #isCollecting = false;
+  #collecting: Promise<void> | undefined;
+  #restedAtMs = 0;
 
   constructor(memory: Collectable) {
     this.#memory = memory;
   }
 
+  /** Whether the last collection has taken at most an eighth of the time since it began. */
+  get isRested(): boolean {
+    return performance.now() >= this.#restedAtMs;
+  }
+
+  /** The incremental collection that is running. */
+  get collecting(): Promise<void> | undefined {
+    return this.#collecting;
+  }
+
   collectIfGrown(situation: keyof typeof thresholds): void {
-    if (this.#isCollecting) return;
+    if (this.#collecting) return;
     const memory = this.#memory;
     const bytes = memory.bytes();
     const trackedBytes = memory.trackedBytes?.() ?? 0;
@@ -53,16 +66,18 @@ export class Tidier {
     if (bytes <= bytesMax) return;
     memory.releaseFreed();
     if (memory.bytes() <= bytesMax) return;
-    this.#isCollecting = true;
-    if (memory.collectInSteps) return void memory.collectInSteps().then(() => this.#onCollected());
+    const beganMs = performance.now();
+    this.#collecting = memory.collectInSteps?.().then(() => this.#onCollected(beganMs));
+    if (this.#collecting) return;
     memory.collectGarbage();
-    this.#onCollected();
+    this.#onCollected(beganMs);
   }
 
-  #onCollected(): void {
+  #onCollected(beganMs: number): void {
     this.#memory.releaseFreed();
     this.#leastBytes = this.#memory.bytes() - (this.#memory.trackedBytes?.() ?? 0);
-    this.#isCollecting = false;
+    this.#collecting = undefined;
+    this.#restedAtMs = beganMs + 8 * (performance.now() - beganMs);
   }
 }
 
@@ -117,9 +132,10 @@ export function keepThreadSmall(dropUnused?: () => void): void {
   }, checkMs).unref();
 }
 
-/** Call this between two large tasks of a thread, when little of its memory is in use. */
-export function tidyBetweenTasks(): void {
+/** Call this between two large tasks of a thread, when little of its memory is in use. It resolves after the collection. */
+export async function tidyBetweenTasks(): Promise<void> {
   thread.collectIfGrown('busyThread');
+  await thread.collecting;
 }
 
 /**

@@ -8,8 +8,8 @@ import { privateBytes } from './private-bytes.ts';
 export interface ProcessMemory extends Collectable {
   /** How full the JavaScript heap is, from 0 to 1. At 1, V8 ends the process. */
   heapShare(): number;
-  /** Says whether the process has little to do. Its threads then keep less of the memory that they free. */
-  setQuiet?(isQuiet: boolean): void;
+  /** The threads of a frugal process keep less of the memory that they free. */
+  setFrugal?(isFrugal: boolean): void;
 }
 
 /** V8's limit includes the young generation, which can't hold what stays. */
@@ -41,13 +41,13 @@ const stackBytes = 8 << 20;
 const [trimThreshold, mmapThreshold] = [-1, -3];
 const mappedBytesMin = 32 << 20;
 /** The free memory at the end of each thread's heap, which `malloc_trim` doesn't return. */
-const quietEndBytesMax = 1 << 20;
+const frugalEndBytesMax = 1 << 20;
 
 /**
  * The GNU C library keeps freed buffers unless they are at the end of its heap: a third of the memory during ingest.
  * `malloc_trim` returns them. Other C libraries have no such function, and return memory by themselves.
  */
-function mallocFunctions(): Pick<ProcessMemory, 'releaseFreed' | 'setQuiet'> {
+function mallocFunctions(): Pick<ProcessMemory, 'releaseFreed' | 'setFrugal'> {
   if (process.platform !== 'linux') return { releaseFreed() {} };
   if (koffi.config().async_stack_size !== stackBytes)
     koffi.config({ sync_stack_size: stackBytes, async_stack_size: stackBytes });
@@ -57,9 +57,9 @@ function mallocFunctions(): Pick<ProcessMemory, 'releaseFreed' | 'setQuiet'> {
     const setOption = library.func('mallopt', 'int', ['int', 'int']);
     return {
       releaseFreed: () => void trim(0),
-      setQuiet(isQuiet) {
+      setFrugal(isFrugal) {
         setOption(mmapThreshold, mappedBytesMin);
-        setOption(trimThreshold, isQuiet ? quietEndBytesMax : 2 * mappedBytesMin);
+        setOption(trimThreshold, isFrugal ? frugalEndBytesMax : 2 * mappedBytesMin);
       },
     };
   } catch {

@@ -47,7 +47,7 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   let before = performance.eventLoopUtilization();
   const check = () => {
     guard.check();
-    if (source === 'machine') tidier.collectIfGrown('anyProcess');
+    if (source === 'machine') tidier.collectIfGrown(tidier.isRested ? 'anyProcess' : 'largeProcess');
     const msMax =
       performance.eventLoopUtilization(before).utilization < calmShareMax ? untilTickMs(calmCheckMsMax) : checkMsMax;
     before = performance.eventLoopUtilization();
@@ -71,7 +71,7 @@ function keepTidy(own: ProcessMemory, memory: MemoryBudget): void {
     const { user, system } = process.cpuUsage(before);
     const share = (user + system) / 1000 / tidyMs;
     const isQuiet = share <= quietShareMax;
-    own.setQuiet?.(isQuiet);
+    own.setFrugal?.(isQuiet || memory.source === 'machine');
     if (share > idleShareMax && share <= lightShareMax) own.releaseFreed();
     if (isQuiet) tidier.collectIfGrown('quietProcess');
     before = process.cpuUsage();
