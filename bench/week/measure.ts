@@ -2,7 +2,7 @@
 import { logRequests } from '../logs/lines.ts';
 import { postUntilAccepted, protobufHeaders, uncompressed } from '../post.ts';
 import type { PeerProcess } from '../program.ts';
-import { figure, geometricMean } from '../report.ts';
+import { figure, geometricMean, quantile } from '../report.ts';
 import { pause, type System } from '../system.ts';
 import { scan } from './logql.ts';
 import { type Asked, type Panel, type Range, rangeBefore } from './panel.ts';
@@ -30,9 +30,6 @@ async function ask(url: string, tenant?: string, posted?: string): Promise<{ ms:
   if (!response.ok) throw new Error(`${decodeURIComponent(url)} responds with ${response.status}: ${body}`);
   return { ms: performance.now() - beganMs, body };
 }
-
-const quantile = (values: readonly number[], share: number): number =>
-  values.toSorted((a, b) => a - b)[Math.floor(values.length * share)] ?? NaN;
 
 function rangeOf({ week, seconds }: Dashboard, signal: Signal, refresh: number): Range {
   const length = Math.min(seconds, secondsOf[signal]);

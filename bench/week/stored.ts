@@ -30,6 +30,16 @@ export type PeerName = keyof typeof peers;
 const wholeOf = (week: Week, signal: Signal) =>
   requestsOf(week, signal, week.end - secondsOf[signal], secondsOf[signal]);
 
+/** Where SignalDB's data is while a copy has its place. */
+export const originalOf = (dir: string): string => join(dir, 'original');
+
+/** Deletes that copy, if there is one, and moves the data back. */
+export async function restoreOriginal(dir: string): Promise<void> {
+  if (!existsSync(originalOf(dir))) return;
+  await rm(join(dir, 'data'), { recursive: true, force: true });
+  await rename(originalOf(dir), join(dir, 'data'));
+}
+
 /**
  * Describes the directory's data. Wanted signals that it lacks are stored first, and `whenStored` gets the process that
  * has received them.
@@ -40,6 +50,7 @@ export async function storedWeek(
   wanted: readonly Signal[],
   whenStored: (system: System, week: Week, stored: readonly Signal[]) => Promise<void>,
 ): Promise<Week> {
+  await restoreOriginal(dir);
   const description = join(dir, 'week.json');
   if (!existsSync(description) && existsSync(join(dir, 'data')))
     throw new Error(`${dir} has no complete week: delete it, or name another --dir`);

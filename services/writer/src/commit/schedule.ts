@@ -171,15 +171,16 @@ export function startSchedule(context: WriterContext, tables: TableSet, fail: (e
     const now = performance.now();
     const isEarly = areNotesLarge();
     const freedBytes = [...running.keys()].reduce((sum, table) => sum + pointBytesOf(table), 0);
-    const arePointsLarge = heads.uncommitted.used - freedBytes > heads.uncommitted.bytesMax / 2;
-    const { commitBytes } = heads;
+    const pointBytes = heads.uncommitted.used - freedBytes;
+    const arePointsLarge = pointBytes > heads.uncommitted.bytesMax / 2;
+    const tableBytesMax = pointBytes > heads.commitBytes ? pointBytes / 3 : Infinity;
     let isCalm = running.size === 0;
     for (const table of tables.all()) {
       if (table.isIdle) continue;
       isCalm &&= !table.isAwaited && intervalMsOf(table) > config.commitIntervalMs;
       if (table.hasSeries) {
         const isShort = heads.pressure.isHeavy(table.tenant) && now - (begunMs.get(table) ?? 0) >= cutMsMax;
-        tickSeries(table, now, isEarly || arePointsLarge || isShort || pointBytesOf(table) > commitBytes);
+        tickSeries(table, now, isEarly || arePointsLarge || isShort || pointBytesOf(table) > tableBytesMax);
       } else tickRows(table, now, isEarly);
     }
     const isLight =

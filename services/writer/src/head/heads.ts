@@ -82,7 +82,7 @@ export class Heads {
     return [...this.#heads.values()].reduce((sum, { series }) => sum + series.size, 0);
   }
 
-  /** A table's points are committed when they take this much, however young they are. */
+  /** When all points take this much, the largest tables are committed, however young their points are. */
   get commitBytes(): number {
     const half = this.uncommitted.bytesMax / 2;
     return this.#limits.isFrugal ? Math.min(half, Math.max(frugalBytesMin, frugalBytesPerSeries * this.series)) : half;

@@ -46,7 +46,7 @@ export class Tidier {
     this.#memory = memory;
   }
 
-  /** Whether the last collection has taken at most an eighth of the time since it began. */
+  /** Whether the last collection has taken at most a quarter of the time since it began. */
   get isRested(): boolean {
     return performance.now() >= this.#restedAtMs;
   }
@@ -77,7 +77,7 @@ export class Tidier {
     this.#memory.releaseFreed();
     this.#leastBytes = this.#memory.bytes() - (this.#memory.trackedBytes?.() ?? 0);
     this.#collecting = undefined;
-    this.#restedAtMs = beganMs + 8 * (performance.now() - beganMs);
+    this.#restedAtMs = beganMs + 4 * (performance.now() - beganMs);
   }
 }
 

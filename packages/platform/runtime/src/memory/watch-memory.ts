@@ -29,8 +29,8 @@ const warnMsMin = 60_000;
 export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions): MemoryBudget {
   const own = processMemory();
   const memory = new MemoryBudget({ ...options, process: own });
-  const tidier = new Tidier(own);
-  keepTidy(own, memory);
+  const tidier = new Tidier({ ...own, trackedBytes: () => memory.trackedBytes });
+  keepTidy(own, memory, tidier);
   limitGarbageOfThreads();
   const { bytesMax, source, guard } = memory;
   logger.info({ bytesMax, source }, 'memory budget');
@@ -64,8 +64,7 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   return memory;
 }
 
-function keepTidy(own: ProcessMemory, memory: MemoryBudget): void {
-  const tidier = new Tidier({ ...own, trackedBytes: () => memory.trackedBytes });
+function keepTidy(own: ProcessMemory, memory: MemoryBudget, tidier: Tidier): void {
   let before = process.cpuUsage();
   everyTick(tidyMs, () => {
     const { user, system } = process.cpuUsage(before);
