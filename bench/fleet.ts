@@ -182,7 +182,7 @@ function storesOf(flags: Flags): NamedStore[][] {
   return [[signaldbOf(flags), ...other], ...peers];
 }
 
-/** The stores get their streams at the same time, and each query in turn. */
+/** The stores run at the same time, and get each query in turn. */
 async function runTogether(stores: readonly NamedStore[], flags: Flags, plan: Plan): Promise<Measurement[]> {
   const turns = new Alternation(stores.length);
   const runs = stores.map((store) => run(store, flags, plan, turns).finally(() => turns.leave()));

@@ -1,3 +1,8 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
+/** A process compiles code and collects garbage after its response, which would count as the next one's time. */
+const settleMs = 30;
+
 /** Lets several runs take turns, so that a change in the machine's speed affects them alike. */
 export class Alternation {
   #runs: number;
@@ -27,6 +32,9 @@ export class Alternation {
     const steps = this.#waiting.sort((a, b) => a.name.localeCompare(b.name));
     this.#waiting = [];
     this.#isReversed = !this.#isReversed;
-    for (const { step } of this.#isReversed ? steps.reverse() : steps) await step();
+    for (const { step } of this.#isReversed ? steps.reverse() : steps) {
+      await step();
+      if (steps.length > 1) await sleep(settleMs);
+    }
   }
 }

@@ -90,7 +90,7 @@ export async function measure(run: Run, plan: Plan): Promise<Measurement> {
     console.error(
       `${name} (process ${store.pids.join(', ')}): the stream ends at ${new Date(stream.endMs).toISOString()}`,
     );
-    const ingest = stored ? undefined : { ...(await measureIngest(store, stream, plan)), peakBytes: peakSoFar() };
+    const ingest = stored ? undefined : { ...(await measureIngest(store, stream, plan, run)), peakBytes: peakSoFar() };
     await onSent(stream);
     let recovery: Recovery | undefined;
     if (plan.restart) {
@@ -110,21 +110,29 @@ export async function measure(run: Run, plan: Plan): Promise<Measurement> {
   }
 }
 
-async function measureIngest(store: Store, stream: StreamOptions, plan: Plan): Promise<Omit<Ingest, 'peakBytes'>> {
+async function measureIngest(
+  store: Store,
+  stream: StreamOptions,
+  plan: Plan,
+  { name, turns }: Run,
+): Promise<Omit<Ingest, 'peakBytes'>> {
   if (plan.isRealTime) await sleep(Math.max(0, startOf(stream) - Date.now()));
   const cpuSeconds = () => sumOf(store, (pid) => cpuOf(pid).total);
-  const [startedAt, storeBefore, senderBefore] = [performance.now(), cpuSeconds(), cpuOf(process.pid).total];
+  const storeBefore = cpuSeconds();
   const urls = stream.protocol === 'otlp' ? store.otlpUrls : store.remoteWriteUrls;
-  const sent = await sendStream(stream, { ...plan, urls });
-  const seconds = (performance.now() - startedAt) / 1000;
-  const senderCpuSeconds = cpuOf(process.pid).total - senderBefore;
+  const send = async () => {
+    const [startedAt, senderBefore] = [performance.now(), cpuOf(process.pid).total];
+    const sent = await sendStream(stream, { ...plan, urls });
+    const seconds = (performance.now() - startedAt) / 1000;
+    return { ...sent, seconds, senderCpuSeconds: cpuOf(process.pid).total - senderBefore };
+  };
+  // Two clusters at full speed overload a small machine, and their acceptors then store each other's series.
+  const sent = await (plan.isRealTime ? send() : turns.step(name, send));
   await store.flush?.();
   await sleep(plan.settleMs);
   return {
     ...sent,
-    seconds,
     cpuSeconds: cpuSeconds() - storeBefore,
-    senderCpuSeconds,
     writerSeries: await store.writerSeries?.(),
   };
 }
