@@ -28,8 +28,8 @@ import { createLiveBuffer } from './forward/live-buffer.ts';
 import { watchOverdueWaits } from './forward/overdue-waits.ts';
 import { createProgress } from './forward/progress.ts';
 import { createIntake } from './intake.ts';
-import { AgreedCuts } from './limits/agreed-cuts.ts';
 import { Rejections } from './limits/rejections.ts';
+import { SeriesDropAgreement } from './limits/series-drop-agreement.ts';
 import { openSeriesLimit, type SeriesLimit } from './limits/series-limit.ts';
 import { TenantCount } from './limits/tenant-count.ts';
 import { openTenantLimits } from './limits/tenant-limits.ts';
@@ -158,7 +158,7 @@ export async function createAcceptor(deps: AcceptorDeps): Promise<Acceptor> {
     const cuts =
       inproc || repeatMsMax === 0
         ? undefined
-        : new AgreedCuts({ ...cluster, log, repeatMsMax, seriesMax: config.seriesMax });
+        : new SeriesDropAgreement({ ...cluster, log, repeatMsMax, seriesMax: config.seriesMax });
     const arrivals = new Arrivals();
     const intake = createIntake({
       arrivals,

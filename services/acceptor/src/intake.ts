@@ -12,8 +12,8 @@ import type { Coverage, WrittenRows } from './forward/coverage.ts';
 import type { EarliestTimes } from './forward/earliest-times.ts';
 import type { StagedRows } from './forward/gatherer.ts';
 import type { LiveBuffer } from './forward/live-buffer.ts';
-import type { AgreedCuts, SeriesCut } from './limits/agreed-cuts.ts';
 import { asRepeated, asStored, type StoredPart, withLimit } from './limits/partial-write.ts';
+import type { SeriesCut, SeriesDropAgreement } from './limits/series-drop-agreement.ts';
 import type { SeriesLimit } from './limits/series-limit.ts';
 import { stageRest } from './limits/stage-rest.ts';
 import type { TenantCount } from './limits/tenant-count.ts';
@@ -50,7 +50,7 @@ export interface IntakeOptions {
   /** Absent if the live buffer's series have no limit. */
   readonly seriesLimit?: Pick<SeriesLimit, 'cut' | 'registry'>;
   /** Absent if no retry can come from another acceptor. */
-  readonly cuts?: AgreedCuts | undefined;
+  readonly cuts?: SeriesDropAgreement | undefined;
   readonly reserve?: Pick<DiskReserve, 'take'>;
   readonly arrivals?: Pick<Arrivals, 'add'>;
   readonly metrics: AcceptorMetrics;

@@ -136,12 +136,12 @@ async function unlessGone(drop: () => Promise<void>): Promise<void> {
   try {
     await drop();
   } catch (error) {
-    const mayPass = [
+    const isTransient = [
       'NoSuchTableException',
       'NoSuchViewException',
       'NoSuchNamespaceException',
       'NamespaceNotEmptyException',
     ] as const;
-    if (!mayPass.some((code) => isCatalogError(error, code))) throw error;
+    if (!isTransient.some((code) => isCatalogError(error, code))) throw error;
   }
 }

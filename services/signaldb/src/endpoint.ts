@@ -40,12 +40,12 @@ export function routerUrl(protocol: 'http' | 'grpc', given: string | undefined, 
 /** No server has responded. */
 export class UnreachableError extends Error {
   /** Whether waiting may help. */
-  mayPass = false;
+  isTransient = false;
 }
 
 async function unreachable({ url, tls }: Endpoint, setting: string, reason: string): Promise<UnreachableError> {
-  const { text, mayPass } = await diagnose({ url, setting, tls, reason });
-  return Object.assign(new UnreachableError(`SignalDB at ${url} can't be reached: ${text}`), { mayPass });
+  const { text, isTransient } = await diagnose({ url, setting, tls, reason });
+  return Object.assign(new UnreachableError(`SignalDB at ${url} can't be reached: ${text}`), { isTransient });
 }
 
 /** Sends an HTTP request. `setting` is the one that has the URL. @throws UnreachableError, or Error for the status 401 */

@@ -2,7 +2,7 @@ import { createHash, createHmac, randomBytes, type X509Certificate } from 'node:
 import { isDeepStrictEqual } from 'node:util';
 import { secretsEqual } from '@signaldb/flight';
 import { GrpcError, Metadata, Status } from '@signaldb/grpc';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
 import { type AccessFile, type Rights, tokenDigest, type UserEntry } from './access-file.ts';
 import type { Account } from './account.ts';
@@ -33,7 +33,7 @@ export class Accounts {
   readonly #memoryKey = randomBytes(32);
   /** The digests of correct passwords, each with the user's entry in the file at that time. */
   readonly #right = new Cache<UserEntry>({ name: 'passwords', entriesMax: rememberedMax });
-  readonly #checks = new Turns({ atOnce: checksMax, queue: { max: waitingMax, error: tooManyChecks } });
+  readonly #checks = new Semaphore({ atOnce: checksMax, queue: { max: waitingMax, error: tooManyChecks } });
 
   readonly #nowMs: () => number;
 

@@ -44,10 +44,10 @@ export interface Unreachable {
  * Finds out why a server can't be reached, by a TLS handshake with it. Clients report most causes as a closed connection.
  * @returns the cause and the remedy, and whether waiting may help
  */
-export async function diagnose(server: Unreachable): Promise<{ text: string; mayPass: boolean }> {
+export async function diagnose(server: Unreachable): Promise<{ text: string; isTransient: boolean }> {
   const { url, setting, tls, reason } = server;
   const flag = `--${setting.replace(/\.|(?=[A-Z])/g, '-').toLowerCase()}`;
-  const lasting = (text: string) => ({ text, mayPass: false });
+  const lasting = (text: string) => ({ text, isTransient: false });
   const first = URL.parse(url.split(',', 1)[0]!);
   if (!first) return lasting(`this is not a valid URL. Correct ${flag}.`);
   const [plain, secure] = first.protocol.startsWith('grpc') ? ['grpc', 'grpc+tls'] : ['http', 'https'];
@@ -71,7 +71,10 @@ export async function diagnose(server: Unreachable): Promise<{ text: string; may
     );
   else if (code.includes('CERT')) return lasting(`its TLS certificate is not valid for this connection (${message}).`);
   const cause = /ENOTFOUND|EAI_AGAIN/.test(code) ? `the name ${first.hostname} is unknown` : reason;
-  return { text: `${cause}. Start SignalDB, or set ${setting} (${flag}) to the address that it has.`, mayPass: true };
+  return {
+    text: `${cause}. Start SignalDB, or set ${setting} (${flag}) to the address that it has.`,
+    isTransient: true,
+  };
 }
 
 const handshakeMsMax = 3000;

@@ -1,4 +1,4 @@
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { CatalogError } from './catalog-error.ts';
 
 /**
@@ -11,6 +11,6 @@ export function createTurns(
 ): <T>(work: () => Promise<T>) => Promise<T> {
   const error = () =>
     new CatalogError('ServiceUnavailableException', `Too many ${what} at the same time, try again later`);
-  const turns = new Turns({ atOnce, queue: { max: waitingMax, error } });
+  const turns = new Semaphore({ atOnce, queue: { max: waitingMax, error } });
   return (work) => turns.run(work);
 }

@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { LogCopyPiece } from '@signaldb/protocol';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { type CheckedCopy, createLogIo, expandLogCopy, type LogCopy, openLogCopy } from '@signaldb/wal';
 
 export interface KeptCopyOptions {
@@ -23,7 +23,7 @@ export class KeptCopy {
   #copy: LogCopy | undefined;
   #sender: AbortController | undefined;
   /** Operations on the files run one after another. */
-  readonly #turns = new Turns();
+  readonly #turns = new Semaphore();
   #isReleased = false;
   #checked: (CheckedCopy & { readonly state: string }) | undefined;
   /** When a sender last wrote, by `performance.now`. */

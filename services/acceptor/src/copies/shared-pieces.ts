@@ -1,5 +1,5 @@
 import { copyPieceBytesMax } from '@signaldb/protocol';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { Cache } from '@signaldb/runtime/cache';
 import { type Log, type LogPosition, type PackedPiece, packPiece } from '@signaldb/wal';
 
@@ -20,7 +20,7 @@ export function createSharedPieces(log: Pick<Log, 'pieces'>): SharedPieces {
   const reader = log.pieces(copyPieceBytesMax);
   const recent = new Cache<Promise<PackedPiece | undefined>>({ entriesMax: piecesKept });
   /** The reader answers one request at a time. */
-  const turns = new Turns();
+  const turns = new Semaphore();
   return {
     next(after) {
       const key = after ? `${after.segmentLsn}/${after.offset}` : '';

@@ -83,8 +83,8 @@ export function createWriteStream(options: WritesOptions): WriteStream {
         return attempt();
       } catch (error) {
         if (!(error instanceof Refusal)) throw error;
-        const mayPass = ['queue_full', 'log_full', 'no_memory', 'rate_limited'].includes(error.reason);
-        if (!mayPass || performance.now() > until) {
+        const isTransient = ['queue_full', 'log_full', 'no_memory', 'rate_limited'].includes(error.reason);
+        if (!isTransient || performance.now() > until) {
           onRefused(error.reason);
           throw error;
         }

@@ -2,7 +2,7 @@ import { type ControlPlane, refusesConnections } from '@signaldb/cluster';
 import { type GrpcError, Status } from '@signaldb/grpc';
 import { isBehind, type LogBehind, type LogEntry, type LogTable } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { Refusal } from '../refusal.ts';
 import type { Uncommitted } from './uncommitted.ts';
 
@@ -127,7 +127,7 @@ export function createCoverage(o: CoverageOptions): Coverage {
   let mark: { readonly lsn: number; readonly at: number } | undefined;
   let isClosed = false;
   /** Changes of the record run one after another. */
-  const changes = new Turns();
+  const changes = new Semaphore();
 
   /**
    * The control plane may be running and tell queries that nothing is missing, while this acceptor can't reach it. At

@@ -1,5 +1,5 @@
 import type { StagedRows } from '../forward/gatherer.ts';
-import type { SeriesCut } from './agreed-cuts.ts';
+import type { SeriesCut } from './series-drop-agreement.ts';
 import type { SeriesLimit } from './series-limit.ts';
 import type { LimitedRequest, Remainder } from './tenant-limits.ts';
 

@@ -1,6 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { RequestSource } from '@signaldb/http-writes';
-import type { KeyedTurns } from '@signaldb/runtime/async';
+import type { KeyedMutex } from '@signaldb/runtime/async';
 import type { BodyEncoding } from './http-body.ts';
 
 /**
@@ -11,7 +11,7 @@ export interface PushRoute {
   /** The protocol's main path. It takes POST requests, and so do its aliases. */
   readonly path: string;
   /** If present, a tenant's requests are read one at a time, so that those which wait take no memory from other tenants. */
-  readonly turns?: KeyedTurns;
+  readonly turns?: KeyedMutex;
   /**
    * Checks the headers of a request before its body is read.
    * @throws HttpError

@@ -1,7 +1,7 @@
 // VictoriaMetrics' import API, to which vmctl sends Prometheus' snapshots and the blocks of Thanos and Mimir.
 import { pushPaths } from '@signaldb/http-writes';
 import { parseSampleLine, type SampleLine, WireWriter, writeSeries } from '@signaldb/otlp';
-import { KeyedTurns, pause, Turns } from '@signaldb/runtime/async';
+import { KeyedMutex, pause, Semaphore } from '@signaldb/runtime/async';
 import type { SignalIntake } from '../intake.ts';
 import { Refusal } from '../refusal.ts';
 import { bodyEncodingOf } from './http-body.ts';
@@ -44,7 +44,7 @@ class Problems {
  * parts, so a retry stores only those that are missing.
  */
 export function sampleImportRoute({ intake, isWriterBehind, waitingBytesMax }: SampleImportOptions): PushRoute {
-  const slices = new Turns();
+  const slices = new Semaphore();
   let waitingBytes = 0;
   /** The time that imports have worked since their last pause. */
   let workedMs = 0;
@@ -107,7 +107,7 @@ export function sampleImportRoute({ intake, isWriterBehind, waitingBytesMax }: S
 
   return {
     path: pushPaths.sampleImport,
-    turns: new KeyedTurns(),
+    turns: new KeyedMutex(),
     open(headers, url) {
       const extraLabels = extraLabelsOf(url);
       return {

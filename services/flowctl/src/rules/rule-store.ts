@@ -8,7 +8,7 @@ import {
   ruleGroupId,
   ruleStoreMethods,
 } from '@signaldb/protocol';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { type Machine, proposeOrThrow } from '../state/machine.ts';
 import { removedBy } from '../state/rule-groups.ts';
 
@@ -38,7 +38,7 @@ function tombstoneOf({ source, namespace, name, deletedAtMs, definition: last }:
 /** The rule groups in the state. The control plane only keeps them: routers check them, and runners evaluate them. */
 export function createRuleStore(machine: Pick<Machine, 'read' | 'propose'>, now = Date.now): RuleStore {
   /** What is proposed depends on what was read, so changes run one at a time. */
-  const turns = new Turns();
+  const turns = new Semaphore();
   const propose = (change: RuleGroupsChange) => proposeOrThrow(machine, { type: 'change-rule-groups', ...change });
   const keyOf = ({ source, namespace, name }: RuleGroupRecord) => ({ source, namespace, name });
 

@@ -1,7 +1,7 @@
 import type { SchemaOverview } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { SchemaInfo, SchemaQuery, ServiceInfo } from '@signaldb/protocol';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { CompatibilityLevel, changesText, compatibility, evolutionRules, forbiddenChanges } from '@signaldb/schema';
 import { checkEventType, evolutionModeOf } from '../membership/validate.ts';
 import type { Machine } from '../state/machine.ts';
@@ -44,7 +44,7 @@ export function createSchemaRegistry(machine: Machine, now: () => number): Schem
   const versionsOf = (eventType: string): readonly RegisteredSchema[] => machine.state.schemas.get(eventType) ?? [];
   const parsed = new WeakMap<SchemaInfo, Promise<ParsedSchema>>();
   /** Changes run one after another, so that each is checked against the result of the one before. */
-  const changes = new Turns();
+  const changes = new Semaphore();
   let refusals = 0;
 
   function inTurn<T>(change: () => Promise<T>): Promise<T> {

@@ -1,6 +1,6 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { type ExtractLayout, layOutExtract, openDiskFile, readFooter, verifyPages } from '@signaldb/parquet';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import pMap from 'p-map';
 import type { Extract } from './extracts.ts';
 
@@ -9,7 +9,7 @@ type Range = ExtractLayout['ranges'][number];
 const readBytesMax = 1 << 20;
 const gapBytesMax = 256 << 10;
 /** Bounds the memory of all extracts that are being fetched. */
-const reads = new Turns({ atOnce: 64 });
+const reads = new Semaphore({ atOnce: 64 });
 /** So that the reads of a large file don't queue in front of all other queries. */
 const readsOfFileMax = 32;
 

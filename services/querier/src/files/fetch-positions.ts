@@ -3,7 +3,7 @@ import { recordBatchOf } from '@signaldb/flight';
 import { readDeletionVector } from '@signaldb/iceberg';
 import { type ObjectStore, writeThenRename } from '@signaldb/object-store';
 import { createEncoder } from '@signaldb/parquet';
-import { disposable, Turns } from '@signaldb/runtime/async';
+import { disposable, Semaphore } from '@signaldb/runtime/async';
 import { Field, Int64, makeData, Schema } from 'apache-arrow';
 import type { VectorPlace } from './table-file.ts';
 
@@ -11,7 +11,7 @@ const schema = new Schema([new Field('pos', new Int64(), false)]);
 /** If there are more rows, they are encoded in another thread, so that other queries don't have to wait. */
 const rowsAtOnce = 50_000;
 /** Large vectors are converted one after another, because each takes much more memory than its file has bytes. */
-const largeOnes = new Turns();
+const largeOnes = new Semaphore();
 
 /**
  * Stores the positions of a deletion vector as a Parquet file with the column `pos`, so that DuckDB can read them.

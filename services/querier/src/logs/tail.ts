@@ -121,8 +121,8 @@ export async function* tailLogs(
     await setTimeout(Math.min(pauseMsMax, Math.max(pauseMsMin, pauseFactor * workedMs)), undefined, { signal });
     const began = performance.now();
     const found = await withTable(advance).catch((error: unknown) => {
-      const mayPass = error instanceof GrpcError && passingFaults.includes(error.code);
-      if (!mayPass || performance.now() - succeededAt > failureMsMax) throw error;
+      const isTransient = error instanceof GrpcError && passingFaults.includes(error.code);
+      if (!isTransient || performance.now() - succeededAt > failureMsMax) throw error;
     });
     workedMs = performance.now() - began;
     if (found === undefined) continue;

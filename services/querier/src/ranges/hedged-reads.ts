@@ -1,6 +1,6 @@
 // Hedged requests: a read that stays silent for much longer than usual is sent again, and the first response wins.
 import type { GetOptions, ObjectIdentity, ObjectStore } from '@signaldb/object-store';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 
 /** The bytes of a response, and the object that they are from. */
 export interface Fetched {
@@ -23,7 +23,7 @@ const savedRepeatsMax = 16;
 /** Reads from a remote store, with a limit on the open requests. */
 export class HedgedReads {
   readonly #store: Pick<ObjectStore, 'get'>;
-  readonly #turns = new Turns({ atOnce: readsAtOnce });
+  readonly #turns = new Semaphore({ atOnce: readsAtOnce });
   /** A moving average of the time to the first byte. */
   #usualTicks = 0;
   #savedRepeats = savedRepeatsMax;

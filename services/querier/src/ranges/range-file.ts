@@ -2,7 +2,7 @@
 import { constants } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import type { Extent } from './plan-requests.ts';
 
 /** Tells one content of an object from another. */
@@ -25,12 +25,12 @@ export class RangeFileError extends Error {}
 export const headerBytes = 32;
 const at = { start: 0, size: 8, length: 16, etagHash: 20, checksum: 24, headerChecksum: 28 } as const;
 
-const openFiles = new Turns({ atOnce: 64 });
+const openFiles = new Semaphore({ atOnce: 64 });
 
 /** An append-only file. It is open only during a call. Reads and appends reject with RangeFileError. */
 export class RangeFile {
   readonly #path: string;
-  readonly #turns = new Turns();
+  readonly #turns = new Semaphore();
   #end = 0;
 
   constructor(path: string) {

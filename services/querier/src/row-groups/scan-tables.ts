@@ -3,7 +3,7 @@
 import { type RowGroup, rowGroupOfBatch } from '@signaldb/columns';
 import { type Restricted, selectorsIn } from '@signaldb/protocol';
 import { type Policy, policyOf, resourcePathsOf } from '@signaldb/query-kit/policy';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import type { ReadBatchesOptions } from '../files/read-batches.ts';
 import type { SideFiles } from '../files/side-files.ts';
 import { type TableFile, unrestricted } from '../files/table-file.ts';
@@ -70,7 +70,7 @@ export function scanTables<T>(
   work: (tenants: readonly TenantTables[]) => Promise<T>,
 ): Promise<T> {
   const { outcome, signal } = run;
-  let turns: Turns | undefined;
+  let turns: Semaphore | undefined;
 
   async function openGroups<Group>(
     { tenant, tables, policy }: Omit<TenantTables, 'open'>,
@@ -81,7 +81,7 @@ export function scanTables<T>(
       (files ?? table.files).filter((file) => opener.isWanted?.(file) ?? true).map((file) => ({ table, file })),
     );
     if (wanted.length === 0) return new Map<TableFile, readonly Group[]>();
-    turns ??= new Turns({ atOnce: opensAtOnce });
+    turns ??= new Semaphore({ atOnce: opensAtOnce });
     const recent = wanted.filter(({ file }) => file.source.kind === 'batch');
     const stored = wanted.filter(({ file }) => file.source.kind !== 'batch');
     const asOpened = (file: TableFile): TableFile => (opener.appliesPolicy ? unrestricted(file) : file);

@@ -1,6 +1,6 @@
 // Limits the queries that each team runs in this process, so that it leaves processor time and memory to others.
 import { untilIdle } from '@signaldb/query-kit';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { QueryQueue } from '@signaldb/sql-sandbox';
 import type { QuerierConfig } from '../config.ts';
 
@@ -14,7 +14,7 @@ const idleWaitMsMax = 2000;
  */
 export class TeamQueue {
   readonly #slots: QueryQueue;
-  readonly #teams = new Map<string, { readonly starts: Turns; queries: number }>();
+  readonly #teams = new Map<string, { readonly starts: Semaphore; queries: number }>();
   readonly #untilIdle: typeof untilIdle;
 
   constructor(
@@ -35,7 +35,7 @@ export class TeamQueue {
   async enter(tenant: string, signal: AbortSignal, share: string): Promise<() => void> {
     const leave = await this.#slots.enter(tenant, signal, share);
     const key = `${tenant}/${share}`;
-    const team = this.#teams.get(key) ?? { starts: new Turns(), queries: 0 };
+    const team = this.#teams.get(key) ?? { starts: new Semaphore(), queries: 0 };
     this.#teams.set(key, team);
     if (++team.queries > unpacedMax)
       await team.starts.run(async () => (signal.aborted ? undefined : this.#untilIdle(idleWaitMsMax)));

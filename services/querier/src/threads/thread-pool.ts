@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { GrpcError, Status } from '@signaldb/grpc';
 import type { MemoryPart } from '@signaldb/runtime';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import type { CacheUsage } from '@signaldb/runtime/cache';
 import type { OnFallback } from '@signaldb/runtime/fallbacks';
 import type { Answer } from '@signaldb/split';
@@ -32,7 +32,7 @@ export class ThreadPool {
   readonly #options: ThreadPoolOptions;
   /** A thread that runs one query alone has a number beyond the size. */
   readonly #threads = new Map<number, QueryThread>();
-  readonly #isolation = new Turns({ atOnce: 1 });
+  readonly #isolation = new Semaphore({ atOnce: 1 });
   /** The hits and misses of threads that have ended. Counters must not fall. */
   readonly #formerCaches = new Map<string, CacheUsage>();
   #program: Promise<string> | undefined;

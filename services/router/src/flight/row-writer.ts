@@ -88,9 +88,9 @@ class WriteState {
         return;
       } catch (error) {
         signal.throwIfAborted();
-        const mayPass = error instanceof GrpcError && error.code === Status.UNAVAILABLE && !this.#sourceFailed;
+        const isTransient = error instanceof GrpcError && error.code === Status.UNAVAILABLE && !this.#sourceFailed;
         // Another stream can't ask about rows that are on the disk of an acceptor that is gone.
-        if (!mayPass || this.#waiting.length > 0) throw error;
+        if (!isTransient || this.#waiting.length > 0) throw error;
         if (this.#acknowledged > before || until === Number.POSITIVE_INFINITY) until = performance.now() + retryMsMax;
         if (performance.now() > until) throw error;
         await sleep(pauseMs, undefined, { signal });

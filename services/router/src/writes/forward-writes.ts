@@ -18,7 +18,7 @@ import {
   type WriteError,
   writePathOf,
 } from '@signaldb/http-writes';
-import { KeyedTurns } from '@signaldb/runtime/async';
+import { KeyedMutex } from '@signaldb/runtime/async';
 import { one } from '../http/params.ts';
 import type { Acceptor, AcceptorPool } from './acceptor-pool.ts';
 
@@ -71,7 +71,7 @@ export function forwardHttpWrites({ access, pool, acceptors, memory, requests, o
   const corsOrigins = () => acceptors().flatMap((acceptor) => acceptor.corsOrigins);
 
   /** Imports can wait for a long time. Those that are still unread take no memory from other tenants. */
-  const imports = new KeyedTurns();
+  const imports = new KeyedMutex();
 
   async function forward(request: IncomingMessage, response: ServerResponse, path: string, signal: AbortSignal) {
     const account = await admitRequest(access, response, 'send');

@@ -13,7 +13,7 @@ import {
   stateOf,
 } from '@signaldb/rules';
 import type { Logger } from '@signaldb/runtime';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 
 export interface CheckpointOptions {
   readonly store: RuleStore;
@@ -31,7 +31,7 @@ export interface CheckpointOptions {
 export class Checkpoints {
   readonly #evaluator: GroupEvaluator;
   readonly #options: CheckpointOptions;
-  readonly #turns = new Turns();
+  readonly #turns = new Semaphore();
   #saved = '';
   #aliveAtMs = 0;
   #problem: string | undefined;

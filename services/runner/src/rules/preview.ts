@@ -3,7 +3,7 @@ import { GrpcError, Status } from '@signaldb/grpc';
 import type { Labels } from '@signaldb/promql';
 import { parsePromqlResult, type RulePreviewRequest } from '@signaldb/protocol';
 import { groupOf, parseDefinition, previewAlerts, type Rule, type Sample, sampleAt, samplesOf } from '@signaldb/rules';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { ClusterStorage } from './cluster-storage.ts';
 import { checkOwnLabels } from './owners.ts';
 import { ticketOf } from './query-results.ts';
@@ -43,13 +43,13 @@ async function* resultsOf(rule: Rule, { tenant, timesMs, stepMs, offsetMs }: Ste
 
 const busy = () => new GrpcError(Status.RESOURCE_EXHAUSTED, 'too many previews are running; try again in a moment');
 /** Each pair of tenant and owner has a queue while it has previews. */
-const queues = new Map<string, { readonly turns: Turns; count: number }>();
+const queues = new Map<string, { readonly turns: Semaphore; count: number }>();
 
 /** An owner's previews run one after the other, and never wait for those of another. */
 export async function preview(request: RulePreviewRequest, rules: RulesHost, signal: AbortSignal) {
   const key = `${request.tenant}/${parseDefinition(request.definition).owner ?? ''}`;
   if (!queues.has(key) && queues.size >= tenantsMax) throw busy();
-  const queue = queues.get(key) ?? { turns: new Turns({ queue: { max: queuedMax, error: busy } }), count: 0 };
+  const queue = queues.get(key) ?? { turns: new Semaphore({ queue: { max: queuedMax, error: busy } }), count: 0 };
   queues.set(key, queue);
   queue.count++;
   try {

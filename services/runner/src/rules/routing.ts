@@ -12,7 +12,7 @@ import {
   type SavedSilence,
   silenceStateAt,
 } from '@signaldb/rules';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { createReceiver, type Receiver } from './receivers.ts';
 import { type RulesHost, siteOf } from './rules-host.ts';
 
@@ -62,7 +62,7 @@ export class Routing {
   readonly #rules: RulesHost;
   readonly #readReceivers: () => Promise<Receiver[]>;
   readonly #readSilences: () => Promise<Silence[]>;
-  readonly #turns = new Turns();
+  readonly #turns = new Semaphore();
 
   constructor(tenant: string, rules: RulesHost) {
     this.receivers = rules.receivers;

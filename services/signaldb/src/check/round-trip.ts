@@ -63,12 +63,12 @@ async function writeSpan(target: RoundTripTarget, traceId: string): Promise<void
     const response = await send({ ...target, url }, 'otlpUrl', '/v1/traces', request);
     if (response.ok) return;
     const error = new Error(`Writing to ${url} failed with ${response.status}: ${await response.text()}`);
-    throw Object.assign(error, { mayPass: temporaryFailures.has(response.status) });
+    throw Object.assign(error, { isTransient: temporaryFailures.has(response.status) });
   }
   function when(error: unknown, attempt: number): boolean {
-    const { message, mayPass = false } = error as Error & { mayPass?: boolean };
-    if (mayPass && attempt === 1) target.print(`Trying again for ${writeMsMax / 1000} s: ${message}`);
-    return mayPass;
+    const { message, isTransient = false } = error as Error & { isTransient?: boolean };
+    if (isTransient && attempt === 1) target.print(`Trying again for ${writeMsMax / 1000} s: ${message}`);
+    return isTransient;
   }
   await retry(write, { when, msMax: writeMsMax, backoff: { firstMs: 100, maxMs: 2000 } });
 }

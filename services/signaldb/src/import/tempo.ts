@@ -1,7 +1,7 @@
 // Imports from Tempo. It has no export, so a search lists the traces of a window, and each is then read by its id.
 
 import { runsOf } from '@signaldb/runtime';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { type Server, ServerError } from './server.ts';
 import {
   type Batch,
@@ -28,7 +28,7 @@ const cutoffMarginMs = 3000;
 
 export function tempoSource(source: Server, target: Server, match = '{}'): Source {
   const search = new TraceSearch(source, match);
-  const lookups = new Turns({ atOnce: lookupsAtOnce });
+  const lookups = new Semaphore({ atOnce: lookupsAtOnce });
 
   async function blindSpots(): Promise<BlindSpots> {
     const config = await source.optional('/status/config');

@@ -1,11 +1,11 @@
 // Encodes a generation as Parquet files of one row group each, sorted by series.
 import { type OpenGeneration, sortedRows } from '@signaldb/metric-engine/head';
 import type { Encoder } from '@signaldb/parquet';
+import { createYieldPoint } from '@signaldb/runtime/async';
 import type { RecordBatch, Schema } from 'apache-arrow';
 import type { PlannedColumns } from '../columns/planned-columns.ts';
 import { unionFields } from '../columns/schema-groups.ts';
 import type { EncodedPart, EncodedRows, TableLayout } from '../columns/table-layout.ts';
-import { createYieldPoint } from '@signaldb/runtime/async';
 import { piecesOf, wholeRows, withHours } from './whole-rows.ts';
 
 const rowGroupRowsMax = 131_072;

@@ -3,11 +3,11 @@
 import { randomBytes } from 'node:crypto';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Generation, type HeadTable, type OpenGeneration, PackedGeneration } from '@signaldb/metric-engine/head';
+import { inSlices } from '@signaldb/runtime/async';
 import type { SignalTable } from '@signaldb/tables';
 import { ByteBudget } from '../pacing/byte-budget.ts';
 import { SeriesPressure } from './series-pressure.ts';
 import { TableHead } from './table-head.ts';
-import { inSlices } from '@signaldb/runtime/async';
 import { UncommittedPoints } from './uncommitted-points.ts';
 
 /** The points of one hour of a commit. */

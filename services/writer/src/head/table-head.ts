@@ -2,9 +2,9 @@
 import { recordBatchOf } from '@signaldb/flight';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { type Generation, OpenGeneration, type PackedGeneration, SeriesTable } from '@signaldb/metric-engine/head';
+import { inSlices } from '@signaldb/runtime/async';
 import { pointColumns, type SignalTable, seriesColumn } from '@signaldb/tables';
 import { Field, Int32, makeData, type RecordBatch, Schema } from 'apache-arrow';
-import { inSlices } from '@signaldb/runtime/async';
 
 /** The ids for the numbers that one stream uses. */
 interface Numbering {

@@ -12,7 +12,7 @@ import {
   unneededDeletes,
 } from '@signaldb/iceberg';
 import { ParquetError } from '@signaldb/parquet';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { partitionKey } from '../columns/partitioning.ts';
 import { writeDeletes } from './delete-files.ts';
 import { IndexedFiles, type IndexedFilesDeps } from './indexed-files.ts';
@@ -43,7 +43,7 @@ export class KeyIndex {
   readonly #deps: IndexedFilesDeps;
   readonly #connection: Connection;
   readonly #files: IndexedFiles;
-  readonly #turn = new Turns();
+  readonly #turn = new Semaphore();
   #replacements = 0;
   #isPrepared = false;
 

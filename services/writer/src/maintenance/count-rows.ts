@@ -1,7 +1,7 @@
 // Counts the rows of a stored file that meet a condition, from the columns that the condition names.
 import { currentSchema, FileProjection, type IcebergSchema, type PlannedFile } from '@signaldb/iceberg';
 import { ParquetError } from '@signaldb/parquet';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { type FileToRead, openDataFile, rowsOfFiles, rowsWhere } from '../files/foreign-files.ts';
 import { ScratchFiles } from '../files/scratch-files.ts';
 import { fetchColumns } from '../keys/fetch-columns.ts';
@@ -29,7 +29,7 @@ export async function countRowsOf(
   table: MaintainedTable,
   { file }: Pick<PlannedFile, 'file'>,
   where: string,
-  turns = new Turns(),
+  turns = new Semaphore(),
 ): Promise<number> {
   const { 'file-path': uri, 'file-format': format } = file;
   if (format !== 'PARQUET') throw new ParquetError(`${uri} is a file of the format ${format}, not Parquet`);

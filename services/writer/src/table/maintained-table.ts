@@ -1,5 +1,5 @@
 import type { CommitTarget, LoadTableResult } from '@signaldb/iceberg';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { signalTableOf, userTableProperty } from '@signaldb/tables';
 import type { WriterContext } from '../writer-context.ts';
 import { TableState, type TableStateDeps } from './table-state.ts';
@@ -13,7 +13,7 @@ export interface MaintainedTable {
   readonly name: string;
   readonly state: TableState;
   /** Held during a commit to the table. */
-  readonly catalogTurn: Turns;
+  readonly catalogTurn: Semaphore;
 }
 
 /** Waits for the table's turn, and makes a commit on the table as it is then. */
@@ -41,5 +41,5 @@ export function maintainedTable(
   const isSignal = signalTableOf(name) !== undefined && loaded.metadata.properties[userTableProperty] === undefined;
   const state = new TableState(deps, tenant, name, isSignal ? undefined : loaded.metadata['table-uuid']);
   state.update(loaded);
-  return { tenant, name, state, catalogTurn: new Turns() };
+  return { tenant, name, state, catalogTurn: new Semaphore() };
 }

@@ -1,5 +1,5 @@
 import type { Mark } from '@signaldb/iceberg';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { RetryBudget } from '../pacing/retry-budget.ts';
 import type { LogTable } from '../rows/log-table.ts';
 import type { WriterContext } from '../writer-context.ts';
@@ -15,7 +15,7 @@ export class TableHandle {
   /** Its share of each WAL that has an open stream and has sent rows for it. The array is replaced, never changed. */
   parts: readonly LogTable[] = [];
   /** Held during calls to the catalog. */
-  readonly catalogTurn = new Turns();
+  readonly catalogTurn = new Semaphore();
   readonly retries: { readonly open: RetryBudget; readonly cut: RetryBudget; readonly commit: RetryBudget };
 
   constructor(context: WriterContext, tenant: string, name: string, uuid?: string) {

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from '@jest/globals';
-import { aborted, backoffMs, orAborted, orAfter, pause, Turns, within } from './index.ts';
+import { aborted, backoffMs, orAborted, orAfter, pause, Semaphore, within } from './index.ts';
 
 const never = new Promise<never>(() => {});
 
@@ -28,7 +28,7 @@ it('a backoff doubles up to its maximum, and jitter halves it at most', () => {
 });
 
 it('tasks take turns in order, also after a failure, and a full queue rejects them', async () => {
-  const turns = new Turns({ atOnce: 2, queue: { max: 1, error: () => new Error('full') } });
+  const turns = new Semaphore({ atOnce: 2, queue: { max: 1, error: () => new Error('full') } });
   const gate = Promise.withResolvers<void>();
   const started: number[] = [];
   const tasks = [0, 1, 2, 3].map((i) =>

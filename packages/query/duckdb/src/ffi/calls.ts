@@ -1,4 +1,4 @@
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import type { NativeFunction } from './library.ts';
 
 /** Calls C functions. */
@@ -17,7 +17,7 @@ const onThread = <T>(native: NativeFunction, args: readonly unknown[]) =>
  * and DNS, so long calls of queries must not fill it. Callers are served in order of arrival.
  */
 export function callSlots(slots: number): Calls {
-  const turns = new Turns({ atOnce: slots });
+  const turns = new Semaphore({ atOnce: slots });
   return { call: (native, ...args) => turns.run(() => onThread(native, args)) };
 }
 

@@ -3,7 +3,7 @@
 import type { RowRange } from '@signaldb/columns';
 import { and, andNot, type Mask, readAhead, rowsIn, TimeSlice } from '@signaldb/query-kit';
 import { nsPerSecond, overlaps } from '@signaldb/query-kit/time';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import type { Compare, SparseSeries, TimeSteps } from '@signaldb/traceql';
 import { withPauses } from '../fields/bounded-pattern.ts';
 import { collect, startsOfSteps } from '../metrics/collect.ts';
@@ -222,7 +222,7 @@ class Sample {
     // Traces with all their columns may take the query's whole memory.
     if (what.spans) for (const stratum of strata) await scan(stratum);
     else {
-      const turns = new Turns({ atOnce: groupsAtOnce });
+      const turns = new Semaphore({ atOnce: groupsAtOnce });
       await Promise.all(strata.map((stratum) => turns.run(() => scan(stratum))));
     }
   }

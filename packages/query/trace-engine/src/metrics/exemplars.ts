@@ -1,5 +1,5 @@
 import { withCapacity } from '@signaldb/hash';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import type { Exemplar, SparseSeries, TimeSteps } from '@signaldb/traceql';
 import type { TenantSpans } from '../run/tenant-spans.ts';
 import { spanReader } from '../spans/column-readers.ts';
@@ -154,7 +154,7 @@ export async function withIds(
       for (const one of some) read.set(one, { ...describe(one.place!.row - from), value: one.value });
     }
   };
-  const turns = new Turns({ atOnce: groupsAtOnce });
+  const turns = new Semaphore({ atOnce: groupsAtOnce });
   const bySource = Map.groupBy(unread, ({ place }) => place!.source);
   await Promise.all(Array.from(bySource, ([source, own]) => turns.run(() => readGroup(source, own))));
   return series.map((one) => ({ ...one, exemplars: one.exemplars.map((exemplar) => read.get(exemplar) ?? exemplar) }));

@@ -1,5 +1,5 @@
 import { allRows, isEmpty, type Mask, TimeSlice } from '@signaldb/query-kit';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { type FieldExpression, isOfSpanAlone, type Pipeline, planOf } from '@signaldb/traceql';
 import { withPauses } from '../fields/bounded-pattern.ts';
 import { mayMatch } from '../filter/may-match.ts';
@@ -149,7 +149,7 @@ export class PipelineRun {
    */
   async *#fetchAhead(groups: readonly SpanGroup[], willRead: (group: SpanGroup) => boolean): AsyncGenerator<SpanGroup> {
     const { paths, limit, signal } = this.#options;
-    const [turns, waiting] = [new Turns(), new Set(groups)];
+    const [turns, waiting] = [new Semaphore(), new Set(groups)];
     const testAhead = async (group: SpanGroup): Promise<void> => {
       await this.#slice.pause();
       if (!waiting.has(group) || !willRead(group)) return;

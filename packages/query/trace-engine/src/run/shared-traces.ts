@@ -1,8 +1,8 @@
 // Finds the traces of some row groups that have spans in further groups. This is a semi-join by fingerprint: a bitmap of
 // the groups' own fingerprints filters those of the files around them, which pass through memory one by one.
 
-import { countBelow } from '@signaldb/columns';
 import { hash } from 'node:crypto';
+import { countBelow } from '@signaldb/columns';
 import { withCapacity } from '@signaldb/hash';
 import { readAhead, TimeSlice } from '@signaldb/query-kit';
 import type { Cache } from '@signaldb/runtime/cache';

@@ -1,5 +1,5 @@
 import type { Source } from '@signaldb/query-kit/partial-results';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import type { SpanGroup } from './span-group.ts';
 import type { SpanSummary } from './summary-format.ts';
 
@@ -25,7 +25,7 @@ const filesAtOnce = 64;
 
 /** Calls a function for each file, with a limited number of calls at a time. */
 export function forFiles<File, T>(files: readonly File[], read: (file: File) => Promise<T>): Promise<T[]> {
-  const turns = new Turns({ atOnce: filesAtOnce });
+  const turns = new Semaphore({ atOnce: filesAtOnce });
   return Promise.all(files.map((file) => turns.run(() => read(file))));
 }
 

@@ -1,6 +1,6 @@
 import { rowsIn, TimeSlice } from '@signaldb/query-kit';
 import { type BoundedRange, earliest, isWithin, latest } from '@signaldb/query-kit/time';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { type Field, labelOf, type SearchQuery, type Value } from '@signaldb/traceql';
 import { withPauses } from '../fields/bounded-pattern.ts';
 import { evaluatePipeline } from '../pipeline/evaluate-pipeline.ts';
@@ -110,7 +110,7 @@ async function placesOfHits({ hits, places, tenant, signal }: DescribeOptions): 
       signal,
     );
   };
-  const turns = new Turns({ atOnce: lookUpsAtOnce });
+  const turns = new Semaphore({ atOnce: lookUpsAtOnce });
   const ranges = joinRanges(
     hits.map(({ times }) => times),
     lookAroundNs,

@@ -4,7 +4,7 @@ import { createReadStream } from 'node:fs';
 import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { diskSpace } from '@signaldb/runtime';
-import { KeyedTurns } from '@signaldb/runtime/async';
+import { KeyedMutex } from '@signaldb/runtime/async';
 import { createLocalStore } from '../local-store.ts';
 import type { ObjectBody, ObjectStore } from '../object-store.ts';
 import type { CopySource, ObjectCopy } from './with-fallback.ts';
@@ -44,7 +44,7 @@ export class LocalCopies implements CopySource {
   readonly #dir: string;
   readonly #files: ObjectStore;
   readonly #entries = new Map<string, Entry>();
-  readonly #turns = new KeyedTurns();
+  readonly #turns = new KeyedMutex();
   #bytes = 0;
   #diskBytesMax = Infinity;
 

@@ -133,10 +133,12 @@ async function* scanWindows(all: OpenFiles, scan: Scan, signal: AbortSignal): As
     }
   }
   async function fetchAhead(extracts: readonly Extract[]) {
-    const fetched = fetchWindow(extracts).catch((error) => (mayPass(error) ? undefined : Promise.reject(error)));
+    const fetched = fetchWindow(extracts).catch((error) =>
+      isTransientError(error) ? undefined : Promise.reject(error),
+    );
     return { extracts, fetched: await fetched };
   }
-  const waiting = { when: mayPass, msMax: roomWaitMsMax, backoff: { firstMs: 10, maxMs: 500 }, signal };
+  const waiting = { when: isTransientError, msMax: roomWaitMsMax, backoff: { firstMs: 10, maxMs: 500 }, signal };
   const windows = windowsOf(open, scan);
   const next = () => windows.next().then(({ done, value }) => (done ? undefined : fetchAhead(value)));
   try {
@@ -155,7 +157,7 @@ async function* scanWindows(all: OpenFiles, scan: Scan, signal: AbortSignal): As
 }
 
 /** Other scans give their room back soon. */
-const mayPass = (error: unknown): boolean => error instanceof CacheFullError && !error.isTooLarge;
+const isTransientError = (error: unknown): boolean => error instanceof CacheFullError && !error.isTooLarge;
 
 /** The view with the wanted rows, of which only the columns in `read` are fetched. Not for primary-key tables. */
 export async function withRows(

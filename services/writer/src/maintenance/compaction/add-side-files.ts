@@ -46,7 +46,7 @@ export interface SideFileOptions {
   /** Files that get none for now. */
   readonly postponed: readonly DataFile[];
   /** Whether an operator has asked for the maintenance. It then builds all kinds. */
-  readonly isByHand: boolean;
+  readonly isManual: boolean;
   readonly wasImported: boolean;
 }
 
@@ -62,7 +62,7 @@ function builtSinceMs(
   nowMs: number,
 ): number {
   const { waitsFor } = kinds[name]!;
-  if (waitsFor === undefined || demand.isByHand || (waitsFor === 'query or import' && demand.wasImported))
+  if (waitsFor === undefined || demand.isManual || (waitsFor === 'query or import' && demand.wasImported))
     return Number.NEGATIVE_INFINITY;
   const askedMs = wantedSinceMs(metadata.properties, name);
   const isLarge = Number(currentSnapshot(metadata)?.summary['total-records']) >= largeRowsMin;

@@ -51,7 +51,7 @@ export class CompactionNotes {
   readonly merges = new WaitingMerges();
   readonly checked: CheckedFiles = { manifests: new Map(), files: new Set(), sinceMs: new Map() };
   /** Whether an operator has asked for the compaction. It then doesn't wait for further rows of metrics. */
-  isByHand = false;
+  isManual = false;
   /** Whether the table has just received many rows and then no more, as at the end of an import. */
   hasBurstEnded = false;
   /** Whether that has ever happened. */
@@ -103,14 +103,14 @@ export async function compactTable(
   const policy = runPolicy(context, table, [...sortable, ...lines], notes);
   const isQuiet = notes.hasBurstEnded || isIdleTable(context, metadata);
   const streams = chooseStreamSorts(lines, metadata, streamPolicy(context, table, isQuiet ? allFinished : policy));
-  const trickled = findTrickledFiles(context, table, notes.isByHand ? [] : small);
+  const trickled = findTrickledFiles(context, table, notes.isManual ? [] : small);
   const waiting = new Set([...streams.waiting, ...trickled.waiting]);
   const combinable = small.filter((file) => !isSortable(file) && isCombinable(table, file) && !waiting.has(file));
   notes.awaitsIdle = chooseRuns(sortable, allFinished) !== undefined || streams.waiting.length > 0;
   notes.wasImported ||= notes.hasBurstEnded;
-  const { isByHand, wasImported } = notes;
+  const { isManual, wasImported } = notes;
   const postponed = [...shortLivedFiles(sortable, policy.stateOf), ...trickled.tiny];
-  const sideFiles = { postponed, isByHand, wasImported };
+  const sideFiles = { postponed, isManual, wasImported };
   return (
     (await rewriteSome(context, table, withDeletes, excluded)) ||
     (await sortSome(context, table, sortable, policy, unsortable)) ||
@@ -171,7 +171,7 @@ function runPolicy(
   files: readonly DataFile[],
   notes: CompactionNotes,
 ): RunPolicy {
-  if (notes.isByHand) return allFinished;
+  if (notes.isManual) return allFinished;
   const { config, now } = context;
   // Less than a round, so that the next one finds an unchanged hour finished.
   const quietMs = notes.hasBurstEnded ? 0 : (config.maintenanceIntervalMs || roundMs) / 2;
@@ -341,7 +341,7 @@ async function mergeSome(
   const { config, now } = context;
   const unmergeable = new ExcludedFiles(context, table, notes.unmergeable, 'files of several hours cannot be merged');
   unmergeable.keepOnly(small);
-  const isIdle = notes.isByHand || isIdleTable(context, table.state.metadata);
+  const isIdle = notes.isManual || isIdleTable(context, table.state.metadata);
   // An import adds one hour after the other. Without the wait, its day would be rewritten for each of them.
   const waitMs = isIdle ? 0 : unchangedRounds * (config.maintenanceIntervalMs || roundMs);
   return unmergeable.untilCompacted(async (suspect) => {

@@ -1,7 +1,7 @@
 // Finds the files that have rows to erase, and rewrites them.
 import { currentSchema, FilesChangedError, fileStampOf, type PlannedFile, planManifests } from '@signaldb/iceberg';
 import { isNotFound } from '@signaldb/object-store';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import pMap from 'p-map';
 import { NotRewritableError } from '../../files/foreign-files.ts';
 import { hasUniqueKeys } from '../../keys/key-indexes.ts';
@@ -40,7 +40,7 @@ export class FileEraser {
   readonly #table: MaintainedTable;
   readonly #erasure: Erasure;
   /** Counts and rewrites share the database's memory. */
-  readonly #turns = new Turns();
+  readonly #turns = new Semaphore();
   /** The files without such rows. */
   readonly #clean = new Set<string>();
   readonly #refused: NotRewritableError[] = [];

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { currentSchema, expireSnapshots, listFiles, mayDeleteFiles, takesRows } from '@signaldb/iceberg';
-import { Turns } from '@signaldb/runtime/async';
+import { Semaphore } from '@signaldb/runtime/async';
 import { backupTagPrefix, nameBeforeReplacement, tagEndMs } from '@signaldb/tables';
 import { openDataFile } from '../../files/foreign-files.ts';
 import { ScratchFiles } from '../../files/scratch-files.ts';
@@ -118,7 +118,7 @@ async function replacedRows(
     const table = maintainedTable(context, tenant, other, await catalog.loadTable(tenant, other));
     const condition = conditionOnFiles(where, table);
     const { data } = await listFiles(table.state.metadata, reader, []);
-    const turns = new Turns();
+    const turns = new Semaphore();
     for (let first = 0; first < data.length; first += fetchesAtOnce) {
       const counts = data
         .slice(first, first + fetchesAtOnce)

@@ -8,7 +8,7 @@ import {
   type RollUpKind,
   type RollUpSegment,
 } from '@signaldb/side-files/day-index';
-import { rangeOf } from './index-notes.ts';
+import { rangeOf } from './index-state.ts';
 import type { SpanFile } from './span-files.ts';
 
 /** Consecutive hours that are rolled up together, because they share files. */

@@ -3,7 +3,7 @@
 import { rootNameOf } from '@signaldb/side-files/trace-index';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
-import { commitProperty, IndexNotes, mayHaveIndex } from './index-notes.ts';
+import { commitProperty, IndexState, mayHaveIndex } from './index-state.ts';
 import { StoredIndex } from './stored-index.ts';
 import { purgeIds } from './update-ids.ts';
 import { purgeRollUps } from './update-roll-ups.ts';
@@ -44,7 +44,7 @@ export async function purgeIndex(
   if (!table.state.signal) return;
   await table.catalogTurn.run(() => table.state.refresh());
   if (rootNameOf(table.state.metadata.properties) !== undefined) {
-    const notes = new IndexNotes();
+    const notes = new IndexState();
     await purgeIds(context, table, notes);
     await purgeRollUps(context, table, notes);
   }

@@ -19,7 +19,7 @@ import type { BuiltRollUp } from '../../side-files/roll-up-kinds.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { withTableNames } from '../named-file.ts';
-import { rangeOf } from './index-notes.ts';
+import { rangeOf } from './index-state.ts';
 import type { LiveRollUp, WantedHours } from './plan-roll-ups.ts';
 import type { SpanFile } from './span-files.ts';
 import { isUnreadable } from './stored-index.ts';

@@ -41,7 +41,7 @@ export const fieldIdOf = (metadata: TableMetadata, column: string): number =>
   currentSchema(metadata).fields.find(({ name }) => name === column)?.id ?? -1;
 
 /** The files of the current snapshot. Only the manifests that aren't in `known` are read. */
-export async function listSpanFiles(
+export async function listDataFiles(
   reader: ManifestReader,
   metadata: TableMetadata,
   known: SpanFiles,

@@ -5,7 +5,7 @@ import { rootNameOf } from '@signaldb/side-files/trace-index';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { dayOf, mergedAtOnceMax } from './choose-segments.ts';
-import { commitRoot, IndexNotes, mayHaveIndex, openIndex, tableFilesMin, updateMsMax } from './index-notes.ts';
+import { commitRoot, IndexState, mayHaveIndex, openIndex, tableFilesMin, updateMsMax } from './index-state.ts';
 import { SegmentSet } from './segment-set.ts';
 import type { SpanFile } from './span-files.ts';
 import { StoredIndex } from './stored-index.ts';
@@ -24,19 +24,19 @@ function isIndexed(table: MaintainedTable): boolean {
 
 /**
  * Indexes new files, and merges segments. Returns whether there is more to do. Throws ObjectStoreError, CatalogError.
- * @param isByHand whether an operator has asked for it. It then waits for nothing
+ * @param isManual whether an operator has asked for it. It then waits for nothing
  */
 export async function updateTraceIndex(
   context: MaintenanceContext,
   table: MaintainedTable,
-  notes: IndexNotes,
-  isByHand: boolean,
+  notes: IndexState,
+  isManual: boolean,
 ): Promise<boolean> {
   if (!isIndexed(table)) return false;
-  const set = await openSegments(context, table, notes, isByHand);
+  const set = await openSegments(context, table, notes, isManual);
   const pending = set.unindexed().filter(({ id }) => !notes.unreadable.has(id));
-  const nowMs = isByHand ? Number.POSITIVE_INFINITY : context.now();
-  if (!isDue(set, pending, notes, isByHand) && set.merges(nowMs).length === 0) return false;
+  const nowMs = isManual ? Number.POSITIVE_INFINITY : context.now();
+  if (!isDue(set, pending, notes, isManual) && set.merges(nowMs).length === 0) return false;
   const onUnreadable = ({ id, uri }: SpanFile, err: unknown): void => {
     notes.unreadable.add(id);
     context.logger.warn({ err, file: uri }, 'a file cannot be added to the trace index, so each look-up reads it');
@@ -59,11 +59,11 @@ export async function updateTraceIndex(
 /** Returns the number of files that the index lacks. */
 export async function countUnindexed(context: MaintenanceContext, table: MaintainedTable): Promise<number> {
   if (!isIndexed(table)) return 0;
-  return (await openSegments(context, table, new IndexNotes(), true)).unindexed().length;
+  return (await openSegments(context, table, new IndexState(), true)).unindexed().length;
 }
 
 /** Commits a root without the hashes of files that have left the table. */
-export async function purgeIds(context: MaintenanceContext, table: MaintainedTable, notes: IndexNotes): Promise<void> {
+export async function purgeIds(context: MaintenanceContext, table: MaintainedTable, notes: IndexState): Promise<void> {
   const set = await openSegments(context, table, notes, true);
   await publish(context, table, set, notes, async () => {
     for (const segment of set.outdated()) await set.merge([segment]);
@@ -73,7 +73,7 @@ export async function purgeIds(context: MaintenanceContext, table: MaintainedTab
 async function openSegments(
   context: MaintenanceContext,
   table: MaintainedTable,
-  notes: IndexNotes,
+  notes: IndexState,
   readsAgain: boolean,
 ): Promise<SegmentSet> {
   const stored = await openIndex(context, table, notes, readsAgain);
@@ -81,11 +81,11 @@ async function openSegments(
 }
 
 /** Whether a new root saves queries enough, or the present one names segments that have to go. */
-function isDue(set: SegmentSet, pending: readonly SpanFile[], notes: IndexNotes, isByHand: boolean): boolean {
+function isDue(set: SegmentSet, pending: readonly SpanFile[], notes: IndexState, isManual: boolean): boolean {
   if (notes.rootName !== undefined && notes.root?.segments.length !== set.segments.size) return true;
   const relisted = Object.keys(set.root().manifests).filter((id) => notes.root?.manifests[id] === undefined);
   return (
-    pending.length + relisted.length >= (isByHand ? 1 : objectsMin) ||
+    pending.length + relisted.length >= (isManual ? 1 : objectsMin) ||
     pending.reduce((sum, { rows }) => sum + rows, 0) >= rowsMin ||
     relisted.reduce((sum, id) => sum + notes.manifests.get(id)!.length, 0) >= relistedMin
   );
@@ -96,7 +96,7 @@ async function publish(
   context: MaintenanceContext,
   table: MaintainedTable,
   set: SegmentSet,
-  notes: IndexNotes,
+  notes: IndexState,
   change: () => Promise<void>,
 ): Promise<void> {
   const { store, stopping: signal } = context;

@@ -7,7 +7,7 @@ import { wantedProperty, wantedSinceMs } from '@signaldb/tables';
 import { type BuiltRollUp, rollUpKinds } from '../../side-files/roll-up-kinds.ts';
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
-import { commitRoot, IndexNotes, mayHaveIndex, openIndex, tableFilesMin, updateMsMax } from './index-notes.ts';
+import { commitRoot, IndexState, mayHaveIndex, openIndex, tableFilesMin, updateMsMax } from './index-state.ts';
 import {
   type DayPlan,
   HourHistory,
@@ -27,10 +27,10 @@ export type RollUpHistories = Map<string, HourHistory>;
 export interface RollUpVisit {
   readonly context: MaintenanceContext;
   readonly table: MaintainedTable;
-  readonly notes: IndexNotes;
+  readonly notes: IndexState;
   readonly histories: RollUpHistories;
   /** Whether an operator has asked for it. It then waits only for an hour's end. */
-  readonly isByHand: boolean;
+  readonly isManual: boolean;
   /** See `Pace`. */
   readonly isCompacting?: boolean;
 }
@@ -61,8 +61,8 @@ const kindsOf = ({ name, state }: MaintainedTable): BuiltRollUp[] =>
   state.metadata.properties[property] === 'false' ? [] : rollUpKinds.filter(({ tables }) => tables.includes(name));
 
 /** The days of all kinds, newest first. */
-async function planTable({ context, table, notes, histories, isByHand }: RollUpVisit): Promise<Day[]> {
-  await openIndex(context, table, notes, isByHand);
+async function planTable({ context, table, notes, histories, isManual }: RollUpVisit): Promise<Day[]> {
+  await openIndex(context, table, notes, isManual);
   const [files, revision] = [[...notes.manifests.values()].flat(), columnRevisionOf(table.state.metadata)];
   const days = kindsOf(table).flatMap((kind) => {
     const history = histories.get(kind.name) ?? new HourHistory();
@@ -80,7 +80,7 @@ async function planTable({ context, table, notes, histories, isByHand }: RollUpV
 /** Returns the number of past hours that lack a roll-up. */
 export async function countMissingHours(context: MaintenanceContext, table: MaintainedTable): Promise<number> {
   if (!hasRollUps(table)) return 0;
-  const days = await planTable({ context, table, notes: new IndexNotes(), histories: new Map(), isByHand: true });
+  const days = await planTable({ context, table, notes: new IndexState(), histories: new Map(), isManual: true });
   const missing = days.flatMap((day) => day.missing.flatMap(({ hours }) => hours));
   return new Set(missing.filter((hour) => (hour + 1) * hourMs <= context.now())).size;
 }
@@ -90,10 +90,10 @@ export async function countMissingHours(context: MaintenanceContext, table: Main
  * @throws ObjectStoreError, CatalogError, NoRoomError
  */
 export async function updateRollUps(visit: RollUpVisit): Promise<{ readonly dueInMs: number }> {
-  const { context, table, isByHand, isCompacting = false } = visit;
+  const { context, table, isManual, isCompacting = false } = visit;
   if (!hasRollUps(table)) return { dueInMs: Number.POSITIVE_INFINITY };
   const days = await planTable(visit);
-  const pace = { nowMs: context.now(), roundMs: isByHand ? 0 : context.config.maintenanceIntervalMs, isCompacting };
+  const pace = { nowMs: context.now(), roundMs: isManual ? 0 : context.config.maintenanceIntervalMs, isCompacting };
   const untilMs = performance.now() + updateMsMax;
   // One day's failure neither stops the others nor discards their work.
   const errors: unknown[] = [];
@@ -181,9 +181,9 @@ async function publish({ context, table, notes }: RollUpVisit, days: readonly Da
 export async function purgeRollUps(
   context: MaintenanceContext,
   table: MaintainedTable,
-  notes: IndexNotes,
+  notes: IndexState,
 ): Promise<void> {
-  const visit = { context, table, notes, histories: new Map(), isByHand: true };
+  const visit = { context, table, notes, histories: new Map(), isManual: true };
   const days = await planTable(visit);
   for (const day of days)
     for (const one of day.live.filter(isOutdated))

@@ -6,8 +6,8 @@ import { maintainedTable } from '../../table/maintained-table.ts';
 import { type Harness, openHarness } from '../../testing/harness.ts';
 import { openListedTables } from '../../testing/listed-tables.ts';
 import { withTools } from '../tools.ts';
-import { type MaintainOptions, maintainTables } from './by-hand.ts';
 import { isDue, maintainTable } from './maintain-table.ts';
+import { type MaintainOptions, maintainTables } from './manual.ts';
 import { Visits } from './visits.ts';
 
 const dayMs = 86_400_000;

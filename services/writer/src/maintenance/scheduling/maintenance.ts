@@ -200,7 +200,7 @@ export function startMaintenance(options: MaintenanceOptions): Maintenance {
       if (isPaused || (!isForced && !canFree && !isDue(table, known))) return;
       if (context.guard.isShort) await Promise.all([lane.database.close(), lane.jobs.close()]);
       await context.guard.room(stopping);
-      known.compaction.isByHand = isForced;
+      known.compaction.isManual = isForced;
       known.compaction.hasBurstEnded = hasBurstEnded;
       await maintainTable({ ...own, ...lane, config: current }, table, known);
       isBehind ||= known.isBehind && config.maintenanceIntervalMs > 0;

@@ -88,7 +88,7 @@ const compaction: Step = {
 const traceIndex: Step = {
   plan: async ({ context, table }) => ({ count: await countUnindexed(context, table) }),
   apply: async ({ context, table, visits }) => ({
-    hasMore: await updateTraceIndex(context, table, visits.index, visits.compaction.isByHand),
+    hasMore: await updateTraceIndex(context, table, visits.index, visits.compaction.isManual),
   }),
 };
 
@@ -102,10 +102,10 @@ const rollUps: Step = {
     const {
       index: notes,
       rollUps: histories,
-      compaction: { isByHand },
+      compaction: { isManual },
     } = visits;
     const isCompacting = visits.behind.has('compaction');
-    const { dueInMs } = await updateRollUps({ context, table, notes, histories, isByHand, isCompacting });
+    const { dueInMs } = await updateRollUps({ context, table, notes, histories, isManual, isCompacting });
     return { hasMore: dueInMs <= 0, isUnsettled: dueInMs < soonMs };
   },
   warningFor: (error) => error instanceof NoRoomError && 'hours cannot be rolled up, so long queries are slow',
@@ -115,7 +115,7 @@ const warningOfDamage = (error: unknown): string | false =>
   error instanceof MissingManifestsError && 'old data files of a damaged table cannot be deleted';
 
 function expiringSnapshots({ context, table, visits }: Visit): number {
-  const delayMs = visits.compaction.isByHand ? 0 : expiryDelayMs(context, table);
+  const delayMs = visits.compaction.isManual ? 0 : expiryDelayMs(context, table);
   return countExpiring(table.state.metadata, context.config, context.now() - delayMs);
 }
 

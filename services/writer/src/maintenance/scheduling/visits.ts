@@ -1,14 +1,14 @@
 import type { MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import { CompactionNotes } from '../compaction/compaction.ts';
-import { IndexNotes } from '../index/index-notes.ts';
+import { IndexState } from '../index/index-state.ts';
 import type { RollUpHistories } from '../index/update-roll-ups.ts';
 import type { StoredTimes } from '../retention/file-times.ts';
 
 /** What is remembered about a table between two visits. */
 export class Visits {
   readonly compaction = new CompactionNotes();
-  readonly index = new IndexNotes();
+  readonly index = new IndexState();
   readonly rollUps: RollUpHistories = new Map();
   /** The table's metadata file at the start of the last visit that found nothing more to do. */
   done: string | undefined;

@@ -1,6 +1,6 @@
 import pLimit, { type LimitFunction } from 'p-limit';
 
-export interface TurnsOptions {
+export interface SemaphoreOptions {
   /** How many tasks run at the same time. Default 1. */
   readonly atOnce?: number;
   /** Limits how many tasks may wait. Further ones are rejected with the error. Default: no limit. */
@@ -8,11 +8,11 @@ export interface TurnsOptions {
 }
 
 /** A semaphore: runs tasks in the order of their arrival, a limited number at a time. */
-export class Turns {
+export class Semaphore {
   readonly #limit: LimitFunction;
-  readonly #queue: TurnsOptions['queue'];
+  readonly #queue: SemaphoreOptions['queue'];
 
-  constructor({ atOnce = 1, queue }: TurnsOptions = {}) {
+  constructor({ atOnce = 1, queue }: SemaphoreOptions = {}) {
     this.#limit = pLimit(atOnce);
     this.#queue = queue;
   }

@@ -10,11 +10,11 @@ import pMap from 'p-map';
 import { commitTo, type MaintainedTable } from '../../table/maintained-table.ts';
 import type { MaintenanceContext } from '../../writer-context.ts';
 import type { Segments } from './segment-set.ts';
-import { listSpanFiles, type SpanFile, type SpanFiles } from './span-files.ts';
+import { listDataFiles, type SpanFile, type SpanFiles } from './span-files.ts';
 import { StoredIndex } from './stored-index.ts';
 
 /** What is remembered about a table's index between two updates. */
-export class IndexNotes {
+export class IndexState {
   manifests: SpanFiles = new Map();
   rootName: string | undefined;
   /** Undefined if it can't be read. */
@@ -49,7 +49,7 @@ export const rangeOf = ({ id, minMs, maxMs, isOwn }: SpanFile): HourRange =>
 export async function openIndex(
   context: MaintenanceContext,
   { state: { metadata, signal } }: MaintainedTable,
-  notes: IndexNotes,
+  notes: IndexState,
   readsAgain: boolean,
 ): Promise<StoredIndex> {
   const stored = new StoredIndex(context, metadata);
@@ -64,7 +64,7 @@ export async function openIndex(
     const rollUps = root?.rollUps?.filter(isStored) ?? [];
     Object.assign(notes, { rootName, root, segments, rollUps, readMs: performance.now() });
   }
-  notes.manifests = await listSpanFiles(context.reader, metadata, notes.manifests, signal!.timeColumn);
+  notes.manifests = await listDataFiles(context.reader, metadata, notes.manifests, signal!.timeColumn);
   return stored;
 }
 
@@ -72,7 +72,7 @@ export async function openIndex(
 export async function commitRoot(
   context: MaintenanceContext,
   table: MaintainedTable,
-  notes: IndexNotes,
+  notes: IndexState,
   changed: Partial<IndexRoot>,
 ): Promise<void> {
   const stored = new StoredIndex(context, table.state.metadata);

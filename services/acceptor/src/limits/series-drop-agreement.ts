@@ -18,13 +18,13 @@ import { otlpKind } from '../wal/log-record.ts';
 export type SeriesCut = ProposedCut['cut'];
 type RequestName = Omit<ProposedCut, 'cut'>;
 
-interface Opinion {
+interface Vote {
   readonly cut: SeriesCut;
   /** Whether a WAL has the request with this cut. */
   readonly isLogged: boolean;
 }
 
-export interface AgreedCutsOptions {
+export interface SeriesDropAgreementOptions {
   readonly membership: Pick<Membership, 'state' | 'serviceId'>;
   readonly clients: Pick<FlightClients, 'get'>;
   readonly log: Pick<Log, 'findWrite'>;
@@ -39,26 +39,26 @@ const bytesMax = 8 << 20;
 /** How many points beyond the limit are accepted within `repeatMsMax` because an acceptor is silent. */
 const [spareShare, spareMin] = [0.05, 10_000];
 
-const whole: Opinion = { cut: [], isLogged: false };
+const whole: Vote = { cut: [], isLogged: false };
 const idOf = ({ tenant, key, earlier = '' }: RequestName): string => `${tenant} ${key} ${earlier}`;
 const sizeOf = (cut: SeriesCut): number => cut.reduce((sum, { length }) => sum + length, 0);
 
 /** All acceptors prefer the same of two cuts: a logged one, and else the smaller one. */
-function preferred(a: Opinion, b: Opinion): Opinion {
+function preferred(a: Vote, b: Vote): Vote {
   const order = Number(b.isLogged) - Number(a.isLogged) || sizeOf(a.cut) - sizeOf(b.cut);
   return order < 0 || (order === 0 && JSON.stringify(a.cut) <= JSON.stringify(b.cut)) ? a : b;
 }
 
 /** The cuts of recent requests, as all acceptors apply them. */
-export class AgreedCuts {
+export class SeriesDropAgreement {
   /** For the other acceptors. */
   readonly action: ActionHandler = actionHandler(agreeOnCut, async (proposed) => this.#consider(proposed));
-  readonly #options: AgreedCutsOptions;
+  readonly #options: SeriesDropAgreementOptions;
   readonly #cuts: Cache<SeriesCut>;
   readonly #silent = new Cache<true>({ entriesMax: 1000, ageMsMax: silentMs });
   #spare = { points: 0, untilMs: Number.NEGATIVE_INFINITY };
 
-  constructor(options: AgreedCutsOptions) {
+  constructor(options: SeriesDropAgreementOptions) {
     this.#options = options;
     this.#cuts = new Cache({ bytesMax, ageMsMax: options.repeatMsMax });
   }
@@ -82,32 +82,32 @@ export class AgreedCuts {
     const askAll = (cut: SeriesCut) =>
       Promise.all(this.#others().map((other) => this.#ask(other, { ...proposed, cut })));
     const first = this.#consider(proposed).cut;
-    const opinions = await askAll(first);
+    const votes = await askAll(first);
     // A silent acceptor may have stored the whole request. It would have announced a cut.
-    if (opinions.includes(undefined) && this.#takeSpare(sizeOf(first))) opinions.push(whole);
-    const { cut } = opinions.filter((opinion) => opinion !== undefined).reduce(preferred, this.#consider(proposed));
+    if (votes.includes(undefined) && this.#takeSpare(sizeOf(first))) votes.push(whole);
+    const { cut } = votes.filter((vote) => vote !== undefined).reduce(preferred, this.#consider(proposed));
     this.#keep(proposed, cut);
     if (cut !== first) void askAll(cut);
     return cut;
   }
 
-  #consider(proposed: ProposedCut): Opinion {
+  #consider(proposed: ProposedCut): Vote {
     const { tenant, key, earlier, cut } = proposed;
     const logged = this.#options.log.findWrite({ kind: otlpKind('metrics', 'protobuf'), tenant, idempotencyKey: key });
     if (logged && logged.fingerprint?.split(':')[0] === earlier) return { cut: [], isLogged: true };
     const known = this.find(proposed);
     const offered = { cut, isLogged: false };
-    const opinion = known ? preferred({ cut: known, isLogged: logged !== undefined }, offered) : offered;
-    this.#keep(proposed, opinion.cut);
-    return opinion;
+    const vote = known ? preferred({ cut: known, isLogged: logged !== undefined }, offered) : offered;
+    this.#keep(proposed, vote.cut);
+    return vote;
   }
 
   #keep(name: RequestName, cut: SeriesCut): void {
     this.#cuts.set(idOf(name), cut, 256 + 8 * sizeOf(cut));
   }
 
-  /** Undefined if the acceptor is silent. One of an earlier release has no opinion of its own. */
-  async #ask({ serviceId, location, healthy }: ServiceEntry, proposed: ProposedCut): Promise<Opinion | undefined> {
+  /** Undefined if the acceptor is silent. One of an earlier release has no vote of its own. */
+  async #ask({ serviceId, location, healthy }: ServiceEntry, proposed: ProposedCut): Promise<Vote | undefined> {
     if (!healthy || this.#silent.get(serviceId)) return undefined;
     try {
       return (await callAction(this.#options.clients.get(location), agreeOnCut, proposed, { timeoutMs }))[0];

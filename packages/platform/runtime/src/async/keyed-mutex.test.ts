@@ -1,8 +1,8 @@
 import { expect, it } from '@jest/globals';
-import { KeyedTurns } from './keyed-turns.ts';
+import { KeyedMutex } from './keyed-mutex.ts';
 
 it('makes a task wait only for the earlier ones of its key, also if they fail', async () => {
-  const turns = new KeyedTurns();
+  const turns = new KeyedMutex();
   const first = Promise.withResolvers<void>();
   const done: string[] = [];
   const failing = turns.run('a', () => first.promise);

@@ -1,11 +1,11 @@
-import { Turns } from './turns.ts';
+import { Semaphore } from './semaphore.ts';
 
 /** Runs the tasks of each key one at a time, in the order of their arrival. Tasks of different keys don't wait for each other. */
-export class KeyedTurns {
-  readonly #queues = new Map<string, { readonly turns: Turns; tasks: number }>();
+export class KeyedMutex {
+  readonly #queues = new Map<string, { readonly turns: Semaphore; tasks: number }>();
 
   async run<T>(key: string, task: () => Promise<T>): Promise<T> {
-    const queue = this.#queues.get(key) ?? { turns: new Turns(), tasks: 0 };
+    const queue = this.#queues.get(key) ?? { turns: new Semaphore(), tasks: 0 };
     this.#queues.set(key, queue);
     queue.tasks++;
     try {

@@ -66,7 +66,7 @@ async function runSteps(options: MaintainOptions, tools: MaintenanceContext): Pr
   for await (const table of allTables(context, { isLeftOut, onFailure })) {
     tables++;
     const visits = new Visits(0);
-    visits.compaction.isByHand = true;
+    visits.compaction.isManual = true;
     for (const name of names) {
       const about = { tenant: table.tenant, table: table.name, step: name };
       try {
