@@ -1,11 +1,15 @@
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { inSlices } from '@signaldb/runtime/async';
+import { inSlices, WritePriority, writePriority } from '@signaldb/runtime/async';
 import { TurnBudget } from './turn-budget.ts';
 
 let nowMs = 0;
 beforeEach(() => {
   nowMs = Math.ceil(performance.now());
   jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  // Other test files share `writePriority`, and have the real clock.
+  const own = new WritePriority();
+  for (const name of ['beginBacklog', 'endBacklog', 'afterBacklog'] as const)
+    jest.spyOn(writePriority, name).mockImplementation(() => own[name]());
 });
 afterEach(() => void jest.restoreAllMocks());
 

@@ -33,7 +33,7 @@ export const querierConfig = defineConfig({
     .max(256)
     .optional()
     .describe(
-      'Number of threads for long queries of TraceQL, LogQL and PromQL. With 0, all queries run on the main thread. Default: one for each core and for each 384MiB of memory.bytesMax, up to 16',
+      'Number of threads for long queries of TraceQL, LogQL and PromQL. With 0, all queries run on the main thread. Default: one for each core and for each 384MiB of memory.bytesMax, up to 16. The single process uses one fewer during heavy ingest',
     ),
   engineThreadAfterMs: z
     .number()

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it, jest } from '@jest/globals';
-import { writePriority } from '@signaldb/runtime/async';
+import { WritePriority, writePriority } from '@signaldb/runtime/async';
 import { TimeSlice } from './time-slice.ts';
 
 let nowMs = 0;
@@ -10,6 +10,10 @@ beforeEach(() => {
   events = '';
   nowMs = Math.ceil(performance.now());
   jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  // Other test files share `writePriority`, and have the real clock.
+  const own = new WritePriority();
+  for (const name of ['beginBacklog', 'endBacklog', 'afterBacklog'] as const)
+    jest.spyOn(writePriority, name).mockImplementation(() => own[name]());
 });
 afterEach(() => void jest.restoreAllMocks());
 

@@ -40,9 +40,9 @@ interface Paused {
 const paused: Paused[] = [];
 let isResuming = false;
 
-/** Lets the event loop turn until it has nothing else to do, or has had as much time as the query's last slice. */
+/** Lets the event loop turn until it has nothing else to do, or has had as much time as a slice. */
 async function whileOthersWork({ sliceMs, isLong }: Paused): Promise<void> {
-  const endMs = performance.now() + sliceMs;
+  const endMs = performance.now() + Math.min(sliceMs, firstSliceMs);
   for (;;) {
     const beganMs = performance.now();
     await setImmediate();
@@ -80,6 +80,7 @@ export class TimeSlice {
   async pause(): Promise<void> {
     const sliceMs = performance.now() - this.#resumedAtMs;
     if (sliceMs < (this.#workedMs === 0 ? firstSliceMs : laterSliceMs)) return;
+    this.#signal?.throwIfAborted();
     this.#pause ??= this.#wait(Math.min(sliceMs, sliceMsMax));
     await this.#pause;
     this.#signal?.throwIfAborted();

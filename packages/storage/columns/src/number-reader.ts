@@ -4,9 +4,9 @@ import { Encoding, encodingOf, isCoded, ParquetError, PhysicalType } from '@sign
 import { errorInColumn } from './chunk-column.ts';
 import { CodedNumbers } from './coded-numbers.ts';
 import type { Column, EncodedPages } from './column.ts';
+import { countBelow } from './count-below.ts';
 import { SlicedColumn } from './decoded-column.ts';
 import { addRowStarts } from './elements.ts';
-import { countBelow } from './remaining-rows.ts';
 
 /** Converts `count` numbers of 8 bytes from the byte `start` on, and writes them to `into` from `at` on. */
 export type ConvertNumbers = (view: DataView, start: number, count: number, into: Float64Array, at: number) => void;

@@ -1,4 +1,5 @@
 import type { Column, Columns, RowGroup, Values } from './column.ts';
+import { countBelow } from './count-below.ts';
 import { bytesOfColumn, gatherColumn } from './gather.ts';
 
 /** Consecutive rows. The end isn't included. */
@@ -79,15 +80,4 @@ export class RemainingRows implements RowGroup {
       return { value, bytes: value.byteLength };
     });
   }
-}
-
-/** How many of the ascending numbers are less than a limit. */
-export function countBelow(numbers: ArrayLike<number>, limit: number): number {
-  let [from, to] = [0, numbers.length];
-  while (from < to) {
-    const middle = (from + to) >> 1;
-    if (numbers[middle]! < limit) from = middle + 1;
-    else to = middle;
-  }
-  return from;
 }

@@ -3,10 +3,10 @@
 import { type PageLocation, PageReader, ParquetError } from '@signaldb/parquet/scan';
 import { errorInColumn } from './chunk-column.ts';
 import type { Column, TextPage } from './column.ts';
+import { countBelow } from './count-below.ts';
 import { DecodedColumn } from './decoded-column.ts';
 import { decodeElements } from './elements.ts';
 import type { Leaf } from './leaf.ts';
-import { countBelow } from './remaining-rows.ts';
 
 /** Consecutive data pages of a column chunk that has no dictionary and isn't within a list. */
 export interface StoredTextPages {

@@ -23,7 +23,7 @@ export class KeptCopy {
   #copy: LogCopy | undefined;
   #sender: AbortController | undefined;
   /** Operations on the files run one after another. */
-  readonly #turns = new Semaphore();
+  readonly #semaphore = new Semaphore();
   #isReleased = false;
   #checked: (CheckedCopy & { readonly state: string }) | undefined;
   /** When a sender last wrote, by `performance.now`. */
@@ -59,7 +59,7 @@ export class KeptCopy {
    * @throws GrpcError FAILED_PRECONDITION if the copy was offered in this epoch or later
    */
   async admit(copiesEpoch: number): Promise<{ readonly copy: LogCopy; readonly sender: AbortController }> {
-    return this.#turns.run(async () => {
+    return this.#semaphore.run(async () => {
       this.#checkNotReleased();
       const offeredEpoch = await this.#offeredEpoch();
       if (copiesEpoch <= offeredEpoch) {
@@ -78,7 +78,7 @@ export class KeptCopy {
 
   /** Writes a piece, unless another sender has taken over. */
   append(sender: AbortController, piece: LogCopyPiece): Promise<void> {
-    return this.#turns.run(async () => {
+    return this.#semaphore.run(async () => {
       sender.signal.throwIfAborted();
       const copy = this.#copy!;
       if (piece.length > 0) await copy.append(piece);
@@ -89,7 +89,7 @@ export class KeptCopy {
 
   /** Accepts nothing more from senders that know only this epoch. Returns what the copy can give back. */
   offer(copiesEpoch: number): Promise<CheckedCopy> {
-    return this.#turns.run(async () => {
+    return this.#semaphore.run(async () => {
       this.#checkNotReleased();
       this.#endSender('the acceptor of the log is gone');
       const copy = await this.#open();
@@ -101,7 +101,7 @@ export class KeptCopy {
 
   /** Finds out what the copy can give back. */
   check(): Promise<CheckedCopy> {
-    return this.#turns.run(async () => {
+    return this.#semaphore.run(async () => {
       this.#checkNotReleased();
       return this.#check(await this.#open());
     });
@@ -114,7 +114,7 @@ export class KeptCopy {
 
   /** Deletes what the WAL doesn't need any more. */
   trim(throughLsn: number): Promise<void> {
-    return this.#turns.run(async () => {
+    return this.#semaphore.run(async () => {
       this.#checkNotReleased();
       await (await this.#open()).trim(throughLsn);
     });
@@ -122,7 +122,7 @@ export class KeptCopy {
 
   /** Closes the copy. It can't be used any more, unless `reuse` is called. */
   release(): Promise<void> {
-    return this.#turns.run(async () => {
+    return this.#semaphore.run(async () => {
       this.#isReleased = true;
       this.#endSender('the copy is not kept any more');
       await this.#copy?.close();

@@ -20,14 +20,14 @@ export function createSharedPieces(log: Pick<Log, 'pieces'>): SharedPieces {
   const reader = log.pieces(copyPieceBytesMax);
   const recent = new Cache<Promise<PackedPiece | undefined>>({ entriesMax: piecesKept });
   /** The reader answers one request at a time. */
-  const turns = new Semaphore();
+  const semaphore = new Semaphore();
   return {
     next(after) {
       const key = after ? `${after.segmentLsn}/${after.offset}` : '';
       // A use must not prolong an entry: the first piece is another one after the WAL was trimmed.
       const known = recent.peek(key);
       if (known) return known;
-      const reading = turns.run(() => reader.next(after));
+      const reading = semaphore.run(() => reader.next(after));
       const packed = reading.then((piece) => piece && packPiece(piece));
       recent.set(key, packed);
       const forget = () => recent.delete(key);
@@ -35,6 +35,6 @@ export function createSharedPieces(log: Pick<Log, 'pieces'>): SharedPieces {
 
       return packed;
     },
-    close: () => turns.run(() => reader.close()),
+    close: () => semaphore.run(() => reader.close()),
   };
 }

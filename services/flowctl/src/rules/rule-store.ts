@@ -38,7 +38,7 @@ function tombstoneOf({ source, namespace, name, deletedAtMs, definition: last }:
 /** The rule groups in the state. The control plane only keeps them: routers check them, and runners evaluate them. */
 export function createRuleStore(machine: Pick<Machine, 'read' | 'propose'>, now = Date.now): RuleStore {
   /** What is proposed depends on what was read, so changes run one at a time. */
-  const turns = new Semaphore();
+  const semaphore = new Semaphore();
   const propose = (change: RuleGroupsChange) => proposeOrThrow(machine, { type: 'change-rule-groups', ...change });
   const keyOf = ({ source, namespace, name }: RuleGroupRecord) => ({ source, namespace, name });
 
@@ -77,7 +77,7 @@ export function createRuleStore(machine: Pick<Machine, 'read' | 'propose'>, now 
       // In the single process, nothing else checks the names.
       const { requestSerialize, requestDeserialize } = ruleStoreMethods.change;
       const checked = requestDeserialize(requestSerialize(change));
-      return turns.run(() => apply(checked));
+      return semaphore.run(() => apply(checked));
     },
     claim: async (key) =>
       withDeletionTime(await proposeOrThrow(machine, { type: 'claim-rule-group', id: ruleGroupId(key) })),
@@ -85,7 +85,7 @@ export function createRuleStore(machine: Pick<Machine, 'read' | 'propose'>, now 
       const id = ruleGroupId(key);
       await proposeOrThrow(machine, { type: 'save-rule-group', id, epoch, checkpoint, aliveAtMs });
       if (checkpoint !== '') return null;
-      await turns.run(async () => {
+      await semaphore.run(async () => {
         const group = (await list(key.tenant)).find((one) => ruleGroupId(one) === id);
         if (group?.epoch === epoch && !isLive(group))
           await propose({ tenant: key.tenant, remove: [keyOf(group)], put: [] });

@@ -23,7 +23,7 @@ const savedRepeatsMax = 16;
 /** Reads from a remote store, with a limit on the open requests. */
 export class HedgedReads {
   readonly #store: Pick<ObjectStore, 'get'>;
-  readonly #turns = new Semaphore({ atOnce: readsAtOnce });
+  readonly #semaphore = new Semaphore({ atOnce: readsAtOnce });
   /** A moving average of the time to the first byte. */
   #usualTicks = 0;
   #savedRepeats = savedRepeatsMax;
@@ -36,7 +36,7 @@ export class HedgedReads {
 
   /** Rejects like `ObjectStore.get`, as soon as one attempt has failed. */
   get(key: string, range: GetOptions['range']): Promise<Fetched> {
-    return this.#turns.run(() => this.#race(key, range));
+    return this.#semaphore.run(() => this.#race(key, range));
   }
 
   #race(key: string, range: GetOptions['range']): Promise<Fetched> {

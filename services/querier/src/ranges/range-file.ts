@@ -30,7 +30,7 @@ const openFiles = new Semaphore({ atOnce: 64 });
 /** An append-only file. It is open only during a call. Reads and appends reject with RangeFileError. */
 export class RangeFile {
   readonly #path: string;
-  readonly #turns = new Semaphore();
+  readonly #semaphore = new Semaphore();
   #end = 0;
 
   constructor(path: string) {
@@ -64,18 +64,18 @@ export class RangeFile {
       return { ...content, start, end: start + bytes.length, position };
     };
     // A file that someone has deleted isn't created again, because its earlier ranges would read as zeros.
-    return this.#turns.run(() => this.#use(constants.O_WRONLY | (this.#end === 0 ? constants.O_CREAT : 0), write));
+    return this.#semaphore.run(() => this.#use(constants.O_WRONLY | (this.#end === 0 ? constants.O_CREAT : 0), write));
   }
 
   /** A part of a range, in memory that belongs to the caller. */
   async read(range: StoredRange, { start, end }: Extent): Promise<Uint8Array> {
-    if (range.checksum !== undefined) await this.#turns.run(() => this.#verify(range));
+    if (range.checksum !== undefined) await this.#semaphore.run(() => this.#verify(range));
     return this.#read(range.position + start - range.start, end - start);
   }
 
   /** Deletes the file after the appends that have begun. */
   delete(): Promise<void> {
-    return this.#turns.run(() => rm(this.#path, { force: true }));
+    return this.#semaphore.run(() => rm(this.#path, { force: true }));
   }
 
   async #verify(range: StoredRange): Promise<void> {

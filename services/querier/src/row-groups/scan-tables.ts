@@ -70,7 +70,7 @@ export function scanTables<T>(
   work: (tenants: readonly TenantTables[]) => Promise<T>,
 ): Promise<T> {
   const { outcome, signal } = run;
-  let turns: Semaphore | undefined;
+  let semaphore: Semaphore | undefined;
 
   async function openGroups<Group>(
     { tenant, tables, policy }: Omit<TenantTables, 'open'>,
@@ -81,12 +81,12 @@ export function scanTables<T>(
       (files ?? table.files).filter((file) => opener.isWanted?.(file) ?? true).map((file) => ({ table, file })),
     );
     if (wanted.length === 0) return new Map<TableFile, readonly Group[]>();
-    turns ??= new Semaphore({ atOnce: opensAtOnce });
+    semaphore ??= new Semaphore({ atOnce: opensAtOnce });
     const recent = wanted.filter(({ file }) => file.source.kind === 'batch');
     const stored = wanted.filter(({ file }) => file.source.kind !== 'batch');
     const asOpened = (file: TableFile): TableFile => (opener.appliesPolicy ? unrestricted(file) : file);
     const ofFiles = stored.map(({ table, file }) =>
-      turns!.run(async () => {
+      semaphore!.run(async () => {
         signal.throwIfAborted();
         return opener.ofFile(file, () => rowGroups.ofFile(tenant, asOpened(file), table.columns), table.name);
       }),

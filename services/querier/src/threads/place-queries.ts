@@ -64,7 +64,8 @@ export class QueryPlacement {
     const { answers, pool, afterMs, onQueryEnd } = this.#options;
     // A look-up by id reads few rows, most often those in the writer's memory, which a thread would have to copy.
     if (pool.size === 0 || ticket.kind === 'trace') return answerTicket(answers, ticket, run);
-    const thread = this.#moved.size === 0 ? undefined : this.#moved.get(keyOf(ticket));
+    const known = this.#moved.size === 0 ? undefined : this.#moved.get(keyOf(ticket));
+    const thread = known === undefined ? undefined : Math.min(known, pool.size - 1);
     const hasMoved = afterMs === 0 || (thread !== undefined && pool.isReady(thread));
     let planning: Promise<Plan> | undefined;
     const plan = () => (planning ??= this.#plan(ticket, thread));

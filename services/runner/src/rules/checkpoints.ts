@@ -31,7 +31,7 @@ export interface CheckpointOptions {
 export class Checkpoints {
   readonly #evaluator: GroupEvaluator;
   readonly #options: CheckpointOptions;
-  readonly #turns = new Semaphore();
+  readonly #semaphore = new Semaphore();
   #saved = '';
   #aliveAtMs = 0;
   #problem: string | undefined;
@@ -50,9 +50,9 @@ export class Checkpoints {
   async save({ mustConfirm = false } = {}): Promise<void> {
     this.#mustConfirm ||= mustConfirm;
     // While the control plane is unavailable, calls don't pile up. The one that waits saves the newest state.
-    if (this.#isWaiting) return this.#turns.run(async () => {});
+    if (this.#isWaiting) return this.#semaphore.run(async () => {});
     this.#isWaiting = true;
-    await this.#turns.run(() => this.#save());
+    await this.#semaphore.run(() => this.#save());
   }
 
   /** Values and annotations change with every evaluation, and don't count. */
@@ -80,7 +80,7 @@ export class Checkpoints {
   finish(): Promise<boolean> {
     const { store, record, now } = this.#options;
     const { tenant, source, namespace, name, epoch } = record;
-    return this.#turns.run(() =>
+    return this.#semaphore.run(() =>
       store.save({ tenant, source, namespace, name, epoch, checkpoint: '', aliveAtMs: now() }).then(
         () => true,
         (error: GrpcError) => error.code === Status.ABORTED,

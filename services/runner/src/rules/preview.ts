@@ -43,17 +43,17 @@ async function* resultsOf(rule: Rule, { tenant, timesMs, stepMs, offsetMs }: Ste
 
 const busy = () => new GrpcError(Status.RESOURCE_EXHAUSTED, 'too many previews are running; try again in a moment');
 /** Each pair of tenant and owner has a queue while it has previews. */
-const queues = new Map<string, { readonly turns: Semaphore; count: number }>();
+const queues = new Map<string, { readonly semaphore: Semaphore; count: number }>();
 
 /** An owner's previews run one after the other, and never wait for those of another. */
 export async function preview(request: RulePreviewRequest, rules: RulesHost, signal: AbortSignal) {
   const key = `${request.tenant}/${parseDefinition(request.definition).owner ?? ''}`;
   if (!queues.has(key) && queues.size >= tenantsMax) throw busy();
-  const queue = queues.get(key) ?? { turns: new Semaphore({ queue: { max: queuedMax, error: busy } }), count: 0 };
+  const queue = queues.get(key) ?? { semaphore: new Semaphore({ queue: { max: queuedMax, error: busy } }), count: 0 };
   queues.set(key, queue);
   queue.count++;
   try {
-    return await queue.turns.run(() => previewNow(request, rules, signal));
+    return await queue.semaphore.run(() => previewNow(request, rules, signal));
   } finally {
     if (--queue.count === 0) queues.delete(key);
   }

@@ -62,7 +62,7 @@ export class Routing {
   readonly #rules: RulesHost;
   readonly #readReceivers: () => Promise<Receiver[]>;
   readonly #readSilences: () => Promise<Silence[]>;
-  readonly #turns = new Semaphore();
+  readonly #semaphore = new Semaphore();
 
   constructor(tenant: string, rules: RulesHost) {
     this.receivers = rules.receivers;
@@ -74,7 +74,7 @@ export class Routing {
 
   /** @throws GrpcError if the control plane is unavailable */
   refresh(): Promise<void> {
-    return this.#turns.run(async () => {
+    return this.#semaphore.run(async () => {
       const [receivers, silences] = await Promise.all([this.#readReceivers(), this.#readSilences()]);
       this.receivers = [...this.#rules.receivers, ...receivers];
       this.#silences = silences;

@@ -5,7 +5,7 @@ import type { LogTable } from '../rows/log-table.ts';
 import type { TableWriter } from '../table/table-writer.ts';
 import type { WriterContext } from '../writer-context.ts';
 
-/** A crash repeats this much work at most, which takes some seconds. See `LogStream.work`. */
+/** A crash repeats the work since the last commit. This much takes some seconds. See `LogStream.work`. */
 const workMax = 6_000_000;
 /** A commit writes the labels of all series. Without this allowance, a million would be committed every minute beside spans and logs. */
 const workPerSeriesMax = 20;

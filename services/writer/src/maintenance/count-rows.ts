@@ -29,7 +29,7 @@ export async function countRowsOf(
   table: MaintainedTable,
   { file }: Pick<PlannedFile, 'file'>,
   where: string,
-  turns = new Semaphore(),
+  semaphore = new Semaphore(),
 ): Promise<number> {
   const { 'file-path': uri, 'file-format': format } = file;
   if (format !== 'PARQUET') throw new ParquetError(`${uri} is a file of the format ${format}, not Parquet`);
@@ -38,7 +38,7 @@ export async function countRowsOf(
   await using scratch = new ScratchFiles(context);
   const path = scratch.newPath();
   await fetchColumns(context.store, uri, path, schema.fields, context.stopping, new FileProjection(metadata, file));
-  return await turns.run(async () => countIn(context, schema, await openDataFile(path, metadata, file), where));
+  return await semaphore.run(async () => countIn(context, schema, await openDataFile(path, metadata, file), where));
 }
 
 /** Counts the matching rows of a local file. */

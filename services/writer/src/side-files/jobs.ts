@@ -11,6 +11,7 @@ import {
   type SortFilesOptions,
   sortFiles,
 } from '@signaldb/parquet/thread';
+import { orAfter } from '@signaldb/runtime/async';
 import { tidyBetweenTasks } from '@signaldb/runtime/garbage';
 import type { BuildOutcome, RollUpBuild, RollUpFile, RollUpMerge } from '@signaldb/side-files/day-index';
 import { kinds } from './kinds.ts';
@@ -25,13 +26,15 @@ interface InFolder {
 export type SortJob = SortFilesOptions & InFolder;
 export type RegroupJob = RegroupOptions & InFolder;
 
+const collectionMsMax = 500;
+
 /** Files are named by their paths. */
 function storageIn(folder: string) {
   let count = 0;
   const write = async (bytes: Uint8Array) => {
     const path = join(folder, `${++count}.parquet`);
     await writeFile(path, bytes);
-    if (!isMainThread) await tidyBetweenTasks();
+    if (!isMainThread) await orAfter(tidyBetweenTasks(), collectionMsMax);
     return path;
   };
   return { open: async (path: string) => diskReader(path), write, remove: (path: string) => rm(path) };

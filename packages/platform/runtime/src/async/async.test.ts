@@ -28,11 +28,11 @@ it('a backoff doubles up to its maximum, and jitter halves it at most', () => {
 });
 
 it('tasks take turns in order, also after a failure, and a full queue rejects them', async () => {
-  const turns = new Semaphore({ atOnce: 2, queue: { max: 1, error: () => new Error('full') } });
+  const semaphore = new Semaphore({ atOnce: 2, queue: { max: 1, error: () => new Error('full') } });
   const gate = Promise.withResolvers<void>();
   const started: number[] = [];
   const tasks = [0, 1, 2, 3].map((i) =>
-    turns.run(async () => {
+    semaphore.run(async () => {
       started.push(i);
       if (i < 2) await gate.promise;
     }),

@@ -3,7 +3,7 @@ import { WritePriority } from './write-priority.ts';
 
 afterEach(() => void jest.restoreAllMocks());
 
-it('calls ingest heavy while writes wait for over a fifth of the time', () => {
+it('calls ingest heavy while writes wait for over a fifth of the time, and gives them no priority in an overload', () => {
   let nowMs = 0;
   jest.spyOn(performance, 'now').mockImplementation(() => nowMs);
   const priority = new WritePriority();
@@ -17,6 +17,10 @@ it('calls ingest heavy while writes wait for over a fifth of the time', () => {
     return priority.isHeavy;
   };
   expect([0.15, 0.3, 0.15].map(afterTwoMinutes)).toEqual([false, true, false]);
+
+  afterTwoMinutes(0.9);
+  priority.beginBacklog();
+  expect(priority.afterBacklog()).toBeUndefined();
 });
 
 it('lets other work continue during a backlog that does not end', async () => {

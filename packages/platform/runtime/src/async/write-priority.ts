@@ -3,8 +3,8 @@ import { orAfter } from './time-limit.ts';
 
 /** Other work gets a time slice at least this often. */
 const waitMsMax = 100;
-/** A backlog that lasts longer is no burst. Commits and queries then need their usual share of the thread. */
-const burstMsMax = 3000;
+/** Longer or more frequent backlogs are an overload, in which commits and queries need their usual share of the thread. */
+const [burstMsMax, burstShareMax] = [3000, 0.7];
 /** Ingest is heavy if writes have waited for this share of about the last half minute. */
 const [heavyShareMin, decayMs] = [0.2, 30_000];
 
@@ -41,7 +41,9 @@ export class WritePriority {
 
   /** Other work awaits this before each time slice. It is undefined if that may begin at once. */
   afterBacklog(): Promise<void> | undefined {
-    if (this.#sinceMs === undefined || performance.now() - this.#sinceMs > burstMsMax) return undefined;
+    if (this.#sinceMs === undefined) return undefined;
+    const nowMs = performance.now();
+    if (nowMs - this.#sinceMs > burstMsMax || this.#recentBacklogMs(nowMs) > burstShareMax * decayMs) return undefined;
     this.#ended ??= Promise.withResolvers();
     // The further turn lets the WAL's write begin.
     return orAfter(this.#ended.promise, waitMsMax).then(() => setImmediate());

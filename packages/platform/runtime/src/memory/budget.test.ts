@@ -104,6 +104,16 @@ describe('the guard', () => {
     expect(state).toMatchObject({ freed: 0, cache: 140 });
   });
 
+  it('collects again after its rest if memory has grown meanwhile', async () => {
+    const { state, checkAfter } = querier({ live: 700, garbage: 60 });
+    state.nowMs += 500;
+    await new Promise(setImmediate);
+    state.garbage = 100;
+    for (const ms of [20, 1000]) checkAfter(ms);
+    await new Promise(setImmediate);
+    expect(state.garbage).toBe(0);
+  });
+
   it('lets a large budget fill further', () => {
     const isShortAt = (share: number, budget: number) => querier({ live: share * budget }, budget).guard.isShort;
     expect([isShortAt(0.87, 1024), isShortAt(0.87, 2048), isShortAt(0.89, 2048)]).toEqual([true, false, true]);

@@ -165,7 +165,7 @@ export class MemoryGuard {
     const hasGrown = this.#share > share + 0.02;
     if (this.#share > this.#levels.end) return hasGrown || sinceMs >= Math.max(tookMs, releaseMs);
     if (this.#demand > this.#levels.wait) return sinceMs >= Math.max(2 * tookMs, hasGrown ? 0 : 500);
-    return hasGrown && sinceMs >= 9 * tookMs;
+    return hasGrown && sinceMs >= 9 * tookMs && this.#options.now() >= this.#nextStepsAtMs;
   }
 
   /** Takes the cheapest steps first, and stops when they have helped. */

@@ -17,8 +17,8 @@ const onThread = <T>(native: NativeFunction, args: readonly unknown[]) =>
  * and DNS, so long calls of queries must not fill it. Callers are served in order of arrival.
  */
 export function callSlots(slots: number): Calls {
-  const turns = new Semaphore({ atOnce: slots });
-  return { call: (native, ...args) => turns.run(() => onThread(native, args)) };
+  const semaphore = new Semaphore({ atOnce: slots });
+  return { call: (native, ...args) => semaphore.run(() => onThread(native, args)) };
 }
 
 /**

@@ -222,8 +222,8 @@ class Sample {
     // Traces with all their columns may take the query's whole memory.
     if (what.spans) for (const stratum of strata) await scan(stratum);
     else {
-      const turns = new Semaphore({ atOnce: groupsAtOnce });
-      await Promise.all(strata.map((stratum) => turns.run(() => scan(stratum))));
+      const semaphore = new Semaphore({ atOnce: groupsAtOnce });
+      await Promise.all(strata.map((stratum) => semaphore.run(() => scan(stratum))));
     }
   }
 

@@ -154,8 +154,8 @@ export async function withIds(
       for (const one of some) read.set(one, { ...describe(one.place!.row - from), value: one.value });
     }
   };
-  const turns = new Semaphore({ atOnce: groupsAtOnce });
+  const semaphore = new Semaphore({ atOnce: groupsAtOnce });
   const bySource = Map.groupBy(unread, ({ place }) => place!.source);
-  await Promise.all(Array.from(bySource, ([source, own]) => turns.run(() => readGroup(source, own))));
+  await Promise.all(Array.from(bySource, ([source, own]) => semaphore.run(() => readGroup(source, own))));
   return series.map((one) => ({ ...one, exemplars: one.exemplars.map((exemplar) => read.get(exemplar) ?? exemplar) }));
 }

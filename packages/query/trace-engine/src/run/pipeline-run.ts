@@ -149,7 +149,7 @@ export class PipelineRun {
    */
   async *#fetchAhead(groups: readonly SpanGroup[], willRead: (group: SpanGroup) => boolean): AsyncGenerator<SpanGroup> {
     const { paths, limit, signal } = this.#options;
-    const [turns, waiting] = [new Semaphore(), new Set(groups)];
+    const [semaphore, waiting] = [new Semaphore(), new Set(groups)];
     const testAhead = async (group: SpanGroup): Promise<void> => {
       await this.#slice.pause();
       if (!waiting.has(group) || !willRead(group)) return;
@@ -158,7 +158,8 @@ export class PipelineRun {
     };
     const ahead = groupsAhead(groups, {
       pathsOf: (group) => (!willRead(group) ? undefined : this.#isMatching ? paths(group) : this.#tested),
-      onFetched: (group, fetched) => fetched === this.#tested && this.#foundKey && turns.run(() => testAhead(group)),
+      onFetched: (group, fetched) =>
+        fetched === this.#tested && this.#foundKey && semaphore.run(() => testAhead(group)),
       groupsMax: () => aheadPerGroup * this.#passed,
       bytesMax: limit?.sideBytesMax,
       signal,

@@ -25,8 +25,8 @@ const filesAtOnce = 64;
 
 /** Calls a function for each file, with a limited number of calls at a time. */
 export function forFiles<File, T>(files: readonly File[], read: (file: File) => Promise<T>): Promise<T[]> {
-  const turns = new Semaphore({ atOnce: filesAtOnce });
-  return Promise.all(files.map((file) => turns.run(() => read(file))));
+  const semaphore = new Semaphore({ atOnce: filesAtOnce });
+  return Promise.all(files.map((file) => semaphore.run(() => read(file))));
 }
 
 export const groupsOfFiles = async (files: readonly SpanFile[]): Promise<SpanGroup[]> =>

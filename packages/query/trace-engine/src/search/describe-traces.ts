@@ -110,12 +110,12 @@ async function placesOfHits({ hits, places, tenant, signal }: DescribeOptions): 
       signal,
     );
   };
-  const turns = new Semaphore({ atOnce: lookUpsAtOnce });
+  const semaphore = new Semaphore({ atOnce: lookUpsAtOnce });
   const ranges = joinRanges(
     hits.map(({ times }) => times),
     lookAroundNs,
   );
-  return openPlaces(places.concat(...(await Promise.all(ranges.map((range) => turns.run(() => lookUp(range)))))));
+  return openPlaces(places.concat(...(await Promise.all(ranges.map((range) => semaphore.run(() => lookUp(range)))))));
 }
 
 /** The earliest span whose parent isn't among the spans. Clocks differ, so a child may seem to start before its parent. */

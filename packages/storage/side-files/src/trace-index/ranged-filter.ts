@@ -1,7 +1,7 @@
 // Reads a trace-id filter by byte ranges. Its fingerprints are sorted and uniformly distributed, so interpolation finds
 // one with a single read.
 
-import { countBelow } from '@signaldb/columns';
+import { countBelow } from '@signaldb/columns/count-below';
 import { ParquetError } from '@signaldb/parquet/thread';
 import type { ReadRange } from '../kind.ts';
 import { byRowGroup, headerBytes, readHeader, type TraceMatch } from './trace-filter.ts';

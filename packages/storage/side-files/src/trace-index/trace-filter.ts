@@ -1,7 +1,7 @@
 // The trace-id filter tells which row groups of a file contain a trace, and its times. docs/formats/trace-index.md
 // describes its bytes.
 
-import { countBelow } from '@signaldb/columns';
+import { countBelow } from '@signaldb/columns/count-below';
 import { fnv1aLowerCase, mix } from '@signaldb/hash';
 import { ParquetError } from '@signaldb/parquet/thread';
 import type { SideFileKind, SideFilePart } from '../kind.ts';

@@ -40,7 +40,7 @@ export class FileEraser {
   readonly #table: MaintainedTable;
   readonly #erasure: Erasure;
   /** Counts and rewrites share the database's memory. */
-  readonly #turns = new Semaphore();
+  readonly #semaphore = new Semaphore();
   /** The files without such rows. */
   readonly #clean = new Set<string>();
   readonly #refused: NotRewritableError[] = [];
@@ -114,10 +114,10 @@ export class FileEraser {
     const [context, table] = [this.#context, this.#table];
     context.stopping.throwIfAborted();
     const where = () => conditionOnFiles(this.#erasure.where, table);
-    const rows = await countRowsOf(context, table, planned, where(), this.#turns);
+    const rows = await countRowsOf(context, table, planned, where(), this.#semaphore);
     if (rows === 0) return void this.#clean.add(idOf(planned));
     try {
-      await this.#turns.run(async () => {
+      await this.#semaphore.run(async () => {
         if (hasUniqueKeys(table.state.metadata)) await rewriteKeyedFiles(context, table, [planned.file], where());
         else await rewriteFiles(context, table, [planned], where());
       });

@@ -118,11 +118,11 @@ async function replacedRows(
     const table = maintainedTable(context, tenant, other, await catalog.loadTable(tenant, other));
     const condition = conditionOnFiles(where, table);
     const { data } = await listFiles(table.state.metadata, reader, []);
-    const turns = new Semaphore();
+    const semaphore = new Semaphore();
     for (let first = 0; first < data.length; first += fetchesAtOnce) {
       const counts = data
         .slice(first, first + fetchesAtOnce)
-        .map((one) => countRowsOf(context, table, one, condition, turns));
+        .map((one) => countRowsOf(context, table, one, condition, semaphore));
       if ((await Promise.allSettled(counts)).some((count) => count.status === 'rejected' || count.value > 0))
         return true;
     }
