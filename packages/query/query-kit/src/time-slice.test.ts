@@ -13,7 +13,7 @@ beforeEach(() => {
   // Other test files share `writePriority`, and have the real clock.
   const own = new WritePriority();
   for (const name of ['beginBacklog', 'endBacklog', 'afterBacklog'] as const)
-    jest.spyOn(writePriority, name).mockImplementation(() => own[name]());
+    jest.spyOn(writePriority, name).mockImplementation(() => own[name]() as undefined);
 });
 afterEach(() => void jest.restoreAllMocks());
 
