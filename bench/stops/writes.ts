@@ -5,6 +5,7 @@ import { encodeRemoteWrite, remoteWriteHeaders } from '@signaldb/otlp-rows/testi
 import type { Ledger } from '../../tests/chaos/checks/ledger.ts';
 import { spansOf } from '../../tests/chaos/checks/span-ids.ts';
 import type { QueryLoad, QueryOutcome } from '../../tests/chaos/clients/query-load.ts';
+import { sendOnce } from '../../tests/chaos/clients/send-once.ts';
 import { makeTraceRequests } from '../spans.ts';
 
 export interface WriteOptions {
@@ -38,10 +39,7 @@ export function startWrites({ grpcPort, httpPorts, ledger, series }: WriteOption
     body: Uint8Array<ArrayBuffer> | string,
   ) {
     const url = `http://127.0.0.1:${httpPorts[turn % httpPorts.length]}${path}`;
-    const init = { method: 'POST', headers, body, signal: AbortSignal.timeout(timeoutMs) };
-    const response = await fetch(url, init);
-    const text = await response.text();
-    if (!response.ok) throw new Error(`status ${response.status}: ${text.slice(0, 400)}`);
+    await sendOnce(url, { headers, body, timeoutMs });
   }
   const call = (body: Uint8Array) =>
     new Promise<void>((resolve, reject) => {

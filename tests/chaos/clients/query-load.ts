@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Database } from '../checks/database.ts';
 import type { Ledger } from '../checks/ledger.ts';
+import { sendOnce } from './send-once.ts';
 import type { Load } from './steady.ts';
 
 export interface QueryLoadOptions {
@@ -37,12 +38,8 @@ class IncompleteError extends Error {}
 
 /** Starts a client for each kind of query. Like Grafana, they never repeat a query that has failed. */
 export function startQueryLoad({ url, headers = {}, database, ledger, pauseMs }: QueryLoadOptions): QueryLoad {
-  async function request(path: string, init: RequestInit = {}): Promise<string> {
-    const response = await fetch(url + path, { ...init, headers, signal: AbortSignal.timeout(timeoutMs) });
-    const text = await response.text();
-    if (!response.ok) throw new Error(`status ${response.status}: ${text.slice(0, 400)}`);
-    return text;
-  }
+  const request = (path: string, body?: string): Promise<string> =>
+    sendOnce(url + path, { headers: { 'content-type': 'text/plain', ...headers }, body, timeoutMs });
   async function findsAll(count: () => Promise<number>): Promise<void> {
     const { acknowledged } = ledger;
     const found = await count();
@@ -50,7 +47,7 @@ export function startQueryLoad({ url, headers = {}, database, ledger, pauseMs }:
       throw new IncompleteError(`found ${found} spans after ${acknowledged} were acknowledged`);
   }
   const countOverHttp = async () => {
-    const csv = await request('/api/sql?format=csv', { method: 'POST', body: 'SELECT count(*) FROM traces' });
+    const csv = await request('/api/sql?format=csv', 'SELECT count(*) FROM traces');
     return Number(csv.split('\n')[1]);
   };
   const newestTrace = async () => {
