@@ -21,18 +21,18 @@ it('collects garbage only in a quiet or large process that has grown, and not ag
   expect(after({})).toEqual([1, 100]);
   expect(after({ garbage: 8 })).toEqual([1, 108]);
   expect(after({ freed: 50 })).toEqual([1, 108]);
-  expect(after({ garbage: 150 }, 'anyProcess')).toEqual([1, 250]);
+  expect(after({ garbage: 150 }, 'frugalProcess')).toEqual([1, 250]);
   expect(after({})).toEqual([2, 100]);
   expect(after({ used: 500 })).toEqual([3, 500]);
   expect(after({ garbage: 40 })).toEqual([3, 540]);
 
-  const limited = (change: Partial<typeof mib>) => after(change, 'anyProcess');
+  const limited = (change: Partial<typeof mib>) => after(change, 'frugalProcess');
   expect(limited({ garbage: 45 })).toEqual([3, 545]);
   expect(limited({ garbage: 55 })).toEqual([4, 500]);
   expect(limited({ used: 2000 })).toEqual([5, 2000]);
   expect(limited({ garbage: 280 })).toEqual([5, 2280]);
 
-  expect(after({ used: 20, garbage: 40 }, 'anyProcess')).toEqual([5, 60]);
+  expect(after({ used: 20, garbage: 40 }, 'frugalProcess')).toEqual([5, 60]);
   expect(after({ garbage: 60 }, 'idleThread')).toEqual([6, 20]);
   expect(after({ garbage: 20 }, 'busyThread')).toEqual([6, 40]);
   expect(after({ garbage: 30 }, 'busyThread')).toEqual([7, 20]);

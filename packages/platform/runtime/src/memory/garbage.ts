@@ -13,8 +13,8 @@ const MiB = 2 ** 20;
 /** For each situation, the size above which garbage is collected, given the least size since the last collection. */
 const thresholds = {
   quietProcess: (least: number) => least + Math.max(10 * MiB, least / 12),
-  anyProcess: (least: number) => Math.max(280 * MiB, least + 24 * MiB, 1.2 * least - 50 * MiB),
-  // For a process that has just collected, because at full load the rule above would make it collect all the time.
+  frugalProcess: (least: number) => Math.max(280 * MiB, least + 24 * MiB, 1.2 * least - 50 * MiB),
+  // For separate services, and just after a collection. At full load, the rule above would collect all the time.
   largeProcess: (least: number) => Math.max(768 * MiB, 1.15 * least),
   // A thread's heap is small, so a collection takes about 10 ms.
   idleThread: (least: number) => least + Math.max(4 * MiB, least / 4),

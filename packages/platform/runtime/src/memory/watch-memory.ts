@@ -25,6 +25,9 @@ const quietShareMax = 0.25;
 const [idleShareMax, lightShareMax] = [0.003, 0.05];
 const warnMsMin = 60_000;
 
+/** The single process without a limit may share its machine, so it trades some CPU time for memory. */
+const isFrugal = ({ source, services }: MemoryBudget): boolean => source === 'machine' && services.length > 1;
+
 /** Creates the budget of this process, with its metrics, and runs its guard until the process ends. */
 export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions): MemoryBudget {
   const own = processMemory();
@@ -47,7 +50,8 @@ export function watchMemory({ logger, metrics, ...options }: WatchMemoryOptions)
   let before = performance.eventLoopUtilization();
   const check = () => {
     guard.check();
-    if (source === 'machine') tidier.collectIfGrown(tidier.isRested ? 'anyProcess' : 'largeProcess');
+    if (source === 'machine')
+      tidier.collectIfGrown(isFrugal(memory) && tidier.isRested ? 'frugalProcess' : 'largeProcess');
     const msMax =
       performance.eventLoopUtilization(before).utilization < calmShareMax ? untilTickMs(calmCheckMsMax) : checkMsMax;
     before = performance.eventLoopUtilization();
@@ -70,7 +74,7 @@ function keepTidy(own: ProcessMemory, memory: MemoryBudget, tidier: Tidier): voi
     const { user, system } = process.cpuUsage(before);
     const share = (user + system) / 1000 / tidyMs;
     const isQuiet = share <= quietShareMax;
-    own.setFrugal?.(isQuiet || memory.source === 'machine');
+    own.setFrugal?.(isQuiet || isFrugal(memory));
     if (share > idleShareMax && share <= lightShareMax) own.releaseFreed();
     if (isQuiet) tidier.collectIfGrown('quietProcess');
     before = process.cpuUsage();
