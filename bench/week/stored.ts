@@ -33,7 +33,7 @@ const wholeOf = (week: Week, signal: Signal) =>
 /** Where SignalDB's data is while a copy has its place. */
 export const originalOf = (dir: string): string => join(dir, 'original');
 
-/** Deletes that copy, if there is one, and moves the data back. */
+/** Deletes the copy that a measurement has put in the data's place, and moves the original back. */
 export async function restoreOriginal(dir: string): Promise<void> {
   if (!existsSync(originalOf(dir))) return;
   await rm(join(dir, 'data'), { recursive: true, force: true });

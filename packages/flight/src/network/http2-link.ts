@@ -108,7 +108,7 @@ export class Http2Link {
     return stream;
   }
 
-  /** An idle stream doesn't count as a running call. */
+  /** Marks a stream that waits for its next call, so that it doesn't keep the process running. */
   setIdle(stream: ClientHttp2Stream, isIdle: boolean): void {
     if (stream.session) setBusy(stream.session as ClientHttp2Session, stream, !isIdle);
   }

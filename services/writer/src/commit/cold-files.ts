@@ -42,7 +42,7 @@ export interface StoreOptions {
   readonly isFinal?: IsFinal;
   /** Whether tiny files are stored without side files. Compaction will soon replace them. */
   readonly isTrickle?: boolean;
-  /** Replaces `mergeSideFiles`, such as by a job in another thread. */
+  /** Merges the sources' side files. Default: `mergeSideFiles`, on the calling thread. */
   readonly merge?: typeof mergeSideFiles;
   /** Uploads further side files, given the joined file on this machine's disk and its key. Returns their keys. */
   readonly addSideFiles?: (path: string, key: string) => Promise<string[]>;
