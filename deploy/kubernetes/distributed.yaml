@@ -7,7 +7,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   podSelector:
     matchLabels:
@@ -37,7 +37,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   podSelector:
     matchLabels:
@@ -63,7 +63,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: querier
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   podSelector:
     matchLabels:
@@ -89,7 +89,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   podSelector:
     matchLabels:
@@ -118,7 +118,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: runner
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   podSelector:
     matchLabels:
@@ -144,7 +144,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: writer
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   podSelector:
     matchLabels:
@@ -170,7 +170,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   maxUnavailable: 1
   # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
@@ -190,7 +190,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   maxUnavailable: 1
   # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
@@ -210,7 +210,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: querier
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   maxUnavailable: 1
   # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
@@ -230,7 +230,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   maxUnavailable: 1
   # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
@@ -250,7 +250,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: runner
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   maxUnavailable: 1
   # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
@@ -270,7 +270,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: writer
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   maxUnavailable: 1
   # All pods of a kind may be unready for a moment, for example while queries wait for a writer. They must not be evicted together then.
@@ -291,7 +291,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -302,7 +302,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: shared
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 data:
   config.yaml: |
     acceptor:
@@ -334,7 +334,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -365,7 +365,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   type: ClusterIP
   selector:
@@ -393,7 +393,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -424,7 +424,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   type: ClusterIP
   selector:
@@ -451,7 +451,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: querier
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -477,7 +477,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -505,7 +505,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   type: ClusterIP
   selector:
@@ -530,7 +530,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: runner
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -556,7 +556,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: writer
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
     signaldb/metrics: "true"
 spec:
   clusterIP: None
@@ -581,7 +581,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: router
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   replicas: 2
   selector:
@@ -596,7 +596,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: router
-        app.kubernetes.io/version: "0.5.0"
+        app.kubernetes.io/version: "0.6.0"
       annotations:
         checksum/config: b8bc6e1804c01bd2a41fa73666940b776eb440602d2a0a46e542330b1d31be8e
     spec:
@@ -615,7 +615,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: router
-          image: signaldb/router:0.5.0
+          image: signaldb/router:0.6.0
           imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
@@ -682,7 +682,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: acceptor
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   replicas: 2
   minReadySeconds: 5
@@ -699,7 +699,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: acceptor
-        app.kubernetes.io/version: "0.5.0"
+        app.kubernetes.io/version: "0.6.0"
       annotations:
         checksum/config: c81181ba3b5f0b405bde76db1639966ad39b6fa3fedc579f3847aa97b4869fe4
     spec:
@@ -718,7 +718,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: acceptor
-          image: signaldb/acceptor:0.5.0
+          image: signaldb/acceptor:0.6.0
           imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
@@ -801,7 +801,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: flowctl
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   replicas: 1
   selector:
@@ -817,7 +817,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: flowctl
-        app.kubernetes.io/version: "0.5.0"
+        app.kubernetes.io/version: "0.6.0"
       annotations:
         checksum/config: ea1b944fa5c0f80c49c4b9f32c4c9094e31896a58611772fe2d1fd49005abfc6
     spec:
@@ -836,7 +836,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: flowctl
-          image: signaldb/flowctl:0.5.0
+          image: signaldb/flowctl:0.6.0
           imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
@@ -917,7 +917,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: querier
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   replicas: 2
   selector:
@@ -933,7 +933,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: querier
-        app.kubernetes.io/version: "0.5.0"
+        app.kubernetes.io/version: "0.6.0"
       annotations:
         checksum/config: 00742686dadc7ca211053b59d85c3dca236bc530bdafac6cdfd16c8a2993f77b
     spec:
@@ -952,7 +952,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: querier
-          image: signaldb/querier:0.5.0
+          image: signaldb/querier:0.6.0
           imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
@@ -1033,7 +1033,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: runner
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   replicas: 1
   selector:
@@ -1049,7 +1049,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: runner
-        app.kubernetes.io/version: "0.5.0"
+        app.kubernetes.io/version: "0.6.0"
       annotations:
         checksum/config: 7b3b06505851a8f6c8f1c5529ecce4b9cd538a2f961c4e213d84a62b8ebf9a43
     spec:
@@ -1068,7 +1068,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: runner
-          image: signaldb/runner:0.5.0
+          image: signaldb/runner:0.6.0
           imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
@@ -1143,7 +1143,7 @@ metadata:
     app.kubernetes.io/name: signaldb
     app.kubernetes.io/instance: signaldb
     app.kubernetes.io/component: writer
-    app.kubernetes.io/version: "0.5.0"
+    app.kubernetes.io/version: "0.6.0"
 spec:
   replicas: 2
   selector:
@@ -1159,7 +1159,7 @@ spec:
         app.kubernetes.io/name: signaldb
         app.kubernetes.io/instance: signaldb
         app.kubernetes.io/component: writer
-        app.kubernetes.io/version: "0.5.0"
+        app.kubernetes.io/version: "0.6.0"
       annotations:
         checksum/config: ea1b944fa5c0f80c49c4b9f32c4c9094e31896a58611772fe2d1fd49005abfc6
     spec:
@@ -1178,7 +1178,7 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: writer
-          image: signaldb/writer:0.5.0
+          image: signaldb/writer:0.6.0
           imagePullPolicy: Never
           securityContext:
             allowPrivilegeEscalation: false
