@@ -76,7 +76,7 @@ describe('narrow', () => {
 describe('parseModelOptions', () => {
   it('has defaults for all but the seed', () => {
     const defaults = { rounds: 1000, minutes: 5, questions: 6, only: undefined, readers: false, dir: undefined };
-    expect(parseModelOptions(['--seed', '3'])).toEqual({ seed: 3, ...defaults });
+    expect(parseModelOptions(['--seed', '3'])).toEqual({ seed: 3, isShort: false, ...defaults });
   });
 
   it.each([[['--seed', '-1']], [['--rounds', 'many']], [['--minutes', 'x']], [['--no-such']], [['--only', 'x']]])(
