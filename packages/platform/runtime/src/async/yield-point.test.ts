@@ -7,7 +7,7 @@ test.each([
   [1000, 15],
 ])('after other tasks have taken %i ms, the work continues for %i ms', async (othersMs, sliceMs) => {
   let nowMs = 0;
-  const yieldPoint = createYieldPoint(() => nowMs);
+  const yieldPoint = createYieldPoint({ now: () => nowMs });
   nowMs++;
   const waiting = yieldPoint();
   nowMs += othersMs;

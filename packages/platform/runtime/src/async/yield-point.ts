@@ -3,17 +3,24 @@ import { writePriority } from './write-priority.ts';
 
 const [sliceMsMin, sliceMsMax] = [1, 15];
 
+interface YieldOptions {
+  /** Whether writes that wait for the thread go first. Default: true. */
+  readonly waitsForWrites?: boolean;
+  readonly now?: () => number;
+}
+
 /**
  * Returns a function that long background work awaits often. It yields to the event loop when the work has used its
  * time slice. A slice is half as long as the last wait, so the work doesn't starve on a busy thread.
  */
-export function createYieldPoint(now = (): number => performance.now()): () => Promise<void> | undefined {
+export function createYieldPoint(options: YieldOptions = {}): () => Promise<void> | undefined {
+  const { waitsForWrites = true, now = (): number => performance.now() } = options;
   let endsMs = now() + sliceMsMin;
   return () => {
     const pausedMs = now();
     if (pausedMs < endsMs) return undefined;
     return setImmediate().then(async () => {
-      await writePriority.afterBacklog();
+      if (waitsForWrites) await writePriority.afterBacklog();
       endsMs = now() + Math.max(sliceMsMin, Math.min((now() - pausedMs) / 2, sliceMsMax));
     });
   };

@@ -107,7 +107,8 @@ async function packInputs(
   mayYield: boolean,
 ): Promise<PackedRows> {
   const data: PackedColumn[] = [];
-  const yieldPoint = createYieldPoint();
+  // Encoding frees the memory of written rows. If it waited, a burst would fill that and be decoded again from the WAL.
+  const yieldPoint = createYieldPoint({ waitsForWrites: false });
   for (const { batches, schema } of inputs)
     for (const column of packColumns(batches, schema, memory)) {
       data.push(column);
