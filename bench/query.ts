@@ -4,6 +4,7 @@
 // Without a peer, the repeated requests also run during ingest at full rate.
 // `-- --scan [--spans 10000000 --dir DIR --cold]` measures scans without summaries instead: see query/scan.ts.
 // `-- --sampled [--spans 10000000 --dir DIR]` compares sampled and exact `compare()` of the same data: see query/sampled.ts.
+// `-- --summaries` compares cold requests with and without summaries: see query/summaries.ts.
 import { parseArgs } from 'node:util';
 import { ExportTraceServiceRequest } from '@signaldb/proto/opentelemetry/proto/collector/trace/v1/trace_service';
 import { keepSending } from './load.ts';
@@ -16,6 +17,7 @@ import { measureSamples } from './query/sampled.ts';
 import { measureScans } from './query/scan.ts';
 import { measureSmallSql } from './query/small-sql.ts';
 import { type Range, sqlOf } from './query/sql-checks.ts';
+import { measureSummaries } from './query/summaries.ts';
 import { figure, geometricMean, hardware, printTable } from './report.ts';
 import { makeTraceRequests, type TraceRequestsOptions } from './spans.ts';
 import { chosenPeers, peerFlags } from './subjects/peers.ts';
@@ -44,6 +46,7 @@ export async function main(args: string[]): Promise<void> {
       rounds: { type: 'string', default: roundsUsual },
       scan: { type: 'boolean' },
       sampled: { type: 'boolean' },
+      summaries: { type: 'boolean' },
       dir: { type: 'string' },
       cold: { type: 'boolean', default: false },
       ...peerFlags,
@@ -58,6 +61,8 @@ export async function main(args: string[]): Promise<void> {
   if (values.sampled) return report(await measureSamples({ load, range, dir: values.dir }));
   const data = { ...range, traceIds: traceIdsOf(load, rounds + 1) };
   const questions = questionsOf(data, rounds);
+  const withoutSearches = questions.filter(({ isSearch }) => !isSearch);
+  if (values.summaries) return report(await measureSummaries(load, withoutSearches));
   const columns: Column[] = [];
   const mismatches: string[] = [];
   let own: Summary[] | undefined;

@@ -60,6 +60,8 @@ const queries: readonly (readonly [text: string, check: Check])[] = [
   ],
 ];
 
+export const withoutMaintenance = { SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '0' };
+
 export interface ScanOptions {
   readonly load: TraceRequestsOptions;
   readonly range: Range;
@@ -73,9 +75,9 @@ export async function startWithSpans({ load, dir, ...planned }: ScanOptions) {
   const isKept = description !== undefined && existsSync(description);
   const range: Range = isKept ? JSON.parse(await readFile(description, 'utf8')) : planned.range;
   if (dir) await mkdir(dir, { recursive: true });
-  const system = await startSystem({ ...(dir && { dir }), env: { SIGNALDB_WRITER_MAINTENANCE_INTERVAL_MS: '0' } });
+  const system = await startSystem({ ...(dir && { dir }), env: withoutMaintenance });
   try {
-    if (!isKept) await store(system, load);
+    if (!isKept) await storeSpans(system, { ...load, hasUsers: true, hasBurst: true });
     if (description) await writeFile(description, JSON.stringify(range));
     return { system, range, isKept };
   } catch (error) {
@@ -120,10 +122,11 @@ export async function measureScans(options: ScanOptions & { readonly isCold: boo
   }
 }
 
-async function store(system: System, load: TraceRequestsOptions): Promise<void> {
+/** Sends the spans, and waits for their commit. */
+export async function storeSpans(system: System, load: TraceRequestsOptions): Promise<void> {
   const spans = load.requests * load.spansPerRequest!;
   console.error(`storing ${spans} spans …`);
-  const requests = makeTraceRequests({ ...load, hasUsers: true, hasBurst: true });
+  const requests = makeTraceRequests(load);
   const { refused } = await sendAll(requests, { url: system.otlpGrpcUrl, concurrency: 8 });
   if (refused > 0) throw new Error(`SignalDB rejected ${refused} requests`);
   await waitFor(`the commit of ${spans} spans`, async () => (await committed(system, 'traces')).rows >= spans);
