@@ -33,6 +33,31 @@ function graph(name: string, query: string): Panel {
 const stat = (name: string, query: string): Panel =>
   prometheus(name, (range) => request('query', { time: range.end, query: interpolate(query, range) }));
 
+/** The most that a pod's four counters grow in two scrapes. The systems treat the ends of a window differently. */
+const increaseTolerance = 480;
+
+/** The systems may rank nearly equal increases differently, so both rankings are compared with the values of all pods. */
+function topIncreases(name: string, count: number, query: string): Panel {
+  const valuesOf = (body: string) =>
+    new Map(Object.entries(resultOf(body, 0)).map(([key, [, value]]) => [key, Number(value)]));
+  const ranked = (values: Map<string, number>) => [...values].sort(([, a], [, b]) => b - a);
+  async function check({ body, peerBody, range, ask }: Asked): Promise<string | undefined> {
+    const all = valuesOf(await ask(stat(name, query).own(range)));
+    const best = ranked(all);
+    const isRight = (response: string, tolerance: number): boolean => {
+      const top = ranked(valuesOf(response));
+      const isNear = (a: number, b = NaN) => Math.abs(a - b) <= tolerance;
+      return (
+        top.length === Math.min(count, all.size) &&
+        top.every(([key, value], i) => isNear(value, all.get(key)) && isNear(value, best[i]![1]))
+      );
+    };
+    if (isEmpty(body) || !isRight(body, 1e-6)) return `these aren't the greatest values: ${body}`;
+    return peerBody === undefined || isRight(peerBody, increaseTolerance) ? undefined : `the peer has ${peerBody}`;
+  }
+  return { ...stat(name, `topk(${count}, ${query})`), check };
+}
+
 const list = (name: string, path: string, match?: string): Panel =>
   prometheus(name, ({ start, end }) => request(path, { start, end, ...(match && { 'match[]': match }) }));
 
@@ -98,7 +123,7 @@ export const promqlPanels: readonly Panel[] = [
   graph('`predict_linear`', `predict_linear(pool12_usage_bytes{${pod(6)}}[1h], 3600)`),
   graph('a pattern of names', `sum by (state) ({__name__=~"pool1[34]_usage",${pod(8)}})`),
   stat('the total of the range', 'sum(increase(worker9_tasks_total[$range]))'),
-  stat('`topk` of the range', 'topk(5, sum by (k8s_pod_name) (increase(worker10_tasks_total[$range])))'),
+  topIncreases('`topk` of the range', 5, 'sum by (k8s_pod_name) (increase(worker10_tasks_total[$range]))'),
   stat('`quantile_over_time` of the range', `quantile_over_time(0.95, pool13_usage{${pod(9)}}[$range])`),
   stat('a current value', 'sum by (service_name) (rate(worker11_tasks_total[5m]))'),
   list('values of a label, with `match[]`', 'label/http_route/values', `${requests}{${service}}`),
