@@ -16,13 +16,16 @@ import { startWrites } from './writes.ts';
 /** `leader` and `follower` are nodes of the control plane. */
 export type Role = 'router' | 'querier' | 'writer' | 'acceptor' | 'runner' | 'leader' | 'follower';
 
-export interface RedundantOptions extends Pick<StartClusterOptions, 'dir' | 'flags' | 'onLine' | 'runners' | 'store'> {
+export interface RedundantOptions
+  extends Pick<StartClusterOptions, 'dir' | 'flags' | 'onLine' | 'programs' | 'runners' | 'store'> {
   /** The number of live series. */
   readonly series: number;
 }
 
 export interface RedundantCluster {
   readonly cluster: Cluster;
+  /** The port of the routers' balancer for HTTP. */
+  readonly httpPort: number;
   readonly database: Database;
   readonly ledger: Ledger;
   /** A process for each role. The writer is the one that receives most WALs. */
@@ -83,7 +86,7 @@ export async function startRedundant({ series, onLine, ...options }: RedundantOp
   }
   const stopLoad = async () => void (await Promise.all([writes.stop(), queries.stop()]));
   return {
-    ...{ cluster, database, ledger, stopLoad },
+    ...{ cluster, httpPort, database, ledger, stopLoad },
     choose(roles) {
       turn++;
       const chosen: ProcessName[] = [];

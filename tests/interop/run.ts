@@ -34,6 +34,7 @@ const releaseSuites = [
   'release',
   'rules',
   'skaffold',
+  'upgrade',
 ];
 
 async function loadSuites(): Promise<Suite[]> {
