@@ -33,7 +33,7 @@ function graph(name: string, query: string): Panel {
 const stat = (name: string, query: string): Panel =>
   prometheus(name, (range) => request('query', { time: range.end, query: interpolate(query, range) }));
 
-/** The most that a pod's four counters grow in two scrapes. The systems treat the ends of a window differently. */
+/** VictoriaMetrics' `increase` may differ by a scrape at each end. A pod's four counters grow by up to 60 a scrape. */
 const increaseTolerance = 480;
 
 /** The systems may rank nearly equal increases differently, so both rankings are compared with the values of all pods. */

@@ -59,7 +59,7 @@ export async function upgradeBucket(checkout: string, dir: string): Promise<void
     await withServer(repository, quietArgs, 'SIGKILL', async (ports) => {
       assert.equal(JSON.parse(await withFewRequests(ports, namesPath)).tagValues.length, hours);
     });
-    // After a rollback, the release meets roll-ups in its trace index.
+    // After a rollback, the older release has to read a trace index to which this code has added roll-ups.
     await withServer(checkout, [...args, ...eagerFlags], 'SIGKILL', async (ports) => {
       assert.match(await get(ports.tempo, `/api/traces/${idOf(30)}`), /"hour 30"/);
       assert.equal(JSON.parse(await get(ports.tempo, namesPath)).tagValues.length, hours);

@@ -35,7 +35,7 @@ const waves: readonly (readonly ProcessName[])[] = [
   ['flowctl'],
 ];
 
-/** Each mix of versions runs for some commits, compactions and evaluations. */
+/** The pause after each wave, so that commits, compaction and rules run with mixed versions. */
 const mixedMs = 12_000;
 const settleMsMax = 120_000;
 

@@ -4,7 +4,7 @@ import { writePriority } from './write-priority.ts';
 const [sliceMsMin, sliceMsMax] = [1, 15];
 
 interface YieldOptions {
-  /** Whether writes that wait for the thread go first. Default: true. */
+  /** Whether the work also pauses while write requests are queued for decoding. Default: true. */
   readonly waitsForWrites?: boolean;
   readonly now?: () => number;
 }

@@ -107,7 +107,8 @@ async function packInputs(
   mayYield: boolean,
 ): Promise<PackedRows> {
   const data: PackedColumn[] = [];
-  // Encoding frees the memory of written rows. If it waited, a burst would fill that and be decoded again from the WAL.
+  // Rows stay in memory until they are encoded. If this waited for a burst of writes, they would exceed their memory
+  // limit, and the acceptor would have to decode them again from the WAL.
   const yieldPoint = createYieldPoint({ waitsForWrites: false });
   for (const { batches, schema } of inputs)
     for (const column of packColumns(batches, schema, memory)) {
