@@ -34,6 +34,7 @@ import { samplesIn, ticketOf } from './query-results.ts';
 import type { QueryScheduler } from './query-scheduler.ts';
 import { QueryStream } from './query-stream.ts';
 import { writeRequests } from './remote-write.ts';
+import { whileLeased } from './while-leased.ts';
 
 export interface StorageOptions {
   readonly host: Pick<RunnerHost, 'membership' | 'clients' | 'access' | 'querier'>;
@@ -76,8 +77,8 @@ export class ClusterStorage implements RuleStorage {
 
   /** The complete result of a ticket. The scheduler knows it by `expr`. */
   run(ticket: Ticket, { name = '', expr }: Pick<RuleQuery, 'name' | 'expr'>): Promise<readonly RecordBatch[]> {
-    const { host, owner, scheduler, signal } = this.#options;
-    return this.#call('querier', (querier) => {
+    const { host, owner, scheduler } = this.#options;
+    return this.#call('querier', (querier, signal) => {
       const sent = { ...restricted(host.access, ticket, owner), origin: ruleOrigin(name, owner) };
       const fetch = (attempt: AbortSignal) => this.#fetch(querier, sent, attempt);
       return scheduler ? scheduler.run(expr, signal, fetch) : fetch(signal);
@@ -102,7 +103,7 @@ export class ClusterStorage implements RuleStorage {
   }
 
   /** Each attempt goes to a service that hasn't failed yet. The tenant's usual one is first, because of its caches. */
-  async #call<T>(role: string, attempt: (client: FlightClient) => Promise<T>): Promise<T> {
+  async #call<T>(role: string, attempt: (client: FlightClient, signal: AbortSignal) => Promise<T>): Promise<T> {
     const { host, tenant, retryUntilMs, signal } = this.#options;
     const backoff = createBackoff();
     const failed = new Set<string>();
@@ -114,7 +115,11 @@ export class ClusterStorage implements RuleStorage {
       try {
         if (!service) throw new GrpcError(Status.UNAVAILABLE, `no ${role} is available`);
         failed.add(service.serviceId);
-        return await attempt(host.clients.get(service.location));
+        const client = host.clients.get(service.location);
+        // Writes have a short timeout, and a querier in this process can't fail alone.
+        if (role !== 'querier' || host.querier) return await attempt(client, signal);
+        const watch = { membership: host.membership, service, hasAlternative: () => untried().length > 0, signal };
+        return await whileLeased(watch, (leased) => attempt(client, leased));
       } catch (error) {
         if (!(error instanceof GrpcError)) throw error;
         if (isTemporary(error, role) && untried().length > 0) continue;
