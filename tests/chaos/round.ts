@@ -260,8 +260,8 @@ function progress({ options, spans, rows }: Round, fault: Fault, what: string, n
 /** Resolves when all processes are ready, and the tables' files have everything that is acknowledged now. */
 async function recovered({ cluster, spans, rows, pushed }: Round): Promise<void> {
   await cluster.ready(settleMsMax);
-  for (const { table, ledger } of [spans, rows, ...pushed]) {
-    const { acknowledged } = ledger;
+  const wanted = [spans, rows, ...pushed].map(({ table, ledger }) => ({ table, acknowledged: ledger.acknowledged }));
+  for (const { table, acknowledged } of wanted) {
     const committed = () => committedRows(cluster, table).catch(() => 0);
     await until(committed, (count) => count >= acknowledged, settleMsMax).catch((error) => {
       throw new Error(`${table.name}: ${acknowledged} rows are acknowledged and not all committed. ${error.message}`);

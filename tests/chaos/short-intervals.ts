@@ -1,13 +1,14 @@
 import type { ProcessName } from '../system/cluster.ts';
 
-const writer = [
-  ['--writer-commit-interval-ms', '400'],
-  ['--writer-maintenance-interval-ms', '1500'],
-  ['--writer-snapshots-min', '3'],
-  ['--writer-delete-grace-ms', '20000'],
-  ['--writer-hot-file-grace-ms', '10000'],
-].flat();
-const earlyExpiry = ['--writer-snapshot-age-ms-max', '5000'];
+const writerFlags = (commitMs: number, maintenanceMs: number): string[] =>
+  [
+    ['--writer-commit-interval-ms', String(commitMs)],
+    ['--writer-maintenance-interval-ms', String(maintenanceMs)],
+    ['--writer-snapshots-min', '3'],
+    ['--writer-delete-grace-ms', '20000'],
+    ['--writer-hot-file-grace-ms', '10000'],
+  ].flat();
+const writer = [...writerFlags(400, 1500), '--writer-snapshot-age-ms-max', '5000'];
 const acceptor = ['--acceptor-log-segment-bytes-max', String(1 << 20), '--acceptor-recover-after-ms', '1000'];
 
 /**
@@ -15,13 +16,16 @@ const acceptor = ['--acceptor-log-segment-bytes-max', String(1 << 20), '--accept
  * and new segments of the write-ahead log.
  */
 export const shortIntervalFlags: Partial<Record<ProcessName, readonly string[]>> = {
-  writer: [...writer, ...earlyExpiry],
+  writer,
   acceptor,
-  signaldb: [...writer, ...earlyExpiry, ...acceptor],
+  signaldb: [...writer, ...acceptor],
 };
 
-/** Writers learn of each other's writes from snapshots, so these have to outlast a fault and its retries. */
+/**
+ * Writers learn of each other's writes from snapshots, so these have to outlast a fault and its retries. They commit less
+ * often, because two cores would otherwise be too busy to recover between the faults.
+ */
 export const severalWritersFlags: typeof shortIntervalFlags = {
   ...shortIntervalFlags,
-  writer: [...writer, '--writer-snapshot-age-ms-max', '180000', '--writer-snapshots-max', '1000'],
+  writer: [...writerFlags(3000, 10_000), '--writer-snapshot-age-ms-max', '180000', '--writer-snapshots-max', '1000'],
 };
