@@ -6,7 +6,7 @@
 import { growsWithData, holdsForSubsets, matchesMissingData, readsLastSamples } from '../files/missing-data.ts';
 import { observeEveryMs, type Watermark } from '../watermark/signal-watermark.ts';
 import type { ActiveRule, SecondCursor } from './active-rule.ts';
-import { type Alert, nextAlerts } from './alerts.ts';
+import { type Alert, type Alerts, type Match, nextAlerts, stateOf } from './alerts.ts';
 import { type Bounds, checkResultSize, type EvaluatedGroup, lookbackMs, matchesOf } from './evaluation.ts';
 import { chainOf } from './neighbours.ts';
 import { isHeartbeat } from './own-alerts.ts';
@@ -18,8 +18,11 @@ interface Context extends Bounds {
   readonly storage: RuleStorage;
 }
 
-/** The lookback of the query at one time. `skip` or `wait` if its result would prove nothing. */
-type Plan = number | 'skip' | 'wait';
+/**
+ * The lookback of the query at one time, or `wait` if its result would prove nothing. With `disprove`, its samples may be
+ * old, so it can end a pending alert, but neither start nor fire one.
+ */
+type Plan = number | 'disprove' | 'wait';
 
 /** A shorter lookback would miss the last scrape of most targets. */
 const freshMsMin = 15_000;
@@ -36,7 +39,7 @@ function planAhead(
   if (timeMs > (watermark.minorityMs ?? 0) || !holdsForSubsets(rule)) return 'wait';
   // Only samples from after the beginning of the silence count.
   const freshMs = Math.floor(timeMs - offsetMs - watermark.timeMs - observeEveryMs);
-  return freshMs < freshMsMin ? 'skip' : Math.min(freshMs, lookbackMs);
+  return freshMs < freshMsMin ? 'disprove' : Math.min(freshMs, lookbackMs);
 }
 
 /** Fires the alerts that a rule's own evaluations would find late or never. Never rejects. */
@@ -73,6 +76,16 @@ function covers(alert: Alert | undefined, timeMs: number): boolean {
   return firedAtMs !== undefined && resolvedAtMs >= timeMs;
 }
 
+/** Ends the pending alerts that have no match. */
+function withoutDisproved(alerts: Alerts, matches: ReadonlyMap<string, Match>): Alerts {
+  const kept = new Map<string, Alert>();
+  for (const [key, alert] of alerts) {
+    const after = stateOf(alert) === 'pending' && !matches.has(key) ? alert.previous : alert;
+    if (after) kept.set(key, after);
+  }
+  return kept;
+}
+
 async function advance(
   active: ActiveRule,
   cursor: SecondCursor,
@@ -89,12 +102,19 @@ async function advance(
       const timeMs = cursor.dueMs;
       const plan = planAt(timeMs);
       if (plan === 'wait') return;
-      if (plan === 'skip') continue;
       const { language, expr, rangeMs } = rule;
-      const times = { timeMs: timeMs - queryOffsetMs, rowsUntilMs: timeMs, lookbackMs: plan };
+      const times = {
+        timeMs: timeMs - queryOffsetMs,
+        rowsUntilMs: timeMs,
+        lookbackMs: plan === 'disprove' ? lookbackMs : plan,
+      };
       const samples = await storage.query({ language, expr, rangeMs, ...times });
       checkResultSize(rule, samples.length, owner);
       const matches = await matchesOf(active, samples, { ...owner.options, timeMs }, storage);
+      if (plan === 'disprove') {
+        cursor.alerts = withoutDisproved(cursor.alerts, matches);
+        continue;
+      }
       cursor.alerts = nextAlerts(cursor.alerts, { ...rule, timeMs, matches, isReplayed: true, receiverIds });
       const fired = [...cursor.alerts].filter(
         ([key, one]) => one.firedAtMs === timeMs && !covers(active.alerts.get(key), timeMs),

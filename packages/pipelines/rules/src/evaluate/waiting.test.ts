@@ -30,6 +30,16 @@ test.each([
   expect(await world.run(1)).toBe(after);
 });
 
+test.each([
+  ['ends a pending alert', '0 1 0 1x9', 'pppf'],
+  ['lets one go on', '0 1x9', 'pfff'],
+  ['starts none with a sample that may be old', '0 0 1x9', '---f'],
+])('an evaluation just after the senders fall silent %s', async (_, values, states) => {
+  const world = await stalled([{ ...high, for: '2m' }], `load ${values}`);
+  world.watermark = { ...world.watermark, timeMs: world.nowMs + minute - 1000, minorityMs: Infinity };
+  expect(await world.run(4)).toBe(states);
+});
+
 test('the fresh samples of a minority fire its alerts at once, and only once', async () => {
   const world = await stalled([{ ...high, for: '1m' }], 'load{host="live"} 0 0 0 1x9', 'load{host="silent"} 0 1');
   world.watermark = { ...world.watermark, minorityMs: Infinity };
