@@ -11,7 +11,7 @@ import { type Bounds, checkResultSize, type EvaluatedGroup, lookbackMs, matchesO
 import { chainOf } from './neighbours.ts';
 import { isHeartbeat } from './own-alerts.ts';
 import { nextTimeMs } from './own-series.ts';
-import type { RuleStorage } from './storage.ts';
+import { type RuleStorage, UnavailableError } from './storage.ts';
 
 interface Context extends Bounds {
   readonly owner: EvaluatedGroup;
@@ -123,9 +123,9 @@ async function advance(
       active.alerts = new Map([...active.alerts, ...fired]);
       context.onResults?.();
     }
-  } catch {
-    // The rule's own evaluations report errors.
-    cursor.dueMs += intervalMs;
+  } catch (error) {
+    // The rule's own evaluations report errors. Like them, the cursor repeats a query that no querier has answered.
+    if (!(error instanceof UnavailableError || context.signal?.aborted)) cursor.dueMs += intervalMs;
   } finally {
     cursor.isRunning = false;
   }

@@ -40,6 +40,15 @@ test.each([
   expect(await world.run(4)).toBe(states);
 });
 
+test('two spikes of a minority do not add up if no querier responds between them', async () => {
+  const world = await stalled([{ ...high, for: '2m' }], 'load 0 1 0 1x9');
+  world.watermark = { ...world.watermark, minorityMs: Infinity };
+  world.failing = /load/;
+  await world.run(1);
+  world.failing = undefined;
+  expect(await world.run(3)).toBe('ppf');
+});
+
 test('the fresh samples of a minority fire its alerts at once, and only once', async () => {
   const world = await stalled([{ ...high, for: '1m' }], 'load{host="live"} 0 0 0 1x9', 'load{host="silent"} 0 1');
   world.watermark = { ...world.watermark, minorityMs: Infinity };
