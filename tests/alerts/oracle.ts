@@ -184,16 +184,24 @@ function lostPage(one: Case): string | undefined {
   return page.atMs > deadlineMs ? `late page at ${clockText(page.atMs)}, due at ${clockText(deadlineMs)}` : undefined;
 }
 
+/** When a receiver has to know that a rule is gone. A restart begins the grace period again. */
+function removalDeadlineOf(one: Case, removedMs: number): number {
+  let graceFromMs = removedMs;
+  for (const { kind, fromMs, toMs } of one.scenario.faults)
+    if ((kind === 'kill' || kind === 'restart') && fromMs <= graceFromMs + graceMs + slackMs)
+      graceFromMs = Math.max(graceFromMs, toMs);
+  return Math.max(deadlineOf(one, removedMs, graceMs), graceFromMs + graceMs + slackMs);
+}
+
 function lostResolution(one: Case): string | undefined {
   const page = one.got.find(({ isFiring }) => isFiring);
   if (!page) return undefined;
   const deletedMs = deletionOf(one);
   const holdsUntilMs = holdingOf(one)?.toMs ?? 0;
-  // An alert that was delivered late lasts for a minute, and a restart begins a grace period again.
+  // An alert that was delivered late lasts for a minute.
   const endsMs = Math.max(page.atMs + minute, holdsUntilMs);
   const byDataMs = deadlineOf(one, endsMs, 0);
-  const deadlineMs =
-    byDataMs < deletedMs ? byDataMs : deadlineOf(one, Math.max(page.atMs + minute, deletedMs), graceMs);
+  const deadlineMs = byDataMs < deletedMs ? byDataMs : removalDeadlineOf(one, Math.max(page.atMs + minute, deletedMs));
   const end = one.got.findLast(({ atMs }) => atMs <= deadlineMs);
   return deadlineMs < endMs && end?.isFiring ? `no resolution by ${clockText(deadlineMs)}` : undefined;
 }
