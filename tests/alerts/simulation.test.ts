@@ -3,7 +3,7 @@ import { violationsOf } from './oracle.ts';
 import { scenarioOf } from './scenario.ts';
 import { observe } from './world.ts';
 
-it.each(process.env.SEED ? [Number(process.env.SEED)] : [70, 97, 143, 811, 912])(
+it.each(process.env.SEED ? [Number(process.env.SEED)] : [70, 97, 143, 749, 811, 888, 912])(
   'history %i keeps the promise',
   async (seed) => {
     const scenario = scenarioOf(seed);

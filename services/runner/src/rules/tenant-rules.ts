@@ -43,6 +43,8 @@ const waitingEveryMs = 2000;
 const outageAgeMsMax = 60_000;
 /** Runners confirm more often that they are alive. A shorter outage may be only the start of a further runner. */
 const outageMsMin = 20_000;
+/** After such an outage, rules wait only this long for other runners. One that has restarted saves its groups at once. */
+const shortOutageWaitMs = 10_000;
 
 export class TenantRules {
   readonly runs = new Set<GroupRun>();
@@ -188,7 +190,8 @@ export class TenantRules {
       const rules = isDetached ? [] : isCurrent ? evaluator.group.rules : rulesOf(stored).rules;
       yield { rules, owner: evaluator.group.owner, state: evaluator.state };
     }
-    const outage = this.#recentOutage(this.#outage);
+    const recent = this.#recentOutage(this.#outage);
+    const outage = recent && mayHideBacklogs(recent, this.#rules.clock.now()) ? recent : undefined;
     for (const stored of elsewhere.values()) yield { ...rulesOf(stored), state: stateAfter(outage, stored) };
   }
 }
@@ -214,11 +217,13 @@ function stateOf(stored: StoredGroup): GroupState {
   return stored.state;
 }
 
+const mayHideBacklogs = ({ sinceMs, untilMs }: Interval, nowMs: number): boolean =>
+  untilMs - sinceMs >= outageMsMin || nowMs - untilMs < shortOutageWaitMs;
+
 /** A group that hasn't saved since an outage has a backlog that its checkpoint doesn't show. */
 function stateAfter(outage: Interval | undefined, stored: StoredGroup): GroupState {
   const state = stateOf(stored);
-  if (!outage || outage.untilMs - outage.sinceMs < outageMsMin || stored.record.aliveAtMs > outage.sinceMs)
-    return state;
+  if (!outage || stored.record.aliveAtMs > outage.sinceMs) return state;
   const rules = Array.from(
     state.rules,
     ([id, rule]) => [id, { ...rule, dueMs: rule.dueMs ?? outage.sinceMs }] as const,
