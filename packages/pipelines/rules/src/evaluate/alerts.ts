@@ -72,6 +72,8 @@ export interface Step extends Pick<Rule, 'forMs' | 'keepFiringForMs'> {
   /** Whether the evaluation is made up after its time. */
   readonly isReplayed?: boolean;
   readonly receiverIds?: readonly string[];
+  /** The alerts when the query began. One that has fired since may stem from rows that the query hasn't seen, so it stays. */
+  readonly beforeQuery?: Alerts;
 }
 
 function afterMatch(known: Alert | undefined, match: Match, step: Step): Alert {
@@ -107,14 +109,15 @@ function afterMiss(alert: Alert, { timeMs, keepFiringForMs, isIncomplete, isRepl
 
 /** The alerts of a rule after one evaluation. Only an evaluation of complete data resolves an alert. */
 export function nextAlerts(alerts: Alerts, step: Step): Alerts {
-  const { timeMs, matches, receiverIds = [] } = step;
+  const { timeMs, matches, receiverIds = [], beforeQuery = alerts } = step;
   const next = new Map<string, Alert>();
   let excess = alerts.size - undeliveredMax;
   for (const [key, alert] of alerts) {
     const match = matches.get(key);
     const isOld = !match && timeMs - (alert.resolvedAtMs ?? timeMs) > resolvedKeptMs;
     if (isOld && (excess-- > 0 || !awaitsDelivery(alert, receiverIds, timeMs))) continue;
-    const after = match ? afterMatch(alert, match, step) : afterMiss(alert, step);
+    const isNewer = !match && beforeQuery.get(key)?.firedAtMs !== alert.firedAtMs;
+    const after = match ? afterMatch(alert, match, step) : isNewer ? alert : afterMiss(alert, step);
     if (after) next.set(key, after);
   }
   for (const [key, match] of matches) if (!alerts.has(key)) next.set(key, afterMatch(undefined, match, step));

@@ -294,6 +294,7 @@ export class Evaluation {
   }
 
   async #alert(active: ActiveRule): Promise<Outcome | undefined> {
+    const beforeQuery = active.alerts;
     const result = await this.#query(active);
     if (!result) return undefined;
     const { rule } = active.evaluator;
@@ -306,7 +307,7 @@ export class Evaluation {
       const mayBeHole =
         isIncomplete && matches.size > 0 && matchesMissingData(...chainOf(rule, this.#bounds.neighbours));
       const forMs = mayBeHole ? Math.max(rule.forMs, isReplayed ? Infinity : waitMsMax) : rule.forMs;
-      return nextAlerts(active.alerts, { ...step, forMs, isIncomplete });
+      return nextAlerts(active.alerts, { ...step, forMs, isIncomplete, beforeQuery });
     };
     const before = active.alerts;
     const next = alertsIf(!result.isComplete);

@@ -122,3 +122,29 @@ test('a fault in the backlog of a late sender pages, and no earlier page is repe
     expect([...world.evaluator.rules[0]!.alerts.values()].map(stateOf)).toEqual(['resolved', state]);
   }
 });
+
+test('a result does not resolve an alert that the second cursor has fired from newer data', async () => {
+  const world = simulate([high], ['load 0']);
+  await world.run(2);
+  world.watermark = { ...world.watermark, late: { sinceMs: world.startMs, untilMs: world.nowMs + minute } };
+  const [reviewing, arrived] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const { storage, startMs } = world;
+  const { query } = storage;
+  storage.query = async (one) => {
+    if (one.timeMs === startMs + minute) {
+      reviewing.resolve();
+      await arrived.promise;
+    }
+    const samples = await query(one);
+    if (one.timeMs === startMs + 3 * minute) {
+      await storage.write([{ labels: ['__name__', 'load'], value: 1 }], startMs + minute);
+      arrived.resolve();
+      await review;
+    }
+    return samples;
+  };
+  const review = world.run(1);
+  await reviewing.promise;
+  world.watermark = { ...world.watermark, late: undefined };
+  expect(await world.run(2)).toBe('ff');
+});
