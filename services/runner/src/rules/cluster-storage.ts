@@ -116,7 +116,7 @@ export class ClusterStorage implements RuleStorage {
         if (!service) throw new GrpcError(Status.UNAVAILABLE, `no ${role} is available`);
         failed.add(service.serviceId);
         const client = host.clients.get(service.location);
-        // Writes have a short timeout, and a querier in this process can't fail alone.
+        // Only queries to another process watch the lease. A write has a short timeout instead.
         if (role !== 'querier' || host.querier) return await attempt(client, signal);
         const watch = { membership: host.membership, service, hasAlternative: () => untried().length > 0, signal };
         return await whileLeased(watch, (leased) => attempt(client, leased));

@@ -43,7 +43,7 @@ const waitingEveryMs = 2000;
 const outageAgeMsMax = 60_000;
 /** Runners confirm more often that they are alive. A shorter outage may be only the start of a further runner. */
 const outageMsMin = 20_000;
-/** After such an outage, rules wait only this long for other runners. One that has restarted saves its groups at once. */
+/** After an outage shorter than `outageMsMin`, rules wait this long for other runners to report their backlogs. */
 const shortOutageWaitMs = 10_000;
 
 export class TenantRules {
