@@ -31,11 +31,11 @@ export async function upgradeDirectory(checkout: string, dir: string): Promise<v
       env: environmentOf(cwd),
     });
   }
-  /** Returns a time for `--as-of`. */
+  /** Returns the backup's own time, which can be seconds before its start. */
   async function backUp(cwd: string, ports: Ports, round: string): Promise<string> {
     await sendSignals(ports.otlp, 'shop', round);
-    await tables(cwd, ports, 'backup', '--tenant=shop');
-    return new Date().toISOString();
+    const { stdout } = await tables(cwd, ports, 'backup', '--tenant=shop');
+    return /as of (\S+Z)/.exec(stdout)![1]!;
   }
   async function waitingFiles(): Promise<URL[]> {
     const { uris } = JSON.parse(await readFile(join(dataDir, 'writer', 'deletions.json'), 'utf8'));
