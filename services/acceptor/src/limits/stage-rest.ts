@@ -38,7 +38,9 @@ export function stageRest(staged: StagedRows, options: StageRestOptions): Staged
     const rowsBefore = rest.result.rows;
     rest.rollback();
     rest = stage(next.payload);
-    rejected.push([next, rowsBefore - rest.result.rows]);
+    // Several cuts by the limit of live series count as one rejected request.
+    const earlierRows = cut.length > 1 ? rejected.pop()![1] : 0;
+    rejected.push([next, earlierRows + rowsBefore - rest.result.rows]);
   }
   const count = () => {
     for (const [remainder, rows] of rejected) remainder.countRejected(rows);
