@@ -31,7 +31,7 @@ export async function upgradeDirectory(checkout: string, dir: string): Promise<v
       env: environmentOf(cwd),
     });
   }
-  /** Returns the backup's own time, which can be seconds before its start. */
+  /** Returns the time that the backup prints, for `--as-of`. It can be seconds behind this test's clock. */
   async function backUp(cwd: string, ports: Ports, round: string): Promise<string> {
     await sendSignals(ports.otlp, 'shop', round);
     const { stdout } = await tables(cwd, ports, 'backup', '--tenant=shop');

@@ -7,7 +7,6 @@ import { connectPrometheus, type PrometheusClient, prometheusClientOf } from '..
 import { until } from '../../system/until.ts';
 import { prometheus3 } from '../peers.ts';
 import { differenceOf } from '../prometheus/compare-answers.ts';
-import { compareLayouts } from '../prometheus/compare-layouts.ts';
 import { faultBehind, proveFaults } from '../prometheus/faults-of-prometheus.ts';
 import { RandomQueries } from '../prometheus/random-queries.ts';
 import { type Random, randomSeries } from '../prometheus/random-series.ts';
@@ -57,13 +56,13 @@ function randomTimes(random: Random, startMs: number, endMs: number): QueryTimes
 async function compareLists(ours: PrometheusClient, theirs: PrometheusClient, queries: RandomQueries): Promise<void> {
   const selectors = { 'match[]': [queries.selector(), queries.selector()] };
   const query = queries.query();
-  await compareLayouts(ours, theirs, query);
   for (const [path, parameters] of [
     ['series', selectors],
     ['labels', selectors],
     ['labels', {}],
     ['label/__name__/values', {}],
     ['label/U__k8s_2e_zone/values', selectors],
+    ['format_query', { query }],
     // The tree has computed durations.
     ['parse_query', { query: query.replaceAll('1m+30s', '90s') }],
   ] as const) {

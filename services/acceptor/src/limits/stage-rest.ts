@@ -38,7 +38,7 @@ export function stageRest(staged: StagedRows, options: StageRestOptions): Staged
     const rowsBefore = rest.result.rows;
     rest.rollback();
     rest = stage(next.payload);
-    // Several cuts by the limit of live series count as one rejected request.
+    // The series limit may remove series from a request in several passes. The request is counted once.
     const earlierRows = cut.length > 1 ? rejected.pop()![1] : 0;
     rejected.push([next, earlierRows + rowsBefore - rest.result.rows]);
   }

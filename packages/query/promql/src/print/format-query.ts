@@ -10,7 +10,7 @@ import { parseUnevaluated, splitName } from './written.ts';
 const unitsMs = [365 * 86_400_000, 7 * 86_400_000, 86_400_000, 3_600_000, 60_000, 1000, 1];
 
 /** A longer expression gets a line for each of its operands. */
-const lineLengthMax = 100;
+const lineBytesMax = 100;
 
 const labelName = (name: string): string => (/^[a-zA-Z_]\w*$/.test(name) ? name : quote(name));
 const labelList = (names: readonly string[]): string => `(${names.map(labelName).join(', ')})`;
@@ -58,12 +58,17 @@ function operation({ operator, bool, matching: { without, names, many, include }
 interface Layout {
   readonly line: string;
   readonly lines?: (level: number) => string;
+  /** Prometheus doesn't indent a subquery that fits on one line. */
+  readonly isUnindented?: boolean;
 }
 
 const indent = (level: number): string => '  '.repeat(level);
 
-const written = ({ line, lines }: Layout, level: number): string =>
-  lines && line.length > lineLengthMax ? lines(level) : indent(level) + line;
+const isLong = (line: string): boolean =>
+  line.length > lineBytesMax || new TextEncoder().encode(line).length > lineBytesMax;
+
+const written = ({ line, lines, isUnindented }: Layout, level: number): string =>
+  lines && isLong(line) ? lines(level) : indent(isUnindented ? 0 : level) + line;
 
 /** `head(operand, operand)` */
 const enclosed = (head: string, operands: readonly Layout[]): Layout => ({
@@ -96,7 +101,7 @@ function bareLayoutOf(query: string, node: Expression, of: (operand: Expression)
     }
     case 'subquery': {
       const [operand, suffix] = [of(node.operand), subquerySuffix(node)];
-      return { line: operand.line + suffix, lines: (level) => written(operand, level) + suffix };
+      return { line: operand.line + suffix, lines: (level) => written(operand, level) + suffix, isUnindented: true };
     }
     case 'call':
       return enclosed(node.name, node.args.map(of));

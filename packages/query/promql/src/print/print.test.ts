@@ -19,8 +19,8 @@ it.each([
     `sum without()(${long}+${long}+${long})/2`,
     `  sum without () (\n      ${long} + ${long}\n    +\n      ${long}\n  )\n/\n  2`,
   ],
-  [`max_over_time(${long}${long}[1m:])`, `max_over_time(\n  ${long}${long}[1m:]\n)`],
-  [`abs(a{b="${'ü'.repeat(88)}"})`, `abs(a{b="${'ü'.repeat(88)}"})`],
+  [`max_over_time(${long}${long}[1m:])`, `max_over_time(\n${long}${long}[1m:]\n)`],
+  [`abs(a{b="${'ü'.repeat(88)}"})`, `abs(\n  a{b="${'ü'.repeat(88)}"}\n)`],
 ])('formats %s', (query, expected) => {
   expect(formatQuery(query)).toBe(expected);
   expect(syntaxTreeOf(expected)).toEqual(syntaxTreeOf(formatQuery(expected)));
