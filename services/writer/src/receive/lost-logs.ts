@@ -2,6 +2,7 @@ import type { ControlPlane, Membership } from '@signaldb/cluster';
 import { GrpcError, Status } from '@signaldb/grpc';
 import { behindInAnyTable, type LogEntry } from '@signaldb/protocol';
 import type { Logger } from '@signaldb/runtime';
+import type { LogStream } from '../rows/log-stream.ts';
 import type { LogRegistry } from './log-registry.ts';
 
 export interface LostLogsOptions {
@@ -32,6 +33,7 @@ export function startLostLogs({ controlPlane, membership, onChange, logs, logger
   let atStart: ReadonlyMap<string, number> | undefined;
   /** The epoch for which a WAL was completed. The last known state may not show it yet. */
   const settled = new Map<string, number>();
+  const drainedStreams = new Set<LogStream>();
   let running: Promise<void> | undefined;
 
   const acceptorOf = ({ acceptorId }: LogEntry) =>
@@ -62,7 +64,20 @@ export function startLostLogs({ controlPlane, membership, onChange, logs, logger
       );
     }
     settled.set(logId, epoch);
-    stream?.end(new GrpcError(Status.ABORTED, `log ${logId} is drained`));
+    if (stream) drainedStreams.add(stream);
+  }
+
+  /**
+   * Queriers ask for a WAL until their watch shows that it is drained. A control plane can stop after it has confirmed
+   * the change and before it has published it, so a stream ends only when this writer's watch shows the change too.
+   */
+  function endDrainedStreams(): void {
+    for (const stream of drainedStreams) {
+      const log = membership.state.logs.find(({ logId }) => logId === stream.logId);
+      if (log?.epoch === stream.epoch && !log.drained) continue;
+      stream.end(new GrpcError(Status.ABORTED, `log ${stream.logId} is drained`));
+      drainedStreams.delete(stream);
+    }
   }
 
   async function drain(): Promise<void> {
@@ -70,6 +85,7 @@ export function startLostLogs({ controlPlane, membership, onChange, logs, logger
     if (state.revision === 0) return;
     atStart ??= new Map(state.logs.map(({ logId, epoch }) => [logId, epoch]));
     for (const log of state.logs) if (isLost(log)) await settle(log);
+    endDrainedStreams();
   }
 
   const run = () => {
