@@ -68,8 +68,9 @@ export function startLostLogs({ controlPlane, membership, onChange, logs, logger
   }
 
   /**
-   * Queriers ask for a WAL until their watch shows that it is drained. A control plane can stop after it has confirmed
-   * the change and before it has published it, so a stream ends only when this writer's watch shows the change too.
+   * Queriers ask this writer for a WAL's rows until the control plane tells them that it is drained (fully committed).
+   * The control plane may stop after `drainLog` returns and before it tells them. So the stream stays readable until
+   * the updated cluster state has reached this writer too.
    */
   function endDrainedStreams(): void {
     for (const stream of drainedStreams) {
