@@ -46,7 +46,9 @@ async function fieldsAndCharts(tab: Tab): Promise<void> {
   await tab.click('button', 'Saved');
   await tab.click('link', 'Slow <b>jobs');
   await tab.sees('95th percentile of took');
-  await tab.click('button', 'j3');
+  // The legend has a button of the same name.
+  await page.locator('.legend').getByRole('button', { name: 'j3' }).waitFor();
+  await page.locator('.top-values').getByRole('button', { name: 'j3' }).click();
   await tab.sees(/^30 lines$/);
 }
 
