@@ -17,6 +17,13 @@ const matchers = [
 const groupings = ['', 'by (job)', 'by (instance, "k8s.zone")', 'without (instance)', 'without ()', 'by (__name__)'];
 const matchings = ['', '', 'on (job, instance)', 'ignoring ("k8s.zone")', 'on (job)', 'on ()'];
 
+/**
+ * Unix times share most of their digits, so in both engines the order of the series changes the ninth digit of their
+ * variance. A remainder is exact, and removes the shared digits.
+ */
+const withTimesOfDay = (operand: string): string =>
+  /ts_of_|timestamp\(/.test(operand) ? `(${operand}) % 86400` : operand;
+
 export class RandomQueries {
   readonly #random: Random;
   readonly #timeMs: number;
@@ -110,7 +117,10 @@ export class RandomQueries {
       () => this.#exact(histograms, 2),
       () => this.#rates(floats),
       () => `${this.#rates(floats)} / ${this.#rates(['requests_total'])}`,
-      () => `${this.#word('avg stddev stdvar')} ${grouping} (${exact()})`,
+      () => {
+        const operator = this.#word('avg stddev stdvar');
+        return `${operator} ${grouping} (${operator === 'avg' ? exact() : withTimesOfDay(exact())})`;
+      },
       () => `quantile ${grouping} (${this.#quantile()}, ${exact()})`,
       () => `${this.#word('topk bottomk')} ${grouping} (2, ${this.#exact(['temperature'], 0)})`,
       () => `count_values ${grouping} ("value", ${this.#exact(floats, 1)})`,
