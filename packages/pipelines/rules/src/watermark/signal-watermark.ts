@@ -17,7 +17,16 @@ import {
   rateOf,
   type Sender,
 } from './senders.ts';
-import { addToBacklog, backoffAfter, isUnordered, lacksRows, newStall, type Stall, settleMsOf } from './stall.ts';
+import {
+  addToBacklog,
+  adjustLag,
+  backoffAfter,
+  isUnordered,
+  lacksRows,
+  newStall,
+  type Stall,
+  settleMsOf,
+} from './stall.ts';
 
 /** A range of Unix times in milliseconds. */
 export interface Interval {
@@ -247,10 +256,9 @@ export class SignalWatermark {
       this.state.holes.push({ sinceMs, untilMs: nowMs + Math.min(2 * settleMs, holeTailMsMax) });
     if (isPause && this.#traits.mayPause && returned.every((one) => lacksRows(stall, one, 0.75)))
       this.state.pausedMs = nowMs;
-    // Without an outage, these senders have changed their rate or their lag, which have to be learned again.
-    const staysBehind = (one: Sender): boolean =>
-      isOverdue(one, nowMs) && one.newestMs - backlogs[one.id]!.fromMs <= nowMs - returnedMs + one.lagMs;
-    this.#forget(this.#isOutage ? missing : [...missing, ...lossy, ...returned.filter(staysBehind)], nowMs);
+    // Without an outage, senders that lack rows have changed their rate, which has to be learned again.
+    this.#forget(this.#isOutage ? missing : [...missing, ...lossy], nowMs);
+    if (!this.#isOutage) for (const one of returned) adjustLag(stall, one, returnedMs, nowMs);
     return true;
   }
 }

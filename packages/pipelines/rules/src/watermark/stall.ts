@@ -7,6 +7,8 @@ export interface Backlog {
   rows: number;
   /** Whether it has delivered after being overdue. */
   hasReturned?: boolean;
+  /** When it last delivered. */
+  arrivedMs?: number;
 }
 
 export interface Stall {
@@ -46,6 +48,7 @@ export function addToBacklog(stall: Stall, sender: Sender, arrival: Arrival): vo
   const backlog = stall.backlogs[sender.id]!;
   backlog.hasReturned ||= isOverdue(sender, arrival.atMs);
   backlog.rows += arrival.rows;
+  backlog.arrivedMs = arrival.atMs;
   if (isUnordered(sender, arrival)) stall.unorderedMs = arrival.atMs;
   sender.newestMs = Math.max(sender.newestMs, arrival.newestMs);
 }
@@ -66,4 +69,15 @@ export function settleMsOf({ sinceMs, unorderedMs = 0 }: Stall, returnedMs: numb
     Math.min(unorderedMs + unorderedPauseMsMax - returnedMs, unorderedSettleMsMax),
   );
   return Math.min(backoffAfter(returnedMs - sinceMs), wantedMs);
+}
+
+/**
+ * Raises the lag of a sender that delivers again, but doesn't catch up. It stays steady, because an outage often begins
+ * with late deliveries. A sender that has fallen silent again keeps its lag.
+ */
+export function adjustLag({ backlogs }: Stall, sender: Sender, returnedMs: number, nowMs: number): void {
+  const { fromMs, arrivedMs = 0 } = backlogs[sender.id]!;
+  const isCatchingUp = sender.newestMs - fromMs > nowMs - returnedMs + sender.lagMs;
+  const isSilent = isOverdue({ ...sender, newestMs: arrivedMs }, nowMs);
+  if (isOverdue(sender, nowMs) && !isCatchingUp && !isSilent) sender.lagMs += arrivedMs - sender.newestMs;
 }
