@@ -1,7 +1,7 @@
 // Keeps a tenant's watermarks current by asking all acceptors what has arrived.
 import { type GrpcError, Status } from '@signaldb/grpc';
 import type { RecentArrivals, ServiceEntry } from '@signaldb/protocol';
-import type { ArrivalReport, TenantWatermarks } from '@signaldb/rules';
+import { type ArrivalReport, observeEveryMs, type TenantWatermarks } from '@signaldb/rules';
 import type { RulesHost } from './rules-host.ts';
 
 function reportOf({ uptimeMs, keptMs, arrivals }: RecentArrivals, nowMs: number): ArrivalReport {
@@ -57,8 +57,11 @@ export class WatermarkPoller {
   async #ask(acceptor: ServiceEntry): Promise<ArrivalReport[]> {
     const { readArrivals, clock, logger } = this.#rules;
     const { serviceId } = acceptor;
+    const askedMs = clock.now();
     try {
       const recent = await readArrivals(acceptor, { tenant: this.#tenant, cursor: this.#cursors.get(serviceId) });
+      // The response has ages, which are outdated if this process has stood still. The next one repeats its arrivals.
+      if (clock.now() - askedMs > observeEveryMs) return [];
       this.#cursors.set(serviceId, recent.cursor);
       return [reportOf(recent, clock.now())];
     } catch (err) {
