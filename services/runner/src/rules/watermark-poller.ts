@@ -60,7 +60,7 @@ export class WatermarkPoller {
     const askedMs = clock.now();
     try {
       const recent = await readArrivals(acceptor, { tenant: this.#tenant, cursor: this.#cursors.get(serviceId) });
-      // The response has ages, which are outdated if this process has stood still. The next one repeats its arrivals.
+      // The ages in the response are outdated if this process has stood still. The cursor stays, so no arrival is lost.
       if (clock.now() - askedMs > observeEveryMs) return [];
       this.#cursors.set(serviceId, recent.cursor);
       return [reportOf(recent, clock.now())];

@@ -20,6 +20,8 @@ export interface Sender {
   rows: number;
   spanMs: number;
   isSteady?: boolean;
+  /** Whether it was late and then silent in a stall, and hasn't been on time since. */
+  isAwaitedAgain?: boolean | undefined;
 }
 
 /** A sender with longer pauses isn't steady. SDKs export their metrics every minute. */
@@ -64,6 +66,7 @@ export function learn(sender: Sender, { atMs, rows, newestMs }: Arrival, lagsMin
   const lagMs = Math.min(atMs - sender.newestMs, sender.isSteady ? lagGrowthMax * sender.lagMs + 100 : Infinity);
   sender.lagMs = Math.round(Math.max(lagMs, sender.lagMs * decay));
   sender.newestMs += advanceMs;
+  sender.isAwaitedAgain = undefined;
   sender.spanMs = Math.round(sender.spanMs * decay + advanceMs);
   if (sender.spanMs > 0) sender.rows = sender.rows * decay + rows;
   sender.isSteady ||= sender.newestMs - sender.firstMs >= Math.max(historyMsMin, lagsMin * sender.lagMs);

@@ -19,13 +19,14 @@ import {
 } from './senders.ts';
 import {
   addToBacklog,
-  adjustLag,
   backoffAfter,
   isUnordered,
+  keepLateSender,
   lacksRows,
   newStall,
   type Stall,
   settleMsOf,
+  staysBehind,
 } from './stall.ts';
 
 /** A range of Unix times in milliseconds. */
@@ -256,9 +257,13 @@ export class SignalWatermark {
       this.state.holes.push({ sinceMs, untilMs: nowMs + Math.min(2 * settleMs, holeTailMsMax) });
     if (isPause && this.#traits.mayPause && returned.every((one) => lacksRows(stall, one, 0.75)))
       this.state.pausedMs = nowMs;
-    // Without an outage, senders that lack rows have changed their rate, which has to be learned again.
-    this.#forget(this.#isOutage ? missing : [...missing, ...lossy], nowMs);
-    if (!this.#isOutage) for (const one of returned) adjustLag(stall, one, returnedMs, nowMs);
+    this.#forget(missing, nowMs);
+    if (this.#isOutage) return true;
+    // Without an outage, these senders have changed their rate or their interval, which have to be learned again.
+    const changed = [...lossy];
+    for (const one of awaited)
+      if (staysBehind(stall, one, nowMs) && !keepLateSender(stall, one, nowMs)) changed.push(one);
+    this.#forget(changed, nowMs);
     return true;
   }
 }

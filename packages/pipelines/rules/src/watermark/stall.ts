@@ -71,13 +71,21 @@ export function settleMsOf({ sinceMs, unorderedMs = 0 }: Stall, returnedMs: numb
   return Math.min(backoffAfter(returnedMs - sinceMs), wantedMs);
 }
 
+/** Whether a sender has returned, but is still overdue and doesn't catch up. */
+export function staysBehind({ backlogs, returnedMs = 0 }: Stall, sender: Sender, nowMs: number): boolean {
+  const { fromMs, hasReturned = false } = backlogs[sender.id]!;
+  return hasReturned && isOverdue(sender, nowMs) && sender.newestMs - fromMs <= nowMs - returnedMs + sender.lagMs;
+}
+
 /**
- * Raises the lag of a sender that delivers again, but doesn't catch up. It stays steady, because an outage often begins
- * with late deliveries. A sender that has fallen silent again keeps its lag.
+ * Keeps a sender that stays behind, because an outage often begins with late deliveries. If it still delivers, its lag
+ * is raised. If it is silent, it is awaited once more. Returns false the second time, when its interval has changed.
  */
-export function adjustLag({ backlogs }: Stall, sender: Sender, returnedMs: number, nowMs: number): void {
-  const { fromMs, arrivedMs = 0 } = backlogs[sender.id]!;
-  const isCatchingUp = sender.newestMs - fromMs > nowMs - returnedMs + sender.lagMs;
+export function keepLateSender({ backlogs }: Stall, sender: Sender, nowMs: number): boolean {
+  const { arrivedMs = 0 } = backlogs[sender.id]!;
   const isSilent = isOverdue({ ...sender, newestMs: arrivedMs }, nowMs);
-  if (isOverdue(sender, nowMs) && !isCatchingUp && !isSilent) sender.lagMs += arrivedMs - sender.newestMs;
+  if (!isSilent) sender.lagMs += arrivedMs - sender.newestMs;
+  else if (sender.isAwaitedAgain) return false;
+  else sender.isAwaitedAgain = true;
+  return true;
 }

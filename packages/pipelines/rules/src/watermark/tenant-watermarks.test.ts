@@ -175,6 +175,15 @@ test.each<[string, Sender[], Faults, string]>([
     {},
     'wait 301-415',
   ],
+  [
+    'a sender falls behind, and delivers less often',
+    [
+      { ...dies, every: 1, rows: 2 },
+      { id: 0, behind: 10, lives: [305, 1000] },
+    ],
+    {},
+    'wait 301-340, late 325-340',
+  ],
   ['all senders die', [dies, dies], {}, 'wait 301-600, hole 300-600'],
   ['all senders die, with a lower bound', [dies], { waitMsMax: 60_000 }, 'wait 301-360, hole 300-360'],
   ['SignalDB is down, and the sender returns at once', [{}], down, ''],
