@@ -19,7 +19,7 @@ import type { ProcessName } from '../../system/cluster.ts';
 import { compileServices } from '../../system/programs.ts';
 import { type Receiver, startReceiver } from '../../system/rule-client.ts';
 import { signaldbCommand } from '../../system/signaldb-command.ts';
-import { until } from '../../system/until.ts';
+import { patientQueries, until } from '../../system/until.ts';
 import { install } from '../install.ts';
 import { checkOut, repository } from '../releases/checkout.ts';
 import { releases } from '../releases/releases.ts';
@@ -72,6 +72,8 @@ export async function run({ cacheDir, log }: SuiteContext): Promise<void> {
       flags: {
         acceptor: ['--acceptor-rebalance-delay-ms=500'],
         writer: ['--writer-commit-interval-ms=5000', '--writer-maintenance-interval-ms=10000'],
+        // The chart sets this too, so that queries wait for a writer that is replaced together with its acceptor.
+        querier: [patientQueries],
         runner: [`--rules-webhooks=${receiver.url}/`, '--rules-sender-backoff-ms-max=16000'],
       },
       onLine: (process, line) => output.write(`${process} ${line}\n`),
