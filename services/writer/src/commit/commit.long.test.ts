@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
@@ -5,6 +6,7 @@ import type { FlightClient } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
 import { type Catalog, CatalogError, columnByName, currentSchema } from '@signaldb/iceberg';
 import { readFooter } from '@signaldb/parquet';
+import { until } from '@signaldb/runtime/testing/until';
 import { openTraceFilter } from '@signaldb/side-files/trace-index';
 import {
   Field,
@@ -158,6 +160,30 @@ describe('faults', () => {
       expect(await lsns()).toEqual(twoEach(1, 2, 3, 4, 5, 6));
     },
   );
+
+  it('a stream that is replaced during a slow commit: the rows of the other streams are committed', async () => {
+    const { client, writer } = await harness.start({ ...still, mergeBytesMax: 1, hotFileGraceMs: 1 });
+    const a = openStream(client, { logId: 'a', epoch: 1 });
+    await send(a, 1, 1);
+    await cut(client, 'a', 1);
+    const b = openStream(client, { logId: 'b', epoch: 1 });
+    b.send(spansOf([2], { hour: 490_001 }));
+    b.through(2);
+    const { files } = await askHotFiles(client, { logs: { b: { epoch: 1, lsn: 2 } } });
+    harness.store.fail('hang', { operations: ['put'], matching: /\/data\//, hangMs: 60_000 });
+    const flushed = writer.flush();
+    await until(() => harness.store.hanging > 0, 'the commit uploads its first file');
+    const again = openStream(client, { logId: 'b', epoch: 2 });
+    await until(() => files.some(({ path }) => !existsSync(path)), 'the hot file of the old stream is deleted');
+    harness.store.heal();
+    await flushed;
+    expect(a.refused).toEqual([]);
+    expect(await lsns()).toEqual(twoEach(1));
+
+    await send(again, 2, 2);
+    await writer.flush();
+    expect(await lsns()).toEqual(twoEach(1, 2));
+  });
 
   it('uploads whose answer is lost are no second copy', async () => {
     const { client } = await harness.start();

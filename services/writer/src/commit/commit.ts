@@ -166,11 +166,18 @@ class ResendError extends Error {
 }
 
 /**
+ * Whether some of the rows were dropped since the commit began, for example because their stream was replaced. Their hot
+ * files are then deleted, so a failure says nothing about the other rows. These wait for the next commit.
+ */
+const hasDroppedRows = (shares: readonly Share[]): boolean =>
+  shares.some(({ part, cuts }) => !part.log.isLive || cuts.some((cut) => cut.state !== 'hot'));
+
+/**
  * Rows that can't be committed must not delay the WALs. They are discarded with their table, sent again, or set aside.
  */
 async function release({ table, shares, isUncertain }: Commit, error: Error): Promise<void> {
   if (error instanceof ResendError) return endAll(shares, error.message);
-  if (await table.drops.discardIfDropped()) return;
+  if ((await table.drops.discardIfDropped()) || hasDroppedRows(shares)) return;
   // Another writer has committed these rows, or has given a column another type. When the rows arrive again, they are
   // converted to it.
   const mayFit = isUnstorable(error) || error instanceof MarkMovedError;
@@ -186,7 +193,7 @@ const hasMoved = (part: LogTable, { marks }: MarkMovedError): boolean => !sameMa
 /** How long a commit may wait for the catalog. */
 const catalogMsMax = 120_000;
 
-const retryOptions = ({ context: { logger, stopping, metrics }, table, slot }: Commit) => ({
+const retryOptions = ({ context: { logger, stopping, metrics }, table, shares, slot }: Commit) => ({
   what: `commit to ${table.tenant}.${table.name}`,
   logger,
   signal: stopping,
@@ -197,6 +204,7 @@ const retryOptions = ({ context: { logger, stopping, metrics }, table, slot }: C
     error instanceof ResendError ||
     error instanceof RepeatedWritesError ||
     (await table.drops.isDropped()) ||
+    hasDroppedRows(shares) ||
     table.retries.commit.recordFailure(error) === 'give-up',
   pause: (wait: () => Promise<void>) => slot.pause(wait),
 });
@@ -290,7 +298,7 @@ const isClearNo = (error: unknown): boolean =>
  */
 async function append(commit: Commit, cold: readonly ColdFile[]): Promise<boolean> {
   const { context, table, shares, leftOut } = commit;
-  if (shares.some(({ part, cuts }) => !part.log.isLive || cuts.some((cut) => cut.state !== 'hot'))) return false;
+  if (hasDroppedRows(shares)) return false;
   const { catalog, store, reader, stopping, now } = context;
   const { state, tenant: ns, name } = table;
   const marks = Object.fromEntries(
