@@ -1,7 +1,8 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from '@jest/globals';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, jest } from '@jest/globals';
 import type { FlightClient } from '@signaldb/flight';
 import { Status } from '@signaldb/grpc';
 import { type Catalog, CatalogError, columnByName, currentSchema } from '@signaldb/iceberg';
@@ -211,6 +212,46 @@ describe('faults', () => {
     await send(stream, 3, 4);
     await stream.acknowledged(4);
     expect(await lsns()).toEqual(twoEach(1, 2, 3, 4));
+  });
+
+  it('a commit that takes effect after its timeout is committed once', async () => {
+    const timers = jest.spyOn(globalThis, 'setTimeout');
+    let landed: Promise<unknown> | undefined;
+    const catalog = wrap(async (_name, call, args) => {
+      if (landed) return landed.then(() => sleep(50)).then(call);
+      if (!JSON.stringify(args).includes('add-snapshot')) return call();
+      const [timeOut] = timers.mock.calls.findLast(([, ms]) => ms === 120_000)!;
+      timeOut();
+      landed = sleep(10).then(call);
+      return landed;
+    });
+    try {
+      const { client, writer } = await harness.start(still, { catalog });
+      await send(openStream(client, { logId: 'a', epoch: 1 }), 1, 2);
+      await writer.flush();
+    } finally {
+      timers.mockRestore();
+    }
+    expect(await lsns()).toEqual(twoEach(1, 2));
+  });
+
+  it('rows of an abandoned commit of unknown outcome are set aside as uncertain', async () => {
+    let isBroken = false;
+    const catalog = wrap(async (_name, call, args) => {
+      if (isBroken) throw new Error('broken');
+      if (!JSON.stringify(args).includes('add-snapshot')) return call();
+      await call();
+      await openStream(client, { logId: 'b', epoch: 2 }).opened;
+      isBroken = true;
+      throw new CatalogError('CommitStateUnknownException', 'the response was lost');
+    });
+    const { client, writer } = await harness.start(still, { catalog });
+    for (const logId of ['a', 'b']) {
+      await send(openStream(client, { logId, epoch: 1 }), 1, 1);
+      await cut(client, logId, 1);
+    }
+    await writer.flush();
+    expect((await askHotFiles(client, {})).setAside).toMatchObject([{ table: 'traces', uncertain: true }]);
   });
 
   it('a catalog that is unavailable: rows wait, and nothing is lost', async () => {

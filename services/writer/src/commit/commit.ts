@@ -1,5 +1,12 @@
 import { GrpcError, Status } from '@signaldb/grpc';
-import { appendFiles, isCatalogError, MarkMovedError, sameMark, type TableMetadata } from '@signaldb/iceberg';
+import {
+  appendFiles,
+  isCatalogError,
+  type Mark,
+  MarkMovedError,
+  sameMark,
+  type TableMetadata,
+} from '@signaldb/iceberg';
 import type { LogStreamLevel } from '@signaldb/protocol';
 import { retry, within } from '@signaldb/runtime/async';
 import { hasRenamedColumns } from '../columns/current-columns.ts';
@@ -40,7 +47,7 @@ export async function commitTable(context: WriterContext, table: TableWriter): P
         slot,
         repeated: new Set(),
         leftOut: new Set(),
-        isUncertain: false,
+        isUncertain: shares.some(({ cuts }) => cuts.some((cut) => cut.mayBeCommitted)),
         isAcknowledged: false,
       }))
     );
@@ -248,20 +255,26 @@ function storeCuts(commit: Commit, cuts: readonly Cut[], isFinal: IsFinal): Prom
 }
 
 async function appendOrDiscard(commit: Commit, cold: readonly ColdFile[]): Promise<boolean> {
-  const { context, table } = commit;
+  const { context, table, shares } = commit;
   const options = retryOptions(commit);
   const { orphanAgeMsMin, deleteGraceMs } = context.config;
   const outdatedAt = performance.now() + Math.min(orphanAgeMsMin / 2, Math.max(deleteGraceMs, filesMsMin));
   const attempt = () => {
     // Files that no snapshot lists are deleted when they are old enough.
     if (performance.now() > outdatedAt) throw new ResendError('its files have waited too long for the commit');
-    return table.catalogTurn.run(() => within(catalogMsMax, options.what, () => append(commit, cold)));
+    return table.catalogTurn.run(async () => {
+      const isCommitted = await within(catalogMsMax, options.what, () => append(commit, cold));
+      // An append that succeeds after its timeout must not move these marks, or the next one would add the rows again.
+      if (isCommitted) for (const share of shares) share.part.mark = markAfter(share);
+      return isCommitted;
+    });
   };
   try {
     const isCommitted = await keepTrying(attempt, {
       ...options,
       isFinal: (error) => {
         commit.isUncertain ||= !isClearNo(error);
+        if (commit.isUncertain) for (const { cuts } of shares) for (const cut of cuts) cut.mayBeCommitted = true;
         return options.isFinal(error);
       },
     });
@@ -285,6 +298,8 @@ async function appendOrDiscard(commit: Commit, cold: readonly ColdFile[]): Promi
   }
 }
 
+const markAfter = ({ part, cuts }: Share): Mark => ({ epoch: part.log.epoch, lsn: cuts.at(-1)!.lastLsn });
+
 /** Whether an error means that nothing was committed. */
 const isClearNo = (error: unknown): boolean =>
   error instanceof MarkMovedError ||
@@ -301,9 +316,7 @@ async function append(commit: Commit, cold: readonly ColdFile[]): Promise<boolea
   if (hasDroppedRows(shares)) return false;
   const { catalog, store, reader, stopping, now } = context;
   const { state, tenant: ns, name } = table;
-  const marks = Object.fromEntries(
-    shares.map(({ part: { log }, cuts }) => [log.logId, { epoch: log.epoch, lsn: cuts.at(-1)!.lastLsn }]),
-  );
+  const marks = Object.fromEntries(shares.map((share) => [share.part.log.logId, markAfter(share)]));
   const expectedMarks = Object.fromEntries(shares.map(({ part }) => [part.log.logId, part.mark]));
   const files = cold.map(({ dataFile }) => dataFile);
   const deletes = context.keys.deletesOf(state.metadata, files);
@@ -324,7 +337,6 @@ async function append(commit: Commit, cold: readonly ColdFile[]): Promise<boolea
     if (!Object.entries(marks).every(([log, mark]) => sameMark(error.marks[log], mark))) throw error;
     await state.refresh();
   }
-  for (const { part } of shares) part.mark = marks[part.log.logId];
   return true;
 }
 

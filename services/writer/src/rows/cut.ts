@@ -49,6 +49,8 @@ export interface Cut {
   batchBytes: number;
   /** Whether `batches` is expected to be kept. If it isn't after all, compaction adds the side files that are missing. */
   isProvisional?: boolean;
+  /** Whether a commit of this cut has failed without a definite answer. */
+  mayBeCommitted?: boolean;
 }
 
 /** Approximate memory for one of `runs`. */
