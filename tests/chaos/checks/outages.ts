@@ -27,8 +27,6 @@ export interface MeterOptions {
   /** How often a query is sent, whether or not the earlier ones were answered. */
   readonly intervalMs?: number;
   readonly timeoutMs?: number;
-  /** Default: `cpuStall`. */
-  readonly stall?: () => Promise<number>;
 }
 
 /** Few enough queries not to keep a busy database busy. */
@@ -40,48 +38,30 @@ const endMsMax = 120_000;
 /** Above this pressure, the machine is overloaded, and an outage may be several times as long. */
 const [cpuPressureMax, overloadFactor] = [0.7, 4];
 
-/** Returns a function that tells the share of the time since now in which processes have waited for a CPU. */
-function watchPressure(stall: () => Promise<number>): () => Promise<number> {
-  const [from, before] = [performance.now(), stall()];
-  return async () => ((await stall()) - (await before)) / ((performance.now() - from) * 1000);
-}
-
-/**
- * Sends `count(*)` continuously, and measures how long there is no answer. On an overloaded machine, every answer may
- * take longer than the timeout, so one query at a time waits longer. The others don't, in case it hangs.
- */
-export function startOutageMeter(
-  database: Pick<Database, 'count'>,
-  table: CheckedTable,
-  options: MeterOptions = {},
-): OutageMeter {
-  const { intervalMs = 300, timeoutMs = 5_000, stall = cpuStall } = options;
+/** Sends `count(*)` continuously, and measures how long there is no answer. */
+export function startOutageMeter(database: Database, table: CheckedTable, options: MeterOptions = {}): OutageMeter {
+  const { intervalMs = 300, timeoutMs = 5_000 } = options;
   const outages: Outage[] = [];
   /** When queries were answered, and when those had been sent. */
   const answers: { readonly askedAt: number; readonly at: number }[] = [];
-  let [waiting, hasLongQuery, isStopped] = [0, false, false];
+  let [waiting, isStopped] = [0, false];
 
-  const ask = async (isLong: boolean) => {
+  const ask = async () => {
     const askedAt = performance.now();
     waiting++;
-    if (isLong) hasLongQuery = true;
     try {
-      await database.count(table, isLong ? overloadFactor * timeoutMs : timeoutMs);
+      await database.count(table, timeoutMs);
       answers.push({ askedAt, at: performance.now() });
     } catch {
       // The live checks report the reasons. Here, only answers count.
     } finally {
       waiting--;
-      if (isLong) hasLongQuery = false;
     }
   };
   const run = async () => {
-    let isOverloaded = false;
     while (!isStopped) {
-      if (waiting < questionsMax) void ask(isOverloaded && !hasLongQuery);
-      const pressure = watchPressure(stall);
+      if (waiting < questionsMax) void ask();
       await sleep(intervalMs);
-      isOverloaded = (await pressure()) > cpuPressureMax;
     }
     while (waiting > 0) await sleep(20);
   };
@@ -89,7 +69,7 @@ export function startOutageMeter(
   return {
     outages,
     begin(fault) {
-      const [from, at, pressure] = [performance.now(), Date.now(), watchPressure(stall)];
+      const [from, at, pressure] = [performance.now(), Date.now(), cpuStall()];
       return async (outageMsMax) => {
         const to = performance.now();
         const deadline = to + endMsMax;
@@ -97,7 +77,8 @@ export function startOutageMeter(
         const times = answers.filter(({ at }) => at >= from).map(({ at }) => at);
         const ends = [from, ...times, ...(performance.now() >= deadline ? [deadline] : [])];
         const outageMs = Math.max(...ends.slice(1).map((end, i) => end - ends[i]!));
-        const cpuPressure = await pressure();
+        const stalled = (await cpuStall()) - (await pressure);
+        const cpuPressure = stalled / ((performance.now() - from) * 1000);
         const factor = cpuPressure > cpuPressureMax ? overloadFactor : 1;
         outages.push({ fault, at, outageMs, outageMsMax: factor * outageMsMax, cpuPressure });
       };
